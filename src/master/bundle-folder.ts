@@ -26,7 +26,7 @@ export class BundleFolder {
   /** The hashes of the bundles in the folder. */
   readonly #hashes: Set<string>;
   readonly #writes = new Map<string, Promise<void>>();
-  /** Since when no job has needed a bundle, as far as this process knows. */
+  /** For each unused bundle, the time at which this process first found it unused. */
   readonly #unusedMs = new Map<string, number>();
 
   private constructor(disk: Disk, names: readonly string[]) {
@@ -70,8 +70,8 @@ export class BundleFolder {
   }
 
   /**
-   * Resolves when the bundle is durable. Throws `MESSAGE_INVALID` for bytes of another hash,
-   * `NO_SPACE` and `DATA_FAILED`.
+   * Resolves when the bundle is durable. Throws `MESSAGE_INVALID` if the bytes do not match the
+   * hash, `NO_SPACE` and `DATA_FAILED`.
    */
   async add(hash: string, bytes: Uint8Array): Promise<void> {
     const found = bundleHash(bytes);

@@ -33,8 +33,8 @@ export class Master {
   readonly #timers: readonly NodeJS.Timeout[];
 
   /**
-   * @throws SheafError `USAGE` where listening is not safe, or not possible, and what `Group.join`
-   * throws.
+   * @throws SheafError `USAGE` if listening is unsafe or impossible; also the errors of
+   * `Group.join`.
    */
   static async start(options: MasterOptions): Promise<Master> {
     const group = await Group.join(options);

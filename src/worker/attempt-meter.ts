@@ -40,7 +40,8 @@ export class AttemptMeter {
 
   /**
    * Returns the metrics when the attempt ends. `inThread` has the metrics of its last execution in
-   * the thread, and `keys` is `ReduceResult.keys`. `counters` is given only if the attempt failed.
+   * the slot's thread, and `keys` is `ReduceResult.keys`. `counters` is given only if the attempt
+   * failed.
    */
   metrics(
     inThread: AttemptMetrics,
@@ -64,7 +65,7 @@ export class AttemptMeter {
   }
 }
 
-/** In the middle of a split, the bytes may be an estimate. Messages allow only integers. */
+/** In the middle of a split, a byte count may be an estimate, but messages allow only integers. */
 function rounded(counters: Counters["task"]): Counters["task"] {
   const whole = { ...counters };
   for (const name of TASK_COUNTERS) whole[name] = Math.max(0, Math.round(counters[name]) || 0);

@@ -73,8 +73,8 @@ export function failureEnd(
 }
 
 /**
- * The message for an attempt that ended before the job's code ran, because something that it needs
- * is missing here. An error that is a bug is thrown again.
+ * The message for an attempt that could not start the job's code, because this worker lacks
+ * something that the attempt needs. An error that is a bug is rethrown.
  */
 export function lostEnd(attempt: AnyAttemptRef, thrown: unknown): FailedEnd {
   if (!(thrown instanceof SheafError)) throw thrown;
@@ -85,8 +85,8 @@ export function lostEnd(attempt: AnyAttemptRef, thrown: unknown): FailedEnd {
 }
 
 /**
- * The message for an attempt whose job threw an error that nothing caught, or called emit after an
- * attempt had ended. No result of such a job can be trusted.
+ * The message for an attempt whose job has thrown an uncaught error, or has called emit after the
+ * end of an attempt. No result of such a job can be trusted.
  */
 export function uncaughtErrorEnd(attempt: AnyAttemptRef, error: SheafError): FailedEnd {
   const failure = boundedFailure(failureInWords("failed", error.code, error.message));

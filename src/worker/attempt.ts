@@ -1,11 +1,11 @@
 /**
- * Runs one attempt on this worker: gets what it needs, runs it in a thread, and keeps its output
- * where other workers can fetch it.
+ * Runs one attempt on this worker: gets its bundle and its input, runs it in a thread, and keeps
+ * its output where other workers can fetch it.
  *
  *   bundle ─▶ for a reduce: map regions ─▶ thread ─▶ result; for a map: output in the region store
  *
- * What always holds: an attempt ends in exactly one way, which `run` resolves to. After that,
- * nothing of it runs any more, and the only files left are those that its success has reported.
+ * What always holds: an attempt ends in exactly one way, which `run` resolves to. After that, none
+ * of its code runs, and its files are removed, except the output of a successful attempt.
  */
 
 import { rm } from "node:fs/promises";
@@ -35,10 +35,7 @@ import type { IncarnationFolder } from "./incarnation-folder.ts";
 import type { ReusableSlot } from "./reusable-slots.ts";
 import type { WorkerJob } from "./worker-job.ts";
 
-/**
- * The end of the id that a step has on workers: the job's id is followed by the step and the
- * iteration.
- */
+/** On workers, each step has a job id of its own: JOB.STEP.ITERATION. This matches the suffix. */
 const STEP_OF_JOB = /\.\d+\.\d+$/;
 const REGIONS_SUFFIX = ".regions";
 const OUTPUT_SUFFIX = ".output";
@@ -80,7 +77,7 @@ export class Attempt {
   /** Whether the attempt was killed or has ended. It starts nothing more then. */
   #hasEnded = false;
   #resolveKilled: () => void = () => {};
-  /** When all maps of a reduce had ended; infinite until then. */
+  /** The time at which a reduce knew the locations of all its regions; infinite until then. */
   #locatedMs = Number.POSITIVE_INFINITY;
 
   constructor(assignment: Assignment, job: WorkerJob, context: IncarnationContext) {
@@ -91,8 +88,8 @@ export class Attempt {
   }
 
   /**
-   * Lets a reduce that waits for a slot fetch its regions meanwhile. The folder for them exists
-   * once an attempt of the job has run here.
+   * Lets a reduce fetch its regions while it waits for a slot. This needs the job's folder, which
+   * exists only after an attempt of the job has run here.
    */
   fetchAhead(): void {
     if (this.#context.folder.hasJob(this.ref.job)) this.#beginFetching();
@@ -105,14 +102,14 @@ export class Attempt {
     if (this.slot === undefined) void this.#dropRegions();
   }
 
-  /** Takes the locations of regions of its partition. */
+  /** Tells a reduce where to fetch its regions. */
   locate(locations: Iterable<RegionLocation>): void {
     for (const location of locations) this.#regions?.take(location);
     if (this.#regions?.isLocated === true && this.#locatedMs === Number.POSITIVE_INFINITY)
       this.#locatedMs = this.#context.clock.nowMs();
   }
 
-  /** Handles the loss of map outputs of its job. */
+  /** Tells a reduce that these map outputs are lost. */
   lose({ regions }: LostRegions): void {
     for (const { mapTask, mapAttempt } of regions) this.#regions?.lose(mapTask, mapAttempt);
   }
@@ -122,7 +119,7 @@ export class Attempt {
     this.#regions?.reportAgain();
   }
 
-  /** Runs in the slot that was taken for it. */
+  /** Runs the attempt in this slot, which the caller has reserved. */
   async run(slot: ReusableSlot): Promise<AttemptEnd> {
     this.slot = slot;
     const killed = new Promise<"killed">((resolve) => {
@@ -251,7 +248,7 @@ export class Attempt {
     return join(this.#context.folder.job(this.ref.job), `${attemptFileName(this.ref)}${suffix}`);
   }
 
-  /** Begins to fetch the map regions of a reduce, unless it has begun. */
+  /** Begins to fetch the map regions of a reduce. Later calls do nothing. */
   #beginFetching(): void {
     const { task } = this.#assignment;
     if (task.kind !== "reduce" || task.input !== undefined || this.#regions !== undefined) return;
@@ -294,7 +291,7 @@ function keysOf(answer: SlotAnswer): readonly KeyCount[] | undefined {
     : undefined;
 }
 
-/** The runs of the previous step that a split names. */
+/** Returns the segments of a split as sorted runs. The previous step has written them. */
 function runsOf({ segments }: Split): RunRegion[] {
   return segments.map(({ file, start, end, run }) => {
     const { records = 0, blockBytesMax = 0 } = run ?? {};

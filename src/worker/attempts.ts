@@ -32,15 +32,10 @@ export interface AttemptsOptions {
 export class Attempts {
   readonly ended: EndedAttempts;
   readonly #options: AttemptsOptions;
-  /**
-   * Attempts that have not ended, in the order in which they were assigned. Those without a slot
-   * wait.
-   */
+  /** The running and the waiting attempts, in the order of their assignment. */
   readonly #unfinished = new Map<string, Attempt>();
   readonly #runs = new Map<Attempt, Promise<void>>();
-  /**
-   * Maps that reuse the output of a former incarnation, while it is verified. They take no slot.
-   */
+  /** Maps that wait while the output of a former incarnation is verified. They take no slot. */
   readonly #reusing = new Set<Attempt>();
   /** The last reported progress of each attempt. */
   readonly #reported = new WeakMap<Attempt, string>();
@@ -167,8 +162,8 @@ export class Attempts {
   }
 
   /**
-   * Reports the output of a former incarnation as that of this attempt. If the output is damaged,
-   * the map runs.
+   * Reports this attempt as succeeded, with the map output that a former incarnation has written.
+   * If that output is damaged, the map runs.
    */
   async #reuse(attempt: Attempt): Promise<void> {
     const key = attemptKey(attempt.ref);

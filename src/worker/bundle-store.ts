@@ -35,10 +35,7 @@ interface Entry {
 
 export class BundleStore {
   readonly #options: BundleStoreOptions;
-  /**
-   * Bundles by hash. Bundles without users are in the order in which their last user gave them
-   * back.
-   */
+  /** Bundles by hash. Among the unused bundles, the least recently used one is the first. */
   readonly #entries = new Map<string, Entry>();
 
   constructor(options: BundleStoreOptions) {

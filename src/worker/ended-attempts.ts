@@ -32,8 +32,8 @@ export class EndedAttempts {
   }
 
   /**
-   * Keeps a report. Beyond the bound the oldest report is dropped: its attempt then counts as lost,
-   * and the task runs again.
+   * Keeps a report. If there are too many, the oldest report is dropped: its attempt then counts as
+   * lost, and the task runs again.
    */
   add(end: AttemptEnd): void {
     this.#ends.set(attemptKey(end.attempt), { end, endedMs: this.#clock.nowMs() });
@@ -42,7 +42,7 @@ export class EndedAttempts {
     this.#ends.delete(oldest!);
   }
 
-  /** How an attempt ended; undefined if it has not, or if the log already has it. */
+  /** The report of an attempt; undefined if it has not ended, or if the log has the report. */
   of(ref: AnyAttemptRef): AttemptEnd | undefined {
     const kept = this.#ends.get(attemptKey(ref));
     return kept && this.#toRepeat(kept);
@@ -61,7 +61,7 @@ export class EndedAttempts {
     return [...this.#ends.values()].map((kept) => this.#toRepeat(kept));
   }
 
-  /** The report as it is sent now. It says how long ago the attempt ended. */
+  /** Returns the report with an up-to-date `endedAgoMs`. */
   #toRepeat({ end, endedMs }: KeptEnd): AttemptEnd {
     if (end.type === "attempt-killed" || end.metrics === undefined) return end;
     const endedAgoMs = Math.max(0, Math.round(this.#clock.nowMs() - endedMs));

@@ -78,7 +78,7 @@ export class IncarnationFolder {
   }
 }
 
-/** What cannot be removed now is removed together with the folder of the process. */
+/** Ignores errors: any remaining files are removed later, with the folder of the process. */
 async function removeTree(path: string): Promise<void> {
   await rm(path, { recursive: true, force: true, maxRetries: 2 }).catch(() => {});
 }

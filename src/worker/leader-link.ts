@@ -16,7 +16,7 @@ import type { MachineLoad } from "../rpc/wire/metrics.ts";
 import { type LeaderMessage, Session, type TermSeen } from "./session.ts";
 import type { WorkerLog } from "./worker-log.ts";
 
-/** What a link needs of its worker. */
+/** The methods of the worker that the link calls. */
 export interface LinkedWorker {
   /** The current incarnation, and the message that registers it. */
   registration(): { readonly incarnation: Incarnation; readonly register: Register };

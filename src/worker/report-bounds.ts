@@ -1,7 +1,7 @@
 /**
  * Cuts a worker's reports to the bounds that the leader checks. A job's code can log, count and
- * throw any amount. The leader refuses a message beyond a bound each time it is sent, so it would
- * never learn how the attempt ended.
+ * throw any amount. The leader would refuse an oversized report every time, and would never learn
+ * how the attempt ended.
  */
 
 import { assert } from "../base/assert.ts";
@@ -12,7 +12,7 @@ import type { BadRecord, Failure } from "../job/failure.ts";
 import * as limits from "../rpc/limits.ts";
 import type { ReportedResult } from "../rpc/wire/result.ts";
 
-/** How many characters of one message the descriptions of bad records may take. */
+/** The limit on the total length of the descriptions of bad records in one message. */
 const BAD_RECORDS_CHARS_MAX = limits.MESSAGE_BYTES_MAX / 8;
 
 /** A failure that fits a message. */

@@ -15,7 +15,7 @@ import type { SlotAnswer } from "../slot/slot-message.ts";
 import type { ProgressReading } from "../task/progress.ts";
 import type { AnyTaskSpec } from "../task/task-spec.ts";
 
-/** What a reusable slot needs of its thread: a `Slot`, or a simulated one in tests. */
+/** The thread of a reusable slot: a `Slot`, or a simulated thread in tests. */
 export interface SlotThread {
   load(job: SlotJob): void;
   run(spec: AnyTaskSpec): Promise<SlotAnswer>;
@@ -58,7 +58,7 @@ interface ThreadState {
 
 /** One slot. It belongs to one attempt from `take` to `giveBack`. */
 export class ReusableSlot {
-  /** Its place among the slots of the worker. */
+  /** Its index among the worker's slots. */
   readonly index: number;
   readonly #start: StartThread;
   readonly #clock: Clock;
@@ -132,8 +132,8 @@ export class ReusableSlot {
   }
 
   /**
-   * Records an error at the last job that ran here, if its code threw an error that nothing caught
-   * or called emit after the end of an attempt.
+   * Sets `uncaughtError` of the last job that ran here, if its code has thrown an uncaught error or
+   * has called emit after the end of an attempt.
    */
   reportUncaught(): void {
     if (this.#thread?.job === undefined) return;

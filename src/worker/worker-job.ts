@@ -12,8 +12,8 @@ import type { JobSetup } from "../rpc/wire/task.ts";
 import type { BundleStore } from "./bundle-store.ts";
 
 /**
- * How many locations are kept for partitions without a running attempt, in case another attempt is
- * assigned.
+ * How many region locations are kept for partitions that have no running attempt. A later attempt
+ * may need them.
  */
 const IDLE_LOCATIONS_MAX = 100_000;
 
@@ -62,7 +62,7 @@ export class WorkerJob {
     return bundle;
   }
 
-  /** Keeps the locations of regions of a partition. */
+  /** Stores the region locations of one partition. */
   locate({ partition, locations }: RegionLocations): void {
     const known = this.#locations.get(partition) ?? new Map<number, RegionLocation>();
     this.#locations.delete(partition);

@@ -53,8 +53,8 @@ export interface WorkerOptions {
   readonly fetchesOwn: boolean;
   readonly listen: Address;
   /**
-   * The address for other workers, if it differs from the one it listens on. Port 0 stands for the
-   * port it listens on.
+   * The address at which other workers reach this worker, if it differs from `listen`. Port 0
+   * stands for the port that it listens on.
    */
   readonly advertise: Address | undefined;
   /** By default, the machine's name and the port. */
@@ -269,7 +269,7 @@ export class Worker {
     this.#masters.close();
     await Promise.all([this.#server?.close(0), this.#incarnation.close()]);
     this.#channels.close();
-    // The next worker in this directory removes what cannot be removed now.
+    // If files remain, the next worker in this directory removes them.
     const { path, owner } = this.#processFolder;
     await rm(path, { recursive: true, force: true }).catch(() => {});
     owner.close();

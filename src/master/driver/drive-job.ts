@@ -4,9 +4,9 @@
  * run elsewhere.
  *
  * After a change of leader, a driver gets everything that it needs from the log, except the list of
- * input files. That is stored with the output until the output is published. The driver of the next
- * leader starts again: it gets the outcomes of the steps that have ended, and plans the running
- * step for the same files, so that the plan is the same.
+ * input files. That list is stored with the output until the output is published. The driver of the
+ * next leader starts again: it gets the outcomes of the steps that have ended, and plans the
+ * running step for the same files, so that the plan is the same.
  */
 
 import { tmpdir } from "node:os";
@@ -153,8 +153,8 @@ interface PrepareOptions {
 }
 
 /**
- * Prepares the output, or continues with what an earlier driver has prepared. Returns the job's
- * input.
+ * Prepares the output, or takes over the output that an earlier driver has prepared. Returns the
+ * job's input.
  */
 async function prepare(preparing: PrepareOptions): Promise<PlannedInput> {
   const { driving, bundle, source, listing, leftOut, committer, path, partName } = preparing;
@@ -164,7 +164,7 @@ async function prepare(preparing: PrepareOptions): Promise<PlannedInput> {
   const find = () => unlessCancelled(planInput(inputs, "/", leftOut), signal);
   const list = (files: readonly InputFile[]) =>
     unlessCancelled(listInput({ bundle, format: source, inputs, files }), signal);
-  // An output that an earlier driver has prepared was checked then.
+  // If an earlier driver has prepared the output, it has checked the output too.
   if (isResumed && (await committer.resume(path))) {
     const kept = await readInput(committer);
     if (kept !== undefined) return kept;
@@ -196,8 +196,8 @@ async function makeWorkFolder(): Promise<WorkDirectory> {
 }
 
 /**
- * Settles the output of an earlier driver if this one cannot load the job. A published output is
- * the job's result. One that was only prepared is removed.
+ * Handles the output of an earlier driver when this driver cannot load the job. If the output is
+ * published, returns it as the job's result. An unpublished output is removed.
  */
 async function settleOutput(data: DriverData, startMs: number): Promise<JobResult | undefined> {
   // Nothing is written in this format, so any format can be used.
@@ -234,7 +234,10 @@ function optionsOf({ spec, slots }: DriverData): ResolvedOptions {
   });
 }
 
-/** The result of an output that an earlier driver published without reporting it. */
+/**
+ * Makes the job's result from the manifest. An earlier driver has published the output, but has not
+ * reported the result.
+ */
 function resultOf(
   manifest: Manifest,
   { output, folderBeside: folder }: OutputCommitter,

@@ -92,8 +92,8 @@ export class DriverExecutor implements Executor {
         const { attempt, attempts, written } = message;
         if (written?.kind === "part" && plan.output.kind === "part") {
           const { committer } = plan.output;
-          // The plan has named the target of the first attempt. The committer must know the targets
-          // of all attempts, because each may have uploaded something.
+          // Planning has registered only the upload target of the first attempt. The committer must
+          // know the targets of all attempts, because each may have uploaded something.
           for (let more = 1; more < attempts; more++) committer.uploadTarget(attempt.task, more);
           committer.commitTask(attempt.task, attempt.attempt, written.part);
         }

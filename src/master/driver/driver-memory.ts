@@ -1,7 +1,7 @@
 /**
- * Limits the memory that drivers may take of a master. A driver loads the job's file, which may
- * load anything. If that exhausted the memory of a master, the next leader would drive the same job
- * and run out of memory too.
+ * Limits the memory of the drivers, the threads in which a master plans jobs. A driver loads the
+ * job's file, which may load any amount of data. If that exhausted the memory of a master, the next
+ * leader would drive the same job and run out of memory too.
  *
  * V8's own heap limit does not prevent this: from Node 24 on, reaching it often ends the whole
  * process. So that limit is set high, and each thread is asked how much memory it uses. Threads
@@ -36,12 +36,12 @@ const AT_ONCE_MAX = 64;
 /** How often the threads are asked for their size. */
 const WATCH_INTERVAL_MS = 200;
 /**
- * How many answers in a row may be too large. After that many, a thread that is not busy has
- * collected its garbage.
+ * A driver is ended after it has reported too much memory this many times in a row. By then, a
+ * thread that is not busy has collected its garbage.
  */
 const LARGE_ANSWERS_MAX = 5;
 
-/** What is needed of a thread to watch it. */
+/** The members of a `Worker` thread that this file uses. */
 export interface WatchedThread {
   readonly threadId: number;
   /** Since Node 22.16 and 24. Rejects when the thread does not run. */
@@ -58,11 +58,11 @@ interface Watched {
   readonly end: () => void;
   /** Its size when it last answered. */
   bytes: number;
-  /** How many answers in a row were too large. */
+  /** How many times in a row it has reported too much memory. */
   largeAnswers: number;
   /**
-   * Whether an answer is awaited. A thread that waits for a lock answers later, and does not grow
-   * until then.
+   * Whether a request for its size is pending. A thread that waits for a lock answers later, and
+   * does not grow until then.
    */
   isAsked: boolean;
 }
@@ -136,7 +136,7 @@ export class DriverMemory {
     this.#endIfStillTooLarge(watched);
   }
 
-  /** Ends a driver that is still too large after a garbage collection that was requested. */
+  /** Asks an oversized driver to collect its garbage, and ends the driver if it stays too large. */
   #endIfStillTooLarge(answered: Watched): void {
     if (!this.#watched.has(answered)) return;
     answered.largeAnswers = this.#isTooLarge(answered) ? answered.largeAnswers + 1 : 0;

@@ -25,8 +25,8 @@ export interface DriverData {
   readonly slots: number;
   readonly submittedMs: number;
   /**
-   * The driver of another leader had begun the job. This one continues with the output that it
-   * prepared.
+   * Whether the driver of an earlier leader has begun the job. The new driver then takes over the
+   * prepared output.
    */
   readonly isResumed: boolean;
   readonly isCancelled: boolean;
@@ -54,20 +54,20 @@ export interface PlannedStep extends PlanData {
   readonly mapHosts: InputPlaces["byLabel"];
   /** Identifies the plan. It does not depend on where the input is stored. */
   readonly hash: string;
-  /** Whether the same input may have another hash: see `PlannedInput`. */
+  /** Whether the input files were listed again, which may change the hash: see `PlannedInput`. */
   readonly isFoundAgain: boolean;
   readonly output: StepOutput;
 }
 
 /** From the leader to the driver. */
 export type ToDriver =
-  /** Keep the side files of an attempt that has not won yet, and answer with `kept`. */
+  /** Store an attempt's bad records and console output until it wins, and answer with `kept`. */
   | ({
       readonly type: "keep";
       readonly id: number;
       readonly attempt: AttemptLabel;
     } & AttemptSideFiles)
-  /** The attempt has won its task: publish its output. */
+  /** The attempt is the first of its task to succeed: publish its output. */
   | {
       readonly type: "won";
       readonly attempt: AttemptLabel;
@@ -79,7 +79,7 @@ export type ToDriver =
   | {
       readonly type: "step-failed";
       readonly jobFailure: JobFailure;
-      /** The worker of the last attempt, unless it is forgotten. */
+      /** The worker of the last attempt; undefined if the state no longer has its name. */
       readonly worker: WorkerName | undefined;
     }
   /** Find this record of the running step, and answer with `found-record`. */
@@ -88,12 +88,14 @@ export type ToDriver =
   | { readonly type: "step-impossible"; readonly code: ErrorCode; readonly message: string }
   | ToThread;
 
-/** What the thread itself handles, and not its running step. */
+/** The messages about the thread itself. */
 type ToThread =
   /** The first message of every thread. */
   | { readonly type: "drive"; readonly data: DriverData }
   | { readonly type: "stop" }
-  /** The thread seems to exceed its memory limit, and garbage must not count. */
+  /**
+   * The thread seems to exceed its memory limit. It collects garbage so that only live data counts.
+   */
   | { readonly type: "collect-garbage" };
 
 /** The messages about the running step. */

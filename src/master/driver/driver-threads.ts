@@ -1,6 +1,7 @@
 /**
- * The threads of drivers. Starting one takes a good part of the time from a job's submission to its
- * first task, so a master that has driven a job keeps one ready for the next.
+ * The threads in which a master plans and publishes jobs. Starting a thread takes much of the time
+ * between a job's submission and its first task. So after its first job, a master keeps a spare
+ * thread ready.
  */
 
 import type { Worker } from "node:worker_threads";

@@ -11,14 +11,14 @@ import type { DriverThread, DriverThreads, ThreadEvents } from "./driver-threads
 
 /** How long a driver may take to stop. The job's own functions may block it. */
 const STOP_MS = 10_000;
-/** How long the cleanup may take. The next job with the same output removes the rest. */
+/** How long the cleanup may take. The next job with the same output removes any leftovers. */
 const CLEANUP_MS = 30_000;
 
 export class Driver {
   readonly #data: DriverData;
   readonly #threads: DriverThreads;
   readonly #onMessage: (message: FromDriver) => void;
-  /** Undefined if the system could not start one. */
+  /** Undefined if the system could not start a thread. */
   #thread: DriverThread | undefined;
   /** How the job will end, once the cleanup is done. */
   #failed: JobEnded | undefined;

@@ -1,6 +1,6 @@
 /**
- * Refuses Windows paths if the masters run another system, which would take them for ordinary names
- * in the master's working directory.
+ * Refuses Windows paths on a master that does not run Windows. The master would treat them as
+ * relative paths in its working directory.
  */
 
 import { SheafError } from "../../base/error.ts";

@@ -2,8 +2,8 @@
  * The hash of a step's plan. A leader compares it to find out whether its driver has planned the
  * step exactly as an earlier driver did.
  *
- * What always holds: masters of all versions compute the same hash for the same plan, because one
- * may continue what another has begun. So the hash covers the fields that the first version
+ * What always holds: masters of all versions compute the same hash for the same plan, because a job
+ * may move to a master of another version. So the hash covers the fields that the first version
  * covered, in the same order, and no later ones. These fields include inodes. A driver uses the
  * inodes from the time when the job was first planned (planned-input.ts).
  */

@@ -38,7 +38,7 @@ export async function readInput(committer: OutputCommitter): Promise<PlannedInpu
   return text === undefined ? undefined : unpackInput(text);
 }
 
-/** Stores the input. If two drivers do, both continue with what the first one has stored. */
+/** Stores the input. If two drivers race, both continue with the list that was stored first. */
 export async function keepInput(
   committer: OutputCommitter,
   input: PlannedInput,

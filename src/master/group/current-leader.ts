@@ -1,6 +1,6 @@
 /**
- * Knows which master leads the group. While that is this master, it holds the `Leader`, the object
- * that schedules the jobs. There is a new `Leader` for each term that this master leads.
+ * Knows which master leads the group. While this master leads, the class holds the `Leader`, the
+ * object that schedules the jobs. There is a new `Leader` for each term that this master leads.
  */
 
 import type { MemberId, Term } from "../../base/ids.ts";

@@ -25,9 +25,7 @@ export interface GroupBundlesOptions extends OtherMastersOptions {
 const ASK_MS = 3000;
 /** The time limit for the transfer of a bundle. */
 const TRANSFER_MS = 120_000;
-/**
- * How long to wait before asking again the masters that did not have the bundle, or did not answer.
- */
+/** The wait before the other masters are asked for a bundle again. */
 const RETRY_MS = 500;
 
 export class GroupBundles {
@@ -77,7 +75,7 @@ export class GroupBundles {
   }
 
   /**
-   * The bundle, from this master or another one, as soon as one has it.
+   * Reads the bundle from this master or fetches it from another. Retries until a master has it.
    *
    * @throws SheafError `NOT_FOUND` if all masters answer that they do not have it any more.
    */

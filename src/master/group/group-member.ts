@@ -28,7 +28,7 @@ import { replicatedLog } from "./replicated-log.ts";
 import { SlotMinutes } from "./slot-minutes.ts";
 import { successorOf } from "./successor.ts";
 
-/** The options of a replica that its member sets. */
+/** The replica options that `GroupMember` fills in. */
 export type MemberReplicaOptions = Pick<
   ReplicaOptions,
   "member" | "transport" | "observer" | "onLogged"
@@ -43,8 +43,8 @@ export interface GroupMemberOptions extends Omit<LeaderOptions, "state" | "log" 
   readonly transport: (addresses: MemberAddresses) => Transport;
   readonly startReplica: (options: MemberReplicaOptions) => Promise<Replica>;
   /**
-   * The log says that a job has ended, on each master. After a start, it may say so again of jobs
-   * that ended before.
+   * Called on every master when it applies the end of a job. After a restart, it may be called
+   * again for the same job.
    */
   readonly onFinished: (run: FinishedRun) => void;
 }
@@ -128,7 +128,7 @@ export class GroupMember implements MemberListener {
     return this.#machine.state;
   }
 
-  /** Takes a message of another member, with the member's address if it may not be known. */
+  /** Handles a message from another member. The sender may have attached its own address. */
   receive(message: Message, address: string | undefined): void {
     this.addresses.learn(message.from, address);
     this.#replica?.receive(message);
@@ -152,7 +152,7 @@ export class GroupMember implements MemberListener {
     );
   }
 
-  /** Ends without a message to the group. The caller has opened the log, and closes it. */
+  /** Stops without telling the group. The caller has opened the log, and must close it. */
   async close(): Promise<void> {
     for (const stop of this.#stopTicking) stop();
     await this.currentLeader.close();

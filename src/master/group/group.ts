@@ -1,6 +1,6 @@
 /**
- * This master's part in its group, with real files, sockets and threads: its data folder, its
- * connections to the other masters, the bundles of jobs, and the member that uses them.
+ * Runs this master's `GroupMember` with real files, sockets and threads. It owns the data folder,
+ * the connections to the other masters, and the bundles of jobs.
  */
 
 import { randomBytes } from "node:crypto";

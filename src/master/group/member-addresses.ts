@@ -1,6 +1,7 @@
 /**
- * The addresses of the group's masters. They come from the flags, from the log for members that
- * joined later, and from a member's own messages if it is in neither yet.
+ * The addresses of the group's masters. The first members' addresses come from the flags, and later
+ * members' addresses from the log. Until the log has an address, it is learned from the member's
+ * own messages.
  *
  * A master that has lost its log, or is behind, must be able to answer a new member, which may be
  * the only possible leader. A new membership takes effect when it is written to the log, before it

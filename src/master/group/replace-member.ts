@@ -21,7 +21,7 @@ const RETRY_MS = 200;
 /** How long the new master may take to start, and to receive a log of gigabytes. */
 const CATCH_UP_MS = 14 * 60_000;
 
-/** The member that leads, as far as a replacement needs it. */
+/** The parts of the leading `GroupMember` that a replacement uses. */
 export interface ReplacingMember {
   readonly id: MemberId;
   readonly replica: Replica;

@@ -1,5 +1,5 @@
 /**
- * The replicated log as the leader's `CommandLog`.
+ * Adapts a replica to `CommandLog`, the interface through which the leader appends commands.
  */
 
 import { REPLICA_LIMITS } from "../../replica/limits.ts";
@@ -26,7 +26,7 @@ export function replicatedLog(replica: Pick<Replica, "proposeAll">): CommandLog 
   };
 }
 
-/** The end of the next proposal, which has at least one command. */
+/** Returns the index at which the next proposal ends. A proposal has at least one command. */
 function endOfProposal(commands: readonly Uint8Array[], from: number): number {
   let bytes = 0;
   for (let end = from; end < commands.length; end++) {

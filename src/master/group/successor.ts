@@ -7,8 +7,8 @@ import { isVoter } from "../../raft/membership/membership.ts";
 import type { RaftStatus } from "../../raft/status.ts";
 
 /**
- * The reachable voter with the most complete log. Undefined if this member does not lead, or if no
- * other member can. Recovering members are left out, because they cannot be elected.
+ * The reachable voter with the most complete log. Undefined if this member does not lead, or if
+ * there is no such voter. Recovering members are left out, because they cannot be elected.
  */
 export function successorOf({
   role,

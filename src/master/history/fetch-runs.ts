@@ -1,5 +1,5 @@
 /**
- * Gets records of runs from the folder of another master.
+ * Fetches the stored records of job runs from another master's history folder.
  */
 
 import type { JobId } from "../../base/ids.ts";

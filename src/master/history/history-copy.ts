@@ -3,7 +3,7 @@
  * outlive the cluster. Every master copies its own files, so it does not matter which master leads.
  *
  * What always holds: no object is replaced or removed, and a failure harms neither a job nor the
- * master. The files stay on the master's disk, so they are copied later.
+ * master. After a failure, the files are still on the master's disk, and are copied later.
  */
 
 import { readdir, readFile } from "node:fs/promises";

@@ -1,6 +1,6 @@
 /**
- * Makes and caches the records of running jobs, which clients request. Making a record takes the
- * leader's time, so a record is cached for a multiple of the time that it took to make.
+ * Builds and caches the history records of running jobs, for clients that ask for them. Building a
+ * record takes the leader's time, so the longer it took, the longer the record is cached.
  */
 
 import type { JobId } from "../../base/ids.ts";

@@ -46,8 +46,8 @@ export class MasterHistory {
   readonly #copy: HistoryCopy | undefined;
   readonly #closing = new AbortController();
   /**
-   * The ids of the runs that are in the folder, or were at some time since this process started. So
-   * no run is fetched twice.
+   * The ids of all runs that the folder has held since this process started. Removed runs stay in
+   * the set, so that no run is fetched twice.
    */
   #known: Promise<Set<string>> | undefined;
   #waiting = 0;
@@ -91,7 +91,7 @@ export class MasterHistory {
     return await this.#runs.read(run, this.#closing.signal);
   }
 
-  /** Fetches the records that another master has and this one has not. */
+  /** Fetches the records that this master lacks from the other masters. */
   async fetchMissing(): Promise<void> {
     if (this.#isFetching) return;
     this.#isFetching = true;

@@ -1,7 +1,8 @@
 /**
- * Makes the record of a job's run from the replicated state: a `RunRecorder` gets the events of the
- * job and the attempts of its journals in the order of their times. So every master can make the
- * record, not only the leader. For a large job this takes long, so the work is done in time slices.
+ * Builds the history record of a job from the replicated state. It replays the job's events and the
+ * attempts in its journals (attempt-journal.ts) to a `RunRecorder`, in chronological order. So
+ * every master can make the record, not only the leader. For a large job this takes long, so the
+ * work is done in time slices.
  */
 
 import { SLOT_MEMORY_BYTES_DEFAULT } from "../../base/limits.ts";
@@ -20,12 +21,12 @@ import type { FinishedRun } from "../state/cluster-effect.ts";
 import { type PlacedAttempt, placeAttempts } from "./slot-places.ts";
 import { sumsOfTasks } from "./task-sums.ts";
 
-/** The leader's data about a running job that is not in the replicated state. */
+/** Data about a running job that only the leader has, outside the replicated state. */
 export interface LiveFacts {
   /** Milliseconds since 1970, by the leader's clock. */
   readonly nowMs: number;
   readonly progress: Progress | undefined;
-  /** The record of the running step that has taken longest so far. */
+  /** The slowest input record of the running step so far. */
   readonly slowest: SlowRecord | undefined;
 }
 

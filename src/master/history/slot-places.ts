@@ -1,7 +1,8 @@
 /**
- * Finds the slot of each attempt, for the pages. A worker reports the slot when the attempt ends.
- * For a killed or lost attempt there is no report, so it is placed in a slot of its worker that was
- * free at the time. If no slot was free, the attempt was still waiting, and is left out.
+ * Finds the slot in which each attempt ran, so that the web pages can show it. A worker reports the
+ * slot when the attempt ends. For a killed or lost attempt there is no report, so it is placed in a
+ * slot of its worker that was free at the time. If no slot was free, the attempt was still waiting,
+ * and is left out.
  */
 
 import type { JournalAttempt, JournalWorker } from "../state/attempt-journal.ts";
@@ -89,7 +90,8 @@ class WorkerSlots {
   }
 
   /**
-   * Places an attempt without a report in the slot of its worker that had been free the longest.
+   * Places an attempt that has no report. Among its worker's slots, it picks the one that had been
+   * free the longest.
    */
   find(attempt: JournalAttempt): PlacedAttempt | undefined {
     const { worker, assignedMs, endedMs } = attempt;

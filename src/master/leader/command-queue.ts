@@ -1,6 +1,6 @@
 /**
- * Commands on their way to the log. All commands that are proposed during an append wait for the
- * next append, so that one disk write serves many.
+ * Queues the leader's commands for the log. All commands that are proposed during an append wait
+ * for the next append, so that one disk write serves many.
  */
 
 import { SheafError } from "../../base/error.ts";
@@ -46,14 +46,14 @@ export class CommandQueue {
     this.#options = options;
   }
 
-  /** Whether commands are on their way, so that the state is about to change. */
+  /** Whether commands are queued or being appended. If so, the state is about to change. */
   get isBusy(): boolean {
     return this.#appending.length > 0 || this.#waiting.length > 0;
   }
 
   /**
-   * Appends a command. Nothing is called if the leader closes before the command is applied. Throws
-   * `LIMIT_REACHED` for a command that is too large.
+   * Appends a command. `applied` is not called if the leader closes before the command is applied.
+   * Throws `LIMIT_REACHED` for a command that is too large.
    */
   propose(command: ClusterCommand, applied: () => void = () => {}): void {
     this.#push({ command: this.#encode(command), applied, lost: () => {} });
@@ -71,7 +71,7 @@ export class CommandQueue {
   }
 
   /**
-   * Rejects all calls of `commit` that wait. Commands that are on their way may still be committed.
+   * Rejects all pending `commit` calls. Commands that are being appended may still be committed.
    */
   close(): void {
     this.#isClosed = true;

@@ -18,7 +18,7 @@ export interface JobDriver {
   close(): Promise<void>;
 }
 
-/** The data of a job that has not ended, as far as it is only in the leader's memory. */
+/** The leader's in-memory data about a job that has not ended. */
 export interface ActiveJob {
   readonly driver: JobDriver;
   /** Whether the driver waits until the master has memory for it. */
@@ -27,7 +27,10 @@ export interface ActiveJob {
   planned: PlannedStep | undefined;
   step: RunningStep | undefined;
   sample: Sample | undefined;
-  /** Reports of ended attempts that wait until the driver has stored their side files. */
+  /**
+   * Reports of ended attempts. They wait until the driver has stored the attempt's console output
+   * and bad records.
+   */
   readonly waitingForFiles: Map<number, () => void>;
   readonly warnings: Set<string>;
   /** Reports of ended attempts that arrived before the driver had planned their step again. */

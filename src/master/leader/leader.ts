@@ -143,7 +143,7 @@ export class Leader {
     return this.#isClosed;
   }
 
-  /** What only the leader's memory has of a job that has not ended. */
+  /** The leader's in-memory data about a job that has not ended. */
   activeJob(job: JobId): ActiveJob | undefined {
     return this.#active.get(job);
   }
@@ -238,7 +238,7 @@ export class Leader {
     this.#notify();
   }
 
-  /** Makes the decisions that waited for time to pass. To be called every `PLAN_INTERVAL_MS`. */
+  /** Does the leader's periodic work. To be called every `PLAN_INTERVAL_MS`. */
   tick(): void {
     if (this.#active.size > 0) this.#context.planSoon();
     for (const session of this.#roster.sessions.values()) session.sendRecorded();
@@ -300,7 +300,7 @@ export class Leader {
     }
   }
 
-  /** Tells a worker to kill an attempt that has ended without its report. */
+  /** If the log has ended an attempt that its worker still runs, tells the worker to kill it. */
   #attemptEnded({ attempt, why }: AttemptEndEffect): void {
     this.#context.planSoon();
     if (why === "reported" || why === "worker-lost") return;
@@ -315,7 +315,7 @@ export class Leader {
     if (active?.step?.job.id !== winner.job) return;
     const { job } = active.step;
     const written = active.step.completed(winner, task);
-    // The driver publishes nothing of a map without side files.
+    // For a map, the driver only has to publish console output and bad records, if there are any.
     if (winner.phase === "reduce" || active.step.withSideFiles.has(attemptKey(winner))) {
       const attempts = task.nextAttempt;
       active.driver.send({ type: "won", attempt: labelOf(winner), attempts, written });
@@ -325,7 +325,7 @@ export class Leader {
     this.#regions.announceOne(job, winner.task);
   }
 
-  /** Reports all map outputs that one command has lost to the reduces, in one message. */
+  /** Tells the reduces which map outputs a command has marked as lost, in one message. */
   #announceLost(effects: readonly ClusterEffect[]): void {
     const lost = new Map<JobState, AttemptState[]>();
     for (const effect of effects) {

@@ -30,7 +30,7 @@ export interface PlannerOptions {
   readonly isBusy: () => boolean;
 }
 
-/** All that it remembers is in the leader's memory. The next leader starts without it. */
+/** The planner's state is not replicated: the next leader starts with a new planner. */
 export class Planner {
   readonly #context: LeaderContext;
   readonly #options: PlannerOptions;
@@ -73,7 +73,7 @@ export class Planner {
   }
 
   /**
-   * Records how much of its input an attempt has read. The scheduler finds slow attempts by this.
+   * Records how much of its input an attempt has read. The scheduler uses this to find stragglers.
    */
   progressed({ attempt: ref, bytes }: AttemptProgress): void {
     const { phase } = ref;

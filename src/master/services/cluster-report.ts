@@ -20,7 +20,7 @@ import { exclusionInWords } from "../leader/workers/worker-health.ts";
 import { incarnationOf, ownerOf } from "../state/cluster-state.ts";
 import { waitsOf } from "./waiting-jobs.ts";
 
-/** For a cluster with more slots, it does not say which job is in each. */
+/** If the cluster has more slots than this, the status omits which job runs in each slot. */
 const SLOTS_WITH_JOBS_MAX = 50_000;
 
 /** The master that reports the status. */
@@ -133,6 +133,6 @@ function workersOf(leader: Leader): WorkerStatus[] {
       statusOfWorker(worker, answeredMs, true),
     ),
   ];
-  // One answer has no room for the lost workers of a full cluster.
+  // An answer holds at most `WORKERS_MAX` workers, so lost workers may be left out.
   return all.slice(0, WORKERS_MAX);
 }

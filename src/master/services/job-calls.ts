@@ -10,7 +10,7 @@ import type { CurrentLeader } from "../group/current-leader.ts";
 import type { Leader } from "../leader/leader.ts";
 import { jobOf, reportOf, summaryOf } from "./job-report.ts";
 
-/** What the calls need. A simulation replaces these effects. */
+/** The dependencies of the calls. The simulator passes its own. */
 export interface JobCallsOptions {
   readonly currentLeader: Pick<CurrentLeader, "require">;
   readonly replica: Pick<Replica, "read">;
@@ -30,8 +30,8 @@ export class JobCalls {
   }
 
   /**
-   * The leader, after a majority has confirmed that no other master led when the call began. So
-   * its state is not stale.
+   * Returns the leader, after a majority has confirmed that no other master led when the call
+   * began. So its state is not stale.
    */
   async confirmedLeader(): Promise<Leader> {
     const { currentLeader, replica } = this.#options;
@@ -46,7 +46,7 @@ export class JobCalls {
     return await leader.submit(submission);
   }
 
-  /** The youngest jobs first. `pageToken` is the `nextPageToken` of the page before. */
+  /** Lists jobs, the newest first. `pageToken` is the `nextPageToken` of the previous page. */
   async list(page: {
     readonly pageSize: number;
     readonly pageToken: string;

@@ -13,8 +13,8 @@ import type { ClusterJob } from "../state/cluster-state.ts";
 
 const FAILURES_SHOWN_MAX = 100;
 /**
- * The most characters of all reported failures together. Even a few failures of the greatest length
- * fit a message.
+ * The limit on the total length of the reported failures. It leaves room for a few failures of
+ * maximum length.
  */
 const FAILURES_CHARS_MAX = MESSAGE_BYTES_MAX / 8;
 
@@ -73,7 +73,7 @@ export function reportOf(leader: Leader, job: ClusterJob): JobReport {
   };
 }
 
-/** What a client needs to replay a task; undefined if the log has not kept it. */
+/** The data that a client needs to replay a failed task; undefined if the state has dropped it. */
 function failedJob({ standing, spec }: ClusterJob): JobReport["failed"] {
   const { bundle, inputs, params } = spec;
   // Params are never empty bytes, unless they were removed when the job ended.

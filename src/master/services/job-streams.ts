@@ -56,7 +56,7 @@ export async function* watchJob(
 }
 
 /**
- * Yields what attempts wrote to the console and, with `follow`, what they write until the job has
+ * Yields the console output of attempts so far. With `follow`, it continues until the job has
  * ended. Throws `NOT_LEADER` when the leader no longer leads.
  */
 export async function* readLogs(

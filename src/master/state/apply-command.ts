@@ -29,25 +29,30 @@ import {
 } from "./cluster-state.ts";
 import { keepResult } from "./task-result.ts";
 
-/** Ended jobs that are remembered. */
+/** How many ended jobs the state keeps. */
 const ENDED_JOBS_MAX = 1000;
 /** The most events of all ended jobs together. An event has up to some thousand characters. */
 const ENDED_EVENTS_MAX = 20_000;
 /**
- * The state also keeps the parts of a succeeded job. This many take no more memory than one event.
+ * The state also lists the output parts of a succeeded job. This many parts take about as much
+ * memory as one event, or less.
  */
 const PARTS_PER_EVENT = 20;
-/** Events of one job. Later ones are dropped, and failures are then only counted. */
+/**
+ * The limit on the events of one job. Later ones are dropped, and failures are then only counted.
+ */
 const EVENTS_MAX = 10_000;
 
-/** The journals of a job's ended steps. Those of later steps are not kept. */
+/**
+ * The size limit for the journals of a job's ended steps. A journal that does not fit is dropped.
+ */
 const JOURNALS_BYTES_MAX = 32 * 1024 * 1024;
 
-/** The possibly large fields that an ended job no longer needs. */
+/** Empty values for the fields of a `JobSpec` that may be large, and are useless after the job. */
 const SPENT = { inputs: [], params: new Uint8Array(0), environment: {} };
-/** The inputs and params that are kept of a failed job. */
+/** A failed job keeps its input paths and params if they take at most this many bytes. */
 const REPLAY_BYTES_MAX = 16 * 1024;
-/** A command that changes nothing. */
+/** An empty list of effects. */
 const NONE: readonly ClusterEffect[] = [];
 
 /** Applies one command to `state`, and returns the effects. */
@@ -77,7 +82,10 @@ export function applyCommand(state: ClusterState, command: TimedCommand): readon
   }
 }
 
-/** Applies a command of the scheduler, and notes in the journals what it does to attempts. */
+/**
+ * Applies a command of the scheduler, and adds the attempts that it starts or ends to the step's
+ * journal.
+ */
 function applyToTasks(
   state: ClusterState,
   command: Command,
@@ -222,7 +230,10 @@ function recordEvent(
   return [...effects, { type: "job-finished", job: id, run }];
 }
 
-/** What `sheaf replay` needs of a failed job, if it is small: a thousand ended jobs are kept. */
+/**
+ * Returns the fields that `sheaf replay` needs to rerun a failed job's task. Large ones are
+ * dropped, because the state keeps a thousand ended jobs.
+ */
 function replayFacts({ inputs, params }: JobSpec): Partial<JobSpec> {
   const bytes = inputs.reduce((sum, input) => sum + input.length, params.length);
   return bytes <= REPLAY_BYTES_MAX ? { inputs, params } : {};

@@ -53,7 +53,7 @@ export interface JournalWorker {
  * versions may add some at the end. All are 0 if they are unknown.
  */
 export interface Measures {
-  /** The index of the slot among those of its worker, from 1; 0 if the attempt had none. */
+  /** The number of the slot on its worker, from 1; 0 if the attempt had none. */
   readonly slotNumber: number;
   readonly elapsedMs: number;
   readonly waitMs: number;
@@ -83,7 +83,7 @@ export interface JournalAttempt {
   measures: Measures | undefined;
 }
 
-/** The measures of an attempt, for the log. `counters` are those of a reduce that has succeeded. */
+/** The measures of an attempt, for the log. `counters` is given for a successful reduce. */
 export function measuresOf(
   { slot, elapsedMs, waitMs, fetchMs, gcMs, writeMs, spills, memoryBytes }: ReportedMetrics,
   counters?: Counters["task"],

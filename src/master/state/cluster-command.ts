@@ -1,6 +1,6 @@
 /**
- * The commands of the masters' log: those of the scheduler, and those about jobs as clients know
- * them. A client's job may have several steps. Each run of a step is a job for the scheduler.
+ * The commands of the masters' log: the scheduler's commands, and commands about the jobs of
+ * clients. A client's job may have several steps. Each run of a step is a job for the scheduler.
  */
 
 import type { JobId, MemberId, WorkerName } from "../../base/ids.ts";
@@ -29,8 +29,8 @@ export type ClusterCommand =
   | SetMemberAddress;
 
 /**
- * A command with the time at which the leader proposed it, in milliseconds since 1970. Earlier
- * versions give it only to some.
+ * A command with the time at which the leader proposed it, in milliseconds since 1970. In a log
+ * from an earlier version, only some commands have a time.
  */
 export type TimedCommand = ClusterCommand & { readonly timeMs?: number };
 
@@ -44,9 +44,9 @@ export interface TaskFailed extends FailAttempt, Measured {}
 export interface Measured {
   /** What the worker has measured of the attempt: see `Measures` in attempt-journal.ts. */
   readonly measures?: readonly number[];
-  /** Of a reduce: its keys that are among the largest of the step so far. */
+  /** For a reduce: its keys with the most records, if they rank among the step's largest so far. */
   readonly keys?: readonly KeyCount[];
-  /** Of an attempt that has failed: the engine's counters until then. */
+  /** For a failed attempt: the engine's counters up to the failure. */
   readonly failedCounters?: Counters["task"];
   /** When the attempt ended. */
   readonly timeMs?: number;
@@ -73,9 +73,7 @@ export interface BeginStep {
   readonly type: "begin-step";
   readonly job: JobId;
   readonly label: StepLabel;
-  /**
-   * The hash of the plan. A plan that is made again after a change of leader must have the same.
-   */
+  /** The hash of the plan. After a change of leader, the new plan must have the same hash. */
   readonly planHash: string;
   /** The first key of each partition but the first, if the step partitions by range. */
   readonly boundaries: readonly Uint8Array[] | undefined;
@@ -93,7 +91,7 @@ export interface EndStep {
 
 /** The progress of a step when it ended. */
 export interface StepTotals extends Pick<Progress, "map" | "reduce"> {
-  /** The record that took longest under the leader that ended the step, if one was slow. */
+  /** The slowest input record that the step's last leader saw; absent if no record was slow. */
   readonly slowest?: SlowRecord;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The changes of a command that a leader must act on. A late or repeated command has no effects.
- * Followers apply the same commands and ignore the effects.
+ * The effects of a command: the changes of the state that a leader must act on. A late or repeated
+ * command has no effects. Followers apply the same commands and ignore the effects.
  */
 
 import type { JobId } from "../../base/ids.ts";
@@ -25,14 +25,14 @@ export type ClusterEffect =
   /** The client's job has ended, with all of its steps. */
   | { readonly type: "job-finished"; readonly job: JobId; readonly run: FinishedRun };
 
-/** What the history needs of a job that has just ended. The state keeps less of it. */
+/** The data of a job that has just ended, for the history. The state drops most of it. */
 export interface FinishedRun {
-  /** Its `spec` is that of an ended job. */
+  /** The large fields of its `spec` have already been emptied. */
   readonly job: ClusterJob;
   readonly inputs: readonly string[];
   readonly command: readonly string[];
-  /** With their journals. */
+  /** The ended steps, with their journals. */
   readonly steps: readonly EndedStep[];
-  /** The last step, if the log has no end of it. Nothing changes its tasks any more. */
+  /** The last step, if the log has no `end-step` for it. Nothing changes its tasks any more. */
   readonly last: { readonly step: CurrentStep; readonly tasks: JobState } | undefined;
 }

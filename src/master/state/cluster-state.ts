@@ -37,7 +37,7 @@ export interface ClusterState {
   readonly members: Map<MemberId, string>;
 }
 
-/** A client's job. Snapshots contain it by the names of its fields, so these must not change. */
+/** A client's job. Snapshots store its field names, so these must not change. */
 export interface ClusterJob {
   readonly id: JobId;
   readonly submission: string;
@@ -110,7 +110,7 @@ export function workerOf({ scheduler }: ClusterState, id: Incarnation): WorkerSt
   return scheduler.workers.live.get(workerId(id));
 }
 
-/** The incarnation that the scheduler calls a worker. */
+/** Converts the scheduler's worker id to an incarnation id. Both are the same string. */
 export function incarnationOf(worker: WorkerId): Incarnation {
   return incarnation(worker);
 }

@@ -1,11 +1,12 @@
 /**
  * Encodes commands for the log: a version byte, then MessagePack, which is compressed if it is
- * large. Each command can be decoded by itself, because the beginning of a log is cut off.
+ * large. Each command can be decoded by itself, because compaction removes the beginning of the
+ * log.
  */
 
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-// The whole package would first load a native part, which takes 45 ms. All code of a master imports
-// this part only.
+// The package's main entry loads a native addon, which takes 45 ms. So all code of a master imports
+// only this entry.
 import { Packr } from "msgpackr/pack";
 import { assert } from "../../base/assert.ts";
 import { packNamed, unpackNamed } from "../../base/packed-names.ts";
@@ -52,8 +53,8 @@ export function decodeCommand(bytes: Uint8Array): TimedCommand {
 }
 
 /**
- * Every command of this type contains these bytes, and hardly any other does. So the others need no
- * decoding.
+ * Every command of this type contains this string, and hardly any other command does. So commands
+ * without it need not be decoded.
  */
 const SETS_ADDRESS = "set-member-address" satisfies SetMemberAddress["type"];
 

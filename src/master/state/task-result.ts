@@ -100,7 +100,7 @@ export function* regionLengths(packed: PackedResult): Generator<number> {
   for (let i = 0; i < count; i++) yield numberAt(packed, start + i * width, width);
 }
 
-/** Adds up what maps have made for each partition. */
+/** Adds the records and bytes of a map's regions to the sums per partition. */
 export function addRegions(
   packed: PackedResult,
   sums: { readonly records: number[]; readonly bytes: number[] },

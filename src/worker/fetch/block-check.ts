@@ -1,7 +1,7 @@
 /**
  * Verifies a region while it arrives, in pieces of any size: it follows the blocks
  * (`shuffle/run-file/run-format.ts`) and compares each with its checksum. So every region on the
- * disk has been verified, and a damaged copy is found while it is known which worker sent it.
+ * disk has been verified, and damage can be traced to the worker that sent the region.
  */
 
 import { crc32 } from "node:zlib";

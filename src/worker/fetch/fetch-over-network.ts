@@ -1,6 +1,6 @@
 /**
- * Fetches regions from another worker into a file, and verifies them meanwhile. It does not retry:
- * the fetch queue does so if the source is busy, and otherwise the leader decides.
+ * Fetches regions from another worker into a file, and verifies them as they arrive. It does not
+ * retry. The fetch queue retries if that worker is busy; after other failures, the leader decides.
  */
 
 import { messageOf } from "../../base/error.ts";
@@ -71,7 +71,7 @@ class RegionVerifier {
   readonly complete: RunRegion[] = [];
   readonly #wanted: readonly WantedRegion[];
   readonly #path: string;
-  /** The place of the current region in the file, and its bytes so far. */
+  /** The offset of the current region in the file. */
   #offset: number;
   #receivedBytes = 0;
   #check: BlockCheck | undefined;

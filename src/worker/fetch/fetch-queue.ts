@@ -1,8 +1,8 @@
 /**
  * The queue of region fetches. One fetch brings many regions of an attempt from the same source
- * worker, because there may be ten thousand small ones. The queue bounds the number of fetches at
- * once, in all and per source worker. The attempts of this worker take turns. If a source refuses a
- * fetch or cannot be reached, the queue waits before it fetches from that source again.
+ * worker, because there may be ten thousand small ones. The queue limits the number of concurrent
+ * fetches, in total and per source worker. The attempts of this worker take turns. If a source
+ * refuses a fetch or cannot be reached, the queue waits before it fetches from that source again.
  *
  * What always holds: each `fetch` settles exactly once, with the region or with an error.
  */
@@ -23,11 +23,11 @@ import {
 export interface FetchLimits {
   readonly streamsMax: number;
   readonly streamsPerSourceMax: number;
-  /** The most regions of one fetch. */
+  /** The maximum number of regions in one fetch. */
   readonly regionsMax: number;
   /**
-   * Regions of fewer bytes than this in all come in one fetch. More are divided among the fetches
-   * that their source allows.
+   * Regions come in one fetch if their total size is below this. Otherwise they are divided among
+   * as many concurrent fetches as their source allows.
    */
   readonly bytesMin: number;
   /** One fetch takes no further region when it has this many bytes. */
@@ -101,8 +101,8 @@ export class FetchQueue {
   }
 
   /**
-   * Starts fetches after the current callback. An attempt mostly requests many regions at once, and
-   * one fetch is to bring them all.
+   * Starts fetches after the current callback. An attempt usually requests many regions in one
+   * callback, and a single fetch should bring them all.
    */
   #startSoon(): void {
     if (this.#isStarting) return;
@@ -165,9 +165,7 @@ export class FetchQueue {
     this.#startFetches();
   }
 
-  /**
-   * If one of the regions is called off, the whole fetch ends, and the others are fetched again.
-   */
+  /** If one region is cancelled, the whole fetch ends, and the other regions are fetched again. */
   async #fetchAll(batch: Batch): Promise<FetchedRegions> {
     const controller = new AbortController();
     const abort = () => controller.abort();
@@ -221,7 +219,7 @@ export class FetchQueue {
 export class FetchRequester {
   readonly into: RegionFile;
   readonly #onWanted: (requester: FetchRequester) => void;
-  /** By incarnation of the source, in the order of their turns. */
+  /** The regions by source incarnation. The sources are in the order of their turns. */
   readonly #wanted = new Map<string, PendingRegion[]>();
 
   constructor(into: RegionFile, onWanted: (requester: FetchRequester) => void) {
@@ -267,7 +265,7 @@ export class FetchRequester {
     });
   }
 
-  /** Adds a region, to be fetched in a next turn. */
+  /** Queues a region for a later fetch. */
   put(pending: PendingRegion): void {
     const { incarnation } = pending.wanted.source;
     const list = this.#wanted.get(incarnation);
@@ -277,8 +275,8 @@ export class FetchRequester {
   }
 
   /**
-   * Removes and returns the next regions to fetch together, if there are some that may be fetched
-   * now. Large regions are shared out among the fetches that their source may still have.
+   * Removes and returns the regions for the next fetch; undefined if no source can be asked now.
+   * Large regions are divided among the fetches that the limit per source still allows.
    */
   take(
     streamsLeft: (source: RegionSource) => number,

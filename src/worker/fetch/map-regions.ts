@@ -63,7 +63,7 @@ export class MapRegions {
     this.#options = options;
   }
 
-  /** Whether each map has ended, as far as it is known here. */
+  /** Whether the leader has sent a location for every map task. */
   get isLocated(): boolean {
     return this.#entries.size === this.#options.mapTasks;
   }
@@ -117,7 +117,7 @@ export class MapRegions {
 
   /**
    * Reports that a map output of this worker was damaged when the reduce read it. Returns false if
-   * the file is no map output of this worker. Then only the attempt's own copy is damaged.
+   * the file is not a map output of this worker. Then only the attempt's own copy is damaged.
    */
   reject(path: string, why: string): boolean {
     for (const entry of this.#entries.values()) {
@@ -132,7 +132,7 @@ export class MapRegions {
     return false;
   }
 
-  /** Repeats the reports of failed fetches about which the leader has not decided yet. */
+  /** Reports each failed fetch again, unless the leader has sent a location since. */
   reportAgain(): void {
     for (const { failed } of this.#entries.values()) {
       if (failed !== undefined) this.#options.report(failed);

@@ -23,13 +23,13 @@ export interface WantedRegion {
 /** At least one region. All are of the same partition, and from the same source. */
 export type WantedRegions = readonly [WantedRegion, ...WantedRegion[]];
 
-/** What a fetch of several regions has brought. */
+/** The result of a fetch of several regions. */
 export interface FetchedRegions {
-  /** The regions that have arrived, complete and verified: the first ones of those wanted. */
+  /** The regions that have arrived, complete and verified: a prefix of the wanted regions. */
   readonly regions: readonly RunRegion[];
   /**
-   * Why the region after them has not arrived. Undefined if all have, or if the source has sent
-   * only the first ones, at least one.
+   * Why the next region has not arrived. Undefined if all regions have arrived, or if the source
+   * has ended the fetch without an error after at least one region.
    */
   readonly error: unknown;
 }
@@ -41,7 +41,7 @@ export type FetchRegions = (
   signal: AbortSignal,
 ) => Promise<FetchedRegions>;
 
-/** Why a region could not be fetched; undefined if the error is another one. */
+/** Why a region could not be fetched; undefined for any other kind of error. */
 export function faultOf(thrown: unknown): FetchFault | undefined {
   if (!(thrown instanceof SheafError) || thrown.code !== "REGION_UNAVAILABLE") return undefined;
   return thrown.data.fault as FetchFault | undefined;

@@ -9,7 +9,7 @@ import { parseAddress } from "../../rpc/security/address.ts";
 import type { TlsIdentity } from "../../rpc/security/tls-identity.ts";
 import type { RegionSource } from "../../rpc/wire/region.ts";
 
-/** The number of open channels. Beyond it, the least recently used one is closed. */
+/** The maximum number of open channels. Beyond it, the least recently used one is closed. */
 const CHANNELS_MAX = 128;
 
 /** The owner must close it. */

@@ -7,8 +7,8 @@
  *     INCARNATION/JOB/finished     a record of each finished map (finished-record.ts)
  *
  * What always holds: no attempt of a former incarnation is revived. The leader only learns which
- * maps this worker need not run, and assigns them like any other. The worker then verifies the
- * output, and reports it as that of the new attempt.
+ * map outputs this worker has, and assigns these maps like any other. The worker then verifies the
+ * output, and reports it as the output of the new attempt.
  */
 
 import { lstat, readdir, readFile, rename, rm } from "node:fs/promises";
@@ -32,7 +32,10 @@ import { RecordWriter } from "./record-writer.ts";
 import { isWholeOutput } from "./verify-output.ts";
 
 const RECORDS_NAME = "finished";
-/** The most bytes of records that are taken over. A record needs a few bytes per region. */
+/**
+ * The limit on the total size of the records that are taken over. A record needs a few bytes per
+ * region.
+ */
 const RECORDS_BYTES_MAX = 64 * 1024 * 1024;
 
 export class FinishedOutputs {
@@ -60,8 +63,8 @@ export class FinishedOutputs {
   }
 
   /**
-   * Takes over the outputs of former incarnations in the folder of a process. It moves the files,
-   * and leaves what it cannot use. Returns the number of maps.
+   * Takes over the outputs of former incarnations in the folder of a process. It moves the usable
+   * files and leaves the others. Returns the number of maps.
    */
   async takeOver(processFolder: string): Promise<number> {
     const before = this.#foundCount;

@@ -45,7 +45,7 @@ export function* recordsIn(bytes: Buffer): Generator<Buffer> {
   }
 }
 
-/** Undefined if the record is not that of a map, or if this version cannot read it. */
+/** Returns undefined if the record does not describe a map, or if this version cannot read it. */
 export function decodeFinished(record: Buffer): FinishedMap | undefined {
   try {
     const { message } = fromWorkerCodec.decode(record.subarray(HEADER_BYTES));

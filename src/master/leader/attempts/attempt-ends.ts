@@ -1,5 +1,6 @@
 /**
- * Records the ends of attempts in the log: those that a worker reports, and those of lost attempts.
+ * Writes to the log how each attempt has ended: its worker has reported a success or a failure, or
+ * the leader has declared the attempt lost.
  */
 
 import { type JobId, type WorkerName, workerId } from "../../../base/ids.ts";
@@ -111,7 +112,7 @@ export class AttemptEnds {
     };
   }
 
-  /** Lets the driver keep the side files of an attempt, if it has any, and then continues. */
+  /** Has the driver store the attempt's bad records and console output, then calls `proceed`. */
   #keep(active: ActiveJob, ref: AttemptRef, files: AttemptSideFiles, proceed: () => void): void {
     if (files.bad.length === 0 && files.log === "") return proceed();
     const { phase, task, attempt } = ref;
@@ -149,7 +150,7 @@ export class AttemptEnds {
     });
   }
 
-  /** Declares an attempt lost that the leader cannot reach. Nothing counts against its task. */
+  /** Declares an unreachable attempt lost. This does not count as a failure of its task. */
   lose(ref: AttemptRef, message: string): void {
     const failure = failureInWords("lost", "CLUSTER_UNREACHABLE", message);
     this.#proposeFailure(ref, { failure, fatal: false }, undefined, () => {});

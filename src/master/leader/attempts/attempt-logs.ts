@@ -7,7 +7,7 @@ import type { JobId } from "../../../base/ids.ts";
 import type { LogPiece, LogsRequest } from "../../../rpc/wire/job-calls.ts";
 import { ownerOf } from "../../state/cluster-state.ts";
 
-/** Characters that are kept for all jobs together. */
+/** The limit on the kept output of all jobs together, in characters. */
 const CHARS_MAX = 64 * 1024 * 1024;
 
 export class AttemptLogs {

@@ -1,7 +1,7 @@
 /**
- * Tracks the maps whose outputs an earlier process of a worker has left on its disk. When such a
- * map must run, the leader assigns it to that worker, which only verifies the output and reports
- * it. In the log, this is a normal attempt.
+ * Tracks the map outputs that a worker has found on its disk after a restart. When such a map must
+ * run, the leader assigns it to that worker, which only verifies the output and reports it. In the
+ * log, this is a normal attempt.
  *
  * This state is only in the leader's memory. Workers report these maps whenever they register.
  */

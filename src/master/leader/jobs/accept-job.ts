@@ -1,5 +1,5 @@
 /**
- * Accepts a submitted job by a command in the log.
+ * Accepts a submitted job: gives it an id, and writes `accept-job` to the log.
  */
 
 import { type JobId, jobId } from "../../../base/ids.ts";

@@ -1,6 +1,6 @@
 /**
- * Which jobs have a driver: as many at once as the master has memory for. The others wait in the
- * order in which they were submitted, which the next leader keeps.
+ * Limits how many jobs have a driver (the thread that plans a job) at once, to fit the master's
+ * memory. The other jobs wait in the order of submission, also after a change of leader.
  *
  * Two kinds of jobs may have drivers beyond that number. One is a cancelled job, whose driver only
  * cleans up. The other is a job with a step that a former leader began. Its tasks hold slots until
@@ -13,12 +13,12 @@ import type { JobId } from "../../../base/ids.ts";
 /** How many drivers of cancelled jobs may run in addition to the usual number of drivers. */
 const CANCELLED_MAX = 4;
 
-/** What decides how long a job waits for its driver. */
+/** The facts about a job that may let it skip the queue. */
 export interface DriveRequest {
   readonly isCancelled: boolean;
   /**
-   * The log has a step of the job that has not ended. No leader begins more jobs than it has memory
-   * for, so these always fit.
+   * The log has a step of the job that has not ended. Such jobs always fit, because no leader
+   * begins more jobs than it has memory for.
    */
   readonly hasRunningStep: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * The drivers of this leader's jobs. What a driver plans becomes a step in the log, and the outcome
- * of the step goes back to the driver.
+ * Connects the leader with its drivers, the threads that plan jobs. Each step that a driver plans
+ * is written to the log, and the outcome of the step goes back to the driver.
  */
 
 import { messageOf, SheafError } from "../../../base/error.ts";
@@ -225,8 +225,8 @@ export class JobDrivers {
     if (state.status === "done") {
       const { label, output } = active.step.plan;
       const outcome = active.step.outcome();
-      // The last step stays in the log until its parts are published: the next leader must
-      // send the winners to its driver again.
+      // The last step stays in the log until its parts are published: the next leader must send the
+      // successful attempts to its own driver.
       if (output.kind === "part") {
         active.step.isReported = true;
         active.driver.send({ type: "step-done", outcome });
@@ -247,7 +247,7 @@ export function labelOf({ phase, task, attempt }: AttemptState): AttemptLabel {
   return { phase, task, attempt };
 }
 
-/** The worker of the attempt that failed a job. The worker may be lost since. */
+/** The worker whose attempt made the job fail. That worker may have been lost since then. */
 function blamedWorker(
   scheduler: SchedulerState,
   job: JobId,

@@ -61,8 +61,8 @@ export function proposeEvent(
 }
 
 /**
- * The event with its message cut to what clients accept. Workers have cut the messages of attempts
- * already.
+ * Cuts the event's message to the length that clients accept. Workers have cut the messages of
+ * attempts already.
  */
 export function boundedEvent(event: JobEvent): JobEvent {
   if (event.type === "warning") return { ...event, message: cut(event.message, MESSAGE_CHARS_MAX) };

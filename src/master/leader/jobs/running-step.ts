@@ -40,7 +40,7 @@ interface PhaseSums {
 /** What a running step needs besides its plan. */
 export interface RunningStepOptions {
   readonly startMs: number;
-  /** Asks the driver which record this is. `foundRecord` takes the answer. */
+  /** Asks the driver to look up an input record by its number. `foundRecord` takes the answer. */
   readonly findRecord: (record: RecordNumber) => void;
 }
 
@@ -48,11 +48,11 @@ export class RunningStep {
   readonly plan: PlannedStep;
   readonly job: JobState;
   readonly startMs: number;
-  /** Attempts whose console output or bad records the driver keeps, by `attemptKey`. */
+  /** The `attemptKey` of each attempt for which the driver stores console output or bad records. */
   readonly withSideFiles = new Set<string>();
   /** All tasks are completed, and this was reported to the driver. */
   isReported = false;
-  /** The record that has taken longest, of those that `progress` has reported. */
+  /** The slowest input record that `progress` has reported. */
   slowest: SlowRecord | undefined;
   readonly #slow: SlowRecords;
   #foundRecord: ((record: RecordOrigin | undefined) => void) | undefined;
@@ -94,7 +94,7 @@ export class RunningStep {
     return this.#writtenBy(winner, kept);
   }
 
-  /** What a reduce attempt wrote, for the driver that publishes it or gives it to the next step. */
+  /** The output of a reduce attempt. The driver publishes it, or passes it to the next step. */
   #writtenBy({ task, attempt }: AttemptState, { output }: KeptResult): Written | undefined {
     if (output.kind === "part") return { kind: "part", part: output.part };
     if (output.kind !== "step") return undefined;
@@ -123,7 +123,7 @@ export class RunningStep {
     return { runs, counters: counted, skipped: this.job.skipped };
   }
 
-  /** The progress of the step. `slots` are those that its attempts occupy. */
+  /** The progress of the step. `slots` are the slots that its attempts occupy. */
   progress(nowMs: number, slots: readonly TakenSlot[]): Progress {
     const running = slots.map(({ progress }) => progress);
     const slowRecord = this.#slowRecord(nowMs, slots);
@@ -187,7 +187,7 @@ export class RunningStep {
   }
 }
 
-/** The jobs with an attempt that has worked on its current record for a long time. */
+/** The jobs in which an attempt has spent at least `SLOW_RECORD_MS` on its current record. */
 export function jobsAtSlowRecords(
   workers: ReadonlyMap<unknown, { readonly takenSlots: Iterable<TakenSlot> }>,
   nowMs: number,
@@ -203,7 +203,7 @@ export function jobsAtSlowRecords(
 }
 
 /**
- * For each task, the attempt that has read the most. The other one repeats the same work, so its
+ * For each task, the attempt that has read the most. A second attempt repeats the same work, so its
  * progress does not count.
  */
 function furthestOf(

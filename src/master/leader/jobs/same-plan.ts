@@ -11,12 +11,13 @@ import type { PlannedStep } from "../../driver/driver-message.ts";
 import type { ClusterJob } from "../../state/cluster-state.ts";
 
 /**
- * Why the step differs from the one in the log, for the job's client. Undefined if it is the same.
+ * Returns a message for the client that says how the planned step differs from the step in the log.
+ * Returns undefined if they are the same.
  *
- * Earlier versions did not store the list of input files. Then the driver lists the files again. On
- * this machine they may have other inodes, and so the plan has another hash. Instead of the hash,
- * the input must have the same size and as many tasks as when the step began, and no file may have
- * been modified since.
+ * If an earlier version of Sheaf began the job, there is no stored list of input files, and the
+ * driver lists the files again. On this machine they may have other inodes, which changes the hash.
+ * In that case the plans count as equal if the input size and the task counts are the same, and no
+ * file was modified after the job's submission.
  */
 export function planDifference(
   { current, events, submittedMs }: Pick<ClusterJob, "current" | "events" | "submittedMs">,

@@ -1,6 +1,7 @@
 /**
- * Samples of the input, from which a step that partitions by range gets its boundaries before its
- * first map runs. They are only in the leader's memory: the next leader samples again.
+ * Has a worker sample the input of a step that partitions by range. The sample gives the partition
+ * boundaries, before the first map runs. Unfinished samples are only in the leader's memory: the
+ * next leader samples again.
  */
 
 import { attemptNumber, type JobId, taskIndex, type WorkerName } from "../../../base/ids.ts";
@@ -29,7 +30,7 @@ export class Samples {
     this.#drivers = drivers;
   }
 
-  /** Assigns each sample that no worker reads to a worker with a free slot. */
+  /** Assigns each waiting sample to a worker with a free slot. */
   assign(sessions: readonly WorkerSession[]): void {
     const nowMs = this.#context.clock.nowMs();
     for (const [id, { sample }] of this.#context.active) {
@@ -80,7 +81,7 @@ export class Samples {
     sample.skip.push({ ordinal: failure.record.ordinal, error: failure.message });
   }
 
-  /** A worker incarnation has ended, and with it the samples that it read. */
+  /** A worker incarnation has ended, so its sampling attempts are lost. */
   workerLost({ id, name }: WorkerState, how: WorkerLossKind): void {
     for (const active of this.#context.active.values()) {
       const { sample } = active;

@@ -23,7 +23,9 @@ export class FetchFailureHandler {
     this.#regions = regions;
   }
 
-  /** Decides, once for all reduces, what happens to a region that a reduce could not fetch. */
+  /**
+   * Decides whether to retry the fetch or to rerun the map. The decision applies to all reduces.
+   */
   failed({ incarnation }: WorkerSession, { producer, reason, message }: FetchFailed): void {
     const { job, phase, task, attempt } = producer;
     const { scheduler } = this.#context.state;

@@ -1,6 +1,6 @@
 /**
- * Tells workers with running reduce attempts where map outputs are, as maps complete, and which
- * ones are lost.
+ * Tells running reduce attempts where to fetch the output of each completed map, and which map
+ * outputs are lost.
  */
 
 import type { Incarnation, TaskIndex } from "../../../base/ids.ts";

@@ -13,7 +13,7 @@ import { type PackedResult, regionLengths } from "../../state/task-result.ts";
  * sums, and their bytes are not considered when reduces are placed.
  */
 const SUMS_PER_JOB_MAX = 4 * 1024 * 1024;
-/** How many workers are reported to the scheduler for a partition. It needs only a few. */
+/** The scheduler gets at most this many workers for a partition, because it needs only a few. */
 const SHARES_MAX = 10;
 
 export class RegionShares {

@@ -14,7 +14,7 @@ import type { ClusterState } from "../../state/cluster-state.ts";
 /** The reason that a refused worker gets. */
 type WorkerRefusal = Pick<Refused, "reason" | "message">;
 
-/** The refusal of a worker for which the cluster has no room. */
+/** The answer to a worker when the cluster is full. */
 export const CLUSTER_FULL: WorkerRefusal = {
   reason: "full",
   message: `It has ${grouped(WORKERS_MAX)} workers, which is the maximum.`,

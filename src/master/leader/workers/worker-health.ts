@@ -1,6 +1,7 @@
 /**
- * Turns the effects of commands into incidents. A worker with many incidents is excluded for a
- * while (`scheduler/liveness/exclusion.ts`). This data is only in the leader's memory.
+ * Counts the incidents of each worker: failed or lost attempts, lost map outputs, and its own
+ * death. A worker with many incidents is excluded for a while (`scheduler/liveness/exclusion.ts`).
+ * This data is only in the leader's memory.
  */
 
 import { durationInWords } from "../../../base/duration.ts";
@@ -50,8 +51,8 @@ export class WorkerHealth {
   }
 
   /**
-   * Counts the loss of a worker as one incident of all tasks that ran on it. Their ends are effects
-   * of the same command.
+   * Counts the loss of a worker as one incident, which lists all tasks that ran there. The tasks
+   * are found in the other effects of the same command.
    */
   #died({ id, name }: WorkerState, effects: readonly ClusterEffect[], nowMs: number): void {
     const tasks: string[] = [];

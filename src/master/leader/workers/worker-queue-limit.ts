@@ -1,7 +1,8 @@
 /**
- * How many attempts may wait at a worker beyond its slots. A task of a few milliseconds ends before
- * the leader can log the next assignment, so its slot would be idle half of the time. A worker that
- * runs only such maps therefore gets a few more in advance, and starts them itself.
+ * Decides how many attempts may queue at a worker whose slots are all busy. A task of a few
+ * milliseconds ends before the leader can log the next assignment, so its slot would be idle half
+ * of the time. A worker that runs only such maps therefore gets a few more in advance, and starts
+ * them itself.
  *
  * When all maps are completed, a short reduce may wait behind another one, and fetches its regions
  * meanwhile. While maps are left, nothing may wait behind a reduce: it could be a map whose output
@@ -24,8 +25,8 @@ import {
  */
 const SHORT_MS = 50;
 /**
- * Reduces that take longer than this on average do not queue, because the time between two of them
- * does not matter then.
+ * Reduces that take longer than this on average do not queue, because the idle time between two of
+ * them is negligible.
  */
 const SHORT_REDUCE_MS = 1000;
 /** The most reduces that wait for one slot. */
@@ -42,7 +43,7 @@ const WAIT_MS_MAX = 2 * SHORT_MS;
 /** The most attempts that may wait for one slot. The worker accepts at least as many. */
 const WAITING_PER_SLOT_MAX = 8;
 
-/** Serves one round of planning, in which durations do not change. */
+/** Valid for one round of planning, because it caches limits that depend on the task durations. */
 export class WorkerQueueLimit {
   readonly #state: Pick<SchedulerState, "active" | "workers">;
   readonly #speeds: Pick<AttemptSpeeds, "durationsMs">;

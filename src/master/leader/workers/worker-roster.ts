@@ -24,12 +24,14 @@ import type { WorkerQueueLimit } from "./worker-queue-limit.ts";
 import { WorkerSession } from "./worker-session.ts";
 
 /**
- * The least time that registered workers have to find a new leader, or a leader that was suspended.
+ * The minimum time that workers get to reconnect after a change of leader, or after the leader was
+ * suspended.
  */
 const RETURN_MS_MIN = 10_000;
 /**
  * A worker waits for its old leader during the ping timeout, and then looks for the new one. After
- * that timeout, it has at least this time to register. It tries to connect more often than that.
+ * that timeout, it has at least this time to register. Its interval between connection attempts is
+ * shorter than this.
  */
 const RETURN_MS_BEYOND_TIMEOUT = 5000;
 /** How many lost workers are remembered. */
@@ -107,7 +109,7 @@ export class WorkerRoster {
 
   /**
    * The time at which a registered worker last answered. If it has not answered this leader yet,
-   * the time at which the leader began.
+   * returns the time at which the leader began.
    */
   answeredMs(incarnation: Incarnation): number {
     const session = this.sessions.get(incarnation);
@@ -150,8 +152,8 @@ export class WorkerRoster {
     const { state } = this.#context;
     const isLive = () => workerOf(state, incarnation) !== undefined;
     let refusal = refusalOf(state, incarnation, register);
-    // Noted before the log has the worker: its former incarnation ends then, and the maps that are
-    // lost with it are planned at once.
+    // The reusable maps must be known before the registration is applied. That ends the worker's
+    // former incarnation, and the lost maps are assigned again at once.
     if (refusal === undefined) this.reusable.found(incarnation, register.finishedMaps ?? []);
     if (refusal === undefined && !isLive()) {
       const { worker: name, regionAddress: address, slots, host, rack } = register;
@@ -273,7 +275,7 @@ export class WorkerRoster {
     for (const step of new Set(steps)) if (ownerOf(step) === job) this.forget(step);
   }
 
-  /** A step has ended. Workers end what still runs of it, and remove its files. */
+  /** A step has ended. Workers kill its remaining attempts, and remove its files. */
   forget(job: JobId): void {
     for (const session of this.sessions.values()) {
       const hasOutputs = this.reusable.forget(session.incarnation, job);

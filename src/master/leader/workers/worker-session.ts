@@ -32,9 +32,7 @@ export class WorkerSession {
   readonly boundaries = new Set<JobId>();
   /** Attempts that were assigned to the worker, and that it has not reported as ended. */
   readonly #taken = new Map<string, TakenSlot>();
-  /**
-   * Attempts whose ends are in the log. `sendRecorded` has not confirmed them to the worker yet.
-   */
+  /** Ended attempts that the log has, and that `sendRecorded` has yet to confirm to the worker. */
   #recorded: AnyAttemptRef[] = [];
   readonly #queue: OutgoingQueue<FromMaster>;
   readonly #term: Term;

@@ -1,6 +1,7 @@
 /**
  * The interface through which attempts are reported to the recorder of a run. Its callers run the
- * attempts: the slots of this machine, the debugger's thread, or the workers of a cluster.
+ * attempts: the slots of this machine, the main thread with `--inline`, or the workers of a
+ * cluster.
  */
 
 import type { AttemptLabel } from "../job/context.ts";

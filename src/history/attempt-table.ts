@@ -52,8 +52,8 @@ export interface AttemptRow extends AttemptTimes {
 }
 
 /**
- * Columns that are packed only if they are not 0, each with the bit in the head that marks it as
- * present.
+ * The optional columns, which are stored only if they are not 0. Each has a bit in the row's head
+ * that marks it as present.
  */
 const OPTIONAL = {
   attempt: 1 << 5,
@@ -132,7 +132,7 @@ function packRow(writer: NumberWriter, row: AttemptRow, unitMs: number, lastTick
 
 const NAMES = Object.keys(OPTIONAL) as (keyof typeof OPTIONAL)[];
 
-/** Unpacks what `packAttempts` has packed: slot by slot, in the order of their starts. */
+/** The inverse of `packAttempts`. The rows are sorted by slot, then by start time. */
 export function unpackAttempts(packed: Uint8Array): AttemptRow[] {
   const reader = new NumberReader(packed);
   const rows: AttemptRow[] = [];

@@ -19,7 +19,7 @@ interface Group {
 }
 
 export class FailureGroups {
-  /** By code and message, in the order of their latest failures. */
+  /** The groups by error code and message. The group with the latest failure comes last. */
   readonly #groups = new Map<string, Group>();
 
   add(failure: Failure, attempt: FailedAttempt): void {

@@ -1,6 +1,6 @@
 /**
- * A finding: what made a run slow or fail, what that cost, and what to change. The rules that
- * produce findings read only a `RunRecord`, so they work in browsers, too.
+ * A finding explains why a run was slow or failed, estimates the lost time, and gives advice. The
+ * rules that produce findings read only a `RunRecord`, so they work in browsers, too.
  */
 
 /** Text, parts of which are shown as code or in bold. */

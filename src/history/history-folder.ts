@@ -9,7 +9,7 @@ import { stateFolder } from "../base/paths/state-folder.ts";
 /**
  * - `off`: nothing is kept
  * - `records`: excerpts of records, keys and console output are kept, too
- * - an absolute path: this folder is used instead of the one in the user's state folder
+ * - an absolute path: the history is kept there, and not in the user's state folder
  *
  * Any other value counts as `off`, so that a misspelt value never keeps more than the user wants.
  */

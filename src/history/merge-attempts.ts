@@ -5,7 +5,7 @@
 
 import { type AttemptRow, tookMsOf } from "./attempt-table.ts";
 
-/** The number of longest attempts that keep rows of their own. */
+/** This many of the longest attempts are never merged. */
 const LONGEST_COUNT = 100;
 
 /**

@@ -1,7 +1,7 @@
 /**
- * Decides which ended runs are removed from the history: runs that are older than 30 days and, if
- * all runs take too much space, the oldest ones. Failed runs are kept longest, because somebody may
- * still look for the cause.
+ * Decides which ended runs are removed from the history: runs that are older than 30 days, and then
+ * the oldest runs until the history is small enough. Failed runs are kept longest, because somebody
+ * may still look for the cause.
  */
 
 const DAY_MS = 24 * 60 * 60 * 1000;

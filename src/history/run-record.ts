@@ -16,7 +16,7 @@ export type { PhaseCount, RunState, RunSummary } from "../job/run-summary.ts";
 export interface RunRecord extends RunSummary {
   /** The version of Sheaf that ran it. */
   readonly sheaf: string;
-  /** Whether the run is in the history of one machine, and not in that of a cluster's masters. */
+  /** True if the run is in one machine's history, false if it is in a cluster's history. */
   readonly isLocal: boolean;
   /** The value of `--on`: the engine that ran the tasks on other machines. */
   readonly on?: "spark" | undefined;
@@ -27,7 +27,7 @@ export interface RunRecord extends RunSummary {
   readonly inputs: readonly string[];
   readonly files: number;
   readonly output: string;
-  /** `--memory`: the budget of a slot. */
+  /** `--memory`: the buffer memory of one slot. */
   readonly memoryBytes: number;
   readonly steps: readonly StepRecord[];
   /** The user counters. */
@@ -57,14 +57,14 @@ export interface StepRecord extends StepLabel {
   readonly elapsedMs: number;
   readonly maps: number;
   readonly reduces: number;
-  /** The slots of these workers are numbered in this order. `AttemptRow.slot` is such a number. */
+  /** `AttemptRow.slot` numbers the slots of all these workers consecutively, in this order. */
   readonly workers: readonly { readonly name: string; readonly slots: number }[];
   /** See `unpackAttempts`. Base64 in JSON. */
   readonly attempts: Uint8Array;
   readonly counters: Counters["task"];
-  /** The sums of the attempts that have failed, which `counters` leaves out. */
+  /** The summed counters of the failed attempts. `counters` does not include them. */
   readonly failedCounters?: Counters["task"];
-  /** What the reduce of each partition received. Empty if no map has ended. */
+  /** The reduce input of each partition. Empty if no map has ended. */
   readonly partitions: {
     readonly records: readonly number[];
     readonly bytes: readonly number[];

@@ -23,7 +23,7 @@ interface RunningAttempt extends StartedAttempt {
   readonly startMs: number;
 }
 
-/** Totals of all tasks so far, for a step whose attempts are reported without their own numbers. */
+/** Totals of all tasks so far. Used if the executor does not report counters for each attempt. */
 export interface StepSums {
   readonly counters?: Counters["task"] | undefined;
   readonly failedCounters?: Counters["task"] | undefined;
@@ -186,7 +186,7 @@ export class StepRecorder {
     this.#keys = sorted.slice(0, KEYS_MAX);
   }
 
-  /** The sums of the finished tasks, plus what the running ones have read so far. */
+  /** The counters of the finished tasks, plus the input that running tasks have read so far. */
   #countersSoFar(): Counters["task"] {
     const counters = { ...this.#counters };
     const { map, reduce } = this.#progress ?? {};

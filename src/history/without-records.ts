@@ -36,14 +36,14 @@ function stepWithoutRecords(step: StepRecord): StepRecord {
   return {
     ...step,
     keys: keys.map(({ records, partition }): HotKey => ({ records, partition })),
-    failures: failures.map((group) => ({ ...group, failure: failureWithout(group.failure) })),
+    failures: failures.map((group) => ({ ...group, failure: failureWithoutRecord(group.failure) })),
     ...(slowestRecord !== undefined && {
       slowestRecord: { ...slowestRecord, record: placeOf(slowestRecord.record) },
     }),
   };
 }
 
-function failureWithout(failure: Failure): Failure {
+function failureWithoutRecord(failure: Failure): Failure {
   const { message, record, codeFrame } = failure;
   const shown = withoutQuotes(message, record?.excerpt, codeFrame);
   return { ...failure, message: shown, record: placeOf(record), logTail: "" };
@@ -64,8 +64,8 @@ function textWithoutRecord(text: string): string {
 }
 
 /**
- * Removes the parts of the text that are also in the record, unless they are in the source code
- * too.
+ * Replaces each quote of `record` in the text with "…". A quote stays if `code`, the job's source,
+ * contains it too.
  */
 function withoutQuotes(text: string, record = "", code = ""): string {
   let shown = "";

@@ -8,15 +8,15 @@ import { extname } from "node:path";
 import { SheafError } from "../base/error.ts";
 
 /**
- * The name of webpack's own loader. In its bundles, `import.meta.url` is still the original
- * address.
+ * Defined only in a webpack bundle. There `import.meta.url` is still the URL of the original file,
+ * so it does not reveal the bundling.
  */
 declare const __webpack_require__: unknown;
 
 /**
- * Looks for the file of the slot thread, relative to this file, compiled or not.
+ * Checks that the slot thread's module exists at its usual path relative to this file.
  *
- * @throws SheafError `USAGE` when it is not there.
+ * @throws SheafError `USAGE` if it is missing.
  */
 export function refuseBundledSheaf(address: string | undefined = import.meta.url): void {
   // In a CommonJS bundle, `import.meta.url` is undefined.

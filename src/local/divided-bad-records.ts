@@ -23,19 +23,20 @@ export class DividedBadRecords {
   }
 
   /**
-   * Takes the side files of a winning attempt. Holds back its bad records if it has mapped only a
-   * share of its split. Returns the side files that can be written now.
+   * Takes the side files (bad records and console log) of a winning attempt, and returns the files
+   * that can be written now. If the attempt mapped only part of its split, its bad records are held
+   * back.
    */
   take({ phase, task }: AttemptLabel, files: AttemptSideFiles): AttemptSideFiles {
     if (phase !== "map" || files.bad.length === 0) return files;
     const { split, start, end } = this.#shares.of(task);
     if (start === 0 && end === Number.POSITIVE_INFINITY) return files;
     const earlier = this.#bySplit.get(split.index) ?? [];
-    this.#bySplit.set(split.index, asOfOneTask([...earlier, ...files.bad], split.index));
+    this.#bySplit.set(split.index, mergedAsOneTask([...earlier, ...files.bad], split.index));
     return { bad: [], log: files.log };
   }
 
-  /** Writes the records that were kept. Call it when all map tasks have succeeded. */
+  /** Writes the records that were held back. Call it when all map tasks have succeeded. */
   write({ files, label }: Pick<StepPlan, "files" | "label">): void {
     for (const [task, bad] of this.#bySplit) {
       files.keep(label, { phase: "map", task, attempt: 0 }, { bad, log: "" });
@@ -44,7 +45,7 @@ export class DividedBadRecords {
 }
 
 /** Sorts the records into input order, and drops content beyond the limit for one task. */
-function asOfOneTask(records: readonly BadRecord[], task: number): BadRecord[] {
+function mergedAsOneTask(records: readonly BadRecord[], task: number): BadRecord[] {
   let roomBytes = BAD_RECORDS_BYTES_MAX;
   return records
     .toSorted((a, b) => a.ordinal! - b.ordinal!)

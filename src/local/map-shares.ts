@@ -1,9 +1,10 @@
 /**
- * Stores which records each map task of a step processes. At first each task has a whole split. A
- * slow task can be divided: it keeps its first records, and a new task gets the rest.
+ * Stores each map task's share: the range of records that it processes. At first each task has a
+ * whole split. A slow task can be divided: it keeps its first records, and a new task gets the
+ * rest.
  *
- * What always holds: the shares of a split, in their order, are all of its records. So the output
- * is the same however often a map task was divided.
+ * What always holds: the shares of a split cover each of its records exactly once, in order. So the
+ * output is the same however often a map task was divided.
  */
 
 import { assert } from "../base/assert.ts";
@@ -29,7 +30,8 @@ export class MapShares {
   }
 
   /**
-   * Divides a task: it keeps the records before this ordinal, and a new last task gets the rest.
+   * Divides a task: it keeps the records before `ordinal`. A new task, with the next free index,
+   * gets the rest.
    */
   divide(task: number, ordinal: number): void {
     const share = this.of(task);

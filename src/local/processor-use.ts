@@ -1,6 +1,6 @@
 /**
- * Estimates how many more threads would be useful: if fewer threads run than there are processors,
- * or if the running threads mostly wait, for example for servers.
+ * Estimates how many more threads would be useful. More threads help if some processors have no
+ * thread, or if the running threads mostly wait, for example for servers.
  */
 
 import { availableParallelism, cpus } from "node:os";
@@ -9,11 +9,11 @@ import { QueuedTime } from "./queued-time.ts";
 
 /** Measurements at shorter intervals are too inaccurate. */
 const INTERVAL_MS = 80;
-/** A thread that needs a smaller share of a processor waits for something, such as a server. */
+/** A thread that needs less than this share of a processor is waiting, probably for I/O. */
 const WAITING_SHARE = 0.5;
 /**
- * Used where the system does not say how long threads have waited for a processor. If a smaller
- * share of the machine is idle, they may be waiting for one, and more threads would not help.
+ * Some systems do not report how long threads wait for a processor. There, more threads are started
+ * only if at least this share of the machine is idle.
  */
 const IDLE_SHARE = 0.25;
 
@@ -75,7 +75,7 @@ export class ProcessorUse {
     this.#hasRoom = queued !== undefined || meanIdleMs - before.idleMs > IDLE_SHARE * passedMs;
   }
 
-  /** How many of the idle slots would be useful beside the busy ones. */
+  /** Returns how many of the idle slots are worth using while `busy` slots are working. */
   usefulSlots(idle: number, busy: number): number {
     if (this.#needed < busy * WAITING_SHARE && this.#hasRoom) return idle;
     return Math.max(0, Math.min(idle, this.#machine.processors - busy));

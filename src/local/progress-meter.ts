@@ -1,6 +1,6 @@
 /**
- * Computes the progress of a step: the sum of the counters of finished attempts and the current
- * progress of the busy slots.
+ * Computes the progress of a step. It adds the current progress of the busy slots to the counters
+ * of the finished attempts.
  */
 
 import type { PhaseProgress, Progress, SlowRecord } from "../job/report.ts";
@@ -76,8 +76,8 @@ export class StepProgressMeter {
         done.spills += slot.spills;
       }
     }
-    // The records that ended the threads of attempts. The others are in the results of the attempts
-    // that skipped them.
+    // The scheduler counts the bad records that crashed a thread. Attempts report all other skipped
+    // records in their results.
     done.skippedRecords += phase.badRecords;
     const retries = phase.attempts - phase.attempted;
     return { tasks, running, completed, bytesTotal, retries, ...done };

@@ -4,7 +4,10 @@ import type { EndedAttempt } from "../history/attempt-recorder.ts";
 import type { AttemptLabel } from "../job/context.ts";
 import type { SlotAnswer } from "../slot/slot-message.ts";
 
-/** `isKilled` says that the result is not used, because a record in it belongs to another task. */
+/**
+ * `isKilled` means that the result is discarded, because the attempt mapped a record that had been
+ * given to another task.
+ */
 export function recordedEnd(
   { phase, task, attempt }: AttemptLabel,
   answer: SlotAnswer,

@@ -32,9 +32,7 @@ export interface RemoteRun extends StartedRun {
 export interface RemoteEngine {
   /** The job, if it was bundled earlier. */
   readonly bundle: JobBundle | undefined;
-  /**
-   * Resolves when the engine can run steps, with its executor and the options for planning them.
-   */
+  /** Waits until the engine can run steps. Returns its executor and the options for planning. */
   start(
     run: RemoteRun,
   ): Promise<{ readonly executor: Executor; readonly options: ResolvedOptions }>;

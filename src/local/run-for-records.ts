@@ -1,6 +1,6 @@
 /**
- * `run()` without an output. The results stay in a temporary folder, as the job's codecs encode
- * them, until the program has read them.
+ * Implements `run()` without an output. The results are encoded with the job's codecs, and stay in
+ * a temporary folder until the program has read them.
  */
 
 import { mkdtempSync, rmSync } from "node:fs";
@@ -15,7 +15,7 @@ import type { RunOptions } from "../run/options.ts";
 import type { AroundLoad, JobSource } from "../run/resolve-job.ts";
 import { run } from "./run.ts";
 
-/** The options of a run whose results a program reads as values. */
+/** The options of a run that has no output, and returns its records to the program. */
 export type RecordsOptions = Omit<RunOptions, "output" | "overwrite"> & {
   readonly output?: undefined;
 };

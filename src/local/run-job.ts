@@ -45,7 +45,7 @@ import { ThreadExecutor } from "./thread-executor.ts";
 
 const JOB_ID_BYTES = 8;
 
-/** What the command line adds to the options of `run()`. */
+/** Additional options of `run()` that only the command line sets. */
 export interface RunHooks {
   readonly aroundLoad?: AroundLoad;
   /** Called before the output is written to standard output. */
@@ -66,7 +66,7 @@ export interface RunRequest extends RunHooks {
   readonly options: RunOptions;
   /** The same options, checked and with defaults. */
   readonly resolved: ResolvedOptions;
-  /** The caller closes it too. */
+  /** `runJob` closes the pool, and so does its caller. */
   readonly pool: SlotPool;
   readonly onEvent: (event: JobEvent) => void;
   readonly startMs: number;

@@ -1,6 +1,6 @@
 /**
- * `run()` as the public index exports it. Every job imports that index, on every thread, so what
- * only a caller of `run()` needs is loaded at its first call.
+ * The public `run()`. Every job imports the package's index, on every thread. To keep that import
+ * fast, the implementation of `run()` is loaded only at the first call.
  */
 
 import type { FileUrl } from "../base/platform-types.ts";

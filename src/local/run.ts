@@ -16,12 +16,12 @@ import { refuseBundledSheaf } from "./bundled-sheaf.ts";
 import { type RunHooks, type RunRequest, runJob } from "./run-job.ts";
 import { SlotPool } from "./slot-pool.ts";
 
-/** Exported for `sheaf run`, which loads both from one file. */
+/** Re-exported so that `sheaf run` can load this class and `run` from one file. */
 export { RecordedRun } from "../history/store/recorded-run.ts";
 
 /**
- * `run-lazily.ts` has the public function, which calls this one. Parts are written in the output
- * format of the job, or as records, for `run-for-records.ts`.
+ * The public `run()` in `run-lazily.ts` calls this function. With `writes` set to "records", the
+ * parts hold encoded records for `run-for-records.ts`, and the job's output format is not used.
  */
 export async function run(
   job: JobSource,

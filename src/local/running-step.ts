@@ -241,7 +241,7 @@ export class RunningStep {
     const { job, phase, task, attempt } = command;
     const { failedTasks } = this.#options;
     if (phase === "map") this.#slowMaps.ended(task);
-    // The attempt may have begun a record at the moment when that record was given to another task.
+    // If the task was divided, the attempt may have begun a record just as it went to the new task.
     const hasExceededShare =
       answer.type === "succeeded" &&
       answer.result.kind === "map" &&
@@ -302,8 +302,8 @@ export class RunningStep {
     else if (job.status === "done" && lateCount > 0) this.#reject(lateEmitError(lateCount));
     else if (job.status === "done") {
       this.#dividedBad.write(this.#plan);
-      // Writing the runs of a repetition as parts calls no map or reduce function, so there is
-      // nothing to count.
+      // A plan with `runs` only converts sorted runs to parts. It calls no map or reduce function,
+      // so there is nothing to count.
       const counters = sumCounters(this.#plan.runs === undefined ? this.#counters : []);
       this.#resolve({ runs: this.#runs, counters, skipped: job.skipped });
     } else if (job.status === "failed") {

@@ -27,9 +27,7 @@ import { openSink, type ReduceSink } from "../task/reduce/reduce-sink.ts";
 import { runSampleAttempt } from "../task/sample-attempt.ts";
 import { runSequentially, type SequentialPlace, type Turn } from "./sequential.ts";
 
-/**
- * The longest time for which the job's code blocks the event loop, unless one call takes longer.
- */
+/** The job's code blocks the event loop for at most this long, unless one call takes longer. */
 const TURN_MS = 50;
 
 /** The options of the executor. */
@@ -171,7 +169,7 @@ export class SequentialExecutor implements Executor {
     );
   }
 
-  /** An error of the job's own sink. */
+  /** Describes an error of the job's own sink. */
   #describeShared({ cause }: SharedFailure): unknown {
     if (cause instanceof SheafError) return cause;
     const text = formatUserError(describeUserError(cause, this.#options.bundle));
@@ -179,7 +177,7 @@ export class SequentialExecutor implements Executor {
   }
 }
 
-/** Tells the recorder of the tasks, which run one after the other in one slot. */
+/** Reports the tasks to the recorder, as attempts that run one after the other in slot 0. */
 class RecordedTasks {
   readonly #recorder: AttemptRecorder | undefined;
   #current: AttemptLabel | undefined;
@@ -188,7 +186,7 @@ class RecordedTasks {
     this.#recorder = recorder;
   }
 
-  /** A task begins, so the one before has succeeded. */
+  /** Starts a task, and records the previous task as succeeded. */
   begin(phase: "map" | "reduce", task: number): void {
     this.end("succeeded");
     this.#current = { phase, task, attempt: 0 };
@@ -220,7 +218,10 @@ async function finishAll(plan: StepPlan, sinks: readonly ReduceSink[]): Promise<
   return runs;
 }
 
-/** Makes short turns, so that the event loop runs between them. Ctrl-C can end them. */
+/**
+ * Runs the job's code in short time slices (turns), so that the event loop runs between them.
+ * Ctrl-C can interrupt a turn.
+ */
 function turnTaker(): Turn {
   let endMs = 0;
   let isAsync = false;

@@ -49,15 +49,16 @@ export interface SequentialStep {
   readonly at?: (place: SequentialPlace) => void;
   /** Called before the keys of each partition are reduced. */
   readonly onPartition?: (partition: number) => void;
-  /** Divides the calls of the user's code into turns; by default all are one turn. */
+  /** Runs the user's code in time slices. By default it runs without a pause. */
   readonly turn?: Turn;
   /** Receives the output: the partition, and an encoded record. */
   readonly put: (partition: number, key: Buffer, value: Buffer) => void;
 }
 
 /**
- * A turn of the user's code. `calls` makes one call after the other. It returns false when no calls
- * are left, undefined when `isOver` returns true, and a promise when a call has to be awaited.
+ * Runs one time slice of the user's code. `calls` calls map or reduce repeatedly. It returns false
+ * when no calls are left, undefined when `isOver` returns true, and a promise when a call has to be
+ * awaited.
  */
 export type Turn = (calls: (isOver: () => boolean) => Calls) => Promise<unknown> | Calls;
 export type Calls = Promise<void> | undefined | false;
@@ -128,7 +129,7 @@ async function mapAll(step: SequentialStep, context: AttemptContext): Promise<Pa
   return partitions;
 }
 
-/** Calls map until it succeeds. Only what the last call emits and counts has an effect. */
+/** Calls map until it succeeds. Only the records and counters of the last call are kept. */
 async function callRepeatedly(
   { map, calls }: ErasedDefinition,
   { key, value }: RecordReader<unknown, unknown>,

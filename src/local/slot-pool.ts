@@ -24,7 +24,7 @@ export class SlotPool {
 
   /** Starts threads before their first task, so that they load while the job is planned. */
   prepare(count: number): void {
-    // The input may still be listed when the run has already failed.
+    // The listing of the input calls this, and may finish after the run has failed.
     if (this.#isClosed) return;
     while (this.#slots.length < Math.min(count, this.size)) this.#add();
   }
@@ -38,18 +38,18 @@ export class SlotPool {
     return this.size - this.#slots.filter((slot) => slot.busy).length;
   }
 
-  /** Runs an attempt on a free slot; there must be one. `index` is that of the slot. */
+  /** Runs an attempt on a free slot, which must exist. `index` is the slot's index. */
   run(spec: AnyTaskSpec): { slot: Slot; index: number; answer: Promise<SlotAnswer> } {
     const slot = this.#slots.find((candidate) => !candidate.busy) ?? this.#add();
     return { slot, index: this.#slots.indexOf(slot), answer: slot.run(spec) };
   }
 
-  /** The first error, on any slot, of code that no attempt was awaiting. */
+  /** The first error that the job's code threw on any slot while no attempt was running. */
   get uncaughtFailure(): Failure | undefined {
     return this.#slots.find((slot) => slot.uncaughtFailure !== undefined)?.uncaughtFailure;
   }
 
-  /** How often emit was called too late, on all slots. */
+  /** How often `emit` was called after the end of an attempt, summed over all slots. */
   get lateEmits(): number {
     return this.#slots.reduce((sum, slot) => sum + slot.lateEmits, 0);
   }

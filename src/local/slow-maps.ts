@@ -19,11 +19,11 @@ const AGE_MS_MIN = 500;
  * processing them.
  */
 const RECORD_MS_MIN = 1;
-/** The least work that is worth a new task. */
+/** A new task must get at least this much work. */
 const WORTH_MS = 50;
 /**
- * If a slot has processed its record for this long, the record is assumed to last until the slot
- * has received the request to stop after it.
+ * If a slot has spent this long on its current record, a request to stop is assumed to arrive
+ * before the next record begins.
  */
 const SETTLED_MS = 20;
 
@@ -70,7 +70,7 @@ export class SlowMaps {
     this.#running.delete(task);
   }
 
-  /** A thread has died, perhaps because its heap was full. More tasks could end more threads. */
+  /** A thread has died, perhaps because its heap was full. More tasks could crash more threads. */
   threadDied(): void {
     this.#mayDivide = false;
   }
@@ -115,7 +115,7 @@ export class SlowMaps {
     const recordMs = this.#recordMs;
     if (recordMs === undefined) return undefined;
     const { split, start, end } = this.#shares.of(task);
-    // A source may give its records in another order to another reader.
+    // A `source()` may return its records in a different order when the new task reads it.
     if (split.segments.some(({ file }) => isPiece(file))) return undefined;
     const hasBegun = ordinal >= start;
     const current = Math.max(ordinal, start);

@@ -47,7 +47,7 @@ export class TaskSpecs {
     return command.phase === "map" ? this.#map(command) : this.#reduce(command);
   }
 
-  /** The spec of a sample that skips these records. */
+  /** The spec of the attempt that samples keys for `range()`. It skips the given records. */
   sample(skip: readonly SkippedRecord[]): SampleTaskSpec {
     const { windows, partitions } = this.#sources.plan;
     return { ...this.#base("sample", 0, skip.length), kind: "sample", windows, partitions, skip };
@@ -81,7 +81,9 @@ export class TaskSpecs {
     };
   }
 
-  /** The input of a reduce task: the regions of its partition in all map outputs, or its run. */
+  /**
+   * The input of a reduce task: its region of each map output, or its sorted run in `plan.runs`.
+   */
   regionsOf(partition: number): RunRegion[] {
     const run = this.#sources.plan.runs?.[partition];
     if (run !== undefined) return [run];

@@ -28,8 +28,8 @@ export class AttemptFiles {
   }
 
   /**
-   * Writes the side files of an attempt that has not won yet, under temporary names. They are
-   * stored where another process can find them if it takes over the output.
+   * Writes the side files of an attempt that has not won yet, under temporary names. If another
+   * process takes over the output, such as a new leader, it can find them.
    */
   async preserve(step: StepLabel, attempt: AttemptLabel, files: AttemptSideFiles): Promise<void> {
     await this.#committer.preserve(this.#labelOf(step, attempt), files);

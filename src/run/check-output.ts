@@ -29,8 +29,8 @@ export interface OutputToCheck {
 }
 
 /**
- * Refuses an output that would replace data, the job's input or its code, and one that the next run
- * would read as input.
+ * Refuses an output that would replace existing data, the job's input or the job's code. Also
+ * refuses an output that the next run would read as input.
  *
  * @throws SheafError `USAGE`, `OUTPUT_EXISTS` or `CANCELLED`.
  */

@@ -19,20 +19,21 @@ export interface StepPlan {
   readonly step: PipelineStep;
   readonly params: unknown;
   readonly splits: readonly Split[];
-  /** For the sample of a range partitioner; empty where none is needed. */
+  /** The input pieces that are sampled for a range partitioner; empty for other partitioners. */
   readonly windows: readonly SampleWindow[];
   readonly partitions: number;
-  /** What the input format counts in `Position.offset`, if not bytes. */
+  /** The unit of `Position.offset` in this input format; undefined for bytes. */
   readonly offsetUnit?: "row" | "record" | undefined;
   /**
-   * The results of a repeated step that has ended early, one run for each partition. They only have
-   * to be written as parts, so there are no splits, and no reduce function is called.
+   * Set if `until` has ended a repeated last step early: its results, one sorted run for each
+   * partition. They only have to be written as parts, so there are no splits, and no reduce
+   * function is called.
    */
   readonly runs: readonly RunRegion[] | undefined;
   /**
-   * The hosts and racks that are near each split: those that `located()` names, or else those of
-   * its blocks on HDFS. Only an executor with several machines should
-   * call this, because it calls the job's own function.
+   * Returns the hosts and racks near each split, from the job's `located()` or else from the HDFS
+   * block locations. Only an executor with several machines should call this, because it calls the
+   * job's own function.
    */
   readonly places: () => InputPlaces;
   readonly inputBytes: number;
@@ -46,8 +47,8 @@ export interface StepPlan {
   /** For files that are needed on this machine; removed when the run ends. */
   readonly workDirectory: string;
   /**
-   * Where the results go. The last step writes parts of the output; any other writes runs, which
-   * the next step reads.
+   * Where the results go. The last step writes parts of the output; any other step writes sorted
+   * runs, which the next step reads.
    */
   readonly output:
     | {
@@ -60,7 +61,7 @@ export interface StepPlan {
 
 /** The results of a step. */
 export interface StepOutcome {
-  /** By partition, the runs of the step; empty for the last step. */
+  /** The step's results, one sorted run for each partition; empty for the last step. */
   readonly runs: readonly RunRegion[];
   readonly counters: Counters;
   /** Bad records skipped so far, in earlier steps too. */

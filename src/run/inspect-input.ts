@@ -11,7 +11,7 @@ import { openStored } from "../job/input/read/open-source.ts";
 
 const NO_BYTES = new Uint8Array();
 
-/** A file as its reader sees it, and its first bytes. */
+/** An input file, or the first file in an archive, and its first bytes after decompression. */
 export interface OpenedHead {
   readonly file: InputFile;
   readonly head: Buffer;
@@ -24,7 +24,7 @@ export interface OpenedHead {
 const REFUSED_MAX = 20;
 
 /**
- * What the format says about the first file that is not empty; undefined if it says nothing.
+ * Returns the format's description of the first non-empty file; undefined if it gives none.
  * `maySkip` says whether the run may skip bad records.
  */
 export async function inspectInput(
@@ -76,7 +76,7 @@ export async function openHead(file: InputFile): Promise<OpenedHead> {
   }
 }
 
-/** The first bytes of a file as it is stored. */
+/** The first bytes of a file, without decompression. */
 export async function storedHead(file: InputFile): Promise<Buffer> {
   const stored = openStored(file, 0, Math.min(HEAD_BYTES, file.sizeBytes));
   try {

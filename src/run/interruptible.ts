@@ -10,14 +10,13 @@ import { Script } from "node:vm";
 import { systemCodeOf } from "../base/error.ts";
 import { cancelled } from "./cancellation.ts";
 
-/** Where the script finds the function to call: it can access only the global object. */
+/** The script can access only the global object, so it gets its function under this key. */
 const CALL = Symbol.for("sheaf: the call that SIGINT may break off");
 const script = new Script(`globalThis[Symbol.for(${JSON.stringify(CALL.description)})]()`);
 
 /**
  * Resolves when the signal handlers have received all signals that have arrived so far. Node
- * removes the handlers while an interruptible script runs, and a signal that is still waiting for
- * them then would be lost.
+ * removes the handlers while an interruptible script runs, so a pending signal would be lost.
  */
 export async function signalsDelivered(): Promise<void> {
   // This turn of the event loop may already have passed the phase that delivers signals.

@@ -10,7 +10,7 @@ import type { JobBundle } from "../bundle/job-bundle.ts";
 import { describeUserError, formatUserError } from "../bundle/user-error.ts";
 import { interruptible, signalsDelivered } from "./interruptible.ts";
 
-/** Calls such a function, which the user knows as `name`. Throws `USER_CODE`. */
+/** Calls a function of the job. `name` is its name in error messages. Throws `USER_CODE`. */
 export function callJobFunction<T>(bundle: JobBundle, name: string, call: () => T): T {
   try {
     return call();
@@ -19,7 +19,7 @@ export function callJobFunction<T>(bundle: JobBundle, name: string, call: () => 
   }
 }
 
-/** The error to report for what such a function threw. */
+/** Converts an error from a function of the job to the error that the user sees. */
 export function jobFailure(bundle: JobBundle, name: string, thrown: unknown): unknown {
   if (thrown instanceof AssertionError) return thrown;
   const code = thrown instanceof SheafError ? thrown.code : "USER_CODE";
@@ -30,7 +30,8 @@ export function jobFailure(bundle: JobBundle, name: string, thrown: unknown): un
 
 /**
  * Like `callJobFunction`, but for a main thread, where Ctrl-C ends the call. The result is wrapped
- * in a list, because `await` would otherwise unwrap a promise, which no such function may return.
+ * in a list, so that `await` does not unwrap a returned promise. Most callers must reject a promise
+ * as a result.
  */
 export async function callInterruptibly<T>(
   bundle: JobBundle,

@@ -8,7 +8,7 @@ import { show } from "../base/show.ts";
 import { nearest } from "../base/suggest.ts";
 import type { RunOptions } from "./options.ts";
 
-/** A type of an option, as words for messages and as a check. */
+/** The type of an option: its description for messages, and its check. */
 interface Kind {
   readonly words: string;
   readonly includes: (value: unknown) => boolean;

@@ -78,10 +78,10 @@ export interface RunOptions {
   readonly memoryBytes?: number;
   /**
    * The input of one map task, in bytes, at least 1 KB. The default is 64 MB for jobs that search
-   * for a pattern or fold records into numbers; for the latter it is up to 256 MB on one machine.
-   * It is 16 to 64 MB, and at most half of `memoryBytes`, for jobs that sort their records. It is
-   * less if slots would otherwise be idle, but at least 1 MB unless `map` is async. With any size,
-   * a map task whose records take long passes some of them to idle slots.
+   * for a pattern or fold records into numbers. On one machine, jobs that fold get up to 256 MB.
+   * Jobs that sort their records get 16 to 64 MB, and at most half of `memoryBytes`. The default is
+   * smaller if slots would otherwise be idle, but at least 1 MB unless `map` is async. With any
+   * size, a map task whose records take long passes some of them to idle slots.
    */
   readonly splitBytes?: number;
   /**
@@ -145,9 +145,9 @@ export interface ResolvedOptions {
   readonly taskTimeoutMs: number;
   readonly maxAttempts: number;
   readonly cwd: string;
-  /** Whether the parts hold encoded records, instead of those of the job's output format. */
+  /** Whether the parts hold encoded records. The job's output format is then not used. */
   readonly asRecords?: boolean;
-  /** Whether a job that folds numbers may get splits of more than the usual size. */
+  /** Whether a job that aggregates numbers, as with `sum`, may get larger splits than usual. */
   readonly allowsLargeSplits?: boolean;
 }
 

@@ -2,9 +2,8 @@
  * Decides whether an output is a folder of parts or one file, from its name, the job's format and
  * the option `oneFile`.
  *
- * Formats that are tables or documents write one file where the name has an ending: `report.csv`.
- * Text, NDJSON and bytes always wrote a folder, whatever its name, and still do unless `oneFile`
- * says otherwise.
+ * Table and document formats write one file if the name has an extension: `report.csv`. Text,
+ * NDJSON and bytes write a folder, whatever its name, unless `oneFile` is set.
  */
 
 import { basename } from "node:path";
@@ -13,10 +12,10 @@ import type { OutputFormat } from "../job/output/output.ts";
 import { type JoinParts, joinFramed, readPart } from "../output/one-file/join-parts.ts";
 import { STANDARD_STREAM } from "../output/one-file/standard-output.ts";
 
-/** An ending such as `.csv` or `.json.gz`. The number at the end of `v1.2` is not an ending. */
+/** A file extension, such as `.csv` or `.json.gz`. The number at the end of `v1.2` is not one. */
 const ENDING = /[^/\\]\.[A-Za-z][A-Za-z0-9]{0,9}$/;
 
-/** Whether the name of an output looks like that of a file. */
+/** Whether the name of an output has a file extension. */
 export function hasEnding(output: string): boolean {
   return ENDING.test(output);
 }
@@ -44,7 +43,7 @@ export function joinOf(format: OutputFormat<unknown, unknown>): JoinParts {
     );
 }
 
-/** The name of one file must say whether it is compressed. */
+/** Checks the name of a single-file output. It must end with `.gz` exactly if it is compressed. */
 function checkName(output: string, { name, compression }: OutputFormat<unknown, unknown>): void {
   if (/[/\\]$/.test(output)) {
     throw usage(`Cannot write one file to ${output}, which is the name of a folder.`);

@@ -82,7 +82,10 @@ async function timesOf(
   );
 }
 
-/** Checks the source of a step at run time, for jobs that no TypeScript compiler has checked. */
+/**
+ * Checks that a step's input matches the output of the previous step. The types ensure this too,
+ * but not every job is type-checked.
+ */
 function checkSource(
   index: number,
   { name, step: source }: InputFormat<unknown, unknown>,

@@ -46,7 +46,7 @@ export async function resolveJob(
 }
 
 /**
- * Whether the loaded module provides another job than the one that `run()` was given. The two are
+ * Whether the loaded module provides a different job from the one passed to `run()`. The two are
  * never the same object, so this compares the source lines that defined them, if both are known. If
  * a program runs its own jobs, the module provides the first one.
  */

@@ -28,7 +28,7 @@ import { NO_PLACES, placesOf } from "./plan/input-places.ts";
 import { inputOfFiles, inputOfRuns, type PreviousStep } from "./plan/step-input.ts";
 import type { ReadyStep } from "./ready-steps.ts";
 
-/** Parts by default: one for each `SPLIT_BYTES_DEFAULT` of input, up to this many. */
+/** By default there is one part for each `SPLIT_BYTES_DEFAULT` of input, up to this many. */
 const PARTITIONS_DEFAULT_MAX = 32;
 
 /** Everything that a run needs to start. */
@@ -42,7 +42,7 @@ export interface ReadyRun {
   readonly options: ResolvedOptions;
   readonly executor: Executor;
   readonly committer: OutputCommitter;
-  /** Stores the runs that each step leaves for the next one. */
+  /** Stores the sorted runs that each step writes for the next step. */
   readonly stepRuns: StepRuns;
   /** For files that are needed on this machine. The caller removes it. */
   readonly workDirectory: string;
@@ -102,8 +102,8 @@ class StepRunner {
       const final = isLastStep && iteration === ready.times;
       const outcome = await this.#runOnce(label, ready, final, undefined);
       if (final || !(await this.#isEnough(ready, iteration, outcome.counters.user))) continue;
-      // The repetition ended early: the runs that the next iteration would have read become the
-      // output.
+      // `until` has ended the step early. If it is the last step, its sorted runs must still be
+      // written as parts.
       const next = { ...label, iteration: iteration + 1 };
       if (isLastStep) await this.#runOnce(next, ready, true, outcome.runs);
       return;
@@ -130,7 +130,7 @@ class StepRunner {
     );
   }
 
-  /** The format, with the places of blocks if the input is on HDFS and the job names none. */
+  /** Adds the HDFS block locations to the format, unless the job has its own `located()`. */
   async #located(format: ReadyStep["format"]): Promise<ReadyStep["format"]> {
     const { executor, files, signal } = this.#run;
     if (executor.isLocal === true || format.locate !== undefined) return format;
@@ -177,7 +177,8 @@ class StepRunner {
     // Each attempt respects the limit of user counters, but all attempts together may exceed it.
     // That error should come now, and not after the last step.
     userCountersOfRuns(this.#endedSteps);
-    // The input of this step is no longer needed. A long repetition must not accumulate such files.
+    // The input of this step is no longer needed. A step with many iterations must not accumulate
+    // such files.
     if (before !== undefined) await stepRuns.remove(before.location);
     this.#previousStep = { label, runs: outcome.runs, location };
     return outcome;

@@ -16,13 +16,13 @@ const PREFIX = "sheaf-work-";
 /** A name that `mkdtemp` makes from the prefix. */
 const NAME = /^sheaf-work-[0-9A-Za-z]{6}$/;
 /**
- * Folder names of a former version end with the id and the start time of their process, which are
- * valid only on this host.
+ * Older versions of Sheaf put the host name, the process id and the process's start time in the
+ * folder name. The id and the time are meaningful only on that host.
  */
 const FORMER_PREFIX = `${PREFIX}${hostname()}.`;
 const FORMER_END = /^([1-9]\d*)\.(\d*)\.[0-9A-Za-z]+$/;
 
-/** How often other runs may remove the parent folder between its creation and its use. */
+/** How often to try, because another run may remove the parent folder just after it was made. */
 const TRIES_MAX = 10;
 
 /** A work folder, and the folders that were made for it. */
@@ -99,7 +99,7 @@ function makeBelow(parent: string): WorkDirectory {
   }
 }
 
-/** Names of work folders, of this version and the former one. */
+/** Lists the work folders in `parent`, including those of older versions. */
 function namesIn(parent: string): string[] {
   try {
     return readdirSync(parent).filter((name) => NAME.test(name) || name.startsWith(FORMER_PREFIX));

@@ -17,7 +17,7 @@ import {
   TooManyBadRecords,
 } from "../task/record-failure.ts";
 
-/** `log` is what the attempt wrote to the console. */
+/** `log` is the attempt's console output. */
 export function failureOf(thrown: unknown, bundle: JobBundle | undefined, log = ""): Failure {
   const record = thrown instanceof RecordFailure ? thrown.origin : undefined;
   const root = rootCauseOf(thrown);

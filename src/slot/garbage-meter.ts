@@ -14,7 +14,7 @@ const SAMPLE_MS = 1000;
 /** The next sample starts when the attempt's running time has grown by this factor. */
 const PAUSE_FACTOR = 1.2;
 
-/** A period in which the meter observed collections, in times of the thread's clock. */
+/** A period in which the meter observed collections. The times come from `performance.now()`. */
 interface Sample {
   readonly startMs: number;
   /** Undefined while the sample is running. */

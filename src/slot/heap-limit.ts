@@ -2,8 +2,8 @@
  * Detects that the heap of a slot's thread exceeds its limit, so that the thread can end before
  * V8's own limit is reached. At that limit, V8 may end the whole process: a Map or an array grows
  * in one piece, and may need more memory than is left. So V8's limit is set much higher, and the
- * thread checks its own limit between two records or two values. Only V8's limit applies to memory
- * that one call of the job's code allocates without a record or a value in between.
+ * thread checks its own limit between two records or two values. If the job's code allocates too
+ * much between two such checks, only V8's limit stops it.
  */
 
 import { getHeapStatistics } from "node:v8";

@@ -1,8 +1,8 @@
 /**
  * The environment variables that a job's code sees on a cluster, both on workers and where a master
- * plans the job. They are the variables that were submitted with the job and, from the node's own
- * environment, only those that programs need to find files on this machine and to reach S3 and
- * HDFS. So the node's secrets, such as its token, cannot leak into logs and outputs.
+ * plans the job. The job gets the variables that were submitted with it. From the node's own
+ * environment it gets only the variables for finding local files and for reaching S3 and HDFS. So
+ * the node's secrets, such as its token, cannot leak into logs and outputs.
  */
 
 const NAMES = ["HOME", "LANG", "NODE_EXTRA_CA_CERTS", "PATH", "TMPDIR", "TZ"];
@@ -12,7 +12,7 @@ const HADOOP_NAMES = [
   "HADOOP_TOKEN_FILE_LOCATION",
   "HADOOP_USER_NAME",
 ];
-/** The variables by which Node finds folders on Windows, in its spelling. */
+/** Node needs these variables to find folders on Windows, and spells them this way. */
 const WINDOWS_NAMES = ["SystemRoot", "TEMP", "TMP", "USERPROFILE"];
 const PREFIXES = ["AWS_", "LC_", "SHEAF_HDFS_", "SHEAF_S3_"];
 

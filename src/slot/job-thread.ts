@@ -6,9 +6,9 @@ import { Worker, type WorkerOptions } from "node:worker_threads";
 import { useDefaultFlags } from "./v8-settings.ts";
 
 /**
- * Starts a thread that V8 ends at the heap limit, in MiB. What a job writes to the thread's
- * standard streams is dropped, so that none of it reaches the terminal. Throws if the system has no
- * room for a thread.
+ * Starts a thread that V8 ends if its heap reaches `heapLimitMiB`. The thread's stdout and stderr
+ * are discarded, so that a job cannot write to the terminal. Throws if the system cannot create
+ * another thread.
  */
 export function startJobThread(url: URL, heapLimitMiB: number, options: WorkerOptions): Worker {
   const restoreFlags = useDefaultFlags();
@@ -30,7 +30,7 @@ export function startJobThread(url: URL, heapLimitMiB: number, options: WorkerOp
   }
 }
 
-/** `--input-type` describes the text of `node -e`; a thread, which has a file, refuses the flag. */
+/** A thread must not inherit `--input-type`: Node allows it for `node -e`, but not for a file. */
 function ownExecArgv(): Pick<WorkerOptions, "execArgv"> {
   return process.execArgv.some((flag) => flag.startsWith("--input-type")) ? { execArgv: [] } : {};
 }

@@ -1,8 +1,8 @@
 /**
  * Detects timers, requests and sockets that a job's code has started and not awaited. Records that
- * they emit later would be lost without notice. Node lists what keeps a thread busy. After an
- * attempt, this waits a moment for everything that the attempt has added, and reports what still
- * runs.
+ * they emit later would be lost without notice. Node lists the active resources of a thread. After
+ * an attempt, this class waits briefly for the attempt's resources to end, and reports the ones
+ * that remain.
  */
 
 import { setImmediate, setTimeout } from "node:timers/promises";
@@ -10,20 +10,22 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 /** How long to wait. Harmless leftovers mostly end within this time. */
 const WAIT_MS_MAX = 100;
 const LOOK_INTERVAL_MS = 5;
-/** Node's name of a callback of `setImmediate`. */
+/** Node's resource type for a `setImmediate` callback. */
 const NEXT_TURN = "Immediate";
 
 /** Create one at the start of each attempt. */
 export class LeftRunning {
   readonly #before = countByKind();
 
-  /** Waits for everything that was added since the start. Returns the kinds of what still runs. */
+  /**
+   * Waits for the resources that the attempt has added. Returns the kinds that are still active.
+   */
   async settle(): Promise<string[]> {
     // Lets pending promises run. An error that they throw ends the thread.
     await setImmediate();
     let kinds = this.#added();
-    // What waits for the next turn needs no timer. Node itself is among it, when it tells the
-    // slot's `GarbageMeter` of a collection.
+    // A `setImmediate` callback ends in the next turn of the event loop, so no sleep is needed.
+    // Node itself uses such callbacks to report garbage collections to `GarbageMeter`.
     if (kinds.includes(NEXT_TURN)) {
       await setImmediate();
       kinds = this.#added();

@@ -1,7 +1,7 @@
 /**
  * Finds the lines of the job's code that call `Math.random()`, `Date.now()` and similar functions,
- * whose results differ each time. It is used only for the attempts of an audit. Calls by the engine
- * do not count.
+ * whose results differ each time. It is used only when `--audit` runs a task a second time. Calls
+ * by the engine do not count.
  */
 
 import crypto from "node:crypto";

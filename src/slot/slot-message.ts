@@ -12,7 +12,7 @@ import type { NondeterministicCall } from "./nondeterminism-watch.ts";
 
 /** The data that a thread is started with. */
 export interface SlotData {
-  /** The memory of its `ProgressCells`. */
+  /** The shared memory in which the thread reports its progress (see `ProgressCells`). */
   readonly progress: SharedArrayBuffer;
   /** How much of the heap the job's objects may fill. */
   readonly heapMiB: number;
@@ -34,10 +34,10 @@ export type SlotRequest =
     }
   | { readonly type: "run"; readonly spec: AnyTaskSpec };
 
-/** How an attempt ended, and what it took. */
+/** How an attempt ended, and the time and memory that it used. */
 export type SlotAnswer = AttemptAnswer & { readonly metrics: AttemptMetrics };
 
-/** What the thread measures. The slot adds how long the attempt took. */
+/** The metrics that the thread measures. The main thread adds the elapsed time. */
 export type MeasuredInThread = Omit<AttemptMetrics, "elapsedMs">;
 
 export type AttemptAnswer =
@@ -46,18 +46,18 @@ export type AttemptAnswer =
       readonly result: AnyTaskResult;
       /** The kinds of timers, requests or sockets that the job's code left running. */
       readonly leftRunning: readonly string[];
-      /** Only for `reportsNondeterminism`. */
+      /** Present only if the spec sets `reportsNondeterminism`. */
       readonly nondeterministicCalls?: readonly NondeterministicCall[];
     }
   | {
       readonly type: "failed";
       readonly failure: Failure;
       readonly fatal: boolean;
-      /** The engine's counters until then, as far as they are known. */
+      /** The engine's counters at the time of the failure, as far as they are known. */
       readonly counters: Counters["task"];
       /** The file that could not be read or written, if that was the cause. */
       readonly path: string | undefined;
-      /** What the job's code wrote to the console. `failure` contains only the end of it. */
+      /** The console output of the job's code. `failure` contains only the end of it. */
       readonly log: string;
     };
 

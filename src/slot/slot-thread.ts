@@ -43,7 +43,9 @@ const garbage = new GarbageMeter();
 let bundle: JobBundle | undefined;
 let loading: Promise<LoadedJob> | undefined;
 let params: RawParams = {};
-/** The answer of a failed attempt, until Node has reported the time of its garbage collections. */
+/**
+ * Holds the answer of a failed attempt while the thread waits for Node's garbage collection times.
+ */
 let unsent: SlotReport | undefined;
 
 loadRuntimeAhead();
@@ -181,7 +183,7 @@ async function runTask(spec: AnyTaskSpec): Promise<SlotReport> {
   }
 }
 
-/** Loaded here, because most runs have no audit. */
+/** Imports the module lazily, because only `--audit` needs it. */
 async function watchNondeterminism(watched: JobBundle): Promise<NondeterminismWatch> {
   const { NondeterminismWatch } = await import("./nondeterminism-watch.ts");
   return new NondeterminismWatch(watched);

@@ -26,7 +26,7 @@ const WATCH_INTERVAL_MS = 200;
 /** The details for a thread that ended without a report. Its console output is lost. */
 const NO_DETAILS: DeathDetails = { fatal: false, blamesRecord: true, log: "", measured: undefined };
 
-/** What is known of an attempt whose thread has died. */
+/** Details about an attempt whose thread has died. */
 interface DeathDetails {
   readonly fatal: boolean;
   readonly blamesRecord: boolean;
@@ -41,7 +41,7 @@ export interface SlotJob {
   readonly definitionIndex?: number | undefined;
   readonly params: RawParams;
   readonly taskTimeoutMs: number;
-  /** What the job's code sees as `process.env`; undefined for the process's own. */
+  /** The job's `process.env`. If undefined, the job sees the environment of this process. */
   readonly environment?: Readonly<Record<string, string>>;
 }
 
@@ -71,7 +71,7 @@ export class Slot {
   /** When the progress last changed. */
   #lastProgressMs = 0;
   #spec: AnyTaskSpec | undefined;
-  /** The records of the split that come before this attempt's share. */
+  /** If a split was divided among map tasks: the number of records before this task's range. */
   #recordsBefore = 0;
   #uncaughtFailure: Failure | undefined;
   #lateEmitsBefore = 0;
@@ -170,8 +170,8 @@ export class Slot {
     const { worker, progress } = startThread(this.#options);
     this.#progress = progress;
     worker.on("message", (report: SlotReport) => {
-      // A terminated thread may still send a message. It must not be taken for one of the new
-      // thread.
+      // A terminated thread may still send a message. It must not be mistaken for a message from
+      // the new thread.
       if (this.#worker !== worker) return;
       if (report.type === "died") return this.#died(worker, report.failure, report);
       const { measured, ...answer } = report;
@@ -264,7 +264,7 @@ export class Slot {
     );
   }
 
-  /** The counters that the watcher knows. */
+  /** The counters that can be derived from the thread's last reported progress. */
   #countersSoFar(): Counters["task"] {
     const { records, bytes } = this.progress();
     const isMap = this.#spec?.kind === "map";

@@ -1,7 +1,7 @@
 /**
  * Starts the threads of slots. Starting a thread takes as long as loading the whole engine, so the
- * command line starts the first threads before it needs them. The first slots that need a thread
- * with the same options get them.
+ * command line starts the first threads before it needs them. A slot takes such a thread if its
+ * options match.
  */
 
 import module from "node:module";
@@ -64,7 +64,7 @@ function start({ heapMiB, argv = [] }: SlotOptions): StartedThread {
   return { worker, progress };
 }
 
-/** Whether this process keeps compiled code, as bin/sheaf asks Node 22 and later to do. */
+/** Whether Node's compile cache is on. bin/sheaf enables it on Node 22 and later. */
 function keepsCompiledCode(): boolean {
   const { getCompileCacheDir } = module as { readonly getCompileCacheDir?: () => unknown };
   return getCompileCacheDir?.() !== undefined;

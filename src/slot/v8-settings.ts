@@ -1,6 +1,6 @@
 /**
- * All that Sheaf changes in V8: flags, which hold for the whole process, and the heap limits of its
- * threads. The measurements are from two cores.
+ * All V8 settings that Sheaf changes: flags, which apply to the whole process, and the heap limits
+ * of its threads. The figures below were measured on two cores.
  */
 
 import { totalmem } from "node:os";
@@ -46,7 +46,7 @@ export function garbageCollector(): () => void {
   return collect;
 }
 
-/** A feature of V8, by the name of its flag. V8 has it turned on. */
+/** The flag name of a V8 feature that is on by default. */
 type Feature = "allocation-site-pretenuring" | "incremental-marking";
 
 const turnedOff = new Set<Feature>();
@@ -87,7 +87,8 @@ const V8_LIMIT_FACTOR = 3;
 
 /**
  * The heap limit of a slot's thread in MiB: an equal share for each slot, because all of them must
- * fit the machine. Sheaf's own buffers lie outside the heap, so a slot takes both.
+ * fit the machine. Sheaf's own buffers lie outside the heap, so their size is subtracted from the
+ * share.
  */
 export function heapMiBFor(
   slots: number,
@@ -100,8 +101,8 @@ export function heapMiBFor(
 
 /**
  * The limit at which V8 itself ends such a thread. It is far above the limit that the thread
- * checks, because V8 may end the whole process there (see `heap-limit.ts`). It is at most what all
- * threads together may take.
+ * checks, because V8 may end the whole process there (see `heap-limit.ts`). It never exceeds the
+ * memory budget of all threads together.
  */
 export function v8LimitMiB(heapMiB: number, machineBytes = machineMemoryBytes()): number {
   const machineMiB = Math.floor((machineBytes * THREADS_SHARE) / MIB);

@@ -28,7 +28,7 @@ export function findSlowWorker({ step, maps, runMs }: StepFacts): Finding | unde
   };
 }
 
-/** The times of the maps of each worker. */
+/** Returns the durations of the successful map attempts, grouped by worker. */
 function timesByWorker(
   workers: StepFacts["step"]["workers"],
   maps: StepFacts["maps"],

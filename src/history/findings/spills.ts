@@ -9,8 +9,8 @@ import type { Finding } from "../finding.ts";
 import type { StepFacts } from "./step-facts.ts";
 
 /**
- * How fast a slot writes and merges records a second time, in bytes a second: the difference
- * between a sort that spills and the same sort with enough memory.
+ * How fast a slot writes and merges spilled records, in bytes per second. It was measured by
+ * comparing a sort that spills with the same sort with enough memory.
  */
 const REWRITE_BYTES_PER_S = 240e6;
 const MIB = 1024 * 1024;

@@ -25,7 +25,7 @@ const AGE_MS_MAX = 30 * 24 * 3600 * 1000;
 export class ReplayStore {
   readonly #folder: string;
 
-  /** `folder` is the folder that `historyPlace` returns. */
+  /** `folder` is the history folder (see `historyPlace`). */
   constructor(folder: string) {
     this.#folder = join(folder, FOLDER);
   }

@@ -1,8 +1,7 @@
 /**
- * The stored data of a run whose tasks failed, with which `sheaf replay` runs these tasks again on
- * this machine: the job's code and params, and the specs of these tasks. The input files are not
- * copied: their sizes and modification times show later whether they have changed. The job's
- * environment is never kept.
+ * The data that `sheaf replay` needs to run the failed tasks of a run again on this machine: the
+ * job's code and params, and the specs of these tasks. The input files are not copied: their sizes
+ * and modification times show later whether they have changed. The job's environment is never kept.
  */
 
 import type { RecordOrigin } from "../../job/failure.ts";
@@ -38,7 +37,7 @@ export const REPLAY_FILE_FORMAT = 1;
 export interface ReplayableTask {
   readonly label: StepLabel;
   readonly spec: MapTaskSpec | ReduceTaskSpec;
-  /** What the input format counts in `Position.offset`, if not bytes. */
+  /** The unit of `Position.offset` in this input format; undefined for bytes. */
   readonly offsetUnit: "row" | "record" | undefined;
   /** The first line of the error; undefined if the task succeeded without its bad records. */
   readonly error: string | undefined;

@@ -1,6 +1,6 @@
 /**
- * Reads what an attempt of an ended run wrote to the console. These logs are stored in the output
- * of the run, until the output is replaced.
+ * Reads the console output of an attempt after its run has ended. These logs are stored in the
+ * output of the run, until the output is replaced.
  */
 
 import { type FileHandle, open, readFile } from "node:fs/promises";
@@ -43,7 +43,7 @@ function outcomeOf({ steps }: RunRecord, name: AttemptName): AttemptOutcome | un
   )?.outcome;
 }
 
-/** Whether the folder still has the output of this run, and not that of a later one. */
+/** Whether the folder still has the output of this run, and no later run has replaced it. */
 async function isOutputOf(
   { submittedMs, endedMs = 0 }: RunRecord,
   folder: string,

@@ -19,11 +19,13 @@ const RUNS_MAX = 10_000;
  * How long a listing is cached. S3 charges for each listing, and an open page asks every second.
  */
 const LIST_FRESH_MS = 10_000;
-/** The most summaries that one call reads, the latest first. Later calls read the others. */
+/**
+ * One call of `list` reads at most this many summaries, the latest first. Later calls read more.
+ */
 const SUMMARIES_PER_LIST_MAX = 256;
 const REQUESTS_AT_ONCE = 16;
 
-/** The runs in a folder on S3, the latest first. Throws the errors of S3. */
+/** The runs in a folder on S3, the latest first. S3 errors are not caught. */
 export async function listCopied(store: S3Store, folder: S3Location): Promise<CopiedRun[]> {
   let runs: CopiedRun[] = [];
   for await (const page of store.list(folder)) {
@@ -38,7 +40,7 @@ export async function listCopied(store: S3Store, folder: S3Location): Promise<Co
 
 /**
  * Opens the runs in a folder on S3. The folder's key is empty or ends with a slash. `signal` ends
- * all requests. Throws the errors of S3 if the folder cannot be listed.
+ * all requests. Throws the S3 error if the folder cannot be listed.
  */
 export async function copiedRuns(folder: S3Location, signal: AbortSignal): Promise<RunSource> {
   const runs = new CopiedRuns(

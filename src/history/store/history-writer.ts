@@ -1,6 +1,6 @@
 /**
- * Writes the record of a run to the history of this machine: during the run a live record, which
- * other processes can read, and at the end the complete one.
+ * Writes the record of a run to the history of this machine. During the run it writes a live
+ * record, which other processes can read. At the end it writes the complete record.
  *
  * What always holds: an error in this module never changes the result of the run.
  */

@@ -23,9 +23,9 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 /** After a record larger than this is saved, the next `clean` does not wait for a day to pass. */
 const LARGE_BYTES = 4 * 1024 * 1024;
 
-/** A live run, which has not ended. Other processes can read its record. */
+/** A run that has not ended. Other processes can read its record. */
 export interface LiveRun {
-  /** Throws the errors of the system. */
+  /** File system errors are not caught. */
   save(record: RunRecord): void;
   /** Never throws. */
   remove(): void;
@@ -34,12 +34,12 @@ export interface LiveRun {
 export class RunStore {
   readonly #folder: string;
 
-  /** `folder` is the folder that `historyPlace` returns. It is created with the first record. */
+  /** `folder` is the history folder (see `historyPlace`). It is created with the first record. */
   constructor(folder: string) {
     this.#folder = join(folder, RUNS_FOLDER);
   }
 
-  /** Writes the record of a run that has ended. Throws the errors of the system. */
+  /** Writes the record of a run that has ended. File system errors are not caught. */
   save(record: RunRecord): void {
     makePrivate(this.#folder);
     const bytes = packRun(record);
@@ -47,7 +47,7 @@ export class RunStore {
     if (bytes.length > LARGE_BYTES) rmSync(join(this.#folder, CLEANED_FILE), { force: true });
   }
 
-  /** Creates the folder of a live run. Throws the errors of the system. */
+  /** Creates the folder of a live run. File system errors are not caught. */
   openLive(run: Pick<RunRecord, "id" | "submittedMs">): LiveRun {
     const folder = join(this.#folder, runName(run, "live"));
     makePrivate(folder);

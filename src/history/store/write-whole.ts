@@ -4,7 +4,7 @@ import { renameSync, rmSync, writeFileSync } from "node:fs";
 
 /**
  * Writes a file that only its owner can read. The bytes go to `draft` first, so readers of `path`
- * never see a part of them.
+ * never see a partial file.
  */
 export function writeWhole(path: string, draft: string, bytes: Uint8Array): void {
   try {

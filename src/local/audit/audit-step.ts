@@ -19,10 +19,7 @@ import type { SlotPool } from "../slot-pool.ts";
 import type { TaskSpecs } from "../task-specs.ts";
 import { firstDifference } from "./first-difference.ts";
 
-/**
- * The most tasks with different results that are reported one by one. Further ones are only
- * counted.
- */
+/** At most this many differences get a warning each. The rest are only counted. */
 const DIFFERENCES_SHOWN_MAX = 5;
 
 /** A step that is done, before its intermediate files are removed. */
@@ -36,7 +33,7 @@ export interface DoneStep {
   readonly directory: string;
 }
 
-/** What an audit has found. */
+/** The result of an audit. */
 export interface AuditResult {
   /** How many tasks ran again. */
   readonly tasks: number;
@@ -60,8 +57,8 @@ interface Repeated {
 /** `share` is the fraction of each phase's tasks that run again. At least one task does. */
 export async function auditStep(step: DoneStep, share: number): Promise<AuditResult> {
   const { plan, job, pool } = step;
-  // Such a step only writes the results of a repetition as parts, and calls none of the job's
-  // functions.
+  // Such a step only converts the sorted runs of a repeated step to parts. It calls none of the
+  // job's functions.
   if (plan.runs !== undefined) return { tasks: 0, differences: [] };
   const tasks: AuditedTask[] = [
     ...sampleOf(job.map.count, share).map((task) => ({ phase: "map" as const, task })),
@@ -101,7 +98,7 @@ function hasOwnSink({ step, params, output }: StepPlan): boolean {
   return output.kind === "part" && step.job.definition.output(params).sink !== undefined;
 }
 
-/** The warnings for what an audit has found. */
+/** Turns the result of an audit into warnings. */
 export function shownDifferences({ tasks, differences }: AuditResult): string[] {
   const shown = differences.slice(0, DIFFERENCES_SHOWN_MAX);
   if (differences.length === shown.length) return shown;
@@ -116,7 +113,7 @@ class StepAuditor {
     this.#step = step;
   }
 
-  /** Undefined if the task gives the same result again. */
+  /** Runs the task again, and describes the difference. Returns undefined if there is none. */
   async audit(task: AuditedTask): Promise<string | undefined> {
     const spec = this.#specOf(task);
     const again = await this.#repeat(spec);
@@ -196,8 +193,8 @@ class StepAuditor {
     const spec = specs.of({ phase, task: taskIndex(task), attempt });
     const own = {
       fileName: `audit-${this.#repeated++}`,
-      // The first attempt may have skipped records. By now they are counted in the job's sum, so
-      // the limit starts again.
+      // The records that the first attempt skipped already count against the job's limit. This
+      // attempt must be able to skip them again, so it gets the full limit.
       skipsLeft: job.limits.skippedMax,
       reportsNondeterminism: true,
     };

@@ -23,7 +23,8 @@ export interface RecordCodecs {
 }
 
 /**
- * Describes the difference as a part of a sentence; undefined if both runs have the same records.
+ * Describes the difference in a clause for a message. Returns undefined if both runs have the same
+ * records.
  */
 export async function firstDifference(
   first: RunRegion,
@@ -82,7 +83,7 @@ function differenceOf(
   const valueIn = (run: RunReader): string =>
     read(value, run.valueBytes, run.valueStart, run.valueEnd);
   const order = a === undefined ? 1 : b === undefined ? -1 : compareKeys(a, b);
-  // Keys come in increasing order, so the other run lacks the smaller one.
+  // Keys come in increasing order, so the smaller key is missing from the other run.
   if (order < 0) return `the key ${keyIn(a!)} had a value (${valueIn(a!)}) only the first time`;
   if (order > 0) return `the key ${keyIn(b!)} had a value (${valueIn(b!)}) only the second time`;
   const isSame =

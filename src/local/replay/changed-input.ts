@@ -1,6 +1,6 @@
 /**
- * Finds the input files of a failed task that have changed since its run, because a replay with
- * other content would mislead. Objects on S3 are checked by their readers.
+ * Checks that the input files of a failed task have not changed since the run, because a replay
+ * with other content would mislead. Objects on S3 are checked by their readers.
  */
 
 import { closeSync, openSync } from "node:fs";
@@ -19,7 +19,7 @@ const WORDS: Readonly<Record<Exclude<FileChange, "same">, string>> = {
   replaced: "was replaced by another file",
 };
 
-/** Throws `INPUT_CHANGED`, with the name of each such file. */
+/** Throws `INPUT_CHANGED`, with the names of the changed files. */
 export function refuseChangedInput({ split }: Pick<MapTaskSpec, "split">): void {
   const files = split.segments.filter(({ run }) => run === undefined).map(({ file }) => file);
   const changes = files.flatMap((file) => {

@@ -24,9 +24,9 @@ import { type CopiedRegions, copyRecord, copyRegions, regionsOf } from "./kept-r
 
 /** If more tasks fail, the earliest ones are dropped. */
 const TASKS_MAX = 100;
-/** The most bad records that are kept for one task. */
+/** At most this many bad records are kept for one task. */
 const RECORDS_MAX = 1000;
-/** The most bytes of intermediate files that are copied in a run. */
+/** At most this many bytes of intermediate files are copied in a run. */
 const CONTENT_BYTES_MAX = 16 * 1024 * 1024;
 /** The time limit for finding the failed record in large intermediate files. */
 const SEARCH_MS_MAX = 5000;
@@ -43,9 +43,9 @@ const JOB_CODES: ReadonlySet<ErrorCode> = new Set([
   "VALUE_INVALID",
 ]);
 
-/** The options with which `sheaf run` stores its failed tasks. */
+/** The options that `sheaf run` passes for storing its failed tasks. */
 export interface FailedTasksOptions {
-  /** The folder that `historyPlace` returns. */
+  /** The history folder (see `historyPlace`). */
   readonly folder: string;
   /** The names of the variables that `--env` has set. */
   readonly variables: readonly string[];
@@ -71,7 +71,7 @@ export class FailedTasks {
   readonly #tasks = new Map<string, NotedTask>();
   #roomBytes = CONTENT_BYTES_MAX;
 
-  /** `id` identifies the run, and `output` is an absolute path or the URL of a prefix. */
+  /** `id` identifies the run, and `output` is an absolute path or a URL. */
   constructor(options: FailedTasksOptions, id: string, output: string, job: KeptJob) {
     this.#options = options;
     this.#id = `r-${id}`;

@@ -1,7 +1,7 @@
 /**
  * Copies the regions of intermediate files that a failed task has read, because the run removes
- * these files. If that is too much, only the record or group that failed is copied. The replay
- * reads the copy.
+ * these files. If the regions are too large, only the record or group that failed is copied. The
+ * replay reads the copy.
  */
 
 import { closeSync, openSync, readFileSync, readSync, writeFileSync } from "node:fs";
@@ -17,7 +17,9 @@ import type { MapTaskSpec, ReduceTaskSpec } from "../../task/task-spec.ts";
 
 export type KeptSpec = MapTaskSpec | ReduceTaskSpec;
 
-/** A spec whose regions lie in `content`, one after the other. They have no path yet. */
+/**
+ * A task spec whose regions are stored in `content`, one after the other. Their paths are empty.
+ */
 export interface CopiedRegions {
   readonly spec: KeptSpec;
   readonly content: Uint8Array;
@@ -36,7 +38,7 @@ function regionOf({ file, start, end, run }: Segment): RunRegion[] {
   return [{ path: file.path, offset: start, lengthBytes: end - start, ...run }];
 }
 
-/** Copies all that a task reads; undefined if that is more than `bytesMax`. */
+/** Copies all regions that a task reads. Returns undefined if they exceed `bytesMax`. */
 export function copyRegions(spec: KeptSpec, bytesMax: number): CopiedRegions | undefined {
   const regions = regionsOf(spec);
   const bytes = regions.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0);
@@ -108,7 +110,9 @@ export async function copyRecord(
   }
 }
 
-/** Reads the runs of a split up to the record with this ordinal, and calls `visit` for it. */
+/**
+ * Reads the sorted runs of a split up to the record with this ordinal, and calls `visit` for it.
+ */
 function visitRecord(
   regions: readonly RunRegion[],
   ordinal: number,

@@ -85,8 +85,8 @@ export async function replayMapTask(
   progress.reset();
   progress.endAt(spec.share?.end ?? Number.POSITIVE_INFINITY);
   const map = watchedMap(job.map, watcher);
-  // Without `calls`, one record is mapped at a time, so each emitted record can be traced to its
-  // input.
+  // Removing `calls` turns off concurrent calls of `map`, so each emitted record can be traced to
+  // its input.
   await runMapAttempt(spec, { ...environment, job: { ...job, map, calls: undefined } });
 }
 
@@ -117,9 +117,8 @@ function anotherRecord({ file, offset }: ReplayableRecord): SheafError {
 const NOT_FOUND = { error: undefined };
 
 /**
- * Reads up to the record that `isWanted` accepts. Returns what the reader threw if that record
- * cannot be decoded, and `NOT_FOUND` if there is no such record. The reader continues after a bad
- * record.
+ * Reads up to the record that `isWanted` accepts. Returns the reader's error if that record cannot
+ * be decoded, and `NOT_FOUND` if there is no such record. Bad records before it are skipped.
  */
 async function readUpTo(
   reader: RecordReader<unknown, unknown>,

@@ -46,7 +46,7 @@ export interface Replay {
 
 /** Shows a replay to the user. */
 export interface ReplayDisplay {
-  /** Prints the record, and what is emitted for it. */
+  /** Prints the input record and the emitted records. */
   readonly print: (text: string) => void;
   readonly warn: (message: string) => void;
   /** Called if the job's code calls `process.exit`. Prints the failure, and ends the process. */

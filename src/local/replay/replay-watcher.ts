@@ -11,7 +11,7 @@ import type { ReplayableRecord, ReplayableTask } from "../../history/replay/repl
 import type { RecordOrigin } from "../../job/failure.ts";
 import { describeRecord } from "../../run/report/failure-message.ts";
 
-/** The most emitted records that are shown for one record. Further ones are only counted. */
+/** At most this many calls of `emit` are shown for one input record. The rest are counted. */
 const EMITS_SHOWN_MAX = 1000;
 const VALUE_CHARS_MAX = 2000;
 
@@ -21,7 +21,7 @@ export class ReplayWatcher {
   readonly #record: ReplayableRecord | undefined;
   readonly #print: (text: string) => void;
   #isShown = false;
-  /** What the current record has emitted, unless it is printed at once. */
+  /** A line for each `emit` of the current record. Empty if the lines are printed at once. */
   #lines: string[] = [];
   #count = 0;
   /** How often `emit` was called for all records. */
@@ -40,14 +40,14 @@ export class ReplayWatcher {
   /** Prints the input record that the function is called with. */
   begin(origin: RecordOrigin): void {
     const { spec, offsetUnit, isOneRecord } = this.#task;
-    // The copy of a single record does not contain its position.
+    // A record that was copied alone has lost its position, so the stored position is used.
     const { file, offset } = isOneRecord ? this.#record! : origin;
     const split = spec.kind === "map" ? spec.split : undefined;
     this.#print(`${describeRecord({ ...origin, file, offset }, split, offsetUnit)}\n`);
     this.#isShown = true;
   }
 
-  /** Call this before each call of the job's function. `group` has the key for a reduce. */
+  /** Call this before each call of the job's function. For a reduce, `group` has the key. */
   next(group?: { readonly key: unknown }): void {
     this.#lines = [];
     this.#count = 0;
@@ -68,7 +68,7 @@ export class ReplayWatcher {
     else this.#lines.push(line);
   }
 
-  /** Prints the record at which the function has failed, and what it had emitted. */
+  /** Prints the record at which the function has failed, and its `emit` calls until then. */
   failed(origin: RecordOrigin): void {
     if (!this.#isShown) {
       this.#print("");

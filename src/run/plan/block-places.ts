@@ -13,14 +13,16 @@ const FILES_MAX = 100_000;
 const ASKING_MS_MAX = 10_000;
 /** Each request adds a listener to a signal, and Node warns about more than ten. */
 const REQUESTS_AT_ONCE = 8;
-/** What HDFS calls the rack of every host if it knows no racks. */
+/** HDFS reports this rack for every host if no racks are configured. */
 const NO_RACK = "/default-rack";
 /**
  * Files that many jobs read may have hundreds of replicas, but a piece may name only 100 locations.
  */
 const REPLICAS_MAX = 8;
 
-/** Returns a function like that of `located()`. */
+/**
+ * Returns a function that names the hosts and racks of a piece, like the callback of `located()`.
+ */
 export async function locateBlocks(
   files: readonly InputFile[],
   signal: AbortSignal | undefined,

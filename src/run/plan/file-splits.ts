@@ -17,11 +17,11 @@ import { splitsOfPieces } from "./job-input.ts";
 const SPLIT_MEMORY_SHARE = 1 / 2;
 
 /**
- * The size of splits whose records are sorted and not folded into numbers. Sorting is faster if the
- * records fit the processor's caches: 500 MB of lines take 10 % less CPU time in splits of 16 MB
- * than of 64 MB. Splits are larger if there would be more of them than can be merged at once. They
- * are also larger if a pattern picks few records from much text: starting a task takes a
- * millisecond, in which 3 MB can be searched.
+ * The split size for jobs that sort their records and do not fold them into numbers (as `sum`
+ * does). Sorting is faster if the records fit the processor's caches: 500 MB of lines take 10 %
+ * less CPU time in splits of 16 MB than of 64 MB. Splits are larger if there would be more of them
+ * than can be merged at once. They are also larger if a pattern picks few records from much text:
+ * starting a task takes a millisecond, in which 3 MB can be searched.
  */
 const SORTED_SPLIT_BYTES_MIN = 16 * 1024 * 1024;
 
@@ -39,12 +39,12 @@ const FOLDED_SPLITS_PER_SLOT = 1;
  * delay the job for longer.
  */
 const LARGE_FOLDED_SPLIT_BYTES = 256 * 1024 * 1024;
-/** Used if the files fill one split for each slot so unevenly that more splits take less time. */
+/** Used if one split per slot would load the slots so unevenly that more splits finish sooner. */
 const UNEVEN_FOLDED_SPLITS_PER_SLOT = 2;
 /** More splits are used only if the busiest slot then reads less than this share of the bytes. */
 const BYTES_SHARE_MAX = 0.9;
 /** If each slot gets more splits than this, no slot is idle for long. */
-const TURNS_MAX = 4;
+const WAVES_MAX = 4;
 
 /** The splits of the files that a step reads, in input order. */
 export function splitsOfFiles(
@@ -64,7 +64,7 @@ export function splitsOfFiles(
   const waits = hasCalls || isAsync(step.job.definition.map);
   if (isFolded && allowsLargeSplits && !waits && splits.length > slots) {
     const larger = planFolded(files, { ...plan, usualBytes: LARGE_FOLDED_SPLIT_BYTES });
-    if (!isSooner(splits, larger, slots)) splits = larger;
+    if (!finishesSooner(splits, larger, slots)) splits = larger;
   }
   if (splits.length >= mapTasks) return splits;
   const inputBytes = files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
@@ -73,8 +73,8 @@ export function splitsOfFiles(
 
 /**
  * An async map may wait for a server, so one kilobyte of input can mean hours of work. If it is
- * called for several records at a time, few tasks are enough. Each task applies the job's limits of
- * calls for itself, so more tasks would exceed them.
+ * called for several records at a time, few tasks are enough. The job's limits on calls apply to
+ * each task separately, so more tasks would multiply them.
  */
 function leastSplitBytes({ map, calls }: ErasedDefinition): Pick<PlanOptions, "leastBytes"> {
   if (calls !== undefined) return { leastBytes: SPLIT_BYTES_DEFAULT };
@@ -94,18 +94,18 @@ function sortedSplitBytes(files: readonly InputFile[], memoryBytes: number): num
 
 function planFolded(files: readonly InputFile[], plan: PlanOptions): Split[] {
   const few = planSplits(files, { ...plan, splitsPerSlot: FOLDED_SPLITS_PER_SLOT });
-  if (plan.splitBytes !== undefined || few.length > TURNS_MAX * plan.slots) return few;
+  if (plan.splitBytes !== undefined || few.length > WAVES_MAX * plan.slots) return few;
   const more = planSplits(files, { ...plan, splitsPerSlot: UNEVEN_FOLDED_SPLITS_PER_SLOT });
-  return isSooner(more, few, plan.slots) ? more : few;
+  return finishesSooner(more, few, plan.slots) ? more : few;
 }
 
-/** Whether more splits are shared so much more evenly that they are worth their cost. */
-function isSooner(more: readonly Split[], few: readonly Split[], slots: number): boolean {
-  return longestTurns(more, slots) < longestTurns(few, slots) * BYTES_SHARE_MAX;
+/** Whether `more` balances the slots so much better than `few` that its extra splits pay off. */
+function finishesSooner(more: readonly Split[], few: readonly Split[], slots: number): boolean {
+  return busiestSlotBytes(more, slots) < busiestSlotBytes(few, slots) * BYTES_SHARE_MAX;
 }
 
 /** The bytes that the busiest slot reads if each split goes to the first free slot. */
-function longestTurns(splits: readonly Split[], slots: number): number {
+function busiestSlotBytes(splits: readonly Split[], slots: number): number {
   const read = new Array<number>(Math.min(slots, splits.length)).fill(0);
   for (const { sizeBytes } of splits) {
     let free = 0;

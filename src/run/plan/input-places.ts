@@ -12,17 +12,19 @@ import { callJobFunction } from "../job-function.ts";
 
 /** How many hosts and racks `located()` may name for one piece. */
 const NAMES_MAX = 100;
-/** The bytes that all places may take in one command of the masters' log. */
+/** The size limit for all locations together, which go into one command of the masters' log. */
 const PLACES_BYTES_MAX = 3 * 1024 * 1024;
 /** The bytes of one task in that command. */
 const TASK_BYTES = 5;
-/** The bytes of one label in that command, without its name. */
+/** The bytes of one label (a host or a rack) in that command, without its name. */
 const LABEL_BYTES = 25;
 /** A split counts as near a host if at least this share of its bytes is. */
 const NEAR_SHARE = 1 / 2;
 
 export interface InputPlaces {
-  /** By the name of a host or a rack, the splits that are near it, in increasing order. */
+  /**
+   * For each host or rack name (`label`), the indices of the nearby splits, in increasing order.
+   */
   readonly byLabel: readonly { readonly label: string; readonly tasks: readonly number[] }[];
   /**
    * The first split whose places were left out, because `PLACES_BYTES_MAX` was reached. Undefined

@@ -12,7 +12,7 @@ import { fileOfPiece } from "../../job/input/formats/source/piece.ts";
 import type { InputFile, InputFormat, Split } from "../../job/input/input.ts";
 import { callInterruptibly, jobFailure } from "../job-function.ts";
 
-/** What is needed to list the input. */
+/** The arguments of `listInput`. */
 export interface InputListing {
   readonly bundle: JobBundle;
   readonly format: InputFormat<unknown, unknown>;
@@ -23,7 +23,8 @@ export interface InputListing {
 }
 
 /**
- * Refuses a run without inputs for a job that reads files, and inputs for a source that takes none.
+ * Checks that a job that reads files has inputs, and that a `source()` that takes no files has
+ * none.
  *
  * @throws SheafError `USAGE`.
  */

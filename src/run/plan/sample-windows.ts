@@ -1,7 +1,7 @@
 /**
- * The windows of the input that a sample reads. They are spread evenly, and depend only on the
- * files and their sizes. So neither the number of slots nor the size of splits moves a key to
- * another part.
+ * Chooses the pieces of the input (windows) in which a range partitioner samples keys. They are
+ * spread evenly, and depend only on the files and their sizes. So neither the number of slots nor
+ * the size of splits moves a key to another part.
  */
 
 import { type InputFile, mayBeCut, type Split } from "../../job/input/input.ts";
@@ -9,7 +9,7 @@ import type { SampleWindow } from "../../task/task-spec.ts";
 
 const WINDOWS = 64;
 const WINDOW_BYTES = 32 * 1024;
-/** Records taken from all the runs of a step together. */
+/** How many records are sampled from the results of the previous step, in total. */
 const STEP_RECORDS = 20_000;
 
 /**
@@ -49,8 +49,8 @@ export function pieceWindows(splits: readonly Split[]): SampleWindow[] {
 }
 
 /**
- * Windows over the runs of a step. Runs are sorted, so each is read to its end, and every n-th
- * record is taken.
+ * Windows over the runs that the previous step wrote. They are sorted, so each is read to its end,
+ * and every n-th record is taken.
  */
 export function stepWindows(splits: readonly Split[], records: number): SampleWindow[] {
   const stride = Math.max(1, Math.floor(records / STEP_RECORDS));

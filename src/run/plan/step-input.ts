@@ -1,4 +1,4 @@
-/** The input of a step: the files that the run was given, or the runs of the step before. */
+/** The input of a step: the job's input files, or the sorted runs that the previous step wrote. */
 
 import { asStored, type InputFile, type Split } from "../../job/input/input.ts";
 import type { PipelineStep } from "../../job/pipeline.ts";
@@ -10,7 +10,7 @@ import type { ReadyStep } from "../ready-steps.ts";
 import { splitsOfFiles } from "./file-splits.ts";
 import { fileWindows, pieceWindows, stepWindows } from "./sample-windows.ts";
 
-/** Splits in input order, and the windows that a sample reads. */
+/** Splits in input order, and the pieces that are sampled for a range partitioner. */
 export interface StepInput {
   readonly splits: readonly Split[];
   readonly windows: readonly SampleWindow[];

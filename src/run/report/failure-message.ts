@@ -13,7 +13,7 @@ import type { RunRegion } from "../../shuffle/map-output.ts";
 import type { StepPlan } from "../executor.ts";
 import { findRecord } from "./find-record.ts";
 
-/** The end of an attempt's console output: a screen or two, so that it does not hide the error. */
+/** Only this much of the console output is shown, so that it does not hide the error. */
 const CONSOLE_CHARS_MAX = 8192;
 
 const SKIP_FILES =
@@ -102,7 +102,7 @@ export function describeFailure(failure: Failure): string {
 
 /**
  * A record and its origin as a paragraph. `split` is the split that it was read from; undefined for
- * a group. `offsetUnit` is that of the input format.
+ * a group. `offsetUnit` comes from the input format.
  */
 export function describeRecord(
   record: RecordOrigin,

@@ -1,6 +1,6 @@
 /**
- * Finds the record or group at which a task failed, if only its ordinal in the task is known. That
- * is so if the thread that processed it has ended or does not respond. The input of the task is
+ * Finds the record or group at which a task failed, if only its ordinal in the task is known. This
+ * happens if the thread that processed it has ended or does not respond. The input of the task is
  * read again up to that record, without calling map or reduce. Sorted runs that have to be
  * downloaded for this are stored in the work folder of the job, and are removed with it.
  */
@@ -20,7 +20,7 @@ import { visitGroup } from "./visit-group.ts";
 
 /** The file name of a sorted run that is downloaded to find a record. */
 const FILE_NAME = "located";
-/** Records between two turns of the event loop, so that this thread can react to Ctrl-C. */
+/** The loop yields to the event loop after this many records, so the thread can react to Ctrl-C. */
 const TURN_RECORDS = 1000;
 
 /** The ordinal of a record in its task. */
@@ -42,7 +42,7 @@ export async function findRecord(
   const { definition } = step.job;
   if (phase === "map") {
     const format = definition.input(params);
-    // Only the job's own code can read a piece of a source, and it belongs in a slot.
+    // Reading a `source()` calls the job's own code, which must run in a slot.
     if (format.pieces !== undefined) return undefined;
     return await locateRecord(format, splits[task]!, ordinal, workDirectory, skippedMax > 0);
   }

@@ -1,8 +1,8 @@
 /**
- * Measures the time and memory that an attempt uses in the lower layers. These layers add to the
- * numbers, and the slot reads them at the end of the attempt. A thread runs one attempt at a time,
- * so there is one set of numbers for each thread. They are updated for each block, not for each
- * record.
+ * Measures an attempt's I/O time and buffer memory. The code that reads, writes and buffers updates
+ * the numbers, and the thread reports them at the end of the attempt. A thread runs one attempt at
+ * a time, so there is one set of numbers for each thread. They are updated for each block, not for
+ * each record.
  */
 
 export class AttemptUse {

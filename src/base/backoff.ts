@@ -1,6 +1,6 @@
 /**
  * Retries calls that may succeed later: a limited number of tries, with exponential backoff and
- * random jitter, so that a thousand slots do not retry at the same moment.
+ * random jitter, so that a thousand tasks do not retry at the same moment.
  *
  * What always holds: randomness and time are passed in, so that a test can control them.
  */

@@ -11,7 +11,7 @@ const PROTOTYPE = Object.create(null, {
   hasOwnProperty: { value: OBJECT.hasOwnProperty },
   isPrototypeOf: { value: OBJECT.isPrototypeOf },
   propertyIsEnumerable: { value: OBJECT.propertyIsEnumerable },
-  // What `toString` and `valueOf` make of a plain object.
+  // Converts to the same string as a plain object.
   [Symbol.toPrimitive]: { value: () => "[object Object]" },
   // `console.log` shows a plain object, without the name of this prototype.
   [Symbol.for("nodejs.util.inspect.custom")]: {
@@ -22,8 +22,8 @@ const PROTOTYPE = Object.create(null, {
 }) as object;
 
 /**
- * Copies the fields to an object in which every other name is undefined, except the three methods
- * of `PROTOTYPE`. If a name may be one of these, use `Object.hasOwn` to look for it.
+ * Copies the fields to an object that inherits no names except the three methods of `PROTOTYPE`. If
+ * a field may have one of these three names, test for it with `Object.hasOwn`.
  */
 export function byName<T>(fields: Readonly<Record<string, T>>): Readonly<Record<string, T>> {
   // `Object.assign` would refuse a field called `hasOwnProperty`.

@@ -78,8 +78,8 @@ export class ByteView {
 }
 
 /**
- * Outside the class, because esbuild renames a class that refers to itself, and users see its name
- * in messages.
+ * This is outside the class, because esbuild renames a class that refers to itself, and users see
+ * the class name in messages.
  */
 function viewOf(bytes: NodeBuffer, start?: number, end?: number): ByteView {
   return new ByteView(bytes, start, end);

@@ -1,7 +1,7 @@
 /**
  * Caches `DataView`s of buffers. A `DataView` reads four bytes at once, but creating one costs as
  * much as thirty reads. The cache has the last two buffers, because callers often alternate between
- * two, such as the input block and a writer.
+ * two, such as the input block and a writer's buffer.
  */
 
 export class ByteViews {

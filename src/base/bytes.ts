@@ -1,6 +1,6 @@
 /**
- * Bytes on the data path: a writer that grows, a reader with an end, and the comparison of encoded
- * keys.
+ * Tools for the bytes of records: a writer whose buffer grows, a cursor for reading, and the
+ * comparison of encoded keys.
  */
 
 import { ByteCopier } from "./copy-bytes.ts";
@@ -83,7 +83,7 @@ export class ByteWriter {
   }
 }
 
-/** A cursor over bytes[position, end). It does not check the end: its users, the codecs, do. */
+/** A cursor over bytes[position, end). The codecs that use it must check `end` themselves. */
 export class ByteReader {
   bytes: NodeBuffer;
   position: number;

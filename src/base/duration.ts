@@ -1,5 +1,5 @@
 /**
- * Durations in words, as flags take them (`500ms`, `30s`, `5m`, `1h`) and displays show them.
+ * Parses durations in flags (`500ms`, `30s`, `5m`, `1h`), and formats durations for people.
  */
 
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };

@@ -14,7 +14,7 @@ export type Partition = Branded<number, "Partition">;
 export type TaskIndex = Branded<number, "TaskIndex">;
 /** The number of an attempt within its task, from 0. */
 export type AttemptNumber = Branded<number, "AttemptNumber">;
-/** What runs attempts: this process, or one incarnation of a worker on another machine. */
+/** The worker that runs an attempt: this process, or one incarnation of a remote worker. */
 export type WorkerId = Branded<string, "WorkerId">;
 /** The name of a worker, which stays the same after a restart. */
 export type WorkerName = Branded<string, "WorkerName">;

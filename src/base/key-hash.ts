@@ -1,7 +1,7 @@
 /**
- * Fast hashes of keys for tables in memory. They decide no partitions (`hash.ts` does), so they may
- * change. A short key is hashed as two 32-bit words, which a slot of the table can hold. A longer
- * key is hashed four bytes at a time.
+ * Fast hashes of keys for tables in memory. Partitioning does not use them (see `hash.ts`), so they
+ * may change. A short key is hashed as two 32-bit words, which a slot of the table can hold. A
+ * longer key is hashed four bytes at a time.
  */
 
 /** Keys up to this length fit into two words. */

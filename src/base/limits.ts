@@ -27,7 +27,7 @@ export const INPUT_BLOCK_BYTES = 1 * MIB;
 export const READ_PIECE_BYTES = 4 * MIB;
 /** The maximum number of such pieces in one slot. */
 export const READ_PIECES_MAX = 4;
-/** The total size of a split's small objects that are fetched before they are needed. */
+/** A split's small remote objects are prefetched up to this total size. */
 export const READ_AHEAD_BYTES = 8 * MIB;
 /** The maximum number of such objects. */
 export const READ_AHEAD_OBJECTS_MAX = 16;
@@ -35,15 +35,15 @@ export const READ_AHEAD_OBJECTS_MAX = 16;
 export const UPLOAD_PIECE_BYTES = 8 * MIB;
 /** The maximum number of parts of one object on S3. */
 export const UPLOAD_PIECES_MAX = 10_000;
-/** A manifest: some 200 bytes for each part. */
+/** The manifest of an output, which takes about 200 bytes for each part file. */
 export const MANIFEST_BYTES_MAX = 64 * MIB;
-/** The stored list of a job's input, which takes some 30 bytes for each file. */
+/** The stored list of a job's input files, which takes about 30 bytes for each file. */
 export const KEPT_INPUT_BYTES_MAX = 500 * MIB;
 /** A block of a run, with its own checksum; a larger record is in a separate block. */
 export const RUN_BLOCK_BYTES = 64 * KIB;
 /** Runs that are merged at once; more runs need several passes. */
 export const MERGE_FAN_IN_MAX = 64;
-/** Runs that are merged at once if the memory has room for a block of each. */
+/** Runs that are merged at once if the memory can hold one block of every run. */
 export const MERGE_RUNS_MAX = 1024;
 
 /** Memory of one slot (`--memory`). */
@@ -65,7 +65,7 @@ export const INPUT_FILES_MAX = 10_000_000;
 export const SPLITS_MAX = 1_000_000;
 /** The name of a host or a rack that `located` returns. */
 export const PLACE_NAME_CHARS_MAX = 1024;
-/** A piece of a `source()`, as JSON. It must fit a path in a message between machines. */
+/** A piece of a `source()`, as JSON. Messages between machines carry it in the field for a path. */
 export const PIECE_CHARS_MAX = 8000;
 /** Reduce tasks of a job (`-R`). */
 export const PARTITIONS_MAX = 100_000;
@@ -75,14 +75,14 @@ export const SLOTS_MAX = 1024;
 export const WORKERS_MAX = 10_000;
 /** Attempts of one task before its job fails. */
 export const ATTEMPTS_MAX_DEFAULT = 4;
-/** What `--max-attempts` accepts. */
+/** The most that `--max-attempts` accepts. */
 export const ATTEMPTS_MAX_LIMIT = 100;
 /**
  * How often a task's attempts may be lost on a cluster before the job fails. The task itself may be
- * the reason: it may kill its workers, or need more than their disks have.
+ * the reason: it may kill its workers, or need more disk space than they have.
  */
 export const LOSSES_MAX = 16;
-/** Records that a sample of the input skips because they ended its thread. */
+/** How many records the sampling of the input may skip because they killed the sampling thread. */
 export const SAMPLE_SKIPS_MAX = 10;
 /** An attempt that processes no record for this time is ended (`--task-timeout`). */
 export const TASK_TIMEOUT_MS_DEFAULT = 600_000;

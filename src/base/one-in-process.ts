@@ -4,8 +4,8 @@
  */
 
 /**
- * The object with this name. The first copy of Sheaf that needs it creates it. Later versions of
- * Sheaf must not change its shape, because copies of different versions may share it.
+ * Returns the shared object with this name. The first copy of Sheaf that needs it creates it. Later
+ * versions of Sheaf must not change its shape, because copies of different versions may share it.
  */
 export function oneInProcess<T extends object>(name: string, make: () => T): T {
   const shared = globalThis as unknown as Record<symbol, T | undefined>;

@@ -1,6 +1,6 @@
 /**
- * Sizes in words, as flags take them and messages show them. A unit is a power of 1024, as in
- * `sort -S` and Hadoop: `64MB`, `64M` and `64MiB` are all 67,108,864 bytes.
+ * Parses sizes in flags, and formats sizes for messages. A unit is a power of 1024, as in `sort -S`
+ * and Hadoop: `64MB`, `64M` and `64MiB` are all 67,108,864 bytes.
  */
 
 import { grouped } from "./numbers.ts";
@@ -29,7 +29,7 @@ export function parseSizeBytes(words: string): number | undefined {
 export function sizeInWords(bytes: number): string {
   let amount = bytes;
   let unit = 0;
-  // Not at 1024, so that 1023.9 KB is shown as 1 MB and never as 1024 KB.
+  // The bound is below 1024, so that 1023.9 KB is shown as 1 MB and never as 1024 KB.
   while (amount >= 1023.5 && unit < UNITS.length - 1) {
     amount /= 1024;
     unit++;

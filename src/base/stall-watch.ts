@@ -58,8 +58,8 @@ export class StallWatch {
 }
 
 /**
- * Runs a request with a `StallWatch`. If the watch aborts it, this throws the reason, not the abort
- * error.
+ * Runs a request with a `StallWatch`. If the watch aborts it, this throws the abort reason instead
+ * of the request's own error.
  */
 export async function watched<T>(
   timeoutMs: number,

@@ -14,9 +14,7 @@ import { displayPath } from "./job-name.ts";
 import type { SourceLocation } from "./source-map.ts";
 import { COMPUTED_PATHS } from "./user-error.ts";
 
-/**
- * The number of errors that are shown. After a syntax error, further ones are usually consequences.
- */
+/** Only the first errors are shown, because a syntax error usually causes more errors. */
 const ERRORS_SHOWN_MAX = 3;
 const NOTES_SHOWN_MAX = 3;
 const UNRESOLVED = /^Could not resolve "(.+)"$/;
@@ -32,9 +30,9 @@ export function isBuildFailure(error: unknown): error is Error & { errors: Messa
 }
 
 /**
- * The names of missing packages that other packages `require`, if these are the only errors; else
- * empty. Such a `require` may never run: a query library, for example, can load a driver for every
- * database.
+ * If every error is a package's `require` of a missing package, returns the missing names;
+ * otherwise returns an empty list. Such a `require` may never run: a query library, for example,
+ * can load a driver for every database.
  */
 export function optionalPackages(errors: readonly Message[]): string[] {
   const names = errors.flatMap(({ text, location }) => {
@@ -122,8 +120,7 @@ export function isTypeofRequire({ id, location }: Message): boolean {
 }
 
 /**
- * Whether a warning is about an import that Sheaf added for decorator metadata, and that names only
- * a type.
+ * Whether a warning is about a type-only name in an import that Sheaf added for decorator metadata.
  */
 export function isAboutMetadata({ location }: Message): boolean {
   return location !== null && /\b__sheaf_types_\d+\["?$/.test(textBefore(location));
@@ -135,9 +132,10 @@ export function isAboutRequire({ id }: Message): boolean {
 }
 
 /**
- * The warnings that are errors for a job that will run on other machines: the job's own files load
- * modules that only this machine has. The same calls in packages stay warnings, because such calls
- * are often for plug-ins that are never used. If such a call runs and finds nothing, it throws.
+ * Returns the warnings about `import()` or `require()` of a computed path in the job's own files.
+ * They are errors if the job will run on other machines, because only this machine has the modules.
+ * The same calls in packages stay warnings, because they often load plug-ins that are never used.
+ * If such a call runs and finds nothing, it throws.
  */
 export function machineOnlyImports(warnings: readonly Message[]): Message[] {
   return warnings.flatMap((warning) => {

@@ -55,8 +55,8 @@ export interface BundleOptions {
 /**
  * Bundles the job file at `entryPath`, relative to `cwd`, without running it.
  *
- * @throws SheafError `JOB_INVALID` when there is no such file, when it or what it imports does not
- *   compile, or when an import cannot be found or sent; the message shows the line.
+ * @throws SheafError `JOB_INVALID` when there is no such file, when the file or one of its imports
+ *   does not compile, or when an import cannot be found or sent; the message shows the line.
  */
 export async function bundleJob(
   entryPath: string,
@@ -102,7 +102,7 @@ interface BuildOutput {
   readonly metafile: Metafile;
   readonly warnings: readonly Message[];
   /**
-   * Creates the plugin that compiles each file by its own tsconfig. Undefined if no file needs
+   * Creates the plugin that compiles each file with its own tsconfig. Undefined if no file needs
    * that.
    */
   readonly ownTsconfig: TsconfigPluginMaker | undefined;
@@ -134,15 +134,15 @@ async function build(
     format: "esm",
     platform: "node",
     target: "node20",
-    // esbuild assumes that Node lacks these, and would replace a regular expression literal by
-    // `new RegExp(...)`, which would be compiled for every record.
+    // esbuild assumes that Node lacks these features, and would replace a regular expression
+    // literal by `new RegExp(...)`, which would be compiled for every record.
     supported: Object.fromEntries(REGEXP_FEATURES.map((name) => [`regexp-${name}`, true])),
     sourcemap: "external",
     sourcesContent: true,
     metafile: true,
     legalComments: "none",
     charset: "utf8",
-    // Without keepNames, because it wraps every closure in a call: a closure that is created for
+    // keepNames is off, because it wraps every closure in a call: a closure that is created for
     // each record would cost 230 ns instead of 9.
     keepNames: false,
     define: ADDRESS_DEFINES,
@@ -168,8 +168,8 @@ async function build(
 }
 
 /**
- * Runs esbuild, and a second time if the result shows that files must be compiled by their own
- * tsconfig.
+ * Runs esbuild. If the result shows that some files need the tsconfig plugin, runs it again with
+ * that plugin.
  */
 async function withOwnTsconfig(
   options: BuildOptions,
@@ -202,8 +202,8 @@ const REGEXP_FEATURES = [
 ];
 
 /**
- * Runs esbuild. It is loaded only here, because the threads of slots never need it. It is loaded
- * with `require`, which takes 6 to 13 ms, where `import()` takes 31 to 67 ms (Node 20).
+ * Runs esbuild. It is loaded only here, because the threads that run tasks never need it. It is
+ * loaded with `require`, which takes 6 to 13 ms, where `import()` takes 31 to 67 ms (Node 20).
  */
 async function runEsbuild(
   options: BuildOptions,

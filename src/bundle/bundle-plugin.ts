@@ -1,7 +1,7 @@
 /**
- * The plugins of esbuild for bundling a job: imports of `sheaf` refer to the running Sheaf, files
- * keep their own address (`import.meta.url`, `__dirname`, ...), and native addons are replaced,
- * because they cannot be sent to other machines.
+ * The esbuild plugins for bundling a job. They make imports of `sheaf` refer to the running Sheaf.
+ * They let each file keep its own *address* (`import.meta.url`, `__dirname`, ...). And they replace
+ * native addons, because addons cannot be sent to other machines.
  */
 
 import { readFile } from "node:fs/promises";
@@ -12,8 +12,8 @@ import type { Loader, Plugin, PluginBuild } from "esbuild";
 import { RUNTIME_TOKENS } from "./job-bundle.ts";
 
 /**
- * The names that replace the address of a module in its code. `addressPlugin` defines them for each
- * file.
+ * For esbuild's `define`: replaces `import.meta.url` and the like by variables. `addressPlugin`
+ * defines these variables for each file.
  */
 export const ADDRESS_DEFINES: Readonly<Record<string, string>> = {
   "import.meta.url": "__sheaf_url",
@@ -46,16 +46,17 @@ export function withoutAddressImport(source: string): string {
 }
 
 /**
- * Replaces imports of `sheaf` and `sheaf/testing` by tokens. It also checks that Node has the
- * built-in modules that are imported, which would otherwise fail only when a thread loads the job.
+ * Replaces the import paths `sheaf` and `sheaf/testing` by placeholders (`RUNTIME_TOKENS`). It also
+ * checks that Node has each imported built-in module; otherwise such an import would fail only when
+ * a thread loads the job.
  */
 export const runtimePlugin: Plugin = {
   name: "sheaf-runtime",
   setup(build: PluginBuild) {
     const namespace = "sheaf-runtime";
     build.onResolve({ filter: /^sheaf(?:\/testing)?$/ }, ({ path, kind }) => {
-      // `import()` and `require()` go through an intermediate module, so that a token is always
-      // part of an import statement on its own line.
+      // `import()` and `require()` go through an intermediate module, so that a placeholder is
+      // always part of an import statement on its own line.
       if (kind !== "import-statement") return { path, namespace };
       return { path: RUNTIME_TOKENS.get(path)!, external: true };
     });
@@ -96,9 +97,9 @@ export function packageOf(path: string): string | undefined {
 }
 
 /**
- * Gives every file its own address, if the file uses it. The names come from an import at the end
- * of the file: imports are hoisted, so no line or column changes. The plugin reads every file in
- * JavaScript, which is slow, so it is used only for the few jobs that need it.
+ * Gives every file its own address, if the file uses it. The variables come from an import at the
+ * end of the file: imports are hoisted, so no line or column changes. The plugin reads every file
+ * in a JavaScript callback, which is slow, so it is used only for the few jobs that need it.
  */
 export const addressPlugin: Plugin = {
   name: "sheaf-address",

@@ -3,7 +3,7 @@
  * line numbers and a caret under the column. Plain text; the command line adds colours.
  */
 
-/** The number of lines that are shown before and after the one with the error. */
+/** The number of lines that are shown before and after the line with the error. */
 const CONTEXT_LINES = 2;
 /**
  * The maximum width, for a terminal of 80 columns. A wrapped line would separate the caret from its
@@ -59,7 +59,7 @@ function windowStart(line: string, caret: number, room: number): number {
   return start;
 }
 
-/** A line from `from` on, with an ellipsis for the part before. */
+/** Replaces the part of a line before the index `from` by an ellipsis. */
 function tail(line: string, from: number): string {
   if (from === 0 || line === "") return line;
   return ELLIPSIS + line.slice(isLowSurrogate(line, from) ? from + 1 : from);

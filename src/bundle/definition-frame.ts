@@ -1,7 +1,7 @@
 /**
  * Finds where a function of a job is defined, for errors about its return value. When its return
- * value is checked, the call is no longer on the stack. So the bundle is searched for the source
- * text of the function, which V8 keeps.
+ * value is checked, the call is no longer on the stack. So this code gets the function's source
+ * text from V8, and searches the bundle for it.
  */
 
 import type { JobBundle } from "./job-bundle.ts";

@@ -1,9 +1,9 @@
 /**
  * Finds CommonJS packages that work only from their installed folder, because at run time they load
  * files relative to it (with a `require` of a computed path, or with `require.resolve`). In a
- * bundle, they would search beside the job's file, and find no file or a wrong one. So a bundle
- * that stays on this machine loads such packages, and native addons, from their folders. A job that
- * runs on other machines cannot use them.
+ * bundle, they would search beside the job's file, and find no file or the wrong file. So a bundle
+ * that runs only on this machine loads such packages, and native addons, from their folders. A job
+ * that runs on other machines cannot use them.
  */
 
 import { resolve } from "node:path";
@@ -16,7 +16,7 @@ export const COMMON_JS = /\.c?js$/;
 /** `require.resolve`, and a `require()` of anything but a plain string. */
 const LOADS_AT_RUN_TIME = /\brequire(?:\.resolve\b|\(\s*(?!(["'])[^"'\n]*\1\s*\)))/;
 
-/** The facts about a bundle that esbuild returns. */
+/** The parts of esbuild's result that describe the bundled files. */
 export interface BundledFiles {
   readonly metafile: Metafile;
   readonly warnings: readonly Message[];
@@ -62,8 +62,8 @@ export function installedFiles(bundled: BundledFiles, folder: string): ReadonlyS
 }
 
 /**
- * Makes the bundle load files from their folders: those that match `filter` and, if given, are in
- * `files`.
+ * Keeps files out of the bundle, and loads them from their folders at run time. It applies to each
+ * file that matches `filter` and, if `files` is given, is in that set.
  */
 export function installedPlugin(filter: RegExp, files?: ReadonlySet<string>): Plugin {
   return {
@@ -72,7 +72,7 @@ export function installedPlugin(filter: RegExp, files?: ReadonlySet<string>): Pl
       build.onLoad({ filter, namespace: "file" }, ({ path }) => {
         if (files?.has(path) === false) return undefined;
         const file = JSON.stringify(path);
-        // Written so that esbuild does not bundle the file.
+        // esbuild does not follow `createRequire`, so it does not bundle the file.
         const contents = `module.exports = require("node:module").createRequire(${file})(${file});`;
         return { contents, loader: "js" };
       });

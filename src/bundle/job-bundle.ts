@@ -1,8 +1,8 @@
 /**
  * A bundled job: one ES module with its source map, as plain data that can be sent to any thread or
- * machine. Its code imports only built-in modules of Node, and tokens for the modules of Sheaf,
- * which the loader replaces by the addresses of the running Sheaf. A bundle that stays on its
- * machine may also load packages from their folders there (`installed-packages.ts`).
+ * machine. Its code imports only built-in modules of Node, and placeholders (*tokens*) for the
+ * modules of Sheaf. The loader replaces the tokens by URLs of the running Sheaf's modules. A bundle
+ * for a local run may also load packages from their installed folders (`installed-packages.ts`).
  */
 
 import { dirname, join } from "node:path";
@@ -37,13 +37,13 @@ export const RUNTIME_TOKENS: ReadonlyMap<string, string> = new Map([
   ["sheaf/testing", "sheaf-runtime:testing"],
 ]);
 
-/** Addresses of Sheaf's own modules, by the last part of their tokens. */
+/** The URLs of Sheaf's own modules, by the last part of their tokens. */
 export interface RuntimeModules {
   readonly index: string;
   readonly testing: string;
 }
 
-/** The beginning of a bundle's address. The rest is its code in base64. */
+/** A bundle is imported as a `data:` URL: this prefix, followed by its code in base64. */
 export const MODULE_ADDRESS = "data:text/javascript;base64,";
 
 /** The end of a bundle's file name in stack frames. The hash identifies the bundle. */

@@ -56,7 +56,7 @@ async function whyUnreadable(path: string, error: unknown, cwd: string): Promise
   return `no such file in ${displayPath(folder, cwd)}, which is empty or does not exist.`;
 }
 
-/** The name in a folder that is most similar to a missing one. */
+/** The module file in `names` whose name is most similar to `wanted`, ignoring extensions. */
 export function nearName(wanted: string, names: readonly string[]): string | undefined {
   const byStem = new Map<string, string>();
   for (const name of names) if (JOB_FILE.test(name)) byStem.set(name.replace(JOB_FILE, ""), name);

@@ -10,7 +10,7 @@ import { pathsLike } from "../base/paths/slashes.ts";
 /** File names that say nothing about the job. The name of the folder is used instead. */
 const GENERIC_NAMES = new Set(["index", "main", "job"]);
 
-/** The name of a job by its absolute path: `sort` for `/a/sort.ts` and `/a/sort/job.ts`. */
+/** Derives a job's name from its absolute path: `sort` for `/a/sort.ts` and `/a/sort/job.ts`. */
 export function jobName(path: string): string {
   const stem = basename(path)
     .replace(/\.[cm]?[jt]s$/, "")

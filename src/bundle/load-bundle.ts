@@ -36,13 +36,13 @@ export interface LoadOptions {
   readonly runtime?: RuntimeModules;
   readonly timeoutMs?: number;
   /**
-   * The `definitionIndex` of the job that another thread has loaded from the same bundle, to check
-   * that both have the same job.
+   * The job's position among the jobs that its file defines, as seen by another thread that loaded
+   * the same bundle. It is used to check that both threads have the same job.
    */
   readonly definitionIndex?: number | undefined;
   /**
-   * Adds the source map to the code, for breakpoints in .ts files; by default if this thread has a
-   * debugger.
+   * Adds the source map to the code, for breakpoints in .ts files. By default it is on if this
+   * thread has a debugger.
    */
   readonly inlineSourceMap?: boolean;
 }
@@ -55,7 +55,7 @@ function runningSheaf(): RuntimeModules {
 }
 
 /**
- * Starts to load the module that every job imports, while the bundle is still being made. An error
+ * Preloads the module `sheaf`, which every job imports, while esbuild is still bundling. An error
  * is ignored here, because `loadBundle` reports it.
  */
 export function loadRuntimeAhead(): void {

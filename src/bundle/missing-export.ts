@@ -1,7 +1,7 @@
 /**
  * Explains an import of a name that a module of Sheaf or Node does not export. This is the only
- * loading error without a stack in the user's code, so the import is searched in the user's
- * sources.
+ * loading error without a stack in the user's code, so this code searches the user's sources for
+ * the import.
  */
 
 import { SheafError } from "../base/error.ts";
@@ -13,7 +13,7 @@ import { sourcesOf } from "./source-map.ts";
 
 const MISSING_EXPORT = /^The requested module '(.+)' does not provide an export named '(.+)'/s;
 
-/** The error with the user's import, if `error` is about a missing export. */
+/** If `error` is about a missing export, returns an error that shows the user's import. */
 export async function missingExport(
   error: unknown,
   bundle: JobBundle,

@@ -1,15 +1,15 @@
 /**
  * A bundle as bytes. A client sends them to the masters, and the masters send them to the workers.
- * The name of the bundle is the SHA-256 of these bytes. They are JSON. Every field is checked when
- * the bundle is unpacked. Only the code itself is trusted, because the job's author is allowed to
- * run code.
+ * The bytes are JSON, and their SHA-256 identifies the bundle. Every field is checked when the
+ * bundle is unpacked. Only the code itself is trusted, because the job's author is allowed to run
+ * code.
  */
 
 import { createHash } from "node:crypto";
 import { SheafError } from "../base/error.ts";
 import type { JobBundle } from "./job-bundle.ts";
 
-/** The bytes of a bundle, and their hash, which is its name on a cluster. */
+/** The bytes of a bundle, and the hash that identifies it on a cluster. */
 export interface PackedBundle {
   readonly bytes: Uint8Array;
   /** SHA-256 of the bytes, in hexadecimal. */
@@ -17,12 +17,12 @@ export interface PackedBundle {
 }
 
 /**
- * The version of the format. It must change with the fields, so that an older version refuses the
+ * The version of the format. It must change with the fields, so that an older Sheaf refuses the
  * bundle.
  */
 const FORMAT = 1;
 
-/** The name of a bundle's bytes. */
+/** The hash that identifies a packed bundle. */
 export function bundleHash(bytes: Uint8Array): string {
   return sha256(bytes);
 }

@@ -35,7 +35,7 @@ export class BundleSources {
    */
   locate(line: number, column: number): SourceLocation | undefined {
     const entry = this.#map.findEntry(line - 1, column - 1);
-    // For a line without a mapping, the lookup returns one of an earlier line.
+    // For a line without a mapping, the lookup returns the mapping of an earlier line.
     if (!("originalSource" in entry) || entry.generatedLine !== line - 1) return undefined;
     const { originalSource: file, originalLine, originalColumn } = entry;
     if (!pathsLike(this.#folder).isAbsolute(file)) return undefined;

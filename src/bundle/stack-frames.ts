@@ -43,8 +43,8 @@ export function userFrames(stack: string, message: string, bundle: JobBundle): U
 }
 
 /**
- * Whether the job's code may have thrown the error: true if the innermost call that is in a file is
- * in the job's code, or if no call is in a file.
+ * Whether the job's code may have thrown the error. The innermost frame with a file name decides;
+ * if no frame has a file name, the answer is true.
  */
 export function mayOriginateIn(bundle: JobBundle, stack: string, message: string): boolean {
   for (const call of callsOf(stack, message, bundle)) {
@@ -73,8 +73,8 @@ const BASE64_FROM_MODULE_ADDRESS = new RegExp(`${MODULE_ADDRESS}([A-Za-z0-9+/=]*
 const ADDRESS_END_CHARS = 8192;
 
 /**
- * Replaces the address of the bundle by its script URL. V8 uses the script URL in stacks, but
- * programs that print stacks themselves, such as test runners, may use the address.
+ * Replaces the bundle's `data:` URL by its short `scriptUrl`. V8 uses the script URL in stacks, but
+ * programs that print stacks themselves, such as test runners, may use the `data:` URL.
  */
 function withScriptUrl(stack: string, bundle: JobBundle): string {
   if (!stack.includes(MODULE_ADDRESS)) return stack;
@@ -84,7 +84,7 @@ function withScriptUrl(stack: string, bundle: JobBundle): string {
   });
 }
 
-/** The source of a call in the bundle. */
+/** Maps a call in the bundle to its source location. */
 function inBundle(call: string, bundle: JobBundle): SourceLocation | undefined {
   const mark = scriptMark(bundle);
   const start = call.indexOf(`${mark}:`);
@@ -94,7 +94,7 @@ function inBundle(call: string, bundle: JobBundle): SourceLocation | undefined {
   return sourcesOf(bundle).locate(Number(position[1]), Number(position[2]));
 }
 
-/** The source of a call that was already mapped, for example by `--enable-source-maps`. */
+/** The source location of a call that was already mapped, for example by `--enable-source-maps`. */
 function inSource(call: string, bundle: JobBundle): SourceLocation | undefined {
   const match = FILE_AND_POSITION.exec(placeOf(call));
   if (match === null) return undefined;
@@ -117,7 +117,7 @@ function toPath(address: string): string | undefined {
   }
 }
 
-/** The function of a call: `map` for `map (file:///...)`; empty for an address alone. */
+/** The function of a call: `map` for `map (file:///...)`; empty if the call has only a URL. */
 function nameOf(call: string): string {
   const end = call.search(/ \((?:file:|eval at |\/|[a-z]:[\\/])/i);
   if (end === -1) return call.startsWith("async ") ? "async" : "";

@@ -27,7 +27,7 @@ export interface UserErrorDescription {
   readonly location: SourceLocation | undefined;
 }
 
-/** Explains how an import can have a computed path. */
+/** Advice on how to write a computed import path so that its modules are bundled. */
 export const COMPUTED_PATHS =
   'If such a path begins with its folder, as in import("./words/" + name + ".js"), the bundle ' +
   "contains all modules that it can name.";
@@ -52,8 +52,8 @@ const CAUSES_SHOWN_MAX = 5;
 const ERRORS_SHOWN_MAX = 3;
 const MODULE_ADDRESSES = new RegExp(`${MODULE_ADDRESS}[A-Za-z0-9+/=]*`, "g");
 /**
- * How much of a message is read. It may be long, because it may contain the address of the bundle,
- * which is its whole code.
+ * How much of a message is read. It may be long, because it may contain the bundle's `data:` URL,
+ * which holds the whole code.
  */
 const MESSAGE_CHARS_READ_MAX = 4 * 1024 * 1024;
 
@@ -76,8 +76,8 @@ export function describeUserError(
 }
 
 /**
- * Whether the job's code may have thrown the value. It has not if the innermost call is in another
- * file.
+ * Whether the job's code may have thrown the value. False if the innermost stack frame is in a file
+ * outside the bundle.
  */
 export function mayComeFrom(thrown: unknown, bundle: JobBundle): boolean {
   return mayOriginateIn(bundle, textAt(thrown, "stack"), textAt(thrown, "message"));
@@ -165,8 +165,8 @@ function frameText(frame: UserFrame, bundle: JobBundle): string {
 }
 
 /**
- * Limits the length of a message, replaces the address of the bundle, and escapes control
- * characters.
+ * Limits the length of a message, replaces the bundle's `data:` URL by the job's path, and escapes
+ * control characters.
  */
 function readable(message: string, bundle: JobBundle): string {
   const entry = displayPath(bundle.entry, bundle.cwd);
@@ -180,7 +180,7 @@ function readable(message: string, bundle: JobBundle): string {
   return whole.length <= USER_MESSAGE_CHARS_MAX ? text : `${text}... (${whole.length} characters)`;
 }
 
-/** Whether a value is an error, also one of another realm, or looks like one. */
+/** Whether a value is an error (from any realm), or an object with a message and a stack. */
 function isErrorLike(value: unknown): value is object {
   if (typeof value !== "object" || value === null) return false;
   if (types.isNativeError(value) || value instanceof Error) return true;

@@ -26,9 +26,7 @@ const LOCK_NAME = /^owner-[0-9a-f]{16}$/;
 /** The type of an overlay file system in statfs(2) of Linux. */
 const OVERLAY = 0x794c7630;
 
-/**
- * The interval of the heartbeat. For each one, the owner updates the modification time of its file.
- */
+/** The heartbeat interval. At each heartbeat, the owner updates the mtime of the owner file. */
 const HEARTBEAT_MS = 60_000;
 /**
  * An owner without a heartbeat for this time counts as dead. The time is longer than any pause of a
@@ -51,19 +49,20 @@ interface Owner {
    * of the host here, and does not touch a folder with any other value.
    */
   readonly host: string;
+  /** The start time of the process (`startTimeOf`), which detects a reused PID. */
   readonly birth: string;
   readonly startedMs: number;
   /** The output for which the folder is used, if any. */
   readonly output?: string;
   /**
-   * The name of the machine, and the id of the kernel that has the lock. Files of a former version
-   * have neither.
+   * The host name, and the id of the kernel that holds the lock. Owner files from the first version
+   * of Sheaf have neither.
    */
   readonly machine?: string;
   readonly kernel?: string;
   /** The name of the lock; absent if the disk does not support locks. */
   readonly lock?: string;
-  /** The file system of the folder, by its number under that kernel. */
+  /** The device number of the folder's file system, under that kernel. */
   readonly device?: number;
 }
 
@@ -106,8 +105,8 @@ export class FolderOwner {
 }
 
 /**
- * Whether a folder is for this output (or for none, if it is undefined), and its process is
- * certainly dead.
+ * Whether the folder's owner is certainly dead. False if the owner file names an output other than
+ * `output`, which is undefined for a folder without an output.
  */
 export async function isAbandoned(folder: string, output?: string): Promise<boolean> {
   const owner = readOwner(folder);
@@ -118,7 +117,7 @@ export async function isAbandoned(folder: string, output?: string): Promise<bool
   if (owner.kernel === undefined) {
     return owner.host === hostname() && !mayHaveLiveOwner(folder, owner);
   }
-  if (owner.lock !== undefined && isKnownHere(folder, owner)) {
+  if (owner.lock !== undefined && canCheckLock(folder, owner)) {
     const state = await lockState(folder, owner.lock);
     if (state !== "missing") return state === "free";
   }
@@ -159,8 +158,8 @@ function readOwner(folder: string): Owner | undefined {
 }
 
 /**
- * The id of the running kernel, which keeps the locks: the id of the boot, or the name of the
- * machine if there is none.
+ * Identifies the running kernel, which holds the locks: the boot id, or the host name if the system
+ * has no boot id.
  */
 function thisKernel(): string {
   return bootId() || hostname();
@@ -171,10 +170,10 @@ function thisKernel(): string {
  * mount. If two containers mount the same network disk, the kernel treats it as two disks, and a
  * socket on one cannot be reached through the other.
  */
-function isKnownHere(folder: string, { kernel, device }: Owner): boolean {
+function canCheckLock(folder: string, { kernel, device }: Owner): boolean {
   if (kernel !== thisKernel()) return false;
-  // The overlay disk of a container gets another number when the container restarts, but no other
-  // container shares it.
+  // The overlay disk of a container gets another device number when the container restarts, but no
+  // other container shares it.
   return statSync(folder).dev === device || statfsSync(folder).type === OVERLAY;
 }
 

@@ -1,7 +1,7 @@
 /**
  * The address of the socket that represents a lock in a folder. Systems limit the path of a socket
  * to about a hundred bytes, which is less than many projects need, and Windows has no sockets in
- * folders. So there are several ways:
+ * folders. So there are several ways to address it:
  *
  *     path         the lock's own path, if it is short enough
  *     descriptor   on Linux: a path through an open descriptor of the folder
@@ -14,7 +14,7 @@ import { join, resolve } from "node:path";
 
 export type LockWay = "path" | "descriptor" | "link" | "pipe";
 
-/** The path to listen at or to connect to. `close` must be called after that. */
+/** The path to listen at or to connect to. Call `close` after listening or connecting. */
 export interface LockAddress {
   readonly path: string;
   close(): void;
@@ -28,7 +28,7 @@ const SOCKET_PATH_BYTES_MAX = 103;
  */
 const LINKS_PARENT = "/tmp";
 
-/** The way to use for a lock on this system. */
+/** Chooses how to address a lock on this system. */
 export function lockWay(folder: string, name: string): LockWay {
   if (process.platform === "win32") return "pipe";
   if (Buffer.byteLength(join(folder, name)) <= SOCKET_PATH_BYTES_MAX) return "path";

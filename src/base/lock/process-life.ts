@@ -31,11 +31,11 @@ export function startTimeOf(pid: number): string {
 
 /**
  * False only if the process is certainly dead, or if its PID belongs to another PID namespace.
- * `birth` is the result of `startTimeOf` while it was alive. It is needed because PIDs are reused: in a
- * restarted container, the next job often has the same PID as the one that crashed.
+ * `birth` is the result of `startTimeOf` while it was alive. It is needed because PIDs are reused:
+ * in a restarted container, the next job often has the same PID as the one that crashed.
  */
 export function mayBeAlive(pid: number, birth: string): boolean {
-  if (!isThere(pid)) return false;
+  if (!pidExists(pid)) return false;
   const stat = statOf(pid);
   // A zombie process: it has ended, but its parent has not waited for it.
   if (stat?.state === "Z") return false;
@@ -65,7 +65,7 @@ function pidNamespace(): string {
   return readOr("", () => readlinkSync("/proc/self/ns/pid"));
 }
 
-function isThere(pid: number): boolean {
+function pidExists(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;

@@ -5,8 +5,8 @@
  * where a check of the PID does not: between containers that share a folder, after a restart, and
  * if PIDs are reused.
  *
- * A kernel knows only its own processes. So only processes under the kernel of the holder can check
- * a lock.
+ * A kernel knows only its own processes. So a process can check a lock only if it runs under the
+ * same kernel as the holder.
  */
 
 import { rmSync, writeFileSync } from "node:fs";
@@ -23,7 +23,7 @@ export interface ProcessLock {
   release(): void;
 }
 
-/** "missing": the folder has no file of the lock, so it may never have been taken. */
+/** "missing": the folder has no lock file, so the lock may never have been taken. */
 export type LockState = "held" | "free" | "missing";
 
 /**
@@ -100,7 +100,7 @@ function lockOf(server: Server, folder: string, name: string, way: LockWay): Pro
   const release = () => {
     server.close();
     try {
-      // By its path in the folder, because the address of the socket may no longer be valid.
+      // Uses the path in the folder, because the socket's address may no longer be valid.
       rmSync(path, { force: true });
     } catch {}
   };

@@ -25,7 +25,7 @@ export function isFileUrl(path: string): boolean {
   return path.startsWith(FILE_URL);
 }
 
-/** The form of a path that can be joined and matched. */
+/** Converts a `file:` URL to the form with lone surrogates, which can be joined and matched. */
 export function pathText(path: string): string {
   if (!isFileUrl(path)) return path;
   return process.platform === "win32" ? fileURLToPath(path) : textOfBytes(bytesOfUrl(path));
@@ -37,12 +37,12 @@ export function systemPath(path: string): string | Buffer {
   return path.search(BYTES) === -1 ? path : bytesOfText(path);
 }
 
-/** The form of an absolute path that can be sent and shown. */
+/** Converts an absolute path that is not UTF-8 to a `file:` URL, which can be sent and shown. */
 export function portablePath(path: string): string {
   return path.search(BYTES) === -1 ? path : `file://${portableName(path)}`;
 }
 
-/** The same form of a relative path: `caf%E9.txt`. */
+/** Percent-encodes a relative path that is not UTF-8: `caf%E9.txt`. */
 export function portableName(name: string): string {
   if (name.search(BYTES) === -1) return name;
   return name.replace(/%|[\udc80-\udcff]/gu, (unit) => {

@@ -1,6 +1,6 @@
 /**
  * Renames files and folders, with retries on Windows. There a rename fails while a virus scanner or
- * a search index has the file, or one in the folder, open. They close it soon, so the rename is
+ * a search index has opened the file, or a file in the folder. They close it soon, so the rename is
  * retried for a while. On other systems nothing blocks a rename, so it is tried once.
  */
 

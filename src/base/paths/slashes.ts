@@ -11,9 +11,8 @@ export function withSlashes(path: string, platform: NodeJS.Platform = process.pl
 }
 
 /**
- * The path functions for the system that an absolute path comes from. The paths of a job's files
- * are those of the machine that submitted it, which may have another system than the machine where
- * the job runs.
+ * The path functions for the system that an absolute path comes from. A job's paths come from the
+ * machine that submitted it, and the job may run on another operating system.
  */
 export function pathsLike(path: string): PlatformPath {
   return path.startsWith("/") ? posix : win32;

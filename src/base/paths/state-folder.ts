@@ -1,6 +1,7 @@
 /**
- * Finds the per-user folder in which Sheaf stores data between runs: the history, and the key of
- * the pages. Its path follows the conventions of the operating system. It may not exist yet.
+ * Finds the per-user folder in which Sheaf stores data between runs: the run history, and the
+ * access key for the web pages. Its path follows the conventions of the operating system. It may
+ * not exist yet.
  */
 
 import { homedir } from "node:os";

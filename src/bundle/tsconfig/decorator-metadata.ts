@@ -86,8 +86,8 @@ export function withDecoratorMetadata(
 }
 
 /**
- * The names to which types in the file can refer, and the import statements that are needed to read
- * them.
+ * Collects the names that type annotations in the file can use. Also returns the import statements
+ * that the metadata needs to read the imported names at run time.
  */
 function scopeOf(
   body: readonly Statement[],
@@ -115,8 +115,9 @@ function scopeOf(
 }
 
 /**
- * Reads an import statement; returns whether it imports more than types. Imported names are read as
- * properties of the whole module, because the module does not export a name that is only a type.
+ * Reads an import statement; returns whether it imports more than types. An imported name may be
+ * only a type, which the module does not export at run time. So the metadata reads each name as a
+ * property of a namespace import.
  */
 function readImport(
   { importKind, specifiers }: ImportDeclaration,
@@ -152,7 +153,7 @@ function* classesIn(node: Node): Generator<ClassDeclaration> {
 }
 
 interface Metadata {
-  /** The decorator that it follows. */
+  /** The metadata is inserted after this decorator. */
   readonly after: Decorator;
   readonly metadata: readonly (readonly [key: string, value: string])[];
 }
@@ -215,8 +216,9 @@ function nameOf({ key }: ClassMethod): unknown {
 }
 
 /**
- * The decorator that is called first, so that all others can read the metadata: the last decorator
- * of the last decorated parameter, or else the last one of the class or member.
+ * Finds the decorator that is called first: the last decorator of the last decorated parameter, or
+ * else the last decorator of the class or member. The metadata is inserted after it, so that all
+ * decorators can read the metadata.
  */
 function lastDecorator(
   own: readonly Decorator[] | null | undefined,

@@ -1,6 +1,6 @@
 /**
- * Checks quickly whether a job may have files that esbuild compiles differently than their own
- * tsconfig says. The plugin that handles such files is loaded only for these jobs.
+ * Checks quickly whether esbuild may fail to follow the tsconfig of one of a job's files. The
+ * plugin that handles such files is loaded only in that case.
  */
 
 import { existsSync, readFileSync } from "node:fs";
@@ -15,7 +15,7 @@ const REFERENCES = /"references"\s*:/;
 /** The type of the function `tsconfigPlugin`. */
 export type TsconfigPluginMaker = (hasAddresses: boolean) => Plugin;
 
-/** The function that creates the plugin, if any of these files (absolute paths) needs it. */
+/** Returns `tsconfigPlugin` if any of these files (absolute paths) needs the plugin. */
 export async function tsconfigPluginFor(
   texts: Iterable<readonly [path: string, text: string]>,
 ): Promise<TsconfigPluginMaker | undefined> {
@@ -29,7 +29,7 @@ export async function tsconfigPluginFor(
   return needsPlugin(own) ? tsconfigPlugin : undefined;
 }
 
-/** The text of the tsconfig.json in a folder or the nearest one above; empty without one. */
+/** The text of the nearest tsconfig.json in or above a folder; empty if there is none. */
 function nearestConfig(folder: string): string {
   const config = join(folder, "tsconfig.json");
   if (existsSync(config)) return readFileSync(config, "utf8");

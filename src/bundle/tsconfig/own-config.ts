@@ -18,11 +18,11 @@ import {
 export interface OwnConfig {
   readonly path: string;
   readonly options: NonNullable<TsConfigResult["config"]["compilerOptions"]>;
-  /** Whether it is the nearest one, which esbuild uses by itself. */
+  /** Whether it is the nearest tsconfig.json above the file, which esbuild uses anyway. */
   readonly isNearest: boolean;
   /**
-   * Returns the files to which an import may refer according to `paths` and `baseUrl`; null without
-   * these.
+   * Maps an import path to candidate files, using `paths` and `baseUrl`. Null if the tsconfig has
+   * neither option.
    */
   readonly pathsOf: ReturnType<typeof createPathsMatcher>;
 }
@@ -53,9 +53,7 @@ export class OwnConfigs {
     return config;
   }
 
-  /**
-   * The first configuration that includes the file, among `roots` and those that they reference.
-   */
+  /** Searches `roots` and their references for the first configuration that includes the file. */
   #including(file: string, roots: readonly TsConfigResult[]): TsConfigResult | undefined {
     // The loop also visits configurations that are added to the set meanwhile.
     const all = new Set(roots);
@@ -73,8 +71,8 @@ export class OwnConfigs {
   }
 
   /**
-   * Undefined for a configuration that is invalid, or extends one that is not installed; esbuild
-   * ignores such a file too.
+   * Undefined for a configuration that is invalid, or whose base (`extends`) is not installed;
+   * esbuild ignores such a file too.
    */
   #parse(path: string): TsConfigResult | undefined {
     if (!this.#read.has(path)) this.#read.set(path, read(path, this.#cache));

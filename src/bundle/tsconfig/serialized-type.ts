@@ -49,7 +49,7 @@ const LITERALS: Readonly<Record<string, string>> = {
   BooleanLiteral: "Boolean",
 };
 
-/** The expression for a type; without one, `Object`. */
+/** The expression for a type; `Object` if the type is undefined. */
 export function serializedType(type: TSType | undefined, scope: TypeScope): string {
   switch (type?.type) {
     case "TSParenthesizedType":

@@ -1,7 +1,7 @@
 /**
- * Compiles a job's own files by their tsconfig in the two cases that esbuild does not support: a
- * tsconfig that is referenced by another one, and metadata of decorators. It is used only for jobs
- * that have such files, because it reads every file again.
+ * An esbuild plugin for two tsconfig features that esbuild lacks: project references and
+ * `emitDecoratorMetadata`. It applies to the job's own files, not to packages. It is used only for
+ * jobs that need these features, because it reads every file again.
  */
 
 import { readFile } from "node:fs/promises";
@@ -16,7 +16,7 @@ import { type OwnConfig, OwnConfigs } from "./own-config.ts";
 import { TYPES_OF } from "./serialized-type.ts";
 
 /** Marks the resolutions that this plugin itself requests. It does not handle these again. */
-const OURS = Symbol("asked by sheaf-tsconfig");
+const OWN_REQUEST = Symbol("asked by sheaf-tsconfig");
 
 /** Whether esbuild would not follow the tsconfig of one of the files. */
 export function needsPlugin(files: Iterable<readonly [path: string, text: string]>): boolean {
@@ -29,7 +29,10 @@ export function needsPlugin(files: Iterable<readonly [path: string, text: string
   return false;
 }
 
-/** With `hasAddresses`, files import their own address from `addressPlugin`. */
+/**
+ * Set `hasAddresses` if the job uses `import.meta`, `__dirname` or `__filename`. The plugin then
+ * appends the import that defines them for each file (see `addressPlugin`).
+ */
 export function tsconfigPlugin(hasAddresses: boolean): Plugin {
   return {
     name: "sheaf-tsconfig",
@@ -38,12 +41,12 @@ export function tsconfigPlugin(hasAddresses: boolean): Plugin {
       const compiledTexts = new Map<string, MappedText>();
       resolveTypes(build);
       build.onResolve({ filter: /^[^.]/ }, async ({ path, importer, pluginData, ...args }) => {
-        if (pluginData === OURS || args.kind === "entry-point") return undefined;
+        if (pluginData === OWN_REQUEST || args.kind === "entry-point") return undefined;
         if (args.namespace !== "file" || packageOf(importer) !== undefined) return undefined;
         const config = configs.of(importer);
         if (config === undefined || config.isNearest) return undefined;
         for (const candidate of config.pathsOf?.(path) ?? []) {
-          const options = { ...args, importer, pluginData: OURS };
+          const options = { ...args, importer, pluginData: OWN_REQUEST };
           const found = await build.resolve(candidate, options);
           if (found.errors.length === 0) return found;
         }
@@ -59,7 +62,7 @@ export function tsconfigPlugin(hasAddresses: boolean): Plugin {
         const contents = withMap(text);
         return { ...result, contents: hasAddresses ? withAddressImport(contents, path) : contents };
       });
-      // Messages refer to the text that esbuild got, so they are mapped to the source.
+      // esbuild's messages refer to the compiled text, so they are mapped back to the source.
       build.onEnd(({ errors, warnings }) => {
         const folder = build.initialOptions.absWorkingDir ?? "";
         for (const message of [...errors, ...warnings]) {
@@ -143,8 +146,8 @@ function unreadable(error: SyntaxError, source: string, path: string): PartialMe
 }
 
 /**
- * Resolves imports for metadata: to the module that the file imports, or to an empty one if that
- * has only types.
+ * Resolves the imports that were added for decorator metadata. If a module has only types and does
+ * not exist at run time, an empty module replaces it.
  */
 function resolveTypes(build: PluginBuild): void {
   const namespace = "sheaf-types";

@@ -79,10 +79,7 @@ function dropRemovedPeers(leader: LeaderState): void {
   if (peers.length < leader.peers.size) leader.peers = new Map(peers);
 }
 
-/**
- * The indices of the snapshots that are being sent to other members, and of this member's newest
- * one.
- */
+/** The log indices of this member's newest snapshot, and of all snapshots that are being sent. */
 export function snapshotsInUse(state: RaftState): readonly LogIndex[] {
   const indices = new Set<LogIndex>();
   if (state.savedSnapshot !== undefined) indices.add(state.savedSnapshot.meta.index);

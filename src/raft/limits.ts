@@ -1,6 +1,6 @@
 /**
- * The bounds of the consensus core. Every queue, message and window has one. Options can change
- * those in `RaftLimits` (see options.ts).
+ * The bounds of the consensus core. Every queue, message and window has one. Options can change the
+ * bounds in `RaftLimits` (see options.ts).
  */
 
 const KIB = 1024;

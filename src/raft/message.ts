@@ -58,8 +58,8 @@ export interface VoteRequest extends Candidacy {
    */
   readonly transfer: boolean;
   /**
-   * In a new group: the recovery that the receiver named in its pre-vote. The receiver votes only
-   * if it is still in that recovery (see recovery.ts).
+   * In a new group: the recovery id that the receiver sent in its pre-vote response. The receiver
+   * votes only if it is still in that recovery (see recovery.ts).
    */
   readonly founder: number | undefined;
 }
@@ -91,7 +91,7 @@ export interface AppendRejected extends FollowerReply {
   readonly type: "append-rejected";
   /** `prevIndex` of the append. The leader recognizes late rejections by it. */
   readonly rejectedIndex: LogIndex;
-  /** The last entry of the follower that may also be in the leader's log (Raft, end of 5.3). */
+  /** The follower's last entry that may also be in the leader's log (Raft, end of 5.3). */
   readonly hintIndex: LogIndex;
   readonly hintTerm: Term;
 }
@@ -118,7 +118,7 @@ export interface HeartbeatResponse extends FollowerReply {
   /** As in `AppendAccepted`, so that the next heartbeat makes up for a lost acknowledgement. */
   readonly matchIndex: LogIndex;
   readonly readRound: number;
-  /** The recovery that the heartbeat named. */
+  /** The recovery id that the heartbeat carried. */
   readonly recoveryId: number | undefined;
 }
 

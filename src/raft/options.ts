@@ -18,7 +18,7 @@ import {
 import { isMembership } from "./membership/membership.ts";
 import type { StoredSnapshot } from "./snapshot/stored-snapshot.ts";
 
-/** What the disk held when the member started. */
+/** The state that was on the disk when the member started. */
 export interface RestoredState {
   readonly hardState: HardState;
   /** The last snapshot. Without one: index 0, with the initial membership of the group. */
@@ -75,7 +75,7 @@ export function emptyDisk(membership: Membership): RestoredState {
   };
 }
 
-/** Checks the options and fills in what was left out. */
+/** Checks the options and fills in the defaults. */
 export function settingsOf(options: RaftOptions): RaftSettings {
   const { id, restored, electionTicks = 10, heartbeatTicks = 1, random } = options;
   assert(

@@ -96,8 +96,8 @@ export class RaftState {
     this.localReads = new LocalReads(limits.readsMax, READ_TIMEOUTS * electionTicks);
     this.atOnce = new Outbox(limits.outboxMessagesMax);
     this.afterPersist = new Outbox(limits.outboxMessagesMax);
-    // The ids of two incarnations start at least 2^16 apart, unless both draw the same one of 2^31
-    // values.
+    // Request ids start at a random multiple of 2^16, out of 2^31 such values, so that a restarted
+    // member is unlikely to reuse an id.
     this.#nextNumber = Math.floor(random() * 2 ** 31) * 2 ** 16;
     this.recoveryId = recovering ? this.uniqueNumber() : undefined;
     this.role = { name: "follower", leader: undefined, verifiedIndex: this.commitIndex };

@@ -1,8 +1,8 @@
 /**
  * One member of a Raft group, as a pure state machine. Its inputs are messages, ticks and requests.
  * Its output is a `Ready`: what must be sent, written and applied. It uses no clock, disk or
- * socket, and no random numbers but those of its options, so the same inputs give the same outputs.
- * ready.ts says how the shell, the code that does the I/O, processes a `Ready`.
+ * socket, and draws random numbers only from `options.random`, so the same inputs give the same
+ * outputs. ready.ts says how the shell, the code that does the I/O, processes a `Ready`.
  *
  * The algorithm is that of D. Ongaro and J. Ousterhout, "In Search of an Understandable Consensus
  * Algorithm (Extended Version)" ("Raft" in the comments), and of Ongaro's dissertation of 2014.
@@ -138,8 +138,8 @@ export class Raft {
   }
 
   /**
-   * The indices of the snapshots that are being sent to other members, and of the one that the next
-   * transfer would send. Their files must be kept.
+   * The log indices of the snapshots whose files must be kept: the newest snapshot, and all that
+   * are being sent to other members.
    */
   snapshotsInUse(): readonly LogIndex[] {
     return snapshotsInUse(this.#state);

@@ -30,7 +30,7 @@ export interface PreCandidateState {
   /** The answers of all members that are not in `emptyMembers`. */
   readonly votes: Votes;
   readonly emptyMembers: Map<MemberId, number>;
-  /** The empty members of the previous attempt, if no voter had an entry then. */
+  /** `emptyMembers` of the previous pre-vote, if all voters had empty logs then. */
   readonly emptyMembersBefore: EmptyMembers | undefined;
 }
 

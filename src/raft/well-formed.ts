@@ -125,7 +125,7 @@ function isValidChunk({ snapshot, offset, data, term }: SnapshotChunk): boolean 
 }
 
 /**
- * Whether an index and a term can belong together: those of an entry, or 0 and 0. No entry has a
+ * Whether an index and a term are a possible log position: both positive, or both 0. No entry has a
  * term higher than the sender's current one.
  */
 function isLogPosition(index: LogIndex, term: Term, currentTerm: Term): boolean {

@@ -47,8 +47,8 @@ export class DataFolder implements OpenedLog {
   }
 
   /**
-   * @throws SheafError `DATA_IN_USE`, `DATA_MISMATCH`, `NO_SPACE`, and `DATA_FAILED`, also if data
-   * is lost that no other member has.
+   * @throws SheafError `DATA_IN_USE`, `DATA_MISMATCH`, `NO_SPACE`, and `DATA_FAILED`, also if lost
+   * data cannot be fetched from other members.
    */
   static async open(path: string, options: ReplicaLogOptions): Promise<DataFolder> {
     const disk = await FolderDisk.make(path);

@@ -37,8 +37,8 @@ const QUEUE_LIMITS: QueueLimits = { messagesMax: 4096, bytesMax: 32 * MIB };
 /** Enough for the members of a group, and for some that have just left it. */
 const LINKS_MAX = 32;
 /**
- * A link without messages for this time is closed. A leader sends heartbeats to all members, so the
- * member at its other end has left the group.
+ * A link without messages for this time is closed. A leader sends heartbeats to all members, so its
+ * link is idle only if the other member has left the group.
  */
 const IDLE_MS = 10 * 60_000;
 const IDLE_CHECK_MS = 60_000;

@@ -1,7 +1,7 @@
 /**
- * Whether this member leads and may act as the leader. To be elected is not enough. First, an entry
- * of its term must be applied here. Then everything that earlier leaders committed is applied too
- * (Raft, 8).
+ * Tracks whether this member may act as the leader. Winning the election is not enough: the member
+ * must first apply an entry of its own term. Only then has it applied everything that earlier
+ * leaders committed (Raft, 8).
  *
  * What always holds: `onLeading` is called at most once in a term; `onFollowing` is called before
  * an entry of another leader is applied.
@@ -36,8 +36,8 @@ export class Leadership {
   }
 
   /**
-   * Handles a new state of the core. Returns true if this member has lost a leadership that it had
-   * before.
+   * Handles a new soft state of the Raft core. Returns true if this member has just lost
+   * leadership.
    */
   update(softState: SoftState): boolean {
     const before = this.#softState;

@@ -1,5 +1,5 @@
 /**
- * The bounds of a replica, which options can change. The core and the log have their own
+ * The bounds of a replica, which options can change. The Raft core and the log have their own
  * (raft/limits.ts, storage/limits.ts).
  */
 
@@ -19,9 +19,12 @@ export interface ReplicaLimits {
   readonly chunksWaitingMax: number;
   /** How long work may occupy the event loop at once. */
   readonly sliceMs: number;
-  /** The lower bound for the weight of the log at which a snapshot is due; see log-growth.ts. */
+  /**
+   * No snapshot is due before the log has grown by this weight. An entry's weight is its size plus
+   * a fixed overhead; see log-growth.ts.
+   */
   readonly snapshotBytesMin: number;
-  /** The upper bound for that weight, before its random part is added. */
+  /** A snapshot is due at the latest when the log has grown by this weight, plus a random part. */
   readonly snapshotBytesMax: number;
   /** The weight of the last entries, which stay in the log after a snapshot. */
   readonly tailBytes: number;

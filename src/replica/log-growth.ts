@@ -7,8 +7,8 @@
  * the log. A lower and an upper bound limit this weight. A random part of up to a half is added,
  * because members that apply the same entries should not all write a snapshot at the same time.
  *
- * The last entries stay in the log although the snapshot contains their effect. They can be sent to
- * a member that is a little behind, instead of the whole state.
+ * The last entries stay in the log although the snapshot contains their effect. A member that is a
+ * little behind can then get this tail instead of the whole state.
  */
 
 import { type LogIndex, logIndex } from "../base/ids.ts";
@@ -17,12 +17,11 @@ import type { ReplicaLimits } from "./limits.ts";
 
 export const ENTRY_WEIGHT_BYTES = 400;
 
-/** The number of positions, within one tail, at which the log can be compacted. */
+/** How many compaction points are recorded while the log grows by `tailBytes`. */
 const MARKS_PER_TAIL = 16;
 /**
- * How many recent snapshots are considered: while one of them is being sent, the entries after it
- * stay in the log. If the transfer of a snapshot takes so long that it is no longer one of these,
- * it does not keep entries in the log.
+ * While a snapshot is being sent, the entries after it stay in the log, but only if it is among
+ * this many latest snapshots. So a very slow transfer cannot block compaction.
  */
 const RECENT_SNAPSHOTS = 4;
 
@@ -36,8 +35,8 @@ export class LogGrowth {
   readonly #limits: ReplicaLimits;
   readonly #random: () => number;
   /**
-   * The positions at which the log can be compacted, from the oldest to the newest. Those that
-   * later compactions cannot use are dropped.
+   * The positions at which the log can be compacted, from the oldest to the newest. Positions that
+   * are too old for any later compaction are dropped.
    */
   #marks: CompactionPoint[] = [];
   #last: CompactionPoint;

@@ -87,7 +87,7 @@ export class MemberLink {
     await this.#running;
   }
 
-  /** Runs one stream to its end, and then waits until there may be another. */
+  /** Runs one stream to its end, and then waits out the backoff before the next stream. */
   async #run(queue: MessageQueue): Promise<void> {
     const { clock } = this.#options;
     const { signal } = this.#controller;

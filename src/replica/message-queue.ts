@@ -9,7 +9,7 @@ import type { Message } from "../raft/message.ts";
 /** The bounds of a queue. */
 export interface QueueLimits {
   readonly messagesMax: number;
-  /** A larger message waits alone. */
+  /** A single larger message is still queued, but displaces all others. */
   readonly bytesMax: number;
 }
 
@@ -18,7 +18,7 @@ const MESSAGE_BYTES = 64;
 /** The approximate size of an entry without its data. */
 const ENTRY_BYTES = 32;
 
-/** It can be iterated once. */
+/** A queue can be iterated only once. */
 export class MessageQueue implements AsyncIterable<Message> {
   readonly #limits: QueueLimits;
   #messages: Message[] = [];

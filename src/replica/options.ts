@@ -53,7 +53,9 @@ export interface ReplicaOptions {
    */
   readonly onLogged?: ((command: Uint8Array) => void) | undefined;
   readonly clock?: ReplicaClock;
-  /** Returns random numbers in [0, 1). Two incarnations of a member must not get the same ones. */
+  /**
+   * Returns random numbers in [0, 1). The sequence must differ after each restart of the member.
+   */
   readonly random?: () => number;
   /** Milliseconds between ticks. 75 by default. */
   readonly tickMs?: number;
@@ -97,7 +99,7 @@ export interface SnapshotStatus {
   readonly isUnderWay: boolean;
 }
 
-/** Ends the promise of a waiting call. */
+/** The functions that settle the promise of a waiting call. */
 export interface Settle {
   resolve(): void;
   reject(error: unknown): void;

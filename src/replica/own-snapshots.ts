@@ -1,7 +1,8 @@
 /**
  * Writes snapshots of this member's state, so that the log before them can be removed (Raft, 7).
  * First the state is encoded, while no entry is applied. Then the snapshot is written, while the
- * replica continues. Finally, between two Readys, the core is notified, and the log is compacted.
+ * replica continues. Finally, between two Readys (raft/ready.ts), the Raft core is notified, and
+ * the log is compacted.
  *
  *     due ─▶ encode: in slices ─▶ write, fsync, publish ─▶ notify core ─▶ compact the log
  *            nothing is applied   commands continue         between two Readys
@@ -70,10 +71,7 @@ export class OwnSnapshots {
     return this.#writing === undefined && (this.#growth.isDue || this.#requests.length > 0);
   }
 
-  /**
-   * Resolves when there is a snapshot of everything that is applied by now, and the log is
-   * compacted.
-   */
+  /** Resolves when a snapshot covers all entries applied so far, and the log is compacted. */
   request(): Promise<void> {
     return new Promise((resolve, reject) => this.#requests.push({ resolve, reject }));
   }

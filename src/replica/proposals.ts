@@ -1,6 +1,7 @@
 /**
  * The proposals of this member that are not applied yet: their place in the log, and the calls that
- * wait for them. Commands that the core has no room for yet wait here, in order and within a bound.
+ * wait for them. If the Raft core has no room for a command yet, the command waits here in a
+ * bounded queue.
  *
  * What always holds: a proposal resolves only when the entry with its index *and its term* is
  * applied here. If another entry is applied at its index, or this member loses leadership, the
@@ -23,7 +24,7 @@ interface Waiting extends Settle {
   readonly command: Uint8Array;
 }
 
-/** Reasons for a refusal that will pass. The command waits, and is proposed again. */
+/** Temporary reasons for a refusal. The command waits, and is proposed again. */
 const TEMPORARY: ReadonlySet<RefusalReason> = new Set(["overloaded", "transferring"]);
 
 export class Proposals {

@@ -1,8 +1,8 @@
 /**
- * Processes the Readys of the core, one after the other, in the order that raft/ready.ts gives.
- * Every input wakes the loop, which runs in the next turn of the event loop. So inputs that arrive
- * together are processed together. Inputs that arrive while a Ready is being processed go into the
- * next one.
+ * Processes the Readys of the Raft core, one after the other. A Ready is a batch of data to
+ * persist, messages to send and entries to apply; raft/ready.ts gives the order. Every input wakes
+ * the loop, which runs in the next turn of the event loop. So inputs that arrive together are
+ * processed together. Inputs that arrive while a Ready is being processed go into the next one.
  *
  * What always holds: a message is sent only after the data that it depends on is durable; one Ready
  * is processed at a time; after `stop` no new one is started.
@@ -99,8 +99,8 @@ export class ReadyLoop {
   async #process(ready: Ready): Promise<void> {
     const { raft, leadership, proposals, reads } = this.#loopParts;
     const { persist, softState } = ready;
-    // This comes first, so that this member does not act as the leader while it applies the entries
-    // of another one.
+    // This comes first, so that this member does not act as the leader while it applies another
+    // leader's entries.
     if (softState !== undefined && leadership.update(softState)) {
       proposals.leadershipLost(leadership.known);
     }

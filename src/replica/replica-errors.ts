@@ -1,6 +1,6 @@
 /**
- * The errors of a replica. `data.reason` is the core's reason for a refusal. `data.mayBeInLog` says
- * whether the proposed command can still be applied.
+ * The errors of a replica. `data.reason` is the Raft core's reason for a refusal. `data.mayBeInLog`
+ * says whether the proposed command can still be applied.
  */
 
 import { type ErrorCode, SheafError } from "../base/error.ts";

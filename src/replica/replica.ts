@@ -71,7 +71,8 @@ export class Replica {
    * snapshot that are known to be committed are applied next. No callback except `onLogged` comes
    * before this has resolved.
    *
-   * @throws SheafError `DATA_FAILED`, and what the machine throws for bytes that it cannot decode.
+   * @throws SheafError `DATA_FAILED`, and the state machine's error if it cannot decode the
+   * snapshot.
    */
   static async start(options: ReplicaOptions): Promise<Replica> {
     const { log, machine, onLogged } = options;

@@ -1,6 +1,6 @@
 /**
- * Reads the bytes of snapshots that are being sent to other members. The core chooses the snapshot
- * and the chunk to send. Here the chunks are read, one at a time, and sent.
+ * Reads the bytes of snapshots that are being sent to other members. The Raft core chooses the
+ * snapshot and the chunk to send. Here the chunks are read, one at a time, and sent.
  *
  * What always holds: the file of a snapshot that is being sent stays open, so the transfer can
  * finish even after a newer snapshot has replaced the file; the number of waiting chunks has a

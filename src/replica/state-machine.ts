@@ -1,6 +1,6 @@
 /**
- * The replicated state machine, as far as the replica knows it. Every member builds the same state
- * from the same commands in the same order.
+ * The interface between a replica and its state machine. Every member builds the same state from
+ * the same commands in the same order.
  */
 
 import type { LogIndex } from "../base/ids.ts";
@@ -22,8 +22,8 @@ export interface StateMachine {
    */
   encode(): Iterable<Uint8Array>;
   /**
-   * Replaces the state by one that `encode` returned, here or at another member. The bytes may be
-   * divided differently. Throws if they cannot be decoded.
+   * Replaces the state with the output of `encode`, from this member or another. The bytes may come
+   * in pieces of other sizes. Throws if they cannot be decoded.
    */
   decode(bytes: AsyncIterable<Uint8Array>): Promise<void>;
 }

@@ -11,13 +11,13 @@ export interface Transport {
   send(message: Message): void;
 }
 
-/** Receives what arrives from the other members. */
+/** Receives the messages of the other members. */
 export interface MemberListener {
   /**
    * A message arrived. `address` is the address of the sender. Only the first message of a stream
    * has it.
    */
   receive(message: Message, address: string | undefined): void;
-  /** The stream from a member ended, because its process or the connection did. */
+  /** The stream from a member ended, because its process died or the connection broke. */
   disconnected(member: MemberId): void;
 }

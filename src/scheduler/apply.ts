@@ -1,8 +1,8 @@
 /**
  * Applies a command to the state. Deterministic and idempotent: a command about an attempt that has
  * ended, or a worker or job that is gone, changes nothing. The rules are the paper's (section 3.3):
- * the in-progress tasks and the completed map tasks of a lost worker become idle again. The
- * returned effects are what the caller must act on.
+ * the in-progress tasks and the completed map tasks of a lost worker become idle again. The caller
+ * must act on the returned effects.
  */
 
 import { unreachable } from "../base/assert.ts";
@@ -98,7 +98,7 @@ function submit(transition: Transition, command: SubmitJob): void {
 
 function addMaps({ state }: Transition, { job: id, count }: AddMaps): void {
   const job = state.active.get(id);
-  // If all maps were completed before, a reduce may have finished without the input of new maps.
+  // Once every map has completed, it is too late to add maps: a reduce may have finished.
   if (job === undefined || job.map.everCompleted === job.map.count) return;
   const { map } = job;
   const first = map.count;
@@ -113,8 +113,8 @@ function addMaps({ state }: Transition, { job: id, count }: AddMaps): void {
 }
 
 /**
- * A share of a count, rounded up. A tenth of 30 is three, although the double for a tenth is
- * slightly more.
+ * A share of a count, rounded up. The small offset makes 7% of 100 come out as 7, although
+ * `100 * 0.07` is slightly more than 7.
  */
 function shareOf(count: number, share: number): number {
   return Math.max(0, Math.min(count, Math.ceil(count * share - 1e-9)));

@@ -32,7 +32,7 @@ export interface SubmitJob {
   readonly limits: JobLimits;
   /** Bad records that earlier steps of the same run have skipped. They count towards the limit. */
   readonly skipped: number;
-  /** From -100 to 100. Where slots are scarce, jobs of a higher priority are served first. */
+  /** From -100 to 100. When slots are scarce, jobs of a higher priority are served first. */
   readonly priority: number;
   /** The share of the maps, from 0 to 1, that must be completed before reduces are assigned. */
   readonly slowStart: number;
@@ -56,8 +56,8 @@ export interface AddMaps {
 }
 
 /**
- * Registers a worker incarnation, if there is room for one more. It replaces an earlier one of the
- * same name.
+ * Registers a worker incarnation, unless the cluster is full. It replaces an earlier incarnation
+ * with the same name.
  */
 export interface RegisterWorker {
   readonly type: "register-worker";
@@ -68,7 +68,7 @@ export interface RegisterWorker {
   readonly slots: number;
   /** The address at which others fetch regions. The scheduler does not use it. */
   readonly address: string;
-  /** The labels in `mapHosts` that are near this worker. Empty if it has none. */
+  /** The worker's host and rack, as `SubmitJob.mapHosts` names them. Empty if unknown. */
   readonly host: string;
   readonly rack: string;
 }
@@ -79,7 +79,9 @@ export interface RegisterWorker {
 export interface LoseWorker {
   readonly type: "lose-worker";
   readonly worker: WorkerId;
-  /** The worker was shut down, and has reported that. It does not count as a loss of any task. */
+  /**
+   * The worker has shut down in good order, so its lost attempts do not count against their tasks.
+   */
   readonly hasLeft?: boolean;
 }
 
@@ -97,9 +99,9 @@ export interface AssignTask extends AttemptRef {
 export interface SucceedAttempt extends AttemptRef {
   readonly type: "succeed-attempt";
   readonly result: unknown;
-  /** Records that the attempt skipped by itself. */
+  /** How many bad records the attempt skipped while it ran. */
   readonly skipped: number;
-  /** The last skipped record, for the message if there were too many. */
+  /** The failure at the last skipped record. It is shown if too many records were skipped. */
   readonly lastSkipped: Failure | undefined;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Effects are the changes of a command that the caller of `apply` must act on. A late or repeated
- * command has no effects. After a change of leader the new leader may act on the same decision
- * again, which must do no harm.
+ * Effects describe what a command has changed, so that the caller of `apply` can act on it. A late
+ * or repeated command has no effects. After a change of leader the new leader may act on the same
+ * decision again, which must do no harm.
  */
 
 import type { JobId } from "../base/ids.ts";

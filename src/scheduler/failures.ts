@@ -16,7 +16,9 @@ const MESSAGE_CHARS_KEPT = 500;
 /** How many different messages are counted. */
 const MESSAGES_MAX = 32;
 
-/** Counts a failed attempt against its task. If the failure fails the job, returns the reason. */
+/**
+ * Counts a failed attempt against its task. If the job must fail as a result, returns the reason.
+ */
 export function countFailure(
   job: JobState,
   phase: PhaseState,
@@ -26,7 +28,7 @@ export function countFailure(
   const { limits } = job;
   const trouble = troubleOf(task);
   const ordinal = limits.skippedMax > 0 ? failure.record?.ordinal : undefined;
-  // This attempt began before another one found the record bad.
+  // The record is already on the skip list: this attempt began before it was added.
   if (trouble.skip.some((record) => record.ordinal === ordinal)) return undefined;
   trouble.failures++;
   countMessage(trouble, failure.message);
@@ -53,7 +55,8 @@ export function countFailure(
 
 /**
  * Counts a lost attempt against its task. The task itself may be the cause: it may crash its
- * workers, or need more disk space than they have. If the loss fails the job, returns the reason.
+ * workers, or need more disk space than they have. If the job must fail as a result, returns the
+ * reason.
  */
 export function countLoss(
   job: JobState,

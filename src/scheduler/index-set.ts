@@ -1,8 +1,8 @@
 /**
  * A set of task indices in increasing order. It has one bit for each index. For each 32 words, one
  * word in the level above says which of them are not zero. Adding, removing and finding the next
- * take the same few steps for a hundred tasks and for a million. Two sets with the same members
- * have equal contents.
+ * member take the same few steps for a hundred tasks and for a million. Two sets with the same
+ * members have equal contents.
  */
 
 import { assert } from "../base/assert.ts";
@@ -104,7 +104,7 @@ export class IndexSet {
     return -1;
   }
 
-  /** The first member below a bit that is set. */
+  /** Follows a set bit down the levels, and returns the smallest member that it stands for. */
   #descend(level: number, bit: number): number {
     let place = bit;
     for (let below = level - 1; below >= 0; below--) {

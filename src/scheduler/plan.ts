@@ -13,7 +13,7 @@ import { Round } from "./plan/round.ts";
 import { TurnQueue } from "./plan/turn-queue.ts";
 import type { SchedulerState } from "./state.ts";
 
-/** How often to plan at least, because some decisions wait for time to pass. */
+/** The longest interval between two calls of `plan`, because some decisions depend on time. */
 export const PLAN_INTERVAL_MS = 200;
 /**
  * The most commands that one call returns, so that it takes little time. The next call returns the
@@ -24,8 +24,8 @@ export const PLAN_COMMANDS_MAX = 1000;
 /**
  * Assigns tasks to free slots. Jobs of the highest priority come first, and among equals the job
  * that is furthest below its fair share. Within a job the order is: retries, maps in their order,
- * backups of maps, reduces, backups of reduces. If maps or their backups have no slot, and reduces
- * that wait for them hold the slots, some of these reduces are preempted.
+ * backups of maps, reduces, backups of reduces. If maps or their backups find no slot because
+ * waiting reduces hold the slots, some of these reduces are preempted.
  */
 export function plan(
   state: SchedulerState,

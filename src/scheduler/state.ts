@@ -54,7 +54,9 @@ export interface JobState {
   mapsBeforeReduces: number;
   /** Whether backup attempts are made. */
   readonly speculation: boolean;
-  /** The hosts and racks that are near the input of maps, for the maps where that is known. */
+  /**
+   * For each host or rack, the maps whose input is there. Maps with no known location are absent.
+   */
   readonly mapHosts: readonly LabelledTasks[];
   status: JobStatus;
   readonly map: PhaseState;
@@ -78,7 +80,7 @@ export interface JobLimits {
   readonly skippedMax: number;
 }
 
-/** The map tasks whose input is near one label, which names a host or a rack. */
+/** The map tasks whose input is on one host or in one rack. `label` is its name. */
 export interface LabelledTasks {
   readonly label: string;
   /** In increasing order. */
@@ -123,14 +125,14 @@ export interface TaskState {
   wasCompleted: boolean;
   /** The number of its next attempt. */
   nextAttempt: AttemptNumber;
-  /** The running attempts, the winner, and the latest of the others. */
+  /** The running attempts, the winner (the attempt that completed it), and the latest others. */
   attempts: readonly AttemptState[];
   /**
-   * What the last winner reported. The scheduler does not look into it. The counters of a map stay
-   * valid even if its output is lost.
+   * The result that the last winner reported. It is opaque to the scheduler. The counters of a map
+   * stay valid even if its output is lost.
    */
   result: unknown;
-  /** Records that the last winner skipped by itself. */
+  /** How many bad records the last winner skipped while it ran. */
   skipped: number;
   /** Undefined while nothing went wrong. */
   trouble: TaskTrouble | undefined;
@@ -176,7 +178,7 @@ export interface AttemptState extends AttemptRef {
   state: AttemptStatus;
 }
 
-/** The live workers, and what is remembered of former ones. */
+/** The live workers, and a short history of former workers. */
 export interface WorkerTable {
   readonly live: Map<WorkerId, WorkerState>;
   /** The live workers, by name. */
@@ -197,15 +199,12 @@ export interface WorkerState {
   readonly slots: number;
   /** The address at which others fetch regions. */
   readonly address: string;
-  /** The labels of the worker's own host and rack. Empty if it has none. */
+  /** The names of the worker's host and rack. Empty if it has none. */
   readonly host: string;
   readonly rack: string;
   /** The attempts that run on it. */
   readonly running: Set<AttemptState>;
-  /**
-   * The map attempts that won their task here, so their output is on this worker's disk. By job,
-   * for jobs that have not ended.
-   */
+  /** For each running job, the successful map attempts whose output is on this worker's disk. */
   readonly outputs: Map<JobId, Set<AttemptState>>;
 }
 

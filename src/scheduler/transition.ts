@@ -1,7 +1,7 @@
 /**
- * The changes of one command. Its methods keep the tasks, counts and indices of the state
- * consistent, and collect the effects. Every change of a task goes through here, so that snapshots
- * are notified before it.
+ * A `Transition` makes the changes of one command to the scheduler's state. Its methods keep the
+ * tasks, counts and indices of the state consistent, and collect the effects. Every change of a
+ * task goes through here, so that snapshots are notified before it.
  */
 
 import { assert } from "../base/assert.ts";
@@ -83,10 +83,7 @@ export class Transition {
     this.effects.push({ type: "attempt-ended", attempt, why });
   }
 
-  /**
-   * The task of an attempt that ended without a result becomes idle again, unless another attempt
-   * runs.
-   */
+  /** Makes a task idle after an attempt has ended without a result, unless another attempt runs. */
   requeueIfNoneRuns(job: JobState, task: TaskState, { phase }: AttemptState): void {
     if (task.attempts.some(({ state }) => state === "running")) return;
     const { retry } = phaseOf(job, phase);
@@ -189,7 +186,7 @@ function addTaskState(phase: PhaseState, index: number): TaskState {
   return task;
 }
 
-/** Makes room for one more attempt by forgetting the oldest that neither runs nor has won. */
+/** Makes room for one more attempt by dropping the oldest failed, lost or killed attempt. */
 function withRoomForOne(attempts: readonly AttemptState[]): readonly AttemptState[] {
   if (attempts.length < ATTEMPTS_KEPT_MAX) return attempts;
   const oldest = attempts.find(({ state }) => state !== "running" && state !== "succeeded");

@@ -1,6 +1,6 @@
 /**
- * Registers and ends worker incarnations. Ended ones are remembered, so that a zombie gets the
- * reason why it is refused.
+ * Registers and ends worker incarnations. Ended incarnations are remembered, so that the leader can
+ * tell a returning worker why it is refused.
  */
 
 import type { WorkerId, WorkerName } from "../base/ids.ts";
@@ -11,11 +11,11 @@ import { countLoss } from "./failures.ts";
 import type { PastIncarnation, SchedulerState, WorkerState, WorkerTable } from "./state.ts";
 import type { Transition } from "./transition.ts";
 
-/** Ended incarnations that are remembered for one worker. */
+/** How many ended incarnations are remembered per worker. */
 const PAST_INCARNATIONS_MAX = 16;
 /**
- * For how many workers the ended incarnations are remembered. The worker whose latest end is the
- * oldest is forgotten first.
+ * For how many workers the ended incarnations are remembered. The worker whose last incarnation
+ * ended longest ago is forgotten first.
  */
 const PAST_NAMES_MAX = 10_000;
 /** The failure of an attempt whose worker is lost. */
@@ -97,8 +97,8 @@ function loseAttempts(
 }
 
 /**
- * Map outputs were on the worker's disk. The output of its completed reduces is safe in the job's
- * output.
+ * Marks the worker's map outputs as lost, because they were on its disk. Its completed reduces stay
+ * completed: their output is not stored on the worker.
  */
 function loseOutputs(transition: Transition, worker: WorkerState): void {
   const outputs = [...worker.outputs.values()].flatMap((ofJob) => [...ofJob]);

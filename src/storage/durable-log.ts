@@ -1,7 +1,8 @@
 /**
  * The persistent state of a member: its term and vote, the entries of its log, and its snapshots.
- * The shell (the code around the consensus core that does the I/O) passes it what must become
- * durable. When `persist` resolves, the shell may send the messages that depend on that data.
+ * The shell (the code around the consensus core that does the I/O) calls `persist` with the data
+ * that must become durable. When `persist` resolves, the shell may send the messages that depend on
+ * that data.
  *
  * What always holds: acknowledged data survives any crash, and truncated entries never return.
  * After a failed call, all later calls fail too, and the process must end: with `NO_SPACE` if the

@@ -1,16 +1,16 @@
 /**
- * The files of the folder:
+ * The names of the files in a Raft member's log folder:
  *
- *     state                     who the member is, its term and vote, its mark (state-file.ts)
+ *     state                     identity, term, vote, durable end of the log (state-file.ts)
  *     segment-SEQUENCE          a piece of the log (segment-writer.ts)
  *     snapshot-INDEX-TERM       a complete snapshot (snapshot-file.ts)
  *     incoming-INDEX-TERM       a snapshot that is being received
- *     recovery                  the member lost something, and has not recovered (recovery-note.ts)
+ *     recovery                  the member lost data, and has not recovered (recovery-note.ts)
  *     NAME.new                  a file that is renamed when it is complete
  *     owner-...                 the process that owns the folder (folder-lock.ts)
  */
 
-/** The folder with all of this, inside the folder of a master. */
+/** The name of the folder with these files, inside a master's data folder. */
 export const LOG_FOLDER = "log";
 
 const SEQUENCE_DIGITS = 12;

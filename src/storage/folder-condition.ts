@@ -21,8 +21,8 @@ export interface TornTail {
 
 /**
  * - `"new"`: nothing was ever acknowledged here
- * - `"intact"`: all acknowledged data is there. `covered` lists damage that lost nothing, because a
- *   snapshot or a second copy has the same data
+ * - `"intact"`: all acknowledged data is there. `covered` lists harmless damage: no data was lost,
+ *   because a snapshot or a second copy has the same data
  * - `"damaged"`: acknowledged data is lost, or may be. The member must get it back from its group
  *   (`beginRecovery`), and must not vote before that
  */

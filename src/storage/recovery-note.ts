@@ -1,7 +1,8 @@
 /**
- * The note that a member has lost acknowledged data. It is written atomically before anything else
- * in the folder changes. It stays until the member has recovered, whatever crashes happen
- * meanwhile. As long as it exists, the member must not vote (src/raft/membership/recovery.ts).
+ * The recovery note is a marker file, which says that a member has lost acknowledged data. It is
+ * written atomically before anything else in the folder changes. It stays until the member has
+ * recovered, whatever crashes happen meanwhile. As long as it exists, the member must not vote
+ * (src/raft/membership/recovery.ts).
  */
 
 import { type Disk, removeFiles, replaceFile } from "./disk/disk.ts";

@@ -176,7 +176,7 @@ export class StateFile {
     this.#vote = { term, votedFor };
   }
 
-  /** Moves the mark. It need not be durable. */
+  /** Writes a new mark. It need not be durable. */
   async writeMark(mark: Mark): Promise<void> {
     await writePage(this.#file, this.#fileSeed, MARK_PAGE, mark);
     this.#mark = mark;

@@ -1,8 +1,9 @@
 /**
- * Whether the storage can still be used. It cannot after it was closed, or after a disk operation
- * failed. After a failed fsync, the kernel may regard pages as clean that never reached the disk,
- * so a later successful fsync proves nothing ("Can Applications Recover from fsync Failures?",
- * ATC'20). Only a new process, which writes the uncertain bytes again, knows what is durable.
+ * Tracks whether the storage can still be used. It is unusable once it is closed, or once a disk
+ * operation has failed. After a failed fsync, the kernel may regard pages as clean that never
+ * reached the disk, so a later successful fsync proves nothing ("Can Applications Recover from
+ * fsync Failures?", ATC'20). Only a new process, which writes the uncertain bytes again, knows what
+ * is durable.
  */
 
 import { SheafError } from "../base/error.ts";

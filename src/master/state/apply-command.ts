@@ -49,7 +49,7 @@ const EVENTS_MAX = 10_000;
 const JOURNALS_BYTES_MAX = 32 * 1024 * 1024;
 
 /** Empty values for the fields of a `JobSpec` that may be large, and are useless after the job. */
-const SPENT = { inputs: [], params: new Uint8Array(0), environment: {} };
+const EMPTIED_FIELDS = { inputs: [], params: new Uint8Array(0), environment: {} };
 /** A failed job keeps its input paths and params if they take at most this many bytes. */
 const REPLAY_BYTES_MAX = 16 * 1024;
 /** An empty list of effects. */
@@ -222,7 +222,7 @@ function recordEvent(
   // jobs.
   job.steps = steps.map(({ label, outcome }) => ({ label, outcome: { ...outcome, runs: [] } }));
   const { command = [], ...rest } = spec;
-  job.spec = { ...rest, ...SPENT, ...(job.standing === "failed" && replayFacts(spec)) };
+  job.spec = { ...rest, ...EMPTIED_FIELDS, ...(job.standing === "failed" && replayFacts(spec)) };
   const { last, effects } = forgetCurrent(state, job, current, timeMs);
   job.current = undefined;
   forgetOldest(state);

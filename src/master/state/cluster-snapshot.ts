@@ -27,7 +27,7 @@ const FORMAT = 1;
 const FRAME = { head: 1, job: 2, events: 3, scheduler: 4, end: 5 } as const;
 /** The approximate size of a piece. */
 const PIECE_BYTES = 64 * 1024;
-const FRAME_EVENTS = 32;
+const EVENTS_PER_FRAME = 32;
 
 const packr = new Packr({ useRecords: false, copyBuffers: true });
 
@@ -45,8 +45,8 @@ export function* encodeCluster(state: ClusterState): Generator<Uint8Array, undef
   frames.end();
   for (const { events, ...job } of state.jobs.values()) {
     writePacked(frames, FRAME.job, job);
-    for (let i = 0; i < events.length; i += FRAME_EVENTS) {
-      writePacked(frames, FRAME.events, events.slice(i, i + FRAME_EVENTS));
+    for (let i = 0; i < events.length; i += EVENTS_PER_FRAME) {
+      writePacked(frames, FRAME.events, events.slice(i, i + EVENTS_PER_FRAME));
       if (frames.sizeBytes >= PIECE_BYTES) yield frames.take();
     }
     if (frames.sizeBytes >= PIECE_BYTES) yield frames.take();

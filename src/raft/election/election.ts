@@ -38,10 +38,10 @@ export function tickElection(state: RaftState): void {
 }
 
 /**
- * Handles the end of the connection from another member, which mostly means that its process has
- * died. If that member was the leader, this one starts an election soon, without waiting for the
- * full timeout. This is not in the paper. It is safe, because it only shortens an election timeout.
- * If only the connection failed, the members that still receive its heartbeats refuse the pre-vote
+ * Handles a closed connection from another member, which usually means that its process has died.
+ * If that member was the leader, this one starts an election soon, without waiting for the full
+ * timeout. This is not in the paper. It is safe, because it only shortens an election timeout. If
+ * only the connection failed, the members that still receive its heartbeats refuse the pre-vote
  * (dissertation, 9.6), and the leader stays.
  */
 export function onDisconnect(state: RaftState, member: MemberId): void {
@@ -229,7 +229,7 @@ function isRecovering(state: RaftState): boolean {
 
 /**
  * Whether a recovering member may vote for a candidate to bootstrap a new group: neither has an
- * entry, and the candidate knows the current recovery of this member.
+ * entry, and the request names this member's current recovery id.
  */
 function mayVoteToBootstrap(state: RaftState, { lastIndex, founder }: VoteRequest): boolean {
   return mayBootstrap(state) && lastIndex === NO_INDEX && founder === state.recoveryId;

@@ -24,8 +24,8 @@ export function propose(state: RaftState, data: Uint8Array): Proposal {
   if (role.name !== "leader") return refuse(state, "not-leader");
   if (role.transfer !== undefined) return refuse(state, "transferring");
   if (data.length > proposalBytesMax) return refuse(state, "too-large");
-  // Without uncommitted entries, a command of any allowed size is accepted. Otherwise a large one
-  // might never be.
+  // If no entry is uncommitted, a command of any allowed size is accepted. Otherwise a large
+  // command might be refused forever.
   const bytes = role.uncommittedBytes + data.length + ENTRY_OVERHEAD_BYTES;
   if (role.uncommittedBytes > 0 && bytes > uncommittedBytesMax) return refuse(state, "overloaded");
   return { accepted: true, index: createEntry(state, role, "command", data), term: state.term };

@@ -15,7 +15,7 @@ import { ENTRY_OVERHEAD_BYTES } from "../limits.ts";
 import type { StoredSnapshot } from "../snapshot/stored-snapshot.ts";
 import { type LogEntry, minIndex, NO_INDEX, NO_TERM, type SnapshotMeta } from "./log-entry.ts";
 
-/** The size of an entry, for all bounds in bytes. */
+/** The size of an entry, as all byte limits count it. */
 export function entryBytes(entry: LogEntry): number {
   return entry.data.length + ENTRY_OVERHEAD_BYTES;
 }
@@ -87,7 +87,7 @@ export class EntryLog {
     return this.termAt(index) === term;
   }
 
-  /** The first of the entries `[from, to]`, up to `bytesMax` in total, but at least one. */
+  /** Returns the longest prefix of entries `[from, to]` that fits `bytesMax`, but at least one. */
   entriesFrom(from: LogIndex, to: LogIndex, bytesMax: number): readonly LogEntry[] {
     assert(from > this.#baseIndex, `entry ${from} is still in the log`);
     const start = from - this.#baseIndex - 1;
@@ -108,9 +108,9 @@ export class EntryLog {
   }
 
   /**
-   * The last entry at or before `index` whose term is at most `term`. A log that has `term` at
-   * `index` can match this one at most up to there (Raft, end of 5.3). The search ends at the base,
-   * because the terms before it are not known.
+   * The last entry at or before `index` whose term is at most `term`. If another log has `term` at
+   * `index`, the two logs cannot match beyond the returned entry (Raft, end of 5.3). The search
+   * ends at the base, because the terms before it are not known.
    */
   lastIndexWithTermAtMost(term: Term, index: LogIndex): LogIndex {
     if (index <= this.#baseIndex) return index;
@@ -173,7 +173,7 @@ export class EntryLog {
     return this.#snapshotToWrite !== undefined || this.#takenIndex < this.lastIndex;
   }
 
-  /** What the disk does not have yet. */
+  /** Returns the changes that must still be written to the disk. */
   takeBatch(): LogBatch {
     const snapshot = this.#snapshotToWrite;
     const first = logIndex(this.#takenIndex + 1);

@@ -24,8 +24,8 @@ export interface LogEntry {
 }
 
 /**
- * What must be durable before any message that depends on it is sent (Raft, figure 2: persistent
- * state).
+ * The state that must be durable before any message that depends on it is sent (Raft, figure 2:
+ * persistent state).
  */
 export interface HardState {
   readonly term: Term;

@@ -2,8 +2,8 @@
  * Membership changes, one at a time (dissertation, 4.1). Two rules ensure that the majorities
  * before and after a change overlap. First, a leader refuses a change while another one is
  * uncommitted. Second, it refuses a change before it has committed an entry of its own term
- * (Ongaro's correction of 2015 to the single-server algorithm). Otherwise a change of an earlier
- * leader, which this one does not know, could still take effect.
+ * (Ongaro's correction of 2015 to the single-server algorithm). Otherwise an earlier leader's
+ * change, unknown to the current leader, could still take effect.
  */
 
 import type { MemberId } from "../../base/ids.ts";

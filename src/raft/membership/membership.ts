@@ -74,7 +74,10 @@ const FORMAT = 1;
 const HEAD_BYTES = 3;
 const ID_BYTES = 4;
 
-/** The data of a `"membership"` entry: format, two counts of one byte, ids of four (big-endian). */
+/**
+ * The data of a `"membership"` entry: one byte each for the format, the number of voters and the
+ * number of learners, then four bytes per id (big-endian).
+ */
 export function encodeMembership({ voters, learners }: Membership): Uint8Array {
   const ids = [...voters, ...learners];
   const bytes = new Uint8Array(HEAD_BYTES + ids.length * ID_BYTES);
@@ -86,7 +89,7 @@ export function encodeMembership({ voters, learners }: Membership): Uint8Array {
   return bytes;
 }
 
-/** What `encodeMembership` encoded; `undefined` for any other bytes. */
+/** The inverse of `encodeMembership`. Returns `undefined` for invalid bytes. */
 export function decodeMembership(bytes: Uint8Array): Membership | undefined {
   const [format, voterCount, learnerCount] = bytes;
   if (format !== FORMAT || voterCount === undefined || learnerCount === undefined) return undefined;

@@ -68,25 +68,25 @@ export function startRecovery(
 }
 
 /**
- * At a leader: called when a heartbeat that named a recovery was answered without a recovery id. So
- * the member has completed that recovery. This also corrects the state of a member that a late
- * answer put back into recovery.
+ * At a leader: called when a member answers a heartbeat and no longer reports a recovery. If the
+ * heartbeat named the member's recovery, that recovery is complete. This also corrects the leader
+ * if a late answer made it think that the member was recovering again.
  */
 export function endRecovery(peer: PeerProgress, recoveryId: number | undefined): void {
   if (peer.recovery !== undefined && peer.recovery.id === recoveryId) peer.recovery = undefined;
 }
 
 /**
- * At a leader: whether an answer may have been sent before the loss. Such an answer may report
- * entries that are lost now.
+ * At a leader: whether an answer may have been sent before the member lost its log. Such an answer
+ * may report entries that are lost now.
  */
 export function isFromBeforeLoss(peer: PeerProgress, recovering: number | undefined): boolean {
   return peer.recovery !== undefined && recovering === undefined;
 }
 
 /**
- * At the member: whether it recovers without any entry, so that it may help to bootstrap a group in
- * which no member has one.
+ * At the member: whether it is recovering and has an empty log. It may then help to bootstrap a
+ * group in which all logs are empty.
  */
 export function mayBootstrap({ recoveryId, log, membership }: RaftState): boolean {
   return recoveryId !== undefined && log.lastIndex === NO_INDEX && membership.voters.length > 1;

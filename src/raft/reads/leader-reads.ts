@@ -71,7 +71,7 @@ export class LeaderReads {
     this.#held = [];
   }
 
-  /** Removes and returns the reads of rounds up to the one that a majority confirmed. */
+  /** A majority has confirmed `round`. Removes and returns the reads up to that round. */
   confirm(round: number): readonly ConfirmedRead[] {
     let confirmed = 0;
     while (confirmed < this.#pending.length && this.#pending[confirmed]!.round <= round) {

@@ -52,8 +52,8 @@ function takeRead(state: RaftState, leader: LeaderState, origin: ReadOrigin): vo
 }
 
 /**
- * Called when the leader has committed entries. Reads may have waited for the first one of its
- * term.
+ * Called when the leader has committed entries. Starts the reads that have waited for the first
+ * commit of its term.
  */
 export function releaseReads(state: RaftState, leader: LeaderState): void {
   if (!leader.reads.hasHeldReads) return;

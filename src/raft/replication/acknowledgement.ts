@@ -47,7 +47,7 @@ export function onAnswer(state: RaftState, leader: LeaderState, message: Answer)
 
 /**
  * The member's log matches the leader's up to `matchIndex`, and is durable up to there (Raft,
- * figure 2, rules for leaders: update matchIndex and nextIndex, then commit what a majority has).
+ * figure 2, rules for leaders: update matchIndex and nextIndex, then advance commitIndex).
  */
 function onMatch(
   state: RaftState,
@@ -63,8 +63,9 @@ function onMatch(
 }
 
 /**
- * Checks whether a member that was being probed, or was sent a snapshot, can be sent entries again.
- * These are pipelined (dissertation, 10.2.2), and start after the snapshot (Raft, 7).
+ * Switches a member from probing or from a snapshot transfer back to pipelined appends
+ * (dissertation, 10.2.2), if its log now matches. After a snapshot, the appends begin with the next
+ * entry (Raft, 7).
  */
 function resume({ log, settings }: RaftState, peer: PeerProgress, matchIndex: LogIndex): void {
   const { mode } = peer;
@@ -103,8 +104,9 @@ function onHeartbeatResponse(
   if (state.role !== leader) return;
   // A probe that has not been answered by now may be lost, so another one may be sent.
   if (peer.mode.kind === "probe") peer.mode.isWaiting = false;
-  // Appends may be lost too. The member rejects this empty append if they are. A restarted member
-  // needs it as well, because it cannot know how far its log matches the leader's.
+  // Appends may be lost too. If so, the member rejects this empty append, and the leader sends them
+  // again. A restarted member needs the empty append as well, because it cannot know how far its
+  // log matches the leader's.
   if (peer.mode.kind === "replicate" && isBehind && peer.nextIndex > state.log.baseIndex) {
     sendAppend(state, message.from, peer, []);
   }

@@ -1,7 +1,7 @@
 /**
  * How a follower receives a snapshot (InstallSnapshot; Raft, figure 13). After a crash or a change
- * of leaders, the transfer continues from the bytes that are durable. It starts again only for a
- * newer snapshot, or for a different one of a later leader.
+ * of leaders, the transfer continues from the bytes that are durable. It starts over only for a
+ * newer snapshot, or if a later leader sends a different snapshot.
  */
 
 import type { LogIndex } from "../../base/ids.ts";

@@ -26,7 +26,8 @@ export class SnapshotTransfer {
   readonly snapshot: StoredSnapshot;
   readonly #options: TransferOptions;
   /**
-   * `ask`: the question must be sent. `asked`: it has not been answered. `stream`: chunks are sent.
+   * `ask`: the leader must ask how many bytes the member has. `asked`: it waits for the answer.
+   * `stream`: chunks are sent.
    */
   #phase: "ask" | "asked" | "stream" = "ask";
   /** How many bytes are durable at the receiver, according to its last answer. */

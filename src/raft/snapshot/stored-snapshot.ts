@@ -1,7 +1,7 @@
 /**
- * Describes a stored snapshot by its metadata and by the size and checksum of its bytes. The core
- * never sees the bytes. It decides which member needs which part, and the shell reads and writes
- * them.
+ * Describes a stored snapshot by its metadata and by the size and checksum of its bytes. The
+ * consensus core never sees the bytes. It only decides which member needs which part; the code
+ * around it reads and writes the bytes.
  */
 
 import type { SnapshotMeta } from "../log/log-entry.ts";

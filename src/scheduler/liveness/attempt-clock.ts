@@ -9,7 +9,7 @@ import type { AttemptEndEffect, Effect } from "../effect.ts";
 import { type AttemptState, type Phase, phaseOf, type SchedulerState } from "../state.ts";
 import type { AttemptSpeeds, SpeedReading } from "./attempt-speeds.ts";
 
-/** How many durations are kept for a phase: those of the latest completed attempts. */
+/** For each phase, the durations of this many latest completed attempts are kept. */
 const DURATIONS_MAX = 256;
 
 export class AttemptClock implements AttemptSpeeds {
@@ -111,7 +111,7 @@ export class AttemptClock implements AttemptSpeeds {
   }
 }
 
-/** The completed attempts of a phase: two numbers for each. */
+/** The duration and the input size of each completed attempt of a phase. */
 interface CompletedAttempts {
   readonly durationsMs: number[];
   readonly sizesBytes: number[];

@@ -1,5 +1,5 @@
 /**
- * The measured speeds of attempts, which determine the backups.
+ * The measured speeds of attempts. The scheduler uses them to decide which tasks get a backup.
  */
 
 import type { JobId } from "../../base/ids.ts";
@@ -16,7 +16,7 @@ export interface AttemptSpeeds {
   sizesBytes(job: JobId, phase: Phase): readonly number[];
 }
 
-/** A measurement of an attempt's progress. Shares are parts of its input, from 0 to 1. */
+/** A measurement of an attempt's progress. A share is a fraction of its input, from 0 to 1. */
 export interface SpeedReading {
   readonly share: number;
   /** When the measurement began. */
@@ -26,7 +26,8 @@ export interface SpeedReading {
   /** When the attempt last made progress. `startMs` if it never did. */
   readonly movedMs: number;
   /**
-   * The largest progress in one step. An attempt with few heavy records makes one step for each.
+   * The largest increase of `share` between two reports. If an attempt has a few slow records, its
+   * share jumps once per record.
    */
   readonly stepShare: number;
   /** The size of its input. 0 if it is not known. */

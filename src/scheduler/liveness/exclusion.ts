@@ -9,10 +9,11 @@ import { type Incident, WorkerRecord } from "./worker-record.ts";
 
 export type { Incident } from "./worker-record.ts";
 
-/** Incidents with different tasks after which a worker may be excluded. */
+/** A worker may be excluded after incidents (such as failed attempts) with this many tasks. */
 const INCIDENTS_MIN = 3;
 /**
- * The same limit while no other worker has had a success, because the others may just be slower.
+ * Replaces `INCIDENTS_MIN` until another worker has had a success. The other workers may have no
+ * failures only because they are slower.
  */
 const INCIDENTS_MIN_FIRST = 10;
 /** A task that failed on this many workers is itself to blame. */
@@ -29,9 +30,9 @@ const EXCLUSION_MS_MIN = 60_000;
 const EXCLUSION_MS_MAX = 3_600_000;
 /** After this long without an exclusion, the next one is as short as the first. */
 const RESET_MS = 2 * EXCLUSION_MS_MAX;
-/** Tasks whose failures are remembered. The oldest are forgotten first. */
+/** For how many tasks the failures are remembered. The oldest are forgotten first. */
 const TASKS_MAX = 10_000;
-/** Workers whose records are kept. The oldest are forgotten first. */
+/** For how many workers a record is kept. The oldest are forgotten first. */
 const WORKERS_MAX = 10_000;
 
 /** A worker that gets no attempts for a while. */
@@ -73,7 +74,7 @@ export class Exclusion {
       if (record === undefined || record.untilMs <= nowMs) continue;
       found.push({ worker, untilMs: record.untilMs, reason: record.reason });
     }
-    // Those that are excluded longest are the worst.
+    // The workers whose exclusions end last are the worst, so they stay excluded.
     found.sort((a, b) => b.untilMs - a.untilMs);
     return found.slice(0, Math.floor(count / 2));
   }

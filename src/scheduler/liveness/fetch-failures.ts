@@ -1,6 +1,7 @@
 /**
- * Decides, once for all reduces, what happens to a map output that a reduce could not fetch. Only
- * in the leader's memory. The caller turns "lost" into the command `lose-map-output`.
+ * Decides whether a failed fetch of a map output is retried, or the map runs again. The decision
+ * applies to all reduces. The counts are only in the leader's memory. The caller turns "lost" into
+ * the command `lose-map-output`.
  */
 
 import type { AttemptNumber, JobId, TaskIndex, WorkerId } from "../../base/ids.ts";
@@ -8,7 +9,7 @@ import { type SchedulerState, winnerOf } from "../state.ts";
 
 /** How many failed fetches of one map output are retried before the map runs again. */
 const TRIES_MAX = 3;
-/** Map outputs that are remembered. The oldest are forgotten first. */
+/** For how many map outputs the failures are remembered. The oldest are forgotten first. */
 const OUTPUTS_MAX = 10_000;
 
 /** What went wrong with a fetch. */
@@ -20,7 +21,7 @@ export type FetchFailureReason =
   | "length"
   | "corrupt";
 
-/** The report of a reduce. */
+/** A reduce's report of a failed fetch. */
 export interface FetchReport {
   readonly job: JobId;
   /** The map task whose output could not be fetched. */

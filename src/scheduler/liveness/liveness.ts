@@ -23,8 +23,8 @@ export interface Liveness {
   /** The speeds of attempts. Without them, no backups are made. See attempt-clock.ts. */
   readonly speeds: AttemptSpeeds | undefined;
   /**
-   * The workers that hold the most bytes of a partition, in decreasing order. A few are enough.
-   * Without it, reduces are placed anywhere.
+   * The workers that hold the most bytes of a partition, in decreasing order. A few are enough. If
+   * this function is undefined, reduces are placed anywhere.
    */
   readonly regionShares: ((job: JobId, partition: TaskIndex) => readonly RegionShare[]) | undefined;
   /** One `PlanMemory` for as long as the leader leads. */

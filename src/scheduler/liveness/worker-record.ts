@@ -4,7 +4,9 @@
 
 /** How long incidents and successes count. */
 const WINDOW_MS = 600_000;
-/** Incidents that are remembered of one worker. It is excluded long before it has this many. */
+/**
+ * How many incidents are remembered per worker. A worker is excluded long before it has this many.
+ */
 const INCIDENTS_MAX = 100;
 
 /** What went wrong on a worker. */
@@ -50,8 +52,8 @@ export class WorkerRecord {
   }
 
   /**
-   * The number of incidents, counting each task once. Incidents that involve a bad task do not
-   * count.
+   * The number of incidents, counting each task once. An incident does not count if `isBad` blames
+   * one of its tasks.
    */
   incidents(nowMs: number, isBad: (task: string) => boolean): number {
     this.#forgetOld(nowMs);

@@ -1,6 +1,7 @@
 /**
- * The free slots of one round of planning, and the places to wait at full workers. Finds the worker
- * with the most room, at a small cost that does not grow with the number of workers.
+ * Tracks each worker's room during one round of planning: how many more attempts it can run or
+ * queue. Finds the worker with the most room, at a small cost that does not grow with the number of
+ * workers.
  */
 
 import { assert } from "../../base/assert.ts";

@@ -1,5 +1,6 @@
 /**
- * One job in a round of planning: which task it would run next, and on which worker.
+ * Chooses a job's next task, and the worker for it, during one round of planning (a call of
+ * `plan`).
  */
 
 import { attemptNumber, type TaskIndex, taskIndex, type WorkerId } from "../../base/ids.ts";
@@ -13,7 +14,7 @@ import type { Round } from "./round.ts";
 import { findStragglers, type Straggler } from "./stragglers.ts";
 
 /**
- * While maps wait, the share of a job's slots that reduces may take. They fetch regions meanwhile.
+ * While maps are waiting, reduces may take this share of the job's slots, to fetch regions early.
  */
 const EARLY_REDUCES_SHARE = 1 / 4;
 /** How often to look for slow attempts. */
@@ -24,8 +25,8 @@ const STRAGGLERS_INTERVAL_MS = 1000;
  */
 const FAILURES_ON_WORKER_MAX = 2;
 /**
- * How often the output of a map may be lost because it cannot be fetched from one worker. Then the
- * map waits for another worker, because a new output could not be fetched from there either.
+ * How often a map's output on one worker may turn out to be unfetchable. Then the map waits for
+ * another worker, because a new output on the same worker could not be fetched either.
  */
 const LOST_OUTPUTS_ON_WORKER_MAX = 1;
 const NO_WORKERS: readonly WorkerId[] = [];
@@ -49,7 +50,7 @@ export class JobTurn {
     this.reduces = new PhaseTurn("reduce", job.reduce, () => this.#stragglers("reduce"));
   }
 
-  /** The attempts that the job has after this round, in slots or waiting for one. */
+  /** The number of the job's running and queued attempts, including this round's assignments. */
   get held(): number {
     return this.maps.held + this.reduces.held;
   }
@@ -69,8 +70,8 @@ export class JobTurn {
   }
 
   /**
-   * The backups of maps for which there is no slot in this round, if no other task waits. For each,
-   * returns the workers that it cannot go to.
+   * Finds the map backups that got no slot in this round, and returns for each the workers that it
+   * must avoid. Returns an empty list while other maps are waiting.
    */
   backupsWithoutSlot(): (readonly WorkerId[])[] {
     const { maps } = this;
@@ -114,7 +115,7 @@ export class JobTurn {
     return task < 0 ? undefined : this.#assign(this.reduces, task, nearest(task));
   }
 
-  /** The first task that was tried before and has a suitable worker with a free slot. */
+  /** Assigns the first task to retry for which a suitable worker has room. */
   #retry(
     turn: PhaseTurn,
     preferred: (task: number) => WorkerState | undefined,
@@ -155,7 +156,7 @@ export class JobTurn {
 
   /**
    * The workers on which a task has failed too often, for example because their disk is full. As
-   * long as there are other workers, the task waits for one of them. So one sick machine cannot
+   * long as there are other workers, the task waits for one of them. So one faulty machine cannot
    * fail a job.
    */
   #barredWorkers(task: TaskState | undefined): readonly WorkerId[] {
@@ -174,8 +175,8 @@ export class JobTurn {
   }
 
   /**
-   * A backup for a slow attempt. An attempt that is far behind gets its backup at any time, and any
-   * other attempt only when no task waits.
+   * Assigns a backup for a slow attempt. An attempt that is far behind gets its backup at any time.
+   * Other slow attempts get theirs only when no task is waiting.
    */
   #backup(turn: PhaseTurn, mustBeFarBehind: boolean): AssignTask | undefined {
     const round = this.#round;

@@ -1,7 +1,7 @@
 /**
  * What planning remembers between calls: how long a job has waited for a slot near its input, which
  * attempts were found slow by the last search, when reduces were last preempted, and which lost
- * tasks are in a pause.
+ * tasks must wait before their retry.
  */
 
 import type { AttemptEndEffect } from "../effect.ts";
@@ -30,7 +30,7 @@ export class PlanMemory {
   }
 }
 
-/** What planning remembers of one job. */
+/** The planning state of one job. */
 export class JobMemory {
   /** Undefined if no host or rack of the job's input is known. */
   readonly nearMaps: NearMaps | undefined;

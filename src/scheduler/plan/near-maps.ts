@@ -1,8 +1,8 @@
 /**
- * The maps of a job by the host and rack of their input, for delay scheduling (M. Zaharia et al.,
- * EuroSys 2010). A job first waits a little for slots on hosts that have its input, then for slots
- * in the same racks, and then takes any. A map that was attempted before does not wait: it takes
- * the first free slot.
+ * Assigns maps to workers near their input, by delay scheduling (M. Zaharia et al., EuroSys 2010).
+ * A job first waits a little for slots on hosts that have its input, then for slots in the same
+ * racks, and then takes any. A map that was attempted before does not wait: it takes the first free
+ * slot.
  */
 
 import type { IndexSet } from "../index-set.ts";
@@ -83,7 +83,10 @@ export class NearMapsRound {
     return this.#anywhere(this.#firstOfAll());
   }
 
-  /** Offers a map to the workers in turn. A worker without a near map is dropped for this round. */
+  /**
+   * Finds the next worker, round-robin, whose host or rack has the input of a waiting map. A worker
+   * without such a map is skipped for the rest of this round.
+   */
   #accept(offers: Offers, labelOf: (worker: WorkerState) => string): MapAssignment | undefined {
     const { workers } = offers;
     while (workers.length > 0) {
@@ -114,7 +117,7 @@ export class NearMapsRound {
   }
 }
 
-/** The workers that are offered a near map in turn, and the position of the next worker. */
+/** The workers that may still get a map with nearby input, and the index of the next one to try. */
 interface Offers {
   readonly workers: WorkerState[];
   next: number;

@@ -1,7 +1,8 @@
 /**
  * Pauses before a repeatedly lost task is tried again. Meanwhile, a full disk may get free space,
- * or a machine may return. Other tasks run in the pause. They show which machines have problems
- * (see `liveness/exclusion.ts`) before one task has been lost on all of them.
+ * or a machine may return. Other tasks run in the pause. Their results show which machines are
+ * faulty (see `liveness/exclusion.ts`), before a single task has used up its retries on these
+ * machines.
  */
 
 import type { PhaseState, TaskState } from "../state.ts";
@@ -20,7 +21,7 @@ export function pauseMsAfter(losses: number): number {
 }
 
 export class Pauses {
-  /** For each task, its number of losses when its last pause began, and when that pause ends. */
+  /** The last pause of each task: the number of losses that caused it, and its end. */
   readonly #last = new WeakMap<TaskState, { readonly losses: number; readonly endMs: number }>();
 
   /** An attempt of a task was lost. If that counts against the task, a pause begins. */

@@ -1,6 +1,6 @@
 /**
- * One phase of a job in a round of planning: how many tasks wait, which is next, and which attempts
- * have got a backup.
+ * Tracks a job's maps or reduces during one round of planning (a call of `plan`): how many tasks
+ * wait, which task is next, and which attempts have got a backup.
  */
 
 import { idleCount, type Phase, type PhaseState } from "../state.ts";
@@ -11,9 +11,9 @@ export class PhaseTurn {
   readonly phase: PhaseState;
   /** How many tasks still wait after this round. */
   waiting: number;
-  /** How many attempts the phase has after this round, in slots or waiting for one. */
+  /** The number of running and queued attempts, including this round's assignments. */
   held: number;
-  /** A task waits, because every worker with a free slot is a bad place for it. */
+  /** Whether a task waits because it has failed too often on every worker that has room. */
   awaitsBetterWorker = false;
   readonly #stragglers: () => readonly Straggler[];
   /**
@@ -50,7 +50,7 @@ export class PhaseTurn {
     this.#nextRetry = task + 1;
   }
 
-  /** Skips a task for which every worker with a free slot is a bad place. */
+  /** Skips a task that has failed too often on every worker that has room. */
   awaitBetterWorker(task: number): void {
     this.skip(task);
     this.awaitsBetterWorker = true;

@@ -1,7 +1,7 @@
 /**
- * Preempts reduces that wait for maps and hold the slots that these maps need. This occurs when a
- * map output was lost, or a slow map needs a backup. The youngest reduce goes first, because it has
- * fetched the least.
+ * Preempts reduces that hold slots while they wait for maps, if these maps need the slots. This
+ * occurs when a map output was lost, or a slow map needs a backup. The youngest reduce goes first,
+ * because it has fetched the least.
  */
 
 import type { KillAttempt } from "../command.ts";
@@ -11,8 +11,8 @@ import type { JobMemory } from "./memory.ts";
 import type { Round } from "./round.ts";
 
 /**
- * How long to wait before more reduces of a job are preempted, so that the slots of the last ones
- * can become free.
+ * The minimum time between two preemptions in one job, so that the killed reduces can free their
+ * slots.
  */
 const INTERVAL_MS = 1000;
 /** The share of its slots that a job leaves to its reduces while maps wait. */
@@ -37,8 +37,8 @@ export function preemptReduces(turn: JobTurn, memory: JobMemory, round: Round): 
 }
 
 /**
- * One reduce for each waiting map, if no free slot is suitable for the maps. Reduces that wait for
- * a slot go as well: otherwise they would take the slots that become free.
+ * Chooses one reduce to kill for each waiting map, if no free slot suits the maps. Queued reduces
+ * are killed too: otherwise they would take the freed slots.
  */
 function forMaps(turn: JobTurn, { pauses }: JobMemory, round: Round): AttemptState[] {
   const { job, maps, reduces, held } = turn;
@@ -51,8 +51,8 @@ function forMaps(turn: JobTurn, { pauses }: JobMemory, round: Round): AttemptSta
 }
 
 /**
- * One reduce for each backup, on a worker where the backup can run. No other task waits for that
- * slot.
+ * Chooses one reduce to kill for each map backup, on a worker where that backup can run. No other
+ * map is waiting, so the backup gets the slot.
  */
 function forBackups(turn: JobTurn, round: Round): AttemptState[] {
   const { state, liveness } = round;
@@ -68,7 +68,7 @@ function forBackups(turn: JobTurn, round: Round): AttemptState[] {
     );
     if (reduce !== undefined) preempted.add(reduce);
   }
-  // The backups of other jobs may not use the same allowance.
+  // Counts these backups now, so that other jobs cannot use up the limit on backups.
   round.backupsLeft -= preempted.size;
   return [...preempted];
 }

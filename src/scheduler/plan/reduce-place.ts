@@ -1,6 +1,6 @@
 /**
- * Places a reduce on the worker that has most of its input, if that is much more than others have,
- * and if the worker has room.
+ * Chooses the worker for a reduce. A worker with room is preferred if it holds a clearly larger
+ * share of the reduce's input than the average worker.
  */
 
 import type { JobId, TaskIndex } from "../../base/ids.ts";
@@ -13,7 +13,7 @@ import type { Round } from "./round.ts";
 const SHARE_MIN = 0.1;
 /** That share must also be at least this many times an equal share. */
 const TIMES_EQUAL_SHARE_MIN = 1.25;
-/** How many workers to look at. No more than this can have a sufficient share. */
+/** How many workers to look at. At most this many can have `SHARE_MIN` each. */
 const WORKERS_MAX = 1 / SHARE_MIN;
 
 /** The best worker for a reduce. Undefined if any will do. */

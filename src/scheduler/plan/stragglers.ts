@@ -16,8 +16,8 @@ const AGE_MS_MIN = 3000;
  */
 const GAIN_MIN = 1.2;
 /**
- * An attempt is compared with this quantile of the others' durations, so that a few slow ones among
- * them do not matter.
+ * An attempt is compared with this quantile of the other attempts' durations, so that a few slow
+ * attempts do not distort the comparison.
  */
 const COMPARED_QUANTILE = 0.75;
 /** An attempt is slow if it takes at least this many times as long as most others. */
@@ -38,7 +38,7 @@ const FAR_BEHIND = 3;
  * current step takes this many times as long as its earlier steps did on average.
  */
 const STALLED_STEPS = 3;
-/** Smaller inputs do not take less time, because most of it is the overhead of the task. */
+/** Below this input size, a task's time is mostly overhead, and does not depend on the size. */
 const SMALL_BYTES = 1024 * 1024;
 /** The most running attempts to compare with, in addition to the completed ones. */
 const COMPARED_MAX = 256;
@@ -66,7 +66,8 @@ interface Estimate {
 }
 
 /**
- * The slow attempts of a phase, the one with the most time left first. `slots` are the cluster's.
+ * Returns the slow attempts of a phase, sorted by decreasing time left. `slots` is the number of
+ * slots in the cluster.
  */
 export function findStragglers(
   job: JobState,
@@ -105,7 +106,7 @@ export function findStragglers(
     const slow = Math.max(SLOW_MIN, Math.sqrt(SLOW_SQUARED / (othersMs.length + 1)));
     const { attempt, totalMs, leftMs } = one;
     if (totalMs <= slow * mostMs || leftMs <= GAIN_MIN * usualMs) continue;
-    // An attempt that ends before the waiting tasks do delays nothing.
+    // A slow attempt does not delay the job if it ends before the waiting tasks have run.
     const waitingTasksMs = (idleCount(job[phase]) * usualMs) / Math.max(1, slots);
     const isFarBehind =
       totalMs > FAR_BEHIND * mostMs && leftMs > Math.max(FAR_BEHIND * usualMs, waitingTasksMs);
@@ -134,7 +135,7 @@ function estimate(attempt: AttemptState, reading: SpeedReading, nowMs: number): 
   return { attempt, sizeBytes, totalMs: ageMs + leftMs, leftMs, hasRate: true };
 }
 
-/** How long another attempt would have taken with the input of this one, if that is larger. */
+/** Scales the duration of `other` up to an input of `sizeBytes`. It is never scaled down. */
 function scaledMs(
   other: { readonly totalMs: number; readonly sizeBytes: number },
   { sizeBytes }: { readonly sizeBytes: number },

@@ -1,6 +1,6 @@
 /**
- * The order in which jobs get slots: first by priority, then by fewest slots held, which means
- * furthest below an equal share, then by age. A binary heap.
+ * A binary heap of jobs, in the order in which they get slots. A higher priority comes first, then
+ * the job that holds fewer slots (it is further below its fair share), then the older job.
  */
 
 import type { JobTurn } from "./job-turn.ts";

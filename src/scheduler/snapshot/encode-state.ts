@@ -1,7 +1,7 @@
 /**
- * Writes the state of one moment, piece by piece, while commands are still applied. If a task is
- * about to change and is not written yet, it is written first. So the snapshot never contains later
- * changes, however long it takes to write.
+ * Writes a point-in-time snapshot of the scheduler's state, piece by piece, while commands are
+ * still applied. If a task is about to change and is not written yet, it is written first. So the
+ * snapshot never contains later changes, however long it takes to write.
  */
 
 import type { TaskIndex, WorkerName } from "../../base/ids.ts";
@@ -21,13 +21,14 @@ import { TaskWriter } from "./task-bytes.ts";
 /** The approximate size of a piece. */
 const PIECE_BYTES = 64 * 1024;
 /**
- * Tasks of one frame. A command that changes one of them may have to wait until all are written.
+ * Tasks are written in blocks of this many, one frame each. Before a command changes a task, the
+ * task's whole block is written.
  */
-const BLOCK_TASKS = 64;
-/** Workers or names of one frame. */
-const FRAME_WORKERS = 500;
-/** Tasks of one frame of labels. */
-const FRAME_LABELLED_TASKS = 10_000;
+const TASKS_PER_BLOCK = 64;
+/** How many live workers, or names of former workers, go into one frame. */
+const WORKERS_PER_FRAME = 500;
+/** How many task indices go into one `labels` frame. */
+const INDICES_PER_FRAME = 10_000;
 
 /**
  * The current state, in pieces of about 64 KiB. Take all of them, or call `return()`: until then,
@@ -55,8 +56,8 @@ class Snapshot implements TaskObserver {
     // From now on, tasks may be written at any time, so the frames that they refer to come first.
     this.#writeHead();
     const workers = [...state.workers.live.values()].map(workerHeadOf);
-    for (let i = 0; i < workers.length; i += FRAME_WORKERS) {
-      this.#writeJson(FRAME.workers, workers.slice(i, i + FRAME_WORKERS));
+    for (let i = 0; i < workers.length; i += WORKERS_PER_FRAME) {
+      this.#writeJson(FRAME.workers, workers.slice(i, i + WORKERS_PER_FRAME));
     }
     for (const job of jobs) this.#writeJson(FRAME.job, jobHeadOf(job));
     const past = [...state.workers.past].map(
@@ -86,12 +87,12 @@ class Snapshot implements TaskObserver {
   willChange(job: JobState, phase: Phase, task: TaskIndex): void {
     const blocks = this.#jobs.get(job);
     // A job that was submitted later is not in this snapshot.
-    if (blocks !== undefined) this.#writeBlock(blocks, phase, Math.floor(task / BLOCK_TASKS));
+    if (blocks !== undefined) this.#writeBlock(blocks, phase, Math.floor(task / TASKS_PER_BLOCK));
   }
 
   *#write(past: readonly (readonly [WorkerName, readonly PastIncarnation[]])[]): Generator<void> {
-    for (let i = 0; i < past.length; i += FRAME_WORKERS) {
-      yield this.#writeJson(FRAME.past, past.slice(i, i + FRAME_WORKERS));
+    for (let i = 0; i < past.length; i += WORKERS_PER_FRAME) {
+      yield this.#writeJson(FRAME.past, past.slice(i, i + WORKERS_PER_FRAME));
     }
     for (const blocks of this.#jobs.values()) {
       yield* this.#writeLabels(blocks);
@@ -119,17 +120,17 @@ class Snapshot implements TaskObserver {
   }
 
   /**
-   * The tasks of a label take several frames if there are many. All but the first are marked as
-   * continued.
+   * Writes, for each label (a host or a rack), the maps whose input is there. A long list takes
+   * several frames; all but the first are marked as continuations.
    */
   *#writeLabels({ job, order }: JobBlocks): Generator<void> {
     for (const { label, tasks } of job.mapHosts) {
-      for (let start = 0; start === 0 || start < tasks.length; start += FRAME_LABELLED_TASKS) {
+      for (let start = 0; start === 0 || start < tasks.length; start += INDICES_PER_FRAME) {
         this.#frames.begin(FRAME.labels);
         this.#frames.count(order);
         this.#frames.text(label);
         this.#frames.count(start === 0 ? 0 : 1);
-        const part = tasks.subarray(start, start + FRAME_LABELLED_TASKS);
+        const part = tasks.subarray(start, start + INDICES_PER_FRAME);
         this.#frames.count(part.length);
         for (const task of part) this.#frames.count(task);
         yield this.#frames.end();
@@ -142,8 +143,8 @@ class Snapshot implements TaskObserver {
     if (written[name][block] === 1) return;
     written[name][block] = 1;
     const { tasks } = phaseOf(job, name);
-    const start = block * BLOCK_TASKS;
-    const end = Math.min(start + BLOCK_TASKS, tasks.length);
+    const start = block * TASKS_PER_BLOCK;
+    const end = Math.min(start + TASKS_PER_BLOCK, tasks.length);
     let first = start;
     while (first < end && tasks[first] === undefined) first++;
     if (first === end) return;
@@ -166,7 +167,7 @@ class JobBlocks {
   constructor(job: JobState, order: number) {
     this.job = job;
     this.order = order;
-    const blocks = (count: number) => new Uint8Array(Math.ceil(count / BLOCK_TASKS));
+    const blocks = (count: number) => new Uint8Array(Math.ceil(count / TASKS_PER_BLOCK));
     this.written = { map: blocks(job.map.count), reduce: blocks(job.reduce.count) };
   }
 }

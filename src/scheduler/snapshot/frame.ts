@@ -6,9 +6,9 @@
  *
  *     state     the format, and the number of assignments
  *     workers   the live workers in the order of registration, as JSON
- *     past      names with their ended incarnations, the latest last, as JSON
+ *     past      worker names with their ended incarnations, the latest last, as JSON
  *     job       a job without its tasks, as JSON; later frames refer to jobs by their order
- *     labels    job, label, and the tasks near it
+ *     labels    job, the name of a host or rack, and the maps whose input is there
  *     tasks     job, phase, first index, count, and the tasks
  *     end       the end of the snapshot
  */

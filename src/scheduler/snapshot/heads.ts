@@ -1,6 +1,6 @@
 /**
- * What a snapshot stores of a worker, and of a job without its tasks: plain data, without anything
- * that follows from the tasks.
+ * Converts workers and jobs to and from their heads, the plain data that a snapshot stores as JSON.
+ * A head leaves out the tasks, and everything that can be computed from them.
  */
 
 import {
@@ -28,7 +28,7 @@ export interface JobHead extends Omit<JobState, "map" | "reduce" | "mapHosts" | 
   readonly maps: number;
   readonly reduces: number;
   /**
-   * The numbers of map and reduce backups. They cannot be counted, because tasks remember only
+   * The numbers of map and reduce backups. They cannot be recomputed, because tasks remember only
    * their last attempts.
    */
   readonly backups?: readonly [number, number];
@@ -57,7 +57,7 @@ export function jobFrom(head: JobHead): JobState & { readonly mapHosts: Labelled
   return job;
 }
 
-/** JSON leaves out fields that are undefined. The state has them. */
+/** Restores the undefined fields, which JSON has left out. */
 function withUndefined(jobFailure: JobFailure): JobFailure {
   const { failure } = jobFailure;
   return {

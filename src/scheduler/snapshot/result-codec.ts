@@ -9,6 +9,6 @@ import type { Phase } from "../state.ts";
 /** `decode` returns a result that equals the encoded one. */
 export interface ResultCodec {
   encode(result: unknown, phase: Phase): Uint8Array;
-  /** The bytes belong to the caller, so the codec copies what it keeps. */
+  /** The bytes belong to the caller, so the codec must copy them to keep them. */
   decode(bytes: Uint8Array, phase: Phase): unknown;
 }

@@ -1,6 +1,6 @@
 /**
- * Encodes and decodes the tasks of a snapshot. A task that succeeded at once takes some ten bytes
- * and its result.
+ * Encodes and decodes the tasks of a snapshot. A task whose first attempt succeeded takes about ten
+ * bytes, plus its result.
  */
 
 import { assert } from "../../base/assert.ts";
@@ -18,7 +18,7 @@ import type { ResultCodec } from "./result-codec.ts";
 const TASK_STATES = ["idle", "in-progress", "completed"] as const;
 const ATTEMPT_STATES = ["running", "succeeded", "failed", "killed", "lost"] as const;
 
-/** The first number of a task: 0 if it was never attempted, or else the sum of these. */
+/** An encoded task begins with a sum of these flags, or with 0 if it was never attempted. */
 const ATTEMPTED = 1;
 const WAS_COMPLETED = 2;
 const HAS_RESULT = 4;

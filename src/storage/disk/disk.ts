@@ -70,7 +70,7 @@ export async function replaceFile(
   await disk.syncFolder();
 }
 
-/** Creates a file, and removes one that a crash may have left under the same name. */
+/** Creates a file. If a crash has left a file of that name, it is removed first. */
 export async function createAnew(disk: Disk, name: string): Promise<DiskFile> {
   if ((await disk.list()).includes(name)) await disk.unlink(name);
   return disk.open(name, "create");

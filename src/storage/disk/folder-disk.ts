@@ -13,7 +13,7 @@ import { checkName, type Disk, type DiskFile, type OpenMode } from "./disk.ts";
 
 /**
  * Up to this size, a write is synchronous. A write of 4 KB takes 1 µs of CPU time that way, and 28
- * µs through the thread pool. A busy log makes two for every batch.
+ * µs through the thread pool. A busy log makes two such writes for every batch.
  */
 const SHORT_WRITE_BYTES_MAX = 64 * 1024;
 

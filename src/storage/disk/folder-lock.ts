@@ -4,13 +4,14 @@
  * Each lock has a unique name. A process that wants the folder first takes its own lock, and then
  * checks all other locks there.
  *
- * Why this is safe. Both of two processes take their locks before they check. So the one that
- * checks last finds the other's lock, and they never both continue. (Both may fail, and may try
- * again.) The lock of a dead owner is removed by its name, which no later owner has, so a slow
+ * Why this is safe. If two processes race, each takes its lock before it checks. So the process
+ * that checks last finds the other's lock, and they never both continue. (Both may fail, and may
+ * try again.) The lock of a dead owner is removed by its name, which no later owner has, so a slow
  * removal cannot hit a new lock.
  *
- * A kernel only knows its own processes. So the name of a lock contains the machine and its boot.
- * If another machine shares the disk, its lock counts as held until a person removes it.
+ * A kernel only knows its own processes. So the name of a lock identifies the machine and its
+ * current boot. If another machine shares the disk, its lock counts as held until a person removes
+ * it.
  */
 
 import { randomBytes } from "node:crypto";

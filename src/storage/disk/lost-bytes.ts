@@ -1,19 +1,19 @@
 /**
- * Reads files that may have unreadable sectors, because the check of a folder needs everything that
- * is left.
+ * Reads files that may have unreadable sectors. The check of a damaged data folder needs every byte
+ * that can still be read.
  */
 
 import { systemCodeOf } from "../../base/error.ts";
 import { PAGE_BYTES } from "../limits.ts";
 import type { DiskFile } from "./disk.ts";
 
-/** This byte is neither a kind of record nor a zero. */
+/** Fills unreadable pages. It is neither a valid record kind nor zero, which means free space. */
 const LOST_BYTE = 0xff;
 
 /**
  * Reads into `target`, from `offset` on, and fills it with zeros after the end of the file. If one
  * sector is unreadable, a disk fails the whole read with EIO. Then the read is repeated page by
- * page, and unreadable pages are filled with bytes that are in no record.
+ * page, and unreadable pages are filled with `LOST_BYTE`.
  */
 export async function readThrough(file: DiskFile, target: Buffer, offset: number): Promise<void> {
   try {

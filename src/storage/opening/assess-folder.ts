@@ -1,5 +1,5 @@
 /**
- * Decides from a survey whether all acknowledged data is there.
+ * Decides from the scan of a data folder (survey.ts) whether all acknowledged data is there.
  *
  * A fault is covered if something else makes up for it: the other copy of the vote, or a snapshot
  * that contains the damaged entries. With any other fault, the folder is damaged. The folder also
@@ -14,7 +14,9 @@ import type { Fault, FolderCondition, TornTail } from "../folder-condition.ts";
 import { completeSnapshotOf } from "../snapshots/snapshot-scan.ts";
 import type { Survey } from "./survey.ts";
 
-/** The faults of a folder: those that lose data, and those that something else makes up for. */
+/**
+ * The faults of a folder. `losses` have lost data; the data of `covered` faults exists elsewhere.
+ */
 interface Faults {
   readonly losses: Fault[];
   readonly covered: Fault[];
@@ -106,7 +108,8 @@ function checkVote(
 function checkMark({ state, segments, replay }: Survey, { losses, covered }: Faults): void {
   if (state === undefined) return;
   if (state.mark === undefined) {
-    // Without the mark, a torn tail may be a batch that was acknowledged.
+    // The mark (state-file.ts) says how far the log was durable. Without it, a torn tail may be a
+    // batch that was acknowledged.
     const isNeeded = (replay.tail?.tornBytes ?? 0) > 0;
     (isNeeded ? losses : covered).push({
       file: STATE_FILE,

@@ -20,16 +20,16 @@ import { type Survey, surveyFolder } from "./survey.ts";
 
 /**
  * Begins the recovery in a folder that `openLog` has found damaged or new. A new folder may replace
- * the lost disk of a member that was in use. `membership` is the initial one of the group, and is
+ * the lost disk of a member that was in use. `membership` is the group's initial membership, and is
  * used if the folder has no later one. It is empty for a member that joins a group. The resulting
  * log has `isRecovering` set until `persist({ recovered: true })`, even after crashes. Until then
  * the member must not vote (`RaftOptions.recovering`). The only member of a group must not do this,
  * because no other member has the data that it has lost.
  *
- * The newest complete snapshot is kept, and term and vote as far as they are known. All entries are
- * fetched from the group again, because even undamaged ones may be invalid: the damaged part may
- * have held the record that truncates them. The old segments stay in the folder until the recovery
- * has ended.
+ * The newest complete snapshot is kept, and so are the term and the vote if they can be read. All
+ * entries are fetched from the group again, because even undamaged ones may be invalid: the damaged
+ * part may have held the record that truncates them. The old segments stay in the folder until the
+ * recovery has ended.
  *
  * @throws SheafError `DATA_MISMATCH`, `NO_SPACE`, `DATA_FAILED`. After a crash, call it again.
  */
@@ -42,8 +42,8 @@ export async function beginRecovery(
   await new StorageStatus(disk.path).attempt("begin a recovery", async () => {
     const survey = await surveyFolder(disk, identity);
     assert(assessFolder(survey).kind !== "intact", "a recovery begins only if data is lost");
-    // The note is written first. Whenever a crash happens after that, the member knows that it must
-    // not vote.
+    // The recovery note is written first. Whenever a crash happens after that, the member knows
+    // that it must not vote.
     const note = { fromSequence: nextSequenceOf(survey.names) };
     await writeNote(disk, identityTag(identity), note);
     await createState(disk, identity, knownVote(survey));

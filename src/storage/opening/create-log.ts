@@ -17,8 +17,8 @@ import { openLog } from "./open-log.ts";
 import { surveyFolder } from "./survey.ts";
 
 /**
- * Creates a log in a folder that `openLog` has found new. `membership` is the initial one of the
- * group. It is empty for a member that joins an existing group.
+ * Creates a log in a folder that `openLog` has found new. `membership` is the group's initial
+ * membership. It is empty for a member that joins an existing group.
  *
  * @throws SheafError `NO_SPACE`, `DATA_FAILED`.
  */

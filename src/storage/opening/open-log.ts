@@ -1,7 +1,7 @@
 /**
- * Opens the log of a folder, or says why that is not possible. `createLog` creates one in a new
- * folder. `beginRecovery` restarts a member whose folder is damaged. The caller must hold the
- * lock of the folder (folder-lock.ts) until the log is closed.
+ * Opens the log of a folder, or says why that is not possible. `createLog` creates a log in a new
+ * folder. `beginRecovery` restarts a member whose folder is damaged. The caller must hold the lock
+ * of the folder (folder-lock.ts) until the log is closed.
  */
 
 import { assert } from "../../base/assert.ts";

@@ -1,5 +1,6 @@
 /**
- * Reads a whole data folder, and changes nothing.
+ * Reads all files of a member's data folder, and changes nothing. assess-folder.ts then decides
+ * from the result whether data is lost.
  */
 
 import type { Disk } from "../disk/disk.ts";
@@ -15,7 +16,7 @@ import { type Mark, readState, type StateReading } from "../state-file.ts";
 export interface Survey {
   readonly names: readonly string[];
   readonly state: StateReading | undefined;
-  /** `"damaged"`: the note exists, but cannot be read. */
+  /** `"damaged"`: the recovery note exists, but cannot be read. */
   readonly recovery: RecoveryNote | "damaged" | undefined;
   /** All snapshots: complete, damaged, or partly received. */
   readonly snapshots: readonly SnapshotScan[];
@@ -53,8 +54,8 @@ export async function surveyFolder(disk: Disk, identity: MemberIdentity): Promis
  * crash interrupted. If they are not, the missing entries show as a gap in the indices.
  */
 function chainOf(found: readonly SegmentScan[], mark: Mark | undefined): readonly SegmentScan[] {
-  // A crash interrupted the creation of this segment: it has no valid record, and the mark has not
-  // reached it.
+  // A crash interrupted the creation of this segment: it has no valid record, and the state file
+  // does not list it as durable.
   const isUnfinished = ({ header, sequence, found: ranges }: SegmentScan): boolean =>
     header === undefined &&
     ranges.every(({ record }) => record === undefined) &&

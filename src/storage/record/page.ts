@@ -1,7 +1,7 @@
 /**
- * A page holds one record, with JSON as its payload: a copy of the vote, the mark, or the header of
- * a snapshot. A page is always written completely. So longer content does not make the file grow,
- * which a crash could undo. And one lost page never damages two records.
+ * A page holds one record, with JSON as its payload: for example a copy of the vote, or the header
+ * of a snapshot. A page is always written completely. So longer content does not make the file
+ * grow, which a crash could undo. And one lost page never damages two records.
  */
 
 import { assert } from "../../base/assert.ts";

@@ -1,7 +1,7 @@
 /**
  * The format of a record. All files of the storage consist of records. Little-endian:
  *
- *      0  u32  crc32 of bytes 4 to 31, started with the seed of its place (see `seedAt`)
+ *      0  u32  crc32 of bytes 4 to 31, seeded with the record's location (see `seedAt`)
  *      4  u32  crc32 of the payload
  *      8  u32  payload length
  *     12  u48  index      of the entry, or of the first truncated entry; otherwise 0
@@ -12,9 +12,9 @@
  *     32  payload, and zeros up to a multiple of 8
  *
  * The header has its own checksum. So after damage, a reader can look for the next record by
- * checking 32 bytes at each position, whatever lengths it finds there. This checksum starts with
- * the place of the record: member, file and offset. So a record is not valid if the disk wrote it
- * to the wrong place, or if it is left over from another file.
+ * checking 32 bytes at each position, whatever lengths it finds there. This checksum is seeded with
+ * the record's location: member, file and offset. So a record is not valid if the disk wrote it to
+ * the wrong place, or if it is left over from another file.
  */
 
 import { crc32 } from "node:zlib";
@@ -42,7 +42,7 @@ const KINDS = [
 
 export type RecordKind = NonNullable<(typeof KINDS)[number]>;
 
-/** The content of the first 32 bytes. */
+/** The fields of a record's 32-byte header. */
 export interface RecordHeader {
   readonly kind: RecordKind;
   readonly index: number;
@@ -61,8 +61,8 @@ export interface RecordContent {
 }
 
 /**
- * The initial value for the checksums of a file's records, from the name of the file and its
- * member.
+ * The seed for the checksums of a file's records. It depends on the file name and on `tag`, which
+ * identifies the member (identity.ts).
  */
 export function fileSeedOf(name: string, tag: number): number {
   return crc32(name, tag);

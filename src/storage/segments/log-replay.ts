@@ -11,10 +11,10 @@
  * how far the file was durable when the record was created. So the frontier is the highest of these
  * offsets:
  *
- * - the one in any valid record of the file, even after the damage;
- * - the mark (state-file.ts), the only one of the three that covers the last batch;
- * - the end of this segment in the header of the next one, which is written after all of this
- *   segment is durable.
+ * - the `durableTo` offset of any valid record of the file, even a record after the damage;
+ * - the *mark*, an offset that state-file.ts stores after each fsync: only it covers the last
+ *   batch;
+ * - the segment's end offset, which the next segment's header stores once this segment is durable.
  *
  * Damage before the frontier is lost data. After the frontier there is at most one batch, and a
  * crash may leave any of its sectors. The valid records at its start are kept, because they may

@@ -47,7 +47,7 @@ export interface InitialLogState {
   readonly isRecovering: boolean;
   /** From the oldest to the newest. */
   readonly segments: readonly SegmentRange[];
-  /** The files from before a recovery. They are removed when the recovery has ended. */
+  /** The segment files from before a recovery. They are removed when the recovery has ended. */
   readonly abandoned: readonly string[];
   /** The end of the last segment. Without it, the next segment starts a new log. */
   readonly end: SegmentHeader["previous"] | undefined;
@@ -109,7 +109,7 @@ export class LogWriter {
       index <= this.#parts.snapshots.newest.meta.index,
       `a snapshot stands for entry ${index}`,
     );
-    // The last one stays: the next segment refers to its end.
+    // The last segment stays, because the next segment will refer to its end.
     const isPast = ({ lastIndex }: SegmentRange, i: number): boolean =>
       lastIndex <= index && i < this.#segments.length - 1;
     const kept = this.#segments.findIndex((segment, i) => !isPast(segment, i));

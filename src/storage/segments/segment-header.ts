@@ -1,5 +1,6 @@
 /**
- * The first record of a segment. It says where the segment is in the log.
+ * The log is stored in segment files. The first record of each is a header, which says where the
+ * segment belongs in the log.
  */
 
 /** The entry just before the first entry that is stored. Its term is not always known. */

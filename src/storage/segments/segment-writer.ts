@@ -24,7 +24,7 @@ import type { SegmentHeader } from "./segment-header.ts";
 
 const INITIAL_BUFFER_BYTES = 64 * 1024;
 
-/** It cannot be used after a failed call. */
+/** A writer cannot be used after a failed call. */
 export class SegmentWriter {
   readonly sequence: number;
   readonly #file: DiskFile;

@@ -1,5 +1,5 @@
 /**
- * The file of a snapshot: a page that describes it, followed by its bytes.
+ * The file of a snapshot: a header page that describes the snapshot, followed by its bytes.
  *
  * For a snapshot of this member's own state, the page is written last. For a received one, it is
  * written at the start, and updated after each fsync with the number of durable bytes. So the
@@ -21,21 +21,21 @@ import { fileSeedOf } from "../record/record.ts";
 /** The offset of the first byte of the snapshot. */
 export const SNAPSHOT_BYTES_OFFSET = PAGE_BYTES;
 
-/** The part of a snapshot that is there: its first `sizeBytes` bytes, and their checksum. */
+/** The part of a snapshot that is in the file: its first `sizeBytes` bytes, and their checksum. */
 export interface ReceivedPart {
   readonly sizeBytes: number;
   readonly checksum: number;
 }
 
-/** The content of the page. */
+/** The content of the header page. */
 export interface SnapshotHead {
   readonly snapshot: StoredSnapshot;
   readonly received: ReceivedPart;
 }
 
 /**
- * The initial value for the checksum of the page. It uses the final name, even if the file has
- * another one.
+ * The seed for the checksum of the header page. It uses the file's final name, even while the file
+ * has a temporary name.
  */
 export function snapshotSeed(meta: { readonly index: number; readonly term: number }, tag: number) {
   return fileSeedOf(snapshotName("snapshot", meta), tag);
@@ -74,7 +74,7 @@ export class SnapshotFile {
     return new SnapshotFile(disk, file, description, { sizeBytes: 0, checksum: 0 });
   }
 
-  /** Begins to receive a snapshot, or continues after the part that is there. */
+  /** Begins to receive a snapshot, or resumes after the `received` part. */
   static async receive(
     disk: Disk,
     tag: number,

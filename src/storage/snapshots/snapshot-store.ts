@@ -43,7 +43,7 @@ export class SnapshotStore {
     this.#incoming = incoming;
   }
 
-  /** A log always has a snapshot, at first the one with its initial membership. */
+  /** A log always has a snapshot. The first snapshot holds only the initial membership. */
   get newest(): StoredSnapshot {
     return this.#newest;
   }

@@ -150,7 +150,7 @@ export class AttemptEnds {
     });
   }
 
-  /** Declares an unreachable attempt lost. This does not count as a failure of its task. */
+  /** Declares an unreachable attempt lost. This does not count towards its task's retry limits. */
   lose(ref: AttemptRef, message: string): void {
     const failure = failureInWords("lost", "CLUSTER_UNREACHABLE", message);
     this.#proposeFailure(ref, { failure, fatal: false }, undefined, () => {});

@@ -1,6 +1,6 @@
 /**
- * What the command line needs from outside: streams, environment, signals, time, and the engine.
- * Tests pass their own; `processDependencies` returns those of the process.
+ * The injected dependencies of the command line: streams, environment, signals, time, and the
+ * engine. Tests pass fakes; `processDependencies` returns the real ones.
  */
 
 import type { RecordedRun } from "../history/store/recorded-run.ts";
@@ -27,7 +27,7 @@ export interface InputStream extends AsyncIterable<Uint8Array | string> {
   readonly isTTY?: boolean | undefined;
 }
 
-/** The terminal has a new size; the buffer has room again; nothing can be written any more. */
+/** The stream events that the command line listens to. */
 export type OutputEvent = "resize" | "drain" | "error";
 
 /** Where signals come from: `process`. */
@@ -67,7 +67,7 @@ export interface Dependencies {
   readonly loadRun: () => Promise<RunFunction>;
 }
 
-/** The process itself. */
+/** The real dependencies of this process. */
 export function processDependencies(): Dependencies {
   return {
     words: process.argv.slice(2),
@@ -89,7 +89,7 @@ export function processDependencies(): Dependencies {
     },
     exit: (code) => process.exit(code),
     suspend: () => process.kill(process.pid, "SIGSTOP"),
-    // The build puts it into the same file as the engine.
+    // The build puts `RecordedRun` into the same file as the engine.
     loadRecordedRun: async () => (await import("../local/run.ts")).RecordedRun,
     loadRun: async () => (await import("../local/run.ts")).run,
   };

@@ -11,8 +11,8 @@ export const EXIT_USAGE = 2;
 export const EXIT_UNREACHABLE = 3;
 
 /**
- * Signals that end a run, with the exit codes that shells know them by. Windows alone has SIGBREAK,
- * which is Ctrl-Break, and never sends SIGTERM.
+ * Signals that end a run, with their conventional exit codes. Windows alone has SIGBREAK, which is
+ * Ctrl-Break, and never sends SIGTERM.
  */
 export const EXIT_BY_SIGNAL = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129, SIGBREAK: 149 } as const;
 

@@ -1,7 +1,7 @@
 /**
- * Ctrl-C and other signals that end a run: the first makes the run clean up and end, the second
- * ends the process. Signals at almost the same time count as one, because npm forwards a signal
- * that the terminal has sent to this process, too.
+ * Handles Ctrl-C and other signals that end a run. The first signal makes the run clean up and end;
+ * the second ends the process. Signals at almost the same time count as one, because npm forwards a
+ * signal that the terminal has sent to this process, too.
  */
 
 import { cancelled } from "../run/cancellation.ts";
@@ -45,9 +45,9 @@ export class Interrupts {
   }
 
   /**
-   * Does work that may block this thread for long, so that no listener could run. Meanwhile a
-   * signal has its default effect: the system ends the process. Throws `CANCELLED` if one came
-   * before.
+   * Runs `work` without signal listeners, because it may block this thread so long that they could
+   * not run. Meanwhile a signal has its default effect and ends the process. Throws `CANCELLED` if
+   * a signal has already arrived.
    */
   async leaveToSystem<T>(work: () => Promise<T>): Promise<T> {
     // A signal that has arrived but is not delivered yet would be lost.

@@ -1,7 +1,7 @@
 /**
  * The first module that bin/sheaf loads. It is small, so that the thread of a run's first slot
- * starts while the rest is loaded. This takes a tenth off the time of a run of one line on two
- * cores. For a large file, a second thread starts when the first one is nearly ready.
+ * starts while the rest is loaded. On two cores, this saves a tenth of the time of a job with one
+ * line of input. For a large file, a second thread starts when the first one is nearly ready.
  */
 
 import { availableParallelism } from "node:os";
@@ -9,11 +9,11 @@ import { ALL_SLOTS_BYTES, SLOT_MEMORY_BYTES_DEFAULT } from "../base/limits.ts";
 import { startThreadAhead } from "../slot/start-thread.ts";
 import { compileInPlace, heapMiBFor } from "../slot/v8-settings.ts";
 
-/** Flags of runs that need no such thread, or one with other options. */
+/** With these flags, a run needs no slot thread, or needs different thread options. */
 const NO_THREAD_AHEAD = /^(--memory|--inline|--env|--masters|--on|--help|-h)\b/;
 const WORDS_TRIED = 16;
 
-/** Runs the command that the process was started with, to the end of the process. */
+/** Runs the command in `process.argv`, and then ends the process. */
 export async function launch(): Promise<void> {
   const words = process.argv.slice(2);
   const hasThreads = words[0] === "run" && !words.some((word) => NO_THREAD_AHEAD.test(word));
@@ -24,7 +24,7 @@ export async function launch(): Promise<void> {
   await start();
 }
 
-/** Whether one of the first words is the name of a large file. */
+/** Whether one of the first arguments is the name of a large file. */
 async function namesLargeFile(words: readonly string[]): Promise<boolean> {
   // Loaded only now, so that the first thread does not wait for it.
   const { statSync } = await import("node:fs");

@@ -1,7 +1,7 @@
 /**
- * The command line: takes the words of a call and returns the exit code. bin/sheaf calls `start`,
- * and tests call `main` with dependencies of their own. Each error ends here as one message; a
- * wrong call ends with exit code 2.
+ * The entry point of the command line: it takes the arguments and returns the exit code. bin/sheaf
+ * calls `start`, and tests call `main` with dependencies of their own. Each error ends here as one
+ * message; wrong arguments give exit code 2.
  */
 
 import { setTimeout } from "node:timers/promises";
@@ -44,7 +44,7 @@ function reportThrown(thrown: unknown, call: Call, { stderr, env }: Dependencies
     if (thrown.exitCode === 0) return EXIT_DONE;
     // `sheaf` alone: commander has printed the help.
     if (thrown.code !== "commander.help")
-      stderr.write(expectedErrorText(wordUsage(thrown, call), theme));
+      stderr.write(expectedErrorText(usageMessage(thrown, call), theme));
     return EXIT_USAGE;
   }
   if (isExpected(thrown)) {
@@ -55,14 +55,14 @@ function reportThrown(thrown: unknown, call: Call, { stderr, env }: Dependencies
   return EXIT_FAILED;
 }
 
-/** The words of the call, and the names of all commands. */
+/** The arguments, and the names of all commands. */
 interface Call {
   readonly words: readonly string[];
   readonly commands: readonly string[];
 }
 
 /** Commander's message, worded like Sheaf's own. */
-function wordUsage(error: CommanderError, { words, commands }: Call): string {
+function usageMessage(error: CommanderError, { words, commands }: Call): string {
   const plain = error.message.replace(/^error: /, "");
   const [problem, hint] = plain.split("\n", 2) as [string, string | undefined];
   const value = /^option '(.+?) <(.+)>' argument missing$/.exec(problem);
@@ -102,9 +102,9 @@ export async function start(replaced: Partial<Dependencies> = {}): Promise<void>
 }
 
 /**
- * Prints a message if the process ends before the command does. The job's code can end the process
- * with any exit code, while it is loaded or with --inline: 0 must not look like success, nor 3 like
- * an unreachable cluster.
+ * Prints a message if the process ends before the command does. The job's code can call
+ * `process.exit` while it is loaded, or with --inline. Its exit code is replaced by 1, because 0
+ * would look like success, and 3 like an unreachable cluster.
  */
 function reportEarlyEnds(dependencies: Dependencies): Dependencies {
   const { stderr, env, exit } = dependencies;

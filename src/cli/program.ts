@@ -1,6 +1,6 @@
 /**
- * The program as commander knows it: the list of all commands, and how they are described and
- * called. It throws commander's errors and ours, and `main.ts` words them.
+ * Builds the commander program from the list of all commands. The program throws commander's errors
+ * and Sheaf's, and `main.ts` turns them into messages.
  */
 
 import { Command } from "commander";
@@ -49,7 +49,7 @@ Examples:
   $ sheaf run --help                              every option, with more examples
 `;
 
-/** What a program is made of. */
+/** The arguments of `createProgram`. */
 export interface ProgramOptions {
   readonly commands?: readonly CommandDefinition[];
   readonly version: string;
@@ -117,7 +117,7 @@ function configure(program: Command, { stdout, stderr, env }: Dependencies): voi
   program.exitOverride().configureOutput({
     writeOut: (text) => stdout.write(text),
     writeErr: (text) => stderr.write(text),
-    // The message comes with the error that is thrown, and main.ts words it.
+    // The message comes with the error that is thrown, and main.ts prints it.
     outputError: () => {},
     getOutHelpWidth: () => Math.min(100, stdout.columns || 100),
     getErrHelpWidth: () => Math.min(100, stderr.columns || 100),

@@ -1,6 +1,6 @@
 /**
- * Errors as text for people. An expected failure is shown by its message alone. Anything else that
- * was thrown is a bug in Sheaf, and is shown with its stack.
+ * Formats errors for the terminal. An expected failure is shown by its message alone. Anything else
+ * that was thrown is a bug in Sheaf, and is shown with its stack.
  */
 
 import type { ErrorCode, ErrorData } from "../base/error.ts";

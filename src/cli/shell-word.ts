@@ -3,8 +3,8 @@
  */
 
 /**
- * The word as a shell reads it back unchanged, in quotes if it needs them. On Windows, the quotes
- * work in cmd and in PowerShell.
+ * Quotes a word if necessary, so that a shell reads it unchanged. On Windows, the quotes work in
+ * cmd and in PowerShell.
  */
 export function shellWord(word: string, platform: NodeJS.Platform = process.platform): string {
   if (platform === "win32") {

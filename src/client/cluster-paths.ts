@@ -17,7 +17,8 @@ export function absoluteInput(
   cwd: string,
   platform: NodeJS.Platform = process.platform,
 ): string {
-  if (isRemoteUrl(pattern) || isFileUrl(pattern) || isOfCluster(pattern, platform)) return pattern;
+  if (isRemoteUrl(pattern) || isFileUrl(pattern) || isPosixPathOnWindows(pattern, platform))
+    return pattern;
   if (!isGlob(pattern)) return resolve(cwd, pattern);
   const { folder, rest } = splitGlob(pattern);
   const root = resolve(cwd, folder).replace(MAGIC, "\\$&");
@@ -30,13 +31,15 @@ export function absoluteOutput(
   cwd: string,
   platform: NodeJS.Platform = process.platform,
 ): string {
-  return isRemoteUrl(output) || isOfCluster(output, platform) ? output : resolve(cwd, output);
+  return isRemoteUrl(output) || isPosixPathOnWindows(output, platform)
+    ? output
+    : resolve(cwd, output);
 }
 
 /**
- * Whether a path given on Windows is one of a cluster on another system, such as `/data/logs`.
- * Windows paths begin with a drive, so `resolve` would add the current drive to it.
+ * Whether a Windows client has named a POSIX path on the cluster, such as `/data/logs`. `resolve`
+ * must not be used for it, because it would add the current drive.
  */
-function isOfCluster(path: string, platform: NodeJS.Platform): boolean {
+function isPosixPathOnWindows(path: string, platform: NodeJS.Platform): boolean {
   return platform === "win32" && /^\/(?!\/)/.test(path);
 }

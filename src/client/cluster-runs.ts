@@ -1,6 +1,6 @@
 /**
- * Gives the pages the runs of a cluster, both running and past. Each call looks for the leader, so
- * the pages keep working after the leader changes.
+ * Reads the running and past jobs of a cluster for the web pages. Each call looks for the leader,
+ * so the pages keep working after the leader changes.
  */
 
 import { SheafError } from "../base/error.ts";
@@ -21,7 +21,7 @@ export interface ClusterRunsOptions {
   readonly mayCancel?: boolean;
 }
 
-/** The most runs that `list` returns. */
+/** `list` returns at most this many runs. */
 const RUNS_MAX = 10_000;
 /** How long the runs after the first page of a list are cached. */
 const LATER_PAGES_MS = 60_000;

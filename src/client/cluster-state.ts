@@ -18,7 +18,7 @@ export interface MasterAnswer {
   readonly reason: string | undefined;
 }
 
-/** The leader's view of the cluster or, without a leader, the answers of the single masters. */
+/** The leader's view of the cluster or, without a leader, each master's own answer. */
 export type ClusterView =
   | { readonly kind: "led"; readonly status: ClusterStatus }
   | {
@@ -36,7 +36,7 @@ const ANSWER_MS = 2000;
  */
 const REPLACE_MS = 15 * 60_000;
 
-/** Throws the refusal of a master, such as `ACCESS_DENIED`. */
+/** Throws a master's error, such as `ACCESS_DENIED`. */
 export async function clusterState(cluster: Cluster): Promise<ClusterView> {
   let leader: Channel;
   try {
@@ -84,8 +84,8 @@ export async function replaceMaster(
 }
 
 /**
- * Whether the leader was lost, and has not just refused. A refusal comes as the leader's own error,
- * without a gRPC status in its data.
+ * Whether the error means that the leader was lost, and not that it refused the request. A refusal
+ * comes as the leader's own error, without a gRPC status in its data.
  */
 function isLeaderLost(error: unknown): boolean {
   if (!isRetryable(error)) return false;

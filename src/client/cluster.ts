@@ -63,8 +63,8 @@ export class Cluster {
 
   /**
    * The channel to the leader, for streams and for calls that must not be repeated. A stream cannot
-   * be used to find the leader, because a silent master looks like a leader without news. `proof`
-   * is a call that only the leader answers.
+   * be used to find the leader, because a dead master looks like a leader that has nothing to send.
+   * `proof` is a call that only the leader answers.
    */
   async leader(proof: JobCall<unknown>, bounds: CallBounds = {}): Promise<Channel> {
     return await this.#ask(async (channel, options) => {

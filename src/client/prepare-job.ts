@@ -25,8 +25,8 @@ import { absoluteInput, absoluteOutput } from "./cluster-paths.ts";
 import { fileForStream } from "./stream-output.ts";
 
 /**
- * The options of a run on a cluster: those of a local run, except what the workers' own flags
- * decide.
+ * The options of a run on a cluster: the options of a local run, without those that the workers'
+ * own flags set.
  */
 export interface ClusterJobOptions
   extends Omit<RunOptions, "slots" | "inline" | "workDirectory" | "onEvent" | "audit"> {
@@ -51,7 +51,7 @@ export interface ClusterJobOptions
 export interface PreparedJob {
   readonly bundle: PackedBundle;
   readonly spec: JobSpec;
-  /** Warnings about what may not work on the cluster, one sentence each. */
+  /** Warnings about code that may not work on the cluster, one sentence each. */
   readonly warnings: readonly string[];
 }
 
@@ -116,7 +116,9 @@ export async function prepareJob(job: string, options: ClusterJobOptions): Promi
   }
 }
 
-/** Whether the masters accept the command. A shell may have made a long one of a glob. */
+/**
+ * Whether the masters accept the command. A glob that the shell has expanded can make it too long.
+ */
 function fits(command: readonly string[] | undefined): command is readonly string[] {
   if (command === undefined || command.length > limits.COMMAND_WORDS_MAX) return false;
   return command.reduce((sum, { length }) => sum + length, 0) <= limits.COMMAND_CHARS_MAX;

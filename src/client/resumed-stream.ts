@@ -44,9 +44,7 @@ export interface JobStream<T> {
   isComplete(): boolean;
 }
 
-/**
- * Limits the retries of streams that break without a new item although the leader answers calls.
- */
+/** Limits the retries if the leader answers calls, but streams break before any new item. */
 const EMPTY_STREAM_RETRIES: RetryPolicy = { triesMax: 10, firstWaitMs: 200, waitMsMax: 3000 };
 /**
  * A stream that has lasted this long does not count as failed: there was just nothing new to send.

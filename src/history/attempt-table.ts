@@ -1,6 +1,6 @@
 /**
- * The attempts of a step as rows of numbers, for the pages. A job may have hundreds of thousands,
- * so they are packed: most attempts take about ten bytes.
+ * The attempts of a step as rows of numbers, for the web pages. A job may have hundreds of
+ * thousands, so they are packed: most attempts take about ten bytes.
  *
  *     [unit: ms of one tick] [then, slot by slot, in the order of their starts:]
  *     [attempts of the slot] for each attempt: [head: bits] [columns that the head names]

@@ -1,6 +1,6 @@
 /**
- * The command that runs a failed attempt again on this machine, as messages and pages show it. The
- * user copies it into a shell. Its arguments need no quotes.
+ * The command that runs a failed attempt again on this machine, for error messages and web pages.
+ * The user copies it into a shell. Its arguments need no quotes.
  */
 
 import type { Failure } from "../job/failure.ts";

@@ -1,6 +1,6 @@
 /**
- * The record of a run, from which the pages, the report, the findings and the history are made. A
- * running job has a record too, which grows. A record is plain data: everything except the packed
+ * The record of a run, which the web pages, the report, the findings and the history are based on.
+ * A running job has a record too, which grows. A record is plain data: everything except the packed
  * attempts can be written as JSON.
  */
 

@@ -1,6 +1,6 @@
 /**
- * The source of the runs that the pages show: the history and the running jobs of this machine, or
- * a cluster.
+ * The source of the runs that the web pages show: the history and the running jobs of this machine,
+ * or a cluster.
  */
 
 import type { RunRecord, RunSummary } from "./run-record.ts";

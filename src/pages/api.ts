@@ -32,7 +32,7 @@ export interface RunList {
   readonly pages: number;
   /** For each job name on this page, its ended runs: those on the page, and the 20 before them. */
   readonly past: Readonly<Record<string, readonly PastRun[]>>;
-  /** The time since which no master has answered; absent while a master answers. */
+  /** When the masters stopped answering; absent while they answer. */
   readonly lostSinceMs?: number;
 }
 
@@ -63,7 +63,7 @@ export interface TaskPage {
 }
 
 export interface AttemptLog {
-  /** The last part of what the attempt wrote, at most 1 MB; absent if it is not kept. */
+  /** The last 1 MB of the attempt's console output; absent if it is not kept. */
   readonly text?: string;
 }
 
@@ -104,7 +104,7 @@ export interface ClusterMember {
   readonly role: string;
   readonly isReachable: boolean;
   readonly matchIndex: number;
-  /** The number of entries by which its log is shorter than the longest one. */
+  /** How many entries its log lags behind the longest log. */
   readonly behind: number;
   /** The time since its last answer. */
   readonly silentMs?: number;
@@ -123,7 +123,7 @@ export interface ClusterWorker {
   readonly reason: string;
   /** The load average of the last minute. */
   readonly load?: number;
-  /** The shares of the machine's memory and of the work folder's disk that are in use. */
+  /** The used fractions of the machine's memory and of the work folder's disk. */
   readonly memory?: number;
   readonly disk?: number;
   /** The jobs in its busy slots, one entry for each slot. */

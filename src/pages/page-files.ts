@@ -26,7 +26,7 @@ export function readPageFile(name: PageFile): Buffer {
 }
 
 /**
- * The HTML document of every page. Its script reads from the address what to show. `up` is the
+ * The HTML document of every page. Its script chooses the page from the address. `up` is the
  * relative path from the page to the list of jobs: `""` for `./` and `cluster`, `"../"` for
  * `runs/ID`.
  */

@@ -28,12 +28,12 @@ export interface RunQuery {
   readonly page: number;
 }
 
-/** An unknown word means the default. */
+/** Parses the query parameter `sort`. An unknown value means the default. */
 export function runSortOf(word: string | null): RunSort {
   return RUN_SORTS.find((sort) => sort === word) ?? "submitted";
 }
 
-/** An unknown word means every state. */
+/** Parses the query parameter `state`. An unknown value means every state. */
 export function runStateOf(word: string | null): RunState | undefined {
   return STATES.find((state) => state === word);
 }

@@ -24,7 +24,7 @@ export interface TaskQuery {
   readonly page: number;
 }
 
-/** An unknown word means the default. */
+/** Parses the query parameter `sort`. An unknown value means the default. */
 export function taskSortOf(word: string | null | undefined): TaskSort {
   return TASK_SORTS.find((sort) => sort === word) ?? "took";
 }

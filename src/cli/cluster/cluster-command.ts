@@ -23,7 +23,7 @@ export interface ReplaceFlags extends ClusterFlags {
   readonly id?: string;
 }
 
-/** `sheaf cluster status`; returns the exit code. Throws `USAGE`, or the refusal of the cluster. */
+/** `sheaf cluster status`; returns the exit code. Throws `USAGE`, or a master's error. */
 export async function clusterStatusCommand(
   flags: ClusterFlags,
   dependencies: Dependencies,
@@ -90,7 +90,7 @@ export async function clusterReplaceCommand(
   }
 }
 
-/** The next free number, or that of the new master if this replacement was begun before. */
+/** The new master's id: the next free number, or its current id if it is already joining. */
 function newMemberOf(
   members: readonly MemberStatus[],
   old: MemberId,

@@ -1,6 +1,4 @@
-/**
- * The state of a cluster as tables for people: masters, then workers.
- */
+/** Formats the state of a cluster as tables for the terminal: masters, then workers. */
 
 import { durationInWords } from "../../base/duration.ts";
 import { counted, grouped } from "../../base/numbers.ts";
@@ -46,18 +44,18 @@ const MEMBER_COLUMNS: readonly Column[] = [
   { title: "BEHIND", align: "right" },
 ];
 
-/** A master, and by how many entries its log is shorter than the longest known one. */
+/** A master, and how many entries its log lags behind the longest known log. */
 export interface LaggingMember extends MemberStatus {
   readonly behind: number;
 }
 
-/** All masters, as the leader knows them. */
+/** Adds each master's lag. */
 export function withLag(members: readonly MemberStatus[]): LaggingMember[] {
   const last = members.reduce((max, { matchIndex }) => Math.max(max, matchIndex), 0);
   return members.map((it) => ({ ...it, behind: last - it.matchIndex }));
 }
 
-/** The masters of a group. */
+/** The table of masters. */
 export function memberLines(members: readonly MemberStatus[]): Line[] {
   const rows = withLag(members).map((it): Cell[] => [
     String(it.member),
@@ -111,7 +109,7 @@ const ANSWER_COLUMNS: readonly Column[] = [
   { title: "" },
 ];
 
-/** Without a leader: what each master says about itself. */
+/** The table for a cluster without a leader. It shows each master's own state. */
 export function leaderlessLines(answers: readonly MasterAnswer[]): Line[] {
   const rows = answers.map(({ peer, status, reason }): Cell[] => {
     if (status === undefined) return [peer, "-", ["no answer", "bad"], "-", "-", reason ?? ""];

@@ -1,5 +1,6 @@
 /**
- * Asks the leader for the findings of a job. `sheaf run` and `sheaf status` print them last.
+ * Asks the leader for a job's findings, which explain why it was slow. `sheaf run` and
+ * `sheaf status` print them last.
  */
 
 import type { JobId } from "../../base/ids.ts";

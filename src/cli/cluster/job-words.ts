@@ -27,7 +27,9 @@ export function tasksInWords({ completed, tasks }: PhaseProgress): string {
   return tasks === 0 ? "-" : `${grouped(completed)}/${grouped(tasks)}`;
 }
 
-/** `3 min 07 s ago`. The leader's clock may be ahead of this one, so it is 0 at least. */
+/**
+ * `3 min 07 s ago`. The leader's clock may be ahead of this one, so a negative time is shown as 0.
+ */
 export function agoInWords(timeMs: number, nowMs: number): string {
   return `${durationInWords(Math.max(0, nowMs - timeMs))} ago`;
 }

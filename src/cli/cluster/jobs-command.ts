@@ -1,6 +1,4 @@
-/**
- * `sheaf jobs`: the jobs of a cluster, the youngest first.
- */
+/** `sheaf jobs`: lists the jobs of a cluster, newest first. */
 
 import type { Cluster } from "../../client/cluster.ts";
 import { PAGE_JOBS_DEFAULT, PAGE_JOBS_MAX } from "../../rpc/limits.ts";
@@ -30,13 +28,13 @@ const COLUMNS: readonly Column[] = [
   { title: "OUTPUT" },
 ];
 
-/** Runs the command and returns the exit code. Throws `USAGE`, or the refusal of the cluster. */
+/** Runs the command and returns the exit code. Throws `USAGE`, or a master's error. */
 export async function jobsCommand(flags: JobsFlags, dependencies: Dependencies): Promise<number> {
   const limit = readCount("--limit", flags.limit, 1, Number.MAX_SAFE_INTEGER) ?? PAGE_JOBS_DEFAULT;
   const cluster = openCluster(flags, dependencies);
   const { stdout, stderr, env } = dependencies;
   try {
-    const { jobs, hasMore } = await youngest(cluster, limit);
+    const { jobs, hasMore } = await newestJobs(cluster, limit);
     if (flags.json === true) for (const job of jobs) stdout.write(`${JSON.stringify(job)}\n`);
     else if (jobs.length === 0) stderr.write("The cluster has no jobs.\n");
     else writeLines(stdout, env, tableLines(COLUMNS, rowsOf(jobs)));
@@ -47,7 +45,7 @@ export async function jobsCommand(flags: JobsFlags, dependencies: Dependencies):
   }
 }
 
-async function youngest(
+async function newestJobs(
   cluster: Cluster,
   limit: number,
 ): Promise<{ readonly jobs: readonly JobSummary[]; readonly hasMore: boolean }> {

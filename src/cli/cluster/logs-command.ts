@@ -1,6 +1,6 @@
 /**
- * `sheaf logs`: prints what the attempts of a job wrote to the console. Each line begins with the
- * name of its attempt, so that `grep` and `sort` can tell them apart.
+ * `sheaf logs`: prints the console output of a job's attempts. Each line begins with the name of
+ * its attempt, so that `grep` and `sort` can tell them apart.
  */
 
 import { taskIndex } from "../../base/ids.ts";
@@ -21,7 +21,7 @@ export interface LogsFlags extends ClusterFlags {
   readonly task?: string;
 }
 
-/** Runs the command and returns the exit code. Throws `USAGE`, or the refusal of the cluster. */
+/** Runs the command and returns the exit code. Throws `USAGE`, or a master's error. */
 export async function logsCommand(
   words: string | undefined,
   flags: LogsFlags,
@@ -70,7 +70,7 @@ async function takesMore(stream: OutputStream): Promise<boolean> {
 
 const TASK = /^(map|reduce)(?:\/(\d{1,7}))?$/;
 
-/** `map/3`, or all of a phase: `reduce`. */
+/** Parses `--task`: one task, such as `map/3`, or a whole phase, such as `reduce`. */
 function readTask(words: string | undefined): Pick<LogsRequest, "phase" | "task"> {
   if (words === undefined) return { phase: undefined, task: undefined };
   const [, phase, digits] = TASK.exec(words) ?? [];
@@ -108,7 +108,7 @@ class JsonLogs implements Logs {
 class PlainLogs implements Logs {
   readonly #stdout: OutputStream;
   readonly #theme: Theme;
-  /** The name before each line of the last piece. */
+  /** The attempt name that was printed before the latest line. */
   #prefix = "";
   /** Whether the last line lacks its newline. */
   #isOpen = false;

@@ -1,6 +1,6 @@
 /**
- * The report of `sheaf status` for people: the state of a job, what runs now and for how long, what
- * went wrong, and how it ended.
+ * Formats the report of `sheaf status` for the terminal: the job's state, its running attempts, its
+ * failures, and its result.
  */
 
 import { durationInWords } from "../../base/duration.ts";

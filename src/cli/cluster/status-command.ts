@@ -23,7 +23,7 @@ export interface StatusFlags extends ClusterFlags {
   readonly quiet?: boolean;
 }
 
-/** Runs the command and returns the exit code. Throws `USAGE`, or the refusal of the cluster. */
+/** Runs the command and returns the exit code. Throws `USAGE`, or a master's error. */
 export async function statusCommand(
   words: string | undefined,
   flags: StatusFlags,
@@ -42,7 +42,7 @@ export async function statusCommand(
       return await follow(cluster, job, { name, submittedMs, flags }, dependencies);
     }
     if (flags.json === true) {
-      // This field is only for `sheaf replay`, and may change.
+      // The field `failed` is only for `sheaf replay`, and may change.
       stdout.write(`${JSON.stringify({ ...report, failed: undefined })}\n`);
       return EXIT_DONE;
     }

@@ -1,6 +1,6 @@
 /**
- * What a command is: everything that its help says, and the function that runs it. Each command has
- * one file in this folder, and one line in the list in `program.ts`.
+ * The definition of a command: its help texts, and the function that runs it. Each command has one
+ * file in this folder, and one line in the list in `program.ts`.
  */
 
 import type { Option } from "commander";
@@ -12,7 +12,7 @@ export interface CommandDefinition<Flags extends object = object> {
   /** One line in the list of commands. */
   readonly summary: string;
   readonly description: string;
-  /** What follows the name of the command in a call. */
+  /** The usage line, without the name of the command. */
   readonly usage: string;
   /**
    * Names in brackets, with their descriptions. All are optional for commander, because `run` has
@@ -26,11 +26,11 @@ export interface CommandDefinition<Flags extends object = object> {
   readonly group?: string;
   /** A command has subcommands or `run`. */
   readonly subcommands?: readonly CommandDefinition[];
-  /** Whether its parent runs this subcommand when a call names none. */
+  /** Whether this subcommand runs when the user names no subcommand. */
   readonly isDefault?: boolean;
   /**
-   * Runs the command and returns the exit code. It loads what it needs with `import()`, because
-   * every call of any command loads all definitions. Throws `USAGE` for a wrong call.
+   * Runs the command and returns the exit code. It loads its implementation with `import()`,
+   * because every start of `sheaf` loads all definitions. Throws `USAGE` for wrong arguments.
    */
   run?(words: readonly string[], flags: Flags, dependencies: Dependencies): Promise<number>;
 }

@@ -1,6 +1,4 @@
-/**
- * `sheaf logs`: prints what the attempts of a job wrote to the console.
- */
+/** `sheaf logs`: prints the console output of a job's attempts. */
 
 import { Option } from "commander";
 import type { LogsFlags } from "../cluster/logs-command.ts";

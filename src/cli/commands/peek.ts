@@ -1,4 +1,4 @@
-/** `sheaf peek`: shows what a job would get from files. */
+/** `sheaf peek`: shows the records that a job would read from files. */
 
 import { Option } from "commander";
 import type { PeekFlags } from "../peek/peek-command.ts";

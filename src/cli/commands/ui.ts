@@ -1,6 +1,4 @@
-/**
- * `sheaf ui`: serves the pages that show runs.
- */
+/** `sheaf ui`: serves the web pages that show runs. */
 
 import { Option } from "commander";
 import { clusterOptions, ON_A_CLUSTER, WAIT_ONCE } from "../flags/cluster-options.ts";

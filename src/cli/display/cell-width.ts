@@ -1,6 +1,6 @@
 /**
- * Text as a terminal shows it: how many cells it takes, how to cut it to a number of cells, and how
- * to keep a file's name or a record from sending control codes to the screen.
+ * Measures and cuts text in terminal cells (columns). Also escapes control codes, so that a file
+ * name or a record cannot send them to the screen.
  */
 
 /** Code points that take two cells: East Asian wide and full-width forms, and most emoji. */
@@ -62,9 +62,7 @@ export function cutToCells(text: string, cells: number, mark = "…"): string {
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
 const CONTROL = /[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]/g;
 
-/**
- * `text` with control characters spelt out (`\x1b`), so that a record cannot drive the terminal.
- */
+/** Escapes control characters (as `\x1b`), so that a record cannot control the terminal. */
 export function spellControls(text: string): string {
   return text.replaceAll("\r\n", "\n").replace(CONTROL, (control) => {
     const code = control.charCodeAt(0);
@@ -73,7 +71,7 @@ export function spellControls(text: string): string {
   });
 }
 
-/** `text` as part of one line: controls, newlines and tabs spelt out. */
+/** Escapes control characters, newlines and tabs, so that `text` stays on one line. */
 export function spellOneLine(text: string): string {
   return spellControls(text).replaceAll("\n", "\\n").replaceAll("\t", "\\t");
 }

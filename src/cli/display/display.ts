@@ -1,5 +1,5 @@
 /**
- * The interface of the four displays of a run: a live block on a terminal, plain lines elsewhere,
+ * The interface of the four displays of a run: progress bars on a terminal, plain lines elsewhere,
  * NDJSON, and none.
  */
 
@@ -8,9 +8,9 @@ import type { JobEvent } from "../../job/report.ts";
 export interface Display {
   /** Shows the next event. An event from a cluster may arrive late: it happened `agoMs` ago. */
   event(event: JobEvent, agoMs?: number): void;
-  /** Shows people a line that is not an event of the run. */
+  /** Shows the user a line that is not an event of the run. */
   note(text: string): void;
-  /** The first interrupt came, and the run is cleaning up. */
+  /** Called at the first Ctrl-C. Shows that the run is cleaning up. */
   cancelling(): void;
   /** Shows the cursor while the system may end the process at any moment. */
   showCursor?(): void;
@@ -20,7 +20,7 @@ export interface Display {
   close(): void;
 }
 
-/** The message of the displays without a live block. */
+/** The displays without progress bars print this at the first Ctrl-C. */
 export const CANCELLING = "Cancelling... press Ctrl-C again to force.";
 
 /** Shows nothing: `--quiet`. */

@@ -1,6 +1,6 @@
 /**
  * Intercepts the writes to a stream. The user's module may print at any moment, and its text must
- * neither break the live block nor get into the NDJSON.
+ * neither break the progress bars nor get into the NDJSON.
  */
 
 /** The part of a stream that is intercepted. */
@@ -9,7 +9,7 @@ export interface WritableText {
 }
 
 /**
- * Passes every write to `stream` to `take`, together with the original `write`. Returns the
+ * Replaces `stream.write`, so that `take` gets each chunk and the original `write`. Returns the
  * function to undo this.
  */
 export function divertWrites(

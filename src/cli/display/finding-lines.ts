@@ -1,6 +1,6 @@
 /**
- * Formats the lines at the end of a run that say what made it slow, and what to change. The pages
- * show the same sentences first.
+ * Formats the findings at the end of a run, which explain why it was slow and give advice. The web
+ * pages show the same sentences first.
  */
 
 import type { Finding, RichText } from "../../history/finding.ts";
@@ -8,12 +8,12 @@ import { cellWidth, spellOneLine } from "./cell-width.ts";
 import { type Line, type Span, span } from "./line.ts";
 import type { Style } from "./theme.ts";
 
-/** The most findings that are shown. */
+/** At most this many findings are shown. */
 const SHOWN_MAX = 3;
 const LABEL = "  slow     ";
 const WIDTH_MAX = 100;
 
-/** Returns no lines if there are no findings. `width` is that of the terminal, if there is one. */
+/** Returns no lines if there are no findings. `width` is the terminal's width, if known. */
 export function findingLines(findings: readonly Finding[], width = WIDTH_MAX): Line[] {
   // Other lines have already said why the run or its tasks failed.
   const shown = findings

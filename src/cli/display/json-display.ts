@@ -1,6 +1,6 @@
 /**
  * `--json`: prints every event of the run as one line of JSON on stdout, and nothing else. Progress
- * is printed once a second at most. What the user's code prints goes to stderr.
+ * is printed once a second at most. Output of the user's code goes to stderr.
  */
 
 import type { JobEvent } from "../../job/report.ts";

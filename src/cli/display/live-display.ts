@@ -1,7 +1,7 @@
 /**
- * The live block on a terminal: draws `liveLines` in place, ten times a second at most, and removes
- * them at the end. It hides the cursor, and shows it again at the end, and when the process is
- * suspended or forced to exit.
+ * The progress display for terminals. It redraws a block of lines (`liveLines`) in place, at most
+ * ten times a second, and removes the block at the end. It hides the cursor, and shows it again at
+ * the end, and when the process is suspended or forced to exit.
  */
 
 import type { JobEvent } from "../../job/report.ts";
@@ -80,7 +80,7 @@ export class LiveDisplay implements Display {
   event(event: JobEvent, agoMs = 0): void {
     if (!this.#open) return;
     advance(this.#view, event, this.#nowMs() - agoMs);
-    // A warning must stay on the screen after the run, and the block is removed then.
+    // A warning is printed above the block, so that it stays on the screen after the run.
     if (event.type === "warning") this.#printOther(this.#warningText(event.message), this.#write);
     if (event.type === "job-started") {
       const { input, leftOut } = event;
@@ -162,7 +162,7 @@ export class LiveDisplay implements Display {
     this.#frameWidths = [];
   }
 
-  /** Prints other text: removes the block, which the next frame draws again. */
+  /** Removes the block, and prints other text. The next frame draws the block again. */
   #printOther<Chunk extends string | Uint8Array>(chunk: Chunk, pass: (text: Chunk) => void): void {
     if (this.#frame !== "") this.#clear();
     pass(chunk);

@@ -1,7 +1,7 @@
 /**
  * The lines of the live display, as a pure function of the view, the time, the width and the theme.
  * The first line names the job. Each phase has a line with its progress, and below it a line with
- * its incidents. Columns that do not fit are left out.
+ * its incidents, such as spills and retries. Columns that do not fit are left out.
  */
 
 import { durationInWords } from "../../base/duration.ts";
@@ -53,7 +53,7 @@ function isPublishing({ step, steps, reduce }: ViewState, nowMs: number): boolea
   return nowMs - reduce.endedMs >= PUBLISHING_MS_MIN;
 }
 
-/** The name of the job on the left, the time on the right, and between them what fits. */
+/** The name of the job on the left, the time on the right, and details in between if they fit. */
 function headLine(view: ViewState, nowMs: number, width: number, theme: Theme): Line {
   const elapsed = durationInWords(nowMs - view.startedMs);
   const step = describeStep(view);

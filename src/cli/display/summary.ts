@@ -18,7 +18,7 @@ import { findingLines } from "./finding-lines.ts";
 import { type Line, type Span, span } from "./line.ts";
 import type { Theme } from "./theme.ts";
 
-/** What the summary knows besides the result. */
+/** The data that the summary needs besides the result. */
 export interface SummaryFacts {
   readonly job: string;
   readonly cwd: string;
@@ -26,7 +26,7 @@ export interface SummaryFacts {
   readonly failures: number;
   /** Whether the job's code wrote to the console, which is stored in `_logs/` of the output. */
   readonly hasPrinted: boolean;
-  /** What made the run slow. */
+  /** The reasons why the run was slow. */
   readonly findings?: readonly Finding[] | undefined;
   /** Whether `sheaf replay` can run the skipped records again. */
   readonly canReplay?: boolean;
@@ -78,7 +78,7 @@ function folderHint({ output, folder }: JobResult, shown: string): Line[] {
   ];
 }
 
-/** What a reader of the result should know about it; empty for most runs. */
+/** Lines about an empty output, skipped records, the audit and retries; none for most runs. */
 export function incidentLines(result: JobResult, facts: SummaryFacts): Line[] {
   const lines: Line[] = [];
   if (result.parts.every(({ records }) => records === 0)) {

@@ -1,6 +1,6 @@
 /**
- * A table for people. A column is as wide as its widest cell, and lines are cut at the width of the
- * terminal. Newlines and control codes in cells are spelt out.
+ * Formats a table for the terminal. A column is as wide as its widest cell, and lines are cut at
+ * the width of the terminal. Newlines and control codes in cells are escaped.
  */
 
 import type { OutputStream } from "../dependencies.ts";
@@ -8,14 +8,14 @@ import { cellWidth, spellOneLine } from "./cell-width.ts";
 import { fitLine, type Line, lineWidth, paintLine, type Span, span } from "./line.ts";
 import { type Style, type Theme, themeFor } from "./theme.ts";
 
-/** A column, by its title. */
+/** A column of the table. */
 export interface Column {
   readonly title: string;
   /** Left unless given. */
   readonly align?: "left" | "right";
 }
 
-/** A text, perhaps in a style. */
+/** A text, with an optional style. */
 export type Cell = string | readonly [text: string, style: Style];
 
 const GAP = "  ";
@@ -38,7 +38,7 @@ export function tableLines(
       const gap = index === 0 ? indent : GAP;
       return isRight ? [span(gap + fill), cell] : [span(gap), cell, span(fill)];
     });
-    // Without blanks at the end of the line, because users would copy them with it.
+    // Trailing blanks are removed, because users would copy them with the line.
     while (line.length > 0 && line.at(-1)!.text.trim() === "") line.pop();
     return line;
   });

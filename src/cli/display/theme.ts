@@ -1,6 +1,6 @@
 /**
- * What a stream can show: colours or none, line-drawing characters or ASCII. The stream and the
- * environment decide it.
+ * Decides from a stream and the environment whether to use colours, and whether to use line-drawing
+ * characters or ASCII.
  */
 
 /** The role of a piece of text, which decides its colour. */
@@ -33,7 +33,7 @@ export interface Glyphs {
 const DRAWN: Glyphs = { barDone: "━", barLeft: "─", cut: "…", dot: "·", tick: "✓", times: "×" };
 const ASCII: Glyphs = { barDone: "#", barLeft: "-", cut: "~", dot: "-", tick: "+", times: "x" };
 
-/** No colours, but all characters: for tests and logs. */
+/** Unicode without colours: for tests and logs. */
 export const PLAIN_THEME: Theme = { colours: false, glyphs: DRAWN };
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -57,7 +57,7 @@ export function themeFor(
   return { colours, glyphs: showsUnicode(env, platform) ? DRAWN : ASCII };
 }
 
-/** Unless the locale or the console says otherwise, a terminal of today shows UTF-8. */
+/** Unless the locale or the console says otherwise, the terminal is assumed to show UTF-8. */
 function showsUnicode(env: Environment, platform: NodeJS.Platform): boolean {
   if (env.TERM === "linux") return false;
   const locale = env.LC_ALL || env.LC_CTYPE || env.LANG || "";
@@ -77,7 +77,8 @@ const CODES: Readonly<Record<Exclude<Style, "plain">, string>> = {
 };
 
 /**
- * `text` in its style. Every styled piece ends with a reset, so that a cut line leaves none open.
+ * `text` in its style. Every styled piece ends with a reset, so that no style leaks out of a cut
+ * line.
  */
 export function paint(theme: Theme, style: Style, text: string): string {
   if (!theme.colours || style === "plain" || text === "") return text;

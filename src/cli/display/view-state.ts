@@ -1,6 +1,6 @@
 /**
- * The state of a run that the displays for people show. `advance` updates it with each event and
- * its time. It uses no stream and no clock.
+ * The state of a run, as the live display and the plain display show it. `advance` updates it with
+ * each event and its time. It uses no stream and no clock.
  */
 
 import { durationInWords } from "../../base/duration.ts";
@@ -21,7 +21,8 @@ const RATE_WINDOW_MS = 5000;
 /** A shorter time is not enough to measure a rate. */
 const RATE_WINDOW_MS_MIN = 400;
 /**
- * If the number of bytes grew less often than this in `RATE_WINDOW_MS`, it grows by whole files.
+ * If the byte count grew fewer times than this within `RATE_WINDOW_MS`, it is assumed to grow in
+ * jumps of whole files.
  */
 const STEADY_GROWTHS_MIN = 3;
 /** Until this share of the work is done, the time for the rest cannot be estimated. */
@@ -36,7 +37,7 @@ export interface ViewState {
   /** Whether its input is listed and its first step has begun. */
   planned: boolean;
   files: number;
-  /** How many pieces the input has; undefined if it is files. */
+  /** How many pieces the job's `source()` has listed; undefined if the job reads files. */
   pieces: number | undefined;
   inputBytes: number;
   partitions: number;
@@ -52,7 +53,7 @@ export interface ViewState {
   failures: number;
   lastFailure: string | undefined;
   cancelling: boolean;
-  /** What the run does before its first step, if that is more than planning. */
+  /** Replaces the default status text before the first step, for example while Spark starts. */
   preparing?: string | undefined;
   /** When the last event came. */
   lastEventMs: number;
@@ -67,7 +68,7 @@ export interface PhaseView {
   readonly endedMs: number | undefined;
   /** Samples of the records and bytes read, from the last few seconds, oldest first. */
   readonly samples: readonly Sample[];
-  /** When its bytes last grew. */
+  /** When its byte count last grew. */
   readonly grownMs: number | undefined;
   /** The record that one of its tasks has been processing for long, if any. */
   readonly slowRecord: SlowRecord | undefined;
@@ -170,7 +171,8 @@ function nextPhase(
   nowMs: number,
 ): PhaseView {
   if (progress.running === 0 && progress.completed === 0) return { ...phase, progress };
-  // It began between the last event and this one. The earlier time never shows too high a rate.
+  // The phase began between the last event and this one. Taking the earlier time avoids overstating
+  // the rate.
   const startedMs = phase.startedMs ?? lastEventMs;
   const ended = progress.completed >= progress.tasks;
   const endedMs = ended ? (phase.endedMs ?? nowMs) : undefined;
@@ -245,7 +247,10 @@ function atRecentPace(phase: PhaseView): number | undefined {
   return (Math.max(0, bytesTotal - bytes) * 1000) / rate.bytes;
 }
 
-/** The estimate at the last growth, minus the time since then; undefined once that is negative. */
+/**
+ * Estimates the remaining time as of the last growth of the byte count, and subtracts the time
+ * since then. Returns undefined once the result is negative.
+ */
 function sinceGrowth(
   { startedMs, grownMs }: PhaseView,
   done: number,

@@ -1,7 +1,7 @@
 /**
- * `sheaf doctor`: shows what the data folder of a master or the output of a job holds, and whether
- * it is damaged. It reads every byte and changes none. There is no repair, because what looks like
- * garbage at the end of a log may be an entry that the other masters rely on.
+ * `sheaf doctor`: describes a master's data folder or a job's output, and checks it for damage. It
+ * reads every byte and changes none. There is no repair, because damaged bytes at the end of a log
+ * may be an entry that the other masters rely on.
  */
 
 import { statSync } from "node:fs";
@@ -49,7 +49,7 @@ export async function doctorCommand(
   return isHealthy(examined) ? EXIT_DONE : EXIT_FAILED;
 }
 
-/** The folder of the log: the given folder, or the one in it if that is a master's data folder. */
+/** Returns the log subfolder if `path` is a master's data folder, and otherwise `path` itself. */
 function logFolderOf(path: string): string {
   const below = join(path, LOG_FOLDER);
   return isFolder(below) ? below : path;
@@ -88,7 +88,7 @@ function unreadable(path: string, cause: unknown): SheafError {
   );
 }
 
-/** What `--json` prints: one object, with `null` for what is not there. */
+/** The object that `--json` prints. Missing values are `null`. */
 function doctorJson(folder: string, examined: Examined): object {
   const { condition, contents, bundles } = examined;
   const isIntact = condition.kind === "intact";

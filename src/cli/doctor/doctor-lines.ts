@@ -1,6 +1,6 @@
 /**
- * The report of `sheaf doctor` for people: what the folder holds, what is damaged, what that means,
- * and what to do.
+ * Formats the report of `sheaf doctor` for the terminal: the folder's contents, any damage, its
+ * consequences, and advice.
  */
 
 import { grouped } from "../../base/numbers.ts";
@@ -10,9 +10,9 @@ import type { Contents, Inspection, LogContents } from "../../storage/opening/in
 import { spellOneLine } from "../display/cell-width.ts";
 import { type Line, span } from "../display/line.ts";
 
-/** What was found in the folder of a master. */
+/** The result of examining a master's folder. */
 export interface Examined extends Inspection {
-  /** Damaged files among the stored code of jobs. */
+  /** The damaged files among the stored job bundles. */
   readonly bundles: readonly string[];
 }
 
@@ -51,8 +51,8 @@ const NEW = [
 ];
 
 /**
- * Whether nothing is damaged, and nothing is missing that was there before. A log is healthy if a
- * crash cut its last write short.
+ * Whether nothing is damaged, and nothing is missing that was there before. A last write that a
+ * crash cut short does not count as damage.
  */
 export function isHealthy({ condition, bundles }: Examined): boolean {
   if (bundles.length > 0) return false;

@@ -18,9 +18,7 @@ import { EXIT_DONE, EXIT_FAILED } from "../exit-code.ts";
 /** How many problems are shown. The others are only counted; `--json` has them all. */
 const PROBLEMS_MAX = 20;
 
-/**
- * Whether a folder holds the output of a job, or a file is one; false if it cannot be read.
- */
+/** Whether the path is a job's output folder or output file; false if it cannot be read. */
 export function holdsOutput(folder: string): boolean {
   try {
     if (statSync(folder).isFile()) return existsSync(join(folderBeside(folder), SUCCESS_FILE));
@@ -30,7 +28,7 @@ export function holdsOutput(folder: string): boolean {
   }
 }
 
-/** Examines such a folder and returns the exit code. Throws `INPUT_UNREADABLE`. */
+/** Examines a job's output and returns the exit code. Throws `INPUT_UNREADABLE`. */
 export function examineOutput(
   folder: string,
   { json }: { readonly json?: boolean },

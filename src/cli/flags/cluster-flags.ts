@@ -32,7 +32,10 @@ export const CERTS_VARIABLE = "SHEAF_CERTS";
 const WAIT_MS_MIN = 100;
 const WAIT_MS_MAX = 24 * 3600 * 1000;
 
-/** The cluster in the flags. It connects at the first call; close it. Throws `USAGE`. */
+/**
+ * Opens the cluster that the flags name. It connects at the first call. The caller must close it.
+ * Throws `USAGE`.
+ */
 export function openCluster(
   flags: ClusterFlags,
   { env, cwd }: Pick<Dependencies, "env" | "cwd">,
@@ -69,8 +72,8 @@ function readIdentity(flags: ClusterFlags, env: Environment, cwd: string) {
 }
 
 /**
- * How to follow a job from the same shell: a command with the flags that were given here. Variables
- * of the environment are still set there.
+ * Returns the hint with the command that follows a job. The command repeats the user's flags, but
+ * no environment variables, because the user's shell still has them.
  */
 export function howToFollow(job: JobId, flags: ClusterFlags): string {
   return `To follow it: sheaf status ${job} --follow${flagsInWords(flags)}`;
@@ -85,7 +88,7 @@ export function flagsInWords({ masters, certs, tokenFile }: ClusterFlags): strin
   return flags.join("");
 }
 
-/** Reads the id of a job. Throws `USAGE` with `synopsis`, which shows a right call. */
+/** Reads the id of a job. Throws `USAGE`; `synopsis` is the usage line for the message. */
 export function readJobId(words: string | undefined, synopsis: string): JobId {
   if (words === undefined || words === "") throw usage(`No job was given. Usage: ${synopsis}`);
   if (isId(words)) return jobId(words);

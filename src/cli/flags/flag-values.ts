@@ -1,6 +1,6 @@
 /**
  * Reads the values of flags: numbers, sizes and durations. The error for a wrong value names the
- * flag and what it takes. A flag that was not given is undefined.
+ * flag and its valid values. A flag that was not given is undefined.
  */
 
 import { DURATION_HINT, durationInWords, parseDurationMs } from "../../base/duration.ts";
@@ -8,7 +8,7 @@ import { SheafError } from "../../base/error.ts";
 import { grouped } from "../../base/numbers.ts";
 import { parseSizeBytes, SIZE_HINT, sizeInWords } from "../../base/size.ts";
 
-/** The error for a wrong call. */
+/** The error for wrong arguments. */
 export function usage(message: string): SheafError {
   return new SheafError("USAGE", message);
 }

@@ -39,7 +39,7 @@ export interface MasterFlags {
 const PING_MS_MIN = 50;
 const PING_MS_MAX = 600_000;
 
-/** Checks a call of `sheaf master`. Throws `USAGE`. */
+/** Checks the arguments of `sheaf master`. Throws `USAGE`. */
 export function readMasterFlags(
   flags: MasterFlags,
   cwd: string,

@@ -1,13 +1,13 @@
 /**
- * Reads the flags of `sheaf run`. This finds everything that is wrong with a call before the engine
- * or the job is loaded, and the error names the flag and what it takes.
+ * Reads the flags of `sheaf run`. They are checked before the engine or the job is loaded, and an
+ * error names the flag and its valid values.
  */
 
 import * as limits from "../../base/limits.ts";
 import type { RunOptions } from "../../run/options.ts";
 import { readCount, readDuration, readSize, usage } from "./flag-values.ts";
 
-/** The flags: the words that were typed, and whether a switch was given. */
+/** The unparsed flags: a string for each value, and a boolean for each switch. */
 export interface RunFlags {
   readonly output?: string;
   readonly oneFile?: boolean;
@@ -30,7 +30,7 @@ export interface RunFlags {
   readonly show?: string;
   readonly ui?: boolean;
   readonly report?: string;
-  /** Leaves records, keys and console output out of what is kept and reported. */
+  /** Leaves records, keys and console output out of the history and the report. */
   readonly noRecords?: boolean;
   readonly on?: string;
   readonly sparkLog?: string;
@@ -50,7 +50,7 @@ export type TypedRunFlags = Omit<RunFlags, "noBackups" | "noRecords"> & {
   readonly slowStart?: string;
   /** Commander's name for `--no-backups`: false if that was given. */
   readonly backups: boolean;
-  /** The same, of `--no-records`. */
+  /** Commander's name for `--no-records`: false if that was given. */
   readonly records: boolean;
 };
 
@@ -66,7 +66,7 @@ export function toRunFlags(typed: TypedRunFlags): RunFlags {
   };
 }
 
-/** The call as the engine takes it. */
+/** The arguments for the engine's `run`. */
 export interface RunCall {
   readonly job: string;
   readonly options: RunOptions;
@@ -74,7 +74,7 @@ export interface RunCall {
 
 export const RUN_USAGE = "sheaf run JOB INPUT... -o DIR [options]";
 
-/** Checks a whole call of `sheaf run`. Throws `USAGE`. */
+/** Checks all arguments of `sheaf run`. Throws `USAGE`. */
 export function readRunCall(
   job: string | undefined,
   inputs: readonly string[],
@@ -151,9 +151,7 @@ function readAudit(words: string | undefined): number | undefined {
 /** Masters and workers check names by the same rule. */
 const VARIABLE = /^[A-Za-z_][A-Za-z0-9_]{0,255}$/;
 
-/**
- * The variables for the job's code: `NAME=VALUE`, or `NAME` with its value here. Throws `USAGE`.
- */
+/** Reads `--env NAME=VALUE`, or `--env NAME`, which copies the local value. Throws `USAGE`. */
 export function readEnvironment(
   words: readonly string[] = [],
   variablesHere: Readonly<Record<string, string | undefined>>,

@@ -1,6 +1,4 @@
-/**
- * Reads the flags of `sheaf ui`: where the pages are served, and for whom.
- */
+/** Reads the flags of `sheaf ui`: the address of the web server, and its credentials. */
 
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";

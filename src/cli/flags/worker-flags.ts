@@ -44,7 +44,7 @@ const FETCH_MS_MIN = 100;
 const FETCH_MS_MAX = 3_600_000;
 const EVERY_ADDRESS: ReadonlySet<string> = new Set(["0.0.0.0", "::"]);
 
-/** Checks a call of `sheaf worker`. Throws `USAGE`. */
+/** Checks the arguments of `sheaf worker`. Throws `USAGE`. */
 export function readWorkerFlags(
   flags: WorkerFlags,
   cwd: string,

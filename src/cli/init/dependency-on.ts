@@ -1,13 +1,13 @@
 /**
- * Finds what the package.json of a new project must say to get the Sheaf that runs now: a version,
- * a URL, or a path relative to the project, so that it works on other machines, too.
+ * Finds the dependency spec with which a new project installs the running copy of Sheaf: a version,
+ * a URL or a path. A path is relative to the project, so that it works on other machines, too.
  */
 
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import type { PackageFacts } from "../../base/package-facts.ts";
 
-/** The part of a package.json, and of the records that npm keeps in node_modules, that is read. */
+/** The fields that are read from a package.json or from npm's `.package-lock.json`. */
 interface PackageJson {
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
@@ -19,10 +19,10 @@ const PATH = /^(?:(?:file|link|portal):|[.~]{0,2}[/\\]|[a-z]:[/\\])/i;
 const FROM_REGISTRY = /^https?:.*\/-\//;
 
 /**
- * How the package.json in the folder `project` must name this package as a dependency. It is copied
- * from a package.json that names it already: that of the project in which this package is
- * installed, or one in `from` or above, as in a workspace. If there is none, as after `npm install
- * --global`, it is the path of this package, because a registry may not have its version.
+ * Returns the spec for Sheaf in the package.json of `project`. It is derived from a package.json
+ * that already depends on Sheaf: in the project where Sheaf is installed, or in `from` or above, as
+ * in a workspace. If there is none, as after `npm install --global`, the spec is Sheaf's path,
+ * because a registry may not have this version.
  */
 export function dependencyOn(
   { root, version }: Pick<PackageFacts, "root" | "version">,
@@ -35,15 +35,15 @@ export function dependencyOn(
   if (installed === undefined) return fromHere(root);
   const { spec, folder } = installed;
   if (PATH.test(spec)) return fromHere(resolve(folder, spec.replace(/^(?:file|link|portal):/, "")));
-  // A URL is copied. A version, a tag or a workspace's catalogue has resolved to the version that
-  // runs now, so that one is written.
+  // A URL is copied. A version range, a tag or a workspace catalogue is replaced by the running
+  // version.
   const isAddress = /[:/]/.test(spec) && !/^catalog:/.test(spec) && !FROM_REGISTRY.test(spec);
   return isAddress ? spec : `^${version}`;
 }
 
 /**
- * How a project, or npm's own record, names the installed Sheaf as a dependency. If `spec` is a
- * path, it is relative to `folder`.
+ * Finds the spec with which Sheaf was installed, in a package.json or in npm's lock file. If `spec`
+ * is a path, it is relative to `folder`.
  */
 function installedAs(root: string, from: string): { spec: string; folder: string } | undefined {
   const modules = foldersAbove(root).filter((folder) => basename(folder) === "node_modules");
@@ -53,7 +53,7 @@ function installedAs(root: string, from: string): { spec: string; folder: string
     const spec = dependencies?.sheaf ?? devDependencies?.sheaf;
     if (spec !== undefined) return { spec, folder };
   }
-  // Installed for all projects, or as a dependency of a dependency.
+  // Sheaf is installed globally, or as an indirect dependency.
   const { packages } = read(join(modules[0]!, ".package-lock.json"));
   const installed = packages?.["node_modules/sheaf"];
   return installed && { spec: installed.resolved ?? "", folder: dirname(modules[0]!) };
@@ -72,7 +72,7 @@ function read(path: string): PackageJson {
   }
 }
 
-/** The path without symbolic links, which npm uses. Its last folders need not exist yet. */
+/** Resolves symbolic links, as npm does. Its last folders need not exist yet. */
 function realPathOf(path: string): string {
   if (existsSync(path)) return realpathSync(path);
   return join(realPathOf(dirname(path)), basename(path));

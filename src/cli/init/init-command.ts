@@ -1,6 +1,6 @@
 /**
  * `sheaf init`: writes a new project into a folder, and says what to do next. If one of the files
- * exists already, it writes none. If a write fails, it removes what it has written.
+ * exists already, it writes none. If a write fails, it removes the files that it has written.
  */
 
 import { closeSync, lstatSync, openSync, rmSync, writeFileSync } from "node:fs";
@@ -87,7 +87,7 @@ function refuseExisting(root: string, names: readonly string[]): void {
   );
 }
 
-/** Whether the path exists; a broken link does, too. */
+/** Whether the path exists. A broken link counts as existing. */
 function exists(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 }

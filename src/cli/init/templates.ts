@@ -1,15 +1,16 @@
 /**
- * The files of a new project, as `sheaf init` writes them: a word count, its test, and what makes
- * `npm install`, `npm start`, `npm test` and `npm run check` work at once on every Node we support.
+ * The files of a new project, as `sheaf init` writes them: a word count, its test, and the
+ * configuration. `npm install`, `npm start`, `npm test` and `npm run check` work at once on every
+ * supported Node version.
  */
 
-/** What the files depend on. */
+/** The values that are filled into the templates. */
 export interface TemplateFacts {
   /** The name of the project, for package.json. */
   readonly name: string;
-  /** What package.json says to get Sheaf: a version, an address or `file:` and a path. */
+  /** The dependency spec for Sheaf: a version, a URL, or `file:` and a path. */
   readonly sheaf: string;
-  /** Versions of the tools, by package: Sheaf's own, because they are known to work together. */
+  /** The tool versions by package name. Sheaf uses the same ones, so they work together. */
   readonly versions: Readonly<Record<string, string>>;
 }
 

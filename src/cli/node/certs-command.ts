@@ -1,7 +1,7 @@
 /**
- * `sheaf certs`: makes what a cluster needs to listen on other addresses than loopback (an
- * authority, a certificate for each role, a token for clients), and says which machine needs which
- * file.
+ * `sheaf certs`: makes a certificate authority, a certificate for each role and a token for
+ * clients, and says which machine needs which file. Without them, a cluster listens only on
+ * loopback.
  */
 
 import { resolve } from "node:path";

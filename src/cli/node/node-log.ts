@@ -1,6 +1,6 @@
 /**
- * The log of a master or a worker on standard error: a line with the time for each event, or with
- * `--json` an object of JSON.
+ * The log of a master or a worker on standard error: one line with a timestamp for each event. With
+ * `--json`, each line is a JSON object.
  */
 
 import type { OutputStream } from "../dependencies.ts";

@@ -1,6 +1,7 @@
 /**
- * Finds out the kinds of a file's columns. It reads a column as one kind after another, and takes
- * the first kind that the format accepts. So only the format decides what its cells can be.
+ * Infers the kinds of a file's columns, such as "int" or "date". It reads a column as one kind
+ * after another, and takes the first kind that the format accepts. So the parsing rules stay in the
+ * format.
  */
 
 import type { InputFormat } from "../../job/input/input.ts";
@@ -11,11 +12,14 @@ export const ROWS_TRIED = 200;
 
 export interface KindsOfColumns {
   readonly columns: readonly PeekedColumn[];
-  /** The first error message that asks for an option, because cells have two meanings. */
+  /** The first error message that asks for an option, because a cell is ambiguous. */
   readonly question: string | undefined;
 }
 
-/** `read` makes the format that reads one column as a kind. The last kind takes anything. */
+/**
+ * `read` returns a format that reads one column as the given kind. The last of `kinds` must accept
+ * any value.
+ */
 export async function findKinds(
   peeked: PeekedFile,
   names: readonly string[],
@@ -40,7 +44,7 @@ export async function findKinds(
   return { columns, question };
 }
 
-/** Whether the format knows the kind of a cell, but not which of two values it has. */
+/** Whether the cell has the right kind, but can be parsed in two ways. */
 function isAmbiguous({ message }: Error): boolean {
   return /\bSay (which|what)\b/.test(message);
 }
@@ -53,7 +57,7 @@ export function columnsCall(format: string, columns: readonly PeekedColumn[]): s
   return `${format}({\n  columns: {\n${fields.map((field) => `    ${field},\n`).join("")}  },\n})`;
 }
 
-/** A name as it stands in an object, in quotes if it is no identifier. */
+/** Formats a property name for an object literal, in quotes unless it is an identifier. */
 export function propertyName(name: string): string {
   return /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u.test(name) ? name : JSON.stringify(name);
 }

@@ -1,6 +1,6 @@
 /**
- * `sheaf peek`: shows what a job would get from files: their format, the columns with their kinds,
- * the first records, and the line of TypeScript that reads them.
+ * `sheaf peek`: shows how a job would read files: their format, the columns with their types, the
+ * first records, and the line of TypeScript that reads them.
  */
 
 import { messageOf } from "../../base/error.ts";
@@ -24,7 +24,7 @@ export interface PeekFlags {
 }
 
 const RECORDS_DEFAULT = 3;
-/** Files that are shown; the others of a folder are mostly like them. */
+/** Only this many files are shown, because the files of a folder are usually alike. */
 const FILES_MAX = 5;
 /** A longer value of a column is cut. */
 const VALUE_CHARS_MAX = 24;
@@ -50,7 +50,7 @@ export async function peekCommand(
   });
 }
 
-/** `shown` changes the texts that may name a file. */
+/** `shown` rewrites messages, to replace the path of the temporary copy of standard input. */
 async function showFiles(
   patterns: readonly string[],
   count: number,
@@ -69,7 +69,7 @@ async function showFiles(
   return EXIT_DONE;
 }
 
-/** What is shown of a file: lines that may be cut at the width of the terminal, and a text. */
+/** The output for one file. `lines` may be cut at the terminal's width; `text` is never cut. */
 interface ShownFile {
   readonly lines: readonly Line[];
   readonly text: string;

@@ -1,25 +1,25 @@
 /**
- * A file that `sheaf peek` looks at, and what a format makes of it. Records are read as a job would
- * read them, so what is shown is what `map` gets.
+ * The types for a file that `sheaf peek` inspects, and for the result. Records are read with a
+ * job's own readers, so the command shows exactly the records that `map` would get.
  */
 
 import type { InputFile, InputFormat } from "../../job/input/input.ts";
 import { keepRecord } from "../../job/input/keep-record.ts";
 import { openReader } from "../../task/read/open-reader.ts";
 
-/** A file, and what its content begins with after decompression. */
+/** A file, and its first bytes after decompression. */
 export interface PeekedFile {
   readonly file: InputFile;
-  /** The name inside an archive, or that of the file. */
+  /** The file's name or, for an archive, the name of its first file. */
   readonly name: string;
   readonly head: Buffer;
 }
 
-/** What a format makes of a file. */
+/** The result of inspecting a file. */
 export interface Findings {
   /** The function that reads the file, such as `csv`, which the job imports. */
   readonly format: string;
-  /** What was found out, in words. */
+  /** Short descriptions of the file, such as its encoding. */
   readonly facts: readonly string[];
   /** The columns of the records, if they have any. */
   readonly columns?: readonly PeekedColumn[];
@@ -27,7 +27,7 @@ export interface Findings {
   readonly records: readonly unknown[];
   /** The TypeScript that reads the file: `csv({ columns: { id: "int" } })`. */
   readonly call: string;
-  /** What the job must still say, because the file leaves it open. */
+  /** A message that asks for an option, if the file is ambiguous. */
   readonly question?: string | undefined;
 }
 

@@ -1,11 +1,11 @@
-/** Fetches the failed task that `sheaf replay JOB --masters` names from the cluster. */
+/** Fetches a failed task from the cluster, for `sheaf replay JOB --masters`. */
 
 import { fetchFailedTask } from "../../client/failed-task.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { type ClusterFlags, openCluster, readJobId } from "../flags/cluster-flags.ts";
 import { type ChosenTask, readTask } from "./chosen-task.ts";
 
-/** Throws `USAGE`, and what `fetchFailedTask` throws. */
+/** Throws `USAGE`, and the errors of `fetchFailedTask`. */
 export async function chooseClusterTask(
   target: string,
   task: string | undefined,

@@ -1,6 +1,7 @@
 /**
- * The exact bytes of the inputs in a call. Node decodes its arguments as UTF-8 and replaces what is
- * not UTF-8 by U+FFFD, so two names may become equal. Linux still has their bytes.
+ * Recovers the exact bytes of the input names on the command line. Node decodes its arguments as
+ * UTF-8 and replaces invalid bytes by U+FFFD, so two names may become equal. Linux still has their
+ * bytes.
  */
 
 import { readFileSync } from "node:fs";
@@ -10,9 +11,9 @@ import { absoluteInput } from "../../client/cluster-paths.ts";
 const COMMAND_LINE = "/proc/self/cmdline";
 
 /**
- * The inputs, but a `file:` URL in place of each name that is not UTF-8. Only Linux provides the
- * bytes. On other systems the inputs stay as they are, and the run looks for a file whose name Node
- * decodes to the same text.
+ * Replaces each input name that is not UTF-8 by a `file:` URL. Only Linux provides the bytes. On
+ * other systems the inputs stay as they are, and the run looks for a file whose name Node decodes
+ * to the same text.
  */
 export function exactInputs(inputs: readonly string[], cwd: string): readonly string[] {
   const exact = new Map<string, string[]>();

@@ -1,6 +1,6 @@
 /**
- * Messages for people who follow a job whose leader is lost: which master leads now, or that no
- * master answers and the job may still go on.
+ * Messages for a user who follows a job when the leader is lost. They name the new leader or, if no
+ * master answers, say that the job may still be running.
  */
 
 import { SheafError } from "../../base/error.ts";
@@ -15,7 +15,7 @@ export function leaderChangeInWords({ lost, reason, following }: LeaderChange): 
   return `Lost the leader ${lost} (${reason}); following ${following}.`;
 }
 
-/** If only the connection was lost, adds to the error how to follow the job again. */
+/** If only the connection was lost, appends the command that follows the job again. */
 export function withFollowAdvice(thrown: unknown, job: JobId, flags: ClusterFlags): unknown {
   if (!isExpected(thrown) || thrown.code !== "CLUSTER_UNREACHABLE") return thrown;
   const advice = `The job ${job} may still be running. ${howToFollow(job, flags)}`;

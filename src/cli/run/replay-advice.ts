@@ -1,4 +1,4 @@
-/** Adds the command that replays a record to the error of a job that has failed on a cluster. */
+/** Appends the `sheaf replay` command to the error of a job that has failed on a cluster. */
 
 import { SheafError } from "../../base/error.ts";
 import type { JobId } from "../../base/ids.ts";

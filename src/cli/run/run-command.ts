@@ -58,7 +58,7 @@ export async function runCommand(
   const report = flags.report === undefined ? undefined : await import("./run-report.ts");
   report?.checkReport(flags.report!, cwd);
   compileInPlace();
-  // What came from standard input is gone after the run, so its tasks cannot run again.
+  // The copy of standard input is removed after the run, so its tasks cannot be replayed.
   const hasStandardInput = inputs.includes("-");
   const kept = historyPlace(dependencies.env);
   if (flags.ui === true && kept === undefined) throw noHistory("--ui");

@@ -31,11 +31,11 @@ export interface ShownRun {
   readonly flags: ShownFlags;
   /** How long ago it began; 0 unless given. */
   readonly agoMs?: number;
-  /** What it does before its first step, if that is more than planning. */
+  /** Replaces the default status text before the first step, for example while Spark starts. */
   readonly preparing?: string | undefined;
   /** What the first interrupt does: cancel the run, or only stop following it. */
   readonly atInterrupt: "cancel" | "leave";
-  /** What the summary tells besides the result. */
+  /** Returns more data for the summary. */
   readonly facts?: (result: JobResult) => MoreFacts | Promise<MoreFacts>;
   /** Starts the run, or begins to follow it. */
   readonly start: (hooks: RunHooks) => Promise<JobResult>;
@@ -49,7 +49,7 @@ export interface ShownFlags {
   readonly json?: boolean;
   readonly quiet?: boolean;
   /**
-   * Never shows the live block: it would disturb a debugger, and stay on the screen after an
+   * Turns off the progress bars: they would disturb a debugger, and stay on the screen after an
    * interrupt, which ends the process at once.
    */
   readonly inline?: boolean;
@@ -57,12 +57,12 @@ export interface ShownFlags {
   readonly show?: string;
 }
 
-/** What a run calls while it runs, and the signal that ends it. */
+/** The callbacks for a run, and the signal that ends it. */
 export interface RunHooks {
   /** Aborted at the first interrupt. */
   readonly signal: AbortSignal;
   readonly onEvent: (event: JobEvent, agoMs?: number) => void;
-  /** Shows people a line that is not an event of the job. */
+  /** Shows the user a line that is not an event of the job. */
   readonly note: (text: string) => void;
   /** Wraps the loading of the job's module, which may block this thread: see `leaveToSystem`. */
   readonly aroundLoad: AroundLoad;
@@ -137,7 +137,7 @@ export async function showRun(run: ShownRun, dependencies: Dependencies): Promis
   }
 }
 
-/** Keeps standard output free for the result: what the job's code prints goes to standard error. */
+/** Keeps standard output free for the result: the job's console output goes to standard error. */
 function divertStdout({ stdout, stderr }: Dependencies): () => void {
   return divertWrites(stdout, (chunk) => {
     stderr.write(typeof chunk === "string" ? chunk : Buffer.from(chunk).toString());

@@ -21,10 +21,10 @@ import type { RunHooks } from "./show-run.ts";
 
 /** The name of the file, which the job and messages show. */
 const NAME = "standard input";
-/** If it takes longer to read, a note says what the command waits for. */
+/** After this time, the command tells the user that it is still reading standard input. */
 const NOTE_MS = 2000;
 
-/** What `runOnStandardInput` needs. */
+/** The arguments of `runOnStandardInput`. */
 export interface StandardInputRun {
   readonly job: string;
   readonly inputs: readonly string[];
@@ -66,11 +66,11 @@ interface Copying {
   readonly example: string;
 }
 
-/** The file with what standard input had. */
+/** The temporary copy of standard input. */
 interface StandardInputFile {
   /** An input that `findInputFiles` finds, whatever characters its path has. */
   readonly url: string;
-  /** Names standard input in a text, instead of the file. */
+  /** Replaces the file's path in a message by "standard input". */
   readonly shown: (text: string) => string;
 }
 
@@ -123,7 +123,7 @@ function notCopied(folder: string, error: unknown): SheafError {
   );
 }
 
-/** A copy of plain data in which each text is changed. */
+/** Makes a deep copy of plain data, and applies `change` to each string. */
 function withTexts<T>(value: T, change: (text: string) => string): T {
   const copy = (inner: unknown): unknown => {
     if (typeof inner === "string") return change(inner);

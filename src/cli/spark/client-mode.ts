@@ -15,7 +15,7 @@ import type { RunCall, RunFlags } from "../flags/run-flags.ts";
 import type { SparkCall } from "../flags/spark-flags.ts";
 import type { RunHooks } from "../run/show-run.ts";
 
-/** What Spark prints every 15 seconds while it has tasks and no executor. */
+/** Spark prints this every 15 seconds while it has tasks and no executor. */
 const NO_EXECUTOR = "Initial job has not accepted any resources";
 /**
  * How often a slow start is reported. Spark waits forever if the cluster is full, and for minutes

@@ -1,6 +1,6 @@
 /**
- * `sheaf ui --background TIME`: a server of the pages that `sheaf run --ui` starts, and that
- * outlives this command. The server ends when no browser has used it for TIME and no run needs it.
+ * `sheaf ui --background TIME`: the web server that `sheaf run --ui` starts. It outlives the run.
+ * The server ends when no browser has used it for TIME and no run needs it.
  */
 
 import { setTimeout as after } from "node:timers/promises";

@@ -1,6 +1,4 @@
-/**
- * Opens the pages for `sheaf run --ui`. A run without `--ui` does not load their code.
- */
+/** Opens the web pages for `sheaf run --ui`. A run without `--ui` does not load their code. */
 
 import type { Dependencies } from "../dependencies.ts";
 import type { RunFlags } from "../flags/run-flags.ts";

@@ -1,6 +1,6 @@
 /**
- * The source of the runs that the pages show: this machine, a cluster, or the copy of a cluster's
- * history on S3.
+ * The source of the runs that the web pages show: this machine, a cluster, or the copy of a
+ * cluster's history on S3.
  */
 
 import { historyPlace } from "../../history/history-folder.ts";

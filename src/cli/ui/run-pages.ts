@@ -1,5 +1,5 @@
 /**
- * The pages that `sheaf run --ui` opens. A separate process serves them, so that their address
+ * The web pages that `sheaf run --ui` opens. A separate process serves them, so that their address
  * stays valid after the run. That process is started unless it is already running. An error of the
  * pages never stops the run.
  */
@@ -25,7 +25,7 @@ const IDLE = "30m";
 /** How long the server's process may take to start. */
 const START_MS_MAX = 20_000;
 
-/** What `RunPages` needs from the command that runs the job. */
+/** The hooks that `RunPages` gets from the command that runs the job. */
 export interface PagesHooks {
   /** Shows the user a line that is not an event of the run. */
   readonly note: (line: string) => void;

@@ -1,6 +1,5 @@
 /**
- * Runs the server of the pages for a command, and registers it so that the user's other commands
- * find it.
+ * Runs the web server for `sheaf ui`, and registers it so that the user's other commands find it.
  */
 
 import { randomBytes } from "node:crypto";
@@ -18,7 +17,7 @@ import { ServerRegistry, sourceId } from "./server-registry.ts";
 /** The number of ports that are tried if the user has not given a port. */
 const PORTS_TRIED = 20;
 
-/** A running server of the pages. */
+/** A running web server. */
 export interface RunningServer {
   readonly server: PagesServer;
   readonly registry: ServerRegistry;

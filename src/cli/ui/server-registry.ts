@@ -1,7 +1,7 @@
 /**
  * The files that the `sheaf` commands of one user share: the key that signs cookies and tokens, and
- * the addresses of the running servers of the pages. With them, `sheaf run --ui` can show its run
- * on a server that is already running.
+ * the addresses of the running web servers. With them, `sheaf run --ui` can show its run on a
+ * server that is already running.
  *
  *     STATE/pages/key           the key, readable by the user alone
  *     STATE/pages/RUNS.json     the server that shows these runs, and the lock that it holds
@@ -59,9 +59,7 @@ export class ServerRegistry {
     this.#folder = join(stateFolder(env), "pages");
   }
 
-  /**
-   * Returns the user's key, and creates it if there is none. Throws the errors of the system calls.
-   */
+  /** Returns the user's key, and creates it if there is none. File system errors are not caught. */
   async key(): Promise<Buffer> {
     const path = join(this.#folder, "key");
     const known = readKey(path);
@@ -85,7 +83,7 @@ export class ServerRegistry {
 
   /**
    * Registers a server, so that other commands find it. Returns a function that unregisters it.
-   * Throws the errors of the system calls.
+   * File system errors are not caught.
    */
   async register(runs: string, server: ServerName): Promise<() => void> {
     makeFolders(this.#folder, FOLDER_MODE);
@@ -114,8 +112,8 @@ export class ServerRegistry {
   }
 
   /**
-   * Keeps the background server running until the lock is released or this process ends. Throws the
-   * errors of the system calls.
+   * Keeps the background server running until the lock is released or this process ends. File
+   * system errors are not caught.
    */
   async need(): Promise<ProcessLock> {
     makeFolders(this.#folder, FOLDER_MODE);

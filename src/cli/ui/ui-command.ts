@@ -1,6 +1,6 @@
 /**
- * `sheaf ui`: serves the pages until a signal ends it. It writes only addresses to standard output,
- * one per line. Each address signs in one browser.
+ * `sheaf ui`: serves the web pages until a signal ends it. It writes only addresses to standard
+ * output, one per line. Each address signs in one browser.
  */
 
 import { once } from "node:events";

@@ -1,3 +1,3 @@
-/** The element of a report that holds its run: JSON, compressed, in base64. */
+/** The id of the HTML element that holds a report's data: gzipped JSON in base64. */
 
 export const REPORT_ELEMENT = "run";

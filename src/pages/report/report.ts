@@ -20,7 +20,7 @@ export interface ReportOptions {
 
 /** The largest size of the file. Attempts are merged until it is small enough. */
 const BYTES_MAX = 1_000_000;
-/** The most rows of attempts in all steps together. It is halved until the file is small enough. */
+/** The limit for the attempt rows of all steps. It is halved until the file is small enough. */
 const ROWS_MAX = 65_536;
 
 /** Throws if Sheaf is not built. */

@@ -4,9 +4,9 @@
 
 const MIB = 1024 * 1024;
 
-/** The most connections at one time. A browser opens up to six. */
+/** The limit for open connections. A browser opens up to six. */
 export const CONNECTIONS_MAX = 512;
-/** The most streams of changes at one time. Each visible tab has one. */
+/** The limit for open event streams. Each visible tab has one. */
 export const STREAMS_MAX = 200;
 /** How long a request may take to arrive completely. */
 export const REQUEST_MS_MAX = 15_000;
@@ -30,11 +30,14 @@ export const RUNS_KEPT_MAX = 4;
 export const POLL_MS = 1_000;
 /** How often a stream without events sends a comment, so that proxies keep it open. */
 export const ALIVE_MS = 20_000;
-/** The most bytes of packed attempts in one answer. Above it, the first steps lose theirs. */
+/**
+ * The size limit for packed attempts in one answer. Above it, the earliest steps are sent without
+ * their attempts.
+ */
 export const ATTEMPTS_BYTES_MAX = 32 * MIB;
 /** Answers below this size are not compressed: it would cost more than it saves. */
 export const COMPRESSED_BYTES_MIN = 1_400;
-/** The most one-time tokens that can be used while the server runs. */
+/** At most this many one-time tokens can be used while the server runs. */
 export const USED_TOKENS_MAX = 10_000;
 /** How long a browser stays signed in after it has last opened a page. */
 export const SESSION_MS = 7 * 24 * 3_600_000;

@@ -129,8 +129,8 @@ export class RunCache {
   }
 
   /**
-   * Reads with a signal of its own and not with that of a request, because other requests may wait
-   * for the same data.
+   * Starts a read. It does not use the request's abort signal, because other requests may wait for
+   * the same data.
    */
   #begin<T>(read: (signal: AbortSignal) => Promise<T>): CacheEntry<T> {
     const signal = AbortSignal.any([this.#closing.signal, AbortSignal.timeout(SOURCE_MS_MAX)]);

@@ -1,6 +1,6 @@
 /**
  * A chart of the slots that were busy in each minute of the last hour. Its scale goes from zero to
- * the number of all slots.
+ * the total number of slots.
  */
 
 import type { JSX } from "preact";

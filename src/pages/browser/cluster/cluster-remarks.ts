@@ -1,4 +1,4 @@
-/** The problems of a cluster, in at most three sentences. */
+/** Describes the problems of a cluster, one sentence each. The page shows the first three. */
 
 import { durationInWords } from "../../../base/duration.ts";
 import { counted } from "../../../base/numbers.ts";

@@ -1,4 +1,4 @@
-/** The work that waits, and the reason. */
+/** The table of waiting work, and what it is waiting for. */
 
 import type { JSX } from "preact";
 import type { ClusterWait } from "../../api.ts";

@@ -31,7 +31,7 @@ export function Counters({
   failed,
   of,
 }: AllCounters & {
-  /** The sums of the attempts that have failed. */
+  /** The summed counters of the failed attempts. */
   readonly failed: AllCounters["task"] | undefined;
   /** The end of the title, which names the step if there are several: ` of rank, iteration 3`. */
   readonly of: string;

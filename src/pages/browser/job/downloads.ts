@@ -1,6 +1,6 @@
 /**
- * The record of a run as files: JSON with all attempts, and a trace that chrome://tracing and
- * Perfetto open. The browser makes them, so a report that was opened from disk offers them, too.
+ * Exports the record of a run as files: JSON with all attempts, and a trace for chrome://tracing
+ * and Perfetto. The browser makes them, so a report that was opened from disk offers them, too.
  */
 
 import { endMsOf } from "../../../history/attempt-table.ts";
@@ -24,8 +24,8 @@ export function recordJson(run: SentRun["run"]): string {
 const PART_WORDS = { waitMs: "wait", fetchMs: "fetch", runMs: "run", gcMs: "gc", writeMs: "write" };
 
 /**
- * In the trace, workers are processes and slots are threads. The parts of an attempt are nested in
- * it.
+ * In the trace, workers are processes and slots are threads. Each attempt has nested events for its
+ * fetch, run and other times.
  */
 export function traceJson(run: SentRun["run"]): string {
   const events: object[] = [];

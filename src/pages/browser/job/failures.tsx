@@ -19,7 +19,7 @@ export function lastFailure(step: SentStep | undefined): FailureGroup | undefine
   return step?.failures.find(({ attempts }) => attempts.some(({ retry }) => !retry));
 }
 
-/** An error in the user's own code, in full. */
+/** Shows a failure with its code frame, stack and record. */
 export function FailureDetails({
   run,
   group,

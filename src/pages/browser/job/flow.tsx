@@ -1,6 +1,6 @@
 /**
- * A chart of the records from input to output. The heights are numbers of records, all on one scale
- * from zero.
+ * A chart of the record counts at each stage, from input to output. All bars share one scale, which
+ * starts at zero.
  */
 
 import type { JSX } from "preact";

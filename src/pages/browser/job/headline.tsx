@@ -1,4 +1,7 @@
-/** The most important finding, in at most three sentences: cause, cost, what to change. */
+/**
+ * Shows the main reason why a run was slow or failed, in at most three sentences: the cause, the
+ * cost, and advice.
+ */
 
 import type { JSX } from "preact";
 import { counted } from "../../../base/numbers.ts";

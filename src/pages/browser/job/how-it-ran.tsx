@@ -1,6 +1,6 @@
 /**
- * The command that starts the job again, the slots and memory that it had, and its record as a
- * download.
+ * The section "How it ran": the job's command line, its slots and memory, and download buttons for
+ * its record.
  */
 
 import type { JSX } from "preact";

@@ -1,6 +1,6 @@
 /**
- * A chart of the records of each partition. A line shows the median, and the largest partition is
- * named.
+ * A bar chart of the record count of each partition. A line shows the median, and the largest
+ * partition is named.
  */
 
 import type { JSX } from "preact";

@@ -1,6 +1,6 @@
 /**
- * The tasks that took longest compared with others of their phase, and the reason if the numbers
- * show it.
+ * The table of the slowest tasks, relative to the median of their phase. It gives a reason if the
+ * metrics show one.
  */
 
 import type { JSX } from "preact";

@@ -1,6 +1,5 @@
 /**
- * An iteration of a step as the page shows it: with its unpacked attempts, and values that are
- * computed from them.
+ * The view model for one iteration of a step: its unpacked attempts, and values derived from them.
  */
 
 import { type AttemptRow, tookMsOf, unpackAttempts } from "../../../history/attempt-table.ts";

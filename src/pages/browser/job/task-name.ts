@@ -1,6 +1,6 @@
 /**
- * An attempt as the address and `sheaf logs` name it: `reduce/17/0`. Without its last number, the
- * name means the task's last attempt.
+ * Parses and formats the names of attempts, such as `reduce/17/0`, for the page's address and for
+ * `sheaf logs`. Without its last number, the name means the task's last attempt.
  */
 
 import { grouped } from "../../../base/numbers.ts";

@@ -3,7 +3,9 @@
 import type { JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 
-/** Returns the server's current time: the time in its answer, plus the time since that arrived. */
+/**
+ * Returns the server's current time: the timestamp in its answer, plus the time since it arrived.
+ */
 export type Now = () => number;
 
 /** `nowMs` is the time that `answer` contains. */

@@ -12,7 +12,7 @@ import { Icon } from "./icon.tsx";
 /** The fields of an answer that show whether the masters are reachable, and the server's time. */
 interface MasterContact {
   readonly nowMs: number;
-  /** The time since which no master has answered. */
+  /** When the masters stopped answering. */
   readonly lostSinceMs?: number;
 }
 

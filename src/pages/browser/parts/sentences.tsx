@@ -1,4 +1,4 @@
-/** Shows sentences from the engine that contain code, and commands to copy. */
+/** Components for sentences with inline code, and for commands with a copy button. */
 
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";

@@ -1,6 +1,6 @@
 /**
- * Data that a page shows and keeps up to date. While the server or the masters do not answer, the
- * page keeps the last data, and shows its age.
+ * A hook that loads a page's data and keeps it up to date. While the server or the masters do not
+ * answer, the page keeps the last data, and shows its age.
  */
 
 import { useEffect, useRef, useState } from "preact/hooks";
@@ -20,7 +20,7 @@ const RETRY_MS = 2000;
 export interface Loaded<T> {
   readonly data?: T;
   readonly failure?: SourceError;
-  /** The time since which every request has failed, by the clock of this machine. */
+  /** When the requests began to fail, by the browser's clock. */
   readonly failingSinceMs?: number;
 }
 

@@ -28,7 +28,7 @@ export function Axis({
   const unit =
     UNITS.find((ms) => length / ms <= width / (ms >= MINUTE ? 54 : 72)) ??
     Math.ceil(length / (24 * HOUR)) * 24 * HOUR;
-  // Below a second, times count from the start of the step.
+  // If the ticks are less than a second apart, they count from the start of the step.
   const base = unit < SECOND ? 0 : beganMs;
   const words = (ms: number): string => {
     if (unit >= MINUTE) return clock(ms);

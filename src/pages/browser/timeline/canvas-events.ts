@@ -1,4 +1,4 @@
-/** Events of a canvas: its size or colours change, the wheel zooms, the pointer is dragged. */
+/** Hooks for the events of a canvas: resizing, theme changes, the wheel, and dragging. */
 
 import { useEffect, useReducer, useRef, useState } from "preact/hooks";
 import { hideTip } from "../parts/tip.tsx";

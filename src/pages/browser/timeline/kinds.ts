@@ -1,6 +1,6 @@
 /**
- * The kinds of time that the timeline shows in different colours. An attempt that failed or was a
- * backup has one kind. In all other attempts, each part has its own kind.
+ * The kinds of activity that the timeline shows in different colours. A failed attempt or a backup
+ * has one colour. Any other attempt is divided into parts, such as fetching, running and writing.
  */
 
 import type { AttemptRow, AttemptTimes } from "../../../history/attempt-table.ts";

@@ -47,7 +47,7 @@ function surfaceOf(canvas: HTMLCanvasElement): Surface | undefined {
   return { context, width: canvas.width, height: canvas.height, scale };
 }
 
-/** Paints the lanes. If `only` is given, all other kinds of time are grey. */
+/** Paints the lanes. If `only` is given, all other kinds of activity are grey. */
 export function paintLanes(
   canvas: HTMLCanvasElement,
   times: SlotTimes,

@@ -3,7 +3,7 @@
 import type { Lane } from "./lanes.ts";
 import type { SlotTimes, Span } from "./slot-times.ts";
 
-/** The position of a part of the width, as CSS properties. */
+/** Converts a range of the width, from 0 to 1, to CSS properties. */
 export function percents(from: number, to: number): { left: string; width: string } {
   return { left: `${100 * from}%`, width: `${100 * (to - from)}%` };
 }
@@ -47,7 +47,7 @@ export interface Hit {
   readonly at?: number;
 }
 
-/** Finds what is under the pointer: an attempt, or a time in a worker's lane. */
+/** Finds the attempt under the pointer or, in a worker's lane, the time. */
 export function hitTest(
   { clientX, clientY }: MouseEvent,
   canvas: HTMLCanvasElement,

@@ -22,7 +22,7 @@ export class SlotTimes {
   readonly rows: readonly AttemptRow[];
   readonly slots: number;
   readonly wholeMs: number;
-  /** The time of each kind, in the order of `KINDS`, over all slots. */
+  /** The total time of all slots for each kind of activity, in the order of `KINDS`. */
   readonly sums: Float64Array;
   /** The number of attempts, including those that `mergeAttempts` has merged into other rows. */
   readonly attempts: number;

@@ -1,6 +1,6 @@
 /**
- * Shares and ratios in words. `src/base` does the same for counts, sizes and durations, also for
- * the command line.
+ * Formats shares and ratios. `src/base` does the same for counts, sizes and durations, also for the
+ * command line.
  */
 
 import { grouped } from "../../../base/numbers.ts";

@@ -79,7 +79,7 @@ export class AccessControl {
     return this.#options.metricsToken?.isIn(authorization) === true;
   }
 
-  /** Whether the token signs in the browser that has sent it. A token can be used only once. */
+  /** Uses up a one-time token. Returns whether the browser that sent it may sign in. */
   async takeToken(token: string, socket: Socket): Promise<boolean> {
     const audience = this.#tokens.take(token);
     if (audience === undefined) return false;

@@ -26,7 +26,7 @@ function makeOneTimeToken(key: Buffer, server: string, audience: Audience): stri
   return `${id}.${signatureOf(key, "token", textOf(server, audience, id))}`;
 }
 
-/** What another process needs to know about a running server to make an address for it. */
+/** Identifies a running server, so that another process can make a sign-in address for it. */
 export interface ServerName {
   /** The address of the pages for browsers. It ends with a slash. */
   readonly base: string;

@@ -25,7 +25,7 @@ export async function isFromSameUser({ remotePort, localPort }: Socket): Promise
 export function userOf(table: string, from: number, to: number): number | undefined {
   const end = (port: number): string =>
     `[0-9A-F]+:${port.toString(16).toUpperCase().padStart(4, "0")}`;
-  // Number, both ends, state, queues, timer, retransmissions, user.
+  // The columns: row number, both addresses, state, queues, timer, retransmissions, user id.
   const row = new RegExp(`^ *\\d+: ${end(from)} ${end(to)} \\S+ \\S+ \\S+ \\S+ +(\\d+) `, "m");
   const user = row.exec(table)?.[1];
   return user === undefined ? undefined : Number(user);

@@ -8,7 +8,7 @@ import type { RunState, RunSummary } from "../../../history/run-record.ts";
 import type { CachedList } from "../run-cache.ts";
 import type { MetricFamily, MetricSample } from "./open-metrics.ts";
 
-/** The most names of jobs that have metrics. The names that ran last are chosen. */
+/** Only this many job names have metrics. The most recently ended jobs are chosen. */
 export const NAMED_JOBS_MAX = 200;
 /**
  * The label is not called `job`, because Prometheus adds that label to everything that it scrapes.
@@ -17,7 +17,7 @@ const JOB_LABEL = "job_name";
 
 const STATES: readonly RunState[] = ["waiting", "running", "succeeded", "failed", "cancelled"];
 
-/** The last run of a name that succeeded, and the last one that failed. */
+/** The last successful run and the last failed run of a job name. */
 interface NamedJob {
   success?: RunSummary;
   failure?: RunSummary;
@@ -89,7 +89,7 @@ export function gauge(name: string, help: string, value: number): MetricFamily {
   return { name, help, samples: [{ value }] };
 }
 
-/** The names that ended last come first. */
+/** Groups the runs by job name. The most recently ended job comes first. */
 function jobsByName(runs: readonly RunSummary[]): Map<string, NamedJob> {
   const ended = runs.filter(({ endedMs }) => endedMs !== undefined);
   const jobs = new Map<string, NamedJob>();

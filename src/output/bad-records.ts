@@ -1,7 +1,7 @@
 /**
  * Collects the records that an attempt has skipped, and writes them to an NDJSON file in `_bad/` of
- * the output: one line for each, with its origin and its error. Each record is stored completely
- * while there is room, so that the user can correct it and run it again.
+ * the output: one line per record, with its origin and its error. Up to a total size limit, the
+ * records are stored whole, so that the user can correct them and run them again.
  */
 
 import { isUtf8 } from "node:buffer";
@@ -45,7 +45,7 @@ function undefinedOnError<T>(call: () => T): T | undefined {
 }
 
 /**
- * Writes the bad records of an attempt; without any, it writes no file. The job limits their
+ * Writes the bad records of an attempt; if there are none, it writes no file. The job limits their
  * number, and `BAD_RECORDS_BYTES_MAX` limits their size.
  *
  * @throws SheafError `OUTPUT_FAILED` or `NO_SPACE`.
@@ -63,8 +63,8 @@ export function writeBadRecords(path: string, records: readonly BadRecord[]): vo
 }
 
 /**
- * The field `record` has the complete record. If that is not text, the field `base64` has it
- * instead. If it was not stored, there is neither. In these two cases `excerpt` shows a part of it.
+ * A record in UTF-8 is written as `record`. Any other record is written as `base64` and `excerpt`.
+ * A record whose content was not stored has only `excerpt`.
  */
 function recordFields({ content, excerpt }: Pick<BadRecord, "content" | "excerpt">): object {
   if (content === undefined) return { excerpt };

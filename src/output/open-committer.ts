@@ -18,7 +18,7 @@ export interface OpenOptions extends Omit<OutputCommitterOptions, "file"> {
   readonly join: JoinParts | undefined;
   /** Called before the first byte is written to standard output. */
   readonly beforeOutput?: (() => void) | undefined;
-  /** Ends the writing to standard output. */
+  /** Aborts the writing to standard output. */
   readonly signal?: AbortSignal | undefined;
 }
 

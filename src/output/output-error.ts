@@ -1,6 +1,6 @@
 /**
- * Turns the system errors of failed writes into messages that say what the user can do: about a
- * full disk, a used-up quota, missing rights, and everything else.
+ * Turns the system errors of failed writes into messages with advice for the user. A full disk, an
+ * exceeded quota and missing permissions each have their own advice.
  */
 
 import { statSync } from "node:fs";
@@ -49,8 +49,8 @@ export function outputError(action: string, path: string, thrown: unknown): Shea
 }
 
 /**
- * Says who owns the folder that cannot be written to, and as which user this process runs: a wrong
- * owner is the most frequent cause, as with a volume that belongs to root. The answer is a sentence
+ * Names the owner of the folder and the user of this process. A wrong owner is the most frequent
+ * cause of a denied write, for example with a volume that belongs to root. The answer is a sentence
  * that begins with a space, or "" on a system without users and groups.
  */
 function rightsInWords(path: string): string {

@@ -1,7 +1,7 @@
 /**
  * Checks, before the first task runs, whether the inputs of a job would include its own output.
- * Then the next run would read the results of this one. The check matches the input patterns
- * against an imaginary folder that contains only a part and a manifest.
+ * Then the next run would read this run's results. The check matches the input patterns against an
+ * imaginary folder that contains only a part and a manifest.
  */
 
 import { statSync } from "node:fs";
@@ -36,7 +36,7 @@ export async function refuseOutputInInput(options: OutputInInputOptions): Promis
   const { output, partName, patterns, cwd } = options;
   const includes = isRemoteUrl(output)
     ? inputInStore(output, partName)
-    : inputHere(output, partName, cwd);
+    : inputOnDisk(output, partName, cwd);
   for (const pattern of patterns) {
     if (!(await includes(pattern))) continue;
     throw new SheafError(
@@ -85,7 +85,7 @@ function inputInStore(output: string, partName: string | undefined): Includes {
   };
 }
 
-function inputHere(output: string, partName: string | undefined, cwd: string): Includes {
+function inputOnDisk(output: string, partName: string | undefined, cwd: string): Includes {
   const path = resolve(canonicalPath(resolve(cwd, output)), partName ?? "");
   const part = { path, isInFolder: partName !== undefined };
   return async (pattern) =>

@@ -1,4 +1,4 @@
-/** Reads what a run has written to a remote store itself: parts, and runs between steps. */
+/** Reads back the job's own files from S3 or HDFS: parts, and data between pipeline steps. */
 
 import { ObjectSource } from "../job/input/read/object-source.ts";
 

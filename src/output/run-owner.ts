@@ -1,5 +1,6 @@
 /**
- * The marker that says which process owns the files of a run in a remote store.
+ * Each run of a job writes a *marker* to S3 or HDFS: a small file that names the process that owns
+ * the run's files.
  *
  * A run is dead if its marker is old. A run on this machine is also dead as soon as its process has
  * ended. The age is measured with the store's clock alone, so the clocks of the machines may be
@@ -19,9 +20,9 @@ interface RunOwner {
   readonly pid: number;
   readonly host: string;
   /**
-   * The space in which `pid` is unique (process-life.ts). Empty if the system does not report it.
-   * Earlier versions store only the id of the boot here, and never consider a process of this
-   * version dead.
+   * The boot and PID namespace in which `pid` is valid (`processSpace`). Empty if the system does
+   * not report them. Earlier versions store only the id of the boot here, and never consider a
+   * process of this version dead.
    */
   readonly boot: string;
   readonly birth: string;

@@ -1,7 +1,8 @@
 /**
- * Transfers runs between steps through S3 or HDFS, for clusters without a shared disk. The machine
- * that wrote a run uploads it when it is complete, and the machine that reads it downloads it. The
- * merge reads files synchronously, so a run must be a file before it is read.
+ * Transfers sorted runs from one pipeline step to the next through S3 or HDFS, for clusters without
+ * a shared disk. The machine that wrote a run uploads it when it is complete, and the machine that
+ * reads it downloads it. The merge reads files synchronously, so a run must be a file before it is
+ * read.
  *
  *     StepSink ─▶ file ─uploadRun─▶ object ─fetchRun─▶ file ─▶ RunReader
  */
@@ -57,10 +58,10 @@ async function uploadRunFile(
 }
 
 /**
- * Returns the run itself if it is a file on this machine. Otherwise it downloads a copy into the
- * files of an attempt, which the reader of the run removes. `onAlive` is called after each block.
+ * Returns the run itself if it is a file on this machine. Otherwise it downloads a copy into
+ * `directory`; the reader of the run removes that copy. `onAlive` is called after each block.
  *
- * @throws SheafError what reading the store may throw; `NO_SPACE` or `OUTPUT_FAILED`.
+ * @throws SheafError if the store cannot be read; `NO_SPACE` or `OUTPUT_FAILED` for the copy.
  */
 export async function fetchRun(
   run: RunRegion,
@@ -73,7 +74,7 @@ export async function fetchRun(
   return { ...run, path, offset: 0, copyOf: run.path };
 }
 
-/** Copies bytes of a remote file to a file. `onAlive` is called after each block. */
+/** Copies bytes of a remote file to a local file. `onAlive` is called after each block. */
 export async function download(
   { path, offset, lengthBytes }: Pick<RunRegion, "path" | "offset" | "lengthBytes">,
   to: string,

@@ -1,7 +1,8 @@
 /**
  * The side files of attempts: their bad records and console output, as files in a folder. Each is
- * written under a private name, and gets its final name when its attempt has won. The console
- * output of a failed attempt gets its final name at once, because it may explain the failure.
+ * written under a temporary ("private") name, and gets its final name when its attempt has won. The
+ * console output of a failed attempt gets its final name at once, because it may explain the
+ * failure.
  */
 
 import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
@@ -26,9 +27,9 @@ export interface SideFileLabel extends AttemptLabel {
 /** The bad records and the console output of an attempt. */
 export interface AttemptSideFiles {
   readonly bad: readonly BadRecord[];
-  /** What it wrote to the console; usually empty. */
+  /** The attempt's console output; usually empty. */
   readonly log: string;
-  /** Whether it ended without a result. */
+  /** Whether the attempt ended without a result. */
   readonly hasFailed?: boolean;
 }
 
@@ -66,8 +67,8 @@ export class SideFiles {
   }
 
   /**
-   * Writes the side files of an attempt, under names that say that it has not won, or that it
-   * failed. Returns their paths.
+   * Writes the side files of an attempt, under names that contain the attempt's number. Returns
+   * their paths.
    */
   write(attempt: SideFileLabel, { bad, log, hasFailed = false }: AttemptSideFiles): string[] {
     if (hasFailed) return this.#writeFailed(attempt, log);
@@ -125,9 +126,9 @@ export class SideFiles {
   }
 
   /**
-   * Commits files that a dead process has left. It is not known which attempts had won in its
-   * finished steps. All of these attempts have succeeded, so the files of any one attempt of a task
-   * are correct.
+   * Commits files that a dead process has left. This process does not know which attempts won in
+   * the finished pipeline steps. But only successful attempts have private files, so any attempt's
+   * files are correct for its task.
    */
   #commitAdopted(): void {
     for (const path of this.#adopted) {
@@ -176,9 +177,7 @@ function stemOf({ step, phase, task }: SideFileLabel): string {
   return `${prefix}${phase}-${String(task).padStart(5, "0")}`;
 }
 
-/**
- * Removes the files of attempts that have not won from a folder. Returns the names of the others.
- */
+/** Removes the files that still have private names. Returns the names of the remaining files. */
 function removePrivate(folder: string): string[] {
   const names = readdirSync(folder);
   for (const name of names) {

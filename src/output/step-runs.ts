@@ -1,8 +1,8 @@
 /**
- * Stores the runs that one step of a pipeline writes for the next: in a folder on a disk that all
- * slots share, or in the remote store of the output. Each iteration of a step has its own folder or
- * prefix there, and each attempt its own file name. So no attempt overwrites a file that a reader
- * may have opened.
+ * Stores the sorted runs that pass from one pipeline step to the next: in a folder on a disk that
+ * all tasks can reach, or in the remote store of the output. Each iteration of a step has its own
+ * folder or prefix there, and each attempt its own file name. So no attempt overwrites a file that
+ * a reader may have opened.
  */
 
 import { join } from "node:path";
@@ -30,7 +30,7 @@ export function stepRunsName({ step, iteration }: StepLabel): string {
   return `runs-${step}-${iteration}`;
 }
 
-/** The path or URL of an attempt's run. `location` is what `StepRuns.open` returned. */
+/** The path or URL of an attempt's run. `location` comes from `StepRuns.open`. */
 export function stepRunPath(location: string, task: number, attempt: number): string {
   const name = stepRunName(task, attempt);
   return isRemoteUrl(location) ? `${location}/${name}` : join(location, name);

@@ -75,7 +75,7 @@ export function verifyOutput(folder: string): CheckedOutput {
   return { manifest, problems };
 }
 
-/** The same for an output that is one file. Its manifest is in the folder beside it. */
+/** Like `verifyOutput`, for an output that is one file. Its manifest is in the folder beside it. */
 export function verifyOutputFile(path: string): CheckedOutput {
   const { manifest, problems } = tryManifest(folderBeside(path));
   if (manifest === undefined) return { manifest, problems };

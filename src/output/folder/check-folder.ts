@@ -1,6 +1,7 @@
 /**
- * Checks an output folder before the first task runs. It refuses folders that contain data, and
- * with `--overwrite` those whose loss the user cannot have intended, such as the home folder.
+ * Checks an output folder before the first task runs. It refuses a folder that contains data,
+ * unless `--overwrite` is given. Even then it refuses a folder that the user cannot have meant to
+ * replace, such as the home folder.
  */
 
 import { existsSync, lstatSync, readdirSync, readlinkSync, statSync } from "node:fs";
@@ -17,7 +18,7 @@ export const INNER_STAGING_PREFIX = ".sheaf-";
 const ENTRIES_SHOWN_MAX = 3;
 const LINKS_MAX = 40;
 
-/** The output folder to check, and what it must not contain. */
+/** The output folder to check, and the paths that it must not contain. */
 export interface OutputFolderOptions {
   /** The output folder, canonical. */
   readonly output: string;
@@ -147,7 +148,7 @@ function isWithin(path: string, folder: string): boolean {
   return path === folder || path.startsWith(folder.endsWith(sep) ? folder : folder + sep);
 }
 
-/** The path without symbolic links, and spelled as on the disk, as far as it exists. */
+/** The real path (no symbolic links, case as on the disk). Its last names need not exist. */
 export function canonicalPath(path: string, links = 0): string {
   const absolute = resolve(path);
   try {

@@ -1,16 +1,16 @@
 /**
- * Commits a job's output to a folder. Attempts write to a staging folder under private names. The
- * file of each winner is renamed to its part's name in the subfolder `new`, and publishing makes
- * that subfolder the output folder.
+ * Commits a job's output to a folder. Attempts write to a staging folder under temporary names. The
+ * winning attempt's file is moved to the subfolder `new` under its final name, and publishing
+ * renames that subfolder to the output folder.
  *
  * What always holds: an incomplete output never looks complete. Before publishing, there is only
- * the staging folder, whose name begins with a dot. The manifest is written to it when all parts
- * are there, and one rename makes parts and manifest appear together. If the output folder itself
- * cannot be replaced, the manifest is moved last. So a `_SUCCESS` in the output folder means that
- * all parts are there, whenever the process dies. The next job with this output cleans up after a
- * dead process: it restores an old output that had been moved away, and removes the staging folder.
- * Files are not synced to the disk. After a power failure, `sheaf doctor` checks them by size and
- * checksum.
+ * the staging folder, whose name begins with a dot. The manifest (`_SUCCESS`) is written to it when
+ * all parts are there, and one rename makes parts and manifest appear together. If the output
+ * folder itself cannot be replaced, the manifest is moved last. So a `_SUCCESS` in the output
+ * folder means that all parts are there, whenever the process dies. The next job with this output
+ * cleans up after a dead process: it restores an old output that had been moved away, and removes
+ * the staging folder. Files are not synced to the disk. After a power failure, `sheaf doctor`
+ * checks them by size and checksum.
  */
 
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -41,10 +41,10 @@ import {
 } from "./output-staging.ts";
 import { writeIfAbsent } from "./write-if-absent.ts";
 
-/** The file in the staging folder that stores the input for which the job was planned. */
+/** This file in the staging folder lists the input files from which the job was planned. */
 const INPUT_FILE = "input";
 
-/** In order: check, prepare, commits, and commitJob or abort. */
+/** Call `check`, `prepare`, `commitTask` for each part, and then `commitJob` or `abort`. */
 export class FolderCommitter implements OutputCommitter {
   readonly #options: OutputCommitterOptions;
   readonly #output: string;
@@ -61,7 +61,7 @@ export class FolderCommitter implements OutputCommitter {
   }
 
   /**
-   * First cleans up after dead jobs with this output. It returns a promise only if there are any.
+   * First cleans up after dead jobs with this output. It returns a promise only if it has to wait.
    */
   check(inputs: readonly string[], code?: () => Iterable<string>): void | Promise<void> {
     const clearing = clearAbandoned(this.#output);
@@ -109,7 +109,7 @@ export class FolderCommitter implements OutputCommitter {
     if (manifest?.run !== jobId) return file && this.#publishedFile(file);
     if (file !== undefined) this.#removeJoined(manifest);
     try {
-      // The output is published, so this only removes what is left of the staging folder.
+      // The output is published, so this only removes the rest of the staging folder.
       adoptStaging(this.#output, jobId)?.owner.close();
     } catch {
       // The next job with this output removes it.
@@ -117,13 +117,13 @@ export class FolderCommitter implements OutputCommitter {
     return manifest;
   }
 
-  /** Completes the publication if the file is in place, but not yet the folder beside it. */
+  /** For a single-file output: if the file is published, also publishes its manifest folder. */
   async #publishedFile(file: OutputFile): Promise<Manifest | undefined> {
     const { path } = findStaging(this.#output, this.#options.jobId);
     const manifest = path === undefined ? undefined : storedManifest(join(path, NEW_FOLDER));
     if (manifest?.file === undefined || !(await file.isPlaced(manifest.file))) return undefined;
     this.#staging = adoptStaging(this.#output, this.#options.jobId);
-    if (this.#staging !== undefined) this.#publishFacts(manifest);
+    if (this.#staging !== undefined) this.#publishFolderBeside(manifest);
     return manifest;
   }
 
@@ -210,19 +210,19 @@ export class FolderCommitter implements OutputCommitter {
     const { path } = this.#staged();
     const parts = manifest.parts.map((part) => ({ ...part, path: this.#path(part.name) }));
     const joined = await file.join(parts, path);
-    const facts = { ...manifest, file: joined };
-    this.#complete(facts);
+    const fullManifest = { ...manifest, file: joined };
+    this.#complete(fullManifest);
     await file.place(joined, path);
-    this.#publishFacts(facts);
+    this.#publishFolderBeside(fullManifest);
   }
 
-  /** Publishes the folder beside a file that is in place. */
-  #publishFacts(manifest: Manifest): void {
+  /** For a single-file output: publishes the manifest folder, after the file itself. */
+  #publishFolderBeside(manifest: Manifest): void {
     try {
       this.#publish();
       this.#removeJoined(manifest);
     } catch (error) {
-      // The output is whole and in place. Only the facts about it are missing.
+      // The output is whole and in place. Only the folder with its manifest is missing.
       if (!(error instanceof SheafError)) throw error;
     }
   }
@@ -232,7 +232,7 @@ export class FolderCommitter implements OutputCommitter {
     for (const { name } of parts) removeQuietly(join(this.#output, name));
   }
 
-  /** Completes the new output in the staging folder. */
+  /** Completes the new output in the staging folder with its side files and its manifest. */
   #complete(manifest: Manifest): void {
     try {
       this.sideFiles.finish();

@@ -32,7 +32,7 @@ import { SUCCESS_FILE } from "../../job/manifest.ts";
 import { outputError } from "../output-error.ts";
 import { entriesOf, mayReplace } from "./check-folder.ts";
 
-/** The subfolder of a staging folder for the new output. It contains only the files of winners. */
+/** The new output is built in this subfolder of the staging folder, from winning attempts only. */
 export const NEW_FOLDER = "new";
 const OLD_FOLDER = "old";
 const MOVING_FOLDER = "moving";
@@ -41,7 +41,7 @@ const MOVED_FOLDER = "moved";
 /** The names that a job writes to its output folder. A rollback touches no other entries. */
 const OUTPUT_ENTRY = /^(?:part-\d{5,}(?:\.gz)?|_SUCCESS|_bad|_logs)$/;
 
-/** What to publish, and how. */
+/** The arguments of `publish`. */
 export interface Publication {
   /** The staging folder; `new` in it is the finished output, manifest included. */
   readonly staging: string;
@@ -83,8 +83,8 @@ function replaceByRename({ staging, output, overwrite }: Publication): boolean {
   const old = join(staging, OLD_FOLDER);
   copyMode(output, fresh);
   try {
-    // This fails if another process uses the folder, as on Windows the current folder of a
-    // terminal. Then the entries are moved.
+    // On Windows this fails if another process uses the folder, for example as a terminal's current
+    // folder. Then the caller moves the entries instead.
     renameSync(output, old);
   } catch (error) {
     if (cannotBeReplaced(error)) return false;
@@ -130,8 +130,8 @@ function replaceEntries({ staging, output, overwrite }: Publication): void {
 
 /**
  * Rolls back an unfinished publication, using the content of the staging folder. It changes nothing
- * if the publication was finished or never began. Returns false if the staging folder must be kept
- * nevertheless.
+ * if the publication was finished or never began. Returns false if the old output cannot be
+ * restored, so the staging folder must be kept.
  */
 export function rollBack(staging: string, output: string): boolean {
   const has = (name: string) => existsSync(join(staging, name));
@@ -168,8 +168,8 @@ function manifestFirst(names: readonly string[]): string[] {
   return [...names].sort((a, b) => Number(b === SUCCESS_FILE) - Number(a === SUCCESS_FILE));
 }
 
-function moveAll(names: readonly string[], from: string, to: string, isBack = false): void {
-  for (const name of names) moveEntry(join(from, name), join(to, name), isBack);
+function moveAll(names: readonly string[], from: string, to: string, isRollback = false): void {
+  for (const name of names) moveEntry(join(from, name), join(to, name), isRollback);
 }
 
 /**
@@ -178,16 +178,16 @@ function moveAll(names: readonly string[], from: string, to: string, isBack = fa
  * contents are moved. If that is interrupted, the folder exists in both places, and the rollback
  * merges them.
  */
-function moveEntry(from: string, to: string, isBack: boolean): void {
+function moveEntry(from: string, to: string, isRollback: boolean): void {
   try {
     renameWhenFree(from, to);
   } catch (error) {
     const code = systemCodeOf(error);
-    const isInBoth = isBack && (code === "ENOTEMPTY" || code === "EEXIST");
+    const isInBoth = isRollback && (code === "ENOTEMPTY" || code === "EEXIST");
     if ((!isInBoth && code !== "EXDEV") || !lstatSync(from).isDirectory()) throw error;
     if (!isInBoth) mkdirSync(to);
     copyMode(from, to);
-    moveAll(readdirSync(from), from, to, isBack);
+    moveAll(readdirSync(from), from, to, isRollback);
     rmdirSync(from);
   }
 }

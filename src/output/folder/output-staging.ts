@@ -1,13 +1,13 @@
 /**
  * The staging folder of one job, which contains its output until it is published. It is a sibling
  * of the output folder, on the same file system, so that one rename publishes. It is inside the
- * output folder if that cannot be replaced: because it is a mount point, the user's current folder,
- * or the only folder that the user may write to.
+ * output folder if the output folder cannot be replaced, because it is a mount point, the user's
+ * current folder, or the only folder that the user may write to.
  *
  *     .NAME.sheaf-JOB/owner.json, attempts/, new/     or     NAME/.sheaf-JOB/...
  *
- * Attempts write to a subfolder of their own, because an attempt that lost may still write at any
- * time, even while the output is published.
+ * Attempts write to a subfolder of their own, because a losing attempt may still write at any time,
+ * even while the output is published.
  */
 
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmdirSync } from "node:fs";
@@ -30,7 +30,9 @@ const NAME_CHARS_MAX = 40;
 /** A staging folder that was made. */
 export interface Staging {
   readonly path: string;
-  /** Whether it is inside the output folder, which then stays. */
+  /**
+   * Whether it is inside the output folder. Then publishing replaces only that folder's entries.
+   */
   readonly inside: boolean;
   /** The topmost parent folder that had to be made for the output. */
   readonly madeParent: string | undefined;
@@ -60,7 +62,7 @@ export function makeStaging(output: string, jobId: string, cwd: string): Staging
 /**
  * Takes over the staging folder that an earlier process has made for a job, and rolls back an
  * unfinished publication. Returns undefined if there is no staging folder, or if the output is
- * published; then it removes what is left of the folder.
+ * published; in the second case it removes the staging folder.
  *
  * @throws SheafError `OUTPUT_FAILED` or `NO_SPACE`.
  */

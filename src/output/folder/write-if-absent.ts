@@ -26,8 +26,8 @@ export function writeIfAbsent(path: string, content: Buffer): boolean {
 }
 
 /**
- * Gives a file another name. Returns false if the name is taken. The first name may remain, and the
- * caller removes it.
+ * Links or renames `privatePath` to `path`. Returns false if `path` exists. The caller removes
+ * `privatePath`, which may still exist afterwards.
  */
 export function linkIfAbsent(privatePath: string, path: string): boolean {
   try {

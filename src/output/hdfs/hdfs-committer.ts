@@ -1,11 +1,12 @@
 /**
  * Commits a job's output to a folder on HDFS. Attempts upload their parts to the staging folder
- * under private names. When each partition has a winner, the committer moves the winners' files to
- * the subfolder `new`, and adds the side files and the manifest. One rename then makes `new` the
- * output.
+ * under temporary names. When each partition has a winning attempt, the committer moves the
+ * winners' files to the subfolder `new`, and adds the side files (bad records and logs) and the
+ * manifest. One rename then makes `new` the output.
  *
- * What always holds: the output is the old one or the new one, never a mixture. With `--overwrite`
- * there is no output for a moment, because HDFS cannot rename onto a folder with files.
+ * What always holds: readers see the old output or the new output, never a mixture. With
+ * `--overwrite` there is no output for a moment, because HDFS cannot rename onto a folder with
+ * files.
  */
 
 import { readFileSync } from "node:fs";
@@ -106,7 +107,7 @@ export class HdfsCommitter implements OutputCommitter {
     return manifest;
   }
 
-  /** Completes the publication if the output file is in place, but the folder beside it is not. */
+  /** For a single-file output: if the file is published, also publishes its manifest folder. */
   async #publishedFile(file: OutputFile): Promise<Manifest | undefined> {
     const manifest = await this.#manifestIn(this.#staging.at("new"));
     if (manifest?.file === undefined || !(await file.isPlaced(manifest.file))) return undefined;

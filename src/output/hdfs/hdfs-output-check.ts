@@ -8,10 +8,10 @@ import { SheafError } from "../../base/error.ts";
 import { HdfsStore } from "../../hdfs/hdfs-store.ts";
 import { isHdfsUrl, isWithin, parseHdfsUrl } from "../../hdfs/hdfs-url.ts";
 
-/** What Sheaf, Spark and Hadoop write into an output folder. */
+/** The names that Sheaf, Spark and Hadoop write into an output folder. */
 const OUTPUT_ENTRY = /^(?:part-(?:[mr]-)?\d{5}.*|_SUCCESS|_bad|_logs)$/;
 
-/** The output folder to check, and what it must not contain. */
+/** The output folder to check, and the inputs that it must not contain. */
 export interface HdfsOutputOptions {
   /** The output as messages show it. */
   readonly shown: string;
@@ -72,8 +72,11 @@ export async function inputWithin(
     const cluster = `${location.scheme}://${location.authority}`;
     if (!isWithin(location.path, path) || clusters.has(cluster)) continue;
     clusters.add(cluster);
-    const its = new HdfsStore(location, { role: "read", failsFast: true });
-    const [here, there] = [await store.status(location.path), await its.status(location.path)];
+    const inputStore = new HdfsStore(location, { role: "read", failsFast: true });
+    const [here, there] = [
+      await store.status(location.path),
+      await inputStore.status(location.path),
+    ];
     if (here?.id === there?.id && here?.modifiedMs === there?.modifiedMs) return input;
   }
   return undefined;

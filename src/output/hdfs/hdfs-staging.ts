@@ -1,10 +1,10 @@
 /**
- * The staging folder of a run, beside its output on HDFS. It holds all that the run writes:
+ * The staging folder of a run, beside its output on HDFS. It holds every file that the run writes:
  *
  *     .NAME.sheaf-RUN/owner          the process of the run; written again each minute
  *     .NAME.sheaf-RUN/new/           the output, until one rename publishes it
  *     .NAME.sheaf-RUN/old/           the output that it replaces, from just before that rename
- *     .NAME.sheaf-RUN/...            uploads, runs between steps, and what another master needs
+ *     .NAME.sheaf-RUN/...            uploads, data between pipeline steps, state for a new master
  *
  * What always holds: `old` is removed only after `new` is published. If a run dies between the two
  * renames, the next run with this output puts `old` back.
@@ -17,7 +17,9 @@ import { isDead, ownerText, RENEWAL_MS } from "../run-owner.ts";
 import { nameUpload, stagingGone } from "./hdfs-upload.ts";
 
 const OWNER_BYTES_MAX = 16 * 1024;
-/** A folder gets this suffix before it is removed, so that its run can no longer change it. */
+/**
+ * A staging folder gets this suffix before it is removed, so that its run can no longer change it.
+ */
 const CLAIMED = ".ended";
 const RUN_AND_ENDING = /^[0-9a-f]{16}(?:\.ended)?$/;
 
@@ -74,7 +76,7 @@ export class HdfsStaging {
   }
 
   /**
-   * Makes `new` the output. It also succeeds if another master publishes the same run. After an
+   * Makes `new` the output. It also succeeds if another master has published the same run. After an
    * error, `remove` puts an old output back.
    *
    * @throws SheafError `OUTPUT_EXISTS` if the output holds data and `mayReplace` returns false.

@@ -1,6 +1,7 @@
 /**
- * Uploads the file of an attempt to HDFS. The upload gets a unique name beside the folder of its
- * target, so that attempts never write to the same file, and the folder only has complete files:
+ * Uploads the file of an attempt to HDFS. The upload gets a unique name outside its target's
+ * folder. So attempts never write to the same file, and the target's folder has only complete
+ * files:
  *
  *     STAGING/new/part-00003              the target
  *     STAGING/new.part-00003.UPLOAD       an upload for it
@@ -37,7 +38,10 @@ export async function uploadHdfsPart(upload: HdfsUpload): Promise<PartUpload> {
   return { uploadId, isOnly: false, pieces: [] };
 }
 
-/** Uploads a run for the next step, and renames it to its target, which no other attempt uses. */
+/**
+ * Uploads a sorted run for the next pipeline step. No other attempt has the same target, so the
+ * upload is renamed at once.
+ */
 export async function uploadHdfsRun(upload: HdfsUpload): Promise<void> {
   const { store, path, target } = await send(upload);
   if ((await nameUpload(store, path, target, true)) !== "done") throw stagingGone(upload.url);
@@ -56,7 +60,7 @@ export async function nameUpload(
   return await store.rename(path, target, replaces);
 }
 
-/** The error for a run that finds its own files removed. */
+/** The error for a job whose staging folder was removed while it ran. */
 export function stagingGone(url: string): SheafError {
   return new SheafError(
     "OUTPUT_FAILED",

@@ -1,4 +1,4 @@
-/** If the output is one file, a folder beside it has the manifest, bad records and consoles. */
+/** If the output is one file, a folder beside it holds the manifest, bad records and logs. */
 
 import { basename, dirname, join } from "node:path";
 import { isRemoteUrl } from "../../remote/remote-url.ts";

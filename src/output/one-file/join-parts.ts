@@ -19,10 +19,16 @@ export interface StoredPart extends Part {
   readonly path: string;
 }
 
-/** Returns the bytes of the joined file, block by block. A block is valid until the next one. */
+/**
+ * Returns the bytes of the joined file, block by block. The next block may overwrite the previous
+ * block.
+ */
 export type JoinParts = (parts: readonly StoredPart[]) => AsyncIterable<Uint8Array>;
 
-/** Joins parts whose records follow each other, with the same text around them. */
+/**
+ * Concatenates the records of all parts. Each part has the same head and tail (`frame`), and the
+ * joined file gets them only once.
+ */
 export function joinFramed(frame: FileFrame | undefined, compression: "none" | "gzip"): JoinParts {
   const [head, between, tail] = [frame?.head, frame?.between, frame?.tail].map((text) =>
     frameBytes(text, compression),
@@ -41,7 +47,7 @@ export function joinFramed(frame: FileFrame | undefined, compression: "none" | "
   };
 }
 
-/** Reads the bytes of a file or an object from `start` to `end`, which it must have. */
+/** Reads the bytes [start, end) of a file or an object. Throws if it ends before `end`. */
 export async function* readPart(
   path: string,
   start: number,
@@ -63,7 +69,7 @@ export async function* readPart(
   }
 }
 
-/** Whether a file or an object of this size has this checksum. */
+/** Whether the first `file.bytes` bytes at `path` have the checksum `file.crc32`. */
 export async function hasChecksum(path: string, file: Omit<Part, "records">): Promise<boolean> {
   let crc = 0;
   for await (const block of readPart(path, 0, file.bytes)) crc = crc32(block, crc);

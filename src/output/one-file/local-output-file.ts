@@ -22,7 +22,7 @@ import {
   writeJoined,
 } from "./output-file.ts";
 
-/** What an earlier output leaves in the folder beside the file. */
+/** The names that an earlier job may have left in the manifest folder beside the file. */
 const OWN_ENTRY = /^(?:_SUCCESS|_bad|_logs|part-\d{5,}(?:\.gz)?)$/;
 
 /** The options of a local file. */
@@ -82,7 +82,8 @@ export class LocalOutputFile implements OutputFile {
   async join(parts: readonly StoredPart[], folder: string): Promise<JoinedFile> {
     const path = join(folder, PRIVATE_NAME);
     rmSync(path, { force: true });
-    const facts = linkOnly(parts, path) ?? (await writeJoined(path, this.#options.join, parts));
+    const facts =
+      linkSinglePart(parts, path) ?? (await writeJoined(path, this.#options.join, parts));
     return { name: basename(this.output), ...facts };
   }
 
@@ -107,7 +108,7 @@ export class LocalOutputFile implements OutputFile {
 }
 
 /** A single part is the whole file, so it need not be copied. */
-function linkOnly(parts: readonly StoredPart[], path: string): SizeAndChecksum | undefined {
+function linkSinglePart(parts: readonly StoredPart[], path: string): SizeAndChecksum | undefined {
   const [only] = parts;
   if (only === undefined || parts.length > 1) return undefined;
   try {

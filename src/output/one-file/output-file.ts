@@ -1,14 +1,14 @@
 /**
- * An output that is one file. The committer of such an output commits parts to a folder beside the
- * file, and the file is made of the parts when all of them are there. The folder then keeps what
- * belongs to the output but not into the file: the manifest, bad records and consoles.
+ * An output that is one file. The committer commits the parts to a folder beside the file. When all
+ * parts are there, they are joined into the file. The folder then keeps only the manifest, the bad
+ * records and the logs.
  *
  *     report.csv
  *     .report.csv.sheaf/_SUCCESS, _bad/, _logs/
  *
- * What always holds: the complete file appears in one step, and an older one stays until then. The
- * manifest is written before, under a private name, and says which bytes the file will have. So a
- * process that takes over from a dead one can tell whether the file is in place, and completes the
+ * What always holds: the complete file appears in one step, and an older file stays until then. The
+ * manifest is written first, under a temporary name, and has the file's size and checksum. So after
+ * a crash, the next process can tell whether the file is in place, and can complete the
  * publication.
  */
 
@@ -32,15 +32,15 @@ export interface OutputFile {
    */
   check(inputs: readonly string[], code: () => Iterable<string>): void | Promise<void>;
   /**
-   * Joins the parts into a private file in `folder`.
+   * Joins the parts into a temporary file in `folder`.
    *
    * @throws SheafError `OUTPUT_FAILED` or `NO_SPACE`.
    */
   join(parts: readonly StoredPart[], folder: string): Promise<JoinedFile>;
   /**
-   * Puts the joined file in place. If one with the same bytes is there, it stays.
+   * Puts the joined file in place. It also succeeds if a file with the same bytes is already there.
    *
-   * @throws SheafError `OUTPUT_EXISTS` or `OUTPUT_FAILED`. Then the file is as it was.
+   * @throws SheafError `OUTPUT_EXISTS` or `OUTPUT_FAILED`. Then the old file is unchanged.
    */
   place(file: JoinedFile, folder: string): void | Promise<void>;
   /** Whether a file with these bytes is in place. */

@@ -2,7 +2,7 @@
  * An output that is written to standard output: `-o -`. The parts are joined when all of them are
  * there, so a run that fails writes nothing.
  *
- * A reader that ends early, such as `head`, ends the writing, and is no error.
+ * If the reader exits early, as `head` does, writing stops without an error.
  */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
@@ -30,7 +30,7 @@ export interface StandardOutputOptions {
   readonly join: JoinParts;
   /** Called before the first byte is written. */
   readonly beforeOutput: (() => void) | undefined;
-  /** Ends the writing, which may wait for the reader for any time. */
+  /** Aborts the writing, which could otherwise wait for the reader forever. */
   readonly signal: AbortSignal | undefined;
 }
 
@@ -53,7 +53,7 @@ export class StandardOutputCommitter implements OutputCommitter {
     this.#sideFiles = new SideFiles(this.#folder);
   }
 
-  /** No other process can continue to write to the standard output of a dead one. */
+  /** No other process can continue to write to the standard output of a dead process. */
   resume(): false {
     return false;
   }
@@ -119,7 +119,7 @@ export class StandardOutputCommitter implements OutputCommitter {
   abort(): void {}
 }
 
-/** Shows bad records and consoles on standard error, because this output has no folder. */
+/** Shows bad records and task logs on standard error, because this output has no folder. */
 export function showSideFiles(parent: string): void {
   for (const folder of ["_logs", "_bad"].map((name) => join(parent, name))) {
     if (!existsSync(folder)) continue;
@@ -130,8 +130,9 @@ export function showSideFiles(parent: string): void {
 }
 
 /**
- * Writes all blocks to standard output. The command line replaces `process.stdout.write`, to divert
- * what the job's own code prints. So this calls the original `write` of the stream's class.
+ * Writes all blocks to standard output. The command line replaces `process.stdout.write`, to
+ * redirect the prints of the job's own code. So this calls the original `write` of the stream's
+ * class.
  */
 export async function writeToStandardOutput(
   blocks: AsyncIterable<Uint8Array>,

@@ -1,14 +1,14 @@
 /**
- * The bytes of the text around the records of a part. In a compressed part this text has gzip
- * members of its own, which are stored and not deflated. So its length follows from the text alone,
- * whatever the machine, and a part can be joined with others without being decompressed.
+ * Encodes the text around the records of a part, such as a CSV header. In a gzip part, this text is
+ * in separate, uncompressed gzip members. So its encoded length is the same on every machine, and
+ * parts can be joined without decompressing them.
  */
 
 import { crc32 } from "node:zlib";
 
 /** ID, deflate, no flags, no time, no extra flags, unknown system (RFC 1952, section 2.3). */
 const GZIP_HEADER = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 255];
-/** The most bytes of a stored block (RFC 1951, section 3.2.4). */
+/** The maximum size of a stored block (RFC 1951, section 3.2.4). */
 const STORED_BYTES_MAX = 0xffff;
 
 /** The bytes of such a text in a part; none for an absent or empty text. */
@@ -17,7 +17,7 @@ export function frameBytes(text: string | undefined, compression: "none" | "gzip
   return compression === "none" || bytes.length === 0 ? bytes : storedMember(bytes);
 }
 
-/** A gzip member that holds the bytes as they are. */
+/** A gzip member that holds the bytes uncompressed. */
 export function storedMember(bytes: Buffer): Buffer {
   const pieces: Buffer[] = [Buffer.from(GZIP_HEADER)];
   let start = 0;

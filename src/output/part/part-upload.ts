@@ -1,9 +1,9 @@
 /**
  * Uploads the part of an attempt to S3 in pieces, as a multipart upload. The attempt first writes
  * the part to a file, so reduce does not wait for the network, and the part needs no memory. The
- * upload does not make an object yet. Only the committer completes uploads, and only those of
- * winners, so readers never see the parts of other attempts. `hdfs/hdfs-upload.ts` does the same
- * with a private file.
+ * upload does not make an object yet. Only the committer completes uploads, and only for winning
+ * attempts, so readers never see the parts of other attempts. `hdfs/hdfs-upload.ts` does the same
+ * with a temporary file.
  */
 
 import { type FileHandle, open, rm } from "node:fs/promises";

@@ -1,7 +1,7 @@
 /**
  * Writes the part file of one reduce attempt. A formatter appends records to `writer`, and this
  * class writes them to the file in large blocks, synchronously, and computes the checksum. The file
- * has a private name until the committer gives it its final one.
+ * has a temporary name until the committer renames it.
  *
  * What always holds: the same records give the same bytes, compressed or not. Blocks end at the end
  * of a record, and the file contains nothing that depends on the time or the machine.
@@ -18,14 +18,19 @@ import type { Part } from "../../job/report.ts";
 import { outputError } from "../output-error.ts";
 import { frameBytes } from "./file-frame.ts";
 
-/** A block of this size is written to the file. Sizes from 64 KiB to 4 MiB are equally fast. */
+/**
+ * Records are written to the file in blocks of this size. Sizes from 64 KiB to 4 MiB are equally
+ * fast.
+ */
 const BLOCK_BYTES = 512 * 1024;
 /**
- * A block that becomes a gzip member. It is so large that the 20 bytes of the member's frame do not
- * matter.
+ * The block size with gzip. Each block becomes one gzip member, whose 20 bytes of overhead do not
+ * matter at this size.
  */
 const GZIP_BLOCK_BYTES = 1024 * 1024;
-/** Room for the largest block and the record that completes it, unless that record is large. */
+/**
+ * The buffer size: the largest block, plus space for a record of normal size that crosses its end.
+ */
 export const PART_BLOCK_BYTES: number = roomFor(GZIP_BLOCK_BYTES);
 
 /** The size and the checksum of a finished part. */
@@ -39,7 +44,7 @@ export class PartWriter {
   readonly #compressed: boolean;
   /** A block is written when it has this size. */
   readonly blockBytes: number;
-  /** The memory for a block. A huge record gets a larger buffer, which is released after it. */
+  /** The buffer for a block. A huge record gets a larger buffer until its block is written. */
   readonly room: Buffer;
   readonly #tail: Uint8Array;
   #file: number | undefined;
@@ -47,8 +52,8 @@ export class PartWriter {
   #crc = 0;
 
   /**
-   * Makes the file, or empties one that has this private name. `frame` is the text around the
-   * records, and `room` has `PART_BLOCK_BYTES` for a block.
+   * Creates or truncates the file. `frame` is the text around the records, such as a CSV header.
+   * `room` is a buffer of `PART_BLOCK_BYTES` bytes.
    *
    * @throws SheafError `OUTPUT_FAILED` or `NO_SPACE`, as every method but `discard` does.
    */
@@ -64,12 +69,12 @@ export class PartWriter {
     this.#write(frameBytes(frame?.head, compression));
   }
 
-  /** Writes the block when it is large. Call it after each record. */
+  /** Writes the block if it has reached `blockBytes`. Call it after each record. */
   flushIfLarge(): void {
     if (this.writer.position >= this.blockBytes) this.#flush();
   }
 
-  /** Writes the rest and closes the file. `bytes` and `crc32` are those of the file. */
+  /** Writes the rest and closes the file. Returns the file's size and checksum. */
   finish(): SizeAndChecksum {
     if (this.writer.position > 0) this.#flush();
     this.#write(this.#tail);
@@ -137,8 +142,8 @@ function roomFor(blockBytes: number): number {
 
 const OS_UNKNOWN = 255;
 /**
- * On text, this level writes 97 MB/s and leaves 0.32 of the size; the default, 6, writes 54 MB/s
- * and leaves 0.31.
+ * On text, this level compresses 97 MB/s to 32% of the size; the default, 6, compresses 54 MB/s to
+ * 31%.
  */
 const GZIP_LEVEL = 4;
 

@@ -1,6 +1,7 @@
 /**
- * Parts that hold records as they were encoded, for a program that reads the results of `run()` as
- * values: the length of the key in 4 bytes, the key, and the same for the value.
+ * The output format for a program that reads the results of `run()` as values. It stores each
+ * record in encoded form: the key's length in 4 bytes, the key, the value's length in 4 bytes, and
+ * the value.
  */
 
 import { createReadStream } from "node:fs";
@@ -26,7 +27,7 @@ function writeField(part: ByteWriter, { bytes, position, end }: ByteReader): voi
   part.writeBytes(bytes, position, end);
 }
 
-/** Reads the keys and values of a part in turn. */
+/** Yields the encoded fields of a part: key, value, key, value, ... */
 export async function* readStoredFields(path: string): AsyncGenerator<Buffer> {
   let rest: Buffer = Buffer.alloc(0);
   for await (const chunk of createReadStream(path, { highWaterMark: 1 << 20 })) {

@@ -1,6 +1,7 @@
 /**
- * Writes merged records into a part as text, a batch at a time, with a kernel
- * (`kernels/assembly/fields.ts`). It writes what the formatter would write for each record.
+ * Writes merged records into a part as text, a batch at a time, with a WebAssembly kernel
+ * (`kernels/assembly/fields.ts`). The bytes are the same as if the output's formatter had written
+ * each record.
  */
 
 import { ByteReader } from "../../base/bytes.ts";
@@ -13,7 +14,7 @@ import { PLACE_WORDS, type RecordBatches } from "../../shuffle/record-batches.ts
 import type { PartWriter } from "./part-writer.ts";
 
 const PLACE_BYTES = 4 * PLACE_WORDS;
-/** What the kernel does with a field. */
+/** How the kernel formats a key or a value. */
 const FORMS = { none: 0, bytes: 1, string: 2, int: 3 } as const;
 const NO_BYTE = -1;
 
@@ -38,7 +39,7 @@ export class TextBatches {
 
   /**
    * Returns undefined if the kernel cannot write these records; then the formatter must be called
-   * for each. `part.room` must be in the slot's memory.
+   * for each record. The buffer `part.room` must be inside `memory`.
    */
   static of(
     memory: SlotMemory,

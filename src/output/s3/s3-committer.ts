@@ -1,9 +1,9 @@
 /**
  * Commits a job's output to S3, where objects cannot be renamed and folders cannot be replaced.
  * Attempts upload their parts as multipart uploads, which are not objects until they are completed.
- * Only this committer completes them: when each partition has a winner, it completes the winners'
- * uploads. Then it writes the manifest, on condition that no other run has written one meanwhile.
- * That write is the commit.
+ * Only this committer completes them: when each partition has a winning attempt, it completes the
+ * winners' uploads. Then it writes the manifest, on condition that no other run has written a
+ * manifest meanwhile. That write is the commit.
  *
  * What always holds: a reader that follows the manifest sees either the old output or the new one,
  * never a mixture. The names of parts contain the id of their run, so two runs never overwrite each
@@ -38,7 +38,7 @@ const REQUESTS_AT_ONCE = 16;
 /** The time limit for removing leftovers, because the user waits for it. */
 const CLEAR_MS_MAX = 20_000;
 
-/** The part of a winner, and the upload that will become its object. */
+/** The part of a winning attempt, and the upload that will become its object. */
 interface Winner {
   readonly part: Part;
   readonly upload: PartUpload;
@@ -52,7 +52,7 @@ export class S3Committer implements OutputCommitter {
   readonly #store: S3Store;
   readonly #marker: RunMarker;
   readonly #winners = new Map<number, Winner>();
-  /** Uploads of attempts that lost. */
+  /** The uploads of losing attempts. */
   readonly #losers: { readonly location: S3Location; readonly uploadId: string }[] = [];
   /** By partition, the number of attempts that may have begun an upload without reporting it. */
   readonly #openUploads = new Map<number, number>();
@@ -112,8 +112,8 @@ export class S3Committer implements OutputCommitter {
   }
 
   /**
-   * Writes the manifest if the file is in place without one, because its writer died in between.
-   * Returns undefined if the file is not in place.
+   * For a single-file output: writes the manifest if a process published the file and died before
+   * it wrote the manifest. Returns undefined if the file is not in place.
    */
   async #publishedFile(file: OutputFile): Promise<Manifest | undefined> {
     const planned = await this.#store.read(this.#plannedManifest, MANIFEST_BYTES_MAX);
@@ -177,19 +177,19 @@ export class S3Committer implements OutputCommitter {
     await this.#finishUploads();
     if (!(await this.#marker.exists())) throw this.#declaredDeadError();
     const { overwrite, jobId, file } = this.#options;
-    const facts = file === undefined ? manifest : await this.#publishFile(file, manifest);
+    const fullManifest = file === undefined ? manifest : await this.#publishFile(file, manifest);
     // From here on the parts must stay, unless it is certain that no manifest lists them.
     this.#isOver = true;
-    const publication = await publishManifest(this.#store, this.#layout, facts, overwrite);
+    const publication = await publishManifest(this.#store, this.#layout, fullManifest, overwrite);
     const { outcome, replaced } = publication;
     if (outcome !== "published") {
       this.#isOver = false;
       throw outcome;
     }
     await this.#removeOld(replaced).catch(() => undefined);
-    if (file !== undefined) await this.#removeJoined(facts).catch(() => undefined);
+    if (file !== undefined) await this.#removeJoined(fullManifest).catch(() => undefined);
     await this.#abortUploads().catch(() => undefined);
-    // Only runs on a cluster store runs between steps here.
+    // Only a job on a cluster keeps the data between its pipeline steps on S3.
     if (manifest.run !== undefined) await this.stepRuns.removeAll();
     this.#marker.close();
     await this.#store.remove(this.#layout.marker(jobId)).catch(() => undefined);
@@ -229,7 +229,7 @@ export class S3Committer implements OutputCommitter {
     });
   }
 
-  /** Aborts all uploads of this run except those of winners. */
+  /** Aborts all uploads of this run except the winners' uploads. */
   async #abortUploads(store = this.#store): Promise<void> {
     await inParallel(this.#losers.splice(0), REQUESTS_AT_ONCE, ({ location, uploadId }) =>
       store.uploads.abort(location, uploadId),
@@ -245,7 +245,7 @@ export class S3Committer implements OutputCommitter {
     });
   }
 
-  /** Removes the parts and side files of the output that this one has replaced. */
+  /** Removes the parts and side files of the old output, after it was replaced. */
   async #removeOld(old: Manifest | undefined): Promise<void> {
     if (old === undefined) return;
     const runs = new Set(old.parts.map(({ name }) => runOfPart(name)));
@@ -260,15 +260,15 @@ export class S3Committer implements OutputCommitter {
     await inParallel(stale, REQUESTS_AT_ONCE, ({ key }) => this.#store.remove({ bucket, key }));
   }
 
-  /** Joins the parts into one object. Returns the manifest that says so. */
+  /** Joins the parts into one object. Returns the manifest with that object added. */
   async #publishFile(file: OutputFile, manifest: Manifest): Promise<Manifest> {
     const parts = this.parts.map((part) => {
       return { ...part, path: s3Url(this.#layout.at(part.name)) };
     });
-    const facts = { ...manifest, file: await file.join(parts, this.#folder()) };
-    await this.#store.write(this.#plannedManifest, Buffer.from(manifestText(facts)));
-    await file.place(facts.file, this.#folder());
-    return facts;
+    const fullManifest = { ...manifest, file: await file.join(parts, this.#folder()) };
+    await this.#store.write(this.#plannedManifest, Buffer.from(manifestText(fullManifest)));
+    await file.place(fullManifest.file, this.#folder());
+    return fullManifest;
   }
 
   /** Removes the parts that were joined into one object. */
@@ -302,7 +302,7 @@ export class S3Committer implements OutputCommitter {
     return this.#directory;
   }
 
-  /** The manifest of an output that is one object, until the object is in place. */
+  /** For a single-file output: where the manifest is kept until the file is published. */
   get #plannedManifest(): S3Location {
     return this.#layout.intermediate(this.#options.jobId, "manifest");
   }

@@ -1,6 +1,7 @@
 /**
- * Removes what dead runs have left in an output on S3: unfinished uploads, parts that no manifest
- * lists, side files, runs between steps, and run markers.
+ * Removes the leftovers of dead runs from an output on S3: unfinished uploads, parts that no
+ * manifest lists, bad records, logs, data between pipeline steps, and run markers (the objects that
+ * say which process owns a run).
  *
  * What always holds: it removes nothing of a live run, and nothing that the manifest lists. For
  * that, it first lists the objects, then reads the run markers, and the manifest last. A run
@@ -19,9 +20,9 @@ import type { S3OutputLayout } from "./s3-output-layout.ts";
 const REQUESTS_AT_ONCE = 16;
 const MARKER_BYTES_MAX = 16 * 1024;
 
-/** The run that removes leftovers, and what it may remove. */
+/** The options of `clearLeftovers`. */
 export interface LeftoverOptions {
-  /** The run that removes leftovers. The time of its marker is used as the current time. */
+  /** The id of the calling run. The modification time of its marker serves as the current time. */
   readonly run: string;
   /**
    * Whether this run has ended. Then its own objects are removed too, unless the manifest lists
@@ -29,7 +30,8 @@ export interface LeftoverOptions {
    */
   readonly isOver: boolean;
   /**
-   * Whether to remove objects of runs without a marker at once, and not only when they are old.
+   * If a run has no marker, its objects are removed only when they are old. True removes them at
+   * once.
    */
   readonly includesUnmarked?: boolean;
 }
@@ -80,7 +82,7 @@ export async function clearLeftovers(
   await inParallel([...dead], REQUESTS_AT_ONCE, (id) => store.remove(layout.marker(id)));
 }
 
-/** The live and dead runs with markers in the output, and the current time of the endpoint. */
+/** The live and dead runs with markers in the output, and the S3 server's current time. */
 async function runsOf(store: S3Store, layout: S3OutputLayout, { run, isOver }: LeftoverOptions) {
   const markers = await collectPages(store.list(layout.markers));
   const nowMs = timeOf(markers, layout.marker(run).key);

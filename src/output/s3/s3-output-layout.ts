@@ -4,7 +4,7 @@
  *
  *     PREFIX/_SUCCESS                              the manifest
  *     PREFIX/part-00000-RUN[.gz]                   a part
- *     PREFIX/_bad/RUN/..., PREFIX/_logs/RUN/...    bad records and consoles
+ *     PREFIX/_bad/RUN/..., PREFIX/_logs/RUN/...    bad records and logs
  *     PREFIX/_runs/RUN.json                        a run that is active or has crashed
  *     PREFIX/_steps/RUN/...                        files between steps, and leftovers of attempts
  */

@@ -11,7 +11,7 @@ import { s3Url } from "../../s3/s3-url.ts";
 import { readStoredManifest, type StoredManifest } from "./s3-manifest.ts";
 import type { S3OutputLayout } from "./s3-output-layout.ts";
 
-/** How often other runs may replace the manifest before this one gives up. */
+/** How often other runs may replace the manifest before this run gives up. */
 const TRIES_MAX = 10;
 
 /**

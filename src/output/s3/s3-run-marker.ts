@@ -1,7 +1,8 @@
 /**
- * The marker of a run in its output on S3. It lets other runs distinguish the leftovers of a dead
- * run from the objects that a live run is writing. It is written before all other objects, removed
- * after them, and renewed every minute while the run lives.
+ * A run marker is a small object in the output on S3 that names the process of a run. It lets other
+ * runs distinguish the leftovers of a dead run from the objects that a live run is writing. It is
+ * written before all other objects, removed after them, and renewed every minute while the run
+ * lives.
  */
 
 import type { S3Store, WriteCondition } from "../../s3/s3-store.ts";

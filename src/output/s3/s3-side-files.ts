@@ -1,7 +1,7 @@
 /**
- * The side files of an output on S3. They are written on the machine that commits the output. On a
- * cluster they are also stored below the output, under private names, for another master that takes
- * over if this one dies.
+ * The side files (bad records and logs) of an output on S3. They are written on the machine that
+ * commits the output. On a cluster they are also stored below the output, under temporary names, so
+ * that a new master finds them if this master dies.
  */
 
 import { readFileSync } from "node:fs";

@@ -1,7 +1,7 @@
 /**
- * Stores the runs that one step of a pipeline writes for the next on S3, for clusters without a
- * shared disk. They are objects below the output, under the id of the job, with names that readers
- * of the output ignore.
+ * On a cluster without a shared disk, sorted runs pass from one pipeline step to the next through
+ * S3. They are objects below the output, under the id of the job, with names that readers of the
+ * output ignore.
  */
 
 import { inParallel } from "../../base/in-parallel.ts";
@@ -34,7 +34,7 @@ export class S3StepRuns implements StepRuns {
     await removeBelow({ bucket, key: `${key}/` });
   }
 
-  /** Removes all intermediate objects of the run. It never throws. */
+  /** Removes all intermediate objects of this job. It never throws. */
   async removeAll(): Promise<void> {
     await removeBelow(this.#layout.intermediate(this.#run, ""));
   }
@@ -43,8 +43,8 @@ export class S3StepRuns implements StepRuns {
 /** Removes the objects and aborts the uploads with this prefix. */
 async function removeBelow(location: S3Location): Promise<void> {
   const { bucket } = location;
-  // The job waits for this, so it retries little. If it fails, the end of the run or the next run
-  // removes the rest.
+  // The job waits for this, so it uses few retries. If it fails, the rest is removed when the job
+  // ends, or by the next job with this output.
   const store = new S3Store({ role: "write", policy: planningPolicy() });
   try {
     for await (const page of store.list(location)) {

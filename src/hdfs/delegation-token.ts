@@ -34,7 +34,7 @@ export function delegationToken(names: readonly string[], env: Variables): strin
     .flatMap((path) => tokensIn(path.trim()))
     .filter(([, , kind]) => KINDS.test(String(kind)));
   // A service is `ha-hdfs:NAME` or `HOST:PORT`. Its host is often an IP address, which matches no
-  // name, so a single token is taken to be the right one.
+  // name, so if there is only one token, that token is used.
   const isNamed = ([, , , service]: Token) =>
     names.includes(hostOf(String(service).replace(/^ha-\w+:/, "")));
   const token = tokens.find(isNamed) ?? (tokens.length === 1 ? tokens[0] : undefined);

@@ -1,7 +1,7 @@
 /**
  * Reads the properties that Sheaf needs from Hadoop's `core-site.xml` and `hdfs-site.xml`. A client
- * sends them to its workers in the variable `SHEAF_HDFS_SITE`, which they read instead of the
- * files.
+ * sends them to its workers in the variable `SHEAF_HDFS_SITE`, and the workers read that variable
+ * instead of the files.
  *
  * What always holds: only addresses and the umask leave this module, never a password from the
  * files.

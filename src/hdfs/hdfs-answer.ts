@@ -8,7 +8,7 @@ import type { ClientRequest, IncomingMessage } from "node:http";
 import { SheafError, systemCodeOf } from "../base/error.ts";
 import { Stalled, type StallWatch } from "../base/stall-watch.ts";
 
-/** The bytes of an upload. A block is valid until the next one is asked for. */
+/** The bytes of an upload. The next block may overwrite the previous block. */
 export type Blocks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /** How a request is sent. */
@@ -85,8 +85,8 @@ export async function exchange(
   return await new Promise((resolve, reject) => {
     sent.on("error", reject).on("response", (answer) => {
       watch.progressed();
-      // The reader of the body gets its errors, but may start later. Until then they must not be
-      // thrown.
+      // The caller sees errors of the body when it reads the body, which may be later. This
+      // listener keeps an earlier error from becoming an uncaught exception.
       resolve(answer.on("error", () => undefined));
     });
     sendBody(sent, body ?? [], watch).catch((error: Error) => sent.destroy(error));

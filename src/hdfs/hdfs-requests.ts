@@ -47,7 +47,7 @@ const AVOIDED_MAX = 32;
 /** How often the NameNode is asked for another DataNode in one try. */
 const ASKS_MAX = 4;
 
-/** Maps the list of a cluster's NameNodes to the index of the last active one. */
+/** Maps the list of a cluster's NameNodes to the index of the NameNode that was last active. */
 const active = new Map<string, number>();
 /** Maps the origin of each failed DataNode to the time of its failure. */
 const avoided = new Map<string, number>();
@@ -69,7 +69,7 @@ export class HdfsRequests {
     return hdfsSettings(this.#cluster);
   }
 
-  /** Repeats a call after transient errors. Throws a `SheafError` whose cause is the last one. */
+  /** Repeats a call after transient errors. Throws a `SheafError` caused by the last error. */
   async retry<T>(action: string, call: (failures: number) => Promise<T>): Promise<T> {
     const { settings } = this;
     const { role, failsFast = false, signal } = this.#options;
@@ -145,7 +145,7 @@ export class HdfsRequests {
   async #dataNodeFor(operation: Operation): Promise<URL> {
     let url = await this.#redirectOf(operation);
     for (let asks = 1; asks < ASKS_MAX && isAvoided(url.origin); asks++) {
-      // The NameNode identifies DataNodes by IP address. It refuses to exclude the last one.
+      // The NameNode identifies DataNodes by IP address. It refuses to exclude all of them.
       const address = await lookup(url.hostname).catch(() => undefined);
       const params = { ...operation.params, excludedatanodes: address?.address ?? url.hostname };
       url = await this.#redirectOf({ ...operation, params }).catch(() => url);

@@ -1,7 +1,7 @@
 /**
  * The settings for a file system: where its NameNodes are, who the user is, and the limits of
- * requests. All come from environment variables and the files that they name. A slot gets other
- * variables for each job, so settings are cached only as long as the variables are the same.
+ * requests. All come from environment variables and the files that they name. A task thread gets
+ * new variables for each job, so settings are cached only as long as the variables are the same.
  */
 
 import { userInfo } from "node:os";
@@ -14,7 +14,7 @@ import { type HdfsCluster, hostOf } from "./hdfs-url.ts";
 import { namedCluster, nameNodesOf } from "./name-nodes.ts";
 
 export interface HdfsSettings {
-  /** The file system. If the URL named none, this is the default one. */
+  /** The file system. If the URL names none, this is `fs.defaultFS`. */
   readonly cluster: HdfsCluster;
   /** The URLs of the NameNodes. */
   readonly nameNodes: readonly string[];
@@ -23,7 +23,7 @@ export interface HdfsSettings {
   readonly token: string | undefined;
   /** The permissions that new files and folders lack. */
   readonly umask: number;
-  /** The retries of requests while tasks run. They outlast half a minute of failures. */
+  /** The retries of requests while tasks run. They cover an outage of half a minute. */
   readonly policy: RetryPolicy;
   /** A request without progress for this time is sent again. */
   readonly stallMs: number;
@@ -32,9 +32,9 @@ export interface HdfsSettings {
 /**
  * The variables that are sent to workers. They mean the same on each machine, and are not secret.
  */
-const SENT = ["SHEAF_HDFS_URL", "SHEAF_HDFS_TIMEOUT", "SHEAF_HDFS_TRIES"];
-const READ = [
-  ...SENT,
+const SENT_VARIABLES = ["SHEAF_HDFS_URL", "SHEAF_HDFS_TIMEOUT", "SHEAF_HDFS_TRIES"];
+const READ_VARIABLES = [
+  ...SENT_VARIABLES,
   ...["SHEAF_HDFS_SITE", "SHEAF_HDFS_TOKEN", "HADOOP_TOKEN_FILE_LOCATION"],
   ...["HADOOP_CONF_DIR", "HADOOP_HOME", "HADOOP_USER_NAME"],
 ];
@@ -46,20 +46,24 @@ const UMASK_DEFAULT = 0o022;
  * How long settings are cached. Then the files are read again, because the user may have renewed
  * the token.
  */
-const KEPT_MS = 60_000;
-const KEPT_MAX = 64;
+const CACHE_MS = 60_000;
+const CACHE_ENTRIES_MAX = 64;
 
-const kept = new Map<string, { readonly settings: HdfsSettings; readonly untilMs: number }>();
+const cache = new Map<string, { readonly settings: HdfsSettings; readonly untilMs: number }>();
 
 /** Returns this thread's settings, from a cache. @throws SheafError `USAGE` or `STORE_DENIED`. */
 export function hdfsSettings(cluster: HdfsCluster): HdfsSettings {
   const { env } = process;
-  const key = JSON.stringify([cluster.scheme, cluster.authority, READ.map((name) => env[name])]);
-  const known = kept.get(key);
+  const key = JSON.stringify([
+    cluster.scheme,
+    cluster.authority,
+    READ_VARIABLES.map((name) => env[name]),
+  ]);
+  const known = cache.get(key);
   if (known !== undefined && known.untilMs > performance.now()) return known.settings;
   const settings = readSettings(cluster, env);
-  if (kept.size === KEPT_MAX) kept.clear();
-  kept.set(key, { settings, untilMs: performance.now() + KEPT_MS });
+  if (cache.size === CACHE_ENTRIES_MAX) cache.clear();
+  cache.set(key, { settings, untilMs: performance.now() + CACHE_MS });
   return settings;
 }
 
@@ -86,7 +90,7 @@ export function readSettings(given: HdfsCluster, env: Variables): HdfsSettings {
 export function hdfsEnvironment(env: Variables): Record<string, string> {
   const site = readSite(env);
   return {
-    ...Object.fromEntries(SENT.flatMap((name) => (env[name] ? [[name, env[name]]] : []))),
+    ...Object.fromEntries(SENT_VARIABLES.flatMap((name) => (env[name] ? [[name, env[name]]] : []))),
     ...(Object.keys(site).length > 0 && { SHEAF_HDFS_SITE: JSON.stringify(site) }),
     HADOOP_USER_NAME: userOf(env),
   };

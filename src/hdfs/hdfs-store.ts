@@ -90,7 +90,7 @@ export class HdfsStore {
   }
 
   /**
-   * The entries of a folder whose names follow `after`, page by page; none for a missing folder.
+   * Lists a folder page by page, starting after the name `after`. A missing folder has no pages.
    */
   async *list(path: string, after = ""): AsyncGenerator<HdfsEntry[]> {
     for (let from: string | undefined = after; from !== undefined; ) {
@@ -118,7 +118,7 @@ export class HdfsStore {
 
   /** The blocks of a file, in order. */
   async blocks(path: string): Promise<HdfsBlock[]> {
-    // GETFILEBLOCKLOCATIONS is the documented operation, but older versions have only this one.
+    // GETFILEBLOCKLOCATIONS is the documented operation, but older Hadoop versions lack it.
     const { locatedBlocks } = await this.requests.retry(`locate ${this.url(path)}`, () =>
       this.#get<{ locatedBlocks: LocatedBlock[] }>("GET_BLOCK_LOCATIONS", path, "LocatedBlocks"),
     );
@@ -180,7 +180,7 @@ export class HdfsStore {
     });
   }
 
-  /** Makes a folder, and those above it. */
+  /** Makes a folder and its missing parents. */
   async makeFolder(path: string): Promise<void> {
     const params = this.#permissions(0o777);
     await this.#change(`make the folder ${this.url(path)}`, { op: "MKDIRS", path, params });
@@ -213,7 +213,7 @@ export class HdfsStore {
     }
   }
 
-  /** Removes a file, or a folder with all that it holds, if it exists. */
+  /** Removes a file, or a folder with its contents, if it exists. */
   async remove(path: string): Promise<void> {
     await this.#delete(path, true);
   }

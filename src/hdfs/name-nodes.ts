@@ -16,7 +16,7 @@ const ANY_HOST = /^(?:0\.0\.0\.0|\[::\])?$/;
 
 type Protocol = keyof typeof PORTS;
 
-/** Replaces an empty authority by that of the default file system, if Hadoop's files name one. */
+/** If the URL has no authority (`hdfs:///path`), takes it from `fs.defaultFS`, if that is set. */
 export function namedCluster({ scheme, authority }: HdfsCluster, site: Variables): HdfsCluster {
   const byDefault = defaultOf(site);
   if (authority !== "" || byDefault === undefined || !isHdfsUrl(byDefault)) {
@@ -30,8 +30,8 @@ export function namedCluster({ scheme, authority }: HdfsCluster, site: Variables
 }
 
 /**
- * The URLs of the NameNodes, without a slash at the end. One of them is active. `cluster` is what
- * `namedCluster` returned.
+ * The URLs of the NameNodes, without a slash at the end. One of them is active. `cluster` comes
+ * from `namedCluster`.
  *
  * @throws SheafError `USAGE`.
  */

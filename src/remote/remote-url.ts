@@ -14,7 +14,7 @@ export function isRemoteUrl(words: string): boolean {
   return isS3Url(words) || isHdfsUrl(words);
 }
 
-/** The target for a URL; undefined for a path, to which an attempt writes directly. */
+/** The upload target for a URL. Undefined for a local path, to which attempts write directly. */
 export function uploadTargetAt(path: string): UploadTarget | undefined {
   if (isHdfsUrl(path)) return { url: path };
   return isS3Url(path) ? parseS3Url(path) : undefined;

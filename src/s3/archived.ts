@@ -12,10 +12,7 @@ export type Availability =
   /** Intelligent tiering moves unused objects into an archive, and lists do not show which ones. */
   | "perhaps archived";
 
-/**
- * What a list or a HEAD request reports about archiving. The fields have the names of AWS's
- * library.
- */
+/** The archive status in a listing or a HEAD response, with the field names of the AWS SDK. */
 export interface ArchiveFacts {
   readonly StorageClass?: string | undefined;
   /** In a list, if the request asked for it. */

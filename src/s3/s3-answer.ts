@@ -77,8 +77,8 @@ interface LibraryError {
 }
 
 /**
- * Converts an error of the library to one that does not contain the request. The request's headers
- * hold the session token, which would be shown whenever the error is printed.
+ * Converts an error of the library to an error that does not contain the request. The request's
+ * headers hold the session token, which would be shown whenever the error is printed.
  */
 export function withoutRequest(thrown: unknown): unknown {
   if (!(thrown instanceof Error)) return thrown;
@@ -126,8 +126,8 @@ export function isTransient(thrown: unknown): boolean {
   if (thrown instanceof BrokenAnswer || isTimeout(thrown)) return true;
   if (connectionCode(thrown) !== undefined) return true;
   const status = httpStatusOf(thrown);
-  // A success that the library could not parse was truncated, or contains an error.
   if (status === undefined) return isUnreadable(thrown);
+  // An error with a 2xx status means that the body was truncated, or contains an error.
   return (
     status < 300 || TRANSIENT_STATUSES.has(status) || TRANSIENT_CODES.has(answerCode(thrown) ?? "")
   );
@@ -138,7 +138,7 @@ function isUnreadable(thrown: unknown): boolean {
   return thrown instanceof Error && /^aborted$|socket hang up/.test(thrown.message);
 }
 
-/** Whether the endpoint does not support conditional writes. Older ones do not. */
+/** Whether the endpoint does not support conditional writes. Older servers do not. */
 export function isNotImplemented(thrown: unknown): boolean {
   return httpStatusOf(thrown) === 501 || answerCode(thrown) === "NotImplemented";
 }

@@ -18,7 +18,7 @@ export interface S3Library {
   readonly endpoint: string;
 }
 
-/** Every signature contains a region. Endpoints other than Amazon's expect this one. */
+/** Every signature contains a region. Endpoints other than Amazon's expect this region. */
 const REGION_DEFAULT = "us-east-1";
 const CONNECT_TIMEOUT_MS = 10_000;
 /**
@@ -29,7 +29,7 @@ const CONNECTIONS_MAX = 64;
 
 let library: Promise<S3Library> | undefined;
 
-/** The library of this thread. */
+/** Returns this thread's SDK and client, and loads them at the first call. */
 export function s3Library(): Promise<S3Library> {
   library ??= load();
   return library;
@@ -40,7 +40,7 @@ async function load(): Promise<S3Library> {
   // cannot do anything about that.
   process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= "true";
   const sdk = await import("./s3-sdk.ts");
-  // It needs Node's TLS, which takes each thread 5 ms to load.
+  // Imported late, because it needs `node:tls`, which takes each thread 5 ms to load.
   const { s3Connection } = await import("./s3-connection.ts");
   const { AWS_REGION, AWS_DEFAULT_REGION } = process.env;
   const region = AWS_REGION ?? AWS_DEFAULT_REGION;
@@ -52,7 +52,7 @@ async function load(): Promise<S3Library> {
     ...(region === undefined ? {} : { region }),
     // Sheaf does the retries, because the library does not retry when a body breaks off.
     maxAttempts: 1,
-    // Other servers than Amazon's may refuse the newer checksums. The signature covers the SHA-256
+    // Servers other than Amazon's may refuse the newer checksums. The signature covers the SHA-256
     // of the body.
     requestChecksumCalculation: "WHEN_REQUIRED",
     responseChecksumValidation: "WHEN_REQUIRED",

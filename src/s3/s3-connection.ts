@@ -21,9 +21,7 @@ export interface S3Connection {
 /** Settings by their names: the environment variables, or the fields of a profile. */
 type Settings = Readonly<Record<string, string | undefined>>;
 
-/**
- * The name by which the library's parser returns the profile's setting `addressing_style` of `s3`.
- */
+/** The AWS library returns a profile's nested setting `addressing_style` under this key. */
 const STYLE_SETTING = "s3.addressing_style";
 const CERTIFICATE = /-----BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-----[^-]+-----END \1-----/g;
 
@@ -67,7 +65,9 @@ function nodesAuthorities({ NODE_EXTRA_CA_CERTS: extra }: Settings): readonly st
   }
 }
 
-/** The certificates of a bundle. Throws for a damaged one, which Node would silently ignore. */
+/**
+ * The certificates of a bundle. Throws for a damaged certificate, which Node would silently ignore.
+ */
 function certificatesIn(path: string, name: string): readonly string[] {
   const fail = (why: string): never => {
     throw new SheafError(

@@ -10,7 +10,7 @@ import { meaningOfCode } from "./s3-error-codes.ts";
 
 /** A failed request, and its endpoint. */
 export interface FailedRequest {
-  /** What was to be done: "read s3://bucket/key". */
+  /** The action that failed: "read s3://bucket/key". */
   readonly action: string;
   /** Whether the request reads input or writes output, which have different error codes. */
   readonly role: "read" | "write";

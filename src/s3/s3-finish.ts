@@ -48,14 +48,14 @@ export interface FinishBounds {
   readonly totalMs: number;
 }
 
-/** The least copying speed to expect of a slow server that handles many of our requests at once. */
+/** The lowest copy speed that is expected, for a slow server with many concurrent requests. */
 const COPIED_BYTES_PER_MS_MIN = 4096;
 /**
  * The server may be silent for this many times the usual timeout, in addition to the time to copy.
  */
 const SILENCE_FACTOR = 4;
 /** The same factor for the total time, including retries. */
-const WHOLE_FACTOR = 40;
+const TOTAL_FACTOR = 40;
 
 function boundsOf({ sizeBytes }: WholeUpload): FinishBounds {
   const { stallMs } = s3Settings();
@@ -64,7 +64,7 @@ function boundsOf({ sizeBytes }: WholeUpload): FinishBounds {
     silenceMs: SILENCE_FACTOR * stallMs + copyMs,
     pollMs: stallMs,
     existsMs: copyMs,
-    totalMs: WHOLE_FACTOR * stallMs + copyMs,
+    totalMs: TOTAL_FACTOR * stallMs + copyMs,
   };
 }
 
@@ -218,7 +218,8 @@ interface RawResponse {
 }
 
 /**
- * Replaces the status 200 of an answer whose body is an error; the error's code decides on a retry.
+ * If an answer with status 200 has an error in its body, it gets this status instead. The error's
+ * code then decides whether the request is retried.
  */
 const REFUSED_STATUS = 400;
 

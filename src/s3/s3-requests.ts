@@ -18,7 +18,7 @@ export interface S3RequestOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The least upload speed to expect of a slow connection. */
+/** The lowest upload speed that is expected on a slow connection. */
 const UPLOAD_BYTES_PER_MS_MIN = 64;
 
 type Sender<T> = (library: S3Library, watch: StallWatch) => Promise<T>;

@@ -1,7 +1,7 @@
 /**
  * The parts of AWS's library that Sheaf uses. They are exported by name, so that the build includes
  * only these and leaves out a hundred other requests of S3. The build also fixes the version of the
- * library, so that users never get one that no longer supports their Node.
+ * library, so that users never get a version that has dropped support for their Node.
  */
 
 export {

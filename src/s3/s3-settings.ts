@@ -8,7 +8,7 @@ import { parseDurationMs } from "../base/duration.ts";
 import { SheafError } from "../base/error.ts";
 
 export interface S3Settings {
-  /** The retries of requests while tasks run. They last through half a minute of failures. */
+  /** The retries of requests while tasks run. They cover an outage of half a minute. */
   readonly policy: RetryPolicy;
   /** A request without progress for this time is sent again. */
   readonly stallMs: number;

@@ -50,7 +50,7 @@ export interface ObjectBody {
   readonly range: string | undefined;
 }
 
-/** Statuses that may have several reasons. */
+/** HTTP statuses that do not show by themselves why a request failed. */
 const AMBIGUOUS_STATUSES = new Set([301, 307, 400, 401, 403]);
 
 export class S3Store {
@@ -116,7 +116,7 @@ export class S3Store {
     );
   }
 
-  /** Gets the facts of one object with a HEAD request; undefined if it does not exist. */
+  /** Gets the metadata of one object with a HEAD request; undefined if it does not exist. */
   async head(location: S3Location): Promise<StoredObject | undefined> {
     let found: Sdk.HeadObjectOutput | undefined;
     try {
@@ -152,8 +152,7 @@ export class S3Store {
   ): Promise<ObjectBody> {
     const { sdk, client } = await s3Library();
     const Range = `bytes=${start}-${end - 1}`;
-    // A retry with another form of the ETag is safe, because the caller compares the ETag of the
-    // answer.
+    // A retry with the unquoted ETag is safe, because the caller compares the ETag of the answer.
     const isRefused = (thrown: unknown) => isConditionFailed(withoutRequest(thrown));
     const { Body, ETag, ContentRange } = await ifMatch(etag, isRefused, async (condition) => {
       const command = new sdk.GetObjectCommand({ ...bucketAndKey(location), Range, ...condition });
@@ -188,7 +187,7 @@ export class S3Store {
     }
   }
 
-  /** Reads up to `bytesMax` bytes of an object that is not empty; undefined if it does not exist. */
+  /** Reads up to `bytesMax` bytes of a non-empty object; undefined if it does not exist. */
   async readBeginning(location: S3Location, bytesMax: number): Promise<Buffer | undefined> {
     const request = { ...bucketAndKey(location), Range: `bytes=0-${bytesMax - 1}` };
     return await this.#requests.unlessAbsent(
@@ -216,8 +215,8 @@ export class S3Store {
    */
   async write(location: S3Location, body: Buffer, condition?: WriteCondition): Promise<boolean> {
     const isRefused = (thrown: unknown) => isConditionFailed((thrown as Error).cause);
-    // The condition is sent in another form only if the object still has this ETag, because a
-    // server may ignore a condition in a form that it does not know, and write anyway.
+    // The write is retried with the unquoted ETag only if the object still has this ETag, because a
+    // server may ignore an unquoted condition and write anyway.
     const isFormRefused = (etag: string) => async (thrown: unknown) =>
       isRefused(thrown) && isSameEtag((await this.head(location))?.etag ?? "", etag);
     const put = async (when: { IfNoneMatch?: string; IfMatch?: string }) =>
@@ -239,8 +238,8 @@ export class S3Store {
       return true;
     } catch (error) {
       const { cause } = error as Error;
-      // S3 answers 404 to an `If-Match` for an object that no longer exists.
       if (condition === undefined) throw error;
+      // S3 answers 404 to an `If-Match` for an object that no longer exists.
       if (isRefused(error) || isAbsent(cause)) return false;
       if (isNotImplemented(cause)) return await this.write(location, body);
       throw error;

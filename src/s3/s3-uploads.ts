@@ -18,7 +18,7 @@ export interface PendingUpload {
 /** A multipart upload that was just created. */
 export interface BegunUpload {
   readonly uploadId: string;
-  /** False if an answer was lost, so that another, unknown upload may exist. */
+  /** False if the request was retried: an earlier try may have created another upload. */
   readonly isOnly: boolean;
 }
 

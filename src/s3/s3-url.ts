@@ -1,6 +1,6 @@
 /**
  * S3 URLs, `s3://bucket/key`. The key is written without any encoding, as in the AWS command line.
- * Hadoop and Spark write `s3a://` or `s3n://` for the same.
+ * Hadoop and Spark write `s3a://` or `s3n://`, which are accepted too.
  */
 
 import { SheafError } from "../base/error.ts";
@@ -14,7 +14,7 @@ export interface S3Location {
   readonly key: string;
 }
 
-/** Whether an input or an output lies on S3. */
+/** Whether an input or an output is on S3. */
 export function isS3Url(words: string): boolean {
   return SCHEME.test(words);
 }

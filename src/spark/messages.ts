@@ -1,7 +1,7 @@
 /**
- * The messages between the client and the task runners on Spark's executors. Spark and its Python
- * code carry them as text, and do not read them. Both ends are the same version of Sheaf, because
- * the client sends its own code to the executors.
+ * The messages between the client and the task runners (Node processes on Spark's executors). Spark
+ * and Sheaf's Python code carry them as text, and do not read them. Both ends are the same version
+ * of Sheaf, because the client sends its own code to the executors.
  */
 
 import type { Counters } from "../job/counters.ts";
@@ -20,28 +20,28 @@ import type {
   SampleWindow,
 } from "../task/task-spec.ts";
 
-/** What all tasks of a run share. It is a broadcast. */
+/** The settings for all tasks of a run, sent as a Spark broadcast. */
 export interface SparkJobSetup {
   /** Identifies the run. */
   readonly run: string;
-  /** What `packBundle` returns. */
+  /** The job's code, from `packBundle`. */
   readonly bundle: Uint8Array;
-  /** What `packParams` returns. */
+  /** The job's parameters, from `packParams`. */
   readonly params: Uint8Array;
   /** The variables of `--env`. */
   readonly environment: Readonly<Record<string, string>>;
-  /** Variables for executors that have no value of their own. */
+  /** Environment variables that apply only if the executor does not set them itself. */
   readonly defaults: Readonly<Record<string, string>>;
   readonly memoryBytes: number;
   readonly taskTimeoutMs: number;
   readonly attemptsMax: number;
   /** How many tasks run at once in one executor. */
   readonly executorSlots: number;
-  /** Undefined if the client does not listen for notes. */
+  /** Undefined if the client does not listen for status messages. */
   readonly status: StatusAddress | undefined;
 }
 
-/** Where runners send their notes while tasks run. */
+/** Where runners send status messages while tasks run. */
 export interface StatusAddress {
   readonly host: string;
   readonly port: number;
@@ -55,7 +55,7 @@ export const STATUS_TLS = {
   maxVersion: "TLSv1.2",
 } as const;
 
-/** What all tasks of a step share. It is a broadcast. */
+/** The settings for all tasks of a step, sent as a Spark broadcast. */
 export interface SparkStepSetup {
   readonly label: StepLabel;
   readonly partitions: number;
@@ -69,17 +69,17 @@ export interface SparkStepSetup {
   readonly output: StepOutput;
 }
 
-/** What one task reads. A reduce task has none, because Spark's shuffle gives it its input. */
+/** The input of a map or sample task. A reduce task gets its input from Spark's shuffle. */
 export type TaskInput =
   | { readonly kind: "map"; readonly split: Split }
   | { readonly kind: "sample"; readonly windows: readonly SampleWindow[] };
 
-/** Identifies one attempt of Spark at a task. It consists of one or more attempts of Sheaf. */
+/** Identifies one Spark task attempt. Sheaf may retry within it, so it has one or more attempts. */
 export interface SparkTask {
   readonly label: StepLabel;
   readonly phase: Phase;
   readonly task: number;
-  /** Spark's id of its attempt, which is unique in the application. */
+  /** Spark's task attempt id, which is unique in the application. */
   readonly sparkId: number;
   readonly runner: RunnerName;
 }
@@ -92,7 +92,7 @@ export interface RunnerName {
   readonly executor: string;
 }
 
-/** The start or the end of an attempt. `atMs` is a time on the runner's own clock. */
+/** Announces the start or the end of an attempt. `atMs` is a time on the runner's own clock. */
 export type AttemptNote = { readonly atMs: number } & (
   | { readonly type: "started" }
   | {
@@ -111,25 +111,25 @@ export type AttemptNote = { readonly atMs: number } & (
     }
 );
 
-/** How far a running attempt is. */
+/** The progress of a running attempt. */
 export interface AttemptProgress {
   readonly records: number;
   readonly bytes: number;
   readonly spills: number;
-  /** The record that it is processing, and for how long it has made no progress. */
+  /** The current record, and how long the attempt has been stuck on it. */
   readonly record: { readonly ordinal: number; readonly elapsedMs: number } | undefined;
 }
 
-/** What a runner sends to the client directly. Only displays and the history depend on it. */
+/** A message from a runner directly to the client. Only displays and the history depend on it. */
 export type StatusMessage = { readonly sparkTask: SparkTask } & (
   | { readonly type: "note"; readonly note: AttemptNote }
   | { readonly type: "progress"; readonly progress: AttemptProgress }
 );
 
-/** How a task has ended. Spark carries it to the client. */
+/** The final report of a task. Spark carries it to the client. */
 export interface TaskReport {
   readonly sparkTask: SparkTask;
-  /** All notes of the task, for a client that has not received them. */
+  /** All notes of the task, in case the client has not received them directly. */
   readonly notes: readonly AttemptNote[];
   readonly atMs: number;
   /** The records that were skipped because attempts had failed at them. */
@@ -151,12 +151,12 @@ export interface Succeeded {
   readonly result: Omit<MapResult, "output"> | ReduceResult;
   /** The number in the name of the file that a reduce task has written. */
   readonly file: number;
-  /** The sum of the regions that a map task has sent, or a reduce task has received. */
+  /** The total shuffle data that a map task has sent, or a reduce task has received. */
   readonly regions: { readonly records: number; readonly bytes: number };
   readonly leftRunning: readonly string[];
 }
 
-/** One line of JSON. Bytes become base64. */
+/** Encodes a message as one line of JSON. Bytes become base64. */
 export function encode(message: unknown): string {
   const text = JSON.stringify(message, function (this: Record<string, unknown>, name, value) {
     // For a Buffer, `value` is already the result of its `toJSON`.
@@ -178,8 +178,9 @@ export function decode<Message>(text: string): Message {
 const LOST = /SHEAF-LOST:([\w-]+):END/;
 
 /**
- * The text of the exception by which a task asks Spark to try it on another machine. Spark's pages
- * show its beginning. If Spark gives up, the client finds the report at its end.
+ * A task throws an exception with this text to make Spark retry it on another machine. The text
+ * begins with the message, which the Spark UI shows. It ends with the encoded report, which the
+ * client reads if Spark gives up.
  */
 export function lostText(message: string, report: TaskReport): string {
   return `${message}\nSHEAF-LOST:${Buffer.from(encode(report)).toString("base64url")}:END`;

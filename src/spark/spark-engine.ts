@@ -1,13 +1,13 @@
 /**
  * Runs the tasks of a job on Spark. This process plans the job and commits its output, as in a
- * local run. One application of Spark serves all steps. docs/internals/spark.md has the design.
+ * local run. One Spark application serves all steps. docs/internals/spark.md has the design.
  *
  *     this client ─socket─ Spark's driver ─Spark─ Python worker ─socket─ task runner ─ slot
  *          ▲                                                                  │
- *          └───────────────────── notes, for displays ────────────────────────┘
+ *          └──────────────────── progress, for displays ──────────────────────┘
  *
- * The folders: `client/` is this side, `task/` has the parts of the task runner, and `python/` has
- * what runs inside Spark.
+ * The folders: `client/` is this side, `task/` has the parts of the task runner (a Node process
+ * that runs tasks in a thread, its *slot*), and `python/` has the code that runs inside Spark.
  */
 
 import { messageOf } from "../base/error.ts";
@@ -31,10 +31,12 @@ import type { StatusAddress } from "./messages.ts";
 const MIB = 1024 * 1024;
 /** With less input, the start of Spark is a large share of the run. */
 const SHORT_RUN_BYTES_MAX = 16 * 1024 * MIB;
-/** What Node, the job's objects and the Python worker take beside the buffers of a slot. */
+/**
+ * The memory for Node, the job's objects and the Python worker, in addition to a task's buffers.
+ */
 const SLOT_OVERHEAD_MIB = 512;
-/** The variables that say where S3 is. They are no secrets, and executors need the same. */
-const S3_PLACE = /^(AWS_(ENDPOINT_URL(_S3)?|(DEFAULT_)?REGION)$|SHEAF_S3_)/;
+/** The variables that say where S3 is. They are not secret, and executors need the same values. */
+const S3_LOCATION_VARIABLE = /^(AWS_(ENDPOINT_URL(_S3)?|(DEFAULT_)?REGION)$|SHEAF_S3_)/;
 
 export interface SparkEngineOptions {
   /** Starts Spark's driver, or connects to it. `isShort` says that the input is small. */
@@ -69,7 +71,7 @@ export class SparkEngine implements RemoteEngine {
     this.bundle = options.bundle;
   }
 
-  /** Starts Spark now. Without this call, it starts when the input and the output are checked. */
+  /** Starts Spark now. Without this call, it starts after the checks of input and output. */
   startEarly(): void {
     this.#starting = this.#startSpark(false);
     this.#starting.catch(() => undefined);
@@ -93,7 +95,9 @@ export class SparkEngine implements RemoteEngine {
     this.#options.onStarted(application);
     run.recorder?.runsAs(application.application);
     this.#address = await this.#listen(application, warn);
-    const defaults = Object.entries(process.env).filter(([name]) => S3_PLACE.test(name));
+    const defaults = Object.entries(process.env).filter(([name]) =>
+      S3_LOCATION_VARIABLE.test(name),
+    );
     link.sendJob({
       run: run.run,
       bundle: packBundle(bundle).bytes,

@@ -1,7 +1,7 @@
 /**
  * The task runner: the Node process that a Python worker of Spark starts on an executor. It runs
- * one task at a time in a slot. Its arguments are the descriptor of a socket to Python, and a
- * folder on the executor's disk.
+ * one task at a time in a worker thread (a *slot*). Its arguments are the descriptor of a socket to
+ * Python, and a folder on the executor's disk.
  *
  * What always holds: when the socket ends, this process removes its files and exits, whatever the
  * job's code is doing.

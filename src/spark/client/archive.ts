@@ -1,12 +1,13 @@
 /**
- * The two files that spark-submit gets: `sheaf.py`, and `sheaf.zip` with all that it needs. Spark
- * sends the archive to its executors, so nothing has to be installed on them.
+ * Writes the two files for spark-submit: the script `sheaf.py`, and the archive `sheaf.zip` with
+ * everything that the script needs. Spark sends the archive to its executors, so nothing has to be
+ * installed on them.
  *
  *     sheaf_spark/        the Python code, which is imported from the archive
  *     sheaf/              this package, and the packages that it depends on
  *     jobs/NAME           packed bundles of jobs, for a client that runs inside the driver
  *     environment.json    the variables of --env for that client
- *     node                Node for Linux, unless all machines have it
+ *     node                a Node binary for Linux, unless all machines have Node
  */
 
 import {
@@ -32,10 +33,10 @@ const UNUSED = /\.(map|d\.[cm]?ts|md)$|^(commonjs|node_modules|spark\/python)\//
 const COMPRESSION_LEVEL = 1;
 
 export interface ArchiveContent {
-  /** By the names of their files. */
+  /** The job bundles, by file name. */
   readonly jobs?: ReadonlyMap<string, JobBundle>;
   readonly environment?: Readonly<Record<string, string>>;
-  /** The path of the Node to include. */
+  /** The path of the Node binary to include. */
   readonly node?: string | undefined;
 }
 
@@ -44,12 +45,12 @@ export interface SparkFiles {
   readonly archive: string;
 }
 
-/** Whether the Node of this process may run on a cluster. Whether it does is found out there. */
+/** Whether this process's Node binary is worth sending. Each executor tests it before using it. */
 export function canSendOwnNode(): boolean {
   return process.platform === "linux";
 }
 
-/** Writes both files into a folder that exists. @throws SheafError `OUTPUT_FAILED` or `NO_SPACE`. */
+/** Writes both files into an existing folder. @throws SheafError `OUTPUT_FAILED` or `NO_SPACE`. */
 export async function writeArchive(folder: string, content: ArchiveContent): Promise<SparkFiles> {
   const { jobs = [], environment = {}, node } = content;
   const { root } = packageFacts();
@@ -81,12 +82,13 @@ function addFolder(zip: ZipFile, folder: string, name: string): void {
   for (const found of readdirSync(folder, { recursive: true, encoding: "utf8" }).sort()) {
     const [path, inner] = [join(folder, found), found.replaceAll("\\", "/")];
     if (UNUSED.test(inner) || !statSync(path).isFile()) continue;
-    // These few megabytes are written for each run, and sent faster than they are compressed.
+    // These few megabytes are written for each run, and compressing them would take longer than
+    // sending them.
     zip.addBuffer(readFileSync(path), `${name}/${inner}`, { compress: false });
   }
 }
 
-/** Puts each dependency below the package that needs it, wherever it is installed here. */
+/** Adds each dependency to the `node_modules` of the package that needs it, without hoisting. */
 function addDependencies(zip: ZipFile, folder: string, name: string): void {
   const require = createRequire(join(folder, "package.json"));
   for (const dependency of Object.keys(manifestIn(folder)?.dependencies ?? {})) {

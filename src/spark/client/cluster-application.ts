@@ -1,6 +1,6 @@
 /**
- * An application whose driver runs on the cluster, as spark-submit reports it. It outlives
- * spark-submit, so YARN or Kubernetes must be asked to end it.
+ * Follows a Spark application in cluster deploy mode, by reading the output of spark-submit. The
+ * application outlives spark-submit, so cancelling must ask YARN or Kubernetes to kill it.
  */
 
 import { SheafError } from "../../base/error.ts";
@@ -26,7 +26,7 @@ export class ClusterApplication {
   readonly #submission: Submission;
   readonly #options: SubmitOptions;
   readonly #submit: SparkSubmit;
-  /** The id of YARN, or the namespace and name of the driver's pod. */
+  /** YARN's application id, or the namespace and name of the driver's pod. */
   #id: string | undefined;
   #state: string | undefined;
   #podPhase: string | undefined;
@@ -39,7 +39,10 @@ export class ClusterApplication {
     this.#submit = new SparkSubmit(words, { ...options, onLine: (line) => this.#read(line) });
   }
 
-  /** @throws SheafError `SPARK_FAILED`, `CANCELLED`, or why Spark has not started. */
+  /**
+   * @throws SheafError `SPARK_FAILED`, `CANCELLED`, or an error that says why Spark has not
+   * started.
+   */
   async result(signal: AbortSignal): Promise<void> {
     const code = await unlessCancelled(this.#submit.ended, signal).catch(() => this.#cancel());
     // On Kubernetes, spark-submit may end with 0 after the driver's pod has failed or was deleted.

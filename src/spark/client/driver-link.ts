@@ -1,9 +1,9 @@
 /**
  * The client's connection to Spark's driver (`sheaf_spark/driver.py`), which is on this machine. A
- * message is one line of JSON. The driver answers any request with "failed" if it cannot do it.
+ * message is one line of JSON. If a request fails, the driver answers "failed".
  *
  *     start            ─▶  ready
- *     job                                    what all tasks share
+ *     job                                    the settings that all tasks share
  *     task ... step    ─▶  report ... done   a "task" for each map task, a "report" for each task
  *
  * The end of the connection cancels the running step.
@@ -22,37 +22,37 @@ import {
 } from "../messages.ts";
 
 export interface StartRequest {
-  /** The memory that one task takes beside the JVM. */
+  /** The memory that one task needs outside the JVM. */
   readonly slotMiB: number;
-  /** The Node of this process, and whether it may run on the executors. */
+  /** The Node binary of this process, and whether it can be sent to the executors. */
   readonly node: { readonly path: string; readonly canBeSent: boolean };
 }
 
-/** What the driver knows when Spark has started. */
+/** The driver's "ready" answer, which describes the started application. */
 export interface SparkApplication {
   readonly application: string;
-  /** Of Spark's own pages. */
+  /** The URL of the Spark UI. */
   readonly url: string | null;
-  /** How many tasks run at once: in all, and in one executor. */
+  /** How many tasks run at once: in the whole application, and in one executor. */
   readonly slots: number;
   readonly executorSlots: number;
   /** The name by which executors reach this machine, and the address to listen on. */
   readonly host: string;
   readonly bindAddress: string;
-  /** The value of `spark.sheaf.port`. */
+  /** `spark.sheaf.port`: the port on which this process receives task progress, or "off". */
   readonly port: string;
 }
 
-/** One job of Spark. */
+/** The request for one Spark job. */
 export interface StepRequest {
-  /** For Spark's pages. */
+  /** The job's name in the Spark UI. */
   readonly name: string;
   readonly setup: SparkStepSetup;
-  /** The inputs of the map tasks, and the hosts that are near each. */
+  /** The input and the preferred hosts of each map task. */
   readonly tasks: Iterable<{ readonly input: TaskInput; readonly hosts: readonly string[] }>;
-  /** 0 for a sample. */
+  /** The number of reduce tasks; 0 for a job that only samples the input. */
   readonly reduces: number;
-  /** Whether the files of the shuffle are worth removing at once. */
+  /** Whether the shuffle files are so large that Spark should remove them before the next step. */
   readonly isLarge: boolean;
 }
 
@@ -66,7 +66,7 @@ type Answer =
 export class DriverError extends Error {}
 
 export class DriverLink {
-  /** Resolves when the driver has cancelled what it runs, or has died. */
+  /** Resolves when the driver has cancelled its running job, or has died. */
   readonly closed: Promise<void>;
   readonly #socket: Socket;
   readonly #lines: AsyncIterator<string>;
@@ -93,8 +93,8 @@ export class DriverLink {
   }
 
   /**
-   * Runs a job of Spark, and calls `onReport` for each task that ends. If that throws, the job is
-   * cancelled, and the connection ends.
+   * Runs a Spark job, and calls `onReport` for each task that ends. If the callback throws, the job
+   * is cancelled, and the connection ends.
    *
    * @throws DriverError, or the error of `whyEnded`.
    */
@@ -124,7 +124,7 @@ export class DriverLink {
   async #receive(): Promise<Answer> {
     let answer: Answer;
     try {
-      // At the end there is no line, and a driver that dies may leave half of one.
+      // Parsing fails at the end of the stream, and if a dying driver has sent half a line.
       answer = JSON.parse((await this.#lines.next()).value);
     } catch {
       throw await this.#whyEnded();

@@ -1,6 +1,7 @@
 /**
- * Gives each task runner a slot of its executor, for the timeline of a run. Spark adds executors
- * and replaces them while a step runs, so they are listed as their first tasks begin.
+ * Assigns a slot number to each task runner (a Node process on an executor), so that the timeline
+ * of a run can show its tasks. Spark adds and replaces executors while a step runs, so an executor
+ * is added to the list when its first task begins.
  */
 
 import type { RunnerName } from "../messages.ts";
@@ -11,7 +12,7 @@ export function executorName({ host, executor }: RunnerName): string {
 }
 
 export class ExecutorSlots {
-  /** In the order of their slots. The list grows. */
+  /** The executors seen so far, in the order of their slot numbers. */
   readonly workers: { readonly name: string; readonly slots: number }[] = [];
   readonly #slotsEach: number;
   /** The free slots of each executor, the lowest last. */
@@ -36,7 +37,7 @@ export class ExecutorSlots {
     return taken.slot;
   }
 
-  /** The runner has ended, so the next one of its executor gets its slot. */
+  /** Frees the slot of a runner that has ended, for the next runner on the same executor. */
   release(id: string): void {
     const taken = this.#taken.get(id);
     taken?.free.push(taken.slot);

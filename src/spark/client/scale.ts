@@ -1,8 +1,8 @@
 /**
- * How a large input is planned for Spark. Its shuffle has a block for each map task and partition,
- * and its driver keeps the size of each. So the number of map tasks must not grow with the input.
- * The size of splits does not change the output. The number of partitions does, so it stays the
- * user's choice.
+ * Adapts the plan for a large input to Spark. Spark's shuffle has a block for each map task and
+ * partition, and the driver keeps the size of every block. So the number of map tasks must not grow
+ * with the input. The size of splits does not change the output. The number of partitions does, so
+ * it stays the user's choice.
  */
 
 import { SPLIT_BYTES_DEFAULT } from "../../base/limits.ts";
@@ -12,7 +12,7 @@ import type { ResolvedOptions } from "../../run/options.ts";
 import { defaultPartitions } from "../../run/run-steps.ts";
 
 const GIB = 1024 ** 3;
-/** Above this number of splits of the usual size, splits get larger. */
+/** If the default split size would give more map tasks than this, the splits get larger. */
 const MAP_TASKS_MAX = 20_000;
 /** A reduce task keeps its whole input on the executor's disk, and takes minutes for this much. */
 const PARTITION_BYTES_MAX = 8 * GIB;

@@ -1,6 +1,7 @@
 /**
  * The two ways to get a connection to Spark's driver. Either this process starts the driver with
- * spark-submit, or the driver has started this process, and has named its socket in a variable.
+ * spark-submit, or the driver has started this process, and has passed its socket path in an
+ * environment variable.
  */
 
 import { once } from "node:events";
@@ -21,9 +22,9 @@ const STOP_TIMEOUT_MS = 10_000;
 export interface SparkDriver {
   /** Rejects if Spark ends before its driver has connected. */
   readonly link: Promise<DriverLink>;
-  /** The end of what Spark has printed, if this process has started it. */
+  /** The last lines of Spark's output; empty unless this process has started Spark. */
   printed(): string;
-  /** Cancels what the driver runs. `isReady` says that Spark has started. It never throws. */
+  /** Cancels the driver's running job. `isReady` says that Spark has started. It never throws. */
   close(isReady: boolean): Promise<void>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The errors of Spark itself, in a few lines. Spark's own texts have hundreds of lines of stack
- * traces from Java and Python, among which the cause is hard to find.
+ * Reduces the errors of Spark itself to a few lines. Spark's own texts have hundreds of lines of
+ * stack traces from Java and Python, among which the cause is hard to find.
  */
 
 import { cut } from "../../base/cut.ts";
@@ -10,7 +10,7 @@ const LINES_MAX = 12;
 const LINE_CHARS_MAX = 600;
 const LOG_ADVICE = "To see all that Spark has printed, pass --spark-log FILE.";
 
-/** Frames of stack traces, and lines of Spark's log that are no errors. */
+/** Matches stack frames, and log lines of Spark that are not errors. */
 const NOISE =
   /^\s+(at |\.\.\. \d+|File "|\^)|^ {4}|^\s*$|^Traceback|^ ?SQLSTATE|^Driver stacktrace|^\S+ \S+ (INFO|DEBUG|WARN) |^(WARNING|Picked up JAVA_|Setting default log|To adjust logging|Using Spark's default)/;
 
@@ -21,7 +21,7 @@ const INSTALL_PYTHON =
   "Spark needs Python 3.8 or later for Sheaf, and cannot start it. Install it, for example with " +
   "`apt install python3` or `brew install python`, or set PYSPARK_PYTHON to its path.";
 
-/** What Spark prints if a program is missing, and what to do then. */
+/** Spark's messages about a missing program, each with the advice for the user. */
 const MISSING: readonly (readonly [RegExp, string])[] = [
   [/JAVA_HOME is not set|\/bin\/java: No such file|UnsupportedClassVersionError/, INSTALL_JAVA],
   [/Cannot run program|python3?: (command )?not found/, INSTALL_PYTHON],
@@ -35,7 +35,7 @@ export function noSparkSubmit(): SheafError {
   );
 }
 
-/** The error for a Spark that has not started. `printed` is the end of its output. */
+/** The error if Spark has failed to start. `printed` is the end of its output. */
 export function notStarted(printed: string): SheafError {
   // This line is followed by the whole help of spark-submit.
   const [, refusal] = /^Error: (.*)\n[\s\S]*^Usage: spark-submit/m.exec(printed) ?? [];

@@ -1,9 +1,11 @@
 /**
- * A step that runs on Spark: one job of Spark for the sample, if there is one, and one for the map
- * and reduce tasks. It takes the reports of the tasks as they come.
+ * Runs one step (one MapReduce of a pipeline) on Spark. One Spark job samples the input, if the
+ * step needs that, and another runs the map and reduce tasks. Each task ends with a report, which
+ * is handled as soon as it arrives.
  *
- * What always holds: the first report of a task is its result. Later ones, of a backup or of a map
- * task whose output was lost, change neither the counters nor the output.
+ * What always holds: the first report of a task is its result. A speculative attempt, or a map task
+ * that runs again after its output was lost, may report again. That changes neither the counters
+ * nor the output.
  */
 
 import { assert } from "../../base/assert.ts";
@@ -35,10 +37,10 @@ import { StepAttempts } from "./step-attempts.ts";
 import { SparkStepProgress } from "./step-progress.ts";
 
 const PROGRESS_INTERVAL_MS = 100;
-/** After a step with more input, the driver has Spark remove the files of the shuffle. */
+/** After a step with at least this much input, the driver makes Spark remove the shuffle files. */
 const LARGE_STEP_BYTES = 1024 ** 3;
 
-/** What the steps of a run share. */
+/** The objects that all steps of a run share. */
 export interface SparkRun extends RemoteRun {
   readonly link: DriverLink;
   readonly slots: ExecutorSlots;
@@ -46,7 +48,10 @@ export interface SparkRun extends RemoteRun {
   readonly warn: (message: string) => void;
 }
 
-/** Thrown for the report that fails the job. Describing it takes time, so Spark is told first. */
+/**
+ * Thrown when a task's report fails the job. Throwing cancels the Spark job at once; the error
+ * message takes time to build, so it is built afterwards.
+ */
 class FailedTask extends Error {
   readonly jobFailure: JobFailure;
   readonly report: TaskReport;
@@ -116,7 +121,8 @@ export class SparkStep {
     const { map, reduce } = this.#attempts.phases;
     const reported = map.completed.size + reduce.completed.size;
     assert(reported === splits.length + partitions, "each task of a finished step has reported");
-    // Writing the runs of a repetition as parts calls no function of the job.
+    // A plan with `runs` only copies the last iteration's results to part files. It calls no
+    // function of the job, so its counters are dropped.
     const counters = sumCounters(runs === undefined ? this.#counters : []);
     return { runs: this.#runs, counters, skipped: this.#skipped };
   }
@@ -127,7 +133,7 @@ export class SparkStep {
     const iteration = label.iteration > 1 ? `, iteration ${label.iteration}` : "";
     const name = `${bundle.entryName}, step ${label.step + 1}${iteration}`;
     const run = (request: Omit<StepRequest, "setup">) =>
-      link.run({ ...request, setup: this.#setup }, (report) => this.#take(report));
+      link.run({ ...request, setup: this.#setup }, (report) => this.#handleReport(report));
     if (windows.length > 0 && partitions > 1) {
       const sent = windows.map((window) => ({ ...window, split: forOtherMachines(window.split) }));
       const tasks = [{ input: { kind: "sample", windows: sent } as const, hosts: [] }];
@@ -150,7 +156,7 @@ export class SparkStep {
     return tasks;
   }
 
-  #take(report: TaskReport): void {
+  #handleReport(report: TaskReport): void {
     const { files, label } = this.#plan;
     const { end } = report;
     if (this.#run.signal.aborted) return;
@@ -186,27 +192,28 @@ export class SparkStep {
     const skipped = report.skip.length + result.skipped;
     this.#progress.succeeded(end, skipped);
     this.#skipped += skipped;
-    if (this.#skipped > this.#plan.skippedMax) throw oneTooMany(report, end, attempt);
+    if (this.#skipped > this.#plan.skippedMax) throw tooManySkipped(report, end, attempt);
     this.#counters.push(result.counters);
     this.#plan.files.keep(this.#plan.label, attempt, result);
-    if (result.kind === "reduce") this.#keep(task, end, result.written);
+    if (result.kind === "reduce") this.#keepOutput(task, end, result.written);
     else if (result.bad.length > 0) {
       this.#run.failedTasks?.skipped(this.#plan, this.#mapSpec(report, attempt), result.bad);
     }
   }
 
-  #keep(task: number, { file, regions }: Succeeded, written: ReduceResult["written"]): void {
+  #keepOutput(task: number, { file, regions }: Succeeded, written: ReduceResult["written"]): void {
     const { output } = this.#plan;
     this.#partitions.records[task] = regions.records;
     this.#partitions.bytes[task] = regions.bytes;
     if (output.kind === "step") {
       assert(written.kind === "step", "a task of an earlier step writes a run");
-      // The attempt names its own file, which it may have uploaded since.
+      // The result has the attempt's local path, but the file may have been uploaded since.
       this.#runs[task] = { ...written.run, path: stepRunPath(output.location, task, file) };
       return;
     }
     assert(written.kind === "part", "a task of the last step writes a part");
-    // An attempt of which nothing is known may have begun an upload, which the committer must end.
+    // Tells the committer to look for uploads of this partition: an attempt that never reported may
+    // have begun one, which must be aborted.
     output.committer.uploadTarget(task, file);
     output.committer.commitTask(task, file, written.part);
   }
@@ -253,8 +260,12 @@ export class SparkStep {
   }
 }
 
-/** Each task keeps to the limit of bad records, but all tasks together have exceeded it. */
-function oneTooMany(report: TaskReport, { result }: Succeeded, attempt: AttemptLabel): FailedTask {
+/** The failure if each task is within the limit of bad records, but their sum exceeds it. */
+function tooManySkipped(
+  report: TaskReport,
+  { result }: Succeeded,
+  attempt: AttemptLabel,
+): FailedTask {
   const failure = result.lastSkipped ?? report.notes.findLast((n) => n.type === "failed")?.failure;
   assert(failure !== undefined, "a record is skipped after it has failed");
   const ref = { task: taskIndex(attempt.task), attempt: attemptNumber(attempt.attempt) };
@@ -262,7 +273,7 @@ function oneTooMany(report: TaskReport, { result }: Succeeded, attempt: AttemptL
   return new FailedTask({ phase: attempt.phase, ...ref, failure, ...counts }, report);
 }
 
-/** Inodes mean nothing on another machine. */
+/** Removes the inode numbers from a split, because they mean nothing on another machine. */
 function forOtherMachines(split: Split): Split {
   const segments = split.segments.map((segment) => {
     const { inode: _inode, inodeChangedMs: _changed, ...file } = segment.file;

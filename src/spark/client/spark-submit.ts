@@ -1,6 +1,6 @@
 /**
- * The process of spark-submit. It has a process group of its own, so that Ctrl-C reaches only
- * Sheaf, which then ends Spark before it removes the files that Spark's tasks write to.
+ * Runs spark-submit as a child process in its own process group, so that Ctrl-C reaches only Sheaf.
+ * Sheaf then stops Spark first, and afterwards removes the files that Spark's tasks write to.
  */
 
 import { type ChildProcess, spawn } from "node:child_process";
@@ -30,7 +30,7 @@ export class SparkSubmit {
   readonly #lines: string[] = [];
   #error: Error | undefined;
 
-  /** `program` is another script of Spark than spark-submit. */
+  /** `program` selects another of Spark's scripts, such as `spark-class`. */
   constructor(words: readonly string[], options: SubmitOptions, program = "spark-submit") {
     const { env, cwd, logPath, onLine } = options;
     const log = logPath === undefined ? undefined : openLog(logPath);
@@ -52,7 +52,7 @@ export class SparkSubmit {
     child.on("error", (error) => {
       this.#error = error;
     });
-    // A JVM that was killed leaves its Python behind.
+    // A JVM that was killed leaves its Python process running.
     child.once("exit", () => this.#signal("SIGKILL"));
     this.ended = new Promise((resolve) => {
       child.once("close", (code) => {
@@ -62,7 +62,7 @@ export class SparkSubmit {
     });
   }
 
-  /** The end of what Spark has printed. */
+  /** The last lines of Spark's output. */
   get printed(): string {
     return this.#lines.join("\n");
   }
@@ -113,6 +113,6 @@ function writeQuietly(descriptor: number, line: string): void {
   try {
     writeSync(descriptor, `${line}\n`);
   } catch {
-    // A full disk under the log is no reason to end the job.
+    // The job continues even if the log's disk is full.
   }
 }

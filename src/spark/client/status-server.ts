@@ -1,9 +1,11 @@
 /**
- * Receives the notes of task runners while their tasks run. Spark itself tells the driver nothing
- * about a task before it has ended. The server listens where Spark's driver does, and accepts only
- * runners with the key of this run, which they get in a broadcast.
+ * Receives progress messages from the task runners (Sheaf's Node processes on the executors) while
+ * their tasks run. Spark itself tells the driver nothing about a task before it has ended. The
+ * server listens on the same address as Spark's driver, and accepts only runners with the key of
+ * this run, which they get in a broadcast.
  *
- * What always holds: the output never depends on it. Without it, a task is shown when it has ended.
+ * What always holds: the output never depends on this server. Without the server, a task is shown
+ * only when it has ended.
  */
 
 import { randomBytes } from "node:crypto";

@@ -2,8 +2,9 @@
  * Follows the attempts of a step on Spark, for the events and the history of the run. It numbers
  * the attempts of each task in the order in which it learns of them.
  *
- * A note is the start or the end of an attempt. It may come twice: from the runner directly,
- * and with the task's report. It counts once.
+ * A *note* announces the start or the end of an attempt. It may arrive twice: directly from the
+ * task runner (the Node process on the executor), and again in the task's final report. It is
+ * counted only once.
  */
 
 import type { AttemptRecorder, EndedAttempt } from "../../history/attempt-recorder.ts";
@@ -27,16 +28,16 @@ export interface RunningAttempt {
   readonly label: AttemptLabel;
   readonly sparkTask: SparkTask;
   readonly isBackup: boolean;
-  /** Whether its map task was completed before, and the output is lost. */
+  /** Whether it repeats a completed map task whose output was lost. */
   readonly isRepeat: boolean;
   progress: AttemptProgress | undefined;
 }
 
-/** What is known of the tasks of one phase. */
+/** The state of the tasks of one phase, as far as the client knows it. */
 export interface PhaseAttempts {
   /** The tasks whose result the client has. */
   readonly completed: Set<number>;
-  /** The last progress of tasks that have succeeded, and whose report is on its way. */
+  /** By task, the last progress of a successful attempt whose report has not arrived yet. */
   readonly unreported: Map<number, AttemptProgress | undefined>;
   /** By task, how many attempts have begun. */
   readonly begun: Map<number, number>;
@@ -63,19 +64,19 @@ export class StepAttempts {
       backups: 0,
     },
   };
-  /** By Spark's id. */
+  /** The running attempts, by Spark's task attempt id. */
   readonly running = new Map<number, RunningAttempt>();
-  /** Failed attempts that have written to the console, for the caller to keep and remove. */
+  /** The console output of failed attempts. The caller stores the entries and empties the list. */
   readonly logs: { readonly label: AttemptLabel; readonly log: string }[] = [];
   readonly #options: StepAttemptsOptions;
-  /** By Spark's id: the time of the last note that has counted, and the number of its attempt. */
+  /** By Spark's task attempt id: the time of the latest note, and the number of its attempt. */
   readonly #latest = new Map<number, { atMs: number; attempt: number }>();
 
   constructor(options: StepAttemptsOptions) {
     this.#options = options;
   }
 
-  /** Takes the notes of a report, and returns the last attempt of its task. */
+  /** Applies the notes in a report, and returns the task's last attempt. */
   reported({ sparkTask, notes, atMs }: TaskReport): AttemptLabel {
     for (const note of notes) this.noted(sparkTask, note, atMs - note.atMs);
     this.phases[sparkTask.phase].unreported.delete(sparkTask.task);

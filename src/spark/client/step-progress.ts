@@ -55,13 +55,13 @@ export class SparkStepProgress {
     const done = { ...this.#done[phase] };
     const running = new Map(unreported);
     for (const { label, progress, isRepeat } of this.#attempts.running.values()) {
-      // An attempt whose task has another winner is about to be killed.
+      // If another attempt has completed the task, this attempt is about to be killed.
       if (label.phase !== phase || (completed.has(label.task) && !isRepeat)) continue;
       if (!running.has(label.task)) running.set(label.task, progress);
     }
     let repeated = 0;
     for (const [task, progress] of running) {
-      // The sums already have a map task that runs again because its output was lost.
+      // A map task that runs again because its output was lost is already in the sums.
       if (completed.has(task)) repeated++;
       if (completed.has(task) || progress === undefined) continue;
       done.records += progress.records;

@@ -1,12 +1,14 @@
 /**
- * The socket between a Python worker of Spark and its task runner. Each frame is
+ * The protocol on the socket between a PySpark worker and its task runner (a Node process). Each
+ * frame is
  *
  *     [i32 tag] [u32 length] [body]          big-endian
  *
- * For one task, Python sends JOB and STEP if the runner does not have them, then TASK, the pieces
- * for a reduce task, and END. So a socket that breaks is never taken for the end of the input. The
- * runner answers with the pieces of a map task, and then REPORT or LOST. The tag of a piece is its
- * partition. `sheaf_spark/tasks.py` is the other end.
+ * A *piece* is a chunk of shuffle data (`pieces.ts`). For one task, Python sends JOB and STEP if
+ * the runner does not have them, then TASK, the pieces for a reduce task, and END. Because of END,
+ * a broken socket is never mistaken for the end of the input. The runner answers with the pieces of
+ * a map task, and then REPORT or LOST. The tag of a piece is its partition. `sheaf_spark/tasks.py`
+ * is the other end.
  */
 
 import { once } from "node:events";
@@ -21,7 +23,7 @@ export interface Frame {
   readonly body: Buffer;
 }
 
-/** The frames of a stream. An incomplete one at its end is dropped. */
+/** Yields the frames of a stream. An incomplete last frame is dropped. */
 export async function* readFrames(stream: AsyncIterable<Buffer>): AsyncGenerator<Frame> {
   let chunks: Buffer[] = [];
   let heldBytes = 0;

@@ -1,5 +1,6 @@
 /**
- * Regions in Spark's shuffle. Spark never sees a record: it carries pieces of sorted regions.
+ * Sends map output through Spark's shuffle. A *region* is one map task's sorted output for one
+ * partition. Spark never sees a record: it carries the regions in *pieces* of this form:
  *
  *     [u32 map task] [u32 largest block] [f64 records] [f64 length of the region]
  *     [f64 offset in the region] [bytes of the region]
@@ -15,7 +16,7 @@ import type { MapOutput, RunRegion } from "../../shuffle/map-output.ts";
 import { runWriteError } from "../../shuffle/run-file/run-error.ts";
 import type { Frame } from "./frames.ts";
 
-/** PySpark holds up to a thousand pieces before it looks at its memory. */
+/** PySpark holds up to a thousand pieces before it checks its memory use. */
 export const PIECE_BYTES = 64 * 1024;
 const HEAD_BYTES = 32;
 
@@ -43,7 +44,7 @@ export function* piecesOf(task: number, { path, regions }: MapOutput): Generator
   }
 }
 
-/** What a map task sends after it has failed. */
+/** The empty pieces that a failed map task sends, one to each partition. */
 export function* failurePieces(partitions: number): Generator<Frame> {
   for (let tag = 0; tag < partitions; tag++) yield { tag, body: Buffer.alloc(0) };
 }

@@ -1,4 +1,7 @@
-/** What a task runner keeps of a job between its tasks: a slot, and a connection for its notes. */
+/**
+ * The state that a task runner keeps between the tasks of a job: the thread that runs them (a
+ * *slot*), and the connection on which it sends progress to the client.
+ */
 
 import { randomUUID } from "node:crypto";
 import { connect, type TLSSocket } from "node:tls";
@@ -15,7 +18,7 @@ import {
   type StatusMessage,
 } from "../messages.ts";
 
-/** If more than this waits for the client, the connection is given up. */
+/** The connection is closed if more than this many bytes wait to be sent. */
 const UNSENT_BYTES_MAX = 8 * 1024 * 1024;
 
 export class RunnerJob {
@@ -60,7 +63,7 @@ function connectTo({ host, port, key }: StatusAddress): TLSSocket {
     // The key proves who the server is. It has no certificate with a name.
     checkServerIdentity: () => undefined,
   });
-  // The report of each task has its notes, too.
+  // Errors are ignored: each task's final report repeats the starts and ends of its attempts.
   socket.on("error", () => {});
   return socket.setNoDelay();
 }

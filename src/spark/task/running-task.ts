@@ -1,7 +1,8 @@
 /**
- * One task of Spark in its runner. If the job's code fails, the task is tried again here, and its
- * report ends the job at once: Spark would try it four more times. Only a failure that this machine
- * may have caused is left to Spark, which tries another executor.
+ * Runs one Spark task in the task runner. If the job's code fails, the task is retried here. After
+ * the last try, the task's report ends the job at once; throwing instead would make Spark repeat
+ * all the tries. Only a failure that this machine may have caused is left to Spark, which tries
+ * another executor.
  */
 
 import { mkdirSync, rmSync } from "node:fs";
@@ -35,7 +36,7 @@ import type { RunnerJob } from "./runner-job.ts";
 import { TaskFailures } from "./task-failures.ts";
 
 const PROGRESS_INTERVAL_MS = 500;
-/** The numbers of files that each task of Spark has for its attempts. */
+/** Each Spark task attempt gets a range of this many file numbers, one for each try. */
 const FILES_PER_TASK = 1_000_000;
 
 /** The body of a TASK frame. */
@@ -65,7 +66,7 @@ export class RunningTask {
   readonly #ticker = setInterval(() => this.#sendProgress(), PROGRESS_INTERVAL_MS);
   readonly #startMs = performance.now();
   #tries = 0;
-  /** The failed attempts of a task keep this much console output together. */
+  /** How much more console output the failed attempts of this task may keep, in total. */
   #logCharsLeft = 4 * ATTEMPT_LOG_BYTES_MAX;
   /** The file that the running attempt writes, until it has succeeded. */
   #unfinished: string | undefined;
@@ -116,7 +117,7 @@ export class RunningTask {
     await send({ tag: TAG.lost, body: Buffer.from(text) });
   }
 
-  /** Removes what an attempt that will not end has written beside the output. */
+  /** Removes the unfinished output file of a failed or interrupted reduce attempt. */
   discard(): void {
     try {
       if (this.#unfinished !== undefined) rmSync(this.#unfinished, { force: true });
@@ -189,9 +190,9 @@ export class RunningTask {
       regions.records += records;
       regions.bytes += lengthBytes;
     }
-    // The regions of all map tasks would take M times R entries in the client.
+    // A map's list of regions is left out, because the client would hold M times R entries.
     const reported = result.kind === "map" ? { ...result, output: undefined } : result;
-    return { type: "succeeded", result: reported, file: this.#file, regions, leftRunning };
+    return { type: "succeeded", result: reported, file: this.#fileNumber, regions, leftRunning };
   }
 
   /** Returns undefined if the task is tried again here. */
@@ -232,7 +233,7 @@ export class RunningTask {
   #reduceSpec(regions: readonly RunRegion[]): ReduceTaskSpec {
     const { output, runs } = this.#step;
     const base = this.#baseSpec();
-    const file = { task: this.#sparkTask.task, attempt: this.#file };
+    const file = { task: this.#sparkTask.task, attempt: this.#fileNumber };
     const upload = uploadOf(output, file);
     const ownPath = join(this.#directory, `${base.fileName}.output`);
     return {
@@ -265,8 +266,11 @@ export class RunningTask {
     };
   }
 
-  /** Spark counts the attempts of a task anew after a fetch failure, but its ids are unique. */
-  get #file(): number {
+  /**
+   * The number in the name of the attempt's output file. It is based on Spark's task attempt id,
+   * which is unique; Spark's attempt numbers restart after a fetch failure.
+   */
+  get #fileNumber(): number {
     return this.#sparkTask.sparkId * FILES_PER_TASK + this.#tries;
   }
 

@@ -1,7 +1,7 @@
 /**
- * Decides what follows a failed attempt within one task of Spark: another attempt, perhaps with a
- * record to skip, or the end of the job. It asks the scheduler, for a job of one task, so that the
- * rules are those of any other run.
+ * After a failed attempt within one Spark task, decides whether to retry (perhaps skipping a
+ * record) or to fail the job. It feeds the failures to Sheaf's scheduler, as a job with one task,
+ * so that the same rules apply as in any other run.
  */
 
 import { attemptNumber, taskIndex } from "../../base/ids.ts";
@@ -28,7 +28,7 @@ export class TaskFailures {
     return skipListOf(this.#job.map, ONLY_TASK.task);
   }
 
-  /** How many more records it may skip. The client checks the sum of all tasks. */
+  /** How many more records this task may skip. The client checks the sum of all tasks. */
   get skipsLeft(): number {
     return Math.max(0, this.#job.limits.skippedMax - this.#job.skipped);
   }

@@ -30,7 +30,7 @@ def main(args):
     drivers = []
     try:
         if args[:1] == [CONNECT]:
-            # Spark may wait for hours for room on the cluster, and cannot be interrupted then.
+            # Spark may wait for hours for free resources, and cannot be interrupted then.
             drivers.append(driver.Driver(driver.connect(args[1]), lambda: os._exit(1)))
             drivers[0].serve()
             return 0
@@ -64,7 +64,7 @@ def _unpacked():
 
 
 def _run_client(args, drivers, printed):
-    """Adds the driver that it uses to `drivers`, and the lines of the client to `printed`."""
+    """Runs the client. Appends the Driver to `drivers`, and the client's output to `printed`."""
     folder = _unpacked()
     jobs = os.path.join(folder, "jobs")
     names = sorted(os.listdir(jobs))
@@ -117,7 +117,7 @@ def _serve_client(client, server, drivers, printed):
 
 
 def _print_lines(lines, printed):
-    """A notebook shows only what Python prints, not what its child processes write."""
+    """Prints the client's output, because a notebook hides the output of child processes."""
     with lines:
         for line in lines:
             text = line.decode(errors="replace")

@@ -1,6 +1,6 @@
 """Spark's driver. It makes a Spark job of each step that Sheaf's client sends.
 
-Spark starts the tasks, runs lost ones again, and carries pieces of sorted regions from map tasks to
+Spark starts the tasks, runs lost ones again, and carries the sorted map output in pieces to the
 reduce tasks. `src/spark/client/driver-link.ts` describes the messages.
 
 What always holds: when the connection to the client ends, the running step is cancelled.
@@ -22,25 +22,25 @@ from pyspark.serializers import UTF8Deserializer
 
 from . import runtime, tasks
 
-#: What Spark gives an executor beside its heap, at least.
+#: Spark's minimum for the memory overhead of an executor.
 OVERHEAD_MIB = 384
 #: How long a standalone cluster may take for its first executor, before the job is planned anyway.
 EXECUTOR_TIMEOUT_SECONDS = 10
 POLL_SECONDS = 0.1
 ERROR_CHARS_MAX = 200_000
 
-#: The applications and the files that were sent to their executors.
+#: The files that were already sent to executors, as (application id, path).
 _sent = set()
 
 
 def read_conf():
-    """The settings of spark-submit. Setting a property connects to its JVM, which has them."""
+    """Reads spark-submit's settings. Setting a property first connects to the JVM that has them."""
     SparkContext.setSystemProperty("sheaf.driver", "true")
     return SparkConf()
 
 
 def installed_node(conf):
-    """The Node that `spark.sheaf.node` says each machine has, or None."""
+    """The path in `spark.sheaf.node=local:PATH`, a Node installed on each machine; or None."""
     setting = conf.get("spark.sheaf.node", "")
     return setting[len(runtime.INSTALLED) :] if setting.startswith(runtime.INSTALLED) else None
 
@@ -94,12 +94,12 @@ class Driver:
 
     def stop_spark(self):
         """Ends the application. Call it only before this process exits."""
-        # `SparkContext.stop` also waits up to a second for a thread of Python.
+        # `SparkContext.stop` is avoided, because it waits up to a second for a Python thread.
         if self.context is not None and _is_jvm_alive():
             self.context._jsc.stop()
 
     def extend(self, reports):
-        """Takes the reports of tasks from their accumulator."""
+        """Called by the accumulator with the reports of finished tasks."""
         for report in reports:
             self._send({"type": "report", "report": report})
 
@@ -161,7 +161,7 @@ class Driver:
         if is_dynamic or not context.master.startswith("spark://"):
             return
         deadline = time.monotonic() + EXECUTOR_TIMEOUT_SECONDS
-        # The driver counts as one.
+        # The list includes the driver.
         while len(context._jsc.sc().statusTracker().getExecutorInfos()) < 2:
             if time.monotonic() > deadline or self._has_ended.wait(POLL_SECONDS):
                 return
@@ -171,8 +171,9 @@ class Driver:
 
     def _run_step(self, request):
         context = self.context
-        # Spark removes the files of a shuffle when its JVM has collected the objects for it, and by
-        # itself it collects only every half hour. A long pipeline would fill the disks.
+        # Spark removes shuffle files only after the JVM has garbage-collected the shuffle's
+        # objects, and it forces a collection only every half hour. A long pipeline would fill the
+        # disks.
         if self._has_large_shuffle:
             gc.collect()
             context._jvm.System.gc()
@@ -211,7 +212,7 @@ def _map_inputs(context, inputs):
 
 
 def _nodes_of_executors(context, clients_node):
-    """The programs that an executor tries, each as (where it is, its name)."""
+    """The Node binaries that an executor tries in order, each as (source, name)."""
     conf = context.getConf()
     installed = installed_node(conf)
     if installed is not None:

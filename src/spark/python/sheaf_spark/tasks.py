@@ -1,7 +1,7 @@
 """Runs on the executors. It passes each Spark task to the task runner, which is a Node process.
 
-Each Python worker has one runner, and keeps it for its later tasks. This code reads none of what it
-passes on. `src/spark/task/frames.ts` describes the frames between the two.
+Each Python worker has one runner, and keeps it for its later tasks. This code passes data on
+without parsing it. `src/spark/task/frames.ts` describes the frames between the two.
 """
 
 import functools
@@ -41,7 +41,7 @@ class Reports(AccumulatorParam):
 
 
 class Step:
-    """What all tasks of a step share. `job` and `setup` are broadcasts."""
+    """The data that all tasks of a step share. `job` and `setup` are broadcasts."""
 
     def __init__(self, job_id, job, step_id, setup, nodes, reports):
         self.job_id = job_id
@@ -52,7 +52,7 @@ class Step:
         self.reports = reports
 
     def map(self, index, inputs):
-        """Yields the pieces of the map task's regions, each with its partition."""
+        """Yields the map task's sorted output in pieces, as (partition, bytes)."""
         (task_input,) = inputs
         return self._run(index, task_input, ())
 
@@ -88,8 +88,8 @@ class Step:
 def _executor_id():
     """Spark's id of this executor, which only the command line of its JVM has.
 
-    The JVM is the parent of the daemon that starts Python workers. If the id cannot be found, that
-    of the daemon's process tells the executors of a host apart.
+    The JVM is the parent of the daemon that starts Python workers. If the id cannot be found, the
+    daemon's PID tells the executors of a host apart.
     """
     daemon = os.getppid()
     try:

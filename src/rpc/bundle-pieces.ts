@@ -1,5 +1,5 @@
 /**
- * Cuts bundles into pieces for the network, and joins the pieces again.
+ * Cuts bundles (the packed code of jobs) into pieces for the network, and joins the pieces again.
  */
 
 import { SheafError } from "../base/error.ts";
@@ -21,7 +21,7 @@ export async function* bundlePieces(bytes: Uint8Array, hash: string): AsyncGener
   for (const data of bundleChunks(bytes)) yield { kind: "data", data };
 }
 
-/** All chunks together. Throws `LIMIT_REACHED` as soon as there are too many. */
+/** Concatenates the chunks. Throws `LIMIT_REACHED` as soon as they exceed the size limit. */
 export async function joinChunks(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
   const all: Uint8Array[] = [];
   let bytes = 0;

@@ -8,7 +8,7 @@ const MIB = 1024 * KIB;
 
 /** One message. The largest ones contain log entries, or results with many bad records. */
 export const MESSAGE_BYTES_MAX = 10 * MIB;
-/** A chunk of a bundle, a region or a log. */
+/** A chunk of a job's code bundle, a log, or a region (one partition of a map output). */
 export const CHUNK_BYTES_MAX = 1 * MIB;
 /** An id that may become part of a file's name. */
 export const ID_CHARS_MAX = 128;
@@ -51,14 +51,14 @@ export const REGIONS_MAX = 1_000_000;
 export const LOCATIONS_MAX = 50_000;
 /** Masters of one group. */
 export const MEMBERS_MAX = 15;
-/** Runs of steps in one job. Each iteration of a step counts. */
+/** Pipeline steps that one job executes. Each iteration of a step counts. */
 export const STEP_RUNS_MAX = 100_000;
 /** The bytes of a job's bundle. */
 export const BUNDLE_BYTES_MAX = 256 * MIB;
-/** The highest priority. The lowest one is its negative. */
+/** Priorities range from `-PRIORITY_MAX` to `PRIORITY_MAX`. */
 export const PRIORITY_MAX = 100;
 /** Jobs in one page of a list. */
 export const PAGE_JOBS_MAX = 1000;
 export const PAGE_JOBS_DEFAULT = 100;
-/** Minutes for which the cluster tells how busy its slots were. */
+/** Minutes of slot usage history in the cluster's status. */
 export const BUSY_MINUTES_MAX = 60;

@@ -113,8 +113,8 @@ function withDetail(code: status, words: string, value: Uint8Array): Metadata {
 }
 
 /**
- * Cuts the message to a length that fits. The conversion replaces half of a surrogate pair, which
- * HTTP cannot encode.
+ * Cuts the message to a length that fits. The round trip through UTF-8 replaces a lone surrogate,
+ * which HTTP cannot encode.
  */
 function statusText(message: string): string {
   const cut = message.length <= STATUS_CHARS_MAX ? message : message.slice(0, STATUS_CHARS_MAX);

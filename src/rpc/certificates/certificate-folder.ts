@@ -27,15 +27,15 @@ export const AUTHORITY_FILE = "ca.pem";
 export const AUTHORITY_KEY_FILE = "ca-key.pem";
 export const TOKEN_FILE = "client-token";
 /**
- * The certificate with which `sheaf ui` serves the pages to other machines. Users may replace it by
- * one of their own.
+ * The certificate with which `sheaf ui` serves the web pages to other machines. Users may replace
+ * it by their own certificate.
  */
 export const PAGES_FILE = "pages.pem";
 export const PAGES_KEY_FILE = "pages-key.pem";
-/** The token with which a program may read the metrics of the pages, and nothing else. */
+/** A token that only allows reading the metrics that the web server exports. */
 export const METRICS_TOKEN_FILE = "metrics-token";
 
-/** What to make. */
+/** The options of `makeCertificateFolder`. */
 export interface CertificateFolderOptions {
   readonly folder: string;
   /**

@@ -51,7 +51,7 @@ const VERSION_3 = 2n;
 const SIGN_CERTIFICATES_AND_LISTS = der.bits(Buffer.of(0b0000_0110), 1);
 const SIGN = der.bits(Buffer.of(0b1000_0000), 7);
 
-/** Makes a new authority. Its name is unique, so that it cannot be confused with another one. */
+/** Makes a new authority. Its name is unique, so that two authorities cannot be confused. */
 export function makeAuthority(validity: Validity): SignedKey {
   const keys = newKeys();
   const name = `Sheaf authority ${randomBytes(4).toString("hex")}`;
@@ -78,8 +78,8 @@ export function makeCertificate(
 }
 
 /**
- * Makes a key, and a certificate for it that browsers take for these hosts. It names no role, so no
- * node takes it.
+ * Makes a key, and a certificate that browsers accept for these hosts. It names no role, so no node
+ * of the cluster accepts it.
  */
 export function makeWebCertificate(
   authority: Authority,

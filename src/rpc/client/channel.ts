@@ -151,7 +151,7 @@ function grpcOptions(limits: ChannelLimits): ClientOptions {
     // Nodes connect to each other directly, not through the HTTP proxy of the environment.
     "grpc.enable_http_proxy": 0,
     "grpc.service_config_disable_resolution": 1,
-    // Each channel has its own connection, which is closed with it.
+    // Each channel has its own connection, which closes with the channel.
     "grpc.use_local_subchannel_pool": 1,
     "grpc.enable_channelz": 0,
   };

@@ -20,7 +20,7 @@ export interface ConnectionOptions {
   readonly connectMs: number;
 }
 
-/** It connects at its first use. */
+/** A connection is established at its first use. */
 export class Connection {
   readonly #options: ConnectionOptions;
   #credentials!: EndableCredentials;
@@ -34,7 +34,7 @@ export class Connection {
     this.#open();
   }
 
-  /** The gRPC client for one call. The next call may need another one. */
+  /** The gRPC client for one call. Get it again for each call, because it may be replaced. */
   get client(): Client {
     this.#watchConnecting();
     return this.#client;

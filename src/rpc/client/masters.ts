@@ -1,8 +1,8 @@
 /**
  * Finds the leader among the masters, for clients and workers: it decides which master to ask next,
- * and when. If a follower names the leader, that one is next, even if its address was not
- * configured. If a master does not answer, the next one in order is asked. When all have failed, a
- * round has ended. The wait before the next round doubles up to a bound, with jitter.
+ * and when. If a follower names the leader, the leader is asked next, even if its address was not
+ * configured. If a master does not answer, the next master in the list is asked. When all have
+ * failed, a round has ended. The wait before the next round doubles up to a bound, with jitter.
  *
  * What always holds: at most `MASTERS_MAX` channels are open, channels are reused, and no caller
  * retries in a loop without a wait.
@@ -46,10 +46,7 @@ const ROUNDS: RetryPolicy = {
  */
 const ELECTION_ROUNDS: RetryPolicy = { triesMax: 20, firstWaitMs: 100, waitMsMax: 250 };
 
-/**
- * A call that fails this shortly before the caller's deadline may have failed because of the
- * deadline.
- */
+/** If a call fails within this time before the caller's deadline, the deadline may be the cause. */
 const DEADLINE_MARGIN_MS = 20;
 
 /** The addresses of the masters, and the caller's credentials. */
@@ -75,7 +72,7 @@ export type Advice = "retry" | "give-up";
 export interface AskOptions {
   /** The time limit for an answer from any master. */
   readonly deadlineMs: number;
-  /** The time limit for one master, so that a silent one leaves time for the others. */
+  /** The time limit for one master, so that a silent master leaves time for the others. */
   readonly tryMs?: number;
   readonly signal?: AbortSignal | undefined;
   /** Called for each master that failed to answer, with the reason. */
@@ -91,8 +88,8 @@ export class Masters {
   readonly #clock: RetryClock;
   readonly #nowMs: () => number;
   /**
-   * By address, in the order in which they are asked: first the configured ones, then those that
-   * followers have named.
+   * The channels by address, in the order in which the masters are asked: first the configured
+   * addresses, then the leader addresses that followers have named.
    */
   readonly #channels = new Map<string, Channel>();
   readonly #configured: ReadonlySet<string>;
@@ -139,8 +136,8 @@ export class Masters {
     // The failure of another call has already changed the current master.
     if (channel.peer !== this.#current) return "retry";
     const hint = leaderOf(error)?.address;
-    // The follower names the address that was called as that of the leader. So restarted masters
-    // may have swapped their addresses, and the old connection still leads to the wrong one.
+    // A follower says that the leader has the very address that was called. Restarted masters may
+    // have swapped their addresses, so that the old connection leads to the wrong master.
     if (hint === channel.peer) channel.reconnect();
     this.#failed.add(this.#current);
     this.#isElection ||= (error as SheafError).code === "NOT_LEADER";
@@ -215,7 +212,7 @@ export class Masters {
     this.#resumeMs = this.#nowMs() + waitMs(this.#rounds, policy, this.#clock.random());
   }
 
-  /** The next master in order after the current one for which `isCandidate` is true. */
+  /** The first candidate after the current master, wrapping around at the end of the list. */
   #next(isCandidate: (peer: string) => boolean): string | undefined {
     const peers = [...this.#channels.keys()];
     const position = peers.indexOf(this.#current);
@@ -223,15 +220,15 @@ export class Masters {
     return inTurn.find(isCandidate);
   }
 
-  /** Adds the leader's address to the known ones; undefined if it cannot be used. */
+  /** Opens a channel to the leader if there is none. Returns undefined for an unusable address. */
   #addLeader(address: string | undefined): string | undefined {
     if (address === undefined || this.#channels.has(address)) return address;
     const oldest = [...this.#channels.keys()].find(
       (peer) => !this.#configured.has(peer) && peer !== this.#current,
     );
     if (this.#channels.size >= MASTERS_MAX) {
-      // Masters get replaced, so an address that a follower once named may be outdated: the oldest
-      // one is dropped.
+      // Masters get replaced, so an address that a follower once named may be outdated. The oldest
+      // such address is dropped.
       if (oldest === undefined) return undefined;
       this.#channels.get(oldest)!.close();
       this.#channels.delete(oldest);

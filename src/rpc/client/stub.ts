@@ -202,8 +202,8 @@ async function* answersOf(
 
 /**
  * Sends requests as fast as the other side reads them. When the call has ended, this stops reading
- * `requests` at the next message. A source that is still waiting for a message must be ended by its
- * owner.
+ * `requests` at the next message. If `requests` is still waiting for a message, the caller must end
+ * it.
  */
 async function sendAll(
   stream: ClientWritableStream<unknown> | ClientDuplexStream<unknown, unknown>,

@@ -1,8 +1,9 @@
 /**
- * Fetches regions from another worker. The other worker may send fewer regions than were requested,
- * but whole ones, and at least the first. Anything else is an error that names the region and the
- * reason. There is no retry, because the leader decides for all workers whether a missing map
- * output is made again. The caller verifies the checksums of the blocks.
+ * Fetches regions from another worker. A region is one partition of a map output. The other worker
+ * may send fewer regions than were requested, but it must send the first, and each region
+ * completely. Anything else is an error that names the region and the reason. There is no retry,
+ * because the leader decides for all workers whether a map task with missing output runs again. The
+ * caller verifies the checksums of the blocks.
  */
 
 import type { ErrorCode } from "../../base/error.ts";
@@ -17,7 +18,7 @@ import type { RegionRequest } from "../wire/region-calls.ts";
 
 /** The options of a fetch. */
 export interface FetchOptions {
-  /** For messages. */
+  /** The other worker's name, for error messages. */
   readonly worker: WorkerName;
   readonly signal?: AbortSignal;
   /**
@@ -28,8 +29,8 @@ export interface FetchOptions {
 }
 
 /**
- * Yields the bytes of a region from an offset on, in pieces, and then those of the regions in
- * `request.more`, as far as the other worker sends them. Leaving the loop ends the transfer.
+ * Yields the bytes of a region from an offset on, in pieces, followed by as many regions of
+ * `request.more` as the other worker sends. Leaving the loop ends the transfer.
  *
  * @throws SheafError `REGION_UNAVAILABLE`, with the `FetchFault` as `data.fault`, about the first
  *   region that has not arrived whole; or the signal's reason.
@@ -72,12 +73,12 @@ export async function* fetchRegion(
   throw fail("length", `it sent ${receivedBytes} bytes and not ${lengthBytes}`);
 }
 
-/** Follows which region of a request the bytes belong to. */
+/** Tracks which region of a request the arriving bytes belong to. */
 class TransferPosition {
   readonly #request: RegionRequest;
-  /** The index of the current region; 0 for the first, and then those in `more`. */
+  /** The index of the current region; 0 for the first, and i for `more[i - 1]`. */
   #index = 0;
-  /** How many bytes of the current region are to be received in all. */
+  /** The total number of bytes expected for the current region. */
   lengthBytes: number;
   /** How many have been received. */
   receivedBytes = 0;
@@ -87,7 +88,7 @@ class TransferPosition {
     this.lengthBytes = request.lengthBytes - request.offsetBytes;
   }
 
-  /** The region that is not complete yet; the last one if all are. */
+  /** The first incomplete region, or the last region if all are complete. */
   get current(): RegionRequest {
     const { producer, more = [] } = this.#request;
     if (this.#index === 0) return this.#request;
@@ -95,7 +96,7 @@ class TransferPosition {
     return { ...this.#request, producer: { ...producer, task, attempt } };
   }
 
-  /** Counts the next bytes. Returns false if there are more than all regions have. */
+  /** Counts the next bytes. Returns false if they go past the end of the last region. */
   take(bytes: number): boolean {
     const { more = [] } = this.#request;
     this.receivedBytes += bytes;

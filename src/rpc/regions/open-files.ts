@@ -1,7 +1,7 @@
 /**
- * Keeps the files of map outputs open between reads. Each reduce task reads a region of the same
- * outputs, and tasks that run at the same time read neighbouring ones. So a small region is read
- * together with what surrounds it:
+ * Keeps the files of map outputs open between reads. Each reduce task reads its own partition (a
+ * *region*) of every file, and concurrent tasks read neighbouring regions. So a small region is
+ * read together with the bytes around it:
  *
  *     file      | 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | ...     regions, by partition
  *     window    |       64 KiB        |                           kept for the next reads
@@ -28,7 +28,7 @@ export interface UsedFile {
 export class OpenFiles {
   readonly #open: (path: string) => Promise<FileHandle>;
   readonly #filesMax: number;
-  /** By path; the most recently used one is the last. */
+  /** By path; the most recently used file is last. */
   readonly #files = new Map<string, OpenFile>();
 
   constructor(open: (path: string) => Promise<FileHandle>, filesMax: number) {
@@ -36,7 +36,7 @@ export class OpenFiles {
     this.#filesMax = filesMax;
   }
 
-  /** Opens the file if it is not open. Throws what `open` throws. */
+  /** Opens the file if it is not open. Throws the errors of `open`. */
   async use(path: string): Promise<UsedFile> {
     const file = this.#files.get(path) ?? new OpenFile(this.#open(path));
     file.users++;

@@ -1,7 +1,7 @@
 /**
- * Reads the regions of one request, one after the other, into chunks:
+ * Reads the regions (partitions of map outputs) of one request, one after the other, into chunks:
  *
- *     regions   |  first  | 2 | 3 | 4 |   5   |      from as many files
+ *     regions   |  first  | 2 | 3 | 4 |   5   |      each from its own file
  *     chunks    |   1   |   2   |   3   |  4  |      each but the last one is full
  *
  * The pieces of a chunk are read at the same time, because there may be thousands of small regions.
@@ -14,9 +14,9 @@ import { RegionChunk, type RegionRequest } from "../wire/region-calls.ts";
 import type { OpenRegion, RegionName, RegionStore } from "./region-store.ts";
 
 /**
- * The number of buffers of one stream. They are reused in turn, because a new buffer for each chunk
- * costs a quarter of the time in garbage collection. While a chunk is read into one of them, the
- * chunk before it is in another, and at most `REGION_CHUNKS_PENDING_MAX - 1` earlier ones are still
+ * The number of buffers of one stream. They are reused in turn, because with a new buffer for each
+ * chunk, garbage collection takes a quarter of the time. One buffer is being filled, one holds the
+ * previous chunk, and at most `REGION_CHUNKS_PENDING_MAX - 1` hold earlier chunks that are still
  * being sent.
  */
 const BUFFERS = REGION_CHUNKS_PENDING_MAX - 1 + 2;
@@ -26,7 +26,7 @@ interface Piece {
   readonly region: Promise<OpenRegion>;
   /** Where the piece begins in the region. */
   readonly offset: number;
-  /** Whether the stream may end without an error before this piece, if it cannot be read. */
+  /** If true and the piece cannot be read, the stream ends before it without an error. */
   readonly mayBeLeftOut: boolean;
   readonly isLast: boolean;
   readonly into: Uint8Array;
@@ -40,7 +40,7 @@ export class RegionReader {
   #chunksRead = 0;
   /** How many bytes of all regions are not read yet. */
   #bytesLeft: number;
-  /** The region of the next byte, its index, and the place of that byte in it. */
+  /** The region of the next byte, its index, and the offset of that byte in the region. */
   #region: Promise<OpenRegion> | undefined;
   #index = 0;
   #offset: number;

@@ -1,8 +1,8 @@
 /**
- * Serves regions to other workers: reads them in chunks, and sends these as fast as the reader
- * takes them. Each stream holds only a few chunks in memory, whatever the length of the region and
- * the speed of the reader. A reader that takes no chunk for too long loses its connection. The
- * number of streams is bounded.
+ * Serves regions (partitions of map outputs) to other workers: reads them in chunks, and sends
+ * these as fast as the reader takes them. Each stream holds only a few chunks in memory, whatever
+ * the length of the region and the speed of the reader. A reader that takes no chunk for too long
+ * loses its connection. The number of streams is bounded.
  */
 
 import { SheafError } from "../../base/error.ts";
@@ -53,8 +53,8 @@ export class RegionServer {
   }
 
   /**
-   * Serves the regions of a new incarnation from now on. Running streams still read the files of
-   * the old one.
+   * Switches to a new store after the worker has registered again, as a new incarnation. Running
+   * streams still read the files of the old store.
    */
   beginIncarnation(regionStore: RegionStore, incarnation: Incarnation): void {
     this.#regionStore = regionStore;

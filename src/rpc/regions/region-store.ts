@@ -1,5 +1,6 @@
 /**
- * The map outputs on a worker's disk that other workers can fetch, by the attempt that wrote them.
+ * The map outputs on a worker's disk that other workers can fetch, indexed by the attempt that
+ * wrote them. An output has one *region* for each partition.
  *
  * What always holds: no path is built from data of a request. A request names an attempt, and the
  * store looks up the file of that attempt. A file is served only if it lies below the worker's own
@@ -23,7 +24,7 @@ export interface StoredOutput {
   readonly lengthBytes: readonly number[];
 }
 
-/** What identifies a region. */
+/** The fields that identify a region. */
 export type RegionName = Pick<RegionRequest, "producer" | "partition" | "lengthBytes">;
 
 /** A region of the store, and its place in its file. */
@@ -76,8 +77,8 @@ export class RegionStore {
   }
 
   /**
-   * Removes a job's outputs from the store. Resolves when those that nobody reads are closed. A
-   * region that is being read can be read to its end.
+   * Removes a job's outputs from the store. Resolves when the files that are not in use are closed.
+   * A region that is being read can be read to its end.
    */
   async forget(job: JobId): Promise<void> {
     const outputs = this.#jobs.get(job)?.values() ?? [];

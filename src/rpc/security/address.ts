@@ -44,7 +44,7 @@ export function isLoopback(host: string): boolean {
   return isIP(host) === 4 && host.startsWith("127.");
 }
 
-/** What protects a server. */
+/** The protection that a server has. */
 export interface Protection {
   readonly hasTls: boolean;
   /** Undefined if no client calls the server, so that it needs no token. */

@@ -18,7 +18,7 @@ export interface TlsFiles {
   readonly key: string;
 }
 
-/** The file of a client that has no certificate of its own. */
+/** A client without a certificate of its own needs only the authority's certificate. */
 export type AuthorityFile = Pick<TlsFiles, "authority">;
 
 export class TlsIdentity {

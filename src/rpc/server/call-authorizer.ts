@@ -26,7 +26,7 @@ import type { Token } from "../security/token.ts";
 import { refusal } from "../status.ts";
 import type { ConnectionGuard, Peer } from "./connection-guard.ts";
 
-/** What the checks depend on. */
+/** The options of `callAuthorizer`. */
 export interface CallAuthorizerOptions {
   readonly guard: Pick<ConnectionGuard, "peerOf" | "markAuthenticated" | "holdOpen">;
   /** Undefined where no token is set. */
@@ -148,8 +148,8 @@ function refusalOf(
 }
 
 /**
- * The maximum size of the headers of a call. Those of Sheaf take about 200 bytes. HTTP/2 itself
- * allows 128 headers of 64 KiB, and @grpc/grpc-js has no option to lower that.
+ * The maximum size of the headers of a call. Sheaf's own headers take about 200 bytes. HTTP/2
+ * itself allows 128 headers of 64 KiB, and @grpc/grpc-js has no option to lower that.
  */
 const HEADER_BYTES_MAX = 16 * 1024;
 

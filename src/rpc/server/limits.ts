@@ -4,11 +4,11 @@
  */
 
 export interface ServerLimits {
-  /** Connections in all. */
+  /** The total number of connections. */
   readonly connectionsMax: number;
   /**
    * Connections whose peer has neither shown a valid certificate nor made an allowed call. When
-   * there are this many, the oldest one is closed for the next, so that idle peers cannot lock
+   * there are this many, a new connection closes the oldest of them, so that idle peers cannot lock
    * others out.
    */
   readonly unauthenticatedMax: number;

@@ -26,7 +26,7 @@ export interface RpcServerOptions {
    * contains no secret.
    */
   readonly onTrouble?: (trouble: string) => void;
-  /** Called with errors of handlers that are bugs. */
+  /** Called when a handler throws anything but a `SheafError`, which is a bug. */
   readonly onBug?: OnBug;
 }
 

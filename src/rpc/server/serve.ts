@@ -64,7 +64,7 @@ export function service<C extends Contract>(contract: C, handlers: Handlers<C>):
   return { contract, handlers: handlers as Service["handlers"] };
 }
 
-/** Called with an error of a handler that is a bug. */
+/** Called when a handler throws anything but a `SheafError`, which is a bug. */
 export type OnBug = (method: string, thrown: unknown) => void;
 
 export function grpcDefinition({ methods }: Contract): ServiceDefinition {

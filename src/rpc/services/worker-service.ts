@@ -16,8 +16,9 @@ export const workerService = contract(WorkerServiceDefinition, ["worker"], {
     requestTimeoutMs: Number.POSITIVE_INFINITY,
   },
   getBundle: {
-    // A new leader may lack some bundles, and fetches them from other masters. A client that
-    // replays a failed task needs the code; whoever may submit jobs can read what workers can.
+    // A new leader may lack the code bundles of some jobs, and fetches them from other masters. A
+    // client needs the code to replay a failed task. That gives it no new access, because its jobs
+    // can read everything that workers can read.
     callers: ["worker", "master", "client"],
     request: getBundleCodec,
     answer: bundleChunkCodec,

@@ -1,5 +1,5 @@
 /**
- * Attempts, workers and leaders in messages.
+ * Converts references to attempts, workers and leaders to and from protocol buffers.
  */
 
 import {
@@ -48,8 +48,7 @@ const PHASES = { sample: Phase.SAMPLE, map: Phase.MAP, reduce: Phase.REDUCE } as
 
 /**
  * The highest number of an attempt. Backup and lost attempts count, too, so it is far above the
- * limit of failed attempts; but it is low enough that invented numbers cannot fill a disk with
- * files.
+ * limit of failed attempts; but it is low enough that forged numbers cannot fill a disk with files.
  */
 const ATTEMPT_NUMBER_MAX = 1000 * ATTEMPTS_MAX_LIMIT;
 

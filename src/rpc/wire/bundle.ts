@@ -1,6 +1,6 @@
 /**
- * Bundles in messages. A bundle is identified by the SHA-256 of its bytes (here in hexadecimal),
- * and is sent in chunks.
+ * Converts the messages about bundles (the packed code of jobs) to and from protocol buffers. A
+ * bundle is identified by the SHA-256 of its bytes (here in hexadecimal), and is sent in chunks.
  */
 
 import {

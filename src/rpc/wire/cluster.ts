@@ -1,5 +1,5 @@
 /**
- * The state of the cluster itself, in messages.
+ * Converts the cluster's status, and requests to replace a master, to and from protocol buffers.
  */
 
 import type { Incarnation, JobId, MemberId, Term, WorkerName } from "../../base/ids.ts";
@@ -34,24 +34,24 @@ export interface ClusterStatus {
   readonly nowMs?: number;
   /** Since when this master leads, if it does. */
   readonly leaderSinceMs?: number;
-  /** The slots in each minute of the last hour, the oldest first. */
+  /** The slot usage in each minute of the last hour, the oldest first. */
   readonly busy?: readonly BusySlots[];
   readonly waits?: readonly WaitingJob[];
 }
 
-/** Slots in which attempts ran, and all slots, on average over a minute. */
+/** The average numbers of busy slots and of all slots during one minute. */
 export interface BusySlots {
   readonly running: number;
   readonly slots: number;
 }
 
-/** A job of which something waits, and for what. */
+/** A job that has to wait, and the reason. */
 export interface WaitingJob {
   readonly job: JobId;
   readonly name: string;
-  /** For people: `72 maps`. */
+  /** The waiting work, for display: `72 maps`. */
   readonly what: string;
-  /** For people: `a slot`. */
+  /** The missing resource, for display: `a slot`. */
   readonly forWhat: string;
   readonly sinceMs: number;
 }
@@ -157,7 +157,7 @@ function statusFromWire(status: wire.StatusResponse): ClusterStatus {
     lastIndex: count("last_index", status.lastIndex),
     commitIndex: count("commit_index", status.commitIndex),
     snapshotIndex: count("snapshot_index", status.snapshotIndex),
-    // Earlier versions have none of these.
+    // Masters of an older version do not send these fields.
     ...(status.nowMs > 0 && {
       nowMs: count("now_ms", status.nowMs),
       ...ifDefined("leaderSinceMs", status.leaderSinceMs),

@@ -1,6 +1,6 @@
 /**
- * Counters in messages. The engine's counters have a field each; the job's own counters are a map
- * by name.
+ * Converts counters to and from protocol buffers. The engine's counters have a field each; the
+ * job's own counters are a map by name.
  */
 
 import { USER_COUNTERS_MAX } from "../../base/limits.ts";

@@ -1,6 +1,6 @@
 /**
- * The events of a job in messages. They are the events of `run()`, with a sequence number and the
- * leader's time.
+ * Converts the events of a job to and from protocol buffers. They are the events of `run()`, with a
+ * sequence number and the leader's time.
  */
 
 import { unreachable } from "../../base/assert.ts";

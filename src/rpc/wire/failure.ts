@@ -1,5 +1,5 @@
 /**
- * Failures in messages, and the records that caused them.
+ * Converts failures, and the records that caused them, to and from protocol buffers.
  */
 
 import type { ErrorCode } from "../../base/error.ts";

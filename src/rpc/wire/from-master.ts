@@ -49,7 +49,8 @@ import {
 } from "./task.ts";
 
 /**
- * A message with its term and incarnation, by which outdated messages are recognized and dropped.
+ * A message with the leader's term and the worker's incarnation (the id of its current
+ * registration). The receiver uses both to drop outdated messages.
  */
 export interface FromMaster {
   readonly term: Term;
@@ -76,7 +77,7 @@ export type MasterMessage =
   | { readonly type: "kill"; readonly attempt: AnyAttemptRef; readonly reason: KillReason }
   | RegionLocations
   | LostRegions
-  /** The ends of these attempts are in the replicated log. */
+  /** The leader has recorded in the replicated log that these attempts have ended. */
   | { readonly type: "recorded"; readonly attempts: readonly AnyAttemptRef[] }
   | { readonly type: "forget-job"; readonly job: JobId };
 
@@ -92,7 +93,7 @@ export type WorkerRefusalReason = "not-leader" | "version" | "superseded" | "ful
 
 export type KillReason = "lost-race" | "job-ended" | "unknown-attempt" | "preempted";
 
-/** Where regions of one partition can be fetched. */
+/** Where one partition's map outputs (its *regions*) can be fetched. */
 export interface RegionLocations {
   readonly type: "region-locations";
   readonly job: JobId;

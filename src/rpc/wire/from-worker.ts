@@ -43,7 +43,8 @@ import {
 import { type ReportedResult, resultFromWire, resultToWire } from "./result.ts";
 
 /**
- * A message with its term and incarnation, by which outdated messages are recognized and dropped.
+ * A message with the leader's term and the worker's incarnation (the id of its current
+ * registration). The receiver uses both to drop outdated messages.
  */
 export interface FromWorker {
   /** The leader's term, as the worker knows it; 0 in `register`. */
@@ -77,24 +78,27 @@ export type WorkerMessage =
   | { readonly type: "leaving" };
 
 /**
- * The registration of a worker: its name, its slots, and what it still holds from earlier sessions.
+ * The registration of a worker: its name, its slots, and the attempts and jobs that it still has
+ * from earlier sessions.
  */
 export interface Register {
   readonly type: "register";
   readonly worker: WorkerName;
-  /** The address where other workers fetch regions from it, "host:port". */
+  /** The address where other workers fetch its map outputs, "host:port". */
   readonly regionAddress: string;
   readonly slots: number;
   readonly slotMemoryBytes: number;
-  /** The name of the machine, as `located()` names it; empty if unknown. */
+  /** The host name, which is matched against the input's locations; empty if unknown. */
   readonly host: string;
-  /** The name of the rack, as `located()` names it; empty if unknown. */
+  /** The rack name, which is matched against the input's locations; empty if unknown. */
   readonly rack: string;
   readonly version: string;
   readonly running: readonly AnyAttemptRef[];
   readonly ended: readonly AnyAttemptRef[];
   readonly jobs: readonly JobId[];
-  /** Maps that need not run again on this worker, because a former process has left the outputs. */
+  /**
+   * Map tasks whose outputs survived a restart of this worker, so that it need not run them again.
+   */
   readonly finishedMaps?: readonly FinishedMaps[];
 }
 
@@ -111,7 +115,7 @@ export interface AttemptProgress {
   readonly spills: number;
 }
 
-/** The report of a region that could not be fetched. */
+/** Reports that a region (one partition of a map output) could not be fetched. */
 export interface FetchFailed {
   readonly type: "fetch-failed";
   readonly attempt: AnyAttemptRef;

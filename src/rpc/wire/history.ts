@@ -27,7 +27,7 @@ export interface RunPage {
 
 export interface RunRequest {
   readonly run: JobId;
-  /** Whether to send only what is in the called master's own folder. */
+  /** Whether to look for the run only in the called master's own folder. */
   readonly keptHere: boolean;
 }
 

@@ -1,5 +1,6 @@
 /**
- * Splits in messages. Each file is sent once, even if a split has many pieces of it.
+ * Converts input splits to and from protocol buffers. Each file is sent once, even if a split has
+ * many pieces of it.
  */
 
 import { INPUT_FILES_MAX, SPLITS_MAX } from "../../base/limits.ts";

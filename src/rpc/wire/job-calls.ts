@@ -80,7 +80,7 @@ export interface LogsRequest {
   readonly follow: boolean;
 }
 
-/** A piece of what one attempt wrote to the console. */
+/** A piece of one attempt's console output. */
 export interface LogPiece {
   readonly attempt: AnyAttemptRef;
   readonly worker: WorkerName;

@@ -1,5 +1,5 @@
 /**
- * Jobs in messages: what clients submit, and what the leader reports about a job.
+ * Converts job submissions, and the leader's reports about jobs, to and from protocol buffers.
  */
 
 import type { JobId, WorkerName } from "../../base/ids.ts";
@@ -37,7 +37,7 @@ import {
 } from "./event.ts";
 import { environmentFromWire, paramsFromWire } from "./task.ts";
 
-/** A job as a client submits it. The master chooses what is undefined. */
+/** A job as a client submits it. The master chooses a value for each undefined option. */
 export interface JobSpec {
   readonly name: string;
   /** SHA-256 of the bundle's bytes, in hexadecimal. */
@@ -76,7 +76,7 @@ export interface Submission {
 
 export type ClusterJobState = "pending" | "running" | "succeeded" | "failed" | "cancelled";
 
-/** A job on one line. */
+/** One row of the list of jobs. */
 export interface JobSummary {
   readonly job: JobId;
   readonly name: string;
@@ -91,7 +91,7 @@ export interface JobSummary {
   readonly output: string;
 }
 
-/** All about a job. */
+/** The detailed status of a job. */
 export interface JobReport {
   readonly summary: JobSummary;
   readonly step: StepLabel;
@@ -103,7 +103,7 @@ export interface JobReport {
   readonly failed: FailedJob | undefined;
 }
 
-/** What the masters keep of a failed job, for `sheaf replay`. */
+/** The fields of a failed job that the masters keep for `sheaf replay`. */
 export type FailedJob = Pick<JobSpec, "bundle" | "inputs" | "params">;
 
 export interface RunningAttempt {

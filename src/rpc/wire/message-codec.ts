@@ -1,6 +1,7 @@
 /**
  * Message codecs: each converts one kind of message to and from its bytes on the wire. A received
- * message is decoded and checked in one step, so the rest of the code never sees an unchecked one.
+ * message is decoded and checked in one step, so the rest of the code never sees an unchecked
+ * message.
  */
 
 import { type BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";

@@ -11,9 +11,12 @@ import type { AttemptMetrics as WireMetrics } from "../generated/sheaf/v1/worker
 import { count, invalid, list, text } from "./checks.ts";
 import { countersFromWire, countersToWire } from "./counters.ts";
 
-/** The slot's own metrics, and those that its worker adds. All are whole numbers. */
+/**
+ * The metrics from the attempt's thread, and the metrics that the worker adds. All are whole
+ * numbers.
+ */
 export interface ReportedMetrics extends AttemptMetrics {
-  /** The index of the slot among those of the worker. */
+  /** The index of the worker's slot that ran the attempt. */
   readonly slot: number;
   /** The part of `elapsedMs` in which a reduce waited for unfinished maps. */
   readonly waitMs: number;
@@ -25,7 +28,7 @@ export interface ReportedMetrics extends AttemptMetrics {
   readonly counters?: Counters["task"];
 }
 
-/** How busy a machine is, or the container that a process runs in. */
+/** The load of a machine, or of the container in which the process runs. */
 export interface MachineLoad {
   /** Threads that ran, or waited for a processor, on average over the last minute. */
   readonly load: number;

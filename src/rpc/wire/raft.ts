@@ -103,7 +103,7 @@ function messageFromWire(wire: StepRequest): Message {
   const inner = innerFromWire(present("message", wire.message));
   const envelope = { from: memberId(wire.from), to: memberId(wire.to), term: term(wire.term) };
   const { recovering } = wire;
-  // Only the replies of a follower contain the number of a recovery.
+  // Only a follower's replies have `recovering`, which is set while it restores a lost log.
   const message = FOLLOWER_REPLIES.has(inner.type)
     ? { ...envelope, recovering, ...inner }
     : { ...envelope, ...inner };

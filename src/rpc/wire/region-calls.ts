@@ -1,5 +1,5 @@
 /**
- * The request for a region, and the chunks of the answer.
+ * The request for a region (one partition of a map output), and the chunks of the answer.
  */
 
 import type { AttemptNumber, Incarnation, TaskIndex } from "../../base/ids.ts";
@@ -34,11 +34,11 @@ export interface RegionRequest {
   readonly lengthBytes: number;
   /** The first byte to send; less than the length. */
   readonly offsetBytes: number;
-  /** The regions to send after this one. The server may leave out some at the end. */
+  /** The regions to send after the first. The server may leave out some at the end. */
   readonly more?: readonly FollowingRegion[];
 }
 
-/** A region of the same job, phase and partition as the first one. */
+/** A region of the same job, phase and partition as the first region. */
 export interface FollowingRegion {
   readonly task: TaskIndex;
   readonly attempt: AttemptNumber;

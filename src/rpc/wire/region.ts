@@ -1,7 +1,7 @@
 /**
- * Regions in messages. The regions of a map output are sent, and should be kept, as three columns.
- * A job with 10,000 map and 1,000 reduce tasks has ten million regions, too many to keep as
- * objects.
+ * Converts regions (the partitions of a map output) to and from protocol buffers. The sizes of a
+ * map output's regions are sent as three columns, and the receiver should keep them in that form. A
+ * job with 10,000 map and 1,000 reduce tasks has ten million regions, too many to keep as objects.
  */
 
 import type { Incarnation, WorkerName } from "../../base/ids.ts";

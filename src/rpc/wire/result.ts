@@ -1,5 +1,5 @@
 /**
- * The results of attempts in messages.
+ * Converts the results of attempts to and from protocol buffers.
  */
 
 import { unreachable } from "../../base/assert.ts";
@@ -34,14 +34,14 @@ export interface ReportedResult {
   /** How many records the attempt itself decided to skip. */
   readonly skipped: number;
   readonly lastSkipped: Failure | undefined;
-  /** What the job's code wrote to the console. */
+  /** The console output of the job's code. */
   readonly log: string;
   /** The kinds of timers, requests or sockets that the job's code left running. */
   readonly leftRunning: readonly string[];
   readonly output: ReportedOutput;
 }
 
-/** What an attempt made. */
+/** The output of an attempt. */
 export type ReportedOutput =
   | { readonly kind: "sample"; readonly boundaries: readonly Uint8Array[] }
   | { readonly kind: "map"; readonly regions: RegionColumns }

@@ -1,7 +1,7 @@
 /**
- * The setup of jobs and the assignment of attempts in messages. Unlike the task spec of a slot,
- * they contain no paths on a worker's own disk and nothing from the worker's flags. The worker adds
- * both.
+ * Converts job setups and task assignments to and from protocol buffers. Unlike a `TaskSpec`, which
+ * a worker gives to its task thread, they contain no paths on a worker's own disk and nothing from
+ * the worker's flags. The worker adds both.
  */
 
 import type { JobId } from "../../base/ids.ts";
@@ -31,7 +31,7 @@ import { userCountersFromWire, userCountersToWire } from "./counters.ts";
 import { skippedFromWire, skippedToWire } from "./failure.ts";
 import { splitFromWire, splitToWire } from "./input.ts";
 
-/** What all attempts of a job have in common. It is sent once per worker. */
+/** The settings for all attempts of a job. They are sent once per worker. */
 export interface JobSetup {
   readonly job: JobId;
   /** SHA-256 of the bundle's bytes, in hexadecimal. */
@@ -47,7 +47,7 @@ export interface JobSetup {
   readonly output: "part" | "step";
   readonly outputPath: string;
   readonly taskTimeoutMs: number;
-  /** By default, what the worker's slots have. */
+  /** Lowers the memory of one slot for this job; undefined to use the worker's setting. */
   readonly memoryBytesMax: number | undefined;
 }
 
@@ -69,7 +69,7 @@ export type AssignedTask =
        * Where to upload the complete part; undefined if its file is committed in the file system.
        */
       readonly upload: UploadTarget | undefined;
-      /** The runs of the previous step that it reads; undefined if it reads map regions. */
+      /** The previous step's sorted runs, if the task reads these instead of map outputs. */
       readonly input: Split | undefined;
     }
   | { readonly kind: "sample"; readonly windows: readonly SampleWindow[] };

@@ -12,7 +12,7 @@
  *   So one wrong quote costs one line and not the rest of the file.
  */
 
-/** The bytes that have a meaning; -1 for one that the file does not use. */
+/** The special bytes of a CSV file. A value of -1 means that the file has no such byte. */
 export interface CsvGrammar {
   readonly separator: number;
   readonly quote: number;

@@ -9,19 +9,17 @@ export const KINDS = ["string", "int", "number", "float", "bigint", "boolean", "
 
 export type CsvKind = (typeof KINDS)[number];
 
-/**
- * What a column holds. With a question mark, cells may be empty, and are `undefined` then.
- */
+/** The type of a column. With a question mark, cells may be empty, and are `undefined` then. */
 export type CsvColumnType = CsvKind | `${CsvKind}?`;
 
-/** A column of `csv({ columns })` whose name in the file is another one. */
+/** A column of `csv({ columns })` that has a different name in the file. */
 export interface CsvColumn {
   /** Its name in the file, or its number, from 1. */
   readonly column: string | number;
   readonly type: CsvColumnType;
 }
 
-/** The columns that a job reads, with what they hold. */
+/** The columns that a job reads, with their types. */
 export type CsvColumnTypes = Readonly<Record<string, CsvColumnType | CsvColumn>>;
 
 /** The value of a cell in a column that is declared as C. */
@@ -39,11 +37,13 @@ export interface CsvOptions {
   readonly separator?: string;
   /** The character around fields, or false if quotes are text. */
   readonly quote?: string | false;
-  /** The character before a quote within quotes, if quotes are not doubled: `"\\"`. */
+  /**
+   * The character that escapes a quote inside a quoted field, if quotes are not doubled: `"\\"`.
+   */
   readonly escape?: string;
-  /** Whether a line names the columns, or which one, from 1. */
+  /** Whether the files have a header line, or its line number, from 1. */
   readonly header?: boolean | number;
-  /** What `TextDecoder` calls the encoding of the files: `"windows-1252"`. */
+  /** The encoding of the files, as a `TextDecoder` label: `"windows-1252"`. */
   readonly encoding?: string;
   /** The character before a fraction. */
   readonly decimal?: "." | ",";

@@ -1,10 +1,10 @@
 /**
  * `csv()`: rows of CSV files and of similar ones.
  *
- * - `layout/` finds out from the head of a file what it is like: its grammar (`csv-grammar.ts`),
- *   its encoding, its header and its columns.
+ * - `layout/` detects a file's layout from its first bytes: its grammar (`csv-grammar.ts`), its
+ *   encoding, its header and its columns.
  * - `rows/` finds the rows of a split and makes an object of each.
- * - `cells/` makes the values of cells from their texts.
+ * - `cells/` converts the text of a cell to a value.
  */
 
 import type { Schema } from "../../../params.ts";
@@ -41,18 +41,18 @@ import { rowSchema } from "./rows/schema-rows.ts";
  *
  * With a question mark, as in `"int?"`, a cell may be empty and is `undefined` then. In other
  * columns an empty cell is a bad record. `NULL`, `NA`, `n/a`, `NaN` and the like are empty cells
- * too; among texts, only `NULL` and `\N` without quotes. Amounts with a currency are numbers if all
- * of a column are in the same one.
+ * too; in a string column, only unquoted `NULL` and `\N` are. Amounts with a currency are numbers
+ * if the whole column has the same currency.
  *
  * A column is found by its name, whatever the case, blanks and underscores: `orderDate` is `Order
  * Date`. `{ column: "Total (EUR)", type: "number" }` reads a column with another name in the file,
  * and `{ column: 3, type: "number" }` reads the third. The files of an input may have their columns
  * in different orders.
  *
- * The first 64 KiB of each file show what separates and quotes fields, what ends lines, in which
- * line the header is, the encoding, and how numbers and dates are written. The run prints
- * what it found in the first file. Options override what a file shows. If a value is ambiguous,
- * such as 01/02/2024, the run ends with a message that names the option.
+ * The separator, the quote, the line end, the header line, the encoding, and the number and date
+ * formats are detected from the first 64 KiB of each file. The run prints what it found in the
+ * first file. Options override the detection. If a value is ambiguous, such as 01/02/2024, the run
+ * ends with a message that names the option.
  *
  * Line breaks and separators within quotes belong to their field, and a file may still be cut into
  * splits of any size. Empty rows, lines of dashes and repeated headers are skipped.

@@ -1,5 +1,5 @@
 /**
- * The error for a file that `csv()` cannot read as the job asks, or not without a further option.
+ * The error for a file that `csv()` cannot read with the job's options.
  */
 
 import type { InputFile } from "../../input.ts";

@@ -1,5 +1,6 @@
 /**
- * The text of whole files. A page of HTML or XML that is not UTF-8 is decoded as it declares.
+ * Decodes whole files to text. An HTML or XML page that is not UTF-8 is decoded in the encoding
+ * that it declares.
  */
 
 import { isAscii, isUtf8 } from "node:buffer";
@@ -23,7 +24,7 @@ export class TextOfFile implements FileDecoder<string> {
   /** The encoding that the job names; see `encodingOption`. */
   readonly #encoding: string | undefined;
   readonly #invalid: "error" | "replace";
-  /** What `prepare` has made of the current file. */
+  /** The result of `prepare` for the current file. */
   #outcome: Outcome | undefined;
   /** Decodes the current file, for excerpts of it. */
   #decoder: { decode(bytes: Uint8Array): string } | undefined;

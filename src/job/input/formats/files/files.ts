@@ -15,8 +15,8 @@ import { BytesOfFile, WholeFileReader } from "./whole-file-reader.ts";
 export interface FilesOptions {
   readonly as?: "string";
   /**
-   * The encoding of the files. By default they are UTF-8, and a file that is not is read as it
-   * declares; see {@link files}.
+   * The encoding of the files. The default is UTF-8, unless a file declares another encoding; see
+   * {@link files}.
    */
   readonly encoding?: TextEncoding;
   /**
@@ -49,9 +49,9 @@ export interface FilesBytesOptions {
  * start, unless the encoding is latin1; with `as: "bytes"` a new `Uint8Array`, which the job may
  * keep.
  *
- * Without `encoding`, a file in UTF-16 is recognized, and a page of HTML or XML that is not valid
- * UTF-8 is read as it declares, in the way browsers do: by `<meta charset>`, `<meta http-equiv>` or
- * the XML declaration.
+ * Without `encoding`, a file in UTF-16 is recognized, and an HTML or XML page that is not valid
+ * UTF-8 is read in its declared encoding, which is found as browsers do: by `<meta charset>`,
+ * `<meta http-equiv>` or the XML declaration.
  *
  * Compressed files are decompressed, whatever their names, and a tar or zip archive is read as the
  * files in it. With `as: "bytes"` only files named `.gz` or `.zst` are decompressed, and the job

@@ -15,7 +15,7 @@ const NINE = 0x39;
 const DIGITS = 16;
 const LARGEST_SAFE = String(Number.MAX_SAFE_INTEGER);
 
-/** What may be before an integer, and what may follow it, where it is a value. */
+/** The characters that can precede and follow an integer that is a JSON value. */
 const BEFORE = /[\s:,[]/;
 const AFTER = /[\s,\]}]/;
 
@@ -51,8 +51,8 @@ function isDigit(byte: number | undefined): boolean {
 }
 
 /**
- * Parses JSON text that may hold integers beyond 2^53 - 1. `make` gives the value of each of them,
- * from its digits.
+ * Parses JSON text that may hold integers beyond 2^53 - 1. `make` converts the digits of each such
+ * integer to its value.
  *
  * @throws SyntaxError as `JSON.parse` does.
  */
@@ -68,8 +68,8 @@ export function parseExactly(text: string, make: (digits: string) => unknown): u
   try {
     value = JSON.parse(marked);
   } catch {
-    // A string of the text holds something that looks like such an integer, and the quotes around
-    // it made the text invalid. Or the text is no JSON, which `JSON.parse` then reports.
+    // Either a JSON string contains such digits, and the added quotes broke it. Or the text is not
+    // JSON, which `JSON.parse` then reports.
     const rounded: unknown = JSON.parse(text);
     const outside = markIntegers(text, mark, true);
     if (outside === undefined) return rounded;
@@ -121,7 +121,7 @@ function isBeyond(text: string, start: number, end: number): boolean {
   return digits > DIGITS || (digits === DIGITS && text.slice(start, end) > LARGEST_SAFE);
 }
 
-/** Tells which places of a JSON text are within strings. Call `has` with increasing places. */
+/** Tells whether an index in a JSON text is inside a string. Call `has` with increasing indexes. */
 class StringPlaces {
   readonly #strings: Iterator<RegExpExecArray>;
   #start = 0;

@@ -34,8 +34,8 @@ export class FirstLine {
   #lineBytes = 0;
   readonly #lineBytesMax: number;
   /**
-   * How many more bytes are looked at. It is limited, because there may be any amount of white
-   * space.
+   * How many more bytes may be scanned. The limit is needed because white space can be of any
+   * length.
    */
   #leftBytes: number;
 
@@ -50,16 +50,16 @@ export class FirstLine {
     const lookedAt = Math.min(end - start, this.#leftBytes);
     this.#leftBytes -= lookedAt;
     const found = this.#look(bytes, start, start + lookedAt);
-    // Most of these bytes are white space, and they are more than a record may have.
+    // At the limit, the white space alone is longer than a record may be: assume NDJSON.
     return this.#leftBytes === 0 ? (found ?? "value") : found;
   }
 
   #look(bytes: Buffer, start: number, end: number): "value" | "rest" | undefined {
     let at = start;
     if (this.#last === 0) {
-      at = nextMark(bytes, at, end);
+      at = skipWhiteSpace(bytes, at, end);
       // A byte order mark comes before the first character.
-      while (at < end && bytes[at]! > 0x7f) at = nextMark(bytes, at + 1, end);
+      while (at < end && bytes[at]! > 0x7f) at = skipWhiteSpace(bytes, at + 1, end);
       if (at === end) return undefined;
       this.#last = bytes[at]!;
       if (this.#last === RECORD_SEPARATOR) return "rest";
@@ -75,14 +75,14 @@ export class FirstLine {
       if (last >= at) this.#last = bytes[last]!;
       at = lineEnd;
     }
-    at = nextMark(bytes, at, end);
+    at = skipWhiteSpace(bytes, at, end);
     if (at === end) return undefined;
     return BEFORE_REST.includes(this.#last) || IN_REST.includes(bytes[at]!) ? "rest" : "value";
   }
 }
 
-/** The next byte that is no white space, or `end`. */
-function nextMark(bytes: Buffer, start: number, end: number): number {
+/** The next byte that is not white space, or `end`. */
+function skipWhiteSpace(bytes: Buffer, start: number, end: number): number {
   let at = start;
   while (at < end && bytes[at]! <= SPACE && bytes[at] !== RECORD_SEPARATOR) at++;
   return at;

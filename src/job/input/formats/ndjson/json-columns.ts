@@ -13,7 +13,7 @@ const KINDS = ["string", "int", "number", "float", "bigint", "boolean", "json"] 
 
 export type NdjsonKind = (typeof KINDS)[number];
 
-/** What a property holds. With a question mark, one that is missing or `null` is `undefined`. */
+/** A property's type. With a question mark, a missing or `null` property becomes `undefined`. */
 export type NdjsonColumnType = NdjsonKind | `${NdjsonKind}?`;
 
 /** A column of `ndjson({ columns })` whose property in the records has another name. */
@@ -23,7 +23,7 @@ export interface NdjsonColumn {
   readonly type: NdjsonColumnType;
 }
 
-/** The properties that a job reads, with what they hold. */
+/** The properties that a job reads, with their types. */
 export type NdjsonColumns = Readonly<Record<string, NdjsonColumnType | NdjsonColumn>>;
 
 /** The value of a property that is declared as T. */
@@ -37,7 +37,7 @@ export type NdjsonValue<T> = T extends { readonly type: infer U }
 
 /** A property that a job names. */
 export interface WantedProperty {
-  /** The name of its field in the values that `map` gets. */
+  /** Its property name in the objects that `map` gets. */
   readonly name: string;
   /** Its name in the records. */
   readonly column: string;
@@ -56,12 +56,10 @@ export class PropertyFault {
   }
 }
 
-/** Takes the properties of a job out of parsed records. */
+/** Extracts the job's properties from parsed records. */
 export class JsonColumns {
   readonly wanted: readonly WantedProperty[];
-  /**
-   * Makes the value that `map` gets from the values of the properties, in the order of `wanted`.
-   */
+  /** Builds the object for `map` from the property values, given in the order of `wanted`. */
   readonly make: MakeRow;
 
   /** Checks the columns that a job names. Throws `JOB_INVALID`. */

@@ -13,7 +13,7 @@ import type { RecordPlace } from "./record-lines.ts";
 /** Where the records of a file are. */
 export type JsonLayout = "lines" | RecordPlace;
 
-/** Names under which services and programs put records, as in `{"data": [...], "total": 5}`. */
+/** Common property names for an array of records, as in `{"data": [...], "total": 5}`. */
 const ARRAY_NAMES: ReadonlySet<string> = new Set(
   (
     "collection content data docs documents elements entries features hits items list objects " +
@@ -21,8 +21,8 @@ const ARRAY_NAMES: ReadonlySet<string> = new Set(
   ).split(" "),
 );
 /**
- * Properties that say something about a list, as in `{"data": [...], "total": 5}`. An order with
- * `{"customer": "Anna", "items": [...]}` has others, so it is a record itself.
+ * Names of metadata properties beside a list, such as `total` in `{"data": [...], "total": 5}`. An
+ * order with `{"customer": "Anna", "items": [...]}` has other properties, so it is a record itself.
  */
 const ABOUT_LIST = new RegExp(
   "count|total|num|page|next|prev|offset|limit|size|start|cursor|token|more|link|href|url|self|" +
@@ -30,13 +30,13 @@ const ABOUT_LIST = new RegExp(
     "version|kind|etag|context|schema|quota|shards|query|request|generated|licen[cs]e",
   "i",
 );
-/** A property that records have, and objects that only hold records do not. */
+/** An id property. Records have one; objects that only wrap records do not. */
 const IDENTITY = /^(_?id|key|uuid|guid)$/i;
 /** How many objects may be around an array: `{"response": {"docs": [...]}}` has two. */
 const OBJECTS_MAX = 3;
 
 /** White space, a byte order mark, and the separator of JSON text sequences (RFC 7464). */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: that one is looked for.
+// biome-ignore lint/suspicious/noControlCharactersInRegex: it matches the separator.
 const START = /^[\s\x1e\ufeff]*/;
 /** For a file that is one object: the arrays in it that may hold the records. */
 export interface ArrayChoice {
@@ -73,7 +73,7 @@ export function layoutOf(
   const arrays = hasMore || hasIdentity(value.value) ? [] : arraysIn(value.value, []);
   const [array] = arrays;
   if (array === undefined) return { each: "value" };
-  if (arrays.length === 1 && onlyHolds(value.value as object, array)) {
+  if (arrays.length === 1 && isWrapper(value.value as object, array)) {
     return { each: "element", array };
   }
   return { arrays };
@@ -87,11 +87,11 @@ export function heldArray(text: string): readonly string[] | undefined {
   const value = firstValue(text, START.exec(text)![0].length)?.value;
   if (!isObject(value) || hasIdentity(value)) return undefined;
   const [array, ...others] = arraysIn(value, []);
-  return array !== undefined && others.length === 0 && onlyHolds(value, array) ? array : undefined;
+  return array !== undefined && others.length === 0 && isWrapper(value, array) ? array : undefined;
 }
 
-/** Whether an object only wraps the records in this array, and is no record itself. */
-function onlyHolds(value: object, array: readonly string[]): boolean {
+/** Whether an object only wraps the records in this array, and is not a record itself. */
+function isWrapper(value: object, array: readonly string[]): boolean {
   const others = Object.keys(value).filter((name) => name !== array[0]);
   const name = array.at(-1)!;
   // In GeoJSON, `features` always names the array of records.
@@ -99,7 +99,7 @@ function onlyHolds(value: object, array: readonly string[]): boolean {
   return ARRAY_NAMES.has(name) && others.every((other) => ABOUT_LIST.test(other));
 }
 
-/** The arrays in an object from which the job can choose the one that contains the records. */
+/** Returns the paths of the arrays that may contain the records, if the text is an object. */
 export function arraysOf(text: string): readonly (readonly string[])[] {
   const start = START.exec(text)![0].length;
   return arraysIn(firstValue(text, start)?.value, []);
@@ -119,7 +119,7 @@ function hasWholeLine(text: string): boolean {
   }
 }
 
-/** The paths of all arrays of objects that are in no other array. */
+/** Returns the paths of all arrays of objects that are not inside another array. */
 function arraysIn(value: unknown, path: readonly string[]): (readonly string[])[] {
   if (!isObject(value) || path.length === OBJECTS_MAX) return [];
   const found: (readonly string[])[] = [];

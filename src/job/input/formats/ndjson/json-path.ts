@@ -16,13 +16,13 @@ const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
 const SPACE = 0x20;
 
-/** A longer name is cut, and equals no name of a path. */
+/** A longer property name is truncated, so it never matches the path. */
 const NAME_BYTES_MAX = 4096;
 
 export class JsonPath {
   /** Whether the object had the array. */
   wasFound = false;
-  /** The name of another array of objects, if there is one that is in no other array. */
+  /** The name of the first other array of objects that is not inside an array, if any. */
   other: string | undefined;
   readonly #names: readonly string[];
   /** How many arrays and objects are open. */
@@ -41,7 +41,7 @@ export class JsonPath {
   #isName = false;
   /** The last name, as it is written between its quotes. */
   #name: number[] = [];
-  /** Whether the last byte, apart from white space, opened an array that is in no other. */
+  /** Whether the last byte, apart from white space, opened an outermost array. */
   #hasOpened = false;
 
   constructor(names: readonly string[]) {

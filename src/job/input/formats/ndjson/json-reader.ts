@@ -41,7 +41,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
   readonly #lines: TextReader;
   readonly #settings: JsonSettings;
   readonly #known: KnownLines | undefined;
-  /** How many of the known lines `next` has passed. */
+  /** The index of the next line among those that the kernel (`#known`) has read. */
   #line = 0;
   /** Whether the current lines may have integers that a number would round; found on first use. */
   #mayRound: boolean | undefined;
@@ -177,7 +177,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     );
   }
 
-  /** What `map` gets for a parsed value. */
+  /** Applies the schema or the columns to a parsed value. */
   #checked(value: unknown): unknown {
     const { schema, columns } = this.#settings;
     if (schema !== undefined) return this.#check(schema, value);
@@ -197,7 +197,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     );
   }
 
-  /** What a record of the current file is, for messages. */
+  /** The word for a record of the current file in messages. */
   get #what(): "line" | "record" {
     return this.#settings.finder?.isDocument(this.#lines.file!) === true ? "record" : "line";
   }

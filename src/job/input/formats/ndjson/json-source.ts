@@ -3,7 +3,8 @@
  * In any other file, everything between the records becomes line breaks (`record-lines.ts`).
  *
  * What always holds: the layout depends only on the beginning of the file. A file that is not
- * NDJSON cannot be cut, so its first segment reads all of it, and its other segments get no bytes.
+ * NDJSON is called a *document*. It cannot be split, so its first segment (byte range) reads all of
+ * it, and its other segments get no bytes.
  */
 
 import type { SheafError } from "../../../../base/error.ts";

@@ -1,6 +1,6 @@
 /**
- * Reads the job's properties from NDJSON lines with a kernel, without parsing the lines. A line
- * must still be parsed if the kernel cannot validate it, or if a value has an unexpected type.
+ * Reads the job's properties from NDJSON lines with a WebAssembly kernel, without `JSON.parse`. A
+ * line must still be parsed if the kernel cannot validate it, or if a value has an unexpected type.
  *
  *     scratch   [names][gaps][starts][cells][texts]                  see `assembly/json.ts`
  *     a cell    [kind][start][end][number of its text]               as words, for a text
@@ -44,7 +44,7 @@ const TEXTS = CELLS + CELLS_MAX * CELL_BYTES;
 
 const NEWLINE = 0x0a;
 
-/** Makes the value of a line from its cells; undefined if `valueOf` has to look at each of them. */
+/** Builds a line's object from the kernel's cells; undefined if a cell needs the slow path. */
 type MakeKnown = (
   words: Int32Array,
   numbers: Float64Array,
@@ -61,7 +61,7 @@ class Scratch {
   /** Two views of the cells: as words of 4 bytes, and as numbers of 8 bytes. */
   readonly words: Int32Array;
   readonly numbers: Float64Array;
-  /** The strings of the texts that the kernel has numbered. */
+  /** The kernel gives each distinct text a number. This caches the decoded strings by number. */
   readonly strings: (string | undefined)[];
 
   constructor(memory: SlotMemory) {
@@ -84,10 +84,10 @@ export class KnownLines {
   count = 0;
   readonly #columns: JsonColumns;
   readonly #lineBytesMax: number;
-  /** The names of the properties, as the kernel takes them; undefined if it cannot. */
+  /** The property names, encoded for the kernel; undefined if it cannot handle them. */
   readonly #names: Buffer | undefined;
   readonly #values: unknown[];
-  /** The fast path, for lines in which each property is a known text or a number. */
+  /** The fast path, for lines in which each property is a cached string or a number. */
   readonly #makeKnown: MakeKnown | undefined;
   /** The index of the first property that is a text; -1 if there is none. */
   readonly #textColumn: number;
@@ -102,7 +102,7 @@ export class KnownLines {
     this.#textColumn = columns.wanted.findIndex(({ kind }) => kind === "string");
   }
 
-  /** Reads the first lines of a piece; returns how many bytes they have, or 0 if it cannot. */
+  /** Reads the first lines of `bytes`. Returns their size, or 0 if the kernel cannot be used. */
   take(bytes: Buffer): number {
     const memory = currentSlotMemory();
     const names = this.#names;
@@ -201,7 +201,10 @@ function knownMaker({ wanted }: JsonColumns): MakeKnown | undefined {
   return knownRowMaker(names, ["words", "numbers", "strings", "first"], easy);
 }
 
-/** The names with their lengths; undefined if one is too long or repeated, or for too many. */
+/**
+ * Encodes the names with their lengths. Returns undefined if a name is too long or repeated, or if
+ * there are too many.
+ */
 function encodedNames(names: readonly string[]): Buffer | undefined {
   if (new Set(names).size < names.length) return undefined;
   const encoded = Buffer.alloc(names.length * NAME_BYTES);

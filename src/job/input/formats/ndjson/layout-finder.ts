@@ -1,6 +1,6 @@
 /**
- * Finds the layout of each JSON file of an input, from the options of `ndjson()` or from the
- * beginning of the file.
+ * Finds the layout of each JSON file: one record per line, an array of records, and so on. It
+ * decides from the options of `ndjson()` or from the head of the file (its first 64 KiB).
  */
 
 import { contentKey, type InputFile } from "../../input.ts";
@@ -87,8 +87,8 @@ export class LayoutFinder {
   }
 
   /**
-   * Says in one line what the records of a file with this head are; "" for NDJSON, and if the head
-   * does not show it.
+   * Describes a file's layout in one line. Returns "" for NDJSON, or if the head is not enough to
+   * tell.
    */
   describe(file: InputFile, head: Buffer): string {
     const isAll = head.length < HEAD_BYTES;
@@ -101,7 +101,7 @@ export class LayoutFinder {
     return `${file.name}: each element of ${array} is a record`;
   }
 
-  /** Says how to read the elements, if the only line of a file is an object that holds them. */
+  /** For a one-line file whose object wraps an array of records: says how to read that array. */
   #describeLine(file: InputFile, head: Buffer): string {
     const array = heldArray(unitsOf(head).decode(head));
     if (array === undefined) return "";

@@ -30,9 +30,9 @@ export interface NdjsonOptions {
    */
   readonly array?: string | readonly string[];
   /**
-   * What becomes of an integer beyond 2^53 - 1, which a number would round: `"bigint"` (the
-   * default), `"string"` for its digits, `"number"` for the nearest number, or `"error"` to make
-   * its record a bad one. Numbers with a fraction or an exponent are always numbers.
+   * How to read an integer beyond 2^53 - 1, which a number would round: `"bigint"` (the default),
+   * `"string"` for its digits, `"number"` for the nearest number, or `"error"` to make its record a
+   * bad one. Numbers with a fraction or an exponent are always numbers.
    */
   readonly bigIntegers?: "bigint" | "string" | "number" | "error";
   /**
@@ -76,9 +76,9 @@ type AnyOptions = NdjsonOptions & { readonly columns?: unknown };
  * property that is missing or `null` is `undefined`. `{ column: "user-id", type: "int" }`
  * reads a property under another name.
  *
- * Bad records: `RECORD_INVALID` for one that is not JSON, not valid UTF-8, refused by the schema,
- * or without a value of the type that `columns` names, and for an array that the file ends within;
- * `RECORD_TOO_LARGE` for one longer than `lineBytesMax`.
+ * Bad records: `RECORD_INVALID` for a record that is not JSON, is not valid UTF-8, or does not
+ * match the schema or `columns`, and for a file that ends inside its array; `RECORD_TOO_LARGE` for
+ * a record longer than `lineBytesMax`.
  *
  * @throws SheafError `JOB_INVALID` for unknown or invalid options.
  * @example

@@ -40,11 +40,9 @@ type State =
 
 /** Which values of a document are records. */
 export type RecordPlace =
-  /** Each value at the top. */
+  /** Each top-level value. */
   | { readonly each: "value" }
-  /**
-   * Each element of the array at the top, or of the one that `array` names in an object at the top.
-   */
+  /** Each element of the top-level array, or of the array at path `array` in a top-level object. */
   | { readonly each: "element"; readonly array: readonly string[] };
 
 /** What is wrong with a document, apart from its records, and at which byte. */
@@ -76,7 +74,7 @@ export class RecordLines {
     if (place.each === "element" && place.array.length > 0) this.#path = new JsonPath(place.array);
   }
 
-  /** Rewrites the next bytes of the document in their place. The first ones are at `offset`. */
+  /** Rewrites the document's next bytes in place. `offset` is the file offset of bytes[start]. */
   rewrite(bytes: Uint8Array, start: number, end: number, offset: number): void {
     let at = start;
     while (at < end) {

@@ -1,7 +1,7 @@
 /**
- * The units in which a JSON document is written: bytes in UTF-8, pairs of bytes in UTF-16. JSON
- * begins with an ASCII character, so a zero among the first two bytes shows that the document is in
- * UTF-16 (RFC 4627, section 3).
+ * The code units of a JSON document: bytes in UTF-8, pairs of bytes in UTF-16. JSON begins with an
+ * ASCII character, so a zero among the first two bytes shows that the document is in UTF-16 (RFC
+ * 4627, section 3).
  */
 
 import type { RecordLines } from "./record-lines.ts";
@@ -15,13 +15,13 @@ export interface Units {
   /** The text of these bytes. */
   decode(bytes: Buffer): string;
   /**
-   * Rewrites bytes[0, end) as NDJSON in their place, as `RecordLines` describes. `offset` is the
-   * position of `bytes[0]` in the file.
+   * Rewrites bytes[0, end) as NDJSON in place, as `RecordLines` describes. `offset` is the position
+   * of `bytes[0]` in the file.
    */
   rewrite(records: RecordLines, bytes: Buffer, end: number, offset: number): void;
 }
 
-/** The units of a file with this beginning. */
+/** Detects the code units from a file's first bytes. */
 export function unitsOf(head: Buffer): Units {
   if (head[0] === 0xff && head[1] === 0xfe) return new Utf16("little");
   if (head[0] === 0xfe && head[1] === 0xff) return new Utf16("big");

@@ -1,4 +1,4 @@
-/** The reader gets a column in pieces. Each piece has the values of some rows of a row group. */
+/** A Parquet column is read in pieces. A piece has the values of some rows of a row group. */
 
 /**
  * The values of a column in the rows [start, end) of a group. It is a class so that all pieces have

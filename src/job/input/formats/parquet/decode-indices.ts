@@ -3,7 +3,7 @@
  * encoding and bit packing: https://parquet.apache.org/docs/file-format/data-pages/encodings/
  */
 
-/** The widest index that can be read from four bytes, wherever it begins in the first of them. */
+/** The widest index that fits in a four-byte read at any bit offset. */
 const BITS_MAX = 25;
 
 /**

@@ -1,7 +1,7 @@
 /**
- * Reads a column of single values from the stored bytes of a row group, page by page. hyparquet
- * decompresses and decodes the pages. Its own assembly of rows, made for nested columns, takes most
- * of the time when columns are flat, so it is left out.
+ * Reads a flat (not nested) Parquet column from the stored bytes of a row group, page by page.
+ * hyparquet decompresses and decodes the pages. Its row assembly is not used: it is made for nested
+ * columns, and would take most of the time for flat ones.
  */
 
 import type { DataPageHeader, DataReader, DecodedArray, PageHeader } from "hyparquet";
@@ -21,7 +21,7 @@ type ColumnDecoder = Parameters<typeof convert>[1];
 /** How many values are converted at once. */
 const CONVERTED_ROWS = 2048;
 
-/** The values of a page, without the rows that have none. */
+/** The non-null values of a page, and its definition levels. */
 interface DecodedPage {
   readonly stored: DecodedArray;
   /** For each row 1 if it has a value, and 0 if not; undefined if all have one. */
@@ -33,9 +33,9 @@ export class FlatColumn implements GroupColumn {
   readonly #decoder: ColumnDecoder;
   /** Like `#decoder`, but decodes no levels, because this class reads them itself. */
   readonly #valueDecoder: ColumnDecoder;
-  /** Converts what is stored into what the job wants. */
+  /** Converts a stored value to the job's type. */
   readonly #toValue: (stored: unknown) => unknown;
-  /** Whether that gives numbers as they are. */
+  /** Whether `#toValue` returns stored numbers unchanged. */
   readonly #isNumber: boolean;
   /** The values that the pages refer to, already converted. */
   #dictionary: unknown[] = [];
@@ -43,7 +43,7 @@ export class FlatColumn implements GroupColumn {
   readonly #room: PageRoom;
   /** The rows [#start, #end) of the current page, if they need no conversion. */
   #piece: ColumnPiece | undefined;
-  /** Otherwise, what is stored for each row; undefined for one without a value. */
+  /** Otherwise, the stored value of each row; undefined for a null. */
   #stored: ArrayLike<unknown> = [];
   #convert: (stored: unknown) => unknown = () => undefined;
   #start = 0;

@@ -1,11 +1,11 @@
-/** Finds out from the schema of a Parquet file what its columns hold. */
+/** Derives the column types of a Parquet file from its schema. */
 
 import { type FileMetaData, parquetSchema, type SchemaTree } from "hyparquet";
 import type { Holds, StoredColumn } from "./parquet-values.ts";
 
 /**
- * The columns of a file. This removes the type of decimal numbers from the metadata, because
- * hyparquet would round them. Without the type, it returns the stored whole numbers.
+ * The columns of a file. This removes the DECIMAL type from the metadata, because hyparquet would
+ * round decimals. Without the type, hyparquet returns the unscaled integers.
  */
 export function columnsOf(metadata: FileMetaData): StoredColumn[] {
   return parquetSchema(metadata).children.map((node) => {

@@ -32,7 +32,7 @@ export interface WantedField {
 /** A field, and the function that converts its stored values. */
 export interface ParquetField extends WantedField {
   readonly toValue: (stored: unknown) => unknown;
-  /** Whether `toValue` returns each number that a double can hold as it is stored. */
+  /** Whether `toValue` leaves a stored number unchanged, provided that it fits a double. */
   readonly getsNumbers: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A Parquet file: its columns, and its rows by their numbers. The bytes are read through the same
- * sources as those of other formats, so a file may lie on S3 too.
+ * An open Parquet file: lists its columns, and reads ranges of rows. The bytes are read through the
+ * same sources as those of other formats, so a file may be on S3 too.
  */
 
 import * as zlib from "node:zlib";
@@ -33,7 +33,7 @@ interface RowGroup {
   readonly end: number;
 }
 
-/** Files whose footers this thread has read last. A footer may have megabytes. */
+/** This thread caches the most recently used files, because a footer may be megabytes long. */
 const FILES_MAX = 4;
 const files = new Map<string, Promise<ParquetFile>>();
 
@@ -47,7 +47,7 @@ const DECODING = {
     BROTLI: (input: Uint8Array) => zlib.brotliDecompressSync(input),
   },
   parsers: DEFAULT_PARSERS,
-  // Bytes that are not marked as text are decoded by the column that wants them.
+  // Bytes that are not marked as text are decoded later, if the job reads them as a string.
   utf8: false,
 };
 
@@ -99,7 +99,8 @@ export class ParquetFile {
 
   /**
    * Opens columns for the rows [first, end) of a group, counted within the group. The stored bytes
-   * of the columns are kept in memory until the last row is read. Each has one of the `rooms`.
+   * of the columns are kept in memory until the last row is read. `rooms` has one page buffer per
+   * column.
    */
   async openGroup(
     index: number,
@@ -209,7 +210,7 @@ function bufferOf(file: InputFile, { open }: Reading): AsyncBuffer {
   };
 }
 
-/** Waits for hyparquet, and gives its errors the name of the file. */
+/** Waits for hyparquet, and adds the file name to its errors. */
 async function decoding<T>(file: InputFile, work: Promise<T>): Promise<T> {
   try {
     return await work;

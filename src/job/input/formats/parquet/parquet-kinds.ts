@@ -1,4 +1,4 @@
-/** What the columns of a Parquet file can be read as. */
+/** The types in which a job can read a Parquet column. */
 
 export const PARQUET_KINDS = [
   "string",

@@ -1,4 +1,4 @@
-/** Reads the rows of a split from Parquet files: puts the values of the columns together. */
+/** Reads a split of Parquet files, and assembles the column values into rows. */
 
 import { SheafError } from "../../../../base/error.ts";
 import { jsonText } from "../../../json-text.ts";
@@ -18,7 +18,7 @@ interface OpenFile {
   readonly segment: Segment;
   readonly parquet: ParquetFile;
   readonly fields: readonly ParquetField[];
-  /** One for each field. */
+  /** One page buffer per field. */
   readonly rooms: readonly PageRoom[];
   /** The rows of the segment. */
   readonly first: number;
@@ -45,12 +45,13 @@ export class ParquetReader implements RecordReader<Position, Row> {
   /** The values of the rows up to `#pieceEnd`, by field. */
   #pieces: readonly ColumnPiece[] = [];
   #pieceEnd = 0;
-  /** Makes the rows of these pieces, and whether each piece has indices. */
+  /** Builds a row from `#pieces`. It is regenerated when `#indexPattern` changes. */
   #makeRow: MakeRowOfColumns = () => ({});
-  #ways = "";
-  /** The first piece of texts with a dictionary. They are probably keys of the job. */
+  /** Which of the pieces have dictionary indices, as a string. */
+  #indexPattern = "";
+  /** The first dictionary-encoded string column, which probably holds the job's keys. */
   #texts: ColumnPiece | undefined;
-  /** Whether a row of the piece lacks a value, or has one that is unfit. */
+  /** Whether a row of the piece may have a missing or unconvertible value. */
   #hasFaults = false;
 
   /** Reads all columns if `wanted` is undefined. */
@@ -103,7 +104,7 @@ export class ParquetReader implements RecordReader<Position, Row> {
     this.#texts = undefined;
   }
 
-  /** Reads the next rows of the group: those that are in one piece of each column. */
+  /** Gets the next piece of each column. Rows can then be read until the shortest piece ends. */
   #readPiece(): true {
     const { fields, parquet } = this.#open!;
     const first = this.#row - this.#groupStart;
@@ -122,9 +123,9 @@ export class ParquetReader implements RecordReader<Position, Row> {
     );
     if (this.#texts !== undefined) noteFieldTexts(this.#texts.values as unknown[]);
     const haveIndices = this.#pieces.map(({ indices }) => indices !== undefined);
-    const ways = haveIndices.join();
-    if (ways !== this.#ways) {
-      this.#ways = ways;
+    const indexPattern = haveIndices.join();
+    if (indexPattern !== this.#indexPattern) {
+      this.#indexPattern = indexPattern;
       this.#makeRow = rowOfColumnsMaker(
         fields.map(({ name }) => name),
         haveIndices,
@@ -133,7 +134,7 @@ export class ParquetReader implements RecordReader<Position, Row> {
     return true;
   }
 
-  /** Throws if a value of the current row is missing or unfit. */
+  /** Throws if a value of the current row is missing or unconvertible. */
   #check(): void {
     const refused = this.#open!.fields.findLast((field) => isFault(this.value[field.name], field));
     if (refused !== undefined) throw this.#refused(refused, this.value);
@@ -160,7 +161,7 @@ export class ParquetReader implements RecordReader<Position, Row> {
     const fields = fieldsOf(file, parquet.columns, this.#wanted);
     const rows = parquet.rowsOf(start, end);
     this.#open = { segment, parquet, fields, rooms: fields.map(() => new PageRoom()), ...rows };
-    this.#ways = "";
+    this.#indexPattern = "";
     this.#row = rows.first;
     this.#rowsEnd = rows.first;
     this.#pieceEnd = rows.first;
@@ -205,7 +206,7 @@ export class ParquetReader implements RecordReader<Position, Row> {
   }
 }
 
-/** Whether a value of the rows [first, end) may be missing or unfit. */
+/** Whether a value of the rows [first, end) may be missing or unconvertible. */
 function mayHaveFault(
   { start, values, indices, areAllValid }: ColumnPiece,
   field: ParquetField,

@@ -1,5 +1,6 @@
 /**
- * What the columns of a Parquet file hold, and how the stored values become those that a job gets.
+ * The types of Parquet columns, and the conversion of stored values to the types that a job asks
+ * for.
  */
 
 import { isUtf8 } from "node:buffer";
@@ -25,7 +26,7 @@ export interface StoredColumn {
   readonly scale: number | undefined;
 }
 
-/** Which kinds can be made of what a column holds; the first is taken if the job names none. */
+/** The kinds in which each column type can be read. The first is the default. */
 const KINDS_OF: Readonly<Record<Holds, readonly ParquetKind[]>> = {
   text: ["string", "bytes"],
   "text or bytes": ["string", "bytes"],
@@ -65,7 +66,7 @@ const BIG_INTEGER = new UnfitValue(
 const NOT_WHOLE = new UnfitValue("is no whole number", 'Read the column as "number".');
 const NOT_TEXT = new UnfitValue("is not valid UTF-8", 'Read the column as "bytes".');
 
-/** Returns the function that turns the stored values of a column into those of a kind. */
+/** Returns a function that converts a column's stored values to `kind`. */
 export function converter(
   { holds, scale }: StoredColumn,
   kind: ParquetKind,
@@ -129,7 +130,7 @@ function dayOrTime(stored: unknown): string {
   return text.endsWith("T00:00:00.000Z") ? text.slice(0, 10) : text;
 }
 
-/** Reads the whole number that stands for a decimal number. Bytes are big-endian. */
+/** Reads the unscaled integer of a decimal. Bytes are big-endian. */
 function wholeNumberOf(stored: unknown): bigint {
   if (!(stored instanceof Uint8Array)) return BigInt(stored as number);
   if (stored.length === 0) return 0n;

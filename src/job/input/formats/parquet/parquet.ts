@@ -11,19 +11,19 @@ import type { ParquetKind } from "./parquet-kinds.ts";
 import { ParquetReader } from "./parquet-reader.ts";
 
 /**
- * What a column holds. With a question mark it may have no value in some rows, and is `undefined`
+ * The type of a column. With a question mark it may have no value in some rows, and is `undefined`
  * there.
  */
 export type ParquetColumnType = ParquetKind | `${ParquetKind}?`;
 
-/** A column of `parquet({ columns })` whose name in the file is another one. */
+/** A column of `parquet({ columns })` that has a different name in the file. */
 export interface ParquetColumn {
   /** Its name in the file. */
   readonly column: string;
   readonly type: ParquetColumnType;
 }
 
-/** The columns that a job reads, with what they hold. */
+/** The columns that a job reads, with their types. */
 export type ParquetColumns = Readonly<Record<string, ParquetColumnType | ParquetColumn>>;
 
 const FACTS_CHARS_MAX = 200;

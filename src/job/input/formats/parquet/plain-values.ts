@@ -1,6 +1,6 @@
 /**
- * Decodes the most common plain values of Parquet without allocating an object for each, as
- * hyparquet would: https://parquet.apache.org/docs/file-format/data-pages/encodings/
+ * Decodes the most common PLAIN-encoded Parquet values. Unlike hyparquet, it allocates no object
+ * per value: https://parquet.apache.org/docs/file-format/data-pages/encodings/
  */
 
 import { isAscii } from "node:buffer";

@@ -1,7 +1,7 @@
 /**
- * The pieces of a `source()`. In a plan, a piece is an input file without a size, whose path has
- * the piece as JSON. So all code that stores, sends or hashes a plan treats a piece like any other
- * file.
+ * A *piece* is the part of a `source()` that one map task reads. A plan stores it as an input file
+ * of size 0, with the piece's JSON in the path. So all code that stores, sends or hashes a plan
+ * treats a piece like any other file.
  */
 
 import { SheafError } from "../../../../base/error.ts";
@@ -25,13 +25,13 @@ export function isPiece({ path }: Pick<InputFile, "path">): boolean {
  * @throws SheafError `JOB_INVALID` if the piece is not plain data, or too large.
  */
 export function fileOfPiece(piece: unknown, index: number): InputFile {
-  const strange = strangeIn(piece, "the piece");
-  if (strange !== undefined) {
+  const nonJson = findNonJson(piece, "the piece");
+  if (nonJson !== undefined) {
     throw new SheafError(
       "JOB_INVALID",
-      `source() cannot use piece ${index} of its list: ${strange}. A piece is sent to the machine ` +
-        "that reads it, so it is plain data: texts, numbers, booleans, null, and arrays and objects " +
-        "of them.",
+      `source() cannot use piece ${index} of its list: ${nonJson}. A piece is sent to the ` +
+        "machine that reads it, so it is plain data: texts, numbers, booleans, null, and arrays " +
+        "and objects of them.",
     );
   }
   const text = JSON.stringify(piece);
@@ -61,7 +61,7 @@ export function pieceOf({ path }: Pick<InputFile, "path">): unknown {
 }
 
 /** Describes the part of a value that JSON would lose or change; undefined if there is none. */
-function strangeIn(value: unknown, name: string): string | undefined {
+function findNonJson(value: unknown, name: string): string | undefined {
   if (value === null || typeof value === "string" || typeof value === "boolean") return undefined;
   if (typeof value === "number" && Number.isFinite(value)) return undefined;
   if (typeof value !== "object") return `${name} is ${show(value)}`;
@@ -70,8 +70,8 @@ function strangeIn(value: unknown, name: string): string | undefined {
   if (!isPlain) return `${name} is ${show(value)}`;
   for (const [key, inner] of Object.entries(value)) {
     if (inner === undefined && !Array.isArray(value)) continue;
-    const strange = strangeIn(inner, Array.isArray(value) ? `${name}[${key}]` : `${name}.${key}`);
-    if (strange !== undefined) return strange;
+    const nonJson = findNonJson(inner, Array.isArray(value) ? `${name}[${key}]` : `${name}.${key}`);
+    if (nonJson !== undefined) return nonJson;
   }
   return undefined;
 }

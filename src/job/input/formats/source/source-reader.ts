@@ -1,6 +1,6 @@
 /**
- * Reads the records of a split of a `source()`: it calls the job's `read` for each piece, and asks
- * for the next record only when the last one was mapped.
+ * Reads the records of a split of a `source()`: it calls the job's `read` for each piece of input
+ * that the job has listed, and asks for the next record only when the last one was mapped.
  */
 
 import { SheafError } from "../../../../base/error.ts";
@@ -22,7 +22,7 @@ export interface SourcePosition<P> extends Position {
   readonly offset: number;
 }
 
-/** What `read` may return: the records, now or later, all at once or one after the other. */
+/** The result of `read`: an iterable of records, an async iterable, or a promise of an iterable. */
 export type Records<V> = Iterable<V> | AsyncIterable<V> | Promise<Iterable<V>>;
 
 type Steps = Iterator<unknown> | AsyncIterator<unknown>;
@@ -46,7 +46,7 @@ export class SourceReader implements RecordReader<SourcePosition<unknown>, unkno
   /** The records of the last step, and how many of them were returned. */
   #batch = NO_RECORDS;
   #taken = 0;
-  /** What the job's function threw during `next`. */
+  /** The error that the job's function threw during `next`. */
   #failure: Error | undefined;
   #isClosed = false;
 
@@ -58,8 +58,8 @@ export class SourceReader implements RecordReader<SourcePosition<unknown>, unkno
   }
 
   next(): boolean {
-    if (this.#taken === this.#batch.length && !this.#stepNow()) return false;
-    // Without batches, `#stepNow` has already set the value.
+    if (this.#taken === this.#batch.length && !this.#stepSync()) return false;
+    // Without batches, `#stepSync` has already set the value.
     if (this.#taken < this.#batch.length) this.value = this.#batch[this.#taken++];
     this.position.offset++;
     return true;
@@ -69,7 +69,7 @@ export class SourceReader implements RecordReader<SourcePosition<unknown>, unkno
     if (this.#failure !== undefined) throw this.#failure;
     try {
       if (this.#steps === undefined) return await this.#beginPiece();
-      return this.#isSync || (await this.#stepLater());
+      return this.#isSync || (await this.#stepAsync());
     } catch (error) {
       throw this.#explained(error);
     }
@@ -105,7 +105,7 @@ export class SourceReader implements RecordReader<SourcePosition<unknown>, unkno
    * Takes the next record, or the next batch, of a synchronous piece. `fill` throws the errors of
    * the job's function. They belong to no record, so the piece is read again.
    */
-  #stepNow(): boolean {
+  #stepSync(): boolean {
     const steps = this.#steps as Iterator<unknown> | undefined;
     if (steps === undefined || !this.#isSync) return false;
     try {
@@ -128,7 +128,7 @@ export class SourceReader implements RecordReader<SourcePosition<unknown>, unkno
     }
   }
 
-  async #stepLater(): Promise<boolean> {
+  async #stepAsync(): Promise<boolean> {
     for (;;) {
       const { done, value } = await this.#steps!.next();
       if (this.#isClosed) return false;
@@ -162,7 +162,7 @@ export class SourceReader implements RecordReader<SourcePosition<unknown>, unkno
     return true;
   }
 
-  /** The error with the piece at which it was thrown. */
+  /** Wraps an error so that its message names the piece and the record. */
   #explained(error: unknown): Error {
     if (error instanceof SheafError) return error;
     const { path, offset } = this.position;

@@ -1,7 +1,7 @@
 /**
  * `source()`: records from anywhere, such as a database, a web service, or a file that an npm
- * package reads. It is the reader interface of the MapReduce paper (section 4.4): the job lists the
- * pieces of its input, and reads one.
+ * package reads. It is the reader interface of the MapReduce paper (section 4.4): one function of
+ * the job lists the pieces of the input, and another reads a piece.
  */
 
 import { SheafError } from "../../../../base/error.ts";
@@ -20,11 +20,12 @@ export interface SourceFile {
   readonly sizeBytes: number;
 }
 
-/** What `source()` takes, besides the function that reads a piece. */
+/** The options of `source()`, besides the function that reads a piece. */
 export interface SourcePieces<P> {
   /**
-   * Lists the pieces of the input. Each is read by a map task of its own, and again if that fails.
-   * `files` are the inputs that the run was given; a function without this parameter takes none.
+   * Lists the pieces of the input. Each piece is read by its own map task, and is read again if the
+   * task fails. `files` are the inputs that the run was given. If the function does not declare
+   * this parameter, the run accepts no inputs.
    */
   readonly pieces: (files: readonly SourceFile[]) => readonly P[] | Promise<readonly P[]>;
   /**

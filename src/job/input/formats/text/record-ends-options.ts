@@ -19,7 +19,7 @@ const SECOND_BYTE_MIN = 0x30;
 
 /**
  * Checks the options. Returns a function that creates the `RecordEnds` of one reader; undefined if
- * records are lines. `encoding` is what `encodingOption` returned.
+ * records are lines. `encoding` is the result of `encodingOption`.
  */
 export function recordEnds(
   call: string,
@@ -35,7 +35,7 @@ export function recordEnds(
   if (firstLine !== undefined) return () => new FirstLineEnds(firstLine, beforeNewline(exact));
   if (delimiter === undefined) return undefined;
   const isUtf8 = encoding === undefined || encoding === "utf-8" || isStreamed(encoding);
-  if (!isUtf8 && !isFoundIn(delimiter, encoding)) {
+  if (!isUtf8 && !isSearchableIn(delimiter, encoding)) {
     throw new SheafError(
       "JOB_INVALID",
       `${call} cannot find the delimiter ${JSON.stringify(delimiter)} in text in ${encoding}, where ` +
@@ -46,7 +46,7 @@ export function recordEnds(
 }
 
 /** Whether the bytes of a delimiter can never be parts of other characters. */
-function isFoundIn(delimiter: string, encoding: string): boolean {
+function isSearchableIn(delimiter: string, encoding: string): boolean {
   if (encoding === "latin1") return /^[\0-\xFF]*$/.test(delimiter);
   const isAscii = /^\p{ASCII}*$/u.test(delimiter);
   return isAscii && (!MULTIBYTE.test(encoding) || delimiter.charCodeAt(0) < SECOND_BYTE_MIN);

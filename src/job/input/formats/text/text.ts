@@ -108,7 +108,7 @@ export interface TextBytesOptions {
  * Records need not be lines. With `delimiter`, a record ends where this text is; an LF in it stands
  * for CRLF too. With `firstLine`, a record begins with each line in which the pattern is found, and
  * has all lines up to the next one: a log entry with its stack trace, a mail of a mailbox (`/^From
- * /`), a sequence in FASTA (`/^>/`). The lines before the first one are a record, too. Line ends
+ * /`), a sequence in FASTA (`/^>/`). The lines before the first match are a record, too. Line ends
  * within a record come as LF, unless it is read as bytes. `matching` and `lineBytesMax` then apply
  * to whole records. With `exact`, nothing is left out or changed but the delimiter.
  *

@@ -10,7 +10,7 @@ import { afterLineEnds, HEADER_BYTES_MAX, nextRecord, parseWarcHeader } from "./
 
 const WINDOW_BYTES = 16 * 1024;
 
-/** The last result of this thread, which often reads the next segment of the same file. */
+/** Caches the last result, because a thread often reads the next segment of the same file. */
 let last = { path: "", modifiedMs: 0, sizeBytes: 0, at: 0 };
 
 /** The offset of the first record that begins at `offset` or after it; the file's size if none. */
@@ -46,7 +46,7 @@ class Window {
   /** The offset of the record after the one at `offset`. */
   nextAfter(offset: number): number {
     for (let wanted = WINDOW_BYTES; ; wanted *= 4) {
-      const start = this.#show(offset, wanted);
+      const start = this.#load(offset, wanted);
       const header = parseWarcHeader(this.#bytes, start, this.#end);
       if (header === "none") return this.#searchAfter(offset);
       if (header !== "more") {
@@ -59,7 +59,7 @@ class Window {
   skipLineEnds(offset: number): number {
     let at = offset;
     while (at < this.#sizeBytes) {
-      const start = this.#show(at, 1);
+      const start = this.#load(at, 1);
       const next = afterLineEnds(this.#bytes, start, this.#end);
       at += next - start;
       if (next < this.#end) break;
@@ -70,7 +70,7 @@ class Window {
   #searchAfter(offset: number): number {
     let at = offset;
     while (at < this.#sizeBytes) {
-      const start = this.#show(at, WINDOW_BYTES);
+      const start = this.#load(at, WINDOW_BYTES);
       const next = nextRecord(this.#bytes, start, this.#end);
       const header = this.#bytes.toString("latin1", next, next + 5);
       if (header === "WARC/") return this.#offset + next;
@@ -81,7 +81,7 @@ class Window {
   }
 
   /** Makes at least `wanted` bytes from `offset` on available, and returns their index. */
-  #show(offset: number, wanted: number): number {
+  #load(offset: number, wanted: number): number {
     const bytes = Math.min(wanted, this.#sizeBytes - offset, HEADER_BYTES_MAX);
     if (offset >= this.#offset && offset + bytes <= this.#offset + this.#end) {
       return offset - this.#offset;

@@ -1,8 +1,8 @@
 /**
  * Reads an HTTP response or request as a web archive stores it. Its body may still be split into
- * chunks and compressed, as it was sent; both are undone. Many archives have done so already but
- * kept the header fields that announce it, so content that does not look chunked or compressed
- * stays as it is.
+ * chunks and compressed, as it was sent; both are undone. Many archives store a decoded body but
+ * keep the original header fields, so content that does not look chunked or compressed stays as it
+ * is.
  */
 
 import * as zlib from "node:zlib";
@@ -32,7 +32,7 @@ export function parseHttp(bytes: Buffer): HttpMessage {
 }
 
 /**
- * The body of a message as it was before it was sent. Throws a `RangeError` if it is longer than
+ * Returns the body without chunking and compression. Throws a `RangeError` if it is longer than
  * `bytesMax`.
  */
 export function decodedBody({ fields, body }: HttpMessage, bytesMax: number): Buffer {

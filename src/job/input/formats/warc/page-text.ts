@@ -1,6 +1,6 @@
 /**
- * Decodes a page from a web archive: as its HTTP header declares, or else as `files()` decodes
- * pages.
+ * Decodes a page from a web archive. It uses the charset of the HTTP header, or else finds the
+ * encoding as `files()` does.
  *
  * Import this module with `import()`, because its tables are large.
  */

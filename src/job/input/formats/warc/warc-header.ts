@@ -86,8 +86,8 @@ export function afterLineEnds(bytes: Buffer, start: number, end: number): number
 }
 
 /**
- * Where the next record may begin after bytes that are no record. If none is found before `end`,
- * this is a few bytes before `end`, because a record may begin in them.
+ * Finds the next possible record start after invalid bytes. If none is found before `end`, this is
+ * a few bytes before `end`, because a record may begin in them.
  */
 export function nextRecord(bytes: Buffer, start: number, end: number): number {
   const found = bytes.subarray(0, end).indexOf("\nWARC/", start);

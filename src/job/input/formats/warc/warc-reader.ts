@@ -48,9 +48,9 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
   #end = 0;
   /** How many of the next bytes belong to the last record, and must be skipped. */
   #passed = 0;
-  /** Whether the reader is at bytes that are no record, and searches for the next one. */
+  /** Whether the reader has hit invalid bytes, and is searching for the next record. */
   #isLost = false;
-  /** Loaded before the first record, because a record gives its text without a promise. */
+  /** Loaded before the first record, because `record.text` is synchronous. */
   #textOfPage: TextOfPage | undefined;
   readonly #bytes: BlockReader;
   readonly #settings: WarcSettings;
@@ -179,7 +179,7 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
     this.key.moveToBlock(this.#file!, this.#bytes.offset);
   }
 
-  /** The error for bytes that are no record. The next record is searched after them. */
+  /** The error for bytes that are not a record. The reader then searches for the next record. */
   #noRecord(): SheafError {
     const { buffer, start, end, atFileEnd } = this.#bytes;
     this.#moveTo(start, Math.min(end, start + 80));

@@ -1,4 +1,4 @@
-/** What `map` gets from `warc()`. */
+/** The record type of `warc()`. */
 
 /** A record of a web archive. */
 export interface WarcRecord {
@@ -17,10 +17,10 @@ export interface WarcRecord {
   readonly status: number | undefined;
   /** A field of the HTTP header, such as `Last-Modified`, in any letter case. */
   httpHeader(name: string): string | undefined;
-  /** What the content is, such as `text/html`: in lower case, without parameters. */
+  /** The media type of the content, such as `text/html`: in lower case, without parameters. */
   readonly contentType: string;
   /** The content, without the compression and the chunks in which the server sent it. */
   readonly bytes: Uint8Array;
-  /** The content as text, decoded as the page declares. */
+  /** The content as text, decoded in the page's declared encoding. */
   readonly text: string;
 }

@@ -20,7 +20,7 @@ export interface WarcOptions {
   readonly types?: readonly string[];
   /**
    * The maximum size of a record in bytes, headers included; 64 MB by default, at most 256 MB. It
-   * holds for the content of a page too, after decompression.
+   * also limits the decompressed content of a page.
    */
   readonly recordBytesMax?: number;
 }

@@ -1,21 +1,21 @@
 /**
- * The texts of cells. The rows of a piece are decoded together when the first of their cells is
- * needed, because each call of a decoder is expensive. A cell is then a slice of that text. Only
- * cells that are not ASCII are decoded one by one.
+ * Decodes CSV cells to strings. Each decoder call is expensive, so a whole batch of rows is decoded
+ * when its first cell is needed. A cell is then a slice of that text. Only cells that are not ASCII
+ * are decoded one by one.
  */
 
 import { isAscii } from "node:buffer";
 import type { CsvGrammar } from "../csv-grammar.ts";
 
 /**
- * Decodes cells that are not ASCII. Throws a TypeError for bytes that the encoding does not have.
+ * Decodes cells that are not ASCII. Throws a TypeError for bytes that are invalid in the encoding.
  */
 export type DecodeCell = (bytes: Buffer) => string;
 
-/** What the texts of a file depend on, besides its encoding. */
+/** The settings, besides the encoding, that affect a cell's text. */
 export interface TextRules {
   readonly grammar: CsvGrammar;
-  /** Whether blanks around fields are not part of their texts. */
+  /** Whether blanks around fields are padding, which is trimmed. */
   readonly isPadded: boolean;
 }
 
@@ -30,7 +30,7 @@ export class CellTexts {
   readonly #decode: DecodeCell;
   readonly #quote: string;
   readonly #hasEscapes: boolean;
-  /** Two quotes, or an escaped character: the text has only the second of the two characters. */
+  /** Matches a doubled quote or an escape sequence. Only its second character is kept. */
   readonly #pairs: RegExp;
 
   constructor({ grammar, isPadded }: TextRules, decode: DecodeCell) {
@@ -44,7 +44,7 @@ export class CellTexts {
     this.#pairs = new RegExp(`${quotes}${quotes}${escaping === -1 ? "" : `|${escaped}`}`, "g");
   }
 
-  /** Moves to the rows in bytes[start, end). */
+  /** Starts a new batch: the rows in bytes[start, end). */
   enter(bytes: Buffer, start: number, end: number): void {
     this.#bytes = bytes;
     this.#start = start;
@@ -52,15 +52,13 @@ export class CellTexts {
     this.#text = undefined;
   }
 
-  /** The text of bytes[start, end), which are a field without quotes. */
+  /** Returns the text of the unquoted field in bytes[start, end). */
   plain(start: number, end: number): string {
     const text = this.#raw(start, end);
     return this.#isPadded ? text.trim() : text;
   }
 
-  /**
-   * The text of bytes[start, end), which are a field with its quotes, and perhaps blanks around.
-   */
+  /** Returns the text of the quoted field in bytes[start, end), which may include outer blanks. */
   quoted(start: number, end: number): string {
     const field = this.#raw(start, end).trim();
     const isClosed = field.length > 1 && field.endsWith(this.#quote);
@@ -72,7 +70,7 @@ export class CellTexts {
 
   #raw(start: number, end: number): string {
     const text = this.#text ?? this.#decodeRows();
-    if (!this.#isAscii && this.#hasOthers(start, end)) {
+    if (!this.#isAscii && this.#hasNonAscii(start, end)) {
       return this.#decode(this.#bytes.subarray(start, end));
     }
     return text.slice(start - this.#start, end - this.#start);
@@ -84,14 +82,14 @@ export class CellTexts {
     return this.#text;
   }
 
-  #hasOthers(start: number, end: number): boolean {
+  #hasNonAscii(start: number, end: number): boolean {
     const bytes = this.#bytes;
     for (let at = start; at < end; at++) if (bytes[at]! > 0x7f) return true;
     return false;
   }
 }
 
-/** The pattern that matches a byte; empty for a byte that the file does not use. */
+/** The pattern that matches a byte; empty for -1, which means "not used". */
 function patternOf(byte: number): string {
   return byte === -1 ? "" : `\\x${byte.toString(16).padStart(2, "0")}`;
 }

@@ -22,11 +22,11 @@ export interface Spelling {
   readonly empty: ReadonlySet<string> | undefined;
   /** Whether the file quotes all texts, as R does. Then `NA` without quotes is an empty cell. */
   readonly quotesTexts: boolean;
-  /** The currencies of columns whose cells have one, by the names of the columns. */
+  /** The currency of each money column, by column name. */
   readonly currencies?: ReadonlyMap<string, string>;
 }
 
-/** Why a cell has no value of its kind. `why` follows the name of the column. */
+/** Why a cell cannot be converted. In the error message, `why` follows the column name. */
 export class BadCell {
   readonly why: string;
   readonly advice: string;
@@ -45,9 +45,9 @@ export const NO: ReadonlySet<string> = new Set(
   "false f no n 0 off falsch nein nee faux non falso não nao".split(" "),
 );
 
-/** What programs write for an empty cell among numbers, dates and booleans; in lower case. */
+/** Common null markers in number, date and boolean columns, in lower case. */
 const EMPTY = new Set(["null", "na", "n/a", "#n/a", "nan", "nat", "none", "nil", "<na>", "\\n"]);
-/** What programs write for an empty cell among texts. There, `NA` may stand for Namibia. */
+/** Common null markers in string columns. `NA` is not one, because it may mean Namibia. */
 const EMPTY_TEXTS = new Set(["NULL", "\\N"]);
 
 /** A number with more digits may lose some of them. */
@@ -72,7 +72,7 @@ export function isEmptyCell(
   return empty === undefined ? isEmptyWord(text) : text.trim() === "" || empty.has(text.trim());
 }
 
-/** Whether programs write this for an empty cell among numbers, dates and booleans. */
+/** Whether a text counts as an empty cell in a number, date or boolean column. */
 export function isEmptyWord(text: string): boolean {
   const word = text.trim();
   return word === "" || EMPTY.has(word.toLowerCase());
@@ -85,7 +85,7 @@ export function isNumberOrDate(text: string): boolean {
   return typeof time === "number" || time === "is ambiguous";
 }
 
-/** The value of a text that is not empty; a `BadCell` if it is of another kind. */
+/** Converts a non-empty text to a value of `kind`. Returns a `BadCell` if that fails. */
 export function cellValue(text: string, kind: CsvKind, spelling: Spelling): unknown {
   switch (kind) {
     case "string":
@@ -183,7 +183,7 @@ function dateValue(text: string, order: DateOrder | undefined): Date | BadCell {
   }
 }
 
-/** How the option `dates` names the orders. */
+/** The value of the `dates` option for each date order. */
 export const DATE_ORDER_NAMES = { dmy: "dd/mm/yyyy", mdy: "mm/dd/yyyy", ymd: "yy/mm/dd" } as const;
 
 function booleanValue(text: string, { yes, no }: Spelling): boolean | BadCell {

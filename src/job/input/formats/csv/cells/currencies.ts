@@ -1,13 +1,13 @@
 /**
- * Amounts as spreadsheets save cells that show a currency: `$1,234.50`, `1.234,50 €`, `-12,00 zł`.
- * Amounts in different currencies cannot be added, so all amounts of a column have one currency,
- * which the head of the file shows.
+ * Parses money amounts as spreadsheets export them: `$1,234.50`, `1.234,50 €`, `-12,00 zł`. Amounts
+ * in different currencies cannot be added, so a column must have a single currency. It is detected
+ * from the first rows of the file.
  */
 
 import type { FoundColumn } from "../layout/find-columns.ts";
 import type { HeadRow } from "../layout/head-rows.ts";
 
-/** Signs, some with a country before them, but not `M$`, which may be millions. */
+/** Currency symbols, with an optional country prefix. `M$` is excluded: it may mean millions. */
 const SIGN = "(?:US|CA?|AU?|NZ?|HK|NT|MX|R|S)?\\p{Sc}";
 /** Words and abbreviations that mean nothing but a currency. */
 const WORD = "(?:Euro|zł|Kč|Ft|kr|руб|р|грн|лв|lei|TL|Rs|Rp|RM|SFr|Fr|円|元|원)\\.?";
@@ -21,7 +21,9 @@ export interface Amount {
   readonly number: string;
 }
 
-/** Takes an amount apart; undefined if the text names no currency, or several. */
+/**
+ * Splits an amount into currency and number; undefined if the text names no currency, or several.
+ */
 export function amountIn(text: string): Amount | undefined {
   const [found, other] = text.matchAll(CURRENCY);
   if (found === undefined || other !== undefined) return undefined;
@@ -32,7 +34,7 @@ export function amountIn(text: string): Amount | undefined {
   // `5€50` has its fraction after the sign, and is not read as an amount.
   if (/\d/.test(before) && /\d/.test(after)) return undefined;
   const number = (before + after).trim();
-  // In the format for accounts, a dash stands for zero.
+  // In the accounting format, a dash stands for zero.
   return { currency: sign.replace(".", ""), number: number === "-" ? "0" : number };
 }
 
@@ -43,7 +45,7 @@ export function withoutCurrency(text: string, currency: string | undefined): str
   return amount?.currency === currency ? amount.number : text;
 }
 
-/** The currency of each column whose rows show exactly one, by the name of the column. */
+/** Maps column names to currencies, for the columns in which exactly one currency occurs. */
 export function currenciesIn(
   rows: readonly HeadRow[],
   columns: readonly FoundColumn[],

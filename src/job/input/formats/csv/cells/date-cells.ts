@@ -4,7 +4,7 @@
  * machine.
  */
 
-/** The order of the day, the month and the year where all are numbers. */
+/** The order of day, month and year in an all-numeric date. */
 export type DateOrder = "dmy" | "mdy" | "ymd";
 
 const ZONE = "Z|UTC|GMT|[-+]\\d{2}(?::?\\d{2})?";
@@ -24,7 +24,7 @@ const MONTH_DAY = new RegExp(
   "u",
 );
 
-/** The beginnings of the names of the months: English, German, French, Spanish and Italian. */
+/** Prefixes of the month names in English, German, French, Spanish and Italian. */
 const MONTHS = [
   ["jan", "ene", "gen"],
   ["feb", "fév", "fev"],
@@ -40,7 +40,7 @@ const MONTHS = [
   ["dec", "dez", "déc", "dic"],
 ];
 
-/** Why a text is no date. The words complete a sentence that begins with "it". */
+/** Why a text is not a valid date. The words complete a sentence that begins with "it". */
 export type NoDate = "is no date" | "is ambiguous" | "has an ambiguous year";
 
 /**
@@ -57,7 +57,7 @@ export function dateOrderIn(text: string): DateOrder | "either" | undefined {
   return second > 12 ? "mdy" : "either";
 }
 
-/** Milliseconds since 1970, or why the text is no date. */
+/** Milliseconds since 1970, or why the text is not a valid date. */
 export function timeOf(text: string, order: DateOrder | undefined): number | NoDate {
   const trimmed = text.trim();
   const day = dayOf(trimmed, order);
@@ -130,7 +130,7 @@ function fullYear(year: string): number | undefined {
   return number > 68 ? 1900 + number : undefined;
 }
 
-/** The number of a month; "0" for a name that is none. */
+/** Returns the month's number, from 1; "0" for an unknown name. */
 function monthOf(name: string): string {
   const wanted = name.toLowerCase();
   return String(MONTHS.findIndex((names) => names.some((start) => wanted.startsWith(start))) + 1);

@@ -16,12 +16,12 @@ export interface NumberParts {
   readonly isShortened: boolean;
 }
 
-/** `-12`, `-   12` in a format for accounts, `12-` as SAP writes it, and `(12)`. */
+/** `-12`, `-   12` in the accounting format, `12-` as SAP writes it, and `(12)`. */
 const SIGNED = /^(?:([-+\u2212])\s*(\S.*)|\((.+)\)|(.+?)\s?-)$/u;
 /** Groups of digits with blanks, or apostrophes as in Switzerland, between them. */
 const SPACED = /^\d{1,3}([ \u00a0\u2009\u202f'’])\d{3}(?:\1\d{3})*(?!\d)/;
 const SPACES = /[ \u00a0\u2009\u202f'’]/g;
-/** Digits and signs as wide as a Chinese character, as people in Japan type them. */
+/** Full-width digits and signs, as people in Japan type them. */
 const WIDE = /[\uff0b-\uff19]/g;
 const WIDE_OFFSET = 0xff0b - "+".charCodeAt(0);
 /** With a decimal point. In India, the groups between the first and the last have two digits. */

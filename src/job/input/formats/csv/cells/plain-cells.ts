@@ -16,7 +16,7 @@ const DIGITS_MAX = 15;
 const POWERS = Array.from({ length: DIGITS_MAX + 1 }, (_, exponent) => 10 ** exponent);
 const DAY_MS = 86_400_000;
 
-/** The number in bytes[start, end), whose fraction follows the byte `decimal` (-1 for none). */
+/** Parses the number in bytes[start, end). `decimal` is the decimal sign; -1 allows none. */
 export function plainNumber(
   bytes: Uint8Array,
   start: number,
@@ -44,8 +44,8 @@ export function plainNumber(
 }
 
 /**
- * The time of `2024-03-15`, `2024-03-15 12:34:56` and `2024-03-15T12:34:56.789Z` in bytes[start,
- * end), in milliseconds since 1970.
+ * Parses the date in bytes[start, end) to milliseconds since 1970. It accepts the forms
+ * `2024-03-15`, `2024-03-15 12:34:56` and `2024-03-15T12:34:56.789Z`.
  */
 export function plainTime(bytes: Uint8Array, start: number, end: number): number {
   const length = end - start;
@@ -80,7 +80,7 @@ export function plainTime(bytes: Uint8Array, start: number, end: number): number
   return at === end ? seconds + ms : Number.NaN;
 }
 
-/** The number that two digits make; NaN if one of the bytes is no digit. */
+/** Parses two digits; NaN if either byte is not a digit. */
 function twoDigits(bytes: Uint8Array, at: number): number {
   const tens = bytes[at]! - ZERO;
   const ones = bytes[at + 1]! - ZERO;

@@ -11,7 +11,7 @@ import { KINDS } from "../csv-types.ts";
 
 /** A column that a job names. */
 export interface WantedColumn {
-  /** The name of its field in the rows that `map` gets. */
+  /** Its property name in the row objects that `map` gets. */
   readonly name: string;
   /** Its name in the file, or its number, from 1. */
   readonly column: string | number;
@@ -58,12 +58,12 @@ function invalid(why: string): SheafError {
   return new SheafError("JOB_INVALID", `csv() cannot take these columns: ${why}`);
 }
 
-/** Columns of which only the names are known, such as the fields of a schema. */
+/** Creates optional string columns from bare names, such as a schema's field names. */
 export function columnsNamed(names: readonly string[]): WantedColumn[] {
   return names.map((name) => ({ name, column: name, kind: "string", isOptional: true }));
 }
 
-/** The names of the columns that a job wants, to be looked for in rows. */
+/** Searches rows for the job's column names, to find the header. */
 export class WantedNames {
   readonly #names: readonly string[];
   readonly #charsMax: number;
@@ -77,8 +77,8 @@ export class WantedNames {
   }
 
   /**
-   * Finds the row that has the most of these names, and how many it has; 0 if no row has any. Of
-   * several such rows, it is the first.
+   * Finds the first row that contains the most column names. `count` is the number of names in that
+   * row; 0 if no row has any.
    */
   find(rows: readonly { readonly cells: readonly string[] }[]): { index: number; count: number } {
     const best = { index: -1, count: 0 };

@@ -17,9 +17,9 @@ const MARK = Buffer.from("\uFEFF");
 export interface CsvEncoding {
   /** Its name in the WHATWG standard. */
   readonly name: string;
-  /** Whether the bytes that are read are UTF-8, converted from this encoding. */
+  /** Whether the file is converted from this encoding to UTF-8 while it is read. */
   readonly isConverted: boolean;
-  /** What the file looks like, if the job has named another encoding. */
+  /** The detected encoding, if the job has named a different one. */
   readonly other?: string | undefined;
   /** The length of the byte order mark. */
   readonly markBytes: number;
@@ -29,8 +29,8 @@ export interface CsvEncoding {
 }
 
 /**
- * The encoding of a file: the one that the job names, or else what the head shows. `converted` is
- * the encoding of a file whose head was converted to UTF-8.
+ * Returns the encoding that the job names, or else detects it from the file's first bytes. If
+ * `head` was converted to UTF-8, `converted` is the original encoding.
  */
 export async function csvEncoding(
   file: InputFile,

@@ -1,7 +1,7 @@
 /**
  * The layout of a CSV file: its grammar, its header, where the columns of the job are, and how it
- * spells values. The layout depends only on the head of the file, so all splits of a file are read
- * in the same way on any machine.
+ * spells values. The layout depends only on the head of the file (its first 64 KiB), so all splits
+ * of a file are read in the same way on any machine.
  */
 
 import { sizeInWords } from "../../../../../base/size.ts";
@@ -46,9 +46,9 @@ export interface CsvLayout {
   readonly encoding: CsvEncoding;
   /** The line of the header, from 1; undefined if there is none. */
   readonly headerLine: number | undefined;
-  /** Whether the header may be the first row. */
+  /** Whether the header looks like data, so that it may really be the first data row. */
   readonly isHeaderDoubtful: boolean;
-  /** The bytes of the header; none if there is none. */
+  /** The bytes of the header; empty without a header. */
   readonly header: Buffer;
   /** Where the first row after the header begins. */
   readonly start: number;
@@ -62,7 +62,7 @@ export interface CsvLayout {
    */
   readonly fieldsMin: number;
   readonly columns: readonly FoundColumn[];
-  /** Whether blanks around fields are not part of their texts. */
+  /** Whether blanks around fields are padding, which is trimmed. */
   readonly isPadded: boolean;
   readonly spelling: Spelling;
   /** The cells of the first row; undefined if the head has none. */
@@ -165,10 +165,7 @@ function columnNames(header: HeadRow | undefined, below: readonly HeadRow[]): st
   return hasRowNames(header, below) ? ["", ...names] : names;
 }
 
-/**
- * The names of the columns. If a name means the same as a field of the schema, the column gets the
- * name of the field.
- */
+/** Renames each column that loosely matches a schema field to the name of that field. */
 function asFields(file: InputFile, names: readonly string[], fields: readonly string[]): string[] {
   const renamed = [...names];
   for (const field of fields) {
@@ -185,10 +182,7 @@ function asFields(file: InputFile, names: readonly string[], fields: readonly st
   return renamed;
 }
 
-/**
- * Names for the fields of a row. If several are equal, all but the first get the number of their
- * column.
- */
+/** Makes column names unique: a repeated name gets its column number as a suffix. */
 function distinctNames(named: readonly string[]): string[] {
   const names: string[] = [];
   for (const [index, name] of named.entries()) {

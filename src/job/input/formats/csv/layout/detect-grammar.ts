@@ -1,6 +1,6 @@
 /**
- * Finds out from the head of a file what separates its fields, what quotes them and what ends its
- * lines. The options of the job take precedence.
+ * Detects the separator, the quote and the line end of a CSV file from its head (its first bytes).
+ * The options of the job take precedence.
  */
 
 import type { DecodeCell } from "../cells/cell-text.ts";
@@ -31,7 +31,7 @@ export interface GrammarOptions {
   readonly rowBytesMax: number;
 }
 
-/** A grammar, and the rows of the head that it gives. */
+/** A grammar, and the head's rows as parsed with it. */
 export interface ParsedHead {
   readonly grammar: CsvGrammar;
   readonly head: Head;
@@ -56,8 +56,8 @@ const NO_SEPARATOR = -1;
 const ROWS_MAX = 500;
 
 /**
- * Finds the grammar of a file. The best separator is the one that gives the most columns with names
- * that the job uses.
+ * Finds the grammar of a file. The best separator is the one that yields the most of the job's
+ * column names.
  */
 export function detectGrammar(
   head: Head,
@@ -69,7 +69,7 @@ export function detectGrammar(
   const rest =
     line === null ? head : { ...head, start: head.start + line[0].length, lines: head.lines + 1 };
   const separator = options.separator ?? line?.[1]?.charCodeAt(0);
-  // Each reading of the head takes milliseconds, in every thread.
+  // Only bytes that occur are tried, because each parse takes milliseconds, in every thread.
   const isInHead = (byte: number): boolean => rest.bytes.includes(byte, rest.start);
   const read = (quote: number, escaping: number): ParsedHead => {
     const lineEnd = lineEndIn(rest, quote);
@@ -93,7 +93,7 @@ export function detectGrammar(
   return isQuotedThroughout(single.rows) ? single : parsed;
 }
 
-/** Reads the head again with `\"` as a quote within quotes, and keeps the better result. */
+/** If rows are broken, parses the head again with backslash escapes; keeps the better result. */
 function orEscaped(
   parsed: ParsedHead,
   { escaping }: GrammarOptions,
@@ -140,7 +140,7 @@ function isQuotedThroughout(rows: readonly HeadRow[]): boolean {
 /** How well a separator fits. */
 interface Fit {
   readonly parsed: ParsedHead;
-  /** The highest number of the job's columns that are named in one row. */
+  /** How many of the job's column names the best row contains. */
   readonly names: number;
   /** The number of fields that most rows have. */
   readonly width: number;

@@ -12,7 +12,7 @@ import { HEADER_ROWS_MAX, type HeadRow, mostFrequent, usualWidth } from "./head-
 const ROWS_MAX = 500;
 /** Patterns of data, such as addresses. Names of columns seldom match them. */
 const MARKS = [/^\d/, /:\/\//, /\w@\w/, /^\//];
-const SMALL_LETTERS = /^[\p{Ll}\d_ -]+$/u;
+const LOWER_CASE = /^[\p{Ll}\d_ -]+$/u;
 /** A column holds numbers or dates if more than this share of its cells are numbers or dates. */
 const VALUES_SHARE_MIN = 0.8;
 
@@ -43,8 +43,8 @@ export function findHeader(rows: readonly HeadRow[], wanted: WantedNames): Heade
 }
 
 /**
- * Whether a row has numbers or dates. A row of totals has them. It is no header, even if one of its
- * texts is the name of a column.
+ * Whether a row has numbers or dates, as a row of totals does. Such a row is not a header, even if
+ * it contains a column name.
  */
 function hasValues({ cells }: HeadRow): boolean {
   return cells.some((cell) => isNumberOrDate(cell) && !isYear(cell));
@@ -54,14 +54,14 @@ function isYear(name: string): boolean {
   return /^(?:19|20)\d\d$/.test(name.trim());
 }
 
-/** A header may be underlined, as `sqlcmd` does. */
+/** The data begins below the header, or below its underline, which `sqlcmd` writes. */
 function below(rows: readonly HeadRow[], header: number): HeaderPlace {
   const next = rows[header + 1]?.cells ?? [];
   const isUnderlined = next.length > 0 && next.every((cell) => /^ *-{2,} *$/.test(cell));
   return { header, first: header + (isUnderlined ? 2 : 1) };
 }
 
-/** Whether the first column has the numbers of the rows and no name, as R writes it. */
+/** Whether the first column has row numbers and no header cell, as R writes it. */
 export function hasRowNames(header: HeadRow, rows: readonly HeadRow[]): boolean {
   const width = header.cells.length + 1;
   return (
@@ -70,7 +70,7 @@ export function hasRowNames(header: HeadRow, rows: readonly HeadRow[]): boolean 
   );
 }
 
-/** Whether the first column has the numbers of the rows, and an empty name, as pandas writes it. */
+/** Whether the first column has row numbers and an empty header cell, as pandas writes it. */
 function hasRowNumbers({ cells: [corner, ...names] }: HeadRow, rows: readonly HeadRow[]): boolean {
   return (
     corner === "" && names.every(isFull) && rows.every(({ cells }, row) => cells[0] === String(row))
@@ -97,9 +97,10 @@ function isFull(cell: string): boolean {
 }
 
 /**
- * Whether a row names the columns; undefined if that is unclear. A text above numbers or dates is a
- * name, and so is a word in small letters above others. A number above numbers is data, and so is a
- * text that occurs again below. If nothing tells texts from those below, they are likely names.
+ * Whether a row names the columns; undefined if that is unclear. Each cell is compared with the
+ * column below it. Text above numbers or dates is a name, and so is a lower-case word above cells
+ * that are not lower case. A number above numbers is data, and so is a text that occurs again
+ * below. Without any such evidence, the result is "likely".
  */
 function isHeaderByContent(
   rows: readonly HeadRow[],
@@ -115,7 +116,7 @@ function isHeaderByContent(
   let hasTextAboveValues = false;
   let looksLikeData = false;
   let hasYears = false;
-  let hasSmallLetters = false;
+  let hasLowerCaseName = false;
   for (const [index, name] of header.cells.entries()) {
     const values = others
       .map(({ cells }) => cells[index] ?? "")
@@ -132,12 +133,12 @@ function isHeaderByContent(
       MARKS.some((mark) => mark.test(name) && isMost((cell) => mark.test(cell)))
     ) {
       looksLikeData = true;
-    } else if (SMALL_LETTERS.test(name) && !isMost((cell) => SMALL_LETTERS.test(cell))) {
-      hasSmallLetters = true;
+    } else if (LOWER_CASE.test(name) && !isMost((cell) => LOWER_CASE.test(cell))) {
+      hasLowerCaseName = true;
     }
   }
   if (hasTextAboveValues && !looksLikeData) return true;
   if (looksLikeData && !hasTextAboveValues) return false;
   if (hasTextAboveValues || hasYears) return undefined;
-  return hasSmallLetters || others.length === 0 || "likely";
+  return hasLowerCaseName || others.length === 0 || "likely";
 }

@@ -1,7 +1,6 @@
 /**
- * Finds out whether the blanks around fields are padding and no part of the texts. People type a
- * blank after each separator. Programs such as `sqlcmd` fill up all cells of a column to the same
- * width.
+ * Finds out whether the blanks around fields are padding rather than data. People type a blank
+ * after each separator. Programs such as `sqlcmd` fill up all cells of a column to the same width.
  */
 
 import type { HeadRow } from "./head-rows.ts";

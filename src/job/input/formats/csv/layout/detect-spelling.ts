@@ -21,7 +21,7 @@ import { unreadableCsv } from "../unreadable-csv.ts";
 import type { FoundColumn } from "./find-columns.ts";
 import type { HeadRow } from "./head-rows.ts";
 
-/** The spelling of a file. The job's options take precedence over what the rows show. */
+/** Detects how a file spells its values. The job's options take precedence. */
 export function detectSpelling(
   file: InputFile,
   rows: readonly HeadRow[],
@@ -42,8 +42,8 @@ export function detectSpelling(
 }
 
 /**
- * What `look` finds in the cells of the columns. Undefined if it finds nothing in any cell, or
- * different things in different cells.
+ * Applies `look` to each cell of the columns, and returns the answer on which they agree. Returns
+ * undefined if no cell gives an answer, or if the answers differ.
  */
 function detect<T extends string>(
   file: InputFile,

@@ -21,8 +21,8 @@ export interface FoundColumn extends WantedColumn {
 const NAMES_SHOWN_MAX = 30;
 
 /**
- * `names` are those in the header, or empty texts without a header. `distinct` are the names that
- * `csv()` makes of them, so that no two columns have the same name.
+ * `names` are the header's names, or empty strings without a header. `distinct` are the same names
+ * made unique.
  */
 export function findColumns(
   file: InputFile,

@@ -1,5 +1,5 @@
 /**
- * The rows in the head of a file as texts, from which the layout of the file is found out.
+ * Parses the head of a file (its first bytes) into rows of strings, for layout detection.
  */
 
 import { CellTexts, type DecodeCell } from "../cells/cell-text.ts";
@@ -42,7 +42,7 @@ export interface Head {
  */
 const table = new Int32Array(FIELD_ENDS + COLUMNS_MAX);
 
-/** The rows of a head that are not empty, up to the last one that is whole. */
+/** Returns the non-empty rows of a head, without an incomplete last row. */
 export function headRows(head: Head, grammar: CsvGrammar, decode: DecodeCell): HeadRow[] {
   const { isWhole } = head;
   const lacksEnd = isWhole && head.bytes.at(-1) !== grammar.lineEnd;

@@ -12,14 +12,14 @@ const LOCAL_BYTES_MAX = 16 * 1024 ** 3;
 const REMOTE_BYTES_MAX = 256 * 1024 ** 2;
 
 /**
- * The last answer. A thread reads the splits of a file in order, so the next count continues from
- * there.
+ * Caches the last result. A thread reads the splits of a file in order, so the next count continues
+ * from there.
  */
 let last = { key: "", offset: 0, lines: 0 };
 
 /**
- * How many times the byte `lineEnd` is in the first `offset` bytes of a file that is not
- * compressed; undefined if that would take too long.
+ * Counts the `lineEnd` bytes before `offset` in an uncompressed file. Returns undefined if that
+ * would take too long.
  */
 export async function countLines(
   file: InputFile,

@@ -1,6 +1,6 @@
 /**
- * Calls the kernel of `csv()` on the slot's memory. The kernel reads a block of input in place. Its
- * scratch has this layout:
+ * Calls the WebAssembly kernel of `csv()` on the slot's memory. The kernel reads a block of input
+ * in place. Its scratch area has this layout:
  *
  *     [rows, lines][table of `findRows`][cells][texts]        see `assembly/csv.ts`
  */
@@ -19,7 +19,7 @@ interface Functions {
   findTexts(...numbers: number[]): void;
 }
 
-/** Where the cells of a column are. */
+/** Describes the rows in the table, so that the kernel can locate their cells. */
 export interface CellPlaces {
   /** Where the first row begins in the block. */
   readonly start: number;
@@ -29,8 +29,7 @@ export interface CellPlaces {
 }
 
 /**
- * How many numbers the table of the rows has. The table and a piece fit into the second-level cache
- * together.
+ * The length of the row table. The table and the bytes of its rows fit into the L2 cache together.
  */
 export const ROWS_NUMBERS = 16 * 1024;
 
@@ -44,7 +43,7 @@ export class CsvKernel {
   readonly table: Int32Array;
   /** The results of `readNumbers` and `findTexts`: for each row, a number for each column. */
   readonly cells: Float64Array;
-  /** The texts of cells by their numbers. */
+  /** Numbers the distinct cell texts, and caches their decoded strings. */
   readonly texts: KnownTexts;
   readonly #memory: SlotMemory;
   readonly #block: number;
@@ -76,7 +75,7 @@ export class CsvKernel {
     return last;
   }
 
-  /** Adds rows to the table as `findRows` does, up to one with a quote at an unusual place. */
+  /** Adds rows to the table as `findRows` does. Stops at a row with an unusually placed quote. */
   findRows(
     start: number,
     limit: number,

@@ -1,6 +1,6 @@
 /**
- * Reads the rows of a split. `RowFinder` finds the rows of a piece of the block, and `next` makes
- * an object of each.
+ * Reads the rows of a split. The input is read in blocks, and each block is parsed in pieces of 64
+ * KiB. `RowFinder` finds the rows of a piece, and `next` makes an object of each.
  */
 
 import { SheafError } from "../../../../../base/error.ts";
@@ -34,7 +34,7 @@ export class CsvReader implements RecordReader<Position, unknown> {
   value: unknown;
   readonly key = new MovingPosition();
   readonly position = this.key;
-  /** How the rows of the open file become values. */
+  /** Converts the rows of the open file to values. */
   #rows: FileRows | undefined;
   /** The rows of the piece. */
   readonly #found = new RowFinder();

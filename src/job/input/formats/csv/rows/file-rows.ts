@@ -19,7 +19,7 @@ export class FileRows {
   /** What is wrong with the last row; undefined if nothing is. */
   fault: RowFault | undefined;
   readonly layout: CsvLayout;
-  /** How many fields of a row `findRows` must find: those up to the last column that is read. */
+  /** How many fields of a row `findRows` must locate: up to the last column that the job reads. */
   readonly columns: number;
   readonly #texts: CellTexts;
   readonly #decoder: RowDecoder;
@@ -35,7 +35,7 @@ export class FileRows {
     this.#check = schema?.check;
   }
 
-  /** Moves to the rows that were found in bytes[start, end). */
+  /** Starts a new batch: the rows in bytes[start, end), which `found` has located. */
   enter(bytes: Buffer, start: number, end: number, found: RowFinder): void {
     this.#texts.enter(bytes, start, end);
     this.#decoder.enter(found);
@@ -93,7 +93,7 @@ export class FileRows {
     return true;
   }
 
-  /** What is wrong with a row that has another number of fields than the file has columns. */
+  /** Checks a row whose field count differs from the column count; undefined if it is valid. */
   #faultOfFields(bytes: Buffer, start: number, end: number, fields: number): RowFault | undefined {
     const { names, fieldsMin, grammar } = this.layout;
     const { separator } = grammar;

@@ -1,5 +1,5 @@
 /**
- * Looks in a file for the place where a split begins, which is also where the split before it ends.
+ * Reads a CSV file to find the first row of a split. The previous split ends at the same offset.
  */
 
 import type { InputFile } from "../../../input.ts";

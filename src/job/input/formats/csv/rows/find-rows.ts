@@ -1,6 +1,6 @@
 /**
  * Finds rows and the ends of their fields in a block of bytes: a pure function over bytes and
- * numbers. `RowFinder` lets a kernel do the same where it can.
+ * numbers. `RowFinder` uses a WebAssembly kernel instead where it can.
  *
  * The result is a table with `FIELD_ENDS + columns` numbers for each row:
  *
@@ -10,7 +10,7 @@
  *     FIELD_ENDS + k  where field k ends
  *
  * Field k begins after the separator that ends field k - 1. A quoted field includes its quotes.
- * The numbers of fields that the row does not have are not written.
+ * If a row has fewer fields, its remaining entries are not written.
  */
 
 import { BLANK, CR, type CsvGrammar, LF } from "../csv-grammar.ts";
@@ -46,7 +46,7 @@ export function findRows(
   const return_ = lineEnd === LF ? CR : -1;
   const stride = FIELD_ENDS + columns;
   const lastBase = table.length - stride;
-  // Every loop below stops at a line end. So before the last line end, none has to check `end`.
+  // Every loop below stops at a line end. So no loop has to check `end` before the last line end.
   const last = bytes.lastIndexOf(lineEnd, end - 1);
   let base = found.count * stride;
   let { lines } = found;

@@ -1,7 +1,7 @@
 /**
- * Reads the cells of a piece with a kernel, a column at a time. A cell is *known* if it needs no
- * decoding: it is a number, or a text that was decoded before. Many columns repeat a few texts,
- * such as countries or URLs.
+ * The fast path for CSV cells: a WebAssembly kernel reads a batch of rows, one column at a time. A
+ * cell is *known* if it needs no decoding: it is a number, or a text that was decoded before. Many
+ * columns repeat a few texts, such as countries or URLs.
  */
 
 import { knownRowMaker, type Row } from "../../../make-row.ts";
@@ -37,12 +37,12 @@ export class KnownCells {
   readonly #decimal: number;
   /** The settings that affect how the bytes of a cell are decoded to text. */
   readonly #rules: string;
-  /** Whether a kernel has read the current piece. */
+  /** Whether the kernel has read the current batch. */
   #isRead = false;
   #cells: Float64Array = new Float64Array(0);
-  /** The strings of the texts that the kernel has numbered. */
+  /** The kernel gives each distinct text a number. This caches the decoded strings by number. */
   #strings: (string | undefined)[] = [];
-  /** The index of the first column of texts, which is probably a key of the job; -1 for none. */
+  /** The index of the first text column, which is probably a key of the job; -1 for none. */
   readonly #textColumn: number;
   #makeRow: MakeKnownRow | undefined;
   /** For each column, how many texts had to be decoded. */
@@ -69,7 +69,7 @@ export class KnownCells {
     ]);
   }
 
-  /** Reads the cells of the rows that were found. */
+  /** Starts a new batch: lets the kernel read the cells of the rows in `found`. */
   enter(found: RowFinder): void {
     const { kernel, count, stride } = found;
     const { length } = this.#columns;
@@ -127,7 +127,7 @@ export class KnownCells {
     return Number.isNaN(cell) ? undefined : cell;
   }
 
-  /** Keeps the value of a cell that was not known, if it is a text. */
+  /** Caches the decoded value of a cell, if it is a string. */
   keep(row: number, column: number, value: unknown): void {
     if (!this.#isRead || this.#modes[column] !== "as texts" || typeof value !== "string") return;
     this.#decoded[column]!++;

@@ -1,6 +1,6 @@
 /**
- * Opens the next segment of a split: finds out the layout of its file, and which rows belong to the
- * segment.
+ * Opens the next segment of a split (a byte range of one file). It detects the file's layout, and
+ * finds the rows that belong to the segment.
  */
 
 import { contentKey, type InputFile, type Segment } from "../../../input.ts";
@@ -60,7 +60,7 @@ export async function openSegment(
   }
 }
 
-/** The last answer. A thread reads several splits of a file, and each would ask again. */
+/** Caches the last layout, because a thread reads several splits of the same file. */
 let last: { settings: CsvSettings; key: string; layout: CsvLayout } | undefined;
 
 async function layoutOf(
@@ -77,8 +77,8 @@ async function layoutOf(
 }
 
 /**
- * Opens a file and reads its head. If the text cannot be read byte by byte, it is converted to
- * UTF-8, and its encoding is returned.
+ * Opens a file and reads its head. If the encoding cannot be parsed byte by byte, as with UTF-16,
+ * the file is converted to UTF-8, and the original encoding is returned.
  */
 async function openFile(
   bytes: BlockReader,

@@ -39,8 +39,8 @@ export class RowDecoder {
   readonly #spelling: Spelling;
   /** The byte of the decimal sign; -1 if it is not known. */
   readonly #decimal: number;
-  /** Whether only the usual texts stand for empty cells. */
-  readonly #isUsual: boolean;
+  /** Whether the job leaves the `empty` option unset, which the fast paths require. */
+  readonly #hasDefaultEmpty: boolean;
 
   constructor(columns: readonly (FoundColumn | TextColumn)[], texts: CellTexts, layout: CsvLayout) {
     const { spelling, grammar } = layout;
@@ -51,18 +51,18 @@ export class RowDecoder {
     this.#texts = texts;
     this.#grammar = grammar;
     this.#spelling = spelling;
-    this.#isUsual = spelling.empty === undefined;
+    this.#hasDefaultEmpty = spelling.empty === undefined;
     this.#decimal = spelling.decimal?.charCodeAt(0) ?? -1;
   }
 
-  /** Moves to the rows that were found in a piece. */
+  /** Starts a new batch: the rows that `found` has located. */
   enter(found: RowFinder): void {
     this.#known.enter(found);
   }
 
   /**
    * Decodes the row with this index, which begins at bytes[start]. `isWhole` tells whether the row
-   * has as many fields as the header. Only then may its cells be among the known ones.
+   * has as many fields as the header. Only such a row can use the kernel's results (`KnownCells`).
    */
   decode(bytes: Uint8Array, start: number, found: RowFinder, row: number, isWhole: boolean): Row {
     this.fault = undefined;
@@ -70,7 +70,7 @@ export class RowDecoder {
     return known ?? this.#cellByCell(bytes, start, found, row, isWhole);
   }
 
-  /** A function of its own, so that V8 can make `decode` a part of the loop that calls it. */
+  /** The slow path. It is separate so that `decode` stays small enough for V8 to inline. */
   #cellByCell(
     bytes: Uint8Array,
     start: number,
@@ -105,7 +105,7 @@ export class RowDecoder {
       case "string": {
         // A text that stands for an empty cell begins with one of these: `NULL`, `NA`, `\N`.
         const first = bytes[from];
-        const isPlain = first !== LETTER_N && first !== BACKSLASH && this.#isUsual;
+        const isPlain = first !== LETTER_N && first !== BACKSLASH && this.#hasDefaultEmpty;
         const text = isPlain ? this.#text(column.name, from, end, hasQuotes) : "";
         if (text !== "") return text;
         break;
@@ -114,13 +114,13 @@ export class RowDecoder {
       case "number":
       case "float": {
         const decimal = column.kind === "int" ? -1 : this.#decimal;
-        const isPlain = !hasQuotes && this.#isUsual;
+        const isPlain = !hasQuotes && this.#hasDefaultEmpty;
         const number = isPlain ? plainNumber(bytes, from, end, decimal) : Number.NaN;
         if (!Number.isNaN(number)) return number;
         break;
       }
       case "date": {
-        const isPlain = !hasQuotes && this.#isUsual;
+        const isPlain = !hasQuotes && this.#hasDefaultEmpty;
         const time = isPlain ? plainTime(bytes, from, end) : Number.NaN;
         if (!Number.isNaN(time)) return new Date(time);
         break;

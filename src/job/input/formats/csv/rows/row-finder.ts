@@ -1,7 +1,7 @@
 /**
- * Finds the rows of a piece of the block. A kernel does it if the block is in the slot's memory.
- * The kernel handles only fields that are fully quoted or have no quotes; `findRows` handles rows
- * with quotes in other places.
+ * Finds the next batch of rows in a block of input. A WebAssembly kernel does this if the block is
+ * in the slot's memory. The kernel handles only fields that are fully quoted or have no quotes;
+ * `findRows` handles rows with quotes in other places.
  */
 
 import type { CsvGrammar } from "../csv-grammar.ts";

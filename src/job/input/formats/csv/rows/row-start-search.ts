@@ -3,21 +3,21 @@
  * not show whether it is within a quoted field, where line ends are text.
  *
  * So the search tracks all states in which a parser may be at the cut, until it finds a line end
- * that ends a row in all of them. Usually the first quoted field after the cut is enough. A wrong
- * state takes the opening quote of that field for a closing one, and so the text of the field for
- * text outside of quotes. After the field, the wrong state is then the same as the right one.
+ * that ends a row in all of them. Usually the first quoted field after the cut is enough. A parser
+ * in the wrong state reads that field's opening quote as a closing quote, and the field's content
+ * as unquoted text. After the field, it is in the same state as the correct parser.
  *
  * What always holds:
  *
- * - The place is the start of a row, whatever came before the cut; nothing is guessed.
+ * - The result is the start of a row, whatever came before the cut; nothing is guessed.
  * - It depends on nothing but the bytes from the cut on. The reader of the split before the cut
- *   finds the same place and stops there, so each row is read once.
- * - A later cut gives the same place or a later one.
+ *   finds the same offset and stops there, so each row is read once.
+ * - A later cut gives the same offset or a later one.
  */
 
 import { BLANK, type CsvGrammar } from "../csv-grammar.ts";
 
-/** For a state in which the file cannot be. */
+/** Marks a state that is ruled out. */
 const NEVER = -1;
 
 /**
@@ -80,7 +80,7 @@ export class RowStartSearch {
     return this.#isCertain() ? this.#candidate : undefined;
   }
 
-  /** The answer if the file has no more bytes: its end, if no row surely begins before that. */
+  /** Returns the result at the end of the file: the candidate, or else the end itself. */
   finish(): number {
     return this.#candidate === NEVER ? this.#offset : this.#candidate;
   }

@@ -1,6 +1,6 @@
 /**
- * Rows for the schema of a job: `csv(schema)`. A schema does not list the columns that it needs, so
- * it gets a row that notes which fields it reads.
+ * Validates rows for `csv(schema)`. A schema does not list the columns that it needs, so it is
+ * first run on a probe row, which records the fields that are read.
  */
 
 import { keyOf, type Schema } from "../../../../params.ts";
@@ -11,9 +11,9 @@ const CALL = "csv(schema)";
 
 /** A schema, and the fields that it reads. */
 export interface RowSchema {
-  /** The fields that the schema reads in a row, as far as a test row shows them. */
+  /** The fields that the schema has read from the probe row. */
   readonly fields: readonly string[];
-  /** Gives the value that the schema makes of a row, or what is wrong with the row. */
+  /** Validates a row. Returns the schema's output, or the row's fault. */
   readonly check: (row: unknown) => { readonly value: unknown } | RowFault;
   /** A field that the schema needs but the row does not have; undefined if there is none. */
   readonly missingIn: (row: Readonly<Record<string, unknown>>) => string | undefined;

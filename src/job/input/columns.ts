@@ -1,12 +1,12 @@
 /**
- * What `csv({ columns })` and `parquet({ columns })` share: the types that a job gives to columns,
- * and how a column is found by its name. Names are compared as people mean them: `Order Date`,
- * `order_date` and `orderDate` are the same, unless a file has two of them.
+ * Shared by `csv({ columns })` and `parquet({ columns })`: parses column types, and finds columns
+ * by name. Names are compared loosely: `Order Date`, `order_date` and `orderDate` are the same,
+ * unless a file has two of them.
  */
 
 import { nearest } from "../../base/suggest.ts";
 
-/** The values of the kinds of columns. */
+/** The TypeScript type for each column kind. */
 export interface ColumnValues {
   string: string;
   int: number;
@@ -20,8 +20,8 @@ export interface ColumnValues {
 }
 
 /**
- * The kind in a type such as `"int?"`, and whether the type has a question mark. Undefined if it
- * names none of `kinds`.
+ * Splits a type such as `"int?"` into its kind (`int`) and its question mark. Returns undefined if
+ * the kind is not in `kinds`.
  */
 export function parseColumnType<Kind extends string>(
   type: unknown,
@@ -32,7 +32,7 @@ export function parseColumnType<Kind extends string>(
   return kind && { kind, isOptional };
 }
 
-/** The types that a column may have, for the message about an unknown one. */
+/** Lists the valid column types, for the error message about an unknown type. */
 export function columnTypeAdvice(
   type: unknown,
   kinds: readonly string[],
@@ -52,8 +52,8 @@ function partsOfType(type: unknown): { readonly word: string; readonly isOptiona
 }
 
 /**
- * The indexes of the columns with exactly this name; if there is none, of all columns whose names
- * mean the same.
+ * Returns the indexes of the columns with exactly this name. If there are none, it compares the
+ * names loosely (`looseName`).
  */
 export function columnIndexes(column: string, names: readonly string[]): number[] {
   for (const form of [exactName, looseName]) {
@@ -64,14 +64,14 @@ export function columnIndexes(column: string, names: readonly string[]): number[
   return [];
 }
 
-/** A name without white space around it, and in one spelling of its accents. */
+/** Trims a name and normalizes its Unicode form. */
 function exactName(name: string): string {
   return name.normalize("NFC").trim();
 }
 
-/** A name without upper case, and without the blanks and signs that join its words. */
+/** Converts a name to lower case, and removes white space, "_", "." and "-". */
 export function looseName(name: string): string {
   const words = exactName(name).normalize("NFKC").toLowerCase();
-  // A name may consist of such signs alone.
+  // A name may consist of only such characters.
   return words.replace(/[\s_.-]+/g, "") || words;
 }

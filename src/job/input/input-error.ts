@@ -91,7 +91,7 @@ export function linkToNowhere(path: string, target: string): SheafError {
 }
 
 /**
- * The error for a binary file whose lines could be read as text. `format` names its format and says
+ * The error for a binary file that a job tries to read as text. `format` names its format and says
  * what to do.
  */
 export function notText(file: InputFile, format: string): UnreadableContent {
@@ -102,8 +102,8 @@ export function notText(file: InputFile, format: string): UnreadableContent {
 }
 
 /**
- * The error for a file that holds no text or records, or none that the job's format can read.
- * Reading any piece of the file throws it. Other files of the job may be read.
+ * The error for a file whose content the job's format cannot read. Reading any piece of the file
+ * throws it. Other files of the job may be read.
  */
 export class UnreadableContent extends SheafError {
   readonly isOfWholeFile = true;
@@ -118,7 +118,7 @@ export class UnreadableContent extends SheafError {
   }
 }
 
-/** Recognizes such an error, also of another copy of Sheaf in the process. */
+/** Recognizes an `UnreadableContent`, even one from another copy of Sheaf in the process. */
 export function isUnreadableContent(error: SheafError): boolean {
   return (error as Partial<UnreadableContent>).isOfWholeFile === true;
 }
@@ -142,7 +142,7 @@ export function memberRefused(file: InputFile, why: string): UnreadableContent {
   );
 }
 
-/** The error for a file that was packed again and again. */
+/** The error for a file with too many nested layers of compression or archives. */
 export function tooManyLayers(file: InputFile, layersMax: number): SheafError {
   return new SheafError(
     "INPUT_CORRUPT",
@@ -161,7 +161,7 @@ export function corrupt(
   const { path, compression } = file;
   // An archive, and a file in one, are not compressed themselves.
   const action = compression === "none" ? `read ${path}` : `decompress ${path} as ${compression}`;
-  // Messages of libraries may end with a point.
+  // A library's message may end with a period.
   const reason = why.replace(/\.$/, "");
   return new SheafError("INPUT_CORRUPT", `Cannot ${action}: ${reason}. ${advice}`, {
     data: { file: file.path },

@@ -1,7 +1,6 @@
 /**
- * What an input is: files, the splits they are cut into, and the format that turns a split's bytes
- * into records. Files and splits are plain data, because they are sent to other threads and
- * machines.
+ * The types of a job's input: files, their splits, and the format that turns a split's bytes into
+ * records. Files and splits are plain data, because they are sent to other threads and machines.
  *
  * The folders:
  *
@@ -22,9 +21,8 @@
  *   `recordInvalid()` or `recordTooLarge()` (`input-error.ts`) from `next`. The next call of `next`
  *   continues with the record after it.
  * - Copy the format that is most like the new one: `ndjson/` if a record is a line, `files/` if a
- *   record needs the whole file, `fixed-records/` if blocks of bytes show where records are,
- *   `warc/` if each record has a header, and `parquet/` if a reader has to jump to places in the
- *   file.
+ *   record needs the whole file, `fixed-records/` if the reader finds records in blocks of bytes,
+ *   `warc/` if each record has a header, and `parquet/` if the reader has to seek.
  */
 
 import type { AnyCodec } from "../codec/codec.ts";
@@ -95,7 +93,7 @@ export function isRemote(file: InputFile): boolean {
   return file.etag !== undefined;
 }
 
-/** Identifies a file with its present content, so that a thread can keep what it has read of it. */
+/** Returns a cache key for a file. The key changes when the file's content does. */
 export function contentKey({ path, sizeBytes, modifiedMs, etag }: InputFile): string {
   return JSON.stringify([path, sizeBytes, modifiedMs, etag]);
 }
@@ -128,7 +126,7 @@ export interface Segment {
   readonly run?: StepRun;
 }
 
-/** What is needed to read a run of the previous step. */
+/** The metadata of a sorted run that the previous step wrote. */
 export interface StepRun {
   readonly records: number;
   readonly blockBytesMax: number;
@@ -187,17 +185,17 @@ export interface Position {
    * `web1/access.log` and `web2/access.log`. For a glob, paths are relative to the last folder
    * before its first wildcard, so a quoted glob for the same two files gives the same paths.
    *
-   * A file in an archive has the path of the archive before its own: `2024.zip/may/sales.csv`.
+   * For a file in an archive, the path begins with the archive's path: `2024.zip/may/sales.csv`.
    *
    * Bytes of a path that are not UTF-8 are written as in a URL: `caf%E9.txt`.
    */
   readonly path: string;
-  /** The index of the file in the input, from 0. Files in an archive have that of the archive. */
+  /** The index of the file in the input, from 0. Files in an archive have the archive's index. */
   readonly fileIndex: number;
   /**
    * The offset of the record's first byte in its file, or in the decompressed data of a compressed
-   * file. In a text in UTF-16, it is the offset that the record has once the text is UTF-8. The
-   * first line has offset 0, even after a byte order mark.
+   * file. For a UTF-16 file, it is the offset after conversion to UTF-8. The first line has offset
+   * 0, even after a byte order mark.
    */
   readonly offset: number;
 }
@@ -231,8 +229,8 @@ export interface RecordReader<K, V> {
   /** Input bytes read so far, for progress; of a compressed file, the compressed bytes. */
   readonly bytesRead: number;
   /**
-   * Set if this reader only returns the records of another one. A loop may then call the inner
-   * reader directly, until the next call of `fill`, which may change it. @internal
+   * Set if this reader only wraps another reader. A loop may then call the inner reader directly,
+   * until the next call of `fill`, which may change it. @internal
    */
   readonly inner?: RecordReader<K, V> | undefined;
   close(): void;

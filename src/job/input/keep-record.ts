@@ -1,12 +1,12 @@
 /**
- * Copies of keys and values that outlive their record. Readers use one position and one view for
- * all records, and overwrite the bytes of files.
+ * Copies a key or value that must outlive its record. Readers reuse one position object, one view
+ * and one buffer for all records.
  */
 
 import { ByteView } from "../../base/byte-view.ts";
 import { MovingPosition } from "./read/moving-position.ts";
 
-/** The key or value of a record as it is now, whatever the reader does next. */
+/** Returns a snapshot of a key or value, which later reads cannot change. */
 export function keepRecord(part: unknown): unknown {
   if (part instanceof MovingPosition) return part.toJSON();
   if (part instanceof ByteView) return ByteView.of(part.copy());

@@ -12,8 +12,8 @@ import type { InputFormat, InputPiece } from "./input.ts";
  * that a map task will read. It returns the names of the hosts that store the piece, and of their
  * racks if it knows them, in any order; an empty list if it knows none.
  *
- * Files on HDFS need no `located()`: Sheaf asks the NameNode where their blocks are. With it, only
- * your function counts.
+ * Files on HDFS need no `located()`: Sheaf asks the NameNode where their blocks are. With
+ * `located()`, only your function is asked.
  *
  * A cluster then prefers to run a map task on a worker that was started with one of these names as
  * its `--host` or `--rack`. A task waits half a second for a slot on such a host, then half a

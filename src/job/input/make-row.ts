@@ -54,15 +54,19 @@ export function rowOfColumnsMaker(
 /** The JavaScript source that computes one value of a row. */
 export interface ValueCode {
   readonly value: string;
-  /** The source of a condition that is true if `value` is not known. */
+  /**
+   * The source of a condition that is true if the fast path has no value, as for an uncached
+   * string.
+   */
   readonly isUnknown: string;
   /** Whether the value is an integer. After `| 0`, V8 stores it without a heap object. */
   readonly isWhole?: boolean;
 }
 
 /**
- * Generates a function with these parameters. That function returns a row, or undefined if one of
- * the values is not known. `knownRowMaker` itself returns undefined if Node forbids generated code.
+ * Generates a function with these parameters. That function returns a row, or undefined if an
+ * `isUnknown` condition is true. `knownRowMaker` itself returns undefined if Node forbids generated
+ * code.
  */
 export function knownRowMaker<Make>(
   names: readonly string[],

@@ -29,7 +29,7 @@ const TAIL_FACTOR = 1.1;
  */
 const OPENING_BYTES_MAX = 16 * 1024;
 
-/** What the splits depend on, besides the files. */
+/** The settings that decide how the files are split. */
 export interface PlanOptions {
   /** Whether the format can start to read in the middle of a file. */
   readonly splittable: boolean;
@@ -67,8 +67,8 @@ export function planSplits(files: readonly InputFile[], options: PlanOptions): S
 }
 
 /**
- * The usual size; less if slots would idle, more if there would be too many splits. The size is
- * such that all slots get equally much to read.
+ * Chooses the split size. It is the usual size, but less if slots would idle, and more if there
+ * would be too many splits. It is then adjusted so that all slots read the same amount.
  */
 function adaptedSplitBytes(files: readonly InputFile[], options: PlanOptions): number {
   const { slots, usualBytes = SPLIT_BYTES_DEFAULT } = options;

@@ -14,19 +14,16 @@ import { SheafError } from "../../base/error.ts";
 export type TextEncoding = "utf-8" | "latin1" | "windows-1252" | (string & Record<never, never>);
 
 /**
- * Labels that keep their names: Node's own `TextDecoder` does not know them, or takes "utf-16" for
- * "utf-16le", although it leaves the byte order open.
+ * Labels that Node's `TextDecoder` must not normalize. It does not know the first two, and it turns
+ * "utf-16" into "utf-16le", although that label leaves the byte order open.
  */
-const KEPT = ["iso-8859-16", "x-user-defined", "utf-16"];
+const UNNORMALIZED_LABELS = ["iso-8859-16", "x-user-defined", "utf-16"];
 
-/**
- * The encoding that a job names: "latin1", or the name of a `TextDecoder`; undefined if it names
- * none.
- */
+/** Checks the option. Returns "latin1" or the encoding's standard name; undefined if not set. */
 export function encodingOption(call: string, value: string | undefined): string | undefined {
   if (value === undefined || value === "latin1") return value;
   const label = String(value).trim().toLowerCase();
-  if (KEPT.includes(label)) return label;
+  if (UNNORMALIZED_LABELS.includes(label)) return label;
   try {
     return new TextDecoder(label).encoding;
   } catch {

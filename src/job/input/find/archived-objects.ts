@@ -1,6 +1,6 @@
 /**
- * Checks before the first task runs that the objects of an input can be read. An archived object
- * can be read only after a copy of it was restored.
+ * Checks that an input's S3 objects can be read, before the first task runs. An archived object can
+ * be read only after a copy of it was restored.
  */
 
 import { SheafError } from "../../../base/error.ts";
@@ -20,8 +20,9 @@ const UNREAD_MS = 90 * 24 * 3600 * 1000;
 const CHECKED_MAX = 1000;
 
 /**
- * Checks all objects of an input. @throws SheafError `INPUT_UNREADABLE` that names one that cannot
- * be read.
+ * Checks all objects of an input.
+ *
+ * @throws SheafError `INPUT_UNREADABLE` for an object that cannot be read.
  */
 export async function requireNotArchived(
   store: S3Store,

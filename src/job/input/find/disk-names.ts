@@ -19,7 +19,7 @@ export interface FolderEntry {
   readonly isLink: boolean;
 }
 
-/** The path behind all links, and whether it is a folder. */
+/** The real path, with all links resolved, and whether it is a folder. */
 export interface Target {
   readonly path: string;
   readonly isFolder: boolean;
@@ -53,14 +53,14 @@ export async function targetOf(path: string): Promise<Target> {
 }
 
 /**
- * Finds the path on the disk that an argument of the program means. Node replaces bytes of an
- * argument that are not UTF-8 with U+FFFD. A path without U+FFFD is returned unchanged. For another
- * one, this returns the path on the disk that Node would show in the same way.
+ * Recovers the real path for a command-line argument. Node replaces an argument's invalid UTF-8
+ * bytes with U+FFFD. If the path contains U+FFFD, this returns the path on the disk that Node would
+ * decode to the same text. Any other path is returned unchanged.
  *
  * @throws SheafError `INPUT_MISSING` if there are several such paths.
  */
 export async function asOnDisk(path: string): Promise<string> {
-  // Windows has no bytes in names.
+  // On Windows, file names are Unicode, not bytes.
   if (!mayHaveLostBytes(path) || !path.startsWith("/")) return path;
   let found = "";
   for (const name of path.split("/").slice(1)) {

@@ -37,7 +37,7 @@ export function nameFiles(inputs: readonly FoundInput[]): InputFile[] {
   return files;
 }
 
-/** The inputs in which a file has the same name as another file of another input. */
+/** Finds the inputs that have a file name in common with another input. */
 function inputsWithSameNames(inputs: readonly FoundInput[]): ReadonlySet<FoundInput> {
   const alike = new Set<FoundInput>();
   if (inputs.length < 2) return alike;

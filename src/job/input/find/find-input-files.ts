@@ -35,7 +35,7 @@ import { withoutTextLinks } from "./text-links.ts";
 
 /** Parallel system calls: enough to hide the latency of a network file system. */
 const PARALLEL_CALLS = 32;
-/** Names that are compared for a "did you mean". */
+/** At most this many names are compared for a "did you mean". */
 const SUGGESTIONS_MAX = 10_000;
 
 /**
@@ -196,8 +196,8 @@ function kindOf(stats: Stats): string {
 }
 
 /**
- * The stats of a path; undefined if it does not exist. A glob may be too long for the name of a
- * file.
+ * The stats of a path; undefined if it does not exist. A glob that is too long for a file name
+ * counts as missing too.
  */
 async function statIfThere(path: string, mayBeGlob: boolean): Promise<Stats | undefined> {
   try {

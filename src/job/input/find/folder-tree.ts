@@ -1,8 +1,8 @@
 /**
  * Reads the folders below a root folder, and follows links. What always holds: no error is ignored,
- * because the result would lack the files that could not be found. A link to a folder that contains
- * the link is not followed, so that the walk ends. When a whole folder is read, no file in it is
- * read twice, no matter how many links lead to it.
+ * because the result would silently lack files. A link to a folder that contains the link is not
+ * followed, so that the walk ends. When a whole folder is read, no file in it is read twice, no
+ * matter how many links lead to it.
  */
 
 import { compareUtf8 } from "../../../base/compare-utf8.ts";

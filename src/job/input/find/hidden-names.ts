@@ -1,12 +1,12 @@
 /**
- * Names that are not input: those that Hadoop and shells hide, and those of files that programs
- * write beside users' files. A name is listed here only if nobody would use it for data.
+ * Decides which file names are not input: names that Hadoop and shells hide, and helper files that
+ * programs write beside users' files. A name is listed here only if nobody would use it for data.
  */
 
 import type { LeftOutNames } from "./left-out-names.ts";
 import type { TreeEntry } from "./tree.ts";
 
-/** Files of systems and tools, which no wildcard is meant to match. */
+/** *Markers* are files that systems and tools create. No wildcard matches them. */
 const MARKERS: readonly RegExp[] = [
   // Written beside the output by Hadoop, Hive, Spark, Databricks and Sheaf.
   /^_(?:SUCCESS|temporary|logs|metadata|common_metadata|spark_metadata|delta_log|bad|runs|steps)$/,
@@ -21,14 +21,14 @@ const MARKERS: readonly RegExp[] = [
 ];
 
 /**
- * Files that belong to another file in the same folder, whose name is part of theirs. They are
- * hidden only if that file exists.
+ * Sidecar files, such as `a.txt~`. Each pattern captures the main file's name. A sidecar file is
+ * hidden only if its main file is in the same folder.
  */
 const COMPANIONS: readonly RegExp[] = [
   // Backup files of editors, which have the same text or an older version.
   /^(.+?)(?:\.~\d+)?~$/,
   /^#(.+)#$/,
-  // The column types of a result of Athena.
+  // Athena stores the column types of a query result in such a file.
   /^(.+\.(?:csv|txt))\.metadata$/,
 ];
 
@@ -46,8 +46,8 @@ export function isHidden(name: string): boolean {
 }
 
 /**
- * The entries of a folder that are input, if the whole folder is read; `leftOut` records the
- * others. `folder` ends with a slash.
+ * Removes the hidden names and sidecar files from a folder's entries, and records them in
+ * `leftOut`. `folder` ends with a slash.
  */
 export function visibleEntries(
   folder: string,

@@ -1,6 +1,5 @@
 /**
- * Treats the keys of objects as a tree of folders, so that folders and globs work on S3 as on a
- * disk.
+ * Treats S3 object keys as a tree of folders, so that folders and globs work on S3 as on a disk.
  */
 
 import { visibleEntries } from "./hidden-names.ts";

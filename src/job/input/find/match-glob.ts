@@ -39,10 +39,10 @@ export function literalStart(pattern: string): string {
 
 /**
  * The files that match a glob, as unsorted names relative to the tree's root. As in a shell, a
- * wildcard does not match a "." at the start of a name. It also does not match a marker, nor the
- * output of a job in a folder whose name begins with "_", because neither is meant as input. Names
- * that the glob spells out always match. A folder that matches is read with all its files, except
- * if the glob has "**", which already matches the files below it.
+ * wildcard does not match a "." at the start of a name. It also does not match a marker file such
+ * as `_SUCCESS`, nor job output in a folder whose name begins with "_", because neither is meant as
+ * input. Names that the glob spells out always match. A folder that matches is read with all its
+ * files, except if the glob has "**", which already matches the files below it.
  */
 export async function matchGlob(
   tree: Tree,
@@ -71,8 +71,8 @@ export async function matchGlob(
 }
 
 /**
- * Whether the glob spells out a name that a wildcard would not match: a marker, or the beginning of
- * a name with "_".
+ * Whether the glob explicitly asks for a name that wildcards skip. For a name that begins with "_",
+ * a literal prefix is enough.
  */
 function isSpelt(parts: readonly string[], name: string): boolean {
   if (!name.startsWith("_")) return parts.some(isMarker);
@@ -119,7 +119,7 @@ function baseName(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);
 }
 
-/** The names that match; those of folders end with a slash. */
+/** Returns the matching names. Folder names end with a slash. */
 async function match(
   tree: Tree,
   glob: string,
@@ -172,8 +172,8 @@ async function match(
 }
 
 /**
- * On macOS, names are compared in normalized form (NFC). To its disks, an "é" of one character and
- * one of two are the same, and users may type one form while the file has the other.
+ * On macOS, names are compared in normalized form (NFC). Its file systems treat a composed and a
+ * decomposed "é" as the same, so users may type one form while the file has the other.
  */
 class NormalizedNames {
   readonly #normalizes: boolean;

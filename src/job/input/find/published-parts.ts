@@ -13,8 +13,9 @@ import { type Manifest, parseManifest, runOfPart, SUCCESS_FILE } from "../../man
 const MANIFESTS_AT_ONCE = 16;
 
 /**
- * Removes unpublished parts from `objects`, and calls `leaveOut` for each. `extent` says whether
- * these are all objects of their folders: then every part that a manifest lists must be among them.
+ * Removes unpublished parts from `objects`, and calls `leaveOut` for each. `extent` is "all" if
+ * `objects` is a complete listing of its folders. It must then contain every part that a manifest
+ * lists.
  *
  * @throws SheafError `INPUT_MISSING` for a folder with parts and no manifest, `INPUT_CORRUPT` for a
  *   folder that lacks a part.

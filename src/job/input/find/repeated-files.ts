@@ -12,7 +12,7 @@ import { dirname } from "node:path";
 import type { FoundFile, FoundInput } from "./file-names.ts";
 import type { LeftOutNames } from "./left-out-names.ts";
 
-/** Used for one listing of a job's input. */
+/** One instance serves all input patterns of a job. */
 export class RepeatedFiles {
   /** The identity and folder of each file with several hard links, by path. */
   readonly #hardLinks = new Map<string, string>();
@@ -53,7 +53,7 @@ export class RepeatedFiles {
 
   #isSame(a: FoundFile, b: FoundFile): boolean {
     if (a.path === b.path) return true;
-    // A file on another disk may have the same inode, but not the same time of change too.
+    // A file on another disk may have the same inode, but not also the same ctime.
     const isOne = a.inode === b.inode && a.inodeChangedMs === b.inodeChangedMs;
     return isOne && this.#hardLinks.get(a.path) === this.#hardLinks.get(b.path);
   }

@@ -11,7 +11,7 @@ import { withSlashes } from "../../../base/paths/slashes.ts";
 import type { FoundFile } from "./file-names.ts";
 import type { LeftOutNames } from "./left-out-names.ts";
 
-/** The maximum length of a name on all file systems. */
+/** No file system allows a longer file name. */
 const NAME_BYTES_MAX = 255;
 const PARALLEL_READS = 32;
 /** The maximum number of links that are followed one after another, as in operating systems. */
@@ -47,8 +47,8 @@ export async function withoutTextLinks(
 }
 
 /**
- * The files that have the same size as the name of another file in their folder. Only these have to
- * be opened.
+ * Finds the files whose size equals the length of a file name in their folder. Only these can be
+ * links, so only these are opened.
  */
 function likelyLinks(files: readonly FoundFile[]): FoundFile[] {
   const small = files.filter(({ sizeBytes }) => sizeBytes > 0 && sizeBytes <= NAME_BYTES_MAX);

@@ -1,8 +1,8 @@
-/** The interface for finding input in folders, on a disk or in the keys of objects. */
+/** A folder tree in which input files are searched: on a disk, on HDFS or among S3 keys. */
 
 import type { LeftOutNames } from "./left-out-names.ts";
 
-/** An entry of a folder. All that is not a folder counts as a file here, and is checked later. */
+/** An entry of a folder. Anything but a folder counts as a file here, and is checked later. */
 export interface TreeEntry {
   readonly name: string;
   readonly isFolder: boolean;

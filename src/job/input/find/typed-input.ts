@@ -14,12 +14,12 @@ import { isRemoteUrl } from "../../../remote/remote-url.ts";
  * @throws SheafError `USAGE` for the address of a web page, or of a store that Sheaf cannot read.
  */
 export function typedInput(input: string, platform: NodeJS.Platform = process.platform): string {
-  if (/^(https?|ftp):\/\//i.test(input)) throw isWebAddress(input);
+  if (/^(https?|ftp):\/\//i.test(input)) throw webAddressError(input);
   refuseOtherStore(input);
   return isRemoteUrl(input) ? input : withSlashes(input, platform);
 }
 
-function isWebAddress(input: string): SheafError {
+function webAddressError(input: string): SheafError {
   const quoted = `'${input.replaceAll("'", "%27")}'`;
   return new SheafError(
     "USAGE",

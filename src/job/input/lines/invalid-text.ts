@@ -11,9 +11,9 @@ interface InvalidRecord {
   /** "line" or "record". */
   readonly what: string;
   readonly text: Buffer;
-  /** The offset that `position` shows. */
+  /** The offset as the job sees it: 0 for a file's first record. */
   readonly offset: number;
-  /** The offset in the file, also behind a byte order mark. */
+  /** The real offset in the file, which counts a byte order mark. */
   readonly byteOffset: number;
   /** The encoding in which it is not valid. */
   readonly encoding: string;

@@ -16,7 +16,7 @@ export interface LineRules extends TextRules {
   readonly lineBytesMax: number;
 }
 
-/** What the unread bytes in the buffer begin with. */
+/** The kind of data at the start of the unread bytes. */
 type State =
   | "outside" // no segment is open
   | "file start" // what comes before the first line
@@ -24,8 +24,8 @@ type State =
   | "other line"; // what is left of a line that began before the segment, or is too long
 
 /**
- * The result of a step: a block, the end of the split, that more bytes are needed, or a promise to
- * wait for.
+ * The result of a step: a block is ready, the split has ended, more bytes are needed, or the caller
+ * must wait for a promise.
  */
 type Step = "block" | "end" | "more" | Promise<void>;
 
@@ -62,7 +62,7 @@ export class LineBlocks {
     return this.#bytes.file;
   }
 
-  /** The offset of the file's first line, if a mark or zeros before it were skipped; else 0. */
+  /** The offset of the file's first line, after a byte order mark or leading zeros; else 0. */
   get afterMark(): number {
     return this.#bytes.afterMark;
   }
@@ -100,7 +100,7 @@ export class LineBlocks {
     return false;
   }
 
-  /** The end of the last line in the next `bytes` bytes, or of the first line if it is longer. */
+  /** Returns the last line end within `bytes` of `from`; if there is none, the next line end. */
   pieceEnd(from: number, bytes: number): number {
     const { buffer, end, tooLong } = this;
     if (tooLong || from + bytes >= end) return end;
@@ -115,7 +115,7 @@ export class LineBlocks {
     return this.offset + index - this.start;
   }
 
-  /** The offset that a position shows for the line that begins at `buffer[index]`. */
+  /** Returns the `Position.offset` of the line that begins at `buffer[index]`. */
   lineOffset(index: number): number {
     const offset = this.offsetOf(index);
     return offset === this.afterMark ? 0 : offset;

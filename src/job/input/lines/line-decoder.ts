@@ -1,7 +1,6 @@
 /**
- * Decodes lines, many at once, from the encodings in which a line can be found without decoding: a
- * byte that is a "\n" is never part of another character. So the text has the same lines as the
- * bytes, valid or not.
+ * Decodes many lines at once. It supports the encodings in which the byte "\n" is never part of
+ * another character. So the text has the same lines as the bytes, valid or not.
  */
 
 import { isUtf8 } from "node:buffer";
@@ -17,7 +16,7 @@ export interface LineDecoder {
   readonly takesAnyByte: boolean;
   /** The text of whole lines; undefined if a part of them is invalid. */
   decode(bytes: Buffer): string | undefined;
-  /** The text of whole lines, with U+FFFD for what is invalid. */
+  /** The text of whole lines, with U+FFFD for invalid bytes. */
   replace(bytes: Buffer): string;
 }
 
@@ -39,7 +38,7 @@ const LATIN1: LineDecoder = {
 
 /**
  * The decoder of an encoding, or a promise if it has to be loaded. Text in UTF-16 and ISO-2022-JP
- * is UTF-8 when its lines are read (`read/utf8-source.ts`).
+ * has already been converted to UTF-8 (`read/utf8-source.ts`).
  */
 export function lineDecoder(encoding: string | undefined): LineDecoder | Promise<LineDecoder> {
   if (encoding === undefined || encoding === "utf-8" || isStreamed(encoding)) return UTF8;

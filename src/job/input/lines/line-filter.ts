@@ -33,7 +33,7 @@ export class LineFilter {
   /** The block, from the beginning of its buffer to its end. */
   #bytes: Buffer = Buffer.alloc(0);
 
-  /** `encoding` is "utf-8", "latin1" or another one in which ASCII characters are their bytes. */
+  /** `encoding` is "utf-8", "latin1" or another ASCII-compatible encoding. */
   constructor(pattern: RegExp, encoding: string, pieceBytesMax = Number.POSITIVE_INFINITY) {
     this.#pattern = new RegExp(pattern.source, pattern.flags.replace(/[dg]/g, ""));
     const texts = textsAsBytes(this.#pattern, encoding);

@@ -1,7 +1,7 @@
 /**
- * The texts of lines that a job reads as bytes, to test a pattern on them. Many lines are decoded
- * at once, because each call of a decoder is expensive. The reader then gets the text of each line
- * in order.
+ * Decodes lines for the `matching` pattern when a job reads its lines as bytes. Many lines are
+ * decoded at once, because each call of a decoder is expensive. The reader then gets the text of
+ * each line in order.
  */
 
 import { isAscii, isUtf8 } from "node:buffer";

@@ -40,7 +40,7 @@ export class LineViewReader implements RecordReader<Position, ByteView> {
   /** The character that is removed before a "\n"; -1 for none. */
   readonly #dropped: number;
   readonly #lineBytesMax: number;
-  /** A line of at most this many bytes is not checked. */
+  /** Lines up to this size skip `#checkLine`. */
   readonly #uncheckedBytes: number;
   readonly #blocks: LineBlocks;
   readonly #filter: LineFilter | undefined;

@@ -1,20 +1,20 @@
 /**
- * Recognizes a file whose line ends change. Its lines end in "\n", but text from an old Mac was
- * added, whose lines end in "\r". All of the added text would be one line.
+ * Detects a file with mixed line ends. Its lines end in "\n", but text from an old Mac was added,
+ * whose lines end in "\r". All of the added text would be one line.
  *
  * A "\r" within a line is not unusual by itself. Programs that show their progress write it to
- * overwrite their last line. But these lines are nearly the same each time, and lines of text are
- * not.
+ * overwrite their last line. But consecutive progress lines are nearly the same, and ordinary lines
+ * are not.
  */
 
 import type { SheafError } from "../../../base/error.ts";
 import type { InputFile } from "../input.ts";
 import { recordInvalid } from "../input-error.ts";
 
-/** Shorter lines are not looked at, because that would take time. */
+/** Lines up to this length are not checked, to save time. */
 export const LOOKED_AT_UNITS = 4096;
 
-/** How many pieces of a line are compared. */
+/** A line is split into pieces at each "\r". These limit how many pieces are compared. */
 const PIECES_MAX = 50;
 const PIECES_MIN = 4;
 /** The maximum share of the pieces that may be alike. */
@@ -45,12 +45,12 @@ function isAlike(piece: string, before: string): boolean {
   return !NUMBERS.test(piece) && wordsOf(piece) === wordsOf(before);
 }
 
-/** What stays the same in progress: the first words, without numbers and bars. */
+/** Returns the first two words, which stay the same in progress output while numbers change. */
 function wordsOf(piece: string): string {
   return (piece.match(/\p{L}{3,}/gu) ?? []).slice(0, 2).join(" ");
 }
 
-/** The error for such a line. */
+/** The error for a line that contains lines ending in "\r". */
 export function lostLineEnds(file: InputFile, offset: number): SheafError {
   return recordInvalid(
     file,

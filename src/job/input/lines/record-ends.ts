@@ -29,7 +29,7 @@ export interface RecordEnds {
   readonly searched: number;
   /** The offset, before a segment, at which the search for the segment's records must begin. */
   offsetBefore(file: InputFile, start: number, reading: Reading): number | Promise<number>;
-  /** The bytes in which `find` searches; `isAtEnd` says that the file ends with them. */
+  /** Sets the bytes that `find` searches. `isAtEnd` is true if the file ends with them. */
   enter(buffer: Buffer, start: number, end: number, isAtEnd: boolean): void;
   /** Finds the first end of a record from `from` on. */
   find(from: number): boolean;
@@ -61,13 +61,15 @@ export class DelimiterEnds implements RecordEnds {
   }
 
   /**
-   * If the delimiter may overlap itself, the search has to begin at a byte that is no part of a
+   * If the delimiter may overlap itself, the search has to begin at a byte that is not part of a
    * delimiter. Otherwise a search that begins among three blank lines could take the last two for
    * the delimiter, instead of the first two.
    */
   offsetBefore(file: InputFile, start: number, reading: Reading): number | Promise<number> {
     const offset = Math.max(0, start - this.aheadBytes);
-    return this.#overlapping === undefined ? offset : this.#startOfRow(file, offset, reading);
+    return this.#overlapping === undefined
+      ? offset
+      : this.#startOfDelimiters(file, offset, reading);
   }
 
   enter(buffer: Buffer, start: number, end: number): void {
@@ -90,10 +92,10 @@ export class DelimiterEnds implements RecordEnds {
   }
 
   /**
-   * Searches backwards from `offset` for a byte that is no part of a delimiter. Returns the offset
+   * Searches backwards from `offset` for a byte that is not part of a delimiter. Returns the offset
    * after it.
    */
-  async #startOfRow(file: InputFile, offset: number, reading: Reading): Promise<number> {
+  async #startOfDelimiters(file: InputFile, offset: number, reading: Reading): Promise<number> {
     for (let bytes = WINDOW_BYTES, end = offset; end > 0; bytes *= 16) {
       const start = Math.max(0, end - bytes);
       const window = await readBytes(file, start, end, reading);
@@ -136,7 +138,7 @@ export class FirstLineEnds implements RecordEnds {
   readonly #pattern: RegExp;
   readonly #dropped: number;
   #buffer: Buffer = Buffer.alloc(0);
-  /** The text from `#start` on if it is ASCII: to decode line by line takes longer. */
+  /** The text from `#start` on, if it is ASCII. One decode is faster than one per line. */
   #text: string | undefined;
   #start = 0;
   #end = 0;

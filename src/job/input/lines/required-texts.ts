@@ -1,7 +1,7 @@
 /**
- * Finds a set of texts for a pattern, so that every match contains at least one of them: a match of
- * `/4\d+ (GET|PUT)/` contains "GET" or "PUT". Searching for such bytes is several times faster than
- * testing the pattern.
+ * Extracts literal strings from a regular expression, such that every match contains at least one
+ * of them: a match of `/4\d+ (GET|PUT)/` contains "GET" or "PUT". Searching for such bytes is
+ * several times faster than testing the pattern.
  *
  * What always holds: each match contains one of the texts. Only literals that every match must
  * consume count. Lookarounds, `^`, `$` and `\b` consume nothing and can only exclude matches, so

@@ -1,15 +1,15 @@
 /**
- * The bytes of text files, as the readers of lines need them. The first bytes of a file show how it
- * is written, and what was found out is applied while the file is read:
+ * Normalizes the bytes of text files for the line readers. The head of a file (its first bytes)
+ * decides which of these rules apply:
  *
  * - In a file whose lines end in "\r" alone, as old Macs and Excel for Mac write them, each such
  *   "\r" becomes a "\n".
  * - UTF-16 and ISO-2022-JP become UTF-8. The first segment reads all of such a file.
- * - In a WARC file, segments begin and end between records, so that a job may keep the header of a
- *   record in mind while it reads the lines of its content.
+ * - In a WARC file, segments begin and end between records, so that a job can remember a record's
+ *   header while it reads the lines of its content.
  *
- * What always holds: this depends only on the file, not on the segment that is read. So every line
- * is in one segment, and all segments have the same lines.
+ * What always holds: the rules depend only on the file, not on the segment that is read. So every
+ * line is in one segment, and all segments have the same lines.
  */
 
 import { findRecord } from "../formats/warc/find-record.ts";
@@ -40,7 +40,10 @@ export interface TextRules {
    * file, and each "\r".
    */
   readonly exact: boolean;
-  /** Whether a line may have any bytes. Then only its mark shows that a file is in UTF-16. */
+  /**
+   * Whether a line may have any bytes. Then only a byte order mark reveals a wrongly read UTF-16
+   * file.
+   */
   readonly takesAnyByte: boolean;
   /**
    * The encoding of the bytes: lines in UTF-16 and ISO-2022-JP are converted to UTF-8. If it is
@@ -54,17 +57,17 @@ export interface TextRules {
   readonly cutsArchives?: boolean;
 }
 
-/** What the unread bytes are after `openText`. */
+/** Where the unread bytes begin after `openText`. */
 export type Opened =
   | "start" // the beginning of a file: call `begin`
   | "inside" // the byte before the segment, and the segment
   | "line" // a line
-  | "nothing" // another segment has the lines of this one
+  | "nothing" // another segment reads this segment's lines
   | "end"; // there is no segment left
 
 export class TextBytes extends BlockReader {
   file: InputFile | undefined;
-  /** The offset of the file's first line, if a mark or zeros before it were skipped; else 0. */
+  /** The offset of the file's first line, after a byte order mark or leading zeros; else 0. */
   afterMark = 0;
   /** The encoding of the file, if its lines are converted to UTF-8. */
   convertedFrom: StreamedEncoding | undefined;
@@ -88,7 +91,7 @@ export class TextBytes extends BlockReader {
   }
 
   /**
-   * Opens the next segment. One that begins inside its file is read from `offset` on; by default,
+   * Opens the next segment. If it begins inside its file, it is read from `offset` on; by default,
    * from the byte before the segment.
    */
   openText(offset?: number): Opened | Promise<Opened> {
@@ -106,8 +109,8 @@ export class TextBytes extends BlockReader {
   }
 
   /**
-   * Moves to the first line of a file: past a byte order mark, and past the hole in a log that was
-   * emptied. Returns false if more bytes are needed.
+   * Moves to the first line of a file: past a byte order mark, and past the leading zeros of a
+   * truncated log. Returns false if more bytes are needed.
    *
    * @throws SheafError `INPUT_UNREADABLE` for a file in UTF-16 that is read as something else.
    */
@@ -150,7 +153,7 @@ export class TextBytes extends BlockReader {
       this.openNext(0);
       return "start";
     }
-    // The first segment has all records of such a file, or its error.
+    // If a file is converted or refused, its first segment reads all of it, or throws the error.
     if (start > 0 && (this.#refusal(head) ?? streamedEncoding(this.#rules.encoding, head))) {
       this.skipNext();
       return "nothing";
@@ -175,9 +178,7 @@ export class TextBytes extends BlockReader {
     return "line";
   }
 
-  /**
-   * Sets how the file is read, for a segment at its beginning: the head shows how it is written.
-   */
+  /** Sets the encoding and the line ends from the file's head. Only for a file's first segment. */
   #applyHead(head: Buffer): void {
     this.#state = "format";
     const encoding = streamedEncoding(this.#rules.encoding, head);
@@ -193,7 +194,7 @@ export class TextBytes extends BlockReader {
   }
 
   #endsLinesWithCr(head: Buffer): boolean {
-    // Most files have a "\n" soon, and this takes no time.
+    // This is cheap, because most files have a "\n" near their start.
     return !this.#rules.exact && !head.includes(NEWLINE) && head.includes(CARRIAGE_RETURN);
   }
 
@@ -248,8 +249,8 @@ export class TextBytes extends BlockReader {
 }
 
 /**
- * The offset of the first record at `offset` or after it. On S3 it would take a request for each
- * record to find it, so there the first segment has the whole file.
+ * The offset of the first record at `offset` or after it. For a remote file the search would take
+ * one request per record, so its first segment reads the whole file.
  */
 function recordAfter(file: InputFile, offset: number): number {
   return isRemote(file) || offset >= file.sizeBytes ? file.sizeBytes : findRecord(file, offset);

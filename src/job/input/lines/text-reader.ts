@@ -40,9 +40,12 @@ export class TextReader implements RecordReader<Position, string>, KnownText {
   end = 0;
   /** The bytes of the lines that `fill` has decoded. */
   pieceBytes: Buffer = this.bytes;
-  /** Gets each piece first. `next` leaves out the lines that it takes: see `moveToTaken`. */
+  /**
+   * A hook that can consume ("take") a piece's lines as bytes, before they are decoded. `next`
+   * skips the taken lines; see `moveToTaken`.
+   */
   taker: LineTaker | undefined;
-  /** Where the piece begins in the memory of the block, if it was taken; else -1. */
+  /** If `taker` took the piece: the piece's offset in the block's `ArrayBuffer`. Else -1. */
   #takenStart = -1;
   /** The text of the current piece. */
   #text = "";
@@ -138,7 +141,7 @@ export class TextReader implements RecordReader<Position, string>, KnownText {
     this.key.at = start - this.#takenStart;
   }
 
-  /** The text of this line. Throws if it is one that `next` would refuse. */
+  /** Decodes the current taken line. Throws if `next` would refuse the line. */
   decodeTaken(): string {
     const line = this.#takenLine();
     if (line.length > this.#uncheckedUnits) this.#checkLine(line);
@@ -210,8 +213,8 @@ export class TextReader implements RecordReader<Position, string>, KnownText {
   }
 
   /**
-   * Decodes the next lines of the block as a piece. It returns true, or a promise if it has to find
-   * out first what to say about invalid text.
+   * Decodes the next lines of the block as a piece. It returns true, or a promise if it must first
+   * compute the advice for an error about invalid text.
    */
   #decodePiece(): true | Promise<true> {
     const { buffer, tooLong, end } = this.#blocks;
@@ -263,7 +266,7 @@ export class TextReader implements RecordReader<Position, string>, KnownText {
     return true;
   }
 
-  /** Finds out what to say about invalid text, unless it is known. */
+  /** Computes the advice for errors about invalid text, once per reader. */
   #findAdvice(lines: Buffer): true | Promise<true> {
     const { invalidAdvice } = this.#settings;
     if (typeof invalidAdvice === "string") this.#invalidAdvice = invalidAdvice;

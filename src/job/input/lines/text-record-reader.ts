@@ -2,8 +2,8 @@
  * Reads records of text that are not lines: paragraphs, log entries with their stack traces, mails
  * of a mailbox. Each record is found in the buffer by a `RecordEnds`, then decoded as a whole.
  *
- * What always holds: a record belongs to the segment in which it begins. The first one of a file
- * begins at its start, and the others where the one before them ends.
+ * What always holds: a record belongs to the segment in which it begins. A file's first record
+ * begins at the start of the file. Every other record begins where the previous record ends.
  */
 
 import { isAscii } from "node:buffer";
@@ -24,7 +24,7 @@ import type { RecordEnds } from "./record-ends.ts";
 import { CARRIAGE_RETURN, TextBytes } from "./text-bytes.ts";
 import type { TextSettings } from "./text-settings.ts";
 
-/** What the unread bytes begin with. */
+/** The kind of data at the start of the unread bytes. */
 type State =
   | "outside" // no segment is open
   | "file start" // what comes before the first record
@@ -34,7 +34,7 @@ type State =
 /** Makes the value of each record. */
 export interface RecordValues<V> {
   readonly value: V;
-  /** Whether any bytes are valid. Then `text` is empty unless a pattern is tested. */
+  /** Whether every byte sequence is valid. Then `text` is empty unless a pattern is tested. */
   readonly takesAnyByte: boolean;
   set(buffer: Buffer, start: number, end: number, text: string): void;
 }
@@ -53,7 +53,7 @@ export class TextRecordReader<V> implements RecordReader<Position, V> {
   /** Whether the next record is the first one of its file. */
   #isFirst = false;
   #decoder: LineDecoder = UTF8;
-  /** What to do about invalid text, once that is known. */
+  /** The advice for errors about invalid text; computed at the first such error. */
   #advice: string | undefined;
   #lacksAdvice = false;
   readonly #needsText: boolean;
@@ -251,8 +251,8 @@ export class TextRecordReader<V> implements RecordReader<Position, V> {
   }
 
   /**
-   * Lets `next` find the current record again. Before that, `fill` finds out what the error message
-   * for this record should advise.
+   * Rewinds to the start of the current record, so that `fill` can compute the advice for its error
+   * message before `next` finds it again.
    */
   #findAgain(): false {
     this.#lacksAdvice = true;

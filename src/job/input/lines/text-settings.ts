@@ -12,16 +12,14 @@ export interface TextSettings {
   readonly lineBytesMax: number;
   /** Only lines that match are records; all lines by default. */
   readonly matching?: RegExp | undefined;
-  /**
-   * What to do about invalid text, for messages; or a function that finds this out from such lines.
-   */
+  /** The advice in errors about invalid text, or a function that derives it from the lines. */
   readonly invalidAdvice: string | ((lines: Buffer) => Promise<string>);
   /** The option that raises `lineBytesMax`, for messages. */
   readonly limitOption: string;
 }
 
-/** Reads lines of UTF-8 from their bytes, so that they need not be decoded. */
+/** Consumes UTF-8 lines as bytes, so that `TextReader` need not decode them. */
 export interface LineTaker {
-  /** Takes whole and valid lines from the start of a piece; returns their bytes, or 0 for none. */
+  /** Consumes whole, valid lines from the start of `bytes`. Returns their size; 0 for none. */
   take(bytes: Buffer): number;
 }

@@ -1,8 +1,8 @@
 /**
  * The buffer for the blocks of a reader. In a map attempt it is a part of the slot's memory, where
- * kernels can read it. Other readers have a buffer of their own, which is reused for the next: a
- * new one costs more than a millisecond for each split, because the system has to allocate and
- * clear its pages; that is the time to read and search 3 MB.
+ * kernels can read it. Other readers get a separate buffer, which the next reader reuses. A new
+ * buffer would cost over a millisecond per split, as much as reading and searching 3 MB, because
+ * the system must allocate and clear its pages.
  */
 
 import { INPUT_BLOCK_BYTES } from "../../../base/limits.ts";
@@ -21,7 +21,7 @@ export function borrowBlock(bytes: number): Buffer {
   return Buffer.allocUnsafeSlow(bytes);
 }
 
-/** Returns a buffer that is not used any more. It is kept if it has the usual size. */
+/** Takes back a buffer that is no longer used. It is kept if it has the usual size. */
 export function returnBlock(block: Buffer): void {
   if (returnInputBlock(block)) return;
   if (block.length === INPUT_BLOCK_BYTES) idle = block;

@@ -96,7 +96,7 @@ export class BlockReader {
 
   /**
    * Opens the next segment, to read its file from `offset` on into a buffer of this size. With
-   * `isWhole`, the segment has no end but the end of the file.
+   * `isWhole`, the segment extends to the end of the file.
    */
   openNext(offset: number, bufferBytes: number = this.#bufferBytes, isWhole = false): void {
     const segment = this.#takeNext();

@@ -22,8 +22,8 @@ export interface ByteSource {
    */
   prefetch?(): void;
   /**
-   * Whether the file turned out to be one that cannot be cut; set at the latest by the first read.
-   * The first segment of the file then reads all of it.
+   * Whether the file turned out not to be splittable; set at the latest by the first read. The
+   * first segment of the file then reads all of it.
    */
   readonly readsWholeFile?: boolean;
   /** The offset reached in the file as it is stored, for progress. */

@@ -1,7 +1,7 @@
 /**
- * Reads a packed file to its end before any of its records is used, because only the end shows
- * whether the file is complete. The content of a small file is kept, so that it is decompressed
- * only once.
+ * Reads a compressed file or an archive to its end before any of its records is used, because only
+ * the end shows whether the file is complete. The content of a small file is kept, so that it is
+ * decompressed only once.
  */
 
 import { SheafError } from "../../../base/error.ts";
@@ -25,10 +25,10 @@ export class FileChecker {
   }
 
   /**
-   * Gives what `open` opens, after all of it has been read once. Plain files are not read, because
-   * nothing in them shows damage.
+   * Yields the files from `open`, but only after it has read all of them once. Plain files are not
+   * read, because nothing in them shows damage.
    *
-   * @throws the errors of the sources, before it gives anything; see {@link isBroken}.
+   * @throws the errors of the sources, before it yields anything; see {@link isBroken}.
    */
   async *openIntact(open: () => AsyncGenerator<OpenedFile>): AsyncGenerator<OpenedFile> {
     let checked = 0;

@@ -1,5 +1,5 @@
 /**
- * Finds out from the first bytes of a file what it holds: text or records as they are, packed data,
+ * Detects a file's content from its first bytes: plain text or records, packed (compressed) data,
  * an archive, or a format that cannot be read. The name decides only where the bytes cannot.
  *
  * What always holds: the answer depends on the first `KIND_BYTES` and the name alone. So planning
@@ -38,7 +38,7 @@ export type ContentKind =
 
 const PLAIN: ContentKind = { kind: "plain" };
 
-/** First bytes in hexadecimal, which no text has. */
+/** Magic numbers in hexadecimal. No text begins with them. */
 const MAGIC: readonly (readonly [Packing, RegExp])[] = [
   ["gzip", /^1f8b08/],
   ["zstd", /^28b52ffd/],
@@ -51,7 +51,7 @@ const MAGIC: readonly (readonly [Packing, RegExp])[] = [
 const MAGIC_BYTES = 10;
 /** The magic numbers of zip archives: with files, without files, and split over several disks. */
 const ZIP = /^504b0(304|506|708)/;
-/** A frame of zstd and of lz4 that holds no data; its size is in the next four bytes. */
+/** A skippable frame of zstd or lz4; its size is in the next four bytes. */
 const SKIPPABLE = /^5.2a4d18/;
 const SKIPPABLE_HEADER_BYTES = 8;
 
@@ -65,7 +65,7 @@ const FIRST_BYTES = new Set(
     .concat(Array.from({ length: 16 }, (_, index) => 0x50 + index)),
 );
 
-/** Endings of names, for files whose first bytes do not tell. */
+/** File extensions, for files without a known magic number. */
 const ENDINGS: ReadonlyMap<string, Packing> = new Map([
   ["gz", "gzip"],
   ["tgz", "gzip"],
@@ -81,7 +81,7 @@ const ENDINGS: ReadonlyMap<string, Packing> = new Map([
   ["snappy", "hadoop-snappy"],
 ]);
 
-/** What a file with this name holds, if it begins with `head`. */
+/** Detects a file's content from its first bytes and its name. */
 export function contentKindOf(head: Buffer, name: string): ContentKind {
   if (isTar(head)) return { kind: "tar" };
   const found = FIRST_BYTES.has(head[0] ?? -1) ? kindByMagic(head) : undefined;
@@ -113,7 +113,7 @@ function endingOf(name: string): string {
  * has the word "ustar".
  */
 function isTar(head: Buffer): boolean {
-  // The field of a name ends with a NUL, which no text has.
+  // The name field ends with a NUL, which no text has.
   if (head.length < 512 || !head.subarray(0, 257).includes(0)) return false;
   return head.toString("latin1", 257, 262) === "ustar" || hasTarChecksum(head.subarray(0, 512));
 }
@@ -144,7 +144,7 @@ function isUnpacked(head: Buffer, named: Packing): boolean {
 /** Whether the bytes look like text: text in common encodings has hardly any control characters. */
 export function looksLikeText(head: Buffer): boolean {
   const isUtf16 = head[0] === 0xff ? head[1] === 0xfe : head[0] === 0xfe && head[1] === 0xff;
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: those are looked for.
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: it searches for them.
   return isUtf16 || !/[\0-\x08\x0e-\x1a\x1c-\x1f]/.test(head.toString("latin1", 0, TEXT_BYTES));
 }
 

@@ -1,6 +1,6 @@
 /**
- * Chooses the decompressor for a packed file: Node's, if it has one, or else one in `unpack/`,
- * which is loaded when the first file needs it.
+ * Chooses the decompressor for a file. It uses Node's if there is one. Otherwise it loads a module
+ * from `unpack/` on first use.
  */
 
 import type { InputFile, Packing } from "../input.ts";

@@ -1,5 +1,5 @@
 /**
- * Reads a file that is packed with gzip, zstd or brotli. Its stored bytes go through Node's
+ * Reads a file that is compressed with gzip, zstd or brotli. Its stored bytes go through Node's
  * decompressor one block at a time. The next block goes in only when all decompressed bytes were
  * read, so memory is bounded.
  *
@@ -31,7 +31,10 @@ const ZSTD_PARAMS = { 100: 31 };
 /** Whether this Node decompresses zstd itself. */
 export const HAS_ZSTD = createUnzstd !== undefined;
 
-/** A decompressor of Node; `bytesWritten` counts the stored bytes that it has consumed. */
+/**
+ * The *engine* is a Node decompression stream; `bytesWritten` counts the stored bytes that it has
+ * consumed.
+ */
 type Engine = Transform & { readonly bytesWritten: number };
 
 export class DecompressedSource implements ByteSource {
@@ -40,7 +43,7 @@ export class DecompressedSource implements ByteSource {
   readonly #engine: Engine;
   /** Only for zstd, because Node does not detect the ends of frames reliably. */
   readonly #frames: ZstdFrames | undefined;
-  /** Stored bytes: #block[0, #blockEnd). The engine has got those before #blockAt. */
+  /** Stored bytes: #block[0, #blockEnd). The engine was fed up to #blockAt. */
   readonly #block = Buffer.allocUnsafeSlow(STORED_BLOCK_BYTES);
   #blockAt = 0;
   #blockEnd = 0;

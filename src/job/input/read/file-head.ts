@@ -1,9 +1,9 @@
 /**
- * The first bytes of a file, from which a format finds out what the file holds: its encoding, its
- * line endings, the columns of a table.
+ * Reads the *head* of a file: its first 64 KiB. From the head, a format detects the encoding, the
+ * line endings and the columns of a table.
  *
- * What always holds: what a format concludes from the head depends on nothing else. So all splits
- * of a file are read in the same way, on any machine, and nothing has to be sent between them.
+ * What always holds: the detection depends only on the head. So all splits of a file are read in
+ * the same way, on any machine, and nothing has to be sent between them.
  */
 
 import { contentKey, type InputFile } from "../input.ts";

@@ -1,10 +1,10 @@
 /**
  * Looks at the files of a job when it is planned. The first bytes show whether a file is plain, or
- * is packed and must not be cut (`content-kind.ts`).
+ * is compressed or an archive and must not be split (`content-kind.ts`).
  *
- * The fingerprint of a file is a checksum of its first bytes and of the last bytes that it had when
- * the job was planned. It stays the same if a log only grows, and changes if the log was emptied
- * and written again, even if it is longer now.
+ * The fingerprint of a file is a checksum of its first and last bytes, up to the size that it had
+ * when the job was planned. It stays the same if a log only grows, and changes if the log was
+ * emptied and written again, even if it is longer now.
  */
 
 import { closeSync, openSync, readSync } from "node:fs";
@@ -31,7 +31,7 @@ export function fingerprintOf(descriptor: number, sizeBytes: number): number {
   return crc32(endsOf(descriptor, sizeBytes));
 }
 
-/** The first bytes of a file, and the last ones after them. */
+/** Reads the first and the last bytes of a file into one buffer. */
 function endsOf(descriptor: number, sizeBytes: number): Buffer {
   const bytes = Buffer.allocUnsafe(Math.min(2 * END_BYTES, sizeBytes));
   const headEnd = sizeBytes <= bytes.length ? sizeBytes : END_BYTES;
@@ -49,7 +49,7 @@ function fill(descriptor: number, target: Buffer, position: number): void {
   }
 }
 
-/** Adds to the files their current fingerprints, and whether they are plain. */
+/** Returns the files with `fingerprint` and `isPlain` set. */
 export async function withFingerprints(files: readonly InputFile[]): Promise<InputFile[]> {
   const isAmongNewest = newest(files.filter((file) => !isRemote(file)));
   const fingerprinted: InputFile[] = [];

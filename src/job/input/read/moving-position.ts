@@ -24,8 +24,8 @@ export class MovingPosition implements Position {
    */
   at = 0;
   /**
-   * The offset of the file's first record, if a byte order mark is before it. `offset` shows it as
-   * 0, so that a job finds the header line of every file at offset 0.
+   * The offset of the file's first record, if a byte order mark is before it. `offset` reports it
+   * as 0, so that a job finds the header line of every file at offset 0.
    */
   afterMark = 0;
   /** The offset of the block in the file. */
@@ -81,7 +81,7 @@ export class MovingPosition implements Position {
 
 /**
  * Jobs copy positions, and emit them. A copy gets only the enumerable properties of the object. So
- * exactly the fields of `Position` are enumerable, and those that only readers use are not.
+ * only the fields of `Position` are enumerable, not the readers' own fields.
  */
 const SHOWN: PropertyDescriptorMap = {
   at: { enumerable: false },

@@ -36,8 +36,9 @@ export class ObjectPiece implements MissingRange {
   }
 
   /**
-   * Reads received bytes, as many as fit. @throws SheafError if nothing is left and the request
-   * failed.
+   * Reads received bytes, as many as fit.
+   *
+   * @throws SheafError if nothing is left and the request failed.
    */
   take(target: Buffer, start: number, end: number): number {
     if (this.available === 0 && this.#failure !== undefined) throw this.#failure;

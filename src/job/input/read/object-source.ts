@@ -25,8 +25,8 @@ const WAIT_BYTES = 256 * 1024;
 /** After this many bytes, Node gets time to handle the sockets. */
 const TURN_BYTES = 512 * 1024;
 /**
- * How many bytes are requested beyond the expected end, for the rest of a long record. It is twice
- * as many each time, because a file that turns out to be packed is read to its end.
+ * How many bytes are requested beyond the expected end, for the rest of a long record. The amount
+ * doubles each time, because a file that turns out to be compressed is read to its end.
  */
 const BEYOND_BYTES = 256 * 1024;
 

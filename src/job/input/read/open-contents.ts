@@ -1,6 +1,6 @@
 /**
- * Opens what a file holds. The content decides how, not the name. Packed data is decompressed, also
- * if it was packed several times, and an archive gives the files in it.
+ * Opens a file according to its content, not its name. Packed (compressed) data is decompressed,
+ * even through several layers, and an archive yields its files.
  */
 
 import type { InputFile } from "../input.ts";
@@ -31,7 +31,7 @@ export async function isPlain(file: InputFile, reading: Reading): Promise<boolea
 }
 
 /**
- * Opens what a file holds, from the source of its stored bytes: one file, or those in an archive.
+ * Yields the decompressed file, or each file of an archive. `stored` reads the file's raw bytes.
  * The caller must close each source before it takes the next one. With `takesAny`, a file that
  * holds neither text nor records is opened as it is.
  *
@@ -46,7 +46,10 @@ export function openContents(
   return openLayer(file, stored, { depth: 0, isNamed: true, takesAny });
 }
 
-/** Where a content is: in how many layers of packing, and whether it has a name of its own. */
+/**
+ * `depth` counts the layers of compression and archives around the content. `isNamed` is false for
+ * decompressed data, which the file's extension no longer describes.
+ */
 interface Layer {
   readonly depth: number;
   readonly isNamed: boolean;
@@ -61,8 +64,8 @@ async function* openLayer(
   const source = await PeekedSource.open(stored, KIND_BYTES);
   try {
     const content = contentKindOf(source.head, isNamed ? file.name : "");
-    // The list of files is at the end of a zip archive. So an archive can be read only if it is the
-    // stored file itself, not if it is packed or within another archive.
+    // A zip archive has its directory at the end, so reading it needs random access. That is
+    // impossible if the zip is compressed or inside another archive.
     const isOpaque = content.kind === "unreadable" || (content.kind === "zip" && depth > 0);
     if (content.kind === "plain" || (isOpaque && takesAny)) {
       const isStored = depth === 0;

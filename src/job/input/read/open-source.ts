@@ -1,7 +1,7 @@
 /**
- * Opens an input file, on this machine, on S3 or on HDFS. To find out how a file is packed,
- * `task/read/content-reader.ts` opens it before the reader of its records does. It passes the open
- * source on with `openNextWith`.
+ * Opens an input file, on this machine, on S3 or on HDFS. `task/read/content-reader.ts` opens a
+ * file first, to detect its compression. It hands the open source to the record reader through
+ * `openNextWith`.
  */
 
 import { INPUT_BLOCK_BYTES } from "../../../base/limits.ts";

@@ -4,7 +4,7 @@
 
 import type { ByteSource } from "./byte-source.ts";
 
-/** Returns the bytes that were looked at, and then the others. */
+/** Replays the peeked bytes, then reads on from the source. */
 export class PeekedSource implements ByteSource {
   /** The first bytes: fewer than were asked for only if the source has no more. */
   readonly head: Buffer;

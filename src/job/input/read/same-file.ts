@@ -71,9 +71,9 @@ function mayBeSameTime({ modifiedMs }: InputFile, mtimeMs: number): boolean {
 }
 
 /**
- * Whether another file has replaced the planned one. That is so only if both numbers differ: some
- * network file systems sometimes give a file a new inode, and a new mode or a hard link changes the
- * time.
+ * Whether another file has replaced the planned one. Both the inode and the ctime must differ,
+ * because some network file systems change a file's inode, and a new mode or a hard link changes
+ * its ctime.
  */
 function isReplaced({ inode, inodeChangedMs }: InputFile, { ino, ctimeMs }: Stats): boolean {
   return inode !== undefined && ino !== inode && ctimeMs !== inodeChangedMs;

@@ -1,7 +1,7 @@
 /**
- * Formats that hold no text and no records that a job could read, by their first bytes. People give
- * such files to a job by mistake, or because another program reads them. Their lines would be
- * meaningless, so the job says what they are and what to do.
+ * Recognizes, by their magic numbers, file formats that a job cannot read as text or records.
+ * People give such files to a job by mistake, or because another program reads them. Their lines
+ * would be meaningless, so the job says what they are and what to do.
  */
 
 /** A file that cannot be read. */
@@ -15,7 +15,7 @@ export interface Unreadable {
 
 const UNPACK = "Unpack it first";
 
-/** First bytes in hexadecimal, which no text has; the format; and advice. */
+/** The magic numbers are in hexadecimal. No text begins with them. */
 const FORMATS: readonly (readonly [magic: string, format: string, advice: string])[] = [
   ["377abcaf271c", "a 7z archive", `${UNPACK}, with 7z x`],
   ["526172211a07", "a RAR archive", `${UNPACK}, with unrar x`],

@@ -1,6 +1,6 @@
 /**
- * The files in an archive, as the readers of archives find them. Paths in an archive are only
- * names: nothing is written to disk by them.
+ * The members of an archive, for the tar and zip readers. A member's path is only a name; nothing
+ * is extracted to disk.
  */
 
 import { isHidden } from "../../find/hidden-names.ts";
@@ -19,11 +19,11 @@ export interface Member {
   readonly source: ByteSource;
 }
 
-/** Decides which files of an archive are read. The rules are those for the files of a folder. */
+/** Decides which files of an archive are read. The rules are the same as for a folder. */
 export class Members {
   readonly #archive: InputFile;
   readonly #names = new Set<string>();
-  /** Links by their names. */
+  /** The target of each link, by link name. */
   readonly #links = new Map<string, string>();
 
   constructor(archive: InputFile) {

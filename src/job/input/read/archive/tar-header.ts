@@ -7,7 +7,7 @@ import { portableName, textOfBytes } from "../../../../base/paths/path-bytes.ts"
 /** The size of a header. The content of each file is padded to a multiple of it. */
 export const TAR_BLOCK_BYTES = 512;
 
-/** Facts about a file that do not fit its header. They are in separate entries before the file. */
+/** Attributes that do not fit a file's header. They are in separate entries before the file. */
 export interface TarExtension {
   path?: string | undefined;
   target?: string | undefined;
@@ -31,7 +31,7 @@ export function pathOf(header: Buffer): string {
   return folder === "" ? name : `${folder}/${name}`;
 }
 
-/** A text that ends with a NUL, or with its field. */
+/** Reads a string that ends at a NUL, or at the end of its field. */
 export function textAt(bytes: Buffer, start: number, length: number): string {
   const field = bytes.subarray(start, start + length);
   const end = field.indexOf(0);
@@ -50,7 +50,7 @@ export function numberAt(bytes: Buffer, start: number, length: number): number {
   return text === "" ? 0 : /^[0-7]+$/.test(text) ? Number.parseInt(text, 8) : Number.NaN;
 }
 
-/** The lines "LENGTH NAME=VALUE\n" of an entry of POSIX's format. */
+/** Parses the "LENGTH NAME=VALUE\n" lines of a pax extended header. */
 export function readAttributes(bytes: Buffer): TarExtension {
   const found: TarExtension = {};
   for (let at = 0; at < bytes.length; ) {

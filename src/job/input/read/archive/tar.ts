@@ -3,8 +3,8 @@
  *
  *     header of 512 bytes | content, padded to 512 bytes | header | ... | zeros
  *
- * Long names, and sizes from 8 GB on, are in entries of their own before the file that they are
- * for: "x" as in POSIX, "L" and "K" as GNU's tar writes them.
+ * Long names, and sizes from 8 GB on, are in extra entries before their file: type "x" in POSIX,
+ * types "L" and "K" in GNU tar.
  */
 
 import type { InputFile } from "../../input.ts";

@@ -1,5 +1,6 @@
 /**
- * Reads one file of a zip archive: first its stored bytes, then its content, which is checked.
+ * Reads one file of a zip archive. `StoredEntry` gives its compressed bytes, and `CheckedContent`
+ * verifies the decompressed bytes.
  */
 
 import { crc32 } from "node:zlib";

@@ -1,6 +1,6 @@
 /**
- * Gives yauzl the list at the end of a zip archive. yauzl reads two short pieces for each file.
- * This class reads the archive in larger pieces, and takes the short ones from them.
+ * Buffers the central directory of a zip archive for yauzl. yauzl makes two short reads per file,
+ * and this class serves them from a larger window.
  */
 
 import { RandomAccessReader } from "yauzl";

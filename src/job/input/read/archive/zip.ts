@@ -1,5 +1,5 @@
 /**
- * Reads the files in a zip archive. The package yauzl reads the list at its end, which says where
+ * Reads the files in a zip archive. The package yauzl reads the central directory, which says where
  * each file is; the content of a file is decompressed like any other.
  */
 
@@ -17,13 +17,13 @@ import { ZipListReader } from "./zip-list-reader.ts";
 
 /** The bit that says that a name is UTF-8. Some programs do not set it. */
 const IS_UTF8 = 0x800;
-/** The number for files that were added on Unix. */
+/** The "version made by" code for Unix. */
 const UNIX = 3;
 /** The type of a symbolic link on Unix. */
 const LINK_TYPE = 0o12;
 const TARGET_BYTES_MAX = 4096;
 
-/** How files are packed, by the numbers of the format. */
+/** The compression for each zip method number. */
 const METHODS: Readonly<Record<number, Compression>> = {
   0: "none",
   8: "deflate-raw",
@@ -32,7 +32,7 @@ const METHODS: Readonly<Record<number, Compression>> = {
   95: "xz",
 };
 
-/** With `takesAny`, the document of an office program is opened as one file. */
+/** With `takesAny`, an office document, which is a zip archive, is opened as one file. */
 export async function* openZip(
   archive: InputFile,
   open: OpenRange,
@@ -60,7 +60,7 @@ export async function* openZip(
   members.checkLinks();
 }
 
-/** What the list at the end of the archive says, in its order. */
+/** Returns the entries of the central directory, in order. */
 async function listEntries(
   archive: InputFile,
   open: OpenRange,

@@ -1,6 +1,6 @@
 /**
- * Finds out the encoding of a page of HTML or XML. The page declares it as for browsers: by a byte
- * order mark, `<meta charset>`, `<meta http-equiv>` or the XML declaration.
+ * Finds the declared encoding of an HTML or XML page as browsers do: from a byte order mark,
+ * `<meta charset>`, `<meta http-equiv>` or the XML declaration.
  *
  * Import this module with `import()`, when a page is not UTF-8.
  */

@@ -1,11 +1,11 @@
 /**
- * Finds out from the first bytes of a file in which encoding its text is written.
+ * Detects a file's text encoding from its first bytes.
  *
- * What always holds: an encoding is named only if the bytes show it. Where several encodings would
- * give different texts that all look right, there is only a likely one, which is for messages.
+ * What always holds: an encoding is named only if the bytes show it. If several encodings give
+ * different texts that all look right, only `likely` is set, for use in messages.
  *
  * To decode the text, take `TextDecoder` from `web-encodings.ts`. Node's own differs from the
- * standard in most encodings of one and two bytes, windows-1252 among them.
+ * standard in most single-byte and double-byte encodings, windows-1252 among them.
  */
 
 import { isAscii, isUtf8 } from "node:buffer";
@@ -23,7 +23,7 @@ const MARKS: readonly (readonly [mark: string, encoding: string])[] = [
   ["feff", "utf-16be"],
 ];
 
-/** A character that text in UTF-16 has only if the byte order is wrong, or if it is no text. */
+/** Characters that appear in UTF-16 only if the byte order is wrong, or the data is not text. */
 const NO_TEXT = /(?![\s\x85])\p{Cc}|(?![\u{10000}-\u{10FFFF}])[\p{Cn}\p{Cs}]/gu;
 /** A text may have one such character for each of this many characters. */
 const CHARS_PER_NO_TEXT = 1000;
@@ -35,7 +35,7 @@ const ASCII = /[\t\n\r -~]/g;
 
 /**
  * Detects the encoding from the head of a file, which may end within a character. It returns a
- * promise for text that is neither UTF-8 nor UTF-16, because only that needs a model of languages.
+ * promise for text that is neither UTF-8 nor UTF-16, because only that needs a language model.
  *
  * UTF-32 is named although no `TextDecoder` knows it.
  */

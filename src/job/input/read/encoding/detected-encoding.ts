@@ -1,8 +1,8 @@
 /**
- * What is found out about the encoding of a file.
+ * The result of detecting a file's encoding.
  */
 
-/** What the head of a file shows about its encoding. */
+/** The encoding as detected from a file's first bytes. */
 export interface DetectedEncoding {
   /**
    * The encoding by its name in the WHATWG standard, such as `"utf-8"`, `"utf-16le"` or
@@ -20,7 +20,7 @@ export interface DetectedEncoding {
   readonly isAscii: boolean;
 }
 
-/** An encoding that the bytes show. */
+/** Creates the result for an encoding that is certain. */
 export function certain(encoding: string, markBytes = 0): DetectedEncoding {
   return { encoding, likely: encoding, markBytes, isAscii: false };
 }

@@ -1,12 +1,12 @@
 /**
- * What the formats say about text that is in another encoding than they read.
+ * The advice in error messages about text that is not in the expected encoding.
  */
 
 import { detectEncoding } from "./detect-encoding.ts";
 
 /**
- * What to do about text that is not valid UTF-8, in words. `format` is the name of the function
- * that reads it, and `bytes` is some of the text.
+ * Returns a sentence of advice for text that is not valid UTF-8. `format` is the name of the
+ * function that reads it, and `bytes` is some of the text.
  */
 export async function encodingAdvice(format: "text" | "files", bytes: Buffer): Promise<string> {
   const { encoding, likely } = await detectEncoding(bytes);

@@ -1,6 +1,6 @@
 /**
  * Guesses the encoding of text that is neither UTF-8 nor UTF-16. The package chardet proposes
- * encodings by a model of languages. It does not know some encodings, and confuses others. So a
+ * encodings from language statistics. It does not know some encodings, and confuses others. So a
  * proposal is accepted only if the text looks right in it, and if no other encoding gives a text
  * that looks as good.
  *
@@ -11,7 +11,7 @@ import { analyse } from "chardet";
 import { certain, type DetectedEncoding } from "./detected-encoding.ts";
 import { TextDecoder } from "./web-encodings.ts";
 
-/** The confidence of chardet, in percent, from which a guess counts. */
+/** The minimum confidence of a chardet guess, in percent. */
 const CONFIDENCE_MIN = 10;
 /** The minimum lead in confidence over the next encoding that gives a different text. */
 const LEAD_MIN = 8;
@@ -27,27 +27,27 @@ const WORDS_MIN_WINDOWS_1252 = 3;
 const ODD_SHARE_MAX = 0.02;
 /** How many letters may be foreign to the language, as a share of all that are not ASCII. */
 const FOREIGN_SHARE_MAX = 0.01;
-/** The share of invalid characters up to which text is damaged UTF-8. */
+/** Up to this share of invalid characters, a text counts as damaged UTF-8. */
 const DAMAGED_SHARE_MAX = 0.1;
 
 /**
- * Encodings for letters with accents. If the text is the same in all of them, the first one is
- * meant, which is the commonest by far.
+ * Encodings for letters with accents. If the text is the same in all of them, the first is chosen,
+ * because it is by far the most common.
  */
 const LATIN = ["windows-1252", "windows-1250", "windows-1254", "windows-1257", "iso-8859-2"];
 /**
- * The euro sign and dashes that are apart from words, as in `12,50 €`. They are the same in all
- * encodings of Windows. ISO-8859-2 does not have them, and DOS and Macintosh have letters there.
+ * The euro sign and dashes outside words, as in `12,50 €`. They are the same in all encodings of
+ * Windows. ISO-8859-2 does not have them, and DOS and Macintosh have letters there.
  */
 const SIGNS_OF_WINDOWS =
   /(?<![A-Za-z\x80-\x9F\xC0-\xFF])[\x80\x96\x97](?![A-Za-z\x80-\x9F\xC0-\xFF])/g;
-/** For an encoding that chardet proposes: a similar one that may be the right one. */
+/** Maps an encoding that chardet proposes to a similar encoding, which is tried too. */
 const SIBLINGS: Readonly<Record<string, string>> = {
   "ISO-8859-2": "windows-1250",
   "windows-1250": "iso-8859-2",
   "KOI8-R": "koi8-u",
 };
-/** Encodings that chardet does not know. They are meant if nothing else looks right. */
+/** Encodings that chardet does not know. They are tried if nothing else looks right. */
 const OTHERS = ["ibm866", "windows-874", "koi8-u"];
 
 /** For each language, its letters that are not ASCII. */
@@ -65,10 +65,10 @@ const SCRIPTS = ["Latin", "Cyrillic", "Greek", "Hebrew", "Arabic", "Thai"].map(
 );
 const LETTER = `[${SCRIPTS.join("")}]`;
 /**
- * What no language has within a word: two scripts, a symbol, a capital after a small letter, or an
- * accent before the first letter. Characters that only DOS had are odd everywhere. Chinese or
- * Korean text may follow a Latin word without a blank, but a single such character within a Latin
- * word is odd.
+ * Matches sequences that no language has within a word: two scripts, a symbol, a capital after a
+ * small letter, or an accent before the first letter. Characters that only DOS had are odd
+ * everywhere. Chinese or Korean text may follow a Latin word without a blank, but a single such
+ * character within a Latin word is odd.
  */
 const ODD = new RegExp(
   [
@@ -96,9 +96,7 @@ interface RankedCandidate extends Candidate {
   readonly confidence: number;
 }
 
-/**
- * What the head of a file shows about its encoding, if it is neither UTF-8 nor UTF-16.
- */
+/** Guesses the encoding from the first bytes of a file that is neither UTF-8 nor UTF-16. */
 export function guessEncoding(head: Buffer): DetectedEncoding {
   if (isDamagedUtf8(head)) return certain("utf-8");
   const sample = sampleOf(head);

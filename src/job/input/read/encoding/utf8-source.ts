@@ -19,7 +19,10 @@ const INVALID = Buffer.of(0xff);
 const LONE_SURROGATE = "\uD800";
 const LONE_SURROGATES = /[\uD800-\uDBFF](?![\uDC00-\uDFFF])|(?<![\uD800-\uDBFF])[\uDC00-\uDFFF]/;
 
-/** Decodes the next bytes of a text. If they end within a character, the next call returns it. */
+/**
+ * Decodes the next bytes of a text. If they end within a character, the next call returns that
+ * character.
+ */
 type Decode = (bytes: Buffer, isLast: boolean) => string;
 
 /**

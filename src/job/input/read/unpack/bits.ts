@@ -1,5 +1,5 @@
 /**
- * Reads numbers of any number of bits, the highest bit first.
+ * Reads a stream of bits, the most significant bit first.
  */
 
 /** After the end of the bytes, it returns zeros. `check` throws if that has happened. */
@@ -7,7 +7,7 @@ export class Bits {
   readonly #bytes: Uint8Array;
   readonly #end: number;
   #next: number;
-  /** The last bytes that were taken; `#left` of their bits were not read yet. */
+  /** The bit buffer; its lowest `#left` bits are still unread. */
   #taken = 0;
   #left = 0;
 
@@ -24,7 +24,7 @@ export class Bits {
     return this.#next * 8 - this.#left;
   }
 
-  /** The next bits, up to 24, without reading them. */
+  /** Returns the next bits, up to 24, without consuming them. */
   peek(count: number): number {
     while (this.#left < count) {
       const byte = this.#next < this.#end ? this.#bytes[this.#next]! : 0;
@@ -35,7 +35,7 @@ export class Bits {
     return (this.#taken >>> (this.#left - count)) & ((1 << count) - 1);
   }
 
-  /** Reads bits that `peek` has returned. */
+  /** Consumes bits that `peek` has returned. */
   skip(count: number): void {
     this.#left -= count;
   }
@@ -47,7 +47,7 @@ export class Bits {
     return value;
   }
 
-  /** Throws if more was read than there is. */
+  /** Throws if bits past the end were read. */
   check(): void {
     if (this.bitOffset > this.#end * 8) throw new Error("unexpected end of file");
   }

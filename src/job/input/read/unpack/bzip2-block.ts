@@ -1,7 +1,7 @@
 /**
  * Decodes a block of bzip2. It reverses the steps of the compression, the last one first: Huffman
- * codes, runs and places in a move-to-front list, the Burrows-Wheeler transform, and runs of equal
- * bytes.
+ * coding, run-length and move-to-front coding, the Burrows-Wheeler transform, and the initial
+ * run-length coding.
  */
 
 import type { Bits } from "./bits.ts";
@@ -11,7 +11,7 @@ import { HuffmanCodes } from "./huffman-codes.ts";
 export const LEVEL_BYTES = 100_000;
 const GROUPS_MIN = 2;
 const GROUPS_MAX = 6;
-/** The group of codes may change after this number of symbols. */
+/** The Huffman table (a *group*) may change after this number of symbols. */
 const SYMBOLS_PER_SELECTOR = 50;
 /** After this number of equal bytes, the next byte says how many more of them follow. */
 const RUN_BYTES = 4;
@@ -154,7 +154,7 @@ export class Bzip2Block {
     throw damaged();
   }
 
-  /** Undoes the transform: each byte gets the place of the one that follows it in the text. */
+  /** Inverts the Burrows-Wheeler transform: links each byte to its successor in the text. */
   #connect(length: number, counts: Int32Array): void {
     const links = this.#links;
     const places = new Int32Array(256);
@@ -181,7 +181,7 @@ function readBytes(bits: Bits): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-/** The group of codes for each 50 symbols. */
+/** Reads the selectors, which choose the Huffman table for each 50 symbols. */
 function readSelectors(bits: Bits, groups: number): Uint8Array {
   const recent = Uint8Array.from({ length: groups }, (_, group) => group);
   const selectors = new Uint8Array(bits.read(15));

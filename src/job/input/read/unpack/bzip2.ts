@@ -3,7 +3,8 @@
  *
  *     "BZh" level | block magic, CRC, block | ... | end magic, CRC of all blocks | padding to a byte
  *
- * It is written here because the packages for it take a whole file at once, or need twice the time.
+ * Sheaf has its own decoder, because the npm packages need the whole file at once, or take twice as
+ * long.
  */
 
 import { Bits } from "./bits.ts";

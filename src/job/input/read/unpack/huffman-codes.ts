@@ -6,7 +6,7 @@
 import type { Bits } from "./bits.ts";
 
 const BITS_MAX = 20;
-/** Codes of up to this length are found with one look into a table. */
+/** Codes of up to this length are found with one table lookup. */
 const TABLE_BITS = 10;
 
 export class HuffmanCodes {

@@ -1,6 +1,6 @@
 /**
- * Decompresses lz4: frames as the program lz4 writes them, and those of its old versions. The
- * packages for it read a whole file at once, and do not notice damaged data.
+ * Decompresses lz4: the frame format and the legacy format. Sheaf has its own decoder, because the
+ * npm packages read a whole file at once, and do not notice damaged data.
  */
 
 import type { StoredBytes } from "./stored-bytes.ts";
@@ -32,7 +32,7 @@ async function skip(stored: StoredBytes): Promise<void> {
   while (left > 0) left -= (await stored.take(Math.min(left, WINDOW_BYTES))).length;
 }
 
-/** Blocks, each with its size before it, until a size of 0. */
+/** A frame is a series of size-prefixed blocks, and ends with a size of 0. */
 async function* unpackFrame(stored: StoredBytes): AsyncGenerator<Uint8Array, void> {
   const [flags = 0, sizes = 0] = await stored.take(2);
   const [areBlocksChecked, hasSize, isChecked, hasDictionary] = [0x10, 0x08, 0x04, 0x01].map(
@@ -62,7 +62,7 @@ async function* unpackFrame(stored: StoredBytes): AsyncGenerator<Uint8Array, voi
   if (isChecked) mustMatch(checksum.value, (await stored.take(4)).readUInt32LE());
 }
 
-/** Blocks until the end of the file, or another frame. */
+/** A legacy frame has no end mark: it ends with the file, or where another frame begins. */
 async function* unpackOldFrame(stored: StoredBytes): AsyncGenerator<Uint8Array, void> {
   const blocks = new Lz4Blocks(OLD_BLOCK_BYTES);
   while (await stored.have(4)) {
@@ -89,7 +89,7 @@ function mustMatch(checksum: number, expected: number): void {
 /** Decompresses blocks, which may refer to those before them. */
 export class Lz4Blocks {
   readonly bytesMax: number;
-  /** The last bytes before a block, and behind them the block. */
+  /** The window of earlier output, followed by the current block. */
   readonly #buffer: Buffer;
   #end = 0;
 
@@ -99,7 +99,7 @@ export class Lz4Blocks {
     this.#buffer = Buffer.allocUnsafeSlow(WINDOW_BYTES + bytesMax);
   }
 
-  /** The next block does not refer to those before it. */
+  /** Clears the window, so that the next block cannot refer to earlier blocks. */
   forget(): void {
     this.#end = 0;
   }

@@ -9,7 +9,7 @@ import type { StoredBytes } from "./stored-bytes.ts";
 const CHUNK_BYTES_MAX = 65_536;
 const COMPRESSED = 0x00;
 const UNCOMPRESSED = 0x01;
-/** Types from here on hold no data. */
+/** Chunks of this type and higher types hold no data. */
 const SKIPPABLE = 0x80;
 /** The chunk that each stream begins with. */
 const STREAM = 0xff;
@@ -31,8 +31,7 @@ export async function* unpackSnappy(stored: StoredBytes): AsyncGenerator<Uint8Ar
 }
 
 /**
- * The checksum as the format stores it. It is changed in this way because the data itself may hold
- * checksums.
+ * The checksum as the format stores it. It is masked because the data itself may hold checksums.
  */
 function maskedSum(content: Uint8Array): number {
   const crc = crc32c(content);

@@ -1,5 +1,5 @@
 /**
- * Gives a decompressor the stored bytes of a file in pieces of the sizes that its format has.
+ * Buffers a file's stored bytes, so that a decompressor can take exactly as many as it needs.
  */
 
 import type { ByteSource } from "../byte-source.ts";

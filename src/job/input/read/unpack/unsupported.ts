@@ -1,5 +1,5 @@
 /**
- * The error of a decompressor for data that is intact, but packed in a way that it does not know.
+ * The error of a decompressor for data that is intact, but uses a feature that it does not support.
  */
 
 import type { Unreadable } from "../unreadable-kind.ts";

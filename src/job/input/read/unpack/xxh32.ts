@@ -32,15 +32,17 @@ export class Xxh32 {
   get value(): number {
     const [a = 0, b = 0, c = 0, d = 0] = this.#sums;
     const isLong = this.#bytes >= STRIPE_BYTES;
-    let sum = isLong ? turn(a, 1) + turn(b, 7) + turn(c, 12) + turn(d, 18) : PRIME_5;
+    let sum = isLong
+      ? rotateLeft(a, 1) + rotateLeft(b, 7) + rotateLeft(c, 12) + rotateLeft(d, 18)
+      : PRIME_5;
     sum = (sum + this.#bytes) | 0;
     let at = 0;
     for (; at + 4 <= this.#restBytes; at += 4) {
       const next = sum + Math.imul(this.#rest.readInt32LE(at), PRIME_3);
-      sum = Math.imul(turn(next, 17), PRIME_4);
+      sum = Math.imul(rotateLeft(next, 17), PRIME_4);
     }
     for (; at < this.#restBytes; at++) {
-      sum = Math.imul(turn(sum + Math.imul(this.#rest[at]!, PRIME_5), 11), PRIME_1);
+      sum = Math.imul(rotateLeft(sum + Math.imul(this.#rest[at]!, PRIME_5), 11), PRIME_1);
     }
     sum = Math.imul(sum ^ (sum >>> 15), PRIME_2);
     sum = Math.imul(sum ^ (sum >>> 13), PRIME_3);
@@ -60,10 +62,10 @@ export class Xxh32 {
 }
 
 function round(sum: number, word: number): number {
-  return Math.imul(turn(sum + Math.imul(word, PRIME_2), 13), PRIME_1);
+  return Math.imul(rotateLeft(sum + Math.imul(word, PRIME_2), 13), PRIME_1);
 }
 
 /** Rotates the 32 bits of a number to the left. */
-function turn(number: number, bits: number): number {
+function rotateLeft(number: number, bits: number): number {
   return (number << bits) | (number >>> (32 - bits));
 }

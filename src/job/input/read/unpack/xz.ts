@@ -1,6 +1,7 @@
 /**
- * Decompresses xz with XZ Embedded, which the package xz-decompress brings as WebAssembly. Its own
- * class reads one stream of a file and drops the others, so this file calls the WebAssembly itself.
+ * Decompresses xz with XZ Embedded, which the package xz-decompress ships as WebAssembly. The
+ * package's own class reads only the first stream of a file, so this file calls the WebAssembly
+ * itself.
  */
 
 import xzDecompress from "xz-decompress";

@@ -25,11 +25,11 @@ const BUFFER_FIELDS = 3;
 const WINDOW_TOO_LARGE = -16;
 const MAGIC = 0xfd2fb528;
 const MAGIC_BYTES = 4;
-/** The bit in the byte after the magic number that says that the header names no window. */
+/** A flag in the byte after the magic number. If it is set, the header has no window size. */
 const SINGLE_SEGMENT = 0x20;
 /** The largest window that the decoder supports. */
 const WINDOW_BYTES_MAX = 128 * 1024 * 1024;
-/** The byte that stands for this window in the header of a frame. */
+/** That window size, encoded as in a frame header. */
 const WINDOW_BYTE_MAX = (27 - 10) << 3;
 
 let library: Promise<ZstdExports> | undefined;
@@ -86,8 +86,8 @@ export async function* unpackZstd(stored: StoredBytes): AsyncGenerator<Uint8Arra
 /**
  * Lets the decoder read a frame whose header asks for a larger window than the decoder supports:
  * lowers the window in the header. A program that compresses a stream asks for the largest window
- * that it might need. Returns the maximum size of the frame's content. Up to this size, no byte can
- * refer to one outside the window.
+ * that it might need. Returns the maximum size of the frame's content. Up to this size, no back
+ * reference can reach outside the window.
  */
 async function limitWindow(stored: StoredBytes): Promise<number> {
   const hasHeader = await stored.have(MAGIC_BYTES + 2);

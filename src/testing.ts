@@ -32,7 +32,7 @@ export type TestOptions<K1, V1> = TestInput<K1, V1> & {
   readonly partitions?: number;
 };
 
-/** What `testJob` resolves to. */
+/** The result of `testJob`. */
 export interface TestResult<K, V> {
   /** The output records, partition by partition, and sorted by key within each. */
   readonly output: [K, V][];

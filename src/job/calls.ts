@@ -1,19 +1,19 @@
-/** How the engine calls a `map` that waits for others, such as a server. */
+/** How the engine calls a `map` that waits for something external, such as a server. */
 
 import { SheafError } from "../base/error.ts";
 import { show } from "../base/show.ts";
 import { checkNames } from "./format-options.ts";
 
 /**
- * How `map` is called when it waits for others, such as a server: for several records at a time,
- * again after an error, and not too often.
+ * How `map` is called when it waits for something external, such as a server: for several records
+ * at a time, again after an error, and not too often.
  *
- * The output is that of one call after the other. What a call emits and counts takes effect when it
- * has succeeded, in the order of the records.
+ * The output is the same as with sequential calls. A call's records and counter updates take effect
+ * after the call has succeeded, in input order.
  *
- * These limits hold for each map task. An input of up to 64 MB is a single one, unless
- * `--map-tasks` asks for more. With `partition: range()`, `map` is also called for a sample of the
- * records before, one at a time.
+ * These limits hold for each map task. An input of up to 64 MB has a single map task, unless
+ * `--map-tasks` asks for more. With `partition: range()`, `map` is first called for a sample of the
+ * records, one at a time.
  *
  * @example
  * ```ts
@@ -35,7 +35,7 @@ import { checkNames } from "./format-options.ts";
  * ```
  */
 export interface CallOptions {
-  /** For how many records `map` runs at a time, from 1 to 1,000; 8 by default. */
+  /** The number of concurrent `map` calls, from 1 to 1,000; 8 by default. */
   readonly concurrency?: number;
   /**
    * How often `map` is called again for a record after an error, from 0 to 100; 4 by default. When
@@ -45,16 +45,16 @@ export interface CallOptions {
    * error has the response of a server, as `cause` or `response`, its `Retry-After` is waited for,
    * up to an hour. A `retryAfter` of the error, in seconds, has the same effect.
    *
-   * What cannot succeed later is not tried again: a response with a status from 400 to 499, except
-   * 408, 425 and 429; a value that a codec refuses; and mistakes in the code, which throw a
-   * `ReferenceError`, or a `TypeError` without a cause.
+   * Permanent errors are not retried: a response with a status from 400 to 499, except 408, 425 and
+   * 429; a value that a codec refuses; and mistakes in the code, which throw a `ReferenceError`, or
+   * a `TypeError` without a cause.
    */
   readonly retries?: number;
   /** The most calls in a second, retries included; unlimited by default. */
   readonly perSecond?: number;
 }
 
-/** The options of a job, with their defaults. */
+/** `CallOptions` with the defaults filled in. */
 export interface CallSettings {
   readonly concurrency: number;
   readonly retries: number;

@@ -70,7 +70,7 @@ export function zeroTaskCounters(): Record<TaskCounter, number> {
   return { ...ZEROS };
 }
 
-/** The counters of one run of a step. */
+/** The counters of one execution of a pipeline step. A repeated step has one per iteration. */
 export interface CountedRun {
   readonly step: number;
   readonly counters: Counters;

@@ -6,8 +6,8 @@
 import { oneInProcess } from "../base/one-in-process.ts";
 
 /**
- * Stack frames that are recorded: the call of `defineJob` or `pipeline`, and the user's functions
- * around it.
+ * The number of stack frames to record: the call of `defineJob` or `pipeline`, and the user's
+ * functions around it.
  */
 const FRAMES_MAX = 10;
 
@@ -22,7 +22,7 @@ interface Definition {
 const definitions = oneInProcess("where jobs are defined", () => new WeakMap<object, Definition>());
 const counts = new Map<string | undefined, number>();
 
-/** Records which file called `definer`, which made `definition`. */
+/** Records the file that called `definer` to create `definition`. */
 export function rememberDefinition<T extends object>(
   definition: T,
   definer: (...of: never[]) => unknown,

@@ -38,7 +38,7 @@ const MACHINE_CODES: ReadonlySet<ErrorCode> = new Set([
 
 /**
  * Whether the attempt's machine may have caused a failure. The task may succeed on another machine,
- * so such a failure never ends a job on several machines at once.
+ * so in a job on several machines such a failure is never immediately fatal.
  */
 export function mayBeFaultOfMachine(code: ErrorCode): boolean {
   return MACHINE_CODES.has(code);
@@ -49,11 +49,11 @@ export function mayBeFaultOfMachine(code: ErrorCode): boolean {
  * task.
  */
 export interface RecordOrigin {
-  /** The index of the record within its task, from 0. `skip` lists hold these. */
+  /** The index of the record within its task, from 0. A task's `skip` list holds such indices. */
   readonly ordinal: number;
   /**
-   * The path of the input file. In a later step of a pipeline, a description of the partition that
-   * the step before wrote. Empty for a group.
+   * The path of the input file. In a later pipeline step, it describes the previous step's
+   * partition instead. Empty for a group.
    */
   readonly file: string;
   /**

@@ -10,7 +10,7 @@ import { grouped } from "../base/numbers.ts";
 import { show } from "../base/show.ts";
 import { sizeInWords } from "../base/size.ts";
 
-/** Refuses options with other names than these. */
+/** Throws for an option that is not in `names`. */
 export function checkNames(call: string, options: object, names: readonly string[]): void {
   for (const name of Object.keys(options)) {
     if (names.includes(name)) continue;
@@ -21,7 +21,7 @@ export function checkNames(call: string, options: object, names: readonly string
   }
 }
 
-/** The option's value, or the first of `values` by default; refuses any that is not among them. */
+/** Returns the option, by default the first of `values`. Throws if it is not in `values`. */
 export function oneOf<T extends string>(
   call: string,
   name: string,
@@ -38,7 +38,7 @@ export function oneOf<T extends string>(
   );
 }
 
-/** The option's value, or false by default; refuses any that is not a boolean. */
+/** Returns the option, by default false. Throws if it is not a boolean. */
 export function flag(call: string, name: string, value: boolean | undefined): boolean {
   if (value === undefined || typeof value === "boolean") return value ?? false;
   throw new SheafError(
@@ -47,7 +47,7 @@ export function flag(call: string, name: string, value: boolean | undefined): bo
   );
 }
 
-/** The option's value, if there is one; refuses any that is not a regular expression. */
+/** Returns the option, if it is set. Throws if it is not a regular expression. */
 export function pattern(call: string, name: string, value: RegExp | undefined): RegExp | undefined {
   if (value === undefined || types.isRegExp(value)) return value;
   throw new SheafError(
@@ -56,7 +56,7 @@ export function pattern(call: string, name: string, value: RegExp | undefined): 
   );
 }
 
-/** The option's value, if there is one; refuses any that is not a text, or an empty one. */
+/** Returns the option, if it is set. Throws unless it is a non-empty string. */
 export function someText(
   call: string,
   name: string,
@@ -69,9 +69,7 @@ export function someText(
   );
 }
 
-/**
- * The option's value, or `fallback`; refuses any that is not a number of bytes from 1 to 256 MB.
- */
+/** Returns the option, by default `fallback`. Throws unless it is a size from 1 byte to 256 MB. */
 export function byteCount(
   call: string,
   name: string,

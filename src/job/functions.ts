@@ -59,8 +59,8 @@ export type ReduceFunction<K2, V2, V3, P> = (
 ) => MaybeAsync;
 
 /**
- * T, but resolved only after V was inferred. While TypeScript still infers a type parameter, a
- * function type that names it gives no types to the literals that the function returns:
+ * T, but resolved only after V was inferred. While a type parameter is still being inferred,
+ * TypeScript does not use it as the contextual type of a returned literal:
  * `combine: (a, b) => [a[0] + b[0], 1]` would return `number[]` instead of a tuple. TypeScript
  * resolves a conditional type first, which avoids that.
  */
@@ -176,8 +176,8 @@ function add(a: number, b: number): number {
 
 /**
  * The sum of the values of a key; for `combine` and for `reduce`. Fractions are added exactly, in
- * any order, and the sum is rounded once. Those with at most nine decimal places are added as the
- * decimals that they are written as: 0.1 and 0.2 make 0.3.
+ * any order, and the sum is rounded once. Numbers with at most nine decimal places are added as
+ * decimals: 0.1 and 0.2 make 0.3.
  *
  * As `combine`, it adds fractions only if it is also the `reduce`. Another function would get sums
  * whose last digits depend on how the input was cut.

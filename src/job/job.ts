@@ -50,7 +50,7 @@ export interface JobDefinition<K1, V1, K2, K2In, V2, V2In, V3, V3In, P> {
    * the output is sorted by this key.
    */
   readonly intermediate: { readonly key: KeyCodec<K2, K2In>; readonly value: Codec<V2, V2In> };
-  /** The codec of the values that `reduce` emits; that of the intermediate values by default. */
+  /** The codec of the values that `reduce` emits; by default the intermediate value codec. */
   readonly result?: Codec<V3, V3In>;
   /**
    * Decides which reduce task, and so which part of the output, gets a key; `hash()` by default.
@@ -59,8 +59,8 @@ export interface JobDefinition<K1, V1, K2, K2In, V2, V2In, V3, V3In, P> {
   /** Called for each input record; emits any number of intermediate records. */
   readonly map: MapFunction<NoInfer<K1>, NoInfer<V1>, NoInfer<K2In>, NoInfer<V2In>, NoInfer<P>>;
   /**
-   * For a `map` that waits for others, such as a server: calls it for several records at a time,
-   * and again after an error. See `CallOptions`.
+   * For a `map` that waits for something external, such as a server: calls it for several records
+   * at a time, and again after an error. See `CallOptions`.
    */
   readonly calls?: CallOptions;
   /**
@@ -127,9 +127,7 @@ export interface ErasedDefinition {
   readonly combine: Combiner<unknown, unknown, unknown> | undefined;
   readonly reduce: Reducer<unknown, unknown, unknown, unknown>;
   readonly output: (params: unknown) => OutputFormat<unknown, unknown>;
-  /**
-   * Whether the job gives its input and its output as a function of the params, not as a format.
-   */
+  /** Whether `input` and `output` were given as functions of the params rather than as formats. */
   readonly computed: { readonly input: boolean; readonly output: boolean };
 }
 

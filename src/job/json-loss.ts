@@ -34,7 +34,7 @@ export function isStructured(value: object): boolean {
 export function hidesData(value: object): boolean {
   if (Array.isArray(value) || Object.keys(value).length > 0) return false;
   if (value instanceof Number || value instanceof String || value instanceof Boolean) return false;
-  // For built-in types of JavaScript and Node, this gives their names.
+  // Built-in types of JavaScript and Node have their own tag, such as "[object RegExp]".
   if (Object.prototype.toString.call(value) !== "[object Object]") return true;
   for (let at = Object.getPrototypeOf(value); at !== null; at = Object.getPrototypeOf(at)) {
     if (at !== Object.prototype && hasPrivateFields((at as object).constructor)) return true;

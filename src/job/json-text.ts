@@ -1,7 +1,7 @@
 /**
  * Values as JSON text, for text and NDJSON outputs and for the manifest. A value that JSON cannot
- * represent is written as the closest one that it can, or refused; it is never lost silently. The
- * text is always one line.
+ * represent is converted to the closest JSON value, or refused; it is never lost silently. The text
+ * is always one line.
  */
 
 import { refused } from "./codec/codec-error.ts";
@@ -17,7 +17,7 @@ import { asArray, HIDDEN_ADVICE, hidesData } from "./json-loss.ts";
  */
 export function jsonText(value: unknown): string {
   // With a replacer, a short string takes 170 instead of 40 ns, and a small object 880 instead of
-  // 340 ns. The check whether one is needed takes 80 ns.
+  // 340 ns. Checking whether a replacer is needed takes 80 ns.
   const text = isPlain(value, 0) ? JSON.stringify(value) : JSON.stringify(value, replace);
   return text ?? "null";
 }

@@ -76,7 +76,7 @@ export async function validateParams<P>(
     return {} as P;
   }
   let result = await validate(schema, raw);
-  // For a param such as `constructor`, the schema may have read what every object inherits.
+  // For a param such as `constructor`, the schema may have read `Object.prototype`'s property.
   if (result.issues?.some((issue) => isInherited(issue.path?.[0], raw))) {
     result = await validate(schema, byName(raw));
   }

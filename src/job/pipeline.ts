@@ -19,7 +19,7 @@ export interface PipelineStep {
   readonly until: ((progress: StepProgress<unknown>) => boolean) | undefined;
 }
 
-/** What `until` gets after each run of the step; P is the type of the step's params. */
+/** The argument of `until`, after each run of the step; P is the type of the step's params. */
 export interface StepProgress<P> {
   /** How many times the step has run, from 1. */
   readonly iteration: number;

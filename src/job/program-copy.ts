@@ -10,9 +10,7 @@ import { definedIn } from "./defined-in.ts";
 /** What a module exports, by name. */
 export type Exports = Readonly<Record<string, unknown>>;
 
-/**
- * What happened first in a module: it was evaluated to its end, or it called `run()` with a job.
- */
+/** The outcome of loading a module, whichever comes first: its exports, or its call of `run()`. */
 export type Evaluated = { readonly exports: Exports } | { readonly runs: object };
 
 interface Copy {
@@ -21,7 +19,7 @@ interface Copy {
   readonly runs: (job: object) => void;
 }
 
-/** Copies by the address that they were loaded from. */
+/** The loaded copies, by module URL. */
 const copies = new Map<string, Copy>();
 /** For each file of a program, the first of its jobs that was passed to `run()`. */
 const firstRuns = oneInProcess("first runs of files", () => new Map<string, object>());

@@ -30,7 +30,7 @@ export type JobEvent =
   | StepEnded
   | JobEnded;
 
-/** Something that may not work as the author of the job expects. The run continues. */
+/** A warning that something may not work as the job's author expects. The run continues. */
 export interface Warning {
   readonly type: "warning";
   readonly message: string;
@@ -54,8 +54,8 @@ export interface JobStarted {
   /** Files among the input that are not read; absent if all are read. */
   readonly leftOut?: LeftOut;
   /**
-   * What the input format has found out about the first file, for people: `sales.csv: ";" between
-   * fields, header in line 3`. Absent if it has nothing to find out.
+   * The input format's description of the first file, for people: `sales.csv: ";" between fields,
+   * header in line 3`. Absent if the format has nothing to report.
    */
   readonly input?: string;
 }
@@ -69,7 +69,7 @@ export interface LeftOut {
   readonly hidden: number;
   /** How many are links to files and folders that are read anyway. */
   readonly links: number;
-  /** The paths of the first ones, up to three, relative to the input that was named. */
+  /** Up to three example paths, relative to the input that was named. */
   readonly examples: readonly string[];
 }
 
@@ -100,8 +100,8 @@ export interface Progress extends StepLabel {
   readonly map: PhaseProgress;
   readonly reduce: PhaseProgress;
   /**
-   * Of the records that are being processed, the one that has taken the longest. Absent if that is
-   * less than ten seconds.
+   * The record that has been in progress the longest. Absent unless it has taken at least ten
+   * seconds.
    */
   readonly slowRecord?: SlowRecord;
 }
@@ -195,7 +195,10 @@ export interface Part {
 
 /** The result of `run()`. The output's `_SUCCESS` manifest holds the same facts. */
 export interface JobResult {
-  /** The absolute path of the output folder or file, or its URL on S3 or HDFS; `-` as it is. */
+  /**
+   * The absolute path of the output folder or file, or its URL on S3 or HDFS; `-` for standard
+   * output.
+   */
   readonly output: string;
   /**
    * If the output is one file, the folder beside it with the manifest, `_bad/` and `_logs/`. Absent

@@ -31,7 +31,7 @@ export interface RunSummary {
   readonly silentMs?: number;
   /** What a job that has not started is waiting for, such as `for a slot`. */
   readonly waits?: string;
-  /** A few words about the first finding: `slow: one key`. */
+  /** A few words on the first problem that the analysis of the run found: `slow: one key`. */
   readonly remark?: string;
   /** Why it failed: an `ErrorCode` or `BUG`, and the message. */
   readonly error?: { readonly code: string; readonly message: string };

@@ -1,7 +1,7 @@
 /**
  * Aggregates: reduce functions that also say how their values are combined, such as `count` and
- * `average`. What travels from the map tasks to the reduce tasks is not the emitted value but the
- * aggregate's *state*, which has a codec of its own: for an average, a sum and a count.
+ * `average`. The map tasks do not send the emitted values to the reduce tasks. They send the
+ * aggregate's *state*, which has its own codec. The state of an average is a sum and a count.
  *
  * What always holds: the result depends on the values alone, not on how often, or in which pieces,
  * states were combined.
@@ -17,8 +17,7 @@ import type { Combiner, Known, ReduceFunction, Reducer } from "../functions.ts";
 
 /**
  * A reduce function with a state, for the `reduce` of a job: `count`, `average`, `countDistinct`,
- * what `quantile()` returns, or one of your own, made by `aggregate()`. V is the type of the values
- * that it takes, and R that of its result.
+ * `quantile()`, or your own, made with `aggregate()`. V is the value type, and R the result type.
  *
  * The states are combined in the map tasks, so a job needs no `combine`. It may name the same
  * aggregate there too.
@@ -32,19 +31,19 @@ export interface Aggregate<V, R> {
   readonly types?: (value: V) => R;
 }
 
-/** What an aggregate does with the values of a codec. */
+/** Creates an aggregate's functions and codecs for the job's value codec. */
 export type PartsFor = (values: AnyCodec) => AggregateParts;
 
 /** An aggregate, or `first`, `distinct` and the like, as the engine runs it. */
 export interface AggregateParts {
   /** Makes the state of one value. If absent, the states are the values themselves. */
   readonly start?: (value: unknown) => unknown;
-  /** The codec of the states; that of the values by default. */
+  /** The state codec; defaults to the value codec. */
   readonly state?: AnyCodec;
   readonly combine: Combiner<unknown, unknown, unknown>;
   /** Gets the states of a key. */
   readonly reduce: Reducer<unknown, unknown, unknown, unknown>;
-  /** The codec of the results; that of the values by default. */
+  /** The result codec; defaults to the value codec. */
   readonly result?: AnyCodec;
 }
 
@@ -55,16 +54,13 @@ export type TupleHint = [never];
 
 /** The functions that make up an aggregate; see `aggregate`. */
 export interface AggregateOptions<V, S, SIn, R> {
-  /** The codec of the state: what the result is made of, in a form that can be combined. */
+  /** The codec of the state, which is a partial result that can be combined with others. */
   readonly state: Codec<S, SIn>;
   /** Makes the state of a single value. */
   readonly start: (value: V) => NoInfer<SIn> | TupleHint;
-  /**
-   * Combines the states of two sets of values into that of both. It must be associative and
-   * commutative.
-   */
+  /** Merges two states into one. It must be associative and commutative. */
   readonly combine: Known<SIn, (a: NoInfer<S>, b: NoInfer<S>) => NoInfer<SIn>>;
-  /** Makes the result of the state of all values of a key. */
+  /** Computes the result from a key's final state. */
   readonly finish: (state: NoInfer<S>) => R;
   /** The codec of the result. */
   readonly result: Codec<R, NoInfer<R>>;
@@ -75,7 +71,7 @@ const FIELDS = ["state", "start", "combine", "finish", "result"];
 
 /**
  * Makes an aggregate for the `reduce` of jobs. The job emits plain values, and gets plain results.
- * In between, the values are combined in a form of their own, the state.
+ * In between, the values are combined into partial results, called states.
  *
  * The result is the same for any division of the input if `combine` is associative and commutative.
  * The addition of fractions is not exactly associative, so the last digits of a sum may differ.
@@ -129,14 +125,14 @@ export function aggregate<V, S, SIn, R>(options: AggregateOptions<V, S, SIn, R>)
   });
 }
 
-/** Makes an aggregate of the engine. */
+/** Creates an `Aggregate` object from its name and its implementation. */
 export function makeAggregate<V, R>(name: string, partsFor: PartsFor): Aggregate<V, R> {
   return Object.freeze({ aggregate: name, partsFor });
 }
 
 /**
- * Returns a function that gives an emitted value as `reduce` would receive it, and refuses those
- * that the codec cannot encode.
+ * Returns a function that encodes and decodes a value, so the value is as `reduce` would receive
+ * it. The function throws if the codec cannot encode the value.
  */
 function decodedBy(codec: AnyCodec): (value: unknown) => unknown {
   const writer = new ByteWriter(64);

@@ -15,7 +15,7 @@ import { ADDEND_MAX } from "./exact-sum.ts";
 const NAME = "average";
 const DOUBLE = float({ nan: true });
 
-/** The values seen so far; `add` also takes a state that `STATE` has read. */
+/** The count and sum of the values so far. `add` takes a number or another `Mean`. */
 class Mean {
   count = 0;
   readonly sum = new DecimalSum();
@@ -46,8 +46,8 @@ class Mean {
 }
 
 /**
- * The count, then the parts of the sum, each as a double. The state of one value is that value. A
- * state that was read is valid until the next one is read.
+ * Encodes the count, then each part of the sum as a double. A single value is its own state. A
+ * decoded state is valid until the next read.
  */
 class MeanCodec extends FramedCodec<number | Mean> {
   readonly name = NAME;

@@ -7,15 +7,15 @@ import { type Aggregate, type AggregateParts, makeAggregate } from "./aggregate.
 const PARTS: AggregateParts = {
   start: () => 1,
   state: int(),
-  // Its states are numbers, which the types of the engine do not say.
+  // The states are numbers, but the engine's types declare them as `unknown`.
   combine: sum as unknown as AggregateParts["combine"],
   reduce: sum as unknown as AggregateParts["reduce"],
   result: int(),
 };
 
 /**
- * The number of values of a key, whatever they are; for `reduce`. The values do not travel, so it
- * costs nothing to emit large ones. The result is an `int()`.
+ * The number of values of a key, whatever they are; for `reduce`. The values are not shuffled, so
+ * it costs nothing to emit large ones. The result is an `int()`.
  *
  * @example
  * ```ts

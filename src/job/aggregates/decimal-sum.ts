@@ -10,7 +10,7 @@
 
 import { ExactSum, nearestDouble, unitsOf } from "./exact-sum.ts";
 
-/** The billionths in 1. */
+/** The number of billionths in 1. */
 const UNITS = 1e9;
 const PLACES = 9;
 /** Different decimals with up to 15 digits are also different doubles. */

@@ -7,17 +7,17 @@
  * grouped.
  */
 
-/** 2^53 numbers up to this one add up to less than the largest double. */
+/** Even 2^53 numbers of this size add up to less than the largest double. */
 export const ADDEND_MAX = 1e292;
-/** The smallest double is 2 to the power of minus this. */
+/** The smallest positive double is 2^-UNIT_BITS. */
 const UNIT_BITS = 1074n;
-/** The bits that a quotient has beyond those of its dividend. */
+/** A dividend is shifted left by this many bits, so that the quotient keeps its precision. */
 const EXTRA_BITS = 64n;
 
 export class ExactSum {
   /** The sum of the numbers up to `ADDEND_MAX`, by rising magnitude. */
   readonly parts: number[] = [];
-  /** The sum of the larger ones, which are whole numbers. */
+  /** The sum of the numbers above `ADDEND_MAX`, which are all integers. */
   #large = 0n;
   /** The sum of the infinities and NaN among the numbers; 0 without any. */
   special = 0;
@@ -54,7 +54,7 @@ export class ExactSum {
     return this.parts.length === 0 && this.#large === 0n && this.special === 0;
   }
 
-  /** Calls `add` with numbers that add up to the sum exactly; they are few. */
+  /** Calls `add` with a few numbers that add up to the sum exactly. */
   eachPart(add: (value: number) => void): void {
     for (const part of this.parts) add(part);
     for (let left = this.#large; left !== 0n; ) {
@@ -65,7 +65,7 @@ export class ExactSum {
     if (this.special !== 0) add(this.special);
   }
 
-  /** The sum, rounded once, to the nearest double; infinite if it is larger than all of them. */
+  /** The sum, rounded once, to the nearest double; infinite if it overflows. */
   get total(): number {
     if (this.special !== 0) return this.special;
     if (this.#large !== 0n) return this.#largeTotal();
@@ -98,7 +98,7 @@ export class ExactSum {
   }
 }
 
-/** A double as a multiple of the smallest one. */
+/** Converts a double to a count of units. A unit is the smallest positive double. */
 export function unitsOf(value: number): bigint {
   const bits = new BigUint64Array(new Float64Array([Math.abs(value)]).buffer)[0]!;
   const exponent = bits >> 52n;
@@ -107,7 +107,7 @@ export function unitsOf(value: number): bigint {
   return value < 0 ? -units : units;
 }
 
-/** The double that is nearest to `units / divisor` times the smallest one. */
+/** Converts `units / divisor` units (see `unitsOf`) to the nearest double. */
 export function nearestDouble(units: bigint, divisor: bigint): number {
   const magnitude = (units < 0n ? -units : units) << EXTRA_BITS;
   const quotient = magnitude / divisor;
@@ -117,7 +117,7 @@ export function nearestDouble(units: bigint, divisor: bigint): number {
   const kept = quotient >> BigInt(left);
   const isRounded = (kept << BigInt(left)) * divisor !== magnitude;
   const exponent = left - Number(UNIT_BITS + EXTRA_BITS);
-  // In two steps, because the smallest powers of 2 are no doubles.
+  // Scales in two steps, because `2 ** exponent` alone may underflow.
   const near = Number(isRounded ? kept | 1n : kept) * 2 ** Math.max(exponent, -1000);
   const total = near * 2 ** Math.min(0, exponent + 1000);
   return units < 0n ? -total : total;

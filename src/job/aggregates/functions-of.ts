@@ -1,6 +1,6 @@
 /**
- * Replaces an aggregate, or `first` and the like, in a job's definition by the functions and codecs
- * that the engine runs.
+ * A job's `reduce` and `combine` may be an aggregate, or a built-in such as `first`. This file
+ * turns them into the functions and codecs that the engine runs.
  */
 
 import { SheafError } from "../../base/error.ts";
@@ -9,7 +9,7 @@ import type { NumberFold } from "../functions.ts";
 import type { Aggregate, AggregateParts, PartsFor } from "./aggregate.ts";
 import { FRACTION_SUM } from "./fraction-sum.ts";
 
-/** The fields of a job's definition that an aggregate may stand for. */
+/** The fields of a job definition that an aggregate can affect. */
 interface GivenFunctions {
   readonly intermediate: { readonly value: AnyCodec };
   readonly result?: AnyCodec;
@@ -46,9 +46,10 @@ export function functionsOf(definition: GivenFunctions): Functions {
 }
 
 /**
- * The functions of a job with `sum`, whose values may be fractions. The combiner emits several
- * numbers, which only the reducer adds up exactly. With another `reduce`, the last digits of the
- * result would depend on what was combined, so nothing is.
+ * Returns the functions for a job that uses `sum` on values that may be fractions. The combiner
+ * emits several numbers, which only the reducer adds up exactly. With another `reduce`, the last
+ * digits of the result would depend on which values were combined, so `sum` is then not run as a
+ * combiner.
  */
 function fractionsOf({ combine, reduce, intermediate, result }: GivenFunctions): Functions {
   const { value } = intermediate;
@@ -71,8 +72,8 @@ function partsOf(given: unknown, values: AnyCodec): AggregateParts | undefined {
 }
 
 /**
- * An aggregate combines states. Only the same aggregate can reduce them, and it can reduce nothing
- * else.
+ * Throws if `combine` and `reduce` do not match. As a combiner, an aggregate emits states that only
+ * the same aggregate can reduce. As a reducer, it accepts only its own states.
  */
 function checkPair(combine: unknown, reduce: unknown): void {
   if (combine === undefined || combine === reduce) return;

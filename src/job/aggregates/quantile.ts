@@ -18,9 +18,9 @@ import { ValueCounts } from "./value-counts.ts";
 const NAME = "quantile()";
 const DOUBLE = float({ nan: true });
 const FRACTION_BITS = 52;
-/** The most distinct values of one key; they take 16 bytes each. */
+/** The limit on distinct values per key; each takes 16 bytes. */
 const VALUES_MAX = 2 ** 25;
-/** The most distinct values that a combiner holds, and that one state has. */
+/** The limits on distinct values in a combiner's memory, and in one emitted state. */
 const COMBINED_MAX = 65_536;
 const STATE_VALUES_MAX = 4096;
 
@@ -76,23 +76,24 @@ const STATE = new CountsCodec();
 /** Options of `quantile`. */
 export interface QuantileOptions {
   /**
-   * How far the result may be from the exact one, as a share of it: from 0.0001 to 0.5; 0.01 is 1%.
-   * By default the result is exact.
+   * The maximum relative error of the result, from 0.0001 to 0.5; 0.01 is 1%. By default the result
+   * is exact.
    */
   readonly error?: number;
 }
 
 /**
- * The value below which a share of the values of a key lies, from 0 to 1: `quantile(0.5)` is the
- * median. With several shares, such as `quantile([0.5, 0.9, 0.99])`, the result is an array. The
- * values are numbers; the result is a `float()`, or an `array(float())`.
+ * The quantile of a key's values. `share`, from 0 to 1, is the fraction of the values that lie
+ * below the result: `quantile(0.5)` is the median. The result is an array if you give several
+ * shares: `quantile([0.5, 0.9, 0.99])`. The values are numbers; the result is a `float()`, or an
+ * `array(float())`.
  *
  * Between two values it interpolates, like `numpy.quantile` and `PERCENTILE.INC` of spreadsheets.
  * If any value is NaN, which only `float({ nan: true })` allows, so is the result.
  *
  * The exact result takes 16 bytes of memory for each distinct value of a key, and a key may have 33
- * million of them. For more, set `error`: then a key takes some kilobytes, and the result is at
- * most that share away from the exact one. It is the same result for any division of the input.
+ * million of them. For more, set `error`: then a key takes some kilobytes, and the relative error
+ * of the result is at most `error`. It is the same result for any division of the input.
  *
  * @throws SheafError `JOB_INVALID` for a share that is not from 0 to 1, or an invalid option.
  * @example

@@ -20,7 +20,7 @@ export interface Selection {
 
 type Select = GroupCombiner<unknown, unknown, unknown>["reduce"];
 
-/** Numbers are combined two at a time, which the engine does before it sorts them. */
+/** For numeric values the combiner is `ofTwo`, which the engine can apply before it sorts. */
 function partsOf(
   select: Select,
   ofTwo: (a: unknown, b: unknown) => unknown,
@@ -181,7 +181,7 @@ function combineDistinct(codec: AnyCodec): Select {
   };
 }
 
-/** Distinct values, as the bytes that their codec writes, one latin1 character for each. */
+/** A set of values. Each value is stored as its encoded bytes, in a latin1 string. */
 class SeenValues {
   bytes = 0;
   readonly #codec: AnyCodec;

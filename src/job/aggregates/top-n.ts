@@ -25,9 +25,9 @@ const NAME = "topN()";
 const COUNT_MAX = 100_000;
 
 /**
- * The `n` largest values of a key, the largest first; for `reduce`, and for `combine`. `by` says
- * what to rank them by: a number, a text, a date, or an array of such. Without it, they are ranked
- * by themselves. For the smallest, rank by the negative number.
+ * The `n` largest values of a key, the largest first; for `reduce`, and for `combine`. `by` returns
+ * a value's rank: a number, a string, a date, or an array of these. Without `by`, each value is its
+ * own rank. For the smallest, rank by the negative number.
  *
  * Values of equal rank come in the order of their codec: numbers rising, text from A to Z. So the
  * result does not depend on the order of the input.
@@ -92,7 +92,7 @@ function checkCount(n: unknown): number {
 interface Ranked<V> {
   readonly value: V;
   readonly rank: Rank;
-  /** Encoded when it is first compared with one of equal rank. */
+  /** The encoded value, which breaks ties. It is computed at the first tie. */
   bytes?: Buffer;
 }
 

@@ -1,13 +1,13 @@
 /**
  * A set of numbers as sorted distinct values with their counts, which `quantile()` reads. With a
- * precision of fewer than 52 bits, numbers that agree in their first bits count as the smallest of
- * them.
+ * precision of fewer than 52 bits, numbers with the same leading bits share one count, and the
+ * smallest of them represents them all.
  *
  * New numbers become sorted lists, and lists of similar length are merged, as in a merge sort. What
  * always holds: the merged list depends on the numbers alone, not on their order or grouping.
  */
 
-/** The numbers that are collected before they become a list. */
+/** This many numbers are buffered before they are sorted into a list. */
 const PENDING_MAX = 4096;
 
 /** Sorted by value; NaN is kept apart. */
@@ -31,7 +31,7 @@ export class ValueCounts {
   #pendingCount = 0;
   /** Each list is at least twice as long as the next one. */
   #lists: Counts[] = [];
-  /** The values in all lists. */
+  /** The total length of all lists. */
   #listed = 0;
 
   /**
@@ -110,7 +110,7 @@ export class ValueCounts {
     this.#listed -= a.length + b.length - merged.length;
   }
 
-  /** Joins the numbers of a list that count as one. Overwrites the arrays. */
+  /** Merges list entries that are equal at this precision. Overwrites the arrays. */
   #compacted({ values, counts, length }: Counts): Counts {
     let last = -1;
     let lastCut = Number.NaN;
@@ -131,7 +131,7 @@ export class ValueCounts {
     return { values: values.slice(0, kept), counts: counts.slice(0, kept), length: kept };
   }
 
-  /** The number without the bits that do not count. */
+  /** Clears the bits of a number that are beyond the precision. */
   #cut(value: number): number {
     if (this.#lowMask === 0xffff_ffff) return value;
     double[0] = value;

@@ -1,6 +1,7 @@
 /**
- * `array(codec)`: any number of values. Each element is a byte 1, then its inner form. A byte 0
- * ends the inner form of the array, so that an array sorts before longer ones that begin with it.
+ * `array(codec)`: any number of values. Each element is a byte 1, then its inner form (the
+ * self-delimiting encoding; see `codec.ts`). A byte 0 ends the inner form of the array, so that an
+ * array sorts before longer ones that begin with it.
  */
 
 import type { ByteReader, ByteWriter } from "../../base/bytes.ts";

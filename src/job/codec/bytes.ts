@@ -1,6 +1,6 @@
 /**
- * `bytes()`: raw bytes. The inner form is escaped (`escaped.ts`); the last form is the bytes
- * themselves.
+ * `bytes()`: raw bytes. If other fields may follow, the bytes are escaped and terminated
+ * (`escaped.ts`). As the last field, they are stored unchanged.
  */
 
 import { ByteView } from "../../base/byte-view.ts";

@@ -6,7 +6,7 @@
 import type { ByteReader } from "../../base/bytes.ts";
 import { SheafError } from "../../base/error.ts";
 
-/** Characters of a refused value that its message shows. */
+/** An error message shows at most this many characters of a refused value. */
 const SHOWN_CHARS_MAX = 60;
 
 /**
@@ -33,7 +33,7 @@ export function truncated(codec: string): SheafError {
   return corrupt(codec, "its bytes end too early");
 }
 
-/** Throws if bytes follow a value in its last form. */
+/** Throws if bytes are left after the last field of a key or value. */
 export function expectEnd(reader: ByteReader, codec: string): void {
   if (reader.position !== reader.end) {
     throw corrupt(codec, `${reader.end - reader.position} bytes follow its end`);

@@ -1,10 +1,10 @@
 /**
  * Codecs: each defines the encoding of a key or a value, and its TypeScript type. The engine sorts,
  * merges and partitions only the encoded bytes. Keys have the same encoding for sorting and for
- * storing, because most keys need no additional byte to keep their order.
+ * storing, because an order-preserving encoding costs most keys no extra byte.
  *
  * What always holds: `read` returns the value that `write` encoded. For a key codec, the encoded
- * bytes sort in the order of the values, in both forms.
+ * bytes sort in the order of the values, in the inner and the last form (see `Codec`).
  */
 
 import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
@@ -64,8 +64,8 @@ export interface KeyCodec<Out, In = Out> extends Codec<Out, In> {
    */
   readonly skipGroup?: (reader: ByteReader) => void;
   /**
-   * The codec that the engine uses for keys instead of this one. Set if two values are the same key
-   * but have different bytes, such as 0 and -0 of `float()`, and for codecs that contain such a
+   * The codec that the engine uses for keys instead of this one. Set if equal keys would otherwise
+   * have different bytes, as 0 and -0 do in `float()`. Also set for a codec that contains such a
    * codec.
    */
   readonly asKey?: KeyCodec<Out, In> | undefined;

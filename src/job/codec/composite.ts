@@ -29,7 +29,7 @@ export function isOrdered(codec: AnyCodec): boolean {
   return "ordered" in codec;
 }
 
-/** Moves past one inner form; decodes it if the codec has no `skip`. */
+/** Moves past one encoded field; decodes it if the codec has no `skip`. */
 export function skipInner(codec: AnyCodec, reader: ByteReader): void {
   if (codec.skip === undefined) codec.read(reader);
   else codec.skip(reader);
@@ -40,7 +40,7 @@ export function keyCodecOf(codec: AnyKeyCodec): AnyKeyCodec {
   return codec.asKey ?? codec;
 }
 
-/** The key codecs of `parts`; undefined if they are `parts` themselves. */
+/** Applies `keyCodecOf` to each part. Returns undefined if that changes none of them. */
 export function keyCodecsOf(parts: readonly AnyCodec[]): AnyKeyCodec[] | undefined {
   const keyCodecs = (parts as readonly AnyKeyCodec[]).map(keyCodecOf);
   return keyCodecs.some((keyCodec, index) => keyCodec !== parts[index]) ? keyCodecs : undefined;

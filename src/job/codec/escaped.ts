@@ -1,6 +1,7 @@
 /**
- * Escaped runs of bytes: the inner form of strings and bytes. A zero byte ends a run. Within it,
- * 0x00 is written as 0x01 0x01, and 0x01 as 0x01 0x02.
+ * Escaped runs: the encoding of a string or of bytes when other fields may follow (the inner form;
+ * see `codec.ts`). A zero byte ends a run. Within it, 0x00 is written as 0x01 0x01, and 0x01 as
+ * 0x01 0x02.
  *
  * What always holds: escaped runs sort in the order of their bytes. Escaping keeps the order of
  * single bytes, and the zero at the end sorts before all of them, so a run sorts before longer ones
@@ -28,8 +29,8 @@ export function endRun(writer: ByteWriter, start: number): void {
 }
 
 /**
- * Whether no byte needs escaping. For each search, the byte at `end` is set to the byte that is
- * searched for, so that the search ends there at the latest.
+ * Whether no byte needs escaping. The byte at `end` serves as a sentinel, so that neither search
+ * runs past it.
  */
 function needsNoEscapes(bytes: Buffer, start: number, end: number): boolean {
   if (bytes.indexOf(END, start) !== end) return false;

@@ -82,7 +82,7 @@ class FloatCodec implements KeyCodec<number> {
       (bytes[position + 5]! << 16) |
       (bytes[position + 6]! << 8) |
       bytes[position + 7]!;
-    // A word with its highest bit set is negative here, which means that the number is positive.
+    // `high < 0` means that the first stored bit is set, so the number is positive.
     words[HIGH] = high < 0 ? high ^ SIGN : ~high;
     words[LOW] = high < 0 ? low : ~low;
     reader.position = position + SIZE_BYTES;

@@ -1,6 +1,6 @@
 /**
- * The inner form of values that are never keys: the length in 4 bytes, the most significant first,
- * then the last form.
+ * A length prefix for values that are never keys. If other fields may follow (the inner form; see
+ * `codec.ts`), the value's bytes are preceded by their length, in 4 bytes, big-endian.
  */
 
 import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
@@ -9,7 +9,7 @@ import { truncated } from "./codec-error.ts";
 
 const LENGTH_BYTES = 4;
 
-/** A codec whose subclasses define only the last form. */
+/** A codec whose subclasses define only the encoding without the length prefix. */
 export abstract class FramedCodec<T> implements Codec<T> {
   abstract readonly name: string;
   abstract writeLast(writer: ByteWriter, value: T): void;

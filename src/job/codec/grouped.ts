@@ -28,9 +28,9 @@ class GroupedCodec extends TupleKeyCodec {
 
 /**
  * A key `[primary, order]` for a secondary sort: one call of `reduce` gets all values with the same
- * `primary`, sorted by `order`. The `key` that `reduce` gets is that of the group's first record,
- * and the results are written with it. If `reduce` needs the `order` of each value, put it into the
- * value too. `identity` writes each record with its own key.
+ * `primary`, sorted by `order`. `reduce` gets the key of the group's first record, and the results
+ * are written with it. If `reduce` needs the `order` of each value, put it into the value too.
+ * `identity` writes each record with its own key.
  *
  * Text outputs contain the two fields with a tab between them.
  *

@@ -91,7 +91,7 @@ function withLists(_key: string, value: unknown): unknown {
   return array ?? value;
 }
 
-/** The error of `JSON.stringify` in one line; for a cycle it has several. */
+/** Turns an error of `JSON.stringify` into one line of advice. A cycle error has several lines. */
 function adviceOn(thrown: unknown): string {
   const reason = messageOf(thrown).split("\n", 1)[0]!;
   return reason.includes("BigInt") ? "Use structured() for bigints." : `The reason: ${reason}.`;
@@ -100,11 +100,11 @@ function adviceOn(thrown: unknown): string {
 const JSON_CODEC = new JsonCodec();
 
 /**
- * Plain data of type `T`, encoded as JSON; only for values. `reduce` gets what `JSON.parse` makes
- * of the text that `JSON.stringify` wrote: a `Date` becomes a string, -0 becomes 0, and NaN, the
- * infinities and `undefined` in an array become null. Fields that are `undefined` or functions are
- * omitted. An instance of a class becomes an object with its public fields, or the result of its
- * `toJSON`.
+ * Plain data of type `T`, encoded as JSON; only for values. `reduce` gets each value after a round
+ * trip through `JSON.stringify` and `JSON.parse`: a `Date` becomes a string, -0 becomes 0, and NaN,
+ * the infinities and `undefined` in an array become null. Fields that are `undefined` or functions
+ * are omitted. An instance of a class becomes an object with its public fields, or the result of
+ * its `toJSON`.
  *
  * A Set and a typed array become an array, and a Map becomes an array of [key, value]. To keep
  * dates, maps, sets, bytes and bigints, use `structured()`.

@@ -18,8 +18,8 @@ import { FramedCodec } from "./framed.ts";
 const NAME = "structured()";
 
 /**
- * Objects are written as records (field names, then values), because a map of MessagePack stands
- * for a `Map`. Bytes are copied, because the engine reuses the buffers that they are read from.
+ * Objects are written as records (field names, then values), because a MessagePack map decodes to a
+ * `Map`. Bytes are copied, because the engine reuses the buffers that they are read from.
  */
 const OPTIONS = {
   useRecords: true,
@@ -73,9 +73,9 @@ class StructuredCodec extends FramedCodec<unknown> {
 }
 
 /**
- * The class of an extension of msgpackr. For each object that is not a plain one, msgpackr checks
- * with `instanceof` whether it belongs to the extension. Here that is true for all objects whose
- * data msgpackr would lose.
+ * A pseudo-class for a msgpackr extension. msgpackr tests each non-plain object against an
+ * extension's class with `instanceof`. This class matches every object whose data msgpackr would
+ * lose.
  */
 const HIDDEN_DATA_CLASS = {
   [Symbol.hasInstance]: (value: object): boolean => !isStructured(value) && hidesData(value),

@@ -86,7 +86,7 @@ class TupleCodec implements Codec<unknown[], readonly unknown[]> {
   }
 }
 
-/** A tuple of key codecs: what `grouped()` builds on. */
+/** A tuple of key codecs; also the base class of the `grouped()` codec. */
 export class TupleKeyCodec extends TupleCodec implements KeyCodec<unknown[], readonly unknown[]> {
   readonly ordered = true;
   readonly asKey: AnyKeyCodec | undefined;

@@ -1,7 +1,7 @@
 /**
- * Encodes strings as WTF-8: UTF-8, and for a lone surrogate the three bytes that UTF-8 would give
- * its code point. So every JavaScript string is decoded unchanged. The bytes sort in the order of
- * the code points.
+ * Encodes strings as WTF-8: this is UTF-8, except that a lone surrogate is encoded in three bytes
+ * like any other code point. So every JavaScript string is decoded unchanged. The bytes sort in the
+ * order of the code points.
  */
 
 import type { ByteWriter } from "../../base/bytes.ts";

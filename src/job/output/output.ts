@@ -14,7 +14,7 @@ import { checkNames, flag, oneOf } from "../format-options.ts";
  */
 export interface RecordFormatter {
   write(part: ByteWriter, key: ByteReader, value: ByteReader): void;
-  /** Appends what follows the last record. */
+  /** Appends any bytes that follow the last record. */
   finish?(part: ByteWriter): void;
 }
 
@@ -93,7 +93,7 @@ export interface OutputSink<K, V> {
     batches: AsyncIterable<readonly (readonly [key: K, value: V])[]>,
     part: SinkPart,
   ): Promise<void> | void;
-  /** The most records of a batch. */
+  /** The maximum number of records in a batch. */
   readonly batchRecords: number;
 }
 
@@ -101,7 +101,7 @@ export interface OutputSink<K, V> {
 export interface SinkPart {
   /**
    * Identifies the part: the run and the partition. It is the same for each attempt, also after the
-   * masters of a cluster have changed, and unlike that of any other run.
+   * masters of a cluster have changed, and it differs between runs.
    */
   readonly id: string;
   /** Identifies the run. On a cluster, it is the id of the job. */
@@ -113,7 +113,7 @@ export interface SinkPart {
 }
 
 /**
- * The text of a file around its records. Each part has it, and a file of several parts has it once.
+ * The text of a file around its records. Each part has its own frame; a joined file has only one.
  */
 export interface FileFrame {
   /** Before the first record. */
@@ -125,8 +125,8 @@ export interface FileFrame {
 }
 
 /**
- * An output format that is also a function of the params, which returns the format itself: what
- * `textOutput()`, `ndjsonOutput()` and `bytesOutput()` return.
+ * The return type of `textOutput()`, `ndjsonOutput()` and `bytesOutput()`: an output format that is
+ * also a function of the params. The function returns the format itself.
  *
  * The call signature is only for type inference. It makes TypeScript infer the job's key and value
  * types first, so that `key` and `value` have their types in `textOutput({ line: (key, value) =>

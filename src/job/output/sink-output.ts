@@ -2,7 +2,7 @@
  * Output into a system of the user, such as a database or an API. A reduce attempt first writes the
  * results of its partition to a private file. When all of them are there, it hands them to the
  * job's function in batches. So a transaction lasts only while the results are written, and a
- * reduce that fails before has not begun one.
+ * reduce that fails earlier never starts a transaction.
  *
  * What always holds: an attempt succeeds only after the function has returned. Each attempt of a
  * partition gets the same records in the same batches, and the same id.
@@ -28,13 +28,13 @@ export interface SinkOutputOptions<K, V> {
     batches: AsyncIterable<readonly (readonly [key: K, value: V])[]>,
     part: SinkPart,
   ) => Promise<void> | void;
-  /** Records in a batch, 1 to 1,000,000; 1000 by default. A batch of more than 4 MB has fewer. */
+  /** Records in a batch, 1 to 1,000,000; 1000 by default. Batches also end at 4 MB. */
   readonly batchRecords?: number;
 }
 
 /**
  * Hands the results to a function that writes them into a database, to an API, or anywhere else.
- * The output folder then holds only the manifest, skipped records and consoles.
+ * The output folder then holds only the manifest, skipped records and console logs.
  *
  * `write` is called once for each partition. It is called again if an attempt fails, if its machine
  * dies, or if a slow attempt gets a backup. Each call for a partition gets the same `part.id` and

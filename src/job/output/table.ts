@@ -1,7 +1,6 @@
 /**
- * What `csvOutput()` and `parquetOutput()` share: the columns of a table, and the fields of a
- * record that fill them. The types let TypeScript check that there are as many names as the key and
- * the value have fields.
+ * Shared by `csvOutput()` and `parquetOutput()`: maps the fields of a record to table columns. The
+ * types let TypeScript check that there are as many names as the key and the value have fields.
  */
 
 import { SheafError } from "../../base/error.ts";
@@ -35,7 +34,7 @@ type CodecsOf<Record, AnyCell> = Record extends [
   ? Parameters<OutputFormat<Fields<Key>, Fields<Value>>["formatter"]>[0]
   : never;
 
-/** A key or a value with these fields: with one, it need not be a tuple. */
+/** The type of a key or value with these fields. A single field need not be in a tuple. */
 type Fields<Cells extends readonly unknown[]> = Cells extends readonly [infer Only]
   ? Only | Readonly<Cells>
   : Readonly<Cells>;

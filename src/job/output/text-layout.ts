@@ -37,7 +37,7 @@ export function layoutFormatter<K, V>(
   return { write };
 }
 
-/** The layout of what a formatter writes; undefined if it has none. */
+/** Returns a formatter's layout; undefined if `layoutFormatter` did not make it. */
 export function layoutOf(formatter: RecordFormatter): TextLayout | undefined {
   return layouts.get(formatter.write);
 }

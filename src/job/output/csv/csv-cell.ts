@@ -14,8 +14,8 @@ export interface CellStyle {
   readonly separator: string;
   readonly decimalComma: boolean;
   /**
-   * Which texts are written so that spreadsheets keep them as text: all (true), only those that
-   * they would take for formulas, or none (false).
+   * Which strings are protected from being reinterpreted by a spreadsheet: all (true), only strings
+   * that look like formulas ("formulas"), or none (false).
    */
   readonly spreadsheet: boolean | "formulas";
 }
@@ -23,7 +23,7 @@ export interface CellStyle {
 /** Spreadsheets keep this many digits of a number; the others become 0. */
 const SPREADSHEET_DIGITS = 15;
 
-/** Returns the function that writes a cell; `alone` says that its row has no other. */
+/** Returns the function that writes a cell; `alone` marks the only cell of a row. */
 export function cellWriter(
   style: CellStyle,
 ): (part: ByteWriter, cell: Cell, alone: boolean) => void {

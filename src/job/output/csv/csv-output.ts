@@ -1,6 +1,6 @@
 /**
  * CSV output: a header, and one row for each record. The cells are the fields of the key and the
- * value, or what a function of the job returns.
+ * value, or the result of the job's `row` function.
  */
 
 import { ByteWriter } from "../../../base/bytes.ts";

@@ -9,14 +9,14 @@
 const APOSTROPHE = "'";
 
 /**
- * What begins a formula, also after white space, which some programs remove. The wide forms do so
- * where Excel is set to Chinese or Japanese.
+ * The characters that begin a formula, even after white space, which some programs remove. The
+ * full-width forms begin one if Excel is set to Chinese or Japanese.
  */
 const FORMULA = /^[\s\0]*[=+\-@＝＋－＠]|^[\t\r\n\0]/;
 
 /**
- * A formula after a separator or a line break in the text. A program that expects another separator
- * than the file has would begin a cell there. A sign alone, as in ";-)", begins no formula.
+ * A formula after a separator or a line break in the text. A program that assumes the wrong
+ * separator would begin a cell there. A sign alone, as in ";-)", begins no formula.
  */
 const INNER_FORMULA =
   /(?:[=@＝＠]|[+\-＋－](?=[\s\0]*[\p{L}\p{N}("'.$]))(?<=[,;\t|\r\n][ \0"]*[=@＝＠+\-＋－])/gu;
@@ -34,7 +34,7 @@ const CHARS_WITH_WORD_MAX = 40;
 const NUMBER_WITH_WORD =
   /^\s*(?:[\d.,]+(?:e[+-]?\d+|\s*[A-Z]{3})|[A-Z]{3}\s*[\d.,]+|[\d:.]+\s*[ap]\.?m?\.?)\s*$/i;
 
-/** The beginnings of the names of months in the languages of most users. */
+/** Prefixes of the month names in common languages. */
 const MONTH =
   "jan|feb|fev|fév|mar|mär|mrz|mrt|apr|avr|abr|mai|maj|may|mei|mag|jun|jui|giu|jul|lug|aug|aoû|ago|" +
   "sep|set|oct|okt|ott|out|nov|dec|déc|dez|dic|ene|gen";
@@ -46,8 +46,8 @@ const TRUTH_VALUE = "true|false|wahr|falsch|vrai|faux|verdadero|falso|vero|verda
 const OTHER_WORD = new RegExp(`^\\s*(?:${TRUTH_VALUE}|#[\\p{L}\\d/]+[!?]?)\\s*$`, "iu");
 
 /**
- * The text with an apostrophe before it, if a spreadsheet would take it for something else than
- * text. With `"formulas"`, only if it would take it for a formula.
+ * Prefixes the text with an apostrophe if a spreadsheet would not read it as text. With
+ * `"formulas"`, only formulas get the apostrophe.
  */
 export function spreadsheetText(text: string, what: "all" | "formulas" = "all"): string {
   if (PLAIN_NUMBER.test(text)) return text;

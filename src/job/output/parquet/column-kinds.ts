@@ -1,6 +1,6 @@
 /**
- * What a column of a Parquet file holds: its type in the file, and which values it takes. The names
- * are those of `parquet()`, which reads such files.
+ * The column kinds of `parquetOutput()`: each has a Parquet type, and accepts certain values. The
+ * kinds have the same names as in the input format `parquet()`.
  */
 
 import { SheafError } from "../../../base/error.ts";
@@ -22,7 +22,7 @@ export interface ParquetCells {
   json: unknown;
 }
 
-/** What a column of `parquetOutput()` may hold. */
+/** The type of a column of `parquetOutput()`. */
 export type ParquetOutputKind = keyof ParquetCells;
 
 /** How a kind is stored. */
@@ -93,7 +93,7 @@ export function storedCell(name: string, kind: ParquetOutputKind, value: unknown
   );
 }
 
-/** The kinds of codecs, by the beginnings of their names. Others hold lists and objects. */
+/** The column kind for each codec name. All other codecs are written as JSON. */
 const KINDS_OF_CODECS: Readonly<Record<string, ParquetOutputKind>> = {
   string: "string",
   int: "int",
@@ -104,7 +104,7 @@ const KINDS_OF_CODECS: Readonly<Record<string, ParquetOutputKind>> = {
   bytes: "bytes",
 };
 
-/** The kinds of the fields of a codec, by its name: `tuple(string(), int())` has two. */
+/** Derives the column kinds from a codec's name: `tuple(string(), int())` gives two columns. */
 export function kindsOfCodec(name: string): ParquetOutputKind[] {
   const [, combinator = "", inner = ""] = /^(\w+)\((.*)\)$/s.exec(name) ?? [];
   if (combinator === "tuple" || combinator === "grouped") return partsOf(inner).flatMap(kindOf);
@@ -116,7 +116,7 @@ function kindOf(name: string): ParquetOutputKind {
   return combinator === "optional" ? kindOf(inner) : (KINDS_OF_CODECS[combinator] ?? "json");
 }
 
-/** The arguments of a call, which may be calls themselves. */
+/** Splits an argument list at the commas that are outside parentheses. */
 function partsOf(text: string): string[] {
   const parts: string[] = [];
   let [start, depth] = [0, 0];

@@ -17,13 +17,13 @@ import {
 
 const NAME = "parquetOutput()";
 
-/** The columns of `parquetOutput({ columns, row })`, with what they hold. */
+/** The columns of `parquetOutput({ columns, row })`, with their types. */
 export type ParquetOutputColumns = Readonly<Record<string, ParquetOutputKind>>;
 
 /** Writes rows that a function of the job returns. */
 export interface ParquetRows<K, V, Columns extends ParquetOutputColumns> {
   readonly columns: Columns;
-  /** Returns the value of each column. One that is `null` or `undefined` is absent. */
+  /** Returns the value of each column. `null` and `undefined` are written as null. */
   readonly row: (
     key: K,
     value: V,
@@ -35,8 +35,8 @@ export interface ParquetRows<K, V, Columns extends ParquetOutputColumns> {
  * the key and then those of the value, and their codecs give the types: `int()` and `bigint()` are
  * whole numbers of 64 bits, `date()` is a time in UTC, and lists and objects are JSON.
  *
- * For other columns, `columns` says what each holds, and `row` returns the values. Memory holds one
- * row group of at most 100,000 rows or 16 MB.
+ * For custom columns, `columns` gives the type of each, and `row` returns the values. Memory holds
+ * one row group of at most 100,000 rows or 16 MB.
  *
  * @throws SheafError `JOB_INVALID` for wrong options.
  * @example

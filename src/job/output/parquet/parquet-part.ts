@@ -16,7 +16,7 @@ const GROUP_ROWS_MAX = 100_000;
  */
 const GROUP_BYTES_MAX = 16 * 1024 * 1024;
 
-/** A column: its name, and what it holds. */
+/** The name and the type of a column. */
 export interface ParquetOutputColumn {
   readonly name: string;
   readonly kind: ParquetOutputKind;
@@ -52,7 +52,7 @@ export class ParquetPart {
   finish(part: ByteWriter): void {
     if (this.#cells[0]!.length > 0) this.#writeGroup(part);
     void this.#writer.finish();
-    this.#pass(part);
+    this.#flush(part);
   }
 
   #writeGroup(part: ByteWriter): void {
@@ -62,11 +62,11 @@ export class ParquetPart {
     void this.#writer.write({ columnData, rowGroupSize: GROUP_ROWS_MAX });
     this.#cells = this.#columns.map(() => []);
     this.#groupBytes = 0;
-    this.#pass(part);
+    this.#flush(part);
   }
 
   /** Moves the encoded bytes to the part. */
-  #pass(part: ByteWriter): void {
+  #flush(part: ByteWriter): void {
     const bytes = this.#bytes.getBytes();
     part.writeBytes(bytes, 0, bytes.length);
     this.#bytes.index = 0;

@@ -54,6 +54,9 @@ export class UnfitValue {
   }
 }
 
+/** A JavaScript number keeps any decimal with this many significant digits. */
+const EXACT_DIGITS = 15;
+
 const TOO_LONG = "has more digits than a JavaScript number";
 const MANY_DIGITS = new UnfitValue(
   TOO_LONG,
@@ -147,7 +150,7 @@ function decimalOf(unscaled: bigint, scale: number, kind: ParquetKind): unknown 
   if (kind === "bigint") return isWhole ? BigInt(text.replace(/\..*/, "")) : NOT_WHOLE;
   const number = Number(text);
   if (kind === "float") return number;
-  if (kind === "int" && !isWhole) return NOT_WHOLE;
-  const kept = digits.replace(/^0+|0+$/g, "");
-  return kept.length <= 15 || Number.isSafeInteger(number) ? number : MANY_DIGITS;
+  if (isWhole && Number.isSafeInteger(number)) return number;
+  if (kind === "int") return isWhole ? BIG_INTEGER : NOT_WHOLE;
+  return digits.replace(/^0+|0+$/g, "").length <= EXACT_DIGITS ? number : MANY_DIGITS;
 }

@@ -124,6 +124,31 @@ describe("parquet()", () => {
     ]);
   });
 
+  test("refuses a decimal that would be rounded, also to a whole number", async () => {
+    const read = async (unscaled: bigint, scale: number, kind?: "number" | "int") => {
+      const decimal = { converted_type: "DECIMAL", scale, precision: 38, type_length: 16 } as const;
+      const schema: SchemaElement[] = [
+        { name: "root", num_children: 1 },
+        { name: "n", type: "FIXED_LEN_BYTE_ARRAY", repetition_type: "REQUIRED", ...decimal },
+      ];
+      const columnData = [{ name: "n", data: [unscaled] }];
+      const bytes = new Uint8Array(parquetWriteBuffer({ columnData, schema }));
+      using folder = new InputFolder({ "a.parquet": bytes });
+      const format = kind === undefined ? parquet() : parquet({ columns: { n: kind } });
+      const [row] = await rowsOf(format, folder.split("a.parquet"));
+      return (row as [number, { n: unknown }])[1].n;
+    };
+    const large = 10n ** 20n;
+    await expect(read(large + 1n, 20, "number")).rejects.toThrow("has more digits");
+    await expect(read(large, 0, "int")).rejects.toThrow(/has more digits.* as "bigint"/);
+    expect(await read(large + 1n, 20)).toBe("1.00000000000000000001");
+    expect(await read(large, 0)).toBe(large);
+    expect(await read(large, 20, "number")).toBe(1);
+    expect(await read(large, 0, "number")).toBe(1e20);
+    expect(await read((2n ** 53n - 1n) * 100n, 2, "number")).toBe(2 ** 53 - 1);
+    expect(await read(1n - 2n ** 53n, 0, "int")).toBe(1 - 2 ** 53);
+  });
+
   test("refuses a row with a number that would lose digits, or without a value", async () => {
     using folder = new InputFolder({ "a.parquet": fileOf(COLUMNS) });
     const reader = parquet({ columns: { visits: "int", city: "string" } }).open(

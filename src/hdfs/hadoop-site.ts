@@ -93,7 +93,8 @@ class Properties {
   expanded(value: string, env: Variables): string {
     const lookUp = (name: string): string | undefined => {
       const [, variable, otherwise] = /^env\.(\w+)(?::?-(.*))?$/.exec(name) ?? [];
-      return variable === undefined ? this.values.get(name) : env[variable] || otherwise;
+      if (variable === undefined) return this.values.get(name);
+      return (Object.hasOwn(env, variable) && env[variable]) || otherwise;
     };
     let result = value;
     for (let round = 0; round < DEPTH_MAX; round++) {

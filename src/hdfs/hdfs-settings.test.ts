@@ -69,6 +69,11 @@ test("readSettings follows includes, references and final values, and skips comm
   expect(settingsOf("hdfs:///", env).nameNodes).toEqual(["http://nn:9870"]);
 });
 
+test("readSettings takes no inherited property for a variable", () => {
+  const env = withSite({ "fs.defaultFS": `hdfs://\${env.constructor:-nn}` });
+  expect(settingsOf("hdfs:///", env).nameNodes).toEqual(["http://nn:9870"]);
+});
+
 test.each([
   ["077", 0o077],
   ["u=rwx,g=rx,o=", 0o027],

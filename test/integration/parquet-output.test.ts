@@ -56,6 +56,14 @@ test("parts have the columns of the codecs, and the bytes of the sequential exec
   expect(rows.flat()).toEqual(expected);
 });
 
+test("a row has no value in a column whose name it only inherits from Object", async () => {
+  using folder = new RunFolder({ "in/a.txt": "5\n" });
+  const columns = '{ id: "int", valueOf: "string" }';
+  folder.write("job.ts", job(`parquetOutput({ columns: ${columns}, row: ([id]) => ({ id }) })`));
+  const { output, parts } = (await folder.run({ partitions: 1, inline: true })).result;
+  expect(await rowsOf(join(output, parts[0]!.name))).toEqual([{ id: 5n, valueOf: null }]);
+});
+
 test("one file has the row groups of all parts, empty ones too", async () => {
   using folder = new RunFolder({ "in/a.txt": LINES });
   folder.write(

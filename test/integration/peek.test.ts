@@ -94,6 +94,12 @@ describe("sheaf peek", () => {
     }
   });
 
+  test("shows no inherited property for a record that lacks a field", async () => {
+    using folder = new RunFolder({ "a.ndjson": '{"id":1,"constructor":"Lotus"}\n{"id":2}\n' });
+    const shown = await peek(folder, "a.ndjson");
+    expect(shown).toMatch(/^ {2}constructor +string +"?Lotus"? *$/m);
+  });
+
   test("says what it cannot detect, and which option the job needs", async () => {
     using folder = new RunFolder({ "dates.csv": "id,day\n1,01/02/2024\n2,03/04/2024\n" });
     expect(await peek(folder, "dates.csv")).toContain('csv({ dates: "dd/mm/yyyy" })');

@@ -212,6 +212,11 @@ describe.skipIf(NO_BROWSER !== undefined)("the pages", () => {
     await expect.poll(() => textOf(page)).toContain("No job matches “nothing like this”.");
   });
 
+  it("take no inherited property for a state in the address", async () => {
+    const page = await open(new RunsInMemory(slowForOneKey()), "?state=constructor&q=nothing");
+    await expect.poll(() => textOf(page)).toContain("No job matches “nothing”.");
+  });
+
   it("say since when no master answers, and go on when one does", async () => {
     const runs = new RunsInMemory(slowForOneKey());
     const page = await open(runs);

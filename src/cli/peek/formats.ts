@@ -77,12 +77,14 @@ async function peekJson(peeked: PeekedFile): Promise<Findings | undefined> {
     ? [...new Set(records.flatMap((each) => Object.keys(each as object)))]
     : [];
   const columns = names.map((name) => {
-    const values = (records as Record<string, unknown>[]).filter((each) => name in each);
+    const values = (records as Record<string, unknown>[]).filter((each) =>
+      Object.hasOwn(each, name),
+    );
     return { name, kind: typeText(values.map((each) => each[name])) };
   });
   const line = `ndjson<${typeText(records)}>()`;
   const fields = columns.map(({ name, kind }) => {
-    const isAlways = records.every((record) => name in (record as object));
+    const isAlways = records.every((record) => Object.hasOwn(record as object, name));
     return `  ${propertyName(name)}${isAlways ? "" : "?"}: ${kind};\n`;
   });
   const call = line.length <= 80 || !areObjects ? line : `ndjson<{\n${fields.join("")}}>()`;

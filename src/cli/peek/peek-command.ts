@@ -133,13 +133,17 @@ function shownRecords({ columns, records }: Findings, count: number): Line[] {
   const rows = columns.map(({ name, kind }) => [
     name,
     cut(kind),
-    ...shown.map((record) => cut(valueText((record as Record<string, unknown>)[name]))),
+    ...shown.map((record) => cut(valueText(fieldOf(record as object, name)))),
   ]);
   return tableLines(
     titles.map((title) => ({ title })),
     rows,
     "  ",
   );
+}
+
+function fieldOf(record: object, name: string): unknown {
+  return Object.hasOwn(record, name) ? (record as Record<string, unknown>)[name] : undefined;
 }
 
 function valueText(value: unknown): string {

@@ -104,7 +104,12 @@ export function parquetOutput(
 
 function cellsOf(names: readonly string[], row: unknown): unknown[] {
   if (typeof row === "object" && row !== null && !Array.isArray(row)) {
-    return names.map((name) => (row as Record<string, unknown>)[name]);
+    return names.map((name) => {
+      const cell = (row as Record<string, unknown>)[name];
+      // A getter of the row's class gives a value, but what every object inherits does not.
+      const mayBeInherited = typeof cell === "function" || name === "__proto__";
+      return mayBeInherited && !Object.hasOwn(row, name) ? undefined : cell;
+    });
   }
   throw new SheafError(
     "VALUE_INVALID",

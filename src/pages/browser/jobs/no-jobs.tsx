@@ -31,7 +31,9 @@ export function NoJobs({
   return (
     <div class="empty">
       <p>
-        {state in STATE_WORDS ? `No job that is ${STATE_WORDS[state as RunState]}` : "No job"}
+        {Object.hasOwn(STATE_WORDS, state)
+          ? `No job that is ${STATE_WORDS[state as RunState]}`
+          : "No job"}
         {words !== "" && (
           <>
             {" matches “"}

@@ -171,6 +171,11 @@ describe("csv(schema)", () => {
     });
   });
 
+  test("misses a column whose name every object inherits", async () => {
+    const schema = v.object({ constructor: v.string(), paid: v.string() });
+    await expect(readCsv(text, {}, schema)).rejects.toThrow('it has no column "constructor"');
+  });
+
   test("refuses a file without a column of the schema", async () => {
     const schema = v.object({ custmer: v.string(), paid: v.string() });
     await expect(readCsv(text, {}, schema)).rejects.toThrow(

@@ -68,18 +68,16 @@ type Decompressor = (bytes: Buffer, options: zlib.ZlibOptions & zlib.BrotliOptio
 const { zstdDecompressSync } = zlib as { readonly zstdDecompressSync?: Decompressor };
 
 /** The decompressor of an encoding, and a check whether a body looks compressed with it. */
-const DECOMPRESSORS: Readonly<
-  Record<string, [Decompressor | undefined, (body: Buffer) => boolean]>
-> = {
-  gzip: [zlib.gunzipSync, isGzip],
-  "x-gzip": [zlib.gunzipSync, isGzip],
-  deflate: [inflate, () => true],
-  br: [zlib.brotliDecompressSync, () => true],
-  zstd: [zstdDecompressSync, (body) => body.length > 3 && body.readUInt32LE(0) === 0xfd2fb528],
-};
+const DECOMPRESSORS = new Map<string, [Decompressor | undefined, (body: Buffer) => boolean]>([
+  ["gzip", [zlib.gunzipSync, isGzip]],
+  ["x-gzip", [zlib.gunzipSync, isGzip]],
+  ["deflate", [inflate, () => true]],
+  ["br", [zlib.brotliDecompressSync, () => true]],
+  ["zstd", [zstdDecompressSync, (body) => body.length > 3 && body.readUInt32LE(0) === 0xfd2fb528]],
+]);
 
 function decompress(body: Buffer, encoding: string, bytesMax: number): Buffer {
-  const [run, isCompressed] = DECOMPRESSORS[encoding] ?? [];
+  const [run, isCompressed] = DECOMPRESSORS.get(encoding) ?? [];
   if (run === undefined || isCompressed?.(body) !== true) return body;
   // An archive may hold only the beginning of a long page. That part is decompressed.
   const isBrotli = encoding === "br";

@@ -64,6 +64,8 @@ describe("warc()", () => {
       ["Content-Encoding: gzip\r\n", page, page],
       ["Content-Encoding: br, gzip\r\n", gzipSync(brotliCompressSync(page)), page],
       [`Content-Encoding: ${"deflate,".repeat(9999)}\r\n`, page, page],
+      ["Content-Encoding: constructor\r\n", page, page],
+      ["Content-Encoding: __proto__\r\n", page, page],
       ["Transfer-Encoding: chunked\r\n", chunks, "aaaaabcd"],
       ["Transfer-Encoding: chunked\r\n", page, page],
     ];

@@ -35,7 +35,7 @@ export function rowSchema(schema: Schema<unknown, unknown>): RowSchema {
       const fields = issues.flatMap(({ path }) =>
         path?.[0] === undefined ? [] : [keyOf(path[0])],
       );
-      return fields.find((field) => !(field in row));
+      return fields.find((field) => !Object.hasOwn(row, field));
     },
   };
 }

@@ -22,8 +22,6 @@ const NAME_BYTES_MAX = 4096;
 export class JsonPath {
   /** Whether the object had the array. */
   wasFound = false;
-  /** The name of the first other array of objects that is not inside an array, if any. */
-  other: string | undefined;
   readonly #names: readonly string[];
   /** How many arrays and objects are open. */
   #depth = 0;
@@ -41,8 +39,6 @@ export class JsonPath {
   #isName = false;
   /** The last name, as it is written between its quotes. */
   #name: number[] = [];
-  /** Whether the last byte, apart from white space, opened an outermost array. */
-  #hasOpened = false;
 
   constructor(names: readonly string[]) {
     this.#names = names;
@@ -74,9 +70,7 @@ export class JsonPath {
       return "more";
     }
     if (byte <= SPACE || byte === COLON) return "more";
-    const hasOpened = this.#hasOpened;
     const isNext = this.#isNext;
-    this.#hasOpened = false;
     this.#isNext = false;
     switch (byte) {
       case QUOTE:
@@ -89,7 +83,6 @@ export class JsonPath {
         this.#expectsName = true;
         break;
       case OPEN_OBJECT:
-        if (hasOpened) this.other ??= this.#lastName();
         if (isNext && this.#matched + 1 < this.#names.length) this.#matched++;
         this.#depth++;
         this.#expectsName = true;
@@ -99,7 +92,6 @@ export class JsonPath {
           this.wasFound = true;
           return "array";
         }
-        this.#hasOpened = this.#arrays === 0;
         this.#arrays++;
         this.#depth++;
         break;

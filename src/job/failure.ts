@@ -57,8 +57,8 @@ export interface RecordOrigin {
    */
   readonly file: string;
   /**
-   * The offset of the record's first byte in its file, or the record's index in the partition; 0
-   * for a group.
+   * The offset of the record in its file, or the record's index in the partition; 0 for a group. An
+   * offset counts bytes, unless `JobStarted.offsetUnit` names another unit.
    */
   readonly offset: number;
   /** The text of the record, or of the group's key, cut to 200 characters. */

@@ -58,6 +58,8 @@ export interface JobStarted {
    * header in line 3`. Absent if the format has nothing to report.
    */
   readonly input?: string;
+  /** What the offset of a record in the input counts; absent if it counts bytes. */
+  readonly offsetUnit?: "row" | "record";
 }
 
 /**

@@ -60,7 +60,8 @@ export async function runSteps(run: ReadyRun): Promise<JobResult> {
   const partitions = options.partitions ?? defaultPartitions(inputBytes);
   const inspected = inspectInput(steps[0]?.format, files, options.skipBadRecords > 0);
   const input = await unlessCancelled(inspected, run.signal);
-  const isSource = steps[0]!.format.pieces !== undefined;
+  const { pieces, offsetUnit } = steps[0]!.format;
+  const isSource = pieces !== undefined;
   onEvent({
     type: "job-started",
     job: bundle.entryName,
@@ -72,6 +73,7 @@ export async function runSteps(run: ReadyRun): Promise<JobResult> {
     steps: steps.length,
     ...(leftOut.facts !== undefined && { leftOut: leftOut.facts }),
     ...(input !== undefined && { input }),
+    ...(offsetUnit !== undefined && { offsetUnit }),
   });
   for (const message of leftOut.warnings) onEvent({ type: "warning", message });
   const runner = new StepRunner(run, partitions);

@@ -28,6 +28,7 @@ test("source: slots have the same output as the sequential executor, by default 
   expect(text).toBe(alone.text);
   expect(text.split("\n")).toHaveLength(51);
   expect(events[0]).toMatchObject({ type: "job-started", files: 0, pieces: 5, inputBytes: 0 });
+  expect(events[0]).toMatchObject({ offsetUnit: "record" });
   const { parts } = await folder.run({
     inputs: undefined as never,
     partitions: undefined as never,

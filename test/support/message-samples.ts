@@ -435,6 +435,7 @@ const jobEvent = fc.oneof(
       steps: nat(100),
       leftOut: fc.record({ hidden: safe, links: safe, examples: list(words) }),
       input: words.filter((text) => text !== ""),
+      offsetUnit: fc.constantFrom("row", "record"),
     },
     { requiredKeys: ["type", "job", "files", "inputBytes", "partitions", "slots", "steps"] },
   ),

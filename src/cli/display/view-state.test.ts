@@ -6,8 +6,8 @@ import {
   reducePhase,
   stepStarted,
 } from "../../../test/support/fake-process.ts";
-import type { PhaseProgress } from "../../job/report.ts";
-import { advance, newView, remainingMs, type ViewState } from "./view-state.ts";
+import type { JobStarted, PhaseProgress, Progress } from "../../job/report.ts";
+import { advance, describeSlowRecord, newView, remainingMs, type ViewState } from "./view-state.ts";
 
 const MIB = 1024 ** 2;
 
@@ -51,5 +51,22 @@ describe("remainingMs", () => {
     expect(remainingMs(view.map, 14_000)).toBe(6000);
     // The estimated time has passed, so there is no estimate any more.
     expect(remainingMs(view.map, 21_000)).toBeUndefined();
+  });
+});
+
+describe("describeSlowRecord", () => {
+  test.each([
+    [{}, 0, "byte"],
+    [{ offsetUnit: "row" }, 0, "row"],
+    [{ offsetUnit: "record" }, 0, "record"],
+    [{ offsetUnit: "row" }, 1, "record"],
+  ] as const)("with %j, the offset in step %d is a %s", (format, step, unit) => {
+    const record = { ordinal: 7, file: "a", offset: 40, excerpt: "x" };
+    const slowRecord = { phase: "map", task: 3, elapsedMs: 12_000, record } as const;
+    const view = newView("job.ts", 0);
+    advance(view, { ...(jobStarted(2) as JobStarted), ...format }, 0);
+    advance(view, stepStarted(step), 0);
+    advance(view, { ...(progress(mapPhase(45), reducePhase(0)) as Progress), slowRecord }, 1000);
+    expect(describeSlowRecord(view)).toContain(`: a, ${unit} 40: x`);
   });
 });

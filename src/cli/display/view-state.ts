@@ -39,6 +39,8 @@ export interface ViewState {
   files: number;
   /** How many pieces the job's `source()` has listed; undefined if the job reads files. */
   pieces: number | undefined;
+  /** What the offset of a record in the job's input counts. */
+  offsetUnit: "byte" | "row" | "record";
   inputBytes: number;
   partitions: number;
   slots: number;
@@ -96,6 +98,7 @@ export function newView(job: string, nowMs: number): ViewState {
     planned: false,
     files: 0,
     pieces: undefined,
+    offsetUnit: "byte",
     inputBytes: 0,
     partitions: 0,
     slots: 0,
@@ -117,6 +120,7 @@ export function advance(view: ViewState, event: JobEvent, nowMs: number): void {
     case "job-started":
       view.files = event.files;
       view.pieces = event.pieces;
+      view.offsetUnit = event.offsetUnit ?? "byte";
       view.inputBytes = event.inputBytes;
       view.partitions = event.partitions;
       view.slots = event.slots;
@@ -282,7 +286,7 @@ export function failureInOneLine(event: AttemptEnded): string {
  * `map 3 has been at one record for 1 min 12 s: access.log, byte 4096: GET /`; the record's own
  * text comes last, because it may be cut. Undefined if no record takes long.
  */
-export function describeSlowRecord({ map, reduce }: ViewState): string | undefined {
+export function describeSlowRecord({ map, reduce, offsetUnit }: ViewState): string | undefined {
   const slowRecord = map.slowRecord ?? reduce.slowRecord;
   if (slowRecord === undefined) return undefined;
   const { phase, task, elapsedMs, record } = slowRecord;
@@ -290,7 +294,7 @@ export function describeSlowRecord({ map, reduce }: ViewState): string | undefin
   const since = `${phase} ${task} has been at one ${what} for ${durationInWords(elapsedMs)}`;
   if (record === undefined) return since;
   const { file, offset, excerpt } = record;
-  const unit = map.files > 0 ? "byte" : "record";
+  const unit = map.files > 0 ? offsetUnit : "record";
   return `${since}: ${file === "" ? "" : `${file}, ${unit} ${offset}: `}${excerpt}`;
 }
 

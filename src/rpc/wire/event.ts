@@ -146,7 +146,7 @@ function jobStartedToWire({ leftOut, input = "", ...event }: JobStarted): WireJo
 }
 
 function jobStartedFromWire(field: string, wire: WireJobStarted): JobStarted {
-  const { leftOut, pieces } = wire;
+  const { leftOut, pieces, offsetUnit } = wire;
   return {
     type: "job-started",
     job: text(`${field}.job`, wire.job, PATH_CHARS_MAX),
@@ -158,6 +158,8 @@ function jobStartedFromWire(field: string, wire: WireJobStarted): JobStarted {
     ...(leftOut !== undefined && { leftOut: leftOutFromWire(`${field}.left_out`, leftOut) }),
     ...(wire.input !== "" && { input: text(`${field}.input`, wire.input, MESSAGE_CHARS_MAX) }),
     ...(pieces !== undefined && { pieces: count(`${field}.pieces`, pieces, SPLITS_MAX) }),
+    // A later version may know more units. Only messages use them, so they are not refused.
+    ...((offsetUnit === "row" || offsetUnit === "record") && { offsetUnit }),
   };
 }
 

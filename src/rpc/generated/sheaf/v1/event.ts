@@ -78,7 +78,11 @@ export interface JobStarted {
   /** What the input format has found out about the first file, for people; empty if nothing. */
   input: string;
   /** How many pieces the job's source() has listed; unset if the job reads files. */
-  pieces?: number | undefined;
+  pieces?:
+    | number
+    | undefined;
+  /** What the offset of a record in the input counts: "row" or "record"; unset if it counts bytes. */
+  offsetUnit?: string | undefined;
 }
 
 /** The files and folders that a job does not read. A folder counts as one, whatever it contains. */
@@ -475,6 +479,7 @@ function createBaseJobStarted(): JobStarted {
     leftOut: undefined,
     input: "",
     pieces: undefined,
+    offsetUnit: undefined,
   };
 }
 
@@ -506,6 +511,9 @@ export const JobStarted: MessageFns<JobStarted> = {
     }
     if (message.pieces !== undefined) {
       writer.uint32(72).uint64(message.pieces);
+    }
+    if (message.offsetUnit !== undefined) {
+      writer.uint32(82).string(message.offsetUnit);
     }
     return writer;
   },
@@ -593,6 +601,14 @@ export const JobStarted: MessageFns<JobStarted> = {
             }
 
             message.pieces = longToNumber(reader.uint64());
+            continue;
+          }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.offsetUnit = reader.string();
             continue;
           }
         }

@@ -54,6 +54,14 @@ describe("taskPage", () => {
     expect(tasksOf("nothing")).toEqual([]);
   });
 
+  it("finds a worker whose name begins with a digit, and takes a number for a task", () => {
+    const named = ["10.0.0.4", "4f2a", "2024"].map((name) => ({ name, slots: 1 }));
+    const countOf = (filter: string) =>
+      taskPage(named, rows, { sort: "task", filter, page: 0 }).count;
+    expect(["10.0.0.4", "0.4", "4F", "2024"].map(countOf)).toEqual([40, 40, 40, 40]);
+    expect(["10", "4"].map(countOf)).toEqual([2, 2]);
+  });
+
   it("returns the last page for a number beyond it", () => {
     const { page, pages } = taskPage(workers, rows, { sort: "took", filter: "map", page: 9 });
     expect([page, pages]).toEqual([3, 4]);

@@ -161,7 +161,7 @@ export class SlotMemory {
     if (!isSwitchedOff()) {
       const former = this.#former;
       this.#former = undefined;
-      if (former !== undefined && former.#fits(pages)) {
+      if (former instanceof SlotMemory && former.#fits(pages)) {
         this.#memory = former.#memory!;
         this.#instances = former.#instances;
         return this.#memory.buffer;

@@ -35,6 +35,6 @@ test("a watch leaves every function as it was", () => {
 test("a watch does not note calls of others than the job", () => {
   const watch = new NondeterminismWatch(BUNDLE);
   Math.random();
-  expect(new Date().getTime()).toBeGreaterThan(0);
+  expect(new Date()).toBeInstanceOf(Date);
   expect(watch.stop()).toEqual([]);
 });

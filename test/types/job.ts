@@ -365,7 +365,7 @@ export const literals = [
     intermediate: { key: string(), value: array(tuple(string(), int())) },
     map: (_position, line, emit) => emit(line, [[line, 1]]),
     combine: (a, b) => (a.length > b.length ? a : [["longer", b.length]]),
-    reduce: (_key, values, emit) => emit([...values].flatMap((list) => list)),
+    reduce: (_key, values, emit) => emit([...values].flat()),
   }),
   defineJob({
     input: text(),

@@ -24,7 +24,7 @@ const other = '__sheaf_types_0["Other"]';
 describe("withDecoratorMetadata: the type", () => {
   test.each([
     ["string", "String"],
-    ["`a${string}`", "String"],
+    [`\`a\${string}\``, "String"],
     ['"a" | "b"', "String"],
     ["-1", "Number"],
     ["bigint", "BigInt"],

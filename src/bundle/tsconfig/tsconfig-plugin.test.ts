@@ -72,7 +72,7 @@ describe("a tsconfig.json that refers to others", () => {
     const before = [
       "class Base { constructor() { this.set(); } set() {} }",
       "class Derived extends Base { value!: number; override set() { this.value = 3; } }",
-      "const fail = (n: number): number => { throw new Error(`no ${n}`); };",
+      `const fail = (n: number): number => { throw new Error(\`no \${n}\`); };`,
     ].join("\n");
     const options = { useDefineForClassFields: false };
     const config = JSON.stringify({ include: ["src"], compilerOptions: options });

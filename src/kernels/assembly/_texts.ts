@@ -22,7 +22,7 @@ const MIXER: u64 = 0x1d8e4e27c47d13;
 const TRIES = 8;
 
 /** Stores what `touchText` has read, so that the compiler does not remove the load. */
-let touched: u8 = 0;
+export let touched: u8 = 0;
 
 /**
  * Prefetches the memory that `numberOfText` will need. Call it in a loop that does nothing else:

@@ -42,13 +42,13 @@ export namespace Phase {
 /** Names one attempt at one task. The four fields together are unique in the cluster. */
 export interface AttemptRef {
   /**
-   * The id of the job. Each run of a pipeline's step is a job of its own here. 1 to 128 letters,
-   * digits, "-", "_" and ".", of which the first is a letter or a digit.
+   * The id of the job. Here, each run of a pipeline's step counts as a separate job. An id has 1 to
+   * 128 letters, digits, "-", "_" and ".", and begins with a letter or a digit.
    */
   jobId: string;
   /** The phase that the task is in. */
   phase: Phase;
-  /** Index of the task in its phase, from 0; of a reduce task, it is the partition. */
+  /** Index of the task in its phase, from 0. The index of a reduce task is its partition. */
   task: number;
   /** Ordinal among the attempts of the task, from 0. */
   attempt: number;

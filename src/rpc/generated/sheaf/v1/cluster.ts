@@ -95,16 +95,16 @@ export interface StatusResponse {
   snapshotIndex: number;
   /** The clock of the answering master, in milliseconds since 1970. */
   nowMs: number;
-  /** Since when the leader leads, by its clock; unset if the answering master does not lead. */
+  /** When the leader was elected, by its clock; unset if the answering master does not lead. */
   leaderSinceMs?:
     | number
     | undefined;
   /**
-   * How busy the slots were in each minute of the last hour, the oldest first. It begins when the
-   * leader's process began.
+   * How busy the slots were in each minute of the last hour, the oldest first. The list has no
+   * minutes before the start of the leader's process.
    */
   busy: BusySlots[];
-  /** Jobs of which something waits, at most 1,000, in the order of their submission. */
+  /** Jobs that wait or have waiting tasks, at most 1,000, in the order of their submission. */
   waits: WaitingJob[];
 }
 
@@ -116,17 +116,17 @@ export interface BusySlots {
   slots: number;
 }
 
-/** A job of which something waits. */
+/** A job that waits, or has tasks that wait. */
 export interface WaitingJob {
   /** Its id. */
   jobId: string;
   /** Its name. */
   name: string;
-  /** What waits, for people, such as "72 maps". */
+  /** What waits, as text for people, such as "72 maps". */
   what: string;
-  /** What it waits for, for people, such as "a slot". */
+  /** What it waits for, as text for people, such as "a slot". */
   forWhat: string;
-  /** Since when, in milliseconds since 1970. */
+  /** When the wait began, in milliseconds since 1970. */
   sinceMs: number;
 }
 
@@ -166,13 +166,13 @@ export interface WorkerStatus {
   host: string;
   /** The rack that it was configured to report; empty if none. */
   rack: string;
-  /** Why it is excluded, for people; empty if it is not. */
+  /** Why it is excluded, as text for people; empty if it is not. */
   reason: string;
   /** How busy its machine is; unset if it is not known. */
   machine?:
     | MachineLoad
     | undefined;
-  /** The jobs whose attempts it runs, one entry for each attempt, as far as there are slots. */
+  /** The job of each attempt that it runs. The list has at most one entry for each slot. */
   jobIds: string[];
 }
 
@@ -970,8 +970,8 @@ export const ClusterServiceDefinition = {
     /**
      * Replaces one master by another, in two changes of the group's membership: the new one is a
      * learner until it has the log, and then becomes a voter in place of the old one. Answers
-     * FAILED_PRECONDITION if this master does not lead, with the leader's address, or if another
-     * change is in progress.
+     * FAILED_PRECONDITION if another change is in progress, or if this master does not lead. In the
+     * second case, the answer has the leader's address.
      */
     replace: {
       name: "Replace",

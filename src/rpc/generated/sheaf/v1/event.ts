@@ -17,8 +17,8 @@ export const protobufFileName = "sheaf/v1/event.proto";
 /** The events of a job, from its start to its end. All displays are based on them. */
 
 /**
- * One thing that happened in a job. The first of a job is `job_started`, unless it fails before that;
- * the last is `job_ended`.
+ * One thing that happened in a job. The first event is `job_started`, unless the job fails earlier.
+ * The last event is `job_ended`.
  */
 export interface JobEvent {
   /** The number of the event in its job, from 1, without gaps. */
@@ -63,7 +63,7 @@ export interface JobStarted {
   job: string;
   /** How many files the input has. */
   files: number;
-  /** Their sizes together. */
+  /** The total size of these files. */
   inputBytes: number;
   /** R, the number of reduce tasks and of parts. */
   partitions: number;
@@ -75,7 +75,7 @@ export interface JobStarted {
   leftOut:
     | LeftOut
     | undefined;
-  /** What the input format has found out about the first file, for people; empty if nothing. */
+  /** The input format's description of the first file, as text for people; empty if it has none. */
   input: string;
   /** How many pieces the job's source() has listed; unset if the job reads files. */
   pieces?:
@@ -89,7 +89,7 @@ export interface JobStarted {
 export interface LeftOut {
   /** Files and folders that are ignored because of their names. */
   hidden: number;
-  /** Links to files and folders that are read anyway. */
+  /** Links that are ignored because the job reads their targets anyway. */
   links: number;
   /** Some examples, as paths relative to the given input. */
   examples: string[];
@@ -133,10 +133,7 @@ export interface StepProgress {
   reduce:
     | PhaseProgress
     | undefined;
-  /**
-   * The record that has kept its task busy for the longest time; unset if no task has been at one
-   * record for long.
-   */
+  /** The record that has kept its task busy for the longest time; unset if no record is slow. */
   slowRecord?: SlowRecord | undefined;
 }
 
@@ -177,7 +174,7 @@ export interface PhaseProgress {
    * several passes.
    */
   spills: number;
-  /** Attempts beyond the first of a task. */
+  /** Attempts that were not their task's first. */
   retries: number;
   /** Bad records that were skipped; in the reduce phase, bad groups. */
   skippedRecords: number;
@@ -252,7 +249,10 @@ export interface JobResult {
   skippedRecords: number;
   /** The time from the submission to the commit. */
   elapsedMs: number;
-  /** If the output is one file, the folder beside it with the manifest and the side files. */
+  /**
+   * The folder with the manifest and the side files. It is set if the output is one file, and lies
+   * beside that file.
+   */
   folder?: string | undefined;
 }
 

@@ -68,7 +68,10 @@ export interface RecordOrigin {
    * group.
    */
   file: string;
-  /** The offset of the record in its file, or its position in the partition; 0 for a group. */
+  /**
+   * The offset of the record in its file, or its position in the partition; 0 for a group. An
+   * offset counts bytes, unless `JobStarted.offset_unit` names another unit.
+   */
   offsetBytes: number;
   /** The record, or the key of the group, cut to about 200 characters. */
   excerpt: string;
@@ -78,7 +81,7 @@ export interface RecordOrigin {
 export interface SkippedRecord {
   /** Ordinal in its task, from 0. */
   ordinal: number;
-  /** The error message of the second failure at it. */
+  /** The error message of the second attempt that failed at this record. */
   error: string;
 }
 
@@ -93,7 +96,10 @@ export interface BadRecord {
    * group.
    */
   file: string;
-  /** The offset of the record in its file, or its position in the partition; 0 for a group. */
+  /**
+   * The offset of the record in its file, or its position in the partition; 0 for a group. An
+   * offset counts bytes, unless `JobStarted.offset_unit` names another unit.
+   */
   offsetBytes: number;
   /** The record, or the key of the group, cut to about 200 characters. */
   excerpt: string;
@@ -101,7 +107,7 @@ export interface BadRecord {
   error: string;
   /**
    * The bytes of the record as in its file, or the group as JSON. Unset if it is too large to be
-   * kept: all contents of one attempt take at most 2 MiB.
+   * kept: an attempt keeps at most 2 MiB for all its bad records.
    */
   content?: Uint8Array | undefined;
 }

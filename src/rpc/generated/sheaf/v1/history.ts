@@ -12,15 +12,15 @@ export const protobufPackage = "sheaf.v1";
 
 export const protobufFileName = "sheaf/v1/history.proto";
 
-/** The runs of the cluster's jobs, live and past, with all that is kept of them. */
+/** The live and past runs of the cluster's jobs, and their stored records. */
 
 /** The state of a run. */
 export const RunState = {
   /** UNSPECIFIED - Never sent. A message with this value is refused. */
   UNSPECIFIED: 0,
-  /** WAITING - No task of it has started yet. */
+  /** WAITING - None of its tasks has started yet. */
   WAITING: 1,
-  /** RUNNING - Tasks run. */
+  /** RUNNING - Its tasks are running. */
   RUNNING: 2,
   /** SUCCEEDED - The output is complete. */
   SUCCEEDED: 3,
@@ -45,11 +45,14 @@ export namespace RunState {
 
 /** Asks for runs. */
 export interface ListRunsRequest {
-  /** How many at most; 0 for 100, and never more than 1,000. */
+  /** The maximum number of runs in the answer; 0 means 100. An answer never has more than 1,000. */
   pageSize: number;
   /** The `next_page_token` of the previous answer; empty for the first page. */
   pageToken: string;
-  /** Whether to list only the records in the folder of the called master, which need not lead. */
+  /**
+   * Whether to list only the records that the called master has in its folder. Any master answers
+   * such a call.
+   */
   keptHere: boolean;
 }
 
@@ -61,7 +64,7 @@ export interface ListRunsResponse {
   nextPageToken: string;
 }
 
-/** A run on one line. */
+/** The summary of a run, for lists. */
 export interface RunSummary {
   /** The id of the job. */
   runId: string;
@@ -71,7 +74,7 @@ export interface RunSummary {
   state: RunState;
   /** When it was submitted, by the leader's clock, in milliseconds since 1970. */
   submittedMs: number;
-  /** When it ended, in the same form; unset if it has not. */
+  /** When it ended, in milliseconds since 1970; unset if it has not ended. */
   endedMs?:
     | number
     | undefined;
@@ -97,15 +100,18 @@ export interface RunSummary {
   failingTasks?:
     | number
     | undefined;
-  /** How long a task has worked on one record, if that is long. */
+  /** How long a task has been processing a slow record; unset if no record is slow. */
   silentMs?:
     | number
     | undefined;
-  /** Why the job has not started, for people, such as "for a slot"; unset if it does not wait. */
+  /**
+   * Why the job has not started, as text for people, such as "for a slot"; unset if it does not
+   * wait.
+   */
   waits?:
     | string
     | undefined;
-  /** What was remarkable, in some words; unset if nothing was. */
+  /** A short remark on anything unusual in the run; unset if there is none. */
   remark?:
     | string
     | undefined;
@@ -129,7 +135,10 @@ export interface PhaseCount {
 export interface ReadRunRequest {
   /** The id of the job. */
   runId: string;
-  /** Whether to send only what is in the folder of the called master, which need not lead. */
+  /**
+   * Whether to look for the record only in the folder of the called master. Any master answers such
+   * a call.
+   */
   keptHere: boolean;
 }
 
@@ -700,7 +709,7 @@ export const HistoryServiceDefinition = {
     },
     /**
      * Sends the record of one run. Only the leader answers, unless `kept_here` is set. Answers
-     * NOT_FOUND if nothing is kept of the run.
+     * NOT_FOUND if the run has no record.
      */
     readRun: {
       name: "ReadRun",

@@ -13,7 +13,7 @@ export const protobufFileName = "sheaf/v1/input.proto";
 
 /** The input of map tasks: files, and the splits that are made of them. */
 
-/** How a file is compressed, according to its name. Tasks look at its content. */
+/** How a file is compressed, according to its name. Tasks detect the compression from the content. */
 export const Compression = {
   /** UNSPECIFIED - Never sent. A message with this value is refused. */
   UNSPECIFIED: 0,
@@ -76,8 +76,8 @@ export interface InputFile {
     | number
     | undefined;
   /**
-   * Whether the content is read as it is stored. False if it is packed, or an archive, or cannot be
-   * read, so that the file is not split. If it is absent, the task finds out.
+   * Whether the content is read as it is stored. False if the file is compressed, is an archive, or
+   * cannot be read; such a file is not split. If the field is unset, the task examines the file.
    */
   isPlain?: boolean | undefined;
 }
@@ -110,7 +110,7 @@ export interface Split {
   files: InputFile[];
   /** Its pieces, in the order of the input. */
   segments: Segment[];
-  /** The size by which progress and planning count it. */
+  /** Its size, as used for planning and for reporting progress. */
   sizeBytes: number;
 }
 

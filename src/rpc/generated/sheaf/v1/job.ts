@@ -27,7 +27,7 @@ export const JobState = {
   UNSPECIFIED: 0,
   /** PENDING - Its input is being listed, or it waits for slots. */
   PENDING: 1,
-  /** RUNNING - Tasks run. */
+  /** RUNNING - Its tasks are running. */
   RUNNING: 2,
   /** SUCCEEDED - The output is complete. */
   SUCCEEDED: 3,
@@ -64,7 +64,7 @@ export interface HasBundleResponse {
 
 /** A piece of a bundle. */
 export interface PutBundleRequest {
-  /** The header comes first and once, then data alone. */
+  /** The first piece is the header. All further pieces are data. */
   piece:
     | //
     /** The hash and size of the bundle. */
@@ -129,7 +129,7 @@ export interface JobSpec {
   splitBytes?:
     | number
     | undefined;
-  /** The buffer size of one attempt, 16 MiB to 16 GiB, limited by what the worker's slots have. */
+  /** The buffer size of one attempt, 16 MiB to 16 GiB. An attempt never gets more than its slot has. */
   memoryBytes?:
     | number
     | undefined;
@@ -137,7 +137,7 @@ export interface JobSpec {
   skipBadRecords?:
     | number
     | undefined;
-  /** An attempt is ended after this time without a record, 100 ms to a day. */
+  /** An attempt is ended if it processes no record for this time; 100 ms to a day. */
   taskTimeoutMs?:
     | number
     | undefined;
@@ -155,7 +155,10 @@ export interface JobSpec {
   backups?:
     | boolean
     | undefined;
-  /** The least number of map tasks, if the input can be split into as many; 1 to 1,000,000. */
+  /**
+   * The minimum number of map tasks, 1 to 1,000,000. There are fewer if the input cannot be split
+   * further.
+   */
   mapTasks?:
     | number
     | undefined;
@@ -165,7 +168,7 @@ export interface JobSpec {
     | undefined;
   /**
    * The command that submits the job, one item for each argument, for the history; at most 1,000
-   * items of 64 KiB together. Values of environment variables are left out. May be empty.
+   * items, and 64 KiB in total. Values of environment variables are left out. May be empty.
    */
   command: string[];
 }
@@ -202,7 +205,7 @@ export interface WatchJobResponse {
 
 /** Asks for jobs. */
 export interface ListJobsRequest {
-  /** How many at most; 0 for 100, and never more than 1,000. */
+  /** The maximum number of jobs in the answer; 0 means 100. An answer never has more than 1,000. */
   pageSize: number;
   /** The `next_page_token` of the previous answer; empty for the first page. */
   pageToken: string;
@@ -210,7 +213,7 @@ export interface ListJobsRequest {
 
 /** Jobs. */
 export interface ListJobsResponse {
-  /** The youngest first. */
+  /** The latest first. */
   jobs: JobSummary[];
   /** The token for the next page; empty after the last page. */
   nextPageToken: string;
@@ -226,7 +229,7 @@ export interface JobSummary {
   state: JobState;
   /** When it was submitted, by the leader's clock, in milliseconds since 1970. */
   submittedMs: number;
-  /** When it ended, in the same form. */
+  /** When it ended, in milliseconds since 1970. */
   endedMs?:
     | number
     | undefined;
@@ -273,13 +276,13 @@ export interface GetJobResponse {
   /** The sequence number of its latest event. */
   lastSequence: number;
   /**
-   * What a client needs to run its failed tasks again on its own machine. Set if the job has failed,
-   * unless its inputs and params are too large to be kept.
+   * What a client needs to run the job's failed tasks again on its own machine. Set if the job has
+   * failed, unless its inputs and params are too large to be kept.
    */
   failed?: FailedJob | undefined;
 }
 
-/** What is kept of a failed job. The environment is not. */
+/** The stored data of a failed job. Its environment variables are not stored. */
 export interface FailedJob {
   /** SHA-256 of the job's bundle, 32 bytes. WorkerService.GetBundle returns it. */
   bundleSha256: Uint8Array;
@@ -2029,7 +2032,7 @@ export const JobServiceDefinition = {
       responseStream: true,
       options: {},
     },
-    /** Lists jobs, the youngest first. */
+    /** Lists jobs, the latest first. */
     listJobs: {
       name: "ListJobs",
       requestType: ListJobsRequest as typeof ListJobsRequest,
@@ -2059,7 +2062,7 @@ export const JobServiceDefinition = {
       responseStream: false,
       options: {},
     },
-    /** Streams the console output of a job's attempts, as far as it is kept. */
+    /** Streams the stored console output of a job's attempts. */
     readLogs: {
       name: "ReadLogs",
       requestType: ReadLogsRequest as typeof ReadLogsRequest,

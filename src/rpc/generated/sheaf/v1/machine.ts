@@ -16,13 +16,13 @@ export const protobufFileName = "sheaf/v1/machine.proto";
 /** The load of a machine, or of the container that a process runs in. */
 export interface MachineLoad {
   /**
-   * How many threads ran, or waited for a processor, on average over the last minute; 0 on systems
-   * that do not tell.
+   * How many threads ran, or waited for a processor, on average over the last minute; 0 if the
+   * system does not report it.
    */
   load: number;
   /** The share of the memory that is in use, 0 to 1. */
   memory: number;
-  /** The share of the disk with the worker's files that is in use, 0 to 1; unset if unknown. */
+  /** How full the disk with the worker's files is, 0 to 1; unset if unknown. */
   disk?: number | undefined;
 }
 

@@ -30,8 +30,8 @@ export interface StepRequest {
   /** The sender's current term; 0 if the group has had no leader yet. */
   term: number;
   /**
-   * Set by a member that has lost its log, or never had one: the number of its recovery. Until the
-   * recovery is over, the member does not count towards a majority.
+   * The number of the sender's recovery. It is set if the sender has lost its log, or never had
+   * one. Until the recovery is over, the member does not count towards a majority.
    */
   recovering?:
     | number
@@ -233,7 +233,7 @@ export interface Heartbeat {
   commitIndex: number;
   /** The number of the latest round of reads (6.4). */
   readRound: number;
-  /** Set for a member in recovery: when its recovery is over. */
+  /** When the receiver's recovery is over; unset if the receiver is not in recovery. */
   recovery?: RecoveryEnd | undefined;
 }
 
@@ -279,7 +279,7 @@ export interface SnapshotProgress {
   checksum: number;
   /** How many bytes from its start are durable. */
   receivedBytes: number;
-  /** Whether the chunk did not follow these bytes, so that it was dropped. */
+  /** Whether the chunk was dropped because it did not begin where these bytes end. */
   isGap: boolean;
 }
 

@@ -28,9 +28,8 @@ export interface Region {
 }
 
 /**
- * The R regions of one map output, by partition. The three lists have R items each. The regions
- * follow each other in the file in this order without gaps, so their offsets follow from their
- * lengths.
+ * The R regions of one map output, by partition. The three lists have R items each. The file has
+ * the regions in this order without gaps, so their lengths determine their offsets.
  */
 export interface MapOutputRegions {
   /** Region.length_bytes of each. */
@@ -564,7 +563,8 @@ export const RegionServiceDefinition = {
      * reader controls the speed: the server holds only a few chunks in memory.
      *
      * The regions in `more` follow, without a gap. The stream may end after any of them, and the
-     * reader asks again for the others. An error is about the first region that is not complete.
+     * reader asks again for the others. An error refers to the first region that was not sent
+     * completely.
      *
      * Errors: INVALID_ARGUMENT (an invalid name or range), NOT_FOUND (the worker has no such output,
      * or is another incarnation; the map task must run again), RESOURCE_EXHAUSTED (too many streams

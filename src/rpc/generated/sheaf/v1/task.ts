@@ -69,12 +69,9 @@ export interface JobSetup {
    * write to it.
    */
   outputPath: string;
-  /** An attempt is ended after this time without a record. */
+  /** An attempt is ended if it processes no record for this time. */
   taskTimeoutMs: number;
-  /**
-   * The buffer size of one slot, if the job wants less than the worker has; 0 for what the worker
-   * has.
-   */
+  /** The job's limit for the buffer size of one slot. With 0, the worker's own size applies. */
   memoryBytesMax: number;
 }
 
@@ -101,7 +98,7 @@ export interface PartitionBoundaries {
 
 /** The assignment of one attempt. */
 export interface TaskSpec {
-  /** The attempt, whose phase says which of the tasks below is set. */
+  /** The attempt. Its phase determines which of the tasks below is set. */
   attempt:
     | AttemptRef
     | undefined;
@@ -138,7 +135,10 @@ export interface MapTask {
  * still run.
  */
 export interface ReduceTask {
-  /** The input contains results already. They are only written in the output's format. */
+  /**
+   * Whether the input already contains the results. If so, the task only writes them in the
+   * output's format.
+   */
   passThrough: boolean;
   /** Where to upload the part when it is complete; unset if the file itself is the output. */
   upload?:
@@ -173,7 +173,7 @@ export interface SampleWindow {
   split:
     | Split
     | undefined;
-  /** The sample takes one of this many records; 1 for all records. */
+  /** The sample takes one record in every `stride` records; 1 means all records. */
   stride: number;
 }
 
@@ -187,9 +187,12 @@ export interface TaskResult {
   spills: number;
   /** The records, or groups, that it skipped; at most 10,000. */
   bad: BadRecord[];
-  /** How many of them it skipped by its own decision. */
+  /** How many bad records it skipped by itself, as `TaskSpec.skips_left` allows. */
   skipped: number;
-  /** The failure at the last of these, for the error message if there are too many in the job. */
+  /**
+   * The failure at the last record that it skipped by itself. The error message shows it if the job
+   * has too many bad records.
+   */
   lastSkipped?:
     | Failure
     | undefined;
@@ -239,7 +242,10 @@ export interface WrittenPart {
 export interface PartUpload {
   /** The id that S3 gave the upload. */
   uploadId: string;
-  /** False if an answer was lost, so that another, unknown upload may exist. */
+  /**
+   * Whether this is certainly the only upload of the part. If an answer of S3 was lost, another
+   * upload with an unknown id may exist.
+   */
   isOnly: boolean;
   /** The pieces; at most 10,000. */
   pieces: UploadedPiece[];

@@ -240,7 +240,7 @@ export interface Ping {
   sequence: number;
 }
 
-/** Answers a ping. The worker's main thread sends it, which runs no code of jobs. */
+/** Answers a ping. The worker sends it from its main thread, which runs no code of jobs. */
 export interface Pong {
   /** The number of the answered ping. */
   sequence: number;
@@ -278,7 +278,7 @@ export interface AttemptSucceeded {
   result:
     | TaskResult
     | undefined;
-  /** What the worker has measured of it; unset if the output of a former process was used. */
+  /** The worker's measurements of the attempt; unset if it reused the output of a former process. */
   metrics?: AttemptMetrics | undefined;
 }
 
@@ -296,23 +296,23 @@ export interface AttemptFailed {
   fatal: boolean;
   /** What the job's code wrote to the console. */
   log: string;
-  /** What the worker has measured of it; unset if it did not get as far as its slot. */
+  /** The worker's measurements of the attempt; unset if it failed before it ran in a slot. */
   metrics?: AttemptMetrics | undefined;
 }
 
-/** What a worker has measured of an attempt in one of its slots, for the history. */
+/** A worker's measurements of an attempt, for the history. */
 export interface AttemptMetrics {
   /** Index of the slot among those of the worker. */
   slot: number;
   /** The time from the beginning of the attempt to its end. */
   elapsedMs: number;
-  /** Of that, the time in which a reduce waited for maps that had not ended. */
+  /** The part of `elapsed_ms` in which a reduce waited for maps to end. */
   waitMs: number;
-  /** Of that, the time for fetching its input from other machines. */
+  /** The part of `elapsed_ms` spent fetching its input from other machines. */
   fetchMs: number;
-  /** Of that, the time for collecting garbage. */
+  /** The part of `elapsed_ms` spent collecting garbage. */
   gcMs: number;
-  /** Of that, the time for writing or uploading its output. */
+  /** The part of `elapsed_ms` spent writing or uploading its output. */
   writeMs: number;
   /** The most memory that its buffers took. */
   memoryBytes: number;
@@ -320,9 +320,12 @@ export interface AttemptMetrics {
   spills: number;
   /** The time from the end of the attempt to this message, which may be repeated later. */
   endedAgoMs: number;
-  /** Of a reduce that has succeeded: the keys with the most records, the largest first; at most 10. */
+  /**
+   * The keys with the most records, the largest first; at most 10. Only a reduce that has succeeded
+   * reports them.
+   */
   keys: KeyCount[];
-  /** Of an attempt that has failed: the engine's counters until then. */
+  /** The engine's counters at the time of the failure; unset unless the attempt has failed. */
   counters?: Counters | undefined;
 }
 
@@ -343,8 +346,8 @@ export interface AttemptKilled {
 }
 
 /**
- * The worker is shutting down. Its attempts and map outputs are lost at once, and this counts as no
- * failure. The leader ends the stream when the loss is in the log.
+ * The worker is shutting down. Its attempts and map outputs are lost at once, and they do not count
+ * as failures. The leader ends the stream when the loss is in the log.
  */
 export interface Leaving {
 }
@@ -454,8 +457,8 @@ export interface RegionLocation {
 
 /**
  * The locations of regions that a reduce task can fetch now. They are sent as map tasks complete.
- * The attempt has all of them when it knows one for each map task. A new location for a map task
- * replaces the earlier one.
+ * The attempt needs one location for each map task. A new location for a map task replaces the
+ * earlier one.
  */
 export interface RegionLocations {
   /** The job, as in AttemptRef. */
@@ -493,7 +496,7 @@ export interface Recorded {
   attempts: AttemptRef[];
 }
 
-/** A job has succeeded, failed or was cancelled. */
+/** A job has ended: it succeeded, failed or was cancelled. */
 export interface ForgetJob {
   /** The job, as in AttemptRef. */
   jobId: string;

@@ -106,31 +106,30 @@ export function packAttempts(rows: readonly AttemptRow[]): Uint8Array<ArrayBuffe
  * Returns the start of the attempt, in ticks. The next start is packed as the difference from it.
  */
 function packRow(writer: NumberWriter, row: AttemptRow, unitMs: number, lastTicks: number): number {
-  const ticks = (ms: number): number => Math.max(0, Math.round(ms / unitMs));
-  const start = Math.max(lastTicks, ticks(row.startMs));
-  const optional = {
-    attempt: row.attempt,
-    waitMs: ticks(row.waitMs),
-    fetchMs: ticks(row.fetchMs),
-    gcMs: ticks(row.gcMs),
-    writeMs: ticks(row.writeMs),
-    spills: row.spills,
-    memoryBytes: Math.ceil(row.memoryBytes / MEMORY_UNIT_BYTES),
-    others: row.others ?? 0,
-  };
+  const start = Math.max(lastTicks, ticksOf(row.startMs, unitMs));
+  const { attempt, spills, others = 0 } = row;
+  const wait = ticksOf(row.waitMs, unitMs);
+  const fetch = ticksOf(row.fetchMs, unitMs);
+  const gc = ticksOf(row.gcMs, unitMs);
+  const write = ticksOf(row.writeMs, unitMs);
+  const memory = Math.ceil(row.memoryBytes / MEMORY_UNIT_BYTES);
+  // In the order of their bits.
+  const optional = [attempt, wait, fetch, gc, write, spills, memory, others];
   let head = OUTCOMES.indexOf(row.outcome);
   if (row.phase === "reduce") head |= IS_REDUCE;
   if (row.isBackup) head |= IS_BACKUP;
-  for (const name of NAMES) if (optional[name] > 0) head |= OPTIONAL[name];
+  for (let i = 0; i < optional.length; i++) if (optional[i]! > 0) head |= OPTIONAL.attempt << i;
   writer.number(head);
   writer.number(start - lastTicks);
   writer.number(row.task);
-  writer.number(ticks(row.runMs));
-  for (const name of NAMES) if (optional[name] > 0) writer.number(optional[name]);
+  writer.number(ticksOf(row.runMs, unitMs));
+  for (let i = 0; i < optional.length; i++) if (optional[i]! > 0) writer.number(optional[i]!);
   return start;
 }
 
-const NAMES = Object.keys(OPTIONAL) as (keyof typeof OPTIONAL)[];
+function ticksOf(ms: number, unitMs: number): number {
+  return ms > 0 ? Math.round(ms / unitMs) : 0;
+}
 
 /** The inverse of `packAttempts`. The rows are sorted by slot, then by start time. */
 export function unpackAttempts(packed: Uint8Array): AttemptRow[] {
@@ -144,9 +143,7 @@ export function unpackAttempts(packed: Uint8Array): AttemptRow[] {
       start += reader.number();
       const task = reader.number();
       const runMs = reader.number() * unitMs;
-      const read = (name: keyof typeof OPTIONAL): number =>
-        (head & OPTIONAL[name]) === 0 ? 0 : reader.number();
-      rows.push({
+      const row: AttemptRow = {
         slot,
         phase: (head & IS_REDUCE) === 0 ? "map" : "reduce",
         task,
@@ -154,15 +151,15 @@ export function unpackAttempts(packed: Uint8Array): AttemptRow[] {
         isBackup: (head & IS_BACKUP) !== 0,
         startMs: start * unitMs,
         runMs,
-        attempt: read("attempt"),
-        waitMs: read("waitMs") * unitMs,
-        fetchMs: read("fetchMs") * unitMs,
-        gcMs: read("gcMs") * unitMs,
-        writeMs: read("writeMs") * unitMs,
-        spills: read("spills"),
-        memoryBytes: read("memoryBytes") * MEMORY_UNIT_BYTES,
-        ...((head & OPTIONAL.others) !== 0 && { others: read("others") }),
-      });
+        attempt: head & OPTIONAL.attempt && reader.number(),
+        waitMs: head & OPTIONAL.waitMs && reader.number() * unitMs,
+        fetchMs: head & OPTIONAL.fetchMs && reader.number() * unitMs,
+        gcMs: head & OPTIONAL.gcMs && reader.number() * unitMs,
+        writeMs: head & OPTIONAL.writeMs && reader.number() * unitMs,
+        spills: head & OPTIONAL.spills && reader.number(),
+        memoryBytes: head & OPTIONAL.memoryBytes && reader.number() * MEMORY_UNIT_BYTES,
+      };
+      rows.push((head & OPTIONAL.others) === 0 ? row : { ...row, others: reader.number() });
     }
   }
   return rows;

@@ -33,6 +33,8 @@ export class RunRecorder implements AttemptRecorder {
   #step: StepRecorder | undefined;
   #workers: StepRecord["workers"] | undefined;
   #state: RunState = "waiting";
+  /** The last result of `read` after the end of the run. Its findings take time to compute. */
+  #final: RunRecord | undefined;
   #endedMs: number | undefined;
   #error: RunRecord["error"];
   #slots = 1;
@@ -47,7 +49,7 @@ export class RunRecorder implements AttemptRecorder {
    * Creates the record of a run that is submitted now. `nowMs` returns the milliseconds since 1970,
    * and never goes back.
    */
-  constructor(facts: RunFacts, nowMs: () => number = monotonicMs) {
+  constructor(facts: RunFacts, nowMs: () => number = monotonicClock()) {
     this.#facts = facts;
     this.#nowMs = nowMs;
     this.#submittedMs = Math.round(nowMs());
@@ -63,6 +65,7 @@ export class RunRecorder implements AttemptRecorder {
   }
 
   event(event: JobEvent): void {
+    this.#final = undefined;
     switch (event.type) {
       case "warning":
         if (this.#warnings.length < WARNINGS_MAX)
@@ -90,6 +93,7 @@ export class RunRecorder implements AttemptRecorder {
   /** Sets the id that another engine, such as Spark, has given the run. */
   runsAs(application: string): void {
     this.#facts = { ...this.#facts, application };
+    this.#final = undefined;
   }
 
   /** Sets the workers of the next step. By default, the only worker is this machine. */
@@ -111,6 +115,12 @@ export class RunRecorder implements AttemptRecorder {
 
   /** Returns the record as it is now. */
   read(): RunRecord {
+    if (!this.hasEnded) return this.#readNow();
+    this.#final ??= this.#readNow();
+    return this.#final;
+  }
+
+  #readNow(): RunRecord {
     const step = this.#step;
     const running = step?.read();
     const steps = running === undefined ? this.#steps : [...this.#steps, running];
@@ -200,10 +210,8 @@ function shownCounters(user: Counters["user"]): Counters["user"] {
   return Object.fromEntries(Object.entries(user).slice(0, USER_COUNTERS_SHOWN_MAX));
 }
 
-/**
- * The time of day at the start of the process, plus the time since then. It does not jump when
- * somebody sets the system's clock.
- */
-function monotonicMs(): number {
-  return performance.timeOrigin + performance.now();
+/** A clock that starts at the time of day, and does not jump when somebody sets the system's clock. */
+function monotonicClock(): () => number {
+  const originMs = Date.now() - process.uptime() * 1000;
+  return () => originMs + process.uptime() * 1000;
 }

@@ -17,9 +17,13 @@ import { FailureGroups } from "./failure-groups.ts";
 import type { HotKey, PhaseCount, StepRecord } from "./run-record.ts";
 
 const KEYS_MAX = 10;
+const PENDING_COUNTERS_MAX = 4096;
+/** More than the result of `taskKey` for any task. */
+const TASK_KEYS = 2 ** 24;
 
 /** A running attempt, and when it started. */
-interface RunningAttempt extends StartedAttempt {
+interface RunningAttempt {
+  readonly started: StartedAttempt;
   readonly startMs: number;
 }
 
@@ -45,13 +49,15 @@ export class StepRecorder {
   readonly #facts: StepSetup;
   readonly #nowMs: () => number;
   readonly #beganMs: number;
-  readonly #running = new Map<string, RunningAttempt>();
+  readonly #running = new Map<number, RunningAttempt>();
   readonly #rows: AttemptRow[] = [];
   /** Tasks with a result, by phase. A map may run again after its output was lost. */
   readonly #completed = { map: new Set<number>(), reduce: new Set<number>() };
   /** Tasks whose last attempt has failed. */
-  readonly #failing = new Set<string>();
+  readonly #failing = new Set<number>();
   readonly #counters = zeroTaskCounters();
+  /** Counters that are not added to `#counters` yet. A short step ends before anybody reads them. */
+  readonly #pendingCounters: Counters["task"][] = [];
   #failedCounters: Counters["task"] | undefined;
   #records: number[] = [];
   #bytes: number[] = [];
@@ -71,37 +77,36 @@ export class StepRecorder {
 
   attemptStarted(attempt: StartedAttempt): void {
     const startMs = Math.max(0, this.#nowMs() - this.#beganMs - (attempt.agoMs ?? 0));
-    this.#running.set(keyOf(attempt), { startMs, ...attempt });
+    this.#running.set(keyOf(attempt), { started: attempt, startMs });
   }
 
   attemptEnded(ended: EndedAttempt): void {
     const key = keyOf(ended);
-    const started = this.#running.get(key);
-    if (started === undefined) return;
+    const running = this.#running.get(key);
+    if (running === undefined) return;
     this.#running.delete(key);
-    this.#rows.push(rowOf(started, ended, this.#nowMs() - this.#beganMs - (ended.agoMs ?? 0)));
+    this.#rows.push(rowOf(running, ended, this.#nowMs() - this.#beganMs - (ended.agoMs ?? 0)));
     if (ended.outcome !== "succeeded") {
       if (ended.counters === undefined) return;
       this.#failedCounters = addTaskCounters(this.#failedCounters, ended.counters);
       return;
     }
     const { phase, task, counters, regions, keys } = ended;
-    this.#failing.delete(taskKey(ended));
+    if (this.#failing.size > 0) this.#failing.delete(taskKey(ended));
     const completed = this.#completed[phase];
     if (completed.has(task)) return;
     completed.add(task);
-    if (counters !== undefined) addTo(this.#counters, counters);
-    regions?.forEach(({ records, lengthBytes }, partition) => {
-      this.#records[partition] = (this.#records[partition] ?? 0) + records;
-      this.#bytes[partition] = (this.#bytes[partition] ?? 0) + lengthBytes;
-    });
+    if (counters !== undefined && this.#pendingCounters.push(counters) >= PENDING_COUNTERS_MAX) {
+      this.#addPendingCounters();
+    }
+    if (regions !== undefined) this.#addRegions(regions);
     if (keys !== undefined && keys.length > 0) this.#addKeys(task, keys);
   }
 
   setTotals({ counters, failedCounters, partitions, slowest }: StepSums): void {
     this.#failedCounters = failedCounters ?? this.#failedCounters;
     this.#slowest = slowest ?? this.#slowest;
-    if (counters !== undefined) Object.assign(this.#counters, counters);
+    if (counters !== undefined) this.#setCounters(counters);
     if (partitions === undefined) return;
     this.#records = [...partitions.records];
     this.#bytes = [...partitions.bytes];
@@ -121,9 +126,10 @@ export class StepRecorder {
 
   /** The step has ended. Attempts that still run are killed. */
   end(state: StepRecord["state"], counters?: Counters["task"]): void {
-    for (const attempt of this.#running.values()) {
-      this.attemptEnded({ ...attempt, outcome: "killed" });
+    for (const { started } of this.#running.values()) {
+      this.attemptEnded({ ...started, outcome: "killed" });
     }
+    if (counters !== undefined) this.#setCounters(counters);
     this.#ended = { ...this.read(), state, ...(counters !== undefined && { counters }) };
     this.#rows.length = 0;
   }
@@ -157,8 +163,8 @@ export class StepRecorder {
     if (this.#ended !== undefined) return this.#ended;
     const { step, iteration } = this.#started;
     const elapsedMs = Math.round(this.#nowMs() - this.#beganMs);
-    const running = [...this.#running.values()].map((started) =>
-      rowOf(started, { ...started, outcome: "running" }, elapsedMs),
+    const running = [...this.#running.values()].map((attempt) =>
+      rowOf(attempt, { outcome: "running" }, elapsedMs),
     );
     return {
       step,
@@ -178,6 +184,25 @@ export class StepRecorder {
     };
   }
 
+  #setCounters(counters: Counters["task"]): void {
+    this.#pendingCounters.length = 0;
+    Object.assign(this.#counters, counters);
+  }
+
+  #addPendingCounters(): void {
+    for (const counters of this.#pendingCounters.splice(0)) {
+      for (const name of TASK_COUNTERS) this.#counters[name] += counters[name];
+    }
+  }
+
+  #addRegions(regions: NonNullable<EndedAttempt["regions"]>): void {
+    for (let partition = 0; partition < regions.length; partition++) {
+      const { records, lengthBytes } = regions[partition]!;
+      this.#records[partition] = (this.#records[partition] ?? 0) + records;
+      this.#bytes[partition] = (this.#bytes[partition] ?? 0) + lengthBytes;
+    }
+  }
+
   #addKeys(partition: number, keys: readonly KeyCount[]): void {
     const added = keys.map(({ key, records }) => {
       return { ...(key !== undefined && { key }), records, partition };
@@ -188,6 +213,7 @@ export class StepRecorder {
 
   /** The counters of the finished tasks, plus the input that running tasks have read so far. */
   #countersSoFar(): Counters["task"] {
+    this.#addPendingCounters();
     const counters = { ...this.#counters };
     const { map, reduce } = this.#progress ?? {};
     counters.MAP_INPUT_RECORDS = Math.max(counters.MAP_INPUT_RECORDS, map?.records ?? 0);
@@ -198,8 +224,12 @@ export class StepRecorder {
 }
 
 function rowOf(
-  { slot, phase, task, attempt, isBackup = false, startMs }: RunningAttempt,
-  { outcome, metrics, waitMs = 0 }: Omit<EndedAttempt, "outcome"> & Pick<AttemptRow, "outcome">,
+  { started: { slot, phase, task, attempt, isBackup = false }, startMs }: RunningAttempt,
+  {
+    outcome,
+    metrics,
+    waitMs = 0,
+  }: Pick<EndedAttempt, "metrics" | "waitMs"> & Pick<AttemptRow, "outcome">,
   endMs: number,
 ): AttemptRow {
   const { fetchMs = 0, gcMs = 0, writeMs = 0, spills = 0, memoryBytes = 0 } = metrics ?? {};
@@ -223,14 +253,10 @@ function rowOf(
   };
 }
 
-function addTo(sums: Record<string, number>, counters: Counters["task"]): void {
-  for (const name of TASK_COUNTERS) sums[name]! += counters[name];
+function keyOf(label: Pick<EndedAttempt, "phase" | "task" | "attempt">): number {
+  return label.attempt * TASK_KEYS + taskKey(label);
 }
 
-function keyOf({ phase, task, attempt }: Pick<EndedAttempt, "phase" | "task" | "attempt">): string {
-  return `${phase} ${task} ${attempt}`;
-}
-
-function taskKey({ phase, task }: Pick<EndedAttempt, "phase" | "task">): string {
-  return `${phase} ${task}`;
+function taskKey({ phase, task }: Pick<EndedAttempt, "phase" | "task">): number {
+  return 2 * task + (phase === "map" ? 0 : 1);
 }

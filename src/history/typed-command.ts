@@ -14,8 +14,9 @@ export function typedCommand(words: readonly string[]): string[] {
 /** Removes the values of environment variables and secrets from the arguments. */
 function withoutValues(words: readonly string[]): string[] {
   return words.map((word, index) => {
-    const isVariable = word.startsWith("--env=") || words[index - 1] === "--env";
+    if (!word.includes("=")) return word;
     if (SECRET_SETTING.test(word)) return word.replace(SECRET_SETTING, "$1");
+    const isVariable = word.startsWith("--env=") || words[index - 1] === "--env";
     return isVariable ? word.replace(/^((?:--env=)?[^=]*)=.*$/s, "$1") : word;
   });
 }

@@ -21,14 +21,20 @@ const CONSOLE = "Its last lines on the console:";
 const CODE_FRAME = /^> *\d+ \|/m;
 
 export function withoutRecords(run: RunRecord): RunRecord {
+  const record = withoutRecordsAndFindings(run);
+  return { ...record, findings: findingsOf(record) };
+}
+
+/** Findings may name keys. The file of a run stores no findings, so it needs no new ones. */
+export function withoutRecordsAndFindings(run: RunRecord): RunRecord {
   const { error } = run;
-  const record: RunRecord = {
+  return {
     ...run,
     steps: run.steps.map(stepWithoutRecords),
     ...(error !== undefined && { error: { ...error, message: textWithoutRecord(error.message) } }),
     isWithoutRecords: true,
+    findings: [],
   };
-  return { ...record, findings: findingsOf(record) };
 }
 
 function stepWithoutRecords(step: StepRecord): StepRecord {

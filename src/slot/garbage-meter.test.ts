@@ -14,12 +14,12 @@ describe("GarbageMeter", () => {
     collectGarbage();
     meter.end();
     await meter.settle();
-    expect(meter.read(performance.now())).toBeGreaterThan(0);
+    expect(meter.read(performance.now() + 10)).toBeGreaterThan(0);
     collectGarbage();
     meter.begin(performance.now());
     meter.end();
     await meter.settle();
-    expect(meter.read(performance.now())).toBe(0);
+    expect(meter.read(performance.now() + 10)).toBe(0);
   });
 
   it("listens ever less to a long attempt, and still knows its share", () => {

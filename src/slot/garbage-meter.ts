@@ -13,6 +13,9 @@ const FIRST_SAMPLE_MS = 60_000;
 const SAMPLE_MS = 1000;
 /** The next sample starts when the attempt's running time has grown by this factor. */
 const PAUSE_FACTOR = 1.2;
+/** A shorter attempt is not measured, because that would add half a percent to an empty task. */
+const ATTEMPT_MS_MIN = 10;
+const NO_SAMPLES: readonly Sample[] = [];
 
 /** A period in which the meter observed collections. The times come from `performance.now()`. */
 interface Sample {
@@ -39,7 +42,8 @@ export class GarbageMeter {
   readonly #open: (take: (collections: readonly Collection[]) => void) => CollectionObserver;
   #observer: CollectionObserver | undefined;
   #startMs = 0;
-  #samples: Sample[] = [];
+  /** Empty until the attempt needs its first sample. */
+  #samples = NO_SAMPLES;
 
   constructor(open = openObserver) {
     this.#open = open;
@@ -48,7 +52,7 @@ export class GarbageMeter {
   /** Starts to measure a new attempt. */
   begin(nowMs: number): void {
     this.#startMs = nowMs;
-    this.#samples = this.#observer === undefined ? [] : [sampleFrom(nowMs)];
+    this.#samples = NO_SAMPLES;
   }
 
   /** Called several times a second while an attempt works. */
@@ -57,7 +61,7 @@ export class GarbageMeter {
       this.#observer = this.#open((collections) => this.#add(collections));
       return this.#listen(nowMs);
     }
-    const last = this.#samples.at(-1)!;
+    const last = this.#allSamples().at(-1)!;
     const workedMs = nowMs - this.#startMs;
     if (last.endMs !== undefined) {
       if (workedMs >= (last.endMs - this.#startMs) * PAUSE_FACTOR) this.#listen(nowMs);
@@ -69,7 +73,8 @@ export class GarbageMeter {
 
   /** Call this when the attempt ends. Node delivers the queued reports in the next turn. */
   end(): void {
-    if (this.#samples.at(-1)?.endMs !== undefined) this.#observer?.observe();
+    if (this.#samples === NO_SAMPLES) return;
+    if (this.#samples.at(-1)!.endMs !== undefined) this.#observer?.observe();
   }
 
   /** Waits for the next turn of the event loop, if the meter has an observer. */
@@ -79,21 +84,28 @@ export class GarbageMeter {
 
   /** Returns the time spent collecting garbage since `begin`, as far as Node has reported it. */
   read(nowMs: number): number {
-    this.#add(this.#observer?.takeRecords() ?? []);
+    if (this.#observer === undefined || nowMs - this.#startMs < ATTEMPT_MS_MIN) return 0;
+    this.#add(this.#observer.takeRecords());
     return this.#samples.reduce((sum, { startMs, endMs = nowMs, collectedMs }, index) => {
       const untilMs = this.#samples[index + 1]?.startMs ?? nowMs;
       return sum + (collectedMs * (untilMs - startMs)) / Math.max(1, endMs - startMs);
     }, 0);
   }
 
+  /** If the observer was already running, the first sample began with the attempt. */
+  #allSamples(): readonly Sample[] {
+    if (this.#samples === NO_SAMPLES) this.#samples = [sampleFrom(this.#startMs)];
+    return this.#samples;
+  }
+
   #listen(nowMs: number): void {
-    this.#samples.push(sampleFrom(nowMs));
+    this.#samples = [...this.#samples, sampleFrom(nowMs)];
     this.#observer?.observe();
   }
 
   #add(collections: readonly Collection[]): void {
     for (const { startTime, duration } of collections) {
-      const sample = this.#samples.find(
+      const sample = this.#allSamples().find(
         ({ startMs, endMs = Infinity }) => startTime >= startMs && startTime < endMs,
       );
       if (sample !== undefined) sample.collectedMs += duration;

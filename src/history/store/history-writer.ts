@@ -8,7 +8,7 @@
 import type { HistoryPlace } from "../history-folder.ts";
 import type { RunRecord } from "../run-record.ts";
 import type { RunRecorder } from "../run-recorder.ts";
-import { withoutRecords } from "../without-records.ts";
+import { withoutRecordsAndFindings } from "../without-records.ts";
 import { type LiveRun, RunStore } from "./run-store.ts";
 
 /** The live record is first written after this time, so a shorter run has none. */
@@ -78,7 +78,7 @@ export class HistoryWriter {
 
   #record(): RunRecord {
     const record = this.#recorder.read();
-    return this.#keepsRecords ? record : withoutRecords(record);
+    return this.#keepsRecords ? record : withoutRecordsAndFindings(record);
   }
 
   #quietly(work: () => void): void {

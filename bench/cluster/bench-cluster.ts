@@ -19,6 +19,8 @@ export interface ClusterSize {
   readonly workers: number;
   /** Additional flags for each worker. */
   readonly workerFlags?: readonly string[];
+  /** The environment of all masters and workers. */
+  readonly environment?: NodeJS.ProcessEnv;
 }
 
 /** The measurements of a successful run. */
@@ -59,12 +61,14 @@ export class BenchCluster {
   }
 
   /** @param scratch an existing folder for all files of the cluster. */
-  static async start(scratch: string, { masters = 1, workers, workerFlags = [] }: ClusterSize) {
+  static async start(scratch: string, size: ClusterSize) {
+    const { masters = 1, workers, workerFlags = [], environment = process.env } = size;
     const path = join(scratch, `cluster-${masters}-${workers}`);
     mkdirSync(path, { recursive: true });
     const folder = { path, at: (name: string) => join(path, name) };
     const processes = await ClusterProcesses.start(folder, 0, {
       masters,
+      environment,
       masterFlags: USUAL_PINGS,
       pingTimeout: USUAL_TIMEOUT,
     });

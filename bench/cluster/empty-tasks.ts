@@ -4,7 +4,7 @@ import type { Sheaf } from "../peers/sheaf.ts";
 import type { BenchCluster, ClusterRun } from "./bench-cluster.ts";
 
 /** The flags that make each block a map task, with one reduce task. */
-const FLAGS = ["--split-size", "1KB", "-R", "1"];
+export const EMPTY_FLAGS: readonly string[] = ["--split-size", "1KB", "-R", "1"];
 
 /** Runs a task for each block of the input. */
 export function runEmptyTasks(
@@ -12,5 +12,5 @@ export function runEmptyTasks(
   sheaf: Sheaf,
   input: string,
 ): Promise<ClusterRun> {
-  return cluster.run(sheaf.jobFile("empty"), input, FLAGS);
+  return cluster.run(sheaf.jobFile("empty"), input, EMPTY_FLAGS);
 }

@@ -3,16 +3,20 @@
  * sample. Samples count CPU time, so other work of the machine does not change their shares.
  */
 
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFile, execFileSync, spawnSync } from "node:child_process";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { SourceMap } from "node:module";
 import path from "node:path";
+import { promisify } from "node:util";
 import { firstLineOf } from "../peers/program.ts";
 import type { Tool } from "../suite.ts";
 
 const RECORD = ["record", "--quiet", "-g", "--event", "cpu-clock", "--freq", "2000"];
 /** With these, V8 tells `perf` the names of functions, also of those that it interprets. */
-const NODE_FLAGS = ["--perf-basic-prof", "--interpreted-frames-native-stack"];
+export const PROFILE_FLAGS: readonly string[] = [
+  "--perf-basic-prof",
+  "--interpreted-frames-native-stack",
+];
 const SCRIPT_BYTES_MAX = 500_000_000;
 const TIMEOUT_MS = 600_000;
 
@@ -28,24 +32,28 @@ export const PERF: Tool = {
 
 /**
  * Runs a script, and returns the functions on the stack of each sample: the source file for those
- * with a source map, and otherwise the name.
+ * with a source map, and otherwise the name. With `pids`, these processes are sampled instead while
+ * the script runs. They must have been started with `PROFILE_FLAGS`.
  */
-export function stacksOf(
+export async function stacksOf(
   argv: readonly string[],
   env: Readonly<Record<string, string>>,
   scratch: string,
-): string[][] {
+  pids: readonly number[] = [],
+): Promise<string[][]> {
   const data = path.join(scratch, "perf.data");
   const options = { cwd: scratch, env: { ...process.env, ...env }, timeout: TIMEOUT_MS };
-  const command = [...RECORD, "--output", data, process.execPath, ...NODE_FLAGS, ...argv];
-  execFileSync("perf", command, { ...options, stdio: "ignore" });
+  const target =
+    pids.length > 0
+      ? ["--pid", pids.join(), "--", process.execPath]
+      : [process.execPath, ...PROFILE_FLAGS];
+  await promisify(execFile)("perf", [...RECORD, "--output", data, ...target, ...argv], options);
   const script = execFileSync("perf", ["script", "--input", data, "--fields", "pid,ip,sym"], {
     ...{ ...options, encoding: "utf8", maxBuffer: SCRIPT_BYTES_MAX },
     stdio: ["ignore", "pipe", "ignore"],
   });
   const samples = script.trim().split("\n\n");
-  // V8 has written the names there.
-  rmSync(`/tmp/perf-${Number.parseInt(samples[0]!, 10)}.map`, { force: true });
+  if (pids.length === 0) removeNames(Number.parseInt(samples[0]!, 10));
   const maps = new Map<string, SourceMap | undefined>();
   const sourceOf = (frame: string): string => {
     const [, file, line, column] = /(\/[^\s/]\S*\.c?js):(\d+):(\d+)/.exec(frame) ?? [];
@@ -57,6 +65,11 @@ export function stacksOf(
   // The top level of a module runs once. V8 then reuses its address, and `perf` keeps the old name.
   const isKnown = (frame: string): boolean => !frame.endsWith(":1:1");
   return samples.map((sample) => sample.split("\n").slice(1).filter(isKnown).map(sourceOf));
+}
+
+/** Removes the file in which V8 has written the names of a process's functions. */
+export function removeNames(pid: number): void {
+  rmSync(`/tmp/perf-${pid}.map`, { force: true });
 }
 
 function sourceMapOf(file: string): SourceMap | undefined {

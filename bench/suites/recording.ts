@@ -9,7 +9,9 @@ import path from "node:path";
 import { counted } from "../../src/base/numbers.ts";
 import { unpackAttempts } from "../../src/history/attempt-table.ts";
 import { localRuns } from "../../src/history/store/local-runs.ts";
-import { PERF, stacksOf } from "../measure/profile.ts";
+import { BenchCluster } from "../cluster/bench-cluster.ts";
+import { EMPTY_FLAGS } from "../cluster/empty-tasks.ts";
+import { PERF, PROFILE_FLAGS, removeNames, stacksOf } from "../measure/profile.ts";
 import { runProcess } from "../measure/run-process.ts";
 import { Sheaf, type SheafRun } from "../peers/sheaf.ts";
 import { mean, pairedDifference } from "../report/difference.ts";
@@ -28,6 +30,7 @@ const RECORDING = new RegExp(
   [
     ...["src/history/", "garbage-meter", "attempt-use", "largest-groups", "recorded-attempt"],
     ...["packed-numbers", "perf/observe", "MarkGarbageCollection", "PerformanceEntry"],
+    ...["src/master/history/", "attempt-journal", "attempt-meter", "wire/metrics"],
   ].join("|"),
 );
 const PROFILES_MAX = 9;
@@ -88,7 +91,12 @@ export const recordingProfile: SuiteMaker = {
   id: "recording-profile",
   make(setting: Setting): Suite {
     // One round only shows that everything works, for which a profile takes too long.
-    const workloads = setting.rounds === 1 ? [] : workloadsOf(setting);
+    const { rounds, emptyTasks, workers, tools } = setting;
+    const workloads = rounds === 1 ? [] : workloadsOf(setting);
+    const { sheaf } = tools;
+    const dispatch = `${countText(emptyTasks)} empty tasks, a master and ${workers} workers`;
+    const goal = `< ${100 * COST_SHARE_MAX} %`;
+    const check = (name: string, run: Check["run"]): Check => ({ name, goal, tool: PERF, run });
     return {
       title: "Share of the recording in a profile",
       input:
@@ -96,12 +104,12 @@ export const recordingProfile: SuiteMaker = {
         "the recording on their stack: the median, and the range",
       inputPaths: workloads.map(({ input }) => input),
       ...NO_CONTENDERS,
-      checks: workloads.map((workload) => ({
-        name: workload.label,
-        goal: `< ${100 * COST_SHARE_MAX} %`,
-        tool: PERF,
-        run: async (scratch) => shareOfProfile(workload, setting.tools.sheaf, scratch),
-      })),
+      checks: [
+        ...workloads.map((workload) =>
+          check(workload.label, (scratch) => shareOfProfile(workload, sheaf, scratch)),
+        ),
+        ...(rounds === 1 ? [] : [check(dispatch, (scratch) => shareOnCluster(setting, scratch))]),
+      ],
     };
   },
 };
@@ -111,7 +119,7 @@ function workloadsOf({ sizeBytes, rounds, emptyTasks, data }: Setting): readonly
   const slowBytes = Math.ceil(sizeBytes * SLOW_SHARE);
   const empty: Workload = {
     ...{ label: `${countText(tasks)} empty tasks`, job: "empty", input: data.blocks(tasks) },
-    ...{ flags: ["--split-size", "1KB", "-R", "1"], rounds },
+    ...{ flags: EMPTY_FLAGS, rounds },
   };
   return [
     { label: "one line", job: "word-count", input: data.oneLine(), rounds: rounds ** 2 },
@@ -133,15 +141,44 @@ function workloadsOf({ sizeBytes, rounds, emptyTasks, data }: Setting): readonly
   ];
 }
 
-function shareOfProfile(workload: Workload, sheaf: Sheaf, scratch: string): CheckFinding {
-  const output = path.join(scratch, "output");
+function shareOfProfile(workload: Workload, sheaf: Sheaf, scratch: string): Promise<CheckFinding> {
   const env = { SHEAF_HISTORY: path.join(scratch, "history") };
-  const shares = Array.from({ length: Math.min(workload.rounds, PROFILES_MAX) }, () => {
-    const stacks = stacksOf(sheaf.argv(workload, output), env, scratch);
+  return shareOf(workload.rounds, scratch, (output) =>
+    stacksOf(sheaf.argv(workload, output), env, scratch),
+  );
+}
+
+/** The case `dispatch`. The client is not sampled. */
+async function shareOnCluster(setting: Setting, scratch: string): Promise<CheckFinding> {
+  const { workers, rounds, emptyTasks, data, tools } = setting;
+  const environment = { ...process.env, NODE_OPTIONS: PROFILE_FLAGS.join(" ") };
+  await using cluster = await BenchCluster.start(scratch, { workers, environment });
+  const { master, workers: running, address } = cluster.processes;
+  const pids = [master, ...running].map(({ process }) => process.pid!);
+  const job = [tools.sheaf.program, "run", tools.sheaf.jobFile("empty"), data.blocks(emptyTasks)];
+  try {
+    return await shareOf(rounds, scratch, (output) =>
+      stacksOf([...job, "-o", output, "--masters", address, ...EMPTY_FLAGS], {}, scratch, pids),
+    );
+  } finally {
+    for (const pid of pids) removeNames(pid);
+  }
+}
+
+/** The first profile is not counted, because its run fills the caches. */
+async function shareOf(
+  rounds: number,
+  scratch: string,
+  profile: (output: string) => Promise<string[][]>,
+): Promise<CheckFinding> {
+  const output = path.join(scratch, "output");
+  const shares: number[] = [];
+  for (let round = 0; round <= Math.min(rounds, PROFILES_MAX); round++) {
+    const stacks = await profile(output);
     rmSync(output, { recursive: true });
     const own = stacks.filter((stack) => stack.some((frame) => RECORDING.test(frame)));
-    return own.length / stacks.length;
-  });
+    if (round > 0) shares.push(own.length / stacks.length);
+  }
   const [share, least, most] = [median(shares), Math.min(...shares), Math.max(...shares)];
   const percent = (value: number) => (100 * value).toFixed(2);
   const found = `${percent(share)} % (${percent(least)}–${percent(most)}, ${shares.length} runs)`;

@@ -80,7 +80,10 @@ export class WordFinder {
    */
   addFound(first: number, end: number, amount: number): number {
     if (!this.hasPlaces) return first;
-    return (this.#places.kernel.addFound(STATE, FOUND + first * 4, end, amount) - FOUND) / 4;
+    const next = (this.#places.kernel.addFound(STATE, FOUND + first * 4, end, amount) - FOUND) >> 2;
+    // The words of the next line begin here.
+    this.#next = next;
+    return next;
   }
 
   /** The bytes of the words that the last `addFound` has counted. */
@@ -111,7 +114,7 @@ export class WordFinder {
       this.#isWhole(start, end);
     if (!isKnown && !this.#findFrom(start, end, bytesInWords, isText)) return -1;
     const { found } = this;
-    let next = found[this.#next]! <= start ? this.#next : 0;
+    let next = this.#next > 0 && found[this.#next - FOUND_FIELDS]! < start ? this.#next : 0;
     while (found[next]! < start) next += FOUND_FIELDS;
     this.#next = next;
     return next;

@@ -27,7 +27,7 @@ const LENGTH_IN_A_BYTE: usize = 255;
 const BATCH_KEYS: usize = 512;
 /** The bytes that a short key and a longer one take in `work`; `lookUp` describes them. */
 const SHORT_BYTES: usize = 16;
-const LONG_BYTES: usize = 12;
+const LONG_BYTES: usize = 16;
 /** The offset in `work` of the edges of all keys: after one batch of short keys and one of long. */
 const EDGES: usize = BATCH_KEYS * (SHORT_BYTES + LONG_BYTES);
 
@@ -144,7 +144,7 @@ export function lookUpKeys(
  * `work` has the short keys of a batch, and then the longer ones:
  *
  *     short    [key][address of the first slot to look at, u32][address of the place, u32]
- *     long     [start, u32][end, u32][address of the place, u32]
+ *     long     [start, u32][end, u32][address of the place, u32][tag, u32]
  */
 function lookUp(
   state: usize,
@@ -179,32 +179,65 @@ function lookUp(
       store<u32>(long, (out + 8) as u32, 8);
       const isShort: usize = length <= SHORT_KEY_BYTES_MAX ? 1 : 0;
       short += isShort << 4;
-      long += (1 - isShort) * LONG_BYTES;
+      long += (1 - isShort) << 4;
     }
-    let bits: u64 = 0;
-    for (let at = shorts; at < short; at += SHORT_BYTES) {
-      bits ^= load<u64>(load<u32>(at, 8) as usize);
-    }
-    touched = bits;
-    for (let at = shorts; at < short; at += SHORT_BYTES) {
-      const key = load<u64>(at);
-      let slot = load<u32>(at, 8) as usize;
-      if (load<u64>(slot) !== key) slot = slotOfShort(key, slot, top, mask);
-      store<u32>(load<u32>(at, 12) as usize, load<u64>(slot) === key ? placeOf(state, slot) : 0);
-    }
-    for (let at = longs; at < long; at += LONG_BYTES) {
-      const start = load<u32>(at) as usize;
-      const length = (load<u32>(at, 4) as usize) - start;
-      const hash = hashOfLong(start, length);
-      const slot = slotOfLong(start, length, tagOf(hash), state, (hash as usize) & mask);
-      store<u32>(load<u32>(at, 8) as usize, load<u32>(slot, 4) !== 0 ? placeOf(state, slot) : 0);
-    }
+    lookUpShorts(state, shorts, short);
+    lookUpLongs(state, longs, long);
+  }
+}
+
+/** Nearly all keys are in their first slot. The others are collected, and searched afterwards. */
+function lookUpShorts(state: usize, shorts: usize, end: usize): void {
+  const mask = load<u32>(state) as usize;
+  const top = load<u32>(state, TOP) as usize;
+  const arena = load<u32>(state, ARENA) as usize;
+  let bits: u64 = 0;
+  for (let at = shorts; at < end; at += SHORT_BYTES) bits ^= load<u64>(load<u32>(at, 8) as usize);
+  touched = bits;
+  let missed = shorts;
+  for (let at = shorts; at < end; at += SHORT_BYTES) {
+    const slot = load<u32>(at, 8) as usize;
+    const isMissed: usize = load<u64>(slot) !== load<u64>(at) ? 1 : 0;
+    store<u32>(load<u32>(at, 12) as usize, placeOf(arena, slot));
+    v128.store(missed, v128.load(at));
+    missed += isMissed << 4;
+  }
+  for (let at = shorts; at < missed; at += SHORT_BYTES) {
+    const key = load<u64>(at);
+    const slot = slotOfShort(key, load<u32>(at, 8) as usize, top, mask);
+    store<u32>(load<u32>(at, 12) as usize, load<u64>(slot) === key ? placeOf(arena, slot) : 0);
+  }
+}
+
+/** A longer key has two cache misses, for its slot and for its bytes. One loop overlaps them. */
+function lookUpLongs(state: usize, longs: usize, end: usize): void {
+  const mask = load<u32>(state) as usize;
+  const top = load<u32>(state, TOP) as usize;
+  const arena = load<u32>(state, ARENA) as usize;
+  for (let at = longs; at < end; at += LONG_BYTES) {
+    const start = load<u32>(at) as usize;
+    store<u32>(at, tagOf(hashOfLong(start, (load<u32>(at, 4) as usize) - start)), 12);
+  }
+  let bits: u64 = 0;
+  for (let at = longs; at < end; at += LONG_BYTES) {
+    const tag = load<u32>(at, 12);
+    const slot = top - (((tag as usize) & mask) << 4);
+    const key = select<u32>(load<u32>(slot), 0, load<u32>(slot, 4) === tag);
+    bits ^= load<u64>(arena + (key as usize));
+  }
+  touched = bits;
+  for (let at = longs; at < end; at += LONG_BYTES) {
+    const start = load<u32>(at) as usize;
+    const tag = load<u32>(at, 12);
+    const length = (load<u32>(at, 4) as usize) - start;
+    const slot = slotOfLong(start, length, tag, state, (tag as usize) & mask);
+    store<u32>(load<u32>(at, 8) as usize, load<u32>(slot, 4) !== 0 ? placeOf(arena, slot) : 0);
   }
 }
 
 /** The index of a slot's number among those of the arena. */
-function placeOf(state: usize, slot: usize): u32 {
-  return ((slot as u32) + 8 - load<u32>(state, ARENA)) >> 3;
+function placeOf(arena: usize, slot: usize): u32 {
+  return ((slot + 8 - arena) as u32) >> 3;
 }
 
 /**

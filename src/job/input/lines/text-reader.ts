@@ -40,10 +40,7 @@ export class TextReader implements RecordReader<Position, string>, KnownText {
   end = 0;
   /** The bytes of the lines that `fill` has decoded. */
   pieceBytes: Buffer = this.bytes;
-  /**
-   * A hook that can consume ("take") a piece's lines as bytes, before they are decoded. `next`
-   * skips the taken lines; see `moveToTaken`.
-   */
+  /** May take a piece's lines as bytes, undecoded. `next` skips them; see `moveToTaken`. */
   taker: LineTaker | undefined;
   /** If `taker` took the piece: the piece's offset in the block's `ArrayBuffer`. Else -1. */
   #takenStart = -1;

@@ -32,8 +32,8 @@ const NEEDS_PROCESS = new RegExp(
 const KERNELS = /^src\/(shuffle|task|job\/input\/(words|formats\/(csv|ndjson)))\//;
 
 setAuthoritiesAside();
-// Tests start thousands of threads. With the cache of bin/sheaf, Node 22 and later compile less.
-process.env.NODE_COMPILE_CACHE ??= join(tmpdir(), "node-compile-cache");
+// Tests start thousands of threads, which share this cache, also in tests with another home folder.
+process.env.SHEAF_CACHE ??= join(tmpdir(), `sheaf-tests-cache-${process.getuid?.() ?? ""}`);
 
 const files = globSync("{src,test,bench}/**/*.test.ts", {
   cwd: import.meta.dirname,

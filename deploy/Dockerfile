@@ -37,7 +37,8 @@ RUN ln -s /opt/sheaf/bin/sheaf /usr/local/bin/sheaf \
  && ln -s /opt/sheaf/deploy/sheaf-health.mjs /usr/local/bin/sheaf-health \
  && ln -s /opt/sheaf/deploy/sheaf-setup.sh /usr/local/bin/sheaf-setup \
  && ln -s /opt/sheaf/deploy/sheaf-data-rights.sh /usr/local/bin/sheaf-data-rights
-ENV NODE_ENV=production
+# The home folder is a volume for data, so the cache is elsewhere.
+ENV NODE_ENV=production SHEAF_CACHE=/tmp/sheaf-cache
 WORKDIR /opt/sheaf
 USER 10001:10001
 # 7077 is for masters, 7078 for workers, and 7079 for the pages.

@@ -22,9 +22,10 @@ import { isBuiltin } from "node:module";
 import { isAbsolute, join, resolve } from "node:path";
 import process from "node:process";
 import { rolldown } from "rolldown";
-import { addCommonJs } from "./commonjs.mjs";
+import { commonJsPlugin, DEFINES } from "./commonjs-chunks.mjs";
 import { copiedPackagesPlugin, copyPackages } from "./copied-packages.mjs";
 import { buildPages } from "./pages.mjs";
+import { addPublicModules } from "./public-modules.mjs";
 import { thirdPartyNotices } from "./third-party.mjs";
 
 const PUBLIC = ["index", "testing"];
@@ -35,9 +36,8 @@ const PUBLIC = ["index", "testing"];
 const ENTRIES = [
   ...PUBLIC,
   "cli/launch",
-  "slot/slot-thread",
   "slot/cached-slot-thread",
-  "master/driver/driver-thread",
+  "master/driver/cached-driver-thread",
   "spark/task-runner",
 ];
 
@@ -94,10 +94,11 @@ const JOINED = new RegExp(
  */
 const SOURCES = [
   "src",
-  "scripts/commonjs.mjs",
+  "scripts/commonjs-chunks.mjs",
   "scripts/copied-packages.mjs",
   "scripts/copied",
   "scripts/pages.mjs",
+  "scripts/public-modules.mjs",
   "scripts/third-party.mjs",
   "tsconfig.json",
   "tsconfig.build.json",
@@ -149,19 +150,21 @@ async function writeCode() {
       input: entries,
       platform: "node",
       external: (id) => !(id.startsWith(".") || isAbsolute(id) || JOINED.test(id)),
-      transform: { target: "node20.19" },
+      transform: { target: "node20.19", define: DEFINES },
       // Unused code of ES modules is left out.
       resolve: { mainFields: ["module", "main"] },
       preserveEntrySignatures: "allow-extension",
-      plugins: [chunksPlugin(chunks), copiedPackagesPlugin],
+      plugins: [chunksPlugin(chunks), copiedPackagesPlugin, commonJsPlugin],
     });
     // The code is not minified, because stack traces would lose the names of functions.
     const { output } = await code.write({
       dir: fresh,
-      format: "esm",
+      format: "cjs",
+      strict: true,
+      entryFileNames: "[name].cjs",
       // A module that finds a file relative to its own URL is one folder below src, and must be one
       // folder below dist.
-      chunkFileNames: "chunks/[name].js",
+      chunkFileNames: "chunks/[name].cjs",
       codeSplitting: {
         includeDependenciesRecursively: false,
         groups: [{ name: (module) => chunks.get(module) ?? null, debugName: "chunks" }],
@@ -171,7 +174,8 @@ async function writeCode() {
     });
     await code.close();
     refuseStrangers(output);
-    addCommonJs(fresh, PUBLIC);
+    const exportsOf = (name) => output.find(({ fileName }) => fileName === `${name}.cjs`).exports;
+    addPublicModules(fresh, new Map(PUBLIC.map((name) => [name, exportsOf(name)])));
     cpSync("src/spark/python", `${fresh}/spark/python`, { recursive: true });
     const joined = output.flatMap(({ moduleIds = [] }) => moduleIds);
     const pages = await buildPages(fresh);

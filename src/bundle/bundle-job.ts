@@ -11,6 +11,7 @@ import type { BuildOptions, BuildResult, Message, Metafile, Plugin } from "esbui
 import { SheafError } from "../base/error.ts";
 import { JOB_CODE_BYTES_MAX } from "../base/limits.ts";
 import { sizeInWords } from "../base/size.ts";
+import { BundleCache } from "./bundle-cache.ts";
 import {
   compileFailure,
   esbuildFailure,
@@ -64,6 +65,10 @@ export async function bundleJob(
   { leavesMachine = false }: BundleOptions = {},
 ): Promise<JobBundle> {
   const entry = await findJobFile(entryPath, cwd);
+  const names = { entry, entryName: jobName(resolve(cwd, entryPath)), cwd };
+  const cache = new BundleCache(entry);
+  const cached = cache.read();
+  if (cached !== undefined) return { ...cached, ...names, nativeAddons: [], warnings: [] };
   const nativeAddons = new Set<string>();
   const output = await (leavesMachine
     ? build(entry, cwd, [noAddonPlugin((name) => nativeAddons.add(name))])
@@ -84,13 +89,13 @@ export async function bundleJob(
         "Read data from files instead of importing it.",
     );
   }
+  const hash = createHash("sha256").update(code).digest("hex");
+  const bundled = { code, map: JSON.stringify(map), hash };
+  // The plugin for a tsconfig reads files that are not inputs of the bundle.
+  if (output.warnings.length === 0 && !output.ownTsconfig) cache.write(bundled, output.metafile);
   return {
-    code,
-    map: JSON.stringify(map),
-    hash: createHash("sha256").update(code).digest("hex"),
-    entry,
-    entryName: jobName(resolve(cwd, entryPath)),
-    cwd,
+    ...bundled,
+    ...names,
     nativeAddons: [...nativeAddons].sort(),
     warnings: output.warnings.map((warning) => warningText(warning, dirname(entry), cwd)),
   };

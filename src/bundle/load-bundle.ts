@@ -7,6 +7,7 @@
 import { url as inspectorUrl } from "node:inspector";
 import { isAbsolute } from "node:path";
 import { pathToFileURL } from "node:url";
+import { importModule } from "../base/cache/code-cache.ts";
 import { SheafError } from "../base/error.ts";
 import { JOB_LOAD_TIMEOUT_MS } from "../base/limits.ts";
 import { definitionIndex } from "../job/defined-in.ts";
@@ -47,10 +48,11 @@ export interface LoadOptions {
   readonly inlineSourceMap?: boolean;
 }
 
-/** The modules of the running Sheaf: one folder up, with the same extension as this file. */
+/** The modules of the running Sheaf: one folder up, in src or in dist. */
 function runningSheaf(): RuntimeModules {
-  const { url } = import.meta;
-  const addressOf = (name: string) => new URL(`../${name}${url.slice(-3)}`, url).href;
+  const url = import.meta.url;
+  const extension = url.endsWith(".ts") ? ".ts" : ".js";
+  const addressOf = (name: string) => new URL(`../${name}${extension}`, url).href;
   return { index: addressOf("index"), testing: addressOf("testing") };
 }
 
@@ -59,7 +61,7 @@ function runningSheaf(): RuntimeModules {
  * is ignored here, because `loadBundle` reports it.
  */
 export function loadRuntimeAhead(): void {
-  import(runningSheaf().index).catch(() => undefined);
+  importModule(runningSheaf().index).catch(() => undefined);
 }
 
 /**
@@ -138,9 +140,11 @@ async function importInTime(
     const why = `${late} Is there an await that never ends?`;
     timer = setTimeout(() => reject(invalid(bundle, why)), timeoutMs);
   });
-  const loaded = evaluateCopy(address, () => import(address)).catch(async (error: unknown) => {
-    throw (await missingExport(error, bundle, runtime)) ?? loadingFailure(error, bundle);
-  });
+  const loaded = evaluateCopy(address, () => importModule(address)).catch(
+    async (error: unknown) => {
+      throw (await missingExport(error, bundle, runtime)) ?? loadingFailure(error, bundle);
+    },
+  );
   try {
     return await Promise.race([loaded, tooLong]);
   } finally {

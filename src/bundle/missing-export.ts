@@ -4,6 +4,7 @@
  * the import.
  */
 
+import { importModule } from "../base/cache/code-cache.ts";
 import { SheafError } from "../base/error.ts";
 import { nearest } from "../base/suggest.ts";
 import { codeFrame } from "./code-frame.ts";
@@ -23,7 +24,7 @@ export async function missingExport(
   if (match === null) return undefined;
   const [, address, name] = match as unknown as [string, string, string];
   const module = importedName(address, runtime);
-  const names = Object.keys((await import(address).catch(() => ({}))) as object);
+  const names = Object.keys(await importModule(address).catch(() => ({})));
   const near = nearest(name, names);
   const hint = near === undefined ? "" : ` Did you mean "${near}"?`;
   const job = displayPath(bundle.entry, bundle.cwd);

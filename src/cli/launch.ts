@@ -4,13 +4,16 @@
  * line of input. For a large file, a second thread starts when the first one is nearly ready.
  */
 
+import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
+import { saveCodeCache, useCodeCache } from "../base/cache/code-cache.ts";
 import { ALL_SLOTS_BYTES, SLOT_MEMORY_BYTES_DEFAULT } from "../base/limits.ts";
 import { startThreadAhead } from "../slot/start-thread.ts";
 import { compileInPlace, heapMiBFor } from "../slot/v8-settings.ts";
 
 /** With these flags, a run needs no slot thread, or needs different thread options. */
 const NO_THREAD_AHEAD = /^(--memory|--inline|--env|--masters|--on|--help|-h)\b/;
+const HELP = /^(--help|-h)$/;
 const WORDS_TRIED = 16;
 
 /** Runs the command in `process.argv`, and then ends the process. */
@@ -19,15 +22,23 @@ export async function launch(): Promise<void> {
   const hasThreads = words[0] === "run" && !words.some((word) => NO_THREAD_AHEAD.test(word));
   const slots = Number(/ --slots[ =](\d+)/.exec(words.join(" "))?.[1] ?? availableParallelism());
   if (hasThreads) startAhead(words, slots);
+  useCodeCache(roleOf(words));
+  process.once("exit", (code) => {
+    if (code === 0) saveCodeCache();
+  });
   const { start } = await import("./main.ts");
-  if (hasThreads && slots > 1 && (await namesLargeFile(words))) startAhead(words, slots);
+  if (hasThreads && slots > 1 && namesLargeFile(words)) startAhead(words, slots);
   await start();
 }
 
+/** Each command has its own code cache. A call for help runs little of the command's code. */
+function roleOf(words: readonly string[]): string {
+  const [command = ""] = words;
+  return /^[a-z]{1,16}$/.test(command) && !words.some((word) => HELP.test(word)) ? command : "help";
+}
+
 /** Whether one of the first arguments is the name of a large file. */
-async function namesLargeFile(words: readonly string[]): Promise<boolean> {
-  // Loaded only now, so that the first thread does not wait for it.
-  const { statSync } = await import("node:fs");
+function namesLargeFile(words: readonly string[]): boolean {
   return words.slice(1, WORDS_TRIED).some((word) => {
     try {
       return (statSync(word, { throwIfNoEntry: false })?.size ?? 0) >= ALL_SLOTS_BYTES;

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { childEnvironment } from "../../test/support/child-environment.ts";
@@ -91,17 +91,15 @@ beforeAll(async () => {
   sheaf = join(folder, "bin/sheaf");
   cpSync(join(ROOT, "bin"), join(folder, "bin"), { recursive: true });
   writeFileSync(join(folder, "package.json"), '{"type": "module", "version": "1.2.3"}');
+  const launch = join(folder, "dist/cli/launch.cjs");
   await build({
     stdin: { contents: FAKE_ENGINE, resolveDir: ROOT, loader: "ts" },
-    outfile: join(folder, "dist/cli/launch.js"),
+    outfile: launch,
     bundle: true,
     platform: "node",
-    format: "esm",
+    format: "cjs",
     external: ["../local/run.ts", ...ENGINE_COMMANDS, ...CLUSTER_COMMANDS],
-    // Commander is CommonJS, and requires built-in modules of Node.
-    banner: {
-      js: 'import { createRequire } from "node:module"; const require = createRequire("/");',
-    },
+    define: { "import.meta.url": JSON.stringify(pathToFileURL(launch).href) },
     logLevel: "warning",
   });
 });

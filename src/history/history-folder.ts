@@ -4,7 +4,7 @@
  */
 
 import { isAbsolute } from "node:path";
-import { stateFolder } from "../base/paths/state-folder.ts";
+import { stateFolder } from "../base/paths/user-folders.ts";
 
 /**
  * - `off`: nothing is kept

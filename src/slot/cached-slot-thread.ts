@@ -1,10 +1,9 @@
 /**
- * Starts the thread of a slot with Node's compile cache, which holds the code that V8 compiled in
- * earlier runs. Each thread must enable the cache itself, and it covers only modules that load
- * afterwards. That is why this is a separate module.
+ * The entry of a slot's thread. It is a module of its own, because the code cache covers only the
+ * files that are loaded after it is turned on.
  */
 
-import module from "node:module";
+import { useCodeCache } from "../base/cache/code-cache.ts";
 
-(module as { readonly enableCompileCache?: () => void }).enableCompileCache?.();
-await import("./slot-thread.ts");
+useCodeCache("slot");
+void import("./slot-thread.ts");

@@ -7,6 +7,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { assert } from "../base/assert.ts";
 import { attemptUse, whileFetching } from "../base/attempt-use.ts";
+import { saveCodeCache } from "../base/cache/code-cache.ts";
 import { SheafError } from "../base/error.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { type LoadedJob, loadBundle, loadRuntimeAhead } from "../bundle/load-bundle.ts";
@@ -159,6 +160,8 @@ async function runTask(spec: AnyTaskSpec): Promise<SlotReport> {
       counters = counted.task;
     });
     garbage.end();
+    // By now the thread has called most of the functions that it needs.
+    if (spec.kind === "reduce") saveCodeCache();
     const kinds = await leftRunning.settle();
     const measured = measuredSoFar();
     const succeeded = { type: "succeeded", result, leftRunning: kinds, measured } as const;

@@ -4,7 +4,6 @@
  * options match.
  */
 
-import module from "node:module";
 import type { Worker } from "node:worker_threads";
 import { ProgressCells } from "../task/progress.ts";
 import { startJobThread } from "./job-thread.ts";
@@ -57,15 +56,7 @@ function start({ heapMiB, argv = [] }: SlotOptions): StartedThread {
   const workerData: SlotData = { progress: progress.memory, heapMiB };
   // The URL is computed here, not when the module loads, because `import.meta.url` is undefined in
   // a program that is bundled as CommonJS.
-  const url = keepsCompiledCode()
-    ? new URL("../slot/cached-slot-thread.js", import.meta.url)
-    : new URL("../slot/slot-thread.js", import.meta.url);
+  const url = new URL("../slot/cached-slot-thread.cjs", import.meta.url);
   const worker = startJobThread(url, v8LimitMiB(heapMiB), { workerData, argv: [...argv] });
   return { worker, progress };
-}
-
-/** Whether Node's compile cache is on. bin/sheaf enables it on Node 22 and later. */
-function keepsCompiledCode(): boolean {
-  const { getCompileCacheDir } = module as { readonly getCompileCacheDir?: () => unknown };
-  return getCompileCacheDir?.() !== undefined;
 }

@@ -29,8 +29,12 @@ process.once("exit", () => removeWorkDirectory(folder));
 // An executor that ends sends SIGHUP to its Python workers and their children.
 for (const signal of ["SIGHUP", "SIGTERM", "SIGINT"]) process.once(signal, exit);
 python.once("error", exit);
-for await (const frame of readFrames(python)) take(frame);
-exit();
+void serve();
+
+async function serve(): Promise<void> {
+  for await (const frame of readFrames(python)) take(frame);
+  exit();
+}
 
 function take({ tag, body }: Frame): void {
   switch (tag) {

@@ -6,7 +6,6 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { requireBuild } from "../docs/support/snippet-project.ts";
 
@@ -17,20 +16,20 @@ test("sheaf run loads neither gRPC nor src/rpc nor the code of other commands", 
   const folder = mkdtempSync(join(tmpdir(), "sheaf-lazy-"));
   try {
     const log = join(folder, "loaded.txt");
-    // A loader that records all modules that the process and its threads load.
-    const hooks = `import { appendFileSync } from "node:fs";
-      export async function load(url, context, next) {
-        appendFileSync(${JSON.stringify(log)}, url + "\\n");
-        return next(url, context);
-      }`;
-    const register = `import { register } from "node:module";
-      register("data:text/javascript,${encodeURIComponent(hooks)}");`;
-    writeFileSync(join(folder, "register.mjs"), register);
+    // The main thread lists its files and its modules of Node at the end. A slot is terminated, so
+    // it lists them with each answer.
+    const lister = `const list = () => require("node:fs").appendFileSync(${JSON.stringify(log)},
+        [...Object.keys(require.cache), ...process.moduleLoadList, ""].join("\\n"));
+      process.on("exit", list);
+      const { parentPort } = require("node:worker_threads");
+      const post = parentPort?.postMessage.bind(parentPort);
+      if (post) parentPort.postMessage = (message) => (list(), post(message));`;
+    writeFileSync(join(folder, "lister.cjs"), lister);
     writeFileSync(join(folder, "in.txt"), "to be or not to be\n");
     const { status, stderr } = spawnSync(
       process.execPath,
       [
-        ...["--import", join(folder, "register.mjs"), join(ROOT, "bin/sheaf")],
+        ...["--require", join(folder, "lister.cjs"), join(ROOT, "bin/sheaf")],
         ...["run", join(ROOT, "examples/word-count.ts"), join(folder, "in.txt"), "-q"],
         ...["-o", join(folder, "out"), "--slots", "1"],
       ],
@@ -44,8 +43,9 @@ test("sheaf run loads neither gRPC nor src/rpc nor the code of other commands", 
     expect(sources.filter((path) => /src\/rpc\/|@grpc|protobuf/.test(path))).toEqual([]);
     const hdfs = sources.filter((path) => /hdfs|htmlparser2/.test(path.replace(/.*src\//, "")));
     expect(hdfs.filter((path) => !path.endsWith("src/hdfs/hdfs-url.ts"))).toEqual([]);
+    expect(loaded).toContain("NativeModule zlib");
     // Each thread would need 5 ms to load Node's TLS.
-    expect(loaded.filter((url) => /^node:(tls|https?)$/.test(url))).toEqual([]);
+    expect(loaded.filter((name) => /^NativeModule (tls|https?)$/.test(name))).toEqual([]);
     // Of other commands, only the definitions are loaded, and nothing of the pages.
     const others = /src\/cli\/(cluster|doctor|init|node)\/|src\/pages\//;
     expect(sources.filter((path) => others.test(path))).toEqual([]);
@@ -55,9 +55,9 @@ test("sheaf run loads neither gRPC nor src/rpc nor the code of other commands", 
 });
 
 /** The sources of a file of the build. A file that only re-exports others has no source map. */
-function sourcesOf(url: string): string[] {
-  if (!url.startsWith(pathToFileURL(join(ROOT, "dist")).href)) return [];
-  const map = `${fileURLToPath(url)}.map`;
+function sourcesOf(path: string): string[] {
+  if (!path.startsWith(join(ROOT, "dist"))) return [];
+  const map = `${path}.map`;
   return existsSync(map) ? (JSON.parse(readFileSync(map, "utf8")) as SourceMap).sources : [];
 }
 

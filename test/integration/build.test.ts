@@ -52,9 +52,8 @@ for (const entry of [
   "index",
   "testing",
   "cli/launch",
-  "slot/slot-thread",
   "slot/cached-slot-thread",
-  "master/driver/driver-thread",
+  "master/driver/cached-driver-thread",
   "spark/task-runner",
 ]) {
   const path = `./${"../".repeat(entry.split("/").length - 1)}shared.ts`;
@@ -99,17 +98,18 @@ test("build: dist has declarations and code, no old files, and there are no left
   // Besides the code, dist has copies of packages and the entry point for CommonJS.
   expect(built().filter((name) => !/^(commonjs|packages|THIRD-PARTY)\b/.test(name))).toEqual([
     "chunks",
-    "chunks/launch.js",
-    "chunks/launch.js.map",
+    "chunks/launch.cjs",
+    "chunks/launch.cjs.map",
     "cli",
+    "cli/launch.cjs",
     "cli/launch.d.ts",
-    "cli/launch.js",
+    "index.cjs",
     "index.d.ts",
     "index.js",
     "master",
     "master/driver",
-    "master/driver/driver-thread.d.ts",
-    "master/driver/driver-thread.js",
+    "master/driver/cached-driver-thread.cjs",
+    "master/driver/cached-driver-thread.d.ts",
     "pages",
     "pages/browser",
     "pages/browser/main.d.ts",
@@ -118,15 +118,14 @@ test("build: dist has declarations and code, no old files, and there are no left
     "pages/page.js",
     "shared.d.ts",
     "slot",
+    "slot/cached-slot-thread.cjs",
     "slot/cached-slot-thread.d.ts",
-    "slot/cached-slot-thread.js",
-    "slot/slot-thread.d.ts",
-    "slot/slot-thread.js",
     "spark",
     "spark/python",
     "spark/python/sheaf.py",
+    "spark/task-runner.cjs",
     "spark/task-runner.d.ts",
-    "spark/task-runner.js",
+    "testing.cjs",
     "testing.d.ts",
     "testing.js",
   ]);
@@ -151,9 +150,9 @@ test("build: a file that several entries import is one module, with a source map
   expect(build().status).toBe(0);
   const load = async (name: string) =>
     (await import(pathToFileURL(join(project, "dist", name)).href)) as { shared: object };
-  expect((await load("index.js")).shared).toBe((await load("slot/slot-thread.js")).shared);
+  expect((await load("index.js")).shared).toBe((await load("cli/launch.cjs")).shared);
   const map = JSON.parse(
-    readFileSync(join(project, "dist/chunks/launch.js.map"), "utf8"),
+    readFileSync(join(project, "dist/chunks/launch.cjs.map"), "utf8"),
   ) as object;
   expect(map).toMatchObject({ sources: ["../../src/shared.ts"] });
 });

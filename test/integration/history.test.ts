@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { stateFolder } from "../../src/base/paths/state-folder.ts";
+import { stateFolder } from "../../src/base/paths/user-folders.ts";
 import { unpackAttempts } from "../../src/history/attempt-table.ts";
 import type { RunRecord } from "../../src/history/run-record.ts";
 import { localRuns } from "../../src/history/store/local-runs.ts";

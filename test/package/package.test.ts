@@ -90,11 +90,11 @@ describe("the tarball", () => {
     expect(paths).toContain("dist/index.js");
     expect(paths).toContain("dist/index.d.ts");
     expect(paths).toContain("dist/testing.js");
-    expect(paths).toContain("dist/cli/launch.js");
+    expect(paths).toContain("dist/cli/launch.cjs");
     expect(paths).toContain("examples/word-count.ts");
     expect(paths.filter((path) => /test\.|\.map$|(^|\/)\./.test(path))).toEqual([]);
     const code = paths.filter((path) => /^dist\/(?!packages\/|commonjs\/package)/.test(path));
-    const isCode = (path: string) => /\.(js|d\.ts)$|^dist\/spark\/python\/.+\.py$/.test(path);
+    const isCode = (path: string) => /\.(c?js|d\.ts)$|^dist\/spark\/python\/.+\.py$/.test(path);
     // It also has what the pages load, and the licences of all bundled packages.
     expect(code.filter((path) => !isCode(path))).toEqual([
       "dist/pages/icon.svg",

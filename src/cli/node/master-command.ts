@@ -2,6 +2,7 @@
  * `sheaf master`: runs a master until a signal ends it, and logs to standard error.
  */
 
+import { saveCodeCache } from "../../base/cache/code-cache.ts";
 import { Master } from "../../master/master.ts";
 import { allocateYoung } from "../../slot/v8-settings.ts";
 import type { Dependencies } from "../dependencies.ts";
@@ -18,6 +19,8 @@ export async function masterCommand(
 ): Promise<number> {
   const { cwd, env, stderr } = dependencies;
   const options = readMasterFlags(flags, cwd);
+  // The next start loads this code before it changes the flags of V8.
+  saveCodeCache();
   allocateYoung();
   const log = new NodeLog(stderr, { theme: themeFor(stderr, env), json: flags.json === true });
   let fail: (thrown: unknown) => void = () => {};

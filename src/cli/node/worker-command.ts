@@ -2,6 +2,7 @@
  * `sheaf worker`: runs a worker until a signal ends it, and logs to standard error.
  */
 
+import { saveCodeCache } from "../../base/cache/code-cache.ts";
 import { collectAllAtOnce, compileInPlace } from "../../slot/v8-settings.ts";
 import { Worker } from "../../worker/worker.ts";
 import type { Dependencies } from "../dependencies.ts";
@@ -26,6 +27,8 @@ export async function workerCommand(
     cancel: () => controller.abort(),
     force: () => {},
   });
+  // The next start loads this code before it changes the flags of V8.
+  saveCodeCache();
   collectAllAtOnce();
   compileInPlace();
   try {

@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { systemCodeOf } from "../../base/error.ts";
 import { lockState, type ProcessLock, takeLock } from "../../base/lock/process-lock.ts";
 import { makeFolders } from "../../base/paths/make-folders.ts";
-import { stateFolder } from "../../base/paths/state-folder.ts";
+import { stateFolder } from "../../base/paths/user-folders.ts";
 import { historyPlace } from "../../history/history-folder.ts";
 import type { ServerName } from "../../pages/server/access/one-time-token.ts";
 import { addressText } from "../../rpc/security/address.ts";

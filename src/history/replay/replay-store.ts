@@ -10,7 +10,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs"
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { SheafError } from "../../base/error.ts";
-import { writeWhole } from "../store/write-whole.ts";
+import { writeWhole } from "../../base/paths/write-whole.ts";
 import { REPLAY_FILE_FORMAT, type ReplayableRun } from "./replayable-run.ts";
 
 const FOLDER = "replays";

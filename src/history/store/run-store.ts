@@ -9,12 +9,12 @@
 import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { FolderOwner, isAbandoned, removeOwned } from "../../base/lock/folder-owner.ts";
+import { writeWhole } from "../../base/paths/write-whole.ts";
 import { filesToRemove } from "../retention.ts";
 import { packRun } from "../run-file.ts";
 import type { RunRecord } from "../run-record.ts";
 import { abandonedRecord, LIVE_FILE, readLive } from "./live-record.ts";
 import { parseRunName, RUNS_FOLDER, type RunName, runName } from "./run-names.ts";
-import { writeWhole } from "./write-whole.ts";
 
 /** The modification time of this file is the time at which old runs were last removed. */
 const CLEANED_FILE = "cleaned";

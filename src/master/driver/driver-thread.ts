@@ -1,5 +1,5 @@
 /**
- * The entry of a driver's thread. Functions of the job run here, so they cannot block the thread
+ * The thread of a driver. Functions of the job run here, so they cannot block the thread
  * that pings workers. The thread may be started before there is a job for it.
  */
 

@@ -13,7 +13,7 @@ import { WarmThreads } from "../../slot/warm-threads.ts";
 import type { DriverMemory } from "./driver-memory.ts";
 import type { DriverData, FromDriver, ToDriver } from "./driver-message.ts";
 
-const THREAD_URL = new URL("../master/driver/driver-thread.js", import.meta.url);
+const THREAD_URL = new URL("../master/driver/cached-driver-thread.cjs", import.meta.url);
 
 /** What a driver's thread reports. All events after `onDeath` are ignored. */
 export interface ThreadEvents {

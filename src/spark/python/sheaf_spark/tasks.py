@@ -113,7 +113,7 @@ class Runner:
         node = runtime.find_node([places.get(place, str)(name) for place, name in nodes])
         self._output = tempfile.TemporaryFile(dir=local, buffering=0)
         self._socket, theirs = socket.socketpair()
-        script = os.path.join(folder, "sheaf", "dist", "spark", "task-runner.js")
+        script = os.path.join(folder, "sheaf", "dist", "spark", "task-runner.cjs")
         with theirs:
             self._process = subprocess.Popen(
                 [node, script, str(theirs.fileno()), local],

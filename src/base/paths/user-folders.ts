@@ -1,7 +1,6 @@
 /**
- * Finds the per-user folder in which Sheaf stores data between runs: the run history, and the
- * access key for the web pages. Its path follows the conventions of the operating system. It may
- * not exist yet.
+ * Finds the per-user folders in which Sheaf stores data between runs. Their paths follow the
+ * conventions of the operating system. They may not exist yet.
  */
 
 import { homedir } from "node:os";
@@ -10,6 +9,8 @@ import { isAbsolute, join } from "node:path";
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
+ * The folder of the run history, and of the access key for the web pages.
+ *
  * - Linux and others: `$XDG_STATE_HOME/sheaf`, or `~/.local/state/sheaf`
  * - macOS: `~/Library/Application Support/sheaf`
  * - Windows: `%LOCALAPPDATA%\sheaf`
@@ -23,4 +24,19 @@ export function stateFolder(env: Environment, platform = process.platform): stri
   const given = env.XDG_STATE_HOME ?? "";
   // The XDG specification says that a relative path is ignored.
   return join(isAbsolute(given) ? given : join(home, ".local", "state"), "sheaf");
+}
+
+/**
+ * The folder of files that only save time.
+ *
+ * - Linux and others: `$XDG_CACHE_HOME/sheaf`, or `~/.cache/sheaf`
+ * - macOS: `~/Library/Caches/sheaf`
+ * - Windows: `%LOCALAPPDATA%\sheaf\cache`
+ */
+export function cacheFolder(env: Environment, platform = process.platform): string {
+  if (platform === "win32") return join(stateFolder(env, platform), "cache");
+  const home = env.HOME || homedir();
+  if (platform === "darwin") return join(home, "Library", "Caches", "sheaf");
+  const given = env.XDG_CACHE_HOME ?? "";
+  return join(isAbsolute(given) ? given : join(home, ".cache"), "sheaf");
 }

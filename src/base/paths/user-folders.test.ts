@@ -1,7 +1,7 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { stateFolder } from "./state-folder.ts";
+import { cacheFolder, stateFolder } from "./user-folders.ts";
 
 describe("stateFolder", () => {
   it("is the folder that each system has for the state of programs", () => {
@@ -18,4 +18,12 @@ describe("stateFolder", () => {
       "/h/.local/state/sheaf",
     );
   });
+});
+
+it("cacheFolder is the folder that each system has for caches", () => {
+  const env = { HOME: "/h", LOCALAPPDATA: "/local" };
+  expect(cacheFolder(env, "linux")).toBe("/h/.cache/sheaf");
+  expect(cacheFolder({ ...env, XDG_CACHE_HOME: "/cache" }, "linux")).toBe("/cache/sheaf");
+  expect(cacheFolder(env, "darwin")).toBe("/h/Library/Caches/sheaf");
+  expect(cacheFolder(env, "win32")).toBe(join("/local", "sheaf", "cache"));
 });

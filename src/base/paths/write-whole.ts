@@ -1,4 +1,4 @@
-/** Atomic writes for the files of the history. */
+/** Atomic writes for the files of the history and of the cache. */
 
 import { renameSync, rmSync, writeFileSync } from "node:fs";
 

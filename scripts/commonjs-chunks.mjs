@@ -1,0 +1,40 @@
+/**
+ * The build is CommonJS, because Node can load only that from V8's code cache
+ * (src/base/cache/code-cache.ts). This file replaces what ES modules have and such code lacks.
+ */
+
+import { isBuiltin } from "node:module";
+
+const STATIC_REQUIRE = /(?<![\w$.])require\(("[\w:/]+")\)/g;
+const STATIC_IMPORT = /(?<![\w$.`])import\(("[^"]+")\)/g;
+const EXPORT =
+  /^Object\.defineProperty\(exports, ["']([\w$]+)["'], \{[^{]+\{\s+return ([\w$]+);\s+\}\s+\}\);$/gm;
+const CONSTANT = /^(?:const |(?:async )?function\*? |var (?=[\w$]+ = class))([\w$]+)/gm;
+/** A program that bundles Sheaf as an ES module has no `__filename`. */
+const OWN_URL =
+  '(typeof __filename === "string" ? ' +
+  'globalThis.process.getBuiltinModule("node:url").pathToFileURL(__filename).href : undefined)';
+
+/** For rolldown's option `transform.define`. */
+export const DEFINES = { "import.meta.url": OWN_URL };
+
+/** A plugin for rolldown. */
+export const commonJsPlugin = {
+  name: "commonjs-chunks",
+  renderChunk(code) {
+    const constants = new Set([...code.matchAll(CONSTANT)].map(([, name]) => name));
+    const replaced = code
+      // Hot loops read limits from other chunks, and a getter would slow them down.
+      .replace(EXPORT, (getter, key, name) =>
+        constants.has(name) ? `exports.${key} = ${name};` : getter,
+      )
+      // Code from the cache cannot call `import()`.
+      .replace(STATIC_IMPORT, (_, name) => `Promise.resolve().then(() => require(${name}))`)
+      // A program that bundles Sheaf as an ES module has no `require`.
+      .replace(STATIC_REQUIRE, (call, name) =>
+        isBuiltin(JSON.parse(name)) ? `globalThis.process.getBuiltinModule(${name})` : call,
+      );
+    // The exports are at the end, and all other lines stay the same. So no source map is needed.
+    return { code: replaced, map: null };
+  },
+};

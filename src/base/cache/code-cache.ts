@@ -1,0 +1,72 @@
+/**
+ * Keeps the code that V8 has compiled from Sheaf's own files, so that later processes and threads
+ * start without compiling it. Node's compile cache is not used: Node 20 lacks it, and it stores only
+ * the top level of a file, not the functions that have run.
+ *
+ * What always holds: the name of a cache file depends on the source text, and on the version and
+ * flags of V8. V8 itself compares only the length of the source.
+ */
+
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { basename, dirname, sep } from "node:path";
+import { fileURLToPath } from "node:url";
+import { cachedDataVersionTag } from "node:v8";
+import { Script } from "node:vm";
+import { crc32 } from "node:zlib";
+import { userCache } from "./user-cache.ts";
+
+/** The script of each file that was not in the cache, by the beginning of its name there. */
+const uncached = new Map<string, Script>();
+let cache: ReturnType<typeof userCache>;
+
+/**
+ * From now on, this thread loads the files of Sheaf's build through the cache. Threads with
+ * different roles call different functions of the same file, so each role has its own cache files.
+ */
+export function useCodeCache(role: string): void {
+  // Node applies source maps only to the files that it has compiled itself.
+  cache = process.sourceMapsEnabled ? undefined : userCache();
+  if (cache === undefined) return;
+  const build = dirname(dirname(fileURLToPath(import.meta.url))) + sep;
+  // Node calls this handler for ".cjs" files, too.
+  const { extensions } = createRequire(build);
+  const loadOther = extensions[".js"];
+  const isOwn = (path: string): boolean =>
+    path.startsWith(path.endsWith(".cjs") ? build : `${build}packages${sep}`);
+  extensions[".js"] = (module, path) =>
+    isOwn(path) ? load(module, path, role) : loadOther(module, path);
+}
+
+/** Stores the code that was compiled so far. Call it when the usual functions have run. */
+export function saveCodeCache(): void {
+  for (const [stem, script] of uncached) {
+    // The flags may have changed since the file was loaded.
+    const name = nameFor(stem);
+    if (cache?.read(name) === undefined) cache?.write(name, () => script.createCachedData());
+  }
+  uncached.clear();
+}
+
+/**
+ * Imports an ES module. `import()` does not work in code from the cache, but it works here, because
+ * this file is loaded before the cache is used.
+ */
+export function importModule(address: string): Promise<Readonly<Record<string, unknown>>> {
+  return import(address);
+}
+
+function load(module: NodeJS.Module, path: string, role: string): void {
+  const bytes = readFileSync(path);
+  const stem = `${role}-${basename(path, ".cjs")}-${bytes.length}-${crc32(bytes)}`;
+  const cachedData = cache?.read(nameFor(stem));
+  const source = `(function (exports, require, module, __filename, __dirname) {${bytes.toString()}\n})`;
+  const script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });
+  if (cachedData === undefined) uncached.set(stem, script);
+  const define = script.runInThisContext() as (...of: unknown[]) => void;
+  define.call(module.exports, module.exports, createRequire(path), module, path, dirname(path));
+}
+
+function nameFor(stem: string): string {
+  return `${stem}-${process.version}-${process.arch}-${cachedDataVersionTag()}`;
+}

@@ -1,8 +1,8 @@
 /**
- * Finds the distinct words of ASCII text with a kernel, in a copy of the text. It remembers where
- * their bytes are, so that `emit` need not encode them.
+ * Finds the distinct words of ASCII text with a WebAssembly kernel, which searches a copy of the
+ * text. It remembers where the bytes of each word are, so that `emit` need not encode the words.
  *
- *     scratch   [class of letters][value][text][words of a piece of it][found words][table]
+ *     scratch   [class of letters][value][text][words of one piece][distinct words][hash table]
  */
 
 import { code } from "./generated/distinct-words.ts";
@@ -25,18 +25,18 @@ interface DistinctKernel {
 
 /** The words of a longer text are found in JavaScript. */
 const TEXT_BYTES_MAX = 4 * 1024 * 1024;
-/** The start and the end of a word. */
+/** The size of a word's *edges*: its start address and its end address. */
 const EDGES_BYTES = 8;
 const PIECE_EDGES_BYTES = 64 * 1024;
 const SLOT_BYTES = 16;
 const SLOTS_MIN = 2 ** 10;
 const SLOTS_MAX = 2 ** 18;
-/** The table gets one slot per this many bytes of text. Most texts have fewer distinct words. */
+/** The table gets one slot per this many bytes of text. That is enough for most texts. */
 const BYTES_PER_SLOT = 8;
 const LOAD_MAX = 0.75;
 const TEXTS_MAX = 2 ** 32;
 
-/** See `assembly/words.ts`. */
+/** The address of the byte class that holds the letters; see `assembly/words.ts`. */
 const LETTERS = DISTINCT_SCRATCH.offset;
 /** The address of an encoded value that is emitted with many words. */
 export const QUEUED_VALUE: number = LETTERS + 64;
@@ -56,12 +56,12 @@ class WordQueue {
   word = "";
   start = 0;
   end = 0;
-  /** The scratch of the slot's memory. */
+  /** The kernels' scratch area in the slot's memory. */
   bytes: Buffer = Buffer.alloc(0);
   /** The value that is encoded at `QUEUED_VALUE` in `bytes`, and the end of its encoding. */
   value: string | undefined;
   valueEnd = 0;
-  /** All words. The array is kept from text to text. */
+  /** All words. The array is reused for the next text. */
   readonly words: string[] = [];
   #edges: Int32Array = new Int32Array(0);
   #count = 0;
@@ -95,15 +95,15 @@ class WordQueue {
   }
 }
 
-/** The words of the last text of this thread. */
+/** The words of the last text that this thread has searched. */
 export const wordQueue: WordQueue = new WordQueue();
 
-/** The number of texts that this thread has searched, in any memory. */
+/** Counts the texts that this thread has searched, across attempts. The count is the text's id. */
 let texts = 0;
 
 class DistinctFinder {
   readonly #kernel: DistinctKernel;
-  /** The scratch of all kernels, so that addresses are indexes. */
+  /** The whole scratch area. It begins at address 0, so an address is an index into it. */
   readonly #bytes: Buffer;
   readonly #edges: Int32Array;
 
@@ -119,7 +119,7 @@ class DistinctFinder {
 
   /**
    * The distinct words of ASCII text, in order; undefined if the text is too long for the kernel,
-   * or has too many of them.
+   * or has too many distinct words.
    */
   find(text: string): string[] | undefined {
     wordQueue.clear();
@@ -154,7 +154,7 @@ class DistinctFinder {
   #stringsOf(text: string, count: number): string[] {
     const edges = this.#edges;
     const words = new Array<string>(count);
-    // The queue has its own array, because the job may change what it gets.
+    // The queue has its own array, because the job may modify the returned array.
     const queued = wordQueue.words;
     for (let i = 0; i < count; i++) {
       const word = text.slice(edges[2 * i]! - TEXT, edges[2 * i + 1]! - TEXT);

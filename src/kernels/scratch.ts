@@ -1,7 +1,8 @@
 /**
- * Divides the scratch at the start of a slot's memory among the kernels. Each has an area of its
- * own, because several work at the same time: words are found while records are collected, and a
- * run is written while others are merged. Pages that nobody writes cost nothing.
+ * Divides the scratch area at the start of a slot's memory among the WebAssembly kernels. Each
+ * kernel has its own range, because several are in use at the same time: words are found while
+ * records are collected, and a run is written while others are merged. Pages that nobody writes
+ * cost nothing.
  */
 
 const KIB = 1024;
@@ -31,5 +32,5 @@ export const SEARCH_SCRATCH: Scratch = area(256);
 export const CSV_SCRATCH: Scratch = area(1024);
 export const JSON_SCRATCH: Scratch = area(1024);
 
-/** The size of the whole scratch, a multiple of 64 KiB. */
+/** The size of the whole scratch area, a multiple of 64 KiB. */
 export const SCRATCH_BYTES: number = end;

@@ -1,18 +1,19 @@
 /**
- * The memory of a slot, in one piece that JavaScript and the kernels both use:
+ * The memory of a slot (a thread that runs task attempts). It is one buffer, which JavaScript and
+ * the WebAssembly kernels both use:
  *
  *     [scratch | block of input | arena: collected records, a table, or runs | room for merging]
  *
- * The arena has the size that `--memory` gives. The whole piece is allocated at once, but the
- * system provides pages only when they are written. So a small job uses little memory, and nothing
- * has to be moved in order to grow.
+ * The arena and the room for merging together have the size of `--memory`. The whole buffer is
+ * allocated at once, but the system provides pages only when they are written. So a small job uses
+ * little memory, and nothing has to be moved in order to grow.
  *
  * It is a WebAssembly memory, which the kernels (`assembly/`) share. Such a memory reserves 10 GB
  * of address space. Where the system refuses that, the slot gets plain memory of the same layout,
  * and JavaScript does the work of the kernels.
  *
- * The memory is shared, although no other thread uses it. V8 counts other buffers as external
- * memory, and would start a garbage collection at once for one of this size.
+ * The buffer is a `SharedArrayBuffer`, although no other thread uses it. V8 counts other buffers as
+ * external memory, and would start a garbage collection at once for one of this size.
  */
 
 import process from "node:process";
@@ -25,7 +26,7 @@ import { type WebAssemblyMemory, webAssembly } from "./web-assembly.ts";
 /** Node cannot write strings into a buffer of 2 GiB or more, so a larger budget is reduced. */
 const MEMORY_BYTES_CAP = 2 ** 31 - 2 ** 16;
 const PAGE_BYTES = 2 ** 16;
-/** The arena has seven times the size of the room for merging. */
+/** The arena is this many times as large as the room for merging. */
 const ARENA_SHARES = 7;
 /** The minimum size, so that attempts with different small budgets can reuse the same memory. */
 const PAGES_MIN = 1024;
@@ -34,7 +35,7 @@ const ALIGNMENT_BYTES = 16;
 /** Kernels load up to 64 bytes at once, so they may read past the end of their data. */
 export const READ_BEYOND_BYTES = 64;
 
-/** Where the block of input begins. The scratch before it is divided in `scratch.ts`. */
+/** Where the block of input begins. `scratch.ts` divides the scratch area before it. */
 const BLOCK_OFFSET = SCRATCH_BYTES;
 /** Where the arena begins: after the block, and a margin for kernels that read past its end. */
 const ARENA_OFFSET = BLOCK_OFFSET + INPUT_BLOCK_BYTES + PAGE_BYTES;
@@ -71,7 +72,9 @@ export class SlotMemory {
   /** Whether a reader uses the block of input. */
   isBlockLent = false;
 
-  /** `former` is a memory that nobody uses any more: its pages are reused if their number fits. */
+  /**
+   * `former` is a memory that nobody uses any more: its pages are reused if its size is suitable.
+   */
   constructor(bytes: number, former?: SlotMemory) {
     this.wantedBytes = bytes;
     this.#former = former;
@@ -114,21 +117,22 @@ export class SlotMemory {
     return new Float64Array(this.buffer, ARENA_OFFSET, this.lengthBytes / 8);
   }
 
-  /** The block of input: always the same object, so a kernel's caller can recognize it. */
+  /** The block of input: always the same object, so callers can recognize it with `===`. */
   get block(): Buffer {
     this.#block ??= Buffer.from(this.buffer, BLOCK_OFFSET, INPUT_BLOCK_BYTES);
     return this.#block;
   }
 
-  /** The scratch: always the same object, so callers can recognize it, too. */
+  /** The scratch area: always the same object, so callers can recognize it with `===`. */
   get scratch(): Buffer {
     this.#scratch ??= Buffer.from(this.buffer, 0, SCRATCH_BYTES);
     return this.#scratch;
   }
 
   /**
-   * The functions of a kernel on this memory; undefined if JavaScript must do its work. A kernel
-   * takes addresses, which are offsets in `buffer`.
+   * Returns the exports of a kernel, instantiated on this memory; undefined if this is not a
+   * WebAssembly memory, so that the caller must fall back to JavaScript. A kernel takes addresses,
+   * which are offsets in `buffer`.
    */
   kernel<Functions extends object>(code: KernelCode): Functions | undefined {
     // This allocates the memory, unless it exists.

@@ -1,7 +1,8 @@
 /**
- * Gives kernels access to the table of numbers that a map task fills
- * (`shuffle/collect/number-table.ts`). A kernel looks up a key and returns its *place*: the index
- * of its number in the arena. A place is valid until the table moves its entries.
+ * Gives WebAssembly kernels access to the combiner's hash table, which holds a running total for
+ * each key (`shuffle/collect/number-table.ts`). A kernel looks up a key and returns its *place*:
+ * the index of its total in `SlotMemory.numbers`. A place is valid until the table moves its
+ * entries.
  */
 
 import { code } from "./generated/number-table.ts";
@@ -33,10 +34,10 @@ export interface TableKernel {
   addAmounts(state: number, found: number, end: number, amounts: number): number;
 }
 
-/** A found key has a start, an end and a place, which is 0 if the table lacks the key. */
+/** A lookup gives three numbers per key: its start, its end and its place (0 for a missing key). */
 export const FOUND_FIELDS = 3;
 
-/** The address of the table's state, at the start of the scratch for words. */
+/** The address of the table's state, which tells the kernels where the table is. */
 export const STATE: number = WORDS_SCRATCH.offset;
 export const STATE_BYTES = 48;
 const MASK = 0;
@@ -46,7 +47,10 @@ const ADDED_BYTES = 3;
 /** 16 zero bytes, which serve as one empty slot while no table is attached. */
 const NO_SLOT = STATE + 32;
 
-/** The last version of this thread. A table gets a new version whenever its entries move. */
+/**
+ * The last version that this thread has assigned. A table gets a new version whenever its entries
+ * move.
+ */
 let versions = 0;
 
 export class TablePlaces {
@@ -78,7 +82,7 @@ export class TablePlaces {
     this.attach(0, NO_SLOT - this.#arena);
   }
 
-  /** The total length of the keys that the last call of a kernel has counted. */
+  /** The total length of the keys that the last `addFound` or `addAmounts` has counted. */
   get addedBytes(): number {
     return this.#state[ADDED_BYTES]!;
   }
@@ -87,7 +91,7 @@ export class TablePlaces {
 let lastMemory: SlotMemory | undefined;
 let lastPlaces: TablePlaces | undefined;
 
-/** The places for the attempt that this thread runs; undefined if kernels cannot find them. */
+/** Returns the instance for this thread's running attempt; undefined if there are no kernels. */
 export function tablePlaces(): TablePlaces | undefined {
   const memory = currentSlotMemory();
   if (memory === undefined) return undefined;

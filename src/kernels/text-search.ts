@@ -1,8 +1,8 @@
 /**
- * Searches a block of input for the first of several texts. A kernel does it if the block is in the
- * slot's memory, and `indexOf` otherwise.
+ * Searches a block of input for the first of several texts. It uses a WebAssembly kernel if the
+ * block is in the slot's memory, and `indexOf` otherwise.
  *
- *     scratch   [rows of the first three bytes of the texts][the texts]: see `assembly/search.ts`
+ *     scratch   [lookup tables for the first three bytes][the texts]: see `assembly/search.ts`
  */
 
 import { code } from "./generated/search.ts";
@@ -20,12 +20,12 @@ const ROWS = 3;
 const TEXT_BYTES_MAX = 8;
 /** How many texts a kernel looks for at once. */
 export const TEXTS_MAX = 8;
-/** With more texts, searching for each of them is slower than testing a pattern. */
-const PLAIN_TEXTS_MAX = 4;
+/** With more texts, an `indexOf` for each text is slower than a regular expression. */
+const INDEX_OF_TEXTS_MAX = 4;
 
 /** The size of the sample in which bytes are counted. */
 const SAMPLE_BYTES = 1024;
-/** The minimum length of what is searched for, because a shorter text would be found too often. */
+/** `#rareParts` keeps at least this many bytes, because a shorter part would match too often. */
 const RARE_BYTES_MIN = 3;
 
 export class TextSearch {
@@ -37,8 +37,8 @@ export class TextSearch {
   #kernel: SearchKernel | undefined;
   /** The block, from the beginning of its buffer to its end. */
   #bytes: Buffer = Buffer.alloc(0);
-  /** Without a kernel: the next place of each part; -1 if it is not known. */
-  #places: number[] = [];
+  /** Without a kernel: the next position of each part; -1 if it is not known. */
+  #positions: number[] = [];
 
   /** Searches for at most `TEXTS_MAX` texts, none of them empty. */
   constructor(texts: readonly Buffer[]) {
@@ -47,7 +47,7 @@ export class TextSearch {
 
   /**
    * Starts to search `buffer[start, end)`. Returns false if that would be slower than testing a
-   * pattern on all lines.
+   * regular expression on every line.
    */
   enterBlock(buffer: Buffer, start: number, end: number): boolean {
     this.#bytes = buffer.subarray(0, end);
@@ -56,8 +56,8 @@ export class TextSearch {
     const isInMemory = memory !== undefined && memory.buffer === (buffer.buffer as unknown);
     this.#kernel = isInMemory ? memory.kernel<SearchKernel>(code) : undefined;
     if (this.#kernel !== undefined) writeTexts(Buffer.from(memory!.buffer), this.#parts);
-    this.#places = this.#parts.map(() => -1);
-    return this.#kernel !== undefined || this.#parts.length <= PLAIN_TEXTS_MAX;
+    this.#positions = this.#parts.map(() => -1);
+    return this.#kernel !== undefined || this.#parts.length <= INDEX_OF_TEXTS_MAX;
   }
 
   /**
@@ -66,7 +66,7 @@ export class TextSearch {
    */
   next(from: number): number {
     const kernel = this.#kernel;
-    if (kernel === undefined) return this.#plainNext(from);
+    if (kernel === undefined) return this.#nextByIndexOf(from);
     const { byteOffset, length } = this.#bytes;
     const { offset } = SEARCH_SCRATCH;
     const count = this.#parts!.length;
@@ -79,18 +79,18 @@ export class TextSearch {
     return found - byteOffset;
   }
 
-  #plainNext(from: number): number {
+  #nextByIndexOf(from: number): number {
     const bytes = this.#bytes;
-    const places = this.#places;
+    const positions = this.#positions;
     let first = bytes.length;
-    for (let index = 0; index < places.length; index++) {
-      let place = places[index]!;
-      if (place < from) {
-        place = bytes.indexOf(this.#parts![index]!, from);
-        if (place === -1) place = bytes.length;
-        places[index] = place;
+    for (let index = 0; index < positions.length; index++) {
+      let position = positions[index]!;
+      if (position < from) {
+        position = bytes.indexOf(this.#parts![index]!, from);
+        if (position === -1) position = bytes.length;
+        positions[index] = position;
       }
-      if (place < first) first = place;
+      if (position < first) first = position;
     }
     return first;
   }
@@ -133,10 +133,10 @@ function writeTexts(memory: Buffer, texts: readonly Buffer[]): void {
     at += 2 * TEXT_BYTES_MAX;
     for (let row = 0; row < ROWS; row++) {
       const rowsAt = offset + row * ROWS_BYTES;
-      for (let half = 0; half < ROWS_BYTES; half++) {
+      for (let nibble = 0; nibble < ROWS_BYTES; nibble++) {
         // After a short text, any byte may follow.
-        const isSimilar = row >= bytes.length || (bytes[row]! & 0x0f) === half;
-        if (isSimilar) memory[rowsAt + half]! |= 1 << index;
+        const isSimilar = row >= bytes.length || (bytes[row]! & 0x0f) === nibble;
+        if (isSimilar) memory[rowsAt + nibble]! |= 1 << index;
       }
     }
   }

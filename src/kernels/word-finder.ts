@@ -1,10 +1,10 @@
 /**
- * Finds the words in a map task's input, many lines at a time. It also looks up their places in the
- * table of numbers that the task fills. So a word that was counted before is counted again without
- * a search.
+ * Finds the words in a map task's input, many lines at a time, with a WebAssembly kernel. The
+ * kernel also looks up each word in the combiner's hash table, and returns the index of the word's
+ * running total. So `emit` can count a repeated word without another lookup.
  *
  *     scratch   [state of the table | class of bytes | copy of a text | found words | work]
- *     found     [start][end][place]  for each word, then [END]
+ *     found     [start][end][index of the total]  for each word, then [END]
  */
 
 import { WORDS_SCRATCH } from "./scratch.ts";
@@ -26,7 +26,9 @@ const WORK = FOUND + FOUND_LENGTH * 4;
 /** Follows the last found word, and is greater than the end of any text. */
 const END = 0x7fffffff;
 
-/** A class of bytes has a row for each lower half of a byte; see `assembly/words.ts`. */
+/**
+ * The bitmap of word bytes (the *class*) has a row for each low nibble; see `assembly/words.ts`.
+ */
 const ROWS = 16;
 
 const encoder = new TextEncoder();
@@ -35,15 +37,14 @@ export class WordFinder {
   readonly found: Int32Array;
   /** The block of input. */
   readonly block: Buffer;
-  /** The buffer in which the found words are. */
+  /** The buffer that holds the found words: the input block, or the copy of a text. */
   buffer: Buffer;
-  /** Goes up when other words are found. */
+  /** Incremented whenever the entries in `found` become invalid. */
   version = 0;
-  /** The version of the table in which the found words were looked up. */
+  /** The version that the hash table had when the found words were looked up. */
   tableVersion = 0;
   /**
-   * Called before the found words are overwritten. It is set by the code that still needs some of
-   * them.
+   * Called before the found words are overwritten. `WordStreak` sets it, to count its words first.
    */
   beforeForget: (() => void) | undefined;
   readonly #places: TablePlaces;
@@ -54,7 +55,7 @@ export class WordFinder {
   #to = 0;
   /** The index of the next word in `found`, if the job reads in order. */
   #next = 0;
-  /** The argument from which `#class` was made. */
+  /** The caller's table of word bytes, which `#class` currently holds as a bitmap. */
   #bytesInWords: Uint8Array | undefined;
   /** Whether line breaks end words, so that no word continues in the next line. */
   #endsAtLines = false;
@@ -69,24 +70,27 @@ export class WordFinder {
     this.buffer = this.#text;
   }
 
-  /** Whether the places of the found words are valid. */
-  get hasPlaces(): boolean {
+  /**
+   * Whether the indexes of the totals in `found` are valid: the table has not moved its entries.
+   */
+  get hasValidIndexes(): boolean {
     return this.tableVersion === this.#places.version;
   }
 
   /**
-   * Adds `amount` to the numbers of the found words, from index `first` on, up to the offset `end`
-   * or the first word without a valid place. Returns the index after the last one.
+   * Adds `amount` to the totals of the found words, from index `first` up to the offset `end`.
+   * Stops early at a word that is not in the table, and adds nothing if the indexes are stale.
+   * Returns the index of the first word that was not added.
    */
   addFound(first: number, end: number, amount: number): number {
-    if (!this.hasPlaces) return first;
+    if (!this.hasValidIndexes) return first;
     const next = (this.#places.kernel.addFound(STATE, FOUND + first * 4, end, amount) - FOUND) >> 2;
     // The words of the next line begin here.
     this.#next = next;
     return next;
   }
 
-  /** The bytes of the words that the last `addFound` has counted. */
+  /** The total length of the words that the last `addFound` has counted. */
   get addedBytes(): number {
     return this.#places.addedBytes;
   }
@@ -101,16 +105,16 @@ export class WordFinder {
 
   /**
    * Finds the words of block[start, end), which is at most `TEXT_BYTES_MAX` long. They are maximal
-   * sequences of the bytes for which `bytesInWords` has a 1. Returns the index of the first one in
-   * `found`; -1 if a kernel cannot find them. That happens if `isText` is set and the text is not
-   * ASCII, because other rules define its words.
+   * sequences of the bytes for which `bytesInWords` has a 1. Returns the index of the first word in
+   * `found`, or -1 if the kernel cannot find the words. That happens if `isText` is set and the
+   * text is not ASCII, because then Unicode rules define the words.
    */
   findInBlock(start: number, end: number, bytesInWords: Uint8Array, isText: boolean): number {
     const isKnown =
       start >= this.#from &&
       end <= this.#to &&
       bytesInWords === this.#bytesInWords &&
-      this.hasPlaces &&
+      this.hasValidIndexes &&
       this.#isWhole(start, end);
     if (!isKnown && !this.#findFrom(start, end, bytesInWords, isText)) return -1;
     const { found } = this;
@@ -149,7 +153,7 @@ export class WordFinder {
 
   /**
    * Finds the words of block[start, end), and of the following lines if the job reads in order.
-   * False if a kernel cannot.
+   * Returns false if the kernel cannot find them.
    */
   #findFrom(start: number, end: number, bytesInWords: Uint8Array, isText: boolean): boolean {
     const { block } = this;
@@ -181,7 +185,10 @@ export class WordFinder {
     this.tableVersion = this.#places.version;
   }
 
-  /** Sets the bytes that are part of words; false if a kernel cannot tell them apart. */
+  /**
+   * Sets the bytes that are part of words; false if only some non-ASCII bytes are, which the kernel
+   * cannot handle.
+   */
   #setClass(bytesInWords: Uint8Array): boolean {
     if (bytesInWords === this.#bytesInWords) return true;
     const others = bytesInWords[0x80]!;

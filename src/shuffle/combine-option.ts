@@ -1,8 +1,8 @@
 /**
  * How a map attempt combines the values of a key. Numbers are combined two at a time, in a hash
  * table. Other values are combined by a function that gets several encoded values of a key at once:
- * all that are in memory, or all that a merge reads. Both may run any number of times, on values in
- * the order in which they were emitted.
+ * all the values in memory, or all the values that a merge reads. Both kinds of combiner may run
+ * any number of times, on values in the order in which they were emitted.
  */
 
 import type { ByteWriter } from "../base/bytes.ts";
@@ -24,7 +24,7 @@ export interface NumberCombineOption {
     keyStart: number,
     keyEnd: number,
   ) => void;
-  /** Encodes a key that is a string; undefined if the keys of the job are no strings. */
+  /** Encodes a key that is a string; undefined if the job's keys are not strings. */
   readonly writeKey?: ((writer: ByteWriter, key: string) => void) | undefined;
   readonly readValue: (bytes: Buffer, start: number, end: number) => number;
 }

@@ -13,7 +13,7 @@ export interface RecordBatches {
   readonly places: Int32Array;
   /** Where the places of the current batch begin in `places`. */
   readonly first: number;
-  /** How many records of the current batch have a different key than the previous record. */
+  /** How many records of the current batch begin a new key. */
   readonly keys: number;
   /** How many records were merged so far. */
   readonly records: number;

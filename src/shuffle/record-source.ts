@@ -7,7 +7,7 @@
 export interface RecordSource {
   /** Moves to the next record; false at the end. Throws `REGION_CORRUPT`. */
   next(): boolean;
-  /** True if the key is known to equal the previous one. False if it is unknown. */
+  /** True if the key is known to equal the previous one. False if it differs, or may differ. */
   readonly sameKey: boolean;
   /** True if the bytes of the current record stay valid during one more call of `next`. */
   readonly staysValid: boolean;

@@ -49,7 +49,7 @@ export class AttemptContext implements Context {
     return new AttemptContext(this.params, this.previous, this.attempt);
   }
 
-  /** Adds what was counted in the context of one record. */
+  /** Adds the counts from a context that `forRecord` made. */
   absorb(other: AttemptContext): void {
     for (const [name, amount] of other.#user) this.count(name, amount);
   }
@@ -59,7 +59,7 @@ export class AttemptContext implements Context {
     this.#saved = new Map(this.#user);
   }
 
-  /** Forgets what was counted since `save`. */
+  /** Restores the user's counts to their values at `save`. */
   rollback(): void {
     if (this.#saved !== undefined) this.#user = new Map(this.#saved);
   }

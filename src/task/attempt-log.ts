@@ -1,7 +1,7 @@
 /**
- * Collects what the user's code writes to the console during an attempt, up to a limit. The attempt
- * returns it when it ends, so that the output of slots mixes neither with the progress display nor
- * with each other.
+ * Collects the console output of the user's code during an attempt, up to a limit. The attempt
+ * returns the log when it ends, so that it mixes neither with the progress display nor with the
+ * logs of other threads.
  */
 
 import { formatWithOptions } from "node:util";

@@ -4,7 +4,10 @@
  */
 
 export interface AttemptMetrics {
-  /** The time from the request to the answer. It includes the three times below. */
+  /**
+   * The time from the request to run the attempt until its result. It includes the three times
+   * below.
+   */
   readonly elapsedMs: number;
   /** The time for downloading the attempt's input from another step. */
   readonly fetchMs: number;

@@ -34,7 +34,7 @@ export function combineOption(job: ErasedDefinition, params: unknown): CombineOp
     return { kind: "group", combine: groupCombine(job, { reduce: foldValues(combine) }, params) };
   }
   const reader = new ByteReader();
-  // The table's built-in functions are faster, but do not handle NaN and -0.
+  // The hash table's built-in functions are faster, but do not handle NaN and -0.
   const isBuiltin = "builtin" in combine && codec.numeric === "int";
   const builtin = isBuiltin ? (combine.builtin as "sum" | "min" | "max") : undefined;
   return {
@@ -44,8 +44,8 @@ export function combineOption(job: ErasedDefinition, params: unknown): CombineOp
       try {
         codec.writeLast(writer, value);
       } catch (error) {
-        // It fails if the sum is not a safe integer, or if the user's function returned an invalid
-        // value.
+        // Encoding fails if the sum is not a safe integer, or if the user's function returned an
+        // invalid value.
         throw new SharedFailure(withKey(error, job.key, keyBytes, keyStart, keyEnd), combine);
       }
     },
@@ -61,8 +61,8 @@ export function combineOption(job: ErasedDefinition, params: unknown): CombineOp
 type Combine = (a: never, b: never) => unknown;
 
 /**
- * A function of two numbers whose result is checked, because the table would convert any value to a
- * number.
+ * Wraps the user's combiner to check its result, because the hash table would silently convert any
+ * value to a number.
  */
 function numberFold(combine: Combine, codec: AnyCodec): (a: number, b: number) => number {
   const call = combine as (a: number, b: number) => unknown;
@@ -88,7 +88,7 @@ function refuse(folded: unknown, combine: Combine, codec: AnyCodec): void {
   }
 }
 
-/** The reduce form of a function of two values. */
+/** Turns a function of two values into a reduce function. */
 function foldValues(
   combine: (a: unknown, b: unknown) => unknown,
 ): GroupCombiner<unknown, unknown, unknown>["reduce"] {

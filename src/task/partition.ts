@@ -1,6 +1,6 @@
 /**
- * Converts a job's partitioner into a function over encoded keys. The default partitioner needs
- * none: it hashes the whole key, and the collector has computed that hash already.
+ * Converts a job's partitioner into a function over encoded keys. The default partitioner needs no
+ * function, because the collector hashes the whole key itself.
  */
 
 import { ByteReader } from "../base/bytes.ts";
@@ -12,7 +12,7 @@ import type { ErasedDefinition } from "../job/job.ts";
 import type { GroupEnd } from "../shuffle/groups/group.ts";
 import { type PartitionOf, rangePartitionOf } from "../shuffle/partition-of.ts";
 
-/** `undefined` for the default. `boundaries` are those of a range partitioner. */
+/** Returns `undefined` for the default partitioner. `boundaries` is for a range partitioner. */
 export function partitionFunction(
   job: ErasedDefinition,
   partitions: number,
@@ -35,8 +35,8 @@ export function partitionFunction(
 }
 
 /**
- * Finds the end of the part of an encoded key that decides its group; `undefined` if the whole key
- * decides it.
+ * Makes a function that finds where the grouping prefix of an encoded key ends; `undefined` if
+ * records are grouped by the whole key.
  */
 export function groupEndFunction(codec: KeyCodec<unknown>): GroupEnd | undefined {
   if (codec.skipGroup === undefined) return undefined;

@@ -1,7 +1,7 @@
 /**
- * The progress of an attempt, in memory that its slot shares with the watching thread. The slot
- * writes, the watcher reads, and neither waits. The memory outlives the slot's thread, so it shows
- * at which record a thread died.
+ * The progress of an attempt, in memory that two threads share. The *slot* runs the attempt and
+ * writes, the *watcher* reads, and neither waits. The memory outlives the slot's thread, so it
+ * shows at which record that thread died. A record's *ordinal* is its index in the task's input.
  */
 
 const CELLS = ["ordinal", "records", "bytes", "spills", "steps", "late"] as const;
@@ -14,8 +14,8 @@ const SPILLS = CELLS.indexOf("spills");
 const STEPS = CELLS.indexOf("steps");
 const LATE = CELLS.indexOf("late");
 /**
- * The cell that makes the slot check for requests of the watcher. The slot checks when its ordinal
- * has reached this number, which is 0 for a new request, and infinite if there is none.
+ * The cell with the ordinal at which the slot next checks for the watcher's requests. It is 0 after
+ * a new request; otherwise the attempt's end, or infinite if it has no end.
  */
 const CHECK_AT = CELLS.length;
 /** The cell with the first ordinal that does not belong to the attempt; 0 if all belong to it. */
@@ -75,7 +75,8 @@ export class ProgressCells {
   }
 
   /**
-   * A record is skipped. If the thread dies before the next record begins, no record is blamed.
+   * Called when a record is skipped. If the thread dies before the next record begins, no record is
+   * blamed.
    */
   skipRecord(): void {
     this.#cells[ORDINAL] = -1;
@@ -92,7 +93,7 @@ export class ProgressCells {
 
   /**
    * Counts a call of `emit` after its function had returned. `reset` keeps this count, because the
-   * attempt may already have won.
+   * call may come from an attempt that has already succeeded.
    */
   noteLate(): void {
     this.#cells[LATE]!++;
@@ -108,7 +109,7 @@ export class ProgressCells {
       await work();
       this.#updateBytes();
     } finally {
-      // The function keeps buffers of the attempt in memory.
+      // The closure would keep the attempt's buffers from being collected.
       this.#bytesNow = undefined;
     }
   }
@@ -135,7 +136,7 @@ export class ProgressCells {
     do {
       end = cells[END]!;
       cells[CHECK_AT] = end === 0 ? Number.POSITIVE_INFINITY : end;
-      // The watcher may have changed it in between.
+      // The watcher may have changed `END` meanwhile.
     } while (end !== cells[END]);
     this.#updateBytes();
     if (this.isBeyondEnd(ordinal)) throw new EndOfShare(ordinal);

@@ -10,7 +10,7 @@ import type { RecordOrigin } from "../job/failure.ts";
 import { isPiece } from "../job/input/formats/source/piece.ts";
 import type { RecordReader, Segment, Split } from "../job/input/input.ts";
 
-/** `cause` is what was thrown. */
+/** `cause` is the original error. */
 export class RecordFailure extends Error {
   override readonly name = "RecordFailure";
   readonly origin: RecordOrigin;
@@ -24,10 +24,7 @@ export class RecordFailure extends Error {
 /** A record that cannot be decoded. Another attempt would fail too. */
 export class UndecodableRecord extends RecordFailure {}
 
-/**
- * A record whose calls of `map` all failed. The job allows no further call, or another one would
- * not help.
- */
+/** Every call of `map` failed for this record. No retry is left, or a retry would not help. */
 export class FinalFailure extends RecordFailure {
   readonly calls: number;
 
@@ -87,7 +84,7 @@ export function rootCauseOf(thrown: unknown): unknown {
   return isWrapped ? rootCauseOf(thrown.cause) : thrown;
 }
 
-/** The function of the job whose result was invalid, if that caused the error. */
+/** If one of the job's functions caused the error by an invalid result, returns that function. */
 export function makerOf(thrown: unknown): SharedFailure["madeBy"] {
   if (thrown instanceof SharedFailure && thrown.madeBy !== undefined) return thrown.madeBy;
   const isWrapped = thrown instanceof RecordFailure || thrown instanceof SharedFailure;
@@ -153,10 +150,10 @@ export function originOf(
   }
 }
 
-/** The path of the file that a record is in, which may be one in an archive. */
+/** The path of the record's file, which may be inside an archive. */
 function shownPath({ file, run }: Segment, name: string): string {
-  // Neither has a path that users can open: the run of an earlier step is removed at the end, and
-  // the piece of a source is not a file.
+  // Users cannot open these two by a path: an earlier step's run file is removed at the end, and a
+  // piece of a `source()` input is not a file.
   if (run !== undefined || isPiece(file)) return file.name;
   return name.startsWith(`${file.name}/`) ? file.path + name.slice(file.name.length) : file.path;
 }

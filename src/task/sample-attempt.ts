@@ -1,7 +1,7 @@
 /**
  * Takes the sample for `range()`: it maps some records of the input, sorts the emitted keys, and
- * cuts them into R equal parts. The boundaries decide the part of each key, so they depend only on
- * the input and R, and not on slots or the size of splits.
+ * cuts them into R equal parts. The boundaries decide each key's partition, so they must depend
+ * only on the input and R, and not on the number of threads or the split size.
  */
 
 import { compareBytes } from "../base/bytes.ts";
@@ -18,7 +18,7 @@ import { openLenientReader, openReader } from "./read/open-reader.ts";
 import { isCausedByRecord } from "./record-failure.ts";
 import type { SampleTaskSpec } from "./task-spec.ts";
 
-/** Records read from one window. */
+/** The maximum number of records that are sampled from one window (a piece of the input). */
 const WINDOW_RECORDS_MAX = 1000;
 /** The limit of keys in the sample, because map may emit any number of them. */
 const KEYS_MAX = 100_000;
@@ -63,8 +63,8 @@ export async function runSampleAttempt(
         }
       }
     } catch (error) {
-      // The map attempt will report a broken file too. Its keys are dropped, because it depends on
-      // chance how many were read.
+      // The map attempt will report a broken file too. Its keys are dropped, because the number of
+      // keys read before the error varies from run to run.
       if (!isBroken(error)) throw error;
       sample.count = before;
     } finally {
@@ -97,7 +97,7 @@ class KeySample implements RecordSink {
     return this.#keys.length;
   }
 
-  /** Forgets the last keys. */
+  /** Drops all but the first `count` keys. */
   set count(count: number) {
     this.#keys.length = count;
   }

@@ -24,7 +24,7 @@ export interface TaskSpec {
   readonly fileName: string;
   /** The user counters of the previous step. */
   readonly previous: Readonly<Record<string, number>>;
-  /** Records (or groups) to skip, because they ended the threads of earlier attempts. */
+  /** Records (or groups) to skip, because they crashed the threads of earlier attempts. */
   readonly skip: readonly SkippedRecord[];
   /**
    * How many bad records the attempt may skip itself. With 0, the first bad record fails the
@@ -32,13 +32,13 @@ export interface TaskSpec {
    */
   readonly skipsLeft: number;
   /**
-   * Set when an audit repeats a task: the slot reports the job's calls of `Math.random()`,
-   * `Date.now()` and similar functions.
+   * Set when an audit repeats a task to check that it is deterministic: the slot reports the job's
+   * calls of `Math.random()`, `Date.now()` and similar functions.
    */
   readonly reportsNondeterminism?: boolean;
 }
 
-/** A range of the records of a split: those with the ordinals [start, end). */
+/** A range of a split's records, by their ordinals (indexes in the split): [start, end). */
 export interface RecordShare {
   readonly start: number;
   /** Infinite if all records from `start` on belong to the share. */
@@ -119,7 +119,7 @@ export interface ReduceResult extends TaskResult {
   readonly written: Written;
   /**
    * The keys with the most records, the largest first; up to ten. Empty if the attempt has not seen
-   * each key, because kernels did its work.
+   * each key, because WebAssembly kernels reduced whole batches.
    */
   readonly keys: readonly KeyCount[];
 }

@@ -1,7 +1,7 @@
 /**
  * The `values` that a reduce function iterates. They are decoded one at a time from the merged
- * regions, so ten million values of a key need the memory of one. They can be read once, during the
- * call.
+ * regions, so ten million values of a key need no more memory than one value. They can be read
+ * once, during the call.
  */
 
 import { ByteReader } from "../base/bytes.ts";

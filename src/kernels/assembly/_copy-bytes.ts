@@ -1,6 +1,6 @@
 /**
  * Copies bytes in pieces of 16. The last piece may overwrite up to 15 bytes after the copy. So the
- * caller must write those bytes afterwards.
+ * caller must not have stored anything there yet.
  */
 
 /** From this length on, `memory.copy` is faster. */

@@ -1,6 +1,5 @@
 /**
- * Reads and writes numbers of `int()`, as `job/codec/int.ts` does. The head of that file describes
- * their bytes.
+ * Decodes and encodes integers as the `int()` codec does. `job/codec/int.ts` describes the format.
  */
 
 const ZERO = 0x80;
@@ -9,7 +8,7 @@ const SMALL_MIN = -121;
 
 /** Greater numbers are not exact, and the codec refuses them. */
 export const SAFE_MAX: f64 = 9007199254740991;
-/** The most bytes that a number takes. `writeInt` may write one more. */
+/** The maximum size of an encoded number. `writeInt` may overwrite one more byte. */
 export const INT_BYTES_MAX: usize = 8;
 
 /** The number that `readInt` has read. */
@@ -39,7 +38,7 @@ function sizeOf(header: i32): usize {
   return max(0, header - ZERO - SMALL_MAX) as usize;
 }
 
-/** Writes a number in as few bytes as it needs; returns their end. */
+/** Writes a number in as few bytes as possible; returns the address after them. */
 export function writeInt(at: usize, value: i64): usize {
   if (value >= SMALL_MIN && value <= SMALL_MAX) {
     store<u8>(at, ZERO + (value as i32));

@@ -22,7 +22,7 @@ const LETTER_U: u8 = 0x75;
 export const OPEN_OBJECT: u8 = 0x7b;
 export const CLOSE_OBJECT: u8 = 0x7d;
 
-/** "null", "true" and "fals", as numbers. */
+/** The bytes of "null", "true" and "fals", as little-endian integers. */
 export const LETTERS_NULL: u32 = 0x6c6c756e;
 export const LETTERS_TRUE: u32 = 0x65757274;
 export const LETTERS_FALS: u32 = 0x736c6166;
@@ -122,7 +122,7 @@ export function scalarEnd(from: usize): usize {
 
 /** Returns the end of the array or object that begins at `from`; 0 if it is invalid. */
 export function nestedEnd(from: usize): usize {
-  // A bit for each open array or object, the innermost one lowest: 1 for an object.
+  // A stack of bits: 1 for an open object, 0 for an open array. The lowest bit is the innermost.
   let open: u64 = 0;
   let depth = 0;
   let at = from;

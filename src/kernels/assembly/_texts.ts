@@ -1,27 +1,27 @@
 /**
- * Gives each distinct short text a number, with which JavaScript looks up the string that it has
- * already made. The numbers are consecutive, so arrays that they index need few cache lines.
+ * Interns short texts in a hash table: each distinct text gets an id, which JavaScript uses to look
+ * up its cached string. The ids are consecutive, so an array indexed by id needs few cache lines.
  *
- *     texts    [how many there are][slots][text 1][text 2]...
- *     slot     the number of a text whose hash leads here; 0 if it is free     u16
- *     text     [its bytes, then zeros][their number]                           31 bytes and a byte
+ *     texts    [count][slots][text 1][text 2]...
+ *     slot     the id of a text; 0 if the slot is free                         u16
+ *     text     [its bytes, then zeros][length]                                 31 bytes and a byte
  */
 
-/** The longest text that can get a number, and the size of a stored text. */
+/** The longest text that can get an id, and the size of a stored text. */
 const TEXT_BYTES_MAX: i32 = 31;
 const TEXT_BYTES: usize = 32;
 /** As in `known-texts.ts`. */
 const TEXTS_MAX: i32 = 16 * 1024;
 const SLOT_BITS = 16;
 const SLOTS: usize = 64;
-/** Where text 0 would be. */
+/** The offset of the array of texts. Element 0 is unused, because ids begin at 1. */
 const TEXTS: usize = SLOTS + (2 << SLOT_BITS);
-/** Any odd number with many bits. */
+/** The multiplier of the hash function: any large odd number. */
 const MIXER: u64 = 0x1d8e4e27c47d13;
 /** How many slots are probed for a text. */
 const TRIES = 8;
 
-/** Stores what `touchText` has read, so that the compiler does not remove the load. */
+/** Stores the bytes that `touchText` reads, so that the compiler does not remove the load. */
 export let touched: u8 = 0;
 
 /**
@@ -35,8 +35,8 @@ export function touchText(from: usize, length: i32, texts: usize): void {
 }
 
 /**
- * Returns the number of a text, and adds the text if it is new. Returns 0 if the text is empty or
- * too long, or if the table has no room for it.
+ * Returns the id of a text, and adds the text if it is new. Returns 0 if the text is empty or too
+ * long, or if the table has no room for it.
  */
 export function numberOfText(from: usize, length: i32, texts: usize): i32 {
   if (length <= 0 || length > TEXT_BYTES_MAX) return 0;

@@ -41,21 +41,21 @@ function parities(bits: u64): u64 {
 }
 
 /**
- * Clears the bits of the places where "\r\n" follows a closing quote, which is valid. The remaining
- * bits mark closing quotes that are not followed by the end of their field.
+ * `positions` has a bit for each unexpected byte after a closing quote. Clears the bits at which
+ * "\r\n" begins, because that is a valid line end. The remaining bits are errors.
  */
-function withoutReturns(places: u64, at: usize, lineEnd: u8): u64 {
+function withoutLineEnds(positions: u64, at: usize, lineEnd: u8): u64 {
   let faults: u64 = 0;
-  for (; places !== 0; places &= places - 1) {
-    const place = at + (ctz(places) as usize);
-    const isReturn = load<u8>(place) === CR && load<u8>(place, 1) === lineEnd;
-    if (!isReturn) faults |= places & -places;
+  for (; positions !== 0; positions &= positions - 1) {
+    const position = at + (ctz(positions) as usize);
+    const isReturn = load<u8>(position) === CR && load<u8>(position, 1) === lineEnd;
+    if (!isReturn) faults |= positions & -positions;
   }
   return faults;
 }
 
-/** Writes `from` plus the place of each bit. It may write up to three extra numbers. */
-function writePlaces(bits: u64, from: i32, target: usize): void {
+/** For each set bit, writes `from` plus the bit's index. It may write up to three extra numbers. */
+function writePositions(bits: u64, from: i32, target: usize): void {
   let rest = bits;
   const end = target + ((popcnt(bits) as usize) << 2);
   // Four at a time, because a loop that ends at the last bit would be mispredicted.
@@ -72,9 +72,9 @@ function writePlaces(bits: u64, from: i32, target: usize): void {
 }
 
 /**
- * Adds rows to the table, as `findRows` in find-rows.ts does, until it has `rowsMax`. Each takes
- * `rowNumbers` numbers in the table. It stops before a row with a quote at an unusual place.
- * `separator` and `quote` are -1 if the file has none.
+ * Adds rows to the table, as `findRows` in find-rows.ts does, until the table has `rowsMax` rows. A
+ * row takes `rowNumbers` i32 values. Stops before a row with a misplaced quote. `separator` and
+ * `quote` are -1 if the file has none.
  */
 export function findRows(
   block: usize,
@@ -104,36 +104,36 @@ export function findRows(
   let rowStart = start;
   let fields = 0;
   let linesBefore = lines;
-  // The state that is carried over from the last byte of the previous 64.
+  // The state after the previous 64 bytes.
   let wasInside: u64 = 0;
   let wasClose: u64 = 0;
   let mayOpen: u64 = 1;
   for (let from = start; from < end; from += 64) {
     const at = block + (from as usize);
-    const marks = bitsOf(at, quotes) & hasQuotes;
+    const quoteBits = bitsOf(at, quotes) & hasQuotes;
     const ends = bitsOf(at, lineEnds);
-    const inside = parities(marks) ^ wasInside;
-    const closes = marks & ~inside;
+    const inside = parities(quoteBits) ^ wasInside;
+    const closes = quoteBits & ~inside;
     const delimiters = (bitsOf(at, separators) & hasSeparators) | ends;
-    let places = delimiters & ~inside;
+    let positions = delimiters & ~inside;
     // An opening quote must follow the end of a field, or a closing quote. In the second case, the
     // two quotes stand for one literal quote.
-    const before = places | closes;
-    let faults = marks & inside & ~((before << 1) | mayOpen);
-    const behindQuotes = ((closes << 1) | wasClose) & ~(delimiters | marks);
-    if (behindQuotes !== 0) faults |= withoutReturns(behindQuotes, at, lineEnd as u8);
+    const before = positions | closes;
+    let faults = quoteBits & inside & ~((before << 1) | mayOpen);
+    const afterQuotes = ((closes << 1) | wasClose) & ~(delimiters | quoteBits);
+    if (afterQuotes !== 0) faults |= withoutLineEnds(afterQuotes, at, lineEnd as u8);
     // Ignore everything from the first misplaced quote on.
-    if (faults !== 0) places &= (faults & -faults) - 1;
-    if (end - from < 64) places &= ((1 as u64) << ((end - from) as u64)) - 1;
-    for (let rowEnds = places & ends; ; rowEnds &= rowEnds - 1) {
-      // The ends of fields up to the end of this row.
-      const part = rowEnds === 0 ? places : places & (rowEnds ^ (rowEnds - 1));
-      writePlaces(part, from, row + FIELD_ENDS + ((min(fields, columns) as usize) << 2));
+    if (faults !== 0) positions &= (faults & -faults) - 1;
+    if (end - from < 64) positions &= ((1 as u64) << ((end - from) as u64)) - 1;
+    for (let rowEnds = positions & ends; ; rowEnds &= rowEnds - 1) {
+      // The field ends that belong to this row.
+      const part = rowEnds === 0 ? positions : positions & (rowEnds ^ (rowEnds - 1));
+      writePositions(part, from, row + FIELD_ENDS + ((min(fields, columns) as usize) << 2));
       fields += popcnt(part) as i32;
       if (rowEnds === 0) break;
-      places ^= part;
-      const place = ctz(rowEnds);
-      const next = from + (place as i32) + 1;
+      positions ^= part;
+      const position = ctz(rowEnds);
+      const next = from + (position as i32) + 1;
       let last = next - 1;
       if (lineEnd !== (CR as i32)) {
         while (last > rowStart && load<u8>(block + (last as usize) - 1) === CR) last--;
@@ -143,7 +143,7 @@ export function findRows(
       store<i32>(row, next, NEXT);
       store<i32>(row, last === rowStart ? 0 : fields, FIELDS);
       store<i32>(row, linesBefore, LINE);
-      linesBefore = lines + (popcnt(ends << (63 - place)) as i32);
+      linesBefore = lines + (popcnt(ends << (63 - position)) as i32);
       count++;
       store<i32>(found, count);
       store<i32>(found, linesBefore, 4);
@@ -196,8 +196,8 @@ function numberIn(from: usize, bytes: i32, decimal: i32): f64 {
 }
 
 /**
- * Gives each cell of a column the number of its text. Cells with the same bytes have the same
- * number. It is 0 for a cell that is too long, or for which there is no room.
+ * Interns the cells of a column (`_texts.ts`) and writes their ids. Cells with the same bytes get
+ * the same id. The id is 0 if the cell is empty or too long, or if there is no room for it.
  */
 export function findTexts(
   block: usize,

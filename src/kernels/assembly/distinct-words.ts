@@ -2,7 +2,7 @@
  * Finds the first occurrence of each word in ASCII text, using a hash table with linear probing.
  * The table is not cleared between texts: a slot counts as free if its word is from another text.
  *
- *     slot      [key, u64][where the word is in `found`, u32][number of the text, u32]
+ *     slot      [key, u64][where the word is in `found`, u32][id of the text, u32]
  *     key       [up to 7 bytes, and zeros][length]     or, for a longer word     [hash, top bit 1]
  *     found     [start][end]  of each new word                                         u32
  */
@@ -17,7 +17,8 @@ const SHORT_BYTES_MAX: usize = 7;
 const IS_LONG: u64 = 0x8000000000000000;
 const MULTIPLIER: u64 = ((0x9e3779b9 as u64) << 32) | 0x7f4a7c15;
 /**
- * The text is searched in pieces of this size. The edges of a piece take at most 4 times as much.
+ * The text is searched in pieces of this size. The start and end addresses of a piece's words
+ * (their *edges*) take at most four times as many bytes.
  */
 const PIECE_BYTES: usize = 16384;
 
@@ -31,7 +32,7 @@ function keyOf(start: usize, length: usize): u64 {
   return bytes | ((length as u64) << 56);
 }
 
-/** The last eight bytes may overlap those before. */
+/** Hashes eight bytes at a time. The last load may overlap the previous load. */
 function hashOf(start: usize, length: usize): u64 {
   const last = start + length - 8;
   let hash = length as u64;
@@ -50,9 +51,9 @@ function areEqual(one: usize, other: usize): bool {
 }
 
 /**
- * Finds the distinct words in [from, to). `text` is a number that is unique to this text. The table
- * has `mask + 1` slots, a power of two; `letters` is the class of letters, and `edges` has room for
- * the words of a piece. Returns the end of `found`, or 0 if there are more than `wordsMax` words.
+ * Finds the distinct words in [from, to). `text` is a unique id for this text. The table has
+ * `mask + 1` slots, a power of two; `letters` is the byte class for `findWords`, and `edges` is a
+ * buffer for its results. Returns the end of `found`, or 0 if there are more than `wordsMax` words.
  */
 export function findDistinct(
   from: usize,
@@ -74,7 +75,7 @@ export function findDistinct(
     for (let edge = edges; edge < edgesEnd; edge += EDGES_BYTES) {
       const start = load<u32>(edge) as usize;
       const key = keyOf(start, (load<u32>(edge, 4) as usize) - start);
-      // The next place in `found` is overwritten unless the word is new.
+      // Every word is written to `found`, but `out` advances only if the word is new.
       store<u64>(out, load<u64>(edge));
       let slot = (((key * MULTIPLIER) >> 40) as usize) & mask;
       while (true) {

@@ -1,7 +1,8 @@
 /**
- * Writes merged records as text. `merge.ts` describes the places of records.
+ * Writes merged records as text. Each record is given by its *place*: the addresses of its key and
+ * value (see `merge.ts`).
  *
- *     record   [key][a byte between][value][a byte behind]     each of them only if it is wanted
+ *     record   [key][separator byte][value][terminator byte]     each of the four is optional
  */
 
 import { copyBytes } from "./_copy-bytes";
@@ -9,11 +10,11 @@ import { number, readInt } from "./_int";
 
 const PLACE_BYTES: usize = 20;
 
-/** The forms of a key or a value. With any other form, its bytes are copied. */
+/** The ways to write a key or a value. Any other number means that its bytes are copied. */
 const LEAVE_OUT = 0;
-/** A text of `string()`, in which a lone surrogate becomes U+FFFD. */
+/** A value of the `string()` codec. A lone surrogate in it is written as U+FFFD. */
 const TEXT = 2;
-/** A number of `int()`, which is written in digits. */
+/** A value of the `int()` codec, which is written in decimal digits. */
 const NUMBER = 3;
 /** The most bytes that a record needs beyond its key and value: digits, signs and separators. */
 const EXTRA_BYTES_MAX = 2 * 17 + 2;
@@ -23,18 +24,18 @@ const SURROGATE_LEAD = 0xed;
 
 let keyForm: i32 = LEAVE_OUT;
 let valueForm: i32 = LEAVE_OUT;
-let between: i32 = -1;
-let behind: i32 = -1;
+let separator: i32 = -1;
+let terminator: i32 = -1;
 
-/** The end of what was written. */
+/** The address after the last record that was written. */
 export let written: usize = 0;
 
-/** Sets the forms for `write`, and the two bytes, each of which is -1 if there is none. */
-export function format(key: i32, value: i32, byteBetween: i32, byteBehind: i32): void {
+/** Configures `write`. The separator and the terminator are -1 if they are left out. */
+export function format(key: i32, value: i32, separatorByte: i32, terminatorByte: i32): void {
   keyForm = key;
   valueForm = value;
-  between = byteBetween;
-  behind = byteBehind;
+  separator = separatorByte;
+  terminator = terminatorByte;
 }
 
 /**
@@ -55,9 +56,9 @@ export function write(from: usize, to: usize, out: usize, full: usize, limit: us
     let at = written;
     if (at + (keyEnd - key) + (valueEnd - value) + EXTRA_BYTES_MAX > limit) break;
     if (keyForm !== LEAVE_OUT) at = writeField(key, keyEnd, at, keyForm);
-    if (between >= 0) store<u8>(at++, between);
+    if (separator >= 0) store<u8>(at++, separator);
     if (valueForm !== LEAVE_OUT) at = writeField(value, valueEnd, at, valueForm);
-    if (behind >= 0) store<u8>(at++, behind);
+    if (terminator >= 0) store<u8>(at++, terminator);
     if (isDamaged) break;
     written = at;
   }
@@ -89,8 +90,8 @@ function writeDigits(to: usize, value: i64): usize {
   let digits = 1;
   for (let limit: i64 = 10; rest >= limit; limit *= 10) digits++;
   const end = at + digits;
-  for (let place = end; place > at; ) {
-    store<u8>(--place, 0x30 + ((rest % 10) as i32));
+  for (let digit = end; digit > at; ) {
+    store<u8>(--digit, 0x30 + ((rest % 10) as i32));
     rest /= 10;
   }
   return end;

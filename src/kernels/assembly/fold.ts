@@ -1,6 +1,7 @@
 /**
- * Computes the sum, minimum or maximum of each key's values, which are numbers of `int()`. The
- * records come in batches of places (`merge.ts`), and so do the results:
+ * Computes the sum, minimum or maximum of each key's values, which are encoded by the `int()`
+ * codec. The records come in batches. Each record is given by its *place*: the addresses of its key
+ * and value (see `merge.ts`). The results have the same form:
  *
  *     scratch   [place of result 0, place of result 1, ...][value 0, value 1, ...]
  *
@@ -28,7 +29,7 @@ export let keyEnd: usize = 0;
 export let folded: f64 = 0;
 let hasKey: bool = false;
 
-/** The place of a value of `key` that is not a valid number; 0 if there is none. */
+/** The place of a record whose value cannot be decoded; 0 if there is none. Its key is `key`. */
 export let badValue: usize = 0;
 /** Whether the result of `key` is not a safe integer. */
 export let isInexact: bool = false;
@@ -65,7 +66,7 @@ export function fold(from: usize, to: usize): u32 {
   return results as u32;
 }
 
-/** Copies the last key, because the next batch may continue it but also overwrite its bytes. */
+/** Copies the last key: the next batch may have more values for it, but may overwrite its bytes. */
 export function keepKey(to: usize): void {
   if (!hasKey) return;
   memory.copy(to, key, keyEnd - key);

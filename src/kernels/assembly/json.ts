@@ -5,12 +5,12 @@
  *     names    [name, then zeros][its length]                        31 bytes and a byte each
  *     gaps     [its first 32 bytes][length u32][index of its name]   64 bytes each
  *     starts   [start of line 0][start of line 1]...[end]            u32
- *     cells    [kind u32][start u32][end u32][number of its text]    for each line and name, or
+ *     cells    [kind u32][start u32][end u32][id of its text]        for each line and name, or
  *              [kind u32][0][value f64]                              for a number
  *     texts    see _texts.ts
  *
- * A *gap* is the text before a value of the object, such as `{"id":` or `, "url": `. Most lines
- * have the same gaps as the previous line. Then one comparison validates a gap and identifies its
+ * A *gap* is the text before a property's value, such as `{"id":` or `, "url": `. Most lines have
+ * the same gaps as the previous line. Then one comparison validates a gap and identifies its
  * property.
  */
 
@@ -57,10 +57,10 @@ const NAME_BYTES_MAX: i32 = 31;
 const GAP_BYTES: usize = 64;
 const GAP_LENGTH: usize = 32;
 const GAP_INDEX: usize = 36;
-/** If an object has more properties, they all share the last gap. */
+/** If an object has more properties than this, the extra properties share the last stored gap. */
 const GAPS_MAX: usize = 128;
 
-/** The index of a name among those that are wanted; -1 if it is none of them. */
+/** The index of a property name in `names`; -1 if it is not there. */
 function indexOfName(from: usize, length: i32, names: usize, count: i32): i32 {
   if (length > NAME_BYTES_MAX) return -1;
   const lanes = i8x16(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15);
@@ -86,7 +86,10 @@ function isGapAt(at: usize, gap: usize): bool {
   return ctz(~(low | (high << 16))) >= load<i32>(gap, GAP_LENGTH);
 }
 
-/** Reads a gap that begins with the byte `mark`, and keeps it; false if there is none at `from`. */
+/**
+ * Reads a gap that begins with the byte `mark`, and stores it at `gap`; false if there is none at
+ * `from`.
+ */
 function readGap(from: usize, mark: u8, gap: usize, names: usize, count: i32): bool {
   const first = skipSpace(from);
   if (load<u8>(first) !== mark) return false;
@@ -142,7 +145,7 @@ function readObject(from: usize, names: usize, count: i32, gaps: usize, cells: u
   }
 }
 
-/** Gives the cells in [from, to) the numbers of their texts, and the values of their scalars. */
+/** Completes the cells in [from, to): interns texts, and parses numbers, booleans and null. */
 function readValues(from: usize, to: usize, texts: usize): void {
   for (let cell = from; cell < to; cell += CELL_BYTES) {
     if (load<u32>(cell) !== TEXT) continue;
@@ -169,8 +172,8 @@ function readValues(from: usize, to: usize, texts: usize): void {
 }
 
 /**
- * Reads up to `linesMax` lines in [from, to), each of which has its "\n", and skips empty lines.
- * Writes their starts and cells, and returns how many there are.
+ * Reads up to `linesMax` lines in [from, to), each of which must end in "\n", and skips empty
+ * lines. Writes their starts and cells, and returns how many there are.
  */
 export function readLines(
   from: usize,
@@ -184,7 +187,7 @@ export function readLines(
   cells: usize,
   texts: usize,
 ): i32 {
-  // The gaps of the last call may be for other names.
+  // Invalidates the stored gaps, because the previous call may have had other `names`.
   for (let gap: usize = 0; gap < GAPS_MAX; gap++) {
     store<i32>(gaps + gap * GAP_BYTES, i32.MAX_VALUE, GAP_LENGTH);
   }

@@ -1,21 +1,21 @@
 /**
- * Merges sorted runs. The current block of each run is in the memory
- * (`shuffle/run-file/run-format.ts` describes it). The result is a batch of places, one for each
- * record in order:
+ * Merges sorted runs. The current block of each run is in memory (`shuffle/run-file/run-format.ts`
+ * describes blocks). Records are not copied: the result is a batch of *places*, which hold the
+ * addresses of the records in merged order.
  *
  *     scratch   [runs | nodes | places]
- *     run       the current block of a run and the record in it that is to be merged next
+ *     run       the run's current block, and its next record
  *     node      [code u64][run u32][-]    the loser at an inner node of the loser tree
  *     place     [start of the key][its end][start of the value][its end][same key]      all u32
  *
  * The record with the smallest key comes next. If keys are equal, the earliest run wins. Keys are
  * compared by their **codes**, which are relative to the key that was merged last (offset-value
  * coding: W. M. Conner, 1977, https://priorart.ip.com/IPCOM/000089804). A key is divided into
- * chunks of five bytes. Its code says in which chunk it first differs from the last key, and what
- * it has there. No key is less than the last one. So the later a key differs from it, the smaller
- * that key is, and codes sort like their keys. Only keys with equal codes are compared further,
- * from the next chunk on. So the bytes that neighbours share are read once for each record, and not
- * at each node.
+ * chunks of five bytes. Its code says in which chunk it first differs from the last key, and holds
+ * the bytes of that chunk. No key is less than the last key. So the later a key differs from the
+ * last key, the smaller that key is, and codes sort like their keys. Only keys with equal codes are
+ * compared further, from the next chunk on. So a common prefix is read once per record, and not at
+ * each node.
  */
 
 const RUN_BYTES: usize = 64;
@@ -32,7 +32,7 @@ const RECORDS: usize = 24;
 const NODE_BYTES: usize = 16;
 const PLACE_BYTES: usize = 20;
 const CHUNK_BYTES: usize = 5;
-/** More than the number of chunks of a key. */
+/** No key has this many chunks. */
 const CHUNKS_MAX: u64 = 1 << 18;
 const KEY_BYTES_MAX: u64 = 1 << 20;
 
@@ -61,8 +61,8 @@ export let isDamaged: bool = false;
 export let keys: u32 = 0;
 
 /**
- * Begins a merge of `count` runs in batches of at most `recordsMax` records. `keyRoom` is where the
- * last key is kept, with room for the longest.
+ * Begins a merge of `count` runs in batches of at most `recordsMax` records. `keyRoom` is a buffer
+ * for a copy of the last key, and must fit the longest key.
  */
 export function open(scratch: usize, count: usize, recordsMax: usize, keyRoom: usize): void {
   runs = scratch;
@@ -92,7 +92,7 @@ export function setBlock(index: usize, from: usize, to: usize): u32 {
   return records;
 }
 
-/** Finds the first record of all runs, each of which has a block. */
+/** Reads the first record of each run, and builds the tree. Every run must have a block. */
 export function start(): void {
   for (let i: usize = 0; i < runCount; i++) {
     if (!nextRecord(runs + i * RUN_BYTES, true)) return stopAt(runs + i * RUN_BYTES, true);
@@ -150,8 +150,8 @@ function keepLastKey(key: usize, end: usize): void {
 }
 
 /**
- * Moves a run to its next record, which its block must have; false if the block is damaged.
- * `isFirst` says that it is the first record of the block.
+ * Moves a run to its next record, which must be in the current block. Returns false if the block is
+ * damaged. `isFirst` is true for the first record of a block.
  */
 function nextRecord(run: usize, isFirst: bool): bool {
   const end = load<u32>(run, BLOCK_END) as usize;
@@ -217,7 +217,7 @@ function playAll(node: usize): usize {
   return playAt(at, challenger);
 }
 
-/** Plays the matches of a run with its new key from its leaf to the root. */
+/** Replays the matches from a run's leaf to the root, after the run has got a new key. */
 function replay(run: usize, code: u64): void {
   let best = run;
   let bestCode = code;
@@ -230,7 +230,7 @@ function replay(run: usize, code: u64): void {
       best = playAt(at, best);
       continue;
     }
-    // Without a branch, because each of the two wins equally often.
+    // Without a branch, because both outcomes are equally likely.
     const loser = load<u32>(at, 8) as usize;
     const loses = loserCode > bestCode;
     store<u64>(at, select(loserCode, bestCode, loses));
@@ -254,8 +254,7 @@ function playAt(at: usize, challenger: usize): usize {
   if (loserCode === winnerCode) {
     const order = compare(loser, challenger, code);
     loses = order > 0 || (order === 0 && loser > challenger);
-    // The codes of both were relative to the last key. The loser's code becomes relative to the
-    // winner.
+    // Both codes were relative to the last key. The loser's code becomes relative to the winner.
     if (code !== ENDED) code = order === 0 ? SAME : codeOfLoser;
   }
   if (!loses) {
@@ -266,7 +265,7 @@ function playAt(at: usize, challenger: usize): usize {
   return loses ? challenger : loser;
 }
 
-/** The code of the greater of two keys that `compare` has compared, relative to the other. */
+/** Set by `compare`: the code of the greater key, relative to the smaller key. */
 let codeOfLoser: u64 = 0;
 
 /** Compares the keys of two runs with the same code: negative, zero or positive. */
@@ -298,7 +297,7 @@ function codeAfter(last: usize, lastEnd: usize, run: usize): u64 {
 /**
  * The code of a key whose first difference is at `offset`:
  *
- *     [CHUNKS_MAX - index of the chunk][chunk, zeros behind the key: 40 bits][its length: 3 bits]
+ *     [CHUNKS_MAX - index of the chunk][chunk, padded with zeros: 40 bits][its length: 3 bits]
  */
 function codeAt(key: usize, end: usize, offset: usize): u64 {
   const index = offset / CHUNK_BYTES;
@@ -309,7 +308,7 @@ function codeAt(key: usize, end: usize, offset: usize): u64 {
   return ((CHUNKS_MAX - (index as u64)) << 43) | (chunk << 3) | (length as u64);
 }
 
-/** The offset of the first difference of two keys from `from` on; `to` if there is none before. */
+/** The first offset in [from, to) at which two keys differ; `to` if there is none. */
 function firstDifference(a: usize, b: usize, from: usize, to: usize): usize {
   for (let at = from; at < to; at += 16) {
     const differences = i8x16.bitmask(i8x16.ne(v128.load(a + at), v128.load(b + at)));

@@ -1,10 +1,11 @@
 /**
- * Looks up keys in the table of `shuffle/collect/number-table.ts`, with the same layout and hash
- * functions. Many keys are looked up at once, so that their cache misses overlap.
+ * Looks up keys in the combiner's hash table, which holds a running total (f64) for each key. The
+ * layout and the hash functions are the same as in `shuffle/collect/number-table.ts`. Many keys are
+ * looked up at once, so that their cache misses overlap.
  *
  *     state    [slots - 1][address of slot 0][address of the arena][bytes of added keys]     u32
  *     slot     [key bytes 0..6, length + 1][f64]     or, for a longer key     [start][tag][f64]
- *     found    [start][end][place]                                            u32, for each key
+ *     found    [start][end][index of the total]                               u32, for each key
  */
 
 import { findWords } from "./words";
@@ -18,17 +19,19 @@ const ADDED_BYTES: usize = 12;
 const MULTIPLIER: i32 = 0x9e3779b1;
 const MIXER: i32 = 0x85ebca6b;
 const SHORT_KEY_BYTES_MAX: usize = 7;
-/** This bit marks the slot of a longer key. The lowest 30 bits of its tag are from the hash. */
+/**
+ * This bit marks the slot of a longer key. The lowest 30 bits of the slot's tag come from the hash.
+ */
 const LONG: u32 = 0x80000000;
 const HASH_BITS: u32 = 0x3fffffff;
-/** From this value on, a length is stored in four bytes, followed by a byte with this value. */
+/** A key length of 255 or more is stored in four bytes, followed by a byte with this value. */
 const LENGTH_IN_A_BYTE: usize = 255;
 /** The number of keys that are looked up together. */
 const BATCH_KEYS: usize = 512;
-/** The bytes that a short key and a longer one take in `work`; `lookUp` describes them. */
+/** The size of an entry in `work`, for a short key and for a long key; see `lookUp`. */
 const SHORT_BYTES: usize = 16;
 const LONG_BYTES: usize = 16;
-/** The offset in `work` of the edges of all keys: after one batch of short keys and one of long. */
+/** Where `work` holds the start and end addresses (*edges*) of all keys: after both lists. */
 const EDGES: usize = BATCH_KEYS * (SHORT_BYTES + LONG_BYTES);
 
 /** Keeps the compiler from removing the loop that only loads slots into the cache. */
@@ -83,12 +86,12 @@ function slotOfLong(start: usize, length: usize, tag: u32, state: usize, first: 
   }
 }
 
-/** Whether the key at `key`, which follows its length, has these bytes. */
+/** Whether the stored key at `key` equals the bytes at `start`. Its length is stored before it. */
 function isKey(key: usize, start: usize, length: usize): bool {
   let keyBytes = load<u8>(key - 1) as usize;
   if (keyBytes === LENGTH_IN_A_BYTE) keyBytes = load<u32>(key - 5) as usize;
   if (keyBytes !== length) return false;
-  // The last eight bytes may overlap those before.
+  // The last load may overlap the previous load.
   const last = length - 8;
   for (let i: usize = 0; i < last; i += 8) {
     if (load<u64>(key + i) !== load<u64>(start + i)) return false;
@@ -100,7 +103,7 @@ function tagOf(hash: u32): u32 {
   return (hash & HASH_BITS) | LONG;
 }
 
-/** Finds the words in [from, to) and looks them up, as `lookUp` does. Returns their number. */
+/** Finds the words in [from, to) and looks them up, as `lookUp` does. Returns the word count. */
 export function lookUpWords(
   state: usize,
   from: usize,
@@ -139,12 +142,12 @@ export function lookUpKeys(
 }
 
 /**
- * Writes for each key its start and its end, as offsets from `base`, and the place of its number:
- * the index of the number among those of the arena, or 0 if the table lacks the key. Meanwhile
- * `work` has the short keys of a batch, and then the longer ones:
+ * Writes an entry to `found` for each key: its start and end, as offsets from `base`, and the index
+ * of its total, or 0 if the table lacks the key. The index treats the arena as an array of f64.
+ * `work` holds two lists, for the short keys and the long keys of a batch:
  *
- *     short    [key][address of the first slot to look at, u32][address of the place, u32]
- *     long     [start, u32][end, u32][address of the place, u32][tag, u32]
+ *     short    [key][address of the first slot to probe, u32][address for the result, u32]
+ *     long     [start, u32][end, u32][address for the result, u32][tag, u32]
  */
 function lookUp(
   state: usize,
@@ -169,8 +172,8 @@ function lookUp(
       const length = wordEnd - start;
       store<u32>(out, (start - base) as u32);
       store<u32>(out, (wordEnd - base) as u32, 4);
-      // Each key is written to both lists, and then counted in one of them, because the processor
-      // would mispredict a branch.
+      // Each key is written to both lists, but only one list advances, because the processor would
+      // mispredict a branch.
       const key = shortKey(start, length);
       store<u64>(short, key);
       store<u32>(short, (top - (((hashOfShort(key) as usize) & mask) << 4)) as u32, 8);
@@ -198,18 +201,18 @@ function lookUpShorts(state: usize, shorts: usize, end: usize): void {
   for (let at = shorts; at < end; at += SHORT_BYTES) {
     const slot = load<u32>(at, 8) as usize;
     const isMissed: usize = load<u64>(slot) !== load<u64>(at) ? 1 : 0;
-    store<u32>(load<u32>(at, 12) as usize, placeOf(arena, slot));
+    store<u32>(load<u32>(at, 12) as usize, totalIndexOf(arena, slot));
     v128.store(missed, v128.load(at));
     missed += isMissed << 4;
   }
   for (let at = shorts; at < missed; at += SHORT_BYTES) {
     const key = load<u64>(at);
     const slot = slotOfShort(key, load<u32>(at, 8) as usize, top, mask);
-    store<u32>(load<u32>(at, 12) as usize, load<u64>(slot) === key ? placeOf(arena, slot) : 0);
+    store<u32>(load<u32>(at, 12) as usize, load<u64>(slot) === key ? totalIndexOf(arena, slot) : 0);
   }
 }
 
-/** A longer key has two cache misses, for its slot and for its bytes. One loop overlaps them. */
+/** A long key causes two cache misses, for its slot and its bytes. One loop prefetches both. */
 function lookUpLongs(state: usize, longs: usize, end: usize): void {
   const mask = load<u32>(state) as usize;
   const top = load<u32>(state, TOP) as usize;
@@ -231,27 +234,27 @@ function lookUpLongs(state: usize, longs: usize, end: usize): void {
     const tag = load<u32>(at, 12);
     const length = (load<u32>(at, 4) as usize) - start;
     const slot = slotOfLong(start, length, tag, state, (tag as usize) & mask);
-    store<u32>(load<u32>(at, 8) as usize, load<u32>(slot, 4) !== 0 ? placeOf(arena, slot) : 0);
+    store<u32>(load<u32>(at, 8) as usize, load<u32>(slot, 4) !== 0 ? totalIndexOf(arena, slot) : 0);
   }
 }
 
-/** The index of a slot's number among those of the arena. */
-function placeOf(arena: usize, slot: usize): u32 {
+/** The index of a slot's total, with the arena as an array of f64. */
+function totalIndexOf(arena: usize, slot: usize): u32 {
   return ((slot + 8 - arena) as u32) >> 3;
 }
 
 /**
- * Adds `amount` to the numbers of the found words that begin before the offset `end`, up to the
- * first word without a place. Returns the address of that word, or the end of the words.
+ * Adds `amount` to the totals of the found words that begin before the offset `end`. Stops early at
+ * a word that is not in the table. Returns the address of the first entry that was not added.
  */
 export function addFound(state: usize, found: usize, end: u32, amount: f64): usize {
   const arena = load<u32>(state, ARENA) as usize;
   let bytes: u32 = 0;
   let at = found;
   for (; load<u32>(at) < end; at += 12) {
-    const place = load<u32>(at, 8) as usize;
-    if (place === 0) break;
-    const number = arena + (place << 3);
+    const totalIndex = load<u32>(at, 8) as usize;
+    if (totalIndex === 0) break;
+    const number = arena + (totalIndex << 3);
     store<f64>(number, load<f64>(number) + amount);
     bytes += load<u32>(at, 4) - load<u32>(at);
   }
@@ -266,9 +269,9 @@ export function addAmounts(state: usize, found: usize, end: usize, amounts: usiz
   let at = found;
   let amount = amounts;
   for (; at < end; at += 12, amount += 8) {
-    const place = load<u32>(at, 8) as usize;
-    if (place === 0) break;
-    const number = arena + (place << 3);
+    const totalIndex = load<u32>(at, 8) as usize;
+    if (totalIndex === 0) break;
+    const number = arena + (totalIndex << 3);
     store<f64>(number, load<f64>(number) + load<f64>(amount));
     bytes += load<u32>(at, 4) - load<u32>(at);
   }

@@ -9,9 +9,9 @@ import { copyBytes } from "./_copy-bytes";
 
 const ENTRY_BYTES: usize = 16;
 const BLOCK_HEADER_BYTES: usize = 8;
-/** The maximum size of the two lengths before a record. */
+/** The maximum size of a record's header: its key length and value length. */
 const LENGTHS_BYTES_MAX: usize = 10;
-/** How many records are loaded into the cache together. */
+/** How many records are prefetched together. */
 const TOUCHED: usize = 32;
 /** At most this much of a record is prefetched. The processor loads the rest during the copy. */
 const TOUCHED_BYTES_MAX: u32 = 256;

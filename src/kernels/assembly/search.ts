@@ -1,15 +1,15 @@
 /**
  * Finds the first occurrence of any of up to eight texts. It tests many positions at once.
  *
- *     rows      for each of the first three bytes of the texts: by its lower half, a bit for each
- *               text that has such a byte there                                     3 x 16 bytes
+ *     rows      a lookup table for each of the first three bytes of a match. It maps the byte's
+ *               low nibble to a bit for each text that has this nibble there        3 x 16 bytes
  *     texts     [mask][bytes]: the first eight bytes of a text                u64 each, per text
  */
 
 const ROWS_BYTES: usize = 48;
 const TEXT_BYTES: usize = 16;
 
-/** A bit for each of 16 bytes: 1 unless it is zero. */
+/** A bit for each of 16 bytes: 1 if the byte is not zero. */
 function bitsOf(bytes: v128): u64 {
   return (i8x16.bitmask(i8x16.eq(bytes, i8x16.splat(0))) as u64) ^ 0xffff;
 }
@@ -17,7 +17,7 @@ function bitsOf(bytes: v128): u64 {
 /**
  * For each of 16 positions, returns a bit for each text whose first three bytes may match there.
  */
-function similarAt(at: usize, first: v128, second: v128, third: v128): v128 {
+function mayMatchAt(at: usize, first: v128, second: v128, third: v128): v128 {
   const half = i8x16.splat(0x0f);
   return v128.and(
     v128.and(
@@ -36,21 +36,27 @@ export function findAny(rows: usize, count: i32, from: usize, to: usize): usize 
   const texts = rows + ROWS_BYTES;
   const textsEnd = texts + (count as usize) * TEXT_BYTES;
   for (let at = from; at < to; at += 32) {
-    const low = similarAt(at, first, second, third);
-    const high = similarAt(at + 16, first, second, third);
+    const low = mayMatchAt(at, first, second, third);
+    const high = mayMatchAt(at + 16, first, second, third);
     if (!v128.any_true(v128.or(low, high))) continue;
-    for (let places = bitsOf(low) | (bitsOf(high) << 16); places !== 0; places &= places - 1) {
-      const place = at + (ctz(places) as usize);
-      const bytes = load<u64>(place);
+    for (
+      let candidates = bitsOf(low) | (bitsOf(high) << 16);
+      candidates !== 0;
+      candidates &= candidates - 1
+    ) {
+      const candidate = at + (ctz(candidates) as usize);
+      const bytes = load<u64>(candidate);
       for (let text = texts; text < textsEnd; text += TEXT_BYTES) {
-        if ((bytes & load<u64>(text)) === load<u64>(text, 8)) return min(place, to);
+        if ((bytes & load<u64>(text)) === load<u64>(text, 8)) return min(candidate, to);
       }
     }
   }
   return to;
 }
 
-/** For each of 16 positions, whether it has the byte `one`, and `other` `distance` bytes later. */
+/**
+ * For each of 16 positions, whether the byte there is `one` and the byte at `distance` is `other`.
+ */
 function pairsAt(at: usize, distance: usize, one: v128, other: v128): v128 {
   return v128.and(i8x16.eq(v128.load(at), one), i8x16.eq(v128.load(at + distance), other));
 }
@@ -70,14 +76,14 @@ export function findOne(rows: usize, distance: usize, from: usize, to: usize): u
     const c = pairsAt(at + 32, distance, one, other);
     const d = pairsAt(at + 48, distance, one, other);
     if (!v128.any_true(v128.or(v128.or(a, b), v128.or(c, d)))) continue;
-    let places =
+    let candidates =
       (i8x16.bitmask(a) as u64) |
       ((i8x16.bitmask(b) as u64) << 16) |
       ((i8x16.bitmask(c) as u64) << 32) |
       ((i8x16.bitmask(d) as u64) << 48);
-    for (; places !== 0; places &= places - 1) {
-      const place = at + (ctz(places) as usize);
-      if ((load<u64>(place) & mask) === text) return min(place, to);
+    for (; candidates !== 0; candidates &= candidates - 1) {
+      const candidate = at + (ctz(candidates) as usize);
+      if ((load<u64>(candidate) & mask) === text) return min(candidate, to);
     }
   }
   return to;

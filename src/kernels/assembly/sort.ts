@@ -1,14 +1,14 @@
 /**
  * Collects records, and sorts them by partition, then by the bytes of their keys (as memcmp, a
- * prefix first), then by their addresses, which is the order of emission. Records stay where they
- * are. Their entries are sorted:
+ * prefix first), then by their addresses, which is the order of emission. Records do not move. The
+ * sort moves a 16-byte entry for each record:
  *
  *     record   [u32 partition, if stored][u32 key length][u32 value length][key][value]
  *     entry    [u64 window][u32 address of the key][u32 partition]
  *     window   [7 bytes of the key, the first one highest][number of bytes left, 8 if above 7]
  *
- * At first, a window holds the start of the key. If windows are equal and the keys are longer, the
- * windows move on to later bytes.
+ * The sort compares *windows* instead of keys. At first, a window holds the start of its key. If
+ * windows are equal and their keys continue, the windows are refilled with later bytes.
  */
 
 import { copyBytes } from "./_copy-bytes";
@@ -17,7 +17,7 @@ const ENTRY_BYTES: usize = 16;
 const LENGTHS_BYTES: usize = 8;
 const WINDOW_BYTES: u32 = 7;
 /** The last byte of a window if the key has more bytes after the window. */
-const GOES_ON: u64 = 8;
+const KEY_CONTINUES: u64 = 8;
 /** Up to this number of entries, an insertion sort is fastest. */
 const FEW: usize = 16;
 /** One pass uses at most 2^11 buckets, so that the array of their ends fits in the cache. */
@@ -80,14 +80,14 @@ function windowOf(key: usize, length: u32, depth: u32): u64 {
   const left = length - depth;
   if (left === 0) return 0;
   const bytes = bswap(load<u64>(key + depth));
-  if (left > WINDOW_BYTES) return (bytes & ~255) | GOES_ON;
+  if (left > WINDOW_BYTES) return (bytes & ~255) | KEY_CONTINUES;
   const unused = ((8 - left) << 3) as u64;
   return ((bytes >> unused) << unused) | left;
 }
 
 /**
- * Sorts entries by partition. `ends` has room for two u32 for each partition. Afterwards, the first
- * half has the end of each partition's entries.
+ * Sorts entries by partition. `ends` has room for two u32 for each partition. Afterwards, its first
+ * half holds the end address of each partition's entries.
  */
 export function sortByPartition(from: usize, to: usize, partitions: u32, ends: usize): void {
   distribute(from, to, 8, 32, 0xffffffff, ends, (partitions as usize) << 2);
@@ -106,7 +106,7 @@ function sortWindows(first: usize, end: usize, sharedBytes: u32, scratch: usize)
   while (to - from > FEW * ENTRY_BYTES) {
     const difference = differenceOf(from, to);
     if (difference === 0) {
-      if ((load<u64>(from) & 255) === GOES_ON) {
+      if ((load<u64>(from) & 255) === KEY_CONTINUES) {
         depth = sharedBy(from, to, depth + WINDOW_BYTES);
         moveWindows(from, to, depth);
       } else {
@@ -155,9 +155,9 @@ function differenceOf(from: usize, to: usize): u64 {
 }
 
 /**
- * Moves entries to their buckets. With `value` as the u64 at `offset` of an entry, its bucket is
- * `(value >> shift) & mask`. Afterwards `ends` has the end of each bucket, in `size` bytes. The
- * next `size` bytes are used for the next free position of each bucket.
+ * Moves entries to their buckets. An entry's bucket is `(value >> shift) & mask`, where `value` is
+ * the u64 at `offset` in the entry. Afterwards, the `size` bytes at `ends` hold the end of each
+ * bucket. The following `size` bytes are used for each bucket's next free position.
  */
 function distribute(
   from: usize,
@@ -211,7 +211,7 @@ function sharedBy(from: usize, to: usize, known: u32): u32 {
   return shared;
 }
 
-/** How many of the first `length` bytes two keys share, if they share `known` bytes. */
+/** The length of two keys' common prefix, which is at least `known` and at most `length`. */
 function sharedByTwo(a: usize, b: usize, known: u32, length: u32): u32 {
   for (let i = known; i < length; i += 8) {
     const difference = load<u64>(a + i) ^ load<u64>(b + i);
@@ -220,7 +220,7 @@ function sharedByTwo(a: usize, b: usize, known: u32, length: u32): u32 {
   return length;
 }
 
-/** Sets windows to the bytes after the first `depth`. */
+/** Refills the windows with the key bytes from the offset `depth` on. */
 function moveWindows(from: usize, to: usize, depth: u32): void {
   for (let entry = from; entry < to; entry += ENTRY_BYTES) {
     const key = load<u32>(entry, 8) as usize;
@@ -245,8 +245,8 @@ function useAddresses(from: usize, to: usize): void {
 
 /**
  * Sorts a few entries by window and address. Entries with equal windows and longer keys are then
- * sorted by their later bytes. Loading those for several keys at once is faster than comparing the
- * keys.
+ * sorted by their later bytes. Loading these bytes for several keys at once is faster than
+ * comparing the keys.
  */
 function sortFew(from: usize, to: usize, depth: u32): void {
   for (let next = from + ENTRY_BYTES; next < to; next += ENTRY_BYTES) {
@@ -265,7 +265,7 @@ function sortFew(from: usize, to: usize, depth: u32): void {
     const window = load<u64>(start);
     let end = start + ENTRY_BYTES;
     while (end < to && load<u64>(end) === window) end += ENTRY_BYTES;
-    if (end - start > ENTRY_BYTES && (window & 255) === GOES_ON) {
+    if (end - start > ENTRY_BYTES && (window & 255) === KEY_CONTINUES) {
       const shared = sharedBy(start, end, depth + WINDOW_BYTES);
       moveWindows(start, end, shared);
       sortFew(start, end, shared);

@@ -1,13 +1,14 @@
 /**
  * Finds the words of ASCII text, 64 bytes at a time. A word is a maximal sequence of bytes that
- * belong to a class. The class is described by 17 bytes, `rows` and `others`:
+ * belong to a byte class, such as the letters. The class is a bitmap of 17 bytes, `rows` and
+ * `others`. The result is an array of `edges`:
  *
- *     rows     by the lower half of a byte: a bit for each upper half from 0 to 7  16 bytes
+ *     rows     for each low nibble: a bit for each high nibble from 0 to 7         16 bytes
  *     others   whether bytes from 0x80 on are in the class: 0 or 0xff               1 byte
  *     edges    [start of word 1, its end, start of word 2, its end, ...]        u32 addresses
  */
 
-/** Maps the upper four bits of a byte to its bit in a row. Bytes from 0x80 on have none. */
+/** Maps a byte's high nibble to its bit in a row. Bytes from 0x80 on have none. */
 const UPPER_BITS = i8x16(1, 2, 4, 8, 16, 32, 64, -128, 0, 0, 0, 0, 0, 0, 0, 0);
 
 /** A bit for each of 16 bytes: 1 if it is in the class. */
@@ -23,7 +24,7 @@ export function findWords(from: usize, to: usize, byteClass: usize, edges: usize
   const rows = v128.load(byteClass);
   const others = v128.load8_splat(byteClass, 16);
   let out = edges;
-  // 1 if the byte before the next 64 is in the class.
+  // 1 if the last of the previous 64 bytes is in the class.
   let wasInside: u64 = 0;
   for (let at = from; at < to; at += 64) {
     let inside =

@@ -1,4 +1,4 @@
-/** The options of the collector of a map output: see see `map-output-collector.ts`. */
+/** The options of `MapOutputCollector` (`map-output-collector.ts`). */
 
 import type { CombineOption } from "../combine-option.ts";
 import type { PartitionOf } from "../partition-of.ts";

@@ -1,8 +1,8 @@
 /**
- * Combines numeric values in an array, for keys to which a reader has given an index
- * (`job/input/words/known-field.ts`). So such a key is encoded and looked up only once, in `flush`.
- * This changes the order in which values are combined, so it is used only for the sum, minimum and
- * maximum of integers.
+ * Combines numeric values in an array, for keys that an input reader has interned and given an
+ * index (`job/input/words/known-field.ts`). So such a key is encoded and looked up only once, in
+ * `flush`. This changes the order in which values are combined, so it is used only for the sum,
+ * minimum and maximum of integers.
  */
 
 import type { KnownField } from "../../job/input/words/known-field.ts";
@@ -11,7 +11,7 @@ import type { KnownField } from "../../job/input/words/known-field.ts";
 const TEXTS_MAX = 64 * 1024;
 const TEXT_CHARS_MAX = 1024;
 
-/** Receives the combined `amount` of a key's `count` values. */
+/** Receives a key's result: `amount` is the combination of `count` values. */
 export interface FieldSink {
   collectTextAlone(key: string, amount: number, count: number): void;
 }
@@ -30,7 +30,7 @@ export class FieldNumbers {
 
   /** Combines an amount with the earlier amounts of this text; false if the text is refused. */
   add({ texts, number }: KnownField, amount: number): boolean {
-    if (texts !== this.#texts) this.#moveTo(texts);
+    if (texts !== this.#texts) this.#switchTexts(texts);
     if (number >= TEXTS_MAX) return false;
     const results = this.#results;
     const count = results[2 * number]!;
@@ -58,7 +58,7 @@ export class FieldNumbers {
     results.fill(0, 0, 2 * end);
   }
 
-  #moveTo(texts: readonly unknown[]): void {
+  #switchTexts(texts: readonly unknown[]): void {
     this.flush();
     this.#texts = texts;
     const length = 2 * Math.min(texts.length, TEXTS_MAX);

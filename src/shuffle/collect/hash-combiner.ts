@@ -63,8 +63,8 @@ export class HashCombiner {
   }
 
   /** See `NumberTable.addAt`. */
-  addAt(place: number, amount: number): void {
-    this.#table.addAt(place, amount);
+  addAt(totalIndex: number, amount: number): void {
+    this.#table.addAt(totalIndex, amount);
   }
 
   /**
@@ -74,22 +74,22 @@ export class HashCombiner {
   sort(partitionOf: PartitionOf | undefined): void {
     assert(this.#sorter === undefined, "a hash combiner is sorted once before it is cleared");
     const table = this.#table;
-    table.settle();
+    table.prepareForSort();
     const { bytes, words, top } = table;
     const counts = this.#partitionCounts;
     const ends = this.#partitionEnds;
-    // Each loop is in a function of its own. V8 optimizes a function while its first loop runs, and
-    // would do so again at each later one.
+    // Each loop has its own function, because V8 optimizes a function while its first loop runs,
+    // and would optimize it again for each later loop.
     counts.fill(0);
     this.#findPartitions(partitionOf);
     fillStarts(counts, ends);
     const keys = { bytes, words, origin: top, stride: -SLOT_WORDS };
     this.#sorter = new RecordSorter(keys, table.memory, table.freeOffset, table.count);
-    this.#fill(this.#sorter);
+    this.#fillSorter(this.#sorter);
     for (const [partition, end] of ends.entries()) this.#sorter.sort(end - counts[partition]!, end);
   }
 
-  /** Sets the second word of each used slot to the entry's partition, plus one. */
+  /** Sets the second 32-bit word of each used hash slot to the entry's partition, plus one. */
   #findPartitions(partitionOf: PartitionOf | undefined): void {
     const table = this.#table;
     const { bytes, words, top, slots } = table;
@@ -104,8 +104,11 @@ export class HashCombiner {
     }
   }
 
-  /** Sets that word to the end of the key, so that the sorter can find the key through the slot. */
-  #fill(sorter: RecordSorter): void {
+  /**
+   * Adds each used slot to the sorter. The slot's second word becomes the end of its key, so that
+   * the sorter can find the key through the slot.
+   */
+  #fillSorter(sorter: RecordSorter): void {
     const table = this.#table;
     const { words, top, slots } = table;
     const ends = this.#partitionEnds;

@@ -31,13 +31,13 @@ import { recordBytesMaxFor, recordTooLarge } from "./record-limit.ts";
 import { TextKeys } from "./text-keys.ts";
 
 /**
- * The hash table of numbers is replaced by a record buffer if the table is full and more than this
- * share of the numbers had a new key. Then it combines little, and sorting all records costs less
- * than the cache misses of the table.
+ * A record buffer replaces the combiner's hash table if the table is full and more than this share
+ * of the emitted values had a new key. Then the table combines little, and sorting all records
+ * costs less than the table's cache misses.
  */
 const DISTINCT_SHARE_MAX = 0.6;
 const FITS = "a quarter of the memory fits into all of it";
-/** What a number adds to the counter of map output bytes: it is combined before it is encoded. */
+/** The size of a number in `outputBytes`. It is fixed, because numbers are combined unencoded. */
 const NUMBER_BYTES = 8;
 
 /** The counters are complete after `finish`. */
@@ -54,12 +54,9 @@ export class MapOutputCollector {
   readonly #places: TablePlaces | undefined;
   /** Keys that were emitted as strings and are not in the table yet. */
   readonly #keys: TextKeys | undefined;
-  /**
-   * See `RecordSink`. With little memory, a word may be too large, and this error must be thrown at
-   * once.
-   */
+  /** See `RecordSink`. False if a word may exceed the record limit: `emit` must throw at once. */
   readonly takesAnyOrder: boolean = false;
-  /** One of these two has the records that were not spilled yet. */
+  /** Either the buffer or the table holds the records that were not spilled yet. */
   #buffer: RecordBuffer | undefined;
   #table: HashCombiner | undefined;
   readonly #value = new ByteWriter(64);
@@ -71,7 +68,7 @@ export class MapOutputCollector {
   #isOpen = true;
   /** How many numbers were collected since the last spill. */
   #amounts = 0;
-  /** The bytes of the keys of these numbers. */
+  /** The total length of their keys. */
   #amountKeyBytes = 0;
 
   /** The number of records that were collected. */
@@ -131,8 +128,8 @@ export class MapOutputCollector {
   }
 
   /**
-   * Adds a number, which is combined with those of the same key. Only with a combiner of kind
-   * "number". Throws the same errors as `collect`.
+   * Combines a number into its key's running total. The combiner must be of kind "number". Throws
+   * the same errors as `collect`.
    */
   collectNumber(bytes: Buffer, start: number, end: number, amount: number): void {
     this.#checkSize(end - start);
@@ -145,28 +142,28 @@ export class MapOutputCollector {
     this.noteAdded(1, end - start);
   }
 
-  /** Adds a number to that of a word whose place is known; false if the place is not valid. */
+  /** As `collectNumber`, for a word that a kernel has looked up; false without a valid index. */
   collectKnown(word: KnownWord, amount: number): boolean {
-    if (word.place === 0 || word.placesVersion !== this.#places?.version) return false;
-    this.#table!.addAt(word.place, amount);
+    if (word.totalIndex === 0 || word.tableVersion !== this.#places?.version) return false;
+    this.#table!.addAt(word.totalIndex, amount);
     this.noteAdded(1, word.end - word.start);
     return true;
   }
 
-  /** Adds a number to that of a field, later and together with others; false if it cannot. */
+  /** As `collectNumber`, for a key that the reader has interned; false if the key is refused. */
   collectField(field: KnownField, amount: number): boolean {
     return this.#keys?.fields?.add(field, amount) === true;
   }
 
   /**
-   * As `collectNumber`, for a key as a string, which is added later, together with others. False if
-   * that is not possible. Only sums do not depend on the order in which numbers are added.
+   * As `collectNumber`, but queues a string key for a later batch; false if it cannot be queued.
+   * This changes the order in which numbers are combined, so it is done only for sums.
    */
   collectText(key: string, amount: number): boolean {
     return this.#table?.isSum === true && this.#keys?.add(key, amount) === true;
   }
 
-  /** Counts numbers that a kernel has added. */
+  /** Updates the counters for numbers that were just collected. */
   noteAdded(keys: number, keyBytes: number): void {
     this.#amounts += keys;
     this.#amountKeyBytes += keyBytes;
@@ -214,7 +211,7 @@ export class MapOutputCollector {
 
   /**
    * Writes the map output and removes all temporary files. Nothing can be collected afterwards.
-   * Without records no file is written, because that would be much of the work of such a task.
+   * Without records no file is written, because creating it would be most of such a task's work.
    */
   finish(): MapOutput {
     assert(this.#isOpen, "a map output is finished once");
@@ -245,10 +242,10 @@ export class MapOutputCollector {
 
   /**
    * Removes all files, the map output too. May be called at any time, also after a failure. The
-   * counters then tell what was collected until then.
+   * counters then cover the records that were collected so far.
    */
   discard(): void {
-    // What was being written has been counted.
+    // If a run is open, the records in memory were already counted for it.
     if (this.#isOpen && this.#run === undefined) this.#count();
     this.#run?.discard();
     this.#run = undefined;
@@ -264,7 +261,7 @@ export class MapOutputCollector {
   #close(): void {
     if (!this.#isOpen) return;
     this.#isOpen = false;
-    // The kernels still know a table that was not written.
+    // If the table was never sorted, the kernels still point to it.
     this.#places?.detach();
     returnSlotMemory(this.#memory);
   }

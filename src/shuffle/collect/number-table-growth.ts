@@ -1,21 +1,19 @@
 /**
- * Doubles a number table in place (`number-table.ts` has the layout of its slots).
+ * Doubles the combiner's hash table in place (`number-table.ts` has the layout of its slots).
  *
  * First, all entries are marked as unplaced. Then each entry moves to the first slot of its probe
  * sequence that has no placed entry. If that slot has an unplaced entry, the two are swapped, and
- * the other one moves next. So the probe sequence of a placed entry never crosses a free slot.
+ * the displaced entry moves next. So the probe sequence of a placed entry never crosses a free
+ * slot.
  */
 
 import { hashOfShort } from "../../base/key-hash.ts";
 
 export const SLOT_WORDS = 4;
-/** The bit in the second word of an entry that is not at its new place yet. */
+/** Set in an entry's second word until the entry has moved to its new slot. */
 const UNPLACED = 0x40000000;
 
-/**
- * Moves the entries of `slots` slots, from `top` down, to their places in a table with twice as
- * many.
- */
+/** Rehashes a table of `slots` slots into twice as many. Slot 0 is at `top`, the others below. */
 export function rehash(words: Int32Array, numbers: Float64Array, top: number, slots: number): void {
   const mask = 2 * slots - 1;
   for (let slot = 0; slot < slots; slot++) {

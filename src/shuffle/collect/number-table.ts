@@ -1,6 +1,8 @@
 /**
- * A hash table from keys to numbers in one piece of memory, with open addressing and linear
- * probing. Slots have 16 bytes, so that a probe reads one cache line. The table grows in place.
+ * The combiner's hash table. It maps each key to a running total: the sum, minimum, maximum or
+ * user-defined fold of the key's values. It uses open addressing with linear probing. Slots have 16
+ * bytes, so that a probe reads one cache line. The table grows in place, within one piece of
+ * memory.
  *
  *     memory   [length key, length key ...  ->  | room for a sort |  <-  ... slot 1, slot 0]
  *
@@ -32,7 +34,7 @@ const SLOT_BYTES = 16;
 const WORD_BYTES = 4;
 const SLOTS_INITIAL = 4096;
 const SLOTS_MIN = 16;
-/** The sort uses the indexes of slots, so it limits their number. */
+/** The sort identifies records by their slot index, so its limit also applies to slots. */
 const SLOTS_MAX = SORT_RECORDS_MAX;
 /** The table grows when more than this share of its slots is used. */
 const LOAD_MAX = 0.6;
@@ -44,8 +46,8 @@ const LONG = 0x80000000 | 0;
 const LONG_HASH_MASK = 0x3fffffff;
 
 /**
- * The keys at the front of the memory (the arena) each follow their length. A length below 255
- * takes one byte. A larger one takes four bytes, and then a byte with this value.
+ * Keys are stored at the front of the memory, each after its length. A length below 255 takes one
+ * byte. A larger one takes four bytes, and then a byte with this value.
  */
 const LENGTH_IN_A_BYTE = 255;
 const LENGTH_BYTES_MAX = 5;
@@ -55,13 +57,13 @@ const MIN = 1;
 const MAX = 2;
 const OTHER = 3;
 
-/** `HashCombiner` reads the public fields after `settle`. */
+/** `HashCombiner` reads the public fields after `prepareForSort`. */
 export class NumberTable {
   readonly memory: SlotMemory;
   readonly bytes: Buffer;
   readonly words: Int32Array;
   readonly numbers: Float64Array;
-  /** The first word of slot 0; slot i is `i * SLOT_WORDS` words before it. */
+  /** The index of slot 0 in `words`. Slot i is at `top - i * SLOT_WORDS`. */
   readonly top: number;
   /** The number of distinct keys. */
   count = 0;
@@ -73,7 +75,7 @@ export class NumberTable {
   #freeBytes = 0;
   readonly #view: DataView;
   readonly #views = new ByteViews();
-  /** Shows this table to the kernels. */
+  /** Tells the WebAssembly kernels where this table is, so that they can look up keys. */
   readonly #places: TablePlaces | undefined;
   readonly #foldCode: number;
   readonly #fold: (a: number, b: number) => number;
@@ -206,32 +208,32 @@ export class NumberTable {
     }
   }
 
-  /** Combines `amount` into the number at a place, which is its index in `numbers`. */
-  addAt(place: number, amount: number): void {
+  /** Combines `amount` into the running total `numbers[totalIndex]`. */
+  addAt(totalIndex: number, amount: number): void {
     const numbers = this.numbers;
     if (this.#foldCode === SUM) {
-      numbers[place]! += amount;
+      numbers[totalIndex]! += amount;
       return;
     }
-    const number = numbers[place]!;
+    const number = numbers[totalIndex]!;
     switch (this.#foldCode) {
       case MIN:
-        if (amount < number) numbers[place] = amount;
+        if (amount < number) numbers[totalIndex] = amount;
         break;
       case MAX:
-        if (amount > number) numbers[place] = amount;
+        if (amount > number) numbers[totalIndex] = amount;
         break;
       default:
-        numbers[place] = this.#fold(number, amount);
+        numbers[totalIndex] = this.#fold(number, amount);
     }
   }
 
   /**
-   * Copies short keys to the arena, in which space was reserved for them. Each used slot is then
-   * [start of its key][not 0][number]. Nothing can be added until the next `clear`.
+   * Copies short keys to the front of the memory, where space was reserved for them. Each used slot
+   * is then [start of its key][not 0][total]. Nothing can be added until the next `clear`.
    */
-  settle(): void {
-    // Kernels must not add to numbers any more.
+  prepareForSort(): void {
+    // Kernels must not add to the totals any more.
     this.#places?.detach();
     const words = this.words;
     const slots = this.slots;
@@ -244,7 +246,7 @@ export class NumberTable {
     }
   }
 
-  /** The end of the key that starts at `key`, after `settle`. */
+  /** The end of the key that starts at `key`, after `prepareForSort`. */
   keyEnd(key: number): number {
     const length = this.bytes[key - 1]!;
     if (length < LENGTH_IN_A_BYTE) return key + length;
@@ -253,7 +255,7 @@ export class NumberTable {
 
   /**
    * Whether the longer key at `key` equals view[start, end). Compares four bytes at a time; the
-   * last four may overlap those before.
+   * last load may overlap the previous load.
    */
   #isKey(key: number, view: DataView, start: number, end: number): boolean {
     const own = this.#view;
@@ -275,7 +277,7 @@ export class NumberTable {
     return true;
   }
 
-  /** Appends a key with its length to the arena; returns the start of the key. */
+  /** Appends a key and its length to the stored keys; returns the start of the key. */
   #appendKey(bytes: Buffer, start: number, end: number): number {
     const own = this.bytes;
     const length = end - start;

@@ -1,12 +1,12 @@
 /**
  * Collects the records that a map task emits until the memory is full. They are then sorted by
- * partition, key and emission, and written as the regions of a run, or read one by one.
+ * partition, key and emission order, and written as the regions of a run, or read one by one.
  *
  *     arena    [record, record ...  ->  | room for the sort]
  *     record   [partition, if stored][key length][value length][key][value]
  *
- * The numbers before a key have 32 bits. Positions are offsets in the whole memory of the slot,
- * because kernels use these as addresses.
+ * The partition and the lengths have 32 bits each. Positions are offsets in the slot's whole
+ * memory, because the WebAssembly kernels use them as addresses.
  */
 
 import { assert } from "../../base/assert.ts";
@@ -28,7 +28,7 @@ import {
 } from "./record-order/record-order.ts";
 import { SORT_RECORDS_MAX, TOUCH_MASK } from "./sort-records.ts";
 
-/** To align the entries of the sort. */
+/** Reserved so that the sort entries can be aligned. */
 const ALIGNMENT_BYTES = 16;
 
 export class RecordBuffer {
@@ -83,7 +83,7 @@ export class RecordBuffer {
     return this.#end - this.memory.arenaOffset - this.count * this.#headerBytes;
   }
 
-  /** The memory for the records and for sorting them; all of it once they are sorted. */
+  /** The memory for the records and for sorting them. After `sort`, this is the whole arena. */
   get usedBytes(): number {
     return this.memory.lengthBytes - this.#freeBytes;
   }
@@ -93,7 +93,7 @@ export class RecordBuffer {
     this.#end = this.memory.arenaOffset;
     this.count = 0;
     this.#order = undefined;
-    // A kernel needs two numbers for each partition.
+    // The sort kernel needs two 32-bit numbers for each partition.
     this.#freeBytes =
       this.memory.lengthBytes - ALIGNMENT_BYTES - this.#partitions * 2 * PARTITION_BYTES;
   }

@@ -1,13 +1,13 @@
 /**
  * Sorts records by the bytes of their keys (as memcmp, a prefix first), and equal keys by their
- * index, which is the order of emission. Records do not move. Instead, one 64-bit entry for each
- * record is sorted, with five bytes of its key (the window) above its 24-bit index, by the native
- * sort of `BigUint64Array`. Entries with the same window are then sorted by the bytes after those
- * that all of them share.
+ * index, which is the order of emission. Records do not move. Each record has a 64-bit entry: five
+ * bytes of its key (the *window*) above its 24-bit index. The native sort of `BigUint64Array` sorts
+ * the entries. Entries with equal windows are then sorted by the bytes after their keys' common
+ * prefix.
  *
  * A sort of indexes with a comparison function would take several times as long, because each
- * comparison has two cache misses. The table of numbers is always sorted in this way, and a record
- * buffer where there are no kernels.
+ * comparison has two cache misses. The combiner's hash table always uses this sort; a record buffer
+ * uses it only if WebAssembly is not available.
  */
 
 import { endianness } from "node:os";
@@ -25,14 +25,11 @@ const INDEX_MASK = SORT_RECORDS_MAX - 1;
 const WINDOW_BYTES = 5;
 /** Up to this number of entries, an insertion sort is faster than the native sort. */
 const INSERTION_MAX = 8;
-/**
- * One less than the number of keys that are loaded into the cache together, which is a power of
- * two.
- */
+/** Keys are prefetched in groups of `TOUCH_MASK + 1`, which is a power of two. */
 export const TOUCH_MASK = 15;
 /** The result of `#sharedBytes` if all keys are equal. */
 const ALL_EQUAL = -1;
-/** The result of `#sharedBytes` if a key has no bytes after the known ones. */
+/** The result of `#sharedBytes` if a key ends within the known prefix. */
 const SOME_ENDED = -2;
 
 // An entry is written as two 32-bit numbers, the lower half first.
@@ -86,7 +83,7 @@ export class RecordSorter {
     this.#pack(position, index, 0);
   }
 
-  /** The record at a position. */
+  /** The index of the record at a position. */
   indexAt(position: number): number {
     return this.#halves[2 * position]! & INDEX_MASK;
   }
@@ -251,9 +248,9 @@ export class RecordSorter {
 
   /**
    * Reads one byte of each of the next few keys, only to load them into the cache. The processor
-   * handles the cache misses of this short loop in parallel, but not those of the loop that calls
-   * it. For a key that ends before `depth`, a byte after its end is read, which is still within the
-   * memory.
+   * handles the cache misses of this short loop in parallel, but could not do so in the caller's
+   * loop. For a key that ends before `depth`, a byte after its end is read, which is still within
+   * the memory.
    */
   touch(from: number, to: number, depth = 0): void {
     const end = from + TOUCH_MASK < to ? from + TOUCH_MASK + 1 : to;

@@ -1,6 +1,7 @@
 /**
- * Computes the sum, minimum or maximum of each key's values, which are numbers of `int()`. A kernel
- * (`kernels/assembly/fold.ts`) does the work, and returns one record for each key.
+ * Computes the sum, minimum or maximum of each key's values, which are encoded by the `int()`
+ * codec. A WebAssembly kernel (`kernels/assembly/fold.ts`) does the work, and returns one record
+ * for each key.
  */
 
 import { ByteReader, ByteWriter } from "../../base/bytes.ts";
@@ -38,7 +39,7 @@ export class FoldedBatches implements RecordBatches {
   keys = 0;
   #hasEnded = false;
 
-  /** `codec` is that of the values and of the results, which is `int()`. */
+  /** `codec` is `int()`, which encodes both the values and the results. */
   constructor(merge: BatchedMerge, operation: keyof typeof OPERATIONS, codec: AnyCodec) {
     this.#kernel = merge.memory.kernel<FoldKernel>(code)!;
     this.#kernel.open(FOLD_SCRATCH.offset, BATCH_RECORDS, OPERATIONS[operation]);
@@ -70,7 +71,7 @@ export class FoldedBatches implements RecordBatches {
     return this.keys;
   }
 
-  /** The key that the next result will be for. */
+  /** The key whose values are being folded. */
   get key(): Pick<RecordSource, "keyBytes" | "keyStart" | "keyEnd"> {
     const { key, keyEnd } = this.#kernel;
     return { keyBytes: this.bytes, keyStart: key.value, keyEnd: keyEnd.value };

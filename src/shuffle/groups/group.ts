@@ -18,7 +18,7 @@ type GroupPosition =
   | "before" // nothing has been read yet
   | "first" // on the first record of the group, before `next` was called
   | "inside" // on a record of the group that `next` has returned
-  | "behind" // on the first record of the next group
+  | "after" // on the first record of the next group
   | "end";
 
 /**
@@ -40,7 +40,7 @@ export class GroupedSource {
   #prefixEnd = 0;
   /** The number of records read or skipped so far. */
   records = 0;
-  /** The records before the group. */
+  /** The number of records before the current group. */
   #recordsBefore = 0;
 
   /** Groups that may be among the largest are added to `largest`. */
@@ -74,7 +74,7 @@ export class GroupedSource {
         return false;
       }
       if (!this.#source.sameKey && !this.#isInGroup()) {
-        this.#position = "behind";
+        this.#position = "after";
         return false;
       }
       this.records++;

@@ -16,9 +16,7 @@ export interface LargeGroup {
 
 export class LargestGroups {
   readonly #groups: LargeGroup[] = [];
-  /**
-   * Only groups with more records than this need to be added. Groups of one record are never added.
-   */
+  /** A group needs more records than this to be added. So a group of one record is never added. */
   leastRecords = 1;
 
   /** Adds a group with more than `leastRecords`, whose key is `bytes[0, end)`. */

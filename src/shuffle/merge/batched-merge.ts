@@ -1,10 +1,12 @@
 /**
- * Merges regions with a kernel (`kernels/assembly/merge.ts`), which gives the places of many
- * records at once. The current block of each region is in the slot's memory:
+ * Merges regions with a WebAssembly kernel (`kernels/assembly/merge.ts`). The kernel returns
+ * batches of *places*: the offsets of each record's key and value (`record-batches.ts`). The
+ * current block of each region is in the slot's memory:
  *
  *     area   [the key that was merged last | room for a key | block of region 0 | ...]
  *
- * What always holds: the result is that of `MergedSource` over `RunReader`s, errors included.
+ * What always holds: the records and errors are the same as with a `MergedSource` over
+ * `RunReader`s.
  */
 
 import { attemptUse } from "../../base/attempt-use.ts";
@@ -36,7 +38,7 @@ interface MergeKernel {
 
 export class BatchedMerge implements RecordSource, RecordBatches {
   readonly memory: SlotMemory;
-  /** The address of room for the longest key. The reader of the batches may use it. */
+  /** The address of a spare buffer that fits the longest key. The batches' consumer may use it. */
   readonly keyRoom: number;
   readonly #kernel: MergeKernel;
   readonly #regions: readonly RunRegion[];
@@ -48,7 +50,7 @@ export class BatchedMerge implements RecordSource, RecordBatches {
   readonly #recordsTotal: number;
   readonly #lengthBytes: number;
   #hasBegun = false;
-  /** The place in `places` of the record that `next` reads, and the end of the batch. */
+  /** Indexes in `places`: the record that `next` will read, and the end of the batch. */
   #next = 0;
   #end = 0;
   /** All of the slot's memory. Places are offsets in it. */
@@ -98,7 +100,7 @@ export class BatchedMerge implements RecordSource, RecordBatches {
 
   /**
    * Undefined if the blocks do not fit into the area, or if there are no kernels. Several merges
-   * may use the same files, one after another; closing one of them closes the files.
+   * may use the same files, one after another; closing any merge closes the files.
    */
   static of(
     regions: readonly RunRegion[],
@@ -173,7 +175,7 @@ export class BatchedMerge implements RecordSource, RecordBatches {
   #nextBlock(run: number): boolean {
     const blocks = this.#blocks[run]!;
     const hasBlock = blocks.next();
-    // A block that is larger than the index says is not in the slot's memory.
+    // A block that exceeds the region's `blockBytesMax` was read into a separate buffer.
     if (blocks.bytes !== this.bytes) this.#throwDamage(run);
     this.#records[run]! += this.#kernel.setBlock(run, blocks.start, blocks.end);
     if (!hasBlock) blocks.checkRecords(this.#records[run]!);

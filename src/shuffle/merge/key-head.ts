@@ -29,8 +29,8 @@ export function keyHead(bytes: Buffer, start: number, end: number): number {
 }
 
 /**
- * Compares two keys whose heads are equal: negative, zero or positive if a sorts before, equals or
- * sorts after b.
+ * Compares two keys whose heads are equal. The result is negative if `a` sorts before `b`, zero if
+ * they are equal, and positive otherwise.
  */
 export function compareBehindHead(
   a: Buffer,

@@ -45,7 +45,7 @@ export class MergePasses {
     this.#options = options;
   }
 
-  /** Makes a file a temporary one, which is removed after it was merged. */
+  /** Marks a file as temporary, so that it is removed after it was merged. */
   own(path: string): void {
     this.#temporaries.add(path);
   }
@@ -75,7 +75,7 @@ export class MergePasses {
     }
   }
 
-  /** Removes a file if it is a temporary one. */
+  /** Removes a file if it is temporary. */
   release(path: string): void {
     if (this.#temporaries.delete(path)) removeRun(path);
   }
@@ -87,8 +87,8 @@ export class MergePasses {
 }
 
 /**
- * Merges runs, all with the same number of partitions, and then the records in memory, if any, into
- * the regions of `into`.
+ * Merges runs into `into`, partition by partition. All runs have the same number of partitions. The
+ * records in memory, if any, count as the last run.
  */
 export function mergeInto(
   into: RunWriter,
@@ -115,7 +115,7 @@ class RunSources {
   readonly #runs: readonly MapOutput[];
   readonly #room = mergeRoom();
   readonly #files = new RunFiles();
-  /** One for each run, once a kernel could not merge a partition. */
+  /** A reader for each run. They are opened when the merge kernel first cannot be used. */
   readonly #readers: RunReader[] = [];
 
   constructor(runs: readonly MapOutput[]) {
@@ -123,8 +123,8 @@ class RunSources {
   }
 
   /**
-   * The records of a partition: one source if a kernel merges the regions; otherwise each region
-   * that is not empty, in the order of the runs.
+   * The records of a partition: one source if the WebAssembly kernel merges the regions; otherwise
+   * a source for each non-empty region, in the order of the runs.
    */
   of(partition: number): RecordSource[] {
     const regions = this.#runs

@@ -13,7 +13,7 @@ const MERGE_MEMORY_SHARE = 1 / 8;
 
 const FAN_IN_MIN = 2;
 
-/** The size of the arena in a slot's memory: what `MERGE_MEMORY_SHARE` leaves. */
+/** The size of the arena, which holds the records: the slot's memory minus the merge's share. */
 export function arenaBytesFor(memoryBytes: number): number {
   return Math.floor(memoryBytes * (1 - MERGE_MEMORY_SHARE));
 }
@@ -37,9 +37,9 @@ export function fanInFor(memoryBytes: number, blockBytesMax: number): number {
 
 /**
  * The next runs to merge into one, or `undefined` if all can be merged at once. They are
- * neighbours, so that the order of the runs stays the same. Of all groups of this size, the one
- * with the fewest bytes is chosen. The size of the first group is such that all later merges, the
- * last one included, read `fanIn` runs.
+ * neighbours, so that the order of the runs stays the same. The first merge takes just enough runs
+ * that every later merge reads exactly `fanIn` runs. Among the groups with the right number of
+ * runs, the group with the fewest bytes is chosen.
  */
 export function nextMerge(runBytes: readonly number[], fanIn: number): MergeStep | undefined {
   const runs = runBytes.length;

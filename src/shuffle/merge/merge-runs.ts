@@ -15,7 +15,7 @@ import { MergePasses } from "./merge-passes.ts";
 /** The memory and folder of a merge. */
 export interface MergeRunsOptions {
   readonly memoryBytes: number;
-  /** The part of the slot's memory in which a kernel may merge. */
+  /** The part of the slot's memory that the WebAssembly merge kernel may use. */
   readonly area?: MemoryArea;
   /** The folder for intermediate runs, if any are needed. */
   readonly directory: string;
@@ -26,20 +26,20 @@ export interface MergeRunsOptions {
 /** The merge of several regions. Closing it removes its intermediate runs. */
 export interface MergedRuns {
   readonly records: RecordSource;
-  /** The same as `records` if a kernel merges. */
+  /** The same object as `records` if the kernel does the merge; otherwise undefined. */
   readonly batches: BatchedMerge | undefined;
   /** The number of intermediate runs. */
   readonly passes: number;
   /** The number of records in the intermediate runs. */
   readonly spilledRecords: number;
-  /** Returns the bytes read so far, without those of intermediate merges. */
+  /** Returns the bytes read so far, not counting intermediate merges. */
   readonly bytesRead: () => number;
   close(): void;
 }
 
 /**
- * Opens the regions for reading; empty ones may be among them. If there are more than can be read
- * at once, neighbours are merged before this returns.
+ * Opens the regions for reading, and ignores empty regions. If there are more than can be read at
+ * once, neighbours are merged before this returns.
  */
 export function mergeRuns(regions: readonly RunRegion[], options: MergeRunsOptions): MergedRuns {
   const { area } = options;

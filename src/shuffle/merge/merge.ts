@@ -1,6 +1,6 @@
 /**
- * Merges sorted sources into one. Records with equal keys keep the order of their sources, such as
- * map tasks or spills, and within a source their own order.
+ * Merges sorted sources into one. The merge is stable: records with equal keys come in the order of
+ * their sources, such as map tasks or spills, and keep their order within a source.
  *
  * It uses a loser tree (Knuth, TAOCP volume 3, 5.4.1). Each inner node has the loser of its match.
  * The next record of the winner is compared only with the losers on its path to the root.

@@ -29,7 +29,7 @@ export class RegionBlocks {
   readonly #path: string;
   #region: Region;
   #buffer: BlockBuffer;
-  /** The offset in the file of the first byte in the buffer, and the number of bytes there. */
+  /** The file offset at which the buffered bytes begin, and their count. */
   #bufferedFrom = 0;
   #bufferedBytes = 0;
   /** The offset of the next block. */
@@ -71,8 +71,8 @@ export class RegionBlocks {
     if (bytesLeft <= BLOCK_HEADER_BYTES) throw this.corrupt(offset, "there is no complete block");
     const header = this.#load(offset, BLOCK_HEADER_BYTES, bytesLeft);
     const length = this.#buffer.bytes.readUInt32LE(header);
-    const behind = bytesLeft - BLOCK_HEADER_BYTES - length;
-    const fits = behind === 0 || behind > BLOCK_HEADER_BYTES;
+    const bytesAfter = bytesLeft - BLOCK_HEADER_BYTES - length;
+    const fits = bytesAfter === 0 || bytesAfter > BLOCK_HEADER_BYTES;
     if (length === 0 || length > BLOCK_PAYLOAD_BYTES_MAX || !fits) {
       throw this.corrupt(offset, `a block of impossible length (${length}) begins`);
     }
@@ -93,7 +93,7 @@ export class RegionBlocks {
     return this.corrupt(this.#next - (this.end - Math.min(position, this.end)), reason);
   }
 
-  /** Checks that the region, whose last block has been read, had all its records. */
+  /** Called after the last block: checks that `read` equals the region's record count. */
   checkRecords(read: number): void {
     const missing = this.#region.records - read;
     if (missing !== 0) throw this.corrupt(this.#next, `${missing} records are missing`);
@@ -115,8 +115,8 @@ export class RegionBlocks {
    * index in the buffer. If it has to read, it fills the buffer, but reads at most `bytesLeft`.
    */
   #load(offset: number, bytes: number, bytesLeft: number): number {
-    const place = offset - this.#bufferedFrom;
-    if (place + bytes <= this.#bufferedBytes) return this.#buffer.start + place;
+    const inBuffer = offset - this.#bufferedFrom;
+    if (inBuffer + bytes <= this.#bufferedBytes) return this.#buffer.start + inBuffer;
     if (bytes > this.#buffer.end - this.#buffer.start) this.#grow(bytes, bytesLeft);
     const { bytes: target, start, end } = this.#buffer;
     const count = Math.min(end - start, bytesLeft);

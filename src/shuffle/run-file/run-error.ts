@@ -1,5 +1,5 @@
 /**
- * The errors of run files: one that cannot be written, and one with damaged data.
+ * The errors for a run file that cannot be written, and for a run file with damaged data.
  */
 
 import { messageOf, SheafError, systemCodeOf } from "../../base/error.ts";

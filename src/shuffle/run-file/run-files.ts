@@ -1,7 +1,7 @@
 /**
- * The open files of a merge. Several regions may be in one file, such as those that a worker has
- * fetched. A merge may have more files than may be open at the same time. So only the first ones
- * stay open, and each of the others is opened for every read.
+ * The open files of a merge. Several regions may be in one file, such as the regions that a worker
+ * has fetched. A merge may have more files than may be open at the same time. So only the first
+ * files stay open, and the others are reopened for every read.
  */
 
 import { closeSync, openSync, readSync } from "node:fs";

@@ -14,7 +14,7 @@ import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../../base/limits.ts";
 
 /** Payload length and checksum. */
 export const BLOCK_HEADER_BYTES = 8;
-/** The maximum size of the two lengths before a record. */
+/** The maximum size of a record's header: its key length and value length. */
 export const RECORD_HEADER_BYTES_MAX = 10;
 /** A longer payload means that its length is damaged. */
 export const BLOCK_PAYLOAD_BYTES_MAX = KEY_BYTES_MAX + VALUE_BYTES_MAX + RECORD_HEADER_BYTES_MAX;

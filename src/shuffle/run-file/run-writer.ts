@@ -25,10 +25,10 @@ import {
 } from "./run-format.ts";
 
 const NO_KEY = -1;
-/** The size of an entry of sorted records (`kernels/assembly/sort.ts`). */
+/** The size of a sort entry, which points to one record (`kernels/assembly/sort.ts`). */
 const ENTRY_BYTES = 16;
 
-/** The function of the kernel that writes blocks. Its numbers are addresses. */
+/** The WebAssembly kernel that writes blocks. `from`, `to` and `block` are addresses. */
 interface RunKernel {
   writeBlock(from: number, to: number, block: number, payloadBytesMax: number): number;
 }
@@ -62,8 +62,8 @@ export class RunWriter {
 
   /**
    * Opens `path`, and overwrites an existing file. `blockBytes` is the maximum payload of a block.
-   * With `memory`, the buffer is in its scratch, where `writeEntries` needs it, so only one writer
-   * may use it at a time.
+   * With `memory`, the write buffer is in that memory's scratch area, as `writeEntries` requires.
+   * Only one writer at a time may use that area.
    */
   constructor(path: string, blockBytes: number = RUN_BLOCK_BYTES, memory?: SlotMemory) {
     this.path = path;
@@ -132,8 +132,8 @@ export class RunWriter {
   }
 
   /**
-   * Appends sorted records to the open region, whose entries are at these addresses of the slot's
-   * memory. Writes the same bytes as `write`.
+   * Appends sorted records to the open region. Their sort entries are at the addresses [from, to)
+   * in the slot's memory. Writes the same bytes as `write`.
    */
   writeEntries(from: number, to: number): void {
     assert(this.#kernel !== undefined, "entries of a kernel are written by a kernel");
@@ -154,7 +154,7 @@ export class RunWriter {
     }
   }
 
-  /** Writes the record of an entry that is larger than a block. */
+  /** Writes a record that is larger than a block, given the address of its sort entry. */
   #writeEntryAlone(entry: number): void {
     const bytes = Buffer.from(this.#buffer.buffer);
     const key = bytes.readUInt32LE(entry + 8);

@@ -1,10 +1,10 @@
-/** The plain form of `emit.all`: it calls `emit` for each key. */
+/** The default implementation of `emit.all`: it calls `emit` for each key. */
 
 import type { Emit } from "../../job/functions.ts";
 
 type PlainEmit = (key: unknown, value: unknown) => void;
 
-/** Adds the plain `all` to an `emit`. */
+/** Adds the default `all` to an `emit`. */
 export function withAll(emit: PlainEmit): Emit<unknown, unknown> {
   return Object.assign(emit, {
     all: (keys: Iterable<unknown>, value: unknown) => emitEach(emit, keys, value),

@@ -12,7 +12,7 @@ import { isPromise } from "../is-promise.ts";
 import type { ProgressCells } from "../progress.ts";
 import { isCausedByRecord } from "../record-failure.ts";
 
-/** Thrown by `emit` when the function that it was passed to has returned. */
+/** Thrown by `emit` if it is called after the user's function has returned. */
 export class LateEmit extends SheafError {
   constructor(functionName: string) {
     super(
@@ -25,7 +25,7 @@ export class LateEmit extends SheafError {
 
 export class EmitGate {
   isOpen = false;
-  /** Called before the gate closes, to collect the words that `emit` has only noted. */
+  /** Called before the gate closes, to flush the words that `emit` has buffered (`WordStreak`). */
   beforeClose: (() => void) | undefined;
   readonly #functionName: "map" | "combine" | "reduce";
   readonly #progress: ProgressCells | undefined;
@@ -41,8 +41,8 @@ export class EmitGate {
   }
 
   /**
-   * Notes an error that `emit` throws. Unless the record caused it, the gate closes, and later
-   * calls fail.
+   * Called with each error that `emit` throws. Unless the input record caused the error, the gate
+   * stores it and closes, so later calls fail.
    */
   note(error: unknown): void {
     if (isCausedByRecord(error)) return;
@@ -51,7 +51,7 @@ export class EmitGate {
   }
 
   /**
-   * Ends the call. Throws the error of the engine that occurred during it, even if the user's code
+   * Ends the call. If an engine error occurred during the call, throws it, even if the user's code
    * has caught it.
    */
   close(): void {
@@ -80,7 +80,7 @@ export class EmitGate {
     } finally {
       if (!isPromise(returned)) this.close();
     }
-    return isPromise(returned) ? this.#until(returned) : undefined;
+    return isPromise(returned) ? this.#closeAfter(returned) : undefined;
   }
 
   /** The error that `emit` throws while the gate is closed. */
@@ -91,10 +91,10 @@ export class EmitGate {
   }
 
   /**
-   * Closes the gate in the same turn in which the call ends. So `emit` fails in operations that the
+   * Closes the gate as soon as the call's promise settles. So `emit` fails in operations that the
    * call has started but not awaited.
    */
-  async #until(returned: PromiseLike<unknown>): Promise<void> {
+  async #closeAfter(returned: PromiseLike<unknown>): Promise<void> {
     try {
       await returned;
     } finally {

@@ -20,12 +20,12 @@ import { queuedWordEmit } from "./queued-word-emit.ts";
 import type { RecordSink } from "./record-sink.ts";
 import { WordStreak } from "./word-streak.ts";
 
-/** Makes the `emit` of a job for a gate. */
+/** Makes a job's `emit`, which works only while `gate` is open. */
 export type EmitFactory = (gate: EmitGate) => Emit<unknown, unknown>;
 
 /**
- * Makes emits that write to `sink`. Only one of their gates is open at a time, so they share a
- * buffer.
+ * Returns a factory for `emit` functions that write to `sink`. Only one of their gates is open at a
+ * time, so they share a buffer.
  */
 export function emitFactory(job: ErasedDefinition, sink: RecordSink): EmitFactory {
   const writer = new ByteWriter(1024);
@@ -97,7 +97,7 @@ function numberEmit(
       if (first === -1) return emitEach(emit, keys, value);
       const { finder, textEnd } = keys;
       keys.return();
-      // Without words, `emit` would not be called either, so nothing may be checked.
+      // A loop over no words would never call `emit`, so the checks below must not throw.
       if (finder.found[first]! >= textEnd) return;
       if (!gate.isOpen) throw gate.refusal();
       const amount = check(value);
@@ -113,17 +113,18 @@ function numberEmit(
 
 function isKnownField(key: unknown): boolean {
   const { texts, number } = knownField;
-  // Unlike `===`, this does not read the string if it is the same one, which is a cache miss.
+  // Unlike `===`, `Object.is` does not read a string that is compared with itself. That saves a
+  // cache miss.
   return number !== -1 && key !== undefined && Object.is(key, texts[number]);
 }
 
-/** Whether a key is the last word. The job may have moved the edges of a view. */
+/** Whether the key is the last word from `words`. The job may have changed a view's bounds. */
 function isLastWord(key: unknown): boolean {
   if (key !== lastWord.value) return false;
   return !(key instanceof ByteView) || (key.start === lastWord.start && key.end === lastWord.end);
 }
 
-/** Checks a value that will be folded, and gives it as a number. */
+/** Makes a function that checks an emitted value, and returns the number to fold. */
 function numberCheck(job: ErasedDefinition, writer: ByteWriter): (value: unknown) => number {
   const wholeNumbers = job.value.numeric === "int";
   const { start } = job;
@@ -143,7 +144,7 @@ function isNumber(value: unknown): boolean {
   return typeof value === "number" && !Number.isNaN(value);
 }
 
-/** Encodes the values that `map` emits; for an aggregate, their states. */
+/** The codec for emitted values. For an aggregate, it first turns each value into a state. */
 function emittedCodec({
   value,
   start,

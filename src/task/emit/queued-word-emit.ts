@@ -13,9 +13,9 @@ import type { EmitGate } from "./emit-gate.ts";
 const TEXT_CHARS_MAX = 1024;
 
 /**
- * Makes a function that emits a record if its key is the next word of the queue, and both key and
- * value are short texts. Otherwise that function returns false. `queuedWordEmit` returns undefined
- * if the job's keys are not texts.
+ * Makes a function that emits a record if its key is the next word from `distinctWords`, and both
+ * key and value are short texts. Otherwise that function returns false. There is no such function
+ * if the job's keys are not texts, or if its aggregate converts values with `start`.
  */
 export function queuedWordEmit(
   job: ErasedDefinition,

@@ -1,4 +1,4 @@
-/** What `emit` writes to: the collector of map output, or a filter before it. */
+/** The destination of `emit`: the map output collector, a buffer before it, or a key sample. */
 
 import type { KnownField } from "../../job/input/words/known-field.ts";
 import type { KnownWord } from "../../job/input/words/known-text.ts";
@@ -16,19 +16,19 @@ export interface RecordSink {
   ): void;
   collectNumber(keyBytes: Buffer, keyStart: number, keyEnd: number, amount: number): void;
   /**
-   * Adds an amount to the number of a word whose place in the table is known. False if the place is
-   * not valid. A sink has either all of the optional members, or none.
+   * As `collectNumber`, for a word that was already looked up in the combiner's hash table. False
+   * if the word has no valid index there. A sink has either all of the optional members, or none.
    */
   collectKnown?(word: KnownWord, amount: number): boolean;
-  /** As `collectNumber`, for a key that is this field; false if it cannot take it. */
+  /** As `collectNumber`, for a key that the reader has interned; false if the sink refuses it. */
   collectField?(field: KnownField, amount: number): boolean;
-  /** As `collectNumber`, for a key as a string; false if it cannot take it. */
+  /** As `collectNumber`, for a string key that is not encoded; false if the sink refuses it. */
   collectText?(key: string, amount: number): boolean;
   /** Whether numbers may be added later, and in a different order than they were emitted. */
   readonly takesAnyOrder?: boolean;
   /**
-   * Adds an amount to each word that the finder has found from index `first` on, up to the offset
-   * `end`.
+   * As `collectNumber`, for each word in `finder.found` from index `first` up to the offset `end`
+   * of the text.
    */
   collectFound?(finder: WordFinder, first: number, end: number, amount: number): void;
 }

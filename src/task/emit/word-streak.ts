@@ -1,10 +1,11 @@
 /**
  * A *streak* is a sequence of words that a job emits in the order in which `words` found them, all
- * with the same number. `emit` only records how far the streak goes, which costs a few comparisons
- * per word. When the streak ends, a kernel adds the number to all its words at once.
+ * with the same numeric value. `emit` only records how far the streak goes, which costs a few
+ * comparisons per word. When the streak ends, a WebAssembly kernel adds the value to the running
+ * totals of all its words at once.
  *
- * What always holds: a streak is flushed before the gate closes, and before the finder overwrites
- * its words.
+ * What always holds: a streak is flushed before the `EmitGate` closes, and before the `WordFinder`
+ * overwrites the streak's words.
  */
 
 import { FoundWords } from "../../job/input/words/found-words.ts";
@@ -14,7 +15,7 @@ import type { WordFinder } from "../../kernels/word-finder.ts";
 import type { EmitGate } from "./emit-gate.ts";
 import type { RecordSink } from "./record-sink.ts";
 
-/** For fewer words, the call of a kernel takes longer than it saves. */
+/** For fewer words, calling the kernel costs more time than it saves. */
 const WORDS_MIN = 8;
 /** The number of streaks after which `isSlow` judges their average length. */
 const TRIAL_STREAKS = 64;
@@ -45,7 +46,7 @@ export class WordStreak {
 
   /**
    * Whether streaks are so short that emitting single words is faster. That happens if the job
-   * skips many words, or if its lines have few.
+   * skips many words, or if its lines have few words.
    */
   get isSlow(): boolean {
     return this.#streaks >= TRIAL_STREAKS && this.#streakWords < this.#streaks * WORDS_MIN;
@@ -80,7 +81,7 @@ export class WordStreak {
     return true;
   }
 
-  /** Ends the streak, and adds the number to its words, unless the call of `map` has failed. */
+  /** Ends the streak, and adds the value to its words' totals, unless `map` has failed. */
   flush(): void {
     const finder = this.#finder;
     if (finder === undefined) return;

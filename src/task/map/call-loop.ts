@@ -1,9 +1,11 @@
 /**
  * The loop of a map attempt whose `map` waits for servers: it calls map for several records at a
- * time, and again after an error. What a call emits is buffered until all earlier records are done.
+ * time, and retries after an error. The output of a call is buffered until all earlier records are
+ * done.
  *
- * What always holds: the map output gets the records in the order of the input. The watcher sees
- * the first record that is not done, so a call that never returns is found, and named.
+ * What always holds: the map output gets the records in the order of the input. The thread that
+ * watches the attempt (the *watcher*) sees the first unfinished record. So it detects a call that
+ * never returns, and can report that call's record.
  */
 
 import { setTimeout } from "node:timers/promises";
@@ -29,21 +31,16 @@ import { HeldRecords } from "./held-records.ts";
 import type { MapLoopParts } from "./map-loop.ts";
 import { callAgain } from "./retry-wait.ts";
 
-/**
- * For each call that the job allows at a time, this many records may be begun before the first one
- * is done.
- */
+/** At most `concurrency` times this many records are running, or waiting for an earlier record. */
 const WINDOW_PER_CALL = 16;
-/**
- * No further call begins while the begun records, and what they have emitted, take more than this.
- */
+/** No further call begins while the pending records and their output take more bytes than this. */
 const WINDOW_BYTES_MAX = 64 * 1024 * 1024;
 /** How often the attempt reports progress while it waits before a call. */
 const ALIVE_MS = 1000;
 /** How many bytes of a record are kept for `_bad/`. */
 const CONTENT_BYTES_MAX = 1024 * 1024;
 
-/** A record that was begun and whose effects are not applied yet. */
+/** A pending record: it was read, but its output and counts are not applied yet. */
 interface Call {
   readonly ordinal: number;
   readonly origin: RecordOrigin;
@@ -59,13 +56,13 @@ interface Call {
   gate?: EmitGate;
 }
 
-/** The buffer for what a call emits. A later call reuses it. */
+/** The buffer for a call's output. A later call reuses it. */
 interface EmitBuffer {
   readonly held: HeldRecords;
   readonly emitThrough: EmitFactory;
 }
 
-/** The parts that only this loop uses, and those of every map loop. */
+/** The dependencies of this loop, in addition to the common `MapLoopParts`. */
 export interface CallLoopParts extends Omit<MapLoopParts, "map" | "emitThrough" | "start"> {
   readonly job: ErasedDefinition;
   readonly calls: CallSettings;
@@ -75,7 +72,7 @@ export interface CallLoopParts extends Omit<MapLoopParts, "map" | "emitThrough" 
 }
 
 export class CallLoop {
-  /** Records that were begun, those that could not be decoded included. */
+  /** How many records were read, including records that could not be decoded. */
   records = 0;
   readonly #parts: CallLoopParts;
   readonly #done: DoneBytes;
@@ -121,7 +118,7 @@ export class CallLoop {
   /** Waits until another call may begin. Throws for the first record that has failed. */
   async #waitUntilAllowed(): Promise<void> {
     const { concurrency } = this.#parts.calls;
-    this.#settle();
+    this.#applyFinished();
     while (
       this.#running >= concurrency ||
       this.#calls.length >= concurrency * WINDOW_PER_CALL ||
@@ -137,7 +134,7 @@ export class CallLoop {
         this.#wake = resolve;
       });
     }
-    this.#settle();
+    this.#applyFinished();
   }
 
   /** Reads a record and calls map for it; false if more bytes are needed. */
@@ -237,8 +234,8 @@ export class CallLoop {
     signal.throwIfAborted();
   }
 
-  /** Applies the effects of the first records that have ended. */
-  #settle(): void {
+  /** Applies the output and counts of finished records, up to the first record that still runs. */
+  #applyFinished(): void {
     const { progress } = this.#parts;
     for (let call = this.#calls[0]; call !== undefined && call.state !== "running"; ) {
       this.#apply(call);
@@ -272,7 +269,10 @@ export class CallLoop {
     }
   }
 
-  /** After a failure, calls may still run. What they emit is lost, and must not be reported. */
+  /**
+   * After a failure, calls may still run. Their output is dropped, and must not count as a late
+   * `emit`.
+   */
   #abandon(): void {
     const reason = new SharedFailure(new Error("The attempt has ended."));
     this.#ended.abort(reason);

@@ -1,8 +1,8 @@
 /**
  * Counts the input bytes that a map attempt has processed. The bytes that were read are a poor
  * measure: a reader reads megabytes at once, and a slow map may need an hour to process them. So
- * the position of the current record is used, if it is a byte offset in the file. In compressed
- * files and in the output of another step it is not. There, all bytes that were read count.
+ * the position of the current record is used, if it is a byte offset in the file. Compressed files
+ * and the output of another step have no such offsets, so there the bytes that were read are used.
  */
 
 import { mayBeCut, type RecordReader, type Split } from "../../job/input/input.ts";
@@ -10,8 +10,7 @@ import { mayBeCut, type RecordReader, type Split } from "../../job/input/input.t
 export class DoneBytes {
   readonly #reader: RecordReader<unknown, unknown>;
   /**
-   * For each uncompressed file, by its index: the number to add to an offset in the file. The sum
-   * is how many bytes of the split come before that offset.
+   * For each uncompressed file, by index: the number that turns a file offset into a split offset.
    */
   readonly #before = new Map<number, number>();
   #isOver = false;

@@ -1,7 +1,6 @@
 /**
- * Buffers what `map` emits for one record until it is known that the record has succeeded. Errors
- * that the map output would throw later are thrown at once, while the record that caused them is
- * known.
+ * Buffers the output of `map` for one input record, until the call has succeeded. Errors that the
+ * map output would throw later are thrown at once, while the record that caused them is known.
  */
 
 import { ByteWriter } from "../../base/bytes.ts";
@@ -11,17 +10,17 @@ import { recordBytesMaxFor, recordTooLarge } from "../../shuffle/collect/record-
 import type { PartitionOf } from "../../shuffle/partition-of.ts";
 import type { RecordSink } from "../emit/record-sink.ts";
 
-/** The limit of the bytes that one record may emit while they are buffered. */
+/** The maximum size of one input record's buffered output. */
 const HELD_BYTES_MAX = 256 * 1024 * 1024;
 /** A buffer that has grown beyond this is not kept for the next record. */
 const KEPT_BYTES_MAX = 256 * 1024;
 
-/** What the buffer depends on. */
+/** The options of `HeldRecords`. */
 export interface HeldRecordsOptions {
   readonly memoryBytes: number;
   /** The partitioner of the map output. It may be the user's function, and throw. */
   readonly partitionOf: PartitionOf | undefined;
-  /** Ends the message for a record that emits too much. */
+  /** The end of the error message for a record that emits too much. */
   readonly advice: string;
 }
 
@@ -32,7 +31,7 @@ export class HeldRecords implements RecordSink {
   #bytes = new ByteWriter(4096);
   /**
    * Four numbers for each record: the start of its key, the start of its value, its end, and 0. For
-   * a number, the end is -1, and the fourth is the number itself.
+   * a value from `collectNumber`, the last two are -1 and the value.
    */
   readonly #held: number[] = [];
 
@@ -41,7 +40,7 @@ export class HeldRecords implements RecordSink {
     this.#recordBytesMax = recordBytesMaxFor(options.memoryBytes);
   }
 
-  /** The size of what is held. */
+  /** The size of the buffered keys and values. */
   get sizeBytes(): number {
     return this.#bytes.position;
   }
@@ -88,7 +87,7 @@ export class HeldRecords implements RecordSink {
     return at;
   }
 
-  /** Passes all on to the map output. */
+  /** Passes all buffered records on to `sink`. */
   releaseTo(sink: RecordSink): void {
     const held = this.#held;
     const bytes = this.#bytes.bytes;

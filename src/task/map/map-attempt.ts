@@ -22,8 +22,8 @@ import { MapLoop } from "./map-loop.ts";
 import { maySkipRecords, RecordGuard } from "./record-guard.ts";
 
 /**
- * What an attempt needs besides its spec: the job as loaded in this thread, and the cells for its
- * progress.
+ * An attempt's inputs besides its spec: the job as loaded in this thread, and the shared memory in
+ * which it reports progress.
  */
 export interface AttemptEnvironment {
   readonly job: ErasedDefinition;
@@ -31,7 +31,7 @@ export interface AttemptEnvironment {
   readonly progress: ProgressCells;
   /** Downloads runs of the step before, if they are on S3. */
   readonly fetchRun?: FetchRun;
-  /** Gets what an attempt had counted when it failed. */
+  /** Receives the attempt's counters if it fails. */
   readonly onFailure?: (counters: Counters) => void;
 }
 
@@ -52,8 +52,8 @@ export async function runMapAttempt(
     memoryBytes: spec.memoryBytes,
     directory: spec.directory,
     fileName: spec.fileName,
-    // Folded numbers get their partitions later, when they are sorted, so no single record causes
-    // an error.
+    // Folded numbers get their partitions later, when they are sorted, so a partitioner error
+    // cannot be blamed on one record.
     partitionOf: partitionOf && foldsNumbers(job) ? withSharedFailures(partitionOf) : partitionOf,
     combine: combineOption(job, params),
     onSpill: (spills) => progress.setSpills(spills),

@@ -1,8 +1,8 @@
 /**
  * The loop of a map attempt: it calls the user's map for each record of a split, with an `emit`
- * that works only during the call. There are two variants. The fast one stops at the first error.
- * The guarded one is for jobs that may skip bad records: it buffers what each record emits until
- * its map has returned.
+ * that works only during the call. There are two variants. The fast loop stops at the first error.
+ * The guarded loop is for jobs that may skip bad records: it buffers each record's output until map
+ * has returned.
  *
  * What always holds: an error that a record caused is thrown together with that record.
  */
@@ -19,10 +19,10 @@ import { isCausedByRecord, originOf, RecordFailure, UndecodableRecord } from "..
 import { DoneBytes } from "./done-bytes.ts";
 import type { RecordGuard } from "./record-guard.ts";
 
-/** The parts that a loop uses. */
+/** The dependencies of a map loop. */
 export interface MapLoopParts {
   readonly split: Split;
-  /** The ordinal of the first record to map. `progress` says where to end. */
+  /** The ordinal (index in the split) of the first record to map. `progress` says where to end. */
   readonly start: number;
   readonly reader: RecordReader<unknown, unknown>;
   readonly map: MapFunction<unknown, unknown, unknown, unknown, unknown>;
@@ -74,7 +74,7 @@ export class MapLoop {
     );
   }
 
-  /** Input bytes that the records mapped so far have taken. */
+  /** The input size of the records that were mapped so far. */
   get bytes(): number {
     if (this.records < this.#parts.start) return 0;
     const { count } = this.#done;
@@ -97,8 +97,8 @@ export class MapLoop {
       progress.showAlive();
       if (!(await reader.fill())) return false;
     }
-    // This makes the slot report its progress at the first record to map, which counts the bytes
-    // before it.
+    // Forces a progress report at the first record to map. The report reads `bytes`, which sets
+    // `#bytesBefore`.
     progress.ask();
     return true;
   }
@@ -108,7 +108,7 @@ export class MapLoop {
       this.#gate.isOpen = true;
       // When map returns a promise, the inner loop ends at that record, and starts again after the
       // wait.
-      for (let waiting = this.#mapAtHand(); waiting !== undefined; waiting = this.#mapAtHand()) {
+      for (let waiting = this.#mapLoaded(); waiting !== undefined; waiting = this.#mapLoaded()) {
         await waiting;
         this.#renewGate();
       }
@@ -118,12 +118,12 @@ export class MapLoop {
       if (error instanceof EndOfShare || !isCausedByRecord(error)) throw error;
       const failure = this.#failureOf(error);
       const ordinal = this.records - 1;
-      const isOthers = this.#parts.progress.isBeyondEnd(ordinal);
-      throw isOthers && failure instanceof UndecodableRecord ? new EndOfShare(ordinal) : failure;
+      const isBeyondEnd = this.#parts.progress.isBeyondEnd(ordinal);
+      throw isBeyondEnd && failure instanceof UndecodableRecord ? new EndOfShare(ordinal) : failure;
     }
   }
 
-  /** The error with the record that it occurred at. */
+  /** Wraps an error together with the current record. */
   #failureOf(error: unknown): RecordFailure {
     const ordinal = this.records - 1;
     const origin = this.#origin(ordinal);
@@ -145,7 +145,7 @@ export class MapLoop {
   }
 
   /** The hot loop: it maps all records that are in memory, until a call returns a promise. */
-  #mapAtHand(): Promise<void> | undefined {
+  #mapLoaded(): Promise<void> | undefined {
     const { map, context, progress } = this.#parts;
     const reader = this.#parts.reader.inner ?? this.#parts.reader;
     const gate = this.#gate;
@@ -153,7 +153,8 @@ export class MapLoop {
     let records = this.records;
     try {
       for (;;) {
-        // The record is counted before it is read, because one that cannot be decoded counts too.
+        // The record is counted before it is read, because a record that cannot be decoded counts
+        // too.
         records++;
         if (!reader.next()) {
           records--;
@@ -172,8 +173,7 @@ export class MapLoop {
   }
 
   /**
-   * Maps all records that are in memory. What a record emits is buffered until its map has
-   * succeeded.
+   * Maps all records that are in memory. Each record's output is buffered until map has succeeded.
    */
   async #mapGuarded(): Promise<void> {
     const { reader, context, progress, guard } = this.#parts;

@@ -1,7 +1,7 @@
 /**
- * Isolates records from each other in jobs that may skip bad records: what a record emits and
- * counts is buffered until its map has returned. If map throws, the record is tried once more at
- * once. If it throws again, the record is skipped and stored in `_bad/`.
+ * Isolates records from each other in jobs that may skip bad records: a record's output and counts
+ * take effect only after map has returned. If map throws, the record is tried once more at once. If
+ * it throws again, the record is skipped and stored in `_bad/`.
  */
 
 import { messageOf } from "../../base/error.ts";
@@ -25,7 +25,7 @@ interface GuardedSpec {
   readonly skipsLeft: number;
 }
 
-/** The parts that a guard uses. */
+/** The dependencies of a guard. */
 export interface GuardParts {
   readonly spec: GuardedSpec;
   readonly reader: Pick<RecordReader<unknown, unknown>, "content">;
@@ -44,7 +44,7 @@ export class RecordGuard implements RecordSink {
   readonly bad: BadRecords;
   /** How many records this attempt has skipped because they failed in it. */
   failedCount = 0;
-  /** The error of the last of them, for the message if there were too many. */
+  /** The error of the last skipped record. It is shown if the job has skipped too many. */
   lastFailure: RecordFailure | undefined;
   readonly #spec: GuardedSpec;
   readonly #reader: GuardParts["reader"];
@@ -71,16 +71,16 @@ export class RecordGuard implements RecordSink {
   }
 
   /**
-   * The error that a record caused in earlier attempts, if it must be skipped because of that;
-   * otherwise undefined.
+   * The error of a record that must be skipped because it crashed earlier attempts; undefined for
+   * other records.
    */
   fatalErrorOf(ordinal: number): string | undefined {
     return this.#knownErrors.get(ordinal);
   }
 
   /**
-   * Skips a record that the scheduler has listed as bad, and has already counted. `contentOf` gives
-   * its content; by default it is the current record of the reader.
+   * Skips a record that the scheduler has listed as bad, and has already counted. `contentOf`
+   * returns its bytes; by default, the bytes of the reader's current record.
    */
   skip(origin: RecordOrigin, error: string, contentOf?: ContentOf): void {
     this.bad.add(origin, error, contentOf ?? ((bytesMax) => this.#reader.content(bytesMax)));
@@ -96,7 +96,7 @@ export class RecordGuard implements RecordSink {
     this.skip(origin, messageOf(error), contentOf);
   }
 
-  /** Runs the user's function for one record, and applies its effects if it succeeds. */
+  /** Runs the user's function for one record, and keeps its output and counts if it succeeds. */
   async attempt(call: () => void | Promise<void>, originNow: () => RecordOrigin): Promise<void> {
     for (let tries = 1; ; tries++) {
       this.#held.clear();

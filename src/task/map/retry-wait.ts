@@ -25,8 +25,8 @@ interface ResponseLike {
 }
 
 /**
- * Makes a call until it succeeds. Throws its error after `retries` further calls, or if another one
- * would not help. `pause` waits before each.
+ * Repeats a call until it succeeds. Throws its error after `retries` retries, or if a retry would
+ * not help. `pause` waits before each retry.
  */
 export async function callAgain(
   retries: number,
@@ -73,7 +73,7 @@ function isResponse(value: unknown): value is ResponseLike {
   return "status" in value || "statusCode" in value;
 }
 
-/** The header of a `Headers` object, or of a plain one. */
+/** Reads `Retry-After` from a `Headers` object or a plain object. */
 function headerOf(headers: unknown): unknown {
   if (typeof headers !== "object" || headers === null) return undefined;
   const { get } = headers as { get?: unknown };
@@ -81,7 +81,7 @@ function headerOf(headers: unknown): unknown {
   return Object.entries(headers).find(([name]) => name.toLowerCase() === "retry-after")?.[1];
 }
 
-/** Seconds, or a date as HTTP writes it; undefined for anything else. */
+/** Converts seconds or an HTTP date to a wait in milliseconds; undefined for anything else. */
 function afterMs(value: unknown): number | undefined {
   if (typeof value !== "number" && typeof value !== "string") return undefined;
   if (String(value).trim() === "") return undefined;

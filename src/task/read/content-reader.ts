@@ -1,9 +1,10 @@
 /**
- * Reads a split that may have packed files, such as archives, or files that the job's format may
- * refuse. It opens each file, finds out what the file contains (`job/input/read/open-contents.ts`),
- * and lets the format read that. So formats need no code for packed files.
+ * Reads a split that may have packed (compressed or archived) files, or files that the job's format
+ * may refuse. It opens each file, finds out what the file contains
+ * (`job/input/read/open-contents.ts`), and lets the format read that. So formats need no code for
+ * packed files. A *plain* file is read as it is stored.
  *
- * What always holds: a record has the same ordinal in each attempt. Therefore a task that may skip
+ * What always holds: a record has the same index in each attempt. Therefore a task that may skip
  * bad records counts a broken packed file as one unreadable record, and returns none of its
  * contents. Otherwise the number of its records would depend on how the bytes arrive, because that
  * decides how much can be decompressed. A file that the format refuses is one such record, too.
@@ -30,20 +31,20 @@ export class ContentReader implements Reader {
   readonly #checker: FileChecker | undefined;
   /** Opens the files that are not known to be plain. */
   readonly #queue: SourceQueue;
-  /** Yields a reader for each file, or for several plain ones; or the error of a broken file. */
+  /** Yields a reader for each file, or for several plain files; or the error of a broken file. */
   readonly #readers: AsyncGenerator<Reader | BrokenFile>;
   #reader: Reader | undefined;
-  /** The piece of the current file, or the last one of several. */
+  /** The segment that is being read; the last segment if several are read together. */
   #segment: Segment | undefined;
-  /** The stored bytes of the current file. */
+  /** The current file's bytes as they are stored, before unpacking. */
   #stored: ByteSource | undefined;
   /** The error of the current file, until `next` has thrown it. */
   #failure: BrokenFile | undefined;
   #isBroken = false;
   #isClosed = false;
   #bytesBefore = 0;
-  /** The bytes that were read of the current file, or of several plain ones. */
-  #bytesHere: () => number = () => 0;
+  /** Returns how many bytes were read from the current file, or group of plain files. */
+  #currentBytesRead: () => number = () => 0;
 
   /**
    * `onAlive` is set if the task may skip bad records. It is called while a file is checked, which
@@ -71,7 +72,7 @@ export class ContentReader implements Reader {
   }
 
   get bytesRead(): number {
-    return this.#bytesBefore + this.#bytesHere();
+    return this.#bytesBefore + this.#currentBytesRead();
   }
 
   next(): boolean {
@@ -141,9 +142,9 @@ export class ContentReader implements Reader {
   }
 
   /**
-   * Ends the current file, which the format cannot read. If all pieces of the file have this error,
-   * only the first one counts, and this returns false for the others. Throws if no record may be
-   * skipped.
+   * Ends the current file, which the format cannot read. If every segment of the file would give
+   * this error, only the first segment counts as a bad record, and this returns false for the
+   * others. Throws if no record may be skipped.
    */
   #refuse(error: unknown): boolean {
     if (!isBroken(error)) throw error;
@@ -156,33 +157,33 @@ export class ContentReader implements Reader {
 
   async *#openReaders(): AsyncGenerator<Reader | BrokenFile, undefined> {
     let unknown = 0;
-    for (const segments of this.#pieces()) {
+    for (const segments of this.#segmentGroups()) {
       const sizeBytes = bytesOf(segments);
       this.#segment = segments.at(-1);
       if (segments[0]!.file.isPlain) yield this.#openPlain(segments);
       else yield* this.#openUnknown(segments[0]!, unknown++);
-      this.#bytesHere = () => 0;
+      this.#currentBytesRead = () => 0;
       this.#bytesBefore += sizeBytes;
     }
   }
 
   /**
-   * Segments that are read together: plain files in a row, or one segment that may have an error of
-   * its own.
+   * Groups the segments. Consecutive plain files share a reader, unless records may be skipped:
+   * then each file's error must be counted separately. Every other segment is read alone.
    */
-  #pieces(): (readonly Segment[])[] {
-    const pieces: Segment[][] = [];
+  #segmentGroups(): (readonly Segment[])[] {
+    const groups: Segment[][] = [];
     for (const segment of this.#split.segments) {
-      const last = this.#checker === undefined ? pieces.at(-1) : undefined;
+      const last = this.#checker === undefined ? groups.at(-1) : undefined;
       if (isPlainFile(segment) && last !== undefined && isPlainFile(last[0]!)) last.push(segment);
-      else pieces.push([segment]);
+      else groups.push([segment]);
     }
-    return pieces;
+    return groups;
   }
 
   #openPlain(segments: readonly Segment[]): Reader {
     const reader = this.#openSegments(segments);
-    this.#bytesHere = () => reader.bytesRead;
+    this.#currentBytesRead = () => reader.bytesRead;
     return reader;
   }
 
@@ -190,25 +191,25 @@ export class ContentReader implements Reader {
     return this.#format.open({ index: this.#split.index, segments, sizeBytes: bytesOf(segments) });
   }
 
-  /** Opens a file that planning has not found to be plain. */
+  /** Opens a file that is not known to be plain. */
   async *#openUnknown(segment: Segment, index: number): AsyncGenerator<Reader | BrokenFile> {
     const { file, start, end } = segment;
     if (start > 0) {
-      // If the file cannot be cut, its first segment stands for the whole file.
+      // If the file is not splittable, the task with its first segment reads the whole file.
       if (await isPlain(file, READING)) yield this.#openPlain([segment]);
       return;
     }
     const open = () => {
       const stored = this.#queue.open(index, 0);
       this.#stored = stored;
-      this.#bytesHere = () => Math.min(stored.position, end);
+      this.#currentBytesRead = () => Math.min(stored.position, end);
       return this.#format.takesStored
         ? openStoredContent(file, stored)
         : openContents(file, stored, this.#format.takesAny);
     };
     try {
       for await (const opened of this.#checker?.openIntact(open) ?? open()) {
-        this.#bytesHere = () => Math.min(opened.source.position, end);
+        this.#currentBytesRead = () => Math.min(opened.source.position, end);
         openNextWith(opened.file, opened.source);
         const openedEnd = opened.isStored ? end : opened.file.sizeBytes;
         yield this.#openSegments([{ file: opened.file, start: 0, end: openedEnd }]);

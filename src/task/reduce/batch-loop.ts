@@ -1,6 +1,6 @@
 /**
  * Reduces many records at once, if no function of the job has to see each of them: `identity`
- * passes them on, and `sum`, `min` and `max` are folded by a kernel.
+ * passes them on, and `sum`, `min` and `max` are folded by a WebAssembly kernel.
  */
 
 import type { ErasedDefinition } from "../../job/job.ts";
@@ -12,7 +12,7 @@ import { isCausedByRecord, RecordFailure } from "../record-failure.ts";
 import { type HasKey, originOfGroup } from "./group-record.ts";
 import type { ReduceSink } from "./reduce-sink.ts";
 
-/** What `BatchLoop` needs from an attempt. */
+/** The dependencies of a `BatchLoop`. */
 export interface BatchLoopParts {
   readonly job: ErasedDefinition;
   readonly sink: ReduceSink;

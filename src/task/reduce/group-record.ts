@@ -1,5 +1,6 @@
 /**
- * Describes a group as a record: its key for messages and pages, and its whole content for `_bad/`.
+ * Describes a group as a record: its key for error messages and the web pages, and its whole
+ * content for the folder of skipped records, `_bad/`.
  */
 
 import { ByteReader } from "../../base/bytes.ts";
@@ -45,7 +46,7 @@ export function contentOfGroup(
   for (let chars = 0; group.next(); ) {
     const { recordKeyBytes: keyBytes, recordKeyStart: keyStart, recordKeyEnd: keyEnd } = group;
     const { valueBytes, valueStart, valueEnd } = group;
-    // Checked before decoding, because decoding may have ended the thread of an earlier attempt.
+    // Checked before decoding, because decoding may be what crashed an earlier attempt.
     if (chars + keyEnd - keyStart + valueEnd - valueStart > bytesMax) return undefined;
     reader.reset(valueBytes, valueStart, valueEnd);
     const value = jsonText(job.value.readLast(reader));

@@ -3,7 +3,7 @@
  * a part (or the next step's run). Keys come in increasing order; the values of a key in the order
  * of their map tasks, then of their emission.
  *
- * What always holds: the attempt's private file has the complete part, or does not exist.
+ * What always holds: the attempt's temporary part file is complete, or does not exist.
  */
 
 import { assert } from "../../base/assert.ts";
@@ -132,7 +132,7 @@ async function fetchRegions(
   return Promise.all(filled.map(fetchOne));
 }
 
-/** Records and bytes of what was written. */
+/** The record count and the size of the attempt's output. */
 function sizeOf(written: Written): { records: number; bytes: number } {
   if (written.kind === "part") return written.part;
   return { records: written.run.records, bytes: written.run.lengthBytes };
@@ -141,8 +141,8 @@ function sizeOf(written: Written): { records: number; bytes: number } {
 /** Calls reduce for every group. */
 class ReduceLoop {
   groups = 0;
-  /** Records that were read without the cursor. */
-  #passed = 0;
+  /** How many records were read in batches or copied directly, bypassing `#cursor`. */
+  #directRecords = 0;
   readonly bad: BadRecords;
   readonly #merged: MergedRuns;
   readonly #cursor: GroupedSource;
@@ -176,7 +176,7 @@ class ReduceLoop {
 
   /** Records read so far. */
   get records(): number {
-    return this.#passed + this.#cursor.records;
+    return this.#directRecords + this.#cursor.records;
   }
 
   async run(): Promise<void> {
@@ -212,10 +212,10 @@ class ReduceLoop {
   #runBatches(loop: BatchLoop): void {
     loop.run();
     this.groups = loop.groups;
-    this.#passed = loop.records;
+    this.#directRecords = loop.records;
   }
 
-  /** Whether the results are the input, so that the bytes can be copied. */
+  /** Whether the results equal the input records, so that the bytes can be copied. */
   #passesThrough(): boolean {
     const { reduce, value, result } = this.#job;
     const isIdentity = "builtin" in reduce && reduce.builtin === "identity";
@@ -246,7 +246,7 @@ class ReduceLoop {
     let isLeftOut = false;
     try {
       while (source.next()) {
-        this.#passed++;
+        this.#directRecords++;
         if (counter.note(source)) {
           this.groups = counter.groups;
           const ordinal = this.groups - 1;
@@ -258,7 +258,7 @@ class ReduceLoop {
             progress.skipRecord();
             this.bad.add(originOfGroup(this.#job, source, ordinal), error, () => undefined);
           }
-        } else if (this.#passed % ALIVE_EVERY_RECORDS === 0) {
+        } else if (this.#directRecords % ALIVE_EVERY_RECORDS === 0) {
           progress.showAlive();
         }
         if (isLeftOut) continue;

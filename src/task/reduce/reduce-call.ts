@@ -12,7 +12,7 @@ import type { ProgressCells } from "../progress.ts";
 import { LazyValues } from "../values.ts";
 import type { ReduceSink } from "./reduce-sink.ts";
 
-/** The parts that a call uses. */
+/** The dependencies of a call. */
 export interface ReduceCallParts {
   readonly groups: GroupedSource;
   readonly sink: ReduceSink;
@@ -52,13 +52,13 @@ export class ReduceCall {
   }
 
   /**
-   * Ends the call. Throws the error of the engine that occurred during it, even if the user's code
+   * Ends the call. If an engine error occurred during the call, throws it, even if the user's code
    * has caught it.
    */
   close(): void {
     this.values.close();
     this.#gate.close();
-    // The result would cover only a part of the group.
+    // After a read error, the result would cover only a part of the group.
     if (this.values.readError !== undefined) throw this.values.readError;
   }
 }

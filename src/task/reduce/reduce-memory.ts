@@ -1,7 +1,7 @@
 /**
  * The slot's memory during a reduce attempt:
  *
- *     arena   [block of the part | blocks of the regions that are merged]
+ *     arena   [write buffer of the part file | current block of each merged region]
  */
 
 import {

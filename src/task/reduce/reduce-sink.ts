@@ -1,6 +1,6 @@
 /**
- * Writes the records of a reduce attempt, to a part of the job's output or to a run that the next
- * step reads. Both are private to the attempt until it has won.
+ * Writes the records of a reduce attempt, to a part file of the job's output or to a run that the
+ * next step reads. Both are private to the attempt until it is committed.
  */
 
 import { ByteReader } from "../../base/bytes.ts";
@@ -32,12 +32,13 @@ export interface ReduceSink {
   discard(): void;
 }
 
-/** What a sink needs to know about its attempt. */
+/** The fields of an attempt's spec that a sink uses. */
 export type SinkSpec = Pick<ReduceTaskSpec, "output" | "asRecords"> & DeliveringAttempt;
 
 /**
- * Opens the sink of an attempt. `onAlive` is called to show that a long `finish` is alive. `area`
- * has `PART_BLOCK_BYTES` of the slot's memory, if a kernel may write the part.
+ * Opens the sink of an attempt. `onAlive` is called during a long `finish`, to show that the
+ * attempt is alive. `area` is a write buffer in the slot's memory; it is given if a WebAssembly
+ * kernel may write the part file.
  */
 export async function openSink(
   spec: SinkSpec,

@@ -20,7 +20,7 @@ import type { ReduceTaskSpec } from "../task-spec.ts";
 /** A batch ends when it has this many bytes, even if it has fewer records than the job asks for. */
 const BATCH_BYTES_MAX = 4 * 1024 * 1024;
 
-/** What the delivery needs to know about its attempt. */
+/** The fields of an attempt's spec that the delivery uses. */
 export type DeliveringAttempt = Pick<
   ReduceTaskSpec,
   "outputPath" | "directory" | "fileName" | "run" | "task" | "attempt"

@@ -1,7 +1,8 @@
 /**
- * Iterates over the words that a kernel has found in ASCII text (`kernels/word-finder.ts`). Each
- * word comes with the place of its number in the table of the running map task. So `emit` counts a
- * known word without a search.
+ * Iterates over the words that a WebAssembly kernel has found in ASCII text
+ * (`kernels/word-finder.ts`). The kernel also looks up each word in the combiner's hash table, and
+ * returns the index of the word's running total. So `emit` can count a repeated word without
+ * another lookup.
  *
  * What always holds: if the kernel searches another text before this one is finished, as in nested
  * loops, JavaScript reads the rest of this text.
@@ -24,20 +25,20 @@ export class FoundWords implements KnownWord {
   value: string | ByteView | undefined = undefined;
   bytes: Buffer;
   end: number;
-  /** The index of the current word among those of the finder. */
+  /** The index of the current word in `finder.found`. */
   index = -1;
   readonly #text: string | undefined;
   readonly #table: Uint8Array | undefined;
   readonly finder: WordFinder;
-  /** The finder's `version` for which `#next` is valid. */
+  /** `#next` is valid only while `finder.version` has this value. */
   #version = NOT_FOUND;
   #next = 0;
   #textStart = 0;
   #textEnd = 0;
-  /** The rest of the words, if JavaScript reads them. */
-  #plain: Iterator<string | ByteView> | undefined;
+  /** Iterates over the remaining words, if JavaScript reads them. */
+  #fallback: Iterator<string | ByteView> | undefined;
 
-  /** With `table`, a word is a sequence of the bytes that the table marks; without, of letters. */
+  /** `table` marks the bytes that words consist of. Without it, words consist of letters. */
   constructor(finder: WordFinder, text: string | ByteView, table?: Uint8Array) {
     this.finder = finder;
     this.#table = table;
@@ -87,16 +88,16 @@ export class FoundWords implements KnownWord {
   }
 
   /**
-   * Finds the words. Returns the index of the first one among those of the finder; -1 if they must
-   * be read one by one.
+   * Finds the words. Returns the index of the first word in `finder.found`, or -1 if the caller
+   * must read the words with `next`.
    */
   find(): number {
-    if (this.#version !== NOT_FOUND || this.#plain !== undefined || this.done) return -1;
+    if (this.#version !== NOT_FOUND || this.#fallback !== undefined || this.done) return -1;
     const finder = this.finder;
     const text = this.#text;
     const table = this.#table ?? ASCII_LETTERS;
     let first: number;
-    // This search may overwrite the bytes and the place of `lastWord`.
+    // This search may overwrite the bytes of `lastWord`, and its entry in `finder.found`.
     forgetWord();
     if (text === undefined) {
       first = finder.findInBlock(this.#textStart, this.#textEnd, table, this.#table === undefined);
@@ -123,11 +124,11 @@ export class FoundWords implements KnownWord {
     return this.finder.found[this.index]!;
   }
 
-  get place(): number {
+  get totalIndex(): number {
     return this.finder.found[this.index + 2]!;
   }
 
-  get placesVersion(): number {
+  get tableVersion(): number {
     return this.finder.tableVersion;
   }
 
@@ -136,12 +137,10 @@ export class FoundWords implements KnownWord {
     return this.#textEnd;
   }
 
-  /**
-   * Returns the next word if the finder has not searched this text yet, or has moved to another.
-   */
+  /** The slow path of `next`: the finder has not searched this text yet, or has moved on. */
   #nextSlowly(): this {
     if (this.done) return this;
-    if (this.#plain === undefined) {
+    if (this.#fallback === undefined) {
       if (this.#version !== NOT_FOUND) {
         this.#readInJavaScript(this.end - this.#textStart);
       } else if (this.find() !== -1) {
@@ -150,7 +149,7 @@ export class FoundWords implements KnownWord {
         return this.next();
       }
     }
-    const { done, value } = this.#plain!.next();
+    const { done, value } = this.#fallback!.next();
     if (done === true) return this.return();
     this.value = value;
     return this;
@@ -162,10 +161,10 @@ export class FoundWords implements KnownWord {
     this.#version = NOT_FOUND;
     const text = this.#text;
     if (text !== undefined) {
-      this.#plain = new TextWords(text.slice(from));
+      this.#fallback = new TextWords(text.slice(from));
     } else {
       const rest = new ByteView(this.bytes, this.#textStart + from, this.#textEnd);
-      this.#plain = new ViewWords(rest, this.#table) as unknown as Iterator<ByteView>;
+      this.#fallback = new ViewWords(rest, this.#table) as unknown as Iterator<ByteView>;
     }
   }
 }

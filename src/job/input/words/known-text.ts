@@ -17,11 +17,12 @@ export interface KnownText {
   readonly end: number;
 }
 
-/** A word, and the place of its number in the running map task's table; 0 if it has none. */
+/** A word that was looked up in the combiner's hash table (`kernels/table-places.ts`). */
 export interface KnownWord extends KnownText {
-  readonly place: number;
-  /** The version of that table for which the place is valid (`kernels/table-places.ts`). */
-  readonly placesVersion: number;
+  /** The index of the word's running total; 0 if the table lacks the word. */
+  readonly totalIndex: number;
+  /** `totalIndex` is valid only while the table has this version. */
+  readonly tableVersion: number;
 }
 
 const NOTHING: KnownWord = {
@@ -29,8 +30,8 @@ const NOTHING: KnownWord = {
   bytes: Buffer.alloc(0),
   start: 0,
   end: 0,
-  place: 0,
-  placesVersion: 0,
+  totalIndex: 0,
+  tableVersion: 0,
 };
 
 /** The line that was read last, if it is ASCII. */
@@ -39,14 +40,14 @@ export let lastLine: KnownText = NOTHING;
 export let lastWord: KnownWord = NOTHING;
 
 /**
- * Makes `reader` the origin of the current line. It must update its own fields with each line,
- * until `forgetTexts` is called.
+ * Sets `lastLine` to `reader`. The reader must update its own fields with each line, until
+ * `forgetTexts` is called.
  */
 export function noteLine(reader: KnownText): void {
   lastLine = reader;
 }
 
-/** Makes `words` the origin of the last word. It must update its own fields with each word. */
+/** Sets `lastWord` to an iterator, which must update its own fields with each word. */
 export function noteWord(words: KnownWord): void {
   lastWord = words;
 }
@@ -56,7 +57,7 @@ export function forgetWord(): void {
   lastWord = NOTHING;
 }
 
-/** Must be called before the bytes of the block change, and when the next line is not ASCII. */
+/** Must be called before the input block is overwritten, and when the next line is not ASCII. */
 export function forgetTexts(): void {
   lastLine = NOTHING;
   lastWord = NOTHING;

@@ -7,7 +7,7 @@ import { BEGINS_WORD, IN_WORD, kindOf, MAY_NORMALIZE } from "./word-characters.t
 
 const ASCII_END = 0x80;
 const BASIC_END = 0x10000;
-/** By character code below 0x80: whether it is a letter. */
+/** For each ASCII code: 1 if the character is a letter. */
 const ASCII_LETTERS = Uint8Array.from({ length: ASCII_END }, (_, code) =>
   /[a-z]/i.test(String.fromCharCode(code)) ? 1 : 0,
 );
@@ -18,10 +18,7 @@ export class TextWords implements IterableIterator<string> {
   value = "";
   #text: string;
   #next = 0;
-  /**
-   * Whether the rest of the text was normalized, which happens at the first character that may need
-   * it.
-   */
+  /** Whether the rest of the text is in NFC. `next` normalizes it only when it may be needed. */
   #isNormalized = false;
 
   constructor(text: string) {
@@ -32,7 +29,7 @@ export class TextWords implements IterableIterator<string> {
     return this;
   }
 
-  // Returns itself as the result; the cast is needed because its type is not a union.
+  // Returns itself as the result. It needs a cast, because `IteratorResult` is a union type.
   next(): IteratorResult<string, undefined> {
     let text = this.#text;
     let end = text.length;

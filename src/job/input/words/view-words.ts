@@ -1,9 +1,9 @@
 /**
- * Finds the words of a `ByteView` one after the other. `words` uses this if no kernel has found
- * them already.
+ * Finds the words of a `ByteView` one after the other. `words` falls back to this class if the
+ * WebAssembly kernel cannot find them.
  *
- * Text is read character by character. If it is not normalized, its normalized form is put into a
- * new buffer, in which the words are found.
+ * Text is read character by character. If it is not normalized (NFC), the search continues in a
+ * normalized copy.
  */
 
 import { isUtf8 } from "node:buffer";
@@ -23,7 +23,7 @@ export class ViewWords {
   #position: number;
   #end: number;
   readonly #table: Uint8Array | undefined;
-  /** Whether the rest is normalized, or cannot be. */
+  /** Whether the remaining bytes were normalized, or turned out to be invalid UTF-8. */
   #isNormalized = false;
 
   /**
@@ -84,7 +84,9 @@ export class ViewWords {
     return this.#setWord(start, at);
   }
 
-  /** Sets the current word; false if it is empty, because none is left. */
+  /**
+   * Sets the current word. Returns false for an empty word, which means that the text has ended.
+   */
   #setWord(start: number, end: number): boolean {
     this.#position = end;
     this.value.start = start;
@@ -107,14 +109,11 @@ export class ViewWords {
   }
 }
 
-/**
- * `characterAt` returns the size of the character in bytes, shifted by this, and its kind in the
- * lower bits.
- */
+/** `characterAt` returns `(size in bytes << SIZE_SHIFT) | kind`. */
 const SIZE_SHIFT = 4;
 /** An invalid byte. It counts as a letter, because its encoding is unknown. */
-const NO_TEXT = BEGINS_WORD | IN_WORD | (1 << SIZE_SHIFT);
-const ASCII_LETTER = NO_TEXT;
+const INVALID_BYTE = BEGINS_WORD | IN_WORD | (1 << SIZE_SHIFT);
+const ASCII_LETTER = INVALID_BYTE;
 const OTHER_ASCII = 1 << SIZE_SHIFT;
 
 /** The kind and the size of the character that begins at `at`. */
@@ -122,23 +121,23 @@ function characterAt(bytes: Buffer, at: number, end: number): number {
   const lead = bytes[at]!;
   if (lead < 0x80) return ASCII_LETTERS[lead] === 1 ? ASCII_LETTER : OTHER_ASCII;
   if (lead >= 0xe0) return longCharacterAt(bytes, at, end);
-  if (lead < 0xc2 || at + 2 > end) return NO_TEXT;
+  if (lead < 0xc2 || at + 2 > end) return INVALID_BYTE;
   const low = bytes[at + 1]! ^ 0x80;
-  return low < 0x40 ? kindOf(((lead & 0x1f) << 6) | low) | (2 << SIZE_SHIFT) : NO_TEXT;
+  return low < 0x40 ? kindOf(((lead & 0x1f) << 6) | low) | (2 << SIZE_SHIFT) : INVALID_BYTE;
 }
 
 function longCharacterAt(bytes: Buffer, at: number, end: number): number {
   const lead = bytes[at]!;
   const size = lead < 0xf0 ? 3 : 4;
-  if (lead > 0xf4 || at + size > end) return NO_TEXT;
+  if (lead > 0xf4 || at + size > end) return INVALID_BYTE;
   let point = lead & (0x7f >> size);
   for (let i = 1; i < size; i++) {
     const low = bytes[at + i]! ^ 0x80;
-    if (low >= 0x40) return NO_TEXT;
+    if (low >= 0x40) return INVALID_BYTE;
     point = (point << 6) | low;
   }
   const isSurrogate = point >= 0xd800 && point < 0xe000;
   const isShortest = point >= (size === 3 ? 0x800 : 0x10000);
-  if (isSurrogate || !isShortest || point > 0x10ffff) return NO_TEXT;
+  if (isSurrogate || !isShortest || point > 0x10ffff) return INVALID_BYTE;
   return kindOf(point) | (size << SIZE_SHIFT);
 }

@@ -1,7 +1,7 @@
 /**
- * Defines which characters make a word: a letter of any script, then letters, marks (such as the
- * vowel signs of Indic scripts and combining accents) and the joiners of Persian and Indic words,
- * in normalized text. `docs/how-to/word-count.md` has the regular expression.
+ * Defines which characters make a word: a letter of any script, followed by letters, marks (such as
+ * Indic vowel signs and combining accents) and the joiners that Persian and Indic words contain.
+ * The text is normalized first. `docs/how-to/word-count.md` has the regular expression.
  */
 
 const BEGINS = /\p{L}/u;
@@ -14,9 +14,9 @@ const JOINS = /[\p{M}\u1160-\u11ff\u{16d63}\u{16d67}]/u;
 
 /** The bits of a character's kind. */
 const KNOWN = 1;
-/** A word may begin with it. */
+/** A word may begin with the character. */
 export const BEGINS_WORD = 2;
-/** It may stand within a word. */
+/** The character may occur within a word. */
 export const IN_WORD = 4;
 /** `normalize` may change the character or the one before it. */
 export const MAY_NORMALIZE = 8;

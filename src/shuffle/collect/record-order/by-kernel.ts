@@ -1,4 +1,4 @@
-/** Sorts a record buffer with a kernel; `kernels/assembly/sort.ts` describes the entries. */
+/** Sorts a record buffer in WebAssembly; `kernels/assembly/sort.ts` describes the sort entries. */
 
 import { SORT_SCRATCH } from "../../../kernels/scratch.ts";
 import {
@@ -26,11 +26,11 @@ export interface SortKernel {
 export function orderByKernel(records: CollectedRecords, kernel: SortKernel): RecordOrder {
   const { memory, count, partitions, partitionOf, storesPartitions } = records;
   const entries = orderOffset(records);
-  // A kernel finds the partitions only if they are hashes.
+  // The kernel computes partitions only for the hash partitioner.
   const hashed = partitionOf?.by === "hash" ? partitions : 1;
   const { arenaOffset } = memory;
   const end = kernel.enterRecords(arenaOffset, records.end, entries, storesPartitions, hashed);
-  // The third of the four numbers of an entry is the address of its key.
+  // An entry is four 32-bit numbers. The third is the address of the key.
   const keys = new Int32Array(memory.buffer, entries + 8, Math.max(0, count * 4 - 2));
   const order = { keys, stride: 4, entries };
   if (partitions === 1 || partitionOf?.by === "range") {

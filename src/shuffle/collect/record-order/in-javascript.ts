@@ -1,5 +1,6 @@
 /**
- * Sorts the records of a record buffer in JavaScript. During the sort, the room for the order is
+ * Sorts the records of a record buffer in JavaScript. During the sort, the space after the records
+ * holds:
  *
  *     [start and end of each key, 32 bits each][entries of the sort]
  *
@@ -20,17 +21,17 @@ import {
 export function orderInJavaScript(records: CollectedRecords): RecordOrder {
   const { memory, count, partitions, storesPartitions } = records;
   const bytes = Buffer.from(memory.buffer);
-  const places = new Int32Array(memory.buffer, orderOffset(records), count * 2);
-  const entriesOffset = places.byteOffset + places.byteLength - memory.arenaOffset;
-  const table = { bytes, words: places, origin: 0, stride: 2 };
+  const keyBounds = new Int32Array(memory.buffer, orderOffset(records), count * 2);
+  const entriesOffset = keyBounds.byteOffset + keyBounds.byteLength - memory.arenaOffset;
+  const table = { bytes, words: keyBounds, origin: 0, stride: 2 };
   const sorter = new RecordSorter(table, memory, entriesOffset, count);
   const view = viewOf(bytes);
-  const counts = findKeys(records, view, places);
+  const counts = findKeys(records, view, keyBounds);
   // During the next loop, `ends` has the position of each partition's next entry.
   const ends = new Int32Array(partitions);
   fillStarts(counts, ends);
   for (let i = 0; i < count; i++) {
-    const at = places[2 * i]! - LENGTHS_BYTES - PARTITION_BYTES;
+    const at = keyBounds[2 * i]! - LENGTHS_BYTES - PARTITION_BYTES;
     sorter.put(storesPartitions ? ends[view.getInt32(at, true)]!++ : i, i);
   }
   const keys = new Int32Array(memory.buffer, memory.arenaOffset + entriesOffset, count * 2);
@@ -39,15 +40,15 @@ export function orderInJavaScript(records: CollectedRecords): RecordOrder {
   } else {
     sorter.sort(0, count);
   }
-  for (let i = 0; i < count; i++) keys[2 * i] = places[2 * sorter.indexAt(i)]!;
+  for (let i = 0; i < count; i++) keys[2 * i] = keyBounds[2 * sorter.indexAt(i)]!;
   return { keys, stride: 2, ends: storesPartitions ? ends : endsOfRanges(records, keys, 2) };
 }
 
-/** Notes where the keys are. Returns the size of each partition, if records store theirs. */
+/** Fills `keyBounds`. Returns each partition's record count, if records store their partition. */
 function findKeys(
   { memory, end, partitions, storesPartitions }: CollectedRecords,
   view: DataView,
-  places: Int32Array,
+  keyBounds: Int32Array,
 ): Int32Array {
   const counts = new Int32Array(partitions);
   for (let at = memory.arenaOffset, i = 0; at < end; i += 2) {
@@ -57,8 +58,8 @@ function findKeys(
     }
     const key = at + LENGTHS_BYTES;
     const keyEnd = key + view.getInt32(at, true);
-    places[i] = key;
-    places[i + 1] = keyEnd;
+    keyBounds[i] = key;
+    keyBounds[i + 1] = keyEnd;
     at = keyEnd + view.getInt32(at + 4, true);
   }
   return counts;

@@ -1,16 +1,16 @@
 /**
  * The sorted order of the records in a record buffer. It is stored after the last record, in room
- * that the buffer has reserved. A kernel computes it, or JavaScript if there are no kernels.
+ * that the buffer has reserved. A WebAssembly kernel computes it, with JavaScript as the fallback.
  */
 
 import type { SlotMemory } from "../../../kernels/slot-memory.ts";
 import type { PartitionOf } from "../../partition-of.ts";
 
-/** The two lengths before a key. */
+/** The size of the key length and the value length, which are stored before the key. */
 export const LENGTHS_BYTES = 8;
-/** The partition before the lengths. */
+/** The size of the partition index, which is stored before the lengths. */
 export const PARTITION_BYTES = 4;
-/** The room that the order takes for each record. */
+/** The space that the sort needs for each record. */
 export const ORDER_BYTES = 16;
 
 /** The records to sort; `record-buffer.ts` describes them. */
@@ -26,23 +26,23 @@ export interface CollectedRecords {
 }
 
 export interface RecordOrder {
-  /** The start of the key of the record at position i is `keys[i * stride]`. */
+  /** The i-th key in sorted order starts at `keys[i * stride]`. */
   readonly keys: Int32Array;
   readonly stride: number;
   /** For each partition, the position after its last record. */
   readonly ends: Int32Array;
-  /** The address of the entries, if a kernel has made them. */
+  /** The address of the sort entries, if a kernel has made them. */
   readonly entries?: number;
 }
 
-/** Where the room for the order begins. */
+/** The address of the sort's space, after the last record. */
 export function orderOffset({ end }: CollectedRecords): number {
   return Math.ceil(end / ORDER_BYTES) * ORDER_BYTES;
 }
 
 /**
- * The ends of the partitions, if all records are sorted by key and a larger key is never in a lower
- * partition. Without `partitionOf` there is one partition.
+ * Finds the end of each partition by binary search. The records must be sorted by key, and a larger
+ * key must never be in a lower partition. Without `partitionOf` there is one partition.
  */
 export function endsOfRanges(
   { memory, count, partitions, partitionOf }: CollectedRecords,
@@ -58,9 +58,9 @@ export function endsOfRanges(
     while (from < to) {
       const middle = (from + to) >>> 1;
       const key = keys[middle * stride]!;
-      const isBehind =
+      const isInLaterPartition =
         partitionOf(bytes, key, key + bytes.readInt32LE(key - LENGTHS_BYTES)) > partition;
-      if (isBehind) to = middle;
+      if (isInLaterPartition) to = middle;
       else from = middle + 1;
     }
     ends[partition] = from;

@@ -310,3 +310,22 @@ test("keys that are not ASCII stay as they are when the table is replaced by a b
   const found = await countsOf(folder, job, 64 << 10);
   expect([...found.keys()].sort()).toEqual(keys.sort());
 });
+
+test.each(["a b", " ", "é"])("undefined is no key, also after the words of %j", async (content) => {
+  using folder = new InputFolder({ "a.txt": content });
+  for (const readsWords of [false, true]) {
+    const job = defineJob({
+      input: text(),
+      intermediate: { key: string(), value: int() },
+      map(_position, line, emit) {
+        if (readsWords) for (const word of words(line)) emit(word, 1);
+        emit(undefined as never, 1);
+      },
+      combine: sum,
+      reduce: sum,
+    });
+    await expect(countsOf(folder, job, 1 << 20)).rejects.toMatchObject({
+      cause: { message: expect.stringContaining("undefined") },
+    });
+  }
+});

@@ -52,7 +52,7 @@ function numberEmit(
     let end: number;
     if (takesViews && key instanceof ByteView) {
       ({ bytes, start, end } = key);
-    } else if (takesText && key === lastWord.value) {
+    } else if (takesText && isLastWord(key)) {
       ({ bytes, start, end } = lastWord);
     } else {
       writer.position = 0;
@@ -120,7 +120,8 @@ function isKnownField(key: unknown): boolean {
 
 /** Whether the key is the last word from `words`. The job may have changed a view's bounds. */
 function isLastWord(key: unknown): boolean {
-  if (key !== lastWord.value) return false;
+  // If no word is known, the value of `lastWord` is undefined.
+  if (key === undefined || key !== lastWord.value) return false;
   return !(key instanceof ByteView) || (key.start === lastWord.start && key.end === lastWord.end);
 }
 

@@ -21,14 +21,10 @@ const FOUND = AMOUNTS + KEYS_MAX * 8;
 const FOUND_BYTES = FOUND_FIELDS * 4;
 const WORK = FOUND + (KEYS_MAX + 1) * FOUND_BYTES;
 
-const encoder = new TextEncoder();
-
 /** Takes the keys that a batch cannot add, and counts the others. */
 export interface KeySink {
   /** Called with the bytes of an ASCII key. */
   collectNumber(bytes: Buffer, start: number, end: number, amount: number): void;
-  /** Called with a key that may have any characters. */
-  collectTextAlone(key: string, amount: number): void;
   /** Counts keys to whose numbers an amount was added. */
   noteAdded(keys: number, keyBytes: number): void;
 }
@@ -39,7 +35,7 @@ export class KeyBatch {
   readonly #lengths: Int32Array;
   readonly #amounts: Float64Array;
   readonly #found: Int32Array;
-  #text = "";
+  #textEnd = 0;
   #count = 0;
 
   constructor(buffer: SharedArrayBuffer, places: TablePlaces) {
@@ -50,31 +46,34 @@ export class KeyBatch {
     this.#found = new Int32Array(buffer, FOUND, (KEYS_MAX + 1) * FOUND_FIELDS);
   }
 
-  /** Queues a key; false if it is too long for a batch. */
+  /** Queues a key; false if it is too long for a batch, or not ASCII. */
   add(key: string, amount: number, sink: KeySink): boolean {
-    if (key.length > KEY_CHARS_MAX) return false;
+    const { length } = key;
+    if (length > KEY_CHARS_MAX) return false;
+    const bytes = this.#bytes;
+    const start = this.#textEnd;
+    let codes = 0;
+    for (let i = 0; i < length; i++) {
+      const code = key.charCodeAt(i);
+      bytes[start + i] = code;
+      codes |= code;
+    }
+    if (codes >= 0x80) return false;
     const index = this.#count;
-    this.#text += key;
-    this.#lengths[index] = key.length;
+    this.#lengths[index] = length;
     this.#amounts[index] = amount;
     this.#count = index + 1;
-    if (index + 1 === KEYS_MAX || this.#text.length > TEXT_BYTES - KEY_CHARS_MAX) this.flush(sink);
+    this.#textEnd = start + length;
+    if (index + 1 === KEYS_MAX || start + length > TEXT_BYTES - KEY_CHARS_MAX) this.flush(sink);
     return true;
   }
 
   /** Adds the amounts of all queued keys. */
   flush(sink: KeySink): void {
-    const text = this.#text;
     const count = this.#count;
-    this.#text = "";
+    this.#textEnd = 0;
     this.#count = 0;
-    if (count === 0) return;
-    const { written } = encoder.encodeInto(text, this.#bytes);
     const { kernel } = this.#places;
-    if (written !== text.length || kernel.endOfAscii(TEXT, TEXT + written) < TEXT + written) {
-      this.#addOneByOne(text, count, sink);
-      return;
-    }
     const found = this.#found;
     const amounts = this.#amounts;
     let version = 0;
@@ -96,15 +95,6 @@ export class KeyBatch {
       // The table lacks this key. Adding it may move the entries.
       const start = found[at * FOUND_FIELDS]!;
       sink.collectNumber(this.#bytes, start, found[at * FOUND_FIELDS + 1]!, amounts[at]!);
-    }
-  }
-
-  #addOneByOne(text: string, count: number, sink: KeySink): void {
-    let at = 0;
-    for (let i = 0; i < count; i++) {
-      const end = at + this.#lengths[i]!;
-      sink.collectTextAlone(text.slice(at, end), this.#amounts[i]!);
-      at = end;
     }
   }
 }

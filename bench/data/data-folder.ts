@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:f
 import path from "node:path";
 import { Random } from "./random.ts";
 import { writeDistinctKeys, writeRecords, writeValues } from "./records.ts";
-import { writeEvents, writeRequests, writeRequestTable } from "./requests.ts";
+import { writeAccessLog, writeEvents, writeRequests, writeRequestTable } from "./requests.ts";
 import { writeLines, writeManyFiles, writeWords } from "./texts.ts";
 import { Vocabulary } from "./vocabulary.ts";
 
@@ -95,6 +95,12 @@ export class DataFolder {
   blocks(count: number): string {
     return this.#once(`blocks-${count}.bin`, (file) => {
       writeFileSync(file, new Uint8Array(count * 1024));
+    });
+  }
+
+  accessLog(sizeBytes: number): string {
+    return this.#once(`access-${sizeBytes}.log`, (file) => {
+      writeAccessLog(file, sizeBytes, new Random(SEED + 6));
     });
   }
 

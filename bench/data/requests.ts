@@ -1,4 +1,4 @@
-/** Generates tables with requests to a web server, as CSV, NDJSON and Parquet. */
+/** Generates tables with requests to a web server, as CSV, NDJSON, Parquet and a log. */
 
 import { fileWriter, ParquetWriter, schemaFromColumnData } from "hyparquet-writer";
 import { FileWriter } from "./file-writer.ts";
@@ -42,6 +42,14 @@ export function writeEvents(file: string, sizeBytes: number, random: Random): vo
   writeRows(file, sizeBytes, random, undefined, (request) =>
     JSON.stringify({ ...request, tags: ["web", "eu"], ok: request.status < 400 }),
   );
+}
+
+/** Writes a log in Apache's combined format, but with times in ISO 8601. */
+export function writeAccessLog(file: string, sizeBytes: number, random: Random): void {
+  writeRows(file, sizeBytes, random, undefined, (request) => {
+    const { ip, user, time, method, url, status, bytes, agent } = request;
+    return `${ip} - ${user} [${time}] "${method} ${url} HTTP/1.1" ${status} ${bytes} "-" "${agent}"`;
+  });
 }
 
 /** The types of the columns in Parquet. */

@@ -6,9 +6,10 @@ import { clusterFailover } from "./cluster-failover.ts";
 import { clusterPings } from "./cluster-pings.ts";
 import { clusterRuns } from "./cluster-runs.ts";
 import { containers } from "./containers.ts";
-import { grepChoice, grepWord } from "./grep.ts";
+import { grepChoice, grepLarge, grepWord } from "./grep.ts";
 import { groupCommands } from "./group-commands.ts";
 import { invertedIndex } from "./inverted-index.ts";
+import { logByRegex } from "./log-by-regex.ts";
 import { manyKeys, oneKey } from "./memory.ts";
 import { sparkMemory, sparkSteps, sparkWordCount } from "./on-spark.ts";
 import { recording, recordingProfile } from "./recording.ts";
@@ -26,11 +27,12 @@ export const CASES: Readonly<Record<string, readonly SuiteMaker[]>> = {
   "word-count": [wordCount],
   "sort-records": [sortRecords],
   "sort-lines": [sortLines],
-  grep: [grepWord, grepChoice],
+  grep: [grepWord, grepChoice, grepLarge],
   "inverted-index": [invertedIndex],
   csv: [csvSum],
   ndjson: [ndjsonSum],
   parquet: [parquetSum],
+  log: [logByRegex],
   startup: [startup],
   recording: [recording],
   "recording-profile": [recordingProfile],

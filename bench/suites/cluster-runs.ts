@@ -15,6 +15,10 @@ import { NO_CONTENDERS } from "./no-contenders.ts";
 
 const WORD_COUNT_MAX = 1.15;
 const SORT_MAX = 1.3;
+const MANY_REDUCES_MAX = 1.3;
+/** The job with many reduces has this many maps, and a reduce for each 500 KB of input. */
+const MAPS = 125;
+const REDUCE_BYTES = 500_000;
 const KILL_MAX = 1.1;
 /**
  * Without this flag, workers read the outputs of their own maps from the disk. With two workers,
@@ -27,6 +31,8 @@ export const clusterRuns: SuiteMaker = {
   make({ sizeBytes, slots, rounds, workers, data, tools }: Setting): Suite {
     const words = data.words(sizeBytes);
     const records = data.records(sizeBytes);
+    const lines = data.lines(sizeBytes);
+    const reduces = Math.ceil(sizeBytes / REDUCE_BYTES);
     const { sheaf } = tools;
     const size = sizeText(sizeBytes);
     const against = (
@@ -43,12 +49,23 @@ export const clusterRuns: SuiteMaker = {
     });
     return {
       title: "Jobs on a cluster",
-      input: `${size} of text and of records`,
-      inputPaths: [words, records],
+      input: `${size} of text, of records and of lines`,
+      inputPaths: [words, records, lines],
       ...NO_CONTENDERS,
       checks: [
         against("word-count", "word count", words, WORD_COUNT_MAX, []),
         against("sort-records", "sort", records, SORT_MAX, ALL_FETCHED),
+        {
+          name: `sort of ${size} of lines, ${MAPS} maps, R = ${reduces}: 3 workers against 3 slots`,
+          goal: `≤ ${MANY_REDUCES_MAX}`,
+          tool: sheaf,
+          run: (scratch) =>
+            compare({
+              ...{ sheaf, job: "sort-lines", input: lines, slots: 3, rounds, scratch },
+              ...{ atMost: MANY_REDUCES_MAX, workerFlags: [] },
+              flags: ["--split-size", `${Math.ceil(sizeBytes / MAPS)}B`, "-R", String(reduces)],
+            }),
+        },
         {
           name: `1 of ${workers} workers killed in mid-job, word count of ${size}`,
           goal: `≤ ${KILL_MAX} times, beyond what it held`,
@@ -69,21 +86,23 @@ interface Comparison {
   readonly rounds: number;
   readonly atMost: number;
   readonly workerFlags: readonly string[];
+  /** Flags of both runs. */
+  readonly flags?: readonly string[];
   readonly scratch: string;
 }
 
 /** Runs both in turn, with the same number of parts. Returns the median of the ratios. */
 async function compare(what: Comparison): Promise<CheckFinding> {
-  const { sheaf, input, slots, rounds, atMost, workerFlags, scratch } = what;
+  const { sheaf, input, slots, rounds, atMost, workerFlags, flags = [], scratch } = what;
   const job = sheaf.jobFile(what.job);
   await using cluster = await BenchCluster.start(scratch, { workers: slots, workerFlags });
   const ours: number[] = [];
   const alone: number[] = [];
   for (let round = 0; round < rounds; round++) {
     const output = path.join(scratch, `alone-${round}`);
-    const words = ["run", job, input, "-o", output, "--slots", String(slots)];
+    const words = ["run", job, input, "-o", output, "--slots", String(slots), ...flags];
     const local = await beginRun(scratch, words, output).ended;
-    const clustered = await cluster.run(job, input);
+    const clustered = await cluster.run(job, input, flags);
     if (round === 0) await expectSame(local, clustered);
     alone.push(local.wallS);
     ours.push(clustered.wallS);

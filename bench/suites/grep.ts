@@ -29,7 +29,17 @@ export const grepChoice: SuiteMaker = {
   },
 };
 
-function grepSuite(setting: Setting, name: string, pattern: string): Suite {
+/** With four times the input, Node's start is a smaller part of the time. */
+export const grepLarge: SuiteMaker = {
+  id: "grep-large",
+  make: (setting) => {
+    const sizeBytes = 4 * setting.sizeBytes;
+    const [word] = rareWords(setting.data, sizeBytes, 1);
+    return grepSuite({ ...setting, sizeBytes }, "grep, a large file", word!, { atMost: 1.5 });
+  },
+};
+
+function grepSuite(setting: Setting, name: string, pattern: string, ripgrepGoal = {}): Suite {
   const { sizeBytes, slots, data, tools } = setting;
   const input = data.words(sizeBytes);
   return {
@@ -73,7 +83,7 @@ function grepSuite(setting: Setting, name: string, pattern: string): Suite {
       { kind: "ratio", name, ours: "sheaf", peer: "grep", atMost: 0.6 },
       { kind: "ratio", name, ours: "sheaf", peer: "spark", atMost: 0.5 },
       { kind: "ratio", name, ours: "sheaf", peer: "duckdb" },
-      { kind: "ratio", name, ours: "sheaf", peer: "ripgrep" },
+      { kind: "ratio", name, ours: "sheaf", peer: "ripgrep", ...ripgrepGoal },
     ],
   };
 }

@@ -31,6 +31,7 @@ export const ndjsonSum: SuiteMaker = {
   id: "ndjson",
   make(setting: Setting): Suite {
     const input = setting.data.events(setting.sizeBytes);
+    const label = `Sheaf, JSON.parse of each line, ${setting.slots} slots`;
     return sumByKey(setting, {
       format: "NDJSON",
       records: `${sizeText(setting.sizeBytes)} of requests with 11 properties`,
@@ -41,8 +42,8 @@ export const ndjsonSum: SuiteMaker = {
       polarsFrame: 'pl.scan_ndjson(path, schema={"url": pl.String, "bytes": pl.Int64})',
       table: `read_json(${sqlText(input)},
                format = 'newline_delimited', columns = {url: 'VARCHAR', bytes: 'BIGINT'})`,
-      peers: [],
-      goals: [],
+      peers: [setting.tools.sheaf.contender({ id: "parse", label, job: "json-parse-sum", input })],
+      goals: [{ kind: "ratio", name: "sum with JSON.parse", ours: "parse", peer: "duckdb" }],
     });
   },
 };

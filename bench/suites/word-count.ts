@@ -40,6 +40,12 @@ export const wordCount: SuiteMaker = {
           input,
         }),
         sheaf.contender({
+          id: "match",
+          label: `Sheaf, line.match(), ${slots} slots`,
+          job: "word-count-match",
+          input,
+        }),
+        sheaf.contender({
           id: "bytes",
           label: `Sheaf, bytes, ${slots} slots`,
           job: "word-count-bytes",
@@ -100,6 +106,13 @@ export const wordCount: SuiteMaker = {
           kind: "ratio",
           name: 'word count, line.split(" ")',
           ours: "split",
+          peer: "duckdb",
+          atMost: 1.2,
+        },
+        {
+          kind: "ratio",
+          name: "word count, line.match()",
+          ours: "match",
           peer: "duckdb",
           atMost: 1.2,
         },

@@ -413,7 +413,7 @@ const LOADED = jobFile({
     session.post("Debugger.enable");
     session.disconnect();
     const names = urls.map((url) => url.replace(/.*\\//, ""));
-    emit(["engine.js", "s3-sdk.js"].filter((name) => names.includes(name)).join(" "), 1);
+    emit(["engine.cjs", "s3-sdk.cjs"].filter((name) => names.includes(name)).join(" "), 1);
   },
   combine: sum,
   reduce: sum,`,
@@ -425,7 +425,7 @@ test("a run without S3 does not load the library of S3 in any thread", async () 
     const words = ["run", "job.ts", "in", "-o", `out-${inline}`, "--work-dir", "work"];
     const command = new Command(folder.path, inline ? [...words, "--inline"] : words);
     expect((await command.ended()).code).toBe(0);
-    expect(folder.read(`out-${inline}/part-00000`)).toBe("engine.js\t1\n");
+    expect(folder.read(`out-${inline}/part-00000`)).toBe("engine.cjs\t1\n");
   }
   await bucket.put("one/a.txt", "a\n");
   const ran = await runOnS3(folder, bucket, {
@@ -433,5 +433,5 @@ test("a run without S3 does not load the library of S3 in any thread", async () 
     output: bucket.url(out),
     partitions: 1,
   });
-  expect(ran.parts).toEqual(["engine.js s3-sdk.js\t1\n"]);
+  expect(ran.parts).toEqual(["engine.cjs s3-sdk.cjs\t1\n"]);
 });

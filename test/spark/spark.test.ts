@@ -17,6 +17,7 @@ import { foundAt, whole } from "../cluster/support/s3-output.ts";
 import { Command, SHEAF_PROGRAM } from "../integration/support/command.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
 import { TestBucket } from "../support/s3/bucket.ts";
+import { RUNS_SLOW_TESTS } from "../support/slow-tests.ts";
 import { whyNoSpark } from "./support/pyspark.ts";
 import { isRunning } from "./support/spark-run.ts";
 import { TestApplication } from "./support/test-application.ts";
@@ -303,12 +304,27 @@ onSpark("a failure of Spark's machines", () => {
   });
 });
 
-onSpark("with an executor that is killed", () => {
-  test.each(ALL_EXAMPLES)("$name has the bytes of the sequential executor", async (example) => {
+async function runExample(example: (typeof ALL_EXAMPLES)[number]) {
+  const words = [exampleJob(example), exampleInput(example, folder), ...exampleFlags(example)];
+  const ended = await spark.run(folder, words).succeeded();
+  expect(ended.parts).toEqual(await exampleParts(example, folder));
+  return ended;
+}
+
+/** A new executor takes ten seconds. These jobs have a combiner, a sample, and several steps. */
+const WITH_KILLS = ALL_EXAMPLES.filter(
+  ({ name }) => RUNS_SLOW_TESTS || ["word-count", "sort", "top-n"].includes(name),
+);
+
+onSpark("the example", () => {
+  const others = ALL_EXAMPLES.filter((example) => !WITH_KILLS.includes(example));
+  test.each(others)("$name has the bytes of the sequential executor", async (example) => {
+    await runExample(example);
+  });
+
+  test.each(WITH_KILLS)("$name has these bytes also if an executor is killed", async (example) => {
     spark.killAnExecutor();
-    const words = [exampleJob(example), exampleInput(example, folder), ...exampleFlags(example)];
-    const { parts, attempts, record } = await spark.run(folder, words).succeeded();
-    expect(parts).toEqual(await exampleParts(example, folder));
+    const { attempts, record } = await runExample(example);
     const maps = attempts.filter(
       ({ phase, outcome }) => phase === "map" && outcome === "succeeded",
     );

@@ -6,7 +6,6 @@
 import { unreachable } from "../../base/assert.ts";
 import type { WorkerName } from "../../base/ids.ts";
 import { PARTITIONS_MAX, SPLITS_MAX } from "../../base/limits.ts";
-import { PART_NAME } from "../../job/manifest.ts";
 import type {
   AttemptEnded,
   JobEnded,
@@ -14,7 +13,6 @@ import type {
   JobResult,
   JobStarted,
   LeftOut,
-  Part,
   PhaseProgress,
   Progress,
   SlowRecord,
@@ -26,7 +24,6 @@ import type {
   JobEvent as WireEvent,
   JobStarted as WireJobStarted,
   LeftOut as WireLeftOut,
-  Part as WirePart,
   PhaseProgress as WirePhase,
   StepProgress as WireProgress,
   JobResult as WireResult,
@@ -41,10 +38,10 @@ import {
   taskFromWire,
   workerFromWire,
 } from "./attempt.ts";
-import { count, invalid, list, present, text } from "./checks.ts";
+import { count, list, present, text } from "./checks.ts";
 import { countersFromWire, countersToWire } from "./counters.ts";
 import { failureFromWire, failureToWire, originFromWire, originToWire } from "./failure.ts";
-import { crc32FromWire, crc32ToWire } from "./result.ts";
+import { partFromWire, partToWire } from "./part.ts";
 
 /** An event as a client sees it. */
 export interface NumberedEvent {
@@ -328,24 +325,4 @@ function resultFromWire(field: string, wire: WireResult): JobResult {
       folder: text(`${field}.folder`, wire.folder, PATH_CHARS_MAX),
     }),
   };
-}
-
-function partToWire({ name, records, bytes, crc32 }: Part): WirePart {
-  return { name, records, sizeBytes: bytes, crc32: crc32ToWire(crc32) };
-}
-
-function partFromWire(field: string, wire: WirePart): Part {
-  return {
-    name: partNameFromWire(`${field}.name`, wire.name),
-    records: count(`${field}.records`, wire.records),
-    bytes: count(`${field}.size_bytes`, wire.sizeBytes),
-    crc32: crc32FromWire(wire.crc32),
-  };
-}
-
-const PART_NAME_CHARS_MAX = 64;
-
-function partNameFromWire(field: string, name: string): string {
-  if (name.length <= PART_NAME_CHARS_MAX && PART_NAME.test(name)) return name;
-  throw invalid(field, "is not the name of a part");
 }

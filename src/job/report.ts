@@ -58,7 +58,7 @@ export interface JobStarted {
    * header in line 3`. Absent if the format has nothing to report.
    */
   readonly input?: string;
-  /** What the offset of a record in the input counts; absent if it counts bytes. */
+  /** The unit of the offsets of input records; absent for bytes. */
   readonly offsetUnit?: "row" | "record";
 }
 

@@ -28,7 +28,7 @@ type JobOf<K, V> = {
  * the types of the job. For a job that is named by its path, name the types:
  * `run<string, number>("./word-count.ts", ...)`.
  *
- * @param job The job: a module's default export, that module's path or URL, or the program's own.
+ * @param job A module's path or URL, its default export, or a job that the program itself defines.
  * @param options What it reads, where it writes, and how.
  * @throws SheafError with a code for each way to fail (see `ErrorCode`); a failed or cancelled run
  *   leaves no output and no temporary files.

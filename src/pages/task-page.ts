@@ -65,7 +65,7 @@ export function taskPage(
 function hasWord(row: AttemptRow, word: string, worker: string): boolean {
   if (word === row.phase || word === row.outcome) return true;
   if (word === "backup" && row.isBackup) return true;
-  // A number is a part of too many names, so it finds a worker only if it is the whole name.
+  // Many names of workers contain digits, so a number matches only a whole name.
   if (/^\d+$/.test(word)) return word === String(row.task) || word === worker;
   return word === `${row.phase}/${row.task}` || worker.includes(word);
 }

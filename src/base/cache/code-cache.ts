@@ -16,7 +16,7 @@ import { Script } from "node:vm";
 import { crc32 } from "node:zlib";
 import { userCache } from "./user-cache.ts";
 
-/** The script of each file that was not in the cache, by the beginning of its name there. */
+/** The scripts that had to be compiled. Each key is the stem of a cache file's name. */
 const uncached = new Map<string, Script>();
 let cache: ReturnType<typeof userCache>;
 

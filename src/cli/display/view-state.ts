@@ -39,7 +39,7 @@ export interface ViewState {
   files: number;
   /** How many pieces the job's `source()` has listed; undefined if the job reads files. */
   pieces: number | undefined;
-  /** What the offset of a record in the job's input counts. */
+  /** The unit of the offsets of input records. */
   offsetUnit: "byte" | "row" | "record";
   inputBytes: number;
   partitions: number;

@@ -106,7 +106,7 @@ function cellsOf(names: readonly string[], row: unknown): unknown[] {
   if (typeof row === "object" && row !== null && !Array.isArray(row)) {
     return names.map((name) => {
       const cell = (row as Record<string, unknown>)[name];
-      // A getter of the row's class gives a value, but what every object inherits does not.
+      // Getters of the row's class count as columns. Members of `Object.prototype` do not.
       const mayBeInherited = typeof cell === "function" || name === "__proto__";
       return mayBeInherited && !Object.hasOwn(row, name) ? undefined : cell;
     });

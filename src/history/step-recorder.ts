@@ -235,6 +235,7 @@ function rowOf(
   const { fetchMs = 0, gcMs = 0, writeMs = 0, spills = 0, memoryBytes = 0 } = metrics ?? {};
   const runMs = Math.max(0, endMs - startMs - waitMs - fetchMs - gcMs - writeMs);
   // Spreading objects would take ten times as long, and there may be hundreds of thousands of rows.
+  // The times are rounded, because V8 stores a whole number without an allocation.
   return {
     slot,
     phase,
@@ -242,12 +243,12 @@ function rowOf(
     attempt,
     outcome,
     isBackup,
-    startMs,
-    waitMs,
-    fetchMs,
-    runMs,
-    gcMs,
-    writeMs,
+    startMs: Math.round(startMs),
+    waitMs: Math.round(waitMs),
+    fetchMs: Math.round(fetchMs),
+    runMs: Math.round(runMs),
+    gcMs: Math.round(gcMs),
+    writeMs: Math.round(writeMs),
     spills,
     memoryBytes,
   };

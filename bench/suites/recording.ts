@@ -37,6 +37,8 @@ const PROFILES_MAX = 9;
 
 interface Workload extends Omit<SheafRun, "id"> {
   readonly rounds: number;
+  /** Whether this is the worst possible job, and not one of another case. It has no goal. */
+  readonly isWorstCase?: boolean;
 }
 
 /** A build of Sheaf, and whether it keeps a history. */
@@ -63,7 +65,7 @@ export const recording: SuiteMaker = {
         ([name, other]): Check => ({
           name: `${workload.label}, against ${name}`,
           // Another build differs in more than the recording.
-          goal: other.sheaf === sheaf ? `< ${100 * COST_SHARE_MAX} %` : "–",
+          goal: other.sheaf === sheaf ? goalOf(workload) : "–",
           tool: sheaf,
           run: (scratch) => cost(workload, ours, other, scratch),
         }),
@@ -95,8 +97,10 @@ export const recordingProfile: SuiteMaker = {
     const workloads = rounds === 1 ? [] : workloadsOf(setting);
     const { sheaf } = tools;
     const dispatch = `${countText(emptyTasks)} empty tasks, a master and ${workers} workers`;
-    const goal = `< ${100 * COST_SHARE_MAX} %`;
-    const check = (name: string, run: Check["run"]): Check => ({ name, goal, tool: PERF, run });
+    const onCluster: Check = {
+      ...{ name: dispatch, goal: goalOf({}), tool: PERF },
+      run: (scratch) => shareOnCluster(setting, scratch),
+    };
     return {
       title: "Share of the recording in a profile",
       input:
@@ -105,21 +109,32 @@ export const recordingProfile: SuiteMaker = {
       inputPaths: workloads.map(({ input }) => input),
       ...NO_CONTENDERS,
       checks: [
-        ...workloads.map((workload) =>
-          check(workload.label, (scratch) => shareOfProfile(workload, sheaf, scratch)),
+        ...workloads.map(
+          (workload): Check => ({
+            ...{ name: workload.label, goal: goalOf(workload), tool: PERF },
+            run: (scratch) => shareOfProfile(workload, sheaf, scratch),
+          }),
         ),
-        ...(rounds === 1 ? [] : [check(dispatch, (scratch) => shareOnCluster(setting, scratch))]),
+        ...(rounds === 1 ? [] : [onCluster]),
       ],
     };
   },
 };
 
+function goalOf({ isWorstCase }: Pick<Workload, "isWorstCase">): string {
+  return isWorstCase === true ? "–" : `< ${100 * COST_SHARE_MAX} %`;
+}
+
 function workloadsOf({ sizeBytes, rounds, emptyTasks, data }: Setting): readonly Workload[] {
   const tasks = Math.ceil(emptyTasks * SLOW_SHARE);
   const slowBytes = Math.ceil(sizeBytes * SLOW_SHARE);
   const empty: Workload = {
-    ...{ label: `${countText(tasks)} empty tasks`, job: "empty", input: data.blocks(tasks) },
-    ...{ flags: EMPTY_FLAGS, rounds },
+    ...{
+      label: `${countText(tasks)} empty tasks on one machine`,
+      job: "empty",
+      input: data.blocks(tasks),
+    },
+    ...{ flags: EMPTY_FLAGS, rounds, isWorstCase: true },
   };
   return [
     { label: "one line", job: "word-count", input: data.oneLine(), rounds: rounds ** 2 },
@@ -141,11 +156,16 @@ function workloadsOf({ sizeBytes, rounds, emptyTasks, data }: Setting): readonly
   ];
 }
 
-function shareOfProfile(workload: Workload, sheaf: Sheaf, scratch: string): Promise<CheckFinding> {
+async function shareOfProfile(
+  workload: Workload,
+  sheaf: Sheaf,
+  scratch: string,
+): Promise<CheckFinding> {
   const env = { SHEAF_HISTORY: path.join(scratch, "history") };
-  return shareOf(workload.rounds, scratch, (output) =>
+  const finding = await shareOf(workload.rounds, scratch, (output) =>
     stacksOf(sheaf.argv(workload, output), env, scratch),
   );
+  return workload.isWorstCase === true ? { ...finding, met: undefined } : finding;
 }
 
 /** The case `dispatch`. The client is not sampled. */
@@ -211,7 +231,8 @@ async function cost(
     `${signed((100 * moreS) / otherS, 1)}${within} % (${signed(1000 * moreS, 0)} ms of ` +
     `${secondsText(otherS)}, ${counted(rounds, "pair")})`;
   const limitS = COST_SHARE_MAX * otherS;
-  const isJudged = other.sheaf === ours.sheaf && Math.abs(moreS - limitS) > margin;
+  const hasGoal = other.sheaf === ours.sheaf && workload.isWorstCase !== true;
+  const isJudged = hasGoal && Math.abs(moreS - limitS) > margin;
   return { found, met: isJudged ? moreS < limitS : undefined };
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { compact, counted, grouped } from "./numbers.ts";
+import { compact, counted, withCommas } from "./numbers.ts";
 
 describe("numbers", () => {
   test.each([
@@ -8,7 +8,7 @@ describe("numbers", () => {
     [1000, "1,000"],
     [1234567, "1,234,567"],
   ])("grouped: %d is %j", (count, words) => {
-    expect(grouped(count)).toBe(words);
+    expect(withCommas(count)).toBe(words);
   });
 
   test.each([

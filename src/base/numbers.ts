@@ -4,7 +4,7 @@
  */
 
 /** All digits, in groups: `1,234,567`. */
-export function grouped(count: number): string {
+export function withCommas(count: number): string {
   return String(Math.round(count)).replace(/\B(?=(\d{3})+$)/g, ",");
 }
 
@@ -25,5 +25,5 @@ export function compact(count: number): string {
  * A count with its noun: `1 spill`, `2,000 spills`. By default the plural is the noun with an s.
  */
 export function counted(count: number, noun: string, plural = `${noun}s`): string {
-  return `${grouped(count)} ${count === 1 ? noun : plural}`;
+  return `${withCommas(count)} ${count === 1 ? noun : plural}`;
 }

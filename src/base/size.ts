@@ -3,7 +3,7 @@
  * and Hadoop: `64MB`, `64M` and `64MiB` are all 67,108,864 bytes.
  */
 
-import { grouped } from "./numbers.ts";
+import { withCommas } from "./numbers.ts";
 
 const UNITS = ["bytes", "KB", "MB", "GB", "TB"] as const;
 const SIZE = /^(\d+(?:\.\d+)?|\.\d+)\s*(?:([kmgt])(?:i?b)?|b|bytes?)?$/i;
@@ -49,5 +49,5 @@ export function sizeInWords(bytes: number): string {
  */
 export function exactSizeInWords(bytes: number): string {
   const words = sizeInWords(bytes);
-  return parseSizeBytes(words) === bytes ? words : `${words} (${grouped(bytes)} bytes)`;
+  return parseSizeBytes(words) === bytes ? words : `${words} (${withCommas(bytes)} bytes)`;
 }

@@ -19,7 +19,7 @@ export interface MasterAnswer {
 }
 
 /** The leader's view of the cluster or, without a leader, each master's own answer. */
-export type ClusterView =
+export type ClusterOverview =
   | { readonly kind: "led"; readonly status: ClusterStatus }
   | {
       readonly kind: "leaderless";
@@ -37,7 +37,7 @@ const ANSWER_MS = 2000;
 const REPLACE_MS = 15 * 60_000;
 
 /** Throws a master's error, such as `ACCESS_DENIED`. */
-export async function clusterState(cluster: Cluster): Promise<ClusterView> {
+export async function clusterState(cluster: Cluster): Promise<ClusterOverview> {
   let leader: Channel;
   try {
     leader = await findLeader(cluster);

@@ -4,7 +4,7 @@
  */
 
 import { SheafError } from "../base/error.ts";
-import { grouped } from "../base/numbers.ts";
+import { withCommas } from "../base/numbers.ts";
 import { sizeInWords } from "../base/size.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { type PackedBundle, packBundle } from "../bundle/packed-bundle.ts";
@@ -131,7 +131,7 @@ function inputsOf(names: readonly string[], cwd: string): string[] {
   if (count <= limits.INPUTS_MAX && sizeBytes <= limits.INPUTS_BYTES_MAX) return inputs;
   const [much, most] =
     count > limits.INPUTS_MAX
-      ? [`there are ${grouped(count)} of them`, `${grouped(limits.INPUTS_MAX)} are`]
+      ? [`there are ${withCommas(count)} of them`, `${withCommas(limits.INPUTS_MAX)} are`]
       : [
           `their names take ${sizeInWords(sizeBytes)}`,
           `${sizeInWords(limits.INPUTS_BYTES_MAX)} is`,

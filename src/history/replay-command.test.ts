@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type Failure, failureInWords } from "../job/failure.ts";
-import { canReplay, replayCommand } from "./replay-command.ts";
+import { canReplay, replayCommandLine } from "./replay-command.ts";
 
 const at = (file: string): Failure => ({
   ...failureInWords("failed", "USER_CODE", "no number"),
@@ -12,9 +12,11 @@ const CLUSTER = { isLocal: false, inputs: ["/in"] };
 
 test("replayCommand names the run and the task, and the step if it is needed", () => {
   const attempt = { phase: "map", task: 1204 } as const;
-  expect(replayCommand({ id: "r-1" }, attempt)).toBe("sheaf replay r-1 map/1204");
+  expect(replayCommandLine({ id: "r-1" }, attempt)).toBe("sheaf replay r-1 map/1204");
   const step = { step: 2, iteration: 1 };
-  expect(replayCommand({ id: "r-1" }, attempt, step)).toBe("sheaf replay r-1 map/1204 --step 2.1");
+  expect(replayCommandLine({ id: "r-1" }, attempt, step)).toBe(
+    "sheaf replay r-1 map/1204 --step 2.1",
+  );
 });
 
 test("canReplay: any failure of the job's code here, and records of input files of a cluster", () => {

@@ -11,7 +11,7 @@ import { type FailedAttempt, type RunRecord, ranHere } from "./run-record.ts";
  * `sheaf replay r-0123456789abcdef map/1204`. `step` is needed only if tasks of several steps have
  * failed. For a job of a cluster, the command reads the masters' addresses from `SHEAF_MASTERS`.
  */
-export function replayCommand(
+export function replayCommandLine(
   { id }: Pick<RunRecord, "id">,
   { phase, task }: Pick<FailedAttempt, "phase" | "task">,
   step?: StepLabel,

@@ -5,7 +5,7 @@
 
 import { SheafError } from "../base/error.ts";
 import { USER_COUNTERS_MAX } from "../base/limits.ts";
-import { grouped } from "../base/numbers.ts";
+import { withCommas } from "../base/numbers.ts";
 
 /** Names of the engine's counters. */
 export const TASK_COUNTERS = [
@@ -107,7 +107,7 @@ function checkUserCounters(user: Counters["user"]): void {
 export function tooManyCounters(name: string): SheafError {
   return new SheafError(
     "VALUE_INVALID",
-    `count() cannot make the counter "${name}": a job may have ${grouped(USER_COUNTERS_MAX)}. To ` +
+    `count() cannot make the counter "${name}": a job may have ${withCommas(USER_COUNTERS_MAX)}. To ` +
       "count more names, emit records.",
   );
 }

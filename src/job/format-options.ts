@@ -6,7 +6,7 @@
 import { types } from "node:util";
 import { SheafError } from "../base/error.ts";
 import { RECORD_BYTES_LIMIT } from "../base/limits.ts";
-import { grouped } from "../base/numbers.ts";
+import { withCommas } from "../base/numbers.ts";
 import { show } from "../base/show.ts";
 import { sizeInWords } from "../base/size.ts";
 
@@ -81,6 +81,6 @@ export function byteCount(
   throw new SheafError(
     "JOB_INVALID",
     `${call} cannot take ${name} ${String(value)}: it is a whole number of bytes, ` +
-      `from 1 to ${grouped(RECORD_BYTES_LIMIT)} (${sizeInWords(RECORD_BYTES_LIMIT)}).`,
+      `from 1 to ${withCommas(RECORD_BYTES_LIMIT)} (${sizeInWords(RECORD_BYTES_LIMIT)}).`,
   );
 }

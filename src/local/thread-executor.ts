@@ -9,7 +9,7 @@ import { makeFolder } from "../output/folders.ts";
 import { unlessCancelled } from "../run/cancellation.ts";
 import type { Executor, StepOutcome, StepPlan } from "../run/executor.ts";
 import { shownDifferences } from "./audit/audit-step.ts";
-import { RunningStep, type ThreadExecutorOptions } from "./running-step.ts";
+import { LocalStep, type ThreadExecutorOptions } from "./local-step.ts";
 
 export class ThreadExecutor implements Executor {
   readonly isLocal = true;
@@ -24,9 +24,7 @@ export class ThreadExecutor implements Executor {
   async runStep(stepPlan: StepPlan): Promise<StepOutcome> {
     const directory = join(this.#options.workDirectory, `step-${this.#stepsRun++}`);
     makeFolder(directory);
-    const run = new RunningStep(this.#options, stepPlan, directory, (message) =>
-      this.#warn(message),
-    );
+    const run = new LocalStep(this.#options, stepPlan, directory, (message) => this.#warn(message));
     const outcome = await run.result();
     await this.#audit(run);
     this.#options.failedTasks?.endStep();
@@ -35,7 +33,7 @@ export class ThreadExecutor implements Executor {
     return outcome;
   }
 
-  async #audit(run: RunningStep): Promise<void> {
+  async #audit(run: LocalStep): Promise<void> {
     const { audit, onAudit, signal } = this.#options;
     if (audit === undefined) return;
     const result = await unlessCancelled(run.audit(audit), signal);

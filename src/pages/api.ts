@@ -62,7 +62,7 @@ export interface TaskPage {
   readonly pages: number;
 }
 
-export interface AttemptLog {
+export interface AttemptLogView {
   /** The last 1 MB of the attempt's console output; absent if it is not kept. */
   readonly text?: string;
 }

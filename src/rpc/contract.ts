@@ -19,7 +19,7 @@ interface MethodDefinition {
 }
 
 /** Which sides of a call are streams. */
-export type Kind = "unary" | "server-stream" | "client-stream" | "bidi";
+export type CallKind = "unary" | "server-stream" | "client-stream" | "bidi";
 
 type KindOf<M extends MethodDefinition> = M["requestStream"] extends true
   ? M["responseStream"] extends true
@@ -44,7 +44,7 @@ export interface MethodOptions<Request, Answer> {
 }
 
 /** A method of a contract. */
-export interface Method<K extends Kind = Kind, Request = unknown, Answer = unknown> {
+export interface Method<K extends CallKind = CallKind, Request = unknown, Answer = unknown> {
   readonly kind: K;
   /** The HTTP path: "/sheaf.v1.JobService/SubmitJob". */
   readonly path: string;
@@ -63,7 +63,7 @@ export type Callers = readonly NodeRole[] | "anyone";
 // biome-ignore lint/suspicious/noExplicitAny: a bound on a generic parameter
 type AnyOptions = MethodOptions<any, any>;
 // biome-ignore lint/suspicious/noExplicitAny: likewise
-export type AnyMethod = Method<Kind, any, any>;
+export type AnyMethod = Method<CallKind, any, any>;
 
 export interface Contract {
   readonly service: string;
@@ -110,7 +110,7 @@ export function contract<
   return { service: definition.fullName, methods: methods as Methods<Definition, Options> };
 }
 
-function kindOf({ requestStream, responseStream }: MethodDefinition): Kind {
+function kindOf({ requestStream, responseStream }: MethodDefinition): CallKind {
   if (requestStream) return responseStream ? "bidi" : "client-stream";
   return responseStream ? "server-stream" : "unary";
 }

@@ -19,7 +19,7 @@ import {
   TASK_TIMEOUT_MS_MAX,
   TASK_TIMEOUT_MS_MIN,
 } from "../base/limits.ts";
-import { grouped } from "../base/numbers.ts";
+import { withCommas } from "../base/numbers.ts";
 import type { CancelSignal } from "../base/platform-types.ts";
 import { sizeInWords } from "../base/size.ts";
 import type { RawParams } from "../job/params.ts";
@@ -213,7 +213,7 @@ function checkAudit({ audit, inline }: RunOptions): void {
  */
 function rangeInWords(name: string, min: number, max: number): string {
   const inWords = (value: number): string =>
-    name.endsWith("Bytes") ? `${grouped(value)} (${sizeInWords(value)})` : grouped(value);
+    name.endsWith("Bytes") ? `${withCommas(value)} (${sizeInWords(value)})` : withCommas(value);
   if (max === Number.MAX_SAFE_INTEGER) return `of ${inWords(min)} or more`;
   return `from ${inWords(min)} to ${inWords(max)}`;
 }

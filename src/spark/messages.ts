@@ -112,7 +112,7 @@ export type AttemptNote = { readonly atMs: number } & (
 );
 
 /** The progress of a running attempt. */
-export interface AttemptProgress {
+export interface RunnerProgress {
   readonly records: number;
   readonly bytes: number;
   readonly spills: number;
@@ -123,7 +123,7 @@ export interface AttemptProgress {
 /** A message from a runner directly to the client. Only displays and the history depend on it. */
 export type StatusMessage = { readonly sparkTask: SparkTask } & (
   | { readonly type: "note"; readonly note: AttemptNote }
-  | { readonly type: "progress"; readonly progress: AttemptProgress }
+  | { readonly type: "progress"; readonly progress: RunnerProgress }
 );
 
 /** The final report of a task. Spark carries it to the client. */

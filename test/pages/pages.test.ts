@@ -11,7 +11,7 @@ import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { SheafError } from "../../src/base/error.ts";
-import { grouped } from "../../src/base/numbers.ts";
+import { withCommas } from "../../src/base/numbers.ts";
 import { unpackAttempts } from "../../src/history/attempt-table.ts";
 import type { RunRecord } from "../../src/history/run-record.ts";
 import type { ClusterView } from "../../src/pages/api.ts";
@@ -312,7 +312,7 @@ describe.skipIf(NO_BROWSER !== undefined)("the pages", () => {
       expect(Buffer.byteLength(html)).toBeLessThan(1_000_000);
       const page = await openReport(html);
       const count = unpackAttempts(run.steps[0]!.attempts).length;
-      expect(await textOf(page)).toContain(`All ${grouped(count)} attempts`);
+      expect(await textOf(page)).toContain(`All ${withCommas(count)} attempts`);
     });
 
     it("give the run as JSON, and as a trace with every part of every attempt", async () => {

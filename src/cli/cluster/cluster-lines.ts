@@ -1,7 +1,7 @@
 /** Formats the state of a cluster as tables for the terminal: masters, then workers. */
 
 import { durationInWords } from "../../base/duration.ts";
-import { counted, grouped } from "../../base/numbers.ts";
+import { counted, withCommas } from "../../base/numbers.ts";
 import type { MasterAnswer } from "../../client/cluster-state.ts";
 import type {
   ClusterStatus,
@@ -10,7 +10,7 @@ import type {
   WorkerStatus,
 } from "../../rpc/wire/cluster.ts";
 import { type Line, span } from "../display/line.ts";
-import { type Cell, type Column, tableLines } from "../display/table.ts";
+import { type Column, type DisplayCell, tableLines } from "../display/table.ts";
 import type { Style } from "../display/theme.ts";
 
 /** The state of the cluster as its leader knows it. */
@@ -23,8 +23,8 @@ export function statusLines(status: ClusterStatus): Line[] {
     counted(members.length, "master"),
     `${counted(live.length, "live worker")}`,
     `${running} of ${counted(slots, "slot")} busy`,
-    `term ${grouped(term)}`,
-    `log ${grouped(lastIndex)}, committed ${grouped(commitIndex)}, snapshot ${grouped(snapshotIndex)}`,
+    `term ${withCommas(term)}`,
+    `log ${withCommas(lastIndex)}, committed ${withCommas(commitIndex)}, snapshot ${withCommas(snapshotIndex)}`,
     `Sheaf ${version}`,
   ];
   return [
@@ -57,13 +57,13 @@ export function withLag(members: readonly MemberStatus[]): LaggingMember[] {
 
 /** The table of masters. */
 export function memberLines(members: readonly MemberStatus[]): Line[] {
-  const rows = withLag(members).map((it): Cell[] => [
+  const rows = withLag(members).map((it): DisplayCell[] => [
     String(it.member),
     it.address,
     it.role === "leader" ? [it.role, "strong"] : it.role,
     it.isReachable ? "yes" : ["no", "bad"],
-    grouped(it.matchIndex),
-    grouped(it.behind),
+    withCommas(it.matchIndex),
+    withCommas(it.behind),
   ]);
   return tableLines(MEMBER_COLUMNS, rows);
 }
@@ -87,7 +87,7 @@ const STYLES: Readonly<Record<WorkerStanding, Style>> = {
 };
 
 function workerLines(workers: readonly WorkerStatus[]): Line[] {
-  const rows = workers.map((it): Cell[] => [
+  const rows = workers.map((it): DisplayCell[] => [
     it.worker,
     [it.state, STYLES[it.state]],
     it.state === "lost" ? "-" : `${it.running}/${it.slots}`,
@@ -111,13 +111,13 @@ const ANSWER_COLUMNS: readonly Column[] = [
 
 /** The table for a cluster without a leader. It shows each master's own state. */
 export function leaderlessLines(answers: readonly MasterAnswer[]): Line[] {
-  const rows = answers.map(({ peer, status, reason }): Cell[] => {
+  const rows = answers.map(({ peer, status, reason }): DisplayCell[] => {
     if (status === undefined) return [peer, "-", ["no answer", "bad"], "-", "-", reason ?? ""];
     // A master that does not lead reports only itself.
     const own = status.members[0];
     const role = own?.role ?? "unknown";
-    const log = own === undefined ? "-" : grouped(own.matchIndex);
-    return [peer, String(own?.member ?? "-"), role, grouped(status.term), log, ""];
+    const log = own === undefined ? "-" : withCommas(own.matchIndex);
+    return [peer, String(own?.member ?? "-"), role, withCommas(status.term), log, ""];
   });
   return tableLines(ANSWER_COLUMNS, rows);
 }

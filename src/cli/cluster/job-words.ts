@@ -3,10 +3,10 @@
  */
 
 import { durationInWords } from "../../base/duration.ts";
-import { grouped } from "../../base/numbers.ts";
+import { withCommas } from "../../base/numbers.ts";
 import type { PhaseProgress } from "../../job/report.ts";
 import type { ClusterJobState, JobSummary } from "../../rpc/wire/job.ts";
-import type { Cell } from "../display/table.ts";
+import type { DisplayCell } from "../display/table.ts";
 import type { Style } from "../display/theme.ts";
 
 const STYLES: Readonly<Record<ClusterJobState, Style>> = {
@@ -18,13 +18,13 @@ const STYLES: Readonly<Record<ClusterJobState, Style>> = {
 };
 
 /** The state of a job, in its colour. */
-export function stateCell(state: ClusterJobState): Cell {
+export function stateCell(state: ClusterJobState): DisplayCell {
   return [state, STYLES[state]];
 }
 
 /** `5/8`: completed tasks and all tasks; a dash while there are none. */
 export function tasksInWords({ completed, tasks }: PhaseProgress): string {
-  return tasks === 0 ? "-" : `${grouped(completed)}/${grouped(tasks)}`;
+  return tasks === 0 ? "-" : `${withCommas(completed)}/${withCommas(tasks)}`;
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Cluster } from "../../client/cluster.ts";
 import { PAGE_JOBS_DEFAULT, PAGE_JOBS_MAX } from "../../rpc/limits.ts";
 import type { JobSummary } from "../../rpc/wire/job.ts";
 import type { Dependencies } from "../dependencies.ts";
-import { type Cell, type Column, tableLines, writeLines } from "../display/table.ts";
+import { type Column, type DisplayCell, tableLines, writeLines } from "../display/table.ts";
 import { EXIT_DONE } from "../exit-code.ts";
 import { type ClusterFlags, openCluster } from "../flags/cluster-flags.ts";
 import { readCount } from "../flags/flag-values.ts";
@@ -61,7 +61,7 @@ async function newestJobs(
   return { jobs, hasMore: pageToken !== "" };
 }
 
-function rowsOf(jobs: readonly JobSummary[]): Cell[][] {
+function rowsOf(jobs: readonly JobSummary[]): DisplayCell[][] {
   const nowMs = Date.now();
   return jobs.map((job) => [
     [job.job, "strong"],

@@ -4,7 +4,7 @@
  */
 
 import { durationInWords } from "../../base/duration.ts";
-import { compact, counted, grouped } from "../../base/numbers.ts";
+import { compact, counted, withCommas } from "../../base/numbers.ts";
 import { sizeInWords } from "../../base/size.ts";
 import type { JobEnded, PhaseProgress } from "../../job/report.ts";
 import type { AnyAttemptRef } from "../../rpc/wire/attempt.ts";
@@ -61,8 +61,8 @@ function phaseFacts(label: string, phase: PhaseProgress, endedMs: number | undef
 /** `5/8 tasks, 2 running, 1.2M records, 98 MB of 160 MB, 3 spills, 1 retry`. */
 function phaseInWords(phase: PhaseProgress): string {
   const { tasks, completed, running, records, bytes, bytesTotal } = phase;
-  const parts = [`${grouped(completed)}/${counted(tasks, "task")}`];
-  if (running > 0) parts.push(`${grouped(running)} running`);
+  const parts = [`${withCommas(completed)}/${counted(tasks, "task")}`];
+  if (running > 0) parts.push(`${withCommas(running)} running`);
   if (records > 0) parts.push(`${compact(records)} records`);
   if (bytes > 0) {
     const of = bytesTotal > bytes ? ` of ${sizeInWords(bytesTotal)}` : "";

@@ -4,7 +4,7 @@
  * mean different things in two steps. The engine's counters are sums over all steps and iterations.
  */
 
-import { counted, grouped } from "../../base/numbers.ts";
+import { counted, withCommas } from "../../base/numbers.ts";
 import type { Counters, TaskCounter } from "../../job/counters.ts";
 import type { JobResult } from "../../job/report.ts";
 import { cellWidth, spellOneLine } from "./cell-width.ts";
@@ -45,7 +45,7 @@ function stepRows(steps: JobResult["steps"]): Row[] {
     const isLast = steps[index + 1]?.step !== step;
     const rows = isLast ? userRows(counters.user) : [];
     if (rows.length === 0) return [];
-    const which = iteration > 1 ? `, the last of ${grouped(iteration)} iterations` : "";
+    const which = iteration > 1 ? `, the last of ${withCommas(iteration)} iterations` : "";
     return [{ heading: `step ${step + 1}${which}` }, ...rows];
   });
 }
@@ -54,7 +54,11 @@ function userRows(user: Counters["user"]): Row[] {
   const all = Object.entries(user);
   const rows: Row[] = all
     .slice(0, USER_COUNTERS_SHOWN_MAX)
-    .map(([name, count]) => ({ name: spellOneLine(name), count: grouped(count), style: "plain" }));
+    .map(([name, count]) => ({
+      name: spellOneLine(name),
+      count: withCommas(count),
+      style: "plain",
+    }));
   const left = all.length - rows.length;
   if (left > 0) rows.push({ rest: `and ${counted(left, "counter")} more` });
   return rows;
@@ -62,7 +66,7 @@ function userRows(user: Counters["user"]): Row[] {
 
 function engineRows(task: Counters["task"]): Row[] {
   return MAIN_COUNTERS.filter((name) => task[name] > 0).map((name) => {
-    return { name, count: grouped(task[name]), style: "faint" };
+    return { name, count: withCommas(task[name]), style: "faint" };
   });
 }
 

@@ -16,14 +16,14 @@ export interface Column {
 }
 
 /** A text, with an optional style. */
-export type Cell = string | readonly [text: string, style: Style];
+export type DisplayCell = string | readonly [text: string, style: Style];
 
 const GAP = "  ";
 
 /** Returns a line with the titles, and a line for each row. Cells are in the order of `columns`. */
 export function tableLines(
   columns: readonly Column[],
-  rows: readonly (readonly Cell[])[],
+  rows: readonly (readonly DisplayCell[])[],
   indent = "",
 ): Line[] {
   const titles = columns.map(({ title }) => span(title, "faint"));
@@ -44,7 +44,7 @@ export function tableLines(
   });
 }
 
-function spanOf(cell: Cell): Span {
+function spanOf(cell: DisplayCell): Span {
   const [text, style] = typeof cell === "string" ? [cell] : cell;
   return span(spellOneLine(text), style);
 }

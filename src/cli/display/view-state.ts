@@ -4,7 +4,7 @@
  */
 
 import { durationInWords } from "../../base/duration.ts";
-import { counted, grouped } from "../../base/numbers.ts";
+import { counted, withCommas } from "../../base/numbers.ts";
 import { sizeInWords } from "../../base/size.ts";
 import type {
   AttemptEnded,
@@ -313,7 +313,7 @@ export function describeInput(view: ViewState): string {
  */
 export function describeLeftOut({ hidden, links, examples }: LeftOut): string {
   const counts: string[] = [];
-  if (hidden > 0) counts.push(`${grouped(hidden)} hidden`);
+  if (hidden > 0) counts.push(`${withCommas(hidden)} hidden`);
   if (links > 0) counts.push(counted(links, "link"));
   const more = hidden + links > examples.length ? ", ..." : "";
   return `not read: ${counts.join(", ")} (${examples.join(", ")}${more})`;

@@ -3,7 +3,7 @@
  * consequences, and advice.
  */
 
-import { grouped } from "../../base/numbers.ts";
+import { withCommas } from "../../base/numbers.ts";
 import { sizeInWords } from "../../base/size.ts";
 import type { Fault } from "../../storage/folder-condition.ts";
 import type { Contents, Inspection, LogContents } from "../../storage/opening/inspect.ts";
@@ -104,7 +104,7 @@ function factLines({ identity, vote, commitIndex, log, snapshot, incoming }: Con
   }
   lines.push(fact("log", logInWords(log)));
   if (commitIndex !== undefined) {
-    lines.push(fact("committed", `up to entry ${grouped(commitIndex)} at least`));
+    lines.push(fact("committed", `up to entry ${withCommas(commitIndex)} at least`));
   }
   if (snapshot !== undefined) {
     const { voters, learners } = snapshot.membership;
@@ -113,12 +113,12 @@ function factLines({ identity, vote, commitIndex, log, snapshot, incoming }: Con
       ...(learners.length > 0 ? [`learners ${learners.join(", ")}`] : []),
     ];
     const of =
-      snapshot.index === 0 ? "of the initial state" : `of entry ${grouped(snapshot.index)}`;
+      snapshot.index === 0 ? "of the initial state" : `of entry ${withCommas(snapshot.index)}`;
     lines.push(fact("snapshot", [of, sizeInWords(snapshot.sizeBytes), ...members].join(", ")));
   }
   if (incoming !== undefined) {
     const received = `${sizeInWords(incoming.receivedBytes)} of ${sizeInWords(incoming.sizeBytes)}`;
-    lines.push(fact("receiving", `a snapshot of entry ${grouped(incoming.index)}, ${received}`));
+    lines.push(fact("receiving", `a snapshot of entry ${withCommas(incoming.index)}, ${received}`));
   }
   return lines;
 }
@@ -126,7 +126,7 @@ function factLines({ identity, vote, commitIndex, log, snapshot, incoming }: Con
 function logInWords({ firstIndex, lastIndex, lastTerm, segments, sizeBytes }: LogContents): string {
   const files = `${segments} ${segments === 1 ? "segment" : "segments"} of ${sizeInWords(sizeBytes)}`;
   if (lastIndex < firstIndex) return `no entries after the snapshot, ${files}`;
-  const range = `entries ${grouped(firstIndex)} to ${grouped(lastIndex)}`;
+  const range = `entries ${withCommas(firstIndex)} to ${withCommas(lastIndex)}`;
   return `${range}${lastTerm === undefined ? "" : ` (term ${lastTerm})`}, ${files}`;
 }
 

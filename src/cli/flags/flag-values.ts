@@ -5,7 +5,7 @@
 
 import { DURATION_HINT, durationInWords, parseDurationMs } from "../../base/duration.ts";
 import { SheafError } from "../../base/error.ts";
-import { grouped } from "../../base/numbers.ts";
+import { withCommas } from "../../base/numbers.ts";
 import { parseSizeBytes, SIZE_HINT, sizeInWords } from "../../base/size.ts";
 
 /** The error for wrong arguments. */
@@ -24,7 +24,9 @@ export function readCount(
   const count = /^-?\d+$/.test(words) ? Number(words) : Number.NaN;
   if (count >= least && count <= most) return count;
   const range =
-    most === Number.MAX_SAFE_INTEGER ? `of ${least} or more` : `from ${least} to ${grouped(most)}`;
+    most === Number.MAX_SAFE_INTEGER
+      ? `of ${least} or more`
+      : `from ${least} to ${withCommas(most)}`;
   throw usage(`${flag} takes a whole number ${range}, not "${words}".`);
 }
 

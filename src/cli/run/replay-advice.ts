@@ -2,7 +2,7 @@
 
 import { SheafError } from "../../base/error.ts";
 import type { JobId } from "../../base/ids.ts";
-import { canReplay, replayCommand } from "../../history/replay-command.ts";
+import { canReplay, replayCommandLine } from "../../history/replay-command.ts";
 import type { AttemptEnded } from "../../job/report.ts";
 import { type ClusterFlags, flagsInWords } from "../flags/cluster-flags.ts";
 import { isExpected } from "../report-error.ts";
@@ -16,7 +16,7 @@ export function withReplayAdvice(
 ): unknown {
   if (!isExpected(thrown) || last === undefined || last.retry) return thrown;
   if (!canReplay({ isLocal: false, inputs: [] }, last, last.failure)) return thrown;
-  const command = `${replayCommand({ id: job }, last)}${flagsInWords(flags)}`;
+  const command = `${replayCommandLine({ id: job }, last)}${flagsInWords(flags)}`;
   const advice = `To run this record alone again, in a debugger if you like: ${command}`;
   const { code, message, data } = thrown;
   return new SheafError(code, `${message}\n\n${advice}`, { ...(data && { data }), cause: thrown });

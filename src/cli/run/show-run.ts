@@ -38,7 +38,7 @@ export interface ShownRun {
   /** Returns more data for the summary. */
   readonly facts?: (result: JobResult) => MoreFacts | Promise<MoreFacts>;
   /** Starts the run, or begins to follow it. */
-  readonly start: (hooks: RunHooks) => Promise<JobResult>;
+  readonly start: (hooks: DisplayHooks) => Promise<JobResult>;
 }
 
 type MoreFacts = Pick<SummaryFacts, "canReplay" | "audited" | "findings">;
@@ -58,7 +58,7 @@ export interface ShownFlags {
 }
 
 /** The callbacks for a run, and the signal that ends it. */
-export interface RunHooks {
+export interface DisplayHooks {
   /** Aborted at the first interrupt. */
   readonly signal: AbortSignal;
   readonly onEvent: (event: JobEvent, agoMs?: number) => void;
@@ -71,7 +71,7 @@ export interface RunHooks {
 }
 
 /** What the events have reported so far. */
-interface RunHistory {
+interface ReportedSoFar {
   started: boolean;
   ended: boolean;
   failures: number;
@@ -88,7 +88,7 @@ export async function showRun(run: ShownRun, dependencies: Dependencies): Promis
   }
   const restoreStdout = flags.output === "-" ? divertStdout(dependencies) : undefined;
   const display = openDisplay(run, dependencies);
-  const history: RunHistory = { started: false, ended: false, failures: 0 };
+  const history: ReportedSoFar = { started: false, ended: false, failures: 0 };
   const controller = new AbortController();
   const interrupts = new Interrupts(dependencies, {
     cancel: () => {
@@ -144,7 +144,7 @@ function divertStdout({ stdout, stderr }: Dependencies): () => void {
   });
 }
 
-function record(history: RunHistory, event: JobEvent): void {
+function record(history: ReportedSoFar, event: JobEvent): void {
   if (event.type === "job-started") history.started = true;
   if (event.type === "job-ended") history.ended = true;
   if (event.type === "attempt-failed") history.failures++;
@@ -173,7 +173,7 @@ function openDisplay(
 async function printSummary(
   result: JobResult,
   { name: job, facts: more }: ShownRun,
-  history: RunHistory,
+  history: ReportedSoFar,
   { stderr, env, cwd }: Dependencies,
 ): Promise<void> {
   const theme = themeFor(stderr, env);
@@ -204,7 +204,7 @@ const LEFT: InterruptWords = ["Stopped following.", "The job continues."];
 function reportFailure(
   thrown: unknown,
   interrupted: {
-    readonly history: RunHistory;
+    readonly history: ReportedSoFar;
     readonly words: InterruptWords;
     /** Undefined if no signal came. */
     readonly exitCode: number | undefined;

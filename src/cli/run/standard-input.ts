@@ -17,7 +17,7 @@ import type { RunOptions } from "../../run/options.ts";
 import { makeWorkDirectory, removeWorkDirectory } from "../../run/work-directory.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { usage } from "../flags/flag-values.ts";
-import type { RunHooks } from "./show-run.ts";
+import type { DisplayHooks } from "./show-run.ts";
 
 /** The name of the file, which the job and messages show. */
 const NAME = "standard input";
@@ -29,7 +29,7 @@ export interface StandardInputRun {
   readonly job: string;
   readonly inputs: readonly string[];
   readonly workDirectory: string | undefined;
-  readonly hooks: Pick<RunHooks, "signal" | "onEvent" | "note">;
+  readonly hooks: Pick<DisplayHooks, "signal" | "onEvent" | "note">;
   /** Runs the job, with these options instead of its own. */
   readonly runOn: (options: Pick<RunOptions, "inputs" | "onEvent">) => Promise<JobResult>;
 }

@@ -13,7 +13,7 @@ import type { Dependencies } from "../dependencies.ts";
 import { usage } from "../flags/flag-values.ts";
 import type { RunCall, RunFlags } from "../flags/run-flags.ts";
 import type { SparkCall } from "../flags/spark-flags.ts";
-import type { RunHooks } from "../run/show-run.ts";
+import type { DisplayHooks } from "../run/show-run.ts";
 
 /** Spark prints this every 15 seconds while it has tasks and no executor. */
 const NO_EXECUTOR = "Initial job has not accepted any resources";
@@ -49,7 +49,7 @@ function withQuickJvm(env: Dependencies["env"]): Dependencies["env"] {
 /** The caller must close the engine. */
 export function openSpark(
   { job, options, spark, flags, environment }: SparkRunCall,
-  { note }: Pick<RunHooks, "note">,
+  { note }: Pick<DisplayHooks, "note">,
   { env, cwd, every }: Dependencies,
 ): SparkEngine {
   const driverPath = env[DRIVER_VARIABLE];

@@ -5,7 +5,7 @@
 
 import { cut } from "../../base/cut.ts";
 import { durationInWords } from "../../base/duration.ts";
-import { grouped } from "../../base/numbers.ts";
+import { withCommas } from "../../base/numbers.ts";
 import type { RecordOrigin } from "../../job/failure.ts";
 import type { Finding, RichText } from "../finding.ts";
 import type { StepFacts } from "./step-facts.ts";
@@ -49,6 +49,6 @@ function whereIs(record: RecordOrigin | undefined): RichText {
   const { file, offset, excerpt } = record;
   const shown = { code: cut(excerpt, EXCERPT_CHARS_MAX) };
   if (file === "") return excerpt === "" ? [] : ["It is ", shown, "."];
-  const place = ["It is in ", { code: file }, ` at offset ${grouped(offset)}`];
+  const place = ["It is in ", { code: file }, ` at offset ${withCommas(offset)}`];
   return excerpt === "" ? [...place, "."] : [...place, ": ", shown, "."];
 }

@@ -5,7 +5,7 @@
 
 import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
 import { SheafError } from "../../base/error.ts";
-import { grouped } from "../../base/numbers.ts";
+import { withCommas } from "../../base/numbers.ts";
 import { show } from "../../base/show.ts";
 import { array } from "../codec/array.ts";
 import { float } from "../codec/float.ts";
@@ -213,7 +213,7 @@ function checkShares(shares: readonly unknown[]): void {
 function tooMany(): SheafError {
   return new SheafError(
     "VALUE_INVALID",
-    `A key has more than ${grouped(VALUES_MAX)} distinct values, too many for an exact quantile. ` +
+    `A key has more than ${withCommas(VALUES_MAX)} distinct values, too many for an exact quantile. ` +
       "Set its option `error`, such as { error: 0.001 }.",
   );
 }

@@ -5,7 +5,7 @@
 
 import { ByteWriter } from "../../base/bytes.ts";
 import { SheafError } from "../../base/error.ts";
-import { grouped } from "../../base/numbers.ts";
+import { withCommas } from "../../base/numbers.ts";
 import type { AnyCodec } from "../codec/codec.ts";
 import { int } from "../codec/int.ts";
 import type { GroupCombiner } from "../functions.ts";
@@ -214,7 +214,7 @@ class SeenValues {
 function tooMany(): SheafError {
   return new SheafError(
     "VALUE_INVALID",
-    `A key has more distinct values than fit in memory: ${grouped(COUNT_MAX)}, or 256 MB of them. ` +
+    `A key has more distinct values than fit in memory: ${withCommas(COUNT_MAX)}, or 256 MB of them. ` +
       "Emit the value as a part of the key, with nothing() as the value, and reduce with `first`.",
   );
 }

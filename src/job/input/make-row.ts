@@ -19,7 +19,7 @@ export function rowMaker(names: readonly string[]): MakeRow {
  * The values of a column for a range of rows. With `indices`, each row has an index into `values`;
  * without, `values` has one value per row.
  */
-export interface ColumnValues {
+export interface DecodedColumn {
   /** The number of the first row. */
   readonly start: number;
   readonly values: ArrayLike<unknown>;
@@ -27,7 +27,7 @@ export interface ColumnValues {
 }
 
 /** Makes the row with this number from its columns. */
-export type MakeRowOfColumns = (columns: readonly ColumnValues[], row: number) => Row;
+export type MakeRowOfColumns = (columns: readonly DecodedColumn[], row: number) => Row;
 
 /** `haveIndices` says which columns have indices. */
 export function rowOfColumnsMaker(
@@ -42,7 +42,7 @@ export function rowOfColumnsMaker(
   const code = `${lines.join(" ")} return ${literal(names, values)};`;
   return compiled<MakeRowOfColumns>(["columns", "row"], code) ?? makePlainly;
 
-  function makePlainly(columns: readonly ColumnValues[], row: number): Row {
+  function makePlainly(columns: readonly DecodedColumn[], row: number): Row {
     const cells = columns.map(({ start, values: all, indices }, column) => {
       const at = row - start;
       return [names[column]!, all[indices === undefined ? at : indices[at]!]];

@@ -10,7 +10,7 @@
 import { assert } from "../../base/assert.ts";
 import { SheafError } from "../../base/error.ts";
 import { SPLIT_BYTES_DEFAULT, SPLITS_MAX } from "../../base/limits.ts";
-import { grouped } from "../../base/numbers.ts";
+import { withCommas } from "../../base/numbers.ts";
 import { exactSizeInWords } from "../../base/size.ts";
 import { type InputFile, mayBeCut, type Segment, type Split } from "./input.ts";
 
@@ -127,7 +127,7 @@ class Packer {
     if (this.#splits.length + more <= SPLITS_MAX) return;
     throw new SheafError(
       "USAGE",
-      `Cannot cut the input into more than ${grouped(SPLITS_MAX)} splits of ` +
+      `Cannot cut the input into more than ${withCommas(SPLITS_MAX)} splits of ` +
         `${exactSizeInWords(this.#splitBytes)}. ` +
         "Raise the split size, or join small files into larger ones.",
     );

@@ -13,7 +13,7 @@ import {
   type ReplayableRecord,
   type ReplayableTask,
 } from "../../history/replay/replayable-run.ts";
-import { replayCommand } from "../../history/replay-command.ts";
+import { replayCommandLine } from "../../history/replay-command.ts";
 import type { BadRecord, Failure, RecordOrigin } from "../../job/failure.ts";
 import type { ErasedDefinition } from "../../job/job.ts";
 import type { StepPlan } from "../../run/executor.ts";
@@ -124,7 +124,7 @@ export class FailedTasks {
     if (last.kept === undefined) return undefined;
     this.endStep();
     if (!this.save()) return undefined;
-    return replayCommand({ id: this.#id }, { phase, task });
+    return replayCommandLine({ id: this.#id }, { phase, task });
   }
 
   /** Writes the file of the run, unless nothing has failed. Returns whether it was written. */

@@ -6,7 +6,7 @@
 
 import { assert } from "../../base/assert.ts";
 import { SheafError } from "../../base/error.ts";
-import { grouped } from "../../base/numbers.ts";
+import { withCommas } from "../../base/numbers.ts";
 import { cancelled } from "../../run/cancellation.ts";
 import type { Executor, StepOutcome, StepPlan } from "../../run/executor.ts";
 import { describeJobFailure } from "../../run/report/failure-message.ts";
@@ -119,7 +119,7 @@ export class DriverExecutor implements Executor {
 
 function placesLeftOutWarning(endsAt: number, splits: number): string {
   return (
-    `The masters cannot store where all of the input is: ${grouped(splits - endsAt)} of ` +
-    `${grouped(splits)} map tasks may run far from their input.`
+    `The masters cannot store where all of the input is: ${withCommas(splits - endsAt)} of ` +
+    `${withCommas(splits)} map tasks may run far from their input.`
   );
 }

@@ -31,7 +31,7 @@ export async function* listStoredRuns(
 }
 
 /** Throws `NOT_FOUND`, and `MESSAGE_INVALID` for a record that this version cannot read. */
-export async function fetchRun(
+export async function fetchRunRecord(
   channel: Channel,
   run: JobId,
   signal: AbortSignal,

@@ -16,7 +16,7 @@ import { REAL_REPLICA_CLOCK, WorkSlice } from "../../replica/clock.ts";
 import type { S3Location } from "../../s3/s3-url.ts";
 import type { OtherMasters } from "../group/other-masters.ts";
 import type { FinishedRun } from "../state/cluster-effect.ts";
-import { fetchRun, listStoredRuns } from "./fetch-runs.ts";
+import { fetchRunRecord, listStoredRuns } from "./fetch-runs.ts";
 import { HistoryCopy } from "./history-copy.ts";
 import { rebuildRecord } from "./rebuild-record.ts";
 
@@ -130,7 +130,7 @@ export class MasterHistory {
         const known = await this.#knownRuns();
         const missing = runs.filter(({ id }) => !known.has(id));
         for (const { id } of missing) {
-          const record = await fetchRun(channel, jobId(id), signal);
+          const record = await fetchRunRecord(channel, jobId(id), signal);
           this.#enqueue(async () => this.#save(record, known));
           await this.#queue;
         }

@@ -9,7 +9,7 @@ import type { JobId } from "../../base/ids.ts";
 import { runChunks } from "../../history/run-chunks.ts";
 import type { RunRecord } from "../../history/run-record.ts";
 import type { RunSummary } from "../../job/run-summary.ts";
-import type { RunPage, RunRequest, RunsRequest } from "../../rpc/wire/history.ts";
+import type { RunPage, RunRecordRequest, RunsRequest } from "../../rpc/wire/history.ts";
 import { jobSummary } from "../history/job-summary.ts";
 import { LiveRecords } from "../history/live-records.ts";
 import { type MasterHistory, newSlice } from "../history/master-history.ts";
@@ -44,7 +44,7 @@ export class RunCalls {
   }
 
   /** Yields the record of a run in pieces. Throws `NOT_FOUND`. */
-  async *read({ run, keptHere }: RunRequest): AsyncGenerator<Uint8Array> {
+  async *read({ run, keptHere }: RunRecordRequest): AsyncGenerator<Uint8Array> {
     const record = keptHere ? await this.#options.history.read(run) : await this.#recordOf(run);
     if (record === undefined) {
       throw new SheafError("NOT_FOUND", `Nothing is kept of run ${run}, or there was none.`);

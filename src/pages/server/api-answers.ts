@@ -4,11 +4,11 @@
 
 import { Buffer } from "node:buffer";
 import { SheafError } from "../../base/error.ts";
-import { grouped } from "../../base/numbers.ts";
+import { withCommas } from "../../base/numbers.ts";
 import type { RunRecord } from "../../history/run-record.ts";
 import type { AttemptName, RunSource } from "../../history/run-source.ts";
 import { isId } from "../../rpc/wire/checks.ts";
-import type { AttemptLog, RunList, SentRun, TaskPage } from "../api.ts";
+import type { AttemptLogView, RunList, SentRun, TaskPage } from "../api.ts";
 import { pastOf, runPage, runSortOf, runStateOf } from "../run-list.ts";
 import { taskPage, taskSortOf } from "../task-page.ts";
 import { ATTEMPTS_BYTES_MAX, QUERY_CHARS_MAX } from "./limits.ts";
@@ -81,7 +81,7 @@ export class ApiAnswers {
     });
   }
 
-  async log(word: string, parameters: Parameters, signal: AbortSignal): Promise<AttemptLog> {
+  async log(word: string, parameters: Parameters, signal: AbortSignal): Promise<AttemptLogView> {
     const { source } = this.#options;
     const text = await source.readLog(runIdOf(word), attemptOf(parameters), signal);
     return text === undefined ? {} : { text };
@@ -135,7 +135,7 @@ function noRun(id: string): SheafError {
 function textOf(parameters: Parameters, name: string): string {
   const text = parameters.get(name) ?? "";
   if (text.length <= QUERY_CHARS_MAX) return text;
-  const most = grouped(QUERY_CHARS_MAX);
+  const most = withCommas(QUERY_CHARS_MAX);
   throw new SheafError("USAGE", `The parameter "${name}" takes up to ${most} characters.`);
 }
 

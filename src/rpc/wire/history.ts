@@ -25,7 +25,7 @@ export interface RunPage {
   readonly nextPageToken: string;
 }
 
-export interface RunRequest {
+export interface RunRecordRequest {
   readonly run: JobId;
   /** Whether to look for the run only in the called master's own folder. */
   readonly keptHere: boolean;
@@ -58,7 +58,7 @@ export const runPageCodec = messageCodec<RunPage, wire.ListRunsResponse>(
   }),
 );
 
-export const readRunCodec = messageCodec<RunRequest, wire.ReadRunRequest>(
+export const readRunCodec = messageCodec<RunRecordRequest, wire.ReadRunRequest>(
   wire.ReadRunRequest,
   ({ run, keptHere }) => ({ runId: run, keptHere }),
   ({ runId, keptHere }) => ({ run: jobFromWire("run_id", runId), keptHere }),

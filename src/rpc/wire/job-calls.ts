@@ -66,7 +66,7 @@ export interface PageRequest {
   readonly pageToken: string;
 }
 
-export interface JobPage {
+export interface JobListPage {
   readonly jobs: readonly JobSummary[];
   /** Empty at the end. */
   readonly nextPageToken: string;
@@ -123,7 +123,7 @@ export const pageRequestCodec = messageCodec<PageRequest, ListJobsRequest>(
   }),
 );
 
-export const pageCodec = messageCodec<JobPage, ListJobsResponse>(
+export const pageCodec = messageCodec<JobListPage, ListJobsResponse>(
   ListJobsResponse,
   ({ jobs, nextPageToken }) => ({ jobs: jobs.map(summaryToWire), nextPageToken }),
   ({ jobs, nextPageToken }) => ({

@@ -5,7 +5,7 @@
 
 import { SheafError } from "../../base/error.ts";
 import { SPLITS_MAX } from "../../base/limits.ts";
-import { grouped } from "../../base/numbers.ts";
+import { withCommas } from "../../base/numbers.ts";
 import { show } from "../../base/show.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { fileOfPiece } from "../../job/input/formats/source/piece.ts";
@@ -72,8 +72,8 @@ export async function listInput(listing: InputListing): Promise<readonly InputFi
   if (list.length > SPLITS_MAX) {
     throw new SheafError(
       "JOB_INVALID",
-      `The function "pieces" of source() returned ${grouped(list.length)} pieces, and ` +
-        `${grouped(SPLITS_MAX)} are the most. Make them larger.`,
+      `The function "pieces" of source() returned ${withCommas(list.length)} pieces, and ` +
+        `${withCommas(SPLITS_MAX)} are the most. Make them larger.`,
     );
   }
   return list.map(fileOfPiece);

@@ -14,7 +14,7 @@ const POD_REPORT = /submission ID ([\w.-]+:[\w.-]+)/;
 const POD_PHASE = /\bphase: (\w+)/;
 
 /** The arguments of spark-submit. */
-export interface Submission {
+export interface SparkSubmission {
   readonly options: readonly string[];
   /** The script, and its arguments. */
   readonly program: readonly string[];
@@ -23,7 +23,7 @@ export interface Submission {
 }
 
 export class ClusterApplication {
-  readonly #submission: Submission;
+  readonly #submission: SparkSubmission;
   readonly #options: SubmitOptions;
   readonly #submit: SparkSubmit;
   /** YARN's application id, or the namespace and name of the driver's pod. */
@@ -32,7 +32,7 @@ export class ClusterApplication {
   #podPhase: string | undefined;
 
   /** `onLine` gets a line for each change of the application's state. */
-  constructor(submission: Submission, options: SubmitOptions) {
+  constructor(submission: SparkSubmission, options: SubmitOptions) {
     this.#submission = submission;
     this.#options = options;
     const words = [...submission.options, ...submission.program];

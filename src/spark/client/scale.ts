@@ -6,7 +6,7 @@
  */
 
 import { SPLIT_BYTES_DEFAULT } from "../../base/limits.ts";
-import { grouped } from "../../base/numbers.ts";
+import { withCommas } from "../../base/numbers.ts";
 import { sizeInWords } from "../../base/size.ts";
 import type { ResolvedOptions } from "../../run/options.ts";
 import { defaultPartitions } from "../../run/run-steps.ts";
@@ -31,7 +31,7 @@ export function fewPartitionsWarning(options: ResolvedOptions, inputBytes: numbe
   if (options.partitions !== undefined || eachBytes <= PARTITION_BYTES_MAX) return undefined;
   const suggested = Math.ceil(inputBytes / SUGGESTED_PARTITION_BYTES);
   return (
-    `The job has ${grouped(partitions)} reduce tasks. If map emits as much as it reads, each gets ` +
+    `The job has ${withCommas(partitions)} reduce tasks. If map emits as much as it reads, each gets ` +
     `${sizeInWords(eachBytes)}, which must fit its executor's disk. In that case pass -R ${suggested}.`
   );
 }

@@ -13,7 +13,7 @@ import { type Failure, failureInWords } from "../../job/failure.ts";
 import type { JobEvent } from "../../job/report.ts";
 import type { StepPlan } from "../../run/executor.ts";
 import type { Phase } from "../../scheduler/state.ts";
-import type { AttemptNote, AttemptProgress, SparkTask, TaskReport } from "../messages.ts";
+import type { AttemptNote, RunnerProgress, SparkTask, TaskReport } from "../messages.ts";
 import { type ExecutorSlots, executorName } from "./executor-slots.ts";
 
 const RUNNER_ENDED = failureInWords(
@@ -24,13 +24,13 @@ const RUNNER_ENDED = failureInWords(
 const OUTPUT_LOST =
   "An executor has ended, and the output of its finished map tasks is lost. Spark runs them again.";
 
-export interface RunningAttempt {
+export interface AttemptOnExecutor {
   readonly label: AttemptLabel;
   readonly sparkTask: SparkTask;
   readonly isBackup: boolean;
   /** Whether it repeats a completed map task whose output was lost. */
   readonly isRepeat: boolean;
-  progress: AttemptProgress | undefined;
+  progress: RunnerProgress | undefined;
 }
 
 /** The state of the tasks of one phase, as far as the client knows it. */
@@ -38,7 +38,7 @@ export interface PhaseAttempts {
   /** The tasks whose result the client has. */
   readonly completed: Set<number>;
   /** By task, the last progress of a successful attempt whose report has not arrived yet. */
-  readonly unreported: Map<number, AttemptProgress | undefined>;
+  readonly unreported: Map<number, RunnerProgress | undefined>;
   /** By task, how many attempts have begun. */
   readonly begun: Map<number, number>;
   retries: number;
@@ -65,7 +65,7 @@ export class StepAttempts {
     },
   };
   /** The running attempts, by Spark's task attempt id. */
-  readonly running = new Map<number, RunningAttempt>();
+  readonly running = new Map<number, AttemptOnExecutor>();
   /** The console output of failed attempts. The caller stores the entries and empties the list. */
   readonly logs: { readonly label: AttemptLabel; readonly log: string }[] = [];
   readonly #options: StepAttemptsOptions;
@@ -132,7 +132,8 @@ export class StepAttempts {
     const known = this.phases[phase];
     const attempt = known.begun.get(task) ?? 0;
     known.begun.set(task, attempt + 1);
-    const isSameTask = ({ label }: RunningAttempt) => label.phase === phase && label.task === task;
+    const isSameTask = ({ label }: AttemptOnExecutor) =>
+      label.phase === phase && label.task === task;
     const isBackup = attempt > 0 && [...this.running.values()].some(isSameTask);
     if (attempt > 0) known.retries++;
     if (isBackup) known.backups++;
@@ -152,13 +153,13 @@ export class StepAttempts {
     return attempt;
   }
 
-  #end({ label, sparkTask }: RunningAttempt, how: Omit<EndedAttempt, keyof AttemptLabel>): void {
+  #end({ label, sparkTask }: AttemptOnExecutor, how: Omit<EndedAttempt, keyof AttemptLabel>): void {
     this.running.delete(sparkTask.sparkId);
     this.#options.recorder?.attemptEnded({ ...label, ...how });
   }
 
   #reportFailure(
-    { label, sparkTask, isBackup }: RunningAttempt,
+    { label, sparkTask, isBackup }: AttemptOnExecutor,
     failure: Failure,
     retry: boolean,
   ): void {

@@ -6,7 +6,7 @@ import { findRecord } from "../../run/report/find-record.ts";
 import { SlowRecords } from "../../run/report/slow-records.ts";
 import type { Phase } from "../../scheduler/state.ts";
 import type { Succeeded } from "../messages.ts";
-import type { RunningAttempt, StepAttempts } from "./step-attempts.ts";
+import type { AttemptOnExecutor, StepAttempts } from "./step-attempts.ts";
 
 export class SparkStepProgress {
   readonly #plan: StepPlan;
@@ -73,8 +73,8 @@ export class SparkStepProgress {
   }
 
   #slowRecord(): SlowRecord | undefined {
-    const msOf = (attempt?: RunningAttempt) => attempt?.progress?.record?.elapsedMs ?? 0;
-    let slowest: RunningAttempt | undefined;
+    const msOf = (attempt?: AttemptOnExecutor) => attempt?.progress?.record?.elapsedMs ?? 0;
+    let slowest: AttemptOnExecutor | undefined;
     for (const attempt of this.#attempts.running.values()) {
       if (msOf(attempt) > msOf(slowest)) slowest = attempt;
     }

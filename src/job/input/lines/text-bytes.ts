@@ -12,7 +12,7 @@
  * line is in one segment, and all segments have the same lines.
  */
 
-import { findRecord } from "../formats/warc/find-record.ts";
+import { findRecordStart } from "../formats/warc/find-record.ts";
 import { type InputFile, isRemote, type Segment, type Split } from "../input.ts";
 import { notText } from "../input-error.ts";
 import { BlockReader } from "../read/block-reader.ts";
@@ -253,5 +253,7 @@ export class TextBytes extends BlockReader {
  * one request per record, so its first segment reads the whole file.
  */
 function recordAfter(file: InputFile, offset: number): number {
-  return isRemote(file) || offset >= file.sizeBytes ? file.sizeBytes : findRecord(file, offset);
+  return isRemote(file) || offset >= file.sizeBytes
+    ? file.sizeBytes
+    : findRecordStart(file, offset);
 }

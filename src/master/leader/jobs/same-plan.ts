@@ -3,7 +3,7 @@
  * then can the new leader continue the step's tasks, which are in the log.
  */
 
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import { exactSizeInWords } from "../../../base/size.ts";
 import type { InputFile } from "../../../job/input/input.ts";
 import type { JobState } from "../../../scheduler/state.ts";
@@ -50,7 +50,7 @@ export function planDifference(
   if (map.count === splits.length && reduce.count === partitions) return undefined;
   return (
     "The input has changed while the job ran. Its map tasks when the job was planned: " +
-    `${grouped(map.count)}; now: ${grouped(splits.length)}. ${advice}`
+    `${withCommas(map.count)}; now: ${withCommas(splits.length)}. ${advice}`
   );
 }
 

@@ -4,7 +4,7 @@
 
 import { type Incarnation, workerId } from "../../../base/ids.ts";
 import { WORKERS_MAX } from "../../../base/limits.ts";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import { packageFacts } from "../../../base/package-facts.ts";
 import type { Refused } from "../../../rpc/wire/from-master.ts";
 import type { Register } from "../../../rpc/wire/from-worker.ts";
@@ -17,7 +17,7 @@ type WorkerRefusal = Pick<Refused, "reason" | "message">;
 /** The answer to a worker when the cluster is full. */
 export const CLUSTER_FULL: WorkerRefusal = {
   reason: "full",
-  message: `It has ${grouped(WORKERS_MAX)} workers, which is the maximum.`,
+  message: `It has ${withCommas(WORKERS_MAX)} workers, which is the maximum.`,
 };
 
 /** Why a worker incarnation is refused. Undefined if it is not. */

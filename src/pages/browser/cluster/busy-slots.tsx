@@ -4,7 +4,7 @@
  */
 
 import type { JSX } from "preact";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import type { LedCluster } from "../../api.ts";
 import { Section } from "../parts/section.tsx";
 import { hideTip, showTip } from "../parts/tip.tsx";
@@ -14,7 +14,7 @@ import { clock } from "../words/times.ts";
 const MINUTE = 60_000;
 const LABELS = 5;
 
-export function BusySlots({ cluster }: { readonly cluster: LedCluster }): JSX.Element {
+export function BusySlotsChart({ cluster }: { readonly cluster: LedCluster }): JSX.Element {
   const { busy = [], workers, nowMs } = cluster;
   const live = workers.filter(({ state }) => state === "live");
   const running = live.reduce((sum, worker) => sum + worker.running, 0);
@@ -25,7 +25,7 @@ export function BusySlots({ cluster }: { readonly cluster: LedCluster }): JSX.El
     Math.round((last * index) / (LABELS - 1)),
   );
   return (
-    <Section name="busy" title={`${grouped(running)} of ${grouped(slots)} slots are busy`}>
+    <Section name="busy" title={`${withCommas(running)} of ${withCommas(slots)} slots are busy`}>
       {last > 0 && (
         <>
           <HourChart busy={busy} timeOf={timeOf} />
@@ -57,7 +57,7 @@ function HourChart({
     const share = event.offsetX / (event.currentTarget as Element).clientWidth;
     const minute = Math.min(last, Math.max(0, Math.round(last * share)));
     const { running, slots } = busy[minute]!;
-    const words = `${grouped(running)} of ${grouped(slots)} slots busy`;
+    const words = `${withCommas(running)} of ${withCommas(slots)} slots busy`;
     showTip(event.clientX, event.clientY, [timeOf(minute), words]);
   };
   return (

@@ -4,19 +4,19 @@
 
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import type { ClusterView, LedCluster } from "../../api.ts";
 import { Headline } from "../job/headline.tsx";
 import { LoadingNotice, StaleNotice } from "../parts/notice.tsx";
-import { Command } from "../parts/sentences.tsx";
+import { ShellCommand } from "../parts/sentences.tsx";
 import { TopBar } from "../parts/top-bar.tsx";
 import type { PageSource } from "../source/page-source.ts";
 import { useLoaded } from "../source/use-loaded.ts";
 import { isUtc } from "../words/settings.ts";
 import { clock, day } from "../words/times.ts";
-import { BusySlots } from "./busy-slots.tsx";
+import { BusySlotsChart } from "./busy-slots.tsx";
 import { remarksOn } from "./cluster-remarks.ts";
-import { LeaderlessMasters, Masters } from "./masters.tsx";
+import { LeaderlessMasters, MasterList } from "./masters.tsx";
 import { Waits } from "./waits.tsx";
 import { Workers } from "./workers.tsx";
 
@@ -80,22 +80,22 @@ function ClusterWithLeader({ cluster }: { readonly cluster: LedCluster }): JSX.E
           </span>
         )}
         <span>
-          term <b>{grouped(term)}</b>
+          term <b>{withCommas(term)}</b>
         </span>
         <span>
-          log <b>{grouped(lastIndex)}</b>
+          log <b>{withCommas(lastIndex)}</b>
         </span>
         <span>
           Sheaf <b>{version}</b>
         </span>
       </div>
       <Headline sentences={remarksOn(cluster)} />
-      {!hasWorkers && <Command text={`sheaf worker --masters ${masters}`} />}
-      {hasWorkers && <BusySlots cluster={cluster} />}
+      {!hasWorkers && <ShellCommand text={`sheaf worker --masters ${masters}`} />}
+      {hasWorkers && <BusySlotsChart cluster={cluster} />}
       {workers.length > 0 && <Workers workers={workers} />}
       <div class="pair">
         <Waits waits={cluster.waits} />
-        <Masters members={members} />
+        <MasterList members={members} />
       </div>
     </>
   );

@@ -2,13 +2,17 @@
 
 import type { JSX } from "preact";
 import { durationInWords } from "../../../base/duration.ts";
-import { counted, grouped } from "../../../base/numbers.ts";
+import { counted, withCommas } from "../../../base/numbers.ts";
 import type { ClusterMember, LeaderlessCluster } from "../../api.ts";
 import { Headline } from "../job/headline.tsx";
 import { Section } from "../parts/section.tsx";
-import { Command } from "../parts/sentences.tsx";
+import { ShellCommand } from "../parts/sentences.tsx";
 
-export function Masters({ members }: { readonly members: readonly ClusterMember[] }): JSX.Element {
+export function MasterList({
+  members,
+}: {
+  readonly members: readonly ClusterMember[];
+}): JSX.Element {
   const silent = members.find(({ isReachable }) => !isReachable);
   const others = members.filter(({ isReachable }) => isReachable).map(({ address }) => address);
   return (
@@ -38,7 +42,7 @@ export function Masters({ members }: { readonly members: readonly ClusterMember[
       {silent !== undefined && (
         <>
           <p class="dim">If a master is permanently lost, replace it with a new one:</p>
-          <Command
+          <ShellCommand
             text={`sheaf cluster replace ${silent.member}=HOST:PORT --masters ${others.join(",")}`}
           />
         </>
@@ -54,7 +58,7 @@ function silence(ms: number | undefined): string {
 export function LeaderlessMasters({ masters }: LeaderlessCluster): JSX.Element {
   const answering = masters.filter(({ status }) => status !== undefined).length;
   const needed = Math.floor(masters.length / 2) + 1;
-  const answers = `${answering} of the ${counted(masters.length, "master")} ${answering === 1 ? "answers" : "answer"}; ${grouped(needed)} ${needed === 1 ? "is" : "are"} needed.`;
+  const answers = `${answering} of the ${counted(masters.length, "master")} ${answering === 1 ? "answers" : "answer"}; ${withCommas(needed)} ${needed === 1 ? "is" : "are"} needed.`;
   return (
     <>
       <Headline
@@ -88,8 +92,8 @@ export function LeaderlessMasters({ masters }: LeaderlessCluster): JSX.Element {
                       : "yes"}
                   </td>
                   <td>{own?.role}</td>
-                  <td class="num wide">{status !== undefined && grouped(status.term)}</td>
-                  <td class="num">{own !== undefined && grouped(own.matchIndex)}</td>
+                  <td class="num wide">{status !== undefined && withCommas(status.term)}</td>
+                  <td class="num">{own !== undefined && withCommas(own.matchIndex)}</td>
                 </tr>
               );
             })}

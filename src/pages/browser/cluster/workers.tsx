@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { durationInWords } from "../../../base/duration.ts";
-import { counted, grouped } from "../../../base/numbers.ts";
+import { counted, withCommas } from "../../../base/numbers.ts";
 import type { ClusterWorker } from "../../api.ts";
 import { jobUrl } from "../address.ts";
 import { Section } from "../parts/section.tsx";
@@ -97,7 +97,7 @@ function Slots({ worker }: { readonly worker: ClusterWorker }): JSX.Element {
   if (slots > SLOTS_MAX)
     return (
       <>
-        {grouped(running)} of {grouped(slots)}
+        {withCommas(running)} of {withCommas(slots)}
       </>
     );
   return (

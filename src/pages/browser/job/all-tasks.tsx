@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { durationInWords } from "../../../base/duration.ts";
-import { counted, grouped } from "../../../base/numbers.ts";
+import { counted, withCommas } from "../../../base/numbers.ts";
 import { sizeInWords } from "../../../base/size.ts";
 import { type AttemptRow, tookMsOf } from "../../../history/attempt-table.ts";
 import type { TaskPage } from "../../api.ts";
@@ -160,7 +160,7 @@ function Row({
     <tr class="go" onClick={() => openTask(row)}>
       <td>
         <TaskLink name={row} />
-        {attempt > 0 && <span class="dim"> attempt {grouped(attempt)}</span>}
+        {attempt > 0 && <span class="dim"> attempt {withCommas(attempt)}</span>}
       </td>
       <td class={isBad ? "bad" : ""}>
         {OUTCOME_WORDS[outcome]}
@@ -172,7 +172,7 @@ function Row({
       <td class="num wide">{took(row.fetchMs)}</td>
       <td class="num wide">{took(row.gcMs)}</td>
       <td class="num wide">{took(row.writeMs)}</td>
-      <td class="num wide">{row.spills > 0 && grouped(row.spills)}</td>
+      <td class="num wide">{row.spills > 0 && withCommas(row.spills)}</td>
       <td class="num wide">{row.memoryBytes > 0 && sizeInWords(row.memoryBytes)}</td>
     </tr>
   );

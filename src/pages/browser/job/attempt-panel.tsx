@@ -6,12 +6,12 @@
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { durationInWords } from "../../../base/duration.ts";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import type { AttemptRow } from "../../../history/attempt-table.ts";
 import { ranHere } from "../../../history/run-record.ts";
-import type { AttemptLog, SentRun } from "../../api.ts";
+import type { AttemptLogView, SentRun } from "../../api.ts";
 import { changeQuery } from "../address.ts";
-import { Command } from "../parts/sentences.tsx";
+import { ShellCommand } from "../parts/sentences.tsx";
 import type { PageSource } from "../source/page-source.ts";
 import { useLoaded } from "../source/use-loaded.ts";
 import { KIND_WORDS, KINDS, PARTS } from "../timeline/kinds.ts";
@@ -69,7 +69,7 @@ export function AttemptPanel({ run, view, name, source }: PanelProps): JSX.Eleme
               aria-pressed={each === row}
               onClick={() => openTask(each)}
             >
-              attempt {grouped(each.attempt)}
+              attempt {withCommas(each.attempt)}
             </button>
           ))}
         <div class="tools">
@@ -102,8 +102,8 @@ function AttemptTimesTable({ run, view: { step }, row }: RowProps): JSX.Element 
   const rows: (readonly [name: string, value: string, colour?: string])[] = [
     ["Began", clockSeconds(run.submittedMs + step.startMs + row.startMs)],
     ...(isSlow ? ([["Longest record", durationInWords(slow.elapsedMs), "warn"]] as const) : []),
-    ...(records === undefined ? [] : ([["Records", grouped(records)]] as const)),
-    ...(row.spills === 0 ? [] : ([["Spills", grouped(row.spills)]] as const)),
+    ...(records === undefined ? [] : ([["Records", withCommas(records)]] as const)),
+    ...(row.spills === 0 ? [] : ([["Spills", withCommas(row.spills)]] as const)),
   ];
   return (
     <div class="side">
@@ -129,7 +129,7 @@ function AttemptTimesTable({ run, view: { step }, row }: RowProps): JSX.Element 
       {!run.isLocal && (
         <>
           <p class="dim small">The same in a terminal:</p>
-          <Command text={`sheaf logs ${run.id} --task ${taskKey({ phase, task })}`} />
+          <ShellCommand text={`sheaf logs ${run.id} --task ${taskKey({ phase, task })}`} />
         </>
       )}
     </div>
@@ -144,7 +144,7 @@ function Console({
 }: RowProps & Pick<PanelProps, "source">): JSX.Element {
   const { phase, task, attempt, outcome } = row;
   const name = { step: step.step, iteration: step.iteration, phase, task, attempt };
-  const { data, failure } = useLoaded<AttemptLog>(JSON.stringify([name, outcome]), {
+  const { data, failure } = useLoaded<AttemptLogView>(JSON.stringify([name, outcome]), {
     load: (signal) => source.log(run.id, name, signal),
     watch: (changed) => source.watch(run.id, changed),
     isFinal: () => outcome !== "running",
@@ -172,7 +172,10 @@ function Console({
   );
 }
 
-function emptyLogText({ isWithoutRecords }: SentRun["run"], log: AttemptLog | undefined): string {
+function emptyLogText(
+  { isWithoutRecords }: SentRun["run"],
+  log: AttemptLogView | undefined,
+): string {
   if (log === undefined) return "Loading …";
   if (log.text !== undefined) return "This attempt wrote nothing to the console.";
   return isWithoutRecords === true

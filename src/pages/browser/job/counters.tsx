@@ -1,7 +1,7 @@
 /** All counters of a step and their meanings. The job's own counters come first. */
 
 import { Fragment, type JSX } from "preact";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import { sizeInWords } from "../../../base/size.ts";
 import type { Counters as AllCounters, TaskCounter } from "../../../job/counters.ts";
 import { Section } from "../parts/section.tsx";
@@ -25,7 +25,7 @@ const MEANINGS: Readonly<Record<TaskCounter, string>> = {
   REDUCE_OUTPUT_BYTES: "their size",
 };
 
-export function Counters({
+export function CounterTable({
   task,
   user,
   failed,
@@ -46,7 +46,7 @@ export function Counters({
             <Row
               key={`user ${name}`}
               name={name}
-              value={grouped(count)}
+              value={withCommas(count)}
               meaning="counted by the job"
             />
           ))}
@@ -66,7 +66,7 @@ export function Counters({
 function rowsOf(counters: AllCounters["task"] | undefined): JSX.Element[] {
   return (Object.keys(MEANINGS) as TaskCounter[]).flatMap((name) => {
     const count = counters?.[name] ?? 0;
-    const words = name.endsWith("_BYTES") ? sizeInWords(count) : grouped(count);
+    const words = name.endsWith("_BYTES") ? sizeInWords(count) : withCommas(count);
     return count === 0
       ? []
       : [<Row key={name} name={name} value={words} meaning={MEANINGS[name]} />];

@@ -1,13 +1,13 @@
 /** Shows failures: the line of the user's code, the record and its position, and the count. */
 
 import type { JSX } from "preact";
-import { counted, grouped } from "../../../base/numbers.ts";
-import { canReplay, replayCommand } from "../../../history/replay-command.ts";
+import { counted, withCommas } from "../../../base/numbers.ts";
+import { canReplay, replayCommandLine } from "../../../history/replay-command.ts";
 import type { FailedAttempt, FailureGroup } from "../../../history/run-record.ts";
 import type { RecordOrigin } from "../../../job/failure.ts";
 import type { SentRun } from "../../api.ts";
 import { Facts, Section } from "../parts/section.tsx";
-import { Command } from "../parts/sentences.tsx";
+import { ShellCommand } from "../parts/sentences.tsx";
 import type { SentStep } from "./step-view.ts";
 import { TaskLink } from "./task-link.tsx";
 import { taskKey } from "./task-name.ts";
@@ -51,7 +51,7 @@ export function FailureDetails({
         {last !== undefined && canReplay(run, last, failure) && (
           <>
             <p class="dim small again">To run it again on this machine:</p>
-            <Command text={replayCommand(run, last)} />
+            <ShellCommand text={replayCommandLine(run, last)} />
           </>
         )}
       </div>
@@ -67,7 +67,7 @@ function recordFacts(record: RecordOrigin): Fact[] {
   return [
     [isGroup ? "Key" : "Record", excerpt !== "" && <span class="mono">{excerpt}</span>],
     ["File", !isGroup && <span class="mono">{file}</span>],
-    isGroup ? ["Group", grouped(ordinal)] : ["At offset", grouped(offset)],
+    isGroup ? ["Group", withCommas(ordinal)] : ["At offset", withCommas(offset)],
   ];
 }
 
@@ -107,7 +107,7 @@ export function Failures({
         return (
           <details key={failure.message} open={shownAtTop === undefined && isFailed}>
             <summary>
-              {grouped(count)}×{" "}
+              {withCommas(count)}×{" "}
               <span class={isFailed ? "mono bad" : ""}>{failure.message.split("\n", 1)[0]}</span>
             </summary>
             {group !== shownAtTop && isFailed && <FailureDetails run={run} group={group} />}
@@ -138,7 +138,7 @@ function Tasks({ group: { attempts, count } }: { readonly group: FailureGroup })
           {own.length > 1 && ` (${own.length} attempts)`}
         </span>
       ))}
-      {left > 0 && ` and ${grouped(left)} more`}
+      {left > 0 && ` and ${withCommas(left)} more`}
     </p>
   );
 }

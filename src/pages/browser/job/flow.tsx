@@ -4,7 +4,7 @@
  */
 
 import type { JSX } from "preact";
-import { counted, grouped } from "../../../base/numbers.ts";
+import { counted, withCommas } from "../../../base/numbers.ts";
 import { sizeInWords } from "../../../base/size.ts";
 import { Section } from "../parts/section.tsx";
 import { largest, times } from "../words/numbers.ts";
@@ -52,7 +52,7 @@ export function Flow({
                 {index < stages.length - 1 && <i />}
               </div>
               <div class="dim label">{label}</div>
-              <div class="n">{grouped(records)}</div>
+              <div class="n">{withCommas(records)}</div>
               <div class="dim more">{more}</div>
             </div>
           );

@@ -1,7 +1,7 @@
 /** The keys with the most records. */
 
 import type { JSX } from "preact";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import type { SentRun } from "../../api.ts";
 import { Section } from "../parts/section.tsx";
 import type { SentStep } from "./step-view.ts";
@@ -42,7 +42,7 @@ export function HotKeys({
                 <td class="key">
                   <KeyText text={key} />
                 </td>
-                <td class="num wide">{grouped(records)}</td>
+                <td class="num wide">{withCommas(records)}</td>
                 <td class="num">{shareInWords(records / Math.max(1, all, records))}</td>
                 <td class="num">
                   <TaskLink name={{ phase: "reduce", task: partition }} />

@@ -5,12 +5,12 @@
 
 import type { JSX } from "preact";
 import { durationInWords } from "../../../base/duration.ts";
-import { counted, grouped } from "../../../base/numbers.ts";
+import { counted, withCommas } from "../../../base/numbers.ts";
 import { sizeInWords } from "../../../base/size.ts";
 import { ranHere } from "../../../history/run-record.ts";
 import type { SentRun } from "../../api.ts";
 import { Facts, Section } from "../parts/section.tsx";
-import { Command } from "../parts/sentences.tsx";
+import { ShellCommand } from "../parts/sentences.tsx";
 import { commandLine } from "../words/command-line.ts";
 import { largest } from "../words/numbers.ts";
 import { download, recordJson, traceJson } from "./downloads.ts";
@@ -33,7 +33,7 @@ export function HowItRan({
     peak > 0 ? `peak of ${sizeInWords(peak)}, out of ${budget} a slot` : `${budget} a slot`;
   return (
     <Section name="run" title="How it ran">
-      <Command text={commandLine(run.command)} />
+      <ShellCommand text={commandLine(run.command)} />
       <Facts
         all={[
           [
@@ -55,7 +55,7 @@ export function HowItRan({
             run.application &&
               `${run.application}, ready after ${durationInWords(run.steps[0]?.startMs ?? 0)}`,
           ],
-          ["Slots", `${grouped(times.slots)} ${workers}`],
+          ["Slots", `${withCommas(times.slots)} ${workers}`],
           ["Tasks", `${counted(step.maps, "map")}, ${counted(step.reduces, "reduce")}`],
           ["Input", run.inputs.length > 0 && <span class="mono">{run.inputs.join(", ")}</span>],
           ["Output", <span class="mono">{run.output}</span>],

@@ -4,7 +4,7 @@
  */
 
 import type { JSX } from "preact";
-import { compact, counted, grouped } from "../../../base/numbers.ts";
+import { compact, counted, withCommas } from "../../../base/numbers.ts";
 import { Section } from "../parts/section.tsx";
 import { hideTip, showTip } from "../parts/tip.tsx";
 import { largest, median, times } from "../words/numbers.ts";
@@ -23,7 +23,7 @@ export function Partitions({ records }: { readonly records: readonly number[] })
   const title =
     ratio < EVEN_MAX
       ? `Partitions are even: the largest has ${times(ratio)} times the median`
-      : `Partition ${grouped(most)} has ${times(ratio)} times the records of the median`;
+      : `Partition ${withCommas(most)} has ${times(ratio)} times the records of the median`;
   const width = { "max-width": `${BAR_MAX * count}px` };
   return (
     <Section name="partitions" title={title}>
@@ -40,7 +40,7 @@ export function Partitions({ records }: { readonly records: readonly number[] })
       </div>
       <div class="ends dim small" style={width}>
         <span>0</span>
-        <span>{grouped(count - 1)}</span>
+        <span>{withCommas(count - 1)}</span>
       </div>
     </Section>
   );
@@ -68,11 +68,11 @@ function Bars({
   const showTooltip = (event: PointerEvent): void => {
     const own = records[at(event)]!;
     showTip(event.clientX, event.clientY, [
-      `Partition ${grouped(at(event))}`,
-      `${grouped(own)} records, ${times(own / Math.max(1, middle))} times the median`,
+      `Partition ${withCommas(at(event))}`,
+      `${withCommas(own)} records, ${times(own / Math.max(1, middle))} times the median`,
     ]);
   };
-  const label = `${counted(count, "partition")}: the largest has ${grouped(top)} records, the median ${grouped(middle)}`;
+  const label = `${counted(count, "partition")}: the largest has ${withCommas(top)} records, the median ${withCommas(middle)}`;
   return (
     // Keyboard users open the same reduce tasks from the table of tasks.
     // biome-ignore lint/a11y/useKeyWithClickEvents: see above.

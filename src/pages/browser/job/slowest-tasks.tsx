@@ -5,7 +5,7 @@
 
 import type { JSX } from "preact";
 import { durationInWords } from "../../../base/duration.ts";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import { type AttemptRow, tookMsOf } from "../../../history/attempt-table.ts";
 import { Section } from "../parts/section.tsx";
 import { median, percent, times } from "../words/numbers.ts";
@@ -58,7 +58,7 @@ export function SlowestTasks({
             >
               <td>
                 <TaskLink name={row} />
-                {row.attempt > 0 && <span class="dim"> attempt {grouped(row.attempt)}</span>}
+                {row.attempt > 0 && <span class="dim"> attempt {withCommas(row.attempt)}</span>}
               </td>
               <td class="num">{durationInWords(tookMsOf(row))}</td>
               {hasMedian && <td class="num wide">× {times(ratio)}</td>}

@@ -4,17 +4,17 @@
 
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import { ranHere } from "../../../history/run-record.ts";
 import type { SentRun } from "../../api.ts";
 import { changeQuery, useQuery } from "../address.ts";
 import { Section } from "../parts/section.tsx";
 import type { PageSource } from "../source/page-source.ts";
-import type { Span } from "../timeline/slot-times.ts";
+import type { TimeSpan } from "../timeline/slot-times.ts";
 import { Timeline } from "../timeline/timeline.tsx";
 import { percent } from "../words/numbers.ts";
 import { AllTasks } from "./all-tasks.tsx";
-import { Counters } from "./counters.tsx";
+import { CounterTable } from "./counters.tsx";
 import { Failures } from "./failures.tsx";
 import { Flow } from "./flow.tsx";
 import { HotKeys } from "./hot-keys.tsx";
@@ -67,7 +67,7 @@ export function StepDetails({
         />
       )}
       <div class="pair">
-        <Counters
+        <CounterTable
           failed={step.failedCounters}
           task={step.counters}
           user={run.userCounters}
@@ -83,7 +83,7 @@ export function StepDetails({
 function stepInWords({ steps }: SentRun["run"], { step }: StepView): string {
   if (steps.length < 2) return "";
   const isRepeated = steps.some((each) => each.step === step.step && each.iteration > 1);
-  return ` of ${step.name}${isRepeated ? `, iteration ${grouped(step.iteration)}` : ""}`;
+  return ` of ${step.name}${isRepeated ? `, iteration ${withCommas(step.iteration)}` : ""}`;
 }
 
 function Slots({
@@ -121,7 +121,7 @@ function Slots({
 }
 
 /** Parses a span such as `355000-440000`, in milliseconds since the step began. */
-function zoomOf(words: string | null, wholeMs: number): Span | undefined {
+function zoomOf(words: string | null, wholeMs: number): TimeSpan | undefined {
   const [, from, to] = /^(\d+)-(\d+)$/.exec(words ?? "") ?? [];
   const span = { fromMs: Number(from), toMs: Math.min(Number(to), wholeMs) };
   return span.toMs > span.fromMs ? span : undefined;

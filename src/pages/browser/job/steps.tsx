@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { durationInWords } from "../../../base/duration.ts";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import { changeQuery } from "../address.ts";
 import { Section } from "../parts/section.tsx";
 import { largest } from "../words/numbers.ts";
@@ -50,8 +50,8 @@ function Step({
 }): JSX.Element {
   const { name } = iterations[0]!;
   const isHere = iterations.includes(shown);
-  const count = grouped(iterations.length);
-  const which = isHere ? `, ${grouped(shown.iteration)} of ${count}` : `, ${count} times`;
+  const count = withCommas(iterations.length);
+  const which = isHere ? `, ${withCommas(shown.iteration)} of ${count}` : `, ${count} times`;
   const allMs = iterations.reduce((sum, { elapsedMs }) => sum + elapsedMs, 0);
   return (
     <div class="step">

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { SentRun } from "../../api.ts";
-import { Command } from "../parts/sentences.tsx";
+import { ShellCommand } from "../parts/sentences.tsx";
 import type { PageSource } from "../source/page-source.ts";
 
 type Stage = "idle" | "asking" | "sent";
@@ -30,7 +30,7 @@ export function StopJob({
   return (
     <div class="stop">
       <p class="dim">To cancel it:</p>
-      <Command text={`sheaf cancel ${run.id}`} />
+      <ShellCommand text={`sheaf cancel ${run.id}`} />
       {mayCancel && (
         <p>
           {stage === "idle" && (

@@ -4,7 +4,7 @@
  */
 
 import type { JSX } from "preact";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import { sizeInWords } from "../../../base/size.ts";
 import type { SentRun } from "../../api.ts";
 import { Section } from "../parts/section.tsx";
@@ -26,7 +26,7 @@ export function SummaryOnly({ run }: { readonly run: SentRun["run"] }): JSX.Elem
           {stages.map(([label, records, bytes]) => (
             <div key={label}>
               <div class="dim label">{label}</div>
-              <div class="n">{grouped(records)}</div>
+              <div class="n">{withCommas(records)}</div>
               <div class="dim more">{sizeInWords(bytes)}</div>
             </div>
           ))}

@@ -3,7 +3,7 @@
  * `sheaf logs`. Without its last number, the name means the task's last attempt.
  */
 
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import type { AttemptRow } from "../../../history/attempt-table.ts";
 import { changeQuery } from "../address.ts";
 
@@ -31,8 +31,8 @@ export function taskKey({ phase, task, attempt }: TaskName): string {
 
 /** `map 1,204`, `map 1,204 and 3 more`. */
 export function taskInWords({ phase, task, others }: TaskName): string {
-  const name = `${phase} ${grouped(task)}`;
-  return others === undefined ? name : `${name} and ${grouped(others)} more`;
+  const name = `${phase} ${withCommas(task)}`;
+  return others === undefined ? name : `${name} and ${withCommas(others)} more`;
 }
 
 /** Opens the panel of an attempt. */

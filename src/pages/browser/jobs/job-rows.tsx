@@ -1,7 +1,7 @@
 /** The rows of the list of jobs, grouped by the day on which the jobs were submitted. */
 
 import type { JSX } from "preact";
-import { compact, grouped } from "../../../base/numbers.ts";
+import { compact, withCommas } from "../../../base/numbers.ts";
 import { sizeInWords } from "../../../base/size.ts";
 import type { RunSummary } from "../../../history/run-record.ts";
 import type { RunList } from "../../api.ts";
@@ -137,7 +137,7 @@ function Progress({ run }: { readonly run: RunSummary }): JSX.Element {
       <i>
         <b style={{ width: `${100 * share}%` }} />
       </i>
-      {`${label} ${grouped(phase.completed)}/${grouped(phase.tasks)}`}
+      {`${label} ${withCommas(phase.completed)}/${withCommas(phase.tasks)}`}
     </span>
   );
 }

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import type { RunState } from "../../../history/run-record.ts";
 import type { RunList } from "../../api.ts";
 import { changeQuery, useQuery } from "../address.ts";
@@ -81,7 +81,7 @@ function List({ list }: { readonly list: RunList }): JSX.Element {
               aria-pressed={name === state}
               onClick={() => changeQuery({ state: name, page: undefined })}
             >
-              {label} <span class="dim">{grouped(name === "" ? all : list.counts[name])}</span>
+              {label} <span class="dim">{withCommas(name === "" ? all : list.counts[name])}</span>
             </button>
           ))}
         </div>

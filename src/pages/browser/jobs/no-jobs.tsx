@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import type { RunState } from "../../../history/run-record.ts";
 import { changeQuery } from "../address.ts";
-import { Command } from "../parts/sentences.tsx";
+import { ShellCommand } from "../parts/sentences.tsx";
 import { STATE_WORDS } from "../words/run-words.tsx";
 
 const EXAMPLE = "sheaf run word-count.ts notes/ -o counts";
@@ -24,7 +24,7 @@ export function NoJobs({
           No job has run here yet. <code>sheaf init my-job</code> creates a first job. This counts
           the words of some notes:
         </p>
-        <Command text={isCluster ? `${EXAMPLE} --masters HOST:PORT` : EXAMPLE} />
+        <ShellCommand text={isCluster ? `${EXAMPLE} --masters HOST:PORT` : EXAMPLE} />
       </div>
     );
   }

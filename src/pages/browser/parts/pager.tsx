@@ -1,7 +1,7 @@
 /** Links to the other pages of a table; nothing if there is only one page. */
 
 import type { JSX } from "preact";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import { changeQuery } from "../address.ts";
 
 export function Pager({
@@ -23,7 +23,7 @@ export function Pager({
         Previous
       </button>
       <span class="dim">
-        {grouped(page + 1)} of {grouped(pages)}
+        {withCommas(page + 1)} of {withCommas(pages)}
       </span>
       <button type="button" disabled={page >= pages - 1} onClick={() => go(page + 1)}>
         Next

@@ -28,7 +28,7 @@ export function Sentence({ words }: { readonly words: RichText }): JSX.Element {
 const COPIED_MS = 1500;
 
 /** A command to copy into a shell. */
-export function Command({ text }: { readonly text: string }): JSX.Element {
+export function ShellCommand({ text }: { readonly text: string }): JSX.Element {
   const line = useRef<HTMLDivElement>(null);
   const [isCopied, setCopied] = useState(false);
   useEffect(() => {

@@ -3,7 +3,7 @@
  */
 
 import type { AttemptName } from "../../../history/run-source.ts";
-import type { AttemptLog, ClusterView, RunList, SentRun, TaskPage } from "../../api.ts";
+import type { AttemptLogView, ClusterView, RunList, SentRun, TaskPage } from "../../api.ts";
 
 /** Names one iteration of a step. */
 export type StepName = Pick<AttemptName, "step" | "iteration">;
@@ -13,7 +13,7 @@ export interface PageSource {
   runs(query: URLSearchParams, signal: AbortSignal): Promise<RunList>;
   run(id: string, signal: AbortSignal): Promise<SentRun>;
   tasks(id: string, step: StepName, query: URLSearchParams, signal: AbortSignal): Promise<TaskPage>;
-  log(id: string, attempt: AttemptName, signal: AbortSignal): Promise<AttemptLog>;
+  log(id: string, attempt: AttemptName, signal: AbortSignal): Promise<AttemptLogView>;
   cluster(signal: AbortSignal): Promise<ClusterView>;
   cancel(id: string): Promise<void>;
   /**

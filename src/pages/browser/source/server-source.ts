@@ -2,7 +2,7 @@
  * Loads data from the server that the page came from, through the API of `api.ts`.
  */
 
-import type { AttemptLog, ClusterView, RunList, SentRun, TaskPage } from "../../api.ts";
+import type { AttemptLogView, ClusterView, RunList, SentRun, TaskPage } from "../../api.ts";
 import { urlOf } from "../address.ts";
 import { type PageSource, SourceError, type StepName } from "./page-source.ts";
 
@@ -56,7 +56,7 @@ export const serverSource: PageSource = {
   async log(id, attempt, signal) {
     const task = `${attempt.phase}/${attempt.task}/${attempt.attempt}`;
     const path = pathOf(id, attempt, "log", new URLSearchParams({ task }));
-    return (await request(path, signal)) as AttemptLog;
+    return (await request(path, signal)) as AttemptLogView;
   },
 
   async cluster(signal) {

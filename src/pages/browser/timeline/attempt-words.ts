@@ -4,7 +4,7 @@
  */
 
 import { durationInWords } from "../../../base/duration.ts";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import { OUTCOME_WORDS } from "../job/outcome-words.ts";
 import { taskInWords } from "../job/task-name.ts";
 import { clockSeconds } from "../words/times.ts";
@@ -19,7 +19,7 @@ export function attemptInLines(
 ): string[] {
   const row = times.rows[at]!;
   const { attempt, isBackup, outcome, startMs } = row;
-  const which = attempt > 0 ? `, attempt ${grouped(attempt)}` : "";
+  const which = attempt > 0 ? `, attempt ${withCommas(attempt)}` : "";
   const parts = PARTS.filter(([part]) => row[part] > 0).map(
     ([part, kind]) => `${KIND_WORDS[KINDS[kind]!]} ${durationInWords(row[part])}`,
   );

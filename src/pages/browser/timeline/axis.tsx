@@ -1,9 +1,9 @@
 /** The time axis above the attempts. It shows times of day, as the logs do. */
 
 import type { JSX } from "preact";
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 import { clock, clockSeconds } from "../words/times.ts";
-import type { Span } from "./slot-times.ts";
+import type { TimeSpan } from "./slot-times.ts";
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;
@@ -20,7 +20,7 @@ export function Axis({
   beganMs,
   width,
 }: {
-  readonly span: Span;
+  readonly span: TimeSpan;
   readonly beganMs: number;
   readonly width: number;
 }): JSX.Element {
@@ -32,7 +32,7 @@ export function Axis({
   const base = unit < SECOND ? 0 : beganMs;
   const words = (ms: number): string => {
     if (unit >= MINUTE) return clock(ms);
-    return unit >= SECOND ? clockSeconds(ms) : `${grouped(ms)} ms`;
+    return unit >= SECOND ? clockSeconds(ms) : `${withCommas(ms)} ms`;
   };
   const marks: JSX.Element[] = [];
   const room = unit >= MINUTE ? 38 : 58;

@@ -16,9 +16,9 @@ export const KINDS = [
   "failed",
   "now",
 ] as const satisfies readonly string[];
-export type Kind = (typeof KINDS)[number];
+export type BarKind = (typeof KINDS)[number];
 
-export const KIND_WORDS: Readonly<Record<Kind, string>> = {
+export const KIND_WORDS: Readonly<Record<BarKind, string>> = {
   run: "run",
   gc: "collect garbage",
   fetch: "fetch",

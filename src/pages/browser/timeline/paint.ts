@@ -4,7 +4,7 @@
 
 import { BACKUP, FAILED, KINDS, RUNNING_NOW } from "./kinds.ts";
 import type { Lane } from "./lanes.ts";
-import type { SlotTimes, Span } from "./slot-times.ts";
+import type { SlotTimes, TimeSpan } from "./slot-times.ts";
 
 const COUNT = KINDS.length;
 
@@ -52,7 +52,7 @@ export function paintLanes(
   canvas: HTMLCanvasElement,
   times: SlotTimes,
   lanes: readonly Lane[],
-  span: Span,
+  span: TimeSpan,
   only: number | undefined,
 ): void {
   const surface = surfaceOf(canvas);

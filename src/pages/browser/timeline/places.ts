@@ -1,7 +1,7 @@
 /** Converts between attempts and positions on the timeline. */
 
 import type { Lane } from "./lanes.ts";
-import type { SlotTimes, Span } from "./slot-times.ts";
+import type { SlotTimes, TimeSpan } from "./slot-times.ts";
 
 /** Converts a range of the width, from 0 to 1, to CSS properties. */
 export function percents(from: number, to: number): { left: string; width: string } {
@@ -16,7 +16,7 @@ export function laneOf(lanes: readonly Lane[], slot: number): Lane | undefined {
 /**
  * The middle of the visible part of an attempt; without an attempt, the middle of the visible time.
  */
-export function middleOf(times: SlotTimes, at: number, { fromMs, toMs }: Span): number {
+export function middleOf(times: SlotTimes, at: number, { fromMs, toMs }: TimeSpan): number {
   if (at < 0) return (fromMs + toMs) / 2;
   const [start, end] = [times.rows[at]!.startMs, times.endMsAt(at)];
   if (end < fromMs || start > toMs) return (fromMs + toMs) / 2;
@@ -28,7 +28,7 @@ export function boxOf(
   times: SlotTimes,
   at: number,
   lanes: readonly Lane[],
-  { fromMs, toMs }: Span,
+  { fromMs, toMs }: TimeSpan,
 ): Record<"left" | "width" | "top" | "height", string> | undefined {
   const row = times.rows[at];
   const lane = row && laneOf(lanes, row.slot);
@@ -53,7 +53,7 @@ export function hitTest(
   canvas: HTMLCanvasElement,
   lanes: readonly Lane[],
   times: SlotTimes,
-  span: Span,
+  span: TimeSpan,
 ): Hit | undefined {
   const box = canvas.getBoundingClientRect();
   const y = clientY - box.top;

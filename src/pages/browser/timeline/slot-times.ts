@@ -7,7 +7,7 @@ import { type AttemptRow, endMsOf } from "../../../history/attempt-table.ts";
 import { forEachPart, KINDS } from "./kinds.ts";
 
 /** A span of time, counted from the start of the step. */
-export interface Span {
+export interface TimeSpan {
   readonly fromMs: number;
   readonly toMs: number;
 }
@@ -102,7 +102,7 @@ export class SlotTimes {
     bins: Float32Array,
     width: number,
     { first, last }: SlotRange,
-    { fromMs, toMs }: Span,
+    { fromMs, toMs }: TimeSpan,
     gap: number,
   ): void {
     const perMs = width / (toMs - fromMs);

@@ -17,7 +17,7 @@ import { layOutLanes } from "./lanes.ts";
 import { Legend } from "./legend.tsx";
 import { paintLanes, paintStrip } from "./paint.ts";
 import { boxOf, type Hit, hitTest, laneOf, middleOf, percents } from "./places.ts";
-import type { SlotTimes, Span } from "./slot-times.ts";
+import type { SlotTimes, TimeSpan } from "./slot-times.ts";
 
 /** The shortest span that one can zoom in to. */
 const SPAN_MS_MIN = 20;
@@ -28,10 +28,10 @@ export interface TimelineProps {
   /** When the step began. */
   readonly beganMs: number;
   /** The visible span. If it is undefined, the whole step is visible, also while it grows. */
-  readonly zoom: Span | undefined;
+  readonly zoom: TimeSpan | undefined;
   /** The index of the attempt that is open, or -1. */
   readonly picked: number;
-  readonly onZoom: (zoom: Span | undefined) => void;
+  readonly onZoom: (zoom: TimeSpan | undefined) => void;
   readonly onPick: (at: number) => void;
 }
 

@@ -3,7 +3,7 @@
  * command line.
  */
 
-import { grouped } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/numbers.ts";
 
 /** Formats a share: `37 %`, `< 1 %`. */
 export function percent(share: number): string {
@@ -12,7 +12,7 @@ export function percent(share: number): string {
 
 /** Formats a ratio that is followed by "times": `1.3`, `377`. */
 export function times(ratio: number): string {
-  return ratio < 9.95 ? ratio.toFixed(1) : grouped(ratio);
+  return ratio < 9.95 ? ratio.toFixed(1) : withCommas(ratio);
 }
 
 /**

@@ -4,11 +4,13 @@
 
 import { Store } from "../parts/store.ts";
 
-export type Theme = "auto" | "dark" | "light";
+export type ColorScheme = "auto" | "dark" | "light";
 
-const THEMES: readonly Theme[] = ["auto", "dark", "light"];
+const THEMES: readonly ColorScheme[] = ["auto", "dark", "light"];
 
-export const theme = new Store<Theme>(THEMES.find((name) => name === read("theme")) ?? "auto");
+export const theme = new Store<ColorScheme>(
+  THEMES.find((name) => name === read("theme")) ?? "auto",
+);
 /** Whether times are shown in UTC, and not in the zone of the reader. */
 export const isUtc = new Store<boolean>(read("zone") === "UTC");
 

@@ -6,7 +6,7 @@
 
 import { SheafError } from "../../../../base/error.ts";
 import { PIECE_CHARS_MAX } from "../../../../base/limits.ts";
-import { grouped } from "../../../../base/numbers.ts";
+import { withCommas } from "../../../../base/numbers.ts";
 import { show } from "../../../../base/show.ts";
 import type { InputFile } from "../../input.ts";
 
@@ -38,8 +38,8 @@ export function fileOfPiece(piece: unknown, index: number): InputFile {
   if (text.length > PIECE_CHARS_MAX) {
     throw new SheafError(
       "JOB_INVALID",
-      `source() cannot use piece ${index} of its list: as JSON it has ${grouped(text.length)} ` +
-        `characters, and ${grouped(PIECE_CHARS_MAX)} are the most. Let the piece say where the data ` +
+      `source() cannot use piece ${index} of its list: as JSON it has ${withCommas(text.length)} ` +
+        `characters, and ${withCommas(PIECE_CHARS_MAX)} are the most. Let the piece say where the data ` +
         "is, and let `read` fetch it.",
     );
   }

@@ -14,7 +14,7 @@ const WINDOW_BYTES = 16 * 1024;
 let last = { path: "", modifiedMs: 0, sizeBytes: 0, at: 0 };
 
 /** The offset of the first record that begins at `offset` or after it; the file's size if none. */
-export function findRecord(file: InputFile, offset: number): number {
+export function findRecordStart(file: InputFile, offset: number): number {
   const { path, modifiedMs, sizeBytes } = file;
   const isSame =
     last.path === path && last.modifiedMs === modifiedMs && last.sizeBytes === sizeBytes;

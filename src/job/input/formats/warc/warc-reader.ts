@@ -21,7 +21,7 @@ import { excerptOf } from "../../read/encoding/decode-text.ts";
 import { MovingPosition } from "../../read/moving-position.ts";
 import { contentOf } from "../../read/record-content.ts";
 import { ArchivedRecord, type TextOfPage } from "./archived-record.ts";
-import { findRecord } from "./find-record.ts";
+import { findRecordStart } from "./find-record.ts";
 import { afterLineEnds, HEADER_BYTES_MAX, nextRecord, parseWarcHeader } from "./warc-header.ts";
 import type { WarcRecord } from "./warc-record.ts";
 
@@ -139,11 +139,11 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
     this.#file = file;
     this.#passed = 0;
     this.#isLost = false;
-    // `findRecord` reads the header of every record, which would take a request for each on S3. So
+    // `findRecordStart` reads the header of every record, which would take a request for each on S3. So
     // one segment reads the whole file there.
     const isWhole = isRemote(file);
     if (isWhole && start > 0) this.#bytes.skipNext();
-    else this.#bytes.openNext(start === 0 ? 0 : findRecord(file, start), undefined, isWhole);
+    else this.#bytes.openNext(start === 0 ? 0 : findRecordStart(file, start), undefined, isWhole);
     return true;
   }
 

@@ -13,7 +13,7 @@ import type { CsvGrammar } from "../csv-grammar.ts";
 export type DecodeCell = (bytes: Buffer) => string;
 
 /** The settings, besides the encoding, that affect a cell's text. */
-export interface TextRules {
+export interface CellTextRules {
   readonly grammar: CsvGrammar;
   /** Whether blanks around fields are padding, which is trimmed. */
   readonly isPadded: boolean;
@@ -33,7 +33,7 @@ export class CellTexts {
   /** Matches a doubled quote or an escape sequence. Only its second character is kept. */
   readonly #pairs: RegExp;
 
-  constructor({ grammar, isPadded }: TextRules, decode: DecodeCell) {
+  constructor({ grammar, isPadded }: CellTextRules, decode: DecodeCell) {
     const { quote, escaping, separator } = grammar;
     this.#isPadded = isPadded;
     this.#decode = decode;

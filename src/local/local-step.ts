@@ -70,7 +70,7 @@ export interface ThreadExecutorOptions {
 }
 
 /** A running step. */
-export class RunningStep {
+export class LocalStep {
   readonly #options: ThreadExecutorOptions;
   readonly #plan: StepPlan;
   readonly #shares: MapShares;

@@ -65,7 +65,7 @@ export { located } from "./job/input/located.ts";
 
 // Bytes instead of text
 
-export { ByteView } from "./base/byte-view.ts";
+export { ByteView } from "./base/bytes/byte-view.ts";
 export { distinctWords } from "./job/input/words/distinct-words.ts";
 export {
   letters,
@@ -78,7 +78,7 @@ export {
 
 // Codecs
 
-export { compareUtf8 } from "./base/compare-utf8.ts";
+export { compareUtf8 } from "./base/bytes/compare-utf8.ts";
 export { array } from "./job/codec/array.ts";
 export { bigint } from "./job/codec/bigint.ts";
 export { boolean } from "./job/codec/boolean.ts";
@@ -175,7 +175,7 @@ export { type TextOutputOptions, textOutput } from "./job/output/text-output.ts"
 
 // Custom formats
 
-export type { ByteReader, ByteWriter } from "./base/bytes.ts";
+export type { ByteReader, ByteWriter } from "./base/bytes/bytes.ts";
 
 // Running a job from a program
 

@@ -4,10 +4,10 @@
  */
 
 import { byName } from "./base/by-name.ts";
-import { ByteReader, ByteWriter } from "./base/bytes.ts";
+import { ByteReader, ByteWriter } from "./base/bytes/bytes.ts";
 import { SheafError } from "./base/error.ts";
-import { show } from "./base/show.ts";
-import { nearest } from "./base/suggest.ts";
+import { show } from "./base/wording/show.ts";
+import { nearest } from "./base/wording/suggest.ts";
 import { type Counters, countersOfRuns } from "./job/counters.ts";
 import type { Position, RecordReader } from "./job/input/input.ts";
 import type { Job } from "./job/job.ts";

@@ -6,7 +6,7 @@
 
 import { rmSync } from "node:fs";
 import path from "node:path";
-import { counted } from "../../src/base/numbers.ts";
+import { counted } from "../../src/base/wording/numbers.ts";
 import { unpackAttempts } from "../../src/history/attempt-table.ts";
 import { localRuns } from "../../src/history/store/local-runs.ts";
 import { BenchCluster } from "../cluster/bench-cluster.ts";

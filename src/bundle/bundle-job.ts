@@ -10,7 +10,7 @@ import { pathToFileURL } from "node:url";
 import type { BuildOptions, BuildResult, Message, Metafile, Plugin } from "esbuild";
 import { SheafError } from "../base/error.ts";
 import { JOB_CODE_BYTES_MAX } from "../base/limits.ts";
-import { sizeInWords } from "../base/size.ts";
+import { sizeInWords } from "../base/wording/size.ts";
 import { BundleCache } from "./bundle-cache.ts";
 import {
   compileFailure,

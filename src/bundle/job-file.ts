@@ -6,7 +6,7 @@
 import { access, constants, readdir, realpath, stat } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { SheafError, systemCodeOf } from "../base/error.ts";
-import { nearest } from "../base/suggest.ts";
+import { nearest } from "../base/wording/suggest.ts";
 import { displayPath } from "./job-name.ts";
 
 const JOB_FILE = /\.[cm]?[jt]s$/;

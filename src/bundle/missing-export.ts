@@ -6,7 +6,7 @@
 
 import { importModule } from "../base/cache/code-cache.ts";
 import { SheafError } from "../base/error.ts";
-import { nearest } from "../base/suggest.ts";
+import { nearest } from "../base/wording/suggest.ts";
 import { codeFrame } from "./code-frame.ts";
 import type { JobBundle, RuntimeModules } from "./job-bundle.ts";
 import { displayPath } from "./job-name.ts";

@@ -5,7 +5,7 @@
 
 import { types } from "node:util";
 import { USER_MESSAGE_CHARS_MAX, USER_STACK_FRAMES_MAX } from "../base/limits.ts";
-import { show } from "../base/show.ts";
+import { show } from "../base/wording/show.ts";
 import { codeFrame } from "./code-frame.ts";
 import { definitionFrame, type JobFunction } from "./definition-frame.ts";
 import { type JobBundle, MODULE_ADDRESS } from "./job-bundle.ts";

@@ -4,8 +4,8 @@
  */
 
 import { SheafError } from "../base/error.ts";
-import { withCommas } from "../base/numbers.ts";
-import { sizeInWords } from "../base/size.ts";
+import { withCommas } from "../base/wording/numbers.ts";
+import { sizeInWords } from "../base/wording/size.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { type PackedBundle, packBundle } from "../bundle/packed-bundle.ts";
 import { typedInput } from "../job/input/find/typed-input.ts";

@@ -6,8 +6,8 @@
 
 import { userInfo } from "node:os";
 import type { RetryPolicy } from "../base/backoff.ts";
-import { parseDurationMs } from "../base/duration.ts";
 import { SheafError } from "../base/error.ts";
+import { parseDurationMs } from "../base/wording/duration.ts";
 import { delegationToken } from "./delegation-token.ts";
 import { readSite, type Variables } from "./hadoop-site.ts";
 import { type HdfsCluster, hostOf } from "./hdfs-url.ts";

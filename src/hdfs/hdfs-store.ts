@@ -7,7 +7,7 @@
 import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
 import { SheafError } from "../base/error.ts";
-import { sizeInWords } from "../base/size.ts";
+import { sizeInWords } from "../base/wording/size.ts";
 import {
   type Blocks,
   BrokenAnswer,

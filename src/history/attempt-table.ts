@@ -8,7 +8,7 @@
  * All numbers are LEB128. A column that is absent is 0. Browsers run this code, too.
  */
 
-import { NumberReader, NumberWriter } from "../base/packed-numbers.ts";
+import { NumberReader, NumberWriter } from "../base/bytes/packed-numbers.ts";
 
 /** How an attempt ended. `killed`: another attempt had won, or its slot was needed. */
 export type AttemptOutcome = "succeeded" | "failed" | "lost" | "killed" | "running";

@@ -3,7 +3,7 @@
  * may fail for one reason.
  */
 
-import { cut, cutToEnd } from "../base/cut.ts";
+import { cut, cutToEnd } from "../base/wording/cut.ts";
 import type { Failure } from "../job/failure.ts";
 import type { FailedAttempt, FailureGroup } from "./run-record.ts";
 

@@ -6,7 +6,7 @@
  */
 
 import { gunzipSync, gzipSync } from "node:zlib";
-import { cut } from "../base/cut.ts";
+import { cut } from "../base/wording/cut.ts";
 import { findingsOf } from "./findings.ts";
 import type { RunRecord, RunSummary } from "./run-record.ts";
 

@@ -3,8 +3,8 @@
  * threads nor files, so every executor can use it.
  */
 
-import { cut } from "../base/cut.ts";
 import { packageFacts } from "../base/package-facts.ts";
+import { cut } from "../base/wording/cut.ts";
 import type { Counters } from "../job/counters.ts";
 import type { JobEnded, JobEvent, StepStarted } from "../job/report.ts";
 import type { AttemptRecorder, EndedAttempt, StartedAttempt } from "./attempt-recorder.ts";

@@ -1,7 +1,7 @@
 /** How the engine calls a `map` that waits for something external, such as a server. */
 
 import { SheafError } from "../base/error.ts";
-import { show } from "../base/show.ts";
+import { show } from "../base/wording/show.ts";
 import { checkNames } from "./format-options.ts";
 
 /**

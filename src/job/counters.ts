@@ -5,7 +5,7 @@
 
 import { SheafError } from "../base/error.ts";
 import { USER_COUNTERS_MAX } from "../base/limits.ts";
-import { withCommas } from "../base/numbers.ts";
+import { withCommas } from "../base/wording/numbers.ts";
 
 /** Names of the engine's counters. */
 export const TASK_COUNTERS = [

@@ -6,9 +6,9 @@
 import { types } from "node:util";
 import { SheafError } from "../base/error.ts";
 import { RECORD_BYTES_LIMIT } from "../base/limits.ts";
-import { withCommas } from "../base/numbers.ts";
-import { show } from "../base/show.ts";
-import { sizeInWords } from "../base/size.ts";
+import { withCommas } from "../base/wording/numbers.ts";
+import { show } from "../base/wording/show.ts";
+import { sizeInWords } from "../base/wording/size.ts";
 
 /** Throws for an option that is not in `names`. */
 export function checkNames(call: string, options: object, names: readonly string[]): void {

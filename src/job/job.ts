@@ -4,7 +4,7 @@
  */
 
 import { SheafError } from "../base/error.ts";
-import { nearest } from "../base/suggest.ts";
+import { nearest } from "../base/wording/suggest.ts";
 import type { Aggregate } from "./aggregates/aggregate.ts";
 import { functionsOf } from "./aggregates/functions-of.ts";
 import type { Selection } from "./aggregates/selection.ts";

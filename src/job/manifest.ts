@@ -4,7 +4,7 @@
  * time.
  */
 
-import { show } from "../base/show.ts";
+import { show } from "../base/wording/show.ts";
 import type { Counters } from "./counters.ts";
 import { jsonText } from "./json-text.ts";
 import type { RawParams } from "./params.ts";

@@ -4,9 +4,9 @@
  * strings of the command line. The job's schema checks them where they are used, not before.
  */
 
-import { ByteReader, ByteWriter } from "../base/bytes.ts";
+import { ByteReader, ByteWriter } from "../base/bytes/bytes.ts";
+import { nameToPack, nameUnpacked } from "../base/bytes/packed-names.ts";
 import { SheafError } from "../base/error.ts";
-import { nameToPack, nameUnpacked } from "../base/packed-names.ts";
 import { structured } from "./codec/structured.ts";
 import type { RawParams } from "./params.ts";
 

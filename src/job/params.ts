@@ -5,7 +5,7 @@
 
 import { byName } from "../base/by-name.ts";
 import { SheafError } from "../base/error.ts";
-import { show } from "../base/show.ts";
+import { show } from "../base/wording/show.ts";
 
 /**
  * The part of a Standard Schema (https://standardschema.dev) that Sheaf uses. Schemas of valibot,

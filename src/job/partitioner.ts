@@ -3,7 +3,7 @@
  * in. The decision may depend only on the key and R (and, for `range`, on the whole input).
  */
 
-import { hashBytes } from "../base/hash.ts";
+import { hashBytes } from "../base/bytes/hash.ts";
 
 /** The type of `hash()`. */
 export interface HashPartitioner {

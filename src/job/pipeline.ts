@@ -5,7 +5,7 @@
  */
 
 import { SheafError } from "../base/error.ts";
-import { show } from "../base/show.ts";
+import { show } from "../base/wording/show.ts";
 import { rememberDefinition } from "./defined-in.ts";
 import type { InputFormat } from "./input/input.ts";
 import type { AnyJob, Job } from "./job.ts";

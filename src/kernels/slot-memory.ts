@@ -19,7 +19,7 @@
 import process from "node:process";
 import { SheafError } from "../base/error.ts";
 import { INPUT_BLOCK_BYTES } from "../base/limits.ts";
-import { sizeInWords } from "../base/size.ts";
+import { sizeInWords } from "../base/wording/size.ts";
 import { SCRATCH_BYTES } from "./scratch.ts";
 import { type WebAssemblyMemory, webAssembly } from "./web-assembly.ts";
 

@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { ByteReader } from "../base/bytes.ts";
+import { ByteReader } from "../base/bytes/bytes.ts";
 import { SheafError } from "../base/error.ts";
 import type { ErasedDefinition } from "../job/job.ts";
 import type { JobResult } from "../job/report.ts";

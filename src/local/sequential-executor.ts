@@ -4,7 +4,7 @@
  */
 
 import { SheafError } from "../base/error.ts";
-import { show } from "../base/show.ts";
+import { show } from "../base/wording/show.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { describeUserError, formatUserError } from "../bundle/user-error.ts";
 import type { AttemptRecorder, EndedAttempt } from "../history/attempt-recorder.ts";

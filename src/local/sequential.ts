@@ -7,8 +7,8 @@
  */
 
 import { setTimeout } from "node:timers/promises";
-import { ByteReader, ByteWriter } from "../base/bytes.ts";
-import { hashBytes } from "../base/hash.ts";
+import { ByteReader, ByteWriter } from "../base/bytes/bytes.ts";
+import { hashBytes } from "../base/bytes/hash.ts";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../base/limits.ts";
 import type { AnyCodec, KeyCodec } from "../job/codec/codec.ts";
 import { type Counters, sumCounters } from "../job/counters.ts";

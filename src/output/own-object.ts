@@ -1,6 +1,6 @@
 /** Reads back the job's own files from S3 or HDFS: parts, and data between pipeline steps. */
 
-import { ObjectSource } from "../job/input/read/object-source.ts";
+import { ObjectSource } from "../job/input/read/remote/object-source.ts";
 
 /** Opens the bytes [start, end) of such an object. */
 export function openOwnObject(url: string, start: number, end: number): ObjectSource {

@@ -3,10 +3,10 @@
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { crc32 } from "node:zlib";
-import { crc32Text } from "../base/checksum.ts";
+import { crc32Text } from "../base/bytes/checksum.ts";
 import { messageOf, SheafError, systemCodeOf } from "../base/error.ts";
 import { INPUT_BLOCK_BYTES } from "../base/limits.ts";
-import { exactSizeInWords } from "../base/size.ts";
+import { exactSizeInWords } from "../base/wording/size.ts";
 import {
   type JoinedFile,
   type Manifest,

@@ -19,9 +19,9 @@ import {
   TASK_TIMEOUT_MS_MAX,
   TASK_TIMEOUT_MS_MIN,
 } from "../base/limits.ts";
-import { withCommas } from "../base/numbers.ts";
 import type { CancelSignal } from "../base/platform-types.ts";
-import { sizeInWords } from "../base/size.ts";
+import { withCommas } from "../base/wording/numbers.ts";
+import { sizeInWords } from "../base/wording/size.ts";
 import type { RawParams } from "../job/params.ts";
 import type { JobEvent } from "../job/report.ts";
 import { refuseOtherStore } from "../remote/other-stores.ts";

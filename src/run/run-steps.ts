@@ -7,7 +7,7 @@ import { byName } from "../base/by-name.ts";
 import { SheafError } from "../base/error.ts";
 import { SPLIT_BYTES_DEFAULT } from "../base/limits.ts";
 import { packageFacts } from "../base/package-facts.ts";
-import { show } from "../base/show.ts";
+import { show } from "../base/wording/show.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { isHdfsUrl } from "../hdfs/hdfs-url.ts";
 import { type Counters, countersOfRuns, userCountersOfRuns } from "../job/counters.ts";

@@ -9,10 +9,10 @@
  */
 
 import { setInterval } from "node:timers/promises";
-import { durationInWords } from "../base/duration.ts";
 import { SheafError } from "../base/error.ts";
-import { exactSizeInWords } from "../base/size.ts";
 import type { StallWatch } from "../base/stall-watch.ts";
+import { durationInWords } from "../base/wording/duration.ts";
+import { exactSizeInWords } from "../base/wording/size.ts";
 import { isSameEtag } from "./etag.ts";
 import { BrokenAnswer, isAbsent, withoutRequest } from "./s3-answer.ts";
 import type { S3Library } from "./s3-client.ts";

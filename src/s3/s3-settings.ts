@@ -4,8 +4,8 @@
  */
 
 import type { RetryPolicy } from "../base/backoff.ts";
-import { parseDurationMs } from "../base/duration.ts";
 import { SheafError } from "../base/error.ts";
+import { parseDurationMs } from "../base/wording/duration.ts";
 
 export interface S3Settings {
   /** The retries of requests while tasks run. They cover an outage of half a minute. */

@@ -7,7 +7,7 @@
 import type { Readable } from "node:stream";
 import type * as Sdk from "@aws-sdk/client-s3";
 import { SheafError } from "../base/error.ts";
-import { sizeInWords } from "../base/size.ts";
+import { sizeInWords } from "../base/wording/size.ts";
 import { type Availability, isArchive, listedAvailability, seenAvailability } from "./archived.ts";
 import { ifMatch, isSameEtag } from "./etag.ts";
 import {

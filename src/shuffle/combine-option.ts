@@ -5,7 +5,7 @@
  * any number of times, on values in the order in which they were emitted.
  */
 
-import type { ByteWriter } from "../base/bytes.ts";
+import type { ByteWriter } from "../base/bytes/bytes.ts";
 
 export type CombineOption = NumberCombineOption | GroupCombineOption;
 

@@ -2,8 +2,8 @@
  * The two built-in partitioners, on encoded keys: by hash, which is the default, and by range.
  */
 
-import { compareBytes } from "../base/bytes.ts";
-import { hashBytes } from "../base/hash.ts";
+import { compareBytes } from "../base/bytes/bytes.ts";
+import { hashBytes } from "../base/bytes/hash.ts";
 import { keyHead } from "./merge/key-head.ts";
 
 /** The partition of key bytes[start, end), in [0, R). */

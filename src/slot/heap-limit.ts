@@ -7,7 +7,7 @@
  */
 
 import { getHeapStatistics } from "node:v8";
-import { sizeInWords } from "../base/size.ts";
+import { sizeInWords } from "../base/wording/size.ts";
 import { garbageCollector } from "./v8-settings.ts";
 
 const MIB = 1024 * 1024;

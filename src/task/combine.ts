@@ -3,10 +3,10 @@
  * table, or a function over the encoded values of one key.
  */
 
-import { ByteReader, ByteWriter } from "../base/bytes.ts";
+import { ByteReader, ByteWriter } from "../base/bytes/bytes.ts";
 import { SheafError } from "../base/error.ts";
 import { RECORD_EXCERPT_CHARS_MAX } from "../base/limits.ts";
-import { show } from "../base/show.ts";
+import { show } from "../base/wording/show.ts";
 import type { AnyCodec } from "../job/codec/codec.ts";
 import type { GroupCombiner } from "../job/functions.ts";
 import type { ErasedDefinition } from "../job/job.ts";

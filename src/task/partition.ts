@@ -3,10 +3,10 @@
  * function, because the collector hashes the whole key itself.
  */
 
-import { ByteReader } from "../base/bytes.ts";
+import { ByteReader } from "../base/bytes/bytes.ts";
+import { hashBytes } from "../base/bytes/hash.ts";
 import { SheafError } from "../base/error.ts";
-import { hashBytes } from "../base/hash.ts";
-import { show } from "../base/show.ts";
+import { show } from "../base/wording/show.ts";
 import type { KeyCodec } from "../job/codec/codec.ts";
 import type { ErasedDefinition } from "../job/job.ts";
 import type { GroupEnd } from "../shuffle/groups/group.ts";

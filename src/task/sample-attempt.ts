@@ -4,7 +4,7 @@
  * only on the input and R, and not on the number of threads or the split size.
  */
 
-import { compareBytes } from "../base/bytes.ts";
+import { compareBytes } from "../base/bytes/bytes.ts";
 import { isBroken } from "../job/input/read/checked-file.ts";
 import type { ErasedDefinition } from "../job/job.ts";
 import type { GroupEnd } from "../shuffle/groups/group.ts";

@@ -4,7 +4,7 @@
  * once, during the call.
  */
 
-import { ByteReader } from "../base/bytes.ts";
+import { ByteReader } from "../base/bytes/bytes.ts";
 import { SheafError } from "../base/error.ts";
 import type { AnyCodec } from "../job/codec/codec.ts";
 import type { ValueCursor } from "../shuffle/combine-option.ts";

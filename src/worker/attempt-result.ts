@@ -4,9 +4,9 @@
  */
 
 import { relative } from "node:path";
-import { cut } from "../base/cut.ts";
 import { SheafError } from "../base/error.ts";
 import { ATTEMPT_LOG_BYTES_MAX } from "../base/limits.ts";
+import { cut } from "../base/wording/cut.ts";
 import { zeroTaskCounters } from "../job/counters.ts";
 import { failureInWords, mayBeFaultOfMachine } from "../job/failure.ts";
 import type { AnyAttemptRef } from "../rpc/wire/attempt.ts";

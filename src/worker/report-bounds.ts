@@ -5,8 +5,8 @@
  */
 
 import { assert } from "../base/assert.ts";
-import { cut } from "../base/cut.ts";
 import { ATTEMPT_LOG_BYTES_MAX, BAD_RECORDS_BYTES_MAX } from "../base/limits.ts";
+import { cut } from "../base/wording/cut.ts";
 import type { Counters } from "../job/counters.ts";
 import type { BadRecord, Failure } from "../job/failure.ts";
 import * as limits from "../rpc/limits.ts";

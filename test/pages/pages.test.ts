@@ -11,7 +11,7 @@ import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { SheafError } from "../../src/base/error.ts";
-import { withCommas } from "../../src/base/numbers.ts";
+import { withCommas } from "../../src/base/wording/numbers.ts";
 import { unpackAttempts } from "../../src/history/attempt-table.ts";
 import type { RunRecord } from "../../src/history/run-record.ts";
 import type { ClusterView } from "../../src/pages/api.ts";

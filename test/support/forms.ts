@@ -2,7 +2,7 @@
  * Encodes and decodes single values for tests of codecs, in both forms, and shows them as text.
  */
 
-import { ByteReader, ByteWriter } from "../../src/base/bytes.ts";
+import { ByteReader, ByteWriter } from "../../src/base/bytes/bytes.ts";
 import type { Codec } from "../../src/job/codec/codec.ts";
 
 /**

@@ -3,7 +3,7 @@
  * here runs: `tsc` is the test, and reports each missing error.
  */
 
-import type { ByteView } from "../../src/base/byte-view.ts";
+import type { ByteView } from "../../src/base/bytes/byte-view.ts";
 import { array } from "../../src/job/codec/array.ts";
 import { bigint } from "../../src/job/codec/bigint.ts";
 import { boolean } from "../../src/job/codec/boolean.ts";

@@ -1,7 +1,7 @@
 /** Formats the state of a cluster as tables for the terminal: masters, then workers. */
 
-import { durationInWords } from "../../base/duration.ts";
-import { counted, withCommas } from "../../base/numbers.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
+import { counted, withCommas } from "../../base/wording/numbers.ts";
 import type { MasterAnswer } from "../../client/cluster-state.ts";
 import type {
   ClusterStatus,

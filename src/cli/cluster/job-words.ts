@@ -2,8 +2,8 @@
  * The texts for jobs and times in the tables of `sheaf jobs` and `sheaf status`.
  */
 
-import { durationInWords } from "../../base/duration.ts";
-import { withCommas } from "../../base/numbers.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
 import type { PhaseProgress } from "../../job/report.ts";
 import type { ClusterJobState, JobSummary } from "../../rpc/wire/job.ts";
 import type { DisplayCell } from "../display/table.ts";

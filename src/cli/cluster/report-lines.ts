@@ -3,9 +3,9 @@
  * failures, and its result.
  */
 
-import { durationInWords } from "../../base/duration.ts";
-import { compact, counted, withCommas } from "../../base/numbers.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
+import { compact, counted, withCommas } from "../../base/wording/numbers.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import type { JobEnded, PhaseProgress } from "../../job/report.ts";
 import type { AnyAttemptRef } from "../../rpc/wire/attempt.ts";
 import type { JobReport, RunningAttempt } from "../../rpc/wire/job.ts";

@@ -3,7 +3,7 @@
  */
 
 import { Option } from "commander";
-import { durationInWords } from "../../base/duration.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
 import {
   MASTER_LISTEN_DEFAULT,
   PING_INTERVAL_MS_DEFAULT,

@@ -3,14 +3,14 @@
  */
 
 import { Option } from "commander";
-import { durationInWords } from "../../base/duration.ts";
 import {
   ATTEMPTS_MAX_DEFAULT,
   SLOT_MEMORY_BYTES_DEFAULT,
   SPLIT_BYTES_DEFAULT,
   TASK_TIMEOUT_MS_DEFAULT,
 } from "../../base/limits.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import { identityOptions, ON_A_CLUSTER, WAIT_FOLLOWING } from "../flags/cluster-options.ts";
 import type { TypedRunFlags } from "../flags/run-flags.ts";
 import type { CommandDefinition } from "./command.ts";

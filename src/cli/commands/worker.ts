@@ -3,9 +3,9 @@
  */
 
 import { Option } from "commander";
-import { durationInWords } from "../../base/duration.ts";
 import { FETCH_TIMEOUT_MS_DEFAULT, SLOT_MEMORY_BYTES_DEFAULT } from "../../base/limits.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import type { WorkerFlags } from "../flags/worker-flags.ts";
 import type { CommandDefinition } from "./command.ts";
 

@@ -4,7 +4,7 @@
  * mean different things in two steps. The engine's counters are sums over all steps and iterations.
  */
 
-import { counted, withCommas } from "../../base/numbers.ts";
+import { counted, withCommas } from "../../base/wording/numbers.ts";
 import type { Counters, TaskCounter } from "../../job/counters.ts";
 import type { JobResult } from "../../job/report.ts";
 import { cellWidth, spellOneLine } from "./cell-width.ts";
@@ -52,13 +52,11 @@ function stepRows(steps: JobResult["steps"]): Row[] {
 
 function userRows(user: Counters["user"]): Row[] {
   const all = Object.entries(user);
-  const rows: Row[] = all
-    .slice(0, USER_COUNTERS_SHOWN_MAX)
-    .map(([name, count]) => ({
-      name: spellOneLine(name),
-      count: withCommas(count),
-      style: "plain",
-    }));
+  const rows: Row[] = all.slice(0, USER_COUNTERS_SHOWN_MAX).map(([name, count]) => ({
+    name: spellOneLine(name),
+    count: withCommas(count),
+    style: "plain",
+  }));
   const left = all.length - rows.length;
   if (left > 0) rows.push({ rest: `and ${counted(left, "counter")} more` });
   return rows;

@@ -2,7 +2,7 @@
  * The texts for spills, retries, backups and skipped records, which all displays share.
  */
 
-import { counted } from "../../base/numbers.ts";
+import { counted } from "../../base/wording/numbers.ts";
 import type { PhaseProgress } from "../../job/report.ts";
 
 /** One kind of incident, and how often it happened. */

@@ -3,9 +3,9 @@
  * the job is planned, every two seconds, at the end of each phase, and for each failed attempt.
  */
 
-import { durationInWords } from "../../base/duration.ts";
-import { compact, counted } from "../../base/numbers.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
+import { compact, counted } from "../../base/wording/numbers.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import type { AttemptEnded, JobEvent } from "../../job/report.ts";
 import type { OutputStream } from "../dependencies.ts";
 import { spellOneLine } from "./cell-width.ts";

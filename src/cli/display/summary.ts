@@ -4,10 +4,10 @@
  */
 
 import { isAbsolute, relative } from "node:path";
-import { durationInWords } from "../../base/duration.ts";
-import { counted } from "../../base/numbers.ts";
 import { withSlashes } from "../../base/paths/slashes.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
+import { counted } from "../../base/wording/numbers.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import type { Finding } from "../../history/finding.ts";
 import type { JobResult, Part } from "../../job/report.ts";
 import { isRemoteUrl } from "../../remote/remote-url.ts";

@@ -3,9 +3,9 @@
  * each event and its time. It uses no stream and no clock.
  */
 
-import { durationInWords } from "../../base/duration.ts";
-import { counted, withCommas } from "../../base/numbers.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
+import { counted, withCommas } from "../../base/wording/numbers.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import type {
   AttemptEnded,
   JobEvent,

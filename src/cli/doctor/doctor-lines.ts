@@ -3,8 +3,8 @@
  * consequences, and advice.
  */
 
-import { withCommas } from "../../base/numbers.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import type { Fault } from "../../storage/folder-condition.ts";
 import type { Contents, Inspection, LogContents } from "../../storage/opening/inspect.ts";
 import { spellOneLine } from "../display/cell-width.ts";

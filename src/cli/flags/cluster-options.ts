@@ -4,7 +4,7 @@
  */
 
 import { Option } from "commander";
-import { durationInWords } from "../../base/duration.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
 import { DEFAULT_TIMEOUTS, STATUS_TIMEOUTS } from "../../client/leader-timeouts.ts";
 
 /** The title of commands and options that need a cluster. */

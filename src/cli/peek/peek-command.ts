@@ -4,8 +4,8 @@
  */
 
 import { messageOf } from "../../base/error.ts";
-import { counted } from "../../base/numbers.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { counted } from "../../base/wording/numbers.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import { findInputFiles } from "../../job/input/find/find-input-files.ts";
 import type { InputFile } from "../../job/input/input.ts";
 import { jsonText } from "../../job/json-text.ts";

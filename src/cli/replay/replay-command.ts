@@ -5,8 +5,8 @@
  */
 
 import { existsSync, readFileSync } from "node:fs";
-import { durationInWords } from "../../base/duration.ts";
-import { counted } from "../../base/numbers.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
+import { counted } from "../../base/wording/numbers.ts";
 import { bundleJob } from "../../bundle/bundle-job.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { displayPath } from "../../bundle/job-name.ts";

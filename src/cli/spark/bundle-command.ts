@@ -3,7 +3,7 @@
 import { statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { makeFolders } from "../../base/paths/make-folders.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { outputError } from "../../output/output-error.ts";
 import { resolveJob } from "../../run/resolve-job.ts";

@@ -3,7 +3,7 @@
  * job runs, rule `failing` reports that tasks fail and will run again.
  */
 
-import { counted } from "../../base/numbers.ts";
+import { counted } from "../../base/wording/numbers.ts";
 import type { Failure } from "../../job/failure.ts";
 import type { Finding, RichText } from "../finding.ts";
 import type { FailureGroup, RunRecord } from "../run-record.ts";

@@ -1,7 +1,7 @@
 /** Rule `few-tasks`: a phase had fewer tasks than there are slots, so some slots were idle. */
 
-import { counted } from "../../base/numbers.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { counted } from "../../base/wording/numbers.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import type { Finding, RichText } from "../finding.ts";
 import { type StepFacts, spanMs } from "./step-facts.ts";
 

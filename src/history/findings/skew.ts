@@ -3,8 +3,8 @@
  * others, so its reduce task keeps running while the other slots are idle.
  */
 
-import { durationInWords } from "../../base/duration.ts";
-import { counted } from "../../base/numbers.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
+import { counted } from "../../base/wording/numbers.ts";
 import { endMsOf } from "../attempt-table.ts";
 import type { Finding, RichText } from "../finding.ts";
 import type { HotKey } from "../run-record.ts";

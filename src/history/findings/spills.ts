@@ -3,8 +3,8 @@
  * written to disk and read again to merge them.
  */
 
-import { counted } from "../../base/numbers.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { counted } from "../../base/wording/numbers.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import type { Finding } from "../finding.ts";
 import type { StepFacts } from "./step-facts.ts";
 

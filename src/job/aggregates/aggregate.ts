@@ -7,7 +7,7 @@
  * states were combined.
  */
 
-import { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { SheafError } from "../../base/error.ts";
 import type { AnyCodec, Codec } from "../codec/codec.ts";
 import { refused } from "../codec/codec-error.ts";

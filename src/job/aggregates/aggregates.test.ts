@@ -5,7 +5,7 @@
 
 import fc from "fast-check";
 import { describe, expect, it, test } from "vitest";
-import { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import {
   aggregate,
   average,

@@ -3,7 +3,7 @@
  * the same bytes however the values were combined.
  */
 
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { refused } from "../codec/codec-error.ts";
 import { float } from "../codec/float.ts";
 import { FramedCodec } from "../codec/framed.ts";

@@ -3,10 +3,10 @@
  * values with their counts; with the option `error`, nearly equal values share a count.
  */
 
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { SheafError } from "../../base/error.ts";
-import { withCommas } from "../../base/numbers.ts";
-import { show } from "../../base/show.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
+import { show } from "../../base/wording/show.ts";
 import { array } from "../codec/array.ts";
 import { float } from "../codec/float.ts";
 import { FramedCodec } from "../codec/framed.ts";

@@ -3,9 +3,9 @@
  * are. So the map tasks can already leave out the others.
  */
 
-import { ByteWriter } from "../../base/bytes.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { SheafError } from "../../base/error.ts";
-import { withCommas } from "../../base/numbers.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
 import type { AnyCodec } from "../codec/codec.ts";
 import { int } from "../codec/int.ts";
 import type { GroupCombiner } from "../functions.ts";

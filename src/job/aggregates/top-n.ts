@@ -1,9 +1,9 @@
 /** `topN()`: the largest values of each key. */
 
-import { ByteWriter } from "../../base/bytes.ts";
-import { compareUtf8 } from "../../base/compare-utf8.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
+import { compareUtf8 } from "../../base/bytes/compare-utf8.ts";
 import { SheafError } from "../../base/error.ts";
-import { show } from "../../base/show.ts";
+import { show } from "../../base/wording/show.ts";
 import type { AnyCodec } from "../codec/codec.ts";
 import type { Context } from "../context.ts";
 import type { AggregateParts, PartsFor } from "./aggregate.ts";

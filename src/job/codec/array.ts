@@ -4,7 +4,7 @@
  * array sorts before longer ones that begin with it.
  */
 
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { jsonText } from "../json-text.ts";
 import type { AnyCodec, AnyKeyCodec, Codec, KeyCodec } from "./codec.ts";
 import { corrupt, refused, truncated } from "./codec-error.ts";

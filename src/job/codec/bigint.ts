@@ -11,7 +11,7 @@
  * order of the numbers.
  */
 
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import type { KeyCodec } from "./codec.ts";
 import { corrupt, expectEnd, refused, truncated } from "./codec-error.ts";
 

@@ -2,7 +2,7 @@
  * `boolean()`: one byte, 0 for false and 1 for true.
  */
 
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import type { KeyCodec } from "./codec.ts";
 import { corrupt, expectEnd, refused, truncated } from "./codec-error.ts";
 

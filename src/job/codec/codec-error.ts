@@ -3,7 +3,7 @@
  * and bytes that the codec did not write, which are damaged data.
  */
 
-import type { ByteReader } from "../../base/bytes.ts";
+import type { ByteReader } from "../../base/bytes/bytes.ts";
 import { SheafError } from "../../base/error.ts";
 
 /** An error message shows at most this many characters of a refused value. */

@@ -15,7 +15,7 @@ import {
   lastForm,
   textOf,
 } from "../../../test/support/forms.ts";
-import { ByteWriter, compareBytes } from "../../base/bytes.ts";
+import { ByteWriter, compareBytes } from "../../base/bytes/bytes.ts";
 import { SheafError } from "../../base/error.ts";
 import type { Codec } from "./codec.ts";
 import { skipInner } from "./composite.ts";

@@ -7,7 +7,7 @@
  * bytes sort in the order of the values, in the inner and the last form (see `Codec`).
  */
 
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 
 /**
  * The encoding of values of type `Out`. `In` is the type that `emit` accepts: `Out`, or a wider

@@ -2,9 +2,9 @@
  * Functions for codecs that contain other codecs, such as `array()` and `tuple()`.
  */
 
-import type { ByteReader } from "../../base/bytes.ts";
+import type { ByteReader } from "../../base/bytes/bytes.ts";
 import { SheafError } from "../../base/error.ts";
-import { show } from "../../base/show.ts";
+import { show } from "../../base/wording/show.ts";
 import type { AnyCodec, AnyKeyCodec } from "./codec.ts";
 
 /** Whether a value is a codec, for jobs that were not type-checked. */

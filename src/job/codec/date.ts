@@ -2,7 +2,7 @@
  * `date()`: a point in time, as milliseconds since 1970 in the encoding of `int()`.
  */
 
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import type { KeyCodec } from "./codec.ts";
 import { corrupt, expectEnd, refused } from "./codec-error.ts";
 import { readInt, skipInt, writeInt } from "./int.ts";

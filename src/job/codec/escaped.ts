@@ -8,7 +8,7 @@
  * that begin with it. One byte is enough to mark the end, because no other zero byte is left.
  */
 
-import { type ByteReader, ByteWriter } from "../../base/bytes.ts";
+import { type ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { corrupt, truncated } from "./codec-error.ts";
 
 const END = 0x00;

@@ -5,7 +5,7 @@
  * is encoded as 0.
  */
 
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { checkNames, flag } from "../format-options.ts";
 import type { KeyCodec } from "./codec.ts";
 import { expectEnd, refused, truncated } from "./codec-error.ts";

@@ -3,7 +3,7 @@
  * `codec.ts`), the value's bytes are preceded by their length, in 4 bytes, big-endian.
  */
 
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import type { Codec } from "./codec.ts";
 import { truncated } from "./codec-error.ts";
 

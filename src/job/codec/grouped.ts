@@ -4,7 +4,7 @@
  * order of the second field.
  */
 
-import type { ByteReader } from "../../base/bytes.ts";
+import type { ByteReader } from "../../base/bytes/bytes.ts";
 import type { AnyKeyCodec, KeyCodec } from "./codec.ts";
 import { checkParts, nameOf, skipInner } from "./composite.ts";
 import { TupleKeyCodec } from "./tuple.ts";

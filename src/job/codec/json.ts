@@ -3,7 +3,7 @@
  * order.
  */
 
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { messageOf } from "../../base/error.ts";
 import { asArray, HIDDEN_ADVICE, hidesData, isStructured } from "../json-loss.ts";
 import type { Codec } from "./codec.ts";

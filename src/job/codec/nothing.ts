@@ -2,7 +2,7 @@
  * `nothing()`: only `undefined`, encoded in no bytes.
  */
 
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import type { KeyCodec } from "./codec.ts";
 import { expectEnd, refused } from "./codec-error.ts";
 

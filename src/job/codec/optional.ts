@@ -3,7 +3,7 @@
  * sorts first. It is 1 for a value, and the encoded value follows.
  */
 
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import type { AnyCodec, AnyKeyCodec, Codec, KeyCodec } from "./codec.ts";
 import { corrupt, expectEnd, truncated } from "./codec-error.ts";
 import { checkParts, isOrdered, keyCodecsOf, nameOf, skipInner } from "./composite.ts";

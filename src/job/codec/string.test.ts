@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { fromInner, fromLast, innerForm, lastForm, textOf } from "../../../test/support/forms.ts";
-import { ByteView } from "../../base/byte-view.ts";
-import { ByteWriter } from "../../base/bytes.ts";
+import { ByteView } from "../../base/bytes/byte-view.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { string } from "./string.ts";
 
 const hex = (bytes: Buffer) => bytes.toString("hex");

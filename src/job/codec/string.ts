@@ -3,8 +3,8 @@
  * Its speed matters most, because most jobs write a string for every record.
  */
 
-import { ByteView } from "../../base/byte-view.ts";
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import { ByteView } from "../../base/bytes/byte-view.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import type { KeyCodec } from "./codec.ts";
 import { refused } from "./codec-error.ts";
 import { endRun, readRun, skipRun } from "./escaped.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { fromLast, lastForm, textOf } from "../../../test/support/forms.ts";
-import { ByteReader } from "../../base/bytes.ts";
+import { ByteReader } from "../../base/bytes/bytes.ts";
 import { structured } from "./structured.ts";
 
 const codec = structured<unknown>();

@@ -6,9 +6,9 @@
 
 import { createRequire } from "node:module";
 import type { Packr } from "msgpackr";
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { messageOf } from "../../base/error.ts";
-import { show } from "../../base/show.ts";
+import { show } from "../../base/wording/show.ts";
 import { hidesData, isStructured } from "../json-loss.ts";
 import { jsonText } from "../json-text.ts";
 import type { Codec } from "./codec.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { fromLast, innerForm, lastForm, textOf } from "../../../test/support/forms.ts";
-import { ByteView } from "../../base/byte-view.ts";
+import { ByteView } from "../../base/bytes/byte-view.ts";
 import { array } from "./array.ts";
 import { int } from "./int.ts";
 import { json } from "./json.ts";

@@ -7,7 +7,7 @@
  * decides the order of two tuples.
  */
 
-import { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import type { AnyCodec, AnyKeyCodec, Codec, Decoded, Encodable, KeyCodec } from "./codec.ts";
 import { expectEnd, refused } from "./codec-error.ts";
 import { checkParts, isOrdered, keyCodecsOf, nameOf, skipInner } from "./composite.ts";

@@ -4,7 +4,7 @@
  * order of the code points.
  */
 
-import type { ByteWriter } from "../../base/bytes.ts";
+import type { ByteWriter } from "../../base/bytes/bytes.ts";
 
 /**
  * From this length on, the native encoder is faster. A call costs about 45 ns for any length; the

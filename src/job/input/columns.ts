@@ -4,7 +4,7 @@
  * unless a file has two of them.
  */
 
-import { nearest } from "../../base/suggest.ts";
+import { nearest } from "../../base/wording/suggest.ts";
 
 /** The TypeScript type for each column kind. */
 export interface ColumnValues {

@@ -6,7 +6,7 @@
 import { getSystemErrorMap } from "node:util";
 import { messageOf, SheafError, systemCodeOf } from "../../base/error.ts";
 import { INPUT_FILES_MAX, RECORD_BYTES_LIMIT } from "../../base/limits.ts";
-import { exactSizeInWords, sizeInWords } from "../../base/size.ts";
+import { exactSizeInWords, sizeInWords } from "../../base/wording/size.ts";
 import { type InputFile, isRemote } from "./input.ts";
 import type { FileChange } from "./read/same-file.ts";
 import type { Unreadable } from "./read/unreadable-kind.ts";

@@ -3,7 +3,7 @@
  * and one buffer for all records.
  */
 
-import { ByteView } from "../../base/byte-view.ts";
+import { ByteView } from "../../base/bytes/byte-view.ts";
 import { MovingPosition } from "./read/moving-position.ts";
 
 /** Returns a snapshot of a key or value, which later reads cannot change. */

@@ -10,8 +10,8 @@
 import { assert } from "../../base/assert.ts";
 import { SheafError } from "../../base/error.ts";
 import { SPLIT_BYTES_DEFAULT, SPLITS_MAX } from "../../base/limits.ts";
-import { withCommas } from "../../base/numbers.ts";
-import { exactSizeInWords } from "../../base/size.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
+import { exactSizeInWords } from "../../base/wording/size.ts";
 import { type InputFile, mayBeCut, type Segment, type Split } from "./input.ts";
 
 /** The default number of splits for each slot, so that slots end at about the same time. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { amidGarbage, lastForm } from "../../../test/support/forms.ts";
-import { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { bytes } from "../codec/bytes.ts";
 import type { KeyCodec } from "../codec/codec.ts";
 import { int } from "../codec/int.ts";

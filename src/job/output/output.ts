@@ -3,7 +3,7 @@
  * layer writes, names and commits the parts.
  */
 
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { SheafError } from "../../base/error.ts";
 import type { Codec } from "../codec/codec.ts";
 import { checkNames, flag, oneOf } from "../format-options.ts";

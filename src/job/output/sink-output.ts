@@ -9,7 +9,7 @@
  */
 
 import { SheafError } from "../../base/error.ts";
-import { show } from "../../base/show.ts";
+import { show } from "../../base/wording/show.ts";
 import { checkNames } from "../format-options.ts";
 import { type BuiltinOutput, builtinOutput, type SinkPart } from "./output.ts";
 

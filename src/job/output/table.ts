@@ -4,7 +4,7 @@
  */
 
 import { SheafError } from "../../base/error.ts";
-import { show } from "../../base/show.ts";
+import { show } from "../../base/wording/show.ts";
 import type { OutputFormat, RecordFormatter } from "./output.ts";
 
 /** A value that fits into a cell of a table. `null` and `undefined` leave it empty. */

@@ -66,7 +66,7 @@ export function enterRecords(
   return entry;
 }
 
-/** The hash of a key, as in src/base/hash.ts. */
+/** The hash of a key, as in src/base/bytes/hash.ts. */
 function hashOf(key: usize, length: u32): u32 {
   let hash: u32 = 0x811c9dc5;
   for (let at = key, end = key + length; at < end; at++) hash = (hash ^ load<u8>(at)) * 0x01000193;

@@ -5,8 +5,8 @@
 
 import { closeSync, openSync, readSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
-import { ByteReader } from "../../base/bytes.ts";
-import { show } from "../../base/show.ts";
+import { ByteReader } from "../../base/bytes/bytes.ts";
+import { show } from "../../base/wording/show.ts";
 import type { AnyCodec } from "../../job/codec/codec.ts";
 import type { RunRegion } from "../../shuffle/map-output.ts";
 import { RunReader } from "../../shuffle/run-file/run-reader.ts";

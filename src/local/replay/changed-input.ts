@@ -5,8 +5,8 @@
 
 import { closeSync, openSync } from "node:fs";
 import { SheafError } from "../../base/error.ts";
-import { counted } from "../../base/numbers.ts";
 import { systemPath } from "../../base/paths/path-bytes.ts";
+import { counted } from "../../base/wording/numbers.ts";
 import { isPiece } from "../../job/input/formats/source/piece.ts";
 import { type InputFile, isRemote } from "../../job/input/input.ts";
 import { changeOf, type FileChange } from "../../job/input/read/same-file.ts";

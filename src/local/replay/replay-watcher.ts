@@ -4,9 +4,9 @@
  * the record that fails is shown.
  */
 
-import { ByteView } from "../../base/byte-view.ts";
-import { counted } from "../../base/numbers.ts";
-import { show } from "../../base/show.ts";
+import { ByteView } from "../../base/bytes/byte-view.ts";
+import { counted } from "../../base/wording/numbers.ts";
+import { show } from "../../base/wording/show.ts";
 import type { ReplayableRecord, ReplayableTask } from "../../history/replay/replayable-run.ts";
 import type { RecordOrigin } from "../../job/failure.ts";
 import { describeRecord } from "../../run/report/failure-message.ts";

@@ -6,7 +6,7 @@
 
 import { assert } from "../../base/assert.ts";
 import { SheafError } from "../../base/error.ts";
-import { withCommas } from "../../base/numbers.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
 import { cancelled } from "../../run/cancellation.ts";
 import type { Executor, StepOutcome, StepPlan } from "../../run/executor.ts";
 import { describeJobFailure } from "../../run/report/failure-message.ts";

@@ -10,7 +10,7 @@
  */
 
 import { Worker } from "node:worker_threads";
-import { sizeInWords } from "../../base/size.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import { machineMemoryBytes, v8LimitMiB } from "../../slot/v8-settings.ts";
 import type { ToDriver } from "./driver-message.ts";
 

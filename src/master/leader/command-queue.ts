@@ -4,7 +4,7 @@
  */
 
 import { SheafError } from "../../base/error.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import { RAFT_LIMITS_DEFAULT } from "../../raft/limits.ts";
 import type { ClusterCommand, TimedCommand } from "../state/cluster-command.ts";
 import { encodeCommand } from "../state/command-codec.ts";

@@ -3,7 +3,7 @@
  * master, for the listing of their input, or for a slot.
  */
 
-import { counted } from "../../base/numbers.ts";
+import { counted } from "../../base/wording/numbers.ts";
 import { PAGE_JOBS_MAX } from "../../rpc/limits.ts";
 import type { WaitingJob } from "../../rpc/wire/cluster.ts";
 import { idleCount, type JobState } from "../../scheduler/state.ts";

@@ -9,8 +9,8 @@
  * All numbers are LEB128. The times are those of the log's commands.
  */
 
+import { NumberReader, NumberWriter } from "../../base/bytes/packed-numbers.ts";
 import type { WorkerId, WorkerName } from "../../base/ids.ts";
-import { NumberReader, NumberWriter } from "../../base/packed-numbers.ts";
 import { addTaskCounters, type Counters } from "../../job/counters.ts";
 import type { SlowRecord } from "../../job/report.ts";
 import type { ReportedMetrics } from "../../rpc/wire/metrics.ts";

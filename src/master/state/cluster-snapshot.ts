@@ -11,9 +11,9 @@
 
 import { Packr } from "msgpackr/pack";
 import { assert } from "../../base/assert.ts";
+import { packNamed, unpackNamed } from "../../base/bytes/packed-names.ts";
 import { SheafError } from "../../base/error.ts";
 import type { MemberId } from "../../base/ids.ts";
-import { packNamed, unpackNamed } from "../../base/packed-names.ts";
 import type { NumberedEvent } from "../../rpc/wire/event.ts";
 import { StateDecoder } from "../../scheduler/snapshot/decode-state.ts";
 import { encodeState } from "../../scheduler/snapshot/encode-state.ts";

@@ -9,7 +9,7 @@ import { deflateRawSync, inflateRawSync } from "node:zlib";
 // only this entry.
 import { Packr } from "msgpackr/pack";
 import { assert } from "../../base/assert.ts";
-import { packNamed, unpackNamed } from "../../base/packed-names.ts";
+import { packNamed, unpackNamed } from "../../base/bytes/packed-names.ts";
 import type { SetMemberAddress, TimedCommand } from "./cluster-command.ts";
 
 /** The version byte also says whether the rest is compressed. */

@@ -11,7 +11,7 @@
 
 import { Packr } from "msgpackr/pack";
 import { assert } from "../../base/assert.ts";
-import { packNamed, unpackNamed } from "../../base/packed-names.ts";
+import { packNamed, unpackNamed } from "../../base/bytes/packed-names.ts";
 import { type Counters, TASK_COUNTERS, zeroTaskCounters } from "../../job/counters.ts";
 import type { RegionSize } from "../../rpc/wire/region.ts";
 import type { ReportedOutput, ReportedResult } from "../../rpc/wire/result.ts";

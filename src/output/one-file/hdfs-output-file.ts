@@ -7,7 +7,7 @@
 import { posix } from "node:path";
 import { crc32 } from "node:zlib";
 import { assert } from "../../base/assert.ts";
-import { crc32Text } from "../../base/checksum.ts";
+import { crc32Text } from "../../base/bytes/checksum.ts";
 import { SheafError } from "../../base/error.ts";
 import { HdfsStore } from "../../hdfs/hdfs-store.ts";
 import { type HdfsLocation, parseHdfsUrl } from "../../hdfs/hdfs-url.ts";

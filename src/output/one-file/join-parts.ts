@@ -5,7 +5,7 @@
 
 import { open } from "node:fs/promises";
 import { crc32 } from "node:zlib";
-import { crc32Text } from "../../base/checksum.ts";
+import { crc32Text } from "../../base/bytes/checksum.ts";
 import { INPUT_BLOCK_BYTES } from "../../base/limits.ts";
 import type { FileFrame } from "../../job/output/output.ts";
 import type { Part } from "../../job/report.ts";

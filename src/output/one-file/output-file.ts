@@ -14,7 +14,7 @@
 
 import { closeSync, openSync, writeSync } from "node:fs";
 import { crc32 } from "node:zlib";
-import { crc32Text } from "../../base/checksum.ts";
+import { crc32Text } from "../../base/bytes/checksum.ts";
 import { SheafError } from "../../base/error.ts";
 import type { JoinedFile } from "../../job/manifest.ts";
 import { outputError } from "../output-error.ts";

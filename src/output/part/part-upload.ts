@@ -10,7 +10,7 @@ import { type FileHandle, open, rm } from "node:fs/promises";
 import { assert } from "../../base/assert.ts";
 import { SheafError } from "../../base/error.ts";
 import { UPLOAD_PIECE_BYTES, UPLOAD_PIECES_MAX } from "../../base/limits.ts";
-import { exactSizeInWords } from "../../base/size.ts";
+import { exactSizeInWords } from "../../base/wording/size.ts";
 import type { UploadTarget } from "../../remote/remote-url.ts";
 import { S3Store } from "../../s3/s3-store.ts";
 import type { UploadedPiece } from "../../s3/s3-uploads.ts";

@@ -5,7 +5,7 @@
  */
 
 import { createReadStream } from "node:fs";
-import type { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import type { OutputFormat } from "../../job/output/output.ts";
 
 const LENGTH_BYTES = 4;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import process from "node:process";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { bytes } from "../../job/codec/bytes.ts";
 import { float } from "../../job/codec/float.ts";
 import { int } from "../../job/codec/int.ts";

@@ -4,7 +4,7 @@
  * each record.
  */
 
-import { ByteReader } from "../../base/bytes.ts";
+import { ByteReader } from "../../base/bytes/bytes.ts";
 import type { AnyCodec } from "../../job/codec/codec.ts";
 import type { OutputCodecs, RecordFormatter } from "../../job/output/output.ts";
 import { layoutOf } from "../../job/output/text-layout.ts";

@@ -4,7 +4,7 @@
 
 import { Buffer } from "node:buffer";
 import { SheafError } from "../../base/error.ts";
-import { withCommas } from "../../base/numbers.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
 import type { RunRecord } from "../../history/run-record.ts";
 import type { AttemptName, RunSource } from "../../history/run-source.ts";
 import { isId } from "../../rpc/wire/checks.ts";

@@ -5,8 +5,8 @@
  */
 
 import { setTimeout as after } from "node:timers/promises";
-import { durationInWords } from "../../base/duration.ts";
 import { SheafError } from "../../base/error.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
 import { type AttemptRow, unpackAttempts } from "../../history/attempt-table.ts";
 import type { RunRecord, RunSummary, StepRecord } from "../../history/run-record.ts";
 import type { RunSource } from "../../history/run-source.ts";

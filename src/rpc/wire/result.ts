@@ -3,7 +3,7 @@
  */
 
 import { unreachable } from "../../base/assert.ts";
-import { crc32Text } from "../../base/checksum.ts";
+import { crc32Text } from "../../base/bytes/checksum.ts";
 import { ATTEMPT_LOG_BYTES_MAX, UPLOAD_PIECES_MAX } from "../../base/limits.ts";
 import type { Counters } from "../../job/counters.ts";
 import type { BadRecord, Failure } from "../../job/failure.ts";

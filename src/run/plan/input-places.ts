@@ -5,7 +5,7 @@
 
 import { SheafError } from "../../base/error.ts";
 import { PLACE_NAME_CHARS_MAX } from "../../base/limits.ts";
-import { show } from "../../base/show.ts";
+import { show } from "../../base/wording/show.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import type { InputFormat, Segment, Split } from "../../job/input/input.ts";
 import { callJobFunction } from "../job-function.ts";

@@ -5,8 +5,8 @@
 
 import { SheafError } from "../../base/error.ts";
 import { SPLITS_MAX } from "../../base/limits.ts";
-import { withCommas } from "../../base/numbers.ts";
-import { show } from "../../base/show.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
+import { show } from "../../base/wording/show.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { fileOfPiece } from "../../job/input/formats/source/piece.ts";
 import type { InputFile, InputFormat, Split } from "../../job/input/input.ts";

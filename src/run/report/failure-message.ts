@@ -3,9 +3,9 @@
  * with its file and offset, and what to do.
  */
 
-import { cutToEnd } from "../../base/cut.ts";
 import { SheafError } from "../../base/error.ts";
 import type { WorkerName } from "../../base/ids.ts";
+import { cutToEnd } from "../../base/wording/cut.ts";
 import type { Failure, RecordOrigin } from "../../job/failure.ts";
 import type { Split } from "../../job/input/input.ts";
 import type { JobFailure, Phase } from "../../scheduler/state.ts";

@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { temporaryFolder } from "../../../test/support/shuffle-model.ts";
-import { ByteWriter } from "../../base/bytes.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { MERGE_FAN_IN_MAX } from "../../base/limits.ts";
 import { string } from "../../job/codec/string.ts";
 import type { ErasedDefinition } from "../../job/job.ts";

@@ -14,7 +14,7 @@
  */
 
 import { assert } from "../../base/assert.ts";
-import { ByteWriter } from "../../base/bytes.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
 
 /** The version of the format. A reader refuses any other. */
 export const SNAPSHOT_FORMAT = 2;

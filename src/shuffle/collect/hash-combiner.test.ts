@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyKey, readAll } from "../../../test/support/shuffle-model.ts";
-import { viewOf } from "../../base/byte-views.ts";
-import type { ByteWriter } from "../../base/bytes.ts";
-import { hashBytes } from "../../base/hash.ts";
-import { hashOfLong } from "../../base/key-hash.ts";
+import { viewOf } from "../../base/bytes/byte-views.ts";
+import type { ByteWriter } from "../../base/bytes/bytes.ts";
+import { hashBytes } from "../../base/bytes/hash.ts";
+import { hashOfLong } from "../../base/bytes/key-hash.ts";
 import { SlotMemory } from "../../kernels/slot-memory.ts";
 import { type FoldOperation, foldFunction } from "../combine-option.ts";
 import { hashPartitionOf } from "../partition-of.ts";

@@ -4,7 +4,7 @@
  */
 
 import { assert } from "../../base/assert.ts";
-import { ByteWriter } from "../../base/bytes.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
 import type { SlotMemory } from "../../kernels/slot-memory.ts";
 import type { NumberCombineOption } from "../combine-option.ts";
 import type { PartitionOf } from "../partition-of.ts";

@@ -10,7 +10,7 @@
 import { join } from "node:path";
 import { assert } from "../../base/assert.ts";
 import { attemptUse } from "../../base/attempt-use.ts";
-import { ByteWriter } from "../../base/bytes.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { RUN_BLOCK_BYTES } from "../../base/limits.ts";
 import type { KnownField } from "../../job/input/words/known-field.ts";
 import type { KnownWord } from "../../job/input/words/known-text.ts";

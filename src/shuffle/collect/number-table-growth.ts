@@ -7,7 +7,7 @@
  * slot.
  */
 
-import { hashOfShort } from "../../base/key-hash.ts";
+import { hashOfShort } from "../../base/bytes/key-hash.ts";
 
 export const SLOT_WORDS = 4;
 /** Set in an entry's second word until the entry has moved to its new slot. */

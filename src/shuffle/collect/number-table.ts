@@ -13,8 +13,8 @@
  * A short key is in its slot, so that finding it reads no other memory.
  */
 
-import { ByteViews, viewOf } from "../../base/byte-views.ts";
-import { copyBytes } from "../../base/copy-bytes.ts";
+import { ByteViews, viewOf } from "../../base/bytes/byte-views.ts";
+import { copyBytes } from "../../base/bytes/copy-bytes.ts";
 import {
   HIGH_MASKS,
   hashOfLong,
@@ -23,7 +23,7 @@ import {
   LENGTH_SHIFT,
   LOW_MASKS,
   SHORT_KEY_BYTES_MAX,
-} from "../../base/key-hash.ts";
+} from "../../base/bytes/key-hash.ts";
 import { currentSlotMemory, type SlotMemory } from "../../kernels/slot-memory.ts";
 import { type TablePlaces, tablePlaces } from "../../kernels/table-places.ts";
 import { type FoldOperation, foldFunction } from "../combine-option.ts";

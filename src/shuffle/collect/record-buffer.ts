@@ -10,8 +10,8 @@
  */
 
 import { assert } from "../../base/assert.ts";
-import { viewOf } from "../../base/byte-views.ts";
-import { ByteCopier } from "../../base/copy-bytes.ts";
+import { viewOf } from "../../base/bytes/byte-views.ts";
+import { ByteCopier } from "../../base/bytes/copy-bytes.ts";
 import { code as sortCode } from "../../kernels/generated/sort.ts";
 import type { SlotMemory } from "../../kernels/slot-memory.ts";
 import type { PartitionOf } from "../partition-of.ts";

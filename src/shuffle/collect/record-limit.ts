@@ -4,7 +4,7 @@
 
 import { SheafError } from "../../base/error.ts";
 import { RECORD_MEMORY_SHARE } from "../../base/limits.ts";
-import { exactSizeInWords } from "../../base/size.ts";
+import { exactSizeInWords } from "../../base/wording/size.ts";
 
 /** The maximum size of a record's key and value together. */
 export function recordBytesMaxFor(memoryBytes: number): number {

@@ -12,8 +12,8 @@
 
 import { endianness } from "node:os";
 import { assert } from "../../base/assert.ts";
-import { viewOf } from "../../base/byte-views.ts";
-import { compareBytes } from "../../base/bytes.ts";
+import { viewOf } from "../../base/bytes/byte-views.ts";
+import { compareBytes } from "../../base/bytes/bytes.ts";
 import type { SlotMemory } from "../../kernels/slot-memory.ts";
 
 /** The memory that the sort needs for each record. */

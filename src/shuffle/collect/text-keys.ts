@@ -3,7 +3,7 @@
  * That is faster than encoding and looking up each key separately.
  */
 
-import { ByteWriter } from "../../base/bytes.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { type KeyBatch, type KeySink, keyBatch } from "../../kernels/key-batch.ts";
 import type { NumberCombineOption } from "../combine-option.ts";
 import { FieldNumbers, type FieldSink } from "./field-numbers.ts";

@@ -3,7 +3,7 @@ import process from "node:process";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyKey, sorted, temporaryFolder } from "../../../test/support/shuffle-model.ts";
-import { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { int } from "../../job/codec/int.ts";
 import { type MemoryArea, SlotMemory } from "../../kernels/slot-memory.ts";
 import { BatchedMerge } from "../merge/batched-merge.ts";

@@ -4,7 +4,7 @@
  * for each key.
  */
 
-import { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import type { AnyCodec } from "../../job/codec/codec.ts";
 import { code } from "../../kernels/generated/fold.ts";
 import { FOLD_SCRATCH } from "../../kernels/scratch.ts";

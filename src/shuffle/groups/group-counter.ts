@@ -4,7 +4,7 @@
  * overwrite its memory, which happens once per block.
  */
 
-import { ByteCopier } from "../../base/copy-bytes.ts";
+import { ByteCopier } from "../../base/bytes/copy-bytes.ts";
 import type { RecordSource } from "../record-source.ts";
 import type { GroupEnd } from "./group.ts";
 

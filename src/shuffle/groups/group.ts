@@ -4,7 +4,7 @@
  * group can have any number of them; unread ones are skipped.
  */
 
-import { ByteCopier } from "../../base/copy-bytes.ts";
+import { ByteCopier } from "../../base/bytes/copy-bytes.ts";
 import type { RecordSource } from "../record-source.ts";
 import type { LargestGroups } from "./largest-groups.ts";
 

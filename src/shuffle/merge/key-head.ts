@@ -4,7 +4,7 @@
  * exactly.
  */
 
-import { compareBytes } from "../../base/bytes.ts";
+import { compareBytes } from "../../base/bytes/bytes.ts";
 
 /** The number of bytes of a key in its head. */
 const HEAD_BYTES = 6;

@@ -3,7 +3,7 @@
  * intermediate runs and map outputs are written through it.
  */
 
-import { ByteWriter } from "../../base/bytes.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
 import {
   type CombineOption,
   foldFunction,

@@ -17,7 +17,7 @@ const VARINT_SHIFT_MAX = 28;
 /**
  * Returns a buffer for each reader of a merge, with room for the reader's largest block. All are
  * parts of one `Buffer`, because records are copied faster if they all come from the same `Buffer`
- * (`base/copy-bytes.ts`).
+ * (`base/bytes/copy-bytes.ts`).
  */
 export function sharedBuffers(blockBytesMax: readonly number[]): BlockBuffer[] {
   const lengthBytes = blockBytesMax.reduce((sum, bytes) => sum + bytes, 0);

@@ -10,7 +10,7 @@ import { closeSync, openSync, unlinkSync, writeSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import { assert } from "../../base/assert.ts";
 import { attemptUse } from "../../base/attempt-use.ts";
-import { ByteCopier } from "../../base/copy-bytes.ts";
+import { ByteCopier } from "../../base/bytes/copy-bytes.ts";
 import { RUN_BLOCK_BYTES } from "../../base/limits.ts";
 import { code as runCode } from "../../kernels/generated/run.ts";
 import { RUN_SCRATCH } from "../../kernels/scratch.ts";

@@ -6,8 +6,8 @@
  */
 
 import { SPLIT_BYTES_DEFAULT } from "../../base/limits.ts";
-import { withCommas } from "../../base/numbers.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import type { ResolvedOptions } from "../../run/options.ts";
 import { defaultPartitions } from "../../run/run-steps.ts";
 

@@ -3,8 +3,8 @@
  * stack traces from Java and Python, among which the cause is hard to find.
  */
 
-import { cut } from "../../base/cut.ts";
 import { SheafError } from "../../base/error.ts";
+import { cut } from "../../base/wording/cut.ts";
 
 const LINES_MAX = 12;
 const LINE_CHARS_MAX = 600;

@@ -4,7 +4,7 @@
 
 import { SheafError } from "../../base/error.ts";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../../base/limits.ts";
-import { exactSizeInWords } from "../../base/size.ts";
+import { exactSizeInWords } from "../../base/wording/size.ts";
 
 /** For a key of more than `KEY_BYTES_MAX` bytes. */
 export function keyTooLarge(bytes: number): SheafError {

@@ -3,8 +3,8 @@ import { type ColumnSource, parquetWriteBuffer } from "hyparquet-writer";
 import { expect, test } from "vitest";
 import { InputFolder } from "../../../test/support/input-folder.ts";
 import { anyWords, plainWords } from "../../../test/support/multilingual.ts";
-import type { ByteView } from "../../base/byte-view.ts";
-import { ByteReader } from "../../base/bytes.ts";
+import type { ByteView } from "../../base/bytes/byte-view.ts";
+import { ByteReader } from "../../base/bytes/bytes.ts";
 import {
   csv,
   defineJob,

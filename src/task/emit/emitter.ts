@@ -3,8 +3,8 @@
  * attempt chooses the variant for its job once, so that a call does only what the job needs.
  */
 
-import { ByteView } from "../../base/byte-view.ts";
-import { ByteWriter } from "../../base/bytes.ts";
+import { ByteView } from "../../base/bytes/byte-view.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../../base/limits.ts";
 import type { AnyCodec } from "../../job/codec/codec.ts";
 import type { Emit } from "../../job/functions.ts";

@@ -3,7 +3,7 @@
  * memory. Many words are emitted with the same value, such as a file name, which is encoded once.
  */
 
-import { ByteWriter } from "../../base/bytes.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
 import type { ErasedDefinition } from "../../job/job.ts";
 import { QUEUED_VALUE, QUEUED_VALUE_BYTES_MAX, wordQueue } from "../../kernels/distinct-finder.ts";
 import type { MapOutputCollector } from "../../shuffle/collect/map-output-collector.ts";

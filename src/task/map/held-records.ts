@@ -3,9 +3,9 @@
  * map output would throw later are thrown at once, while the record that caused them is known.
  */
 
-import { ByteWriter } from "../../base/bytes.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { SheafError } from "../../base/error.ts";
-import { sizeInWords } from "../../base/size.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 import { recordBytesMaxFor, recordTooLarge } from "../../shuffle/collect/record-limit.ts";
 import type { PartitionOf } from "../../shuffle/partition-of.ts";
 import type { RecordSink } from "../emit/record-sink.ts";

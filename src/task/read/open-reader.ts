@@ -4,8 +4,8 @@
  */
 
 import { assert } from "../../base/assert.ts";
-import { ByteReader } from "../../base/bytes.ts";
-import { show } from "../../base/show.ts";
+import { ByteReader } from "../../base/bytes/bytes.ts";
+import { show } from "../../base/wording/show.ts";
 import type {
   InputFormat,
   RecordReader,

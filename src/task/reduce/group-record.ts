@@ -3,10 +3,10 @@
  * content for the folder of skipped records, `_bad/`.
  */
 
-import { ByteReader } from "../../base/bytes.ts";
-import { cut } from "../../base/cut.ts";
+import { ByteReader } from "../../base/bytes/bytes.ts";
 import { RECORD_EXCERPT_CHARS_MAX } from "../../base/limits.ts";
-import { show } from "../../base/show.ts";
+import { cut } from "../../base/wording/cut.ts";
+import { show } from "../../base/wording/show.ts";
 import type { RecordOrigin } from "../../job/failure.ts";
 import { contentOf } from "../../job/input/read/record-content.ts";
 import type { ErasedDefinition } from "../../job/job.ts";

@@ -8,7 +8,7 @@
 
 import { assert } from "../../base/assert.ts";
 import { whileWriting } from "../../base/attempt-use.ts";
-import { ByteReader, ByteWriter } from "../../base/bytes.ts";
+import { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import type { Counters } from "../../job/counters.ts";
 import type { ReduceFunction } from "../../job/functions.ts";
 import type { ErasedDefinition } from "../../job/job.ts";

@@ -4,7 +4,7 @@
  * operations that still run, so its object is closed and never reused.
  */
 
-import type { ByteWriter } from "../../base/bytes.ts";
+import type { ByteWriter } from "../../base/bytes/bytes.ts";
 import type { ErasedDefinition } from "../../job/job.ts";
 import type { GroupedSource } from "../../shuffle/groups/group.ts";
 import { EmitGate } from "../emit/emit-gate.ts";

@@ -3,7 +3,7 @@
  * next step reads. Both are private to the attempt until it is committed.
  */
 
-import { ByteReader } from "../../base/bytes.ts";
+import { ByteReader } from "../../base/bytes/bytes.ts";
 import type { ErasedDefinition } from "../../job/job.ts";
 import type { OutputFormat, RecordFormatter } from "../../job/output/output.ts";
 import type { MemoryArea } from "../../kernels/slot-memory.ts";

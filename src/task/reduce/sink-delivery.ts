@@ -5,7 +5,7 @@
 
 import { join } from "node:path";
 import { whileWriting } from "../../base/attempt-use.ts";
-import { ByteReader } from "../../base/bytes.ts";
+import { ByteReader } from "../../base/bytes/bytes.ts";
 import type { ErasedDefinition } from "../../job/job.ts";
 import type { OutputSink, SinkPart } from "../../job/output/output.ts";
 import { removeQuietly } from "../../output/folders.ts";

@@ -3,7 +3,7 @@
  * as JSON, so that what a member restored can be compared with what the others applied.
  */
 
-import { hashBytes } from "../../../src/base/hash.ts";
+import { hashBytes } from "../../../src/base/bytes/hash.ts";
 import type { LogIndex } from "../../../src/base/ids.ts";
 import { type LogEntry, NO_INDEX, type SnapshotMeta } from "../../../src/raft/log/log-entry.ts";
 import type { StoredSnapshot } from "../../../src/raft/snapshot/stored-snapshot.ts";

@@ -5,7 +5,7 @@
  */
 
 import { posix } from "node:path";
-import { compareUtf8 } from "../../../base/compare-utf8.ts";
+import { compareUtf8 } from "../../../base/bytes/compare-utf8.ts";
 import { SheafError } from "../../../base/error.ts";
 import { inParallel } from "../../../base/in-parallel.ts";
 import { INPUT_FILES_MAX } from "../../../base/limits.ts";

@@ -8,7 +8,7 @@
 import type { Stats } from "node:fs";
 import { access, constants, lstat, readdir, readlink, stat } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { compareUtf8 } from "../../../base/compare-utf8.ts";
+import { compareUtf8 } from "../../../base/bytes/compare-utf8.ts";
 import { SheafError, systemCodeOf } from "../../../base/error.ts";
 import { inParallel } from "../../../base/in-parallel.ts";
 import { INPUT_FILES_MAX } from "../../../base/limits.ts";
@@ -18,7 +18,7 @@ import {
   portablePath,
   systemPath,
 } from "../../../base/paths/path-bytes.ts";
-import { nearest } from "../../../base/suggest.ts";
+import { nearest } from "../../../base/wording/suggest.ts";
 import { isHdfsUrl } from "../../../hdfs/hdfs-url.ts";
 import { refuseOtherStore } from "../../../remote/other-stores.ts";
 import { isS3Url } from "../../../s3/s3-url.ts";

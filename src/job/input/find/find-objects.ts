@@ -6,7 +6,7 @@
  * parts of a run that failed, or of one that is still writing, are never read.
  */
 
-import { compareUtf8 } from "../../../base/compare-utf8.ts";
+import { compareUtf8 } from "../../../base/bytes/compare-utf8.ts";
 import { SheafError } from "../../../base/error.ts";
 import { INPUT_FILES_MAX } from "../../../base/limits.ts";
 import { planningPolicy } from "../../../s3/s3-settings.ts";

@@ -3,9 +3,9 @@
  * that a run can report it.
  */
 
-import { compareUtf8 } from "../../../base/compare-utf8.ts";
-import { counted } from "../../../base/numbers.ts";
+import { compareUtf8 } from "../../../base/bytes/compare-utf8.ts";
 import { portableName } from "../../../base/paths/path-bytes.ts";
+import { counted } from "../../../base/wording/numbers.ts";
 import type { LeftOut } from "../../report.ts";
 
 const EXAMPLES_MAX = 3;

@@ -3,7 +3,7 @@
  * decoded only to test a pattern. All lines share one view, which moves from line to line.
  */
 
-import { ByteView } from "../../../base/byte-view.ts";
+import { ByteView } from "../../../base/bytes/byte-view.ts";
 import type { SheafError } from "../../../base/error.ts";
 import type { Position, RecordReader, Split } from "../input.ts";
 import { recordTooLarge } from "../input-error.ts";

@@ -7,7 +7,7 @@
  */
 
 import { isAscii } from "node:buffer";
-import { ByteView } from "../../../base/byte-view.ts";
+import { ByteView } from "../../../base/bytes/byte-view.ts";
 import type { SheafError } from "../../../base/error.ts";
 import type { Position, RecordReader, Split } from "../input.ts";
 import { recordTooLarge } from "../input-error.ts";

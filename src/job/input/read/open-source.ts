@@ -9,7 +9,7 @@ import { type InputFile, isRemote } from "../input.ts";
 import type { ByteSource, Reading } from "./byte-source.ts";
 import { decompress } from "./decompress.ts";
 import { LocalFile } from "./local-file.ts";
-import { ObjectSource } from "./object-source.ts";
+import { ObjectSource } from "./remote/object-source.ts";
 
 /** How all input formats read files: in blocks of the usual size. */
 export const READING: Reading = { blockBytes: INPUT_BLOCK_BYTES, open: openSource };

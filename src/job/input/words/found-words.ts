@@ -8,7 +8,7 @@
  * loops, JavaScript reads the rest of this text.
  */
 
-import { ByteView } from "../../../base/byte-view.ts";
+import { ByteView } from "../../../base/bytes/byte-view.ts";
 import { FOUND_FIELDS } from "../../../kernels/table-places.ts";
 import type { WordFinder } from "../../../kernels/word-finder.ts";
 import { forgetWord, type KnownWord, lastLine, lastWord, noteWord } from "./known-text.ts";

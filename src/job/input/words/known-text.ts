@@ -6,7 +6,7 @@
  * So these bytes are right for any string that equals `value`.
  */
 
-import type { ByteView } from "../../../base/byte-view.ts";
+import type { ByteView } from "../../../base/bytes/byte-view.ts";
 import { wordFinder } from "../../../kernels/word-finder.ts";
 
 /** A text and its bytes. */

@@ -7,7 +7,7 @@
  */
 
 import { isUtf8 } from "node:buffer";
-import { ByteView } from "../../../base/byte-view.ts";
+import { ByteView } from "../../../base/bytes/byte-view.ts";
 import { BEGINS_WORD, IN_WORD, kindOf, MAY_NORMALIZE } from "./word-characters.ts";
 
 /** The letters of ASCII, by byte. */

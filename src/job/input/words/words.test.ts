@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import { inputFile, readingOf, splitOf } from "../../../../test/support/input-bytes.ts";
 import { anyWords, plainWords } from "../../../../test/support/multilingual.ts";
-import { ByteView } from "../../../base/byte-view.ts";
+import { ByteView } from "../../../base/bytes/byte-view.ts";
 import { SheafError } from "../../../base/error.ts";
 import { borrowSlotMemory, returnSlotMemory } from "../../../kernels/slot-memory.ts";
 import { TextReader } from "../lines/text-reader.ts";

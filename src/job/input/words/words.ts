@@ -4,7 +4,7 @@
  * `word-characters.ts` defines. For bytes, a table can define another kind of words.
  */
 
-import type { ByteView } from "../../../base/byte-view.ts";
+import type { ByteView } from "../../../base/bytes/byte-view.ts";
 import { SheafError } from "../../../base/error.ts";
 import { TEXT_BYTES_MAX, wordFinder } from "../../../kernels/word-finder.ts";
 import { FoundWords } from "./found-words.ts";

@@ -3,9 +3,9 @@
  * a value is empty, and an empty text is `""`, so that a reader can tell them apart.
  */
 
-import type { ByteWriter } from "../../../base/bytes.ts";
+import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { SheafError } from "../../../base/error.ts";
-import { show } from "../../../base/show.ts";
+import { show } from "../../../base/wording/show.ts";
 import type { Cell } from "../table.ts";
 import { spreadsheetText } from "./spreadsheet-text.ts";
 

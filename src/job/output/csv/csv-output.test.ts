@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { ByteReader, ByteWriter } from "../../../base/bytes.ts";
+import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import type { Codec, KeyCodec } from "../../codec/codec.ts";
 import { date } from "../../codec/date.ts";
 import { float } from "../../codec/float.ts";

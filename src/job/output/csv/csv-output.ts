@@ -3,10 +3,10 @@
  * value, or the result of the job's `row` function.
  */
 
-import { ByteWriter } from "../../../base/bytes.ts";
+import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { SheafError } from "../../../base/error.ts";
-import { counted } from "../../../base/numbers.ts";
-import { show } from "../../../base/show.ts";
+import { counted } from "../../../base/wording/numbers.ts";
+import { show } from "../../../base/wording/show.ts";
 import { checkNames, flag, oneOf } from "../../format-options.ts";
 import { type BuiltinOutput, builtinOutput, gzipOption, type OutputFormat } from "../output.ts";
 import { type Cell, checkColumns, fieldsOf, type TableFormat } from "../table.ts";

@@ -4,7 +4,7 @@
  */
 
 import { SheafError } from "../../../base/error.ts";
-import { show } from "../../../base/show.ts";
+import { show } from "../../../base/wording/show.ts";
 import { jsonText } from "../../json-text.ts";
 
 /** The values of each kind of column. */

@@ -4,7 +4,7 @@
  */
 
 import { SheafError } from "../../../base/error.ts";
-import { show } from "../../../base/show.ts";
+import { show } from "../../../base/wording/show.ts";
 import { checkNames } from "../../format-options.ts";
 import { type BuiltinOutput, builtinOutput, type OutputFormat } from "../output.ts";
 import { type Cell, checkColumns, fieldsOf, type TableFormat } from "../table.ts";

@@ -5,7 +5,7 @@
  */
 
 import { ByteWriter as ParquetBytes, ParquetWriter, schemaFromColumnData } from "hyparquet-writer";
-import type { ByteWriter } from "../../../base/bytes.ts";
+import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { type ParquetOutputKind, STORAGE, storedCell } from "./column-kinds.ts";
 
 /** The maximum number of rows in a row group. */

@@ -4,9 +4,9 @@
  * length that clients accept.
  */
 
-import { cut } from "../../../base/cut.ts";
 import { messageOf } from "../../../base/error.ts";
 import type { JobId, WorkerName } from "../../../base/ids.ts";
+import { cut } from "../../../base/wording/cut.ts";
 import type { JobEvent } from "../../../job/report.ts";
 import { MESSAGE_CHARS_MAX } from "../../../rpc/limits.ts";
 import type { ClusterJob } from "../../state/cluster-state.ts";

@@ -3,8 +3,8 @@
  * then can the new leader continue the step's tasks, which are in the log.
  */
 
-import { withCommas } from "../../../base/numbers.ts";
-import { exactSizeInWords } from "../../../base/size.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
+import { exactSizeInWords } from "../../../base/wording/size.ts";
 import type { InputFile } from "../../../job/input/input.ts";
 import type { JobState } from "../../../scheduler/state.ts";
 import type { PlannedStep } from "../../driver/driver-message.ts";

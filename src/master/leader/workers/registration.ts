@@ -4,8 +4,8 @@
 
 import { type Incarnation, workerId } from "../../../base/ids.ts";
 import { WORKERS_MAX } from "../../../base/limits.ts";
-import { withCommas } from "../../../base/numbers.ts";
 import { packageFacts } from "../../../base/package-facts.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import type { Refused } from "../../../rpc/wire/from-master.ts";
 import type { Register } from "../../../rpc/wire/from-worker.ts";
 import { incarnationStatus } from "../../../scheduler/workers.ts";

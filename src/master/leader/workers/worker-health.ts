@@ -4,8 +4,8 @@
  * This data is only in the leader's memory.
  */
 
-import { durationInWords } from "../../../base/duration.ts";
 import type { WorkerId, WorkerName } from "../../../base/ids.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
 import { type ExcludedWorker, Exclusion } from "../../../scheduler/liveness/exclusion.ts";
 import type { AttemptState, SchedulerState, WorkerState } from "../../../scheduler/state.ts";
 import type { ClusterEffect } from "../../state/cluster-effect.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { JSX } from "preact";
-import { withCommas } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import type { LedCluster } from "../../api.ts";
 import { Section } from "../parts/section.tsx";
 import { hideTip, showTip } from "../parts/tip.tsx";

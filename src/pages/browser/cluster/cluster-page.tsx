@@ -4,7 +4,7 @@
 
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import { withCommas } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import type { ClusterView, LedCluster } from "../../api.ts";
 import { Headline } from "../job/headline.tsx";
 import { LoadingNotice, StaleNotice } from "../parts/notice.tsx";

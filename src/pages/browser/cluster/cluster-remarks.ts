@@ -1,7 +1,7 @@
 /** Describes the problems of a cluster, one sentence each. The page shows the first three. */
 
-import { durationInWords } from "../../../base/duration.ts";
-import { counted } from "../../../base/numbers.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
+import { counted } from "../../../base/wording/numbers.ts";
 import type { RichText } from "../../../history/finding.ts";
 import type { LedCluster } from "../../api.ts";
 import { percent } from "../words/numbers.ts";

@@ -1,8 +1,8 @@
 /** The masters as their leader sees them. Without a leader, each master reports its own state. */
 
 import type { JSX } from "preact";
-import { durationInWords } from "../../../base/duration.ts";
-import { counted, withCommas } from "../../../base/numbers.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
+import { counted, withCommas } from "../../../base/wording/numbers.ts";
 import type { ClusterMember, LeaderlessCluster } from "../../api.ts";
 import { Headline } from "../job/headline.tsx";
 import { Section } from "../parts/section.tsx";

@@ -1,8 +1,8 @@
 /** The workers and the jobs in their slots. Workers with problems come first, with the reason. */
 
 import type { JSX } from "preact";
-import { durationInWords } from "../../../base/duration.ts";
-import { counted, withCommas } from "../../../base/numbers.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
+import { counted, withCommas } from "../../../base/wording/numbers.ts";
 import type { ClusterWorker } from "../../api.ts";
 import { jobUrl } from "../address.ts";
 import { Section } from "../parts/section.tsx";

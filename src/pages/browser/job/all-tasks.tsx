@@ -1,9 +1,9 @@
 /** The table of all attempts of a step, which the server sorts, filters and cuts into pages. */
 
 import type { JSX } from "preact";
-import { durationInWords } from "../../../base/duration.ts";
-import { counted, withCommas } from "../../../base/numbers.ts";
-import { sizeInWords } from "../../../base/size.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
+import { counted, withCommas } from "../../../base/wording/numbers.ts";
+import { sizeInWords } from "../../../base/wording/size.ts";
 import { type AttemptRow, tookMsOf } from "../../../history/attempt-table.ts";
 import type { TaskPage } from "../../api.ts";
 import type { TaskSort } from "../../task-page.ts";

@@ -5,8 +5,8 @@
 
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
-import { durationInWords } from "../../../base/duration.ts";
-import { withCommas } from "../../../base/numbers.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import type { AttemptRow } from "../../../history/attempt-table.ts";
 import { ranHere } from "../../../history/run-record.ts";
 import type { AttemptLogView, SentRun } from "../../api.ts";

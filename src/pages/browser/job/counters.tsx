@@ -1,8 +1,8 @@
 /** All counters of a step and their meanings. The job's own counters come first. */
 
 import { Fragment, type JSX } from "preact";
-import { withCommas } from "../../../base/numbers.ts";
-import { sizeInWords } from "../../../base/size.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
+import { sizeInWords } from "../../../base/wording/size.ts";
 import type { Counters as AllCounters, TaskCounter } from "../../../job/counters.ts";
 import { Section } from "../parts/section.tsx";
 

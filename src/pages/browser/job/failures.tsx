@@ -1,7 +1,7 @@
 /** Shows failures: the line of the user's code, the record and its position, and the count. */
 
 import type { JSX } from "preact";
-import { counted, withCommas } from "../../../base/numbers.ts";
+import { counted, withCommas } from "../../../base/wording/numbers.ts";
 import { canReplay, replayCommandLine } from "../../../history/replay-command.ts";
 import type { FailedAttempt, FailureGroup } from "../../../history/run-record.ts";
 import type { RecordOrigin } from "../../../job/failure.ts";

@@ -4,8 +4,8 @@
  */
 
 import type { JSX } from "preact";
-import { counted, withCommas } from "../../../base/numbers.ts";
-import { sizeInWords } from "../../../base/size.ts";
+import { counted, withCommas } from "../../../base/wording/numbers.ts";
+import { sizeInWords } from "../../../base/wording/size.ts";
 import { Section } from "../parts/section.tsx";
 import { largest, times } from "../words/numbers.ts";
 import type { StepView } from "./step-view.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { JSX } from "preact";
-import { counted } from "../../../base/numbers.ts";
+import { counted } from "../../../base/wording/numbers.ts";
 import type { RichText } from "../../../history/finding.ts";
 import type { SentRun } from "../../api.ts";
 import { Icon } from "../parts/icon.tsx";

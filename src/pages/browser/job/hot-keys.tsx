@@ -1,7 +1,7 @@
 /** The keys with the most records. */
 
 import type { JSX } from "preact";
-import { withCommas } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import type { SentRun } from "../../api.ts";
 import { Section } from "../parts/section.tsx";
 import type { SentStep } from "./step-view.ts";

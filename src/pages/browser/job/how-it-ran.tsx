@@ -4,9 +4,9 @@
  */
 
 import type { JSX } from "preact";
-import { durationInWords } from "../../../base/duration.ts";
-import { counted, withCommas } from "../../../base/numbers.ts";
-import { sizeInWords } from "../../../base/size.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
+import { counted, withCommas } from "../../../base/wording/numbers.ts";
+import { sizeInWords } from "../../../base/wording/size.ts";
 import { ranHere } from "../../../history/run-record.ts";
 import type { SentRun } from "../../api.ts";
 import { Facts, Section } from "../parts/section.tsx";

@@ -4,7 +4,7 @@
  */
 
 import type { JSX } from "preact";
-import { compact, counted, withCommas } from "../../../base/numbers.ts";
+import { compact, counted, withCommas } from "../../../base/wording/numbers.ts";
 import { Section } from "../parts/section.tsx";
 import { hideTip, showTip } from "../parts/tip.tsx";
 import { largest, median, times } from "../words/numbers.ts";

@@ -4,8 +4,8 @@
  */
 
 import type { JSX } from "preact";
-import { durationInWords } from "../../../base/duration.ts";
-import { withCommas } from "../../../base/numbers.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import { type AttemptRow, tookMsOf } from "../../../history/attempt-table.ts";
 import { Section } from "../parts/section.tsx";
 import { median, percent, times } from "../words/numbers.ts";

@@ -4,7 +4,7 @@
 
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { withCommas } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import { ranHere } from "../../../history/run-record.ts";
 import type { SentRun } from "../../api.ts";
 import { changeQuery, useQuery } from "../address.ts";

@@ -1,8 +1,8 @@
 /** The steps of a pipeline. Each iteration of a step has a bar, whose height is its time. */
 
 import type { JSX } from "preact";
-import { durationInWords } from "../../../base/duration.ts";
-import { withCommas } from "../../../base/numbers.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import { changeQuery } from "../address.ts";
 import { Section } from "../parts/section.tsx";
 import { largest } from "../words/numbers.ts";

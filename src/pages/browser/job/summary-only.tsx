@@ -4,8 +4,8 @@
  */
 
 import type { JSX } from "preact";
-import { withCommas } from "../../../base/numbers.ts";
-import { sizeInWords } from "../../../base/size.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
+import { sizeInWords } from "../../../base/wording/size.ts";
 import type { SentRun } from "../../api.ts";
 import { Section } from "../parts/section.tsx";
 

@@ -3,7 +3,7 @@
  * `sheaf logs`. Without its last number, the name means the task's last attempt.
  */
 
-import { withCommas } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import type { AttemptRow } from "../../../history/attempt-table.ts";
 import { changeQuery } from "../address.ts";
 

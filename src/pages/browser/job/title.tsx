@@ -1,9 +1,9 @@
 /** The top of a job's page: its name, its state, its times, and the durations of its last runs. */
 
 import type { JSX } from "preact";
-import { durationInWords } from "../../../base/duration.ts";
-import { counted } from "../../../base/numbers.ts";
-import { sizeInWords } from "../../../base/size.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
+import { counted } from "../../../base/wording/numbers.ts";
+import { sizeInWords } from "../../../base/wording/size.ts";
 import type { SentRun } from "../../api.ts";
 import type { Now } from "../parts/clock.tsx";
 import { Icon } from "../parts/icon.tsx";

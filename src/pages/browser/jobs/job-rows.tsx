@@ -1,8 +1,8 @@
 /** The rows of the list of jobs, grouped by the day on which the jobs were submitted. */
 
 import type { JSX } from "preact";
-import { compact, withCommas } from "../../../base/numbers.ts";
-import { sizeInWords } from "../../../base/size.ts";
+import { compact, withCommas } from "../../../base/wording/numbers.ts";
+import { sizeInWords } from "../../../base/wording/size.ts";
 import type { RunSummary } from "../../../history/run-record.ts";
 import type { RunList } from "../../api.ts";
 import { changeQuery, jobUrl } from "../address.ts";

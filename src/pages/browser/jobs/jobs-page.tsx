@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { withCommas } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import type { RunState } from "../../../history/run-record.ts";
 import type { RunList } from "../../api.ts";
 import { changeQuery, useQuery } from "../address.ts";

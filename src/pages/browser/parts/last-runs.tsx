@@ -3,7 +3,7 @@
  */
 
 import type { JSX } from "preact";
-import { durationInWords } from "../../../base/duration.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
 import type { RunSummary } from "../../../history/run-record.ts";
 import type { PastRun } from "../../api.ts";
 import { largest, median } from "../words/numbers.ts";

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { durationInWords } from "../../../base/duration.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
 import type { SourceError } from "../source/page-source.ts";
 import type { Loaded } from "../source/use-loaded.ts";
 import { clockSeconds } from "../words/times.ts";

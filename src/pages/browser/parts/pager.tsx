@@ -1,7 +1,7 @@
 /** Links to the other pages of a table; nothing if there is only one page. */
 
 import type { JSX } from "preact";
-import { withCommas } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import { changeQuery } from "../address.ts";
 
 export function Pager({

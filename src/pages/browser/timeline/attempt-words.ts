@@ -3,8 +3,8 @@
  * where it ran.
  */
 
-import { durationInWords } from "../../../base/duration.ts";
-import { withCommas } from "../../../base/numbers.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import { OUTCOME_WORDS } from "../job/outcome-words.ts";
 import { taskInWords } from "../job/task-name.ts";
 import { clockSeconds } from "../words/times.ts";

@@ -1,7 +1,7 @@
 /** The time axis above the attempts. It shows times of day, as the logs do. */
 
 import type { JSX } from "preact";
-import { withCommas } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import { clock, clockSeconds } from "../words/times.ts";
 import type { TimeSpan } from "./slot-times.ts";
 

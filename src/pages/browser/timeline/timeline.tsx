@@ -5,7 +5,7 @@
 
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { counted } from "../../../base/numbers.ts";
+import { counted } from "../../../base/wording/numbers.ts";
 import type { StepRecord } from "../../../history/run-record.ts";
 import { hideTip, showTip } from "../parts/tip.tsx";
 import { clockSeconds } from "../words/times.ts";

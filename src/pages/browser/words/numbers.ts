@@ -3,7 +3,7 @@
  * command line.
  */
 
-import { withCommas } from "../../../base/numbers.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 
 /** Formats a share: `37 %`, `< 1 %`. */
 export function percent(share: number): string {

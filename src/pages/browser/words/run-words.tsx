@@ -1,8 +1,8 @@
 /** The state of a run in a few words. Problems are coloured. */
 
 import type { JSX } from "preact";
-import { durationInWords } from "../../../base/duration.ts";
-import { counted } from "../../../base/numbers.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
+import { counted } from "../../../base/wording/numbers.ts";
 import type { RunState, RunSummary } from "../../../history/run-record.ts";
 import { type Now, Ticking } from "../parts/clock.tsx";
 

@@ -7,7 +7,7 @@
  * Afterwards, the lower half of each entry is the start of its key.
  */
 
-import { viewOf } from "../../../base/byte-views.ts";
+import { viewOf } from "../../../base/bytes/byte-views.ts";
 import { RecordSorter } from "../sort-records.ts";
 import {
   type CollectedRecords,

@@ -4,7 +4,7 @@
  */
 
 import { SheafError } from "../../../../base/error.ts";
-import { show } from "../../../../base/show.ts";
+import { show } from "../../../../base/wording/show.ts";
 import { byteCount, checkNames, oneOf } from "../../../format-options.ts";
 import { encodingOption } from "../../text-encoding.ts";
 import { NO, type Spelling, YES } from "./cells/cell-values.ts";

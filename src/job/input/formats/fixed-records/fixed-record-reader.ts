@@ -2,7 +2,7 @@
  * Reads records of a fixed length.
  */
 
-import { ByteView } from "../../../../base/byte-view.ts";
+import { ByteView } from "../../../../base/bytes/byte-view.ts";
 import type { SheafError } from "../../../../base/error.ts";
 import type { InputFile, Position, RecordReader, Split } from "../../input.ts";
 import { recordInvalid } from "../../input-error.ts";

@@ -4,7 +4,7 @@
  * begins, so a file may be cut anywhere.
  */
 
-import type { ByteView } from "../../../../base/byte-view.ts";
+import type { ByteView } from "../../../../base/bytes/byte-view.ts";
 import { SheafError } from "../../../../base/error.ts";
 import { byteCount, checkNames } from "../../../format-options.ts";
 import type { InputFormat, Position } from "../../input.ts";

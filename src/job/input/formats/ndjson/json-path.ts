@@ -4,7 +4,7 @@
  * may be of any size too.
  */
 
-import { show } from "../../../../base/show.ts";
+import { show } from "../../../../base/wording/show.ts";
 
 const QUOTE = 0x22;
 const COMMA = 0x2c;

@@ -6,7 +6,7 @@
 
 import { SheafError } from "../../../../base/error.ts";
 import { LINE_BYTES_MAX } from "../../../../base/limits.ts";
-import { show } from "../../../../base/show.ts";
+import { show } from "../../../../base/wording/show.ts";
 import { byteCount, checkNames, oneOf } from "../../../format-options.ts";
 import type { Schema } from "../../../params.ts";
 import type { InputFormat, Position } from "../../input.ts";

@@ -4,8 +4,8 @@
  */
 
 import { SheafError } from "../../../../base/error.ts";
-import { show } from "../../../../base/show.ts";
-import { nearest } from "../../../../base/suggest.ts";
+import { show } from "../../../../base/wording/show.ts";
+import { nearest } from "../../../../base/wording/suggest.ts";
 import { columnIndexes, columnTypeAdvice, parseColumnType } from "../../columns.ts";
 import type { InputFile } from "../../input.ts";
 import { UnreadableContent } from "../../input-error.ts";

@@ -1,6 +1,6 @@
 /** `parquet()`: the rows of Parquet files. */
 
-import { counted } from "../../../../base/numbers.ts";
+import { counted } from "../../../../base/wording/numbers.ts";
 import { checkNames } from "../../../format-options.ts";
 import type { ColumnValues } from "../../columns.ts";
 import type { InputFile, InputFormat, Position } from "../../input.ts";

@@ -6,8 +6,8 @@
 
 import { SheafError } from "../../../../base/error.ts";
 import { PIECE_CHARS_MAX } from "../../../../base/limits.ts";
-import { withCommas } from "../../../../base/numbers.ts";
-import { show } from "../../../../base/show.ts";
+import { withCommas } from "../../../../base/wording/numbers.ts";
+import { show } from "../../../../base/wording/show.ts";
 import type { InputFile } from "../../input.ts";
 
 const SCHEME = "piece:";

@@ -5,7 +5,7 @@
  */
 
 import { SheafError } from "../../../../base/error.ts";
-import { show } from "../../../../base/show.ts";
+import { show } from "../../../../base/wording/show.ts";
 import { checkNames } from "../../../format-options.ts";
 import type { InputFormat } from "../../input.ts";
 import { pieceOf } from "./piece.ts";

@@ -2,7 +2,7 @@
  * `text()`: one record for each line. The readers of lines are in `lines/`.
  */
 
-import type { ByteView } from "../../../../base/byte-view.ts";
+import type { ByteView } from "../../../../base/bytes/byte-view.ts";
 import { LINE_BYTES_MAX } from "../../../../base/limits.ts";
 import { byteCount, checkNames, flag, oneOf, pattern } from "../../../format-options.ts";
 import type { InputFormat, Position } from "../../input.ts";

@@ -4,7 +4,7 @@
  */
 
 import { SheafError } from "../../../../base/error.ts";
-import { exactSizeInWords } from "../../../../base/size.ts";
+import { exactSizeInWords } from "../../../../base/wording/size.ts";
 import { decodedBody, type HttpMessage, parseHttp } from "./http-message.ts";
 import type { HeaderFields, WarcHeader } from "./warc-header.ts";
 import type { WarcRecord } from "./warc-record.ts";

@@ -4,7 +4,7 @@
 
 import { SheafError } from "../../../../base/error.ts";
 import { FILE_BYTES_MAX } from "../../../../base/limits.ts";
-import { show } from "../../../../base/show.ts";
+import { show } from "../../../../base/wording/show.ts";
 import { byteCount, checkNames } from "../../../format-options.ts";
 import type { InputFormat, Position } from "../../input.ts";
 import { READING } from "../../read/open-source.ts";

@@ -3,7 +3,7 @@
  * for the most common spellings, which gives the same values.
  */
 
-import { show } from "../../../../../base/show.ts";
+import { show } from "../../../../../base/wording/show.ts";
 import type { CsvKind } from "../csv-types.ts";
 import { type DateOrder, timeOf } from "./date-cells.ts";
 import { type DecimalSign, decimalSignIn, type NumberParts, numberParts } from "./number-cells.ts";

@@ -4,7 +4,7 @@
  */
 
 import { SheafError } from "../../../../../base/error.ts";
-import { show } from "../../../../../base/show.ts";
+import { show } from "../../../../../base/wording/show.ts";
 import { columnTypeAdvice, looseName, parseColumnType } from "../../../columns.ts";
 import type { CsvColumn, CsvKind } from "../csv-types.ts";
 import { KINDS } from "../csv-types.ts";

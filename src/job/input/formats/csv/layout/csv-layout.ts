@@ -4,7 +4,7 @@
  * of a file are read in the same way on any machine.
  */
 
-import { sizeInWords } from "../../../../../base/size.ts";
+import { sizeInWords } from "../../../../../base/wording/size.ts";
 import { columnIndexes } from "../../../columns.ts";
 import type { InputFile } from "../../../input.ts";
 import { HEAD_BYTES } from "../../../read/file-head.ts";

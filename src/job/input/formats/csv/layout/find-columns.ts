@@ -4,8 +4,8 @@
  */
 
 import type { SheafError } from "../../../../../base/error.ts";
-import { counted } from "../../../../../base/numbers.ts";
-import { nearest } from "../../../../../base/suggest.ts";
+import { counted } from "../../../../../base/wording/numbers.ts";
+import { nearest } from "../../../../../base/wording/suggest.ts";
 import { columnIndexes } from "../../../columns.ts";
 import type { InputFile } from "../../../input.ts";
 import { unreadableCsv } from "../unreadable-csv.ts";

@@ -4,7 +4,7 @@
  */
 
 import { SheafError } from "../../../../../base/error.ts";
-import { exactSizeInWords } from "../../../../../base/size.ts";
+import { exactSizeInWords } from "../../../../../base/wording/size.ts";
 import type { Position, RecordReader, Segment, Split } from "../../../input.ts";
 import { recordTooLarge } from "../../../input-error.ts";
 import { BlockReader } from "../../../read/block-reader.ts";

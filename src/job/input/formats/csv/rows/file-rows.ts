@@ -3,7 +3,7 @@
  * has, leaves out empty rows, and decodes the columns that the job names.
  */
 
-import { counted } from "../../../../../base/numbers.ts";
+import { counted } from "../../../../../base/wording/numbers.ts";
 import { CellTexts } from "../cells/cell-text.ts";
 import { BLANK, CR, DRAWN_LINE, LF, TAB } from "../csv-grammar.ts";
 import type { CsvLayout } from "../layout/csv-layout.ts";

@@ -3,7 +3,7 @@
  * to its column's type. Other columns are not decoded.
  */
 
-import { show } from "../../../../../base/show.ts";
+import { show } from "../../../../../base/wording/show.ts";
 import { type MakeRow, type Row, rowMaker } from "../../../make-row.ts";
 import type { CellTexts } from "../cells/cell-text.ts";
 import {

@@ -3,7 +3,7 @@
  * codecs of strings and bytes, so that a job can process bytes without copying or decoding them.
  */
 
-import type { NodeBuffer } from "./platform-types.ts";
+import type { NodeBuffer } from "../platform-types.ts";
 
 /**
  * A view of a part of a larger buffer, `bytes[start, end)`, without a copy. `map` gets views from

@@ -1,6 +1,6 @@
 /** The interface by which `ObjectPiece` gets bytes from S3 and from HDFS. */
 
-import type { InputFile } from "../input.ts";
+import type { InputFile } from "../../input.ts";
 
 /** The bytes of a file that a piece still lacks. */
 export interface MissingRange {

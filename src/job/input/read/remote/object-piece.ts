@@ -5,7 +5,7 @@
  * What always holds: the bytes are those of the object that was planned, or the piece fails.
  */
 
-import type { InputFile } from "../input.ts";
+import type { InputFile } from "../../input.ts";
 import type { FetchRange, MissingRange } from "./remote-ranges.ts";
 
 /** The bytes [start, end) of an object. */

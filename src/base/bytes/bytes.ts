@@ -3,8 +3,8 @@
  * comparison of encoded keys.
  */
 
+import type { NodeBuffer } from "../platform-types.ts";
 import { ByteCopier } from "./copy-bytes.ts";
-import type { NodeBuffer } from "./platform-types.ts";
 
 /**
  * Compares a[aStart, aEnd) and b[bStart, bEnd) byte by byte: negative, zero or positive if the

@@ -8,11 +8,11 @@
  */
 
 import { setImmediate } from "node:timers/promises";
-import { READ_PIECE_BYTES, READ_PIECES_MAX } from "../../../base/limits.ts";
-import { isHdfsUrl } from "../../../hdfs/hdfs-url.ts";
-import { S3Store } from "../../../s3/s3-store.ts";
-import type { InputFile } from "../input.ts";
-import type { ByteSource } from "./byte-source.ts";
+import { READ_PIECE_BYTES, READ_PIECES_MAX } from "../../../../base/limits.ts";
+import { isHdfsUrl } from "../../../../hdfs/hdfs-url.ts";
+import { S3Store } from "../../../../s3/s3-store.ts";
+import type { InputFile } from "../../input.ts";
+import type { ByteSource } from "../byte-source.ts";
 import { ObjectPiece } from "./object-piece.ts";
 import type { FetchRange } from "./remote-ranges.ts";
 import { s3Ranges } from "./s3-ranges.ts";

@@ -5,11 +5,11 @@
  */
 
 import { finished } from "node:stream/promises";
-import { BrokenAnswer, HdfsRefusal, isAbsent } from "../../../hdfs/hdfs-answer.ts";
-import { type HdfsEntry, HdfsStore } from "../../../hdfs/hdfs-store.ts";
-import { parseHdfsUrl } from "../../../hdfs/hdfs-url.ts";
-import type { InputFile } from "../input.ts";
-import { changed, vanished } from "../input-error.ts";
+import { BrokenAnswer, HdfsRefusal, isAbsent } from "../../../../hdfs/hdfs-answer.ts";
+import { type HdfsEntry, HdfsStore } from "../../../../hdfs/hdfs-store.ts";
+import { parseHdfsUrl } from "../../../../hdfs/hdfs-url.ts";
+import type { InputFile } from "../../input.ts";
+import { changed, vanished } from "../../input-error.ts";
 import type { MissingRange } from "./remote-ranges.ts";
 
 /** See `FetchRange`. */

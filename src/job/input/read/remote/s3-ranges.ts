@@ -1,16 +1,21 @@
 /** Fetches ranges of objects on S3. Each request has the condition that the object is unchanged. */
 
 import { finished } from "node:stream/promises";
-import { type StallWatch, watched } from "../../../base/stall-watch.ts";
-import { isSameEtag } from "../../../s3/etag.ts";
-import { BrokenAnswer, httpStatusOf, isAbsent, isConditionFailed } from "../../../s3/s3-answer.ts";
-import { s3Library } from "../../../s3/s3-client.ts";
-import { s3Error } from "../../../s3/s3-error.ts";
-import { s3Settings } from "../../../s3/s3-settings.ts";
-import type { ObjectBody, S3Store } from "../../../s3/s3-store.ts";
-import { parseS3Url } from "../../../s3/s3-url.ts";
-import type { InputFile } from "../input.ts";
-import { changed, vanished } from "../input-error.ts";
+import { type StallWatch, watched } from "../../../../base/stall-watch.ts";
+import { isSameEtag } from "../../../../s3/etag.ts";
+import {
+  BrokenAnswer,
+  httpStatusOf,
+  isAbsent,
+  isConditionFailed,
+} from "../../../../s3/s3-answer.ts";
+import { s3Library } from "../../../../s3/s3-client.ts";
+import { s3Error } from "../../../../s3/s3-error.ts";
+import { s3Settings } from "../../../../s3/s3-settings.ts";
+import type { ObjectBody, S3Store } from "../../../../s3/s3-store.ts";
+import { parseS3Url } from "../../../../s3/s3-url.ts";
+import type { InputFile } from "../../input.ts";
+import { changed, vanished } from "../../input-error.ts";
 import type { FetchRange, MissingRange } from "./remote-ranges.ts";
 
 export function s3Ranges(store: S3Store): FetchRange {

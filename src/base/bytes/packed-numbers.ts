@@ -3,7 +3,7 @@
  * number takes one byte. Browsers run this code, too.
  */
 
-import { assert } from "./assert.ts";
+import { assert } from "../assert.ts";
 
 /** The bytes that the largest number takes. */
 const NUMBER_BYTES_MAX = 8;

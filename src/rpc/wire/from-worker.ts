@@ -223,7 +223,7 @@ function messageFromWire(wire: NonNullable<SessionRequest["message"]>): WorkerMe
         type: "attempt-succeeded",
         attempt: attemptFromWire("attempt_succeeded.attempt", attempt),
         result: resultFromWire(result),
-        ...metricsFromWire("attempt_succeeded.metrics", metrics),
+        ...metricsFromWire(metrics),
       };
     }
     case "attemptFailed": {
@@ -234,7 +234,7 @@ function messageFromWire(wire: NonNullable<SessionRequest["message"]>): WorkerMe
         failure: failureFromWire("attempt_failed.failure", failure),
         fatal,
         log: text("attempt_failed.log", log, ATTEMPT_LOG_BYTES_MAX),
-        ...metricsFromWire("attempt_failed.metrics", wire.value.metrics),
+        ...metricsFromWire(wire.value.metrics),
       };
     }
     case "attemptKilled": {

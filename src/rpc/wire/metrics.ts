@@ -42,31 +42,44 @@ export function metricsToWire(metrics: ReportedMetrics | undefined): WireMetrics
   if (metrics === undefined) return undefined;
   const keys = metrics.keys.map(({ key, records }) => ({ key, records }));
   const counters = metrics.counters && countersToWire({ task: metrics.counters, user: {} });
-  return { ...metrics, keys, counters };
+  const { slot, elapsedMs, waitMs, fetchMs, gcMs, writeMs, memoryBytes, spills, endedAgoMs } =
+    metrics;
+  return {
+    slot,
+    elapsedMs,
+    waitMs,
+    fetchMs,
+    gcMs,
+    writeMs,
+    memoryBytes,
+    spills,
+    endedAgoMs,
+    keys,
+    counters,
+  };
 }
 
 /** Returns `{}` if the message has no metrics. */
-export function metricsFromWire(
-  field: string,
-  wire: WireMetrics | undefined,
-): { readonly metrics?: ReportedMetrics } {
+export function metricsFromWire(wire: WireMetrics | undefined): {
+  readonly metrics?: ReportedMetrics;
+} {
   if (wire === undefined) return {};
-  const time = (name: string, ms: number): number => count(`${field}.${name}`, ms, TIME_MS_MAX);
   const metrics = {
-    slot: count(`${field}.slot`, wire.slot, SLOTS_MAX - 1),
-    elapsedMs: time("elapsed_ms", wire.elapsedMs),
-    waitMs: time("wait_ms", wire.waitMs),
-    fetchMs: time("fetch_ms", wire.fetchMs),
-    gcMs: time("gc_ms", wire.gcMs),
-    writeMs: time("write_ms", wire.writeMs),
-    memoryBytes: count(`${field}.memory_bytes`, wire.memoryBytes),
-    spills: count(`${field}.spills`, wire.spills),
-    endedAgoMs: time("ended_ago_ms", wire.endedAgoMs),
-    keys: list(`${field}.keys`, wire.keys, KEYS_MAX, (name, { key, records }) => ({
+    // The names are constants, because building them would take longer than the checks.
+    slot: count("metrics.slot", wire.slot, SLOTS_MAX - 1),
+    elapsedMs: count("metrics.elapsed_ms", wire.elapsedMs, TIME_MS_MAX),
+    waitMs: count("metrics.wait_ms", wire.waitMs, TIME_MS_MAX),
+    fetchMs: count("metrics.fetch_ms", wire.fetchMs, TIME_MS_MAX),
+    gcMs: count("metrics.gc_ms", wire.gcMs, TIME_MS_MAX),
+    writeMs: count("metrics.write_ms", wire.writeMs, TIME_MS_MAX),
+    memoryBytes: count("metrics.memory_bytes", wire.memoryBytes),
+    spills: count("metrics.spills", wire.spills),
+    endedAgoMs: count("metrics.ended_ago_ms", wire.endedAgoMs, TIME_MS_MAX),
+    keys: list("metrics.keys", wire.keys, KEYS_MAX, (name, { key, records }) => ({
       key: key === undefined ? undefined : text(`${name}.key`, key),
       records: count(`${name}.records`, records),
     })),
-    ...(wire.counters && { counters: countersFromWire(`${field}.counters`, wire.counters).task }),
+    ...(wire.counters && { counters: countersFromWire("metrics.counters", wire.counters).task }),
   };
   return { metrics };
 }

@@ -4,12 +4,13 @@
  */
 
 import { execFile, execFileSync, spawnSync } from "node:child_process";
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { SourceMap } from "node:module";
 import path from "node:path";
 import { promisify } from "node:util";
 import { firstLineOf } from "../peers/program.ts";
 import type { Tool } from "../suite.ts";
+import { FunctionNames, removeNames } from "./function-names.ts";
 
 const RECORD = ["record", "--quiet", "-g", "--event", "cpu-clock", "--freq", "2000"];
 /** With these, V8 tells `perf` the names of functions, also of those that it interprets. */
@@ -17,6 +18,8 @@ export const PROFILE_FLAGS: readonly string[] = [
   "--perf-basic-prof",
   "--interpreted-frames-native-stack",
 ];
+/** A master writes the record of a job after it has told the client. */
+const THEN_WAIT = ["sh", "-c", '"$@" && sleep 1', "sh"];
 const SCRIPT_BYTES_MAX = 500_000_000;
 const TIMEOUT_MS = 600_000;
 
@@ -45,7 +48,7 @@ export async function stacksOf(
   const options = { cwd: scratch, env: { ...process.env, ...env }, timeout: TIMEOUT_MS };
   const target =
     pids.length > 0
-      ? ["--pid", pids.join(), "--", process.execPath]
+      ? ["--pid", pids.join(), "--", ...THEN_WAIT, process.execPath]
       : [process.execPath, ...PROFILE_FLAGS];
   await promisify(execFile)("perf", [...RECORD, "--output", data, ...target, ...argv], options);
   const script = execFileSync("perf", ["script", "--input", data, "--fields", "pid,ip,sym"], {
@@ -53,7 +56,6 @@ export async function stacksOf(
     stdio: ["ignore", "pipe", "ignore"],
   });
   const samples = script.trim().split("\n\n");
-  if (pids.length === 0) removeNames(Number.parseInt(samples[0]!, 10));
   const maps = new Map<string, SourceMap | undefined>();
   const sourceOf = (frame: string): string => {
     const [, file, line, column] = /(\/[^\s/]\S*\.c?js):(\d+):(\d+)/.exec(frame) ?? [];
@@ -62,14 +64,18 @@ export async function stacksOf(
     const entry = maps.get(file)?.findEntry(Number(line) - 1, Number(column) - 1);
     return entry !== undefined && "originalSource" in entry ? entry.originalSource : frame;
   };
-  // The top level of a module runs once. V8 then reuses its address, and `perf` keeps the old name.
-  const isKnown = (frame: string): boolean => !frame.endsWith(":1:1");
-  return samples.map((sample) => sample.split("\n").slice(1).filter(isKnown).map(sourceOf));
-}
-
-/** Removes the file in which V8 has written the names of a process's functions. */
-export function removeNames(pid: number): void {
-  rmSync(`/tmp/perf-${pid}.map`, { force: true });
+  const namesOf = new Map<number, FunctionNames>();
+  const stacks = samples.map((sample) => {
+    const [head, ...frames] = sample.split("\n");
+    const pid = Number.parseInt(head!, 10);
+    const names = namesOf.get(pid) ?? new FunctionNames(pid);
+    namesOf.set(pid, names);
+    const functions = frames.map((frame) => names.at(Number.parseInt(frame, 16)) ?? frame);
+    // The top level of a chunk has the code of many source files.
+    return functions.filter((name) => !/:1:\d+$/.test(name)).map(sourceOf);
+  });
+  if (pids.length === 0) for (const pid of namesOf.keys()) removeNames(pid);
+  return stacks;
 }
 
 function sourceMapOf(file: string): SourceMap | undefined {

@@ -11,7 +11,8 @@ import { unpackAttempts } from "../../src/history/attempt-table.ts";
 import { localRuns } from "../../src/history/store/local-runs.ts";
 import { BenchCluster } from "../cluster/bench-cluster.ts";
 import { EMPTY_FLAGS } from "../cluster/empty-tasks.ts";
-import { PERF, PROFILE_FLAGS, removeNames, stacksOf } from "../measure/profile.ts";
+import { removeNames } from "../measure/function-names.ts";
+import { PERF, PROFILE_FLAGS, stacksOf } from "../measure/profile.ts";
 import { runProcess } from "../measure/run-process.ts";
 import { Sheaf, type SheafRun } from "../peers/sheaf.ts";
 import { mean, pairedDifference } from "../report/difference.ts";
@@ -33,7 +34,7 @@ const RECORDING = new RegExp(
     ...["src/master/history/", "attempt-journal", "attempt-meter", "wire/metrics"],
   ].join("|"),
 );
-const PROFILES_MAX = 9;
+const PROFILES_MAX = 25;
 
 interface Workload extends Omit<SheafRun, "id"> {
   readonly rounds: number;

@@ -1,11 +1,14 @@
 /**
- * A job on one machine does not load the code of the cluster, such as gRPC.
+ * Code that is loaded on demand. A job on one machine does not load the code of the cluster, such as
+ * gRPC.
  */
 
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parse } from "@babel/parser";
+import { traverseFast } from "@babel/types";
 import { expect, test } from "vitest";
 import { requireBuild } from "../docs/support/snippet-project.ts";
 
@@ -52,6 +55,21 @@ test("sheaf run loads neither gRPC nor src/rpc nor the code of other commands", 
   } finally {
     rmSync(folder, { recursive: true });
   }
+});
+
+test("only the chunk that is never cached calls import(), which fails in cached code", () => {
+  requireBuild();
+  const chunks = join(ROOT, "dist/chunks");
+  const callers = readdirSync(chunks).filter((name) => {
+    if (!name.endsWith(".cjs")) return false;
+    const tree = parse(readFileSync(join(chunks, name), "utf8"), { createImportExpressions: true });
+    let calls = false;
+    traverseFast(tree, (node) => {
+      calls ||= node.type === "ImportExpression";
+    });
+    return calls;
+  });
+  expect(callers).toEqual(["launch.cjs"]);
 });
 
 /** The sources of a file of the build. A file that only re-exports others has no source map. */

@@ -20,10 +20,7 @@ const TEXT = "one\ntwo\n".repeat(10_000);
 
 /** Starts the job of a folder whose `work` is the system's temporary folder. */
 function start(folder: RunFolder, ...flags: string[]): Command {
-  // From Node 22 on, Node's compile cache is in the temporary folder unless this variable names
-  // another.
-  const compiled = { NODE_COMPILE_CACHE: folder.at("compiled") };
-  const env = { ...process.env, ...compiled, TMPDIR: folder.at("work") };
+  const env = { ...process.env, TMPDIR: folder.at("work") };
   const words = ["run", "job.ts", "in", "-o", "out", "--json", ...flags];
   return new Command(folder.path, words, false, env);
 }

@@ -294,9 +294,10 @@ describe("a worker", () => {
       job.tell(session);
     }
     await job.map(session, 0);
-    const files = worker.files().filter((path) => path.includes(`${job.id}/`));
-    const names = files.map((path) => path.slice(path.lastIndexOf("/")));
-    expect(names.sort()).toEqual(["/finished", "/map-0-0"]);
+    const files = () => worker.files().filter((path) => path.includes(`${job.id}/`));
+    const names = () => files().map((path) => path.slice(path.lastIndexOf("/")));
+    // The worker reports a map without waiting for the write to `finished`.
+    await expect.poll(() => names().sort()).toEqual(["/finished", "/map-0-0"]);
     expect(master.bugs).toEqual([]);
   });
 });

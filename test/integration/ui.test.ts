@@ -125,7 +125,8 @@ describe("sheaf run --ui", () => {
       });
       const second = await run("again");
       expect(new URL(second).port).toBe(new URL(first).port);
-      expect((await browser.json<RunList>("api/runs")).runs).toHaveLength(2);
+      // The server may answer with a list that it made just before the run ended.
+      await expect.poll(async () => (await browser.json<RunList>("api/runs")).runs).toHaveLength(2);
     } finally {
       endPages();
     }

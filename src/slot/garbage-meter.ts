@@ -15,7 +15,6 @@ const SAMPLE_MS = 1000;
 const PAUSE_FACTOR = 1.2;
 /** A shorter attempt is not measured, because that would add half a percent to an empty task. */
 const ATTEMPT_MS_MIN = 10;
-const NO_SAMPLES: readonly Sample[] = [];
 
 /** A period in which the meter observed collections. The times come from `performance.now()`. */
 interface Sample {
@@ -42,8 +41,7 @@ export class GarbageMeter {
   readonly #open: (take: (collections: readonly Collection[]) => void) => CollectionObserver;
   #observer: CollectionObserver | undefined;
   #startMs = 0;
-  /** Empty until the attempt needs its first sample. */
-  #samples = NO_SAMPLES;
+  #samples: Sample[] = [];
 
   constructor(open = openObserver) {
     this.#open = open;
@@ -52,7 +50,7 @@ export class GarbageMeter {
   /** Starts to measure a new attempt. */
   begin(nowMs: number): void {
     this.#startMs = nowMs;
-    this.#samples = NO_SAMPLES;
+    this.#samples = this.#observer === undefined ? [] : [sampleFrom(nowMs)];
   }
 
   /** Called several times a second while an attempt works. */
@@ -61,7 +59,7 @@ export class GarbageMeter {
       this.#observer = this.#open((collections) => this.#add(collections));
       return this.#listen(nowMs);
     }
-    const last = this.#allSamples().at(-1)!;
+    const last = this.#samples.at(-1)!;
     const workedMs = nowMs - this.#startMs;
     if (last.endMs !== undefined) {
       if (workedMs >= (last.endMs - this.#startMs) * PAUSE_FACTOR) this.#listen(nowMs);
@@ -73,8 +71,7 @@ export class GarbageMeter {
 
   /** Call this when the attempt ends. Node delivers the queued reports in the next turn. */
   end(): void {
-    if (this.#samples === NO_SAMPLES) return;
-    if (this.#samples.at(-1)!.endMs !== undefined) this.#observer?.observe();
+    if (this.#samples.at(-1)?.endMs !== undefined) this.#observer?.observe();
   }
 
   /** Waits for the next turn of the event loop, if the meter has an observer. */
@@ -92,20 +89,14 @@ export class GarbageMeter {
     }, 0);
   }
 
-  /** If the observer was already running, the first sample began with the attempt. */
-  #allSamples(): readonly Sample[] {
-    if (this.#samples === NO_SAMPLES) this.#samples = [sampleFrom(this.#startMs)];
-    return this.#samples;
-  }
-
   #listen(nowMs: number): void {
-    this.#samples = [...this.#samples, sampleFrom(nowMs)];
+    this.#samples.push(sampleFrom(nowMs));
     this.#observer?.observe();
   }
 
   #add(collections: readonly Collection[]): void {
     for (const { startTime, duration } of collections) {
-      const sample = this.#allSamples().find(
+      const sample = this.#samples.find(
         ({ startMs, endMs = Infinity }) => startTime >= startMs && startTime < endMs,
       );
       if (sample !== undefined) sample.collectedMs += duration;

@@ -21,9 +21,7 @@ export function stateFolder(env: Environment, platform = process.platform): stri
     return join(env.LOCALAPPDATA || join(homedir(), "AppData", "Local"), "sheaf");
   }
   if (platform === "darwin") return join(home, "Library", "Application Support", "sheaf");
-  const given = env.XDG_STATE_HOME ?? "";
-  // The XDG specification says that a relative path is ignored.
-  return join(isAbsolute(given) ? given : join(home, ".local", "state"), "sheaf");
+  return xdgFolder(env.XDG_STATE_HOME, join(home, ".local", "state"));
 }
 
 /**
@@ -37,6 +35,10 @@ export function cacheFolder(env: Environment, platform = process.platform): stri
   if (platform === "win32") return join(stateFolder(env, platform), "cache");
   const home = env.HOME || homedir();
   if (platform === "darwin") return join(home, "Library", "Caches", "sheaf");
-  const given = env.XDG_CACHE_HOME ?? "";
-  return join(isAbsolute(given) ? given : join(home, ".cache"), "sheaf");
+  return xdgFolder(env.XDG_CACHE_HOME, join(home, ".cache"));
+}
+
+/** The XDG specification says that a relative path is ignored. */
+function xdgFolder(given: string | undefined, usual: string): string {
+  return join(given !== undefined && isAbsolute(given) ? given : usual, "sheaf");
 }

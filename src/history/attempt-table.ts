@@ -143,6 +143,7 @@ export function unpackAttempts(packed: Uint8Array): AttemptRow[] {
       start += reader.number();
       const task = reader.number();
       const runMs = reader.number() * unitMs;
+      // A column is read only if its bit is set. Otherwise it is 0.
       const row: AttemptRow = {
         slot,
         phase: (head & IS_REDUCE) === 0 ? "map" : "reduce",

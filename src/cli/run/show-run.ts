@@ -88,7 +88,7 @@ export async function showRun(run: ShownRun, dependencies: Dependencies): Promis
   }
   const restoreStdout = flags.output === "-" ? divertStdout(dependencies) : undefined;
   const display = openDisplay(run, dependencies);
-  const history: ReportedSoFar = { started: false, ended: false, failures: 0 };
+  const reported: ReportedSoFar = { started: false, ended: false, failures: 0 };
   const controller = new AbortController();
   const interrupts = new Interrupts(dependencies, {
     cancel: () => {
@@ -101,7 +101,7 @@ export async function showRun(run: ShownRun, dependencies: Dependencies): Promis
     const result = await run.start({
       signal: controller.signal,
       onEvent: (event, agoMs) => {
-        record(history, event);
+        record(reported, event);
         display.event(event, agoMs);
       },
       note: (text) => display.note(text),
@@ -117,7 +117,7 @@ export async function showRun(run: ShownRun, dependencies: Dependencies): Promis
     });
     display.close();
     if (flags.json !== true && flags.quiet !== true) {
-      await printSummary(result, run, history, dependencies);
+      await printSummary(result, run, reported, dependencies);
     }
     if (shown !== undefined) {
       const { showRecords } = await import("./show-records.ts");
@@ -127,10 +127,10 @@ export async function showRun(run: ShownRun, dependencies: Dependencies): Promis
   } catch (thrown) {
     const hasLeft = interrupts.first !== undefined && atInterrupt === "leave";
     // Programs that read the events always get a last one, even if nothing has started.
-    if (!history.ended && !hasLeft) display.event(endEvent(thrown));
+    if (!reported.ended && !hasLeft) display.event(endEvent(thrown));
     display.close();
     const words = hasLeft ? LEFT : CANCELLED;
-    return reportFailure(thrown, { history, words, exitCode: interrupts.exitCode }, dependencies);
+    return reportFailure(thrown, { reported, words, exitCode: interrupts.exitCode }, dependencies);
   } finally {
     interrupts.close();
     restoreStdout?.();
@@ -144,10 +144,10 @@ function divertStdout({ stdout, stderr }: Dependencies): () => void {
   });
 }
 
-function record(history: ReportedSoFar, event: JobEvent): void {
-  if (event.type === "job-started") history.started = true;
-  if (event.type === "job-ended") history.ended = true;
-  if (event.type === "attempt-failed") history.failures++;
+function record(reported: ReportedSoFar, event: JobEvent): void {
+  if (event.type === "job-started") reported.started = true;
+  if (event.type === "job-ended") reported.ended = true;
+  if (event.type === "attempt-failed") reported.failures++;
 }
 
 function openDisplay(
@@ -173,14 +173,14 @@ function openDisplay(
 async function printSummary(
   result: JobResult,
   { name: job, facts: more }: ShownRun,
-  history: ReportedSoFar,
+  reported: ReportedSoFar,
   { stderr, env, cwd }: Dependencies,
 ): Promise<void> {
   const theme = themeFor(stderr, env);
   const folder = result.folder ?? result.output;
   // On S3, this check would cost a request.
   const hasPrinted = !isRemoteUrl(folder) && existsSync(join(folder, "_logs"));
-  const { failures } = history;
+  const { failures } = reported;
   const facts = { job, cwd, failures, hasPrinted, ...(await more?.(result)) };
   const isStream = result.output === "-";
   const lines = isStream ? incidentLines(result, facts) : summaryLines(result, facts, theme);
@@ -204,7 +204,7 @@ const LEFT: InterruptWords = ["Stopped following.", "The job continues."];
 function reportFailure(
   thrown: unknown,
   interrupted: {
-    readonly history: ReportedSoFar;
+    readonly reported: ReportedSoFar;
     readonly words: InterruptWords;
     /** Undefined if no signal came. */
     readonly exitCode: number | undefined;
@@ -212,7 +212,7 @@ function reportFailure(
   { stderr, env }: Dependencies,
 ): number {
   const theme = themeFor(stderr, env);
-  const { history, words, exitCode } = interrupted;
+  const { reported, words, exitCode } = interrupted;
   if (exitCode !== undefined && isCancellation(thrown)) {
     stderr.write(`${paint(theme, "warning", words[0])} ${words[1]}\n`);
     return exitCode;
@@ -223,7 +223,7 @@ function reportFailure(
   }
   stderr.write(expectedErrorText(thrown.message, theme));
   // An uncaught error may come before or after the first task starts. It counts as after.
-  const started = history.started || thrown.data?.isStray === true;
+  const started = reported.started || thrown.data?.isStray === true;
   return exitCode ?? exitCodeOf(thrown.code, started);
 }
 

@@ -42,6 +42,7 @@ export function metricsToWire(metrics: ReportedMetrics | undefined): WireMetrics
   if (metrics === undefined) return undefined;
   const keys = metrics.keys.map(({ key, records }) => ({ key, records }));
   const counters = metrics.counters && countersToWire({ task: metrics.counters, user: {} });
+  // Naming the fields is faster than a spread that adds some.
   const { slot, elapsedMs, waitMs, fetchMs, gcMs, writeMs, memoryBytes, spills, endedAgoMs } =
     metrics;
   return {

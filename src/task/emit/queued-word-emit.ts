@@ -23,7 +23,7 @@ export function queuedWordEmit(
   gate: EmitGate,
 ): ((key: unknown, value: unknown) => boolean) | undefined {
   if (job.key.takesText !== true || job.start !== undefined) return undefined;
-  const writer = new ByteWriter(64);
+  const writer = new ByteWriter();
   // Another job may have encoded the value in another way.
   wordQueue.value = undefined;
   const encode = (value: string): boolean => {

@@ -6,6 +6,7 @@
  */
 
 import { isAscii } from "node:buffer";
+import { offHeapBuffer } from "../../../base/bytes/off-heap.ts";
 import type { InputFile } from "../input.ts";
 import type { Reading } from "../read/byte-source.ts";
 import { type LineDecoder, UTF8 } from "./line-decoder.ts";
@@ -115,7 +116,7 @@ async function readBytes(
 ): Promise<Buffer> {
   const source = open(file, start, end);
   try {
-    const bytes = Buffer.alloc(end - start);
+    const bytes = offHeapBuffer(end - start);
     let length = 0;
     while (length < bytes.length) {
       const count = await source.read(bytes, length, bytes.length);

@@ -7,6 +7,7 @@
  * types "L" and "K" in GNU tar.
  */
 
+import { offHeapBuffer } from "../../../../base/bytes/off-heap.ts";
 import type { InputFile } from "../../input.ts";
 import { corrupt, memberRefused } from "../../input-error.ts";
 import type { ByteSource } from "../byte-source.ts";
@@ -109,7 +110,7 @@ class TarContent implements ByteSource {
 
   async readAll(bytesMax: number): Promise<Buffer> {
     if (this.#left > bytesMax) throw corrupt(this.#archive, "the header of a file is damaged");
-    const all = Buffer.alloc(this.#left);
+    const all = offHeapBuffer(this.#left);
     for (let at = 0; at < all.length; ) at += await this.read(all, at, all.length);
     return all;
   }

@@ -5,6 +5,7 @@
 
 import { crc32 } from "node:zlib";
 import type { Entry } from "yauzl";
+import { offHeapBuffer } from "../../../../base/bytes/off-heap.ts";
 import type { InputFile } from "../../input.ts";
 import { corrupt } from "../../input-error.ts";
 import type { ByteSource } from "../byte-source.ts";
@@ -63,7 +64,7 @@ export class StoredEntry implements ByteSource {
   }
 
   async #take(bytes: number): Promise<Buffer> {
-    const taken = Buffer.alloc(bytes);
+    const taken = offHeapBuffer(bytes);
     for (let at = 0; at < bytes; ) {
       const count = await this.#source.read(taken, at, bytes);
       if (count === 0) throw corrupt(this.#file, "unexpected end of file");

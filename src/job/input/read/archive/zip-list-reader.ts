@@ -4,6 +4,7 @@
  */
 
 import { RandomAccessReader } from "yauzl";
+import { offHeapBuffer } from "../../../../base/bytes/off-heap.ts";
 import type { OpenRange } from "./zip-content.ts";
 
 const WINDOW_BYTES = 256 * 1024;
@@ -41,7 +42,7 @@ export class ZipListReader extends RandomAccessReader {
     if (start >= this.#start && start + length <= this.#start + this.#window.length) return;
     const end = Math.min(this.#sizeBytes, start + Math.max(length, WINDOW_BYTES));
     if (start < 0 || start + length > end) throw new Error("its list of files is damaged");
-    const window = Buffer.alloc(end - start);
+    const window = offHeapBuffer(end - start);
     const source = this.#open(start, end);
     try {
       for (let at = 0; at < window.length; ) {

@@ -10,6 +10,7 @@ import fc from "fast-check";
 import { compress as compressSnappy } from "snappyjs";
 import { describe, expect, test } from "vitest";
 import { inputFile } from "../../../../../test/support/input-bytes.ts";
+import { offHeapBuffer } from "../../../../base/bytes/off-heap.ts";
 import { SheafError } from "../../../../base/error.ts";
 import type { ByteSource } from "../byte-source.ts";
 import { openContents } from "../open-contents.ts";
@@ -128,7 +129,7 @@ async function unpacked(name: string, packed: Buffer, atOnce: number): Promise<B
   const file = inputFile(packed.length, { name, path: `/data/${name}` });
   for await (const { source } of openContents(file, dripping(packed, atOnce))) {
     for (;;) {
-      const target = Buffer.alloc(atOnce);
+      const target = offHeapBuffer(atOnce);
       const count = await source.read(target, 0, atOnce);
       if (count === 0) break;
       pieces.push(target.subarray(0, count));

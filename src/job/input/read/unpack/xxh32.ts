@@ -2,6 +2,8 @@
  * The checksum xxHash32, with which lz4 protects its data.
  */
 
+import { offHeapBuffer } from "../../../../base/bytes/off-heap.ts";
+
 const PRIMES = [0x9e3779b1, 0x85ebca77, 0xc2b2ae3d, 0x27d4eb2f, 0x165667b1] as const;
 const [PRIME_1, PRIME_2, PRIME_3, PRIME_4, PRIME_5] = PRIMES;
 const STRIPE_BYTES = 16;
@@ -10,7 +12,7 @@ const STRIPE_BYTES = 16;
 export class Xxh32 {
   readonly #sums = Int32Array.of(PRIME_1 + PRIME_2, PRIME_2, 0, -PRIME_1);
   /** The bytes that do not fill a stripe yet. */
-  readonly #rest = Buffer.alloc(STRIPE_BYTES);
+  readonly #rest = offHeapBuffer(STRIPE_BYTES);
   #restBytes = 0;
   #bytes = 0;
 

@@ -26,6 +26,7 @@ export const KEYS_SCRATCH: Scratch = area(1024);
 export const DISTINCT_SCRATCH: Scratch = area(9856);
 export const SORT_SCRATCH: Scratch = area(256);
 export const RUN_SCRATCH: Scratch = area(1024);
+export const CHECKSUM_SCRATCH: Scratch = area(64);
 export const MERGE_SCRATCH: Scratch = area(512);
 export const FOLD_SCRATCH: Scratch = area(64);
 export const SEARCH_SCRATCH: Scratch = area(256);

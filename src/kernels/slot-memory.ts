@@ -230,6 +230,12 @@ export function currentSlotMemory(): SlotMemory | undefined {
   return isIdle ? undefined : current;
 }
 
+/** The memory of the running attempt, if these bytes are in it. */
+export function memoryOf(bytes: Uint8Array): SlotMemory | undefined {
+  const memory = currentSlotMemory();
+  return memory?.buffer === bytes.buffer ? memory : undefined;
+}
+
 /** The room for merging in the memory of the running attempt, if it has one. */
 export function mergeRoom(): MemoryArea | undefined {
   return isIdle ? undefined : current?.mergeRoom;

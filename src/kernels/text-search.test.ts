@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { afterEach, describe, expect, test } from "vitest";
 import { borrowSlotMemory, returnSlotMemory, type SlotMemory } from "./slot-memory.ts";
-import { TEXTS_MAX, TextSearch } from "./text-search.ts";
+import { ByteSearch, TEXTS_MAX, TextSearch } from "./text-search.ts";
 
 const MIB = 1024 * 1024;
 const START = 3;
@@ -65,4 +65,21 @@ describe("TextSearch", () => {
     expect(many.enterBlock(memory.block, 0, 100)).toBe(process.env.SHEAF_KERNELS !== "off");
     expect(many.enterBlock(Buffer.alloc(100), 0, 100)).toBe(false);
   });
+});
+
+test("ByteSearch finds the first place of a byte, and none outside its range", () => {
+  const memory = borrowSlotMemory(16 * MIB);
+  const places = fc.nat(300);
+  fc.assert(
+    fc.property(fc.array(places, { maxLength: 4 }), places, places, (marked, from, length) => {
+      const block = memory.block.fill(0, 0, 700);
+      for (const at of marked) block[at] = 10;
+      const to = from + length;
+      const expected = Math.min(to, ...marked.filter((at) => at >= from));
+      expect(new ByteSearch(block).find(10, from, to)).toBe(expected);
+      expect(new ByteSearch(Buffer.from(block.subarray(0, 700))).find(10, from, to)).toBe(expected);
+    }),
+    { numRuns: 1000, seed: 21 },
+  );
+  returnSlotMemory(memory);
 });

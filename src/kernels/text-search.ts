@@ -7,11 +7,12 @@
 
 import { code } from "./generated/search.ts";
 import { SEARCH_SCRATCH } from "./scratch.ts";
-import { currentSlotMemory } from "./slot-memory.ts";
+import { memoryOf } from "./slot-memory.ts";
 
 interface SearchKernel {
   findAny(rows: number, count: number, from: number, to: number): number;
   findOne(rows: number, distance: number, from: number, to: number): number;
+  findByte(byte: number, from: number, to: number): number;
 }
 
 const ROWS_BYTES = 16;
@@ -52,10 +53,8 @@ export class TextSearch {
   enterBlock(buffer: Buffer, start: number, end: number): boolean {
     this.#bytes = buffer.subarray(0, end);
     this.#parts ??= this.#rareParts(buffer.subarray(start, Math.min(end, start + SAMPLE_BYTES)));
-    const memory = currentSlotMemory();
-    const isInMemory = memory !== undefined && memory.buffer === (buffer.buffer as unknown);
-    this.#kernel = isInMemory ? memory.kernel<SearchKernel>(code) : undefined;
-    if (this.#kernel !== undefined) writeTexts(Buffer.from(memory!.buffer), this.#parts);
+    this.#kernel = memoryOf(buffer)?.kernel<SearchKernel>(code);
+    if (this.#kernel !== undefined) writeTexts(Buffer.from(buffer.buffer), this.#parts);
     this.#positions = this.#parts.map(() => -1);
     return this.#kernel !== undefined || this.#parts.length <= INDEX_OF_TEXTS_MAX;
   }
@@ -109,6 +108,32 @@ export class TextSearch {
     const others = parts[0]!.subarray(1, TEXT_BYTES_MAX);
     this.#distance = others.length === 0 ? 0 : 1 + rarest(others, counts);
     return parts;
+  }
+}
+
+/**
+ * Finds a byte in a block again and again, as the end of each line. A call of the kernel costs
+ * less than a call of `indexOf`.
+ */
+export class ByteSearch {
+  readonly #buffer: Buffer;
+  readonly #offset: number;
+  readonly #kernel: SearchKernel | undefined;
+
+  constructor(buffer: Buffer) {
+    this.#buffer = buffer;
+    this.#offset = buffer.byteOffset;
+    this.#kernel = memoryOf(buffer)?.kernel<SearchKernel>(code);
+  }
+
+  /** The first index in [from, to) that has this byte, or `to`. */
+  find(byte: number, from: number, to: number): number {
+    const offset = this.#offset;
+    if (this.#kernel !== undefined) {
+      return this.#kernel.findByte(byte, offset + from, offset + to) - offset;
+    }
+    const index = this.#buffer.indexOf(byte, from);
+    return index === -1 || index > to ? to : index;
   }
 }
 

@@ -88,3 +88,17 @@ export function findOne(rows: usize, distance: usize, from: usize, to: usize): u
   }
   return to;
 }
+
+/** Returns the first position in [from, to) that has this byte, or `to`. */
+export function findByte(byte: u8, from: usize, to: usize): usize {
+  const wanted = i8x16.splat(byte);
+  for (let at = from; at < to; at += 64) {
+    const found =
+      (i8x16.bitmask(i8x16.eq(v128.load(at), wanted)) as u64) |
+      ((i8x16.bitmask(i8x16.eq(v128.load(at, 16), wanted)) as u64) << 16) |
+      ((i8x16.bitmask(i8x16.eq(v128.load(at, 32), wanted)) as u64) << 32) |
+      ((i8x16.bitmask(i8x16.eq(v128.load(at, 48), wanted)) as u64) << 48);
+    if (found !== 0) return min(at + (ctz(found) as usize), to);
+  }
+  return to;
+}

@@ -8,13 +8,14 @@
  */
 
 import { closeSync, openSync, rmSync, writeSync } from "node:fs";
-import { crc32, gzipSync } from "node:zlib";
+import { gzipSync } from "node:zlib";
 import { assert } from "../../base/assert.ts";
 import { attemptUse } from "../../base/attempt-use.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { crc32Text } from "../../base/bytes/checksum.ts";
 import type { FileFrame } from "../../job/output/output.ts";
 import type { Part } from "../../job/report.ts";
+import { checksumOfBlock } from "../../kernels/checksum.ts";
 import { outputError } from "../output-error.ts";
 import { frameBytes } from "./file-frame.ts";
 
@@ -117,7 +118,7 @@ export class PartWriter {
       }
     });
     attemptUse.writeMs += performance.now() - startMs;
-    this.#crc = crc32(block, this.#crc);
+    this.#crc = checksumOfBlock(block, this.#crc);
     this.#bytes += block.length;
   }
 

@@ -7,9 +7,9 @@
  */
 
 import { rmSync } from "node:fs";
-import { crc32 } from "node:zlib";
 import { messageOf, type SheafError } from "../../base/error.ts";
 import { RUN_BLOCK_BYTES } from "../../base/limits.ts";
+import { checksumOfBlock } from "../../kernels/checksum.ts";
 import type { Region } from "../map-output.ts";
 import { regionCorrupt } from "./run-error.ts";
 import type { RunFiles } from "./run-files.ts";
@@ -80,7 +80,7 @@ export class RegionBlocks {
     this.end = this.start + length;
     this.bytes = this.#buffer.bytes;
     const checksum = this.bytes.readUInt32LE(this.start - 4);
-    if (crc32(this.bytes.subarray(this.start, this.end)) !== checksum) {
+    if (checksumOfBlock(this.bytes.subarray(this.start, this.end)) !== checksum) {
       const payloadOffset = offset + BLOCK_HEADER_BYTES;
       throw this.corrupt(payloadOffset, "a block that does not match its checksum begins");
     }

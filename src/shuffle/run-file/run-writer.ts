@@ -12,6 +12,7 @@ import { assert } from "../../base/assert.ts";
 import { attemptUse } from "../../base/attempt-use.ts";
 import { ByteCopier } from "../../base/bytes/copy-bytes.ts";
 import { RUN_BLOCK_BYTES } from "../../base/limits.ts";
+import { checksumOfBlock } from "../../kernels/checksum.ts";
 import { code as runCode } from "../../kernels/generated/run.ts";
 import { RUN_SCRATCH } from "../../kernels/scratch.ts";
 import type { SlotMemory } from "../../kernels/slot-memory.ts";
@@ -234,7 +235,7 @@ export class RunWriter {
     const buffer = this.#buffer;
     buffer.writeUInt32LE(length, this.#blockStart);
     buffer.writeUInt32LE(
-      crc32(buffer.subarray(payloadStart, this.#position)),
+      checksumOfBlock(buffer.subarray(payloadStart, this.#position)),
       this.#blockStart + 4,
     );
     this.#recordBlockSize(BLOCK_HEADER_BYTES + length);

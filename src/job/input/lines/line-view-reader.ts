@@ -5,6 +5,7 @@
 
 import { ByteView } from "../../../base/bytes/byte-view.ts";
 import type { SheafError } from "../../../base/error.ts";
+import { ByteSearch } from "../../../kernels/text-search.ts";
 import type { Position, RecordReader, Split } from "../input.ts";
 import { recordTooLarge } from "../input-error.ts";
 import type { Reading } from "../read/byte-source.ts";
@@ -34,6 +35,7 @@ export class LineViewReader implements RecordReader<Position, ByteView> {
   readonly position = this.key;
   readonly value = new ByteView(Buffer.alloc(0));
   #buffer: Buffer = this.value.bytes;
+  #search = new ByteSearch(this.#buffer);
   /** Lines that `next` has not returned yet: #buffer[#next, #end). */
   #next = 0;
   #end = 0;
@@ -92,12 +94,9 @@ export class LineViewReader implements RecordReader<Position, ByteView> {
     const from = this.#next;
     const end = this.#end;
     if (from >= end) return false;
-    // A native search takes 8 to 28 ns. Even for lines of six bytes, it is faster than a loop that
-    // compares one byte or four bytes at a time (0.3 to 0.7 ns a byte).
-    let to = this.#buffer.indexOf(NEWLINE, from);
-    if (to === -1 || to >= end) {
+    let to = this.#search.find(NEWLINE, from, end);
+    if (to === end) {
       // Only the last line of a file has no "\n". A "\r" at its end is part of it.
-      to = end;
       this.#next = end;
     } else {
       this.#next = to + 1;
@@ -151,6 +150,7 @@ export class LineViewReader implements RecordReader<Position, ByteView> {
   #enterBlock(filled: boolean): boolean {
     const { buffer, start, end, offset, file } = this.#blocks;
     this.#buffer = buffer;
+    this.#search = new ByteSearch(buffer);
     this.value.bytes = buffer;
     this.value.start = start;
     this.value.end = start;

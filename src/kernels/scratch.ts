@@ -5,7 +5,10 @@
  * cost nothing.
  */
 
+import { PARTITIONS_MAX } from "../base/limits.ts";
+
 const KIB = 1024;
+const PAGE = 64 * KIB;
 
 /** A kernel's area, as offsets in the memory. */
 export interface Scratch {
@@ -13,7 +16,7 @@ export interface Scratch {
   readonly bytes: number;
 }
 
-let end = 64 * KIB;
+let end = PAGE;
 
 function area(kib: number): Scratch {
   const offset = end;
@@ -25,6 +28,8 @@ export const WORDS_SCRATCH: Scratch = area(512);
 export const KEYS_SCRATCH: Scratch = area(1024);
 export const DISTINCT_SCRATCH: Scratch = area(9856);
 export const SORT_SCRATCH: Scratch = area(256);
+/** Two 32-bit numbers for each partition. */
+export const PARTITIONS_SCRATCH: Scratch = area(Math.ceil((PARTITIONS_MAX * 8) / PAGE) * 64);
 export const RUN_SCRATCH: Scratch = area(1024);
 export const CHECKSUM_SCRATCH: Scratch = area(64);
 export const MERGE_SCRATCH: Scratch = area(512);

@@ -24,8 +24,6 @@ const SHORT_KEY_BYTES_MAX: usize = 7;
  */
 const LONG: u32 = 0x80000000;
 const HASH_BITS: u32 = 0x3fffffff;
-/** A key length of 255 or more is stored in four bytes, followed by a byte with this value. */
-const LENGTH_IN_A_BYTE: usize = 255;
 /** The number of keys that are looked up together. */
 const BATCH_KEYS: usize = 512;
 /** The size of an entry in `work`, for a short key and for a long key; see `lookUp`. */
@@ -86,11 +84,9 @@ function slotOfLong(start: usize, length: usize, tag: u32, state: usize, first: 
   }
 }
 
-/** Whether the stored key at `key` equals the bytes at `start`. Its length is stored before it. */
+/** Whether the key of a record equals the bytes at `start`. `sort.ts` describes a record. */
 function isKey(key: usize, start: usize, length: usize): bool {
-  let keyBytes = load<u8>(key - 1) as usize;
-  if (keyBytes === LENGTH_IN_A_BYTE) keyBytes = load<u32>(key - 5) as usize;
-  if (keyBytes !== length) return false;
+  if ((load<u32>(key - 8) as usize) !== length) return false;
   // The last load may overlap the previous load.
   const last = length - 8;
   for (let i: usize = 0; i < last; i += 8) {

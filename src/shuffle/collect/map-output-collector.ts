@@ -19,15 +19,17 @@ import { FOUND_FIELDS, type TablePlaces, tablePlaces } from "../../kernels/table
 import { TEXT_BYTES_MAX, type WordFinder } from "../../kernels/word-finder.ts";
 import type { NumberCombineOption } from "../combine-option.ts";
 import { emptyMapOutput, type MapOutput } from "../map-output.ts";
-import { MergePasses, mergeInto, type PartitionedRecords } from "../merge/merge-passes.ts";
+import { MergePasses, mergeInto } from "../merge/merge-passes.ts";
 import { arenaBytesFor } from "../merge/merge-plan.ts";
 import { hashPartitionOf, type PartitionOf } from "../partition-of.ts";
-import { copyRecords, RunFiller } from "../run-file/run-filler.ts";
+import { RunFiller } from "../run-file/run-filler.ts";
 import { RunWriter, removeRun } from "../run-file/run-writer.ts";
 import type { CollectorOptions } from "./collector-options.ts";
-import { HashCombiner } from "./hash-combiner.ts";
+import { CombinedRecords } from "./combined-records.ts";
+import { NumberTable } from "./number-table.ts";
 import { RecordBuffer } from "./record-buffer.ts";
 import { recordBytesMaxFor, recordTooLarge } from "./record-limit.ts";
+import type { SortedRecords } from "./sorted-records.ts";
 import { TextKeys } from "./text-keys.ts";
 
 /**
@@ -58,7 +60,7 @@ export class MapOutputCollector {
   readonly takesAnyOrder: boolean = false;
   /** Either the buffer or the table holds the records that were not spilled yet. */
   #buffer: RecordBuffer | undefined;
-  #table: HashCombiner | undefined;
+  #table: NumberTable | undefined;
   readonly #value = new ByteWriter(64);
   readonly #filler: RunFiller;
   readonly #merges: MergePasses;
@@ -100,7 +102,7 @@ export class MapOutputCollector {
       this.takesAnyOrder = fold === "sum" && takesAnyText;
       const fieldFold = typeof fold === "string" && takesAnyText ? fold : undefined;
       this.#keys = writeKey && new TextKeys(this, writeKey, fieldFold);
-      this.#table = new HashCombiner(this.#memory, partitions, combine);
+      this.#table = new NumberTable(this.#memory, combine.fold);
     } else {
       this.#buffer = new RecordBuffer(this.#memory, partitions, this.#partitionOf);
     }
@@ -303,22 +305,19 @@ export class MapOutputCollector {
   #writeSorted(run: RunWriter): void {
     this.#count();
     const sorted = this.#sorted();
+    // The entries of the table are already combined.
+    const mustCombine = this.#table === undefined && this.#options.combine !== undefined;
     for (let partition = 0; partition < this.#partitions; partition++) {
-      // The entries of the table are already combined.
-      if (this.#table !== undefined) copyRecords(this.#table.source(partition), run);
-      else if (this.#options.combine === undefined) this.#buffer!.writeTo(run, partition);
-      else this.#filler.fill(sorted.source(partition), run);
+      if (mustCombine) this.#filler.fill(sorted.source(partition), run);
+      else sorted.writeTo(run, partition);
       run.endRegion();
     }
   }
 
-  #sorted(): PartitionedRecords {
-    if (this.#table !== undefined) {
-      this.#table.sort(this.#partitionOf);
-      return this.#table;
-    }
-    this.#buffer!.sort();
-    return this.#buffer!;
+  #sorted(): SortedRecords | CombinedRecords {
+    if (this.#table === undefined) return this.#buffer!.sort();
+    const totals = this.#table.sort(this.#partitions, this.#partitionOf);
+    return new CombinedRecords(totals, this.#numberOption!.writeValue);
   }
 
   /** Adds the records in memory to the counters, before they are written or dropped. */

@@ -4,13 +4,14 @@
  * bytes, so that a probe reads one cache line. The table grows in place, within one piece of
  * memory.
  *
- *     memory   [length key, length key ...  ->  | room for a sort |  <-  ... slot 1, slot 0]
+ *     memory   [record, record ...  ->  | free |  <-  ... slot 1, slot 0]
  *
  *     free slot     [0]           [0]                                       [64-bit float]
  *     short key     [bytes 0..3]  [bytes 4..6, length + 1 in the top byte]  [64-bit float]
  *     longer key    [its start]   [top bit, 30 bits of its hash]            [64-bit float]
  *
- * A short key is in its slot, so that finding it reads no other memory.
+ * A short key is in its slot, so that finding it reads no other memory. A longer key is in a record
+ * (`sorted-records.ts`). Before the sort, short keys get records too.
  */
 
 import { ByteViews, viewOf } from "../../base/bytes/byte-views.ts";
@@ -27,15 +28,14 @@ import {
 import { currentSlotMemory, type SlotMemory } from "../../kernels/slot-memory.ts";
 import { type TablePlaces, tablePlaces } from "../../kernels/table-places.ts";
 import { type FoldOperation, foldFunction } from "../combine-option.ts";
+import type { PartitionOf } from "../partition-of.ts";
 import { rehash, SLOT_WORDS } from "./number-table-growth.ts";
-import { SORT_ENTRY_BYTES, SORT_RECORDS_MAX } from "./sort-records.ts";
+import { ENTRY_BYTES, LENGTHS_BYTES, SortedRecords } from "./sorted-records.ts";
 
 const SLOT_BYTES = 16;
 const WORD_BYTES = 4;
 const SLOTS_INITIAL = 4096;
 const SLOTS_MIN = 16;
-/** The sort identifies records by their slot index, so its limit also applies to slots. */
-const SLOTS_MAX = SORT_RECORDS_MAX;
 /** The table grows when more than this share of its slots is used. */
 const LOAD_MAX = 0.6;
 /** If the table cannot grow, it is full at this share. */
@@ -45,33 +45,28 @@ const LOAD_FULL = 0.85;
 const LONG = 0x80000000 | 0;
 const LONG_HASH_MASK = 0x3fffffff;
 
-/**
- * Keys are stored at the front of the memory, each after its length. A length below 255 takes one
- * byte. A larger one takes four bytes, and then a byte with this value.
- */
-const LENGTH_IN_A_BYTE = 255;
-const LENGTH_BYTES_MAX = 5;
+/** The value of a record is the key's total. */
+const TOTAL_BYTES = 8;
 
 const SUM = 0;
 const MIN = 1;
 const MAX = 2;
 const OTHER = 3;
 
-/** `HashCombiner` reads the public fields after `prepareForSort`. */
 export class NumberTable {
   readonly memory: SlotMemory;
-  readonly bytes: Buffer;
-  readonly words: Int32Array;
-  readonly numbers: Float64Array;
+  readonly #bytes: Buffer;
+  readonly #words: Int32Array;
+  readonly #numbers: Float64Array;
   /** The index of slot 0 in `words`. Slot i is at `top - i * SLOT_WORDS`. */
-  readonly top: number;
+  readonly #top: number;
   /** The number of distinct keys. */
   count = 0;
   /** One less than the number of slots, which is a power of two. */
   #mask = 0;
   /** The number of entries at which the table must grow, or at which it is full if it cannot. */
   #countMax = 0;
-  #keysEnd = 0;
+  #recordsEnd = 0;
   #freeBytes = 0;
   readonly #view: DataView;
   readonly #views = new ByteViews();
@@ -83,11 +78,11 @@ export class NumberTable {
   constructor(memory: SlotMemory, fold: FoldOperation) {
     this.memory = memory;
     this.#places = memory === currentSlotMemory() ? tablePlaces() : undefined;
-    this.bytes = memory.bytes;
-    this.#view = viewOf(this.bytes);
-    this.words = memory.words;
-    this.numbers = memory.numbers;
-    this.top = this.words.length - SLOT_WORDS;
+    this.#bytes = memory.bytes;
+    this.#view = viewOf(this.#bytes);
+    this.#words = memory.words;
+    this.#numbers = memory.numbers;
+    this.#top = this.#words.length - SLOT_WORDS;
     this.#foldCode = fold === "sum" ? SUM : fold === "min" ? MIN : fold === "max" ? MAX : OTHER;
     this.#fold = foldFunction(fold);
     // At most an eighth of the memory, because the table never shrinks below its initial size.
@@ -104,14 +99,9 @@ export class NumberTable {
     return this.#mask + 1;
   }
 
-  /** The memory for the slots, the keys and sorting them. */
+  /** The memory for the slots and the records. */
   get usedBytes(): number {
     return this.memory.lengthBytes - this.#freeBytes;
-  }
-
-  /** The offset after the keys, rounded up to a multiple of the size of a sort entry. */
-  get freeOffset(): number {
-    return Math.ceil(this.#keysEnd / SORT_ENTRY_BYTES) * SORT_ENTRY_BYTES;
   }
 
   /**
@@ -128,10 +118,10 @@ export class NumberTable {
     this.#mask = slots - 1;
     this.count = 0;
     this.#countMax = slots * LOAD_MAX;
-    this.#keysEnd = 0;
-    this.#freeBytes = this.memory.lengthBytes - slots * SLOT_BYTES - SORT_ENTRY_BYTES;
-    this.words.fill(0, this.top - SLOT_WORDS * (slots - 1));
-    this.#places?.attach(this.#mask, this.top * WORD_BYTES);
+    this.#recordsEnd = 0;
+    this.#freeBytes = this.memory.lengthBytes - slots * SLOT_BYTES - ENTRY_BYTES;
+    this.#words.fill(0, this.#top - SLOT_WORDS * (slots - 1));
+    this.#places?.attach(this.#mask, this.#top * WORD_BYTES);
   }
 
   /**
@@ -159,9 +149,9 @@ export class NumberTable {
       for (let i = 4; i < length; i++) high |= bytes[start + i]! << (8 * (i - 4));
     }
     high |= (length + 1) << LENGTH_SHIFT;
-    const words = this.words;
+    const words = this.#words;
     const mask = this.#mask;
-    const top = this.top;
+    const top = this.#top;
     for (let slot = hashOfShort(low, high) & mask; ; slot = (slot + 1) & mask) {
       const at = top - slot * SLOT_WORDS;
       const found = words[at + 1]!;
@@ -173,7 +163,7 @@ export class NumberTable {
       if (!this.#reserveEntry(length)) return this.#grow() && this.add(bytes, start, end, amount);
       words[at] = low;
       words[at + 1] = high;
-      this.numbers[(at >> 1) + 1] = amount;
+      this.#numbers[(at >> 1) + 1] = amount;
       return true;
     }
   }
@@ -186,9 +176,9 @@ export class NumberTable {
     hash: number,
     amount: number,
   ): boolean {
-    const words = this.words;
+    const words = this.#words;
     const mask = this.#mask;
-    const top = this.top;
+    const top = this.#top;
     const tag = (hash & LONG_HASH_MASK) | LONG;
     for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
       const at = top - slot * SLOT_WORDS;
@@ -201,16 +191,16 @@ export class NumberTable {
       if (!this.#reserveEntry(end - start)) {
         return this.#grow() && this.#addLong(view, bytes, start, end, hash, amount);
       }
-      words[at] = this.#appendKey(bytes, start, end);
+      words[at] = this.#appendRecord(bytes, start, end);
       words[at + 1] = tag;
-      this.numbers[(at >> 1) + 1] = amount;
+      this.#numbers[(at >> 1) + 1] = amount;
       return true;
     }
   }
 
   /** Combines `amount` into the running total `numbers[totalIndex]`. */
   addAt(totalIndex: number, amount: number): void {
-    const numbers = this.numbers;
+    const numbers = this.#numbers;
     if (this.#foldCode === SUM) {
       numbers[totalIndex]! += amount;
       return;
@@ -229,28 +219,34 @@ export class NumberTable {
   }
 
   /**
-   * Copies short keys to the front of the memory, where space was reserved for them. Each used slot
-   * is then [start of its key][not 0][total]. Nothing can be added until the next `clear`.
+   * Sorts the entries as records, whose values are 64-bit floats. Without `partitionOf` there is one
+   * partition. The sort overwrites the slots, so nothing can be added until the next `clear`.
    */
-  prepareForSort(): void {
+  sort(partitions: number, partitionOf: PartitionOf | undefined): SortedRecords {
     // Kernels must not add to the totals any more.
     this.#places?.detach();
-    const words = this.words;
-    const slots = this.slots;
-    for (let slot = 0; slot < slots; slot++) {
-      const at = this.top - slot * SLOT_WORDS;
-      const tag = words[at + 1]!;
-      if (tag <= 0) continue;
-      const inSlot = at * WORD_BYTES;
-      words[at] = this.#appendKey(this.bytes, inSlot, inSlot + (tag >> LENGTH_SHIFT) - 1);
-    }
+    this.#completeRecords();
+    const { memory, count } = this;
+    const end = memory.arenaOffset + this.#recordsEnd;
+    const storesPartitions = false;
+    return new SortedRecords({ memory, end, count, partitions, partitionOf, storesPartitions });
   }
 
-  /** The end of the key that starts at `key`, after `prepareForSort`. */
-  keyEnd(key: number): number {
-    const length = this.bytes[key - 1]!;
-    if (length < LENGTH_IN_A_BYTE) return key + length;
-    return key + this.bytes.readInt32LE(key - LENGTH_BYTES_MAX);
+  /** Appends the records of short keys, for which room was reserved, and writes all totals. */
+  #completeRecords(): void {
+    const view = this.#view;
+    for (let slot = 0; slot <= this.#mask; slot++) {
+      const at = this.#top - slot * SLOT_WORDS;
+      const tag = this.#words[at + 1]!;
+      if (tag === 0) continue;
+      const inSlot = at * WORD_BYTES;
+      const key =
+        tag < 0
+          ? this.#words[at]!
+          : this.#appendRecord(this.#bytes, inSlot, inSlot + (tag >> LENGTH_SHIFT) - 1);
+      const keyEnd = key + view.getInt32(key - LENGTHS_BYTES, true);
+      view.setFloat64(keyEnd, this.#numbers[(at >> 1) + 1]!, true);
+    }
   }
 
   /**
@@ -260,7 +256,7 @@ export class NumberTable {
   #isKey(key: number, view: DataView, start: number, end: number): boolean {
     const own = this.#view;
     const last = end - start - 4;
-    if (this.keyEnd(key) !== key + last + 4) return false;
+    if (own.getInt32(key - LENGTHS_BYTES, true) !== end - start) return false;
     for (let i = 0; i < last; i += 4) {
       if (own.getInt32(key + i) !== view.getInt32(start + i)) return false;
     }
@@ -269,22 +265,19 @@ export class NumberTable {
 
   /** Reserves memory for one more entry, if there is enough. */
   #reserveEntry(keyBytes: number): boolean {
-    const lengthBytes = keyBytes < LENGTH_IN_A_BYTE ? 1 : LENGTH_BYTES_MAX;
-    const needed = keyBytes + lengthBytes + SORT_ENTRY_BYTES;
+    const needed = LENGTHS_BYTES + keyBytes + TOTAL_BYTES;
     if (this.count >= this.#countMax || needed > this.#freeBytes) return false;
     this.#freeBytes -= needed;
     this.count++;
     return true;
   }
 
-  /** Appends a key and its length to the stored keys; returns the start of the key. */
-  #appendKey(bytes: Buffer, start: number, end: number): number {
-    const own = this.bytes;
-    const length = end - start;
-    let key = this.#keysEnd;
-    if (length >= LENGTH_IN_A_BYTE) key = own.writeInt32LE(length, key);
-    own[key++] = Math.min(length, LENGTH_IN_A_BYTE);
-    this.#keysEnd = copyBytes(bytes, start, end, own, key);
+  /** Appends the record of a key, without its total yet; returns the start of the key. */
+  #appendRecord(bytes: Buffer, start: number, end: number): number {
+    const key = this.#recordsEnd + LENGTHS_BYTES;
+    this.#view.setInt32(key - LENGTHS_BYTES, end - start, true);
+    this.#view.setInt32(key - WORD_BYTES, TOTAL_BYTES, true);
+    this.#recordsEnd = copyBytes(bytes, start, end, this.#bytes, key) + TOTAL_BYTES;
     return key;
   }
 
@@ -293,14 +286,14 @@ export class NumberTable {
     if (this.count < this.#countMax) return false;
     const slots = this.#mask + 1;
     const bytes = slots * SLOT_BYTES;
-    if (slots * 2 <= SLOTS_MAX && bytes <= this.#freeBytes) {
-      const words = this.words;
-      const top = this.top;
+    if (bytes <= this.#freeBytes) {
+      const words = this.#words;
+      const top = this.#top;
       words.fill(0, top - SLOT_WORDS * (2 * slots - 1), top - SLOT_WORDS * (slots - 1));
       this.#freeBytes -= bytes;
       this.#mask = 2 * slots - 1;
       this.#countMax = 2 * slots * LOAD_MAX;
-      rehash(words, this.numbers, top, slots);
+      rehash(words, this.#numbers, top, slots);
       this.#places?.attach(this.#mask, top * WORD_BYTES);
       return true;
     }

@@ -64,12 +64,12 @@ describe("a record buffer", () => {
               buffer.clear();
               for (const record of filling) add(buffer, record);
               expect(buffer.count).toBe(filling.length);
-              buffer.sort();
+              const ordered = buffer.sort();
               for (let partition = 0; partition < partitions; partition++) {
                 const expected = filling.filter(
                   ({ key }) => partitionOf(key, 0, key.length) === partition,
                 );
-                expect(shown(readAll(buffer.source(partition)))).toEqual(shown(sorted(expected)));
+                expect(shown(readAll(ordered.source(partition)))).toEqual(shown(sorted(expected)));
               }
             }
           },
@@ -87,10 +87,10 @@ describe("a record buffer", () => {
         const runs = (["on", "off"] as const).map((kernels) => {
           const buffer = bufferOf(1 << 20, partitions, hashPartitionOf(partitions), kernels);
           for (const record of filling) add(buffer, record);
-          buffer.sort();
+          const ordered = buffer.sort();
           const run = new RunWriter(join(folder, kernels), block, buffer.memory);
           for (let partition = 0; partition < partitions; partition++) {
-            buffer.writeTo(run, partition);
+            ordered.writeTo(run, partition);
             run.endRegion();
           }
           return { regions: run.finish().regions, bytes: readFileSync(run.path, "latin1") };
@@ -121,8 +121,8 @@ describe("a record buffer", () => {
           const used = taken.reduce((sum, record) => sum + size(record) + overhead, 0);
           expect(used).toBeLessThanOrEqual(bytes);
           expect(used + size(next) + overhead).toBeGreaterThan(bytes - 64);
-          buffer.sort();
-          expect(shown(readAll(buffer.source(0)))).toEqual(shown(sorted(taken)));
+          const ordered = buffer.sort();
+          expect(shown(readAll(ordered.source(0)))).toEqual(shown(sorted(taken)));
         },
       ),
       { numRuns: 200 },
@@ -138,8 +138,8 @@ describe("a record buffer", () => {
     buffer.add(block, 100, 103, Buffer.from("own"), 0, 3);
     buffer.add(block, 108, 113, Buffer.alloc(9), 7, 7);
     block.fill("x");
-    buffer.sort();
-    expect(shown(readAll(buffer.source(0)))).toEqual([
+    const ordered = buffer.sort();
+    expect(shown(readAll(ordered.source(0)))).toEqual([
       "key=and value, and more of it",
       "key=own",
       "value=",
@@ -153,8 +153,8 @@ describe("a record buffer", () => {
     buffer.add(line, 2, 5, Buffer.from(line), 5, 15);
     buffer.add(line, 10, 15, line, 2, 5);
     line.fill("x");
-    buffer.sort();
-    expect(shown(readAll(buffer.source(0)))).toEqual([
+    const ordered = buffer.sort();
+    expect(shown(readAll(ordered.source(0)))).toEqual([
       "key= and value",
       "key= and value",
       "value=key",
@@ -163,8 +163,8 @@ describe("a record buffer", () => {
 
   it("can be empty", () => {
     const buffer = bufferOf(1024, 3, hashPartitionOf(3));
-    buffer.sort();
-    expect(readAll(buffer.source(2))).toEqual([]);
+    const ordered = buffer.sort();
+    expect(readAll(ordered.source(2))).toEqual([]);
   });
 
   it("reports the size of its records", () => {

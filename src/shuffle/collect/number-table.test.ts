@@ -8,25 +8,26 @@ import { hashOfLong } from "../../base/bytes/key-hash.ts";
 import { SlotMemory } from "../../kernels/slot-memory.ts";
 import { type FoldOperation, foldFunction } from "../combine-option.ts";
 import { hashPartitionOf } from "../partition-of.ts";
-import { HashCombiner } from "./hash-combiner.ts";
+import { CombinedRecords } from "./combined-records.ts";
+import { NumberTable } from "./number-table.ts";
+import type { SortedRecords } from "./sorted-records.ts";
 
 function writeValue(writer: ByteWriter, value: number): void {
   writer.writeText(String(value));
 }
 
-function combinerOf(bytes: number, partitions = 1, fold: FoldOperation = "sum"): HashCombiner {
-  return new HashCombiner(new SlotMemory(bytes), partitions, { fold, writeValue });
+function combinerOf(bytes: number, fold: FoldOperation = "sum"): NumberTable {
+  return new NumberTable(new SlotMemory(bytes), fold);
 }
 
-function add(combiner: HashCombiner, key: Buffer, amount: number): boolean {
+function add(combiner: NumberTable, key: Buffer, amount: number): boolean {
   return combiner.add(key, 0, key.length, amount);
 }
 
-function entriesOf(combiner: HashCombiner, partition: number): [string, number][] {
-  return readAll(combiner.source(partition)).map(({ key, value }) => [
-    key.toString("latin1"),
-    Number(value.toString()),
-  ]);
+function entriesOf(totals: SortedRecords, partition: number): [string, number][] {
+  return readAll(new CombinedRecords(totals, writeValue).source(partition)).map(
+    ({ key, value }) => [key.toString("latin1"), Number(value.toString())],
+  );
 }
 
 /** The expected result: combined in a Map, and sorted by bytes. */
@@ -48,7 +49,7 @@ const partitionOf = (key: string, partitions: number) => {
   return (hashBytes(Buffer.from(key, "latin1"), 0, key.length) >>> 0) % partitions;
 };
 
-describe("a hash combiner", () => {
+describe("the hash table of a combiner", () => {
   const folds: FoldOperation[] = ["sum", "min", "max", (a, b) => a * 2 + b];
 
   it("folds the numbers of each key in order, and returns the keys sorted", () => {
@@ -61,15 +62,15 @@ describe("a hash combiner", () => {
         fc.integer({ min: 1, max: 50 }),
         fc.constantFrom(...folds),
         (fillings, partitions, fold) => {
-          const combiner = combinerOf(1 << 18, partitions, fold);
+          const combiner = combinerOf(1 << 18, fold);
           for (const filling of fillings) {
             combiner.clear();
             for (const [key, amount] of filling) add(combiner, key, amount);
             const expected = expectedEntries(filling, fold);
             expect(combiner.count).toBe(expected.length);
-            combiner.sort(hashPartitionOf(partitions));
+            const totals = combiner.sort(partitions, hashPartitionOf(partitions));
             for (let partition = 0; partition < partitions; partition++) {
-              expect(entriesOf(combiner, partition)).toEqual(
+              expect(entriesOf(totals, partition)).toEqual(
                 expected.filter(([key]) => partitionOf(key, partitions) === partition),
               );
             }
@@ -94,17 +95,17 @@ describe("a hash combiner", () => {
     // In descending order, so that a key often comes after a longer one that begins with it.
     for (let i = 3000; i > 0; i--) amounts.push([keys[i % 1500]!, i]);
     for (const [key, amount] of amounts) expect(add(combiner, key, amount)).toBe(true);
-    combiner.sort(() => 0);
-    expect(entriesOf(combiner, 0)).toEqual(expectedEntries(amounts, "sum"));
+    const totals = combiner.sort(1, undefined);
+    expect(entriesOf(totals, 0)).toEqual(expectedEntries(amounts, "sum"));
   });
 
   it("grows from small to many keys without losing a number", () => {
-    const combiner = combinerOf(1 << 23, 3);
+    const combiner = combinerOf(1 << 23);
     const amounts: [Buffer, number][] = [];
     for (let i = 0; i < 100_000; i++) amounts.push([Buffer.from(String((i * 7919) % 60_000)), i]);
     for (const [key, amount] of amounts) add(combiner, key, amount);
-    combiner.sort(hashPartitionOf(3));
-    const entries = [0, 1, 2].flatMap((partition) => entriesOf(combiner, partition));
+    const totals = combiner.sort(3, hashPartitionOf(3));
+    const entries = [0, 1, 2].flatMap((partition) => entriesOf(totals, partition));
     const text = (pairs: [string, number][]) => pairs.map(String).sort().join(" ");
     expect(text(entries)).toBe(text(expectedEntries(amounts, "sum")));
   });
@@ -131,8 +132,8 @@ describe("a hash combiner", () => {
             expect(add(combiner, key, 5)).toBe(true);
             taken.push([key, 5]);
           }
-          combiner.sort(() => 0);
-          expect(entriesOf(combiner, 0)).toEqual(expectedEntries(taken, "sum"));
+          const totals = combiner.sort(1, undefined);
+          expect(entriesOf(totals, 0)).toEqual(expectedEntries(taken, "sum"));
         },
       ),
       { numRuns: 50 },
@@ -151,13 +152,13 @@ describe("a hash combiner", () => {
   });
 
   it("partitions by a given function of the key", () => {
-    const combiner = combinerOf(1 << 16, 2);
+    const combiner = combinerOf(1 << 16);
     for (const key of ["b", "a", "c", "b"]) add(combiner, Buffer.from(key), 1);
-    combiner.sort((bytes, start) => (bytes[start] === 0x62 ? 1 : 0));
-    expect(entriesOf(combiner, 0)).toEqual([
+    const totals = combiner.sort(2, (bytes, start) => (bytes[start] === 0x62 ? 1 : 0));
+    expect(entriesOf(totals, 0)).toEqual([
       ["a", 1],
       ["c", 1],
     ]);
-    expect(entriesOf(combiner, 1)).toEqual([["b", 2]]);
+    expect(entriesOf(totals, 1)).toEqual([["b", 2]]);
   });
 });

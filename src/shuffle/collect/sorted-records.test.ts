@@ -1,40 +1,20 @@
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { anyKey, readAll } from "../../../test/support/shuffle-model.ts";
 import { SlotMemory } from "../../kernels/slot-memory.ts";
 import { RecordBuffer } from "./record-buffer.ts";
-import { RecordSorter } from "./sort-records.ts";
 
-/** Indexes of the keys in sorted order, as the sorter finds them in [from, to). */
-function sortedIndexes(keys: readonly Buffer[], from = 0, to = keys.length): number[] {
-  const words = new Int32Array(keys.length * 2);
-  let end = 0;
-  for (const [i, key] of keys.entries()) {
-    words[2 * i] = end;
-    end += key.length;
-    words[2 * i + 1] = end;
-  }
-  const offset = Math.ceil(end / 8) * 8;
-  const memory = new SlotMemory(offset + keys.length * 8 + 16);
-  const { bytes } = memory;
-  for (const [i, key] of keys.entries()) key.copy(bytes, words[2 * i]!);
-  const table = { bytes, words, origin: 0, stride: 2 };
-  const sorter = new RecordSorter(table, memory, offset, keys.length);
-  for (let i = 0; i < keys.length; i++) sorter.put(i, i);
-  sorter.sort(from, to);
-  return keys.map((_, position) => sorter.indexAt(position));
-}
-
-/** The same by a kernel: a record buffer sorts the keys, each with its index as the value. */
-function sortedByKernel(keys: readonly Buffer[]): number[] {
+/** The indexes of the keys in sorted order, with a kernel or without. */
+function sortedIndexes(keys: readonly Buffer[], kernels: "on" | "off"): number[] {
+  vi.stubEnv("SHEAF_KERNELS", kernels);
   const buffer = new RecordBuffer(new SlotMemory(1 << 24), 1, undefined);
+  vi.unstubAllEnvs();
   const index = Buffer.alloc(4);
   for (const [i, key] of keys.entries()) {
     index.writeInt32LE(i);
     buffer.add(key, 0, key.length, index, 0, 4);
   }
-  buffer.sort();
-  return readAll(buffer.source(0)).map(({ value }) => value.readInt32LE());
+  return readAll(buffer.sort().source(0)).map(({ value }) => value.readInt32LE());
 }
 
 /** The expected order. */
@@ -66,16 +46,11 @@ describe("sorting records", () => {
     fc.assert(
       fc.property(fc.array(anyKey, { maxLength: 400 }), (keys) => {
         const expected = expectedIndexes(keys);
-        expect(sortedIndexes(keys)).toEqual(expected);
-        expect(sortedByKernel(keys)).toEqual(expected);
+        expect(sortedIndexes(keys, "off")).toEqual(expected);
+        expect(sortedIndexes(keys, "on")).toEqual(expected);
       }),
       { numRuns: 300 },
     );
-  });
-
-  it("orders only the requested range", () => {
-    const keys = ["z", "c", "b", "a", "0"].map((key) => Buffer.from(key));
-    expect(sortedIndexes(keys, 1, 4)).toEqual([0, 3, 2, 1, 4]);
   });
 
   const shapes: Record<string, Buffer[]> = {
@@ -99,8 +74,8 @@ describe("sorting records", () => {
   for (const [shape, keys] of Object.entries(shapes)) {
     it(`orders ${shape}`, () => {
       const expected = expectedIndexes(keys);
-      expect(sortedIndexes(keys)).toEqual(expected);
-      expect(sortedByKernel(keys)).toEqual(expected);
+      expect(sortedIndexes(keys, "off")).toEqual(expected);
+      expect(sortedIndexes(keys, "on")).toEqual(expected);
     });
   }
 });

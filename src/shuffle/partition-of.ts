@@ -4,7 +4,6 @@
 
 import { compareBytes } from "../base/bytes/bytes.ts";
 import { hashBytes } from "../base/bytes/hash.ts";
-import { keyHead } from "./merge/key-head.ts";
 
 /** The partition of key bytes[start, end), in [0, R). */
 export interface PartitionOf {
@@ -30,20 +29,13 @@ export function hashPartitionOf(partitions: number): PartitionOf {
  */
 export function rangePartitionOf(boundaries: readonly Uint8Array[]): PartitionOf {
   const keys = boundaries.map((boundary) => Buffer.from(boundary));
-  const heads = Float64Array.from(keys, (key) => keyHead(key, 0, key.length));
   const find = (bytes: Buffer, start: number, end: number): number => {
-    const head = keyHead(bytes, start, end);
     let low = 0;
-    let high = heads.length;
+    let high = keys.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      const boundaryHead = heads[middle]!;
-      let isBelow = head < boundaryHead;
-      if (head === boundaryHead) {
-        const key = keys[middle]!;
-        isBelow = compareBytes(bytes, start, end, key, 0, key.length) < 0;
-      }
-      if (isBelow) high = middle;
+      const key = keys[middle]!;
+      if (compareBytes(bytes, start, end, key, 0, key.length) < 0) high = middle;
       else low = middle + 1;
     }
     return low;

@@ -5,7 +5,7 @@
  *
  *     area   [the key that was merged last | room for a key | block of region 0 | ...]
  *
- * What always holds: the records and errors are the same as with a `MergedSource` over
+ * What always holds: the records and errors are the same as with `mergeSources` over
  * `RunReader`s.
  */
 

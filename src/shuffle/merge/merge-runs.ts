@@ -46,18 +46,26 @@ export function mergeRuns(regions: readonly RunRegion[], options: MergeRunsOptio
   const passes = new MergePasses({ ...options, filler: new RunFiller(undefined) });
   const filled = regions.filter(({ records }) => records > 0);
   try {
-    const batches = area && BatchedMerge.of(filled, area);
-    if (batches !== undefined) return merged(batches, batches, () => batches.bytesRead, passes);
+    const byKernel = (runs: readonly RunRegion[]) => {
+      const batches = area && BatchedMerge.of(runs, area);
+      return batches && merged(batches, batches, () => batches.bytesRead, passes);
+    };
+    const atOnce = byKernel(filled);
+    if (atOnce !== undefined) return atOnce;
     const left = passes
       .limitRuns(filled.map((region) => ({ path: region.path, regions: [region] })))
       .map(({ path, regions }) => ({ path, ...regions[0]! }));
-    const readers = openReaders(left);
-    const bytesRead = () => readers.reduce((sum, reader) => sum + reader.bytesRead, 0);
-    return merged(mergeSources(readers), undefined, bytesRead, passes);
+    return byKernel(left) ?? mergedPlainly(left, passes);
   } catch (error) {
     passes.discard();
     throw error;
   }
+}
+
+function mergedPlainly(regions: readonly RunRegion[], passes: MergePasses): MergedRuns {
+  const readers = openReaders(regions);
+  const bytesRead = () => readers.reduce((sum, reader) => sum + reader.bytesRead, 0);
+  return merged(mergeSources(readers), undefined, bytesRead, passes);
 }
 
 function merged(

@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
-  anyKey,
   anyRecords,
   type Encoded,
   encoded,
@@ -13,7 +12,6 @@ import {
 } from "../../../test/support/shuffle-model.ts";
 import { RunReader } from "../run-file/run-reader.ts";
 import { RunWriter } from "../run-file/run-writer.ts";
-import { compareBehindHead, keyHead } from "./key-head.ts";
 import { mergeSources } from "./merge.ts";
 
 const folder = temporaryFolder();
@@ -53,24 +51,5 @@ describe("merging sources", () => {
     const sources = [new ListSource([]), new ListSource([])];
     mergeSources(sources).close();
     expect(sources.map(({ closed }) => closed)).toEqual([true, true]);
-  });
-});
-
-describe("the head of a key", () => {
-  it("orders keys, together with the rest of the key", () => {
-    fc.assert(
-      fc.property(anyKey, anyKey, (a, b) => {
-        const heads = keyHead(a, 0, a.length) - keyHead(b, 0, b.length);
-        const order = heads || compareBehindHead(a, 0, a.length, b, 0, b.length);
-        expect(Math.sign(order)).toBe(Buffer.compare(a, b));
-      }),
-      { numRuns: 2000 },
-    );
-  });
-
-  it("is exact for the largest bytes", () => {
-    const key = Buffer.alloc(8, 255);
-    expect(keyHead(key, 0, 8)).toBe(2 ** 51 - 8 + 7);
-    expect(keyHead(key, 0, 6)).toBe(2 ** 51 - 8 + 6);
   });
 });

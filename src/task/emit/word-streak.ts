@@ -19,6 +19,8 @@ import type { RecordSink } from "./record-sink.ts";
 const WORDS_MIN = 8;
 /** The number of streaks after which `isSlow` judges their average length. */
 const TRIAL_STREAKS = 64;
+/** The same for the number of keys that are not words. */
+const TRIAL_KEYS = 4096;
 
 /** The current word of the iterator that the job reads. */
 type CurrentWord = Pick<FoundWords, "value" | "index">;
@@ -36,6 +38,7 @@ export class WordStreak {
   #amount = 0;
   #streaks = 0;
   #streakWords = 0;
+  #otherKeys = 0;
 
   /** The sink must have `collectFound`, and take numbers in any order. */
   constructor(sink: RecordSink, gate: EmitGate) {
@@ -46,9 +49,10 @@ export class WordStreak {
 
   /**
    * Whether streaks are so short that emitting single words is faster. That happens if the job
-   * skips many words, or if its lines have few words.
+   * skips many words, if its lines have few words, or if its keys do not come from `words`.
    */
   get isSlow(): boolean {
+    if (this.#otherKeys > TRIAL_KEYS + this.#streakWords) return true;
     return this.#streaks >= TRIAL_STREAKS && this.#streakWords < this.#streaks * WORDS_MIN;
   }
 
@@ -64,6 +68,7 @@ export class WordStreak {
   beginWith(key: unknown, amount: number): boolean {
     const words = lastWord;
     if (!(words instanceof FoundWords) || typeof key !== "string" || key !== words.value) {
+      this.#otherKeys++;
       return false;
     }
     const { index, finder } = words;

@@ -10,11 +10,10 @@ import { connect, createServer, type Socket } from "node:net";
 import path from "node:path";
 import process from "node:process";
 import { connect as connectTls, createServer as createTlsServer } from "node:tls";
-import { attemptNumber, incarnation, jobId, taskIndex, workerName } from "../../src/base/ids.ts";
+import { attemptNumber, incarnation, jobId, taskIndex } from "../../src/base/ids.ts";
 import { readCertificateFolder } from "../../src/rpc/certificates/certificate-folder.ts";
-import { Channel } from "../../src/rpc/client/channel.ts";
-import { fetchRegion } from "../../src/rpc/regions/fetch-region.ts";
 import { REGION_SERVER_LIMITS, RegionServer } from "../../src/rpc/regions/region-server.ts";
+import { RegionSocket } from "../../src/rpc/regions/region-socket.ts";
 import { RegionStore } from "../../src/rpc/regions/region-store.ts";
 import { RpcServer } from "../../src/rpc/server/rpc-server.ts";
 import type { Part, Transfer, TransferReport } from "./transfer.ts";
@@ -49,18 +48,18 @@ async function serveRegion(): Promise<number> {
     path: path.resolve(what.file),
     lengthBytes: [what.sizeBytes],
   });
-  const services = [new RegionServer(regionStore, life).service()];
-  const address = { host, port: 0 };
-  const server = await RpcServer.listen({ address, tls, token: undefined, services });
+  const regions = new RegionServer(regionStore, life);
+  const server = await RpcServer.listen({
+    address: { host, port: 0 },
+    tls,
+    token: undefined,
+    services: [regions.service()],
+    otherProtocol: regions.sockets(),
+  });
   return server.address.port;
 }
 
 async function receiveRegion(port: number): Promise<number> {
-  const channel = new Channel({ address: { host, port }, role: "worker", tls });
-  await new Promise<void>((resolve, reject) => {
-    const settle = (error?: Error | null) => (error ? reject(error) : resolve());
-    channel.client.waitForReady(Date.now() + 10_000, settle);
-  });
   const startMs = performance.now();
   const request = {
     incarnation: life,
@@ -70,8 +69,10 @@ async function receiveRegion(port: number): Promise<number> {
     offsetBytes: 0,
   };
   let received = 0;
-  const chunks = fetchRegion(channel, request, { worker: workerName("w1") });
-  for await (const chunk of chunks) received += chunk.length;
+  await new RegionSocket({ host, port }, tls, 10_000).fetch(request, what.sizeBytes, (bytes) => {
+    received += bytes.length;
+    return undefined;
+  });
   return checked(received, startMs);
 }
 

@@ -1,5 +1,5 @@
 /**
- * Measures the overhead of gRPC in the shuffle: it compares a fetch of one region with a plain
+ * Measures the overhead of the shuffle's protocol: it compares a fetch of one region with a plain
  * socket of Node, with and without TLS. Both send the bytes of one file from one process to
  * another.
  */

@@ -3,7 +3,7 @@ import { setFlagsFromString } from "node:v8";
 import { Script } from "node:vm";
 import { afterAll, expect, it } from "vitest";
 import { startJobThread } from "./job-thread.ts";
-import { collectAllAtOnce } from "./v8-settings.ts";
+import { allocateYoung } from "./v8-settings.ts";
 
 const compiled = new Script("100").createCachedData();
 let number = 100;
@@ -20,11 +20,11 @@ function thread(code: string) {
   return startJobThread(new URL(`data:text/javascript,${code}`), 64, {});
 }
 
-afterAll(() => setFlagsFromString("--incremental-marking"));
+afterAll(() => setFlagsFromString("--allocation-site-pretenuring"));
 
 it("starts a thread with the flags with which Node's own modules were compiled", async () => {
   expect(takesCompiled()).toBe(true);
-  collectAllAtOnce();
+  allocateYoung();
   expect(takesCompiled()).toBe(false);
 
   const first = thread("setInterval(() => {}, 1000)");
@@ -37,7 +37,7 @@ it("starts a thread with the flags with which Node's own modules were compiled",
 });
 
 it("restores the flags if a thread cannot start", () => {
-  collectAllAtOnce();
+  allocateYoung();
   expect(() => startJobThread(new URL("ftp://nowhere"), 64, {})).toThrow();
   expect(takesCompiled()).toBe(false);
 });

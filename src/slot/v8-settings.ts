@@ -27,15 +27,6 @@ export function allocateYoung(): void {
 }
 
 /**
- * For a worker's main thread: it marks its heap in one step. Otherwise V8 starts to mark it again
- * after every few buffers that are fetched, although those lie outside the heap. That takes a fifth
- * of all CPU time in a sort of 500 MB. In return, some 30 MB of buffers are released later.
- */
-export function collectAllAtOnce(): void {
-  turnOff("incremental-marking");
-}
-
-/**
  * V8's garbage collector as a function, because a thread must not count garbage when it compares
  * its heap with a limit.
  */
@@ -47,7 +38,7 @@ export function garbageCollector(): () => void {
 }
 
 /** The flag name of a V8 feature that is on by default. */
-type Feature = "allocation-site-pretenuring" | "incremental-marking";
+type Feature = "allocation-site-pretenuring";
 
 const turnedOff = new Set<Feature>();
 let startingThreads = 0;

@@ -32,7 +32,7 @@ import { Slot } from "../slot/slot.ts";
 import { heapMiBFor } from "../slot/v8-settings.ts";
 import { BundleStore } from "./bundle-store.ts";
 import { fetchOverNetwork } from "./fetch/fetch-over-network.ts";
-import { WorkerChannels } from "./fetch/worker-channels.ts";
+import { WorkerConnections } from "./fetch/worker-connections.ts";
 import { WorkerIncarnation } from "./incarnation.ts";
 import { LeaderLink } from "./leader-link.ts";
 import { MachineMeter } from "./machine-meter.ts";
@@ -74,6 +74,8 @@ export interface WorkerOptions {
 
 /** How long a worker that is being shut down waits for the leader to confirm it. */
 const LEAVE_MS = 1000;
+/** After this silence on a region socket, gRPC takes over, which can tell slow from dead. */
+const SILENCE_MS_MAX = 5000;
 
 export class Worker {
   readonly #options: WorkerOptions;
@@ -81,7 +83,7 @@ export class Worker {
   readonly #controller = new AbortController();
   readonly #health = new HealthRegister();
   readonly #masters: Masters;
-  readonly #channels: WorkerChannels;
+  readonly #connections: WorkerConnections;
   readonly #bundles: BundleStore;
   readonly #link: LeaderLink;
   readonly #regions: RegionServer;
@@ -94,7 +96,10 @@ export class Worker {
     this.#processFolder = processFolder;
     const { clock = REAL_CLOCK, log, tls } = options;
     this.#masters = new Masters({ addresses: options.masters, tls });
-    this.#channels = new WorkerChannels(tls);
+    this.#connections = new WorkerConnections(
+      tls,
+      Math.min(SILENCE_MS_MAX, options.fetchTimeoutMs / 4),
+    );
     const machine = new MachineMeter(processFolder.path, clock);
     this.#link = new LeaderLink({
       masters: this.#masters,
@@ -198,6 +203,7 @@ export class Worker {
       // No client calls a worker, so it needs no client token.
       token: undefined,
       services: [...services, ...reflectionServices(services)],
+      otherProtocol: this.#regions.sockets(),
       onTrouble: (trouble) => log.warn("trouble", trouble),
       onBug: (_method, thrown) => this.#fail(thrown),
     });
@@ -254,7 +260,7 @@ export class Worker {
       memoryBytes,
       environment,
       bundles: this.#bundles,
-      fetch: fetchOverNetwork((source) => this.#channels.to(source), fetchTimeoutMs),
+      fetch: fetchOverNetwork(this.#connections, fetchTimeoutMs),
       fetchesOwn,
       startThread: this.#options.startThread ?? (() => new Slot({ heapMiB })),
       send: (message) => this.#link.send(message),
@@ -268,7 +274,7 @@ export class Worker {
     this.#controller.abort();
     this.#masters.close();
     await Promise.all([this.#server?.close(0), this.#incarnation.close()]);
-    this.#channels.close();
+    this.#connections.close();
     // If files remain, the next worker in this directory removes them.
     const { path, owner } = this.#processFolder;
     await rm(path, { recursive: true, force: true }).catch(() => {});

@@ -3,7 +3,7 @@
  */
 
 import { saveCodeCache } from "../../base/cache/code-cache.ts";
-import { collectAllAtOnce, compileInPlace } from "../../slot/v8-settings.ts";
+import { compileInPlace } from "../../slot/v8-settings.ts";
 import { Worker } from "../../worker/worker.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { themeFor } from "../display/theme.ts";
@@ -29,7 +29,6 @@ export async function workerCommand(
   });
   // The next start loads this code before it changes the flags of V8.
   saveCodeCache();
-  collectAllAtOnce();
   compileInPlace();
   try {
     const worker = await Worker.start({ ...options, environment: env, log });

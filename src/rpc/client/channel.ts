@@ -58,7 +58,7 @@ export const CHANNEL_LIMITS: ChannelLimits = {
 };
 
 /** The TLS server name that every connection sends. Nothing depends on it. */
-const TLS_SERVER_NAME = "node.sheaf";
+export const TLS_SERVER_NAME = "node.sheaf";
 
 export class Channel {
   readonly #connection: Connection;
@@ -125,7 +125,8 @@ function credentials(tls: TlsIdentity | undefined, role: NodeRole): ChannelCrede
   });
 }
 
-function checkRole(certificate: PeerCertificate, role: NodeRole): Error | undefined {
+/** Returns an error unless the certificate has this role. */
+export function checkRole(certificate: PeerCertificate, role: NodeRole): Error | undefined {
   if (rolesOf(certificate).includes(role)) return undefined;
   return new Error(`its certificate is not that of a ${role}`);
 }

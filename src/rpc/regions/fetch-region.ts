@@ -1,9 +1,9 @@
 /**
- * Fetches regions from another worker. A region is one partition of a map output. The other worker
- * may send fewer regions than were requested, but it must send the first, and each region
- * completely. Anything else is an error that names the region and the reason. There is no retry,
- * because the leader decides for all workers whether a map task with missing output runs again. The
- * caller verifies the checksums of the blocks.
+ * Fetches regions from another worker with gRPC. A region is one partition of a map output. The
+ * other worker may send fewer regions than were requested, but it must send the first, and each
+ * region completely. Anything else is an error that names the region and the reason. There is no
+ * retry, because the leader decides for all workers whether a map task with missing output runs
+ * again. The caller verifies the checksums of the blocks.
  */
 
 import type { ErrorCode } from "../../base/error.ts";

@@ -1,22 +1,25 @@
 /**
- * Keeps the files of map outputs open between reads. Each reduce task reads its own partition (a
- * *region*) of every file, and concurrent tasks read neighbouring regions. So a small region is
- * read together with the bytes around it:
+ * Keeps the files of map outputs open between reads, because each reduce task reads its own
+ * partition (a *region*) of every file.
  *
- *     file      | 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | ...     regions, by partition
- *     window    |       64 KiB        |                           kept for the next reads
- *                          |       64 KiB        |                a window begins every 32 KiB
+ * A small piece is read synchronously: from the system's cache that takes a few microseconds, and
+ * the thread pool ten times as long. But this thread must answer pings. So after one slow read, all
+ * reads go through the thread pool for a while.
  *
  * What always holds: a file is closed only when nobody uses it, and at most `filesMax` unused files
  * stay open. The files do not change while they are open.
  */
 
+import { readSync } from "node:fs";
 import type { FileHandle } from "node:fs/promises";
 import { messageOf, SheafError } from "../../base/error.ts";
 
-const WINDOW_BYTES = 64 * 1024;
-/** The distance between the starts of two windows. Any piece up to this size fits in one window. */
-const STEP_BYTES = WINDOW_BYTES / 2;
+const SMALL_BYTES_MAX = 32 * 1024;
+/** A read that takes longer has waited for the disk. */
+const SLOW_READ_MS = 0.5;
+/** After a slow read, the thread pool is used for this many times its duration. */
+const PAUSE_FACTOR = 20;
+let pausedUntilMs = 0;
 
 /** A file that its user must release. */
 export interface UsedFile {
@@ -80,63 +83,41 @@ class OpenFile {
   users = 0;
   /** If true, the file is closed as soon as nobody uses it. */
   isDropped = false;
-  #windowStart = -1;
-  #window: Promise<Uint8Array> = Promise.resolve(new Uint8Array(0));
 
   constructor(handle: Promise<FileHandle>) {
     this.handle = handle;
   }
 
   async read(into: Uint8Array, position: number): Promise<void> {
-    if (into.length > STEP_BYTES) {
-      const found = await this.#fill(into, position);
-      if (found < into.length) throw endsAt(position + found);
-      return;
+    const handle = await this.handle;
+    let done = 0;
+    try {
+      done = readIfFast(handle, into, position);
+      while (done < into.length) {
+        const { bytesRead } = await handle.read(into, done, into.length - done, position + done);
+        if (bytesRead === 0) break;
+        done += bytesRead;
+      }
+    } catch (error) {
+      const words = `The output cannot be read: ${messageOf(error)}.`;
+      throw new SheafError("REGION_CORRUPT", words, { cause: error });
     }
-    const start = position - (position % STEP_BYTES);
-    if (start !== this.#windowStart) {
-      this.#windowStart = start;
-      this.#window = this.#readWindow(start);
-    }
-    const window = await this.#window;
-    const offset = position - start;
-    if (offset + into.length > window.length) throw endsAt(start + window.length);
-    into.set(window.subarray(offset, offset + into.length));
+    if (done === into.length) return;
+    throw new SheafError("REGION_CORRUPT", `The output ends at ${position + done} bytes.`);
   }
 
   async close(): Promise<void> {
     // The file was only read, so no data is lost if closing fails.
     await this.handle.then((handle) => handle.close()).catch(() => {});
   }
-
-  async #readWindow(start: number): Promise<Uint8Array> {
-    const window = Buffer.allocUnsafeSlow(WINDOW_BYTES);
-    try {
-      return window.subarray(0, await this.#fill(window, start));
-    } catch (error) {
-      // The next reader tries again.
-      this.#windowStart = -1;
-      throw error;
-    }
-  }
-
-  /** Reads until `into` is full, or the file ends. Returns the number of bytes. */
-  async #fill(into: Uint8Array, position: number): Promise<number> {
-    const handle = await this.handle;
-    try {
-      for (let done = 0; done < into.length; ) {
-        const { bytesRead } = await handle.read(into, done, into.length - done, position + done);
-        if (bytesRead === 0) return done;
-        done += bytesRead;
-      }
-      return into.length;
-    } catch (error) {
-      const words = `The output cannot be read: ${messageOf(error)}.`;
-      throw new SheafError("REGION_CORRUPT", words, { cause: error });
-    }
-  }
 }
 
-function endsAt(bytes: number): SheafError {
-  return new SheafError("REGION_CORRUPT", `The output ends at ${bytes} bytes.`);
+/** Returns how many bytes it has read synchronously. */
+function readIfFast({ fd }: FileHandle, into: Uint8Array, position: number): number {
+  const startMs = performance.now();
+  if (into.length > SMALL_BYTES_MAX || startMs < pausedUntilMs) return 0;
+  const bytes = readSync(fd, into, 0, into.length, position);
+  const tookMs = performance.now() - startMs;
+  if (tookMs > SLOW_READ_MS) pausedUntilMs = startMs + tookMs * PAUSE_FACTOR;
+  return bytes;
 }

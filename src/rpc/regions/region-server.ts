@@ -5,13 +5,17 @@
  * loses its connection. The number of streams is bounded.
  */
 
+import type { Socket } from "node:net";
 import { SheafError } from "../../base/error.ts";
 import type { Incarnation } from "../../base/ids.ts";
-import { type Call, type Service, service } from "../server/serve.ts";
+import type { OtherProtocol } from "../server/other-protocol.ts";
+import { type Service, service } from "../server/serve.ts";
 import { regionService } from "../services/region-service.ts";
 import type { RegionChunk, RegionRequest } from "../wire/region-calls.ts";
 import { RegionReader } from "./region-reader.ts";
 import type { RegionStore } from "./region-store.ts";
+import { serveSocket } from "./serve-socket.ts";
+import { REGION_PROTOCOL } from "./socket-protocol.ts";
 
 /** The bounds of a region server. */
 export interface RegionServerLimits {
@@ -49,7 +53,16 @@ export class RegionServer {
 
   /** For an `RpcServer`. */
   service(): Service {
-    return service(regionService, { fetchRegion: (request, call) => this.#fetch(request, call) });
+    return service(regionService, {
+      fetchRegion: (request, { signal }) => this.#fetch(request, signal),
+    });
+  }
+
+  /** For an `RpcServer`: the same regions on region sockets, for the same callers. */
+  sockets(): OtherProtocol {
+    const { answerTimeoutMs } = regionService.methods.fetchRegion;
+    const serve = (socket: Socket) => serveSocket(socket, (it) => this.#fetch(it), answerTimeoutMs);
+    return { name: REGION_PROTOCOL, role: "worker", serve };
   }
 
   /**
@@ -66,7 +79,7 @@ export class RegionServer {
     return this.#streams;
   }
 
-  async *#fetch(request: RegionRequest, { signal }: Call): AsyncGenerator<RegionChunk> {
+  async *#fetch(request: RegionRequest, signal?: AbortSignal): AsyncGenerator<RegionChunk> {
     if (request.incarnation !== this.#incarnation) {
       const words = "This worker has registered again since, and this output is gone.";
       throw new SheafError("REGION_UNAVAILABLE", `${words} Its tasks must run again.`);
@@ -88,10 +101,10 @@ export class RegionServer {
 }
 
 /** While one chunk is sent, the next is read. */
-async function* sendAll(reader: RegionReader, signal: AbortSignal): AsyncGenerator<RegionChunk> {
+async function* sendAll(reader: RegionReader, signal?: AbortSignal): AsyncGenerator<RegionChunk> {
   for (let reading = reader.read(); reading !== undefined; ) {
     const chunk = await reading;
-    signal.throwIfAborted();
+    signal?.throwIfAborted();
     reading = reader.read();
     if (chunk !== undefined) yield chunk;
   }

@@ -19,6 +19,7 @@ import { type NodeRole, rolesOf } from "../security/role.ts";
 import type { TlsIdentity } from "../security/tls-identity.ts";
 import type { ServerLimits } from "./limits.ts";
 import { listenOn } from "./listen-on.ts";
+import { type OtherProtocol, whenKnown } from "./other-protocol.ts";
 
 /** The peer of a connection. */
 export interface Peer {
@@ -49,6 +50,7 @@ export interface ConnectionGuardOptions {
   readonly limits: ServerLimits;
   /** Called with each connection that is ready for HTTP/2. */
   readonly onConnection: (socket: Socket) => void;
+  readonly otherProtocol?: OtherProtocol | undefined;
   /** Called with the reason when a connection or a handshake fails, for the log. */
   readonly onTrouble: (trouble: string) => void;
 }
@@ -63,10 +65,10 @@ export class ConnectionGuard {
 
   constructor(options: ConnectionGuardOptions) {
     this.#options = options;
-    const { tls, limits, onConnection } = options;
+    const { tls, limits, otherProtocol } = options;
     if (tls === undefined) {
       this.#server = createServer((socket) => {
-        if (this.#accept(socket)) onConnection(socket);
+        if (this.#accept(socket)) this.#passOn(socket, keyOf(socket)!);
       });
       return;
     }
@@ -76,7 +78,7 @@ export class ConnectionGuard {
       // need one.
       requestCert: true,
       rejectUnauthorized: false,
-      ALPNProtocols: ["h2"],
+      ALPNProtocols: otherProtocol === undefined ? ["h2"] : [otherProtocol.name, "h2"],
       handshakeTimeout: limits.unauthenticatedMs,
     });
     server.prependListener("connection", (socket: Socket) => this.#accept(socket));
@@ -205,7 +207,7 @@ export class ConnectionGuard {
       socket.destroy();
       return;
     }
-    if (socket.alpnProtocol !== "h2") {
+    if (!socket.alpnProtocol) {
       this.#disconnect(key, "does not use HTTP/2");
       return;
     }
@@ -225,7 +227,22 @@ export class ConnectionGuard {
       connection.peer = { ...connection.peer, refusedBecause };
       this.#options.onTrouble(`The certificate of ${key} was refused: ${refusedBecause}`);
     }
-    this.#options.onConnection(socket);
+    this.#passOn(socket, key);
+  }
+
+  /** Passes a connection on to HTTP/2, or to the other protocol if its peer may use that. */
+  #passOn(socket: Socket, key: string): void {
+    const { tls, onConnection, otherProtocol } = this.#options;
+    if (otherProtocol === undefined) return onConnection(socket);
+    whenKnown(socket, otherProtocol, (isWanted) => {
+      const { name, role, serve } = otherProtocol;
+      if (!isWanted) return onConnection(socket);
+      if (tls !== undefined && this.peerOf(key)?.roles.includes(role) !== true) {
+        return this.#disconnect(key, `was refused ${name}: it needs the certificate of a ${role}`);
+      }
+      this.markAuthenticated(key);
+      void serve(socket);
+    });
   }
 }
 

@@ -12,6 +12,7 @@ import type { Token } from "../security/token.ts";
 import { callAuthorizer } from "./call-authorizer.ts";
 import { ConnectionGuard } from "./connection-guard.ts";
 import { SERVER_LIMITS, type ServerLimits } from "./limits.ts";
+import type { OtherProtocol } from "./other-protocol.ts";
 import { grpcDefinition, grpcHandlers, type OnBug, type Service } from "./serve.ts";
 
 export interface RpcServerOptions {
@@ -20,6 +21,8 @@ export interface RpcServerOptions {
   /** The client token. If it is set, clients need it or a certificate. */
   readonly token: Token | undefined;
   readonly services: readonly Service[];
+  /** A protocol besides gRPC. It is not for clients, and does not check their token. */
+  readonly otherProtocol?: OtherProtocol;
   readonly limits?: Partial<ServerLimits>;
   /**
    * Called with refused calls, failed handshakes and closed connections, for the log. The text
@@ -61,12 +64,16 @@ export class RpcServer {
       hasToken: hasClients ? token !== undefined : undefined,
     });
     const limits = { ...SERVER_LIMITS, messageBytesMax: MESSAGE_BYTES_MAX, ...options.limits };
-    const { onTrouble = () => {}, onBug = () => {} } = options;
+    const { onTrouble = () => {}, onBug = () => {}, otherProtocol: other } = options;
     const guard = new ConnectionGuard({
       tls,
       limits,
       onTrouble,
       onConnection: (socket) => injector.injectConnection(socket),
+      otherProtocol: other && {
+        ...other,
+        serve: (socket) => other.serve(socket).catch((thrown) => onBug(other.name, thrown)),
+      },
     });
     const methods = new Map(
       services.flatMap(({ contract }) =>

@@ -9,7 +9,9 @@ import { BLOCK_HEADER_BYTES } from "../../shuffle/run-file/run-format.ts";
 
 export class BlockCheck {
   readonly #blockBytesMax: number;
-  readonly #header = Buffer.alloc(BLOCK_HEADER_BYTES);
+  /** The two numbers of the current block's header, as far as it has arrived. */
+  #length = 0;
+  #expectedCrc = 0;
   #headerBytes = 0;
   #payloadLeft = 0;
   #crc = 0;
@@ -30,7 +32,7 @@ export class BlockCheck {
       if (this.#payloadLeft === 0) {
         at = this.#addHeader(piece, at);
         if (this.#headerBytes < BLOCK_HEADER_BYTES) break;
-        this.#payloadLeft = this.#header.readUInt32LE(0);
+        this.#payloadLeft = this.#length >>> 0;
         this.#crc = 0;
         if (!this.#isPossibleLength(this.#payloadLeft)) {
           const place = `begins before byte ${this.#offset + at}`;
@@ -43,7 +45,7 @@ export class BlockCheck {
       at = end;
       if (this.#payloadLeft > 0) break;
       this.#headerBytes = 0;
-      if (this.#crc !== this.#header.readUInt32LE(4)) {
+      if (this.#crc !== this.#expectedCrc >>> 0) {
         return `the block that ends at byte ${this.#offset + at} does not match its checksum`;
       }
     }
@@ -58,8 +60,11 @@ export class BlockCheck {
 
   #addHeader(piece: Uint8Array, at: number): number {
     const end = Math.min(piece.length, at + BLOCK_HEADER_BYTES - this.#headerBytes);
-    this.#header.set(piece.subarray(at, end), this.#headerBytes);
-    this.#headerBytes += end - at;
+    for (let i = at; i < end; i++) {
+      // Both are little-endian: each byte enters at the top, and four bytes replace a number.
+      if (this.#headerBytes++ < 4) this.#length = (this.#length >>> 8) | (piece[i]! << 24);
+      else this.#expectedCrc = (this.#expectedCrc >>> 8) | (piece[i]! << 24);
+    }
     return end;
   }
 

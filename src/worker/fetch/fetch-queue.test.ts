@@ -76,11 +76,17 @@ class Network {
   }
 
   requester(name: string) {
-    return this.queue.requester(new RegionFile(name));
+    const requester = this.queue.requester(new RegionFile(name));
+    const fetch = (what: WantedRegion) =>
+      new Promise((resolve, reject) => {
+        requester.fetch(what, (region, error) => (region ? resolve(region) : reject(error)));
+      });
+    /** Returns the function that cancels the fetch, which must not end. */
+    const fetchToCancel = (what: WantedRegion) => requester.fetch(what, () => expect.unreachable());
+    return { fetch, fetchToCancel };
   }
 }
 
-const never = () => new AbortController().signal;
 const BUSY = new SheafError("LIMIT_REACHED", "Try again.");
 
 describe("a queue of fetches", () => {
@@ -91,7 +97,7 @@ describe("a queue of fetches", () => {
     const network = new Network({ streamsMax, streamsPerSourceMax: 2 });
     const requester = network.requester("a");
     for (const from of ["w1", "w2", "w3", "w4"]) {
-      for (const task of [0, 1, 2]) void requester.fetch(wanted(from, task), never());
+      for (const task of [0, 1, 2]) void requester.fetch(wanted(from, task));
     }
     await turn();
     expect(network.names.sort()).toEqual(names);
@@ -102,8 +108,8 @@ describe("a queue of fetches", () => {
   test("serves attempts in turn, however many regions one of them needs", async () => {
     const network = new Network({ streamsMax: 2 });
     const [large, small] = [network.requester("large"), network.requester("small")];
-    for (let task = 0; task < 100; task++) void large.fetch(wanted(`w${task}`, task), never());
-    for (let task = 0; task < 3; task++) void small.fetch(wanted(`w${task}`, task), never());
+    for (let task = 0; task < 100; task++) void large.fetch(wanted(`w${task}`, task));
+    for (let task = 0; task < 3; task++) void small.fetch(wanted(`w${task}`, task));
     await turn();
     const order: string[] = [];
     for (let i = 0; i < 8; i++) {
@@ -116,8 +122,8 @@ describe("a queue of fetches", () => {
   test("resolves to the region, or rejects with the reason", async () => {
     const network = new Network();
     const requester = network.requester("a");
-    const good = requester.fetch(wanted("w1", 0), never());
-    const bad = requester.fetch(wanted("w1", 1), never());
+    const good = requester.fetch(wanted("w1", 0));
+    const bad = requester.fetch(wanted("w1", 1));
     await turn();
     await network.running[0]!.arrive();
     await expect(good).resolves.toMatchObject({ path: "a", lengthBytes: 10 });
@@ -128,7 +134,7 @@ describe("a queue of fetches", () => {
 
   test("asks a busy worker again after increasing pauses, and finally gives up", async () => {
     const network = new Network({ busyTriesMax: 3, restMsMin: 100, restMsMax: 300 });
-    const outcome = network.requester("a").fetch(wanted("w1", 0), never());
+    const outcome = network.requester("a").fetch(wanted("w1", 0));
     const refusal = expect(outcome).rejects.toMatchObject({ data: { fault: "refused" } });
     const rests: number[] = [];
     await turn();
@@ -147,10 +153,10 @@ describe("a queue of fetches", () => {
   test("pauses before it asks an unreachable worker again, and asks others meanwhile", async () => {
     const network = new Network({ streamsPerSourceMax: 1, restMsMin: 1000 });
     const requester = network.requester("a");
-    const failing = requester.fetch(wanted("w1", 0), never());
+    const failing = requester.fetch(wanted("w1", 0));
     const refusal = expect(failing).rejects.toMatchObject({ data: { fault: "unreachable" } });
-    for (const task of [1, 2]) void requester.fetch(wanted("w1", task), never());
-    for (const task of [3, 4]) void requester.fetch(wanted("w2", task), never());
+    for (const task of [1, 2]) void requester.fetch(wanted("w1", task));
+    for (const task of [3, 4]) void requester.fetch(wanted("w2", task));
     await turn();
     expect(network.names).toEqual(["w1-0", "w2-3"]);
     await network.running[0]!.fail("unreachable");
@@ -168,19 +174,12 @@ describe("a queue of fetches", () => {
   test("forgets cancelled fetches, both waiting and running", async () => {
     const network = new Network({ streamsMax: 1 });
     const requester = network.requester("a");
-    const [one, two] = [new AbortController(), new AbortController()];
-    const underWay = requester.fetch(wanted("w1", 0), one.signal);
-    const waiting = requester.fetch(wanted("w1", 1), two.signal);
-    void requester.fetch(wanted("w1", 2), never());
+    const cancelRunning = requester.fetchToCancel(wanted("w1", 0));
+    const cancelWaiting = requester.fetchToCancel(wanted("w1", 1));
+    void requester.fetch(wanted("w1", 2));
     await turn();
-    const reason = new Error("called off");
-    const both = Promise.all([
-      expect(underWay).rejects.toBe(reason),
-      expect(waiting).rejects.toBe(reason),
-    ]);
-    two.abort(reason);
-    one.abort(reason);
-    await both;
+    cancelWaiting();
+    cancelRunning();
     expect(network.running[0]!.signal.aborted).toBe(true);
     await network.running[0]!.fail("unreachable");
     expect(network.names).toEqual(["w1-2"]);
@@ -189,8 +188,8 @@ describe("a queue of fetches", () => {
   test("fetches small regions of a worker together, and divides large ones among several fetches", async () => {
     const network = new Network({ regionsMax: 4, bytesMin: 30, streamsPerSourceMax: 2 });
     const [small, large] = [network.requester("small"), network.requester("large")];
-    for (const task of [0, 1, 2]) void small.fetch(wanted("w1", task), never());
-    for (const task of [0, 1, 2, 3, 4, 5]) void large.fetch(wanted("w2", task), never());
+    for (const task of [0, 1, 2]) void small.fetch(wanted("w1", task));
+    for (const task of [0, 1, 2, 3, 4, 5]) void large.fetch(wanted("w2", task));
     await turn();
     expect(network.names).toEqual(["w1-0-1-2", "w2-0-1-2", "w2-3-4-5"]);
   });
@@ -198,7 +197,7 @@ describe("a queue of fetches", () => {
   test("fetches missing regions again, and reports only the failed one", async () => {
     const network = new Network({ regionsMax: 9 });
     const requester = network.requester("a");
-    const all = [0, 1, 2, 3].map((task) => requester.fetch(wanted("w1", task), never()));
+    const all = [0, 1, 2, 3].map((task) => requester.fetch(wanted("w1", task)));
     await turn();
     await network.running[0]!.arrive(1);
     expect(network.names).toEqual(["w1-1-2-3"]);
@@ -213,13 +212,10 @@ describe("a queue of fetches", () => {
   test("continues with the others if one region is cancelled", async () => {
     const network = new Network({ regionsMax: 9 });
     const requester = network.requester("a");
-    const controller = new AbortController();
-    const off = requester.fetch(wanted("w1", 0), controller.signal);
-    const other = requester.fetch(wanted("w1", 1), never());
+    const cancel = requester.fetchToCancel(wanted("w1", 0));
+    const other = requester.fetch(wanted("w1", 1));
     await turn();
-    const refusal = expect(off).rejects.toThrow("called off");
-    controller.abort(new Error("called off"));
-    await refusal;
+    cancel();
     expect(network.running[0]!.signal.aborted).toBe(true);
     await network.running[0]!.fail("unreachable");
     expect(network.names).toEqual(["w1-1"]);

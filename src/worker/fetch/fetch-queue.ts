@@ -4,7 +4,7 @@
  * fetches, in total and per source worker. The attempts of this worker take turns. If a source
  * refuses a fetch or cannot be reached, the queue waits before it fetches from that source again.
  *
- * What always holds: each `fetch` settles exactly once, with the region or with an error.
+ * What always holds: each `fetch` ends exactly once, unless it is cancelled.
  */
 
 import type { Cancel, Clock } from "../../base/clock.ts";
@@ -51,12 +51,18 @@ const FETCH_LIMITS: FetchLimits = {
   restMsMax: 5000,
 };
 
+/**
+ * Gets the region, which is complete and verified, or else the error: `REGION_UNAVAILABLE`,
+ * `NO_SPACE` or `OUTPUT_FAILED`. A promise and a signal for each region would cost more than a small
+ * region's transfer.
+ */
+export type OnFetchEnd = (region: RunRegion | undefined, error?: unknown) => void;
+
 interface PendingRegion {
   readonly wanted: WantedRegion;
   readonly requester: FetchRequester;
-  readonly signal: AbortSignal;
-  readonly resolve: (region: RunRegion) => void;
-  readonly reject: (reason: unknown) => void;
+  readonly onEnd: OnFetchEnd;
+  isCancelled: boolean;
   busyTries: number;
   /** Ends the fetch that this region is part of, if one runs. */
   abortFetch: (() => void) | undefined;
@@ -154,11 +160,11 @@ export class FetchQueue {
     source.streams--;
     this.#streams--;
     if (regions.length > 0) source.failures = 0;
-    for (const [i, fetched] of regions.entries()) batch[i]!.resolve(fetched);
+    for (const [i, fetched] of regions.entries()) end(batch[i]!, fetched);
     const [next, ...others] = batch.slice(regions.length);
     if (next !== undefined) {
       if (error === undefined || this.#mustRetry(source, next, error)) requester.put(next);
-      else next.reject(error);
+      else end(next, undefined, error);
       for (const other of others) requester.put(other);
     }
     if (source.streams === 0 && source.failures === 0) this.#sources.delete(key);
@@ -231,38 +237,21 @@ export class FetchRequester {
     return this.#wanted.size === 0;
   }
 
-  /**
-   * Fetches a region into this requester's file. The region is complete and verified when this
-   * resolves.
-   *
-   * @throws SheafError `REGION_UNAVAILABLE`, `NO_SPACE`; or the reason of the signal.
-   */
-  fetch(wanted: WantedRegion, signal: AbortSignal): Promise<RunRegion> {
-    return new Promise((resolve, reject) => {
-      if (signal.aborted) return reject(signal.reason);
-      const abort = () => {
-        pending.abortFetch?.();
-        reject(signal.reason);
-      };
-      signal.addEventListener("abort", abort, { once: true });
-      const settled = () => signal.removeEventListener("abort", abort);
-      const pending: PendingRegion = {
-        wanted,
-        requester: this,
-        signal,
-        resolve: (fetched) => {
-          settled();
-          resolve(fetched);
-        },
-        reject: (reason) => {
-          settled();
-          reject(reason);
-        },
-        busyTries: 0,
-        abortFetch: undefined,
-      };
-      this.put(pending);
-    });
+  /** Fetches a region into this requester's file. Returns a function that cancels the fetch. */
+  fetch(wanted: WantedRegion, onEnd: OnFetchEnd): Cancel {
+    const pending: PendingRegion = {
+      wanted,
+      requester: this,
+      onEnd,
+      isCancelled: false,
+      busyTries: 0,
+      abortFetch: undefined,
+    };
+    this.put(pending);
+    return () => {
+      pending.isCancelled = true;
+      pending.abortFetch?.();
+    };
   }
 
   /** Queues a region for a later fetch. */
@@ -283,7 +272,7 @@ export class FetchRequester {
     { regionsMax, bytesMin, bytesMax }: FetchLimits,
   ): Batch | undefined {
     for (const [incarnation, all] of this.#wanted) {
-      const list = all.filter(({ signal }) => !signal.aborted);
+      const list = all.filter(({ isCancelled }) => !isCancelled);
       this.#wanted.set(incarnation, list);
       if (list.length === 0) {
         this.#wanted.delete(incarnation);
@@ -306,6 +295,10 @@ export class FetchRequester {
     }
     return undefined;
   }
+}
+
+function end(pending: PendingRegion, region: RunRegion | undefined, error?: unknown): void {
+  if (!pending.isCancelled) pending.onEnd(region, error);
 }
 
 /** Whether the source refused because it already serves as many regions as it can. */

@@ -8,7 +8,7 @@
  * attempt waits until the leader sends a location for that map task.
  */
 
-import type { Clock } from "../../base/clock.ts";
+import type { Cancel, Clock } from "../../base/clock.ts";
 import { SheafError } from "../../base/error.ts";
 import type { Incarnation } from "../../base/ids.ts";
 import type { RegionStore } from "../../rpc/regions/region-store.ts";
@@ -30,14 +30,15 @@ export interface MapRegionsOptions {
   readonly incarnation: Incarnation | undefined;
   readonly regionStore: Pick<RegionStore, "find">;
   readonly requester: Pick<FetchRequester, "fetch">;
-  readonly clock: Pick<Clock, "wait">;
+  readonly clock: Pick<Clock, "after">;
   readonly report: (failed: FetchFailed) => void;
 }
 
 /** The state of the region of one map task. */
 interface Entry {
   readonly location: RegionLocation;
-  readonly controller: AbortController;
+  /** Cancels its fetch, or the wait before it. */
+  cancel: Cancel | undefined;
   /** How often this location has been tried before. */
   readonly tries: number;
   region: RunRegion | undefined;
@@ -76,10 +77,10 @@ export class MapRegions {
     if (known?.region !== undefined) return;
     const isSame = known !== undefined && isSameLocation(known.location, location);
     if (isSame && known.failed === undefined) return;
-    known?.controller.abort(locationReplaced());
+    known?.cancel?.();
     const entry: Entry = {
       location,
-      controller: new AbortController(),
+      cancel: undefined,
       tries: isSame ? known.tries + 1 : 0,
       region: undefined,
       failed: undefined,
@@ -87,7 +88,8 @@ export class MapRegions {
     this.#entries.set(mapTask, entry);
     if (region.lengthBytes === 0) this.#arrived(entry, EMPTY_REGION);
     else if (source.incarnation === this.#options.incarnation) this.#find(entry);
-    else void this.#fetch(entry);
+    else if (entry.tries === 0) this.#fetch(entry);
+    else this.#fetchLater(entry);
   }
 
   /** A map output is lost. A region that has been fetched from it stays valid. */
@@ -95,7 +97,7 @@ export class MapRegions {
     const entry = this.#entries.get(mapTask);
     if (entry === undefined || entry.region !== undefined) return;
     if (entry.location.mapAttempt !== mapAttempt) return;
-    entry.controller.abort(locationReplaced());
+    entry.cancel?.();
     this.#entries.delete(mapTask);
   }
 
@@ -142,10 +144,7 @@ export class MapRegions {
   /** Ends all fetches; `all` throws the reason. */
   close(reason: unknown): void {
     this.#error ??= reason;
-    // Only open fetches are aborted: an abort takes 15 µs, and there may be ten thousand regions.
-    for (const { controller, region } of this.#entries.values()) {
-      if (region === undefined) controller.abort(reason);
-    }
+    for (const { cancel } of this.#entries.values()) cancel?.();
     this.#wake();
   }
 
@@ -159,27 +158,27 @@ export class MapRegions {
     const { region } = entry.location;
     const wanted = this.#wanted(entry.location);
     try {
-      const { path, offset } = this.#options.regionStore.find({ ...wanted, ...region });
-      this.#arrived(entry, { path, offset, ...region });
+      const { producer, partition } = wanted;
+      const { lengthBytes, records, blockBytesMax } = region;
+      const { path, offset } = this.#options.regionStore.find({ producer, partition, lengthBytes });
+      this.#arrived(entry, { path, offset, lengthBytes, records, blockBytesMax });
     } catch (thrown) {
       if (!(thrown instanceof SheafError)) throw thrown;
       this.#failed(entry, regionFault(wanted, "gone", thrown.message));
     }
   }
 
-  async #fetch(entry: Entry): Promise<void> {
-    const { requester, clock } = this.#options;
-    const { signal } = entry.controller;
-    try {
-      if (entry.tries > 0)
-        await clock.wait(Math.min(RETRY_WAIT_MS_MAX, RETRY_WAIT_MS * entry.tries), signal);
-      this.#arrived(entry, await requester.fetch(this.#wanted(entry.location), signal));
-    } catch (thrown) {
-      if (signal.aborted) return;
-      if (thrown instanceof SheafError && faultOf(thrown) !== undefined)
-        this.#failed(entry, thrown);
-      else this.close(thrown);
-    }
+  #fetch(entry: Entry): void {
+    entry.cancel = this.#options.requester.fetch(this.#wanted(entry.location), (region, error) => {
+      if (region !== undefined) return this.#arrived(entry, region);
+      if (error instanceof SheafError && faultOf(error) !== undefined) this.#failed(entry, error);
+      else this.close(error);
+    });
+  }
+
+  #fetchLater(entry: Entry): void {
+    const waitMs = Math.min(RETRY_WAIT_MS_MAX, RETRY_WAIT_MS * entry.tries);
+    entry.cancel = this.#options.clock.after(waitMs, () => this.#fetch(entry));
   }
 
   #arrived(entry: Entry, region: RunRegion): void {
@@ -197,8 +196,4 @@ export class MapRegions {
 
 function isSameLocation(a: RegionLocation, b: RegionLocation): boolean {
   return a.mapAttempt === b.mapAttempt && a.source.incarnation === b.source.incarnation;
-}
-
-function locationReplaced(): SheafError {
-  return new SheafError("CANCELLED", "The region is fetched from another worker instead.");
 }

@@ -165,7 +165,17 @@ export class WorkerAttempt {
       mapTasks: this.job.mapTasks,
       incarnation,
       regionStore: store,
-      requester: { fetch: (wanted, signal) => store.fetch(wanted, signal) },
+      requester: {
+        fetch: (wanted, onEnd) => {
+          const controller = new AbortController();
+          const { signal } = controller;
+          store.fetch(wanted, signal).then(
+            (region) => signal.aborted || onEnd(region),
+            (error) => signal.aborted || onEnd(undefined, error),
+          );
+          return () => controller.abort(CANCELLED);
+        },
+      },
       clock: process,
       report,
     });
@@ -222,6 +232,7 @@ export class WorkerAttempt {
   }
 }
 
+const CANCELLED = new SheafError("CANCELLED", "The region is no longer needed.");
 const NO_TIME = { elapsedMs: 0, fetchMs: 0, gcMs: 0, writeMs: 0 };
 const NO_METRICS = { ...NO_TIME, memoryBytes: 0, spills: 0 };
 

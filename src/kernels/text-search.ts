@@ -29,6 +29,9 @@ const SAMPLE_BYTES = 1024;
 /** `#rareParts` keeps at least this many bytes, because a shorter part would match too often. */
 const RARE_BYTES_MIN = 3;
 
+/** The texts that are in the scratch area of each memory. */
+const writtenTexts = new WeakMap<ArrayBufferLike, readonly Buffer[]>();
+
 export class TextSearch {
   readonly #texts: readonly Buffer[];
   /** The part of each text that is searched for. */
@@ -54,7 +57,10 @@ export class TextSearch {
     this.#bytes = buffer.subarray(0, end);
     this.#parts ??= this.#rareParts(buffer.subarray(start, Math.min(end, start + SAMPLE_BYTES)));
     this.#kernel = memoryOf(buffer)?.kernel<SearchKernel>(code);
-    if (this.#kernel !== undefined) writeTexts(Buffer.from(buffer.buffer), this.#parts);
+    if (this.#kernel !== undefined && writtenTexts.get(buffer.buffer) !== this.#parts) {
+      writeTexts(Buffer.from(buffer.buffer), this.#parts);
+      writtenTexts.set(buffer.buffer, this.#parts);
+    }
     this.#positions = this.#parts.map(() => -1);
     return this.#kernel !== undefined || this.#parts.length <= INDEX_OF_TEXTS_MAX;
   }

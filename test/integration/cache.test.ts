@@ -103,15 +103,17 @@ test("a job sees the changes of the files that it imports", () => {
   }
 });
 
-test("a change of Sheaf's own code is seen, even if its length stays the same", () => {
+test("Sheaf's own code is compiled again in another place, or after a change of equal length", () => {
   const copy = at("sheaf");
   const filter = (path: string) => !/\.(map|ts)$/.test(path);
   for (const name of ["bin", "dist", "package.json"]) {
     cpSync(join(ROOT, name), join(copy, name), { recursive: true, filter });
   }
   symlinkSync(join(ROOT, "node_modules"), join(copy, "node_modules"));
-  writeJob('"one"');
-  expect(run({}, copy)).toBe("one");
+  // Two installations with the same code share the cache, but each stack names its own files.
+  writeJob("new Error().stack.match(/[^ (]+engine.cjs/)[0]");
+  expect(run()).toBe(join(ROOT, "dist/chunks/engine.cjs"));
+  expect(run({}, copy)).toBe(join(copy, "dist/chunks/engine.cjs"));
   const engine = join(copy, "dist/chunks/engine.cjs");
   const code = readFileSync(engine, "utf8");
   writeFileSync(engine, code.replace('"use strict";', 'throw "mine";'));

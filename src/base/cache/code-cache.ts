@@ -3,8 +3,8 @@
  * start without compiling it. Node's compile cache is not used: Node 20 lacks it, and it stores only
  * the top level of a file, not the functions that have run.
  *
- * What always holds: the name of a cache file depends on the source text, and on the version and
- * flags of V8. V8 itself compares only the length of the source.
+ * What always holds: the name of a cache file depends on the source text, on its path, which stacks
+ * show, and on the version and flags of V8. V8 itself compares only the length of the source.
  */
 
 import { readFileSync } from "node:fs";
@@ -58,7 +58,7 @@ export function importModule(address: string): Promise<Readonly<Record<string, u
 
 function load(module: NodeJS.Module, path: string, role: string): void {
   const bytes = readFileSync(path);
-  const stem = `${role}-${basename(path, ".cjs")}-${bytes.length}-${crc32(bytes)}`;
+  const stem = `${role}-${basename(path, ".cjs")}-${bytes.length}-${crc32(bytes, crc32(path))}`;
   const cachedData = cache?.read(nameFor(stem));
   const source = `(function (exports, require, module, __filename, __dirname) {${bytes.toString()}\n})`;
   const script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });

@@ -29,7 +29,10 @@ const NEEDS_PROCESS = new RegExp(
 );
 
 /** Tests of what kernels do, which run a second time without kernels. */
-const KERNELS = /^src\/(shuffle|task|job\/input\/(words|formats\/(csv|ndjson)))\//;
+const KERNELS = new RegExp(
+  "^src/(kernels|shuffle|task|output/part|job/input/(words|formats/(csv|ndjson)))/|" +
+    "^test/integration/(combiner-results|equality|secondary-sort)",
+);
 
 setAuthoritiesAside();
 // Tests start thousands of threads, which share this cache, also in tests with another home folder.

@@ -10,7 +10,7 @@ import { memoryOf } from "./slot-memory.ts";
 
 /** For fewer bytes, the kernel saves no time. */
 const KERNEL_BYTES_MIN = 2048;
-/** A remainder contains the initial value of its checksum; this value stands for none. */
+/** The kernel has applied the earlier checksum. With this value, `crc32` starts from zero. */
 const NO_INITIAL_VALUE = 0xffffffff;
 
 interface ChecksumKernel {

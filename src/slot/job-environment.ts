@@ -5,7 +5,7 @@
  * the node's secrets, such as its token, cannot leak into logs and outputs.
  */
 
-const NAMES = ["HOME", "LANG", "NODE_EXTRA_CA_CERTS", "PATH", "TMPDIR", "TZ"];
+const NAMES = ["HOME", "LANG", "NODE_EXTRA_CA_CERTS", "PATH", "SHEAF_KERNELS", "TMPDIR", "TZ"];
 const HADOOP_NAMES = [
   "HADOOP_CONF_DIR",
   "HADOOP_HOME",

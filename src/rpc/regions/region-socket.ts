@@ -35,6 +35,7 @@ export class RegionSocket {
   #fetch: RunningFetch | undefined;
   /** How many promises of `take` have not resolved. */
   #waits = 0;
+  #hasTimedOut = false;
 
   /** Connects. The socket closes if the other worker sends nothing for `silenceMs`. */
   constructor({ host, port }: Address, tls: TlsIdentity | undefined, silenceMs: number) {
@@ -56,13 +57,22 @@ export class RegionSocket {
             checkServerIdentity: (_host, certificate) => checkRole(certificate, "worker"),
           });
     socket.on("error", () => this.close()).on("close", () => this.close());
-    socket.setTimeout(silenceMs).on("timeout", () => this.#waits === 0 && this.close());
+    socket.setTimeout(silenceMs).on("timeout", () => {
+      if (this.#waits > 0) return;
+      this.#hasTimedOut = true;
+      this.close();
+    });
     socket.setNoDelay(true).write(GREETING);
     this.#socket = socket;
   }
 
   get isOpen(): boolean {
     return !this.#socket.destroyed;
+  }
+
+  /** Whether the other worker knows the protocol, and has not been silent for too long. */
+  get isAnswering(): boolean {
+    return this.#greetedBytes === GREETING.length && !this.#hasTimedOut;
   }
 
   /** Resolves to whether all bytes have arrived. If not, the socket is closed. */

@@ -38,17 +38,21 @@ export async function serveSocket(socket: Socket, answer: Answer, idleMs: number
 
 /** Reads exactly this many bytes. */
 async function read(socket: Socket, length: number): Promise<Buffer> {
-  for (;;) {
-    const bytes = socket.read(length) as Buffer | null;
-    if (bytes?.length === length) return bytes;
-    if (bytes !== null || !socket.readable) throw closed();
-    await new Promise<void>((resolve) => {
-      const wake = () => {
-        socket.off("readable", wake).off("close", wake);
-        resolve();
-      };
-      socket.on("readable", wake).on("close", wake);
-    });
+  let wake = (): void => {};
+  const onEvent = () => wake();
+  // Only once, because Node calls a new listener at once if a part of the bytes has arrived.
+  socket.on("readable", onEvent).on("close", onEvent);
+  try {
+    for (;;) {
+      const bytes = socket.read(length) as Buffer | null;
+      if (bytes?.length === length) return bytes;
+      if (bytes !== null || !socket.readable) throw closed();
+      await new Promise<void>((resolve) => {
+        wake = resolve;
+      });
+    }
+  } finally {
+    socket.off("readable", onEvent).off("close", onEvent);
   }
 }
 

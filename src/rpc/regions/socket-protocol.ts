@@ -7,7 +7,7 @@
  *     server   [greeting] [the bytes of all requested regions] ...
  *
  * It has no errors: a server that cannot send everything closes the connection. The client then
- * calls `RegionService.FetchRegion`, which sends the regions or says why it cannot. So it also does
+ * calls `RegionService.FetchRegion`, which sends the regions or says why it cannot. It does the same
  * if the other worker's version has no region sockets.
  */
 
@@ -17,5 +17,5 @@ export const REGION_PROTOCOL = "sheaf-regions/1";
 export const GREETING: Buffer = Buffer.from(`${REGION_PROTOCOL}\n`);
 /** The size of a request's length, which is little-endian. */
 export const LENGTH_BYTES = 4;
-/** A request for the maximum number of regions is smaller. */
+/** Enough for a request with the maximum number of regions. */
 export const REQUEST_BYTES_MAX = 512 * 1024;

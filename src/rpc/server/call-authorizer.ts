@@ -9,6 +9,8 @@
  *     anyone on loopback without TLS       everything, but if the server has a token, the caller
  *                                            must send it
  *     anyone                               the health service
+ *
+ * A connection that does not use gRPC is checked in `connection-guard.ts`.
  */
 
 import {

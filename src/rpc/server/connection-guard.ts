@@ -1,8 +1,8 @@
 /**
  * Accepts the connections of a server: it does the TLS handshake, reads the role from the peer's
- * certificate, and passes the connection on to HTTP/2. @grpc/grpc-js could listen itself, but it
- * does not limit the number of connections, the time of a handshake, or idle connections without a
- * call.
+ * certificate, and passes the connection on to HTTP/2, or to the server's other protocol.
+ * @grpc/grpc-js could listen itself, but it does not limit the number of connections, the time of a
+ * handshake, or idle connections without a call.
  *
  * What always holds: there are at most `connectionsMax` connections. A connection is
  * unauthenticated until its peer has shown a valid certificate or made a call that was allowed. At
@@ -240,6 +240,7 @@ export class ConnectionGuard {
       if (tls !== undefined && this.peerOf(key)?.roles.includes(role) !== true) {
         return this.#disconnect(key, `was refused ${name}: it needs the certificate of a ${role}`);
       }
+      // Like an allowed call. Without TLS, which is only for loopback, anyone may make it.
       this.markAuthenticated(key);
       void serve(socket);
     });

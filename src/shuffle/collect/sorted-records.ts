@@ -150,7 +150,7 @@ export class SortedRecords implements RecordSource {
     this.#findEnds((index) => entries[index * ENTRY_WORDS + PARTITION]!, 0, count);
   }
 
-  /** A stable sort of the entries in the words [from, to). It merges in their first halves. */
+  /** A stable sort of the entries in words [from, to). Their first 8 bytes are its workspace. */
   #mergeSort(from: number, to: number): void {
     if (to - from <= ENTRY_WORDS) return;
     const entries = this.#entries;
@@ -212,7 +212,7 @@ export class SortedRecords implements RecordSource {
     this.#findEnds(partitionAt, middle + 1, to, partition, last);
   }
 
-  /** Loads the next records into the cache. Only in so short a loop do cache misses overlap. */
+  /** Loads the next records into the cache. Cache misses overlap only in a short loop. */
   #prefetch(from: number): void {
     let sum = 0;
     for (let index = from; index < Math.min(from + PREFETCHED, this.#end); index++) {

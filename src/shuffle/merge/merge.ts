@@ -17,7 +17,7 @@ export function mergeSources(sources: readonly RecordSource[]): RecordSource {
 
 class MergedSource implements RecordSource {
   readonly #sources: readonly RecordSource[];
-  /** A binary heap of the indexes of all sources that have a record. The first has the current. */
+  /** A binary heap of the sources that have a record, as indexes, with the smallest key first. */
   #heap: number[] | undefined;
   sameKey = false;
   staysValid = false;

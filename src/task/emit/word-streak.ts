@@ -19,7 +19,7 @@ import type { RecordSink } from "./record-sink.ts";
 const WORDS_MIN = 8;
 /** The number of streaks after which `isSlow` judges their average length. */
 const TRIAL_STREAKS = 64;
-/** The same for the number of keys that are not words. */
+/** `isSlow` allows this many more other keys than words. */
 const TRIAL_KEYS = 4096;
 
 /** The current word of the iterator that the job reads. */

@@ -19,7 +19,6 @@ const freeBuffers: Buffer[] = [];
 const FREE_BUFFERS_MAX = 24;
 
 export class ArrivingRegions {
-  readonly lengthBytes: number;
   readonly #wanted: WantedRegions;
   readonly #file: RegionFile;
   readonly #complete: RunRegion[] = [];
@@ -34,12 +33,12 @@ export class ArrivingRegions {
   readonly #writes = new Set<Promise<void>>();
   #writeError: unknown;
 
-  constructor(wanted: WantedRegions, file: RegionFile) {
-    this.lengthBytes = wanted.reduce((sum, { size }) => sum + size.lengthBytes, 0);
+  /** The regions are written one after the other, from `offset` on. */
+  constructor(wanted: WantedRegions, file: RegionFile, offset: number) {
     this.#wanted = wanted;
     this.#file = file;
-    this.#offset = file.reserve(this.lengthBytes);
-    this.#bufferOffset = this.#offset;
+    this.#offset = offset;
+    this.#bufferOffset = offset;
   }
 
   /**

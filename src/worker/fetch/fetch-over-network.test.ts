@@ -1,9 +1,10 @@
 /** Fetches from a real server on loopback: on a region socket, and with gRPC where that fails. */
 
 import { once } from "node:events";
-import { readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { ClusterCertificates } from "../../../test/support/cluster-certificates.ts";
 import { RpcNodes } from "../../../test/support/rpc-nodes.ts";
@@ -14,6 +15,7 @@ import { RegionStore } from "../../rpc/regions/region-store.ts";
 import { GREETING } from "../../rpc/regions/socket-protocol.ts";
 import type { TlsIdentity } from "../../rpc/security/tls-identity.ts";
 import type { OtherProtocol } from "../../rpc/server/other-protocol.ts";
+import { regionRequestCodec } from "../../rpc/wire/region-calls.ts";
 import { RunWriter } from "../../shuffle/run-file/run-writer.ts";
 import { fetchOverNetwork } from "./fetch-over-network.ts";
 import { RegionFile } from "./region-file.ts";
@@ -122,9 +124,12 @@ describe.each([
 
   test("a worker of a version without region sockets is called, and logs nothing", async () => {
     nodes.troubles.length = 0;
-    const { expectAll, calls } = await twoWorkers({ ...both, sockets: "none" });
+    const { expectAll, calls, file, paths } = await twoWorkers({ ...both, sockets: "none" });
     await expectAll();
     expect(calls).toHaveBeenCalledOnce();
+    expect(statSync(file.path).size).toBe(
+      Buffer.concat(paths.map((it) => readFileSync(it))).length,
+    );
     expect(nodes.troubles).toEqual([]);
   });
 
@@ -141,13 +146,16 @@ describe.each([
     ["truncated", (path: string) => truncateSync(path, 1_000_000), "ends at"],
     ["damaged", (path: string) => writeFileSync(path, readFileSync(path).fill(7, 99, 100)), "sum"],
   ])("a %s region ends a fetch, and the next one names it", async (_how, damage, why) => {
-    const { fetch, wanted, paths } = await twoWorkers(both);
+    const { fetch, wanted, paths, calls } = await twoWorkers(both);
     damage(paths[1]!);
     expect((await fetch()).regions).toHaveLength(1);
     expect(await fetch([wanted[1]!, wanted[2]!])).toMatchObject({
       regions: [],
       error: { data: { fault: "corrupt" }, message: expect.stringContaining(why) },
     });
+    // Other regions still use a socket.
+    expect((await fetch([wanted[2]!])).regions).toHaveLength(1);
+    expect(calls).toHaveBeenCalledOnce();
   });
 
   test("a cancelled fetch ends at once", async () => {
@@ -190,6 +198,24 @@ test.each([
   socket.write(bytes);
   await once(socket, "close");
   await expectAll();
+});
+
+test("a server answers a request that arrives byte by byte", async () => {
+  const { server, wanted, paths } = await twoWorkers({});
+  const [{ source, producer, size }] = wanted;
+  const request = { ...source, ...size, producer, partition: 0, offsetBytes: 0 };
+  const encoded = regionRequestCodec.encode(request);
+  const socket = connect(server.address).setNoDelay(true);
+  const received: Buffer[] = [];
+  socket.on("data", (bytes: Buffer) => received.push(bytes));
+  await once(socket, "connect");
+  for (const byte of [...GREETING, encoded.length, 0, 0, 0, ...encoded]) {
+    socket.write(Buffer.of(byte));
+    await setImmediate();
+  }
+  const expected = Buffer.concat([GREETING, readFileSync(paths[0]!)]);
+  await expect.poll(() => Buffer.concat(received)).toEqual(expected);
+  socket.destroy();
 });
 
 test("a worker that may not be called counts as unreachable, so the leader is notified", async () => {

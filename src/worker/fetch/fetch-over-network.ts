@@ -11,7 +11,7 @@ import { ArrivingRegions } from "./arriving-regions.ts";
 import { type FetchRegions, regionFault, type WantedRegions } from "./wanted-region.ts";
 import type { WorkerConnection, WorkerConnections } from "./worker-connections.ts";
 
-/** Makes a function that fetches. A fetch fails if no byte arrives within `progressTimeoutMs`. */
+/** Makes a function that fetches. A call fails if no byte arrives within `progressTimeoutMs`. */
 export function fetchOverNetwork(
   connections: WorkerConnections,
   progressTimeoutMs: number,
@@ -25,11 +25,13 @@ export function fetchOverNetwork(
       return { regions: [], error: regionFault(first, "unreachable", messageOf(thrown)) };
     }
     const request = requestFor(wanted);
-    const onSocket = new ArrivingRegions(wanted, into);
-    await connection.fetchOnSocket(request, onSocket.lengthBytes, (it) => onSocket.add(it), signal);
+    const lengthBytes = wanted.reduce((sum, { size }) => sum + size.lengthBytes, 0);
+    const offset = into.reserve(lengthBytes);
+    const onSocket = new ArrivingRegions(wanted, into, offset);
+    await connection.fetchOnSocket(request, lengthBytes, (it) => onSocket.add(it), signal);
     const fetched = await onSocket.finish();
     if (fetched.regions.length > 0 || fetched.error !== undefined) return fetched;
-    const byCall = new ArrivingRegions(wanted, into);
+    const byCall = new ArrivingRegions(wanted, into, offset);
     try {
       const options = { worker: first.source.worker, signal, progressTimeoutMs };
       for await (const data of fetchRegion(connection.channel, request, options)) {

@@ -1,7 +1,7 @@
 /**
  * Connections to other workers: region sockets, and a gRPC channel for the fetches that fail there.
- * They are kept after their use, so that ten thousand small regions can be fetched over one
- * connection. Their number is bounded, so that a large cluster does not leave thousands open.
+ * They are reused, so that ten thousand small regions can be fetched over one connection. Their
+ * number is bounded, so that a large cluster does not leave thousands open.
  */
 
 import { Channel } from "../../rpc/client/channel.ts";
@@ -13,7 +13,7 @@ import type { RegionRequest } from "../../rpc/wire/region-calls.ts";
 
 /** The maximum number of connected workers. Beyond it, the least recently used one is dropped. */
 const WORKERS_MAX = 128;
-/** After a fetch on a region socket has failed, only gRPC is used for this time. */
+/** If a worker does not answer on a region socket, only gRPC is used for this time. */
 const SOCKET_PAUSE_MS = 10_000;
 
 /** The connections to one worker. */
@@ -44,7 +44,9 @@ export class WorkerConnection {
     signal.addEventListener("abort", close);
     const isComplete = await socket.fetch(request, lengthBytes, take);
     signal.removeEventListener("abort", close);
-    if (!isComplete && !signal.aborted) this.#pausedUntilMs = performance.now() + SOCKET_PAUSE_MS;
+    if (!socket.isAnswering && !signal.aborted) {
+      this.#pausedUntilMs = performance.now() + SOCKET_PAUSE_MS;
+    }
     if (isComplete && !this.#isClosed) this.#idle.push(socket);
     else socket.close();
   }

@@ -298,12 +298,12 @@ export const MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "worker/fetch/map-regions.ts",
-        find: "entry.controller.abort(locationReplaced());",
+        find: "entry.cancel?.();",
         replace: "",
       },
       {
         file: "worker/fetch/map-regions.ts",
-        find: "known?.controller.abort(locationReplaced());",
+        find: "known?.cancel?.();",
         replace: "",
       },
     ],

@@ -55,13 +55,6 @@ export class ByteCopier {
     const from = this.#sourceView;
     const to = this.#targetView;
     let i = 0;
-    // 16 bytes per iteration: 19 ns for 100 bytes, instead of 26 ns with 4 bytes per iteration.
-    for (const last = length - 16; i <= last; i += 16) {
-      to.setInt32(position + i, from.getInt32(start + i, true), true);
-      to.setInt32(position + i + 4, from.getInt32(start + i + 4, true), true);
-      to.setInt32(position + i + 8, from.getInt32(start + i + 8, true), true);
-      to.setInt32(position + i + 12, from.getInt32(start + i + 12, true), true);
-    }
     for (; i + 4 <= length; i += 4) to.setInt32(position + i, from.getInt32(start + i, true), true);
     for (; i < length; i++) this.target[position + i] = source[start + i]!;
     return position + length;

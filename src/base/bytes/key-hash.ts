@@ -6,15 +6,8 @@
 
 /** Keys up to this length fit into two words. */
 export const SHORT_KEY_BYTES_MAX = 7;
-/** The bytes that are loaded for a short key; those after its end are masked out. */
-export const KEY_LOAD_BYTES = 8;
 /** The second word of a short key also contains the length plus one, from this bit on. */
 export const LENGTH_SHIFT = 24;
-
-/** The bits of the first word that belong to a short key, by the length of the key. */
-export const LOW_MASKS: Int32Array = Int32Array.of(0, 0xff, 0xffff, 0xffffff, -1, -1, -1, -1);
-/** The bits of the second word that belong to a short key, by the length of the key. */
-export const HIGH_MASKS: Int32Array = Int32Array.of(0, 0, 0, 0, 0, 0xff, 0xffff, 0xffffff);
 
 const MULTIPLIER = 0x9e3779b1;
 const MIXER = 0x85ebca6b;

@@ -17,12 +17,9 @@
 import { ByteViews, viewOf } from "../../base/bytes/byte-views.ts";
 import { copyBytes } from "../../base/bytes/copy-bytes.ts";
 import {
-  HIGH_MASKS,
   hashOfLong,
   hashOfShort,
-  KEY_LOAD_BYTES,
   LENGTH_SHIFT,
-  LOW_MASKS,
   SHORT_KEY_BYTES_MAX,
 } from "../../base/bytes/key-hash.ts";
 import { currentSlotMemory, type SlotMemory } from "../../kernels/slot-memory.ts";
@@ -134,20 +131,10 @@ export class NumberTable {
       const view = this.#views.of(bytes);
       return this.#addLong(view, bytes, start, end, hashOfLong(view, start, end), amount);
     }
-    let low: number;
-    let high: number;
-    if (start + KEY_LOAD_BYTES <= bytes.length) {
-      // Two loads and masks for any length, because the processor would often mispredict the end
-      // of a loop.
-      const view = this.#views.of(bytes);
-      low = LOW_MASKS[length]! & view.getInt32(start, true);
-      high = HIGH_MASKS[length]! & view.getInt32(start + 4, true);
-    } else {
-      low = 0;
-      high = 0;
-      for (let i = 0; i < length && i < 4; i++) low |= bytes[start + i]! << (8 * i);
-      for (let i = 4; i < length; i++) high |= bytes[start + i]! << (8 * (i - 4));
-    }
+    let low = 0;
+    let high = 0;
+    for (let i = 0; i < length && i < 4; i++) low |= bytes[start + i]! << (8 * i);
+    for (let i = 4; i < length; i++) high |= bytes[start + i]! << (8 * (i - 4));
     high |= (length + 1) << LENGTH_SHIFT;
     const words = this.#words;
     const mask = this.#mask;

@@ -1,3 +1,7 @@
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { Worker } from "node:worker_threads";
+import { transformSync } from "esbuild";
 import { describe, expect, test } from "vitest";
 import { heapMiBFor, v8LimitMiB } from "./v8-settings.ts";
 
@@ -23,4 +27,13 @@ describe("the heap of a slot", () => {
     expect(v8LimitMiB(755, GIB)).toBe(819);
     expect(v8LimitMiB(256, 128 * MIB)).toBe(256);
   });
+});
+
+test("threads that ask for the garbage collector at the same time all get it", async () => {
+  const source = readFileSync(new URL("v8-settings.ts", import.meta.url), "utf8");
+  const { code } = transformSync(source, { loader: "ts", format: "cjs" });
+  const asking = `${code}; for (let i = 0; i < 200; i++) garbageCollector().name;`;
+  const threads = Array.from({ length: 4 }, () => new Worker(asking, { eval: true }));
+  const ends = await Promise.all(threads.map((thread) => once(thread, "exit")));
+  expect(ends.flat()).toEqual([0, 0, 0, 0]);
 });

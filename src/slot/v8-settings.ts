@@ -26,15 +26,21 @@ export function allocateYoung(): void {
   turnOff("allocation-site-pretenuring");
 }
 
+const COLLECTOR_TRIES_MAX = 1000;
+
 /**
  * V8's garbage collector as a function, because a thread must not count garbage when it compares
  * its heap with a limit.
  */
 export function garbageCollector(): () => void {
-  setFlagsFromString("--expose-gc");
-  const collect = runInNewContext("gc") as () => void;
-  setFlagsFromString("--no-expose-gc");
-  return collect;
+  // The flag belongs to the process, so another thread may turn it off before the context is made.
+  for (let tries = 0; tries < COLLECTOR_TRIES_MAX; tries++) {
+    setFlagsFromString("--expose-gc");
+    const collect = runInNewContext("globalThis.gc") as (() => void) | undefined;
+    setFlagsFromString("--no-expose-gc");
+    if (collect !== undefined) return collect;
+  }
+  throw new Error("V8 does not provide its garbage collector.");
 }
 
 /** The flag name of a V8 feature that is on by default. */

@@ -71,9 +71,9 @@ describe("an attempt fails because", () => {
     expect(failure.record).toMatchObject({ ordinal: 0, file: folder.at("in/a.txt"), offset: 0 });
     expect(failure.codeFrame).toContain('throw new TypeError("odd")');
     expect(fatal).toBe(false);
-    expect(process.command.stderr).toMatch(
-      /The map task 0 \(attempt 0, job j-\d+\) failed: TypeError: odd/,
-    );
+    await expect
+      .poll(() => process.command.stderr)
+      .toMatch(/The map task 0 \(attempt 0, job j-\d+\) failed: TypeError: odd/);
     await works();
   });
 

@@ -129,7 +129,7 @@ describe("a worker whose session breaks", () => {
     await first.ended();
     const second = await master.worker();
     await second.pong();
-    expect(worker.command.stderr).toContain("it sent no ping for 0.3 s");
+    await worker.command.shows("it sent no ping for 0.3 s");
   });
 });
 

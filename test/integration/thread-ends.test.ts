@@ -1,5 +1,6 @@
 /** The job's code ends its thread, in every possible way, or never returns. */
 
+import { totalmem } from "node:os";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { Command } from "./support/command.ts";
@@ -77,9 +78,10 @@ describe("the job's code ends its thread", () => {
   },`,
       });
       using folder = new RunFolder({ "job.ts": job, "in/text.txt": "line\n".repeat(200_000) });
-      // Runs in a process of its own, which an error here would end. With this many slots, each has
-      // 256 MB.
-      const call = ["run", "job.ts", "in", "-o", "out", "--slots", "1000"];
+      // Runs in a process of its own, which an error here would end. The buffers leave each slot the
+      // smallest heap, 256 MB. Many slots would do that too, but each could get a part of the map.
+      const slots = String(Math.ceil(totalmem() / 16e9));
+      const call = ["run", "job.ts", "in", "-o", "out", "--slots", slots, "--memory", "16GB"];
       const { code, stderr } = await new Command(folder.path, call).ended();
       const phase = inMap === "" ? "reduce" : "map";
       expect(stderr).toContain(`${phase} 0, attempt 0 failed: The thread ran out of memory`);

@@ -54,6 +54,7 @@ const NOT_RUN: readonly (readonly [page: string, command: string, why: string])[
   ...["npm test", "npm test -- src/job/codec", "SHEAF_TEST_NODES=24 npm test"].map(
     (command) => ["CONTRIBUTING.md", command, "this is it"] as const,
   ),
+  ["CONTRIBUTING.md", "SHEAF_KERNELS=off npm test", "the engine's tests run both ways anyway"],
   ["docs/tutorial.md", "npm run build", "npm test has done so"],
   ["docs/tutorial.md", "npm install", "test/package installs; here the packages are at hand"],
   ["docs/tutorial.md", "npm install valibot", "likewise"],

@@ -69,7 +69,7 @@ async function receiveRegion(port: number): Promise<number> {
     offsetBytes: 0,
   };
   let received = 0;
-  await new RegionSocket({ host, port }, tls, 10_000).fetch(request, what.sizeBytes, (bytes) => {
+  await new RegionSocket({ host, port }, tls, 10_000).fetch(request, (bytes) => {
     received += bytes.length;
     return undefined;
   });

@@ -2,9 +2,9 @@
  * Keeps the files of map outputs open between reads, because each reduce task reads its own
  * partition (a *region*) of every file.
  *
- * A small piece is read synchronously: from the system's cache that takes a few microseconds, and
- * the thread pool ten times as long. But this thread must answer pings. So after one slow read, all
- * reads go through the thread pool for a while.
+ * A small piece is read synchronously: from the system's cache that takes a few microseconds,
+ * less than a call of the thread pool. But this thread must answer pings. So after one slow read,
+ * all reads go through the thread pool for a while.
  *
  * What always holds: a file is closed only when nobody uses it, and at most `filesMax` unused files
  * stay open. The files do not change while they are open.

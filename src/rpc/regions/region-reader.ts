@@ -10,7 +10,7 @@
  */
 
 import { REGION_CHUNKS_PENDING_MAX } from "../services/region-service.ts";
-import { RegionChunk, type RegionRequest } from "../wire/region-calls.ts";
+import { RegionChunk, type RegionRequest, requestedBytes } from "../wire/region-calls.ts";
 import type { OpenRegion, RegionName, RegionStore } from "./region-store.ts";
 
 /**
@@ -57,7 +57,7 @@ export class RegionReader {
       })),
     ];
     this.#offset = offsetBytes;
-    this.#bytesLeft = this.#regions.reduce((sum, region) => sum + region.lengthBytes, -offsetBytes);
+    this.#bytesLeft = requestedBytes(request);
     this.#chunkBytes = Math.min(chunkBytesMax, this.#bytesLeft);
   }
 

@@ -10,7 +10,7 @@ import { connect as connectTls } from "node:tls";
 import { checkRole, TLS_SERVER_NAME } from "../client/channel.ts";
 import type { Address } from "../security/address.ts";
 import type { TlsIdentity } from "../security/tls-identity.ts";
-import { type RegionRequest, regionRequestCodec } from "../wire/region-calls.ts";
+import { type RegionRequest, regionRequestCodec, requestedBytes } from "../wire/region-calls.ts";
 import { GREETING, LENGTH_BYTES, REGION_PROTOCOL } from "./socket-protocol.ts";
 
 const READ_BYTES = 256 * 1024;
@@ -76,12 +76,12 @@ export class RegionSocket {
   }
 
   /** Resolves to whether all bytes have arrived. If not, the socket is closed. */
-  fetch(request: RegionRequest, lengthBytes: number, take: TakeBytes): Promise<boolean> {
+  fetch(request: RegionRequest, take: TakeBytes): Promise<boolean> {
     const encoded = regionRequestCodec.encode(request);
     const message = Buffer.concat([Buffer.allocUnsafe(LENGTH_BYTES), encoded]);
     message.writeUInt32LE(encoded.length);
     return new Promise((end) => {
-      this.#fetch = { take, end, bytesLeft: lengthBytes };
+      this.#fetch = { take, end, bytesLeft: requestedBytes(request) };
       if (this.isOpen) this.#socket.write(message);
       else this.close();
     });

@@ -2,7 +2,12 @@
 
 import type { Socket } from "node:net";
 import { SheafError } from "../../base/error.ts";
-import { type RegionChunk, type RegionRequest, regionRequestCodec } from "../wire/region-calls.ts";
+import {
+  type RegionChunk,
+  type RegionRequest,
+  regionRequestCodec,
+  requestedBytes,
+} from "../wire/region-calls.ts";
 import { GREETING, LENGTH_BYTES, REQUEST_BYTES_MAX } from "./socket-protocol.ts";
 
 /** Yields the bytes for a request. */
@@ -21,8 +26,7 @@ export async function serveSocket(socket: Socket, answer: Answer, idleMs: number
       const length = (await read(socket, LENGTH_BYTES)).readUInt32LE();
       if (length === 0 || length > REQUEST_BYTES_MAX) return;
       const request = regionRequestCodec.decode(await read(socket, length));
-      const { lengthBytes, offsetBytes, more = [] } = request;
-      let bytesLeft = more.reduce((sum, next) => sum + next.lengthBytes, lengthBytes - offsetBytes);
+      let bytesLeft = requestedBytes(request);
       for await (const { data } of answer(request)) {
         await write(socket, data);
         bytesLeft -= data.length;

@@ -45,6 +45,11 @@ export interface FollowingRegion {
   readonly lengthBytes: number;
 }
 
+/** The length of the complete answer to a request. */
+export function requestedBytes({ lengthBytes, offsetBytes, more = [] }: RegionRequest): number {
+  return more.reduce((sum, region) => sum + region.lengthBytes, lengthBytes - offsetBytes);
+}
+
 export const regionRequestCodec = messageCodec<RegionRequest, FetchRegionRequest>(
   FetchRegionRequest,
   ({ producer, more = [], ...rest }) => ({

@@ -6,7 +6,7 @@
 
 import { messageOf } from "../../base/error.ts";
 import { fetchRegion } from "../../rpc/regions/fetch-region.ts";
-import type { RegionRequest } from "../../rpc/wire/region-calls.ts";
+import { type RegionRequest, requestedBytes } from "../../rpc/wire/region-calls.ts";
 import { ArrivingRegions } from "./arriving-regions.ts";
 import { type FetchRegions, regionFault, type WantedRegions } from "./wanted-region.ts";
 import type { WorkerConnection, WorkerConnections } from "./worker-connections.ts";
@@ -25,10 +25,9 @@ export function fetchOverNetwork(
       return { regions: [], error: regionFault(first, "unreachable", messageOf(thrown)) };
     }
     const request = requestFor(wanted);
-    const lengthBytes = wanted.reduce((sum, { size }) => sum + size.lengthBytes, 0);
-    const offset = into.reserve(lengthBytes);
+    const offset = into.reserve(requestedBytes(request));
     const onSocket = new ArrivingRegions(wanted, into, offset);
-    await connection.fetchOnSocket(request, lengthBytes, (it) => onSocket.add(it), signal);
+    await connection.fetchOnSocket(request, (it) => onSocket.add(it), signal);
     const fetched = await onSocket.finish();
     if (fetched.regions.length > 0 || fetched.error !== undefined) return fetched;
     const byCall = new ArrivingRegions(wanted, into, offset);

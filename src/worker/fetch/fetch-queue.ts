@@ -53,8 +53,8 @@ const FETCH_LIMITS: FetchLimits = {
 
 /**
  * Gets the region, which is complete and verified, or else the error: `REGION_UNAVAILABLE`,
- * `NO_SPACE` or `OUTPUT_FAILED`. A promise and a signal for each region would cost more than a small
- * region's transfer.
+ * `NO_SPACE` or `OUTPUT_FAILED`. It is a callback, because a promise and a signal for each of
+ * thousands of small regions take noticeable time.
  */
 export type OnFetchEnd = (region: RunRegion | undefined, error?: unknown) => void;
 

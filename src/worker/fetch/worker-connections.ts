@@ -12,7 +12,7 @@ import type { RegionSource } from "../../rpc/wire/region.ts";
 import type { RegionRequest } from "../../rpc/wire/region-calls.ts";
 
 /** The maximum number of connected workers. Beyond it, the least recently used one is dropped. */
-const WORKERS_MAX = 128;
+const CONNECTIONS_MAX = 128;
 /** If a worker does not answer on a region socket, only gRPC is used for this time. */
 const SOCKET_PAUSE_MS = 10_000;
 
@@ -31,18 +31,13 @@ export class WorkerConnection {
   }
 
   /** Tries to fetch on a region socket. Resolves when no more bytes will arrive. */
-  async fetchOnSocket(
-    request: RegionRequest,
-    lengthBytes: number,
-    take: TakeBytes,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async fetchOnSocket(request: RegionRequest, take: TakeBytes, signal: AbortSignal): Promise<void> {
     if (signal.aborted || performance.now() < this.#pausedUntilMs) return;
     while (this.#idle.at(-1)?.isOpen === false) this.#idle.pop();
     const socket = this.#idle.pop() ?? this.#newSocket();
     const close = () => socket.close();
     signal.addEventListener("abort", close);
-    const isComplete = await socket.fetch(request, lengthBytes, take);
+    const isComplete = await socket.fetch(request, take);
     signal.removeEventListener("abort", close);
     if (!socket.isAnswering && !signal.aborted) {
       this.#pausedUntilMs = performance.now() + SOCKET_PAUSE_MS;
@@ -78,7 +73,7 @@ export class WorkerConnections {
       new WorkerConnection(parseAddress("a worker's address", address), this.#tls, this.#silenceMs);
     this.#connections.delete(address);
     this.#connections.set(address, connection);
-    if (this.#connections.size > WORKERS_MAX) {
+    if (this.#connections.size > CONNECTIONS_MAX) {
       const [oldest] = this.#connections.keys();
       // No fetch uses it: there are far fewer fetches at once than connections.
       this.#connections.get(oldest!)!.close();

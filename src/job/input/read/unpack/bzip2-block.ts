@@ -5,6 +5,7 @@
  */
 
 import type { Bits } from "./bits.ts";
+import { FLIP_DISTANCES } from "./bzip2-random.ts";
 import { HuffmanCodes } from "./huffman-codes.ts";
 
 /** The maximum size of a block is the compression level times this. */
@@ -41,8 +42,7 @@ export class Bzip2Block {
 
   /** Decodes a block of up to `bytesMax`. */
   decode(bits: Bits, bytesMax: number): void {
-    // Only bzip2 before 0.9.5, of 1999, wrote such blocks.
-    if (bits.read(1) !== 0) throw new Error("its blocks are randomized, as before bzip2 0.9.5");
+    const isRandomized = bits.read(1) === 1;
     const first = bits.read(24);
     const bytes = readBytes(bits);
     const groups = bits.read(3);
@@ -56,6 +56,7 @@ export class Bzip2Block {
     this.#connect(length, counts);
     this.#left = length;
     this.#link = this.#links[first]! >>> 8;
+    if (isRandomized) this.#unflip();
     this.#last = -1;
     this.#run = 0;
     this.#repeats = 0;
@@ -152,6 +153,24 @@ export class Bzip2Block {
       }
     }
     throw damaged();
+  }
+
+  /**
+   * Undoes the flips of a randomized block. The links of a periodic block form a short cycle, which
+   * is passed many times. So the bytes are first put in order, and each links to the one after it.
+   */
+  #unflip(): void {
+    const links = this.#links;
+    const bytes = new Uint8Array(this.#left);
+    for (let at = 0, link = this.#link; at < bytes.length; at++, link = links[link]! >>> 8) {
+      bytes[at] = links[link]!;
+    }
+    for (let flip = 0, at = FLIP_DISTANCES[0]! - 2; at < bytes.length; ) {
+      bytes[at]! ^= 1;
+      at += FLIP_DISTANCES[++flip % FLIP_DISTANCES.length]!;
+    }
+    for (let at = 0; at < bytes.length; at++) links[at] = ((at + 1) << 8) | bytes[at]!;
+    this.#link = 0;
   }
 
   /** Inverts the Burrows-Wheeler transform: links each byte to its successor in the text. */

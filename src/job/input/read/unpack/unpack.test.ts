@@ -196,6 +196,19 @@ describe.each(Object.keys(PACKINGS))("%s", (packing) => {
   });
 });
 
+test("the randomized blocks of Hadoop's bzip2 give the original bytes", async () => {
+  // BZip2Codec of Hadoop 3.5.0 wrote this for the text below.
+  const packed = Buffer.from(
+    "QlpoOTFBWSZTWSZ0T3uAOL3BAAAYeABAAruVRQkUMAGACalRgKSoxwpU7qRTYFI2SWwq2Qq2ETZVW0kLam0jZI2W" +
+      "1KrYEtlbKU2C2hNqSrYJslFtSFNklbSI2ENgTZSm0IStilQ+VKT/VIbKIbAUNkTaVVsItlKbEFsRG1RLatoKbS2b" +
+      "JW0m1KbEtgbFtULZVtKbKE2ItlRsKNiA2irYlDaItpVNqkTYkltKKpsQm1EJsAptVRGyBHUCXdVBtFWxQNgpVsUD" +
+      "ZBVtG0k2KS2iTYC2VWwpsktgtoLZW0gmxA2KrYSmwqGxKlsqK2UNolLZFJtIqbLakK2lGyRGwlsFbKQ2AtkoWykB" +
+      "tDZKovC7kinChIEzonvY",
+    "base64",
+  );
+  expect((await unpacked("a.bz2", packed, 5000)).toString()).toBe("ab\n".repeat(20_000));
+});
+
 test.each(Object.keys(PACKINGS).filter((packing) => PACKINGS[packing] === undefined))(
   "%s was not tested, because this machine does not have the program",
   (packing) => console.warn(`No ${packing.split(" ")[0]} here.`),

@@ -5,21 +5,30 @@
 
 import { SheafError } from "../../../../base/error.ts";
 import { exactSizeInWords } from "../../../../base/wording/size.ts";
-import { decodedBody, type HttpMessage, parseHttp } from "./http-message.ts";
+import type { Unzstd } from "../../read/unpack/zstd-wasm.ts";
+import { decodedBody } from "./http-body.ts";
+import { type Decoded, UndecodableBody } from "./http-codings.ts";
+import { beginsResponse, type HttpMessage, parseHttp } from "./http-message.ts";
+import { type MediaType, mediaTypeOf } from "./media-type.ts";
 import type { HeaderFields, WarcHeader } from "./warc-header.ts";
 import type { WarcRecord } from "./warc-record.ts";
 
-/** See `page-text.ts`, which the reader loads. */
-export type TextOfPage = typeof import("./page-text.ts").textOfPage;
+/** The modules that the reader loads for its records, whose properties are synchronous. */
+export interface Decoders {
+  textOfPage?: typeof import("./page-text.ts").textOfPage;
+  unzstd?: Unzstd;
+}
+
+const TEXT_TYPE = /^text\/|[/+](xml|json|javascript)$/;
 
 export class ArchivedRecord implements WarcRecord {
   readonly #fields: HeaderFields;
   /** A copy, because the job may keep the record, and the buffer of the reader changes. */
   readonly #content: Buffer;
   readonly #bytesMax: number;
-  readonly #textOfPage: TextOfPage;
+  readonly #decoders: Decoders;
   #http: HttpMessage | undefined;
-  #bytes: Buffer | undefined;
+  #decoded: Decoded | undefined;
   #text: string | undefined;
 
   /** `buffer` has the record, and `header` says where. */
@@ -27,12 +36,12 @@ export class ArchivedRecord implements WarcRecord {
     { fields, contentStart, contentBytes }: WarcHeader,
     buffer: Buffer,
     bytesMax: number,
-    textOfPage: TextOfPage,
+    decoders: Decoders,
   ) {
     this.#fields = fields;
     this.#content = Buffer.from(buffer.subarray(contentStart, contentStart + contentBytes));
     this.#bytesMax = bytesMax;
-    this.#textOfPage = textOfPage;
+    this.#decoders = decoders;
   }
 
   get type(): string {
@@ -61,40 +70,63 @@ export class ArchivedRecord implements WarcRecord {
   }
 
   get contentType(): string {
-    return this.#declaredType.split(";", 1)[0]!.trim().toLowerCase();
+    return this.#mediaType.essence;
   }
 
   get bytes(): Buffer {
-    this.#bytes ??= this.#decode();
-    return this.#bytes;
+    this.#decoded ??= this.#decode();
+    return this.#decoded.bytes;
   }
 
   get text(): string {
-    this.#text ??= this.#textOfPage(this.bytes, this.#declaredType);
+    this.#text ??= this.#decoders.textOfPage!(this.bytes, this.#mediaType, this.isTruncated);
     return this.#text;
   }
 
-  get #declaredType(): string {
-    const message = this.#message;
-    return (
-      (message === undefined ? this.header("content-type") : message.fields.get("content-type")) ??
-      ""
-    );
+  get isTruncated(): boolean {
+    if (this.#isSaidToBeCut) return true;
+    this.#decoded ??= this.#decode();
+    return this.#decoded.isCut;
   }
 
-  /** The HTTP message that the record holds. */
+  /** A record with a segment number has its other parts in records of the type `continuation`. */
+  get #isSaidToBeCut(): boolean {
+    return this.#fields.has("warc-truncated") || this.#fields.has("warc-segment-number");
+  }
+
+  get #mediaType(): MediaType {
+    return mediaTypeOf((this.#message?.fields ?? this.#fields).get("content-type") ?? "");
+  }
+
+  /** The HTTP message that the record holds. Not every crawler gives a response the right type. */
   get #message(): HttpMessage | undefined {
-    if (!/^application\/http\b/i.test(this.header("content-type") ?? "")) return undefined;
-    this.#http ??= parseHttp(this.#content);
+    if (this.#http !== undefined) return this.#http;
+    const isResponse = this.type === "response";
+    const isHttp = /^application\/http\b/i.test(this.#fields.get("content-type") ?? "");
+    if (isHttp || (isResponse && beginsResponse(this.#content))) {
+      this.#http = parseHttp(this.#content, isResponse);
+    }
     return this.#http;
   }
 
-  #decode(): Buffer {
+  #decode(): Decoded {
     const message = this.#message;
-    if (message === undefined) return this.#content;
+    if (message === undefined) return { bytes: this.#content, isCut: false };
     try {
-      return decodedBody(message, this.#bytesMax);
+      return decodedBody(message, {
+        bytesMax: this.#bytesMax,
+        isText: TEXT_TYPE.test(this.contentType),
+        isCut: this.#isSaidToBeCut,
+        unzstd: this.#decoders.unzstd,
+      });
     } catch (error) {
+      if (error instanceof UndecodableBody) {
+        throw new SheafError(
+          "RECORD_INVALID",
+          `Cannot decode the body of ${this.url}: ${error.message}. ` +
+            "Pass over such pages with --skip-bad-records.",
+        );
+      }
       throw new SheafError(
         "RECORD_TOO_LARGE",
         `Cannot decompress ${this.url}: it is longer than ${exactSizeInWords(this.#bytesMax)}. ` +

@@ -16,6 +16,7 @@ export const HEADER_BYTES_MAX = 256 * 1024;
 
 const LINE_FEED = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
+const SPACE = 0x20;
 const VERSION = Buffer.from("WARC/");
 
 /** The fields of a header, by their names in lower case. */
@@ -49,21 +50,39 @@ export function parseWarcHeader(
 
 /**
  * Parses lines such as `WARC-Type: response`. A line that begins with a blank continues a field.
+ * The values of a repeated field are joined with commas if `isList` says so; else the first counts.
  */
-export function parseFields(lines: readonly string[]): HeaderFields {
+export function parseFields(
+  lines: readonly string[],
+  isList?: (name: string) => boolean,
+): HeaderFields {
   const fields = new Map<string, string>();
-  let last = "";
+  /** The field that the next line may continue. */
+  let last: string | undefined;
+  const append = (name: string, separator: string, value: string): void => {
+    const before = fields.get(name) ?? "";
+    fields.set(name, before === "" || value === "" ? before + value : before + separator + value);
+  };
   for (const line of lines) {
-    const colon = line.indexOf(":");
-    if (/^[ \t]+\S/.test(line)) {
-      fields.set(last, `${fields.get(last) ?? ""} ${line.trim()}`);
-    } else if (colon > 0) {
-      last = line.slice(0, colon).trim().toLowerCase();
-      // If a field is repeated, its first value counts.
-      if (!fields.has(last)) fields.set(last, line.slice(colon + 1).trim());
+    if (line[0] === " " || line[0] === "\t") {
+      if (last !== undefined) append(last, " ", withoutBlanks(line));
+      continue;
     }
+    const colon = line.indexOf(":");
+    last = colon > 0 ? line.slice(0, colon).trim().toLowerCase() : undefined;
+    if (last !== undefined && fields.has(last) && isList?.(last) !== true) last = undefined;
+    if (last !== undefined) append(last, ", ", withoutBlanks(line.slice(colon + 1)));
   }
   return fields;
+}
+
+/** `trim` would also remove the byte A0, which may be the end of a character in UTF-8. */
+function withoutBlanks(text: string): string {
+  let end = text.length;
+  while (text.charCodeAt(end - 1) <= SPACE) end--;
+  let start = 0;
+  while (start < end && text.charCodeAt(start) <= SPACE) start++;
+  return text.slice(start, end);
 }
 
 /** The index after the blank line that ends a header; -1 if there is none in bytes[start, end). */

@@ -20,8 +20,9 @@ import type { Reading } from "../../read/byte-source.ts";
 import { excerptOf } from "../../read/encoding/decode-text.ts";
 import { MovingPosition } from "../../read/moving-position.ts";
 import { contentOf } from "../../read/record-content.ts";
-import { ArchivedRecord, type TextOfPage } from "./archived-record.ts";
+import { ArchivedRecord, type Decoders } from "./archived-record.ts";
 import { findRecordStart } from "./find-record.ts";
+import { namesZstd } from "./http-message.ts";
 import { afterLineEnds, HEADER_BYTES_MAX, nextRecord, parseWarcHeader } from "./warc-header.ts";
 import type { WarcRecord } from "./warc-record.ts";
 
@@ -50,8 +51,11 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
   #passed = 0;
   /** Whether the reader has hit invalid bytes, and is searching for the next record. */
   #isLost = false;
-  /** Loaded before the first record, because `record.text` is synchronous. */
-  #textOfPage: TextOfPage | undefined;
+  /** The size of the content that is being skipped, if it is of a record that is not wanted. */
+  #unwantedBytes = 0;
+  readonly #decoders: Decoders = {};
+  /** Whether the next record names zstd, whose decoder is not loaded yet. */
+  #lacksZstd = false;
   readonly #bytes: BlockReader;
   readonly #settings: WarcSettings;
 
@@ -84,29 +88,44 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
       const isWanted = types === undefined || types.has(header.fields.get("warc-type") ?? "");
       if (isWanted && contentEnd > end && contentEnd - start <= recordBytesMax) {
         if (!bytes.atFileEnd) return false;
+        this.#moveTo(start, end);
+        bytes.start = end;
         throw this.#cut(end - header.contentStart, header.contentBytes);
+      }
+      if (isWanted && this.#decoders.unzstd === undefined && contentEnd <= end) {
+        this.#lacksZstd = namesZstd(buffer.subarray(header.contentStart, contentEnd));
+        if (this.#lacksZstd) return false;
       }
       this.#moveTo(start, Math.min(contentEnd, end));
       this.#passed = contentEnd - start;
+      this.#unwantedBytes = isWanted ? 0 : header.contentBytes;
       if (!isWanted) continue;
       if (contentEnd - start > recordBytesMax) throw this.#tooLarge();
-      this.#value = new ArchivedRecord(header, buffer, recordBytesMax, this.#textOfPage!);
+      this.#value = new ArchivedRecord(header, buffer, recordBytesMax, this.#decoders);
       return true;
     }
-    return false;
+    if (!this.#isUnwantedCut()) return false;
+    const contentBytes = this.#unwantedBytes;
+    this.#unwantedBytes = 0;
+    const lacking = bytes.offset + this.#passed - this.#fileEnd;
+    this.#start = this.#end;
+    throw this.#cut(contentBytes - lacking, contentBytes);
   }
 
   fill(): boolean | Promise<boolean> {
-    if (this.#textOfPage === undefined) {
+    if (this.#decoders.textOfPage === undefined) {
       return import("./page-text.ts").then(({ textOfPage }) => {
-        this.#textOfPage = textOfPage;
+        this.#decoders.textOfPage = textOfPage;
         return this.fill();
       });
     }
+    if (this.#lacksZstd) return this.#loadZstd();
     const bytes = this.#bytes;
     for (;;) {
       if (bytes.segment === undefined) {
         if (!this.#openNext()) return false;
+      } else if (this.#isUnwantedCut()) {
+        return true;
       } else if (bytes.offset + this.#passed >= bytes.limit || this.#isAtEnd()) {
         bytes.finishSegment();
       } else {
@@ -132,12 +151,33 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
     this.#bytes.close();
   }
 
+  async #loadZstd(): Promise<true> {
+    const { loadUnzstd } = await import("../../read/unpack/zstd-wasm.ts");
+    this.#decoders.unzstd = await loadUnzstd();
+    this.#lacksZstd = false;
+    return true;
+  }
+
+  /** The size of the file's content; infinite until the end of a compressed file is reached. */
+  get #fileEnd(): number {
+    const { atFileEnd, offset, start, end } = this.#bytes;
+    if (atFileEnd) return offset + end - start;
+    return this.#file!.compression === "none" ? this.#file!.sizeBytes : Number.POSITIVE_INFINITY;
+  }
+
+  /** Whether the file ends within the record that is being skipped. */
+  #isUnwantedCut(): boolean {
+    if (this.#unwantedBytes === 0 || this.#bytes.segment === undefined) return false;
+    return this.#bytes.offset + this.#passed > this.#fileEnd;
+  }
+
   #openNext(): boolean {
     const segment = this.#bytes.nextSegment();
     if (segment === undefined) return false;
     const { file, start } = segment;
     this.#file = file;
     this.#passed = 0;
+    this.#unwantedBytes = 0;
     this.#isLost = false;
     // `findRecordStart` reads the header of every record, which would take a request for each on S3. So
     // one segment reads the whole file there.
@@ -161,7 +201,8 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
     if (this.#passed > 0) return false;
     if (this.#isLost) {
       bytes.start = nextRecord(bytes.buffer, bytes.start, bytes.end);
-      if (bytes.buffer.toString("latin1", bytes.start, bytes.end).startsWith("WARC/")) {
+      const shownEnd = Math.min(bytes.end, bytes.start + "WARC/".length);
+      if (bytes.buffer.toString("latin1", bytes.start, shownEnd) === "WARC/") {
         this.#isLost = false;
       } else {
         if (bytes.atFileEnd) bytes.start = bytes.end;
@@ -194,9 +235,6 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
   }
 
   #cut(bytes: number, contentBytes: number): SheafError {
-    const { start, end } = this.#bytes;
-    this.#moveTo(start, end);
-    this.#bytes.start = end;
     const why = `the file ends after ${bytes} of its ${contentBytes} bytes`;
     return recordInvalid(this.#file!, "record", this.key.offset, why, ADVICE);
   }

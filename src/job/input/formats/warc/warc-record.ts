@@ -15,12 +15,23 @@ export interface WarcRecord {
   header(name: string): string | undefined;
   /** The status of an HTTP response, such as 200; undefined for other records. */
   readonly status: number | undefined;
-  /** A field of the HTTP header, such as `Last-Modified`, in any letter case. */
+  /**
+   * A field of the HTTP header, such as `Last-Modified`, in any letter case. The values of a
+   * repeated field are joined with ", ". Of a field that has only one value, the first one counts.
+   */
   httpHeader(name: string): string | undefined;
   /** The media type of the content, such as `text/html`: in lower case, without parameters. */
   readonly contentType: string;
-  /** The content, without the compression and the chunks in which the server sent it. */
+  /**
+   * The content, without the compression and the chunks in which the server sent it. Throws
+   * `RECORD_INVALID` if they are damaged.
+   */
   readonly bytes: Uint8Array;
-  /** The content as text, decoded in the page's declared encoding. */
+  /** The content as text, in the encoding that a browser would choose. */
   readonly text: string;
+  /**
+   * Whether the content is only the beginning of the page: the crawler says that it has cut it
+   * (`WARC-Truncated`), or the body ends before its length, its last chunk or its compression does.
+   */
+  readonly isTruncated: boolean;
 }

@@ -4,53 +4,11 @@ import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from "node:
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { InputFolder } from "../../../../../test/support/input-folder.ts";
-import type { RecordReader, Split } from "../../input.ts";
+import { only, readAll, record, response } from "../../../../../test/support/warc-file.ts";
+import type { Split } from "../../input.ts";
 import { READING } from "../../read/open-source.ts";
 import { warc } from "./warc.ts";
 import { WarcReader } from "./warc-reader.ts";
-import type { WarcRecord } from "./warc-record.ts";
-
-/** A record of an archive, with the length that belongs to its content. */
-function record(type: string, content: string | Uint8Array, more = ""): Buffer {
-  const bytes = Buffer.from(content);
-  const header = `WARC/1.0\r\nWARC-Type: ${type}\r\n${more}Content-Length: ${bytes.length}\r\n\r\n`;
-  return Buffer.concat([Buffer.from(header), bytes, Buffer.from("\r\n\r\n")]);
-}
-
-/** The response of a server. */
-function response(header: string, body: string | Uint8Array, url = "http://a.example/"): Buffer {
-  const content = Buffer.concat([
-    Buffer.from(`HTTP/1.1 200 OK\r\n${header}\r\n`),
-    Buffer.from(body),
-  ]);
-  const more = `WARC-Target-URI: ${url}\r\nContent-Type: application/http; msgtype=response\r\n`;
-  return record("response", content, more);
-}
-
-/** What a reader gives, with errors as texts. */
-async function readAll<T>(
-  reader: RecordReader<unknown, WarcRecord>,
-  what: (record: WarcRecord) => T,
-): Promise<(T | string)[]> {
-  const found: (T | string)[] = [];
-  for (;;) {
-    try {
-      while (reader.next()) found.push(what(reader.value));
-    } catch (error) {
-      found.push((error as Error).message.replace(/.*: (?=\w)/, ""));
-      continue;
-    }
-    if (!(await reader.fill())) break;
-  }
-  reader.close();
-  return found;
-}
-
-async function only(content: Uint8Array): Promise<WarcRecord> {
-  using folder = new InputFolder({ "a.warc": content });
-  const [found] = await readAll(warc().open(folder.split("a.warc")), (page) => page);
-  return found as WarcRecord;
-}
 
 describe("warc()", () => {
   test("decodes chunks and compression, and keeps content that only claims to have them", async () => {
@@ -160,6 +118,24 @@ describe("warc()", () => {
       "3",
       expect.stringContaining("the file ends after 2 of its 3 bytes"),
     ]);
+  });
+
+  test("refuses a file that ends within a record that is not selected", async () => {
+    const whole = Buffer.concat([record("response", "1"), record("request", "x".repeat(500))]);
+    const archive = whole.subarray(0, -104);
+    using folder = new InputFolder({ "a.warc": archive, "a.warc.gz": gzipSync(archive) });
+    const settings = { types: new Set(["response"]), recordBytesMax: 10_000 };
+    const plain = folder.split("a.warc");
+    for (const splits of [[plain], cut(plain, [30, 90, 300]), [folder.split("a.warc.gz")]]) {
+      for (const blockBytes of [16, 4096]) {
+        const found: string[] = [];
+        for (const split of splits) {
+          const reader = new WarcReader(split, settings, { ...READING, blockBytes });
+          found.push(...(await readAll(reader, ({ text }) => text)));
+        }
+        expect(found).toEqual(["1", expect.stringContaining("ends after 400 of its 500 bytes")]);
+      }
+    }
   });
 
   test("the error for a file that is no archive says how to name only the archives", async () => {

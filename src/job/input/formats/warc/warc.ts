@@ -33,7 +33,8 @@ export interface WarcOptions {
  * An uncompressed file is cut into splits; a compressed one is read by one map task, and a crawl
  * has many files.
  *
- * Bad records: `RECORD_INVALID` for a record without a valid header, or cut at the end of its file;
+ * Bad records: `RECORD_INVALID` for a record without a valid header, for one of any type that is
+ * cut at the end of its file, and for a damaged body whose `bytes` or `text` the job reads;
  * `RECORD_TOO_LARGE` for one longer than `recordBytesMax`.
  *
  * @throws SheafError `JOB_INVALID` for unknown or invalid options.

@@ -1,7 +1,8 @@
 /**
- * Decompresses zstd on versions of Node that cannot do it themselves. The package zstddec has the
- * official decoder as WebAssembly. The class of the package does not notice damaged data, so this
- * file calls the WebAssembly itself.
+ * Decompresses zstd files on versions of Node that cannot do it themselves, and the pages of a crawl
+ * on all versions, because these differ in what they do with cut data and with several frames. The
+ * package zstddec has the official decoder as WebAssembly. The class of the package does not notice
+ * damaged data, so this file calls the WebAssembly itself.
  */
 
 import { ZSTDDecoder } from "zstddec/stream";
@@ -22,6 +23,7 @@ const INPUT_BYTES = 64 * 1024;
 const OUTPUT_BYTES = 128 * 1024;
 /** A buffer is a struct of three 32-bit numbers: a pointer, a size and a position. */
 const BUFFER_FIELDS = 3;
+const STRUCTS_BYTES = 2 * BUFFER_FIELDS * 4;
 const WINDOW_TOO_LARGE = -16;
 const MAGIC = 0xfd2fb528;
 const MAGIC_BYTES = 4;
@@ -46,41 +48,91 @@ async function load(): Promise<ZstdExports> {
   return exports as ZstdExports;
 }
 
+/** Decompresses one stream, piece by piece. */
+class ZstdStream {
+  atFrameEnd = true;
+  /** Whether the decoder may have more output, even without more input. */
+  isFull = false;
+  /** How many bytes of its input the last `next` has used. */
+  usedBytes = 0;
+  readonly #zstd: ZstdExports;
+  readonly #context: number;
+  readonly #structs: number;
+
+  constructor(zstd: ZstdExports) {
+    this.#zstd = zstd;
+    this.#context = zstd.ZSTD_createDCtx();
+    this.#structs = zstd.malloc(STRUCTS_BYTES + INPUT_BYTES + OUTPUT_BYTES);
+  }
+
+  /** Decompresses the first of these bytes. */
+  next(bytes: Uint8Array): Uint8Array {
+    const zstd = this.#zstd;
+    const structs = this.#structs;
+    const input = structs + STRUCTS_BYTES;
+    const output = input + INPUT_BYTES;
+    const given = bytes.subarray(0, INPUT_BYTES);
+    new Uint8Array(zstd.memory.buffer).set(given, input);
+    const before = new Uint32Array(zstd.memory.buffer, structs, 2 * BUFFER_FIELDS);
+    before.set([output, OUTPUT_BYTES, 0, input, given.length, 0]);
+    const result = zstd.ZSTD_decompressStream(this.#context, structs, structs + BUFFER_FIELDS * 4);
+    if (result === WINDOW_TOO_LARGE) throw windowTooLarge();
+    if (result < 0) throw new Error("its data is damaged");
+    // When the memory of the WebAssembly grows, it gets a new buffer.
+    const [, , written = 0, , , used = 0] = new Uint32Array(zstd.memory.buffer, structs, 6);
+    this.usedBytes = used;
+    this.atFrameEnd = result === 0;
+    this.isFull = !this.atFrameEnd && written === OUTPUT_BYTES;
+    return new Uint8Array(zstd.memory.buffer, output, written).slice();
+  }
+
+  close(): void {
+    this.#zstd.ZSTD_freeDCtx(this.#context);
+    this.#zstd.free(this.#structs);
+  }
+}
+
 export async function* unpackZstd(stored: StoredBytes): AsyncGenerator<Uint8Array, void> {
   library ??= load();
-  const zstd = await library;
-  const context = zstd.ZSTD_createDCtx();
-  const structs = zstd.malloc(2 * BUFFER_FIELDS * 4);
-  const input = zstd.malloc(INPUT_BYTES);
-  const output = zstd.malloc(OUTPUT_BYTES);
-  let atFrameEnd = true;
-  let isFull = false;
+  const stream = new ZstdStream(await library);
   let bytesLeft = Number.POSITIVE_INFINITY;
   try {
-    while (isFull || (await stored.have(1))) {
-      if (atFrameEnd) bytesLeft = await limitWindow(stored);
-      const { buffer, start, end } = stored;
-      const given = buffer.subarray(start, Math.min(end, start + INPUT_BYTES));
-      new Uint8Array(zstd.memory.buffer).set(given, input);
-      const before = new Uint32Array(zstd.memory.buffer, structs, 2 * BUFFER_FIELDS);
-      before.set([output, OUTPUT_BYTES, 0, input, given.length, 0]);
-      const result = zstd.ZSTD_decompressStream(context, structs, structs + BUFFER_FIELDS * 4);
-      if (result === WINDOW_TOO_LARGE) throw windowTooLarge();
-      if (result < 0) throw new Error("its data is damaged");
-      // When the memory of the WebAssembly grows, it gets a new buffer.
-      const [, , written = 0, , , used = 0] = new Uint32Array(zstd.memory.buffer, structs, 6);
-      stored.start += used;
-      atFrameEnd = result === 0;
-      isFull = !atFrameEnd && written === OUTPUT_BYTES;
-      bytesLeft -= written;
+    while (stream.isFull || (await stored.have(1))) {
+      if (stream.atFrameEnd) bytesLeft = await limitWindow(stored);
+      const piece = stream.next(stored.buffer.subarray(stored.start, stored.end));
+      stored.start += stream.usedBytes;
+      bytesLeft -= piece.length;
       if (bytesLeft < 0) throw windowTooLarge();
-      yield new Uint8Array(zstd.memory.buffer, output, written).slice();
+      yield piece;
     }
-    if (!atFrameEnd) throw new Error("unexpected end of file");
+    if (!stream.atFrameEnd) throw new Error("unexpected end of file");
   } finally {
-    zstd.ZSTD_freeDCtx(context);
-    for (const pointer of [structs, input, output]) zstd.free(pointer);
+    stream.close();
   }
+}
+
+/** Decompresses bytes in memory, as far as they go. Throws a `RangeError` beyond `bytesMax`. */
+export type Unzstd = (packed: Buffer, bytesMax: number) => { bytes: Buffer; isCut: boolean };
+
+export async function loadUnzstd(): Promise<Unzstd> {
+  library ??= load();
+  const zstd = await library;
+  return (packed, bytesMax) => {
+    const stream = new ZstdStream(zstd);
+    try {
+      const pieces: Uint8Array[] = [];
+      let length = 0;
+      for (let at = 0; stream.isFull || at < packed.length; at += stream.usedBytes) {
+        const piece = stream.next(packed.subarray(at));
+        length += piece.length;
+        if (length > bytesMax) throw new RangeError("it is too long");
+        pieces.push(piece);
+      }
+      return { bytes: Buffer.concat(pieces), isCut: !stream.atFrameEnd };
+    } finally {
+      stream.close();
+    }
+  };
 }
 
 /**

@@ -29,7 +29,10 @@ export type ParquetOutputKind = keyof ParquetCells;
 interface Storage {
   readonly type: "STRING" | "INT64" | "DOUBLE" | "BOOLEAN" | "TIMESTAMP" | "BYTE_ARRAY" | "JSON";
   readonly words: string;
-  /** The value as it is stored; undefined if the column cannot take it. */
+  /**
+   * The value as it is stored; undefined if the column cannot take it. It shares nothing with the
+   * given value, which may change before the row group is written.
+   */
   readonly store: (value: unknown) => unknown;
 }
 
@@ -65,14 +68,17 @@ export const STORAGE: Readonly<Record<ParquetOutputKind, Storage>> = {
   date: {
     type: "TIMESTAMP",
     words: "a valid Date",
-    store: (value) => storeIf(value instanceof Date && !Number.isNaN(value.getTime()), value),
+    store: (value) =>
+      storeIf(value instanceof Date && !Number.isNaN(value.getTime()), value, () =>
+        BigInt((value as Date).getTime()),
+      ),
   },
   bytes: {
     type: "BYTE_ARRAY",
     words: "a Uint8Array",
-    // The bytes of a record are valid only until the next one.
+    // A Buffer's slice() is no copy.
     store: (value) =>
-      storeIf(value instanceof Uint8Array, value, () => (value as Uint8Array).slice()),
+      storeIf(value instanceof Uint8Array, value, () => new Uint8Array(value as Uint8Array)),
   },
   json: { type: "JSON", words: "a value for JSON", store: (value) => JSON.parse(jsonText(value)) },
 };

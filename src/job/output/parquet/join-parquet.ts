@@ -11,6 +11,11 @@ import type { PartFile } from "../output.ts";
 const MAGIC_BYTES = 4;
 /** The length of the metadata and `PAR1`. */
 const TAIL_BYTES = 8;
+/**
+ * The least and the greatest value of a column must keep their bytes, because readers skip row
+ * groups by them. By default hyparquet decodes them as UTF-8, also if they are no text.
+ */
+const KEEP_BYTES = { stringFromBytes: (bytes: Uint8Array) => bytes };
 
 export async function* joinParquet(parts: readonly PartFile[]): AsyncGenerator<Uint8Array> {
   const writer = new ByteWriter();
@@ -40,9 +45,7 @@ export async function* joinParquet(parts: readonly PartFile[]): AsyncGenerator<U
 async function metadataOf(part: PartFile): Promise<{ metadata: FileMetaData; end: number }> {
   const tail = await bytesOf(part, part.bytes - TAIL_BYTES);
   const end = part.bytes - TAIL_BYTES - tail.readUInt32LE(0);
-  const footer = await bytesOf(part, end);
-  const { buffer, byteOffset, length } = footer;
-  return { metadata: parquetMetadata(buffer.slice(byteOffset, byteOffset + length)), end };
+  return { metadata: parquetMetadata(await bytesOf(part, end), { parsers: KEEP_BYTES }), end };
 }
 
 /** The bytes of a part from `start` to its end. */

@@ -57,7 +57,11 @@ export class ParquetPart {
 
   #writeGroup(part: ByteWriter): void {
     const columnData = this.#columns.map(({ name, kind }, index) => {
-      return { name, data: this.#cells[index]!, type: STORAGE[kind].type, offsetIndex: false };
+      const data = this.#cells[index]!;
+      const column = { name, data, type: STORAGE[kind].type, offsetIndex: false };
+      // The library's dictionary takes 0 and -0 for the same value.
+      const hasMinusZero = kind === "float" && data.some((cell) => Object.is(cell, -0));
+      return hasMinusZero ? { ...column, encoding: "PLAIN" as const } : column;
     });
     void this.#writer.write({ columnData, rowGroupSize: GROUP_ROWS_MAX });
     this.#cells = this.#columns.map(() => []);

@@ -64,7 +64,7 @@ const CHUNKS = {
  */
 const JOINED = new RegExp(
   `^(${[
-    ...["hyparquet", "hyparquet-writer", "hyparquet-compressors", "hysnappy", "fzstd"],
+    ...["hyparquet", "hyparquet-writer", "hysnappy", "fzstd"],
     ...["@grpc/grpc-js", "@js-sdsl/ordered-map", "@bufbuild/protobuf", "commander", "msgpackr"],
     ...["@exodus/bytes", "chardet", "encoding-sniffer"],
     ...[

@@ -1,223 +1,131 @@
 /**
- * Reads a flat (not nested) Parquet column from the stored bytes of a row group, page by page.
- * hyparquet decompresses and decodes the pages. Its row assembly is not used: it is made for nested
- * columns, and would take most of the time for flat ones.
+ * Reads a column that is not nested, page by page. A page of numbers, or of indices into the
+ * dictionary, is a piece as it is. The values of other pages are converted some rows at a time.
  */
 
-import type { DataPageHeader, DataReader, DecodedArray, PageHeader } from "hyparquet";
-import { parquetHeader } from "hyparquet/src/column.js";
-import { convert } from "hyparquet/src/convert.js";
-import { decompressPage, readDataPage, readDataPageV2 } from "hyparquet/src/datapage.js";
-import { readRleBitPackedHybrid } from "hyparquet/src/encoding.js";
-import { readPlain } from "hyparquet/src/plain.js";
-import { ColumnPiece, type GroupColumn, type PageRoom } from "./column-piece.ts";
-import { decodeIndices } from "./decode-indices.ts";
-import type { ParquetField } from "./parquet-fields.ts";
-import { UnfitValue } from "./parquet-values.ts";
-import { asciiTexts, safeIntegers } from "./plain-values.ts";
+import {
+  ColumnPiece,
+  type GroupColumn,
+  isFault,
+  type PageRoom,
+  PIECE_ROWS,
+  pieceOf,
+} from "./column-piece.ts";
+import {
+  type ChunkPages,
+  columnEndsEarly,
+  hasIndices,
+  indicesOf,
+  type RowsPage,
+} from "./pages/chunk-pages.ts";
+import { countOf } from "./pages/data-page.ts";
+import type { StoredValues } from "./pages/decode-values.ts";
+import { asciiTexts, safeIntegers } from "./pages/plain-values.ts";
+import { textOf } from "./values/texts.ts";
+import { type Convert, UnfitValue } from "./values/unfit-value.ts";
+import { textType } from "./values/value-types.ts";
 
-type ColumnDecoder = Parameters<typeof convert>[1];
+/** How a job reads a column. */
+export interface Conversion {
+  readonly convert: Convert;
+  readonly isOptional: boolean;
+}
 
-/** How many values are converted at once. */
-const CONVERTED_ROWS = 2048;
-
-/** The non-null values of a page, and its definition levels. */
-interface DecodedPage {
-  readonly stored: DecodedArray;
-  /** For each row 1 if it has a value, and 0 if not; undefined if all have one. */
-  readonly levels: readonly number[] | undefined;
+interface ColumnDictionary {
+  readonly size: number;
+  /** The converted values, if rows may share them: `map` could change an object. */
+  readonly shared: unknown[] | undefined;
+  readonly areAllValid: boolean;
+  valueAt(index: number): unknown;
 }
 
 export class FlatColumn implements GroupColumn {
-  readonly #reader: DataReader;
-  readonly #decoder: ColumnDecoder;
-  /** Like `#decoder`, but decodes no levels, because this class reads them itself. */
-  readonly #valueDecoder: ColumnDecoder;
-  /** Converts a stored value to the job's type. */
-  readonly #toValue: (stored: unknown) => unknown;
-  /** Whether `#toValue` returns stored numbers unchanged. */
-  readonly #isNumber: boolean;
-  /** The values that the pages refer to, already converted. */
-  #dictionary: unknown[] = [];
-  #isDictionaryFit = true;
+  readonly #pages: ChunkPages;
+  readonly #convert: (stored: unknown) => unknown;
+  readonly #isOptional: boolean;
   readonly #room: PageRoom;
-  /** The rows [#start, #end) of the current page, if they need no conversion. */
-  #piece: ColumnPiece | undefined;
-  /** Otherwise, the stored value of each row; undefined for a null. */
-  #stored: ArrayLike<unknown> = [];
-  #convert: (stored: unknown) => unknown = () => undefined;
-  #start = 0;
-  #end = 0;
+  #dictionary: ColumnDictionary | undefined;
+  #page: RowsPage | undefined;
+  /** Converts a value of the page. Nulls have no index. */
+  #valueAt: (index: number) => unknown = () => undefined;
+  #nextValue = 0;
 
-  constructor(
-    bytes: ArrayBuffer,
-    decoder: ColumnDecoder,
-    { toValue, getsNumbers }: Pick<ParquetField, "toValue" | "getsNumbers">,
-    room: PageRoom,
-  ) {
+  constructor(pages: ChunkPages, { convert, isOptional }: Conversion, room: PageRoom) {
+    this.#pages = pages;
+    this.#convert = convert as (stored: unknown) => unknown;
+    this.#isOptional = isOptional;
     this.#room = room;
-    this.#isNumber = getsNumbers;
-    this.#reader = { view: new DataView(bytes), offset: 0 };
-    this.#decoder = decoder;
-    this.#valueDecoder = { ...decoder, schemaPath: decoder.schemaPath.slice(0, 1) };
-    this.#toValue = toValue;
   }
 
-  pieceWith(row: number): ColumnPiece {
-    while (row >= this.#end) this.#nextPage(row);
-    if (this.#piece !== undefined) return this.#piece;
-    const end = Math.min(this.#end, row + CONVERTED_ROWS);
-    const values = new Array<unknown>(end - row);
+  async pieceWith(row: number): Promise<ColumnPiece> {
+    const whole = row < (this.#page?.endRow ?? 0) ? undefined : await this.#openPage(row);
+    if (whole !== undefined) return whole;
+    const { definitions, firstRow, endRow } = this.#page!;
+    const values = new Array<unknown>(Math.min(PIECE_ROWS, endRow - row));
     for (let i = 0; i < values.length; i++) {
-      const stored = this.#stored[row - this.#start + i];
-      values[i] = stored === undefined ? undefined : this.#convert(stored);
+      const hasValue = definitions === undefined || definitions[row - firstRow + i] === 1;
+      values[i] = hasValue ? this.#valueAt(this.#nextValue++) : undefined;
     }
-    return new ColumnPiece([row, end], values, undefined, false);
+    return pieceOf(row, values, this.#isOptional);
   }
 
-  /** Moves to the next page, which is decoded only if it has the row. */
-  #nextPage(row: number): void {
-    const reader = this.#reader;
-    if (reader.offset >= reader.view.byteLength) throw new Error("a column ends before its rows");
-    const header = parquetHeader(reader);
-    const at = reader.view.byteOffset + reader.offset;
-    const bytes = new Uint8Array(reader.view.buffer, at, header.compressed_page_size);
-    reader.offset += header.compressed_page_size;
-    if (header.dictionary_page_header !== undefined) {
-      this.#dictionary = this.#decodeDictionary(bytes, header);
-      this.#isDictionaryFit = !this.#dictionary.some((value) => value instanceof UnfitValue);
-      return;
+  /** Moves to the page with this row. Returns it as a piece, if its values need no conversion. */
+  async #openPage(row: number): Promise<ColumnPiece | undefined> {
+    const page = await this.#pages.next(row);
+    if (page === undefined) throw columnEndsEarly();
+    this.#page = page;
+    this.#nextValue = countOf(page.definitions, 1, row - page.firstRow);
+    const rows = [page.firstRow, page.endRow] as const;
+    const isFull = page.definitions === undefined;
+    if (hasIndices(page)) {
+      this.#dictionary ??= await this.#readDictionary();
+      const { size, shared, areAllValid, valueAt } = this.#dictionary;
+      const indices = indicesOf(page, size, this.#room.take(page.valueCount));
+      this.#valueAt = (index) => valueAt(indices[index]!);
+      return isFull && shared ? new ColumnPiece(rows, shared, indices, areAllValid) : undefined;
     }
-    const page = header.data_page_header ?? header.data_page_header_v2;
-    if (page === undefined) return;
-    this.#start = this.#end;
-    this.#end += page.num_values;
-    if (row >= this.#end) return;
-    const hasIndices = page.encoding.endsWith("_DICTIONARY");
-    const { levels, stored } = this.#decodePage(bytes, header);
-    const values = hasIndices ? stored : convert(stored, this.#decoder);
-    this.#piece = levels === undefined ? this.#wholePiece(values, hasIndices) : undefined;
-    if (this.#piece !== undefined) return;
-    this.#stored = levels === undefined ? values : withNulls(levels, values);
-    this.#convert = hasIndices ? (index) => this.#dictionary[index as number] : this.#toValue;
-  }
-
-  /** The page as a piece, if each row has a value that needs no conversion. */
-  #wholePiece(stored: DecodedArray, hasIndices: boolean): ColumnPiece | undefined {
-    const rows = [this.#start, this.#end] as const;
-    if (hasIndices) {
-      const indices = stored instanceof Int32Array ? stored : Int32Array.from(stored);
-      if (!areBelow(indices, this.#dictionary.length)) {
-        throw new Error("a value is not in the dictionary");
-      }
-      return new ColumnPiece(rows, this.#dictionary, indices, this.#isDictionaryFit);
-    }
+    const stored = this.#pages.valuesOf(page);
     const numbers = this.#numbersOf(stored);
-    return numbers && new ColumnPiece(rows, numbers, undefined, true);
+    this.#valueAt = numbers ? (i) => numbers[i] : (i) => this.#convert(stored.at(i));
+    return isFull && numbers ? new ColumnPiece(rows, numbers, undefined, true) : undefined;
   }
 
-  #decodeDictionary(bytes: Uint8Array, header: PageHeader): unknown[] {
-    const { type, element } = this.#decoder;
-    const { num_values } = header.dictionary_page_header!;
-    const page = this.#decompress(bytes, header.uncompressed_page_size);
-    const isText = element.converted_type === "UTF8" || element.logical_type?.type === "STRING";
-    const texts = isText && type === "BYTE_ARRAY" ? asciiTexts(page, num_values) : undefined;
-    if (texts !== undefined) return texts.map(this.#toValue);
-    const view = new DataView(page.buffer, page.byteOffset, page.byteLength);
-    const stored = readPlain({ view, offset: 0 }, type, num_values, element.type_length);
-    const values = convert(stored, this.#decoder);
-    const numbers = this.#numbersOf(values);
-    if (numbers !== undefined) return Array.from(numbers);
-    return Array.from(values as ArrayLike<unknown>, this.#toValue);
+  async #readDictionary(): Promise<ColumnDictionary> {
+    const page = await this.#pages.dictionary();
+    const { element } = this.#pages.leaf;
+    const isText = this.#convert === textOf || this.#convert === textType.usual;
+    let values: unknown[] | undefined =
+      isText && element.type === "BYTE_ARRAY" ? asciiTexts(page.bytes, page.count) : undefined;
+    if (values === undefined) {
+      const stored = this.#pages.valuesOf(page);
+      const valueAt = (index: number): unknown => this.#convert(stored.at(index));
+      const numbers = this.#numbersOf(stored);
+      values = numbers === undefined ? primitivesOf(page.count, valueAt) : Array.from(numbers);
+      if (values === undefined) {
+        return { size: page.count, shared: undefined, areAllValid: false, valueAt };
+      }
+    }
+    const shared = values;
+    const areAllValid = !shared.some((value) => isFault(value, this.#isOptional));
+    return { size: page.count, shared, areAllValid, valueAt: (index) => shared[index] };
   }
 
   /** The values as numbers, if the job gets them as numbers, and none of them loses a digit. */
-  #numbersOf(values: DecodedArray): ArrayLike<number> | undefined {
-    if (!this.#isNumber) return undefined;
-    if (values instanceof BigInt64Array)
-      return safeIntegers(values, this.#room.take(values.length));
-    const isNumbers =
-      values instanceof Int32Array ||
-      values instanceof Float64Array ||
-      values instanceof Float32Array;
-    return isNumbers ? values : undefined;
-  }
-
-  #decodePage(bytes: Uint8Array, header: PageHeader): DecodedPage {
-    const { data_page_header, uncompressed_page_size } = header;
-    if (data_page_header === undefined) return this.#decodePageV2(bytes, header);
-    const page = this.#decompress(bytes, uncompressed_page_size);
-    if (this.#decoder.element.repetition_type === "REQUIRED") {
-      return { levels: undefined, stored: this.#valuesOf(page, data_page_header) };
-    }
-    const rows = data_page_header.num_values;
-    const view = new DataView(page.buffer, page.byteOffset, page.byteLength);
-    const levelBytes = view.getUint32(0, true);
-    const levels = hasAllValues(page, levelBytes, rows) ? undefined : levelsOf(view, rows);
-    const num_values = levels?.reduce((sum, level) => sum + level, 0) ?? rows;
-    const values = page.subarray(4 + levelBytes);
-    return { levels, stored: this.#valuesOf(values, { ...data_page_header, num_values }) };
-  }
-
-  /** In a page of version 2, the levels come first, and are not compressed. */
-  #decodePageV2(bytes: Uint8Array, header: PageHeader): DecodedPage {
-    const page = header.data_page_header_v2!;
-    const { num_values, num_nulls, encoding } = page;
-    if (num_nulls > 0 || !(encoding === "PLAIN" || encoding.endsWith("_DICTIONARY"))) {
-      const { definitionLevels, dataPage } = readDataPageV2(bytes, header, this.#decoder);
-      return { levels: num_nulls > 0 ? definitionLevels : undefined, stored: dataPage };
-    }
-    const levelBytes = page.repetition_levels_byte_length + page.definition_levels_byte_length;
-    let values = bytes.subarray(levelBytes);
-    if (page.is_compressed !== false) {
-      values = this.#decompress(values, header.uncompressed_page_size - levelBytes);
-    }
-    return { levels: undefined, stored: this.#valuesOf(values, { num_values, encoding }) };
-  }
-
-  /** The values of a page without levels, or their indices in the dictionary. */
-  #valuesOf(
-    page: Uint8Array,
-    header: Pick<DataPageHeader, "num_values" | "encoding">,
-  ): DecodedArray {
-    const indices = header.encoding.endsWith("_DICTIONARY")
-      ? decodeIndices(page, this.#room.take(header.num_values))
-      : undefined;
-    return indices ?? readDataPage(page, header as DataPageHeader, this.#valueDecoder).dataPage;
-  }
-
-  #decompress(bytes: Uint8Array, size: number): Uint8Array {
-    const { codec, compressors } = this.#decoder;
-    return decompressPage(bytes, size, codec, compressors);
+  #numbersOf(stored: StoredValues): ArrayLike<number> | undefined {
+    if (!this.#pages.leaf.type!.keepNumbers?.includes(this.#convert)) return undefined;
+    if (stored instanceof BigInt64Array)
+      return safeIntegers(stored, this.#room.take(stored.length));
+    return ArrayBuffer.isView(stored) ? (stored as Float64Array) : undefined;
   }
 }
 
-/**
- * Whether the levels of a page are a single run of ones, as for most columns: each row has a value.
- */
-function hasAllValues(page: Uint8Array, levelBytes: number, rows: number): boolean {
-  let header = 0;
-  let at = 4;
-  for (let shift = 0; at < 4 + levelBytes; shift += 7) {
-    const byte = page[at++]!;
-    header += (byte & 0x7f) * 2 ** shift;
-    if (byte < 0x80) break;
+/** All values; undefined if one is an object. */
+function primitivesOf(count: number, valueAt: (index: number) => unknown): unknown[] | undefined {
+  const values: unknown[] = [];
+  while (values.length < count) {
+    const value = valueAt(values.length);
+    if (typeof value === "object" && !(value instanceof UnfitValue)) return undefined;
+    values.push(value);
   }
-  return header % 2 === 0 && header / 2 >= rows && page[at] === 1;
-}
-
-function areBelow(indices: Int32Array, limit: number): boolean {
-  for (let i = 0; i < indices.length; i++) if (indices[i]! >= limit) return false;
-  return true;
-}
-
-function levelsOf(view: DataView, rows: number): number[] {
-  const levels = new Array<number>(rows);
-  readRleBitPackedHybrid({ view, offset: 0 }, 1, levels);
-  return levels;
-}
-
-function withNulls(levels: readonly number[], values: DecodedArray): unknown[] {
-  let next = 0;
-  return levels.map((level) => (level === 0 ? undefined : (values[next++] as unknown)));
+  return values;
 }

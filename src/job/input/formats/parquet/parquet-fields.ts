@@ -1,6 +1,6 @@
 /**
- * The fields that a job names in `parquet({ columns })`, and the columns of a file in which they
- * are found.
+ * The fields that a job names in `parquet({ columns })`, and where a file has them: in a column, in
+ * the name of a folder, or nowhere. Each file is judged alone, so the files of a table may differ.
  */
 
 import { SheafError } from "../../../../base/error.ts";
@@ -9,15 +9,12 @@ import { nearest } from "../../../../base/wording/suggest.ts";
 import { columnIndexes, columnTypeAdvice, parseColumnType } from "../../columns.ts";
 import type { InputFile } from "../../input.ts";
 import { UnreadableContent } from "../../input-error.ts";
+import { partitionTexts, partitionValue } from "../../partition-values.ts";
 import { excerptOf } from "../../read/encoding/decode-text.ts";
+import type { ParquetFile } from "./parquet-file.ts";
 import { PARQUET_KINDS, type ParquetKind } from "./parquet-kinds.ts";
-import {
-  converter,
-  keepsNumbers,
-  kindsOf,
-  type StoredColumn,
-  usualConverter,
-} from "./parquet-values.ts";
+import type { StoredColumn } from "./parquet-schema.ts";
+import type { Convert } from "./values/unfit-value.ts";
 
 /** A field that a job names. */
 export interface WantedField {
@@ -29,12 +26,21 @@ export interface WantedField {
   readonly isOptional: boolean;
 }
 
-/** A field, and the function that converts its stored values. */
-export interface ParquetField extends WantedField {
-  readonly toValue: (stored: unknown) => unknown;
-  /** Whether `toValue` leaves a stored number unchanged, provided that it fits a double. */
-  readonly getsNumbers: boolean;
-}
+/** A field of the rows of one file. */
+export type ParquetField = {
+  readonly name: string;
+  /** Undefined if the job names none. */
+  readonly kind: ParquetKind | undefined;
+  readonly isOptional: boolean;
+} & (
+  | { readonly column: StoredColumn; readonly convert: Convert }
+  | {
+      readonly column: undefined;
+      /** The value of all rows. */
+      readonly value: unknown;
+      readonly isInFolder: boolean;
+    }
+);
 
 /** Checks the type that a job gives to a column. */
 export function wantedField(name: string, given: unknown): WantedField {
@@ -52,65 +58,82 @@ export function wantedField(name: string, given: unknown): WantedField {
 }
 
 /**
- * Finds the fields among the columns of a file; all columns if the job names none.
+ * Finds the fields in a file; all columns if the job names none.
  *
  * @throws SheafError `JOB_INVALID` for a column that is not there, or that holds something else.
  */
-export function fieldsOf(
+export async function fieldsOf(
   file: InputFile,
-  columns: readonly StoredColumn[],
+  parquet: ParquetFile,
   wanted: readonly WantedField[] | undefined,
-): ParquetField[] {
-  if (wanted === undefined) {
-    return columns.map((column) => {
-      const kind = kindsOf(column)[0]!;
-      const toValue = usualConverter(column);
-      const getsNumbers = keepsNumbers(column, kind);
-      return {
-        name: column.name,
-        column: column.name,
-        kind,
-        isOptional: true,
-        toValue,
-        getsNumbers,
-      };
-    });
+): Promise<ParquetField[]> {
+  if (wanted !== undefined) return wanted.map((field) => fieldOf(file, parquet, field, wanted));
+  const fields = new Map<string, ParquetField>();
+  const unnamed = { kind: undefined, isOptional: true };
+  for (const column of parquet.columns) {
+    // Columns may have the same name. They are numbered, as in DuckDB.
+    let { name } = column;
+    for (let count = 1; fields.has(name); count++) name = `${column.name}_${count}`;
+    fields.set(name, { name, ...unnamed, column, convert: await parquet.usualConversion(column) });
   }
-  return wanted.map((field) => {
-    const column = columnOf(file, field.column, columns);
-    if (!kindsOf(column).includes(field.kind)) throw wrongKind(file, column, field.kind);
-    const toValue = converter(column, field.kind);
-    const getsNumbers = keepsNumbers(column, field.kind);
-    return { ...field, column: column.name, toValue, getsNumbers };
-  });
+  for (const [name, value] of partitionTexts(file)) {
+    if (fields.has(name)) continue;
+    fields.set(name, { name, ...unnamed, column: undefined, value, isInFolder: true });
+  }
+  return [...fields.values()];
 }
 
-function columnOf(file: InputFile, name: string, columns: readonly StoredColumn[]): StoredColumn {
-  const names = columns.map((column) => column.name);
-  const indexes = columnIndexes(name, names);
-  if (indexes.length === 1) return columns[indexes[0]!]!;
-  const meant = nearest(name, names);
+function fieldOf(
+  file: InputFile,
+  parquet: ParquetFile,
+  field: WantedField,
+  wanted: readonly WantedField[],
+): ParquetField {
+  const { columns } = parquet;
+  const names = columns.map(({ name }) => name);
+  const absent = { ...field, column: undefined, value: undefined, isInFolder: false };
+  const refused = (problem: string): SheafError => {
+    const message = `${file.path} ${problem} It has ${excerptOf(names.join(", "), 300)}.`;
+    return new UnreadableContent(file, message, "JOB_INVALID");
+  };
+  const [column, ...others] = columnIndexes(field.column, names).map((index) => columns[index]!);
+  if (others.length > 0) {
+    const count = others.length + 1;
+    throw refused(
+      `has ${count} columns that "${field.column}" may mean: write the name as it stands there.`,
+    );
+  }
+  if (column !== undefined) {
+    const convert = column.type.kinds[field.kind];
+    if (convert !== undefined) return { ...field, column, convert };
+    if (field.isOptional && parquet.hasNoValues(column)) return absent;
+    throw wrongKind(file, column, field.kind);
+  }
+  const inFolder = partitionValue(file, field);
+  if (inFolder !== undefined) return { ...absent, ...inFolder, isInFolder: true };
+  // A column that is misspelt must not pass for one that this file lacks.
+  const taken = new Set(wanted.flatMap((other) => columnIndexes(other.column, names)));
+  const free = [...names.filter((_, index) => !taken.has(index)), ...partitionTexts(file).keys()];
+  const meant = nearest(
+    field.column,
+    free.filter((name) => !wanted.some((other) => other.column === name)),
+  );
+  if (field.isOptional && meant === undefined) return absent;
+  const advice = field.isOptional
+    ? ` If not, name "${meant}" in the columns too.`
+    : meant === undefined
+      ? ` If only some files have it, read it as "${field.kind}?".`
+      : "";
   const hint = meant === undefined ? "" : ` Did you mean "${meant}"?`;
-  const problem =
-    indexes.length === 0
-      ? `has no column "${name}".${hint}`
-      : `has ${indexes.length} columns that "${name}" may mean: write the name as it stands there.`;
-  const listed = excerptOf(names.join(", "), 300);
-  throw new UnreadableContent(file, `${file.path} ${problem} It has ${listed}.`, "JOB_INVALID");
+  throw refused(`has no column "${field.column}".${hint}${advice}`);
 }
 
-function wrongKind(file: InputFile, column: StoredColumn, kind: ParquetKind): SheafError {
-  const kinds = kindsOf(column).map((each) => `"${each}"`);
+function wrongKind(file: InputFile, { name, type }: StoredColumn, kind: ParquetKind): SheafError {
+  const kinds = Object.keys(type.kinds).map((each) => `"${each}"`);
   return new UnreadableContent(
     file,
-    `Cannot read the column "${column.name}" of ${file.path} as "${kind}", because it holds ` +
-      `${holdsInWords(column)}. Read it as ${kinds.join(" or ")}.`,
+    `Cannot read the column "${name}" of ${file.path} as "${kind}", because it holds ` +
+      `${type.words}. Read it as ${kinds.join(" or ")}.`,
     "JOB_INVALID",
   );
-}
-
-/** What a column holds, for people: "texts". */
-export function holdsInWords({ holds }: StoredColumn): string {
-  if (holds === "other") return "lists or structures";
-  return holds === "text or bytes" || holds === "bytes" ? "bytes" : `${holds}s`;
 }

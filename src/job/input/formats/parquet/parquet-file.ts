@@ -1,29 +1,25 @@
 /**
- * An open Parquet file: lists its columns, and reads ranges of rows. The bytes are read through the
- * same sources as those of other formats, so a file may be on S3 too.
+ * An open Parquet file: lists its columns, says which rows a split has, and opens the columns of a
+ * row group. `parquet-footer.ts` reads its footer, and `pages/` its pages.
  */
 
-import * as zlib from "node:zlib";
-import {
-  type AsyncBuffer,
-  type ColumnMetaData,
-  type FileMetaData,
-  parquetMetadataAsync,
-  parquetScan,
-  parquetSchema,
-  type SchemaTree,
-} from "hyparquet";
-import { DEFAULT_PARSERS } from "hyparquet/src/convert.js";
-import { compressors } from "hyparquet-compressors";
+import type { ColumnChunk, ColumnMetaData, FileMetaData } from "hyparquet";
 import { messageOf, SheafError } from "../../../../base/error.ts";
-import { contentKey, type InputFile } from "../../input.ts";
-import { UnreadableContent } from "../../input-error.ts";
+import { contentKey, type InputFile, isRemote } from "../../input.ts";
 import type { Reading } from "../../read/byte-source.ts";
-import { ColumnPiece, type GroupColumn, type PageRoom } from "./column-piece.ts";
+import { constantColumn, type GroupColumn, PageRoom } from "./column-piece.ts";
 import { FlatColumn } from "./flat-column.ts";
-import { columnsOf } from "./parquet-columns.ts";
+import { NestedColumn } from "./nested-column.ts";
+import { type Chunk, ChunkPages, type FileBytes } from "./pages/chunk-pages.ts";
+import { UnknownEncoding } from "./pages/decode-values.ts";
+import { hasCodec } from "./pages/decompress-page.ts";
 import type { ParquetField } from "./parquet-fields.ts";
-import type { StoredColumn } from "./parquet-values.ts";
+import { DAMAGED, ENCRYPTED, readFooter, storedBytesOf, unreadable } from "./parquet-footer.ts";
+import { columnsOf, leavesOf, type SchemaNode, type StoredColumn } from "./parquet-schema.ts";
+import { textOf } from "./values/texts.ts";
+import type { Convert } from "./values/unfit-value.ts";
+import { UnfitValue } from "./values/unfit-value.ts";
+import { bytesType, unmarkedType } from "./values/value-types.ts";
 
 /** Rows that are stored together, and the bytes of the file that hold them. */
 interface RowGroup {
@@ -31,38 +27,37 @@ interface RowGroup {
   readonly rows: number;
   readonly start: number;
   readonly end: number;
+  /** One for each leaf of the schema. */
+  readonly chunks: readonly ColumnChunk[];
 }
 
 /** This thread caches the most recently used files, because a footer may be megabytes long. */
 const FILES_MAX = 4;
 const files = new Map<string, Promise<ParquetFile>>();
 
-const DAMAGED = "It may be cut or damaged: write or fetch it again.";
+const MIB = 1024 * 1024;
+/** How many bytes of a chunk are read at once, at most. A request over the network costs more. */
+const AHEAD_BYTES = { local: MIB, remote: 8 * MIB };
+/** The same for all chunks together. */
+const ALL_AHEAD_BYTES = 32 * MIB;
 
-/** Node's decompressors are faster than those in JavaScript, which are used if Node has none. */
-const DECODING = {
-  compressors: {
-    ...compressors,
-    GZIP: (input: Uint8Array) => zlib.gunzipSync(input),
-    BROTLI: (input: Uint8Array) => zlib.brotliDecompressSync(input),
-  },
-  parsers: DEFAULT_PARSERS,
-  // Bytes that are not marked as text are decoded later, if the job reads them as a string.
-  utf8: false,
-};
+const WRITE_AGAIN = "Write it again with the default settings of pyarrow or DuckDB.";
 
 export class ParquetFile {
   readonly columns: readonly StoredColumn[];
   readonly groups: readonly RowGroup[];
-  readonly #metadata: FileMetaData;
-  readonly #schema: SchemaTree;
+  readonly rows: number;
   readonly #file: InputFile;
-  readonly #reading: Reading;
+  readonly #bytes: FileBytes;
+  readonly #chunks = new Map<ColumnChunk, Chunk>();
+  readonly #unmarked = new Map<StoredColumn, Convert>();
 
   /** Opens a file, or returns the one that this thread has open. */
   static async open(file: InputFile, reading: Reading): Promise<ParquetFile> {
     const key = contentKey(file);
-    const opened = files.get(key) ?? readFooter(file, reading);
+    const bytes = storedBytesOf(file, reading);
+    const opened =
+      files.get(key) ?? readFooter(file, bytes, (footer) => new ParquetFile(file, footer, bytes));
     files.delete(key);
     files.set(key, opened);
     if (files.size > FILES_MAX) files.delete(files.keys().next().value!);
@@ -74,18 +69,12 @@ export class ParquetFile {
     }
   }
 
-  constructor(file: InputFile, metadata: FileMetaData, reading: Reading) {
+  private constructor(file: InputFile, metadata: FileMetaData, bytes: FileBytes) {
     this.#file = file;
-    this.#reading = reading;
+    this.#bytes = bytes;
     this.columns = columnsOf(metadata);
-    this.groups = groupsOf(metadata);
-    this.#metadata = metadata;
-    this.#schema = parquetSchema(metadata);
-  }
-
-  /** How many rows the file has. */
-  get rows(): number {
-    return this.groups.reduce((sum, { rows }) => sum + rows, 0);
+    this.groups = groupsOf(metadata, this.columns.at(-1)?.node.endLeaf ?? 0);
+    this.rows = this.groups.reduce((sum, { rows }) => sum + rows, 0);
   }
 
   /**
@@ -97,156 +86,132 @@ export class ParquetFile {
     return { first: this.#rowAt(start), end: this.#rowAt(end) };
   }
 
+  /** Whether the statistics say that a column has only nulls. Its type then means nothing. */
+  hasNoValues({ node, isNested }: StoredColumn): boolean {
+    return this.groups.every(({ chunks, rows }) => {
+      const nulls = chunks[node.firstLeaf]!.meta_data?.statistics?.null_count;
+      return !isNested && Number(nulls) === rows;
+    });
+  }
+
   /**
-   * Opens columns for the rows [first, end) of a group, counted within the group. The stored bytes
-   * of the columns are kept in memory until the last row is read. `rooms` has one page buffer per
-   * column.
+   * The conversion of a column whose kind the job does not name. Byte arrays that are not marked as
+   * texts are taken for texts, unless the first rows of the file show that they are none.
    */
-  async openGroup(
-    index: number,
-    first: number,
-    end: number,
-    wanted: readonly ParquetField[],
+  async usualConversion(column: StoredColumn): Promise<Convert> {
+    const [group] = this.groups;
+    if (column.type !== unmarkedType || group === undefined) return column.type.usual;
+    if (!this.#unmarked.has(column)) {
+      const pages = new ChunkPages(this.#bytes, { ...this.#chunkOf(group, column.node) }, 0, 0);
+      const texts = new FlatColumn(pages, { convert: textOf, isOptional: true }, new PageRoom());
+      const { values } = await texts.pieceWith(0).catch((error) => {
+        throw this.failure(error);
+      });
+      const hasBytes = (values as unknown[]).some((value) => value instanceof UnfitValue);
+      this.#unmarked.set(column, hasBytes ? bytesType.usual : unmarkedType.usual);
+    }
+    return this.#unmarked.get(column)!;
+  }
+
+  /**
+   * Opens the fields for the rows [first, end) of a group, counted within the group. `rooms` has
+   * one page buffer per field.
+   */
+  openGroup(
+    group: RowGroup,
+    [first, end]: readonly [number, number],
+    fields: readonly ParquetField[],
     rooms: readonly PageRoom[],
-  ): Promise<GroupColumn[]> {
-    const open = async (field: ParquetField, column: number): Promise<GroupColumn> => {
-      const name = field.column;
-      const path = this.#schema.children.find(({ element }) => element.name === name)!;
-      if (path.children.length > 0 || path.element.repetition_type === "REPEATED") {
-        return await this.#nestedColumn(index, first, end, name);
-      }
-      const chunks = this.#metadata.row_groups[index]!.columns;
-      const chunk = chunks.find(({ meta_data }) => meta_data?.path_in_schema[0] === name)!;
-      const { element } = path;
-      const decoder = { ...DECODING, ...chunk.meta_data!, pathInSchema: [name], element };
-      const [start, chunkEnd] = bytesOf(chunk.meta_data!);
-      const bytes = await bufferOf(this.#file, this.#reading).slice(start, chunkEnd);
-      return new FlatColumn(
-        bytes,
-        { ...decoder, schemaPath: [this.#schema, path] },
-        field,
-        rooms[column]!,
-      );
+  ): GroupColumn[] {
+    const leaves = fields.map(({ column }) => (column === undefined ? [] : leavesOf(column.node)));
+    const aheadBytesMax = Math.min(
+      AHEAD_BYTES[isRemote(this.#file) ? "remote" : "local"],
+      ALL_AHEAD_BYTES / leaves.flat().length,
+    );
+    const pagesOf = (leaf: SchemaNode): ChunkPages => {
+      const chunk = this.#chunkOf(group, leaf);
+      const ownBytes = ((chunk.end - chunk.start) * (end - first)) / group.rows;
+      const aheadBytes = Math.ceil(Math.min(aheadBytesMax, ownBytes));
+      return new ChunkPages(this.#bytes, chunk, first, aheadBytes);
     };
-    return await decoding(this.#file, Promise.all(wanted.map(open)));
+    return fields.map((field, index) => {
+      if (field.column === undefined) return constantColumn(field.value);
+      const pages = leaves[index]!.map(pagesOf);
+      return field.column.isNested
+        ? new NestedColumn(field.column.node, pages, field.isOptional)
+        : new FlatColumn(pages[0]!, field, rooms[index]!);
+    });
   }
 
-  /** Lists, maps and structures are decoded for all rows at once. */
-  async #nestedColumn(
-    index: number,
-    first: number,
-    end: number,
-    column: string,
-  ): Promise<GroupColumn> {
-    const { firstRow } = this.groups[index]!;
-    const file = bufferOf(this.#file, this.#reading);
-    const metadata = this.#metadata;
-    const scan = await parquetScan({ ...DECODING, file, metadata, columns: [column] });
-    const range = { rowStart: firstRow + first, rowEnd: firstRow + end };
-    const values = (await scan.readColumn({ column, ...range })) as ArrayLike<unknown>;
-    const fixed = Array.from(values, (value) => value ?? undefined);
-    const piece = new ColumnPiece([first, end], fixed, undefined, false);
-    return { pieceWith: () => piece };
+  /** The error for pages that cannot be decoded. */
+  failure(error: unknown): SheafError {
+    if (error instanceof SheafError) return error;
+    const { path } = this.#file;
+    const failed = (code: SheafError["code"], why: string, advice: string) => {
+      const message = `Cannot read ${path} as Parquet: ${why}. ${advice}`;
+      return new SheafError(code, message, { data: { file: path }, cause: error });
+    };
+    if (error instanceof UnknownEncoding) {
+      return failed("INPUT_UNREADABLE", "a page has an encoding that is too new", WRITE_AGAIN);
+    }
+    if (/allocation failed|allocate memory/i.test(messageOf(error))) {
+      const advice = "Run fewer slots, or write the file again with smaller pages.";
+      return failed("LIMIT_REACHED", "there is no memory for one of its pages", advice);
+    }
+    return failed("INPUT_CORRUPT", messageOf(error), DAMAGED);
   }
 
-  /** The error for stored values that cannot be decoded. */
-  damage(error: unknown): SheafError {
-    return damaged(this.#file, error);
+  #chunkOf({ chunks }: RowGroup, leaf: SchemaNode): Chunk {
+    const stored = chunks[leaf.firstLeaf]!;
+    const known = this.#chunks.get(stored);
+    if (known !== undefined) return known;
+    const { meta_data: data, crypto_metadata, file_path } = stored;
+    const refused = (why: string, advice: string) =>
+      unreadable(this.#file, `its column "${leaf.element.name}" ${why}`, advice);
+    if (data === undefined || crypto_metadata) throw refused("is encrypted", ENCRYPTED);
+    if (file_path) throw refused("is stored in other files", "Give the job those files.");
+    if (!hasCodec(data.codec)) {
+      throw refused(`is compressed with ${data.codec ?? "an unknown codec"}`, WRITE_AGAIN);
+    }
+    const [start, end] = bytesOf(data);
+    const entries = Number(data.num_values);
+    const chunk = {
+      leaf,
+      codec: data.codec,
+      start,
+      end,
+      entries,
+      lastPage: { offset: start, row: 0 },
+    };
+    this.#chunks.set(stored, chunk);
+    return chunk;
   }
 
   #rowAt(offset: number): number {
-    let row = 0;
+    if (offset >= this.#file.sizeBytes) return this.rows;
     for (const { firstRow, rows, start, end } of this.groups) {
       if (offset <= start) return firstRow;
       if (offset < end) return firstRow + Math.ceil(((offset - start) / (end - start)) * rows);
-      row = firstRow + rows;
     }
-    return row;
+    return this.rows;
   }
 }
 
-async function readFooter(file: InputFile, reading: Reading): Promise<ParquetFile> {
-  if (file.compression !== "none") {
-    const why = `it is compressed with ${file.compression}, and its columns are read in any order`;
-    throw unreadable(file, why, "Decompress it first; Parquet compresses its columns itself.");
-  }
-  const buffer = bufferOf(file, reading);
-  const head = Buffer.from(await buffer.slice(0, Math.min(4, file.sizeBytes)));
-  if (head.toString("latin1") === "PARE") {
-    throw unreadable(file, "it is encrypted", "Write it without encryption.");
-  }
-  if (head.toString("latin1") !== "PAR1") {
-    throw unreadable(file, "it is not a Parquet file", "Leave it out of the input.");
-  }
-  // Geographic columns are returned as they are stored.
-  const metadata = parquetMetadataAsync(buffer, { geoparquet: false });
-  try {
-    return new ParquetFile(file, await metadata, reading);
-  } catch (error) {
-    throw error instanceof SheafError ? error : unreadable(file, messageOf(error), DAMAGED, error);
-  }
-}
-
-/** The file as hyparquet reads it. */
-function bufferOf(file: InputFile, { open }: Reading): AsyncBuffer {
-  return {
-    byteLength: file.sizeBytes,
-    async slice(start, end = file.sizeBytes) {
-      const source = open(file, start, end);
-      try {
-        const bytes = Buffer.allocUnsafeSlow(end - start);
-        let at = 0;
-        while (at < bytes.length) {
-          const count = await source.read(bytes, at, bytes.length);
-          if (count === 0) throw new Error(`the file ends before byte ${end}`);
-          at += count;
-        }
-        source.verify();
-        return bytes.buffer;
-      } finally {
-        source.close();
-      }
-    },
-  };
-}
-
-/** Waits for hyparquet, and adds the file name to its errors. */
-async function decoding<T>(file: InputFile, work: Promise<T>): Promise<T> {
-  try {
-    return await work;
-  } catch (error) {
-    throw damaged(file, error);
-  }
-}
-
-function damaged(file: InputFile, error: unknown): SheafError {
-  if (error instanceof SheafError) return error;
-  const message = `Cannot read ${file.path} as Parquet: ${messageOf(error)}. ${DAMAGED}`;
-  return new SheafError("INPUT_CORRUPT", message, { data: { file: file.path }, cause: error });
-}
-
-/** The error for a file whose footer cannot be read. */
-function unreadable(
-  file: InputFile,
-  why: string,
-  advice: string,
-  cause?: unknown,
-): UnreadableContent {
-  const message = `Cannot read ${file.path} as Parquet: ${why}. ${advice}`;
-  return new UnreadableContent(file, message, "INPUT_CORRUPT", cause);
-}
-
-function groupsOf({ row_groups }: FileMetaData): RowGroup[] {
+/** The row groups that have rows. */
+function groupsOf({ row_groups }: FileMetaData, leaves: number): RowGroup[] {
   let firstRow = 0;
   let next = 0;
-  return row_groups.map(({ columns, num_rows }) => {
-    const chunks = columns.map(({ meta_data }) => bytesOf(meta_data!));
-    const start = chunks.reduce((least, [from]) => Math.min(least, from), Number.MAX_SAFE_INTEGER);
-    const end = chunks.reduce((most, [, to]) => Math.max(most, to), 0);
-    const group = { firstRow, rows: Number(num_rows), start: Math.max(next, start), end };
+  return row_groups.flatMap(({ columns: chunks, num_rows }) => {
+    if (num_rows === 0n) return [];
+    if (num_rows < 0n || chunks.length !== leaves)
+      throw new Error("a row group does not fit the schema");
+    const ranges = chunks.flatMap(({ meta_data }) => (meta_data ? [bytesOf(meta_data)] : []));
+    const start = ranges.reduce((least, [from]) => Math.min(least, from), Number.MAX_SAFE_INTEGER);
+    const end = ranges.reduce((most, [, to]) => Math.max(most, to), 0);
+    const group = { firstRow, rows: Number(num_rows), start: Math.max(next, start), end, chunks };
     firstRow += group.rows;
     next = end;
-    return group;
+    return [group];
   });
 }
 

@@ -8,10 +8,10 @@ import type { Reading } from "../../read/byte-source.ts";
 import { excerptOf } from "../../read/encoding/decode-text.ts";
 import { MovingPosition } from "../../read/moving-position.ts";
 import { knownField, noteFieldTexts } from "../../words/known-field.ts";
-import { type ColumnPiece, type GroupColumn, PageRoom } from "./column-piece.ts";
+import { type ColumnPiece, type GroupColumn, isFault, PageRoom } from "./column-piece.ts";
 import { fieldsOf, type ParquetField, type WantedField } from "./parquet-fields.ts";
 import type { ParquetFile } from "./parquet-file.ts";
-import { UnfitValue } from "./parquet-values.ts";
+import { UnfitValue } from "./values/unfit-value.ts";
 
 /** The file that is being read. */
 interface OpenFile {
@@ -43,12 +43,12 @@ export class ParquetReader implements RecordReader<Position, Row> {
   #row = 0;
   #rowsEnd = 0;
   /** The values of the rows up to `#pieceEnd`, by field. */
-  #pieces: readonly ColumnPiece[] = [];
+  #pieces: ColumnPiece[] = [];
   #pieceEnd = 0;
   /** Builds a row from `#pieces`. It is regenerated when `#indexPattern` changes. */
   #makeRow: MakeRowOfColumns = () => ({});
   /** Which of the pieces have dictionary indices, as a string. */
-  #indexPattern = "";
+  #indexPattern: string | undefined;
   /** The first dictionary-encoded string column, which probably holds the job's keys. */
   #texts: ColumnPiece | undefined;
   /** Whether a row of the piece may have a missing or unconvertible value. */
@@ -104,22 +104,27 @@ export class ParquetReader implements RecordReader<Position, Row> {
     this.#texts = undefined;
   }
 
-  /** Gets the next piece of each column. Rows can then be read until the shortest piece ends. */
-  #readPiece(): true {
+  /** Replaces the pieces that have ended. Rows can then be read until the next one ends. */
+  async #readPiece(): Promise<boolean> {
     const { fields, parquet } = this.#open!;
     const first = this.#row - this.#groupStart;
+    let end = this.#rowsEnd - this.#groupStart;
     try {
-      this.#pieces = this.#columns.map((column) => column.pieceWith(first));
+      this.#pieces = await Promise.all(
+        this.#columns.map(async (column, index) => {
+          const piece = this.#pieces[index];
+          return piece !== undefined && first < piece.end ? piece : column.pieceWith(first, end);
+        }),
+      );
     } catch (error) {
-      throw parquet.damage(error);
+      throw parquet.failure(error);
     }
-    const end = Math.min(...this.#pieces.map((piece) => piece.end));
-    this.#pieceEnd = Math.min(this.#rowsEnd, this.#groupStart + end);
-    this.#hasFaults = this.#pieces.some((piece, index) =>
-      mayHaveFault(piece, fields[index]!, first, end),
-    );
+    if (this.#open === undefined) return false;
+    for (const piece of this.#pieces) end = Math.min(end, piece.end);
+    this.#pieceEnd = this.#groupStart + end;
+    this.#hasFaults = this.#pieces.some(({ areAllValid }) => !areAllValid);
     this.#texts = this.#pieces.find(
-      ({ indices }, index) => indices !== undefined && fields[index]!.kind === "string",
+      ({ indices, values }) => indices !== undefined && typeof values[0] === "string",
     );
     if (this.#texts !== undefined) noteFieldTexts(this.#texts.values as unknown[]);
     const haveIndices = this.#pieces.map(({ indices }) => indices !== undefined);
@@ -136,13 +141,15 @@ export class ParquetReader implements RecordReader<Position, Row> {
 
   /** Throws if a value of the current row is missing or unconvertible. */
   #check(): void {
-    const refused = this.#open!.fields.findLast((field) => isFault(this.value[field.name], field));
+    const refused = this.#open!.fields.findLast((field) =>
+      isFault(this.value[field.name], field.isOptional),
+    );
     if (refused !== undefined) throw this.#refused(refused, this.value);
   }
 
   async #openMore(): Promise<boolean> {
     while (this.#open !== undefined || (await this.#openNext())) {
-      if (await this.#openGroup()) return this.#readPiece();
+      if (this.#openGroup()) return await this.#readPiece();
       const { segment } = this.#open!;
       this.#finishedBytes += segment.end - segment.start;
       this.#open = undefined;
@@ -158,10 +165,11 @@ export class ParquetReader implements RecordReader<Position, Row> {
     // The library is loaded by the first job that reads Parquet.
     const { ParquetFile } = await import("./parquet-file.ts");
     const parquet = await ParquetFile.open(file, this.#reading);
-    const fields = fieldsOf(file, parquet.columns, this.#wanted);
+    // A file without rows may have any columns, as pandas writes it for an empty table.
+    const fields = parquet.rows === 0 ? [] : await fieldsOf(file, parquet, this.#wanted);
     const rows = parquet.rowsOf(start, end);
     this.#open = { segment, parquet, fields, rooms: fields.map(() => new PageRoom()), ...rows };
-    this.#indexPattern = "";
+    this.#indexPattern = undefined;
     this.#row = rows.first;
     this.#rowsEnd = rows.first;
     this.#pieceEnd = rows.first;
@@ -170,20 +178,20 @@ export class ParquetReader implements RecordReader<Position, Row> {
   }
 
   /** Opens the next row group of the segment; false if there is none. */
-  async #openGroup(): Promise<boolean> {
+  #openGroup(): boolean {
     const { parquet, fields, rooms, end } = this.#open!;
     const start = this.#rowsEnd;
-    const index = parquet.groups.findIndex(({ firstRow, rows }) => start < firstRow + rows);
-    if (start >= end || index === -1) return false;
-    const { firstRow, rows } = parquet.groups[index]!;
+    const group = parquet.groups.find(({ firstRow, rows }) => start < firstRow + rows);
+    if (start >= end || group === undefined) return false;
+    const { firstRow, rows } = group;
     const groupEnd = Math.min(end, firstRow + rows);
-    this.#columns = await parquet.openGroup(
-      index,
-      start - firstRow,
-      groupEnd - firstRow,
+    this.#columns = parquet.openGroup(
+      group,
+      [start - firstRow, groupEnd - firstRow],
       fields,
       rooms,
     );
+    this.#pieces = [];
     this.#groupStart = firstRow;
     this.#rowsEnd = groupEnd;
     return true;
@@ -204,20 +212,4 @@ export class ParquetReader implements RecordReader<Position, Row> {
       { data: { file: file.path, offset: this.key.at } },
     );
   }
-}
-
-/** Whether a value of the rows [first, end) may be missing or unconvertible. */
-function mayHaveFault(
-  { start, values, indices, areAllValid }: ColumnPiece,
-  field: ParquetField,
-  first: number,
-  end: number,
-): boolean {
-  if (areAllValid || indices !== undefined) return !areAllValid;
-  for (let row = first; row < end; row++) if (isFault(values[row - start], field)) return true;
-  return false;
-}
-
-function isFault(value: unknown, { isOptional }: ParquetField): boolean {
-  return value === undefined ? !isOptional : value instanceof UnfitValue;
 }

@@ -6,7 +6,7 @@ import type { ColumnValues } from "../../columns.ts";
 import type { InputFile, InputFormat, Position } from "../../input.ts";
 import { excerptOf } from "../../read/encoding/decode-text.ts";
 import { READING } from "../../read/open-source.ts";
-import { fieldsOf, holdsInWords, type WantedField, wantedField } from "./parquet-fields.ts";
+import { fieldsOf, type ParquetField, type WantedField, wantedField } from "./parquet-fields.ts";
 import type { ParquetKind } from "./parquet-kinds.ts";
 import { ParquetReader } from "./parquet-reader.ts";
 
@@ -103,10 +103,16 @@ async function describeParquet(
   wanted: readonly WantedField[] | undefined,
 ): Promise<string> {
   const { ParquetFile } = await import("./parquet-file.ts");
-  const { rows, columns } = await ParquetFile.open(file, READING);
-  const read = new Set(fieldsOf(file, columns, wanted).map(({ column }) => column));
-  const facts = columns
-    .filter(({ name }) => read.has(name))
-    .map((column) => `${column.name} (${holdsInWords(column)})`);
-  return `${file.name}: ${counted(rows, "row")}, ${excerptOf(facts.join(", "), FACTS_CHARS_MAX)}`;
+  const opened = await ParquetFile.open(file, READING);
+  const rows = `${file.name}: ${counted(opened.rows, "row")}`;
+  if (opened.rows === 0) return rows;
+  const fields = await fieldsOf(file, opened, wanted);
+  const placeOf = ({ column }: ParquetField) => column?.node.firstLeaf ?? Number.MAX_SAFE_INTEGER;
+  const facts = fields
+    .sort((a, b) => placeOf(a) - placeOf(b))
+    .map((field) => {
+      if (field.column !== undefined) return `${field.column.name} (${field.column.type.words})`;
+      return `${field.name} (${field.isInFolder ? "from the folder's name" : "not in this file"})`;
+    });
+  return `${rows}, ${excerptOf(facts.join(", "), FACTS_CHARS_MAX)}`;
 }

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { readRleBitPackedHybrid } from "hyparquet/src/encoding.js";
 import { expect, test } from "vitest";
-import { decodeIndices } from "./decode-indices.ts";
+import { decodeRuns } from "./decode-runs.ts";
 
 /** Runs of one index, and groups of eight packed ones. */
 interface Run {
@@ -28,7 +28,7 @@ function encode(bits: number, runs: readonly Run[]): Uint8Array {
 }
 
 test("indices are decoded as hyparquet decodes them, whatever their width and runs", () => {
-  const runs = fc.integer({ min: 1, max: 25 }).chain((bits) => {
+  const runs = fc.integer({ min: 1, max: 31 }).chain((bits) => {
     const index = fc.integer({ min: 0, max: 2 ** bits - 1 });
     const packed = fc
       .array(fc.array(index, { minLength: 8, maxLength: 8 }), { minLength: 1, maxLength: 20 })
@@ -45,9 +45,11 @@ test("indices are decoded as hyparquet decodes them, whatever their width and ru
       const expected = all.flatMap(({ indices }) => indices);
       // The last group may have more indices than the page has rows.
       if (all.at(-1)!.isPacked) expected.length -= unused;
-      expect([...decodeIndices(bytes, new Int32Array(expected.length))!]).toEqual(expected);
-      // It misreads packed indices of 25 bits.
-      if (bits === 25) return;
+      expect([...decodeRuns(bytes.subarray(1), bits, new Int32Array(expected.length))]).toEqual(
+        expected,
+      );
+      // It misreads packed indices of 25 bits or more.
+      if (bits >= 25) return;
       const theirs = new Array<number>(expected.length);
       const view = new DataView(bytes.buffer);
       readRleBitPackedHybrid({ view, offset: 1 }, bits, theirs, bytes.length - 1);
@@ -58,7 +60,7 @@ test("indices are decoded as hyparquet decodes them, whatever their width and ru
 });
 
 test("a page that ends before its indices is an error", () => {
-  expect(() => decodeIndices(Uint8Array.of(3, 4, 1), new Int32Array(8))).toThrow(
+  expect(() => decodeRuns(Uint8Array.of(4, 1), 3, new Int32Array(8))).toThrow(
     "a page ends before its rows",
   );
 });

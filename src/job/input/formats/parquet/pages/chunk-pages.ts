@@ -1,0 +1,194 @@
+/**
+ * Reads the pages of a *chunk*, which is one leaf column in one row group, one after the other.
+ *
+ * What always holds: memory holds the current page, the dictionary and a bounded number of bytes
+ * ahead. A page that has a checksum is used only if the checksum is right.
+ */
+
+import { crc32 } from "node:zlib";
+import type { CompressionCodec, PageHeader } from "hyparquet";
+import { parquetHeader } from "hyparquet/src/column.js";
+import type { SchemaNode } from "../parquet-schema.ts";
+import { countOf, type DataPage, dataPageOf } from "./data-page.ts";
+import { decodeRuns } from "./decode-runs.ts";
+import { decodeValues, type StoredValues } from "./decode-values.ts";
+import { decompressPage } from "./decompress-page.ts";
+
+/** The stored bytes of a file. */
+export interface FileBytes {
+  readonly sizeBytes: number;
+  /** Fills `target` with the bytes from `start` on. */
+  read(target: Buffer, start: number): Promise<void>;
+}
+
+/** Where a page begins, and how many rows of the group begin before it. */
+interface PageStart {
+  readonly offset: number;
+  readonly row: number;
+}
+
+export interface Chunk {
+  readonly leaf: SchemaNode;
+  readonly codec: CompressionCodec;
+  readonly start: number;
+  /** No page begins here or later. The last one may end later, by a mistake of old writers. */
+  readonly end: number;
+  readonly entries: number;
+  /** The page that this thread read last. Its next split looks for its rows from there on. */
+  lastPage: PageStart;
+}
+
+/** A data page, in which the rows [firstRow, endRow) of the group begin. */
+export interface RowsPage extends DataPage {
+  readonly firstRow: number;
+  readonly endRow: number;
+}
+
+/** The values of a dictionary, and the bytes that hold them. */
+export interface Dictionary {
+  readonly count: number;
+  readonly bytes: Buffer;
+}
+
+/** A header, and where the page's bytes are. */
+interface FoundPage {
+  readonly header: PageHeader;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Most headers fit into the first size. Those with statistics of long values need more. */
+const HEADER_BYTES = [512, 16 * 1024, 1024 * 1024, 16 * 1024 * 1024];
+
+export class ChunkPages {
+  readonly leaf: SchemaNode;
+  readonly #chunk: Chunk;
+  readonly #file: FileBytes;
+  readonly #aheadBytes: number;
+  #next: PageStart;
+  #dictionary: Dictionary | undefined;
+  /** The bytes that were read last. They are never overwritten, because pages refer to them. */
+  #window: Buffer = Buffer.alloc(0);
+  #windowStart = 0;
+
+  /** Will read from the row `first` on, `aheadBytes` at a time. */
+  constructor(file: FileBytes, chunk: Chunk, first: number, aheadBytes: number) {
+    this.leaf = chunk.leaf;
+    this.#chunk = chunk;
+    this.#file = file;
+    this.#aheadBytes = aheadBytes;
+    const isBefore = first > 0 && chunk.lastPage.row <= first;
+    this.#next = isBefore ? chunk.lastPage : { offset: chunk.start, row: 0 };
+  }
+
+  /**
+   * The next page, or the one in which `row` begins; undefined at the end. Of the pages before that
+   * row only the headers are read. In a list, the levels are needed too, to count the rows.
+   */
+  async next(row = -1): Promise<RowsPage | undefined> {
+    const chunk = this.#chunk;
+    while (this.#next.offset < chunk.end) {
+      const at = this.#next;
+      const isWanted = at.row >= row;
+      const found = await this.#find(at.offset, isWanted ? this.#aheadBytes : 0);
+      const { header } = found;
+      const data = header.data_page_header ?? header.data_page_header_v2;
+      const entries = header.type?.startsWith("DATA_PAGE") ? (data?.num_values ?? 0) : 0;
+      if (!(entries >= 0 && entries <= chunk.entries)) throw new Error("a page has too many rows");
+      if (header.type === "DICTIONARY_PAGE" && isWanted) await this.dictionary();
+      const isSkipped = entries === 0 || (chunk.leaf.repetition === 0 && at.row + entries <= row);
+      const page = isSkipped
+        ? undefined
+        : dataPageOf(header, await this.#bytesOf(found), chunk.codec, chunk.leaf);
+      const endRow = at.row + countOf(page?.repetitions, 0, entries);
+      chunk.lastPage = at;
+      this.#next = { offset: found.end, row: endRow };
+      if (page !== undefined && endRow > row) return { ...page, firstRow: at.row, endRow };
+    }
+    return undefined;
+  }
+
+  /** Reads the dictionary, which is the first page. Not all pages need it. */
+  async dictionary(): Promise<Dictionary> {
+    if (this.#dictionary !== undefined) return this.#dictionary;
+    const found = await this.#find(this.#chunk.start, 0);
+    const { dictionary_page_header, uncompressed_page_size: size } = found.header;
+    const count = dictionary_page_header?.num_values ?? -1;
+    if (count < 0) throw new Error("a column lacks its dictionary");
+    const bytes = decompressPage(await this.#bytesOf(found, 0), size, this.#chunk.codec);
+    this.#dictionary = { count, bytes };
+    return this.#dictionary;
+  }
+
+  /** The values of a dictionary, or of a page that does not refer to one. */
+  valuesOf(page: DataPage | Dictionary): StoredValues {
+    return "count" in page
+      ? decodeValues(page.bytes, page.count, "PLAIN", this.leaf.element)
+      : decodeValues(page.valueBytes, page.valueCount, page.encoding, this.leaf.element);
+  }
+
+  async #find(offset: number, aheadBytes: number): Promise<FoundPage> {
+    let failure: unknown;
+    for (const length of HEADER_BYTES) {
+      const end = Math.min(offset + length, this.#file.sizeBytes);
+      const { buffer, byteOffset } = await this.#bytes(offset, end, aheadBytes);
+      const reader = { view: new DataView(buffer, byteOffset, end - offset), offset: 0 };
+      try {
+        const header = parquetHeader(reader);
+        const start = offset + reader.offset;
+        if (header.compressed_page_size >= 0 && header.uncompressed_page_size >= 0) {
+          return { header, start, end: start + header.compressed_page_size };
+        }
+        break;
+      } catch (error) {
+        failure = error;
+      }
+    }
+    throw new Error(`no page begins at byte ${offset}`, { cause: failure });
+  }
+
+  async #bytesOf({ header, start, end }: FoundPage, ahead = this.#aheadBytes): Promise<Buffer> {
+    const bytes = await this.#bytes(start, end, ahead);
+    if (header.crc === undefined || header.crc >>> 0 === crc32(bytes)) return bytes;
+    throw new Error(`the checksum of the page at byte ${start} is wrong`);
+  }
+
+  async #bytes(start: number, end: number, aheadBytes: number): Promise<Buffer> {
+    const { sizeBytes } = this.#file;
+    if (start < 0 || start > end || end > sizeBytes) throw new Error("a page is outside the file");
+    const from = start - this.#windowStart;
+    if (from >= 0 && from + end - start <= this.#window.length) {
+      return this.#window.subarray(from, from + end - start);
+    }
+    // The header of the next page comes with the same read.
+    const wantedEnd = Math.min(Math.max(end, start + aheadBytes), Math.max(end, this.#chunk.end));
+    const window = Buffer.allocUnsafeSlow(
+      Math.min(wantedEnd + HEADER_BYTES[0]!, sizeBytes) - start,
+    );
+    const kept = from >= 0 && from < this.#window.length ? this.#window.copy(window, 0, from) : 0;
+    await this.#file.read(window.subarray(kept), start + kept);
+    this.#window = window;
+    this.#windowStart = start;
+    return window.subarray(0, end - start);
+  }
+}
+
+/** Whether the page has indices into the dictionary in the place of values. */
+export function hasIndices({ encoding, valueCount }: DataPage): boolean {
+  return valueCount > 0 && (encoding === "RLE_DICTIONARY" || encoding === "PLAIN_DICTIONARY");
+}
+
+/** Decodes the indices of a page into `indices`. The first byte is their width. */
+export function indicesOf(page: DataPage, dictionarySize: number, indices: Int32Array): Int32Array {
+  const { valueBytes } = page;
+  decodeRuns(valueBytes.subarray(1), valueBytes[0] ?? 0, indices);
+  for (let i = 0; i < indices.length; i++) {
+    if (indices[i]! >>> 0 >= dictionarySize) throw new Error("a value is not in the dictionary");
+  }
+  return indices;
+}
+
+/** The error for a chunk that has fewer rows than its group. */
+export function columnEndsEarly(): Error {
+  return new Error("a column ends before its rows");
+}

@@ -1,0 +1,105 @@
+/**
+ * Converts Parquet's dates and times. They count *ticks* since 1970: milli-, micro- or nanoseconds.
+ * A Date has only milliseconds and 275,000 years, so it is the text that keeps every value.
+ */
+
+import { UnfitValue } from "./unfit-value.ts";
+
+export const TICKS_PER_MS = { MILLIS: 1n, MICROS: 1000n, NANOS: 1_000_000n } as const;
+export const DAY_MS = 86_400_000n;
+
+const DATE_MS_MAX = 100_000_000n * DAY_MS;
+/** The calendar repeats itself after 400 years. */
+const CYCLE_MS = 146_097n * DAY_MS;
+/** The Julian day of 1970-01-01. */
+const EPOCH_DAY = 2_440_588n;
+
+const NO_DATE = new UnfitValue(
+  "is infinity, or further from today than a Date can be",
+  'Read the column as "string".',
+);
+
+/** The unit of a column's ticks. */
+export interface Clock {
+  readonly perMs: bigint;
+  /** DuckDB and PostgreSQL store infinity as this many ticks, and -infinity as the negative. */
+  readonly infinity: bigint | undefined;
+}
+
+/** The millisecond in which the time lies, also before 1970. */
+export function dateOf(ticks: bigint, clock: Clock): Date | UnfitValue {
+  const ms = floorOf(ticks, clock.perMs);
+  const isDate = ms <= DATE_MS_MAX && ms >= -DATE_MS_MAX && !isInfinite(ticks, clock);
+  return isDate ? new Date(Number(ms)) : NO_DATE;
+}
+
+/** `2026-01-31` at midnight, or `2026-01-31T10:00:00.000Z` with as many digits as it needs. */
+export function timeText(ticks: bigint, clock: Clock): string {
+  if (isInfinite(ticks, clock)) return ticks < 0n ? "-infinity" : "infinity";
+  const ms = floorOf(ticks, clock.perMs);
+  const cycles = ms <= DATE_MS_MAX && ms >= -DATE_MS_MAX ? 0n : ms / CYCLE_MS;
+  const date = new Date(Number(ms - cycles * CYCLE_MS));
+  let text = date.toISOString();
+  if (cycles !== 0n) {
+    const year = BigInt(date.getUTCFullYear()) + 400n * cycles;
+    text = text.replace(/^\d+/, `${year < 0n ? "" : "+"}${year}`);
+  }
+  text = `${text.slice(0, -1)}${finerDigits(ticks - ms * clock.perMs, clock)}Z`;
+  return text.replace("T00:00:00.000Z", "");
+}
+
+/** `10:00:00.000`, for ticks since midnight. The day may end with 24:00:00. */
+export function timeOfDayText(ticks: bigint, clock: Clock): string {
+  const ms = floorOf(ticks, clock.perMs);
+  const hours = String(ms / 3_600_000n).padStart(2, "0");
+  const rest = new Date(Number(ms % 3_600_000n)).toISOString().slice(13, -1);
+  return hours + rest + finerDigits(ticks - ms * clock.perMs, clock);
+}
+
+/** The value of a time whose type the job does not name: a Date, or the text if there is none. */
+export function usualTime(ticks: bigint, clock: Clock): Date | string {
+  const date = dateOf(ticks, clock);
+  if (date instanceof UnfitValue) return timeText(ticks, clock);
+  return ticks % clock.perMs === 0n ? date : new FineDate(date.getTime(), ticks, clock);
+}
+
+/** A Date whose JSON also has the digits after the millisecond, until it is set to another time. */
+class FineDate extends Date {
+  readonly #ticks: bigint;
+  readonly #clock: Clock;
+
+  constructor(ms: number, ticks: bigint, clock: Clock) {
+    super(ms);
+    this.#ticks = ticks;
+    this.#clock = clock;
+  }
+
+  override toJSON(): string {
+    const isSame = this.getTime() === Number(floorOf(this.#ticks, this.#clock.perMs));
+    return isSame ? timeText(this.#ticks, this.#clock) : super.toJSON();
+  }
+}
+
+/** The nanoseconds of an INT96, which has those of its day and then the Julian day. */
+export function int96Ticks(bytes: Buffer): bigint {
+  const nanos = bytes.readBigInt64LE();
+  const dayMicros = (BigInt(bytes.readInt32LE(8)) - EPOCH_DAY) * DAY_MS * 1000n;
+  // Spark's microseconds overflow when it writes a late time, and again when it reads it.
+  return BigInt.asIntN(64, dayMicros + nanos / 1000n) * 1000n + (nanos % 1000n);
+}
+
+function isInfinite(ticks: bigint, { infinity }: Clock): boolean {
+  return infinity !== undefined && (ticks >= infinity || ticks <= -infinity);
+}
+
+function floorOf(ticks: bigint, perMs: bigint): bigint {
+  return (ticks < 0n ? ticks - perMs + 1n : ticks) / perMs;
+}
+
+/** No digits, or three or six, for the ticks after a millisecond. */
+function finerDigits(ticks: bigint, { perMs }: Clock): string {
+  if (ticks === 0n) return "";
+  return String((ticks * TICKS_PER_MS.NANOS) / perMs)
+    .padStart(6, "0")
+    .replace(/000$/, "");
+}

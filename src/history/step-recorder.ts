@@ -191,7 +191,7 @@ export class StepRecorder {
 
   #addPendingCounters(): void {
     for (const counters of this.#pendingCounters.splice(0)) {
-      for (const name of TASK_COUNTERS) this.#counters[name] += counters[name];
+      for (const name of TASK_COUNTERS) this.#counters[name] += counters[name] ?? 0;
     }
   }
 

@@ -7,7 +7,20 @@ import { SheafError } from "../base/error.ts";
 import { USER_COUNTERS_MAX } from "../base/limits.ts";
 import { withCommas } from "../base/wording/numbers.ts";
 
-/** Names of the engine's counters. */
+/** The counters of `csv()`: lines that gave no record, and rows that may be misread. */
+export const LINE_COUNTERS = [
+  "CSV_TITLE_LINES",
+  "CSV_COMMENT_LINES",
+  "CSV_TOTAL_LINES",
+  "CSV_OTHER_LINES",
+  "CSV_DOUBTFUL_ROWS",
+  "CSV_BACKSLASH_ROWS",
+] as const;
+
+export type LineCounter = (typeof LINE_COUNTERS)[number];
+export type LineCounts = Record<LineCounter, number>;
+
+/** Names of the engine's counters. Masters store them by position, so a new one comes last. */
 export const TASK_COUNTERS = [
   "MAP_INPUT_RECORDS",
   "MAP_INPUT_BYTES",
@@ -25,6 +38,7 @@ export const TASK_COUNTERS = [
   "REDUCE_SKIPPED_GROUPS",
   "REDUCE_OUTPUT_RECORDS",
   "REDUCE_OUTPUT_BYTES",
+  ...LINE_COUNTERS,
 ] as const;
 
 /**
@@ -46,6 +60,11 @@ export const TASK_COUNTERS = [
  *   received
  * - `REDUCE_SKIPPED_GROUPS`: bad groups that were skipped
  * - `REDUCE_OUTPUT_RECORDS`, `REDUCE_OUTPUT_BYTES`: the records and bytes of the output's parts
+ * - `CSV_TITLE_LINES`, `CSV_COMMENT_LINES`, `CSV_TOTAL_LINES`, `CSV_OTHER_LINES`: the lines that
+ *   `csv()` passed over: those above a table, comments, rows of totals, and the others, such as
+ *   repeated headers, units and footers
+ * - `CSV_DOUBTFUL_ROWS`: rows that `csv()` read although they look like totals or comments
+ * - `CSV_BACKSLASH_ROWS`: rows whose backslashes `csv()` kept although they look like escapes
  */
 export type TaskCounter = (typeof TASK_COUNTERS)[number];
 
@@ -117,7 +136,7 @@ export function sumCounters(sets: Iterable<Counters>): Counters {
   const task = zeroTaskCounters();
   const user = new Map<string, number>();
   for (const set of sets) {
-    for (const name of TASK_COUNTERS) task[name] += set.task[name];
+    for (const name of TASK_COUNTERS) task[name] += set.task[name] ?? 0;
     for (const [name, count] of Object.entries(set.user)) {
       user.set(name, (user.get(name) ?? 0) + count);
     }

@@ -10,7 +10,7 @@ import { describeUserError, formatUserError } from "../bundle/user-error.ts";
 import type { AttemptRecorder, EndedAttempt } from "../history/attempt-recorder.ts";
 import type { AttemptLabel } from "../job/context.ts";
 import { sumCounters } from "../job/counters.ts";
-import type { RecordReader, Split } from "../job/input/input.ts";
+import { formatOfSplit, type RecordReader, type Split } from "../job/input/input.ts";
 import { uploadPart } from "../output/part/part-upload.ts";
 import { stepRunPath } from "../output/step-runs.ts";
 import { cancelled } from "../run/cancellation.ts";
@@ -58,7 +58,7 @@ export class SequentialExecutor implements Executor {
       for (const [task, next] of plan.splits.entries()) {
         split = next;
         tasks.begin("map", task);
-        yield openReader(job.input(plan.params), split);
+        yield openReader(formatOfSplit(job.input(plan.params), split), split);
       }
     };
     try {

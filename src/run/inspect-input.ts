@@ -6,16 +6,10 @@
 import type { InputFile, InputFormat } from "../job/input/input.ts";
 import { isBroken } from "../job/input/read/checked-file.ts";
 import { HEAD_BYTES, readHeadOf } from "../job/input/read/file-head.ts";
-import { openContents } from "../job/input/read/open-contents.ts";
+import { openHead } from "../job/input/read/open-head.ts";
 import { openStored } from "../job/input/read/open-source.ts";
 
 const NO_BYTES = new Uint8Array();
-
-/** An input file, or the first file in an archive, and its first bytes after decompression. */
-export interface OpenedHead {
-  readonly file: InputFile;
-  readonly head: Buffer;
-}
 
 /**
  * If the run may skip files that the format refuses, this many are tried. If it refuses them all,
@@ -57,23 +51,9 @@ async function inspectFile(
   // A file that cannot be read is no error here. The task that reads it reports the reason, or
   // skips the file.
   const opened = await openHead(file).catch(() => undefined);
-  return (opened && (await format.inspect!(opened.file, opened.head))) || undefined;
-}
-
-/**
- * Opens a file, or the first one in an archive, and reads its first bytes. Throws for a file that
- * cannot be read.
- */
-export async function openHead(file: InputFile): Promise<OpenedHead> {
-  const stored = openStored(file, 0, Math.min(HEAD_BYTES, file.sizeBytes));
-  try {
-    for await (const { file: found, source } of openContents(file, stored)) {
-      return { file: found, head: await readHeadOf(source) };
-    }
-    return { file, head: Buffer.alloc(0) };
-  } finally {
-    stored.close();
-  }
+  if (opened === undefined) return undefined;
+  const readHead = async (bytes: number) => (await openHead(file, bytes)).head;
+  return (await format.inspect!(opened.file, opened.head, readHead)) || undefined;
 }
 
 /** The first bytes of a file, without decompression. */

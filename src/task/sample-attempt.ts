@@ -5,6 +5,7 @@
  */
 
 import { compareBytes } from "../base/bytes/bytes.ts";
+import { formatOfSplit } from "../job/input/input.ts";
 import { isBroken } from "../job/input/read/checked-file.ts";
 import type { ErasedDefinition } from "../job/job.ts";
 import type { GroupEnd } from "../shuffle/groups/group.ts";
@@ -39,7 +40,7 @@ export async function runSampleAttempt(
   const skip = new Set(spec.skip.map(({ ordinal }) => ordinal));
   let steps = 0;
   for (const { split, stride } of spec.windows) {
-    const format = job.input(params);
+    const format = formatOfSplit(job.input(params), split);
     const reader =
       split.sizeBytes <= CHECKED_BYTES_MAX
         ? openLenientReader(format, split, environment.fetchRun, () => progress.showAlive())

@@ -1,12 +1,12 @@
 /** Reads texts with `csv()`, for its tests. */
 
 import { SheafError } from "../../src/base/error.ts";
+import { zeroTaskCounters } from "../../src/job/counters.ts";
 import { csvSettings } from "../../src/job/input/formats/csv/csv-options.ts";
 import type { CsvOptions } from "../../src/job/input/formats/csv/csv-types.ts";
 import { describeCsv } from "../../src/job/input/formats/csv/layout/describe-csv.ts";
 import { CsvReader } from "../../src/job/input/formats/csv/rows/csv-reader.ts";
 import { rowSchema } from "../../src/job/input/formats/csv/rows/schema-rows.ts";
-import { HEAD_BYTES } from "../../src/job/input/read/file-head.ts";
 import type { Schema } from "../../src/job/params.ts";
 import { inputFile, readingOf, splitOf } from "./input-bytes.ts";
 
@@ -19,6 +19,8 @@ export interface CsvContent {
   readonly rows: readonly unknown[];
   /** The messages of bad records. */
   readonly errors: readonly string[];
+  /** The counters of lines that are not 0; absent if all are. */
+  readonly counts?: Readonly<Record<string, number>>;
 }
 
 /** `csv()` remembers the first lines of files by path, so each test file needs its own path. */
@@ -35,10 +37,9 @@ export async function readCsv(
   const file = inputFile(bytes.length, { path: `/data/${files}/a.csv`, name: "a.csv" });
   const reading = readingOf(bytes, 1024 * 1024);
   const settings = csvSettings(options, schema && rowSchema(schema));
-  const facts = (await describeCsv(file, bytes.subarray(0, HEAD_BYTES), settings)).slice(
-    "a.csv: ".length,
-  );
-  const reader = new CsvReader(splitOf(file), settings, reading);
+  const facts = (await describeCsv(file, () => bytes, settings)).slice("a.csv: ".length);
+  const counters = zeroTaskCounters();
+  const reader = new CsvReader(splitOf(file), settings, reading, counters);
   const rows: unknown[] = [];
   const errors: string[] = [];
   do {
@@ -53,7 +54,8 @@ export async function readCsv(
     }
   } while (await reader.fill());
   reader.close();
-  return { facts, rows, errors };
+  const counts = Object.entries(counters).filter(([, count]) => count > 0);
+  return { facts, rows, errors, ...(counts.length > 0 && { counts: Object.fromEntries(counts) }) };
 }
 
 /** The message of the error for a refused file. */

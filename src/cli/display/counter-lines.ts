@@ -5,7 +5,12 @@
  */
 
 import { counted, withCommas } from "../../base/wording/numbers.ts";
-import type { Counters, TaskCounter } from "../../job/counters.ts";
+import {
+  type Counters,
+  LINE_COUNTERS,
+  type LineCounter,
+  type TaskCounter,
+} from "../../job/counters.ts";
 import type { JobResult } from "../../job/report.ts";
 import { cellWidth, spellOneLine } from "./cell-width.ts";
 import { type Line, type Span, span } from "./line.ts";
@@ -23,6 +28,45 @@ const MAIN_COUNTERS: readonly TaskCounter[] = [
 ];
 /** How many of the job's own counters are shown; `_SUCCESS` has all of them. */
 const USER_COUNTERS_SHOWN_MAX = 50;
+
+/** For each counter of `csv()`: a label, what it counts, and the option that changes it. */
+const PASSED: Readonly<Record<LineCounter, (count: number) => readonly [string, string]>> = {
+  CSV_TITLE_LINES: (count) => [
+    "left out",
+    `${counted(count, "line")} above a table, as titles; csv({ header }) says where it begins`,
+  ],
+  CSV_COMMENT_LINES: (count) => [
+    "left out",
+    `${counted(count, "comment")}; csv({ comment: false }) reads comments as rows`,
+  ],
+  CSV_TOTAL_LINES: (count) => [
+    "left out",
+    `${counted(count, "row")} of totals; csv({ totals: "keep" }) reads totals as rows`,
+  ],
+  CSV_OTHER_LINES: (count) => [
+    "left out",
+    `${counted(count, "line")} without data (repeated header, units, dashes, footer); ` +
+      "csv({ skip: false }) reads them as rows",
+  ],
+  CSV_DOUBTFUL_ROWS: (count) => [
+    "doubt",
+    `read ${counted(count, "row")} that may be a row of totals or a comment; say ` +
+      'csv({ totals: "skip" }) or "keep", csv({ comment: "#" }) or false',
+  ],
+  CSV_BACKSLASH_ROWS: (count) => [
+    "doubt",
+    `kept the backslashes in ${counted(count, "row")}; if they are escapes, as databases write, ` +
+      'say csv({ quote: false, escape: "\\\\" }), else csv({ escape: false })',
+  ],
+};
+
+/** The lines of the input that gave no record, and the rows that may be misread. */
+export function passedLines(task: Counters["task"]): Line[] {
+  return LINE_COUNTERS.filter((name) => task[name] > 0).map((name) => {
+    const [label, words] = PASSED[name](task[name]);
+    return [span(`  ${label.padEnd(9)}`, "warning"), span(words)];
+  });
+}
 
 /** A row of the table: a counter, a note about counters that are not shown, or a heading. */
 type Row =

@@ -13,7 +13,7 @@ import type { JobResult, Part } from "../../job/report.ts";
 import { isRemoteUrl } from "../../remote/remote-url.ts";
 import { shellWord } from "../shell-word.ts";
 import { spellOneLine } from "./cell-width.ts";
-import { counterLines } from "./counter-lines.ts";
+import { counterLines, passedLines } from "./counter-lines.ts";
 import { findingLines } from "./finding-lines.ts";
 import { type Line, type Span, span } from "./line.ts";
 import type { Theme } from "./theme.ts";
@@ -78,12 +78,13 @@ function folderHint({ output, folder }: JobResult, shown: string): Line[] {
   ];
 }
 
-/** Lines about an empty output, skipped records, the audit and retries; none for most runs. */
+/** Lines about an empty output, what was left out, the audit and retries; none for most runs. */
 export function incidentLines(result: JobResult, facts: SummaryFacts): Line[] {
   const lines: Line[] = [];
   if (result.parts.every(({ records }) => records === 0)) {
     lines.push([span("  empty    ", "warning"), span(whyEmpty(result))]);
   }
+  lines.push(...passedLines(result.counters.task));
   if (result.skippedRecords > 0) {
     const skipped = counted(result.skippedRecords, "record");
     const isStream = result.output === "-";

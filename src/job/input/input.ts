@@ -26,6 +26,7 @@
  */
 
 import type { AnyCodec } from "../codec/codec.ts";
+import type { LineCounts } from "../counters.ts";
 
 /** The compression formats that Sheaf reads. */
 export type Packing =
@@ -151,6 +152,8 @@ export interface Split {
   readonly index: number;
   readonly segments: readonly Segment[];
   readonly sizeBytes: number;
+  /** The first file of the whole input that is not empty; see `InputFormat.needsFirst`. */
+  readonly first?: InputFile | undefined;
 }
 
 /**
@@ -253,6 +256,8 @@ export interface InputFormat<K, V> {
   readonly takesAny?: boolean;
   /** Whether only `.gz` and `.zst` files are decompressed for the format. @internal */
   readonly takesStored?: boolean;
+  /** Whether the format compares each file with the first, which splits then name. @internal */
+  readonly needsFirst?: boolean;
   /** What `Position.offset` counts, if not bytes; for messages. @internal */
   readonly offsetUnit?: "row" | "record";
   /**
@@ -260,23 +265,40 @@ export interface InputFormat<K, V> {
    * run was given. @internal
    */
   readonly pieces?: (files: readonly InputFile[]) => unknown;
-  /** Opens a split, in a slot. @internal */
-  open(split: Split): RecordReader<K, V>;
+  /** Opens a split, in a slot. The reader adds the lines it passes over to `counts`. @internal */
+  open(split: Split, counts?: LineCounts): RecordReader<K, V>;
   /**
    * Checks the first file when the job is planned, and returns one line about it; "" if there is
    * nothing to say. Throws if the job cannot read the file, so that the run ends before its first
    * task. `head` is the beginning of the file; it is empty for a format with `takesStored`, which
-   * reads the file itself.
+   * reads the file itself. `readHead` gives a longer beginning.
    *
    * @internal
    */
-  readonly inspect?: (file: InputFile, head: Uint8Array) => Promise<string>;
+  readonly inspect?: (
+    file: InputFile,
+    head: Uint8Array,
+    readHead?: (bytes: number) => Promise<Buffer>,
+  ) => Promise<string>;
   /** The hosts and racks that are near a piece of a file; called by the job's driver. @internal */
   readonly locate?: (piece: InputPiece) => readonly string[];
   /** Set if the input is the output of another step: its codecs. @internal */
   readonly step?: StepSource;
   /** Never set; only for type inference. @internal */
   readonly types?: { readonly key: K; readonly value: V };
+}
+
+/**
+ * The format as the reader of one split needs it. Packed files are opened one by one, as splits of
+ * their own, and each of them has to know the first file and to add to the same counts.
+ */
+export function formatOfSplit<K, V>(
+  format: InputFormat<K, V>,
+  { first }: Split,
+  counts?: LineCounts,
+): InputFormat<K, V> {
+  if (format.needsFirst !== true) return format;
+  return { ...format, open: (part) => format.open({ ...part, first }, counts) };
 }
 
 /** The codecs of an input that is another step's output. */

@@ -9,6 +9,7 @@ import type { ReplayableRecord } from "../../history/replay/replayable-run.ts";
 import type { RecordOrigin } from "../../job/failure.ts";
 import type { MapFunction } from "../../job/functions.ts";
 import {
+  formatOfSplit,
   type InputFormat,
   mayBeCut,
   type RecordReader,
@@ -42,7 +43,7 @@ export async function replayRecord(
   record: ReplayableRecord,
   watcher: ReplayWatcher,
 ): Promise<void> {
-  const format = job.input(params);
+  const format = formatOfSplit(job.input(params), spec.split);
   const split = record.excerpt === undefined ? spec.split : splitAt(spec.split, record, format);
   const reader = maySkipRecords(spec)
     ? openLenientReader(format, split, undefined, () => undefined)

@@ -80,7 +80,8 @@ export function unpackResult(packed: PackedResult): KeptResult {
     KeptResult["output"],
   ];
   const sums = zeroTaskCounters();
-  for (const [i, name] of TASK_COUNTERS.entries()) sums[name] = task[i]!;
+  // A result of an earlier version has fewer counters.
+  for (const [i, name] of TASK_COUNTERS.entries()) sums[name] = task[i] ?? 0;
   return { counters: { task: sums, user }, spills, skipped, output };
 }
 

@@ -21,7 +21,7 @@ const COMPRESSIONS = {
   zstd: WireCompression.ZSTD,
 } as const satisfies Partial<Record<Compression, WireCompression>>;
 
-export function splitToWire({ index, segments, sizeBytes }: Split): WireSplit {
+export function splitToWire({ index, segments, sizeBytes, first }: Split): WireSplit {
   const fileIndexes = new Map<InputFile, number>();
   const wireSegments = segments.map(({ file, start, end, run }): WireSegment => {
     const fileIndex = fileIndexes.get(file) ?? fileIndexes.size;
@@ -29,11 +29,11 @@ export function splitToWire({ index, segments, sizeBytes }: Split): WireSplit {
     return { file: fileIndex, startBytes: start, endBytes: end, run: run && { ...run } };
   });
   const files = [...fileIndexes.keys()].map(fileToWire);
-  return { index, files, segments: wireSegments, sizeBytes };
+  return { index, files, segments: wireSegments, sizeBytes, first: first && fileToWire(first) };
 }
 
 export function splitFromWire(field: string, wire: WireSplit | undefined): Split {
-  const { index, files: wireFiles, segments, sizeBytes } = present(field, wire);
+  const { index, files: wireFiles, segments, sizeBytes, first } = present(field, wire);
   const files = list(`${field}.files`, wireFiles, SPLIT_SEGMENTS_MAX, fileFromWire);
   return {
     index: count(`${field}.index`, index, SPLITS_MAX - 1),
@@ -41,6 +41,7 @@ export function splitFromWire(field: string, wire: WireSplit | undefined): Split
       segmentFromWire(name, segment, files),
     ),
     sizeBytes: count(`${field}.size_bytes`, sizeBytes),
+    ...(first !== undefined && { first: fileFromWire(`${field}.first`, first) }),
   };
 }
 

@@ -24,12 +24,23 @@ export function inputOfFiles(
   options: ResolvedOptions,
 ): StepInput {
   const files = ready.format.takesStored ? found.map(asStored) : found;
-  const splits = splitsOfFiles(ready, files, options);
+  const withFirst = firstAdder(ready, files);
+  const splits = splitsOfFiles(ready, files, options).map(withFirst);
   const { splittable, pieces } = ready.format;
   const takeWindows = () =>
     pieces === undefined ? fileWindows(files, splittable) : pieceWindows(splits);
-  const windows = usesRange(ready.step) ? takeWindows() : [];
+  const taken = usesRange(ready.step) ? takeWindows() : [];
+  const windows = taken.map((window) => ({ ...window, split: withFirst(window.split) }));
   return { splits, windows, sizeBytes: sizeOf(splits) };
+}
+
+/** Returns a function that gives a split its `first`, if the format needs it. */
+function firstAdder({ format }: ReadyStep, files: readonly InputFile[]): (split: Split) => Split {
+  const found = format.needsFirst ? files.find(({ sizeBytes }) => sizeBytes > 0) : undefined;
+  if (found === undefined) return (split) => split;
+  // The inode means nothing on another machine.
+  const { inode: _inode, inodeChangedMs: _changedMs, ...first } = found;
+  return (split) => ({ ...split, first });
 }
 
 /** The results of a step that the next step reads: a sorted run for each partition. */

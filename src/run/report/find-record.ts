@@ -7,7 +7,7 @@
 
 import { setImmediate } from "node:timers/promises";
 import type { RecordOrigin } from "../../job/failure.ts";
-import type { InputFormat, Split } from "../../job/input/input.ts";
+import { formatOfSplit, type InputFormat, type Split } from "../../job/input/input.ts";
 import type { ErasedDefinition } from "../../job/job.ts";
 import { fetchRun } from "../../output/run-transfer.ts";
 import type { Phase } from "../../scheduler/state.ts";
@@ -63,8 +63,8 @@ export async function locateRecord(
   const place = { directory, fileName: FILE_NAME };
   const fetchHere = (run: RunRegion) => fetchRun(run, place, () => undefined);
   const reader = isLenient
-    ? openLenientReader(format, split, fetchHere, () => undefined)
-    : openReader(format, split, fetchHere);
+    ? openLenientReader(formatOfSplit(format, split), split, fetchHere, () => undefined)
+    : openReader(formatOfSplit(format, split), split, fetchHere);
   try {
     let seen = -1;
     while (await reader.fill()) {

@@ -5,7 +5,8 @@
  * What always holds: either it returns a complete map output, or it throws and leaves no file.
  */
 
-import type { Counters } from "../../job/counters.ts";
+import { type Counters, LINE_COUNTERS, zeroTaskCounters } from "../../job/counters.ts";
+import { formatOfSplit } from "../../job/input/input.ts";
 import type { ErasedDefinition } from "../../job/job.ts";
 import type { FetchRun } from "../../output/run-transfer.ts";
 import { MapOutputCollector } from "../../shuffle/collect/map-output-collector.ts";
@@ -58,7 +59,8 @@ export async function runMapAttempt(
     combine: combineOption(job, params),
     onSpill: (spills) => progress.setSpills(spills),
   });
-  const format = job.input(params);
+  const lines = zeroTaskCounters();
+  const format = formatOfSplit(job.input(params), spec.split, lines);
   const reader = maySkipRecords(spec)
     ? openLenientReader(format, spec.split, environment.fetchRun, () => progress.showAlive())
     : openReader(format, spec.split, environment.fetchRun);
@@ -91,6 +93,10 @@ export async function runMapAttempt(
           })
         : new CallLoop({ ...parts, job, calls: job.calls, spec, sink: collector, partitionOf });
     await loop.run();
+    // If attempts share a split, each reads it from its start. The one that ends it counts its lines.
+    if (loop.records >= start && !progress.isBeyondEnd(loop.records)) {
+      for (const name of LINE_COUNTERS) context.task[name] = lines[name];
+    }
     const output = collector.finish();
     return {
       kind: "map",

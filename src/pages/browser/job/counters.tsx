@@ -23,6 +23,12 @@ const MEANINGS: Readonly<Record<TaskCounter, string>> = {
   REDUCE_SKIPPED_GROUPS: "bad groups left out",
   REDUCE_OUTPUT_RECORDS: "what the parts hold",
   REDUCE_OUTPUT_BYTES: "their size",
+  CSV_TITLE_LINES: "passed over: lines above a table",
+  CSV_COMMENT_LINES: "passed over: comments",
+  CSV_TOTAL_LINES: "passed over: rows of totals",
+  CSV_OTHER_LINES: "passed over: repeated headers, units, footers",
+  CSV_DOUBTFUL_ROWS: "read, but they look like totals or comments",
+  CSV_BACKSLASH_ROWS: "read with backslashes that look like escapes",
 };
 
 export function CounterTable({

@@ -10,14 +10,18 @@
  * - A row ends at the first line end outside of quotes. A row that is longer than `rowBytesMax`, or
  *   whose quote is never closed, is bad: it ends with its line, and the next row begins after that.
  *   So one wrong quote costs one line and not the rest of the file.
+ * - A file without quotes may have the escaping character anywhere, as databases write it.
+ * - In an *aligned* file, any number of blanks is one separator, and each line is a row.
  */
 
 /** The special bytes of a CSV file. A value of -1 means that the file has no such byte. */
 export interface CsvGrammar {
   readonly separator: number;
   readonly quote: number;
-  /** Within quotes, the character after this byte is text. */
+  /** Within quotes, or anywhere if there are none, the character after this byte is text. */
   readonly escaping: number;
+  /** Set if several separators, which are blanks, count as one. */
+  readonly isAligned?: boolean;
   /** "\n" if lines end with "\n" or "\r\n"; "\r" if they end with "\r" alone. */
   readonly lineEnd: number;
   /** The maximum length of a row, with its line end. */
@@ -34,18 +38,21 @@ export const PIPE = 0x7c;
 export const DOUBLE_QUOTE = 0x22;
 export const SINGLE_QUOTE = 0x27;
 export const BACKSLASH = 0x5c;
+export const HIVE_SEPARATOR = 0x01;
 
-/** A line of dashes, as SAP draws around a table. */
-export const DRAWN_LINE = /^-{3,}\s*$/;
+/** Whether a file has escapes instead of quotes. */
+export function isBackslashed({ quote, escaping }: CsvGrammar): boolean {
+  return quote === -1 && escaping !== -1;
+}
 
 /** Whether the field in bytes[start, end) has quotes, perhaps after blanks. */
 export function isQuoted(
   bytes: Uint8Array,
   start: number,
   end: number,
-  { separator, quote }: CsvGrammar,
+  { separator, quote, isAligned }: CsvGrammar,
 ): boolean {
   let at = start;
-  while (at < end && bytes[at] === BLANK && separator !== BLANK) at++;
+  while (at < end && bytes[at] === BLANK && (separator !== BLANK || isAligned === true)) at++;
   return at < end && bytes[at] === quote;
 }

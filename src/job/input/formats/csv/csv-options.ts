@@ -3,12 +3,13 @@
  * file.
  */
 
+import { isRegExp } from "node:util/types";
 import { SheafError } from "../../../../base/error.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { byteCount, checkNames, oneOf } from "../../../format-options.ts";
 import { encodingOption } from "../../text-encoding.ts";
 import { NO, type Spelling, YES } from "./cells/cell-values.ts";
-import { CR, LF } from "./csv-grammar.ts";
+import { BLANK, CR, LF } from "./csv-grammar.ts";
 import type { CsvOptions } from "./csv-types.ts";
 import { wantedColumns } from "./layout/csv-columns.ts";
 import type { CsvSettings } from "./layout/csv-layout.ts";
@@ -26,6 +27,11 @@ const OPTIONS = [
   "quote",
   "escape",
   "header",
+  "rowNames",
+  "ragged",
+  "comment",
+  "totals",
+  "skip",
   "encoding",
   "decimal",
   "dates",
@@ -41,18 +47,26 @@ export function csvSettings(
   schema?: RowSchema,
 ): CsvSettings {
   checkNames(CALL, options, OPTIONS);
-  const { columns, separator, quote, header } = options;
+  const { columns, separator, quote, header, comment, skip, totals } = options;
   if (
     header !== undefined &&
+    header !== "first" &&
     typeof header !== "boolean" &&
     !(Number.isInteger(header) && header > 0)
   ) {
-    throw refused("header", header, "it is true, false, or the number of a line, from 1");
+    throw refused("header", header, `it is true, false, "first", or the number of a line, from 1`);
+  }
+  if (comment !== undefined && comment !== false && (typeof comment !== "string" || !comment)) {
+    throw refused("comment", comment, 'it is what a comment begins with, such as "#", or false');
+  }
+  if (skip !== undefined && skip !== false && !isRegExp(skip)) {
+    throw refused("skip", skip, "it is a regular expression, such as /^Source:/, or false");
   }
   const grammar = {
-    separator: characterOf("separator", separator),
+    separator: separator === "blanks" ? BLANK : characterOf("separator", separator),
+    isAligned: separator === "blanks",
     quote: quote === false ? -1 : characterOf("quote", quote),
-    escaping: characterOf("escape", options.escape),
+    escaping: options.escape === false ? -1 : characterOf("escape", options.escape),
     rowBytesMax: byteCount(CALL, "rowBytesMax", options.rowBytesMax, ROW_BYTES_MAX),
   };
   if (grammar.separator !== undefined && grammar.separator === grammar.quote) {
@@ -63,9 +77,20 @@ export function csvSettings(
     schema,
     grammar,
     header,
+    rowNames: flagOf("rowNames", options.rowNames),
+    isRagged: flagOf("ragged", options.ragged) === true,
+    comment,
+    totals: totals === undefined ? undefined : oneOf(CALL, "totals", totals, ["skip", "keep"]),
+    // With these flags, a test would depend on the one before.
+    skip: skip && new RegExp(skip.source, skip.flags.replace(/[gy]/g, "")),
     encoding: encodingOf(options.encoding),
     spelling: spellingOf(options),
   };
+}
+
+function flagOf(name: string, value: boolean | undefined): boolean | undefined {
+  if (value === undefined || typeof value === "boolean") return value;
+  throw refused(name, value, "it is true or false");
 }
 
 function spellingOf({ decimal, dates, booleans, empty }: CsvOptions): Spelling {

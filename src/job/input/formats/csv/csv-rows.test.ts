@@ -52,12 +52,12 @@ describe("csv({ columns })", () => {
     [
       "too many fields",
       "a,b\n1,x,y\n2,z\n",
-      'it has 3 fields, and the file has 2 columns. Correct it. A field with ",", or a line break, has to be in quotes.',
+      'it has 3 fields, and the file has 2 columns. Correct it. A field with ",", or a line break, has to be in quotes. To leave out the further fields: csv({ ragged: true }). If the header does not name the first column: csv({ rowNames: true }).',
     ],
     [
       "too few fields",
       "a,b\n1\n2,z\n",
-      'it has 1 field, and the file has 2 columns. Correct it. A field with ",", or a line break, has to be in quotes.',
+      'it has 1 field, and the file has 2 columns. Correct it. A field with ",", or a line break, has to be in quotes. If rows may lack their last cells: csv({ ragged: true }).',
     ],
     [
       "a text for a number",

@@ -33,16 +33,33 @@ export type CsvValue<C> = C extends { readonly type: infer T }
 
 /** Options of `csv()`. Those that are not given are detected from the head of each file. */
 export interface CsvOptions {
-  /** The character between fields; `"\t"` for TSV. */
+  /** The character between fields: `"\t"` for TSV; `"blanks"` for any number of blanks. */
   readonly separator?: string;
   /** The character around fields, or false if quotes are text. */
   readonly quote?: string | false;
   /**
-   * The character that escapes a quote inside a quoted field, if quotes are not doubled: `"\\"`.
+   * The character that escapes a quote inside a quoted field, if quotes are not doubled: `"\\"`;
+   * false for none. With `quote: false`, it escapes as in the dumps of PostgreSQL and MySQL.
    */
-  readonly escape?: string;
-  /** Whether the files have a header line, or its line number, from 1. */
-  readonly header?: boolean | number;
+  readonly escape?: string | false;
+  /**
+   * Whether the files have a header line, or its line number, from 1; `"first"` if the files are
+   * parts of a table, and only the first has one.
+   */
+  readonly header?: boolean | number | "first";
+  /** Whether each row begins with a cell that the header does not name, as R writes it. */
+  readonly rowNames?: boolean;
+  /** If true, cells that a row lacks at its end are empty, and cells beyond the header are left. */
+  readonly ragged?: boolean;
+  /** What the lines of comments begin with, such as `"#"`; false if there are none. */
+  readonly comment?: string | false;
+  /** Whether rows with a label such as `Total` or `North Total` are passed over or read. */
+  readonly totals?: "skip" | "keep";
+  /**
+   * Further lines to pass over, such as `/^Printed by/`. With false, repeated headers, units, lines
+   * of dashes and footers are read as rows.
+   */
+  readonly skip?: RegExp | false;
   /** The encoding of the files, as a `TextDecoder` label: `"windows-1252"`. */
   readonly encoding?: string;
   /** The character before a fraction. */

@@ -4,11 +4,13 @@
  * - `layout/` detects a file's layout from its first bytes: its grammar (`csv-grammar.ts`), its
  *   encoding, its header and its columns.
  * - `rows/` finds the rows of a split and makes an object of each.
+ * - `lines/` recognizes the lines that are no rows, such as comments and totals.
  * - `cells/` converts the text of a cell to a value.
  */
 
 import type { Schema } from "../../../params.ts";
 import type { InputFormat, Position } from "../../input.ts";
+import { HEAD_BYTES } from "../../read/file-head.ts";
 import { READING } from "../../read/open-source.ts";
 import { csvSettings } from "./csv-options.ts";
 import type { CsvColumnTypes, CsvOptions, CsvValue } from "./csv-types.ts";
@@ -98,7 +100,12 @@ export function csv(
   return {
     name: schema === undefined ? "csv()" : "csv(schema)",
     splittable: true,
-    open: (split) => new CsvReader(split, settings, READING),
-    inspect: (file, head) => describeCsv(file, Buffer.from(head), settings),
+    needsFirst: true,
+    open: (split, counts) => new CsvReader(split, settings, READING, counts),
+    inspect: (file, head, readHead) => {
+      const read = (bytes: number) =>
+        bytes > HEAD_BYTES && readHead !== undefined ? readHead(bytes) : Buffer.from(head);
+      return describeCsv(file, read, settings);
+    },
   };
 }

@@ -41,6 +41,12 @@ const LATIN = ["windows-1252", "windows-1250", "windows-1254", "windows-1257", "
  */
 const SIGNS_OF_WINDOWS =
   /(?<![A-Za-z\x80-\x9F\xC0-\xFF])[\x80\x96\x97](?![A-Za-z\x80-\x9F\xC0-\xFF])/g;
+/**
+ * The euro sign, dashes, the degree sign, and the pound sign before a digit, between characters of
+ * ASCII. A letter after them may be the second byte of an Asian character, so only °C and °F count.
+ */
+const LONE_SIGNS =
+  /(?<![\x80-\xFF])(?:[\x80\x96\x97\xB0](?![@-\xFF])|\x80(?=\|)|\xA3(?=\d)|\xB0(?=[CF]\b))/g;
 /** Maps an encoding that chardet proposes to a similar encoding, which is tried too. */
 const SIBLINGS: Readonly<Record<string, string>> = {
   "ISO-8859-2": "windows-1250",
@@ -68,14 +74,16 @@ const LETTER = `[${SCRIPTS.join("")}]`;
  * Matches sequences that no language has within a word: two scripts, a symbol, a capital after a
  * small letter, or an accent before the first letter. Characters that only DOS had are odd
  * everywhere. Chinese or Korean text may follow a Latin word without a blank, but a single such
- * character within a Latin word is odd.
+ * character within a Latin word is odd. So is a single half-width Japanese letter, unless a bracket
+ * marks it as the short form of a company.
  */
 const ODD = new RegExp(
   [
     ...SCRIPTS.map((script) => `${script}\\p{M}*(?!${script})${LETTER}`),
-    `${LETTER}\\p{M}*[\\p{S}\\p{No}\\p{Co}\\u00A1\\u00BF]${LETTER}`,
+    `${LETTER}\\p{M}*(?![°´])[\\p{S}\\p{No}\\p{Co}\\u00A1\\u00BF]${LETTER}`,
     "(?!\\p{ASCII}{2})\\p{Ll}\\p{Lu}",
     "[a-z][\\p{Script=Han}\\p{Script=Hangul}](?=[a-z])",
+    "(?<=[\\0-'*-\\x7F])[\\uFF61-\\uFF9F](?=[\\0-'*-\\x7F])",
     "(?<![\\p{L}\\p{M}])\\p{M}",
     "[\\u0080-\\u009F\\u2500-\\u259F]",
   ].join("|"),
@@ -100,7 +108,7 @@ interface RankedCandidate extends Candidate {
 export function guessEncoding(head: Buffer): DetectedEncoding {
   if (isDamagedUtf8(head)) return certain("utf-8");
   const sample = sampleOf(head);
-  const latin = commonLatin(sample);
+  const latin = hasOnlySigns(sample) ? LATIN[0] : commonLatin(sample);
   if (latin !== undefined) return certain(latin);
   const candidates: RankedCandidate[] = [];
   const add = (label: string | undefined, confidence: number) => {
@@ -113,7 +121,9 @@ export function guessEncoding(head: Buffer): DetectedEncoding {
     add(SIBLINGS[name], confidence);
   }
   if ((candidates[0]?.confidence ?? 0) < CONFIDENCE_MIN) {
-    for (const name of OTHERS) add(name, CONFIDENCE_MIN);
+    // They have letters for nearly all bytes, so a few signs look right in them, too.
+    const hasWords = /[\x80-\xFF]{3}/.test(sample.toString("latin1"));
+    for (const name of hasWords ? OTHERS : []) add(name, CONFIDENCE_MIN);
     candidates.sort((one, other) => other.confidence - one.confidence);
   }
   const [first, second] = candidates;
@@ -157,6 +167,11 @@ function isOfOneLanguage(text: string): boolean {
   return ALPHABETS.some(
     (alphabet) => letters.filter((letter) => !alphabet.includes(letter)).length <= foreignMax,
   );
+}
+
+/** Whether a text has nothing beyond ASCII but signs of Windows that stand alone, as in `5 €`. */
+function hasOnlySigns(sample: Buffer): boolean {
+  return !/[\x80-\xFF]/.test(sample.toString("latin1").replace(LONE_SIGNS, ""));
 }
 
 /** The first of the Latin encodings, if the text is the same in all of them. */

@@ -62,6 +62,18 @@ export interface TaskCounters {
   reduceOutputRecords: number;
   /** Bytes in the parts. */
   reduceOutputBytes: number;
+  /** Lines above a table that `csv()` has passed over. */
+  csvTitleLines: number;
+  /** Comments that it has passed over. */
+  csvCommentLines: number;
+  /** Rows of totals that it has passed over. */
+  csvTotalLines: number;
+  /** Other lines that it has passed over, such as repeated headers, units and footers. */
+  csvOtherLines: number;
+  /** Rows that it has read although they look like totals or comments. */
+  csvDoubtfulRows: number;
+  /** Rows whose backslashes it has kept although they look like escapes. */
+  csvBackslashRows: number;
 }
 
 function createBaseCounters(): Counters {
@@ -199,6 +211,12 @@ function createBaseTaskCounters(): TaskCounters {
     reduceSkippedGroups: 0,
     reduceOutputRecords: 0,
     reduceOutputBytes: 0,
+    csvTitleLines: 0,
+    csvCommentLines: 0,
+    csvTotalLines: 0,
+    csvOtherLines: 0,
+    csvDoubtfulRows: 0,
+    csvBackslashRows: 0,
   };
 }
 
@@ -251,6 +269,24 @@ export const TaskCounters: MessageFns<TaskCounters> = {
     }
     if (message.reduceOutputBytes !== 0) {
       writer.uint32(128).uint64(message.reduceOutputBytes);
+    }
+    if (message.csvTitleLines !== 0) {
+      writer.uint32(136).uint64(message.csvTitleLines);
+    }
+    if (message.csvCommentLines !== 0) {
+      writer.uint32(144).uint64(message.csvCommentLines);
+    }
+    if (message.csvTotalLines !== 0) {
+      writer.uint32(152).uint64(message.csvTotalLines);
+    }
+    if (message.csvOtherLines !== 0) {
+      writer.uint32(160).uint64(message.csvOtherLines);
+    }
+    if (message.csvDoubtfulRows !== 0) {
+      writer.uint32(168).uint64(message.csvDoubtfulRows);
+    }
+    if (message.csvBackslashRows !== 0) {
+      writer.uint32(176).uint64(message.csvBackslashRows);
     }
     return writer;
   },
@@ -394,6 +430,54 @@ export const TaskCounters: MessageFns<TaskCounters> = {
             }
 
             message.reduceOutputBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 17: {
+            if (tag !== 136) {
+              break;
+            }
+
+            message.csvTitleLines = longToNumber(reader.uint64());
+            continue;
+          }
+          case 18: {
+            if (tag !== 144) {
+              break;
+            }
+
+            message.csvCommentLines = longToNumber(reader.uint64());
+            continue;
+          }
+          case 19: {
+            if (tag !== 152) {
+              break;
+            }
+
+            message.csvTotalLines = longToNumber(reader.uint64());
+            continue;
+          }
+          case 20: {
+            if (tag !== 160) {
+              break;
+            }
+
+            message.csvOtherLines = longToNumber(reader.uint64());
+            continue;
+          }
+          case 21: {
+            if (tag !== 168) {
+              break;
+            }
+
+            message.csvDoubtfulRows = longToNumber(reader.uint64());
+            continue;
+          }
+          case 22: {
+            if (tag !== 176) {
+              break;
+            }
+
+            message.csvBackslashRows = longToNumber(reader.uint64());
             continue;
           }
         }

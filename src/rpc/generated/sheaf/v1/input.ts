@@ -112,6 +112,8 @@ export interface Split {
   segments: Segment[];
   /** Its size, as used for planning and for reporting progress. */
   sizeBytes: number;
+  /** The first file of the whole input, for a format that compares each file with it. */
+  first?: InputFile | undefined;
 }
 
 function createBaseInputFile(): InputFile {
@@ -395,7 +397,7 @@ export const StepRun: MessageFns<StepRun> = {
 };
 
 function createBaseSplit(): Split {
-  return { index: 0, files: [], segments: [], sizeBytes: 0 };
+  return { index: 0, files: [], segments: [], sizeBytes: 0, first: undefined };
 }
 
 export const Split: MessageFns<Split> = {
@@ -411,6 +413,9 @@ export const Split: MessageFns<Split> = {
     }
     if (message.sizeBytes !== 0) {
       writer.uint32(32).uint64(message.sizeBytes);
+    }
+    if (message.first !== undefined) {
+      InputFile.encode(message.first, writer.uint32(42).fork()).join();
     }
     return writer;
   },
@@ -458,6 +463,14 @@ export const Split: MessageFns<Split> = {
             }
 
             message.sizeBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.first = InputFile.decode(reader, reader.uint32());
             continue;
           }
         }

@@ -5,7 +5,7 @@
  */
 
 import { isAscii } from "node:buffer";
-import type { CsvGrammar } from "../csv-grammar.ts";
+import { type CsvGrammar, isBackslashed } from "../csv-grammar.ts";
 
 /**
  * Decodes cells that are not ASCII. Throws a TypeError for bytes that are invalid in the encoding.
@@ -18,6 +18,15 @@ export interface CellTextRules {
   /** Whether blanks around fields are padding, which is trimmed. */
   readonly isPadded: boolean;
 }
+
+/** `="01067"`, as exports for Excel keep leading zeros. */
+const TEXT_FORMULA = /^="((?:[^"]|"")*)"$/;
+const EQUALS = 0x3d;
+/** The escapes of PostgreSQL, MySQL and ClickHouse that stand for another character. */
+const ESCAPED: Readonly<Record<string, string>> = {
+  ...{ n: "\n", r: "\r", t: "\t", b: "\b" },
+  ...{ f: "\f", v: "\v", Z: "\x1a", 0: "\0" },
+};
 
 export class CellTexts {
   #bytes: Buffer = Buffer.alloc(0);
@@ -32,6 +41,8 @@ export class CellTexts {
   readonly #hasEscapes: boolean;
   /** Matches a doubled quote or an escape sequence. Only its second character is kept. */
   readonly #pairs: RegExp;
+  /** Matches an escape outside of quotes; undefined if the file has none. */
+  readonly #escapes: RegExp | undefined;
 
   constructor({ grammar, isPadded }: CellTextRules, decode: DecodeCell) {
     const { quote, escaping, separator } = grammar;
@@ -42,6 +53,9 @@ export class CellTexts {
     const [quotes, separators, escapes] = [quote, separator, escaping].map(patternOf);
     const escaped = `${escapes}[${escapes}${quotes}${separators}\\r\\n]`;
     this.#pairs = new RegExp(`${quotes}${quotes}${escaping === -1 ? "" : `|${escaped}`}`, "g");
+    // Any other backslash stays: `\N` is an empty cell, and `AC\DC` was not escaped.
+    const known = `${escapes}([nrtbfvZ0"'\\r\\n${escapes}${separators}])`;
+    this.#escapes = isBackslashed(grammar) ? new RegExp(known, "g") : undefined;
   }
 
   /** Starts a new batch: the rows in bytes[start, end). */
@@ -54,21 +68,30 @@ export class CellTexts {
 
   /** Returns the text of the unquoted field in bytes[start, end). */
   plain(start: number, end: number): string {
-    const text = this.#raw(start, end);
-    return this.#isPadded ? text.trim() : text;
+    const raw = this.raw(start, end);
+    const text = this.#isPadded ? raw.trim() : raw;
+    if (this.#escapes === undefined) return this.#shown(text);
+    return text.replace(this.#escapes, (_, sign: string) => ESCAPED[sign] ?? sign);
   }
 
   /** Returns the text of the quoted field in bytes[start, end), which may include outer blanks. */
   quoted(start: number, end: number): string {
-    const field = this.#raw(start, end).trim();
+    const field = this.raw(start, end).trim();
     const isClosed = field.length > 1 && field.endsWith(this.#quote);
     const text = field.slice(1, isClosed ? -1 : undefined);
     return text.includes(this.#quote) || this.#hasEscapes
-      ? text.replace(this.#pairs, (pair) => pair[1]!)
+      ? this.#shown(text.replace(this.#pairs, (pair) => pair[1]!))
       : text;
   }
 
-  #raw(start: number, end: number): string {
+  /** The text that a spreadsheet shows for a cell. */
+  #shown(text: string): string {
+    if (text.length < 3 || text.charCodeAt(0) !== EQUALS || this.#quote !== '"') return text;
+    return TEXT_FORMULA.exec(text)?.[1]?.replaceAll('""', '"') ?? text;
+  }
+
+  /** Returns the text of bytes[start, end) as it is written. */
+  raw(start: number, end: number): string {
     const text = this.#text ?? this.#decodeRows();
     if (!this.#isAscii && this.#hasNonAscii(start, end)) {
       return this.#decode(this.#bytes.subarray(start, end));

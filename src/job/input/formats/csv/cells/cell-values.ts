@@ -12,6 +12,8 @@ import { type DecimalSign, decimalSignIn, type NumberParts, numberParts } from "
 export interface Spelling {
   /** The decimal sign; undefined if no number in the file shows it. */
   readonly decimal: DecimalSign | undefined;
+  /** Whether `1.799` has a decimal point if the sign is not known, as between commas. */
+  readonly prefersPoint?: boolean;
   /** The order of the day and the month; undefined if no date in the file shows it. */
   readonly dates: DateOrder | undefined;
   /** The words for true, in lower case. */
@@ -82,7 +84,7 @@ export function isEmptyWord(text: string): boolean {
 export function isNumberOrDate(text: string): boolean {
   if (numberParts(text, ".") !== undefined || numberParts(text, ",") !== undefined) return true;
   const time = timeOf(text, undefined);
-  return typeof time === "number" || time === "is ambiguous";
+  return typeof time === "number" || time === "is ambiguous" || time === "has an unknown zone";
 }
 
 /** Converts a non-empty text to a value of `kind`. Returns a `BadCell` if that fails. */
@@ -98,7 +100,7 @@ export function cellValue(text: string, kind: CsvKind, spelling: Spelling): unkn
     case "number":
     case "float":
     case "bigint":
-      return numberValue(text, kind, spelling.decimal);
+      return numberValue(text, kind, spelling);
   }
 }
 
@@ -112,10 +114,11 @@ export function isNumberKind(kind: CsvKind | "text"): kind is NumberKind {
 function numberValue(
   text: string,
   kind: NumberKind,
-  decimal: DecimalSign | undefined,
+  spelling: Spelling,
 ): number | bigint | BadCell {
-  const sign = decimal ?? decimalSignIn(text) ?? ".";
-  if (sign === "either") return ambiguousNumber(text);
+  const shown = spelling.decimal ?? decimalSignIn(text) ?? ".";
+  const sign = shown === "either" ? likelySign(text, kind, spelling) : shown;
+  if (sign === undefined) return ambiguousNumber(text);
   const parts = numberParts(text, sign);
   if (parts === undefined) {
     const infinite = /^([-+]?)inf(?:inity)?$/i.exec(text.trim());
@@ -130,6 +133,21 @@ function numberValue(
   if (digits === undefined) return notWhole(text);
   if (kind === "bigint") return parts.isNegative ? -BigInt(digits) : BigInt(digits);
   return Number.isSafeInteger(value) ? value : tooManyDigits(text, kind);
+}
+
+/**
+ * The decimal sign of a number such as `1.799` or `1,234`, which does not show it. In a column of
+ * whole numbers, only one of its two readings is possible, unless it ends with three zeros.
+ */
+export function likelySign(
+  text: string,
+  kind: CsvKind,
+  { prefersPoint }: Spelling,
+): DecimalSign | undefined {
+  const hasPoint = text.includes(".");
+  if (hasPoint && prefersPoint === true) return ".";
+  if ((kind !== "int" && kind !== "bigint") || /[.,]000/.test(text)) return undefined;
+  return hasPoint ? "," : ".";
 }
 
 function numberOf({ isNegative, whole, fraction, exponent }: NumberParts): number {
@@ -175,6 +193,11 @@ function dateValue(text: string, order: DateOrder | undefined): Date | BadCell {
         `is ${show(text)}, and the day or the month may come first`,
         `Say which: ${orders.join(" or ")}.`,
       );
+    case "has an unknown zone":
+      return new BadCell(
+        `is ${show(text)}, and the name of its time zone does not tell the offset from UTC`,
+        'Write the zone as in +01:00, or read the column as "string" and convert it in map.',
+      );
     case "has an ambiguous year":
       return new BadCell(
         `is ${show(text)}, whose year may be in this century or the last`,
@@ -219,7 +242,10 @@ function noNumber(text: string, sign: DecimalSign): BadCell {
 }
 
 function notWhole(text: string): BadCell {
-  const advice = 'Correct it, or read the column as "number".';
+  const advice =
+    decimalSignIn(text) === "either"
+      ? `Read the column as "number", or say csv({ decimal: "${text.includes(".") ? "," : "."}" }).`
+      : 'Correct it, or read the column as "number".';
   return new BadCell(`is ${show(text)}, which is no whole number`, advice);
 }
 

@@ -7,7 +7,14 @@
 /** The order of day, month and year in an all-numeric date. */
 export type DateOrder = "dmy" | "mdy" | "ymd";
 
-const ZONE = "Z|UTC|GMT|[-+]\\d{2}(?::?\\d{2})?";
+const ZONE = "(?:UTC|GMT)?[-+]\\d{1,2}(?::?\\d{2})?|[A-Z][\\w/]*";
+/** The hours east of UTC. CST, IST, BST and others are missing, because several zones have them. */
+const ZONE_HOURS: Readonly<Record<string, number>> = {
+  ...{ Z: 0, UT: 0, UTC: 0, GMT: 0, WET: 0, WEST: 1, CET: 1, CEST: 2, MEZ: 1, MESZ: 2 },
+  ...{ EET: 2, EEST: 3, SAST: 2, HKT: 8, SGT: 8, JST: 9, KST: 9, NZST: 12, NZDT: 13 },
+  ...{ AWST: 8, ACST: 9.5, ACDT: 10.5, AEST: 10, AEDT: 11, HST: -10, AKST: -9, AKDT: -8 },
+  ...{ EST: -5, EDT: -4, CDT: -5, MST: -7, MDT: -6, PST: -8, PDT: -7 },
+};
 const CLOCK = "(\\d{1,2}):(\\d{2})(?::(\\d{2})(?:[.,](\\d+))?)?";
 const TIME = new RegExp(`^(?:[T ,:]\\s*${CLOCK}\\s*([AP]\\.?M\\.?)?\\s*(${ZONE})?)?$`, "i");
 const YEAR_FIRST = /^(\d{4})([-/.])(\d{1,2})\2(\d{1,2})(?!\d)/;
@@ -41,7 +48,11 @@ const MONTHS = [
 ];
 
 /** Why a text is not a valid date. The words complete a sentence that begins with "it". */
-export type NoDate = "is no date" | "is ambiguous" | "has an ambiguous year";
+export type NoDate =
+  | "is no date"
+  | "is ambiguous"
+  | "has an ambiguous year"
+  | "has an unknown zone";
 
 /**
  * The order of day, month and year that a date shows. "either" if two orders give different dates;
@@ -74,7 +85,9 @@ export function timeOf(text: string, order: DateOrder | undefined): number | NoD
   const isTime = Number(minute) < 60 && Number(second) <= 60 && hours <= 24;
   if (!isTime) return "is no date";
   const ms = Number(fraction.slice(0, 3).padEnd(3, "0"));
-  return day.ms + ((hours * 60 + Number(minute)) * 60 + Number(second)) * 1000 + ms - zoneMs(zone);
+  const eastMs = zoneMs(zone);
+  if (Number.isNaN(eastMs)) return "has an unknown zone";
+  return day.ms + ((hours * 60 + Number(minute)) * 60 + Number(second)) * 1000 + ms - eastMs;
 }
 
 interface Day {
@@ -136,9 +149,10 @@ function monthOf(name: string): string {
   return String(MONTHS.findIndex((names) => names.some((start) => wanted.startsWith(start))) + 1);
 }
 
+/** NaN for a name that is not known. */
 function zoneMs(zone: string): number {
-  const match = /^([-+])(\d{2}):?(\d{2})?$/.exec(zone);
-  if (match === null) return 0;
+  const match = /([-+])(\d{1,2}?):?(\d{2})?$/.exec(zone);
+  if (match === null) return (ZONE_HOURS[zone.toUpperCase()] ?? Number.NaN) * 3_600_000;
   const minutes = Number(match[2]) * 60 + Number(match[3] ?? 0);
   return (match[1] === "-" ? -minutes : minutes) * 60_000;
 }

@@ -50,13 +50,32 @@ export async function csvEncoding(
     const other = await otherEncoding(head, named, detected);
     return { ...(await encodingNamed(named, named === encoding ? markBytes : 0)), other };
   }
-  if (encoding !== undefined) return await encodingNamed(encoding, markBytes);
+  if (encoding !== undefined) return orUtf8(await encodingNamed(encoding, markBytes));
   const example = likely ?? "windows-1252";
   throw unreadableCsv(
     file,
     `it is not UTF-8, and its first ${head.length} bytes do not show what it is`,
     `Name its encoding, ${likely === undefined ? "such as" : "perhaps"} csv({ encoding: "${example}" }).`,
   );
+}
+
+/**
+ * Lets a guessed encoding of single bytes give way for a cell that is clearly UTF-8, as in files
+ * that were joined. A few letters may be valid UTF-8 by chance, but hardly three characters, or a
+ * character that begins with Â, Ã or â in windows-1252.
+ */
+function orUtf8(encoding: CsvEncoding): CsvEncoding {
+  const { name, decode } = encoding;
+  if (!/^(?:windows-125|iso-8859|koi8)/.test(name)) return encoding;
+  const isWestern = name === "windows-1252";
+  const isClear = (bytes: Buffer): boolean => {
+    const leads = bytes.filter((byte) => byte >= 0xc0);
+    return leads.length >= 3 || (isWestern && leads.some((byte) => byte <= 0xc3 || byte === 0xe2));
+  };
+  return {
+    ...encoding,
+    decode: (bytes) => (isUtf8(bytes) && isClear(bytes) ? bytes.toString() : decode(bytes)),
+  };
 }
 
 async function encodingNamed(name: string, markBytes: number): Promise<CsvEncoding> {

@@ -32,7 +32,7 @@ describe("csv() detects", () => {
   ])("%s", async (_name, text, facts) => {
     const rows = [{ a: "1", b: "2" }];
     const columns = { a: "string", b: "string" };
-    expect(await readCsv(text, { columns })).toEqual({ facts, rows, errors: [] });
+    expect(await readCsv(text, { columns })).toMatchObject({ facts, rows, errors: [] });
     const all = await readCsv(text);
     expect(all).toMatchObject({ facts, errors: [] });
     expect(all.rows.map((row) => ({ ...(row as object), 3: "" }))).toEqual([
@@ -147,7 +147,8 @@ test.each([
     ],
     errors: [
       "Cannot read the row in line 5 of a.csv: it has 1 field, and the file has 2 columns. Correct " +
-        "it. A field with a tab, or a line break, has to be in quotes.",
+        "it. A field with a tab, or a line break, has to be in quotes. If rows may lack their last " +
+        "cells: csv({ ragged: true }). If the line is no data, such as units or a footer: csv({ skip: /^x/ }).",
     ],
   });
 });

@@ -1,25 +1,31 @@
 /**
  * The layout of a CSV file: its grammar, its header, where the columns of the job are, and how it
- * spells values. The layout depends only on the head of the file (its first 64 KiB), so all splits
- * of a file are read in the same way on any machine.
+ * spells values. The layout depends only on the head of the file (`csv-head.ts`) and on that of the
+ * input's first file, so all splits of a file are read in the same way on any machine.
  */
 
 import { sizeInWords } from "../../../../../base/wording/size.ts";
+import type { LineCounter } from "../../../../counters.ts";
 import { columnIndexes } from "../../../columns.ts";
 import type { InputFile } from "../../../input.ts";
-import { HEAD_BYTES } from "../../../read/file-head.ts";
 import type { Spelling } from "../cells/cell-values.ts";
-import { type CsvGrammar, DRAWN_LINE } from "../csv-grammar.ts";
+import { type CsvGrammar, TAB } from "../csv-grammar.ts";
+import { isClearComment } from "../lines/line-forms.ts";
+import { type LineOptions, misfitKind, namedKind, OtherLines } from "../lines/other-lines.ts";
+import type { TextColumn } from "../rows/known-cells.ts";
 import type { RowSchema } from "../rows/schema-rows.ts";
 import { unreadableCsv } from "../unreadable-csv.ts";
 import { columnsNamed, type WantedColumn, WantedNames } from "./csv-columns.ts";
 import { type CsvEncoding, csvEncoding } from "./csv-encoding.ts";
-import { detectGrammar, type GrammarOptions, type ParsedHead } from "./detect-grammar.ts";
-import { findHeader, firstFullRow, type HeaderPlace, hasRowNames } from "./detect-header.ts";
+import type { CsvHead } from "./csv-head.ts";
+import { detectGrammar, type GrammarOptions } from "./detect-grammar.ts";
+import { hasRowNames, linesOfHeader } from "./detect-header.ts";
 import { isPadded } from "./detect-padding.ts";
+import { swallowedRowsTest } from "./detect-quotes.ts";
 import { detectSpelling } from "./detect-spelling.ts";
-import { type FoundColumn, findColumns } from "./find-columns.ts";
-import { type HeadRow, usualWidth } from "./head-rows.ts";
+import { checkOrder, type FoundColumn, findColumns, folderColumns } from "./find-columns.ts";
+import { type HeadRow, usedWidth, usualWidth, valueColumns } from "./head-rows.ts";
+import { placeTable, type TablePlace } from "./place-table.ts";
 
 /**
  * The beginning of a JSON object, or of an array of objects. A table may begin with a JSON object
@@ -29,14 +35,16 @@ const JSON_START = /^(?!.*\}[\t;|])\s*(?:\[\s*)?\{\s*(?:"(?:[^"\\]|\\.)*"\s*:|\}
 const START_BYTES = 1000;
 
 /** The options of `csv()`. Those that are undefined are detected from the head of each file. */
-export interface CsvSettings {
+export interface CsvSettings extends LineOptions {
   /** Empty if the job names no columns. Rows then have all columns, as text. */
   readonly columns: readonly WantedColumn[];
   /** Checks and converts the rows; only for a job that names no columns. */
   readonly schema: RowSchema | undefined;
   readonly grammar: GrammarOptions;
   /** Whether the files have a header, or the number of its line, from 1. */
-  readonly header: boolean | number | undefined;
+  readonly header: boolean | number | "first" | undefined;
+  readonly rowNames: boolean | undefined;
+  readonly isRagged: boolean;
   readonly encoding: string | undefined;
   readonly spelling: Spelling;
 }
@@ -48,12 +56,17 @@ export interface CsvLayout {
   readonly headerLine: number | undefined;
   /** Whether the header looks like data, so that it may really be the first data row. */
   readonly isHeaderDoubtful: boolean;
-  /** The bytes of the header; empty without a header. */
-  readonly header: Buffer;
+  /** For each line above the table, the counter that it gets. */
+  readonly above: readonly LineCounter[];
+  readonly otherLines: OtherLines;
   /** Where the first row after the header begins. */
   readonly start: number;
   /** How many lines end before `start`. */
   readonly lines: number;
+  /** The names of the columns as the header has them; empty texts where it has none. */
+  readonly named: readonly string[];
+  /** Whether the header has no cell for the first column. */
+  readonly hasRowNames: boolean;
   /** The names of all columns. A column without a name has its number. */
   readonly names: readonly string[];
   /**
@@ -61,108 +74,126 @@ export interface CsvLayout {
    * their cells.
    */
   readonly fieldsMin: number;
+  readonly isRagged: boolean;
   readonly columns: readonly FoundColumn[];
+  /** The columns in the names of folders, for a job that names no columns. */
+  readonly folderColumns: readonly TextColumn[];
+  /** For each column, whether it holds numbers or dates. */
+  readonly valueColumns: () => boolean[];
+  /** Whether the file may be a dump whose head has not shown its escapes. */
+  readonly mayHaveEscapes: boolean;
+  /** Whether a row is several rows between stray quotes; undefined if the job names the quote. */
+  readonly swallowsRows: ((text: string) => boolean) | undefined;
   /** Whether blanks around fields are padding, which is trimmed. */
   readonly isPadded: boolean;
   readonly spelling: Spelling;
-  /** The cells of the first row; undefined if the head has none. */
-  readonly firstRow: readonly string[] | undefined;
+  /** Undefined if the head has no row. */
+  readonly firstRow: HeadRow | undefined;
 }
 
-/**
- * Finds out the layout of a file from its head, as `readHead` gives it. If the head was converted
- * to UTF-8, `converted` is the encoding of the file.
- */
+/** Finds out the layout of a file. `firstLayout` gives that of the first file, for another one. */
 export async function detectLayout(
   file: InputFile,
-  head: Buffer,
+  { bytes, isWhole, converted }: CsvHead,
   settings: CsvSettings,
-  converted?: string,
+  firstLayout: () => Promise<CsvLayout | undefined> = async () => undefined,
 ): Promise<CsvLayout> {
-  const encoding = await csvEncoding(file, head, settings.encoding, converted);
+  const encoding = await csvEncoding(file, bytes, settings.encoding, converted);
   const { markBytes, decodeAny } = encoding;
   const isNamed = settings.grammar.separator !== undefined || settings.header !== undefined;
-  if (!isNamed && JSON_START.test(head.toString("latin1", markBytes, markBytes + START_BYTES))) {
+  if (!isNamed && JSON_START.test(bytes.toString("latin1", markBytes, markBytes + START_BYTES))) {
     throw unreadableCsv(file, "it holds JSON", "Read it with ndjson().");
   }
   const fields = settings.schema?.fields ?? [];
   // The header is the row that has the names of the schema's fields, or of the job's columns.
   const wanted = new WantedNames(fields.length > 0 ? columnsNamed(fields) : settings.columns);
-  const parsed = detectGrammar(
-    { bytes: head, start: markBytes, lines: 0, isWhole: head.length < HEAD_BYTES },
-    settings.grammar,
-    decodeAny,
-    wanted,
-  );
-  const { rows, grammar } = parsed;
-  const place = placeOfHeader(file, parsed, settings.header, wanted);
+  const start = { bytes, start: markBytes, lines: 0, isWhole };
+  const { grammar, head, all, rows: likely } = detectGrammar(start, settings, decodeAny, wanted);
+  if (all.length === 0 && !isWhole) {
+    const why = `its first row is longer than ${sizeInWords(bytes.length)}`;
+    throw unreadableCsv(file, why, "Raise the limit with csv({ rowBytesMax }).");
+  }
+  const usual = usualWidth(likely);
+  const kindOf = (row: HeadRow) =>
+    namedKind(row.text, settings) ?? misfitKind(row, usual, settings);
+  // A header may begin like a comment, and lack the separators with which the rows end.
+  const used = usedWidth(likely);
+  const mayBeHeader = ({ line, text, cells }: HeadRow) =>
+    line === settings.header ||
+    (line + 1 === likely[0]!.line &&
+      cells.length === used &&
+      used > 1 &&
+      isClearComment(text) &&
+      settings.comment === undefined);
+  const rows = all.filter((row) => kindOf(row) === undefined || mayBeHeader(row));
+  const place: TablePlace =
+    rows.length === 0
+      ? { header: undefined, first: 0 }
+      : await placeTable(file, rows, settings, wanted, firstLayout);
   const header = place.header === undefined ? undefined : rows[place.header]!;
-  const below = rows
-    .slice(place.first)
-    .filter(({ cells }) => cells.length > 1 || !DRAWN_LINE.test(cells[0] ?? ""));
-  const headerStart = rows[(place.header ?? 0) - 1]?.next ?? parsed.head.start;
-  const before = rows[place.first - 1];
-  const named = columnNames(header, below);
+  const isAbove = ({ line }: HeadRow) => line < ((header ?? rows[place.first])?.line ?? 0);
+  const above = all.filter(isAbove);
+  const before = header ?? above.at(-1);
+  const more = header && settings.skip !== false ? linesOfHeader(rows.slice(place.first)) : 0;
+  const top = rows.slice(0, place.first + more);
+  const below = rows.slice(top.length);
+  const isShifted = header !== undefined && (settings.rowNames ?? hasRowNames(header, below));
+  const named = place.continues?.named ?? columnNames(header, below, isShifted, settings);
+  const hasNames = header !== undefined || place.continues !== undefined;
   const names = distinctNames(asFields(file, named, fields));
+  // An empty file has no columns, and no rows either.
   const columns = findColumns(
     file,
-    // An empty file has no columns, and no rows either.
     rows.length === 0 ? [] : settings.columns,
     named,
-    header !== undefined,
+    hasNames,
     names,
   );
+  if (header !== undefined) await checkOrder(file, columns, names.length, firstLayout);
+  const hasComments = all.some((row) => isClearComment(row.text) && kindOf(row) !== undefined);
+  const table = { grammar, bytes, isWhole, top, rows: below, hasComments };
+  const given = settings.grammar;
   return {
     grammar,
     encoding,
     headerLine: header?.line,
     isHeaderDoubtful: place.isDoubtful === true,
-    header: Buffer.from(head.subarray(headerStart, header?.next ?? headerStart)),
-    start: before?.next ?? parsed.head.start,
-    lines: before?.linesAfter ?? parsed.head.lines,
+    above: above.map((row) => kindOf(row) ?? "CSV_TITLE_LINES"),
+    otherLines: new OtherLines(
+      { ...table, width: names.length, names: header?.cells ?? (hasNames ? named : []) },
+      settings,
+    ),
+    start: before?.next ?? head.start,
+    lines: before?.linesAfter ?? head.lines,
+    named,
+    hasRowNames: isShifted,
     names,
-    fieldsMin: header === undefined ? named.length : 1 + named.findLastIndex((name) => name !== ""),
+    fieldsMin: hasNames ? 1 + named.findLastIndex((name) => name !== "") : named.length,
+    isRagged: settings.isRagged,
     columns,
-    isPadded: isPadded(header === undefined ? below : [header, ...below]),
-    spelling: detectSpelling(file, below, columns, settings.spelling),
-    firstRow: below[0]?.cells,
+    folderColumns: settings.columns.length > 0 ? [] : folderColumns(file, names, fields),
+    valueColumns: () => valueColumns(below),
+    mayHaveEscapes:
+      grammar.separator === TAB && grammar.escaping === -1 && given.escaping === undefined,
+    swallowsRows: given.quote === undefined ? swallowedRowsTest(grammar, below) : undefined,
+    isPadded: grammar.isAligned === true || isPadded(header ? [header, ...below] : below),
+    spelling: detectSpelling(file, below, columns, settings.spelling, grammar),
+    firstRow: below[0],
   };
 }
 
-function placeOfHeader(
-  file: InputFile,
-  { rows, head }: ParsedHead,
-  option: boolean | number | undefined,
-  wanted: WantedNames,
-): HeaderPlace {
-  if (rows.length === 0 && !head.isWhole) {
-    const why = `its first row is longer than ${sizeInWords(HEAD_BYTES)}`;
-    throw unreadableCsv(file, why, "Cut the row.");
-  }
-  if (rows.length === 0 || option === false) return { header: undefined, first: 0 };
-  if (typeof option === "number") {
-    const index = rows.findIndex(({ line }) => line === option);
-    if (index !== -1) return { header: index, first: index + 1 };
-    const why = `line ${option}, which is to name the columns, is empty or far below`;
-    throw unreadableCsv(file, why, "Correct csv({ header }).");
-  }
-  const place = findHeader(rows, wanted);
-  if (place !== "unclear" && (option === undefined || place.header !== undefined)) {
-    return option === undefined ? place : { ...place, isDoubtful: false };
-  }
-  const first = firstFullRow(rows);
-  if (option === true) return { header: first, first: first + 1 };
-  const { line, cells } = rows[first]!;
-  const row = cells.join(" | ").slice(0, 100);
-  const why = `line ${line} (${row}) may name the columns, or be the first row`;
-  throw unreadableCsv(file, why, "Say which: csv({ header: true }) or csv({ header: false }).");
-}
-
 /** The names of the columns; empty texts if there is no header. */
-function columnNames(header: HeadRow | undefined, below: readonly HeadRow[]): string[] {
-  if (header === undefined) return Array.from({ length: usualWidth(below) }, () => "");
-  const names = header.cells.map((name) => name.trim());
-  return hasRowNames(header, below) ? ["", ...names] : names;
+function columnNames(
+  header: HeadRow | undefined,
+  below: readonly HeadRow[],
+  isShifted: boolean,
+  { isRagged }: CsvSettings,
+): string[] {
+  if (header !== undefined) {
+    return [...(isShifted ? [""] : []), ...header.cells.map((name) => name.trim())];
+  }
+  const widest = below.reduce((most, { cells }) => Math.max(most, cells.length), 0);
+  return Array.from({ length: isRagged ? widest : usualWidth(below) }, () => "");
 }
 
 /** Renames each column that loosely matches a schema field to the name of that field. */
@@ -184,12 +215,13 @@ function asFields(file: InputFile, names: readonly string[], fields: readonly st
 
 /** Makes column names unique: a repeated name gets its column number as a suffix. */
 function distinctNames(named: readonly string[]): string[] {
-  const names: string[] = [];
+  const names = new Set<string>();
   for (const [index, name] of named.entries()) {
     const own = name === "" ? String(index + 1) : name;
     // An object cannot have a field with the name `__proto__`.
-    const isTaken = names.includes(own) || own === "__proto__";
-    names.push(isTaken ? `${own}_${index + 1}` : own);
+    let distinct = own;
+    while (names.has(distinct) || distinct === "__proto__") distinct += `_${index + 1}`;
+    names.add(distinct);
   }
-  return names;
+  return [...names];
 }

@@ -4,38 +4,49 @@
  */
 
 import type { InputFile } from "../../../input.ts";
-import { headAsUtf8, streamedEncoding } from "../../../read/encoding/utf8-source.ts";
-import { DATE_ORDER_NAMES } from "../cells/cell-values.ts";
-import { type CsvGrammar, SINGLE_QUOTE, TAB } from "../csv-grammar.ts";
+import { DATE_ORDER_NAMES, isEmptyWord, isNumberOrDate } from "../cells/cell-values.ts";
+import { type CsvGrammar, isBackslashed, SINGLE_QUOTE, TAB } from "../csv-grammar.ts";
+import { type ReadStart, unconvertedHead } from "./csv-head.ts";
 import { type CsvLayout, type CsvSettings, detectLayout } from "./csv-layout.ts";
 import { noSuchColumn } from "./find-columns.ts";
 
 /** `sales.csv: ";" between fields, header in line 3, windows-1252, decimal comma`. */
 export async function describeCsv(
   file: InputFile,
-  head: Buffer,
+  read: ReadStart,
   settings: CsvSettings,
 ): Promise<string> {
-  const converted = streamedEncoding(settings.encoding, head);
-  const text = converted === undefined ? head : headAsUtf8(head, converted);
-  const layout = await detectLayout(file, text, settings, converted);
+  const layout = await detectLayout(file, await unconvertedHead(read, settings), settings);
   const { names, firstRow } = layout;
   if (settings.schema !== undefined && firstRow !== undefined) {
-    const row = Object.fromEntries(names.map((name, index) => [name, firstRow[index] ?? ""]));
+    const row = Object.fromEntries(names.map((name, index) => [name, firstRow.cells[index] ?? ""]));
+    for (const { name, folder } of layout.folderColumns) row[name] = String(folder?.value);
     const missing = settings.schema.missingIn(row);
     if (missing !== undefined) throw noSuchColumn(file, missing, names);
   }
   const facts = factsOf(layout).join(", ");
-  const advice = `; if line ${layout.headerLine} is data, say csv({ header: false })`;
-  return `${file.name}: ${facts}${layout.isHeaderDoubtful ? advice : ""}`;
+  return `${file.name}: ${facts}${settings.header === undefined ? doubtOf(layout) : ""}`;
+}
+
+/** Says how to correct the header, if another reading is possible. */
+function doubtOf({ isHeaderDoubtful, headerLine, firstRow, ...layout }: CsvLayout): string {
+  if (isHeaderDoubtful) return `; if line ${headerLine} is data, say csv({ header: false })`;
+  if (headerLine === undefined || firstRow === undefined) return "";
+  const { text, cells, line } = firstRow;
+  if (cells.some(isNumberOrDate) || layout.otherLines.kindOf(text, cells) !== undefined) return "";
+  const hasNames = layout
+    .valueColumns()
+    .some((has, field) => has && !isEmptyWord(cells[field] ?? ""));
+  return hasNames ? `; line ${line} has no numbers: see csv({ header }) and csv({ skip })` : "";
 }
 
 function factsOf(layout: CsvLayout): string[] {
   const { grammar, headerLine, encoding, spelling, columns } = layout;
-  const missing = columns.filter(({ field }) => field === -1);
+  const missing = columns.filter(({ field, folder }) => field === -1 && folder === undefined);
   return [
     ...factsOfGrammar(grammar),
     headerLine === undefined ? "no header" : `header in line ${headerLine}`,
+    ...(layout.hasRowNames ? ["names of rows in column 1"] : []),
     ...(encoding.name === "utf-8" ? [] : [encoding.name]),
     ...(encoding.other === undefined ? [] : [`although it looks like ${encoding.other}`]),
     ...(spelling.decimal === "," ? ["decimal comma"] : []),
@@ -45,10 +56,14 @@ function factsOf(layout: CsvLayout): string[] {
   ];
 }
 
-function factsOfGrammar({ separator, quote, escaping }: CsvGrammar): string[] {
-  const sign = separator === TAB ? "tab" : JSON.stringify(String.fromCharCode(separator));
+function factsOfGrammar(grammar: CsvGrammar): string[] {
+  const { separator, quote, escaping, isAligned } = grammar;
+  const character = separator === TAB ? "tab" : JSON.stringify(String.fromCharCode(separator));
+  const sign = isAligned ? "blanks" : character;
   const facts = [separator === -1 ? "one column" : `${sign} between fields`];
   if (quote === SINGLE_QUOTE) facts.push("single quotes");
-  if (escaping !== -1) facts.push(`${String.fromCharCode(escaping, quote)} for a quote`);
+  if (quote === -1) facts.push("quotes are text");
+  if (isBackslashed(grammar)) facts.push(`escapes such as ${String.fromCharCode(escaping)}n`);
+  else if (escaping !== -1) facts.push(`${String.fromCharCode(escaping, quote)} for a quote`);
   return facts;
 }

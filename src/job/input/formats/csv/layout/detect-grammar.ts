@@ -12,19 +12,24 @@ import {
   CR,
   type CsvGrammar,
   DOUBLE_QUOTE,
+  HIVE_SEPARATOR,
   LF,
   PIPE,
   SEMICOLON,
   SINGLE_QUOTE,
   TAB,
 } from "../csv-grammar.ts";
+import { isClearComment, isDrawn, isFooter } from "../lines/line-forms.ts";
+import { type LineOptions, namedKind } from "../lines/other-lines.ts";
 import type { WantedNames } from "./csv-columns.ts";
 import { hasRowNames } from "./detect-header.ts";
+import { orUnquoted } from "./detect-quotes.ts";
 import { HEADER_ROWS_MAX, type Head, type HeadRow, headRows, usualWidth } from "./head-rows.ts";
 
 /** The job's options for the grammar. Those that are undefined are detected from the head. */
 export interface GrammarOptions {
   readonly separator: number | undefined;
+  readonly isAligned: boolean;
   /** -1 for a file without quotes. */
   readonly quote: number | undefined;
   readonly escaping: number | undefined;
@@ -35,6 +40,8 @@ export interface GrammarOptions {
 export interface ParsedHead {
   readonly grammar: CsvGrammar;
   readonly head: Head;
+  readonly all: readonly HeadRow[];
+  /** The rows without those that look like comments or footers, which show nothing of a grammar. */
   readonly rows: readonly HeadRow[];
 }
 
@@ -42,7 +49,7 @@ export interface ParsedHead {
  * Ordered from the rarest in texts to the most frequent. If several fit equally well, the first one
  * is taken.
  */
-const SEPARATORS = [TAB, PIPE, SEMICOLON, COMMA];
+const SEPARATORS = [HIVE_SEPARATOR, TAB, PIPE, SEMICOLON, COMMA];
 /** The first line of a file may name its separator for Excel: `sep=;`. */
 const SEPARATOR_LINE = /^"?sep=([^\r\n])"?(?:\r\n|\r|\n|$)/i;
 /**
@@ -61,36 +68,53 @@ const ROWS_MAX = 500;
  */
 export function detectGrammar(
   head: Head,
-  options: GrammarOptions,
+  settings: LineOptions & { readonly grammar: GrammarOptions },
   decode: DecodeCell,
   wanted: WantedNames,
 ): ParsedHead {
+  const options = settings.grammar;
   const line = SEPARATOR_LINE.exec(head.bytes.toString("latin1", head.start, head.start + 10));
   const rest =
     line === null ? head : { ...head, start: head.start + line[0].length, lines: head.lines + 1 };
   const separator = options.separator ?? line?.[1]?.charCodeAt(0);
   // Only bytes that occur are tried, because each parse takes milliseconds, in every thread.
   const isInHead = (byte: number): boolean => rest.bytes.includes(byte, rest.start);
+  const isAside = ({ text }: HeadRow): boolean =>
+    namedKind(text, settings) !== undefined ||
+    (settings.comment === undefined && isClearComment(text)) ||
+    isDrawn(text) ||
+    (text.startsWith("(") && isFooter([text], 2));
+  const parse = (grammar: CsvGrammar): ParsedHead => {
+    const all = headRows(rest, grammar, decode);
+    const rows = all.filter((row) => !isAside(row));
+    return { grammar, head: rest, all, rows: rows.length > 0 ? rows : all };
+  };
   const read = (quote: number, escaping: number): ParsedHead => {
     const lineEnd = lineEndIn(rest, quote);
-    const readWith = (each: number): ParsedHead => {
-      const grammar = { ...options, separator: each, quote, escaping, lineEnd };
-      return { grammar, head: rest, rows: headRows(rest, grammar, decode) };
-    };
+    const readWith = (each: number, isAligned = options.isAligned): ParsedHead =>
+      parse({ ...options, separator: each, isAligned, quote, escaping, lineEnd });
     if (separator !== undefined) return readWith(separator);
-    const fit = bestFit(SEPARATORS.filter(isInHead).map(readWith), wanted);
+    const candidates = SEPARATORS.filter(isInHead).map((each) => readWith(each));
+    const fit = bestFit(candidates, wanted);
     if (fit !== undefined && (fit.share > DOUBTFUL_SHARE || fit.names > 0)) return fit.parsed;
     const spaced = readWith(BLANK);
-    if (isSpaced(spaced.rows)) return spaced;
+    const hasGaps = spaced.rows.some(({ text }) => /^ | {2}/.test(text));
+    const aligned = hasGaps ? readWith(BLANK, true) : undefined;
+    // Two blanks may enclose an empty cell, if the table has one width that way.
+    const hasEmptyCells = spaced.rows[0]?.cells.includes("") === false && isEven(spaced.rows);
+    if (aligned !== undefined && !hasEmptyCells && isSpaced(aligned.rows, wanted)) return aligned;
+    if (isSpaced(spaced.rows, wanted)) return spaced;
     return fit?.parsed ?? readWith(NO_SEPARATOR);
   };
   const escaping = options.escaping ?? -1;
-  if (options.quote !== undefined) return orEscaped(read(options.quote, escaping), options, read);
-  const parsed = orEscaped(read(DOUBLE_QUOTE, escaping), options, read);
-  if (parsed.rows.some(({ quoted }) => quoted.includes(true))) return parsed;
-  if (!isInHead(SINGLE_QUOTE)) return parsed;
-  const single = read(SINGLE_QUOTE, escaping);
-  return isQuotedThroughout(single.rows) ? single : parsed;
+  const parsed = orEscaped(read(options.quote ?? DOUBLE_QUOTE, escaping), options, read);
+  const mayBeSingle =
+    options.quote === undefined &&
+    isInHead(SINGLE_QUOTE) &&
+    !parsed.rows.some(({ quoted }) => quoted.includes(true));
+  const single = mayBeSingle ? read(SINGLE_QUOTE, escaping) : undefined;
+  if (single !== undefined && isQuotedThroughout(single.rows)) return single;
+  return orUnquoted(parsed, options, parse);
 }
 
 /** If rows are broken, parses the head again with backslash escapes; keeps the better result. */
@@ -178,6 +202,10 @@ function fitOf(parsed: ParsedHead, wanted: WantedNames): Fit {
   return { parsed, names, width, first, share, isWithin };
 }
 
+function isEven(rows: readonly HeadRow[]): boolean {
+  return rows.every(({ cells }) => cells.length === rows[0]!.cells.length);
+}
+
 /** Whether the separator is missing in many rows, as a comma is in lines of text. */
 function isProse(rows: readonly HeadRow[]): boolean {
   return rows.filter(({ cells }) => cells.length === 1).length * 10 > rows.length;
@@ -193,9 +221,10 @@ function isJoinedByCommas({ cells }: HeadRow): boolean {
 
 /**
  * Whether blanks separate the columns of a table, and not the words of a text. One column at least
- * holds numbers or dates.
+ * holds numbers or dates, or the first row has several of the job's names.
  */
-function isSpaced([first, ...below]: readonly HeadRow[]): boolean {
+function isSpaced([first, ...below]: readonly HeadRow[], wanted: WantedNames): boolean {
+  if (first !== undefined && wanted.find([first]).count > 1) return true;
   const width = below[0]?.cells.length ?? 0;
   const isTable =
     width > 1 &&

@@ -5,16 +5,24 @@
  */
 
 import { isEmptyWord, isNumberOrDate } from "../cells/cell-values.ts";
+import { isClearComment, isDrawn, isFull, isUnit } from "../lines/line-forms.ts";
 import type { WantedNames } from "./csv-columns.ts";
-import { HEADER_ROWS_MAX, type HeadRow, mostFrequent, usualWidth } from "./head-rows.ts";
+import {
+  HEADER_ROWS_MAX,
+  type HeadRow,
+  hasValuesIn,
+  mostFrequent,
+  usedWidth,
+  usualWidth,
+  VALUES_SHARE_MIN,
+  valueColumns,
+} from "./head-rows.ts";
 
 /** How many rows are compared with the first one. */
 const ROWS_MAX = 500;
 /** Patterns of data, such as addresses. Names of columns seldom match them. */
 const MARKS = [/^\d/, /:\/\//, /\w@\w/, /^\//];
 const LOWER_CASE = /^[\p{Ll}\d_ -]+$/u;
-/** A column holds numbers or dates if more than this share of its cells are numbers or dates. */
-const VALUES_SHARE_MIN = 0.8;
 
 /** Where the rows of a file begin. */
 export interface HeaderPlace {
@@ -24,22 +32,52 @@ export interface HeaderPlace {
   readonly first: number;
   /** Whether the header looks like the rows below, so that it may be one of them. */
   readonly isDoubtful?: boolean;
+  /** Whether neither the job's names nor numbers below it show that it is the header. */
+  readonly isWeak?: boolean;
 }
 
 /** Finds the header; "unclear" if the first row may be a header or data. */
 export function findHeader(rows: readonly HeadRow[], wanted: WantedNames): HeaderPlace | "unclear" {
   const { index, count } = wanted.find(rows.slice(0, HEADER_ROWS_MAX));
-  const first = firstFullRow(rows);
-  if (count > 0 && (index <= first || !hasValues(rows[index]!))) return below(rows, index);
+  let first = firstFullRow(rows);
+  if (count > 0 && (index <= first || !hasValues(rows[index]!))) return below(index);
   const above = rows[first - 1];
   if (above !== undefined) {
     const others = rows.slice(first);
-    if (hasRowNames(above, others) || hasRowNumbers(above, others)) return below(rows, first - 1);
+    if (hasRowNames(above, others) || hasRowNumbers(above, others)) return below(first - 1);
   }
+  first = afterTitles(rows, first);
   const isHeader = isHeaderByContent(rows, first);
   if (isHeader === undefined) return "unclear";
-  if (isHeader === "likely") return { ...below(rows, first), isDoubtful: true };
-  return isHeader ? below(rows, first) : { header: undefined, first };
+  if (isHeader === true) return below(first);
+  if (isHeader !== false)
+    return { ...below(first), isWeak: true, isDoubtful: isHeader === "likely" };
+  // Rows may have more fields than their header, and the first rows fewer than the others.
+  first = firstDataRow(rows);
+  const before = rows[first - 1];
+  const isNames =
+    before !== undefined &&
+    before.linesAfter + 1 === rows[first]!.line &&
+    before.cells.length > 1 &&
+    before.cells.every((cell) => isFull(cell) && !cell.startsWith(" ")) &&
+    !hasValues(before);
+  return isNames ? below(first - 1) : { header: undefined, first };
+}
+
+/**
+ * Moves on from a full row to a header below it, if the full rows before that header are comments,
+ * or titles with more separators than the table has.
+ */
+function afterTitles(rows: readonly HeadRow[], first: number): number {
+  const width = usualWidth(rows);
+  const isTitle = ({ text, cells }: HeadRow) =>
+    isClearComment(text) || (cells.length !== width && !hasValuesIn(cells, [true]));
+  let next = first;
+  while (next < Math.min(HEADER_ROWS_MAX, rows.length - 1) && isTitle(rows[next]!)) next++;
+  if (next === first) return first;
+  // Units are the header only below a line that cannot be one.
+  const isHeader = rows[next - 1]!.cells.length > width || linesOfHeader(rows.slice(next)) === 0;
+  return isHeader && isHeaderByContent(rows, next) === true ? next : first;
 }
 
 /**
@@ -54,19 +92,44 @@ function isYear(name: string): boolean {
   return /^(?:19|20)\d\d$/.test(name.trim());
 }
 
-/** The data begins below the header, or below its underline, which `sqlcmd` writes. */
-function below(rows: readonly HeadRow[], header: number): HeaderPlace {
-  const next = rows[header + 1]?.cells ?? [];
-  const isUnderlined = next.length > 0 && next.every((cell) => /^ *-{2,} *$/.test(cell));
-  return { header, first: header + (isUnderlined ? 2 : 1) };
+function below(header: number): HeaderPlace {
+  return { header, first: header + 1 };
 }
 
-/** Whether the first column has row numbers and no header cell, as R writes it. */
+/** How many of the rows below a header belong to it: its underline, and its units. */
+export function linesOfHeader(rows: readonly HeadRow[]): number {
+  let count = 0;
+  for (const { text, cells } of rows.slice(0, 2)) {
+    const isUnderline = isDrawn(text) || cells.every((cell) => /^ *-{2,} *$/.test(cell));
+    if (!isUnderline && !areUnits(cells, rows.slice(count + 1))) break;
+    count++;
+  }
+  return count;
+}
+
+/** Whether a row has no number or date, and mostly units, some of them above numbers or dates. */
+function areUnits(cells: readonly string[], below: readonly HeadRow[]): boolean {
+  const full = cells.filter((cell) => !isEmptyWord(cell) && cell.trim() !== "-");
+  const units = full.filter(isUnit).length;
+  if (units === 0 || full.some(isNumberOrDate)) return false;
+  const columns = valueColumns(below);
+  const aboveValues = cells.filter((cell, field) => columns[field] && isUnit(cell)).length;
+  return aboveValues > 1 || (aboveValues === 1 && units === full.length);
+}
+
+/**
+ * Whether the first column names the rows and has no header cell, as R writes it. The names are the
+ * numbers of the rows, or they all differ and the header is in quotes like them, or indented.
+ */
 export function hasRowNames(header: HeadRow, rows: readonly HeadRow[]): boolean {
   const width = header.cells.length + 1;
+  if (rows.length === 0 || rows.some(({ cells }) => cells.length !== width)) return false;
+  if (rows.every(({ cells }, index) => cells[0]!.trim() === String(index + 1))) return true;
+  const isQuoted = !header.quoted.includes(false) && rows.every(({ quoted }) => quoted[0]);
   return (
-    rows.length > 0 &&
-    rows.every(({ cells }, index) => cells.length === width && cells[0] === String(index + 1))
+    (isQuoted || header.text.startsWith("  ")) &&
+    rows.some(({ cells }) => isFull(cells.at(-1)!)) &&
+    new Set(rows.map(({ cells }) => cells[0])).size === rows.length
   );
 }
 
@@ -84,7 +147,7 @@ function hasRowNumbers({ cells: [corner, ...names] }: HeadRow, rows: readonly He
 export function firstFullRow(rows: readonly HeadRow[]): number {
   const width = usualWidth(rows);
   const usual = rows.filter(({ cells }) => cells.length === width);
-  const used = Math.max(...usual.map(({ cells }) => 1 + cells.findLastIndex(isFull)));
+  const used = usedWidth(rows);
   const filled = mostFrequent(usual.map(({ cells }) => cells.filter(isFull).length));
   const index = rows.findIndex(
     ({ cells }) => cells.length >= used && cells.filter(isFull).length * 2 > filled,
@@ -92,20 +155,29 @@ export function firstFullRow(rows: readonly HeadRow[]): number {
   return Math.max(0, index);
 }
 
-function isFull(cell: string): boolean {
-  return cell.trim() !== "";
+/**
+ * The index of the first row that has the numbers or dates of the table, although it may have too
+ * few cells to be a full row. A line with a single date is a title.
+ */
+export function firstDataRow(rows: readonly HeadRow[]): number {
+  const full = firstFullRow(rows);
+  const columns = full === 0 ? [] : valueColumns(rows.slice(full));
+  const isData = ({ cells }: HeadRow) => cells.length > 1 && hasValuesIn(cells, columns);
+  const index = rows.slice(0, full).findIndex(isData);
+  return index === -1 ? full : index;
 }
 
 /**
  * Whether a row names the columns; undefined if that is unclear. Each cell is compared with the
  * column below it. Text above numbers or dates is a name, and so is a lower-case word above cells
  * that are not lower case. A number above numbers is data, and so is a text that occurs again
- * below. Without any such evidence, the result is "likely".
+ * below. Without any such evidence, the result is "likely"; it is "weak" if only the case speaks
+ * for a header, or if no row follows.
  */
 function isHeaderByContent(
   rows: readonly HeadRow[],
   first: number,
-): boolean | "likely" | undefined {
+): boolean | "weak" | "likely" | undefined {
   const header = rows[first];
   if (header === undefined) return true;
   // If files were joined, the header occurs again further below.
@@ -140,5 +212,6 @@ function isHeaderByContent(
   if (hasTextAboveValues && !looksLikeData) return true;
   if (looksLikeData && !hasTextAboveValues) return false;
   if (hasTextAboveValues || hasYears) return undefined;
-  return hasLowerCaseName || others.length === 0 || "likely";
+  if (others.length === 0) return hasValues(header) ? false : "weak";
+  return hasLowerCaseName ? "weak" : "likely";
 }

@@ -3,25 +3,38 @@
  */
 
 import { CellTexts, type DecodeCell } from "../cells/cell-text.ts";
-import { type CsvGrammar, isQuoted } from "../csv-grammar.ts";
+import { isEmptyWord, isNumberOrDate } from "../cells/cell-values.ts";
+import { CR, type CsvGrammar, isQuoted, LF } from "../csv-grammar.ts";
+import { isFull } from "../lines/line-forms.ts";
 import { BROKEN, FIELD_ENDS, FIELDS, findRows, LINE, NEXT } from "../rows/find-rows.ts";
 
-/** The maximum number of columns in a spreadsheet. Further fields of a row are ignored here. */
-export const COLUMNS_MAX = 16_384;
+/** The maximum number of columns. Further fields of a row are ignored here. */
+export const COLUMNS_MAX = 100_000;
 
 /** The header is looked for in this many rows. */
 export const HEADER_ROWS_MAX = 100;
 
-export interface HeadRow {
+/** A column holds numbers or dates if more than this share of its cells are numbers or dates. */
+export const VALUES_SHARE_MIN = 0.8;
+/** How many rows show which columns these are. */
+const SAMPLE_ROWS = 20;
+
+export interface LineCells {
+  /** The row as it is written, without its line end. */
+  readonly text: string;
+  readonly cells: readonly string[];
+  /** Which of the cells have quotes. */
+  readonly quoted: readonly boolean[];
+}
+
+export interface HeadRow extends LineCells {
   /** The number of its first line, from 1, as an editor shows it. */
   readonly line: number;
+  readonly start: number;
   /** Where the next row begins. */
   readonly next: number;
   /** How many lines end before the next row. */
   readonly linesAfter: number;
-  readonly cells: readonly string[];
-  /** Which of the cells have quotes. */
-  readonly quoted: readonly boolean[];
   /** Whether the row breaks a rule of the grammar. */
   readonly isBroken: boolean;
 }
@@ -49,8 +62,7 @@ export function headRows(head: Head, grammar: CsvGrammar, decode: DecodeCell): H
   const bytes = lacksEnd ? Buffer.concat([head.bytes, Buffer.from([grammar.lineEnd])]) : head.bytes;
   const texts = new CellTexts({ grammar, isPadded: false }, decode);
   const rows: HeadRow[] = [];
-  let start = head.start;
-  let lines = head.lines;
+  let { start, lines } = head;
   texts.enter(bytes, start, bytes.length);
   while (start < head.bytes.length) {
     const { length } = bytes;
@@ -58,47 +70,95 @@ export function headRows(head: Head, grammar: CsvGrammar, decode: DecodeCell): H
     findRows(bytes, start, length, length, grammar, COLUMNS_MAX, table, found);
     if (found.count === 0) {
       // A quote that is not closed, or a row that the end of the head cuts.
-      const lineEnd = bytes.indexOf(grammar.lineEnd, start);
-      if (lineEnd === -1 || (!isWhole && rows.length > 0)) break;
-      start = lineEnd + 1;
+      const next = bytes.indexOf(grammar.lineEnd, start) + 1;
+      if (next === 0 || (!isWhole && rows.length > 0)) break;
       lines++;
-      rows.push({
-        line: lines,
-        next: start,
-        linesAfter: lines,
-        cells: [],
-        quoted: [],
-        isBroken: true,
-      });
+      const text = texts.raw(start, next).trimEnd();
+      const place = { line: lines, start, next, linesAfter: lines };
+      rows.push({ text, cells: [], quoted: [], ...place, isBroken: true });
+      start = next;
       continue;
     }
-    const fields = table[FIELDS]!;
+    const isBroken = (table[FIELDS]! & BROKEN) !== 0;
     const line = lines + table[LINE]! + 1;
     lines += found.lines;
     const next = Math.min(table[NEXT]!, head.bytes.length);
-    const count = Math.min(fields & ~BROKEN, COLUMNS_MAX);
-    const cells: string[] = [];
-    const quoted: boolean[] = [];
-    let from = start;
-    for (let field = 0; field < count; field++) {
-      const end = table[FIELD_ENDS + field]!;
-      const hasQuotes = isQuoted(bytes, from, end, grammar);
-      quoted.push(hasQuotes);
-      cells.push(hasQuotes ? texts.quoted(from, end) : texts.plain(from, end));
-      from = end + 1;
-    }
-    if (count > 0) {
-      const isBroken = (fields & BROKEN) !== 0;
-      rows.push({ line, next, linesAfter: lines, cells, quoted, isBroken });
+    const { text, cells, quoted } = foundCells(bytes, start, grammar, texts);
+    if (cells.length > 0) {
+      rows.push({ text, cells, quoted, line, start, next, linesAfter: lines, isBroken });
     }
     start = next;
   }
   return rows;
 }
 
+/** The cells of the row in bytes[start, end), which may lack its line end. */
+export function lineCells(
+  bytes: Buffer,
+  start: number,
+  end: number,
+  grammar: CsvGrammar,
+  texts: CellTexts,
+): LineCells {
+  const row = Buffer.allocUnsafe(end - start + 1);
+  row[bytes.copy(row, 0, start, end)] = grammar.lineEnd;
+  const found = { count: 0, lines: 0 };
+  findRows(row, 0, 1, row.length, grammar, COLUMNS_MAX, table, found);
+  texts.enter(row, 0, row.length);
+  if (found.count === 1) return foundCells(row, 0, grammar, texts);
+  const text = texts.raw(0, row.length).trimEnd();
+  return { text, cells: [text], quoted: [false] };
+}
+
+/** The cells of the row in the table. */
+function foundCells(
+  bytes: Buffer,
+  start: number,
+  grammar: CsvGrammar,
+  texts: CellTexts,
+): LineCells {
+  const count = Math.min(table[FIELDS]! & ~BROKEN, COLUMNS_MAX);
+  const cells: string[] = [];
+  const quoted: boolean[] = [];
+  let from = start;
+  for (let field = 0; field < count; field++) {
+    const end = table[FIELD_ENDS + field]!;
+    const hasQuotes = isQuoted(bytes, from, end, grammar);
+    quoted.push(hasQuotes);
+    cells.push(hasQuotes ? texts.quoted(from, end) : texts.plain(from, end));
+    from = end + 1;
+  }
+  let end = table[NEXT]!;
+  while (end > start && (bytes[end - 1] === LF || bytes[end - 1] === CR)) end--;
+  return { text: texts.raw(start, end), cells, quoted };
+}
+
+/** For each column of the first rows, whether it holds numbers or dates. */
+export function valueColumns(rows: readonly HeadRow[]): boolean[] {
+  const sample = rows.slice(0, SAMPLE_ROWS);
+  return Array.from({ length: usualWidth(sample) }, (_, field) => {
+    const full = sample.map(({ cells }) => cells[field] ?? "").filter((cell) => !isEmptyWord(cell));
+    return full.filter(isNumberOrDate).length > full.length * VALUES_SHARE_MIN;
+  });
+}
+
+/** Whether a row has numbers or dates in such columns, and no text. */
+export function hasValuesIn(cells: readonly string[], columns: readonly boolean[]): boolean {
+  const full = cells.filter((cell, field) => columns[field] === true && !isEmptyWord(cell));
+  return full.length > 0 && full.every(isNumberOrDate);
+}
+
 /** The number of fields that most rows have. */
 export function usualWidth(rows: readonly HeadRow[]): number {
   return mostFrequent(rows.map(({ cells }) => cells.length));
+}
+
+/** The number of fields up to the last one that has a text in a row of the usual width. */
+export function usedWidth(rows: readonly HeadRow[]): number {
+  const width = usualWidth(rows);
+  const used = ({ cells }: HeadRow) =>
+    cells.length === width ? 1 + cells.findLastIndex(isFull) : 0;
+  return rows.reduce((most, row) => Math.max(most, used(row)), 0);
 }
 
 /** The most frequent number, or the largest of several that are equally frequent; 0 for none. */

@@ -65,9 +65,10 @@ export class CsvKernel {
   static on(buffer: Buffer, grammar: CsvGrammar, stride: number): CsvKernel | undefined {
     const memory = currentSlotMemory();
     if (memory === undefined || buffer !== memory.block) return undefined;
-    // The kernel does not support an escape character. It also reads every digit as part of a
+    // The kernel does not know escapes or aligned columns. It also reads every digit as part of a
     // number, even if the file uses that digit as its quote.
-    const isKnown = grammar.escaping === -1 && !/\d/.test(String.fromCharCode(grammar.quote));
+    const { escaping, quote, isAligned } = grammar;
+    const isKnown = escaping === -1 && !isAligned && !/\d/.test(String.fromCharCode(quote));
     if (!isKnown || stride > ROWS_NUMBERS) return undefined;
     if (last !== undefined && last.#memory === memory) return last;
     const functions = memory.kernel<Functions>(code);

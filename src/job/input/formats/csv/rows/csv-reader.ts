@@ -5,7 +5,8 @@
 
 import { SheafError } from "../../../../../base/error.ts";
 import { exactSizeInWords } from "../../../../../base/wording/size.ts";
-import type { Position, RecordReader, Segment, Split } from "../../../input.ts";
+import { type LineCounts, zeroTaskCounters } from "../../../../counters.ts";
+import type { InputFile, Position, RecordReader, Segment, Split } from "../../../input.ts";
 import { recordTooLarge } from "../../../input-error.ts";
 import { BlockReader } from "../../../read/block-reader.ts";
 import type { Reading } from "../../../read/byte-source.ts";
@@ -20,6 +21,7 @@ import { FileRows } from "./file-rows.ts";
 import { LINE, NEXT } from "./find-rows.ts";
 import { openQuoteAt } from "./open-quote.ts";
 import { openSegment } from "./open-segment.ts";
+import { escapeAdvice } from "./row-fault.ts";
 import { RowFinder } from "./row-finder.ts";
 
 /**
@@ -65,14 +67,18 @@ export class CsvReader implements RecordReader<Position, unknown> {
   readonly #settings: CsvSettings;
   readonly #reading: Reading;
   readonly #bytes: BlockReader;
+  readonly #firstFile: InputFile | undefined;
+  readonly #counts: LineCounts;
 
-  constructor(split: Split, settings: CsvSettings, reading: Reading) {
+  constructor(split: Split, settings: CsvSettings, reading: Reading, counts?: LineCounts) {
     const { rowBytesMax } = settings.grammar;
     // One byte more than the longest row has to fit, because that byte shows that a row is too
     // long.
     const bytesMax = Math.max(reading.blockBytes, 2 * HEAD_BYTES, rowBytesMax + 2);
     this.#settings = settings;
     this.#reading = reading;
+    this.#firstFile = split.first;
+    this.#counts = counts ?? zeroTaskCounters();
     this.#bytes = new BlockReader(split, reading, reading.blockBytes, bytesMax);
   }
 
@@ -175,10 +181,17 @@ export class CsvReader implements RecordReader<Position, unknown> {
   }
 
   async #open(segment: Segment): Promise<void> {
-    const opened = await openSegment(segment, this.#bytes, this.#settings, this.#reading);
+    const opened = await openSegment(
+      segment,
+      this.#bytes,
+      this.#settings,
+      this.#reading,
+      this.#firstFile,
+    );
     if (opened === undefined) return;
     const { layout, first, limit } = opened;
-    const rows = new FileRows(layout, this.#settings.schema);
+    const rows = new FileRows(layout, this.#settings.schema, this.#counts);
+    if (segment.start === 0) for (const counter of layout.above) this.#counts[counter]++;
     this.#rows = rows;
     this.#firstOffset = first;
     this.#limit = limit;
@@ -258,7 +271,8 @@ export class CsvReader implements RecordReader<Position, unknown> {
   /** The error for a row with a quote that is not closed; `quote` is its index in the block. */
   #unclosed(quote: number): SheafError {
     const { buffer, atFileEnd } = this.#bytes;
-    const { rowBytesMax, lineEnd } = this.#rows!.layout.grammar;
+    const { grammar } = this.#rows!.layout;
+    const { rowBytesMax, lineEnd } = grammar;
     let lines = 0;
     for (let at = this.#start; at < quote; at++) if (buffer[at] === lineEnd) lines++;
     const opened = this.#placeOf(this.#lines + lines, quote);
@@ -266,8 +280,9 @@ export class CsvReader implements RecordReader<Position, unknown> {
     return this.#invalid(
       this.#lines,
       `the quote that opens ${opened} is not closed ${where}`,
-      "Close it, write a quote within quotes twice, or say that quotes are text in this file: " +
-        "csv({ quote: false }).",
+      escapeAdvice(buffer.toString("latin1", quote, Math.max(quote, this.#end)), grammar) ??
+        "Close it, write a quote within quotes twice, or say that quotes are text in this file: " +
+          "csv({ quote: false }).",
     );
   }
 

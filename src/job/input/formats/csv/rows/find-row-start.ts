@@ -4,7 +4,7 @@
 
 import type { InputFile } from "../../../input.ts";
 import type { Reading } from "../../../read/byte-source.ts";
-import type { CsvGrammar } from "../csv-grammar.ts";
+import { type CsvGrammar, isBackslashed } from "../csv-grammar.ts";
 import { RowStartSearch } from "./row-start-search.ts";
 
 /** The size of the first read, which is enough for most files. */
@@ -20,7 +20,9 @@ export async function findRowStart(
   { open }: Reading,
 ): Promise<number> {
   if (cut >= file.sizeBytes) return file.sizeBytes;
-  const search = new RowStartSearch(grammar, cut);
+  // No row of an aligned file has a line end, so its quotes do not matter here.
+  const rules = grammar.isAligned ? { ...grammar, quote: -1, escaping: -1 } : grammar;
+  const search = isBackslashed(rules) ? lineEndSearch(rules, cut) : new RowStartSearch(rules, cut);
   const source = open(file, cut, Math.min(cut + FIRST_BYTES, file.sizeBytes));
   try {
     for (let block = Buffer.allocUnsafe(FIRST_BYTES); ; block = Buffer.allocUnsafe(MORE_BYTES)) {
@@ -31,4 +33,25 @@ export async function findRowStart(
   } finally {
     source.close();
   }
+}
+
+/** The search in a file with escapes and no quotes: a row ends where no escape comes before. */
+function lineEndSearch(
+  { escaping, lineEnd }: CsvGrammar,
+  cut: number,
+): Pick<RowStartSearch, "advance" | "finish"> {
+  let offset = cut;
+  // The byte before the cut is not known.
+  let before = escaping;
+  return {
+    advance(bytes) {
+      for (const byte of bytes) {
+        offset++;
+        if (byte === lineEnd && before !== escaping) return offset;
+        before = byte;
+      }
+      return undefined;
+    },
+    finish: () => offset,
+  };
 }

@@ -13,7 +13,7 @@
  * If a row has fewer fields, its remaining entries are not written.
  */
 
-import { BLANK, CR, type CsvGrammar, LF } from "../csv-grammar.ts";
+import { BLANK, CR, type CsvGrammar, isBackslashed, LF } from "../csv-grammar.ts";
 
 export const NEXT = 0;
 export const FIELDS = 1;
@@ -32,7 +32,55 @@ export interface FoundRows {
  * Adds the rows that begin in bytes[start, limit) and end before `end` to the table, as many as it
  * has room for. It stops at a row that is longer than `rowBytesMax`.
  */
-export function findRows(
+export function findRows(...search: Parameters<typeof findUsualRows>): void {
+  const grammar = search[4];
+  if (grammar.isAligned === true || isBackslashed(grammar)) findUnusualRows(...search);
+  else findUsualRows(...search);
+}
+
+/** The rows of an aligned file, or of one with escapes instead of quotes. */
+function findUnusualRows(
+  ...[bytes, start, limit, end, grammar, columns, table, found]: Parameters<typeof findUsualRows>
+): void {
+  const { separator, quote, escaping, lineEnd, rowBytesMax, isAligned = false } = grammar;
+  const stride = FIELD_ENDS + columns;
+  for (let from = start; from < limit && (found.count + 1) * stride <= table.length; ) {
+    const base = found.count * stride;
+    let lines = 1;
+    let fields = 0;
+    /** Where the field begins; in an aligned file, after its blanks. */
+    let field = from;
+    let isInQuotes = false;
+    let at = from;
+    for (; at < end && bytes[at] !== lineEnd; at++) {
+      const byte = bytes[at];
+      if (byte === escaping) {
+        if (isAligned && bytes[at + 1] === lineEnd) continue;
+        if (bytes[++at] === lineEnd) lines++;
+      } else if (byte === quote && bytes[field] === quote) {
+        isInQuotes = !isInQuotes;
+      } else if (byte === separator && !isInQuotes) {
+        const endsField = !isAligned || at > field;
+        if (endsField && fields < columns) table[base + FIELD_ENDS + fields] = at;
+        if (endsField) fields++;
+        field = at + 1;
+      }
+    }
+    if (at >= end || at + 1 - from > rowBytesMax) return;
+    let fieldEnd = at;
+    while (fieldEnd > field && bytes[fieldEnd - 1] === CR) fieldEnd--;
+    if (fields < columns) table[base + FIELD_ENDS + fields] = fieldEnd;
+    if (fieldEnd > field || (fields > 0 && !isAligned)) fields++;
+    from = at + 1;
+    table[base + NEXT] = from;
+    table[base + FIELDS] = fields | (isInQuotes ? BROKEN : 0);
+    table[base + LINE] = found.lines;
+    found.count++;
+    found.lines += lines;
+  }
+}
+
+function findUsualRows(
   bytes: Uint8Array,
   start: number,
   limit: number,

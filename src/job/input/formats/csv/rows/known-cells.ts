@@ -15,16 +15,18 @@ export interface TextColumn {
   readonly name: string;
   readonly field: number;
   readonly kind: "text";
+  readonly folder?: FoundColumn["folder"];
 }
 
 /** How the kernel reads the cells of a column. */
-type ReadMode = "not" | "as numbers" | "as texts";
+type ReadMode = "not" | "as numbers" | "as texts" | "from folder";
 
 /** Makes the row whose first cell has this index; undefined if not all of its cells are known. */
 type MakeKnownRow = (
   cells: Float64Array,
   first: number,
   texts: readonly (string | undefined)[],
+  columns: readonly (FoundColumn | TextColumn)[],
 ) => Row | undefined;
 
 /** After this many cells, the kernel stops reading a column whose texts rarely repeat. */
@@ -53,7 +55,9 @@ export class KnownCells {
     const { spelling, encoding, grammar, isPadded } = layout;
     const { decimal, empty, quotesTexts } = spelling;
     this.#columns = columns;
-    this.#modes = columns.map(({ kind, field }) => {
+    this.#modes = columns.map(({ kind, field, folder }) => {
+      // Each row gets a date of its own, because map may change it.
+      if (folder !== undefined) return kind === "date" ? "not" : "from folder";
       if (kind === "text" || kind === "string") return field === -1 ? "not" : "as texts";
       const isNumber = kind === "int" || kind === "number" || kind === "float";
       return isNumber && field !== -1 && empty === undefined ? "as numbers" : "not";
@@ -64,7 +68,7 @@ export class KnownCells {
     this.#decimal = decimal?.charCodeAt(0) ?? -1;
     const isText = columns.some(({ kind }) => kind === "text");
     this.#rules = JSON.stringify([
-      ...[encoding.name, grammar.quote, grammar.separator, isPadded],
+      ...[encoding.name, grammar.quote, grammar.separator, grammar.escaping, isPadded],
       ...[isText, quotesTexts, [...(empty ?? [])]],
     ]);
   }
@@ -98,22 +102,24 @@ export class KnownCells {
     if (!this.#isRead || this.#makeRow === undefined) return undefined;
     const first = row * this.#modes.length;
     if (this.#textColumn !== -1) knownField.number = this.#cells[first + this.#textColumn]! | 0;
-    return this.#makeRow(this.#cells, first, this.#strings);
+    return this.#makeRow(this.#cells, first, this.#strings, this.#columns);
   }
 
   #rowMaker(): MakeKnownRow | undefined {
     if (this.#modes.includes("not")) return undefined;
     return knownRowMaker<MakeKnownRow>(
       this.#columns.map(({ name }) => name),
-      ["cells", "first", "texts"],
+      ["cells", "first", "texts", "columns"],
       this.#modes.map((mode, index) =>
-        mode === "as texts"
-          ? { value: `texts[cells[first + ${index}] | 0]`, isUnknown: "value === undefined" }
-          : {
-              value: `cells[first + ${index}]`,
-              isUnknown: "value !== value",
-              isWhole: this.#columns[index]!.kind === "int",
-            },
+        mode === "from folder"
+          ? { value: `columns[${index}].folder.value`, isUnknown: "false" }
+          : mode === "as texts"
+            ? { value: `texts[cells[first + ${index}] | 0]`, isUnknown: "value === undefined" }
+            : {
+                value: `cells[first + ${index}]`,
+                isUnknown: "value !== value",
+                isWhole: this.#columns[index]!.kind === "int",
+              },
       ),
     );
   }
@@ -121,7 +127,7 @@ export class KnownCells {
   /** The value of a cell; undefined if it has to be decoded. */
   value(row: number, column: number): string | number | undefined {
     const mode = this.#modes[column];
-    if (!this.#isRead || mode === "not") return undefined;
+    if (!this.#isRead || mode === "not" || mode === "from folder") return undefined;
     const cell = this.#cells[row * this.#modes.length + column]!;
     if (mode === "as texts") return this.#strings[cell];
     return Number.isNaN(cell) ? undefined : cell;

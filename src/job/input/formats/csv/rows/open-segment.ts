@@ -7,8 +7,10 @@ import { contentKey, type InputFile, type Segment } from "../../../input.ts";
 import type { BlockReader } from "../../../read/block-reader.ts";
 import type { Reading } from "../../../read/byte-source.ts";
 import { streamedEncoding, Utf8Source } from "../../../read/encoding/utf8-source.ts";
-import { HEAD_BYTES, readHead } from "../../../read/file-head.ts";
+import { HEAD_BYTES, readHead, readHeadOf } from "../../../read/file-head.ts";
+import { type CsvHead, csvHead } from "../layout/csv-head.ts";
 import { type CsvLayout, type CsvSettings, detectLayout } from "../layout/csv-layout.ts";
+import { firstLayout } from "../layout/first-file.ts";
 import { findRowStart } from "./find-row-start.ts";
 
 /** A segment that is open at its first row. */
@@ -26,12 +28,14 @@ export async function openSegment(
   bytes: BlockReader,
   settings: CsvSettings,
   reading: Reading,
+  firstFile: InputFile | undefined,
 ): Promise<OpenedSegment | undefined> {
   const { file, start, end } = segment;
   if (start === 0) {
     const converted = await openFile(bytes, settings.encoding);
+    const head = await csvHead((length) => readHeadInto(bytes, length), settings, converted);
     if (bytes.segment !== segment) return undefined;
-    const layout = await layoutOf(file, headOf(bytes), settings, converted);
+    const layout = await layoutOf(file, () => head, settings, firstFile);
     const isWhole =
       converted !== undefined || end === file.sizeBytes || file.compression !== "none";
     const limit = isWhole ? Number.POSITIVE_INFINITY : await rowAt(end, layout);
@@ -42,7 +46,10 @@ export async function openSegment(
   const head = await readHead(file, reading);
   // If a file has to be converted, its first segment reads all of it.
   const isEmpty = streamedEncoding(settings.encoding, head) !== undefined;
-  const layout = isEmpty ? undefined : await layoutOf(file, head, settings);
+  const read = (length: number) => (length > HEAD_BYTES ? readStart(file, length, reading) : head);
+  const layout = isEmpty
+    ? undefined
+    : await layoutOf(file, () => csvHead(read, settings), settings, firstFile);
   const [first, limit] = await Promise.all([
     layout === undefined ? 0 : rowAt(start, layout),
     layout === undefined || end === file.sizeBytes ? file.sizeBytes : rowAt(end, layout),
@@ -65,13 +72,16 @@ let last: { settings: CsvSettings; key: string; layout: CsvLayout } | undefined;
 
 async function layoutOf(
   file: InputFile,
-  head: Buffer,
+  head: () => CsvHead | Promise<CsvHead>,
   settings: CsvSettings,
-  converted?: string,
+  first: InputFile | undefined,
 ): Promise<CsvLayout> {
-  const key = contentKey(file);
+  const key = [contentKey(file), file.name, first && contentKey(first)].join();
   if (last?.settings === settings && last.key === key) return last.layout;
-  const layout = await detectLayout(file, head, settings, converted);
+  const { bytes, ...about } = await head();
+  // The layout outlives the block that the head lies in.
+  const copy = { ...about, bytes: Buffer.from(bytes) };
+  const layout = await detectLayout(file, copy, settings, () => firstLayout(file, first, settings));
   last = { settings, key, layout };
   return layout;
 }
@@ -85,21 +95,29 @@ async function openFile(
   named: string | undefined,
 ): Promise<string | undefined> {
   bytes.openNext(0);
-  await readHeadInto(bytes);
+  const head = await readHeadInto(bytes, HEAD_BYTES);
   if (bytes.segment === undefined) return undefined;
-  const encoding = streamedEncoding(named, headOf(bytes));
+  const encoding = streamedEncoding(named, head);
   if (encoding === undefined) return undefined;
   bytes.convert((unread, rest) => new Utf8Source(unread, rest, encoding));
-  await readHeadInto(bytes);
   return encoding;
 }
 
-async function readHeadInto(bytes: BlockReader): Promise<void> {
-  while (bytes.segment !== undefined && !bytes.atFileEnd && headOf(bytes).length < HEAD_BYTES) {
+async function readHeadInto(bytes: BlockReader, length: number): Promise<Buffer> {
+  while (bytes.segment !== undefined && !bytes.atFileEnd && bytes.end - bytes.start < length) {
     await bytes.more();
   }
+  return bytes.buffer.subarray(bytes.start, Math.min(bytes.end, bytes.start + length));
 }
 
-function headOf({ buffer, start, end }: BlockReader): Buffer {
-  return buffer.subarray(start, Math.min(end, start + HEAD_BYTES));
+/** The first bytes of a file that is read as it is stored. */
+async function readStart(file: InputFile, length: number, { open }: Reading): Promise<Buffer> {
+  const source = open(file, 0, Math.min(length, file.sizeBytes));
+  try {
+    const pieces: Buffer[] = [];
+    while (pieces.length * HEAD_BYTES < length) pieces.push(await readHeadOf(source));
+    return Buffer.concat(pieces);
+  } finally {
+    source.close();
+  }
 }

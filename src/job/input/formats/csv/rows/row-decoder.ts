@@ -84,8 +84,10 @@ export class RowDecoder {
       let value: unknown = isWhole ? this.#known.value(row, index) : undefined;
       if (value === undefined) {
         const column = this.#columns[index]!;
-        const { field } = column;
-        if (field !== -1) {
+        const { field, folder } = column;
+        if (folder !== undefined) {
+          value = folder.value instanceof Date ? new Date(folder.value) : folder.value;
+        } else if (field !== -1) {
           const from = field === 0 ? start : table[ends + field - 1]! + 1;
           value = this.#cell(column, bytes, from, table[ends + field]!);
           if (isWhole) this.#known.keep(row, index, value);

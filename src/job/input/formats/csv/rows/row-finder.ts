@@ -4,7 +4,7 @@
  * `findRows` handles rows with quotes in other places.
  */
 
-import type { CsvGrammar } from "../csv-grammar.ts";
+import { type CsvGrammar, isBackslashed } from "../csv-grammar.ts";
 import { CsvKernel, ROWS_NUMBERS } from "./csv-kernel.ts";
 import { FIELD_ENDS, type FoundRows, findRows, NEXT } from "./find-rows.ts";
 
@@ -30,9 +30,10 @@ export class RowFinder implements FoundRows {
     start: number,
     limit: number,
     end: number,
-    grammar: CsvGrammar,
+    given: CsvGrammar,
     columns: number,
   ): void {
+    const grammar = isBackslashed(given) ? simplest(given, buffer, start, limit) : given;
     this.clear();
     this.start = start;
     this.stride = FIELD_ENDS + columns;
@@ -67,4 +68,12 @@ export class RowFinder implements FoundRows {
   get #end(): number {
     return this.count === 0 ? this.start : this.table[(this.count - 1) * this.stride + NEXT]!;
   }
+}
+
+/** Leaves out the escapes, which the kernel does not know, if none of them changes these rows. */
+function simplest(grammar: CsvGrammar, buffer: Buffer, start: number, limit: number): CsvGrammar {
+  const { escaping, separator, lineEnd } = grammar;
+  const bytes = buffer.subarray(start, buffer.indexOf(lineEnd, limit - 1) + 1 || buffer.length);
+  const isEscaped = (byte: number) => bytes.includes(Buffer.of(escaping, byte));
+  return isEscaped(separator) || isEscaped(lineEnd) ? grammar : { ...grammar, escaping: -1 };
 }

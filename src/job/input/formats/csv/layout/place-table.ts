@@ -1,0 +1,118 @@
+/**
+ * Decides where the table in a file begins and what names its columns: by the job's `header`, by the
+ * content of the file (`detect-header.ts`), and by the input's first file.
+ *
+ * What always holds: rows that look like the data below them are never taken for titles.
+ */
+
+import { looseName } from "../../../columns.ts";
+import type { InputFile } from "../../../input.ts";
+import { isFull } from "../lines/line-forms.ts";
+import { unreadableCsv } from "../unreadable-csv.ts";
+import type { WantedNames } from "./csv-columns.ts";
+import type { CsvLayout, CsvSettings } from "./csv-layout.ts";
+import { findHeader, firstDataRow, firstFullRow, type HeaderPlace } from "./detect-header.ts";
+import { type HeadRow, hasValuesIn, usualWidth, valueColumns } from "./head-rows.ts";
+
+/** So many full rows above a header are more than the lines of a title, whatever they hold. */
+const TITLE_ROWS_MAX = 5;
+
+export interface TablePlace extends HeaderPlace {
+  /** The layout of the first file, if this file has its columns and no header of its own. */
+  readonly continues?: CsvLayout;
+}
+
+/** `rows` are not empty, and hold a `header` that the job names by its line. */
+export async function placeTable(
+  file: InputFile,
+  rows: readonly HeadRow[],
+  { header: option }: CsvSettings,
+  wanted: WantedNames,
+  firstLayout: () => Promise<CsvLayout | undefined>,
+): Promise<TablePlace> {
+  if (option === false) return { header: undefined, first: 0 };
+  if (typeof option === "number") {
+    const index = rows.findIndex(({ line }) => line === option);
+    if (index !== -1) return { header: index, first: index + 1 };
+    const why = `line ${option}, which is to name the columns, is empty or far below`;
+    throw unreadableCsv(file, why, "Correct csv({ header }).");
+  }
+  const continues = option === "first" ? await firstLayout() : undefined;
+  if (continues !== undefined) return { header: undefined, first: 0, continues };
+  const place = findHeader(rows, wanted);
+  if (option !== undefined) {
+    if (place !== "unclear" && place.header !== undefined) {
+      return checked(file, rows, { ...place, isDoubtful: false });
+    }
+    const header = Math.min(firstFullRow(rows), firstDataRow(rows));
+    return { header, first: header + 1 };
+  }
+  const isSure = place !== "unclear" && place.header !== undefined && place.isWeak !== true;
+  const first = isSure ? undefined : await firstLayout();
+  const compared = first && byFirstFile(file, rows, place, first);
+  if (compared !== undefined) return compared;
+  if (place !== "unclear") return checked(file, rows, place);
+  const why = `${shown(rows[firstFullRow(rows)]!)} may name the columns, or be the first row`;
+  throw unreadableCsv(file, why, "Say which: csv({ header: true }) or csv({ header: false }).");
+}
+
+/** The place of a table that does not clearly show a header; undefined if the first file is no help. */
+function byFirstFile(
+  file: InputFile,
+  rows: readonly HeadRow[],
+  place: HeaderPlace | "unclear",
+  first: CsvLayout,
+): TablePlace | undefined {
+  const hasNone = place !== "unclear" && place.header === undefined;
+  const index = place === "unclear" ? firstFullRow(rows) : (place.header ?? place.first);
+  const row = rows[index]!;
+  const names = new Set(first.named.filter(isFull).map(looseName));
+  if (!hasNone && row.cells.some((cell) => names.has(looseName(cell)))) return undefined;
+  const width = usualWidth(rows.slice(index));
+  if (width < first.fieldsMin || width > first.named.length) return undefined;
+  if (first.headerLine === undefined) return { header: undefined, first: index };
+  const isData = hasNone || hasValuesIn(row.cells, first.valueColumns());
+  if (isData && !first.isHeaderDoubtful) {
+    return { header: undefined, first: index, continues: first };
+  }
+  throw unreadableCsv(
+    file,
+    `${shown(row)} is not the header of the first file, and may be a row`,
+    'Say which files have a header: csv({ header: "first" }), true for all, or false for none.',
+  );
+}
+
+/** Refuses a header that has rows of the table above it, as in a file that was sorted. */
+function checked(file: InputFile, rows: readonly HeadRow[], place: HeaderPlace): HeaderPlace {
+  const { header = 0, first, isDoubtful } = place;
+  const above = rows.slice(0, header);
+  const width = above[0]?.cells.length ?? 0;
+  const isBlock =
+    width > 1 &&
+    above.every(
+      ({ cells, linesAfter }, index) =>
+        cells.length === width &&
+        cells.filter(isFull).length * 2 > width &&
+        rows[index + 1]!.line === linesAfter + 1,
+    );
+  if (!isBlock) return place;
+  const columns = valueColumns(first < rows.length ? rows.slice(first) : above);
+  const data = above.filter(({ cells }) => hasValuesIn(cells, columns)).length;
+  const isAsWide = width === rows[header]!.cells.length;
+  const isData =
+    (isDoubtful === true && header > 1) ||
+    (isAsWide && data === header && (header > 1 || width > 2)) ||
+    (isAsWide && width > 2 && header > TITLE_ROWS_MAX);
+  if (!isData) return place;
+  const { line } = rows[header]!;
+  throw unreadableCsv(
+    file,
+    `${shown(rows[header]!)} seems to name the columns, but the lines above it look like rows`,
+    `Move the header to the top, or say where the table begins: csv({ header: ${line} }) leaves ` +
+      "out what is above.",
+  );
+}
+
+function shown({ line, cells }: HeadRow): string {
+  return `line ${line} (${cells.join(" | ").slice(0, 100)})`;
+}

@@ -10,7 +10,7 @@ import type { Reading } from "../../read/byte-source.ts";
 import { constantColumn, type GroupColumn, PageRoom } from "./column-piece.ts";
 import { FlatColumn } from "./flat-column.ts";
 import { NestedColumn } from "./nested-column.ts";
-import { type Chunk, ChunkPages, type FileBytes } from "./pages/chunk-pages.ts";
+import { type Chunk, ChunkPages, type FileBytes, keepPagesOf } from "./pages/chunk-pages.ts";
 import { UnknownEncoding } from "./pages/decode-values.ts";
 import { hasCodec } from "./pages/decompress-page.ts";
 import type { ParquetField } from "./parquet-fields.ts";
@@ -102,7 +102,7 @@ export class ParquetFile {
     const [group] = this.groups;
     if (column.type !== unmarkedType || group === undefined) return column.type.usual;
     if (!this.#unmarked.has(column)) {
-      const pages = new ChunkPages(this.#bytes, { ...this.#chunkOf(group, column.node) }, 0, 0);
+      const pages = new ChunkPages(this.#bytes, this.#chunkOf(group, column.node), 0, 0);
       const texts = new FlatColumn(pages, { convert: textOf, isOptional: true }, new PageRoom());
       const { values } = await texts.pieceWith(0).catch((error) => {
         throw this.failure(error);
@@ -124,6 +124,7 @@ export class ParquetFile {
     rooms: readonly PageRoom[],
   ): GroupColumn[] {
     const leaves = fields.map(({ column }) => (column === undefined ? [] : leavesOf(column.node)));
+    keepPagesOf(leaves.flat().map((leaf) => this.#chunkOf(group, leaf)));
     const aheadBytesMax = Math.min(
       AHEAD_BYTES[isRemote(this.#file) ? "remote" : "local"],
       ALL_AHEAD_BYTES / leaves.flat().length,
@@ -154,7 +155,7 @@ export class ParquetFile {
     if (error instanceof UnknownEncoding) {
       return failed("INPUT_UNREADABLE", "a page has an encoding that is too new", WRITE_AGAIN);
     }
-    if (/allocation failed|allocate memory/i.test(messageOf(error))) {
+    if (/allocation failed|allocate memory|Memory\.grow/i.test(messageOf(error))) {
       const advice = "Run fewer slots, or write the file again with smaller pages.";
       return failed("LIMIT_REACHED", "there is no memory for one of its pages", advice);
     }

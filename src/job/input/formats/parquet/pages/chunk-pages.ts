@@ -60,6 +60,18 @@ interface FoundPage {
 /** Most headers fit into the first size. Those with statistics of long values need more. */
 const HEADER_BYTES = [512, 16 * 1024, 1024 * 1024, 16 * 1024 * 1024];
 
+/**
+ * DuckDB writes pages of up to 100 MB, which several splits share. So this thread keeps the last
+ * large page of each chunk, until it opens another row group.
+ */
+const largePages = new Map<Chunk, { readonly start: number; readonly page: DataPage }>();
+const LARGE_PAGE_BYTES = 4 * 1024 * 1024;
+
+/** Frees the pages that are kept for other chunks than these. */
+export function keepPagesOf(chunks: readonly Chunk[]): void {
+  for (const chunk of largePages.keys()) if (!chunks.includes(chunk)) largePages.delete(chunk);
+}
+
 export class ChunkPages {
   readonly leaf: SchemaNode;
   readonly #chunk: Chunk;
@@ -97,9 +109,7 @@ export class ChunkPages {
       if (!(entries >= 0 && entries <= chunk.entries)) throw new Error("a page has too many rows");
       if (header.type === "DICTIONARY_PAGE" && isWanted) await this.dictionary();
       const isSkipped = entries === 0 || (chunk.leaf.repetition === 0 && at.row + entries <= row);
-      const page = isSkipped
-        ? undefined
-        : dataPageOf(header, await this.#bytesOf(found), chunk.codec, chunk.leaf);
+      const page = isSkipped ? undefined : await this.#dataPage(found);
       const endRow = at.row + countOf(page?.repetitions, 0, entries);
       chunk.lastPage = at;
       this.#next = { offset: found.end, row: endRow };
@@ -125,6 +135,16 @@ export class ChunkPages {
     return "count" in page
       ? decodeValues(page.bytes, page.count, "PLAIN", this.leaf.element)
       : decodeValues(page.valueBytes, page.valueCount, page.encoding, this.leaf.element);
+  }
+
+  async #dataPage(found: FoundPage): Promise<DataPage> {
+    const chunk = this.#chunk;
+    const { header, start } = found;
+    if (largePages.get(chunk)?.start === start) return largePages.get(chunk)!.page;
+    largePages.delete(chunk);
+    const page = dataPageOf(header, await this.#bytesOf(found), chunk.codec, chunk.leaf);
+    if (header.uncompressed_page_size >= LARGE_PAGE_BYTES) largePages.set(chunk, { start, page });
+    return page;
   }
 
   async #find(offset: number, aheadBytes: number): Promise<FoundPage> {
@@ -167,8 +187,10 @@ export class ChunkPages {
     );
     const kept = from >= 0 && from < this.#window.length ? this.#window.copy(window, 0, from) : 0;
     await this.#file.read(window.subarray(kept), start + kept);
-    this.#window = window;
-    this.#windowStart = start;
+    // Of a large page, only the bytes after it are of further use.
+    const usedBytes = end - start >= LARGE_PAGE_BYTES ? end - start : 0;
+    this.#window = usedBytes === 0 ? window : Buffer.from(window.subarray(usedBytes));
+    this.#windowStart = start + usedBytes;
     return window.subarray(0, end - start);
   }
 }

@@ -36,17 +36,22 @@ export function decompressPage(bytes: Buffer, size: number, codec: CompressionCo
   return Buffer.from(page.buffer, page.byteOffset, size);
 }
 
-/** The memory of WebAssembly never shrinks, so larger pages are decompressed without it. */
-const WASM_PAGE_BYTES_MAX = 32 * 1024 * 1024;
-let wasmSnappy: Decompress | undefined;
+/** The memory of WebAssembly never shrinks, so a larger page gets an instance of its own. */
+const SHARED_PAGE_BYTES_MAX = 8 * 1024 * 1024;
+let sharedSnappy: Decompress | undefined;
 
 function snappy(bytes: Buffer, size: number): Uint8Array {
+  if (size > SHARED_PAGE_BYTES_MAX) return newSnappy()(bytes, size);
+  sharedSnappy ??= newSnappy();
+  return sharedSnappy(bytes, size);
+}
+
+function newSnappy(): Decompress {
   try {
-    wasmSnappy ??= snappyUncompressor();
+    return snappyUncompressor();
   } catch {
-    wasmSnappy = plainSnappy;
+    return plainSnappy;
   }
-  return size > WASM_PAGE_BYTES_MAX ? plainSnappy(bytes, size) : wasmSnappy(bytes, size);
 }
 
 function plainSnappy(bytes: Buffer, size: number): Uint8Array {

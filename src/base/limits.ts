@@ -21,6 +21,24 @@ export const FILE_BYTES_MAX = 64 * MIB;
  * string in V8.
  */
 export const RECORD_BYTES_LIMIT = 256 * MIB;
+/** How often a file may be compressed or put into an archive. */
+export const LAYERS_MAX = 5;
+/** How many times its own size a file may unpack to. */
+export const EXPANSION_MAX = 100_000;
+/** What a file of any size may unpack to. */
+export const EXPANDED_BYTES_FREE = 256 * MIB;
+/** The files and links of one archive. */
+export const ARCHIVE_FILES_MAX = 1_000_000;
+/** A path in an archive, or the target of a link. Linux allows no longer ones. */
+export const ARCHIVE_NAME_CHARS_MAX = 4096;
+/** All these paths together. */
+export const ARCHIVE_NAMES_CHARS_MAX = 128_000_000;
+/** A file in a tar archive is kept in memory for its hard links up to this size. */
+export const LINKED_BYTES_MAX = 16 * MIB;
+/** How often an archive is read again for the hard links to a larger file. */
+export const ARCHIVE_PASSES_MAX = 16;
+/** The arrays and objects around a value in a record of `ndjson()`. */
+export const JSON_DEPTH_MAX = 10_000;
 /** One read from an input file. */
 export const INPUT_BLOCK_BYTES = 1 * MIB;
 /** A file on S3 or HDFS is read ahead in pieces of this size. */

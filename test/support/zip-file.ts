@@ -43,7 +43,7 @@ export function zipFile(files: readonly ZippedFile[]): Buffer {
     offset += local.length + header.length + name.length + stored.length;
   }
   const bytes = list.reduce((sum, { length }) => sum + length, 0);
-  const count: Field = [2, files.length];
+  const count: Field = [2, files.length % 65536];
   const end = numbers(
     [4, 0x06054b50],
     [2, 0],

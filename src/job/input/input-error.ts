@@ -5,8 +5,10 @@
 
 import { getSystemErrorMap } from "node:util";
 import { messageOf, SheafError, systemCodeOf } from "../../base/error.ts";
-import { INPUT_FILES_MAX, RECORD_BYTES_LIMIT } from "../../base/limits.ts";
+import { EXPANSION_MAX, INPUT_FILES_MAX, RECORD_BYTES_LIMIT } from "../../base/limits.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
 import { exactSizeInWords, sizeInWords } from "../../base/wording/size.ts";
+import { splitAtArchive } from "./find/member-pattern.ts";
 import { type InputFile, isRemote } from "./input.ts";
 import type { FileChange } from "./read/same-file.ts";
 import type { Unreadable } from "./read/unreadable-kind.ts";
@@ -114,8 +116,15 @@ export class UnreadableContent extends SheafError {
     code: "INPUT_UNREADABLE" | "INPUT_CORRUPT" | "JOB_INVALID" = "INPUT_UNREADABLE",
     cause?: unknown,
   ) {
-    super(code, message, { data: { file: file.path }, cause });
+    super(code, message + howToLeaveOut(file, message), { data: { file: file.path }, cause });
   }
+}
+
+/** A file in an archive cannot be moved away, so a message that advises leaving it out says how. */
+function howToLeaveOut({ name }: InputFile, message: string): string {
+  const archive = splitAtArchive(name)?.archive;
+  if (archive === undefined || !message.includes("leave it out")) return "";
+  return ` An input may name files in an archive, as in '${archive}/*.csv'.`;
 }
 
 /** Recognizes an `UnreadableContent`, even one from another copy of Sheaf in the process. */
@@ -139,6 +148,24 @@ export function memberRefused(file: InputFile, why: string): UnreadableContent {
   return new UnreadableContent(
     file,
     `Cannot read ${file.path}: ${why}. Unpack the archive first, and give the job its files.`,
+  );
+}
+
+/** The error for a pattern that matches no file in its archive. */
+export function noMembers(file: InputFile): UnreadableContent {
+  return new UnreadableContent(
+    file,
+    `Cannot find any input that matches "${file.members}" in ${file.path}. ` +
+      'Check the pattern; "*" stays within one folder, "**" goes down.',
+  );
+}
+
+/** The error for a file that unpacks to far more than its size. */
+export function expandsTooMuch(file: InputFile): UnreadableContent {
+  return new UnreadableContent(
+    file,
+    `Cannot read ${file.path}: it unpacks to more than ${withCommas(EXPANSION_MAX)} times its ` +
+      "size. If it is meant to, unpack it first.",
   );
 }
 

@@ -87,6 +87,10 @@ export interface InputFile {
   readonly fingerprint?: number;
   /** Shows whether a remote file is still the planned one: its ETag on S3, its inode on HDFS. */
   readonly etag?: string;
+  /** For an archive: the pattern of its files that are input, as in `export.zip/*.csv`. */
+  readonly members?: string;
+  /** Set if the size says nothing about the content, as below `/proc` (`read/unsized-file.ts`). */
+  readonly isUnsized?: boolean;
 }
 
 /** Whether a file is read over the network, so that reading is asynchronous. */
@@ -115,7 +119,8 @@ export function mayBeCut({ compression, isPlain }: InputFile): boolean {
  * (`InputFormat.takesStored`). Only a file whose name says that it is compressed stays unmarked.
  */
 export function asStored(file: InputFile): InputFile {
-  return file.compression === "none" ? { ...file, isPlain: true } : file;
+  const isStored = file.compression === "none" && !file.isUnsized && file.members === undefined;
+  return isStored ? { ...file, isPlain: true } : file;
 }
 
 /** The bytes [start, end) of one file. The split has the records that begin in these bytes. */

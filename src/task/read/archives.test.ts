@@ -1,49 +1,14 @@
 /** Tests that archives are read as the files in them, whatever the format. */
 
-import { execFileSync } from "node:child_process";
-import { readFileSync, symlinkSync } from "node:fs";
+import { symlinkSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { InputFolder } from "../../../test/support/input-folder.ts";
+import { read, tarOf } from "../../../test/support/read-archives.ts";
 import { zipFile } from "../../../test/support/zip-file.ts";
-import type { SheafError } from "../../base/error.ts";
 import { files } from "../../job/input/formats/files/files.ts";
 import { ndjson } from "../../job/input/formats/ndjson/ndjson.ts";
 import { text } from "../../job/input/formats/text/text.ts";
-import type { InputFormat } from "../../job/input/input.ts";
-import { planInput } from "../../job/input/plan-input.ts";
-import { planSplits } from "../../job/input/plan-splits.ts";
-import { openLenientReader, openReader } from "./open-reader.ts";
-
-type Format = InputFormat<unknown, unknown>;
-
-/** The path and the value of each record, or the code of its error. */
-async function read(
-  format: Format,
-  folder: InputFolder,
-  { isLenient = false, isPlanned = true } = {},
-): Promise<string[]> {
-  const found = isPlanned ? await planInput(["."], folder.path) : await folder.find(".");
-  const splits = planSplits(found, { splittable: format.splittable, splitBytes: 700, slots: 1 });
-  const seen: string[] = [];
-  for (const split of splits) {
-    const reader = isLenient
-      ? openLenientReader(format, split, undefined, () => undefined)
-      : openReader(format, split);
-    while (await reader.fill()) {
-      for (;;) {
-        try {
-          if (!reader.next()) break;
-          seen.push(`${reader.position.path}: ${JSON.stringify(reader.value)}`);
-        } catch (error) {
-          seen.push(`${reader.position.path}: ${(error as SheafError).code}`);
-        }
-      }
-    }
-    reader.close();
-  }
-  return seen;
-}
 
 const LONG = `${"a folder with a long name/".repeat(8)}b.txt`;
 const BIG = "a line that is repeated\n".repeat(20_000);
@@ -66,12 +31,6 @@ const LINES = (archive: string): string[] => [
     .map((line) => `${archive}/big.txt: "${line}"`),
   `${archive}/packed.gz: "four"`,
 ];
-
-/** An archive by the program tar of these files of a folder, in this order. */
-function tarOf(folder: InputFolder, names: readonly string[], ...flags: string[]): Buffer {
-  execFileSync("tar", [...flags, "-cf", folder.at("all.tar"), "-C", folder.path, ...names]);
-  return readFileSync(folder.at("all.tar"));
-}
 
 describe("the files in a tar archive", () => {
   test.each(["gnu", "posix", "ustar"])("are read as files: %s", async (format) => {
@@ -207,7 +166,7 @@ describe("the files in a zip archive", () => {
     const zip = zipFile(all);
     using cut = new InputFolder({ x: zip.subarray(0, -30) });
     await expect(read(text(), cut)).rejects.toThrow(
-      /x: End of central directory record .* truncated\. It is cut/,
+      "x: the list of files at its end is missing. It is cut",
     );
     using packed = new InputFolder({ "x.zip.gz": gzipSync(zip) });
     await expect(read(text(), packed)).rejects.toThrow(

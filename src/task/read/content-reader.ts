@@ -10,6 +10,7 @@
  * decides how much can be decompressed. A file that the format refuses is one such record, too.
  */
 
+import { LeftOutNames } from "../../job/input/find/left-out-names.ts";
 import type { InputFormat, Position, RecordReader, Segment, Split } from "../../job/input/input.ts";
 import { isUnreadableContent } from "../../job/input/input-error.ts";
 import type { ByteSource } from "../../job/input/read/byte-source.ts";
@@ -43,6 +44,8 @@ export class ContentReader implements Reader {
   #isBroken = false;
   #isClosed = false;
   #bytesBefore = 0;
+  /** The files in archives that are not input. */
+  readonly #leftOut = new LeftOutNames();
   /** Returns how many bytes were read from the current file, or group of plain files. */
   #currentBytesRead: () => number = () => 0;
 
@@ -199,13 +202,16 @@ export class ContentReader implements Reader {
       if (await isPlain(file, READING)) yield this.#openPlain([segment]);
       return;
     }
+    let leftOut = new LeftOutNames();
     const open = () => {
+      // A file that is checked first is opened twice.
+      leftOut = new LeftOutNames();
       const stored = this.#queue.open(index, 0);
       this.#stored = stored;
       this.#currentBytesRead = () => Math.min(stored.position, end);
       return this.#format.takesStored
         ? openStoredContent(file, stored)
-        : openContents(file, stored, this.#format.takesAny);
+        : openContents(file, stored, this.#format.takesAny, leftOut);
     };
     try {
       for await (const opened of this.#checker?.openIntact(open) ?? open()) {
@@ -214,6 +220,7 @@ export class ContentReader implements Reader {
         const openedEnd = opened.isStored ? end : opened.file.sizeBytes;
         yield this.#openSegments([{ file: opened.file, start: 0, end: openedEnd }]);
       }
+      this.#leftOut.addAll(leftOut);
     } catch (error) {
       if (this.#checker === undefined || !isBroken(error)) throw error;
       yield new BrokenFile(error);

@@ -30,6 +30,7 @@ import { findObjects } from "./find-objects.ts";
 import { FolderTree } from "./folder-tree.ts";
 import { LeftOutNames } from "./left-out-names.ts";
 import { isGlob, matchGlob, splitGlob } from "./match-glob.ts";
+import { memberMatcher, splitAtArchive } from "./member-pattern.ts";
 import { RepeatedFiles } from "./repeated-files.ts";
 import { withoutTextLinks } from "./text-links.ts";
 
@@ -56,7 +57,9 @@ export async function findInputFiles(
   let count = 0;
   for (const pattern of patterns) {
     const listing = { first: count, leftOut, repeated };
-    const found = await findFiles(pattern, cwd, listing);
+    const found = await findFiles(pattern, cwd, listing).catch((error: unknown) =>
+      findInArchives(pattern, cwd, listing, error),
+    );
     inputs.push(found);
     count += found.files.length;
   }
@@ -80,6 +83,27 @@ async function findFiles(pattern: string, cwd: string, listing: Listing): Promis
   }
   refuseOtherStore(pattern);
   return await findLocalFiles(pattern, cwd, listing);
+}
+
+/**
+ * Finds the archives of an input such as `export.zip/*.csv`, which names nothing on the disk. Their
+ * readers apply the rest of the pattern. Throws `missing` if the input is of another kind.
+ */
+async function findInArchives(
+  pattern: string,
+  cwd: string,
+  listing: Listing,
+  missing: unknown,
+): Promise<FoundInput> {
+  const isMissing = missing instanceof SheafError && missing.code === "INPUT_MISSING";
+  const split = isMissing ? splitAtArchive(pattern) : undefined;
+  if (split === undefined) throw missing;
+  const { folder, files } = await findFiles(split.archive, cwd, listing);
+  // A folder may have the name of an archive.
+  const match = memberMatcher(basename(split.archive));
+  if (files.some(({ name }) => match(basename(name)) === -1)) throw missing;
+  const { members } = split;
+  return { folder, files: files.map((file) => ({ ...file, members, isPlain: false })) };
 }
 
 async function findLocalFiles(

@@ -45,6 +45,14 @@ export function isHidden(name: string): boolean {
   return name.startsWith(".") || name.startsWith("_") || isMarker(name);
 }
 
+/** The path of the file that a sidecar file of this path would belong to. */
+export function companionOwner(path: string): string | undefined {
+  const start = path.lastIndexOf("/") + 1;
+  const name = path.slice(start);
+  const owner = COMPANIONS.map((companion) => companion.exec(name)?.[1]).find(Boolean);
+  return owner && path.slice(0, start) + owner;
+}
+
 /**
  * Removes the hidden names and sidecar files from a folder's entries, and records them in
  * `leftOut`. `folder` ends with a slash.
@@ -56,7 +64,7 @@ export function visibleEntries(
 ): TreeEntry[] {
   let names: ReadonlySet<string> | undefined;
   const isCompanion = (name: string): boolean => {
-    const owner = COMPANIONS.map((companion) => companion.exec(name)?.[1]).find(Boolean);
+    const owner = companionOwner(name);
     if (owner === undefined) return false;
     names ??= new Set(entries.map((entry) => entry.name));
     return names.has(owner);

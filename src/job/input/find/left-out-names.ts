@@ -36,6 +36,13 @@ export class LeftOutNames {
     this.#repeatedPath ||= path;
   }
 
+  /** Adds all that another list has left out. */
+  addAll(other: LeftOutNames): void {
+    this.#hidden += other.#hidden;
+    this.#links += other.#links;
+    for (const name of other.#examples) this.#addExample(name);
+  }
+
   /** For the event `job-started`; undefined if everything is read. */
   get facts(): LeftOut | undefined {
     if (this.#hidden + this.#links === 0) return undefined;

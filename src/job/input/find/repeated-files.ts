@@ -52,6 +52,7 @@ export class RepeatedFiles {
   }
 
   #isSame(a: FoundFile, b: FoundFile): boolean {
+    if (a.members !== b.members) return false;
     if (a.path === b.path) return true;
     // A file on another disk may have the same inode, but not also the same ctime.
     const isOne = a.inode === b.inode && a.inodeChangedMs === b.inodeChangedMs;

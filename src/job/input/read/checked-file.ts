@@ -5,9 +5,9 @@
  */
 
 import { SheafError } from "../../../base/error.ts";
-import type { InputFile } from "../input.ts";
 import { isUnreadableContent } from "../input-error.ts";
 import type { ByteSource } from "./byte-source.ts";
+import { MemorySource } from "./memory-source.ts";
 import type { OpenedFile } from "./open-contents.ts";
 
 const BUFFER_BYTES_MIN = 256 * 1024;
@@ -38,9 +38,11 @@ export class FileChecker {
         yield opened;
         return;
       }
-      const content = await this.#check(opened.source);
+      const content = opened.refusal === undefined ? await this.#check(opened.source) : undefined;
       const isKept = checked++ === 0 && content !== undefined;
-      kept = isKept ? { ...opened, source: new MemorySource(opened.file, content) } : undefined;
+      kept = isKept
+        ? { ...opened, source: new MemorySource(content, opened.file.sizeBytes) }
+        : undefined;
     }
     if (kept === undefined) yield* open();
     else yield kept;
@@ -88,30 +90,4 @@ export class FileChecker {
 export function isBroken(error: unknown): error is SheafError {
   if (!(error instanceof SheafError)) return false;
   return error.code === "INPUT_CORRUPT" || isUnreadableContent(error);
-}
-
-/** Reads a file whose content is already in memory. */
-class MemorySource implements ByteSource {
-  /** The size of the stored file, all of which has been read. */
-  readonly position: number;
-  readonly #content: Buffer;
-  #at = 0;
-
-  constructor(file: InputFile, content: Buffer) {
-    this.position = file.sizeBytes;
-    this.#content = content;
-  }
-
-  read(target: Buffer, start: number, end: number): number {
-    const count = this.#content.copy(target, start, this.#at, this.#at + end - start);
-    this.#at += count;
-    return count;
-  }
-
-  /** The file was verified when it was read. */
-  verify(): void {}
-
-  close(): void {
-    this.#at = this.#content.length;
-  }
 }

@@ -7,12 +7,13 @@
  * emptied and written again, even if it is longer now.
  */
 
-import { closeSync, openSync, readSync } from "node:fs";
+import { closeSync, readSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import { crc32 } from "node:zlib";
-import { systemPath } from "../../../base/paths/path-bytes.ts";
+import { systemCodeOf } from "../../../base/error.ts";
 import { type InputFile, isRemote } from "../input.ts";
 import { contentKindOf, isNamedPacked, KIND_BYTES } from "./content-kind.ts";
+import { isUnsized, openWithoutWaiting } from "./unsized-file.ts";
 
 /** How many bytes are read at each end of the file: at least `KIND_BYTES`. */
 const END_BYTES = 4096;
@@ -28,25 +29,29 @@ const TURN_MS = 10;
  * The fingerprint of the first `sizeBytes` of an open file. Throws the errors of the system calls.
  */
 export function fingerprintOf(descriptor: number, sizeBytes: number): number {
-  return crc32(endsOf(descriptor, sizeBytes));
+  return crc32(endsOf(descriptor, sizeBytes).ends);
 }
 
 /** Reads the first and the last bytes of a file into one buffer. */
-function endsOf(descriptor: number, sizeBytes: number): Buffer {
+function endsOf(descriptor: number, sizeBytes: number): { ends: Buffer; hasEndedEarly: boolean } {
   const bytes = Buffer.allocUnsafe(Math.min(2 * END_BYTES, sizeBytes));
   const headEnd = sizeBytes <= bytes.length ? sizeBytes : END_BYTES;
-  fill(descriptor, bytes.subarray(0, headEnd), 0);
+  const isFull = fill(descriptor, bytes.subarray(0, headEnd), 0);
   fill(descriptor, bytes.subarray(headEnd), sizeBytes - (bytes.length - headEnd));
-  return bytes;
+  return { ends: bytes, hasEndedEarly: !isFull };
 }
 
-/** Reads bytes at `position`. Bytes that a shortened file lacks become zeros. */
-function fill(descriptor: number, target: Buffer, position: number): void {
+/** Reads bytes at `position`. Bytes that a shortened file lacks become zeros; then it is false. */
+function fill(descriptor: number, target: Buffer, position: number): boolean {
   for (let at = 0; at < target.length; ) {
     const count = readSync(descriptor, target, at, target.length - at, position + at);
-    if (count === 0) return void target.fill(0, at);
+    if (count === 0) {
+      target.fill(0, at);
+      return false;
+    }
     at += count;
   }
+  return true;
 }
 
 /** Returns the files with `fingerprint` and `isPlain` set. */
@@ -55,7 +60,8 @@ export async function withFingerprints(files: readonly InputFile[]): Promise<Inp
   const fingerprinted: InputFile[] = [];
   let turnMs = performance.now();
   for (const file of files) {
-    fingerprinted.push(isAmongNewest(file) ? withFingerprint(file) : judgedByName(file));
+    const isLookedAt = isAmongNewest(file) || (file.sizeBytes === 0 && !isRemote(file));
+    fingerprinted.push(isLookedAt ? withFingerprint(file) : judgedByName(file));
     if (performance.now() - turnMs < TURN_MS) continue;
     await setImmediate();
     turnMs = performance.now();
@@ -91,14 +97,20 @@ function judgedByName(file: InputFile): InputFile {
 function withFingerprint(file: InputFile): InputFile {
   let descriptor: number | undefined;
   try {
-    descriptor = openSync(systemPath(file.path), "r");
-    const ends = endsOf(descriptor, file.sizeBytes);
+    descriptor = openWithoutWaiting(file);
+    const { ends, hasEndedEarly } = endsOf(descriptor, file.sizeBytes);
+    if (isUnsized(file, descriptor, hasEndedEarly))
+      return { ...file, isPlain: false, isUnsized: true };
     const isPlain = contentKindOf(ends.subarray(0, KIND_BYTES), file.name).kind === "plain";
     // If a file looks plain but its name says that it is packed, its readers find out what it is.
-    const known = isPlain && file.compression !== "none" ? {} : { isPlain };
+    const known =
+      isPlain && (file.compression !== "none" || file.members !== undefined) ? {} : { isPlain };
     return { ...file, fingerprint: crc32(ends), ...known };
-  } catch {
-    return file;
+  } catch (error) {
+    // An empty file has no reader, unless it is marked.
+    return file.sizeBytes === 0 && systemCodeOf(error) !== "ENOENT"
+      ? { ...file, isPlain: false, isUnsized: true }
+      : file;
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }

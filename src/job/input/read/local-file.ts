@@ -49,6 +49,7 @@ export class LocalFile implements ByteSource {
   }
 
   verify(): void {
+    if (this.#file.isUnsized) return;
     let found: ReturnType<typeof changeOf>;
     try {
       found = changeOf(this.#file, this.#descriptor);

@@ -3,18 +3,22 @@
  * even through several layers, and an archive yields its files.
  */
 
-import type { InputFile } from "../input.ts";
-import { tooManyLayers, unreadableFormat } from "../input-error.ts";
-import type { Member } from "./archive/member.ts";
+import type { SheafError } from "../../../base/error.ts";
+import { LAYERS_MAX } from "../../../base/limits.ts";
+import { LeftOutNames } from "../find/left-out-names.ts";
+import type { InputFile, Packing } from "../input.ts";
+import { noMembers, tooManyLayers, unreadableFormat } from "../input-error.ts";
+import type { Archive, Member } from "./archive/member.ts";
 import type { ByteSource, Reading } from "./byte-source.ts";
 import { contentKindOf, KIND_BYTES } from "./content-kind.ts";
 import { decompress } from "./decompress.ts";
+import { Expansion } from "./expansion.ts";
 import { readHead } from "./file-head.ts";
+import { MemorySource } from "./memory-source.ts";
 import { openStored } from "./open-source.ts";
 import { PeekedSource } from "./peeked-source.ts";
-
-/** The maximum number of times that a file may be packed or put into an archive. */
-const LAYERS_MAX = 5;
+import { type Unreadable, zstdWithDictionary } from "./unreadable-kind.ts";
+import { readUnsized } from "./unsized-file.ts";
 
 /** A file as its reader sees it, and the source of its bytes. */
 export interface OpenedFile {
@@ -22,6 +26,8 @@ export interface OpenedFile {
   readonly source: ByteSource;
   /** Whether these are the bytes of the file as it is stored, so that it may be cut. */
   readonly isStored: boolean;
+  /** Set for a file in an archive that no job can read. Its source throws this error. */
+  readonly refusal?: SheafError;
 }
 
 /** Whether a file is read as it is stored. Only its first bytes are read. */
@@ -33,7 +39,8 @@ export async function isPlain(file: InputFile, reading: Reading): Promise<boolea
 /**
  * Yields the decompressed file, or each file of an archive. `stored` reads the file's raw bytes.
  * The caller must close each source before it takes the next one. With `takesAny`, a file that
- * holds neither text nor records is opened as it is.
+ * holds neither text nor records is opened as it is. `leftOut` gets the files of archives that are
+ * not input.
  *
  * @throws SheafError `INPUT_UNREADABLE` for a format that holds no text or records, `INPUT_CORRUPT`
  *   for damaged data.
@@ -42,8 +49,13 @@ export function openContents(
   file: InputFile,
   stored: ByteSource,
   takesAny = false,
+  leftOut = new LeftOutNames(),
 ): AsyncGenerator<OpenedFile> {
-  return openLayer(file, stored, { depth: 0, isNamed: true, takesAny });
+  const expansion = new Expansion(file);
+  const layer = { depth: 0, isNamed: true, isInArchive: false, takesAny, leftOut, expansion };
+  if (file.isUnsized) return openLayer(inMemory(file, stored), { ...layer, depth: 1 });
+  const reopen = () => openStored(file, 0, file.sizeBytes);
+  return openLayer({ file, source: stored, reopen }, layer);
 }
 
 /**
@@ -53,58 +65,106 @@ export function openContents(
 interface Layer {
   readonly depth: number;
   readonly isNamed: boolean;
+  readonly isInArchive: boolean;
   readonly takesAny: boolean;
+  readonly leftOut: LeftOutNames;
+  readonly expansion: Expansion;
 }
 
-async function* openLayer(
-  file: InputFile,
-  stored: ByteSource,
-  { depth, isNamed, takesAny }: Layer,
-): AsyncGenerator<OpenedFile> {
-  const source = await PeekedSource.open(stored, KIND_BYTES);
+async function* openLayer(member: Member, layer: Layer): AsyncGenerator<OpenedFile> {
+  const { file, reopen } = member;
+  const { depth, isNamed, takesAny, expansion } = layer;
+  const bounded = depth === 0 ? member.source : expansion.bounded(member.source, depth);
+  const source = await PeekedSource.open(bounded, KIND_BYTES);
   try {
     const content = contentKindOf(source.head, isNamed ? file.name : "");
     // A zip archive has its directory at the end, so reading it needs random access. That is
     // impossible if the zip is compressed or inside another archive.
     const isOpaque = content.kind === "unreadable" || (content.kind === "zip" && depth > 0);
     if (content.kind === "plain" || (isOpaque && takesAny)) {
+      if (file.members !== undefined) throw noMembers(file);
       const isStored = depth === 0;
       yield { file: isStored ? asPlain(file) : file, source, isStored };
-      return;
-    }
-    if (content.kind === "unreadable") throw unreadableFormat(file, content);
-    if (depth === LAYERS_MAX) throw tooManyLayers(file, LAYERS_MAX);
-    if (content.kind === "packed") {
-      const packed = { ...file, compression: content.packing };
-      const layer = { depth: depth + 1, isNamed: false, takesAny };
-      yield* openLayer(packed, decompress(packed, source), layer);
-      return;
-    }
-    if (isOpaque && /\.xls[bmx]$/i.test(file.path)) {
-      const advice = "Save its sheets as CSV first";
-      throw unreadableFormat(file, { format: "an Excel workbook", advice });
-    }
-    if (isOpaque) {
-      const advice = "Unpack what holds it first";
-      throw unreadableFormat(file, { format: "a zip archive within another file", advice });
-    }
-    const members = content.kind === "tar" ? openTarOf(file, source) : openZipOf(file, takesAny);
-    for await (const member of members) {
-      yield* openLayer(member.file, member.source, { depth: depth + 1, isNamed: true, takesAny });
+    } else if (isOpaque) {
+      yield refused(file, content.kind === "unreadable" ? content : innerZip(file), source, layer);
+    } else if (depth === LAYERS_MAX) {
+      throw tooManyLayers(file, LAYERS_MAX);
+    } else if (content.kind === "packed") {
+      const packed = unpacked(file, source, content.packing);
+      const again = reopen && (() => decompress(packed.file, reopen()));
+      yield* openLayer(
+        { ...packed, reopen: again },
+        { ...layer, depth: depth + 1, isNamed: false },
+      );
+    } else if (content.kind === "tar") {
+      yield* openMembers(await openTar(asPlain(file), source, reopen), layer);
+    } else {
+      const { openZip } = await import("./archive/zip.ts");
+      const zip = await openZip(asPlain(file), (start, end) => openStored(file, start, end));
+      if ("entries" in zip) yield* openMembers(zip, layer);
+      else if (takesAny) yield { file: asPlain(file), source, isStored: false };
+      else throw unreadableFormat(file, zip);
     }
   } finally {
     source.close();
   }
 }
 
-async function* openTarOf(file: InputFile, source: ByteSource): AsyncGenerator<Member, void> {
-  const { openTar } = await import("./archive/tar.ts");
-  yield* openTar(asPlain(file), source);
+async function* openMembers(archive: Archive, layer: Layer): AsyncGenerator<OpenedFile> {
+  const { membersOf } = await import("./archive/member.ts");
+  const inner = { ...layer, depth: layer.depth + 1, isNamed: true, isInArchive: true };
+  for await (const member of membersOf(archive, layer.leftOut)) yield* openLayer(member, inner);
 }
 
-async function* openZipOf(file: InputFile, takesAny: boolean): AsyncGenerator<Member, void> {
-  const { openZip } = await import("./archive/zip.ts");
-  yield* openZip(asPlain(file), (start, end) => openStored(file, start, end), takesAny);
+async function openTar(
+  file: InputFile,
+  source: ByteSource,
+  reopen: Member["reopen"],
+): Promise<Archive> {
+  const { tarEntries } = await import("./archive/tar.ts");
+  async function* again() {
+    const reopened = reopen!();
+    try {
+      yield* tarEntries(file, reopened);
+    } finally {
+      reopened.close();
+    }
+  }
+  return { file, entries: tarEntries(file, source), again: reopen && again };
+}
+
+function unpacked(file: InputFile, source: PeekedSource, compression: Packing): Member {
+  const refusal = compression === "zstd" ? zstdWithDictionary(source.head) : undefined;
+  if (refusal !== undefined) throw unreadableFormat(file, refusal);
+  const packed = { ...file, compression };
+  return { file: packed, source: decompress(packed, source) };
+}
+
+type Format = Pick<Unreadable, "format" | "advice">;
+
+function innerZip({ path }: InputFile): Format {
+  return /\.xls[bmx]$/i.test(path)
+    ? { format: "an Excel workbook", advice: "Save its sheets as CSV first" }
+    : { format: "a zip archive within another file", advice: "Unpack what holds it first" };
+}
+
+/** Throws, but for a file in an archive: a task may skip that file, and read the others. */
+function refused(file: InputFile, format: Format, source: ByteSource, layer: Layer): OpenedFile {
+  const refusal = unreadableFormat(file, format);
+  if (!layer.isInArchive) throw refusal;
+  const read = (): never => {
+    throw refusal;
+  };
+  const failing = { position: source.position, read, verify() {}, close() {} };
+  return { file, source: failing, isStored: false, refusal };
+}
+
+/** Reads a file whose size says nothing about its content, and gives it its true size. */
+function inMemory(file: InputFile, stored: ByteSource): Member {
+  stored.close();
+  const content = readUnsized(file);
+  const source = new MemorySource(content, file.sizeBytes);
+  return { file: { ...asPlain(file), sizeBytes: content.length }, source };
 }
 
 /**
@@ -115,14 +175,15 @@ export async function* openStoredContent(
   file: InputFile,
   stored: ByteSource,
 ): AsyncGenerator<OpenedFile> {
+  if (file.members !== undefined) return yield* openContents(file, stored, true);
+  if (file.isUnsized) return yield { ...inMemory(file, stored), isStored: false };
   const source = await PeekedSource.open(stored, KIND_BYTES);
   try {
     const content = contentKindOf(source.head, file.name);
     if (file.compression === "none" || content.kind !== "packed") {
       yield { file: asPlain(file), source, isStored: true };
     } else {
-      const packed = { ...file, compression: content.packing };
-      yield { file: packed, source: decompress(packed, source), isStored: false };
+      yield { ...unpacked(file, source, content.packing), isStored: false };
     }
   } finally {
     source.close();

@@ -36,3 +36,22 @@ export function unreadableKindOf(head: Buffer): Unreadable | undefined {
   const found = FORMATS.find(([magic]) => hex.startsWith(magic));
   return found && { kind: "unreadable", format: found[1], advice: found[2] };
 }
+
+/**
+ * Recognizes zstd that needs a dictionary, which the decoders of some versions of Node cannot take.
+ * A `.warc.zst` file may have its dictionary in its first frame, perhaps compressed itself.
+ */
+export function zstdWithDictionary(head: Buffer): Omit<Unreadable, "kind"> | undefined {
+  if (head.length < 10) return undefined;
+  const format = "packed with zstd and a dictionary";
+  const decompress = "zstd -d -D dictionary FILE";
+  if (head.readUInt32LE() === 0x184d2a5d) {
+    const extract = `tail -c +9 FILE | head -c ${head.readUInt32LE(4)} | zstd -dcf > dictionary`;
+    return { format, advice: `Decompress it first, with ${extract} && ${decompress}` };
+  }
+  // The header of a frame has flags, perhaps the size of its window, and perhaps a dictionary's id.
+  const idStart = head[4]! & 0x20 ? 5 : 6;
+  const id = head.subarray(idStart, idStart + [0, 1, 2, 4][head[4]! & 3]!);
+  if (head.readUInt32LE() !== 0xfd2fb528 || id.every((byte) => byte === 0)) return undefined;
+  return { format, advice: `Decompress it first, with ${decompress}` };
+}

@@ -1,119 +1,115 @@
 /**
- * The members of an archive, for the tar and zip readers. A member's path is only a name; nothing
- * is extracted to disk.
+ * Decides which entries of a tar or zip archive are read: those that would be read in the unpacked
+ * folder. A member's path is only a name; nothing is extracted to disk.
+ *
+ * Most files are read as they come. What a link or a backup file means is known only at the end of
+ * the archive, so the archive is read again if one of them turns out to be input.
  */
 
-import { isHidden } from "../../find/hidden-names.ts";
+import { ARCHIVE_PASSES_MAX, LINKED_BYTES_MAX } from "../../../../base/limits.ts";
+import { companionOwner } from "../../find/hidden-names.ts";
+import type { LeftOutNames } from "../../find/left-out-names.ts";
 import type { InputFile } from "../../input.ts";
-import { memberRefused } from "../../input-error.ts";
+import { memberRefused, noMembers } from "../../input-error.ts";
 import type { ByteSource } from "../byte-source.ts";
-
-/** The most files that one archive may have, so that memory is bounded. */
-export const ARCHIVE_FILES_MAX = 1_000_000;
-/** How many links are followed one after another, at most: as many as in Linux. */
-const LINK_STEPS_MAX = 40;
+import { MemorySource } from "../memory-source.ts";
+import { Links } from "./links.ts";
+import { MemberNames, memberOf } from "./member-names.ts";
 
 /** A file in an archive, and the source of its bytes. */
 export interface Member {
   readonly file: InputFile;
   readonly source: ByteSource;
+  /** Opens the bytes once more; undefined if the archive cannot. */
+  readonly reopen?: (() => ByteSource) | undefined;
 }
 
-/** Decides which files of an archive are read. The rules are the same as for a folder. */
-export class Members {
-  readonly #archive: InputFile;
-  readonly #names = new Set<string>();
-  /** The target of each link, by link name. */
-  readonly #links = new Map<string, string>();
+/** An entry as its archive has it. It can be opened until the next one is taken. */
+export type ArchiveEntry = { readonly path: string } & (
+  | FileEntry
+  | { readonly kind: "hard link" | "symbolic link"; readonly target: string }
+  | { readonly kind: "folder" | "device" }
+);
 
-  constructor(archive: InputFile) {
-    this.#archive = archive;
-  }
+interface FileEntry {
+  readonly kind: "file";
+  readonly sizeBytes: number;
+  open(file: InputFile): ByteSource;
+  /** Whether `open` may be called at any time, and several times. */
+  readonly canReopen: boolean;
+}
 
-  /**
-   * The file with this path in the archive; undefined if its name is hidden. Throws for a second
-   * file of the same name: if a file was added again later, the archive still has its old contents.
-   */
-  add(path: string, sizeBytes: number): InputFile | undefined {
-    const name = nameOf(path);
-    if (isLeftOut(name)) return undefined;
-    const file = memberOf(this.#archive, name, sizeBytes);
-    if (this.#names.has(name)) {
-      throw memberRefused(file, "the archive has several files of this name");
+export interface Archive {
+  readonly file: InputFile;
+  readonly entries: AsyncIterable<ArchiveEntry>;
+  /** Reads the entries once more; undefined if that is impossible. */
+  readonly again: (() => AsyncIterable<ArchiveEntry>) | undefined;
+}
+
+/** Yields the files of an archive that are input, and notes the others in `leftOut`. */
+export async function* membersOf(
+  archive: Archive,
+  leftOut: LeftOutNames,
+): AsyncGenerator<Member, void> {
+  const names = new MemberNames(archive.file, leftOut);
+  const links = new Links(archive.file, names, leftOut);
+  /** Files such as `a.txt~`, which are input only if the archive has no `a.txt`. */
+  const companions: string[] = [];
+  for await (const entry of archive.entries) {
+    const name = names.nameOf(entry.path);
+    if ("target" in entry) links.add(name, entry.target, entry.kind === "hard link");
+    else if (entry.kind === "folder" || !names.isWanted(name)) continue;
+    else if (entry.kind !== "file") leftOut.hidden(`${archive.file.name}/${name}`);
+    else if (!names.isCompanion(name) || archive.again === undefined) {
+      yield open(names.add(name, entry.sizeBytes), entry);
+    } else {
+      names.hold(name);
+      companions.push(name);
     }
-    if (this.#names.size === ARCHIVE_FILES_MAX) {
-      throw memberRefused(file, "it is one of more than a million files in the archive");
-    }
-    this.#names.add(name);
-    return file;
   }
-
-  /** Notes a link. Its target may come after it. */
-  addLink(path: string, target: string, isRelative: boolean): void {
-    const name = nameOf(path);
-    if (isLeftOut(name) || this.#links.size === ARCHIVE_FILES_MAX) return;
-    const folder = isRelative ? name.slice(0, name.lastIndexOf("/") + 1) : "";
-    this.#links.set(name, target.startsWith("/") ? target : nameOf(folder + target));
+  for (const name of companions) {
+    if (names.read.has(companionOwner(name)!)) leftOut.hidden(`${archive.file.name}/${name}`);
+    else links.addCopy(name, name);
   }
+  links.resolve();
+  if (links.firstUnread !== undefined) yield* readAgain(archive, names, links);
+  if (archive.file.members !== undefined && names.read.size === 0) throw noMembers(archive.file);
+}
 
-  /**
-   * A link to a file of the archive is left out, because that file is read once. Throws for a link
-   * that leads elsewhere.
-   */
-  checkLinks(): void {
-    if (this.#links.size === 0) return;
-    const paths = new Set<string>();
-    for (const name of this.#names) {
-      // A link may lead to a folder, too.
-      for (let path = name; path !== ""; path = path.slice(0, Math.max(0, path.lastIndexOf("/")))) {
-        if (paths.has(path)) break;
-        paths.add(path);
+function open(file: InputFile, entry: FileEntry): Member {
+  const reopen = () => entry.open(file);
+  return { file, source: entry.open(file), reopen: entry.canReopen ? reopen : undefined };
+}
+
+/** Reads the contents that links lead to. A large one takes a pass for each of its names. */
+async function* readAgain(
+  { file: archive, again }: Archive,
+  names: MemberNames,
+  links: Links,
+): AsyncGenerator<Member, void> {
+  if (again === undefined) {
+    const why = "it is a link, and its archive is within another tar archive";
+    throw memberRefused(memberOf(archive, links.firstUnread!, 0), why);
+  }
+  for (let pass = 0, passes = 1; pass < passes; pass++) {
+    for await (const entry of again()) {
+      const linked = links.namesFor(names.nameOf(entry.path));
+      if (entry.kind !== "file" || linked.length === 0) continue;
+      const { sizeBytes } = entry;
+      if (linked.length > 1 && sizeBytes <= LINKED_BYTES_MAX) {
+        if (pass > 0) continue;
+        const content = await MemorySource.read(entry.open(archive), sizeBytes);
+        for (const name of linked) {
+          yield { file: names.add(name, sizeBytes), source: content.again() };
+        }
+      } else if (linked.length > ARCHIVE_PASSES_MAX) {
+        const why = `it is one of more than ${ARCHIVE_PASSES_MAX} hard links to a large file`;
+        throw memberRefused(memberOf(archive, linked[0]!, 0), why);
+      } else if (pass < linked.length) {
+        passes = Math.max(passes, linked.length);
+        yield open(names.add(linked[pass]!, sizeBytes), entry);
       }
     }
-    for (const [name, target] of this.#links) {
-      if (this.#isAmong(paths, target)) continue;
-      const file = memberOf(this.#archive, name, 0);
-      throw memberRefused(file, `it is a link to "${target}", which is not in the archive`);
-    }
+    links.checkFound();
   }
-
-  /** Whether a link leads to one of these paths, perhaps through other links. */
-  #isAmong(paths: ReadonlySet<string>, path: string): boolean {
-    let target: string | undefined = path;
-    for (let steps = 0; target !== undefined && steps < LINK_STEPS_MAX; steps++) {
-      if (paths.has(target) || isLeftOut(target)) return true;
-      target = this.#links.get(target);
-    }
-    return false;
-  }
-}
-
-function memberOf(archive: InputFile, name: string, sizeBytes: number): InputFile {
-  const { index, modifiedMs } = archive;
-  const path = `${archive.path}/${name}`;
-  return {
-    path,
-    name: `${archive.name}/${name}`,
-    index,
-    modifiedMs,
-    sizeBytes,
-    compression: "none",
-  };
-}
-
-/**
- * The path with "." and ".." resolved, so that it cannot lead out of the archive. Programs that
- * unpack archives do the same.
- */
-function nameOf(path: string): string {
-  const parts: string[] = [];
-  for (const part of path.split("/")) {
-    if (part === "..") parts.pop();
-    else if (part !== "" && part !== ".") parts.push(part);
-  }
-  return parts.join("/");
-}
-
-function isLeftOut(name: string): boolean {
-  return name === "" || name.split("/").some(isHidden);
 }

@@ -18,8 +18,15 @@ export interface TarExtension {
 /** Whether 512 bytes are the header of a file in a tar archive. */
 export function hasTarChecksum(header: Buffer): boolean {
   let sum = 0;
-  for (let at = 0; at < TAR_BLOCK_BYTES; at++) sum += at >= 148 && at < 156 ? 0x20 : header[at]!;
-  return header.length >= TAR_BLOCK_BYTES && numberAt(header, 148, 8) === sum;
+  // Old programs add the bytes as signed numbers.
+  let signedSum = 0;
+  for (let at = 0; at < TAR_BLOCK_BYTES; at++) {
+    const byte = at >= 148 && at < 156 ? 0x20 : header[at]!;
+    sum += byte;
+    signedSum += (byte << 24) >> 24;
+  }
+  const stated = numberAt(header, 148, 8);
+  return header.length >= TAR_BLOCK_BYTES && (stated === sum || stated === signedSum);
 }
 
 /** The path in the header of a file. A `TarExtension` may replace it. */
@@ -60,9 +67,9 @@ export function readAttributes(bytes: Buffer): TarExtension {
     const equals = line.indexOf(0x3d);
     const name = line.toString("latin1", 0, equals);
     const value = portableName(textOfBytes(line.subarray(equals + 1)));
-    if (name === "path") found.path = value;
+    if (name === "path") found.path = value || undefined;
     else if (name === "linkpath") found.target = value;
-    else if (name === "size") found.size = Number(value);
+    else if (name === "size") found.size = value === "" ? undefined : Number(value);
     else if (name.startsWith("GNU.sparse.")) found.isSparse = true;
     at += length;
   }

@@ -7,12 +7,13 @@
  * types "L" and "K" in GNU tar.
  */
 
-import { offHeapBuffer } from "../../../../base/bytes/off-heap.ts";
+import { sizeInWords } from "../../../../base/wording/size.ts";
 import type { InputFile } from "../../input.ts";
 import { corrupt, memberRefused } from "../../input-error.ts";
 import type { ByteSource } from "../byte-source.ts";
+import { readUpTo } from "../memory-source.ts";
 import { StoredBytes } from "../unpack/stored-bytes.ts";
-import { type Member, Members } from "./member.ts";
+import type { ArchiveEntry } from "./member.ts";
 import {
   hasTarChecksum,
   numberAt,
@@ -25,52 +26,95 @@ import {
 
 /** The types of entries that are files. A file of type "7" was contiguous on its disk. */
 const FILES = /[07\0]/;
-/** The types of entries that are hard or symbolic links. */
-const LINKS = /[12]/;
-/** Links, devices, folders, pipes, and the label of a tape. */
-const NO_FILES = /[1-6DV]/;
-/** The maximum size of an entry that contains a long name or a large size. */
-const NAME_BYTES_MAX = 1024 * 1024;
+/** Devices and pipes. */
+const DEVICES = /[346]/;
+/** Folders, and the label of a tape. */
+const FOLDERS = /[5DV]/;
+/** Links and folders have no content, whatever size their header gives. */
+const NO_CONTENT = /[125]/;
+/** The blocks of zeros that end an archive. */
+const END_BLOCKS = 2;
+/** An archive is padded to a multiple of this size. */
+const RECORD_BYTES = 20 * TAR_BLOCK_BYTES;
+/** The maximum size of an entry that contains a long name, a large size, or other attributes. */
+export const TAR_EXTENSION_BYTES_MAX = 1024 * 1024;
 
-export async function* openTar(
+/** Yields the entries of an archive. The caller closes `stored`. */
+export async function* tarEntries(
   archive: InputFile,
   stored: ByteSource,
-): AsyncGenerator<Member, void> {
+): AsyncGenerator<ArchiveEntry, void> {
   const bytes = new StoredBytes(stored);
-  const members = new Members(archive);
   let extension: TarExtension = {};
+  let zeroBlocks = 0;
   while (await bytes.have(1)) {
-    if (!(await bytes.have(TAR_BLOCK_BYTES))) throw corrupt(archive, "unexpected end of file");
-    const header = Buffer.from(await bytes.take(TAR_BLOCK_BYTES));
-    if (header.every((byte) => byte === 0)) continue;
-    if (!hasTarChecksum(header)) throw corrupt(archive, "the header of a file is damaged");
+    const isWhole = await bytes.have(TAR_BLOCK_BYTES);
+    const header = Buffer.from(
+      await bytes.take(isWhole ? TAR_BLOCK_BYTES : bytes.end - bytes.start),
+    );
+    if (header.every((byte) => byte === 0) && (isWhole || zeroBlocks > 0)) {
+      zeroBlocks++;
+      continue;
+    }
+    if (!isWhole || !hasTarChecksum(header)) {
+      if (zeroBlocks >= END_BLOCKS && (await isPadding(bytes))) return;
+      throw corrupt(
+        archive,
+        isWhole ? "the header of a file is damaged" : "unexpected end of file",
+      );
+    }
+    zeroBlocks = 0;
     const type = String.fromCharCode(header[156]!);
-    const size = extension.size ?? numberAt(header, 124, 12);
+    const isExtension = "xXgLK".includes(type);
+    const size = (isExtension ? undefined : extension.size) ?? numberAt(header, 124, 12);
     const content = new TarContent(archive, stored, bytes, size);
-    if ("xgLK".includes(type)) {
-      const text = await content.readAll(NAME_BYTES_MAX);
+    if (isExtension) {
+      const text = await content.readAll(TAR_EXTENSION_BYTES_MAX);
       // An entry of type "g" is ignored: it has comments and times for the whole archive.
       if (type === "L") extension.path = textAt(text, 0, text.length);
       else if (type === "K") extension.target = textAt(text, 0, text.length);
-      else if (type === "x") extension = { ...extension, ...readAttributes(text) };
+      else if (type !== "g") extension = { ...extension, ...readAttributes(text) };
     } else {
-      const path = extension.path ?? pathOf(header);
-      const target = extension.target ?? textAt(header, 157, 100);
-      const isFile = !NO_FILES.test(type) && !path.endsWith("/");
-      const file = isFile ? members.add(path, size) : undefined;
-      if (LINKS.test(type)) members.addLink(path, target, type === "2");
-      if (file !== undefined) {
-        if (extension.isSparse || !FILES.test(type)) {
-          throw memberRefused(file, "it is a sparse file, or a part of one");
-        }
-        yield { file, source: content };
-      }
+      yield entryOf(header, extension, size, content);
       extension = {};
     }
     // Some programs write the size of the target into the header of a link. A link has no content.
-    if (!LINKS.test(type)) await content.skip();
+    if (!NO_CONTENT.test(type)) await content.skip();
   }
-  members.checkLinks();
+  if (extension.path !== undefined) throw corrupt(archive, "unexpected end of file");
+}
+
+function entryOf(
+  header: Buffer,
+  extension: TarExtension,
+  sizeBytes: number,
+  content: ByteSource,
+): ArchiveEntry {
+  const type = String.fromCharCode(header[156]!);
+  const path = extension.path ?? pathOf(header);
+  if (type === "1" || type === "2") {
+    const target = extension.target ?? textAt(header, 157, 100);
+    return { path, kind: type === "1" ? "hard link" : "symbolic link", target };
+  }
+  if (DEVICES.test(type)) return { path, kind: "device" };
+  if (FOLDERS.test(type) || path.endsWith("/")) return { path, kind: "folder" };
+  const open = (file: InputFile): ByteSource => {
+    if (!extension.isSparse && FILES.test(type)) return content;
+    throw memberRefused(file, "it is a sparse file, or a part of one");
+  };
+  return { path, kind: "file", sizeBytes, open, canReopen: false };
+}
+
+/**
+ * Whether the rest only fills the last record after the end of the archive. POSIX allows any bytes
+ * there. A header among them shows that the zeros before were a hole.
+ */
+async function isPadding(bytes: StoredBytes): Promise<boolean> {
+  if (await bytes.have(RECORD_BYTES)) return false;
+  for (let at = bytes.start; at + TAR_BLOCK_BYTES <= bytes.end; at += TAR_BLOCK_BYTES) {
+    if (hasTarChecksum(bytes.buffer.subarray(at, at + TAR_BLOCK_BYTES))) return false;
+  }
+  return true;
 }
 
 /** The content of one file, up to its end. */
@@ -109,10 +153,8 @@ class TarContent implements ByteSource {
   }
 
   async readAll(bytesMax: number): Promise<Buffer> {
-    if (this.#left > bytesMax) throw corrupt(this.#archive, "the header of a file is damaged");
-    const all = offHeapBuffer(this.#left);
-    for (let at = 0; at < all.length; ) at += await this.read(all, at, all.length);
-    return all;
+    if (this.#left <= bytesMax) return await readUpTo(this, this.#left);
+    throw memberRefused(this.#archive, `a header in it is larger than ${sizeInWords(bytesMax)}`);
   }
 
   /** Goes on to the next header. */

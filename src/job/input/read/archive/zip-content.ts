@@ -4,14 +4,11 @@
  */
 
 import { crc32 } from "node:zlib";
-import type { Entry } from "yauzl";
 import { offHeapBuffer } from "../../../../base/bytes/off-heap.ts";
 import type { InputFile } from "../../input.ts";
-import { corrupt } from "../../input-error.ts";
+import { corrupt, memberRefused } from "../../input-error.ts";
 import type { ByteSource } from "../byte-source.ts";
-
-/** Opens the bytes of the archive from `start` on, to read them up to `end`. */
-export type OpenRange = (start: number, end: number) => ByteSource;
+import type { OpenRange, ZipEntry } from "./zip-directory.ts";
 
 const HEADER_BYTES = 30;
 const HEADER_MAGIC = 0x04034b50;
@@ -21,6 +18,8 @@ const NAME_SIZE_AT = 26;
 const EXTRA_SIZE_AT = 28;
 /** A request to S3 must include the header. Most headers are smaller than this. */
 const USUAL_HEADER_BYTES = 1024;
+/** The most that deflate can shrink a file by. */
+const DEFLATE_RATIO_MAX = 1032;
 
 /** Returns the stored bytes of a file, without the header before them. */
 export class StoredEntry implements ByteSource {
@@ -29,11 +28,11 @@ export class StoredEntry implements ByteSource {
   #left: number;
   #isAtContent = false;
 
-  constructor(file: InputFile, entry: Entry, open: OpenRange) {
-    const { relativeOffsetOfLocalHeader: start, compressedSize } = entry;
+  constructor(file: InputFile, entry: ZipEntry, open: OpenRange) {
+    const { start, storedBytes } = entry;
     this.#file = file;
-    this.#left = compressedSize;
-    this.#source = open(start, start + USUAL_HEADER_BYTES + compressedSize);
+    this.#left = storedBytes;
+    this.#source = open(start, start + USUAL_HEADER_BYTES + storedBytes);
   }
 
   get position(): number {
@@ -78,11 +77,11 @@ export class StoredEntry implements ByteSource {
 export class CheckedContent implements ByteSource {
   readonly #file: InputFile;
   readonly #source: ByteSource;
-  readonly #entry: Entry;
+  readonly #entry: ZipEntry;
   #bytes = 0;
   #crc = 0;
 
-  constructor(file: InputFile, source: ByteSource, entry: Entry) {
+  constructor(file: InputFile, source: ByteSource, entry: ZipEntry) {
     this.#file = file;
     this.#source = source;
     this.#entry = entry;
@@ -96,9 +95,14 @@ export class CheckedContent implements ByteSource {
     const count = await this.#source.read(target, start, end);
     this.#bytes += count;
     this.#crc = crc32(target.subarray(start, start + count), this.#crc);
-    const { uncompressedSize, crc32: expected } = this.#entry;
-    const isOver = this.#bytes >= uncompressedSize || count === 0;
-    if (isOver && (this.#bytes !== uncompressedSize || this.#crc !== expected)) {
+    const { sizeBytes, storedBytes, crc32: expected } = this.#entry;
+    const isOver = this.#bytes >= sizeBytes || count === 0;
+    if (isOver && (this.#bytes !== sizeBytes || this.#crc !== expected)) {
+      const mayBeHuge = storedBytes * DEFLATE_RATIO_MAX > 2 ** 32;
+      if (mayBeHuge && (await this.#source.read(Buffer.alloc(1), 0, 1)) > 0) {
+        const why = "it is longer than its archive says, as those of macOS do from 4 GB on";
+        throw memberRefused(this.#file, why);
+      }
       throw corrupt(this.#file, "its content does not match its checksum");
     }
     return count;

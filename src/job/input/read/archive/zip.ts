@@ -1,27 +1,26 @@
 /**
- * Reads the files in a zip archive. The package yauzl reads the central directory, which says where
- * each file is; the content of a file is decompressed like any other.
+ * Reads the entries of a zip archive. Its central directory (`zip-directory.ts`) says where each
+ * file is; the content of a file is decompressed like any other.
  */
 
-import { isUtf8 } from "node:buffer";
-import yauzl, { type Entry } from "yauzl";
-import { messageOf, SheafError } from "../../../../base/error.ts";
+import { ARCHIVE_FILES_MAX, ARCHIVE_NAME_CHARS_MAX } from "../../../../base/limits.ts";
 import type { Compression, InputFile } from "../../input.ts";
-import { corrupt, memberRefused, unreadableFormat } from "../../input-error.ts";
+import { memberRefused } from "../../input-error.ts";
 import type { ByteSource } from "../byte-source.ts";
 import { decompress } from "../decompress.ts";
+import { readUpTo } from "../memory-source.ts";
 import type { Unreadable } from "../unreadable-kind.ts";
-import { ARCHIVE_FILES_MAX, type Member, Members } from "./member.ts";
-import { CheckedContent, type OpenRange, StoredEntry } from "./zip-content.ts";
-import { ZipListReader } from "./zip-list-reader.ts";
+import type { Archive, ArchiveEntry } from "./member.ts";
+import { tooManyMembers } from "./member-names.ts";
+import { CheckedContent, StoredEntry } from "./zip-content.ts";
+import { entriesOf, findDirectory, type OpenRange, type ZipEntry } from "./zip-directory.ts";
 
-/** The bit that says that a name is UTF-8. Some programs do not set it. */
-const IS_UTF8 = 0x800;
-/** The "version made by" code for Unix. */
-const UNIX = 3;
+/** The "version made by" codes of Unix and macOS. */
+const UNIX = [3, 19];
 /** The type of a symbolic link on Unix. */
 const LINK_TYPE = 0o12;
-const TARGET_BYTES_MAX = 4096;
+/** The names by which `documentOf` knows a document. */
+const DOCUMENT_PARTS = /^(mimetype|content\.xml|\[Content_Types\]\.xml|xl\/workbook\.(xml|bin))$/;
 
 /** The compression for each zip method number. */
 const METHODS: Readonly<Record<number, Compression>> = {
@@ -32,58 +31,38 @@ const METHODS: Readonly<Record<number, Compression>> = {
   95: "xz",
 };
 
-/** With `takesAny`, an office document, which is a zip archive, is opened as one file. */
-export async function* openZip(
-  archive: InputFile,
+/**
+ * Checks the whole directory before any file is read. Returns the archive, or the format of an
+ * office document, which is a zip archive too.
+ */
+export async function openZip(
+  file: InputFile,
   open: OpenRange,
-  takesAny: boolean,
-): AsyncGenerator<Member, void> {
-  const entries = await listEntries(archive, open);
-  const document = documentOf(new Set(entries.map(({ path }) => path)));
-  if (document !== undefined) {
-    if (!takesAny) throw unreadableFormat(archive, document);
-    yield { file: archive, source: open(0, archive.sizeBytes) };
-    return;
+): Promise<Archive | Pick<Unreadable, "format" | "advice">> {
+  const directory = await findDirectory(file, open);
+  if (directory.count > ARCHIVE_FILES_MAX) throw tooManyMembers(file);
+  const parts = new Set<string>();
+  let count = 0;
+  let storedBytes = 0;
+  for await (const entry of entriesOf(file, open, directory)) {
+    if (DOCUMENT_PARTS.test(entry.path)) parts.add(entry.path);
+    if (++count > ARCHIVE_FILES_MAX) throw tooManyMembers(file);
+    storedBytes += entry.storedBytes;
+    // So a small archive could hold the same large file a million times.
+    if (storedBytes > directory.start) throw memberRefused(file, "its files overlap each other");
   }
-  const members = new Members(archive);
-  for (const { entry, path } of entries) {
-    const { versionMadeBy, externalFileAttributes, uncompressedSize } = entry;
-    if (path.endsWith("/")) continue;
-    if (versionMadeBy >> 8 === UNIX && externalFileAttributes >>> 28 === LINK_TYPE) {
-      const file = { ...archive, path: `${archive.path}/${path}` };
-      members.addLink(path, await readTarget(openEntry(file, entry, open)), true);
-      continue;
+  async function* again(): AsyncGenerator<ArchiveEntry, void> {
+    for await (const entry of entriesOf(file, open, directory)) {
+      const { path, system, attributes, sizeBytes } = entry;
+      const openAs = (member: InputFile) => openEntry(member, entry, open);
+      if (path.endsWith("/")) yield { path, kind: "folder" };
+      else if (UNIX.includes(system) && attributes >>> 28 === LINK_TYPE) {
+        const target = await readTarget(openAs({ ...file, path: `${file.path}/${path}` }));
+        yield { path, kind: "symbolic link", target };
+      } else yield { path, kind: "file", sizeBytes, open: openAs, canReopen: true };
     }
-    const file = members.add(path, uncompressedSize);
-    if (file !== undefined) yield { file, source: openEntry(file, entry, open) };
   }
-  members.checkLinks();
-}
-
-/** Returns the entries of the central directory, in order. */
-async function listEntries(
-  archive: InputFile,
-  open: OpenRange,
-): Promise<{ readonly entry: Entry; readonly path: string }[]> {
-  const reader = new ZipListReader(open, archive.sizeBytes);
-  try {
-    const options = { decodeStrings: false, autoClose: false };
-    const zip = await yauzl.fromRandomAccessReaderPromise(reader, archive.sizeBytes, options);
-    if (zip.entryCount > ARCHIVE_FILES_MAX) {
-      throw memberRefused(archive, "it holds more than a million files");
-    }
-    const entries: { entry: Entry; path: string }[] = [];
-    for await (const entry of zip.eachEntry()) entries.push({ entry, path: pathOf(entry) });
-    return entries;
-  } catch (error) {
-    if (error instanceof SheafError) throw error;
-    throw corrupt(archive, messageOf(error), error);
-  }
-}
-
-function pathOf({ fileNameRaw, generalPurposeBitFlag, extraFields }: Entry): string {
-  const flags = isUtf8(fileNameRaw) ? generalPurposeBitFlag | IS_UTF8 : generalPurposeBitFlag;
-  return yauzl.getFileNameLowLevel(flags, fileNameRaw, extraFields, false);
+  return documentOf(parts) ?? { file, entries: again(), again };
 }
 
 /** Detects documents of office programs, which are zip archives. No job reads the files in them. */
@@ -98,11 +77,11 @@ function documentOf(paths: ReadonlySet<string>): Pick<Unreadable, "format" | "ad
   return { format: "an Excel workbook", advice };
 }
 
-function openEntry(file: InputFile, entry: Entry, open: OpenRange): ByteSource {
-  if (entry.isEncrypted()) throw memberRefused(file, "it is encrypted");
-  const compression = METHODS[entry.compressionMethod];
+function openEntry(file: InputFile, entry: ZipEntry, open: OpenRange): ByteSource {
+  if (entry.isEncrypted) throw memberRefused(file, "it is encrypted");
+  const compression = METHODS[entry.method];
   if (compression === undefined) {
-    throw memberRefused(file, `it is packed in a rare way (method ${entry.compressionMethod})`);
+    throw memberRefused(file, `it is packed in a rare way (method ${entry.method})`);
   }
   const stored = new StoredEntry(file, entry, open);
   const content = compression === "none" ? stored : decompress({ ...file, compression }, stored);
@@ -111,13 +90,7 @@ function openEntry(file: InputFile, entry: Entry, open: OpenRange): ByteSource {
 
 async function readTarget(source: ByteSource): Promise<string> {
   try {
-    const target = Buffer.alloc(TARGET_BYTES_MAX);
-    let end = 0;
-    for (;;) {
-      const count = await source.read(target, end, target.length);
-      if (count === 0) return target.toString("utf8", 0, end);
-      end += count;
-    }
+    return (await readUpTo(source, ARCHIVE_NAME_CHARS_MAX + 1)).toString();
   } finally {
     source.close();
   }

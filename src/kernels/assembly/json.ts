@@ -2,7 +2,8 @@
  * Finds named properties in lines that each hold a JSON object, and checks the whole line as
  * `JSON.parse` does. A line that it cannot validate is left to `JSON.parse`.
  *
- *     names    [name, then zeros][its length]                        31 bytes and a byte each
+ *     names    [name, then zeros][its length]                        31 bytes and a byte each;
+ *              the length has 128 more if other spellings count
  *     gaps     [its first 32 bytes][length u32][index of its name]   64 bytes each
  *     starts   [start of line 0][start of line 1]...[end]            u32
  *     cells    [kind u32][start u32][end u32][id of its text]        for each line and name, or
@@ -54,6 +55,9 @@ const OTHER: u32 = 8;
 const CELL_BYTES: usize = 16;
 const NAME_BYTES: usize = 32;
 const NAME_BYTES_MAX: i32 = 31;
+const IS_LOOSE: i32 = 0x80;
+/** Added to the index of a name in a gap that spells the name in another way. */
+const OTHER_SPELLING: i32 = 0x100;
 const GAP_BYTES: usize = 64;
 const GAP_LENGTH: usize = 32;
 const GAP_INDEX: usize = 36;
@@ -68,7 +72,7 @@ function indexOfName(from: usize, length: i32, names: usize, count: i32): i32 {
   let name = names;
   for (let index = 0; index < count; index++) {
     if (
-      (load<u8>(name, 31) as i32) === length &&
+      ((load<u8>(name, 31) as i32) & ~IS_LOOSE) === length &&
       !v128.any_true(v128.xor(low, v128.load(name))) &&
       (length <= 16 || memory.compare(from + 16, name + 16, (length - 16) as usize) === 0)
     ) {
@@ -77,6 +81,40 @@ function indexOfName(from: usize, length: i32, names: usize, count: i32): i32 {
     name += NAME_BYTES;
   }
   return -1;
+}
+
+/** The index of the name that [from, to) spells in another way, and `OTHER_SPELLING`; else -1. */
+function looseIndexOfName(from: usize, to: usize, names: usize, count: i32): i32 {
+  if (from === to) return -1;
+  const first = lowerCase(load<u8>(from));
+  for (let index = 0; index < count; index++) {
+    const name = names + (index as usize) * NAME_BYTES;
+    const length = (load<u8>(name, 31) as i32) - IS_LOOSE;
+    if (length <= 0 || lowerCase(load<u8>(name)) !== first) continue;
+    if (isSameFolded(from + 1, to, name + 1, name + (length as usize)))
+      return index + OTHER_SPELLING;
+  }
+  return -1;
+}
+
+/** Whether two names are equal without capitals and separators, as in `json-columns.ts`. */
+function isSameFolded(aFrom: usize, aTo: usize, bFrom: usize, bTo: usize): bool {
+  let a = aFrom;
+  let b = bFrom;
+  while (true) {
+    while (a < aTo && isSeparator(load<u8>(a))) a++;
+    while (b < bTo && isSeparator(load<u8>(b))) b++;
+    if (a === aTo || b === bTo) return a === aTo && b === bTo;
+    if (lowerCase(load<u8>(a++)) !== lowerCase(load<u8>(b++))) return false;
+  }
+}
+
+function isSeparator(byte: u8): bool {
+  return byte === SPACE || byte === 0x5f || byte === POINT || byte === MINUS;
+}
+
+function lowerCase(byte: u8): u8 {
+  return byte >= 0x41 && byte <= 0x5a ? byte | 0x20 : byte;
 }
 
 /** Whether the bytes at `at` equal a stored gap. A gap of more than 32 bytes never matches. */
@@ -102,7 +140,8 @@ function readGap(from: usize, mark: u8, gap: usize, names: usize, count: i32): b
   v128.store(gap, v128.load(from));
   v128.store(gap, v128.load(from, 16), 16);
   store<u32>(gap, (skipSpace(colon + 1) - from) as u32, GAP_LENGTH);
-  store<i32>(gap, indexOfName(quote + 1, (end - quote - 1) as i32, names, count), GAP_INDEX);
+  const index = indexOfName(quote + 1, (end - quote - 1) as i32, names, count);
+  store<i32>(gap, index === -1 ? looseIndexOfName(quote + 1, end, names, count) : index, GAP_INDEX);
   return true;
 }
 
@@ -135,7 +174,9 @@ function readObject(from: usize, names: usize, count: i32, gaps: usize, cells: u
     const index = load<i32>(gap, GAP_INDEX);
     if (index !== -1) {
       // As in `JSON.parse`, the last of several values with the same name counts.
-      const cell = cells + (index as usize) * CELL_BYTES;
+      const cell = cells + ((index & ~OTHER_SPELLING) as usize) * CELL_BYTES;
+      // Which of several spellings counts is left to JavaScript.
+      if (index >= OTHER_SPELLING && load<u32>(cell) !== ABSENT) return 0;
       store<u32>(cell, kind);
       store<u32>(cell, start as u32, 4);
       store<u32>(cell, at as u32, 8);

@@ -194,7 +194,10 @@ export class BlockReader {
   #received(count: number): void {
     // The reader may have been closed during an asynchronous read.
     if (this.#segment === undefined) return;
-    if (this.#source?.readsWholeFile === true) this.#limit = Number.POSITIVE_INFINITY;
+    if (this.#source?.readsWholeFile === true) {
+      this.#limit = Number.POSITIVE_INFINITY;
+      this.#isConverted = true;
+    }
     this.end += count;
     this.#moveTo(this.#nextOffset + count);
     if (count === 0) this.atFileEnd = true;

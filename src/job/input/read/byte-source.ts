@@ -23,7 +23,7 @@ export interface ByteSource {
   prefetch?(): void;
   /**
    * Whether the file turned out not to be splittable; set at the latest by the first read. The
-   * first segment of the file then reads all of it.
+   * first segment of the file then reads all of it. It may have more bytes than the file.
    */
   readonly readsWholeFile?: boolean;
   /** The offset reached in the file as it is stored, for progress. */

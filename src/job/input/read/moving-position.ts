@@ -28,6 +28,8 @@ export class MovingPosition implements Position {
    * as 0, so that a job finds the header line of every file at offset 0.
    */
   afterMark = 0;
+  /** Set by a reader whose records do not begin where its lines do: corrects an offset. */
+  corrected: ((offset: number) => number) | undefined = undefined;
   /** The offset of the block in the file. */
   #base = 0;
   /** Set if the lines are not ASCII, so that a UTF-16 unit is not always one byte. */
@@ -43,7 +45,8 @@ export class MovingPosition implements Position {
 
   get offset(): number {
     const { byte } = this;
-    return byte === this.afterMark ? 0 : byte;
+    const offset = this.corrected === undefined ? byte : this.corrected(byte);
+    return offset === this.afterMark ? 0 : offset;
   }
 
   /**
@@ -86,6 +89,7 @@ export class MovingPosition implements Position {
 const SHOWN: PropertyDescriptorMap = {
   at: { enumerable: false },
   afterMark: { enumerable: false },
+  corrected: { enumerable: false },
   offset: {
     ...Object.getOwnPropertyDescriptor(MovingPosition.prototype, "offset"),
     enumerable: true,

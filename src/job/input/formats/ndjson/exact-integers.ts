@@ -18,6 +18,8 @@ const LARGEST_SAFE = String(Number.MAX_SAFE_INTEGER);
 /** The characters that can precede and follow an integer that is a JSON value. */
 const BEFORE = /[\s:,[]/;
 const AFTER = /[\s,\]}]/;
+/** A string, which may lack its end, or a number that is written as a word. */
+const STRING_OR_WORD = /"[^"\\]*(?:\\.[^"\\]*)*"?|(?:NaN|-?Infinity)(?=\s*(?:[,\]}]|$))/g;
 
 /**
  * Whether the text of these bytes may hold an integer beyond 2^53 - 1; never false if it does. Such
@@ -52,18 +54,26 @@ function isDigit(byte: number | undefined): boolean {
 
 /**
  * Parses JSON text that may hold integers beyond 2^53 - 1. `make` converts the digits of each such
- * integer to its value.
+ * integer to its value. With `takesWords`, the text may have `NaN`, `Infinity` and `-Infinity` as
+ * values, which Python writes.
  *
  * @throws SyntaxError as `JSON.parse` does.
  */
-export function parseExactly(text: string, make: (digits: string) => unknown): unknown {
+export function parseExactly(
+  given: string,
+  make: (digits: string) => unknown,
+  takesWords = false,
+): unknown {
   // The mark is a series of NUL characters that is longer than any in the text. In JSON, this
   // escape is the only way to write a NUL. So only a string that was marked here can begin with the
   // mark.
   let mark = "\\u0000";
-  while (text.includes(mark)) mark += "\\u0000";
-  const marked = markIntegers(text, mark);
-  if (marked === undefined) return JSON.parse(text);
+  while (given.includes(mark)) mark += mark;
+  const text = takesWords
+    ? given.replace(STRING_OR_WORD, (found) => (found[0] === '"' ? found : `"${mark}${found}"`))
+    : given;
+  const marked = markIntegers(text, mark) ?? text;
+  if (marked === given) return JSON.parse(given);
   let value: unknown;
   try {
     value = JSON.parse(marked);
@@ -72,13 +82,27 @@ export function parseExactly(text: string, make: (digits: string) => unknown): u
     // JSON, which `JSON.parse` then reports.
     const rounded: unknown = JSON.parse(text);
     const outside = markIntegers(text, mark, true);
-    if (outside === undefined) return rounded;
-    value = JSON.parse(outside);
+    value = outside === undefined ? rounded : JSON.parse(outside);
   }
   const charsMin = mark.length / "\\u0000".length;
-  return replaceMarked(value, (found) =>
-    found.charCodeAt(charsMin - 1) === 0 ? make(found.slice(charsMin)) : found,
+  const prefix = "\0".repeat(charsMin);
+  return replaceMarked(value, (found) => {
+    if (!found.startsWith(prefix)) return found;
+    const written = found.slice(charsMin);
+    return hasWords(written) ? Number(written) : make(written);
+  });
+}
+
+/** The text with digits in the place of numbers that are words, to find what else is wrong. */
+export function withoutWords(text: string): string {
+  return text.replace(STRING_OR_WORD, (found) =>
+    found[0] === '"' ? found : "1".repeat(found.length),
   );
+}
+
+/** Whether a text may have numbers that are written as words. */
+export function hasWords(text: string): boolean {
+  return text.includes("NaN") || text.includes("Infinity");
 }
 
 /**

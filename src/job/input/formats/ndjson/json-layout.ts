@@ -7,6 +7,7 @@
  * NDJSON, whatever these values are.
  */
 
+import { parseExactly } from "./exact-integers.ts";
 import type { AfterFirstLine } from "./first-line.ts";
 import type { RecordPlace } from "./record-lines.ts";
 
@@ -58,8 +59,12 @@ export function layoutOf(
   if (start.includes("\x1e")) return { each: "value" };
   if (after === "value" || (first !== "[" && first !== "{")) return "lines";
   const isOneLine = after === "nothing";
-  if (isOneLine && isNamedAsLines) return "lines";
   const value = firstValue(text, start.length);
+  // Objects with nothing between them, as Firehose writes them.
+  const isJoined =
+    first === "{" && value?.end !== undefined && /^\s*\{/.test(text.slice(value.end));
+  if (isJoined) return { each: "value" };
+  if (isOneLine && isNamedAsLines) return "lines";
   if (value === undefined) return isOneLine || hasWholeLine(text) ? "lines" : placeByStart(first);
   if (Array.isArray(value.value)) {
     // A line may be a tuple, as in `["a", 1]`. So an array on the only line of a file is one
@@ -113,7 +118,7 @@ function placeByStart(first: string): RecordPlace {
 function hasWholeLine(text: string): boolean {
   const [, second = ""] = text.split(/[\n\r]+/, 2);
   try {
-    return typeof JSON.parse(second) === "object";
+    return typeof parseExactly(second, Number, true) === "object";
   } catch {
     return false;
   }
@@ -175,7 +180,7 @@ function firstValue(
 
 function parsed(text: string, end: number | undefined): ReturnType<typeof firstValue> {
   try {
-    return { value: JSON.parse(text), end };
+    return { value: parseExactly(text, Number, true), end };
   } catch {
     return undefined;
   }

@@ -305,3 +305,64 @@ describe("JsonReader: a document in any splits and blocks has the records of JSO
     );
   });
 });
+
+describe("JsonReader: records that touch each other", () => {
+  const record = fc.dictionary(fc.string({ unit: "grapheme" }), fc.jsonValue({ maxDepth: 2 }));
+
+  test("are each a record at its own offset, wherever line breaks and cuts are", async () => {
+    const records = fc.array(fc.tuple(record, fc.constantFrom("", "", " ", "\n")), {
+      minLength: 2,
+    });
+    const how = fc.record({ block: fc.integer({ min: 8, max: 300 }), cuts: fc.array(fc.nat(200)) });
+    await fc.assert(
+      fc.asyncProperty(records, how, async (all, { block, cuts }) => {
+        let content = "";
+        const expected = all.map(([value, after]) => {
+          const offset = Buffer.byteLength(content);
+          content += JSON.stringify(value) + after;
+          return [offset, JSON.parse(JSON.stringify(value))];
+        });
+        const inside = cuts.filter((at) => at > 0 && at < content.length);
+        const sorted = [...new Set(inside)].sort((a, b) => a - b);
+        expect(await read(content, { block, cuts: sorted, integers: "number" })).toEqual(expected);
+      }),
+      { numRuns: 200, seed: 66 },
+    );
+  });
+
+  test("may be longer than a line together, and a cut one is a bad record", async () => {
+    const content = `${'{"é":"}{"}'.repeat(20_000)}{"é":1`;
+    const seen = await read(content, { lineBytesMax: 100, name: "a.jsonl" });
+    expect(seen.slice(0, -1)).toEqual(
+      Array.from({ length: 20_000 }, (_, index) => [11 * index, { é: "}{" }]),
+    );
+    expect(seen.at(-1)).toEqual([220_000, expect.stringContaining("it is not JSON")]);
+  });
+});
+
+describe("JsonReader: what JSON.parse cannot read", () => {
+  test("NaN and Infinity are numbers, in any layout", async () => {
+    const text = '{"a": NaN, "b": [Infinity,-Infinity], "NaN": "NaN,", "id": 12345678901234567890}';
+    const value = { a: Number.NaN, b: [1 / 0, -1 / 0], NaN: "NaN,", id: 12345678901234567890n };
+    for (const content of [
+      `${text}\n${text}`,
+      `[${text}, ${text}]`,
+      `{"data": [${text},\n${text}]}`,
+    ]) {
+      expect(await valuesOf(content)).toEqual([value, value]);
+    }
+    expect(await valuesOf("1\n{NaN: 1}\n[NaN, x]\n")).toEqual([
+      1,
+      expect.stringContaining("a name in double quotes was expected"),
+      expect.stringContaining("a value was expected at column 7"),
+    ]);
+  });
+
+  test("a record that is too deep is a bad one", async () => {
+    const nested = (depth: number) => "[".repeat(depth) + "]".repeat(depth);
+    const wide = JSON.stringify([Array.from({ length: 20_000 }, () => []), "[".repeat(20_000)]);
+    const values = await valuesOf(["1", nested(10_000), wide, nested(10_001)].join("\n"));
+    expect(values.map((value) => typeof value)).toEqual(["number", "object", "object", "string"]);
+    expect(values[3]).toContain("it nests more than 10,000 arrays and objects");
+  });
+});

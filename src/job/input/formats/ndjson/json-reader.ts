@@ -4,6 +4,8 @@
  */
 
 import { SheafError } from "../../../../base/error.ts";
+import { JSON_DEPTH_MAX } from "../../../../base/limits.ts";
+import { withCommas } from "../../../../base/wording/numbers.ts";
 import { jsonFault } from "../../../json-fault.ts";
 import type { Schema } from "../../../params.ts";
 import type { Position, RecordReader, Split } from "../../input.ts";
@@ -11,9 +13,13 @@ import { recordInvalid } from "../../input-error.ts";
 import { TextReader } from "../../lines/text-reader.ts";
 import type { TextSettings } from "../../lines/text-settings.ts";
 import type { Reading } from "../../read/byte-source.ts";
+import { excerptOf } from "../../read/encoding/decode-text.ts";
+import { contentOf } from "../../read/record-content.ts";
 import { checkRecord } from "../../record-schema.ts";
-import { mayHoldBigIntegers, parseExactly } from "./exact-integers.ts";
-import { type JsonColumns, PropertyFault } from "./json-columns.ts";
+import { AddedBreaks } from "./added-breaks.ts";
+import { isTooDeep, joinedStarts } from "./brackets.ts";
+import { hasWords, mayHoldBigIntegers, parseExactly, withoutWords } from "./exact-integers.ts";
+import { FolderValues, type JsonColumns, PropertyFault } from "./json-columns.ts";
 import { jsonReading } from "./json-source.ts";
 import { KnownLines } from "./known-lines.ts";
 import type { LayoutFinder } from "./layout-finder.ts";
@@ -34,6 +40,16 @@ export interface JsonSettings {
   readonly text: TextSettings;
 }
 
+/** A line of several values, and the one that is the current record. */
+interface JoinedLine {
+  readonly line: string;
+  readonly starts: readonly number[];
+  next: number;
+  text: string;
+  /** How many bytes of the line are before `text`. */
+  offset: number;
+}
+
 export class JsonReader implements RecordReader<Position, unknown> {
   value: unknown;
   readonly key: Position;
@@ -47,23 +63,37 @@ export class JsonReader implements RecordReader<Position, unknown> {
   #mayRound: boolean | undefined;
   /** An error at the end of a file. `next` throws it after the last record of the file. */
   #failure: SheafError | undefined;
+  /** Whether a record had `NaN` or `Infinity`. Looking for them is faster than failing on them. */
+  #expectsWords = false;
+  #joined: JoinedLine | undefined;
+  readonly #breaks = new AddedBreaks();
+  readonly #folders: FolderValues | undefined;
 
   constructor(split: Split, settings: JsonSettings, reading: Reading) {
     const { finder, text, columns } = settings;
-    const files = finder === undefined ? reading : jsonReading(reading, finder, split);
-    this.#known = columns && new KnownLines(columns, text.lineBytesMax);
+    const files =
+      finder === undefined ? reading : jsonReading(reading, finder, split, this.#breaks);
+    this.#folders = columns && new FolderValues(columns);
+    this.#known = columns && new KnownLines(columns, text.lineBytesMax, this.#inFolder);
     this.#lines = new TextReader(split, text, files);
     this.#lines.taker = this.#known;
     this.#settings = settings;
     this.key = this.#lines.key;
     this.position = this.#lines.position;
+    this.#lines.key.corrected = (offset) => {
+      const added = this.#breaks.has(this.#lines.file) ? this.#breaks.before(offset) : 0;
+      return offset - added + (this.#joined?.offset ?? 0);
+    };
   }
+
+  readonly #inFolder = (index: number) => this.#folders!.of(this.#lines.file!, index);
 
   get bytesRead(): number {
     return this.#lines.bytesRead;
   }
 
   next(): boolean {
+    if (this.#joined !== undefined && this.#nextJoined(this.#joined)) return true;
     const known = this.#known;
     while (known !== undefined && this.#line < known.count) {
       const line = this.#line++;
@@ -90,12 +120,33 @@ export class JsonReader implements RecordReader<Position, unknown> {
   #read(line: string): boolean {
     // For an empty line, this compares NaN, which gives false.
     if (!(line.charCodeAt(0) > SPACE) && line.trim() === "") return false;
-    this.value = this.#checked(this.#hasBigIntegers ? this.#parseExactly(line) : this.#parse(line));
-    return true;
+    const value = this.#parse(line);
+    if (value !== undefined) {
+      this.value = this.#checked(value);
+      return true;
+    }
+    // With `each: "line"`, the job has said that a line is one value.
+    const mayBeJoined = this.#settings.finder !== undefined && this.#joined === undefined;
+    const starts = mayBeJoined ? joinedStarts(line) : undefined;
+    if (starts === undefined) throw this.#notJson(line);
+    this.#joined = { line, starts, next: 0, text: line.slice(0, starts[0]), offset: 0 };
+    return this.#nextJoined(this.#joined);
+  }
+
+  #nextJoined(joined: JoinedLine): boolean {
+    const { line, starts } = joined;
+    if (joined.next === starts.length) {
+      this.#joined = undefined;
+      return false;
+    }
+    joined.offset += Buffer.byteLength(joined.text);
+    joined.text = line.slice(starts[joined.next], starts[++joined.next]);
+    return this.#read(joined.text);
   }
 
   fill(): boolean | Promise<boolean> {
     this.#leavePiece();
+    if (this.#breaks.has(this.#lines.file)) this.#breaks.pass(this.#lines.key.byte);
     try {
       const filled = this.#lines.fill();
       if (typeof filled === "boolean") return filled;
@@ -106,11 +157,14 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   excerpt(charsMax: number): string {
-    return this.#lines.excerpt(charsMax);
+    const text = this.#joined?.text;
+    return text === undefined ? this.#lines.excerpt(charsMax) : excerptOf(text, charsMax);
   }
 
   content(bytesMax: number): Uint8Array | undefined {
-    return this.#lines.content(bytesMax);
+    if (this.#joined === undefined) return this.#lines.content(bytesMax);
+    const bytes = Buffer.from(this.#joined.text);
+    return contentOf(bytes, 0, bytes.length, bytesMax);
   }
 
   close(): void {
@@ -121,6 +175,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
 
   #leavePiece(): void {
     this.#mayRound = undefined;
+    this.#joined = undefined;
     this.#line = 0;
     if (this.#known !== undefined) this.#known.count = 0;
   }
@@ -141,27 +196,40 @@ export class JsonReader implements RecordReader<Position, unknown> {
     return true;
   }
 
+  /** The value of a text; undefined if it is not JSON. */
   #parse(line: string): unknown {
-    try {
-      return JSON.parse(line);
-    } catch {
-      throw this.#notJson(line);
+    if (line.length > JSON_DEPTH_MAX && isTooDeep(line)) {
+      const why = `it nests more than ${withCommas(JSON_DEPTH_MAX)} arrays and objects`;
+      throw this.#invalid(why, "Correct the record, or pass over it with --skip-bad-records.");
     }
-  }
-
-  #parseExactly(line: string): unknown {
-    let tooBig: string | undefined;
+    if (this.#expectsWords && hasWords(line)) return this.#parseExactly(line, true);
     let value: unknown;
     try {
-      value = parseExactly(line, (digits) => {
-        if (this.#settings.integers === "bigint") return BigInt(digits);
-        tooBig = digits;
-        return digits;
-      });
-    } catch {
-      throw this.#notJson(line);
+      value = this.#hasBigIntegers ? this.#parseExactly(line, false) : JSON.parse(line);
+    } catch (error) {
+      if (error instanceof SheafError) throw error;
     }
-    if (tooBig === undefined || this.#settings.integers === "string") return value;
+    if (value !== undefined || !hasWords(line)) return value;
+    this.#expectsWords = true;
+    return this.#parseExactly(line, true);
+  }
+
+  #parseExactly(line: string, takesWords: boolean): unknown {
+    const { integers } = this.#settings;
+    let tooBig: string | undefined;
+    let value: unknown;
+    const make = (digits: string): unknown => {
+      if (integers === "bigint") return BigInt(digits);
+      if (integers === "number") return Number(digits);
+      tooBig = digits;
+      return digits;
+    };
+    try {
+      value = parseExactly(line, make, takesWords);
+    } catch {
+      return undefined;
+    }
+    if (tooBig === undefined || integers === "string") return value;
     throw this.#invalid(
       `a number would round its integer ${tooBig}`,
       'Read it with ndjson({ bigIntegers: "bigint" }) or ndjson({ bigIntegers: "string" }).',
@@ -169,7 +237,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   #notJson(text: string): SheafError {
-    const { column, what } = jsonFault(text);
+    const { column, what } = jsonFault(withoutWords(text));
     const isLine = this.#what === "line";
     return this.#invalid(
       `it is not JSON: ${what} at ${isLine ? "column" : "character"} ${column}`,
@@ -182,7 +250,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     const { schema, columns } = this.#settings;
     if (schema !== undefined) return this.#check(schema, value);
     if (columns === undefined) return value;
-    const picked = columns.valueOf(value);
+    const picked = columns.valueOf(value, this.#inFolder);
     if (picked instanceof PropertyFault) throw this.#invalid(picked.why, picked.advice);
     return picked;
   }

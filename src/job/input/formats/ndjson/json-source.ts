@@ -12,6 +12,7 @@ import type { InputFile, Split } from "../../input.ts";
 import { recordInvalid } from "../../input-error.ts";
 import type { ByteSource, Reading } from "../../read/byte-source.ts";
 import { HEAD_BYTES } from "../../read/file-head.ts";
+import type { AddedBreaks } from "./added-breaks.ts";
 import type { AfterFirstLine } from "./first-line.ts";
 import type { LayoutFinder } from "./layout-finder.ts";
 import { RecordLines } from "./record-lines.ts";
@@ -24,6 +25,7 @@ export class JsonSource implements ByteSource {
   readonly #source: ByteSource;
   readonly #isFirst: boolean;
   readonly #finder: LayoutFinder;
+  readonly #breaks: AddedBreaks;
   /** "unknown" before the first read, "skipped" for the other segments of a document. */
   #state: "unknown" | "lines" | "document" | "skipped" = "unknown";
   #records: RecordLines | undefined;
@@ -36,7 +38,14 @@ export class JsonSource implements ByteSource {
   #offset = 0;
 
   /** `isFirst` says whether the first segment of the file is read. */
-  constructor(file: InputFile, source: ByteSource, isFirst: boolean, finder: LayoutFinder) {
+  constructor(
+    file: InputFile,
+    source: ByteSource,
+    isFirst: boolean,
+    finder: LayoutFinder,
+    breaks: AddedBreaks,
+  ) {
+    this.#breaks = breaks;
     this.#file = file;
     this.#source = source;
     this.#isFirst = isFirst;
@@ -159,7 +168,19 @@ export class JsonSource implements ByteSource {
 
   #rewritePiece(): void {
     this.#units!.rewrite(this.#records!, this.#piece, this.#pieceEnd, this.#offset);
+    const offset = this.#offset;
     this.#offset += this.#pieceEnd;
+    // In UTF-16, records that touch stay on one line, which the reader divides.
+    const joints = this.#units!.bytes === 1 ? this.#records!.joints : [];
+    const broken = this.#breaks.add(
+      this.#file,
+      this.#piece.subarray(0, this.#pieceEnd),
+      offset,
+      joints,
+    );
+    if (joints.length === 0) return;
+    this.#piece = broken;
+    this.#pieceEnd = broken.length;
   }
 
   #copyPiece(target: Buffer, start: number, end: number): number {
@@ -182,12 +203,17 @@ export class JsonSource implements ByteSource {
 }
 
 /** Returns a `Reading` that opens the JSON files of a split as NDJSON. */
-export function jsonReading(reading: Reading, finder: LayoutFinder, split: Split): Reading {
+export function jsonReading(
+  reading: Reading,
+  finder: LayoutFinder,
+  split: Split,
+  breaks: AddedBreaks,
+): Reading {
   const begun = new Set<InputFile>();
   for (const { file, start } of split.segments) if (start === 0) begun.add(file);
   return {
     blockBytes: reading.blockBytes,
     open: (file, start, end) =>
-      new JsonSource(file, reading.open(file, start, end), begun.has(file), finder),
+      new JsonSource(file, reading.open(file, start, end), begun.has(file), finder, breaks),
   };
 }

@@ -18,7 +18,8 @@ const COLUMNS: NdjsonColumns = {
   c: "boolean?",
   d: "bigint?",
 };
-const NAMES = ["a", "a longer name than sixteen", "ü", "", "c", "d"];
+/** The names of the columns, and other spellings of some. */
+const NAMES = ["a", "a longer name than sixteen", "ü", "", "c", "d", "C", "c_", "_c", "D-", "Ü"];
 
 /** All records of a file, and the messages of bad ones. */
 function read(content: string | Buffer, columns = COLUMNS, lineBytesMax = MIB): unknown[] {
@@ -107,7 +108,7 @@ const { value } = fc.letrec<{ value: string; list: string; object: string }>((ti
 const wanted = fc
   .tuple(fc.constantFrom(...NAMES), fc.integer(), string, rarely(value))
   .map(([name, integer, text, other]) => {
-    const usual = name === "a" ? text : name === "c" ? "true" : String(integer);
+    const usual = name === "a" ? text : /^c/i.test(name) ? "true" : String(integer);
     return `${JSON.stringify(name)}:${other ?? usual}`;
   });
 const others = fc

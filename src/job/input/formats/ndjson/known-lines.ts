@@ -14,7 +14,7 @@ import { JSON_SCRATCH } from "../../../../kernels/scratch.ts";
 import { currentSlotMemory, type SlotMemory } from "../../../../kernels/slot-memory.ts";
 import { knownRowMaker, type Row } from "../../make-row.ts";
 import { knownField, noteFieldTexts } from "../../words/known-field.ts";
-import type { JsonColumns, NdjsonKind } from "./json-columns.ts";
+import type { InFolder, JsonColumns, NdjsonKind } from "./json-columns.ts";
 
 /** The functions of `assembly/json.ts`. */
 interface JsonKernel {
@@ -23,6 +23,7 @@ interface JsonKernel {
 
 /** The kinds of cells: see the kernel. */
 const UNSURE = 0;
+const ABSENT = 1;
 const NULL = 2;
 const FALSE = 3;
 const TRUE = 4;
@@ -31,6 +32,8 @@ const TEXT = 6;
 const ESCAPED = 7;
 
 const NAME_BYTES = 32;
+/** Added to the length of a name that may be spelled in other ways. */
+const IS_LOOSE = 0x80;
 const NAMES_MAX = 128;
 const GAPS_BYTES = 128 * 64;
 const CELL_BYTES = 16;
@@ -91,12 +94,14 @@ export class KnownLines {
   readonly #makeKnown: MakeKnown | undefined;
   /** The index of the first property that is a text; -1 if there is none. */
   readonly #textColumn: number;
+  readonly #inFolder: InFolder | undefined;
   #scratch: Scratch | undefined;
 
-  constructor(columns: JsonColumns, lineBytesMax: number) {
+  constructor(columns: JsonColumns, lineBytesMax: number, inFolder?: InFolder) {
+    this.#inFolder = inFolder;
     this.#columns = columns;
     this.#lineBytesMax = lineBytesMax;
-    this.#names = encodedNames(columns.wanted.map(({ column }) => column));
+    this.#names = encodedNames(columns);
     this.#values = columns.wanted.map(() => undefined);
     this.#makeKnown = knownMaker(columns);
     this.#textColumn = columns.wanted.findIndex(({ kind }) => kind === "string");
@@ -142,7 +147,8 @@ export class KnownLines {
     for (let index = 0; index < values.length; index++) {
       const { kind, isOptional } = this.#columns.wanted[index]!;
       const cell = first + index;
-      const value = this.#valueIn(cell, kind);
+      const value =
+        words[cell * 4] === ABSENT ? this.#inFolder?.(index)?.value : this.#valueIn(cell, kind);
       if (value === undefined && !(isOptional && words[cell * 4]! <= NULL)) return undefined;
       values[index] = value;
     }
@@ -205,7 +211,8 @@ function knownMaker({ wanted }: JsonColumns): MakeKnown | undefined {
  * Encodes the names with their lengths. Returns undefined if a name is too long or repeated, or if
  * there are too many.
  */
-function encodedNames(names: readonly string[]): Buffer | undefined {
+function encodedNames(columns: JsonColumns): Buffer | undefined {
+  const names = columns.wanted.map(({ column }) => column);
   if (new Set(names).size < names.length) return undefined;
   const encoded = Buffer.alloc(names.length * NAME_BYTES);
   for (const [index, name] of names.entries()) {
@@ -214,7 +221,8 @@ function encodedNames(names: readonly string[]): Buffer | undefined {
       return undefined;
     }
     encoded.set(bytes, index * NAME_BYTES);
-    encoded[(index + 1) * NAME_BYTES - 1] = bytes.length;
+    encoded[(index + 1) * NAME_BYTES - 1] =
+      bytes.length + (columns.looseIndexOf(name) === index ? IS_LOOSE : 0);
   }
   return encoded;
 }

@@ -95,18 +95,18 @@ export class LayoutFinder {
     const after = this.firstLine().read(head, 0, head.length) ?? (isAll ? "nothing" : undefined);
     if (after === undefined) return "";
     const layout = this.#find(file, head, after);
-    if (layout === "lines") return after === "nothing" ? this.#describeLine(file, head) : "";
-    if (layout.each === "value") return `${file.name}: each JSON value is a record`;
+    if (layout === "lines") return after === "nothing" ? this.#describeLine(head) : "";
+    if (layout.each === "value") return "each JSON value is a record";
     const array = layout.array.length === 0 ? "the array" : layout.array.map(quoted).join(", ");
-    return `${file.name}: each element of ${array} is a record`;
+    return `each element of ${array} is a record`;
   }
 
   /** For a one-line file whose object wraps an array of records: says how to read that array. */
-  #describeLine(file: InputFile, head: Buffer): string {
+  #describeLine(head: Buffer): string {
     const array = heldArray(unitsOf(head).decode(head));
     if (array === undefined) return "";
     const name = JSON.stringify(array.length === 1 ? array[0] : array);
-    return `${file.name}: one record; ndjson({ array: ${name} }) reads the elements in it`;
+    return `one record; ndjson({ array: ${name} }) reads the elements in it`;
   }
 
   #find(file: InputFile, head: Buffer, after: AfterFirstLine): JsonLayout {

@@ -34,7 +34,7 @@ describe("ndjson", () => {
   });
 
   test("reports the fault of a line and its position, and continues after it", async () => {
-    const content = '{"ä": 1,}\n[1\n{"a":1} {"b":2}\n7\n';
+    const content = '{"ä": 1,}\n[1\n{"a":1} "b":2}\n7\n';
     const advice = "Each line has to hold one whole JSON value.";
     expect(await valuesOf(content, ndjson())).toEqual([
       `it is not JSON: a name in double quotes was expected at column 9. ${advice}`,

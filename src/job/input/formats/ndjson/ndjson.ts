@@ -12,9 +12,11 @@ import type { Schema } from "../../../params.ts";
 import type { InputFormat, Position } from "../../input.ts";
 import type { TextSettings } from "../../lines/text-settings.ts";
 import { READING } from "../../read/open-source.ts";
+import { recordRemarks } from "./describe-records.ts";
 import { JsonColumns, type NdjsonColumns, type NdjsonValue } from "./json-columns.ts";
 import { BIG_INTEGERS, JsonReader } from "./json-reader.ts";
 import { LayoutFinder, type LayoutOptions } from "./layout-finder.ts";
+import { unitsOf } from "./units.ts";
 
 /** Options of `ndjson()`. */
 export interface NdjsonOptions {
@@ -55,7 +57,8 @@ type AnyOptions = NdjsonOptions & { readonly columns?: unknown };
  * - An object with such an array, as in `{"data": [...], "total": 5}`: each element of the array is
  *   a record. If it is not clear which array is meant, or whether the object itself is a record,
  *   the job fails. The options `array` and `each` then make it clear.
- * - Values that follow each other on any number of lines, as `jq` prints them: each is a record.
+ * - Values that follow each other on any number of lines, as `jq` prints them, or with nothing
+ *   between them, as Firehose writes them: each is a record.
  *
  * A file that is not NDJSON is read by one map task, as a stream, so it may have any size. A file
  * with a single line is NDJSON, unless its value is an array of objects and the file is not named
@@ -63,7 +66,7 @@ type AnyOptions = NdjsonOptions & { readonly columns?: unknown };
  * array: `ndjson({ array: "data" })` reads the elements.
  *
  * Integers beyond 2^53 - 1, such as ids, come as bigint, because a number would round them; see
- * `bigIntegers`.
+ * `bigIntegers`. `NaN`, `Infinity` and `-Infinity`, which Python writes, are numbers.
  *
  * With a schema (any Standard Schema that validates synchronously: valibot, zod, arktype, ...) each
  * value is checked, and `map` gets the value that the schema returns. Without a schema,
@@ -73,12 +76,15 @@ type AnyOptions = NdjsonOptions & { readonly columns?: unknown };
  * object with these. It is several times as fast, because the others are not decoded. Types are
  * `"string"`, `"int"` (a whole number), `"number"`, `"float"` (a number that may lose digits),
  * `"bigint"`, `"boolean"`, and `"json"` for any value. With a question mark, as in `"int?"`, a
- * property that is missing or `null` is `undefined`. `{ column: "user-id", type: "int" }`
- * reads a property under another name.
+ * property that is missing or `null` is `undefined`, and so is `NaN` for a type that cannot hold
+ * it. If a record lacks `userId`, another spelling counts, such as `user_id` or `User ID`, or else a
+ * folder of the file's path, such as `user_id=7/`. `{ column: "uid", type: "int" }` reads exactly
+ * this property, under another name. Values of `mongoexport` such as `{"$numberLong": "7"}`, `$oid`
+ * and `$date` are read as the type says: a date is ISO 8601 as a string, or else milliseconds.
  *
- * Bad records: `RECORD_INVALID` for a record that is not JSON, is not valid UTF-8, or does not
- * match the schema or `columns`, and for a file that ends inside its array; `RECORD_TOO_LARGE` for
- * a record longer than `lineBytesMax`.
+ * Bad records: `RECORD_INVALID` for a record that is not JSON, is not valid UTF-8, is more than
+ * 10,000 levels deep, or does not match the schema or `columns`, and for a file that ends inside its
+ * array; `RECORD_TOO_LARGE` for a record longer than `lineBytesMax`.
  *
  * @throws SheafError `JOB_INVALID` for unknown or invalid options.
  * @example
@@ -127,9 +133,12 @@ export function ndjson(
   return {
     name: schema === undefined ? "ndjson()" : "ndjson(schema)",
     splittable: finder?.mayBeLines ?? true,
-    ...(finder !== undefined && {
-      inspect: async (file, head) => finder.describe(file, Buffer.from(head)),
-    }),
+    async inspect(file, bytes) {
+      const head = Buffer.from(bytes);
+      const remarks = recordRemarks(file, unitsOf(head).decode(head), columns);
+      const all = [finder?.describe(file, head), ...remarks].filter(Boolean);
+      return all.length === 0 ? "" : `${file.name}: ${all.join("; ")}`;
+    },
     open: (split) => new JsonReader(split, { schema, columns, integers, finder, text }, READING),
   };
 }

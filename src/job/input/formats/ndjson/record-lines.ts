@@ -4,6 +4,7 @@
  * the same limits, messages and bad records.
  *
  * What always holds: no byte changes its place, so a record has the offset that it has in the file.
+ * Where two records touch, there is no byte for a "\n": the caller gets these places in `joints`.
  * A document of any size needs only the memory of this object, and may arrive in pieces of any
  * size.
  */
@@ -54,6 +55,10 @@ export interface DocumentFault {
 export class RecordLines {
   /** Undefined if nothing is wrong so far. */
   fault: DocumentFault | undefined;
+  /** The indexes in the last rewritten bytes at which a record directly follows another. */
+  joints: number[] = [];
+  /** Whether the last byte has closed a record. */
+  #hasClosed = false;
   /** The offset of the next byte in the file. */
   #offset = 0;
   #state: State;
@@ -76,6 +81,7 @@ export class RecordLines {
 
   /** Rewrites the document's next bytes in place. `offset` is the file offset of bytes[start]. */
   rewrite(bytes: Uint8Array, start: number, end: number, offset: number): void {
+    this.joints = [];
     let at = start;
     while (at < end) {
       this.#offset = offset + (at - start) * this.#unitBytes;
@@ -149,6 +155,7 @@ export class RecordLines {
       else if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) depth++;
       else if ((byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) && --depth === 0) {
         this.#state = "between";
+        this.#hasClosed = this.#place.each === "value";
         break;
       }
     }
@@ -178,6 +185,8 @@ export class RecordLines {
 
   /** Moves to the next record, or to the end of the array. */
   #passBetween(bytes: Uint8Array, start: number, end: number): number {
+    const isAfterRecord = this.#hasClosed;
+    this.#hasClosed = false;
     for (let at = start; at < end; at++) {
       const byte = bytes[at]!;
       if (isSeparator(byte)) {
@@ -188,6 +197,7 @@ export class RecordLines {
         return at + 1;
       } else {
         const isNested = byte === OPEN_OBJECT || byte === OPEN_ARRAY;
+        if (isNested && isAfterRecord && at === start) this.joints.push(at);
         this.#depth = 0;
         this.#inString = false;
         this.#state = isNested ? "nested" : "scalar";

@@ -110,6 +110,8 @@ export const TASK_TIMEOUT_MS_MIN = 100;
 export const TASK_TIMEOUT_MS_MAX = 24 * 3600 * 1000;
 /** How much of one attempt's console output is kept. */
 export const ATTEMPT_LOG_BYTES_MAX = 1 * MIB;
+/** The warnings of map tasks about their input that a run shows. */
+export const INPUT_WARNINGS_MAX = 10;
 /** Distinct user counters of one job. */
 export const USER_COUNTERS_MAX = 1000;
 /**

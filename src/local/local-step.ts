@@ -19,6 +19,7 @@ import {
   lateEmitError,
   leftRunningWarning,
 } from "../run/report/failure-message.ts";
+import { shownWarnings } from "../run/report/input-warnings.ts";
 import { sampleBoundaries } from "../run/sample-boundaries.ts";
 import { apply } from "../scheduler/apply.ts";
 import type { AssignTask } from "../scheduler/command.ts";
@@ -88,6 +89,7 @@ export class LocalStep {
   readonly #directory: string;
   #resolve!: (outcome: StepOutcome) => void;
   #reject!: (reason: unknown) => void;
+  readonly #inputWarnings = new Set<string>();
 
   constructor(
     options: ThreadExecutorOptions,
@@ -266,6 +268,8 @@ export class LocalStep {
       return;
     }
     if (leftRunning.length > 0) this.#warn(leftRunningWarning(phase, leftRunning));
+    const warnings = result.kind === "map" ? result.warnings : [];
+    for (const warning of shownWarnings(warnings, this.#inputWarnings)) this.#warn(warning);
     assert(result.kind === phase, "a slot answers for the attempt that it runs");
     if (result.kind === "reduce") this.#keep(task, attempt, result.written);
     const sideFiles = this.#dividedBad.take(command, result);

@@ -35,6 +35,8 @@ export async function inspectInput(
       return await inspectFile(format, file);
     } catch (error) {
       if (!maySkip || !isBroken(error)) throw error;
+      // The job may fit the other files of the archive.
+      if (String(error.data.file).startsWith(`${file.path}/`)) return undefined;
       refusal ??= error;
       if (++refused === REFUSED_MAX) break;
     }

@@ -112,6 +112,8 @@ export interface MapResult extends TaskResult {
    * the end of its share.
    */
   readonly end: number;
+  /** See `RecordReader.warnings`. */
+  readonly warnings?: readonly string[] | undefined;
 }
 
 export interface ReduceResult extends TaskResult {

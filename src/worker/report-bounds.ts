@@ -42,6 +42,7 @@ export function boundedResult(result: ReportedResult): ReportedResult {
     lastSkipped: result.lastSkipped && boundedFailure(result.lastSkipped),
     log: cut(result.log, ATTEMPT_LOG_BYTES_MAX),
     leftRunning: result.leftRunning.map((kind) => cut(kind, limits.LINE_CHARS_MAX)),
+    warnings: result.warnings?.map((warning) => cut(warning, limits.LINE_CHARS_MAX)),
   };
 }
 

@@ -241,6 +241,8 @@ export interface RecordReader<K, V> {
    * until the next call of `fill`, which may change it. @internal
    */
   readonly inner?: RecordReader<K, V> | undefined;
+  /** A few sentences about input that the job has not got, for the run to show. @internal */
+  readonly warnings?: readonly string[];
   close(): void;
 }
 

@@ -8,7 +8,13 @@ test("a split arrives without the properties of files that are only valid on the
 });
 
 test("a split says whether a file is compressed, or leaves that to its reader", () => {
-  for (const about of [{ isPlain: true }, { isPlain: false }, {}]) {
+  for (const about of [
+    { isPlain: true },
+    { isPlain: false },
+    { members: "a/*.csv" },
+    { isUnsized: true },
+    {},
+  ]) {
     const sent = splitOf(inputFile(10, about));
     expect(splitFromWire("split", splitToWire(sent))).toEqual(sent);
   }

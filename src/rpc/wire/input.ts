@@ -68,13 +68,16 @@ function segmentFromWire(field: string, wire: WireSegment, files: readonly Input
 function fileToWire(file: InputFile): WireFile {
   const { inode: _inode, inodeChangedMs: _changedMs, ...sent } = file;
   const compression = file.compression as keyof typeof COMPRESSIONS;
-  return { ...sent, compression: numberOf(compression, COMPRESSIONS) };
+  const fullPath = file.members === undefined ? file.path : `${file.path}/${file.members}`;
+  return { ...sent, path: fullPath, compression: numberOf(compression, COMPRESSIONS) };
 }
 
 function fileFromWire(field: string, wire: WireFile): InputFile {
   if (!Number.isFinite(wire.modifiedMs)) throw invalid(`${field}.modified_ms`, "is not a time");
+  const { members } = wire;
+  const filePath = members === undefined ? wire.path : wire.path.slice(0, -members.length - 1);
   return {
-    path: path(`${field}.path`, wire.path, PATH_CHARS_MAX),
+    path: path(`${field}.path`, filePath, PATH_CHARS_MAX),
     name: text(`${field}.name`, wire.name, PATH_CHARS_MAX),
     index: count(`${field}.index`, wire.index, INPUT_FILES_MAX - 1),
     sizeBytes: count(`${field}.size_bytes`, wire.sizeBytes),
@@ -83,5 +86,9 @@ function fileFromWire(field: string, wire: WireFile): InputFile {
     ...(wire.etag === undefined ? {} : { etag: text(`${field}.etag`, wire.etag) }),
     ...(wire.fingerprint === undefined ? {} : { fingerprint: wire.fingerprint }),
     ...(wire.isPlain === undefined ? {} : { isPlain: wire.isPlain }),
+    ...(members === undefined
+      ? {}
+      : { members: text(`${field}.members`, members, PATH_CHARS_MAX) }),
+    ...(wire.isUnsized === undefined ? {} : { isUnsized: wire.isUnsized }),
   };
 }

@@ -38,6 +38,8 @@ export interface ReportedResult {
   readonly log: string;
   /** The kinds of timers, requests or sockets that the job's code left running. */
   readonly leftRunning: readonly string[];
+  /** What a map task says about its input. */
+  readonly warnings?: readonly string[] | undefined;
   readonly output: ReportedOutput;
 }
 
@@ -57,6 +59,7 @@ export function resultToWire(result: ReportedResult): WireResult {
     lastSkipped: result.lastSkipped && failureToWire(result.lastSkipped),
     log: result.log,
     leftRunning: [...result.leftRunning],
+    warnings: [...(result.warnings ?? [])],
     output: outputToWire(result.output),
   };
 }
@@ -87,6 +90,9 @@ export function resultFromWire(wire: WireResult | undefined): ReportedResult {
     lastSkipped: lastSkipped && failureFromWire("result.last_skipped", lastSkipped),
     log: text("result.log", result.log, ATTEMPT_LOG_BYTES_MAX),
     leftRunning: list("result.left_running", result.leftRunning, LIST_ITEMS_MAX, text),
+    ...(result.warnings.length > 0 && {
+      warnings: list("result.warnings", result.warnings, LIST_ITEMS_MAX, text),
+    }),
     output: outputFromWire(present("result.output", result.output)),
   };
 }

@@ -19,6 +19,7 @@ import { stepRunPath } from "../../output/step-runs.ts";
 import { unlessCancelled } from "../../run/cancellation.ts";
 import type { StepOutcome, StepPlan } from "../../run/executor.ts";
 import { describeJobFailure, leftRunningWarning } from "../../run/report/failure-message.ts";
+import { shownWarnings } from "../../run/report/input-warnings.ts";
 import { stepOutputOf } from "../../run/step-output.ts";
 import type { JobFailure } from "../../scheduler/state.ts";
 import type { RunRegion } from "../../shuffle/map-output.ts";
@@ -71,6 +72,7 @@ export class SparkStep {
   readonly #runs: RunRegion[] = [];
   readonly #partitions: { readonly records: number[]; readonly bytes: number[] };
   readonly #counters: Counters[] = [];
+  readonly #inputWarnings = new Set<string>();
   #setup: SparkStepSetup;
   #skipped: number;
 
@@ -189,6 +191,8 @@ export class SparkStep {
     if (completed.has(task)) return;
     completed.add(task);
     if (leftRunning.length > 0) this.#run.warn(leftRunningWarning(phase, leftRunning));
+    const warnings = result.kind === "map" ? result.warnings : [];
+    for (const warning of shownWarnings(warnings, this.#inputWarnings)) this.#run.warn(warning);
     const skipped = report.skip.length + result.skipped;
     this.#progress.succeeded(end, skipped);
     this.#skipped += skipped;

@@ -94,7 +94,8 @@ export async function runMapAttempt(
         : new CallLoop({ ...parts, job, calls: job.calls, spec, sink: collector, partitionOf });
     await loop.run();
     // If attempts share a split, each reads it from its start. The one that ends it counts its lines.
-    if (loop.records >= start && !progress.isBeyondEnd(loop.records)) {
+    const hasEndedSplit = loop.records >= start && !progress.isBeyondEnd(loop.records);
+    if (hasEndedSplit) {
       for (const name of LINE_COUNTERS) context.task[name] = lines[name];
     }
     const output = collector.finish();
@@ -102,6 +103,7 @@ export async function runMapAttempt(
       kind: "map",
       output,
       end: loop.records,
+      warnings: hasEndedSplit ? reader.warnings : undefined,
       counters: counters(),
       spills: collector.spills,
       bad: guard.bad.list,

@@ -10,6 +10,7 @@
  * decides how much can be decompressed. A file that the format refuses is one such record, too.
  */
 
+import { INPUT_WARNINGS_MAX } from "../../base/limits.ts";
 import { LeftOutNames } from "../../job/input/find/left-out-names.ts";
 import type { InputFormat, Position, RecordReader, Segment, Split } from "../../job/input/input.ts";
 import { isUnreadableContent } from "../../job/input/input-error.ts";
@@ -46,6 +47,8 @@ export class ContentReader implements Reader {
   #bytesBefore = 0;
   /** The files in archives that are not input. */
   readonly #leftOut = new LeftOutNames();
+  /** The first warnings of the readers of the files. */
+  readonly #innerWarnings: string[] = [];
   /** Returns how many bytes were read from the current file, or group of plain files. */
   #currentBytesRead: () => number = () => 0;
 
@@ -64,6 +67,10 @@ export class ContentReader implements Reader {
 
   get inner(): Reader | undefined {
     return this.#reader;
+  }
+
+  get warnings(): readonly string[] {
+    return [...this.#leftOut.inArchives, ...this.#innerWarnings];
   }
 
   get key(): unknown {
@@ -119,6 +126,9 @@ export class ContentReader implements Reader {
   /** Opens the next file that has records, or is broken. */
   async #openNext(): Promise<boolean> {
     for (;;) {
+      if (this.#innerWarnings.length < INPUT_WARNINGS_MAX) {
+        this.#innerWarnings.push(...(this.#reader?.warnings ?? []));
+      }
       this.#reader?.close();
       this.#reader = undefined;
       this.#isBroken = false;

@@ -5,10 +5,12 @@
 
 import { compareUtf8 } from "../../../base/bytes/compare-utf8.ts";
 import { portableName } from "../../../base/paths/path-bytes.ts";
-import { counted } from "../../../base/wording/numbers.ts";
+import { cut } from "../../../base/wording/cut.ts";
+import { counted, withCommas } from "../../../base/wording/numbers.ts";
 import type { LeftOut } from "../../report.ts";
 
 const EXAMPLES_MAX = 3;
+const EXAMPLE_CHARS_MAX = 200;
 
 export class LeftOutNames {
   #hidden = 0;
@@ -47,6 +49,20 @@ export class LeftOutNames {
   get facts(): LeftOut | undefined {
     if (this.#hidden + this.#links === 0) return undefined;
     return { hidden: this.#hidden, links: this.#links, examples: this.#examples.map(portableName) };
+  }
+
+  /** The same as a sentence, for the files in archives, which only the map tasks see. */
+  get inArchives(): string[] {
+    const { hidden = 0, links = 0, examples = [] } = this.facts ?? {};
+    const counts = [
+      hidden > 0 && `${withCommas(hidden)} hidden`,
+      links > 0 && counted(links, "link"),
+    ];
+    const more = hidden + links > examples.length ? ", ..." : "";
+    const names = examples.map((name) => cut(name, EXAMPLE_CHARS_MAX)).join(", ") + more;
+    return names === ""
+      ? []
+      : [`not read in archives: ${counts.filter(Boolean).join(", ")} (${names})`];
   }
 
   /** Warnings about inputs that are probably a mistake. */

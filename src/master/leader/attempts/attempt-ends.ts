@@ -12,6 +12,7 @@ import type { AnyAttemptRef } from "../../../rpc/wire/attempt.ts";
 import type { WorkerMessage } from "../../../rpc/wire/from-worker.ts";
 import type { ReportedMetrics } from "../../../rpc/wire/metrics.ts";
 import { leftRunningWarning } from "../../../run/report/failure-message.ts";
+import { shownWarnings } from "../../../run/report/input-warnings.ts";
 import type { AttemptRef } from "../../../scheduler/command.ts";
 import { attemptOf, hasEnded } from "../../../scheduler/state.ts";
 import { largestKeys, measuresOf } from "../../state/attempt-journal.ts";
@@ -70,6 +71,8 @@ export class AttemptEnds {
     const { skipped, lastSkipped, bad, log, leftRunning } = result;
     this.#logs.add({ attempt: ref, worker: session.name, text: log });
     if (leftRunning.length > 0) this.#warn(ref, leftRunningWarning(phase, leftRunning));
+    for (const warning of shownWarnings(result.warnings, new Set(active.warnings)))
+      this.#warn(ref, warning);
     const command = {
       type: "succeed-attempt",
       ...ref,

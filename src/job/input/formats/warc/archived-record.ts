@@ -13,8 +13,13 @@ import { type MediaType, mediaTypeOf } from "./media-type.ts";
 import type { HeaderFields, WarcHeader } from "./warc-header.ts";
 import type { WarcRecord } from "./warc-record.ts";
 
-/** The modules that the reader loads for its records, whose properties are synchronous. */
-export interface Decoders {
+/** What the records of a reader share. The reader loads the modules, because properties cannot wait. */
+export interface Shared {
+  /** How many cut contents the job has read, and the address of the first. */
+  cutCount: number;
+  cutUrl: string;
+  /** Whether the job looks at `isTruncated`, so that it needs no warning. */
+  knowsCuts: boolean;
   textOfPage?: typeof import("./page-text.ts").textOfPage;
   unzstd?: Unzstd;
 }
@@ -26,7 +31,7 @@ export class ArchivedRecord implements WarcRecord {
   /** A copy, because the job may keep the record, and the buffer of the reader changes. */
   readonly #content: Buffer;
   readonly #bytesMax: number;
-  readonly #decoders: Decoders;
+  readonly #shared: Shared;
   #http: HttpMessage | undefined;
   #decoded: Decoded | undefined;
   #text: string | undefined;
@@ -36,12 +41,12 @@ export class ArchivedRecord implements WarcRecord {
     { fields, contentStart, contentBytes }: WarcHeader,
     buffer: Buffer,
     bytesMax: number,
-    decoders: Decoders,
+    shared: Shared,
   ) {
     this.#fields = fields;
     this.#content = Buffer.from(buffer.subarray(contentStart, contentStart + contentBytes));
     this.#bytesMax = bytesMax;
-    this.#decoders = decoders;
+    this.#shared = shared;
   }
 
   get type(): string {
@@ -74,16 +79,24 @@ export class ArchivedRecord implements WarcRecord {
   }
 
   get bytes(): Buffer {
-    this.#decoded ??= this.#decode();
+    if (this.#decoded === undefined) {
+      this.#decoded = this.#decode();
+      if (this.#isCut && this.#shared.cutCount++ === 0) this.#shared.cutUrl = this.url;
+    }
     return this.#decoded.bytes;
   }
 
   get text(): string {
-    this.#text ??= this.#decoders.textOfPage!(this.bytes, this.#mediaType, this.isTruncated);
+    this.#text ??= this.#shared.textOfPage!(this.bytes, this.#mediaType, this.#isCut);
     return this.#text;
   }
 
   get isTruncated(): boolean {
+    this.#shared.knowsCuts = true;
+    return this.#isCut;
+  }
+
+  get #isCut(): boolean {
     if (this.#isSaidToBeCut) return true;
     this.#decoded ??= this.#decode();
     return this.#decoded.isCut;
@@ -117,7 +130,7 @@ export class ArchivedRecord implements WarcRecord {
         bytesMax: this.#bytesMax,
         isText: TEXT_TYPE.test(this.contentType),
         isCut: this.#isSaidToBeCut,
-        unzstd: this.#decoders.unzstd,
+        unzstd: this.#shared.unzstd,
       });
     } catch (error) {
       if (error instanceof UndecodableBody) {

@@ -7,6 +7,7 @@
 
 import { assert } from "../../../../base/assert.ts";
 import type { SheafError } from "../../../../base/error.ts";
+import { counted } from "../../../../base/wording/numbers.ts";
 import {
   type InputFile,
   isRemote,
@@ -20,7 +21,7 @@ import type { Reading } from "../../read/byte-source.ts";
 import { excerptOf } from "../../read/encoding/decode-text.ts";
 import { MovingPosition } from "../../read/moving-position.ts";
 import { contentOf } from "../../read/record-content.ts";
-import { ArchivedRecord, type Decoders } from "./archived-record.ts";
+import { ArchivedRecord, type Shared } from "./archived-record.ts";
 import { findRecordStart } from "./find-record.ts";
 import { namesZstd } from "./http-message.ts";
 import { afterLineEnds, HEADER_BYTES_MAX, nextRecord, parseWarcHeader } from "./warc-header.ts";
@@ -53,7 +54,7 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
   #isLost = false;
   /** The size of the content that is being skipped, if it is of a record that is not wanted. */
   #unwantedBytes = 0;
-  readonly #decoders: Decoders = {};
+  readonly #shared: Shared = { cutCount: 0, cutUrl: "", knowsCuts: false };
   /** Whether the next record names zstd, whose decoder is not loaded yet. */
   #lacksZstd = false;
   readonly #bytes: BlockReader;
@@ -76,6 +77,15 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
     return this.#bytes.bytesRead;
   }
 
+  get warnings(): readonly string[] {
+    const { cutCount, cutUrl, knowsCuts } = this.#shared;
+    if (cutCount === 0 || knowsCuts) return [];
+    return [
+      `The job got only the beginning of ${counted(cutCount, "page")}, such as ` +
+        `${excerptOf(cutUrl, 200)}: the archive has no more. page.isTruncated tells which are cut.`,
+    ];
+  }
+
   next(): boolean {
     const bytes = this.#bytes;
     while (bytes.segment !== undefined && this.#atRecord()) {
@@ -92,7 +102,7 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
         bytes.start = end;
         throw this.#cut(end - header.contentStart, header.contentBytes);
       }
-      if (isWanted && this.#decoders.unzstd === undefined && contentEnd <= end) {
+      if (isWanted && this.#shared.unzstd === undefined && contentEnd <= end) {
         this.#lacksZstd = namesZstd(buffer.subarray(header.contentStart, contentEnd));
         if (this.#lacksZstd) return false;
       }
@@ -101,7 +111,7 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
       this.#unwantedBytes = isWanted ? 0 : header.contentBytes;
       if (!isWanted) continue;
       if (contentEnd - start > recordBytesMax) throw this.#tooLarge();
-      this.#value = new ArchivedRecord(header, buffer, recordBytesMax, this.#decoders);
+      this.#value = new ArchivedRecord(header, buffer, recordBytesMax, this.#shared);
       return true;
     }
     if (!this.#isUnwantedCut()) return false;
@@ -113,9 +123,9 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
   }
 
   fill(): boolean | Promise<boolean> {
-    if (this.#decoders.textOfPage === undefined) {
+    if (this.#shared.textOfPage === undefined) {
       return import("./page-text.ts").then(({ textOfPage }) => {
-        this.#decoders.textOfPage = textOfPage;
+        this.#shared.textOfPage = textOfPage;
         return this.fill();
       });
     }
@@ -153,7 +163,7 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
 
   async #loadZstd(): Promise<true> {
     const { loadUnzstd } = await import("../../read/unpack/zstd-wasm.ts");
-    this.#decoders.unzstd = await loadUnzstd();
+    this.#shared.unzstd = await loadUnzstd();
     this.#lacksZstd = false;
     return true;
   }

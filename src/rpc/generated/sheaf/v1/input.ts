@@ -79,7 +79,18 @@ export interface InputFile {
    * Whether the content is read as it is stored. False if the file is compressed, is an archive, or
    * cannot be read; such a file is not split. If the field is unset, the task examines the file.
    */
-  isPlain?: boolean | undefined;
+  isPlain?:
+    | boolean
+    | undefined;
+  /**
+   * For an archive: the pattern of its files that are input. Then `path` ends with "/" and this
+   * pattern, so that a worker that does not know the field fails, and does not read all files.
+   */
+  members?:
+    | string
+    | undefined;
+  /** Whether the size says nothing about the content, as below /proc. Such a file is read whole. */
+  isUnsized?: boolean | undefined;
 }
 
 /** The bytes [start, end) of one file; the records that begin in them belong to the split. */
@@ -127,6 +138,8 @@ function createBaseInputFile(): InputFile {
     etag: undefined,
     fingerprint: undefined,
     isPlain: undefined,
+    members: undefined,
+    isUnsized: undefined,
   };
 }
 
@@ -158,6 +171,12 @@ export const InputFile: MessageFns<InputFile> = {
     }
     if (message.isPlain !== undefined) {
       writer.uint32(72).bool(message.isPlain);
+    }
+    if (message.members !== undefined) {
+      writer.uint32(82).string(message.members);
+    }
+    if (message.isUnsized !== undefined) {
+      writer.uint32(88).bool(message.isUnsized);
     }
     return writer;
   },
@@ -245,6 +264,22 @@ export const InputFile: MessageFns<InputFile> = {
             }
 
             message.isPlain = reader.bool();
+            continue;
+          }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.members = reader.string();
+            continue;
+          }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.isUnsized = reader.bool();
             continue;
           }
         }

@@ -203,6 +203,8 @@ export interface TaskResult {
    * "Timeout".
    */
   leftRunning: string[];
+  /** What a map task says about its input, such as the files in archives that it has not read. */
+  warnings: string[];
   /** The output of the attempt. */
   output:
     | //
@@ -1013,6 +1015,7 @@ function createBaseTaskResult(): TaskResult {
     lastSkipped: undefined,
     log: "",
     leftRunning: [],
+    warnings: [],
     output: undefined,
   };
 }
@@ -1039,6 +1042,9 @@ export const TaskResult: MessageFns<TaskResult> = {
     }
     for (const v of message.leftRunning) {
       writer.uint32(58).string(v!);
+    }
+    for (const v of message.warnings) {
+      writer.uint32(98).string(v!);
     }
     switch (message.output?.$case) {
       case "sample":
@@ -1124,6 +1130,14 @@ export const TaskResult: MessageFns<TaskResult> = {
             }
 
             message.leftRunning.push(reader.string());
+            continue;
+          }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.warnings.push(reader.string());
             continue;
           }
           case 8: {

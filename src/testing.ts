@@ -13,6 +13,7 @@ import type { Position, RecordReader } from "./job/input/input.ts";
 import type { Job } from "./job/job.ts";
 import { type RawParams, validateParams } from "./job/params.ts";
 import type { Pipeline, PipelineStep } from "./job/pipeline.ts";
+import { checkSource } from "./job/step-source.ts";
 import { runSequentially } from "./local/sequential.ts";
 
 /**
@@ -90,6 +91,7 @@ export async function testJob<K1, V1, K, V, P>(
       definition.params,
       definition.params === undefined && steps.length > 1 ? {} : (options.params ?? {}),
     );
+    if (index > 0) checkSource(steps, index, definition.input(params));
     const times = typeof step.times === "function" ? step.times(params) : step.times;
     for (let iteration = 1; iteration <= times; iteration++) {
       encoded = [];

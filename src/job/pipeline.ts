@@ -17,6 +17,8 @@ export interface PipelineStep {
   readonly times: number | ((params: unknown) => number);
   /** Called after each run; true ends the repetition. */
   readonly until: ((progress: StepProgress<unknown>) => boolean) | undefined;
+  /** Whether `repeat` has added it. */
+  readonly isRepeated?: boolean;
 }
 
 /** The argument of `until`, after each run of the step; P is the type of the step's params. */
@@ -120,7 +122,7 @@ function extend<K1, V1, K, V, P>(steps: readonly PipelineStep[]): Pipeline<K1, V
       throw invalid(`.repeat() takes how often the job runs: ${example}.`);
     }
     const { times, until } = options as Pick<PipelineStep, "times" | "until">;
-    const repeated = { job: job as AnyJob, times, until };
+    const repeated = { job: job as AnyJob, times, until, isRepeated: true };
     return rememberDefinition(extend<K1, V1, K, V, P & P2>([...steps, repeated]), repeat);
   }
   return Object.freeze({ kind: "pipeline" as const, steps: Object.freeze(steps), step, repeat });
@@ -128,7 +130,9 @@ function extend<K1, V1, K, V, P>(steps: readonly PipelineStep[]): Pipeline<K1, V
 
 /**
  * The input of a step: the output records of `job`, with their types. A job with this input can run
- * only in a pipeline, as the step after `job`.
+ * only in a pipeline, as the step after `job`. If another step stands between them, the pipeline is
+ * refused, because a step always reads the step before it. A job that is repeated, with `repeat` or
+ * by adding it again, names what its first run reads.
  *
  * @example
  * ```ts
@@ -160,7 +164,7 @@ export function outputOf<K, V>(job: Job<unknown, unknown, K, V, unknown>): Input
   return {
     name: "outputOf(...)",
     splittable: false,
-    step: { key, value: result },
+    step: { job, key, value: result },
     open() {
       throw invalid(
         "This job reads the output of another one. Export pipeline(theOther).step(thisOne) instead.",

@@ -8,10 +8,10 @@ import { SheafError } from "../base/error.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import type { LoadedJob } from "../bundle/load-bundle.ts";
 import type { InputFormat } from "../job/input/input.ts";
-import type { ErasedDefinition } from "../job/job.ts";
 import type { OutputFormat } from "../job/output/output.ts";
 import { type RawParams, validateParams } from "../job/params.ts";
 import type { PipelineStep } from "../job/pipeline.ts";
+import { checkCodecs, checkSource } from "../job/step-source.ts";
 import { callInterruptibly } from "./job-function.ts";
 
 export interface ReadyStep {
@@ -20,6 +20,8 @@ export interface ReadyStep {
   readonly format: InputFormat<unknown, unknown>;
   /** How many times the step runs at most. */
   readonly times: number;
+  /** Set if the step reads another job than the one it names. */
+  readonly warning?: string;
 }
 
 /** Throws `USAGE` for wrong params, `JOB_INVALID` and `USER_CODE`. */
@@ -44,9 +46,9 @@ export async function readySteps(loaded: LoadedJob, raw: RawParams): Promise<Rea
       throw invalid('The function "input" must return an input format such as text().');
     }
     const times = await timesOf(bundle, step, params, index);
-    checkSource(index, format, ready.at(-1)?.step.job.definition);
-    if (times > 1) checkSource(index, format, definition);
-    ready.push({ step, params, format, times });
+    const warning = checkSource(steps, index, format);
+    if (times > 1) checkCodecs(index, format.step!, step.job);
+    ready.push({ step, params, format, times, ...(warning !== undefined && { warning }) });
   }
   return ready;
 }
@@ -79,34 +81,6 @@ async function timesOf(
   throw invalid(
     `Step ${index + 1} of the pipeline is to run ${String(count)} times; it must be a whole ` +
       "number, 1 or more.",
-  );
-}
-
-/**
- * Checks that a step's input matches the output of the previous step. The types ensure this too,
- * but not every job is type-checked.
- */
-function checkSource(
-  index: number,
-  { name, step: source }: InputFormat<unknown, unknown>,
-  before: ErasedDefinition | undefined,
-): void {
-  if (before === undefined) {
-    if (source === undefined) return;
-    throw invalid(
-      "This job reads the output of another one. Export pipeline(theOther).step(thisOne) instead.",
-    );
-  }
-  const step = `Step ${index + 1} of the pipeline`;
-  if (source === undefined) {
-    throw invalid(`${step} reads ${name}; its input must be outputOf(...) of the step before it.`);
-  }
-  const read = `${source.key.name} and ${source.value.name}`;
-  const written = `${before.key.name} and ${before.result.name}`;
-  if (read === written) return;
-  throw invalid(
-    `${step} reads records of ${read}, but the step before it writes records of ${written}. ` +
-      "Its input must be outputOf(...) of that step.",
   );
 }
 

@@ -75,7 +75,8 @@ export async function runSteps(run: ReadyRun): Promise<JobResult> {
     ...(input !== undefined && { input }),
     ...(offsetUnit !== undefined && { offsetUnit }),
   });
-  for (const message of leftOut.warnings) onEvent({ type: "warning", message });
+  const warnings = [...leftOut.warnings, ...steps.flatMap(({ warning }) => warning ?? [])];
+  for (const message of warnings) onEvent({ type: "warning", message });
   const runner = new StepRunner(run, partitions);
   for (const [index, step] of steps.entries()) await runner.runAll(step, index);
   return await runner.commit();

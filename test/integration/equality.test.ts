@@ -233,7 +233,7 @@ describe("a pipeline", () => {
   },
 });`;
   const BY_COUNT = `const byCount = defineJob({
-  input: outputOf(count),
+  input: outputOf(halve),
   intermediate: { key: tuple(int(), string()), value: nothing() },
   result: string(),
   partition: range(),

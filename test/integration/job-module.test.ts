@@ -70,6 +70,10 @@ const second = defineJob({
   input: outputOf(first), intermediate: { key: string(), value: int() },
   map(key, n, emit) { emit(key, n); }, reduce: sum,
 });
+const twin = defineJob({
+  input: () => outputOf(first), intermediate: { key: string(), value: int() },
+  map(key, n, emit) { emit(key, n); }, reduce: sum,
+});
 const other = defineJob({
   input: outputOf(second), intermediate: { key: string(), value: string() },
   map(key, n, emit) { emit(key, ""); }, reduce: identity,
@@ -82,9 +86,14 @@ const other = defineJob({
     ["times is 0", "repeat(second, { times: 0 })", /Step 2 of the pipeline is to run 0 times/],
     ["a step reads files", "step(first)", /Step 2 of the pipeline .*outputOf/],
     [
+      "a step names an earlier one than that before it",
+      "step(second).step(twin)",
+      /Step 3 of the pipeline names outputOf\(the job of step 1\), but a step can only read/,
+    ],
+    [
       "a step reads what is not there",
-      "step(other).step(second)",
-      /Step 3 of the pipeline .*string\(\)/,
+      "step(second).step(other).step(second)",
+      /Step 4 of the pipeline .*string\(\)/,
     ],
   ])("is a pipeline, and %s", async (what, chain, words) => {
     const file = jobFile({ before: STEPS, definition: "" });
@@ -97,6 +106,19 @@ const other = defineJob({
       // All errors except those of `until` are found before anything runs.
       if (!what.startsWith("until")) expect(events.map(({ type }) => type)).toEqual(["job-ended"]);
     }
+  });
+
+  test.each([
+    ["pipeline(first).step(second).step(second).repeat(second, { times: 2 })", undefined],
+    ["pipeline(first).repeat(second, { times: 2 }).step(twin)", "outputOf(the job of step 1)"],
+    ["pipeline(first).step(other)", "outputOf(a job that is not in the pipeline)"],
+  ])("is %s, whose steps can only mean the one before", async (chain, named) => {
+    const file = jobFile({ before: STEPS, definition: "" });
+    const source = `${file.slice(0, file.indexOf("export default"))}export default ${chain};\n`;
+    using folder = new RunFolder({ ...THREE_LINES, "job.ts": source });
+    const { events } = await folder.run();
+    const warnings = events.flatMap((event) => (event.type === "warning" ? [event.message] : []));
+    expect(warnings).toEqual(named === undefined ? [] : [expect.stringContaining(named)]);
   });
 
   test("exports the second step of a pipeline without the first one", async () => {

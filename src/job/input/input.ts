@@ -310,6 +310,8 @@ export function formatOfSplit<K, V>(
 
 /** The codecs of an input that is another step's output. */
 export interface StepSource {
+  /** The job that `outputOf()` was given. */
+  readonly job: object;
   readonly key: AnyCodec;
   readonly value: AnyCodec;
 }

@@ -28,6 +28,7 @@ import {
   addressPlugin,
   noAddonPlugin,
   runtimePlugin,
+  sourcePlugin,
   usesAddresses,
   withoutAddressImport,
 } from "./bundle-plugin.ts";
@@ -51,6 +52,8 @@ export interface BundleOptions {
    * job's own files load. False by default.
    */
   readonly leavesMachine?: boolean;
+  /** The text to bundle in the place of the job file's own. */
+  readonly source?: string | undefined;
 }
 
 /**
@@ -62,17 +65,18 @@ export interface BundleOptions {
 export async function bundleJob(
   entryPath: string,
   cwd = process.cwd(),
-  { leavesMachine = false }: BundleOptions = {},
+  { leavesMachine = false, source }: BundleOptions = {},
 ): Promise<JobBundle> {
   const entry = await findJobFile(entryPath, cwd);
   const names = { entry, entryName: jobName(resolve(cwd, entryPath)), cwd };
-  const cache = new BundleCache(entry);
-  const cached = cache.read();
+  const cache = source === undefined ? new BundleCache(entry) : undefined;
+  const cached = cache?.read();
   if (cached !== undefined) return { ...cached, ...names, nativeAddons: [], warnings: [] };
   const nativeAddons = new Set<string>();
+  const given = source === undefined ? [] : [sourcePlugin(entry, source), addressPlugin];
   const output = await (leavesMachine
-    ? build(entry, cwd, [noAddonPlugin((name) => nativeAddons.add(name))])
-    : build(entry, cwd, [installedPlugin(/\.node$/)], installedFiles));
+    ? build(entry, cwd, [...given, noAddonPlugin((name) => nativeAddons.add(name))])
+    : build(entry, cwd, [...given, installedPlugin(/\.node$/)], installedFiles));
   const unsendable = leavesMachine ? machineOnlyImports(output.warnings) : [];
   if (unsendable.length > 0) throw compileFailure(unsendable, entry, cwd);
   const { code, map } = withRequire(
@@ -92,7 +96,7 @@ export async function bundleJob(
   const hash = createHash("sha256").update(code).digest("hex");
   const bundled = { code, map: JSON.stringify(map), hash };
   // The plugin for a tsconfig reads files that are not inputs of the bundle.
-  if (output.warnings.length === 0 && !output.ownTsconfig) cache.write(bundled, output.metafile);
+  if (output.warnings.length === 0 && !output.ownTsconfig) cache?.write(bundled, output.metafile);
   return {
     ...bundled,
     ...names,
@@ -123,11 +127,11 @@ interface SourceMapJson {
 async function build(
   entry: string,
   cwd: string,
-  addonPlugins: readonly Plugin[],
+  ownPlugins: readonly Plugin[],
   findInstalled: typeof installedFiles = () => new Set(),
 ): Promise<BuildOutput> {
   const folder = dirname(entry);
-  const plugins = [runtimePlugin, ...addonPlugins];
+  const plugins = [runtimePlugin, ...ownPlugins];
   const options = {
     entryPoints: [entry],
     // Paths in comments and messages are relative to this folder, so the code does not depend on

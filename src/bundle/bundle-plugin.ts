@@ -71,6 +71,19 @@ export const runtimePlugin: Plugin = {
   },
 };
 
+/** Gives esbuild another text for the file at `entry`. It needs `addressPlugin` after it. */
+export function sourcePlugin(entry: string, source: string): Plugin {
+  return {
+    name: "sheaf-source",
+    setup(build) {
+      build.onLoad({ filter: /.*/, namespace: "file" }, ({ path }) => {
+        if (path !== entry) return undefined;
+        return { contents: withAddressImport(source, path), loader: loaderOf(path) };
+      });
+    },
+  };
+}
+
 /** Replaces native addons by a module that throws, and reports the packages that have them. */
 export function noAddonPlugin(onAddon: (packageName: string) => void): Plugin {
   return {
@@ -137,5 +150,5 @@ const RESOLVE = `export const __sheaf_resolve = (name) => {
 
 function loaderOf(path: string): Loader {
   const extension = extname(path).slice(1).replace(/^[cm]/, "");
-  return extension as "js" | "jsx" | "ts" | "tsx";
+  return /^[jt]sx?$/.test(extension) ? (extension as Loader) : "js";
 }

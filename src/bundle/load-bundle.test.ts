@@ -103,14 +103,14 @@ test("loadBundle: a bundle loads in worker threads, and its two files work toget
   ]);
 });
 
-test("loadBundle: the module is evaluated once, however often it is loaded", async () => {
+test("loadBundle: the module is evaluated anew each time it is loaded", async () => {
   const project = await root.folder({ "job.ts": jobSource({}) });
   const bundle = await bundleJob("job.ts", project.path);
   const [first, second] = [
     await loadBundle(bundle, { runtime }),
     await loadBundle(bundle, { runtime }),
   ];
-  expect(second.steps[0]!.job).toBe(first.steps[0]!.job);
+  expect(second.steps[0]!.job).not.toBe(first.steps[0]!.job);
 });
 
 test("loadBundle: a debugger sees a script beside the job, mapped to its files", async () => {

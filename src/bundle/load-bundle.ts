@@ -1,6 +1,6 @@
 /**
- * Loads the job from a bundle: evaluates the module in this thread, once for each bundle, and
- * checks its exports. A module with an endless loop blocks this thread. Only another thread or the
+ * Loads the job from a bundle: evaluates the module in this thread, anew at each call, and checks
+ * its exports. A module with an endless loop blocks this thread. Only another thread or the
  * operating system can end it then.
  */
 
@@ -73,13 +73,18 @@ export function loadRuntimeAhead(): void {
 export async function loadBundle(bundle: JobBundle, options: LoadOptions = {}): Promise<LoadedJob> {
   const runtime = options.runtime ?? runningSheaf();
   const inlineMap = options.inlineSourceMap ?? inspectorUrl() !== undefined;
-  const address = moduleAddress(bundle, runtime, inlineMap);
-  const evaluated = await importInTime(
-    address,
-    bundle,
-    runtime,
-    options.timeoutMs ?? JOB_LOAD_TIMEOUT_MS,
-  );
+  const evaluated = await inTurn(bundle.hash, async (isAgain) => {
+    const code = withRuntime(bundle.code, runtime);
+    // Node would give the variables of the earlier run.
+    const again = isAgain ? (await import("./program/as-function.ts")).asFunction(code) : undefined;
+    const address = moduleAddress(again ?? code, bundle, inlineMap);
+    const evaluate = async (): Promise<Exports> => {
+      const exports = await importModule(address);
+      return isAgain ? await (exports.default as () => Promise<Exports>)() : exports;
+    };
+    const { timeoutMs = JOB_LOAD_TIMEOUT_MS } = options;
+    return await inTime(() => evaluateCopy(address, evaluate), bundle, runtime, timeoutMs);
+  });
   const isRunByModule = "runs" in evaluated;
   const exports = isRunByModule ? { default: evaluated.runs } : evaluated.exports;
   const definition = definitionIn(exports, bundle);
@@ -94,16 +99,31 @@ const ANOTHER_JOB =
   "its module does not define the same job in every thread. Make the job its default export, and " +
   "run no other job in that file.";
 
+/** The end of the latest load of each bundle in this thread, by the bundle's hash. */
+const loads = new Map<string, Promise<void>>();
+
+/** Calls `load` when the earlier loads of the same bundle have ended, and says if there were any. */
+function inTurn<T>(hash: string, load: (isAgain: boolean) => Promise<T>): Promise<T> {
+  const before = loads.get(hash);
+  const loaded = before === undefined ? load(false) : before.then(() => load(true));
+  const forget = (): void => undefined;
+  loads.set(hash, loaded.then(forget, forget));
+  return loaded;
+}
+
+function withRuntime(code: string, runtime: RuntimeModules): string {
+  return code.replace(
+    /^((?:.* from|import) )"sheaf-runtime:(index|testing)"/gm,
+    (_, before: string, name: keyof RuntimeModules) => before + JSON.stringify(runtime[name]),
+  );
+}
+
 /**
  * The module as a `data:` URL. This needs no file, so it also works on a read-only disk. It is as
  * fast as a file. Without `sourceURL`, every stack frame would contain the `data:` URL, which has
  * the whole code.
  */
-function moduleAddress(bundle: JobBundle, runtime: RuntimeModules, inlineMap: boolean): string {
-  const code = bundle.code.replace(
-    /^((?:.* from|import) )"sheaf-runtime:(index|testing)"/gm,
-    (_, before: string, name: keyof RuntimeModules) => before + JSON.stringify(runtime[name]),
-  );
+function moduleAddress(code: string, bundle: JobBundle, inlineMap: boolean): string {
   const lines = [code];
   if (inlineMap) {
     const map = Buffer.from(mapForDebugger(bundle)).toString("base64");
@@ -126,8 +146,8 @@ function mapForDebugger(bundle: JobBundle): string {
  */
 const LOADING_FRAMES = 50;
 
-async function importInTime(
-  address: string,
+async function inTime(
+  evaluate: () => Promise<Evaluated>,
   bundle: JobBundle,
   runtime: RuntimeModules,
   timeoutMs: number,
@@ -140,11 +160,9 @@ async function importInTime(
     const why = `${late} Is there an await that never ends?`;
     timer = setTimeout(() => reject(invalid(bundle, why)), timeoutMs);
   });
-  const loaded = evaluateCopy(address, () => importModule(address)).catch(
-    async (error: unknown) => {
-      throw (await missingExport(error, bundle, runtime)) ?? loadingFailure(error, bundle);
-    },
-  );
+  const loaded = evaluate().catch(async (error: unknown) => {
+    throw (await missingExport(error, bundle, runtime)) ?? loadingFailure(error, bundle);
+  });
   try {
     return await Promise.race([loaded, tooLong]);
   } finally {

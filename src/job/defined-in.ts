@@ -40,6 +40,11 @@ export function rememberDefinition<T extends object>(
   return definition;
 }
 
+/** A file is evaluated again, so its jobs count from the beginning. */
+export function countAnew(file: string): void {
+  counts.delete(file);
+}
+
 /** The URL or path of the file that defined a job or a pipeline, if it is known. */
 export function definedIn(definition: object): string | undefined {
   return definitions.get(definition)?.file;

@@ -1,11 +1,12 @@
 /**
- * A program may define a job and run it in one file. Threads load that file as a bundle, so they
- * execute a copy of the program, which calls `run()` again. In a copy, `run()` starts nothing: it
- * only tells the loader of the copy which job the program runs. This file connects the two.
+ * A program may define a job and run it in one file. Threads load a part of that file as a bundle,
+ * so they execute a copy of the program, which calls `run()` again. In a copy, `run()` starts
+ * nothing: it only tells the loader of the copy which job the program runs. This file connects the
+ * two.
  */
 
 import { oneInProcess } from "../base/one-in-process.ts";
-import { definedIn } from "./defined-in.ts";
+import { countAnew, definedIn } from "./defined-in.ts";
 
 /** What a module exports, by name. */
 export type Exports = Readonly<Record<string, unknown>>;
@@ -13,32 +14,22 @@ export type Exports = Readonly<Record<string, unknown>>;
 /** The outcome of loading a module, whichever comes first: its exports, or its call of `run()`. */
 export type Evaluated = { readonly exports: Exports } | { readonly runs: object };
 
-interface Copy {
-  /** Settles once: every load gets the same result, and a later call of `run()` changes nothing. */
-  readonly evaluated: Promise<Evaluated>;
-  readonly runs: (job: object) => void;
-}
-
-/** The loaded copies, by module URL. */
-const copies = new Map<string, Copy>();
+/** The latest copy of each module, by its URL: what to call when that copy calls `run()`. */
+const copies = new Map<string, (job: object) => void>();
 /** For each file of a program, the first of its jobs that was passed to `run()`. */
 const firstRuns = oneInProcess("first runs of files", () => new Map<string, object>());
 
 /**
- * Evaluates the module at `address`, which may be a copy of a program; `load` imports it. If a copy
- * awaits its own `run()`, its evaluation never ends, no matter how often it is imported. So the
- * call of `run()` already settles the result.
+ * Evaluates the module at `address`, which may be a copy of a program; `load` does that. If a copy
+ * awaits its own `run()`, its evaluation never ends. So its first call of `run()` already settles
+ * the result. Only one evaluation of an address may be unsettled at a time.
  */
 export function evaluateCopy(address: string, load: () => Promise<Exports>): Promise<Evaluated> {
-  const known = copies.get(address);
-  if (known !== undefined) return known.evaluated;
-  let runs: Copy["runs"] = () => undefined;
-  const evaluated = new Promise<Evaluated>((resolve, reject) => {
-    runs = (job) => resolve({ runs: job });
+  return new Promise<Evaluated>((resolve, reject) => {
+    countAnew(address);
+    copies.set(address, (job) => resolve({ runs: job }));
     load().then((exports) => resolve({ exports }), reject);
   });
-  copies.set(address, { evaluated, runs });
-  return evaluated;
 }
 
 /**
@@ -49,7 +40,7 @@ export function noteRun(job: object): boolean {
   const file = definedIn(job);
   if (file === undefined) return false;
   const copy = copies.get(file);
-  copy?.runs(job);
+  copy?.(job);
   if (copy === undefined && !firstRuns.has(file)) firstRuns.set(file, job);
   return copy !== undefined;
 }

@@ -20,9 +20,11 @@ type JobOf<K, V> = {
  * Runs a job on this machine and resolves when its output is committed. The job's functions run in
  * other threads, which load its file by themselves, as `sheaf run` does: TypeScript needs no build.
  *
- * A program may also define one job in its own file and run it, without a default export. Each
- * thread then runs the top-level code of that file, too, with the same arguments. In a thread, the
- * code stops at the call of `run`.
+ * A program may also define jobs in its own file and run them. Each thread then loads the part of
+ * that file that the job needs: the declarations that it uses, and the statements that change them.
+ * The rest of the program does not run again. If the part may act outside the process, such as by
+ * writing a file, `run` refuses the job and shows that line. A job that is not a constant at the
+ * top level must be the first that its file runs.
  *
  * Without `output`, the results are for the program itself: `records()` gives them as values, with
  * the types of the job. For a job that is named by its path, name the types:

@@ -3,16 +3,17 @@
  * Other threads and machines load the same module, because functions cannot be sent to them.
  */
 
-import { isAbsolute, resolve } from "node:path";
+import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { SheafError } from "../base/error.ts";
 import type { FileUrl } from "../base/platform-types.ts";
+import { show } from "../base/wording/show.ts";
 import { type BundleOptions, bundleJob } from "../bundle/bundle-job.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { type LoadedJob, loadBundle, loadRuntimeAhead } from "../bundle/load-bundle.ts";
 import { userFrames } from "../bundle/stack-frames.ts";
-import { definedIn, stackOf } from "../job/defined-in.ts";
-import { isFirstRun } from "../job/program-copy.ts";
+import { stackOf } from "../job/defined-in.ts";
+import { moduleOf, notDefault, notFirst } from "./own-job.ts";
 
 /** The job argument of `run()`. */
 export type JobSource = string | FileUrl | { readonly kind: "job" | "pipeline" };
@@ -34,25 +35,34 @@ export async function resolveJob(
   aroundLoad: AroundLoad = (load) => load(),
   options?: BundleOptions & { readonly bundle?: JobBundle | undefined },
 ): Promise<LoadedJob> {
-  const bundling = options?.bundle ?? bundleJob(entryOf(source, cwd), cwd, options);
+  const job = typeof source === "object" && "kind" in source ? source : undefined;
+  const module = job ? await moduleOf(job, cwd) : { entry: pathOf(source, cwd) };
+  const { entry } = module;
+  const bundling = options?.bundle ?? bundleJob(entry, cwd, { ...options, source: module.source });
   loadRuntimeAhead();
   const bundle = await bundling;
+  // A file that only defines the job may be a program, which must not run again for nothing.
+  if (job && module.source === undefined && !EXPORTS_DEFAULT.test(bundle.code)) {
+    throw notDefault(bundle.entry);
+  }
   beforeLoad(bundle);
   const loaded = await aroundLoad(() => loadBundle(bundle));
-  if (typeof source === "object" && "kind" in source && isAnother(source, loaded)) {
+  if (job && isAnother(job, loaded)) {
     throw loaded.isRunByModule ? notFirst(bundle.entry) : notDefault(bundle.entry);
   }
   return loaded;
 }
 
+/** The two ways in which esbuild writes a default export. */
+const EXPORTS_DEFAULT = /^export default |^ {2}\S+ as default,?$/m;
+
 /**
  * Whether the loaded module provides a different job from the one passed to `run()`. The two are
- * never the same object, so this compares the source lines that defined them, if both are known. If
- * a program runs its own jobs, the module provides the first one.
+ * never the same object, so this compares the source lines that defined them, if both are known.
  */
 function isAnother(job: LoadedJob["exported"], loaded: LoadedJob): boolean {
-  const { exported, isRunByModule, bundle } = loaded;
-  if (job.kind !== exported.kind || (isRunByModule && !isFirstRun(job))) return true;
+  const { exported, bundle } = loaded;
+  if (job.kind !== exported.kind) return true;
   const [given = [], found = []] = [job, exported].map((definition) =>
     userFrames(stackOf(definition), "", bundle).map(
       ({ location: { file, line } }) => `${file}:${line}`,
@@ -62,40 +72,17 @@ function isAnother(job: LoadedJob["exported"], loaded: LoadedJob): boolean {
   return given.slice(0, found.length).some((call, index) => call !== found[index]);
 }
 
-function entryOf(source: JobSource, cwd: string): string {
-  if (source instanceof URL) return fileURLToPath(source);
-  if (typeof source === "string") {
-    return source.startsWith("file:") ? fileURLToPath(source) : resolve(cwd, source);
-  }
-  const url = definedIn(source);
-  if (url?.startsWith("file:") === true) return fileURLToPath(url);
-  if (url !== undefined && isAbsolute(url)) return url;
+/** Frameworks such as Next.js have a class of their own for URLs, so any object with `href` is one. */
+function pathOf(source: JobSource, cwd: string): string {
+  const name: unknown = typeof source === "string" ? source : (source as FileUrl | null)?.href;
+  if (typeof name === "string" && name.startsWith("file:")) return fileURLToPath(name);
+  if (typeof source === "string") return resolve(cwd, source);
   throw new SheafError(
     "JOB_INVALID",
-    `Cannot tell which file defines the job that run() was given. ${OWN_MODULE}`,
-  );
-}
-
-/**
- * This advice also helps if another file defines a part of the job, such as the last step of a
- * pipeline.
- */
-const OWN_MODULE =
-  "Make it the default export of a module, and pass that module's path or URL to run() instead.";
-
-function notDefault(entry: string): SheafError {
-  return new SheafError(
-    "JOB_INVALID",
-    `The job that run() was given is not the default export of ${entry}, so other threads cannot ` +
-      `find it. ${OWN_MODULE}`,
-  );
-}
-
-/** The error for a program that runs several jobs of its own. */
-function notFirst(entry: string): SheafError {
-  return new SheafError(
-    "JOB_INVALID",
-    `The job that run() was given is not the first that ${entry} runs. Other threads load that file ` +
-      `up to its first run(), so they cannot find it. ${OWN_MODULE}`,
+    typeof name === "string"
+      ? `Cannot load the job ${name}: this is not the URL of a file. A bundler such as that of ` +
+          'Next.js replaces new URL("./job.ts", import.meta.url) by the address of a copy. Pass ' +
+          'the path of the job\'s file instead: run(join(process.cwd(), "jobs/job.ts"), ...).'
+      : `run() takes a job, or the path or URL of its file, not ${show(source)}.`,
   );
 }

@@ -236,12 +236,10 @@ describe("run() of a job that its own program defines", () => {
     expect(folder.read("out/second/part-00000")).toBe("a word\t1\n");
   });
 
-  test("refuses a job if its threads would run another one", () => {
+  test("runs the job that it was given, and not the default export", () => {
     using folder = new RunFolder();
-    expect(printed("by-thread.mjs", folder)).toContain(
-      "Cannot load the job by-thread.mjs: its module does not define the same job in every thread.",
-    );
-    expect(folder.has("out")).toBe(false);
+    expect(printed("by-thread.mjs", folder)).toBe("done\n");
+    expect(folder.read("out/part-00000")).toBe("a word\t1\n");
   });
 });
 

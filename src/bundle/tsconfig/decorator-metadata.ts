@@ -7,7 +7,6 @@
  */
 
 import { basename } from "node:path";
-import { parse } from "@babel/parser";
 import type {
   ClassDeclaration,
   ClassMethod,
@@ -20,6 +19,7 @@ import type {
   TSType,
 } from "@babel/types";
 import MagicString from "magic-string";
+import { parseProgram } from "../program/syntax.ts";
 import { serializedType, TYPES_OF, type TypeScope, withParameters } from "./serialized-type.ts";
 
 /** A text, and its source map as JSON. */
@@ -59,16 +59,7 @@ export function withDecoratorMetadata(
   path: string,
   strictNullChecks: boolean,
 ): MappedText | undefined {
-  const { program } = parse(source, {
-    sourceType: "module",
-    plugins: [
-      "typescript",
-      "decorators-legacy",
-      "decoratorAutoAccessors",
-      "explicitResourceManagement",
-      ...(path.endsWith("x") ? (["jsx"] as const) : []),
-    ],
-  });
+  const program = parseProgram(source, path);
   const text = new MagicString(source);
   const { scope, imports } = scopeOf(program.body, strictNullChecks);
   let isDecorated = false;

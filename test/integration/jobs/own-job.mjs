@@ -4,8 +4,6 @@ import process from "node:process";
 import { defineJob, identity, int, run, string, text } from "sheaf";
 
 const [input, output] = process.argv.slice(2);
-// The threads also run this line.
-if (output === undefined) process.exit(2);
 
 const job = defineJob({
   input: text(),

@@ -16,6 +16,7 @@ import {
   type Context,
   count,
   countDistinct,
+  csvOutput,
   date,
   defineJob,
   distinct,
@@ -452,10 +453,21 @@ same<Job<Position, Visit, string, number, unknown>>()(
   defineJob({ ...amounts, combine: average, reduce: average }),
   true,
 );
-same<Job<Position, Visit, string, number[], unknown>>()(
+same<Job<Position, Visit, string, [number, number], unknown>>()(
   defineJob({ ...amounts, reduce: quantile([0.5, 0.9]) }),
   true,
 );
+declare const shares: number[];
+same<Job<Position, Visit, string, number[], unknown>>()(
+  defineJob({ ...amounts, reduce: quantile(shares) }),
+  true,
+);
+export const percentiles = defineJob({
+  ...amounts,
+  reduce: quantile([0.5, 0.95]),
+  output: csvOutput({ columns: ["url", "p50", "p95"] }),
+});
+export const asList = defineJob({ ...amounts, result: array(float()), reduce: quantile([0.5, 1]) });
 same<Job<Position, Visit, string, number, unknown>>()(
   defineJob({ ...visits, combine: distinct, reduce: countDistinct }),
   true,

@@ -113,10 +113,10 @@ export interface QuantileOptions {
  * ```
  */
 export function quantile(share: number, options?: QuantileOptions): Aggregate<number, number>;
-export function quantile(
-  shares: readonly number[],
+export function quantile<const Shares extends readonly number[]>(
+  shares: Shares,
   options?: QuantileOptions,
-): Aggregate<number, number[]>;
+): Aggregate<number, { -readonly [Index in keyof Shares]: number }>;
 export function quantile(
   shares: number | readonly number[],
   options: QuantileOptions = {},

@@ -96,35 +96,39 @@ interface Ranked<V> {
   bytes?: Buffer;
 }
 
-/** The largest of the values that were added, sorted. */
+/**
+ * The largest of the values that were added. New values are collected behind the sorted ones, and
+ * sorted in many at a time, so the time for each value hardly grows with their number.
+ */
 class Largest<V> {
   readonly #count: number;
   readonly #codec: AnyCodec | undefined;
-  readonly #sorted: Ranked<V>[] = [];
+  readonly #kept: Ranked<V>[] = [];
+  /** What a value must beat to be kept, once there are enough of them. */
+  #least: Ranked<V> | undefined;
 
   constructor(count: number, codec: AnyCodec | undefined) {
     this.#count = count;
     this.#codec = codec;
   }
 
+  /** The largest comes first. */
   get values(): V[] {
-    return this.#sorted.map(({ value }) => value);
+    this.#trim();
+    return this.#kept.map(({ value }) => value);
   }
 
   add(value: V, rank: Rank): void {
-    const sorted = this.#sorted;
     const added: Ranked<V> = { value, rank };
-    if (sorted.length === this.#count) {
-      if (this.#compare(added, sorted.at(-1)!) >= 0) return;
-      sorted.pop();
-    }
-    let low = 0;
-    for (let high = sorted.length; low < high; ) {
-      const middle = (low + high) >>> 1;
-      if (this.#compare(added, sorted[middle]!) < 0) high = middle;
-      else low = middle + 1;
-    }
-    sorted.splice(low, 0, added);
+    if (this.#least !== undefined && this.#compare(added, this.#least) >= 0) return;
+    if (this.#kept.push(added) >= 1.5 * this.#count) this.#trim();
+  }
+
+  #trim(): void {
+    const kept = this.#kept.sort((a, b) => this.#compare(a, b));
+    if (kept.length < this.#count) return;
+    kept.length = this.#count;
+    this.#least = kept.at(-1);
   }
 
   /** Negative if `a` comes first. */

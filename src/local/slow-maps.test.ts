@@ -118,3 +118,22 @@ describe("the parts of a map", () => {
     );
   });
 });
+
+it("the tasks of a compressed file together read it only a few times", () => {
+  const { segments, ...plain } = splitOf(100);
+  const file = { ...segments[0]!.file, compression: "gzip" as const };
+  const shares = new MapShares([{ ...plain, segments: [{ ...segments[0]!, file }] }]);
+  const maps = new SlowMaps(shares);
+  const records = 100_000;
+  let [nowMs, passedOver] = [0, 0];
+  // Only the task with the end of the file runs. Its records take 2 ms each.
+  for (let task = 0; shares.of(task).start < records; task++) {
+    const slot = new FakeSlot();
+    slot.ordinal = shares.of(task).start;
+    passedOver += slot.ordinal;
+    maps.began(task, slot);
+    for (; !maps.divide(nowMs); nowMs += 100) slot.ordinal += 50;
+    maps.ended(task);
+  }
+  expect(passedOver).toBeLessThan(2 * records);
+});

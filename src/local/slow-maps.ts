@@ -30,6 +30,8 @@ const SETTLED_MS = 20;
 /** A running map attempt. */
 interface Running {
   readonly slot: Pick<Slot, "progress" | "endAt">;
+  /** When it was first seen at all. It then reads the records before its share, and drops them. */
+  seenMs: number | undefined;
   /** When it was first seen to process a record. */
   beganMs: number | undefined;
   /** The record that it was processing at the last call of `observe`. */
@@ -63,7 +65,13 @@ export class SlowMaps {
   }
 
   began(task: number, slot: Running["slot"]): void {
-    this.#running.set(task, { slot, beganMs: undefined, ordinal: -1, sinceMs: 0 });
+    this.#running.set(task, {
+      slot,
+      seenMs: undefined,
+      beganMs: undefined,
+      ordinal: -1,
+      sinceMs: 0,
+    });
   }
 
   ended(task: number): void {
@@ -80,6 +88,7 @@ export class SlowMaps {
     for (const [task, running] of this.#running) {
       const { ordinal, bytes } = running.slot.progress();
       const { start } = this.#shares.of(task);
+      running.seenMs ??= nowMs;
       if (ordinal < start) continue;
       running.beganMs ??= nowMs;
       if (ordinal !== running.ordinal) running.sinceMs = nowMs;
@@ -94,7 +103,7 @@ export class SlowMaps {
 
   /**
    * Divides the task with the most remaining work: it gives away half of its records. If their
-   * number is unknown, it keeps only the next few. Returns whether there is a new task.
+   * number is unknown, it keeps as many as lie before it. Returns whether there is a new task.
    */
   divide(nowMs: number): boolean {
     if (!this.#mayDivide) return false;
@@ -111,7 +120,8 @@ export class SlowMaps {
     return true;
   }
 
-  #offerOf(task: number, { ordinal, sinceMs }: Running, nowMs: number): Offer | undefined {
+  #offerOf(task: number, running: Running, nowMs: number): Offer | undefined {
+    const { ordinal, sinceMs, seenMs = nowMs, beganMs = nowMs } = running;
     const recordMs = this.#recordMs;
     if (recordMs === undefined) return undefined;
     const { split, start, end } = this.#shares.of(task);
@@ -123,11 +133,15 @@ export class SlowMaps {
     // If the current record ends right now, the slot may begin the next one before it receives the
     // request.
     const first = current + (isSettled ? 1 : 2);
-    const worthwhileCount = Math.ceil(WORTH_MS / recordMs);
+    // A new task needs at least as long as this one to reach its first record.
+    const reachMs = start === 0 ? 0 : beganMs - seenMs;
+    const worthwhileCount = Math.ceil(Math.max(WORTH_MS, reachMs) / recordMs);
     const count = Math.min(end, this.#countOf(split));
     if (!Number.isFinite(count)) {
-      // The size of records is unknown until one is finished, so the task keeps only a few.
-      return hasBegun ? { task, ordinal: first + worthwhileCount - 1, leftMs: count } : undefined;
+      // Each new task reads the split from its start. With shares that double, all of them together
+      // read it only twice.
+      const kept = Math.max(worthwhileCount, current);
+      return hasBegun ? { task, ordinal: first + kept - 1, leftMs: count } : undefined;
     }
     const remaining = count - current - 1;
     const newTaskStart = Math.max(first, current + 1 + Math.floor(remaining / 2));

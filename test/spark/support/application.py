@@ -47,4 +47,9 @@ server.bind(os.path.join(folder, "driver"))
 server.listen(1)
 threading.Thread(target=exit_with, args=[driver.connect(os.path.join(folder, "test"))]).start()
 while True:
-    KillingDriver(server.accept()[0]).serve()
+    run = KillingDriver(server.accept()[0])
+    run.serve()
+    if run.context is not None:
+        # A program that calls Sheaf must get its own job group back.
+        assert run.context.getLocalProperty("spark.jobGroup.id") in (None, "caller")
+        run.context.setJobGroup("caller", "The program that calls Sheaf")

@@ -7,6 +7,7 @@ What always holds: when the connection to the client ends, the running step is c
 """
 
 import contextlib
+import fractions
 import gc
 import json
 import os
@@ -182,7 +183,6 @@ class Driver:
         step_id = "%s-%d" % (self._id, self._steps)
         step = tasks.Step(self._id, self._job, step_id, setup, self._nodes, self._reports)
         maps, reduces = len(self._inputs), request["reduces"]
-        context.setJobGroup(self._id, request["name"], interruptOnCancel=True)
         if maps == 0:
             stage = context.parallelize([], reduces)
         else:
@@ -192,7 +192,8 @@ class Driver:
             stage = stage.partitionBy(reduces, int)
         if reduces > 0:
             stage = stage.mapPartitionsWithIndex(step.reduce)
-        stage.collect()
+        with _job_group(context, self._id, request["name"]):
+            stage.collect()
         self._send({"type": "done"})
         setup.unpersist()
         self._has_large_shuffle = request["isLarge"]
@@ -242,6 +243,19 @@ def _names_in(paths):
     return [os.path.basename(path) for path in paths.split(",")]
 
 
+@contextlib.contextmanager
+def _job_group(context, group, description):
+    """Sets the job group of this thread, and then gives the caller its own back."""
+    names = ("spark.jobGroup.id", "spark.job.description", "spark.job.interruptOnCancel")
+    before = {name: context.getLocalProperty(name) for name in names}
+    context.setJobGroup(group, description, interruptOnCancel=True)
+    try:
+        yield
+    finally:
+        for name, value in before.items():
+            context.setLocalProperty(name, value)
+
+
 def _make_room_for_node(conf, slot_mib):
     """YARN and Kubernetes kill an executor that takes more memory than it has asked for."""
     has_limit = conf.get("spark.master", "").startswith(("yarn", "k8s:"))
@@ -250,9 +264,14 @@ def _make_room_for_node(conf, slot_mib):
         conf.set(names[0], "%dm" % (OVERHEAD_MIB + _executor_slots(conf) * slot_mib))
 
 
+def _tasks_on(cores, conf):
+    """How many tasks run on some cores at once. A task may ask for a fraction of a core."""
+    return int(cores / fractions.Fraction(conf.get("spark.task.cpus", "1").strip()))
+
+
 def _executor_slots(conf):
     cores = int(conf.get("spark.executor.cores", "1"))
-    return max(1, cores // int(conf.get("spark.task.cpus", "1")))
+    return max(1, _tasks_on(cores, conf))
 
 
 def _slots(context):
@@ -260,7 +279,7 @@ def _slots(context):
     conf = context.getConf()
     executors = int(conf.get("spark.executor.instances", "0"))
     cores = max(context.defaultParallelism, int(conf.get("spark.cores.max", "0")))
-    return max(executors * _executor_slots(conf), cores // int(conf.get("spark.task.cpus", "1")))
+    return max(executors * _executor_slots(conf), _tasks_on(cores, conf))
 
 
 def _is_jvm_alive():

@@ -57,7 +57,8 @@ describe.skipIf(NO_POSTGRES !== undefined)(
         INSERT INTO orders (country, price)
           SELECT (ARRAY['Norway', 'Italy', 'Österreich'])[1 + n % 3], n / 4.0
           FROM generate_series(1, 25000) AS n;
-        DELETE FROM orders WHERE id BETWEEN 3000 AND 4000`);
+        DELETE FROM orders WHERE id BETWEEN 3000 AND 4000;
+        INSERT INTO orders VALUES (-5, 'Italy', 1), (9223372036854775807, 'Norway', 2)`);
       const { rows } = await client.query<{ country: string; revenue: string }>(
         "SELECT country, sum(price)::float8 AS revenue FROM orders GROUP BY country ORDER BY country",
       );
@@ -72,7 +73,7 @@ describe.skipIf(NO_POSTGRES !== undefined)(
       const client = new Client({ connectionString: server.url });
       await client.connect();
       await client.query(`
-        CREATE TABLE orders (id serial PRIMARY KEY, day date, customer text, price numeric(10, 2));
+        CREATE TABLE orders (id bigserial PRIMARY KEY, day date, customer text, price numeric(10, 2));
         INSERT INTO orders (day, customer, price) VALUES
           ('2024-01-01', 'Österreich; Süd', 1234.5), ('2024-07-01', '=1+1', 2), ('2024-12-31', NULL, 3)`);
       await client.end();
@@ -107,6 +108,10 @@ test("SQLite: customers by country, from several files", async () => {
   }
   await run(commandOf("by-country.ts"));
   expect(read("by-country/part-00000")).toBe("AT\t1\nIT\t2\nNO\t2\n");
+  writeFileSync(join(folder, "shops/b.sqlite-wal"), "changes");
+  const words = ["run", "by-country.ts", "shops/*.sqlite", "-o", "with-wal"];
+  const { code, stderr } = await new Command(folder, words).ended();
+  expect([code, stderr]).toEqual([1, expect.stringContaining("b.sqlite-wal has changes")]);
 });
 
 test("an API: each page is read, with retries if the server fails", async () => {

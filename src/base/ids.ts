@@ -37,3 +37,9 @@ export const incarnation = (id: string): Incarnation => id as Incarnation;
 export const memberId = (id: number): MemberId => id as MemberId;
 export const term = (number: number): Term => number as Term;
 export const logIndex = (index: number): LogIndex => index as LogIndex;
+
+/** On a cluster, each step of a job has an id that begins with the job's. Returns the job's id. */
+export function ownerOf(stepJob: JobId): JobId {
+  const end = stepJob.indexOf(".");
+  return end < 0 ? stepJob : jobId(stepJob.slice(0, end));
+}

@@ -15,6 +15,12 @@ export interface PackageFacts {
   readonly devDependencies: Readonly<Record<string, string>>;
 }
 
+/**
+ * Raise this number when a worker can run jobs that it could not run before, or gives another
+ * result for one. A cluster then keeps jobs away from workers that are not upgraded yet.
+ */
+export const WORKER_REVISION = 1;
+
 let facts: PackageFacts | undefined;
 
 /** The facts of Sheaf's own package. Its folder is two levels up, both from src/ and from dist/. */

@@ -141,13 +141,11 @@ export class Attempt {
     if (this.#hasEnded) return "killed";
     const { folder, environmentOf } = this.#context;
     folder.makeJob(job.setup.job);
-    const prepare = () =>
-      slot.prepare(job, () => {
-        const { taskTimeoutMs } = job.setup;
-        const environment = environmentOf(job.setup);
-        return { bundle, params: job.params(), taskTimeoutMs, environment };
-      });
-    prepare();
+    slot.prepare(job, () => {
+      const { taskTimeoutMs } = job.setup;
+      const environment = environmentOf(job.setup);
+      return { bundle, params: job.params(), taskTimeoutMs, environment };
+    });
     if (job.uncaughtError !== undefined) return uncaughtErrorEnd(this.ref, job.uncaughtError);
     this.#beginFetching();
     for (;;) {
@@ -156,14 +154,6 @@ export class Attempt {
       const answer = await slot.run(spec);
       if (this.#hasEnded) return "killed";
       if (this.#awaitsAnotherCopy(answer)) continue;
-      if (answer.type === "failed" && slot.isReused) {
-        // An earlier job may have left something in this thread that caused the failure. So the
-        // failure does not count, and the attempt runs again in a new thread.
-        await slot.end();
-        if (this.#hasEnded) return "killed";
-        prepare();
-        continue;
-      }
       slot.reportUncaught();
       const counters = answer.type === "failed" ? answer.counters : undefined;
       const metrics = meter.metrics(answer.metrics, keysOf(answer), counters);

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { ChangeSignal } from "../../test/support/change-signal.ts";
 import { ManualClock, turn } from "../../test/support/manual-clock.ts";
-import { failedAnswer, NO_METRICS } from "../../test/support/slot-answers.ts";
+import { NO_METRICS } from "../../test/support/slot-answers.ts";
 import { attemptNumber, incarnation, jobId, taskIndex } from "../base/ids.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { zeroTaskCounters } from "../job/counters.ts";
@@ -161,16 +161,6 @@ async function running(index = 0, task = 0): Promise<ManualThread> {
   return threads[index]!;
 }
 
-/** A thread that has run one attempt, and whose job has ended. */
-async function threadOfEndedJob(): Promise<ManualThread> {
-  assign(0);
-  const thread = await running();
-  thread.answer(success());
-  await hasSaid(1);
-  slots.release(job.threadKey);
-  return thread;
-}
-
 /** Resolves to the last of the first `count` messages, when these have been sent. */
 async function hasSaid(count: number): Promise<WorkerMessage> {
   await bell.until(() => said.length >= count);
@@ -188,10 +178,6 @@ function success(): SlotAnswer {
     metrics,
     result: { kind: "map", end: 0, ...result },
   };
-}
-
-function failure(): SlotAnswer {
-  return failedAnswer(FAILURE);
 }
 
 describe("an attempt", () => {
@@ -242,11 +228,8 @@ describe("an attempt", () => {
     });
     // The failure does not count against another job, even one with the same code.
     assign(0, jobOf({ job: jobId("again") }));
-    (await running(1)).answer(success());
-    expect(await hasSaid(3)).toMatchObject({ type: "attempt-succeeded" });
-    assign(0, jobOf({ job: jobId("other"), bundle: "cd".repeat(32) }));
     (await running(2)).answer(success());
-    expect(await hasSaid(4)).toMatchObject({ type: "attempt-succeeded" });
+    expect(await hasSaid(3)).toMatchObject({ type: "attempt-succeeded" });
     expect(thread.isClosed).toBe(true);
   });
 
@@ -260,34 +243,9 @@ describe("an attempt", () => {
     expect(threads).toHaveLength(1);
     thread.answer(success());
     await hasSaid(2);
-    assign(2, jobOf({ params: packParams({ least: 3 }) }));
+    assign(2, jobOf({ job: jobId("other") }));
     await running(1, 2);
     expect(thread.isClosed).toBe(true);
-  });
-
-  test("that fails in the thread of an earlier job runs once more in a new thread", async () => {
-    const thread = await threadOfEndedJob();
-    const next = jobOf({ job: jobId("next") });
-    assign(1, next);
-    await running(0, 1);
-    thread.answer(failure());
-    const fresh = await running(1, 1);
-    expect(thread.isClosed).toBe(true);
-    expect(said).toHaveLength(1);
-    fresh.answer(failure());
-    expect(await hasSaid(2)).toMatchObject({ type: "attempt-failed", attempt: { job: "next" } });
-    expect(threads).toHaveLength(2);
-  });
-
-  test("that is killed while its thread is replaced ends without another thread", async () => {
-    const thread = await threadOfEndedJob();
-    const ref = assign(1, jobOf({ job: jobId("next") }));
-    await running(0, 1);
-    thread.answer(failure());
-    attempts.kill(ref);
-    expect(await hasSaid(2)).toMatchObject({ type: "attempt-killed" });
-    await turn();
-    expect(threads).toHaveLength(1);
   });
 
   test("that arrives after the end of all attempts does not start", async () => {

@@ -202,7 +202,7 @@ export class WorkerIncarnation {
     if (job === undefined) return await this.#folder.removeJob(id);
     const key = job.threadKey;
     const isShared = [...this.#jobs.values()].some(({ threadKey }) => threadKey === key);
-    if (!isShared) this.#slots.release(key);
+    if (!isShared) this.#slots.release(key, job.setup.output === "part");
     job.close();
     await this.#folder.removeJob(id);
     if (this.#jobs.size === 0) this.#warmThreads.idle();

@@ -95,7 +95,7 @@ async function attempt(of: SlotUser, answer = WELL): Promise<void> {
 const isClosed = () => threads.map((thread) => thread.isClosed);
 
 describe("a thread whose job has ended", () => {
-  test("is reused for the same code", async () => {
+  test("is reused for the next step of the same run", async () => {
     await attempt(job("a"));
     slots.release("a");
     await clock.advance(SPARE_MS - 1);
@@ -120,7 +120,7 @@ describe("a thread whose job has ended", () => {
     await attempt(job("a"));
     slots.release("a");
     await clock.advance(SPARE_MS / 2);
-    // A job with the same code that gave the thread no task.
+    // A step that gave the thread no task.
     slots.release("a");
     const slot = sitDown(job("a"));
     await clock.advance(SPARE_MS);
@@ -179,21 +179,10 @@ describe("a thread whose job has ended", () => {
     expect(clock.nextInMs).toBeUndefined();
   });
 
-  test("counts as reused for the next job, until that has a new one", async () => {
-    const first = sitDown(job("a"));
-    await first.run(SPEC);
-    first.giveBack();
-    expect(sitDown(job("a")).isReused).toBe(false);
-    first.giveBack();
-    slots.release("a");
-    const next = job("a");
-    expect(sitDown(next)).toBe(first);
-    expect(first.isReused).toBe(true);
-    first.giveBack();
-    expect(sitDown(next).isReused).toBe(true);
-    await first.end();
-    first.giveBack();
-    expect(sitDown(next).isReused).toBe(false);
+  test("ends at once after the last step of its run", async () => {
+    await attempt(job("a"));
+    slots.release("a", true);
+    expect(isClosed()).toEqual([true]);
   });
 
   test("is replaced if the code fails after the end of its job", async () => {

@@ -1,9 +1,9 @@
 /**
- * The slots of a worker, which keep their threads from one attempt to the next. A thread is reused
- * only for the same code with the same params. Other code gets a new thread, because code can
- * change global state in its thread, which cannot be undone. A thread is kept for a while after its
- * job has ended, because the same job is often run again, and warm code saves a third of a second
- * of CPU time.
+ * The slots of a worker, which keep their threads from one attempt to the next. A thread serves
+ * one run only, with all its steps. Another run gets a new thread, even with the same code: the
+ * code may have read a file or changed global state, and a run must see only its own state.
+ *
+ * A worker knows each step of a run as a job of its own.
  */
 
 import type { Cancel, Clock } from "../base/clock.ts";
@@ -29,7 +29,7 @@ export type StartThread = () => SlotThread;
 
 /** A job whose attempts run in a slot. */
 export interface SlotUser {
-  /** Jobs with the same key may share a thread. */
+  /** The steps of one run have the same key, and may share a thread. */
   readonly threadKey: string;
   /**
    * An error that nothing caught, or an emit that came too late. Once it is set, no result of the
@@ -38,7 +38,7 @@ export interface SlotUser {
   uncaughtError: SheafError | undefined;
 }
 
-/** How long a thread is kept after its job has ended. */
+/** How long a thread waits for the next step of its run. */
 export const SPARE_MS = 60_000;
 
 /** A thread, and what has happened in it so far. */
@@ -52,8 +52,6 @@ interface ThreadState {
   hasSucceeded: boolean;
   /** False once an attempt in this thread may have left something running. */
   hasLeftNothingRunning: boolean;
-  /** Whether it also ran attempts of an earlier job, which has ended. */
-  isReused: boolean;
 }
 
 /** One slot. It belongs to one attempt from `take` to `giveBack`. */
@@ -88,14 +86,6 @@ export class ReusableSlot {
     return this.#expiry !== undefined;
   }
 
-  /**
-   * Whether its thread ran an earlier job. Something that the earlier job left behind may disturb
-   * the current one.
-   */
-  get isReused(): boolean {
-    return this.#thread?.isReused === true;
-  }
-
   take(): void {
     this.#isTaken = true;
     this.#cancelExpiry();
@@ -107,10 +97,11 @@ export class ReusableSlot {
       this.#keepForNextJob(this.#thread);
   }
 
-  /** The job has ended. A thread without failures is kept for a while; any other ends at once. */
-  release(): void {
+  /** The job has ended. A thread without failures waits for the next step, if one may come. */
+  release(isLastStep: boolean): void {
     if (this.#thread === undefined) return;
     this.reportUncaught();
+    if (isLastStep && !this.#isTaken) return void this.end();
     this.#thread.job = undefined;
     if (!this.#isTaken) this.#keepForNextJob(this.#thread);
   }
@@ -120,14 +111,13 @@ export class ReusableSlot {
     this.reportUncaught();
     const kept = this.#thread;
     if (kept !== undefined && kept.key === job.threadKey && !isTainted(kept.thread)) {
-      kept.isReused ||= kept.job === undefined;
       kept.job = job;
       return;
     }
     void this.end();
     const thread = this.#start();
     thread.load(slotJob());
-    const history = { hasSucceeded: false, hasLeftNothingRunning: true, isReused: false };
+    const history = { hasSucceeded: false, hasLeftNothingRunning: true };
     this.#thread = { thread, key: job.threadKey, job, ...history };
   }
 
@@ -211,8 +201,8 @@ export class ReusableSlots {
   }
 
   /** The last job with this key has ended. */
-  release(key: string): void {
-    for (const slot of this.#slots) if (slot.key === key) slot.release();
+  release(key: string, isLastStep = false): void {
+    for (const slot of this.#slots) if (slot.key === key) slot.release(isLastStep);
   }
 
   async close(): Promise<void> {

@@ -4,6 +4,7 @@
  */
 
 import type { SheafError } from "../base/error.ts";
+import { ownerOf } from "../base/ids.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { unpackParams } from "../job/packed-params.ts";
 import type { RawParams } from "../job/params.ts";
@@ -19,10 +20,7 @@ const IDLE_LOCATIONS_MAX = 100_000;
 
 export class WorkerJob {
   readonly setup: JobSetup;
-  /**
-   * Jobs with the same code, params, environment and timeout have the same key, and may share a
-   * thread.
-   */
+  /** The id of the run that this job is a step of. Only its steps may share a thread. */
   readonly threadKey: string;
   /** The boundaries of the partitions, if the job partitions by range. */
   boundaries: readonly Uint8Array[] | undefined;
@@ -42,7 +40,7 @@ export class WorkerJob {
 
   constructor(setup: JobSetup, bundles: BundleStore) {
     this.setup = setup;
-    this.threadKey = threadKeyOf(setup);
+    this.threadKey = ownerOf(setup.job);
     this.#bundles = bundles;
   }
 
@@ -107,10 +105,4 @@ export class WorkerJob {
     if (this.#bundle !== undefined) this.#bundles.giveBack(this.setup.bundle);
     this.#bundle = undefined;
   }
-}
-
-function threadKeyOf({ bundle, params, environment, taskTimeoutMs }: JobSetup): string {
-  const variables = Object.entries(environment).sort(([a], [b]) => (a < b ? -1 : 1));
-  const paramsText = Buffer.from(params).toString("base64");
-  return JSON.stringify([bundle, paramsText, variables, taskTimeoutMs]);
 }

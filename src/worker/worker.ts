@@ -11,7 +11,7 @@ import { type Cancel, type Clock, REAL_CLOCK } from "../base/clock.ts";
 import { SheafError } from "../base/error.ts";
 import type { Incarnation, WorkerName } from "../base/ids.ts";
 import { workerName } from "../base/ids.ts";
-import { packageFacts } from "../base/package-facts.ts";
+import { packageFacts, WORKER_REVISION } from "../base/package-facts.ts";
 import { Masters } from "../rpc/client/masters.ts";
 import { RegionServer } from "../rpc/regions/region-server.ts";
 import { type Address, addressText } from "../rpc/security/address.ts";
@@ -225,6 +225,7 @@ export class Worker {
       host,
       rack,
       version: packageFacts().version,
+      revision: WORKER_REVISION,
       ...this.#incarnation.facts(),
     };
     return { incarnation: this.#incarnation.id, register };

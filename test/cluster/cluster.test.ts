@@ -47,6 +47,19 @@ describe("a cluster of three workers", () => {
     expect(cluster.left(begun.output)).toEqual([]);
   });
 
+  test("loads the job's module anew for each run", async () => {
+    const before = `import { readFileSync } from "node:fs";
+const price = (globalThis.price ??= Number(readFileSync(${JSON.stringify(folder.at("price"))})));`;
+    const definition = `input: text(), intermediate: { key: string(), value: int() },
+  map: (_position, _line, emit) => emit("least", price), reduce: min,`;
+    folder.write("priced.ts", jobFile({ before, definition }));
+    for (const price of ["1", "2"]) {
+      folder.write("price", price);
+      const { parts } = await cluster.output(cluster.begin("priced.ts"));
+      expect(parts.join("")).toBe(`least\t${price}\n`);
+    }
+  });
+
   test("shows why a job has failed, even after very much console output", async () => {
     folder.write(
       "talks.ts",
@@ -178,7 +191,7 @@ function isFirst() {
     expect(parts).toEqual(here.parts);
   });
 
-  test("runs a repeated job in the same threads, and in new ones if its variables differ", async () => {
+  test("runs a repeated job in new threads", async () => {
     const job = jobFile({
       before: 'import { randomUUID } from "node:crypto";\nconst THREAD = randomUUID();',
       definition: `  input: text(),
@@ -194,8 +207,7 @@ function isFirst() {
     };
     const first = new Set(await threads("1"));
     expect(first.size).toBeGreaterThan(0);
-    expect((await threads("1")).some((thread) => first.has(thread))).toBe(true);
-    expect((await threads("2")).some((thread) => first.has(thread))).toBe(false);
+    expect((await threads("1")).some((thread) => first.has(thread))).toBe(false);
   });
 
   test("keeps counters and params with any names", async () => {

@@ -10,16 +10,15 @@
  * rebuild it from the log, and from the reports of workers when they register.
  */
 
-import type { JobId, Term, WorkerName } from "../../base/ids.ts";
+import { type JobId, ownerOf, type Term, type WorkerName } from "../../base/ids.ts";
 import type { Progress } from "../../job/report.ts";
 import { attemptKey } from "../../rpc/attempt-name.ts";
 import type { WorkerMessage } from "../../rpc/wire/from-worker.ts";
 import type { Submission } from "../../rpc/wire/job.ts";
 import type { AttemptEndEffect } from "../../scheduler/effect.ts";
-import type { ExcludedWorker } from "../../scheduler/liveness/exclusion.ts";
 import type { AttemptState, JobState, TaskState } from "../../scheduler/state.ts";
 import type { ClusterEffect } from "../state/cluster-effect.ts";
-import { type ClusterState, incarnationOf, ownerOf } from "../state/cluster-state.ts";
+import { type ClusterState, incarnationOf } from "../state/cluster-state.ts";
 import { Assigner } from "./attempts/assigner.ts";
 import { AttemptEnds } from "./attempts/attempt-ends.ts";
 import { AttemptLogs } from "./attempts/attempt-logs.ts";
@@ -66,7 +65,7 @@ export class Leader {
   readonly #fetchFailures: FetchFailureHandler;
   readonly #assigner: Assigner;
   readonly #queue: CommandQueue;
-  readonly #planner: Planner;
+  readonly planner: Planner;
   /** Since when it leads, in milliseconds since 1970. */
   readonly sinceMs: number;
   #isClosed = false;
@@ -80,7 +79,7 @@ export class Leader {
       log,
       clock,
       onBug,
-      settled: () => this.#planner.planIfDue(),
+      settled: () => this.planner.planIfDue(),
     });
     this.#context = {
       state,
@@ -89,7 +88,7 @@ export class Leader {
       randomHex,
       propose: (command, applied) => this.#queue.propose(command, applied),
       commit: (command) => this.#queue.commit(command),
-      planSoon: () => this.#planner.planSoon(),
+      planSoon: () => this.planner.planSoon(),
       recordEvent: (...event) => proposeEvent(this.#context, ...event),
       logEvent: onEvent,
     };
@@ -110,7 +109,7 @@ export class Leader {
       regions: this.#regions,
       lose: (ref, why) => this.#ends.lose(ref, why),
     });
-    this.#planner = new Planner(this.#context, {
+    this.planner = new Planner(this.#context, {
       roster: this.#roster,
       samples: this.#samples,
       shares: this.#shares,
@@ -146,11 +145,6 @@ export class Leader {
   /** The leader's in-memory data about a job that has not ended. */
   activeJob(job: JobId): ActiveJob | undefined {
     return this.#active.get(job);
-  }
-
-  /** Workers that are excluded for a while, and why. */
-  get excluded(): readonly ExcludedWorker[] {
-    return this.#planner.excluded;
   }
 
   /**
@@ -205,7 +199,7 @@ export class Leader {
       case "progress":
         for (const progress of message.attempts) {
           session.progressed(progress, this.nowMs);
-          this.#planner.progressed(progress);
+          this.planner.progressed(progress);
         }
         return;
       case "attempt-killed":
@@ -232,7 +226,7 @@ export class Leader {
   /** A command has been applied. */
   applied(effects: readonly ClusterEffect[]): void {
     if (this.#isClosed) return;
-    this.#planner.applied(effects);
+    this.planner.applied(effects);
     for (const effect of effects) this.#act(effect);
     this.#announceLost(effects);
     this.#notify();
@@ -252,7 +246,7 @@ export class Leader {
    */
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#planner.close();
+    this.planner.close();
     this.#queue.close();
     for (const session of this.#roster.sessions.values()) session.end();
     this.#notify();

@@ -4,7 +4,7 @@
  * to the log, and take effect only when they are committed.
  */
 
-import { type WorkerId, type WorkerName, workerId } from "../../base/ids.ts";
+import { ownerOf, type WorkerId, type WorkerName, workerId } from "../../base/ids.ts";
 import type { AttemptProgress } from "../../rpc/wire/from-worker.ts";
 import { AttemptClock } from "../../scheduler/liveness/attempt-clock.ts";
 import type { ExcludedWorker } from "../../scheduler/liveness/exclusion.ts";
@@ -13,13 +13,14 @@ import { PlanMemory } from "../../scheduler/plan/memory.ts";
 import { plan } from "../../scheduler/plan.ts";
 import { type AttemptState, attemptOf } from "../../scheduler/state.ts";
 import type { ClusterEffect } from "../state/cluster-effect.ts";
-import { ownerOf } from "../state/cluster-state.ts";
 import type { Samples } from "./jobs/samples.ts";
 import type { LeaderContext } from "./leader-context.ts";
 import type { RegionShares } from "./regions/region-shares.ts";
+import { olderThanOthers } from "./workers/older-workers.ts";
 import { exclusionInWords, WorkerHealth } from "./workers/worker-health.ts";
 import { WorkerQueueLimit } from "./workers/worker-queue-limit.ts";
 import type { WorkerRoster } from "./workers/worker-roster.ts";
+import type { WorkerSession } from "./workers/worker-session.ts";
 
 /** The parts of the leader that a planner uses. */
 export interface PlannerOptions {
@@ -53,6 +54,14 @@ export class Planner {
   /** Workers that are excluded for a while, and why. */
   get excluded(): readonly ExcludedWorker[] {
     return this.#health.excluded(this.#nowMs);
+  }
+
+  /** Workers that get no attempts, because newer ones can take them. */
+  get older(): readonly WorkerSession[] {
+    const sessions = [...this.#options.roster.sessions.values()];
+    if (olderThanOthers(sessions).length === 0) return [];
+    const excluded = new Set(this.excluded.map(({ worker }) => worker));
+    return olderThanOthers(sessions.filter(({ name }) => !excluded.has(name)));
   }
 
   /** Takes the effects of one command. */
@@ -107,13 +116,16 @@ export class Planner {
     if (!this.#isPlanDue || this.#isClosed) return;
     const { roster, samples } = this.#options;
     this.#isPlanDue = false;
-    samples.assign([...roster.sessions.values()]);
+    const { older } = this;
+    this.#reportOlder(older);
+    samples.assign([...roster.sessions.values()].filter((session) => !older.includes(session)));
     if (roster.reusable.assign()) {
       // The other tasks are planned when the log has these assignments.
       this.#isPlanDue = true;
       return;
     }
-    for (const command of plan(this.#context.state.scheduler, this.#liveness(), this.#nowMs)) {
+    const liveness = this.#liveness(older);
+    for (const command of plan(this.#context.state.scheduler, liveness, this.#nowMs)) {
       this.#context.propose(command);
       // One call returns a limited number of commands: there may be more.
       this.#isPlanDue = true;
@@ -128,7 +140,7 @@ export class Planner {
     return this.#context.clock.nowMs();
   }
 
-  #liveness(): Liveness {
+  #liveness(older: readonly WorkerSession[]): Liveness {
     const { roster, shares } = this.#options;
     const free = new Map<WorkerId, number>();
     const queueLimit = new WorkerQueueLimit(this.#context.state.scheduler, this.#speeds);
@@ -140,13 +152,29 @@ export class Planner {
     }
     return {
       free,
-      excluded: new Set(excluded.map(({ worker }) => worker)),
+      excluded: new Set([
+        ...excluded.map(({ worker }) => worker),
+        ...older.map(({ name }) => name),
+      ]),
       // A step cannot be assigned before its driver has planned it again.
       isReady: (job) => this.#context.active.get(ownerOf(job))?.step?.job.id === job,
       speeds: this.#speeds,
       regionShares: (job, partition) => shares.of(job, partition),
       memory: this.#memory,
     };
+  }
+
+  /** Tells each job once that it does not get all workers. */
+  #reportOlder(older: readonly WorkerSession[]): void {
+    if (older.length === 0) return;
+    const message =
+      "Some workers run an older version of Sheaf than others, and get no tasks. " +
+      "`sheaf cluster` names them.";
+    for (const [job, { warnings }] of this.#context.active) {
+      if (warnings.has(message)) continue;
+      warnings.add(message);
+      this.#context.recordEvent(job, { type: "warning", message });
+    }
   }
 
   /** Reports each exclusion once, to all clients that follow a job. */

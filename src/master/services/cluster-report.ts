@@ -2,7 +2,7 @@
  * The status of the cluster's masters and workers, for `sheaf cluster`.
  */
 
-import type { JobId, MemberId } from "../../base/ids.ts";
+import { type JobId, type MemberId, ownerOf } from "../../base/ids.ts";
 import { WORKERS_MAX } from "../../base/limits.ts";
 import { packageFacts } from "../../base/package-facts.ts";
 import type { RaftStatus } from "../../raft/status.ts";
@@ -16,8 +16,9 @@ import type {
 import type { WorkerState } from "../../scheduler/state.ts";
 import type { Group } from "../group/group.ts";
 import type { Leader } from "../leader/leader.ts";
+import { STANDS_BY } from "../leader/workers/older-workers.ts";
 import { exclusionInWords } from "../leader/workers/worker-health.ts";
-import { incarnationOf, ownerOf } from "../state/cluster-state.ts";
+import { incarnationOf } from "../state/cluster-state.ts";
 import { waitsOf } from "./waiting-jobs.ts";
 
 /** If the cluster has more slots than this, the status omits which job runs in each slot. */
@@ -95,7 +96,8 @@ function jobsOn({ running, slots }: WorkerState): JobId[] {
 }
 
 function workersOf(leader: Leader): WorkerStatus[] {
-  const excluded = new Map(leader.excluded.map((each) => [each.worker, each]));
+  const excluded = new Map(leader.planner.excluded.map((each) => [each.worker, each]));
+  const older = new Set(leader.planner.older);
   const withJobs = leader.state.scheduler.workers.slots <= SLOTS_WITH_JOBS_MAX;
   const statusOfWorker = (
     worker: WorkerState,
@@ -108,6 +110,7 @@ function workersOf(leader: Leader): WorkerStatus[] {
     const exclusion = isLost ? undefined : excluded.get(name);
     const liveState =
       exclusion !== undefined ? "excluded" : session === undefined ? "suspect" : "live";
+    const standsBy = session !== undefined && older.has(session) ? STANDS_BY : "";
     return {
       worker: name,
       incarnation,
@@ -119,7 +122,7 @@ function workersOf(leader: Leader): WorkerStatus[] {
       // Short attempts may wait at the worker for a slot.
       running: Math.min(slots, session?.attemptCount ?? 0),
       silentMs: Math.max(0, leader.nowMs - answeredMs),
-      reason: exclusion === undefined ? "" : exclusionInWords(exclusion, leader.nowMs),
+      reason: exclusion === undefined ? standsBy : exclusionInWords(exclusion, leader.nowMs),
       ...session?.machine,
       ...(withJobs && worker.running.size > 0 && { jobs: jobsOn(worker) }),
     };

@@ -3,7 +3,7 @@
  * scheduler's own `apply` is.
  */
 
-import type { JobId } from "../../base/ids.ts";
+import { type JobId, ownerOf } from "../../base/ids.ts";
 import type { StepLabel } from "../../job/report.ts";
 import type { JobSpec } from "../../rpc/wire/job.ts";
 import { apply } from "../../scheduler/apply.ts";
@@ -24,7 +24,6 @@ import {
   type ClusterJob,
   type ClusterState,
   type CurrentStep,
-  ownerOf,
   stepJobId,
 } from "./cluster-state.ts";
 import { keepResult } from "./task-result.ts";

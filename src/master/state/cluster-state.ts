@@ -10,6 +10,7 @@ import {
   type JobId,
   jobId,
   type MemberId,
+  ownerOf,
   type WorkerId,
   workerId,
 } from "../../base/ids.ts";
@@ -90,12 +91,6 @@ export function emptyClusterState(): ClusterState {
 /** The scheduler's id for one run of a step. */
 export function stepJobId(job: JobId, { step, iteration }: StepLabel): JobId {
   return jobId(`${job}.${step}.${iteration}`);
-}
-
-/** The client's job that a step belongs to, by the scheduler's id of the step. */
-export function ownerOf(stepJob: JobId): JobId {
-  const end = stepJob.indexOf(".");
-  return end < 0 ? stepJob : jobId(stepJob.slice(0, end));
 }
 
 /** What the client submitted for the job that a step belongs to. */

@@ -4,7 +4,7 @@
  */
 
 import { incarnation, term, workerName } from "../../../src/base/ids.ts";
-import { packageFacts } from "../../../src/base/package-facts.ts";
+import { packageFacts, WORKER_REVISION } from "../../../src/base/package-facts.ts";
 import { type Counters, zeroTaskCounters } from "../../../src/job/counters.ts";
 import { failureInWords } from "../../../src/job/failure.ts";
 import { packParams } from "../../../src/job/packed-params.ts";
@@ -223,7 +223,11 @@ export class BenchWorker {
   static async register(
     bench: LeaderBench,
     name: string,
-    { slots = 1, ...options }: BenchWorkerOptions & { readonly slots?: number } = {},
+    {
+      slots = 1,
+      revision = WORKER_REVISION,
+      ...options
+    }: BenchWorkerOptions & Partial<Pick<Register, "slots" | "revision">> = {},
   ): Promise<BenchWorker> {
     const worker = new BenchWorker(bench, options);
     const queue = new OutgoingQueue<FromMaster>(1_000_000);
@@ -237,6 +241,7 @@ export class BenchWorker {
       host: "",
       rack: "",
       version: packageFacts().version,
+      revision,
       running: [],
       ended: [],
       jobs: [],
@@ -279,6 +284,13 @@ export class BenchWorker {
     const nothing = { bad: [], skipped: 0, lastSkipped: undefined, log: "", leftRunning: [] };
     const result = { counters, spills: 0, output, ...nothing };
     this.#bench.leader.receive(this.#session!, { type: "attempt-succeeded", attempt, result });
+  }
+
+  /** Reports that it cannot load the job. */
+  rejects(attempt: AnyAttemptRef): void {
+    const failure = failureInWords("failed", "JOB_INVALID", "Cannot load the job.");
+    const message = { type: "attempt-failed", attempt, failure, fatal: true, log: "" } as const;
+    this.#bench.leader.receive(this.#session!, message);
   }
 
   /** Reports an attempt as lost, because the disk is full. */

@@ -3,13 +3,14 @@
  * of a step, the worker gets the setup of the step.
  */
 
+import { ownerOf } from "../../../base/ids.ts";
 import {
   type AttemptRef,
   type AttemptState,
   phaseOf,
   skipListOf,
 } from "../../../scheduler/state.ts";
-import { incarnationOf, ownerOf, specOf } from "../../state/cluster-state.ts";
+import { incarnationOf, specOf } from "../../state/cluster-state.ts";
 import type { RunningStep } from "../jobs/running-step.ts";
 import type { LeaderContext } from "../leader-context.ts";
 import type { RegionAnnouncer } from "../regions/region-announcer.ts";

@@ -3,7 +3,7 @@
  * the leader has declared the attempt lost.
  */
 
-import { type JobId, type WorkerName, workerId } from "../../../base/ids.ts";
+import { type JobId, ownerOf, type WorkerName, workerId } from "../../../base/ids.ts";
 import type { Counters } from "../../../job/counters.ts";
 import { failureInWords } from "../../../job/failure.ts";
 import type { AttemptSideFiles } from "../../../output/side-files.ts";
@@ -17,9 +17,10 @@ import type { AttemptRef } from "../../../scheduler/command.ts";
 import { attemptOf, hasEnded } from "../../../scheduler/state.ts";
 import { largestKeys, measuresOf } from "../../state/attempt-journal.ts";
 import type { Measured, TaskFailed } from "../../state/cluster-command.ts";
-import { isRunning, ownerOf, workerRunning } from "../../state/cluster-state.ts";
+import { isRunning, workerRunning } from "../../state/cluster-state.ts";
 import { packResult } from "../../state/task-result.ts";
 import type { ActiveJob, LeaderContext } from "../leader-context.ts";
+import { withVersionHint } from "../workers/older-workers.ts";
 import type { WorkerSession } from "../workers/worker-session.ts";
 import type { AttemptLogs } from "./attempt-logs.ts";
 
@@ -87,7 +88,8 @@ export class AttemptEnds {
   }
 
   #failed(session: WorkerSession, active: ActiveJob, ref: AttemptRef, end: FailedEnd): void {
-    const { failure, fatal, log, metrics } = end;
+    const { fatal, log, metrics } = end;
+    const failure = withVersionHint(end.failure, session);
     this.#logs.add({ attempt: ref, worker: session.name, text: log });
     const measured = this.#measured(ref, metrics);
     this.#keep(active, ref, { bad: [], log, hasFailed: true }, () => {

@@ -3,9 +3,8 @@
  * `_logs/` of a job's output has all of it in the end.
  */
 
-import type { JobId } from "../../../base/ids.ts";
+import { type JobId, ownerOf } from "../../../base/ids.ts";
 import type { LogPiece, LogsRequest } from "../../../rpc/wire/job-calls.ts";
-import { ownerOf } from "../../state/cluster-state.ts";
 
 /** The limit on the kept output of all jobs together, in characters. */
 const CHARS_MAX = 64 * 1024 * 1024;

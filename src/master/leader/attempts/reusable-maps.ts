@@ -6,9 +6,15 @@
  * This state is only in the leader's memory. Workers report these maps whenever they register.
  */
 
-import { attemptNumber, type Incarnation, type JobId, workerId } from "../../../base/ids.ts";
+import {
+  attemptNumber,
+  type Incarnation,
+  type JobId,
+  ownerOf,
+  workerId,
+} from "../../../base/ids.ts";
 import type { FinishedMaps } from "../../../rpc/wire/from-worker.ts";
-import { ownerOf, workerOf } from "../../state/cluster-state.ts";
+import { workerOf } from "../../state/cluster-state.ts";
 import type { LeaderContext } from "../leader-context.ts";
 
 export class ReusableMaps {

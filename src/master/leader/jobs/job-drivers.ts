@@ -4,7 +4,7 @@
  */
 
 import { messageOf, SheafError } from "../../../base/error.ts";
-import type { JobId, WorkerName } from "../../../base/ids.ts";
+import { type JobId, ownerOf, type WorkerName } from "../../../base/ids.ts";
 import { ATTEMPTS_MAX_DEFAULT, LOSSES_MAX } from "../../../base/limits.ts";
 import type { AttemptLabel } from "../../../job/context.ts";
 import type { StepLabel } from "../../../job/report.ts";
@@ -19,7 +19,7 @@ import {
 } from "../../../scheduler/state.ts";
 import type { DriverData, FromDriver, PlannedStep } from "../../driver/driver-message.ts";
 import { PendingDriver } from "../../driver/pending-driver.ts";
-import { type ClusterJob, ownerOf, stepJobId } from "../../state/cluster-state.ts";
+import { type ClusterJob, stepJobId } from "../../state/cluster-state.ts";
 import type { ActiveJob, JobDriver, LeaderContext } from "../leader-context.ts";
 import type { RegionShares } from "../regions/region-shares.ts";
 import { DriverQueue } from "./driver-queue.ts";

@@ -2,7 +2,7 @@
  * A running step: its plan and its progress. They are only in the leader's memory.
  */
 
-import type { JobId } from "../../../base/ids.ts";
+import { type JobId, ownerOf } from "../../../base/ids.ts";
 import type { Counters } from "../../../job/counters.ts";
 import { sumCounters } from "../../../job/counters.ts";
 import type { RecordOrigin } from "../../../job/failure.ts";
@@ -24,7 +24,6 @@ import {
 import type { RunRegion } from "../../../shuffle/map-output.ts";
 import type { PlannedStep } from "../../driver/driver-message.ts";
 import type { StepTotals } from "../../state/cluster-command.ts";
-import { ownerOf } from "../../state/cluster-state.ts";
 import { type KeptResult, type PackedResult, unpackResult } from "../../state/task-result.ts";
 import type { TakenSlot } from "../workers/worker-session.ts";
 

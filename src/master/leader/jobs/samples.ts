@@ -4,7 +4,13 @@
  * next leader samples again.
  */
 
-import { attemptNumber, type JobId, taskIndex, type WorkerName } from "../../../base/ids.ts";
+import {
+  attemptNumber,
+  type JobId,
+  ownerOf,
+  taskIndex,
+  type WorkerName,
+} from "../../../base/ids.ts";
 import { LOSSES_MAX, SAMPLE_SKIPS_MAX } from "../../../base/limits.ts";
 import type { Failure } from "../../../job/failure.ts";
 import { attemptKey } from "../../../rpc/attempt-name.ts";
@@ -14,7 +20,7 @@ import type { WorkerLossKind } from "../../../scheduler/effect.ts";
 import { pauseMsAfter } from "../../../scheduler/plan/pauses.ts";
 import type { WorkerState } from "../../../scheduler/state.ts";
 import { WORKER_DEATH } from "../../../scheduler/workers.ts";
-import { incarnationOf, ownerOf, specOf, stepJobId } from "../../state/cluster-state.ts";
+import { incarnationOf, specOf, stepJobId } from "../../state/cluster-state.ts";
 import { setupOf } from "../attempts/assignment.ts";
 import type { ReportedEnd } from "../attempts/attempt-ends.ts";
 import type { ActiveJob, LeaderContext, Sample } from "../leader-context.ts";

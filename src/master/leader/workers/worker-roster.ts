@@ -5,6 +5,7 @@
 import {
   type Incarnation,
   type JobId,
+  ownerOf,
   type Term,
   type WorkerName,
   workerId,
@@ -16,7 +17,7 @@ import type { FromMaster } from "../../../rpc/wire/from-master.ts";
 import type { Register } from "../../../rpc/wire/from-worker.ts";
 import type { WorkerLossKind } from "../../../scheduler/effect.ts";
 import type { AttemptRef, AttemptState, WorkerState } from "../../../scheduler/state.ts";
-import { incarnationOf, ownerOf, workerOf } from "../../state/cluster-state.ts";
+import { incarnationOf, workerOf } from "../../state/cluster-state.ts";
 import { ReusableMaps } from "../attempts/reusable-maps.ts";
 import type { LeaderContext } from "../leader-context.ts";
 import { CLUSTER_FULL, refusalOf } from "./registration.ts";

@@ -166,7 +166,7 @@ export interface WorkerStatus {
   host: string;
   /** The rack that it was configured to report; empty if none. */
   rack: string;
-  /** Why it is excluded, as text for people; empty if it is not. */
+  /** Why it gets no attempts, as text for people; empty if it gets them. */
   reason: string;
   /** How busy its machine is; unset if it is not known. */
   machine?:

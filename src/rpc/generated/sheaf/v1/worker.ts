@@ -168,6 +168,11 @@ export interface Register {
    * have ended.
    */
   finishedMaps: FinishedMaps[];
+  /**
+   * Rises with each change of what a worker makes of a job, also within one `version`. Only the
+   * workers with the highest revision get attempts.
+   */
+  revision: number;
 }
 
 /** Map tasks of a job. */
@@ -854,6 +859,7 @@ function createBaseRegister(): Register {
     ended: [],
     jobIds: [],
     finishedMaps: [],
+    revision: 0,
   };
 }
 
@@ -891,6 +897,9 @@ export const Register: MessageFns<Register> = {
     }
     for (const v of message.finishedMaps) {
       FinishedMaps.encode(v!, writer.uint32(90).fork()).join();
+    }
+    if (message.revision !== 0) {
+      writer.uint32(96).uint32(message.revision);
     }
     return writer;
   },
@@ -994,6 +1003,14 @@ export const Register: MessageFns<Register> = {
             }
 
             message.finishedMaps.push(FinishedMaps.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.revision = reader.uint32();
             continue;
           }
         }

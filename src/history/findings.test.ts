@@ -110,6 +110,33 @@ describe("findingsOf", () => {
     expect(told(runRecord([stepRecord(reduces)]))[0]).toContain("With -R 4 there is work");
   });
 
+  it("does not advise more partitions for one key", () => {
+    const reduces = [attemptRow({ phase: "reduce", runMs: 9000 })];
+    const counters = { REDUCE_INPUT_GROUPS: 1, REDUCE_INPUT_RECORDS: 1e6 };
+    const [finding] = told(runRecord([stepRecord(reduces, { counters })]));
+    expect(finding).toContain("It had 1 key, and a key is reduced in one slot.");
+    expect(finding).not.toContain("-R");
+  });
+
+  it("advises one size of splits if maps spill and slots are idle", () => {
+    const maps = [attemptRow({ runMs: 9000, spills: 2 })];
+    const counters = {
+      MAP_INPUT_BYTES: 400 * MB,
+      MAP_OUTPUT_RECORDS: 6e6,
+      SPILLED_RECORDS: 12e6,
+      MAP_OUTPUT_MATERIALIZED_BYTES: 600 * MB,
+    };
+    const sizes = told(runRecord([stepRecord(maps, { counters })])).map(
+      (text) => /--split-size \w+/.exec(text)?.[0],
+    );
+    expect(sizes).toEqual(["--split-size 100MB", "--split-size 100MB"]);
+  });
+
+  it("advises partitions, and no size of splits, for the maps of a later step", () => {
+    const step = stepRecord([attemptRow({ runMs: 9000 })], { step: 1 });
+    expect(told(runRecord([step]))[0]).toContain("-R 4 makes more of them");
+  });
+
   it("names the record that a task has worked on for minutes", () => {
     const maps = [0, 1, 2, 3].map((slot) => attemptRow({ slot, task: slot, runMs: 10_000 }));
     const record = { ordinal: 7, file: "logs/a.log", offset: 12_345, excerpt: "" };

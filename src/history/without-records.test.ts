@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { runRecord, stepRecord } from "../../test/support/run-records.ts";
 import type { Failure } from "../job/failure.ts";
+import { auditWarning } from "./audit-warning.ts";
 import type { RunRecord } from "./run-record.ts";
 import { withoutRecords } from "./without-records.ts";
 
@@ -59,4 +60,11 @@ describe("withoutRecords", () => {
     expect(run.steps[0]?.failures[0]?.failure.message).toBe("Error: ada@example.org is unknown");
     expect(run.error?.message).toContain(`\n\n${frame}\n\n`);
   });
+});
+
+it("the warning of an audit keeps its cause, and loses the key", () => {
+  const warning = auditWarning("map task 3", 'the key "anna" had 1, and then 2', "Date.now()");
+  expect(withoutRecords({ ...runRecord([]), warnings: [warning] }).warnings).toEqual([
+    "The map task 3 gave another result when it ran again. The job calls Date.now().",
+  ]);
 });

@@ -4,6 +4,7 @@
  */
 
 import type { Failure, RecordOrigin } from "../job/failure.ts";
+import { withoutDifference } from "./audit-warning.ts";
 import { findingsOf } from "./findings.ts";
 import type { HotKey, RunRecord, StepRecord } from "./run-record.ts";
 
@@ -32,6 +33,7 @@ export function withoutRecordsAndFindings(run: RunRecord): RunRecord {
     ...run,
     steps: run.steps.map(stepWithoutRecords),
     ...(error !== undefined && { error: { ...error, message: textWithoutRecord(error.message) } }),
+    warnings: run.warnings.map(withoutDifference),
     isWithoutRecords: true,
     findings: [],
   };

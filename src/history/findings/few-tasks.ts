@@ -3,7 +3,8 @@
 import { counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import type { Finding, RichText } from "../finding.ts";
-import { type StepFacts, spanMs } from "./step-facts.ts";
+import { adviceForHotKey, KEY_SHARE_MIN } from "./skew.ts";
+import { readsFiles, type StepFacts, spanMs } from "./step-facts.ts";
 
 /** The smallest `--split-size` that is suggested. Smaller splits cost more time than they save. */
 const SPLIT_BYTES_MIN = 1024 * 1024;
@@ -18,31 +19,65 @@ export function findFewTasks(facts: StepFacts): Finding | undefined {
 }
 
 function findIn(
-  { step, slots }: StepFacts,
+  facts: StepFacts,
   phase: "map" | "reduce",
   tasks: number,
   phaseMs: number,
 ): Finding | undefined {
+  const { slots } = facts;
   if (tasks === 0 || tasks >= slots) return undefined;
-  const advice: RichText =
-    phase === "reduce"
-      ? ["With ", { code: `-R ${slots}` }, " there is work for all of them."]
-      : adviceForMaps(step.counters.MAP_INPUT_BYTES, slots);
   return {
     rule: "few-tasks",
     costMs: phaseMs * (1 - tasks / slots),
     remark: `slow: ${counted(tasks, phase)}`,
     sentences: [
       [{ strong: `The ${phase} phase used ${tasks} of ${counted(slots, "slot")}.` }],
-      [`It had ${counted(tasks, "task")}, and a task runs in one slot.`],
-      advice,
+      ...(phase === "reduce"
+        ? wordsForReduces(facts)
+        : [tasksInWords(tasks), adviceForMaps(facts)]),
     ],
   };
 }
 
-function adviceForMaps(inputBytes: number, slots: number): RichText {
-  const splitBytes = Math.floor(inputBytes / slots / SPLIT_BYTES_MIN) * SPLIT_BYTES_MIN;
-  if (splitBytes < SPLIT_BYTES_MIN) {
+function tasksInWords(tasks: number): RichText {
+  return [`It had ${counted(tasks, "task")}, and a task runs in one slot.`];
+}
+
+/** More partitions help only if there are keys for them. */
+function wordsForReduces(facts: StepFacts): RichText[] {
+  const { step, slots } = facts;
+  const { REDUCE_INPUT_GROUPS: keys, REDUCE_INPUT_RECORDS: records } = step.counters;
+  const isOneKey = keys === 1 || (step.keys[0]?.records ?? 0) > KEY_SHARE_MIN * records;
+  const isKnown = step.state === "succeeded" && keys > 0;
+  if (isKnown && (isOneKey || keys <= step.reduces)) {
+    const had =
+      keys <= step.reduces ? `It had ${counted(keys, "key")}` : "One key has most records";
+    return [[`${had}, and a key is reduced in one slot.`], adviceForHotKey(facts)];
+  }
+  const condition = isKnown ? "" : ", if the job has that many keys";
+  const advice = ["With ", { code: `-R ${slots}` }, ` there is work for all of them${condition}.`];
+  return [tasksInWords(step.reduces), advice];
+}
+
+/** The size of splits that gives each slot a map task; undefined if each has one, or none helps. */
+export function splitBytesForAll(facts: StepFacts): number | undefined {
+  const { step, slots } = facts;
+  if (step.maps >= slots || !readsFiles(facts)) return undefined;
+  const units = Math.floor(step.counters.MAP_INPUT_BYTES / slots / SPLIT_BYTES_MIN);
+  return units === 0 ? undefined : units * SPLIT_BYTES_MIN;
+}
+
+function adviceForMaps(facts: StepFacts): RichText {
+  if (!readsFiles(facts)) {
+    const flag = { code: `-R ${facts.slots}` };
+    return [
+      "It has a map for each partition of the step before it: ",
+      flag,
+      " makes more of them.",
+    ];
+  }
+  const splitBytes = splitBytesForAll(facts);
+  if (splitBytes === undefined) {
     return [
       "If single records take long, ",
       { code: "concurrency" },

@@ -13,7 +13,7 @@ import { median, percentInWords, type StepFacts, timesInWords, workStartMs } fro
 /** A partition is skewed if it has at least this many times the records of the median partition. */
 const SKEW_RATIO_MIN = 4;
 /** A key is the cause if it has at least this share of the records of its partition. */
-const KEY_SHARE_MIN = 0.5;
+export const KEY_SHARE_MIN = 0.5;
 
 export function findSkew(facts: StepFacts): Finding | undefined {
   const { step, slots, reduces, runMs } = facts;
@@ -58,7 +58,7 @@ export function findSkew(facts: StepFacts): Finding | undefined {
         ` has ${percentInWords(key.records / Math.max(1, all))} of all records: reduce ` +
           `${key.partition} worked on them alone, while ${idle}.`,
       ],
-      adviceFor(facts),
+      adviceForHotKey(facts),
     ],
   };
 }
@@ -68,7 +68,7 @@ function nameOf({ key, records }: HotKey): RichText {
   return key === "" ? ["The empty key"] : [{ code: key }];
 }
 
-function adviceFor({ step }: StepFacts): RichText {
+export function adviceForHotKey({ step }: StepFacts): RichText {
   if (step.counters.COMBINE_INPUT_RECORDS > 0) {
     return ["Make the key longer, for example by the hour, and combine the results afterwards."];
   }

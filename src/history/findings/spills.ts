@@ -6,7 +6,8 @@
 import { counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import type { Finding } from "../finding.ts";
-import type { StepFacts } from "./step-facts.ts";
+import { splitBytesForAll } from "./few-tasks.ts";
+import { readsFiles, type StepFacts } from "./step-facts.ts";
 
 /**
  * How fast a slot writes and merges spilled records, in bytes per second. It was measured by
@@ -21,7 +22,8 @@ const SPLIT_SHARE_MIN = 1 / 4;
 /** If more memory than this were needed, the finding suggests smaller splits. */
 const MEMORY_BYTES_MAX = 2048 * MIB;
 
-export function findSpills({ run, step, maps, slots }: StepFacts): Finding | undefined {
+export function findSpills(facts: StepFacts): Finding | undefined {
+  const { run, step, maps, slots } = facts;
   const spills = maps.reduce((sum, map) => sum + map.spills, 0);
   if (spills === 0) return undefined;
   const { counters } = step;
@@ -35,8 +37,14 @@ export function findSpills({ run, step, maps, slots }: StepFacts): Finding | und
   // The default size of splits depends on the memory. With more memory they would grow, and maps
   // would spill again, so the advice also sets `--split-size`.
   const splitBytes = counters.MAP_INPUT_BYTES / maps.length;
-  const mayGrow = splitBytes >= SPLIT_SHARE_MIN * run.memoryBytes;
-  const split = mayGrow ? ` --split-size ${Math.ceil(splitBytes / MIB)}MB` : "";
+  const mayGrow = readsFiles(facts) && splitBytes >= SPLIT_SHARE_MIN * run.memoryBytes;
+  // If slots were idle, the rule `few-tasks` advises a size too, and both must agree.
+  const forAll = splitBytesForAll(facts);
+  const advised = forAll === undefined ? `${Math.ceil(splitBytes / MIB)}MB` : size(forAll);
+  const split = mayGrow ? ` --split-size ${advised}` : "";
+  const smaller = readsFiles(facts)
+    ? ["With a smaller ", { code: "--split-size" }]
+    : ["With a larger ", { code: "-R" }];
   return {
     rule: "spills",
     costMs: ((rewrittenBytes / REWRITE_BYTES_PER_S) * 1000) / Math.max(1, slots),
@@ -53,11 +61,7 @@ export function findSpills({ run, step, maps, slots }: StepFacts): Finding | und
             { code: `--memory ${size(wanted)}${split}` },
             " the output of a map fits in memory.",
           ]
-        : [
-            "With a smaller ",
-            { code: "--split-size" },
-            " a map has less output, which then fits in memory.",
-          ],
+        : [...smaller, " a map has less output, which then fits in memory."],
     ],
   };
 }

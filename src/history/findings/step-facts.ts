@@ -31,6 +31,11 @@ export function stepFacts(run: RunRecord, step: StepRecord): StepFacts {
   };
 }
 
+/** Whether the step reads the job's input, so that `--split-size` decides about its map tasks. */
+export function readsFiles({ step }: StepFacts): boolean {
+  return step.step === 0;
+}
+
 /** How long a run took, or has taken so far. */
 export function elapsedMsOf({ submittedMs, endedMs, steps }: RunRecord): number {
   if (endedMs !== undefined) return endedMs - submittedMs;

@@ -10,6 +10,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "../../base/assert.ts";
 import { taskIndex } from "../../base/ids.ts";
+import { auditWarning } from "../../history/audit-warning.ts";
 import type { StepPlan } from "../../run/executor.ts";
 import type { JobState, Phase } from "../../scheduler/state.ts";
 import type { MapOutput, RunRegion } from "../../shuffle/map-output.ts";
@@ -210,10 +211,5 @@ function inWords(
   nondeterministicCalls: readonly NondeterministicCall[],
 ): string {
   const calls = nondeterministicCalls.map(({ name, place }) => `${name} at ${place}`).join(", ");
-  const cause =
-    calls === ""
-      ? "Look for what may differ between two runs: the order of a Set or of answers, or a variable " +
-        "that keeps something between calls."
-      : `The job calls ${calls}.`;
-  return `The ${phase} task ${task} gave another result when it ran again: ${difference}. ${cause}`;
+  return auditWarning(`${phase} task ${task}`, difference, calls);
 }

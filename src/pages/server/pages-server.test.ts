@@ -350,6 +350,8 @@ describe("/metrics", () => {
     const metrics = await collector.raw("/metrics", headers);
     expect(metrics.status).toBe(200);
     expect(metrics.text).toContain('sheaf_runs{state="succeeded"} 1\n');
+    // Prometheus's own format has no type "info".
+    expect(metrics.text).toContain("# TYPE sheaf_build_info gauge\n");
     expect(metrics.text).toMatch(/\n# EOF\n$/);
     expect((await collector.raw("/api/runs", headers)).status).toBe(403);
     const wrong = { ...headers, host: "localhost", authorization: `Bearer ${text}x` };

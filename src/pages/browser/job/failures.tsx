@@ -43,7 +43,7 @@ export function FailureDetails({
       <div>
         <Facts
           all={[
-            ...(hasRecord ? recordFacts(failure.record) : []),
+            ...(hasRecord ? recordFacts(failure.record, last?.phase === "reduce") : []),
             ["Task", isLast && last !== undefined && <TaskLink name={last} />],
             ["Failed", isLast && counted(count, "time")],
           ]}
@@ -61,13 +61,14 @@ export function FailureDetails({
 
 type Fact = readonly [name: string, value: JSX.Element | string | false];
 
-function recordFacts(record: RecordOrigin): Fact[] {
+/** Of a record whose thread had to be ended, only the number may be known. */
+function recordFacts(record: RecordOrigin, isGroup: boolean): Fact[] {
   const { excerpt, file, offset, ordinal } = record;
-  const isGroup = file === "";
+  const number = `${isGroup ? "Key" : "Record"} of its task`;
   return [
     [isGroup ? "Key" : "Record", excerpt !== "" && <span class="mono">{excerpt}</span>],
-    ["File", !isGroup && <span class="mono">{file}</span>],
-    isGroup ? ["Group", withCommas(ordinal)] : ["At offset", withCommas(offset)],
+    ["File", file !== "" && <span class="mono">{file}</span>],
+    file === "" ? [number, `number ${withCommas(ordinal + 1)}`] : ["At offset", withCommas(offset)],
   ];
 }
 

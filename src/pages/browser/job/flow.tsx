@@ -62,9 +62,15 @@ export function Flow({
   );
 }
 
-function stagesOf({ state, counters: c }: StepView["step"], spills: number): Stage[] {
+function stagesOf({ state, counters: c, failures }: StepView["step"], spills: number): Stage[] {
   const hasCombined = c.COMBINE_OUTPUT_RECORDS > 0;
-  const none = { running: "not yet", succeeded: "none", failed: "not reached", cancelled: "none" };
+  const afterCombine = hasCombined ? c.COMBINE_OUTPUT_RECORDS : c.MAP_OUTPUT_RECORDS;
+  // Only completed tasks are counted, but a reduce that has failed had got its records.
+  const hasReduceFailed =
+    state === "failed" &&
+    failures.some(({ attempts }) => attempts.some((it) => it.phase === "reduce" && !it.retry));
+  const failed = hasReduceFailed ? "no reduce completed" : "not reached";
+  const none = { running: "not yet", succeeded: "none", failed, cancelled: "none" };
   const sized = (records: number, bytes: number): string =>
     records > 0 ? sizeInWords(bytes) : none[state];
   const combined = hasCombined
@@ -78,14 +84,20 @@ function stagesOf({ state, counters: c }: StepView["step"], spills: number): Sta
     { label: "map put out", records: c.MAP_OUTPUT_RECORDS, more: sizeInWords(c.MAP_OUTPUT_BYTES) },
     {
       label: "after combine",
-      records: hasCombined ? c.COMBINE_OUTPUT_RECORDS : c.MAP_OUTPUT_RECORDS,
+      records: afterCombine,
       more: spills > 0 ? `${combined}, ${counted(spills, "spill")}` : combined,
     },
-    {
-      label: "shuffled",
-      records: c.REDUCE_INPUT_RECORDS,
-      more: sized(c.REDUCE_INPUT_RECORDS, c.REDUCE_SHUFFLE_BYTES),
-    },
+    hasReduceFailed
+      ? {
+          label: "shuffled",
+          records: afterCombine,
+          more: sizeInWords(c.MAP_OUTPUT_MATERIALIZED_BYTES),
+        }
+      : {
+          label: "shuffled",
+          records: c.REDUCE_INPUT_RECORDS,
+          more: sized(c.REDUCE_INPUT_RECORDS, c.REDUCE_SHUFFLE_BYTES),
+        },
     { label: "groups to reduce", records: groups, more: groups > 0 ? each : none[state] },
     {
       label: "written",

@@ -5,7 +5,8 @@
 
 import type { JSX } from "preact";
 import { counted } from "../../../base/wording/numbers.ts";
-import type { RichText } from "../../../history/finding.ts";
+import { isAuditWarning } from "../../../history/audit-warning.ts";
+import type { Finding, RichText } from "../../../history/finding.ts";
 import type { SentRun } from "../../api.ts";
 import { Icon } from "../parts/icon.tsx";
 import { Sentence } from "../parts/sentences.tsx";
@@ -26,7 +27,7 @@ export function Headline({ sentences }: { readonly sentences: readonly RichText[
 }
 
 export function sentencesOf(run: SentRun["run"]): readonly RichText[] {
-  const [first] = run.findings;
+  const first = headlineFinding(run);
   if (first !== undefined) return first.sentences;
   if (run.state === "failed") return [[{ strong: run.error?.message ?? "It failed." }]];
   if (run.state === "cancelled")
@@ -34,13 +35,31 @@ export function sentencesOf(run: SentRun["run"]): readonly RichText[] {
   if (run.state === "waiting")
     return [[{ strong: `It waits${run.waits ? ` ${run.waits}` : ""}.` }]];
   if (run.state === "running") return [[{ strong: progressInWords(run) }]];
-  const skipped = run.skippedRecords;
-  if (skipped === 0) return [[{ strong: "Nothing to remark." }]];
+  if (hasFailedAudit(run)) {
+    return [
+      [{ strong: "The audit found tasks that give another result when they run again." }],
+      ["So this output depends on which attempts have won."],
+    ];
+  }
+  const { skippedRecords: skipped, warnings } = run;
+  if (skipped === 0) {
+    const warned = `It succeeded, with ${counted(warnings.length, "warning")}.`;
+    return [[{ strong: warnings.length === 0 ? "Nothing to remark." : warned }]];
+  }
   const were = skipped === 1 ? "was" : "were";
   return [
     [{ strong: `${counted(skipped, "record")} ${were} skipped.` }],
     [skipped === 1 ? "It is in " : "They are in ", { code: "_bad/" }, " of the output."],
   ];
+}
+
+function hasFailedAudit({ state, warnings }: SentRun["run"]): boolean {
+  return state === "succeeded" && warnings.some(isAuditWarning);
+}
+
+/** A result that cannot be trusted matters more than a slow run. */
+function headlineFinding(run: SentRun["run"]): Finding | undefined {
+  return hasFailedAudit(run) ? undefined : run.findings[0];
 }
 
 function progressInWords({ progress }: SentRun["run"]): string {
@@ -52,9 +71,9 @@ function progressInWords({ progress }: SentRun["run"]): string {
   return `${done} of the ${isMapping ? "maps" : "reduces"} are done.`;
 }
 
-/** The findings after the first, and the warnings of the run. */
+/** The findings that are not in the headline, and the warnings of the run. */
 export function Warnings({ run }: { readonly run: SentRun["run"] }): JSX.Element | null {
-  const findings = run.findings.slice(1);
+  const findings = run.findings.filter((finding) => finding !== headlineFinding(run));
   if (findings.length + run.warnings.length === 0) return null;
   return (
     <ul class="warnings" aria-label="Warnings">

@@ -1,13 +1,11 @@
 /**
- * Writes metrics in the text format of OpenMetrics 1.0, which Prometheus and others read.
+ * Writes metrics as text that is valid both in OpenMetrics 1.0 and in Prometheus's own format.
  */
 
-/** A family of metrics with one type and one meaning. All of ours are of type `gauge` or `info`. */
+/** A family of metrics with one type and one meaning. All of ours are gauges. */
 export interface MetricFamily {
   /** Ends with its unit, which is a base unit: `sheaf_run_waiting_seconds`. */
   readonly name: string;
-  /** `info`: the value is always 1, and the labels have the information. */
-  readonly type?: "gauge" | "info";
   readonly help: string;
   readonly samples: readonly MetricSample[];
 }
@@ -25,16 +23,16 @@ export function openMetricsText(families: readonly MetricFamily[]): string {
   return `${families.flatMap(linesOf).join("\n")}\n# EOF\n`;
 }
 
-function linesOf({ name, type = "gauge", help, samples }: MetricFamily): string[] {
+function linesOf({ name, help, samples }: MetricFamily): string[] {
   const unit = UNIT.exec(name)?.[1];
   return [
-    `# TYPE ${name} ${type}`,
+    `# TYPE ${name} gauge`,
     ...(unit === undefined ? [] : [`# UNIT ${name} ${unit}`]),
     `# HELP ${name} ${escaped(help)}`,
     ...samples.map(({ labels = {}, value }) => {
       const pairs = Object.entries(labels).map(([label, text]) => `${label}="${escaped(text)}"`);
       const shown = pairs.length === 0 ? "" : `{${pairs.join(",")}}`;
-      return `${name}${type === "info" ? "_info" : ""}${shown} ${value}`;
+      return `${name}${shown} ${value}`;
     }),
   ];
 }

@@ -34,8 +34,7 @@ export function runMetrics({ runs, lostSinceMs }: CachedList, nowMs: number): Me
   const waits = runs.filter(({ state }) => state === "waiting");
   return [
     {
-      name: "sheaf_build",
-      type: "info" as const,
+      name: "sheaf_build_info",
       help: "The version of Sheaf.",
       samples: [{ labels: { version: packageFacts().version }, value: 1 }],
     },

@@ -1,0 +1,26 @@
+/**
+ * The warning about a task that gave another result in an audit. It is stored as text, so the code
+ * that writes it and the code that reads it are together here.
+ */
+
+const WARNING =
+  /^(The .+? gave another result when it ran again): .*(\. (The job calls|Look for) .*)$/s;
+
+/** `calls` names the calls of the job that may be the cause; it is empty if none is known. */
+export function auditWarning(task: string, difference: string, calls: string): string {
+  const cause =
+    calls === ""
+      ? "Look for what may differ between two runs: the order of a Set or of answers, or a variable " +
+        "that keeps something between calls."
+      : `The job calls ${calls}.`;
+  return `The ${task} gave another result when it ran again: ${difference}. ${cause}`;
+}
+
+export function isAuditWarning(warning: string): boolean {
+  return WARNING.test(warning);
+}
+
+/** Leaves out the difference, which shows keys and values. Other warnings stay as they are. */
+export function withoutDifference(warning: string): string {
+  return warning.replace(WARNING, "$1$2");
+}

@@ -7,6 +7,7 @@ import type { RecordedRun } from "../history/store/recorded-run.ts";
 import type { JobResult } from "../job/report.ts";
 import type { RunHooks } from "../local/run-job.ts";
 import type { RunOptions } from "../run/options.ts";
+import { isDetached } from "./detached.ts";
 
 /** The part of a `WriteStream` that the command line uses. */
 export interface OutputStream {
@@ -76,7 +77,11 @@ export function processDependencies(): Dependencies {
     stdin: () => process.stdin,
     env: process.env,
     cwd: process.cwd(),
-    signals: process,
+    signals: {
+      on: (signal, listener) =>
+        (signal === "SIGHUP" && isDetached()) || process.on(signal, listener),
+      off: (signal, listener) => process.off(signal, listener),
+    },
     nowMs: () => performance.now(),
     every(intervalMs, callback) {
       const timer = setInterval(callback, intervalMs);

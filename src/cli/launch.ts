@@ -5,11 +5,12 @@
  */
 
 import { statSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { saveCodeCache, useCodeCache } from "../base/cache/code-cache.ts";
-import { ALL_SLOTS_BYTES, SLOT_MEMORY_BYTES_DEFAULT } from "../base/limits.ts";
+import { ALL_SLOTS_BYTES } from "../base/limits.ts";
+import { type SlotSizes, slotSizes } from "../base/machine.ts";
 import { startThreadAhead } from "../slot/start-thread.ts";
 import { compileInPlace, heapMiBFor } from "../slot/v8-settings.ts";
+import { isDetached } from "./detached.ts";
 
 /** With these flags, a run needs no slot thread, or needs different thread options. */
 const NO_THREAD_AHEAD = /^(--memory|--inline|--env|--masters|--on|--help|-h)\b/;
@@ -20,14 +21,16 @@ const WORDS_TRIED = 16;
 export async function launch(): Promise<void> {
   const words = process.argv.slice(2);
   const hasThreads = words[0] === "run" && !words.some((word) => NO_THREAD_AHEAD.test(word));
-  const slots = Number(/ --slots[ =](\d+)/.exec(words.join(" "))?.[1] ?? availableParallelism());
-  if (hasThreads) startAhead(words, slots);
+  const [, chosen] = / --slots[ =](\d+)/.exec(words.join(" ")) ?? [];
+  const sizes = slotSizes({ slots: chosen === undefined ? undefined : Number(chosen) });
+  if (isDetached()) process.on("SIGHUP", () => {});
+  if (hasThreads) startAhead(words, sizes);
   useCodeCache(roleOf(words));
   process.once("exit", (code) => {
     if (code === 0) saveCodeCache();
   });
   const { start } = await import("./main.ts");
-  if (hasThreads && slots > 1 && namesLargeFile(words)) startAhead(words, slots);
+  if (hasThreads && sizes.slots > 1 && namesLargeFile(words)) startAhead(words, sizes);
   await start();
 }
 
@@ -52,8 +55,8 @@ function namesLargeFile(words: readonly string[]): boolean {
  * Starts a thread with options guessed from the flags. If the guess is wrong, the thread is not
  * used.
  */
-function startAhead(argv: readonly string[], slots: number): void {
-  const heapMiB = heapMiBFor(slots, SLOT_MEMORY_BYTES_DEFAULT);
+function startAhead(argv: readonly string[], { slots, memoryBytes }: SlotSizes): void {
+  const heapMiB = heapMiBFor(slots, memoryBytes);
   // This must be called before the thread starts. run-command.ts calls it too, for a run without
   // this thread.
   compileInPlace();

@@ -4,7 +4,7 @@
  */
 
 import type { ErrorCode, ErrorData } from "../base/error.ts";
-import { spellControls } from "./display/cell-width.ts";
+import { spellControls } from "../base/wording/controls.ts";
 import { paint, type Theme } from "./display/theme.ts";
 
 /** An expected failure. It may come from another copy of Sheaf that the user's module imports. */

@@ -3,8 +3,9 @@
  * thread, or if the running threads mostly wait, for example for servers.
  */
 
-import { availableParallelism, cpus } from "node:os";
+import { cpus } from "node:os";
 import process from "node:process";
+import { thisMachine } from "../base/machine.ts";
 import { QueuedTime } from "./queued-time.ts";
 
 /** Measurements at shorter intervals are too inaccurate. */
@@ -31,7 +32,7 @@ export interface Machine {
 const queuedTime = new QueuedTime();
 
 const HERE: Machine = {
-  processors: availableParallelism(),
+  processors: thisMachine().processors,
   ownMs() {
     const { user, system } = process.cpuUsage();
     return (user + system) / 1000;

@@ -14,6 +14,7 @@ import {
   parseManifest,
   SUCCESS_FILE,
 } from "../job/manifest.ts";
+import { unpublishedFolders } from "./folder/output-staging.ts";
 import { folderBeside } from "./one-file/folder-beside.ts";
 import type { SizeAndChecksum } from "./part/part-writer.ts";
 
@@ -75,9 +76,27 @@ export function verifyOutput(folder: string): CheckedOutput {
   return { manifest, problems };
 }
 
-/** Like `verifyOutput`, for an output that is one file. Its manifest is in the folder beside it. */
+/**
+ * Like `verifyOutput`, for an output that is one file. Its manifest is in the folder beside it. That
+ * folder is published after the file, so if a run has died in between, the manifest is still in its
+ * staging folder.
+ */
 export function verifyOutputFile(path: string): CheckedOutput {
-  const { manifest, problems } = tryManifest(folderBeside(path));
+  const [published, ...staged] = manifestFolders(path);
+  const checked = verifyFileBy(published!, path);
+  if (checked.problems.length === 0) return checked;
+  const others = staged.map((folder) => verifyFileBy(folder, path));
+  return others.find(({ problems }) => problems.length === 0) ?? checked;
+}
+
+/** The folders that may hold the manifest of an output that is one file. */
+export function manifestFolders(path: string): string[] {
+  const folder = folderBeside(path);
+  return [folder, ...unpublishedFolders(folder)];
+}
+
+function verifyFileBy(folder: string, path: string): CheckedOutput {
+  const { manifest, problems } = tryManifest(folder);
   if (manifest === undefined) return { manifest, problems };
   const { file } = manifest;
   const problem = file && verifyPart(dirname(path), { ...file, name: basename(path) });

@@ -3,13 +3,11 @@
  * from its flags.
  */
 
-import { availableParallelism } from "node:os";
 import { SheafError } from "../base/error.ts";
 import {
   ATTEMPTS_MAX_DEFAULT,
   ATTEMPTS_MAX_LIMIT,
   PARTITIONS_MAX,
-  SLOT_MEMORY_BYTES_DEFAULT,
   SLOT_MEMORY_BYTES_MAX,
   SLOT_MEMORY_BYTES_MIN,
   SLOTS_MAX,
@@ -19,6 +17,7 @@ import {
   TASK_TIMEOUT_MS_MAX,
   TASK_TIMEOUT_MS_MIN,
 } from "../base/limits.ts";
+import { slotSizes } from "../base/machine.ts";
 import type { CancelSignal } from "../base/platform-types.ts";
 import { withCommas } from "../base/wording/numbers.ts";
 import { sizeInWords } from "../base/wording/size.ts";
@@ -72,7 +71,10 @@ export interface RunOptions {
    * up to 32.
    */
   readonly partitions?: number;
-  /** Attempts that run at once, each in a thread of its own, 1 to 1024; one per core by default. */
+  /**
+   * Attempts that run at once, each in a thread of its own, 1 to 1024. By default there is one per
+   * core, within the limits of a container and as far as the memory allows.
+   */
   readonly slots?: number;
   /** Buffers of one slot, in bytes, 16 MB to 16 GB; 256 MB by default. More is spilled to disk. */
   readonly memoryBytes?: number;
@@ -182,8 +184,7 @@ export function resolveOptions(options: RunOptions): ResolvedOptions {
     );
   }
   return {
-    slots: options.slots ?? Math.min(availableParallelism(), SLOTS_MAX),
-    memoryBytes: options.memoryBytes ?? SLOT_MEMORY_BYTES_DEFAULT,
+    ...slotSizes(options),
     splitBytes: options.splitBytes,
     mapTasks: options.mapTasks,
     partitions: options.partitions,

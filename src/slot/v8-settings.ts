@@ -3,9 +3,9 @@
  * of its threads. The figures below were measured on two cores.
  */
 
-import { totalmem } from "node:os";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { thisMachine } from "../base/machine.ts";
 
 /**
  * For slots: each thread optimises its own code. The slots use all cores, so V8's compiler threads
@@ -90,7 +90,7 @@ const V8_LIMIT_FACTOR = 3;
 export function heapMiBFor(
   slots: number,
   memoryBytes: number,
-  machineBytes = machineMemoryBytes(),
+  machineBytes = thisMachine().memoryBytes,
 ): number {
   const shareMiB = Math.floor((machineBytes * THREADS_SHARE) / slots / MIB - memoryBytes / MIB);
   return Math.min(HEAP_MIB_MAX, Math.max(HEAP_MIB_MIN, shareMiB));
@@ -101,18 +101,7 @@ export function heapMiBFor(
  * checks, because V8 may end the whole process there (see `heap-limit.ts`). It never exceeds the
  * memory budget of all threads together.
  */
-export function v8LimitMiB(heapMiB: number, machineBytes = machineMemoryBytes()): number {
+export function v8LimitMiB(heapMiB: number, machineBytes = thisMachine().memoryBytes): number {
   const machineMiB = Math.floor((machineBytes * THREADS_SHARE) / MIB);
   return Math.max(heapMiB, Math.min(heapMiB * V8_LIMIT_FACTOR, machineMiB));
-}
-
-/**
- * The memory that this process may use: in a container, less than the machine has. The system
- * kills a process that exceeds the container's limit, but a full heap ends only one attempt, with a
- * message.
- */
-export function machineMemoryBytes(): number {
-  const limit = process.constrainedMemory();
-  // Without a limit it is 0, or more than the machine has.
-  return limit > 0 ? Math.min(limit, totalmem()) : totalmem();
 }

@@ -4,8 +4,8 @@
  * more than it has processors.
  */
 
-import { availableParallelism } from "node:os";
 import type { Cancel, Clock } from "../base/clock.ts";
+import { thisMachine } from "../base/machine.ts";
 
 /**
  * How long a node must be idle before it starts threads. The pause between two steps of a job is
@@ -30,7 +30,7 @@ export class WarmThreads<T extends WarmThread> {
     count: number,
     start: () => T,
     clock: Pick<Clock, "after">,
-    processors = availableParallelism(),
+    processors = thisMachine().processors,
   ) {
     this.#count = Math.min(count, processors);
     this.#start = start;

@@ -4,9 +4,10 @@
  */
 
 import { statfs } from "node:fs/promises";
-import { loadavg, totalmem } from "node:os";
+import { loadavg } from "node:os";
 import process from "node:process";
 import type { Clock } from "../base/clock.ts";
+import { thisMachine } from "../base/machine.ts";
 import type { MachineLoad } from "../rpc/wire/metrics.ts";
 
 const INTERVAL_MS = 5000;
@@ -33,7 +34,7 @@ export class MachineMeter {
     this.#measuredMs = nowMs;
     void this.#measureDisk();
     const [load = 0] = loadavg();
-    const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || totalmem());
+    const { memoryBytes } = thisMachine();
     const memory = usedShare(process.availableMemory(), memoryBytes);
     return { load, memory, ...(this.#disk !== undefined && { disk: this.#disk }) };
   }

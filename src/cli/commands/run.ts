@@ -70,10 +70,13 @@ export const run: CommandDefinition<TypedRunFlags> = {
       "number of reduce tasks and of output parts (default: by the size of the input, up to 32)",
     ),
     new Option("--reducers <N>", "the same as -R").conflicts("partitions").hideHelp(),
-    new Option("--slots <N>", "number of tasks that run at once (default: the number of cores)"),
+    new Option(
+      "--slots <N>",
+      "number of tasks that run at once (default: the number of cores, as far as the memory allows)",
+    ),
     new Option(
       "--memory <SIZE>",
-      `memory for each slot (default: ${sizeInWords(SLOT_MEMORY_BYTES_DEFAULT)})`,
+      `memory for each slot (default: ${sizeInWords(SLOT_MEMORY_BYTES_DEFAULT)}, or less in a small container)`,
     ),
     new Option(
       "--split-size <SIZE>",

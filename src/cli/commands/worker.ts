@@ -23,10 +23,13 @@ export const worker: CommandDefinition<WorkerFlags> = {
       "--work-dir <DIR>",
       "where intermediate data goes (default: the system's temporary folder)",
     ),
-    new Option("--slots <N>", "number of tasks that run at once (default: the number of cores)"),
+    new Option(
+      "--slots <N>",
+      "number of tasks that run at once (default: the number of cores, as far as the memory allows)",
+    ),
     new Option(
       "--memory <SIZE>",
-      `memory for each slot (default: ${sizeInWords(SLOT_MEMORY_BYTES_DEFAULT)})`,
+      `memory for each slot (default: ${sizeInWords(SLOT_MEMORY_BYTES_DEFAULT)}, or less in a small container)`,
     ),
     new Option(
       "--listen <HOST:PORT>",

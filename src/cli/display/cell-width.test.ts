@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { cellWidth, cutToCells, spellControls, spellOneLine } from "./cell-width.ts";
+import { spellControls, spellOneLine } from "../../base/wording/controls.ts";
+import { cellWidth, cutToCells } from "./cell-width.ts";
 
 describe("cellWidth", () => {
   test.each([

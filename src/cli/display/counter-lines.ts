@@ -4,6 +4,7 @@
  * mean different things in two steps. The engine's counters are sums over all steps and iterations.
  */
 
+import { spellOneLine } from "../../base/wording/controls.ts";
 import { counted, withCommas } from "../../base/wording/numbers.ts";
 import {
   type Counters,
@@ -12,7 +13,7 @@ import {
   type TaskCounter,
 } from "../../job/counters.ts";
 import type { JobResult } from "../../job/report.ts";
-import { cellWidth, spellOneLine } from "./cell-width.ts";
+import { cellWidth } from "./cell-width.ts";
 import { type Line, type Span, span } from "./line.ts";
 
 /** The engine's counters that the summary shows; `_SUCCESS` has all of them. */

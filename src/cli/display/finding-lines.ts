@@ -3,8 +3,9 @@
  * pages show the same sentences first.
  */
 
+import { spellOneLine } from "../../base/wording/controls.ts";
 import type { Finding, RichText } from "../../history/finding.ts";
-import { cellWidth, spellOneLine } from "./cell-width.ts";
+import { cellWidth } from "./cell-width.ts";
 import { type Line, type Span, span } from "./line.ts";
 import type { Style } from "./theme.ts";
 

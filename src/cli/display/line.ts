@@ -3,6 +3,7 @@
  * text, and painted last, so that colours never disturb the layout.
  */
 
+import { spellControls } from "../../base/wording/controls.ts";
 import { cellWidth, cutToCells } from "./cell-width.ts";
 import { paint, type Style, type Theme } from "./theme.ts";
 
@@ -14,8 +15,9 @@ export interface Span {
 
 export type Line = readonly Span[];
 
+/** The text may be a user's: its control codes are escaped. */
 export function span(text: string, style: Style = "plain"): Span {
-  return { text, style };
+  return { text: spellControls(text), style };
 }
 
 /** The cells that a line takes. */

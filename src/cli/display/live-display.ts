@@ -4,9 +4,9 @@
  * the end, and when the process is suspended or forced to exit.
  */
 
+import { spellOneLine } from "../../base/wording/controls.ts";
 import type { JobEvent } from "../../job/report.ts";
 import type { Dependencies, OutputStream, Signals } from "../dependencies.ts";
-import { spellOneLine } from "./cell-width.ts";
 import type { Display } from "./display.ts";
 import { divertWrites } from "./divert-writes.ts";
 import { lineWidth, paintLine } from "./line.ts";

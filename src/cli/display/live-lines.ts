@@ -4,10 +4,11 @@
  * its incidents, such as spills and retries. Columns that do not fit are left out.
  */
 
+import { spellOneLine } from "../../base/wording/controls.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { compact } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
-import { cellWidth, cutToCells, spellOneLine } from "./cell-width.ts";
+import { cellWidth, cutToCells } from "./cell-width.ts";
 import { incidentsOf } from "./incidents.ts";
 import { fitLine, type Line, lineWidth, type Span, span } from "./line.ts";
 import type { Theme } from "./theme.ts";

@@ -5,6 +5,7 @@
 
 import { isAbsolute, relative } from "node:path";
 import { withSlashes } from "../../base/paths/slashes.ts";
+import { spellOneLine } from "../../base/wording/controls.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
@@ -12,7 +13,6 @@ import type { Finding } from "../../history/finding.ts";
 import type { JobResult, Part } from "../../job/report.ts";
 import { isRemoteUrl } from "../../remote/remote-url.ts";
 import { shellWord } from "../shell-word.ts";
-import { spellOneLine } from "./cell-width.ts";
 import { counterLines, passedLines } from "./counter-lines.ts";
 import { findingLines } from "./finding-lines.ts";
 import { type Line, type Span, span } from "./line.ts";

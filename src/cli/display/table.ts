@@ -3,8 +3,9 @@
  * the width of the terminal. Newlines and control codes in cells are escaped.
  */
 
+import { spellOneLine } from "../../base/wording/controls.ts";
 import type { OutputStream } from "../dependencies.ts";
-import { cellWidth, spellOneLine } from "./cell-width.ts";
+import { cellWidth } from "./cell-width.ts";
 import { fitLine, type Line, lineWidth, paintLine, type Span, span } from "./line.ts";
 import { type Style, type Theme, themeFor } from "./theme.ts";
 

@@ -5,11 +5,15 @@
 
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { spellOneLine } from "../../base/wording/controls.ts";
 import { type Manifest, PART_NAME, SUCCESS_FILE } from "../../job/manifest.ts";
-import { folderBeside } from "../../output/one-file/folder-beside.ts";
-import { type CheckedOutput, verifyOutput, verifyOutputFile } from "../../output/verify-output.ts";
+import {
+  type CheckedOutput,
+  manifestFolders,
+  verifyOutput,
+  verifyOutputFile,
+} from "../../output/verify-output.ts";
 import type { Dependencies } from "../dependencies.ts";
-import { spellOneLine } from "../display/cell-width.ts";
 import { type Line, span } from "../display/line.ts";
 import { partsInWords } from "../display/summary.ts";
 import { writeLines } from "../display/table.ts";
@@ -18,10 +22,15 @@ import { EXIT_DONE, EXIT_FAILED } from "../exit-code.ts";
 /** How many problems are shown. The others are only counted; `--json` has them all. */
 const PROBLEMS_MAX = 20;
 
+const UNFINISHED = "A run has ended while it put this output in place, or its manifest was lost.";
+const CHANGED = "Another program has changed it since the job wrote it, or the disk has lost data.";
+
 /** Whether the path is a job's output folder or output file; false if it cannot be read. */
 export function holdsOutput(folder: string): boolean {
   try {
-    if (statSync(folder).isFile()) return existsSync(join(folderBeside(folder), SUCCESS_FILE));
+    if (statSync(folder).isFile()) {
+      return manifestFolders(folder).some((each) => existsSync(join(each, SUCCESS_FILE)));
+    }
     return readdirSync(folder).some((name) => name === SUCCESS_FILE || PART_NAME.test(name));
   } catch {
     return false;
@@ -61,7 +70,8 @@ function outputLines(folder: string, { manifest, problems }: CheckedOutput): Lin
     ...problems.slice(0, PROBLEMS_MAX).map((problem) => [span(`  ${spellOneLine(problem)}`)]),
     ...(more > 0 ? [[span(`  and ${more} more`, "faint")]] : []),
     [],
-    [span("Run the job again, with --overwrite. And check the disk.")],
+    [span(manifest === undefined ? UNFINISHED : CHANGED)],
+    [span("Run the job again, with --overwrite.")],
   ];
 }
 

@@ -2,10 +2,11 @@
  * Reads the flags of `sheaf worker` as the options of a worker.
  */
 
-import { availableParallelism, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { resolve } from "node:path";
 import { workerName } from "../../base/ids.ts";
 import * as limits from "../../base/limits.ts";
+import { slotSizes } from "../../base/machine.ts";
 import { readCertificateFolder } from "../../rpc/certificates/certificate-folder.ts";
 import { ID_CHARS_MAX } from "../../rpc/limits.ts";
 import {
@@ -68,14 +69,15 @@ export function readWorkerFlags(
   return {
     masters: readMasters(flags.masters),
     workDirectory: flags.workDir === undefined ? tmpdir() : resolve(cwd, flags.workDir),
-    slots: readCount("--slots", flags.slots, 1, limits.SLOTS_MAX) ?? availableParallelism(),
-    memoryBytes:
-      readSize(
+    ...slotSizes({
+      slots: readCount("--slots", flags.slots, 1, limits.SLOTS_MAX),
+      memoryBytes: readSize(
         "--memory",
         flags.memory,
         limits.SLOT_MEMORY_BYTES_MIN,
         limits.SLOT_MEMORY_BYTES_MAX,
-      ) ?? limits.SLOT_MEMORY_BYTES_DEFAULT,
+      ),
+    }),
     fetchTimeoutMs:
       readDuration("--fetch-timeout", flags.fetchTimeout, FETCH_MS_MIN, FETCH_MS_MAX) ??
       limits.FETCH_TIMEOUT_MS_DEFAULT,

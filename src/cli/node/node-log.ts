@@ -3,8 +3,8 @@
  * `--json`, each line is a JSON object.
  */
 
+import { spellOneLine } from "../../base/wording/controls.ts";
 import type { OutputStream } from "../dependencies.ts";
-import { spellOneLine } from "../display/cell-width.ts";
 import { paint, type Theme } from "../display/theme.ts";
 
 /** Further fields of an event, which only `--json` prints. */

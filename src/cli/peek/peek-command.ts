@@ -4,6 +4,7 @@
  */
 
 import { messageOf } from "../../base/error.ts";
+import { spellOneLine } from "../../base/wording/controls.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import { findInputFiles } from "../../job/input/find/find-input-files.ts";
@@ -12,7 +13,6 @@ import { openHead } from "../../job/input/read/open-head.ts";
 import { jsonText } from "../../job/json-text.ts";
 import { storedHead } from "../../run/inspect-input.ts";
 import type { Dependencies } from "../dependencies.ts";
-import { spellOneLine } from "../display/cell-width.ts";
 import { type Line, span } from "../display/line.ts";
 import { tableLines, writeLines } from "../display/table.ts";
 import { EXIT_DONE } from "../exit-code.ts";

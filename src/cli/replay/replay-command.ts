@@ -5,6 +5,7 @@
  */
 
 import { existsSync, readFileSync } from "node:fs";
+import { spellControls, spellOneLine } from "../../base/wording/controls.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { bundleJob } from "../../bundle/bundle-job.ts";
@@ -18,7 +19,6 @@ import type { Failure } from "../../job/failure.ts";
 import { replayTask } from "../../local/replay/replay-task.ts";
 import { describeFailure } from "../../run/report/failure-message.ts";
 import type { Dependencies } from "../dependencies.ts";
-import { spellControls, spellOneLine } from "../display/cell-width.ts";
 import { themeFor } from "../display/theme.ts";
 import { EXIT_DONE, EXIT_FAILED } from "../exit-code.ts";
 import type { ClusterFlags } from "../flags/cluster-flags.ts";

@@ -5,6 +5,7 @@
 
 import { basename } from "node:path";
 import type { JobId } from "../../base/ids.ts";
+import { spellOneLine } from "../../base/wording/controls.ts";
 import type { Cluster } from "../../client/cluster.ts";
 import { clusterRuns } from "../../client/cluster-runs.ts";
 import { type ClusterJobOptions, prepareJob } from "../../client/prepare-job.ts";
@@ -15,7 +16,6 @@ import type { AttemptEnded } from "../../job/report.ts";
 import { PRIORITY_MAX } from "../../rpc/limits.ts";
 import { findingsOfJob } from "../cluster/job-findings.ts";
 import type { Dependencies } from "../dependencies.ts";
-import { spellOneLine } from "../display/cell-width.ts";
 import { EXIT_DONE } from "../exit-code.ts";
 import { howToFollow, openCluster } from "../flags/cluster-flags.ts";
 import { readCount, usage } from "../flags/flag-values.ts";

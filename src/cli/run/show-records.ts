@@ -1,5 +1,6 @@
 /** Prints the first records of a result on standard output, for `sheaf run --show`. */
 
+import { spellFor } from "../../base/wording/controls.ts";
 import { findInputFiles } from "../../job/input/find/find-input-files.ts";
 import { text } from "../../job/input/formats/text/text.ts";
 import type { JobResult } from "../../job/report.ts";
@@ -26,7 +27,8 @@ export async function showRecords(
       stderr.write(`The result is no text. To see its records: sheaf peek ${output}\n`);
       return;
     }
-    for (const line of lines as string[]) stdout.write(`${line.slice(0, LINE_CHARS_MAX)}\n`);
+    for (const line of lines as string[])
+      stdout.write(`${spellFor(stdout, line.slice(0, LINE_CHARS_MAX))}\n`);
     left -= lines.length;
   }
 }

@@ -3,6 +3,7 @@
 import { statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { makeFolders } from "../../base/paths/make-folders.ts";
+import { spellControls } from "../../base/wording/controls.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { outputError } from "../../output/output-error.ts";
@@ -40,7 +41,7 @@ export async function bundleCommand(
     if (jobs.has(name))
       throw usage(`Two jobs are called ${name}. Rename one, or bundle them separately.`);
     const { bundle } = await resolveJob(path, cwd, () => {}, undefined, { leavesMachine: true });
-    for (const message of bundle.warnings) stderr.write(`warning: ${message}\n`);
+    for (const message of bundle.warnings) stderr.write(`warning: ${spellControls(message)}\n`);
     jobs.set(name, bundle);
   }
   const folder = resolve(cwd, output);

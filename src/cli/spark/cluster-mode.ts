@@ -7,6 +7,7 @@
 import { tmpdir } from "node:os";
 import { basename, resolve } from "node:path";
 import { SheafError } from "../../base/error.ts";
+import { spellControls } from "../../base/wording/controls.ts";
 import { unpackBundle } from "../../bundle/packed-bundle.ts";
 import { prepareJob } from "../../client/prepare-job.ts";
 import { makeWorkDirectory, removeWorkDirectory } from "../../run/work-directory.ts";
@@ -48,9 +49,9 @@ export async function submitToCluster(
   const { job, options, spark, flags, environment } = call;
   const { cwd, env, stderr } = dependencies;
   const { bundle, spec, warnings } = await prepareJob(job, { ...options, cwd, environment });
-  for (const message of warnings) stderr.write(`warning: ${message}\n`);
+  for (const message of warnings) stderr.write(`warning: ${spellControls(message)}\n`);
   const note = (line: string): void => {
-    if (flags.quiet !== true) stderr.write(`${line}\n`);
+    if (flags.quiet !== true) stderr.write(`${spellControls(line)}\n`);
   };
   const folder = makeWorkDirectory(tmpdir());
   const forget = dependencies.atExit(() => removeWorkDirectory(folder));
@@ -81,7 +82,7 @@ export async function submitToCluster(
   } catch (thrown) {
     const { exitCode } = interrupts;
     if (exitCode === undefined || !(thrown instanceof SheafError)) throw thrown;
-    stderr.write(`${thrown.message}\n`);
+    stderr.write(`${spellControls(thrown.message)}\n`);
     return exitCode;
   } finally {
     interrupts.close();

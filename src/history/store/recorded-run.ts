@@ -5,7 +5,7 @@
 import { randomBytes } from "node:crypto";
 import { basename, extname, resolve } from "node:path";
 import { messageOf, SheafError } from "../../base/error.ts";
-import { SLOT_MEMORY_BYTES_DEFAULT } from "../../base/limits.ts";
+import { slotSizes } from "../../base/machine.ts";
 import { isRemoteUrl } from "../../remote/remote-url.ts";
 import type { RunOptions } from "../../run/options.ts";
 import type { HistoryPlace } from "../history-folder.ts";
@@ -36,7 +36,8 @@ export class RecordedRun {
 
   /** If `place` is undefined, the record is kept only in memory. */
   constructor({ job, options, words, cwd, on }: RecordedCall, place: HistoryPlace | undefined) {
-    const { output, inputs = [], memoryBytes = SLOT_MEMORY_BYTES_DEFAULT } = options;
+    const { output, inputs = [] } = options;
+    const { memoryBytes } = slotSizes(options);
     this.recorder = new RunRecorder({
       id: `r-${randomBytes(ID_BYTES).toString("hex")}`,
       name: basename(job, extname(job)),

@@ -10,8 +10,9 @@
  */
 
 import { Worker } from "node:worker_threads";
+import { thisMachine } from "../../base/machine.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
-import { machineMemoryBytes, v8LimitMiB } from "../../slot/v8-settings.ts";
+import { v8LimitMiB } from "../../slot/v8-settings.ts";
 import type { ToDriver } from "./driver-message.ts";
 
 const MIB = 1024 * 1024;
@@ -75,7 +76,7 @@ export class DriverMemory {
   readonly #watched = new Set<Watched>();
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(machineBytes = machineMemoryBytes()) {
+  constructor(machineBytes = thisMachine().memoryBytes) {
     this.#machineBytes = machineBytes;
     this.#driversBytesMax = machineBytes * DRIVERS_SHARE;
     this.#driverBytesMax = Math.min(DRIVER_BYTES_MAX, machineBytes * DRIVER_SHARE);

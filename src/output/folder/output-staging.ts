@@ -174,6 +174,11 @@ function besidePrefix(output: string): string {
   return join(dirname(output), `.${name}.sheaf-`);
 }
 
+/** The folders with new outputs that runs have not published: these still run, or have died. */
+export function unpublishedFolders(output: string): string[] {
+  return stagingFolders(output).map((path) => join(path, NEW_FOLDER));
+}
+
 function stagingFolders(output: string): string[] {
   const prefix = besidePrefix(output);
   return [

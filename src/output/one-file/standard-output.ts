@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { Writable } from "node:stream";
 import { assert } from "../../base/assert.ts";
 import { systemCodeOf } from "../../base/error.ts";
+import { spellControls } from "../../base/wording/controls.ts";
 import type { Manifest } from "../../job/manifest.ts";
 import type { Part } from "../../job/report.ts";
 import type { OutputCommitter } from "../output-committer.ts";
@@ -124,7 +125,8 @@ export function showSideFiles(parent: string): void {
   for (const folder of ["_logs", "_bad"].map((name) => join(parent, name))) {
     if (!existsSync(folder)) continue;
     for (const name of readdirSync(folder).sort()) {
-      process.stderr.write(readFileSync(join(folder, name)));
+      const bytes = readFileSync(join(folder, name));
+      process.stderr.write(process.stderr.isTTY ? spellControls(bytes.toString()) : bytes);
     }
   }
 }
@@ -142,7 +144,7 @@ export async function writeToStandardOutput(
   const onError = (): void => {};
   stream.on("error", onError);
   try {
-    for await (const block of blocks) {
+    for await (const block of stream.isTTY ? asText(blocks) : blocks) {
       signal?.throwIfAborted();
       if (block.length > 0) await writeBlock(stream, block, signal);
     }
@@ -153,6 +155,19 @@ export async function writeToStandardOutput(
   } finally {
     stream.off("error", onError);
   }
+}
+
+/** The blocks with their control codes escaped, so that results cannot control a terminal. */
+async function* asText(blocks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const decoder = new TextDecoder();
+  let rest = "";
+  for await (const block of blocks) {
+    const text = rest + decoder.decode(block, { stream: true });
+    // The line feed may be in the next block.
+    rest = text.endsWith("\r") ? "\r" : "";
+    yield Buffer.from(spellControls(text.slice(0, text.length - rest.length)));
+  }
+  yield Buffer.from(spellControls(rest + decoder.decode()));
 }
 
 function writeBlock(

@@ -47,7 +47,8 @@ function idleWork({ map, reduce, mapsBeforeReduces }: JobState): string | undefi
 }
 
 /** Says why the tasks have no slot. Undefined if slots are free: the tasks will get them soon. */
-function whyNoSlot({ state, excluded }: Leader, step: JobState): string | undefined {
+function whyNoSlot({ state, planner }: Leader, step: JobState): string | undefined {
+  const { excluded } = planner;
   const { live } = state.scheduler.workers;
   const out = new Set(excluded.map(({ worker }) => worker));
   let [slots, running] = [0, 0];

@@ -8,7 +8,10 @@ const copyOf = async <T>(path: string): Promise<T> => (await import(`${path}?ano
 test("a job that was defined with one copy of Sheaf runs with another", async () => {
   const copy = await copyOf<typeof import("../job/defined-in.ts")>("../job/defined-in.ts");
   expect(copy.rememberDefinition).not.toBe(rememberDefinition);
-  const define = () => rememberDefinition({}, define);
+  const define = (job = {}): object => {
+    rememberDefinition(job, define);
+    return job;
+  };
   const job = define();
   expect(definedIn(job)).toContain("one-in-process.test");
   expect(copy.definedIn(job)).toBe(definedIn(job));
@@ -17,7 +20,10 @@ test("a job that was defined with one copy of Sheaf runs with another", async ()
 test("if one copy runs a job of a file, the other copy knows it as the first one", async () => {
   const copy = await copyOf<typeof import("../job/program-copy.ts")>("../job/program-copy.ts");
   const own = await import("../job/program-copy.ts");
-  const define = () => rememberDefinition({}, define);
+  const define = (job = {}): object => {
+    rememberDefinition(job, define);
+    return job;
+  };
   const job = define();
   expect(own.noteRun(job)).toBe(false);
   expect(copy.isFirstRun(job)).toBe(true);

@@ -22,11 +22,11 @@ interface Definition {
 const definitions = oneInProcess("where jobs are defined", () => new WeakMap<object, Definition>());
 const counts = new Map<string | undefined, number>();
 
-/** Records the file that called `definer` to create `definition`. */
-export function rememberDefinition<T extends object>(
-  definition: T,
-  definer: (...of: never[]) => unknown,
-): T {
+/**
+ * Records the file that called `definer` to create `definition`. It returns nothing, so that its
+ * call is never a tail call: Bun would then drop `definer` from the stack.
+ */
+export function rememberDefinition(definition: object, definer: (...of: never[]) => unknown): void {
   const limit = Error.stackTraceLimit;
   try {
     Error.stackTraceLimit = FRAMES_MAX;
@@ -37,7 +37,6 @@ export function rememberDefinition<T extends object>(
   } finally {
     Error.stackTraceLimit = limit;
   }
-  return definition;
 }
 
 /** A file is evaluated again, so its jobs count from the beginning. */

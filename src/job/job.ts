@@ -180,7 +180,8 @@ export function defineJob<K1, V1, K2, K2In, V2, V2In, V3 = V2, V3In = V2In, P = 
     kind: "job",
     definition: Object.freeze(erased) as unknown as ErasedDefinition,
   } as const;
-  return rememberDefinition(Object.freeze(job), defineJob);
+  rememberDefinition(job, defineJob);
+  return Object.freeze(job);
 }
 
 const FIELDS = [

@@ -103,14 +103,17 @@ export function pipeline(first: AnyJob, ...others: unknown[]): unknown {
     throw invalid("pipeline() takes the first job alone: pipeline(first).step(second).");
   }
   const started = extend([{ job: first, times: 1, until: undefined }]);
-  return rememberDefinition(started, pipeline);
+  rememberDefinition(started, pipeline);
+  return started;
 }
 
 function extend<K1, V1, K, V, P>(steps: readonly PipelineStep[]): Pipeline<K1, V1, K, V, P> {
   function step<K2, V3, P2>(job: Job<K, V, K2, V3, P2>): Pipeline<K1, V1, K2, V3, P & P2> {
     checkJob(".step()", job);
     const once = { job: job as AnyJob, times: 1, until: undefined };
-    return rememberDefinition(extend<K1, V1, K2, V3, P & P2>([...steps, once]), step);
+    const longer = extend<K1, V1, K2, V3, P & P2>([...steps, once]);
+    rememberDefinition(longer, step);
+    return longer;
   }
   function repeat<P2>(
     job: Job<K, V, K, V, P2>,
@@ -123,7 +126,9 @@ function extend<K1, V1, K, V, P>(steps: readonly PipelineStep[]): Pipeline<K1, V
     }
     const { times, until } = options as Pick<PipelineStep, "times" | "until">;
     const repeated = { job: job as AnyJob, times, until, isRepeated: true };
-    return rememberDefinition(extend<K1, V1, K, V, P & P2>([...steps, repeated]), repeat);
+    const longer = extend<K1, V1, K, V, P & P2>([...steps, repeated]);
+    rememberDefinition(longer, repeat);
+    return longer;
   }
   return Object.freeze({ kind: "pipeline" as const, steps: Object.freeze(steps), step, repeat });
 }

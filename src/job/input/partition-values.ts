@@ -26,7 +26,7 @@ export type PartitionTexts = ReadonlyMap<string, string | undefined>;
 export function partitionTexts(file: InputFile): PartitionTexts {
   // The name may have escapes for bytes that are not UTF-8, so only its depth is used.
   const depth = file.name.split("/").length - 1;
-  return textsOf(depth === 0 ? [] : foldersOf(file).slice(-depth));
+  return partitionTextsOf(depth === 0 ? [] : foldersOf(file).slice(-depth));
 }
 
 /** A column that a job names. */
@@ -46,7 +46,7 @@ export function partitionValue(
   file: InputFile,
   { column, kind, isOptional }: NamedColumn,
 ): { readonly value: unknown } | undefined {
-  const texts = textsOf(foldersOf(file));
+  const texts = partitionTextsOf(foldersOf(file));
   const names = [...texts.keys()];
   const index = columnIndexes(column, names).at(-1);
   if (index === undefined) return undefined;
@@ -66,7 +66,8 @@ function foldersOf({ path }: InputFile): string[] {
   return withSlashes(pathText(path)).split("/").slice(0, -1);
 }
 
-function textsOf(folders: readonly string[]): PartitionTexts {
+/** The columns in these names of folders. */
+export function partitionTextsOf(folders: readonly string[]): PartitionTexts {
   const texts = new Map<string, string | undefined>();
   for (const folder of folders) {
     const [, name, text] = /^([^=]+)=(.*)$/s.exec(folder) ?? [];

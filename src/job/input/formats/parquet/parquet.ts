@@ -48,15 +48,27 @@ export type ParquetValue<T> = T extends { readonly type: infer U }
  * is the position of the row, whose `offset` is the number of the row in its file, from 0.
  *
  * A column is read as `"string"`, `"int"` (a whole number), `"number"`, `"float"` (a number that
- * may lose digits), `"bigint"`, `"boolean"`, `"date"`, `"bytes"`, or `"json"` for lists, maps and
- * structures. Without `columns`, a row has all columns, as `unknown`; whole numbers beyond 2^53 - 1
- * come as `bigint`, and decimal numbers with more than 15 digits as texts.
+ * may lose digits), `"bigint"`, `"boolean"`, `"date"`, `"bytes"`, or `"json"` for JSON, lists, maps
+ * and structures. `"string"` keeps all digits of decimals and times, while `"date"` gives the
+ * millisecond in which a time lies. A time without a zone is taken as UTC.
  *
- * Files of any size are cut into splits. For each column that it reads, a slot holds the stored
- * bytes of one row group in memory.
+ * Without `columns`, a row has all columns, as `unknown`. There, and within lists, maps and
+ * structures, no value is rounded: whole numbers beyond 2^53 - 1 come as `bigint`, and decimal
+ * numbers with more than 15 digits as texts. A time is a Date whose `toJSON()` has all its digits,
+ * or a text such as `"infinity"` if no Date can hold it. A time of day is the stored number of
+ * milli-, micro- or nanoseconds. Within lists, maps and structures, every integer of 64 bits is a
+ * `bigint`. A map is an object, or a Map if its keys have no text.
+ *
+ * A folder is a table. A column may be in the names of folders, as in `day=2026-01-31/`. Without
+ * `columns`, rows get those below the input folder, as texts. A column with a question mark may be
+ * missing in some files. Of a Delta table the current version is read; Iceberg and Hudi tables are
+ * refused. A file that is compressed as a whole, or in an archive, must be unpacked first.
+ *
+ * Files of any size are cut into splits. For each column that it reads, a slot holds one page and
+ * the dictionary in memory. Checksums of pages are checked.
  *
  * Bad records: `RECORD_INVALID` for a row without a value where the type has no question mark, and
- * for a number with more digits than its type holds.
+ * for a value that its type cannot hold, such as a number with too many digits.
  *
  * @throws SheafError `JOB_INVALID` for unknown or invalid options.
  * @example

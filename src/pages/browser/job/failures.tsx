@@ -64,11 +64,11 @@ type Fact = readonly [name: string, value: JSX.Element | string | false];
 /** Of a record whose thread had to be ended, only the number may be known. */
 function recordFacts(record: RecordOrigin, isGroup: boolean): Fact[] {
   const { excerpt, file, offset, ordinal } = record;
-  const number = `${isGroup ? "Key" : "Record"} of its task`;
+  const number = `${isGroup ? "key" : "record"} number ${withCommas(ordinal + 1)}`;
   return [
     [isGroup ? "Key" : "Record", excerpt !== "" && <span class="mono">{excerpt}</span>],
     ["File", file !== "" && <span class="mono">{file}</span>],
-    file === "" ? [number, `number ${withCommas(ordinal + 1)}`] : ["At offset", withCommas(offset)],
+    file === "" ? ["In its task", number] : ["At offset", withCommas(offset)],
   ];
 }
 

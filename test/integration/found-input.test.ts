@@ -7,6 +7,7 @@ import { linkSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from "no
 import type { JobStarted } from "sheaf";
 import { describe, expect, test } from "vitest";
 import { packageFacts } from "../../src/base/package-facts.ts";
+import { zipFile } from "../support/zip-file.ts";
 import { Command, type Ended } from "./support/command.ts";
 import { jobFile, RunFolder } from "./support/run-folder.ts";
 
@@ -41,6 +42,17 @@ describe("the inputs of a run", () => {
     expect((await run(folder, "logs/*/access.log")).text).toBe(quoted.text);
     expect((await run(folder, "logs/web1 logs/web2")).text).toBe(quoted.text);
     expect((await run(folder, "logs/web1/access.log")).text).toBe("access.log\t2\n");
+  });
+
+  test("may be files in an archive, and those that are not read are named", async () => {
+    const names = ["README", "a.txt", "b.txt", "__MACOSX/._a.txt", "__MACOSX/._b.txt"];
+    using folder = new RunFolder({ "job.ts": LINES_OF_FILES });
+    writeFileSync(folder.at("x.zip"), zipFile(names.map((name) => ({ name, content: "1" }))));
+    const all = await run(folder, "x.zip");
+    expect(all.stderr).toContain("not read in archives: 1 hidden (x.zip/__MACOSX)");
+    const some = await run(folder, "x.zip/b.txt 'x.zip/a*'");
+    expect(some.text).toBe("x.zip/a.txt\t1\nx.zip/b.txt\t1\n");
+    expect(some.stderr).not.toContain("warning");
   });
 
   test("that are not read are reported as text and as JSON", async () => {

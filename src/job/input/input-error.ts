@@ -10,7 +10,6 @@ import { withCommas } from "../../base/wording/numbers.ts";
 import { exactSizeInWords, sizeInWords } from "../../base/wording/size.ts";
 import { splitAtArchive } from "./find/member-pattern.ts";
 import { type InputFile, isRemote } from "./input.ts";
-import type { FileChange } from "./read/same-file.ts";
 import type { Unreadable } from "./read/unreadable-kind.ts";
 
 /** The error for a system call on `path` that threw `thrown`. */
@@ -53,6 +52,12 @@ export function vanished(file: InputFile): SheafError {
     { data: { file: file.path } },
   );
 }
+
+/**
+ * How a file has changed. "same" means that the bytes that the job reads have not changed. In all
+ * other cases the file cannot be read any more.
+ */
+export type FileChange = "same" | "cut" | "written" | "replaced";
 
 /** The error for a file whose content has changed since planning. */
 export function changed(

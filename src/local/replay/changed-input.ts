@@ -9,7 +9,8 @@ import { systemPath } from "../../base/paths/path-bytes.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { isPiece } from "../../job/input/formats/source/piece.ts";
 import { type InputFile, isRemote } from "../../job/input/input.ts";
-import { changeOf, type FileChange } from "../../job/input/read/same-file.ts";
+import type { FileChange } from "../../job/input/input-error.ts";
+import { changeOf } from "../../job/input/read/same-file.ts";
 import type { MapTaskSpec } from "../../task/task-spec.ts";
 
 const NAMED_MAX = 5;

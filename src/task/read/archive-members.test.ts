@@ -58,6 +58,8 @@ describe("a tar archive", () => {
       "t/a/same": "twice",
       "t/a/text": "new",
       "t/a/text~": "old",
+      "t/b/same~": "old",
+      "t/a/same~": "old",
       "t/a/alone~": "alone",
     });
     mkdirSync(source.at("t/empty"));
@@ -145,6 +147,11 @@ describe("a zip archive", () => {
     expect(await read(text(), padded)).toEqual(['x/a: "one"', 'x/b: "two"']);
     using joined = new InputFolder({ x: Buffer.concat([two, two]) });
     await expect(read(text(), joined)).rejects.toThrow("joined from several zip archives");
+  });
+
+  test("may follow a program that unpacks it", async () => {
+    using folder = new InputFolder({ "x.zip": Buffer.concat([Buffer.from("MZ\0\0"), two]) });
+    expect(await read(text(), folder)).toEqual(['x.zip/a: "one"', 'x.zip/b: "two"']);
   });
 
   test("gives the files that the input names", async () => {

@@ -86,6 +86,8 @@ export function contentKindOf(head: Buffer, name: string): ContentKind {
   if (isTar(head)) return { kind: "tar" };
   const found = FIRST_BYTES.has(head[0] ?? -1) ? kindByMagic(head) : undefined;
   if (found !== undefined) return found;
+  // A zip archive may begin with a program that unpacks it, or be the last of several parts.
+  if (endingOf(name) === "zip" && !looksLikeText(head)) return { kind: "zip" };
   const named = ENDINGS.get(endingOf(name));
   if (named === undefined || isUnpacked(head, named)) return PLAIN;
   return { kind: "packed", packing: named };

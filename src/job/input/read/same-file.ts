@@ -6,6 +6,7 @@
 
 import { fstatSync, type Stats } from "node:fs";
 import type { InputFile } from "../input.ts";
+import type { FileChange } from "../input-error.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 
 /** Some file systems store times in steps of one second, and FAT in steps of two. */
@@ -18,12 +19,6 @@ const FINE_MS = 0.001;
 /** An append may set the time of a file before its size; the size follows within these tries. */
 const APPEND_TRIES = 50;
 const APPEND_WAIT_MS = 2;
-
-/**
- * How a file has changed. "same" means that the bytes that the job reads have not changed. In all
- * other cases the file cannot be read any more.
- */
-export type FileChange = "same" | "cut" | "written" | "replaced";
 
 /**
  * Finds out how an open file has changed since the job was planned. Throws the errors of the system

@@ -3,7 +3,7 @@
  * JSON, versions 1 and 2). A column with a type gets the value within.
  */
 
-import type { NdjsonKind } from "./json-columns.ts";
+import type { ColumnValues } from "../../columns.ts";
 
 const NUMBERS = /^\$number(?:Int|Long|Double|Decimal)$/;
 const TEXTS = /^\$(?:oid|uuid|symbol|numberLong|numberDecimal)$/;
@@ -16,7 +16,9 @@ export const WRAPPED = /\{\s*"(\$(?:number(?:Int|Long|Double|Decimal)|oid|date))
  * The value within a wrapper, as a column of this kind needs it; any other value as it is. A date
  * is a text in ISO 8601 for a string, and milliseconds since 1970 for a number.
  */
-export function unwrapped(held: unknown, kind: NdjsonKind): unknown {
+export function unwrapped(held: unknown, kind: keyof ColumnValues): unknown {
+  // Spark and PostgreSQL write these numbers as strings.
+  if (held === "NaN" || held === "Infinity" || held === "-Infinity") return Number(held);
   if (typeof held !== "object" || held === null || kind === "json") return held;
   const [entry, other] = Object.entries(held);
   if (entry === undefined || other !== undefined) return held;
@@ -29,7 +31,7 @@ export function unwrapped(held: unknown, kind: NdjsonKind): unknown {
   return /^-?\d+$/.test(inner) && !Number.isSafeInteger(number) ? BigInt(inner) : number;
 }
 
-function dateOf(inner: unknown, kind: NdjsonKind): string | number | undefined {
+function dateOf(inner: unknown, kind: keyof ColumnValues): string | number | undefined {
   const time =
     typeof inner === "object" && !Object.hasOwn(inner ?? {}, "$date")
       ? unwrapped(inner, "int")

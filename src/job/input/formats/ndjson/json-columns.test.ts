@@ -81,6 +81,8 @@ describe("a column of ndjson()", () => {
     ['{"$date":"1970-01-01T00:00:01Z"}', "int", 1000],
     ['{"$numberLong":"12"}', "json", { $numberLong: "12" }],
     ["NaN", "number", Number.NaN],
+    ['"-Infinity"', "number", Number.NEGATIVE_INFINITY],
+    ['"NaN"', "string", "NaN"],
     ["NaN", "string?", undefined],
   ])("reads %s as %s", async (text, type, value) => {
     expect(await read([`{"a":${text}}`], { a: type })).toEqual([[value]]);

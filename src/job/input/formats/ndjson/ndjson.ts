@@ -77,14 +77,14 @@ type AnyOptions = NdjsonOptions & { readonly columns?: unknown };
  * `"string"`, `"int"` (a whole number), `"number"`, `"float"` (a number that may lose digits),
  * `"bigint"`, `"boolean"`, and `"json"` for any value. With a question mark, as in `"int?"`, a
  * property that is missing or `null` is `undefined`, and so is `NaN` for a type that cannot hold
- * it. If a record lacks `userId`, another spelling counts, such as `user_id` or `User ID`, or else a
- * folder of the file's path, such as `user_id=7/`. `{ column: "uid", type: "int" }` reads exactly
+ * it. If a record lacks `userId`, another spelling counts, such as `user_id` or `User ID`, or else
+ * a folder of the path, such as `user_id=7/`. `{ column: "uid", type: "int" }` reads exactly
  * this property, under another name. Values of `mongoexport` such as `{"$numberLong": "7"}`, `$oid`
  * and `$date` are read as the type says: a date is ISO 8601 as a string, or else milliseconds.
  *
  * Bad records: `RECORD_INVALID` for a record that is not JSON, is not valid UTF-8, is more than
- * 10,000 levels deep, or does not match the schema or `columns`, and for a file that ends inside its
- * array; `RECORD_TOO_LARGE` for a record longer than `lineBytesMax`.
+ * 10,000 levels deep, or does not match the schema or `columns`, and for a file that ends inside
+ * its array; `RECORD_TOO_LARGE` for a record longer than `lineBytesMax`.
  *
  * @throws SheafError `JOB_INVALID` for unknown or invalid options.
  * @example

@@ -13,7 +13,7 @@ import { type MediaType, mediaTypeOf } from "./media-type.ts";
 import type { HeaderFields, WarcHeader } from "./warc-header.ts";
 import type { WarcRecord } from "./warc-record.ts";
 
-/** What the records of a reader share. The reader loads the modules, because properties cannot wait. */
+/** What the records of a reader share. The reader loads the modules, as properties cannot wait. */
 export interface Shared {
   /** How many cut contents the job has read, and the address of the first. */
   cutCount: number;

@@ -1,7 +1,7 @@
 /**
  * Decodes the body of an HTTP message: joins its chunks, and undoes its transfer codings and its
  * content codings (RFC 9112, sections 6 to 8; RFC 9110, section 8.4). Many archives store a decoded
- * body but keep the original header fields, so a body that is not in the named coding stays as it is.
+ * body but keep the original header fields, so a body that is not in that coding stays as it is.
  *
  * What always holds: a body that is in a coding is decoded, or refused. Of a body that is cut, the
  * beginning is decoded, and the result says that it is cut.
@@ -96,7 +96,7 @@ function joinChunks(body: Buffer): Decoded | undefined {
     }
     const last = body[end] === CARRIAGE_RETURN ? end + 1 : end;
     if (last < body.length && body[last] !== LINE_FEED) return broken(at);
-    // A text that begins with a line such as "2024" is more likely than a cut chunk after a bare LF.
+    // A text that begins with a line such as "2024" is likelier than a cut chunk after a bare LF.
     if (at === 0 && last >= body.length && body[lineEnd - 1] !== CARRIAGE_RETURN) return undefined;
     length += body.copy(joined, length, start, Math.min(end, body.length));
     at = last + 1;

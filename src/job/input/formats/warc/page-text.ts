@@ -13,7 +13,7 @@ import type { MediaType } from "./media-type.ts";
 
 /** The encoding that browsers assume for a page that declares none. */
 const USUAL_ENCODING = "windows-1252";
-/** A browser begins again if it meets a `<meta>` after the first 1,024 bytes, so these count too. */
+/** A browser begins again if it meets a `<meta>` after the first 1,024 bytes, so these count. */
 const SEARCHED_BYTES = 64 * 1024;
 const PIECE_BYTES = 1024;
 /** Types that a browser reads as HTML, or whose content it looks at. */

@@ -138,6 +138,15 @@ describe("warc()", () => {
     }
   });
 
+  test("warns of cut pages, unless the job asks which are cut", async () => {
+    using folder = new InputFolder({ "a.warc": response("Content-Length: 9\r\n", "cut") });
+    const [blind, aware] = [0, 1].map(() => warc().open(folder.split("a.warc")));
+    await readAll(blind!, ({ text }) => text);
+    await readAll(aware!, ({ text, isTruncated }) => [text, isTruncated]);
+    expect(blind!.warnings).toEqual([expect.stringContaining("1 page, such as http://a.example/")]);
+    expect(aware!.warnings).toEqual([]);
+  });
+
   test("the error for a file that is no archive says how to name only the archives", async () => {
     using folder = new InputFolder({ "index.html": "<!doctype html>\n<p>A page</p>\n" });
     const reader = warc().open(folder.split("index.html"));

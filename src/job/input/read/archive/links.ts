@@ -1,5 +1,5 @@
 /**
- * The links in an archive, with the rules of a folder (`find/folder-tree.ts`, `find/repeated-files.ts`):
+ * The links in an archive, with the rules of a folder (`folder-tree.ts` and `repeated-files.ts`):
  *
  * - A symbolic link to something that is read anyway is left out. If its target is hidden, the
  *   target is read under the name of the link.
@@ -45,6 +45,10 @@ export class Links {
   /** A link whose content was not read; undefined if the archive need not be read again. */
   get firstUnread(): string | undefined {
     return this.#unfound.values().next().value;
+  }
+
+  has(name: string): boolean {
+    return this.#links.has(name);
   }
 
   /** Notes a link. Its target may come after it. A hidden link may be a step of a visible one. */

@@ -51,7 +51,7 @@ export class MemberNames {
     throw memberRefused(this.#archive, `a name in it is longer than ${most} characters`);
   }
 
-  /** Whether a name is input. A hidden one is noted; one that the pattern does not ask for is not. */
+  /** Whether a name is input. A hidden one is noted; one that the pattern excludes is not. */
   isWanted(name: string): boolean {
     const matched = this.#match?.(name) ?? 0;
     if (name === "" || matched === -1) return false;

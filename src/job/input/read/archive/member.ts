@@ -68,7 +68,8 @@ export async function* membersOf(
     }
   }
   for (const name of companions) {
-    if (names.read.has(companionOwner(name)!)) leftOut.hidden(`${archive.file.name}/${name}`);
+    const owner = companionOwner(name)!;
+    if (names.read.has(owner) || links.has(owner)) leftOut.hidden(`${archive.file.name}/${name}`);
     else links.addCopy(name, name);
   }
   links.resolve();

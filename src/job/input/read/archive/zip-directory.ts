@@ -41,6 +41,8 @@ export interface ZipDirectory {
   readonly count: number;
   /** Whether the offsets are only the lowest 32 bits of the true ones. */
   readonly isWrapped: boolean;
+  /** The size of a program before the archive, if the offsets do not count it. */
+  readonly shift: number;
 }
 
 const END = Buffer.from("504b0506", "hex");
@@ -69,7 +71,7 @@ export async function findDirectory(archive: InputFile, open: OpenRange): Promis
   const tail = await readRange(open, tailStart, archive.sizeBytes);
   const at = endRecordIn(tail);
   if (at === -1) {
-    if ((await readRange(open, 0, 4)).toString("hex") === FIRST_PART) throw inParts(archive);
+    if ((await firstBytes(open)) === FIRST_PART) throw inParts(archive);
     throw corrupt(archive, "the list of files at its end is missing");
   }
   if (at >= LOCATOR_BYTES && tail.readUInt32LE(at - LOCATOR_BYTES) === LOCATOR) {
@@ -82,6 +84,7 @@ export async function findDirectory(archive: InputFile, open: OpenRange): Promis
       end,
       count: wideAt(wide, 32),
       isWrapped: false,
+      shift: 0,
     };
   }
   if (tail.readUInt16LE(at + 4) !== 0) throw inParts(archive);
@@ -90,10 +93,13 @@ export async function findDirectory(archive: InputFile, open: OpenRange): Promis
   const start = end - tail.readUInt32LE(at + 12);
   const isWrapped = start > stated && (start - stated) % WRAP === 0;
   const count = tail.readUInt16LE(at + 10);
-  return { start: isWrapped ? start : Math.min(stated, end), end, count, isWrapped };
+  // After the beginning of another archive, this would be only one of the files in that archive.
+  const isShifted = !isWrapped && start > stated && !(await firstBytes(open)).startsWith("504b");
+  const shift = isShifted ? start - stated : 0;
+  return { start: isWrapped ? start : Math.min(stated + shift, end), end, count, isWrapped, shift };
 }
 
-/** The index of the end record; -1 if there is none, or the beginning of another archive follows. */
+/** The index of the end record; -1 if there is none, or if another archive begins after it. */
 function endRecordIn(tail: Buffer): number {
   for (let at = tail.length - END_BYTES; at >= 0; at--) {
     at = tail.lastIndexOf(END, at);
@@ -108,7 +114,7 @@ function endRecordIn(tail: Buffer): number {
 export async function* entriesOf(
   archive: InputFile,
   open: OpenRange,
-  { start, end, count, isWrapped }: ZipDirectory,
+  { start, end, count, isWrapped, shift }: ZipDirectory,
 ): AsyncGenerator<ZipEntry, void> {
   const source = open(start, end);
   try {
@@ -127,9 +133,9 @@ export async function* entriesOf(
       if (at > end || !(await bytes.have(length))) throw damaged(archive);
       const entry = parseEntry(await bytes.take(length));
       // The files are in the order of the directory, so each offset is the next possible one.
-      last = entry.start + (isWrapped ? Math.ceil((last - entry.start) / WRAP) * WRAP : 0);
+      last = entry.start + (isWrapped ? Math.ceil((last - entry.start) / WRAP) * WRAP : shift);
       if (!(last + entry.storedBytes <= start)) throw damaged(archive);
-      yield isWrapped ? { ...entry, start: last } : entry;
+      yield { ...entry, start: last };
     }
     if (found < count && count !== 0xffff) throw damaged(archive);
   } finally {
@@ -177,6 +183,10 @@ function extraFields(bytes: Buffer): { id: number; data: Buffer }[] {
 
 function wideAt(bytes: Buffer, at: number): number {
   return Number(bytes.readBigUInt64LE(at));
+}
+
+async function firstBytes(open: OpenRange): Promise<string> {
+  return (await readRange(open, 0, 4)).toString("hex");
 }
 
 async function readRange(open: OpenRange, start: number, end: number): Promise<Buffer> {

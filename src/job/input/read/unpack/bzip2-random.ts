@@ -1,6 +1,6 @@
 /**
  * The table by which a block of bzip2 is *randomized*: after each of these distances, the lowest
- * bit of a byte is flipped, so that repetitive data sorts faster. The numbers are part of the format.
+ * bit of a byte is flipped, so that repetitive data sorts faster. The format fixes the numbers.
  * bzip2 itself stopped writing such blocks in 1999, but Hadoop and Ant still write them.
  */
 

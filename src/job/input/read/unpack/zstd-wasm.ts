@@ -1,6 +1,6 @@
 /**
- * Decompresses zstd files on versions of Node that cannot do it themselves, and the pages of a crawl
- * on all versions, because these differ in what they do with cut data and with several frames. The
+ * Decompresses zstd files on versions of Node that cannot do it themselves, and the pages of a
+ * crawl on all versions, because these differ on cut data and on several frames. The
  * package zstddec has the official decoder as WebAssembly. The class of the package does not notice
  * damaged data, so this file calls the WebAssembly itself.
  */

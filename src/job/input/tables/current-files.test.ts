@@ -70,7 +70,7 @@ describe("planInput finds a table by its folder, a partition or a glob", () => {
   test("on HDFS", async () => {
     const server = createServer((request, response) => {
       const { pathname, searchParams } = new URL(request.url!, "http://127.0.0.1");
-      const path = decodeURIComponent(pathname).replace("/webhdfs/v1/", "");
+      const path = decodeURIComponent(pathname).replace(/^\/webhdfs\/v1\/|\/$/g, "");
       const below = Object.keys(FILES).filter((name) => name.startsWith(`${path}/`));
       const status = (name: string, pathSuffix: string) => ({
         pathSuffix,

@@ -50,10 +50,11 @@ test.each<[ParquetOutputKind, unknown[]]>([
   const bytes = partOf(kind, cells);
   const part = {
     bytes: bytes.length,
+    records: cells.length,
     async *read(start: number, end: number) {
       yield bytes.subarray(start, end);
     },
-  } as PartFile;
+  } satisfies PartFile;
   const pieces: Uint8Array[] = [];
   for await (const piece of joinParquet([part, part])) pieces.push(piece);
   const statisticsOf = (file: Uint8Array) =>

@@ -27,8 +27,10 @@ interface Action {
 }
 
 /** The features that leave the rows of files as they are, or whose use is checked below. */
-const KNOWN_FEATURES =
-  /^(?:columnMapping|deletionVectors|timestampNtz|vacuumProtocolCheck|typeWidening|variant\w+)(?:-preview)?$/;
+const KNOWN_FEATURES = new Set([
+  ...["columnMapping", "deletionVectors", "timestampNtz", "vacuumProtocolCheck"],
+  ...["typeWidening", "variantType", "variantShredding"],
+]);
 const READER_VERSION_MAX = 3;
 
 const COMMIT = /^(\d{20})\.json$/;
@@ -55,7 +57,9 @@ export async function currentDeltaFiles(root: string): Promise<ReadonlySet<strin
       metaData = action.metaData ?? metaData;
     }
   }
-  const feature = protocol?.readerFeatures?.find((name) => !KNOWN_FEATURES.test(name));
+  const feature = protocol?.readerFeatures?.find(
+    (name) => !KNOWN_FEATURES.has(name.replace(/-preview$/, "")),
+  );
   if (feature !== undefined) throw refused(`it uses the feature ${feature}`);
   if ((protocol?.minReaderVersion ?? 1) > READER_VERSION_MAX) throw refused("it is too new");
   if ((metaData?.configuration?.["delta.columnMapping.mode"] ?? "none") !== "none") {

@@ -11,10 +11,9 @@ import type { InputFile } from "../../input.ts";
 import { UnreadableContent } from "../../input-error.ts";
 import { partitionTexts, partitionValue } from "../../partition-values.ts";
 import { excerptOf } from "../../read/encoding/decode-text.ts";
-import type { ParquetFile } from "./parquet-file.ts";
+import type { ParquetField, ParquetFile } from "./parquet-file.ts";
 import { PARQUET_KINDS, type ParquetKind } from "./parquet-kinds.ts";
 import type { StoredColumn } from "./parquet-schema.ts";
-import type { Convert } from "./values/unfit-value.ts";
 
 /** A field that a job names. */
 export interface WantedField {
@@ -25,22 +24,6 @@ export interface WantedField {
   readonly kind: ParquetKind;
   readonly isOptional: boolean;
 }
-
-/** A field of the rows of one file. */
-export type ParquetField = {
-  readonly name: string;
-  /** Undefined if the job names none. */
-  readonly kind: ParquetKind | undefined;
-  readonly isOptional: boolean;
-} & (
-  | { readonly column: StoredColumn; readonly convert: Convert }
-  | {
-      readonly column: undefined;
-      /** The value of all rows. */
-      readonly value: unknown;
-      readonly isInFolder: boolean;
-    }
-);
 
 /** Checks the type that a job gives to a column. */
 export function wantedField(name: string, given: unknown): WantedField {

@@ -13,13 +13,29 @@ import { NestedColumn } from "./nested-column.ts";
 import { type Chunk, ChunkPages, type FileBytes, keepPagesOf } from "./pages/chunk-pages.ts";
 import { UnknownEncoding } from "./pages/decode-values.ts";
 import { hasCodec } from "./pages/decompress-page.ts";
-import type { ParquetField } from "./parquet-fields.ts";
 import { DAMAGED, ENCRYPTED, readFooter, storedBytesOf, unreadable } from "./parquet-footer.ts";
+import type { ParquetKind } from "./parquet-kinds.ts";
 import { columnsOf, leavesOf, type SchemaNode, type StoredColumn } from "./parquet-schema.ts";
 import { textOf } from "./values/texts.ts";
 import type { Convert } from "./values/unfit-value.ts";
 import { UnfitValue } from "./values/unfit-value.ts";
 import { bytesType, unmarkedType } from "./values/value-types.ts";
+
+/** A field of the rows of one file. */
+export type ParquetField = {
+  readonly name: string;
+  /** Undefined if the job names none. */
+  readonly kind: ParquetKind | undefined;
+  readonly isOptional: boolean;
+} & (
+  | { readonly column: StoredColumn; readonly convert: Convert }
+  | {
+      readonly column: undefined;
+      /** The value of all rows. */
+      readonly value: unknown;
+      readonly isInFolder: boolean;
+    }
+);
 
 /** Rows that are stored together, and the bytes of the file that hold them. */
 interface RowGroup {

@@ -9,8 +9,8 @@ import { excerptOf } from "../../read/encoding/decode-text.ts";
 import { MovingPosition } from "../../read/moving-position.ts";
 import { knownField, noteFieldTexts } from "../../words/known-field.ts";
 import { type ColumnPiece, type GroupColumn, isFault, PageRoom } from "./column-piece.ts";
-import { fieldsOf, type ParquetField, type WantedField } from "./parquet-fields.ts";
-import type { ParquetFile } from "./parquet-file.ts";
+import { fieldsOf, type WantedField } from "./parquet-fields.ts";
+import type { ParquetField, ParquetFile } from "./parquet-file.ts";
 import { UnfitValue } from "./values/unfit-value.ts";
 
 /** The file that is being read. */

@@ -6,7 +6,8 @@ import type { ColumnValues } from "../../columns.ts";
 import type { InputFile, InputFormat, Position } from "../../input.ts";
 import { excerptOf } from "../../read/encoding/decode-text.ts";
 import { READING } from "../../read/open-source.ts";
-import { fieldsOf, type ParquetField, type WantedField, wantedField } from "./parquet-fields.ts";
+import { fieldsOf, type WantedField, wantedField } from "./parquet-fields.ts";
+import type { ParquetField } from "./parquet-file.ts";
 import type { ParquetKind } from "./parquet-kinds.ts";
 import { ParquetReader } from "./parquet-reader.ts";
 

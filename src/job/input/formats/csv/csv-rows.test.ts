@@ -52,7 +52,7 @@ describe("csv({ columns })", () => {
     [
       "too many fields",
       "a,b\n1,x,y\n2,z\n",
-      'it has 3 fields, and the file has 2 columns. Correct it. A field with ",", or a line break, has to be in quotes. To leave out the further fields: csv({ ragged: true }). If the header does not name the first column: csv({ rowNames: true }).',
+      'it has 3 fields, and the file has 2 columns. Correct it. A field with ",", or a line break, has to be in quotes. If the header does not name the first column: csv({ rowNames: true }). If the last fields may be left out: csv({ ragged: true }).',
     ],
     [
       "too few fields",

@@ -65,6 +65,8 @@ describe("a CSV file has the same rows, wherever it is split", () => {
     ["quotes", { quote: '"' }],
     ["escapes", { quote: '"', escape: "\\" }],
     ["no quotes", { quote: false }],
+    ["escapes and no quotes", { quote: false, escape: "\\" }],
+    ["aligned columns", { separator: "blanks" }],
   ] as const)("any bytes, with %s", async (_name, how) => {
     const options = { separator: ",", header: false, ...how } as const;
     await fc.assert(

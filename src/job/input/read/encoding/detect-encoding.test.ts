@@ -107,6 +107,8 @@ describe("detectEncoding", () => {
     "Müller;31.01.2024; 1.234,50 €\r\n",
     "Müller;1\u00A0234,50\u00A0€\r\nÖtzi AG;5 €\r\n",
     "Köln – Bonn\r\n",
+    "price\r\n5 €\r\n€7\r\n",
+    "Paid £25,000 at 20°C\r\n",
   ])("a euro sign or a dash is no reason for doubt: %j", async (text) => {
     expect(await detectEncoding(encoded(text, "windows-1252"))).toMatchObject({
       encoding: "windows-1252",
@@ -120,6 +122,13 @@ describe("detectEncoding", () => {
   ])("letters of %s are not taken for such signs: %j", async (encoding, text) => {
     const found = await detectEncoding(encoded(text, encoding));
     expect([undefined, encoding]).toContain(found.encoding);
+  });
+
+  test("signs and capitals of Spanish are not half-width Japanese", async () => {
+    const text = "ESPAÑA 2º B\nPEÑA 3º\nMUÑOZ B°NORTE\nVIÑAS 4º\nDOÑA Nº 5\nCAÑADA 1\n".repeat(5);
+    const found = await detectEncoding(encoded(text, "windows-1252"));
+    expect([undefined, "windows-1252"]).toContain(found.encoding);
+    expect(found.likely).not.toBe("shift_jis");
   });
 
   test.each(["Größe Straße\r\nnaïve\r\n", "Weißöl für die Süßöfen, señor\n"])(

@@ -172,7 +172,7 @@ export async function detectLayout(
     isRagged: settings.isRagged,
     columns,
     folderColumns: settings.columns.length > 0 ? [] : folderColumns(file, names, fields),
-    valueColumns: () => valueColumns(below),
+    valueColumns: () => valueColumns(below.length > 2 ? below.slice(1) : below),
     mayHaveEscapes:
       grammar.separator === TAB && grammar.escaping === -1 && given.escaping === undefined,
     swallowsRows: given.quote === undefined ? swallowedRowsTest(grammar, below) : undefined,

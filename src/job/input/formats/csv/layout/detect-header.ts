@@ -180,11 +180,16 @@ function isHeaderByContent(
 ): boolean | "weak" | "likely" | undefined {
   const header = rows[first];
   if (header === undefined) return true;
-  // If files were joined, the header occurs again further below.
-  const names = header.cells.join("\n");
+  // If files were joined, the header occurs again further below, perhaps in another order.
+  const names = new Set(header.cells.map((cell) => cell.toLowerCase()));
   const others = rows
     .slice(first + 1, first + 1 + ROWS_MAX)
-    .filter(({ cells }) => cells.join("\n") !== names);
+    .filter(
+      ({ cells }) =>
+        !cells.every((cell) => names.has(cell.toLowerCase())) ||
+        new Set(cells).size < names.size ||
+        hasValues(header),
+    );
   let hasTextAboveValues = false;
   let looksLikeData = false;
   let hasYears = false;

@@ -25,10 +25,15 @@ export function orUnquoted(
     const escaped = read({ ...grammar, quote: -1, escaping: BACKSLASH });
     const hasNulls = isTabbed && escaped.rows.some(({ text }) => /(?:^|\t)\\N(?:\t|$)/.test(text));
     const [now, then] = [misfits(rows), misfits(escaped.rows)];
+    // Without a null, a file needs an escape that is not part of a path, as `\t` is in `C:\temp`.
+    const telling = [BACKSLASH, grammar.separator, grammar.lineEnd];
+    const isShown = hasNulls
+      ? then <= now
+      : then < now && telling.some((byte) => head.bytes.includes(Buffer.of(BACKSLASH, byte)));
     const isDump =
       (options.escaping ?? BACKSLASH) === BACKSLASH &&
-      (quoted.length === 0 || (isTabbed && quoted.length * 2 < rows.length)) &&
-      (then < now || (hasNulls && then === now)) &&
+      (quoted.length === 0 || (quoted.length * 2 < rows.length && (isTabbed || then === 0))) &&
+      isShown &&
       escaped.rows.every(({ text }) => hasOnlyEscapes(text));
     if (isDump) return escaped;
   }

@@ -124,6 +124,8 @@ function fieldOf(
     throw unreadableCsv(file, why, advice);
   }
   if (distinct.includes(column)) return distinct.indexOf(column);
+  // numpy and VCF write their headers as comments.
+  if (columnIndexes(column, [names[0]?.replace(/^#/, "") ?? ""]).length > 0) return 0;
   if (isOptional && nearest(column, names) === undefined) return -1;
   throw noSuchColumn(file, column, names);
 }

@@ -65,14 +65,14 @@ export function wrongWidth(
   if (mayBeEscaped && grammar.escaping === -1) {
     ways.push('If a backslash escapes them: csv({ quote: false, escape: "\\\\" }).');
   }
-  ways.push(
-    cells.length < width
-      ? "If rows may lack their last cells: csv({ ragged: true })."
-      : "To leave out the further fields: csv({ ragged: true }).",
-  );
   if (cells.length === width + 1 && firstRow?.cells.length === width + 1) {
     ways.push("If the header does not name the first column: csv({ rowNames: true }).");
   }
+  ways.push(
+    cells.length < width
+      ? "If rows may lack their last cells: csv({ ragged: true })."
+      : "If the last fields may be left out: csv({ ragged: true }).",
+  );
   return { why, advice: ways.join(" ") };
 }
 

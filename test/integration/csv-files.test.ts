@@ -1,0 +1,83 @@
+/**
+ * Jobs that read several CSV files as one table: a header in the first part only, columns in the
+ * names of folders, and the counts of the lines that any of the files passes over.
+ */
+
+import { gzipSync } from "node:zlib";
+import { expect, test } from "vitest";
+import { RunFolder } from "./support/run-folder.ts";
+
+function job(options: string): string {
+  return `import { csv, defineJob, int, string, sum } from "sheaf";
+export default defineJob({
+  input: csv(${options}),
+  intermediate: { key: string(), value: int() },
+  map: (_position, row, emit) => emit(Object.entries(row).map(
+    ([name, value]) => name + "=" + (value instanceof Date ? value.getUTCDate() : value)).join(" "), 1),
+  reduce: sum,
+});
+`;
+}
+
+test.each([
+  ['{ columns: { to: "string", from: "string", n: "int" } }', "to=bob from=ann n=1\t401\n"],
+  ["", "from=ann to=bob n=1\t401\n"],
+])("parts without a header have that of the first: csv(%s)", async (options, text) => {
+  using folder = new RunFolder({
+    "job.ts": job(options),
+    "in/0.csv": "from,to,n\nann,bob,1\n",
+    "in/1.csv": "ann,bob,1\n".repeat(399),
+    "in/2.csv.gz": gzipSync("ann,bob,1\n"),
+  });
+  expect((await folder.run({ partitions: 1, splitBytes: 1024 })).text).toBe(text);
+  expect((await folder.run({ partitions: 1, inline: true })).text).toBe(text);
+});
+
+test("parts with nothing but texts need the option", async () => {
+  const files = { "in/0.csv": "from,to\nAnn,Bob\n", "in/1.csv": "Cy,Di\nEd,Flo\n" };
+  using unsaid = new RunFolder({ ...files, "job.ts": job("") });
+  expect((await unsaid.fail()).error.message).toContain('csv({ header: "first" })');
+  using said = new RunFolder({ ...files, "job.ts": job('{ header: "first" }') });
+  expect((await said.run({ partitions: 1 })).text).toBe(
+    "from=Ann to=Bob\t1\nfrom=Cy to=Di\t1\nfrom=Ed to=Flo\t1\n",
+  );
+});
+
+test("the lines that any file passes over are counted once, in splits of any size", async () => {
+  const text = `Sales\nshop,n\n${"north,1\n# pause\n".repeat(300)}Total,300\n(300 rows)\n`;
+  using folder = new RunFolder({
+    "job.ts": job(""),
+    "in/0.csv": "shop,n\nnorth,1\n",
+    "in/1.csv": text,
+    "in/2.csv.gz": gzipSync(text),
+  });
+  for (const splitBytes of [1024, 1024 ** 2]) {
+    expect((await folder.run({ splitBytes })).result.counters.task).toMatchObject({
+      MAP_INPUT_RECORDS: 601,
+      CSV_TITLE_LINES: 2,
+      CSV_COMMENT_LINES: 600,
+      CSV_TOTAL_LINES: 2,
+      CSV_OTHER_LINES: 2,
+    });
+  }
+});
+
+test.each([
+  [
+    "",
+    "n=1 day=2026-01-31 shop=a/b\t200\nn=2 shop=own day=2026-02-01\t1\nn=3 day=2026-02-02 shop=\t1\n",
+  ],
+  [
+    '{ columns: { shop: "string?", n: "int" } }',
+    "shop=a/b n=1\t200\nshop=own n=2\t1\nshop=undefined n=3\t1\n",
+  ],
+  ['{ columns: { day: "date" } }', "day=1\t1\nday=2\t1\nday=31\t200\n"],
+])("rows have the columns in the names of their folders: csv(%s)", async (options, text) => {
+  using folder = new RunFolder({
+    "job.ts": job(options),
+    "in/day=2026-01-31/shop=a%2Fb/0.csv": `n\n${"1\n".repeat(200)}`,
+    "in/day=2026-02-01/shop=c/0.csv": "n,shop\n2,own\n",
+    "in/day=2026-02-02/shop=__HIVE_DEFAULT_PARTITION__/0.csv": "n\n3\n",
+  });
+  expect((await folder.run({ partitions: 1 })).text).toBe(text);
+});

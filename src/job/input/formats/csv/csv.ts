@@ -39,7 +39,7 @@ import { rowSchema } from "./rows/schema-rows.ts";
  * | `"date"` | `2024-03-15`, `15.03.2024`, `3/15/2024`, `15 Mar 2024`, `20240315` |
  *
  * A number that would lose digits is a bad record; only `"float"` rounds it, as JavaScript does. A
- * date may have a time, and is in UTC unless it names a zone.
+ * date may have a time, and is in UTC unless it names a zone: `+01:00`, `CET`, `PDT`.
  *
  * With a question mark, as in `"int?"`, a cell may be empty and is `undefined` then. In other
  * columns an empty cell is a bad record. `NULL`, `NA`, `n/a`, `NaN` and the like are empty cells
@@ -52,15 +52,21 @@ import { rowSchema } from "./rows/schema-rows.ts";
  * in different orders.
  *
  * The separator, the quote, the line end, the header line, the encoding, and the number and date
- * formats are detected from the first 64 KiB of each file. The run prints what it found in the
- * first file. Options override the detection. If a value is ambiguous, such as 01/02/2024, the run
- * ends with a message that names the option.
+ * formats are detected from the first 64 KiB of each file, or from its first three rows if these
+ * are longer. The run prints what it found in the first file. Options override the detection. If a
+ * value is ambiguous, such as 01/02/2024, the run ends with a message that names the option.
+ *
+ * A file without a header has the columns of the first file, if it has as many. The name of a
+ * folder, such as `day=2026-01-31`, gives a column to the files in it that do not have it.
  *
  * Line breaks and separators within quotes belong to their field, and a file may still be cut into
- * splits of any size. Empty rows, lines of dashes and repeated headers are skipped.
+ * splits of any size. Empty rows are passed over. So are titles, comments, repeated headers, units,
+ * lines of dashes, footers and a row of totals; the run counts these (`CSV_TITLE_LINES` and others),
+ * and its summary names the option that reads them.
  *
  * Bad records: `RECORD_INVALID` for a row with too many or too few fields, for a cell that is not
- * of its type, for a quote that is not closed, and for a row that the schema refuses;
+ * of its type, for a quote that is not closed, for a later header with other columns, and for a row
+ * that the schema refuses;
  * `RECORD_TOO_LARGE` for a row longer than `rowBytesMax`.
  *
  * @throws SheafError `JOB_INVALID` for unknown or invalid options.

@@ -25,6 +25,8 @@ export interface Amount {
  * Splits an amount into currency and number; undefined if the text names no currency, or several.
  */
 export function amountIn(text: string): Amount | undefined {
+  // Most cells are bare numbers, and the search takes a fifth of the time to detect a layout.
+  if (/^[-\d.,]*$/.test(text)) return undefined;
   const [found, other] = text.matchAll(CURRENCY);
   if (found === undefined || other !== undefined) return undefined;
   const [sign] = found;

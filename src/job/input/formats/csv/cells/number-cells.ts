@@ -34,6 +34,7 @@ const COMMA = /^([1-9]\d{0,2}(?:\.\d{3})+|\d*)(?:,(\d*))?(?:e([-+]?\d{1,4}))?$/i
  * undefined if the text does not show a sign.
  */
 export function decimalSignIn(text: string): DecimalSign | "either" | undefined {
+  if (/^\d*$/.test(text)) return undefined;
   const { body } = withoutSign(text);
   const isPoint = POINT.test(body);
   const isComma = COMMA.test(body);

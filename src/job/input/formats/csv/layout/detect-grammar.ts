@@ -81,9 +81,10 @@ export function detectGrammar(
   const isInHead = (byte: number): boolean => rest.bytes.includes(byte, rest.start);
   const isAside = ({ text }: HeadRow): boolean =>
     namedKind(text, settings) !== undefined ||
-    (settings.comment === undefined && isClearComment(text)) ||
-    isDrawn(text) ||
-    (text.startsWith("(") && isFooter([text], 2));
+    (!/^[\w"]/.test(text) &&
+      ((settings.comment === undefined && isClearComment(text)) ||
+        isDrawn(text) ||
+        isFooter([text], 2)));
   const parse = (grammar: CsvGrammar): ParsedHead => {
     const all = headRows(rest, grammar, decode);
     const rows = all.filter((row) => !isAside(row));

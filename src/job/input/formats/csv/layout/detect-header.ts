@@ -109,6 +109,7 @@ export function linesOfHeader(rows: readonly HeadRow[]): number {
 
 /** Whether a row has no number or date, and mostly units, some of them above numbers or dates. */
 function areUnits(cells: readonly string[], below: readonly HeadRow[]): boolean {
+  if (cells.some((cell) => /^[\d.]+$/.test(cell))) return false;
   const full = cells.filter((cell) => !isEmptyWord(cell) && cell.trim() !== "-");
   const units = full.filter(isUnit).length;
   if (units === 0 || full.some(isNumberOrDate)) return false;

@@ -1,7 +1,7 @@
 /**
  * Tells from the first bytes of a row whether it may be something else than data, so that only few
- * rows are decoded for a closer look. Most rows are ruled out by their first byte, and nearly all
- * others by a hash of their first word or cell.
+ * rows are decoded for a closer look. Most rows are ruled out by their first three bytes, and nearly
+ * all others by a hash of their first word or cell.
  */
 
 import { BLANK, CR, type CsvGrammar, LF, TAB } from "../csv-grammar.ts";
@@ -9,6 +9,8 @@ import { BLANK, CR, type CsvGrammar, LF, TAB } from "../csv-grammar.ts";
 const NEVER = 0;
 const BY_HASH = 1;
 const ALWAYS = 2;
+/** The text of the row begins later. */
+const BY_LATER_HASH = 3;
 /** The first byte of a byte order mark. */
 const MARK = 0xef;
 const COLON = 0x3a;
@@ -18,6 +20,8 @@ const HASHED_MAX = 16;
 
 export class LineFilter {
   readonly #byFirstByte = new Uint8Array(256);
+  /** Has a 1 for each `prefixAt` of a word or cell. */
+  readonly #prefixes = new Uint8Array(1 << 15);
   readonly #words = new Set<number>();
   readonly #cells = new Set<number>();
   readonly #separator: number;
@@ -26,7 +30,7 @@ export class LineFilter {
   constructor({ separator, quote }: CsvGrammar) {
     this.#separator = separator;
     this.#quote = quote;
-    for (const byte of [separator, BLANK, TAB]) this.#byFirstByte[byte] = BY_HASH;
+    for (const byte of [separator, BLANK, TAB]) this.#byFirstByte[byte] = BY_LATER_HASH;
     this.#byFirstByte[MARK] = ALWAYS;
   }
 
@@ -48,15 +52,17 @@ export class LineFilter {
 
   /** Whether the row in bytes[start, end) needs a closer look. An empty row does. */
   passes(bytes: Uint8Array, start: number, end: number): boolean {
-    const first = bytes[start]!;
-    const way = this.#byFirstByte[first === this.#quote ? bytes[start + 1]! : first];
-    return way !== NEVER && (way === ALWAYS || this.#hasKnownHash(bytes, start, end));
+    const at = bytes[start] === this.#quote ? start + 1 : start;
+    const way = this.#byFirstByte[bytes[at]!];
+    if (way === NEVER || (way === BY_HASH && this.#prefixes[prefixAt(bytes, at)] === 0))
+      return false;
+    return way === ALWAYS || this.#hasKnownHash(bytes, start, end);
   }
 
   #hasKnownHash(bytes: Uint8Array, start: number, end: number): boolean {
     const from = this.#textStart(bytes, start, end);
     if (from === end) return true;
-    if (this.#byFirstByte[bytes[from]!] === NEVER) return false;
+    if (this.#prefixes[prefixAt(bytes, from)] === 0) return false;
     return (
       this.#words.has(this.#hash(bytes, from, end, true)) ||
       this.#cells.has(this.#hash(bytes, from, end, false))
@@ -67,6 +73,13 @@ export class LineFilter {
     const from = this.#textStart(line, 0, line.length);
     if (from === line.length) return;
     hashes.add(this.#hash(line, from, line.length, hashes === this.#words));
+    // Any bytes may follow a short text.
+    let length = 1;
+    while (length < 3 && !this.#endsCell(line[from + length]!) && line[from + length] !== BLANK)
+      length++;
+    const variants = 1 << (5 * (3 - length));
+    const prefix = prefixAt(line, from) & -variants;
+    this.#prefixes.fill(1, prefix, prefix + variants);
     const first = line[from]!;
     const isLetter = /[a-z]/i.test(String.fromCharCode(first));
     this.#byFirstByte[first] ||= BY_HASH;
@@ -83,10 +96,13 @@ export class LineFilter {
 
   #hash(bytes: Uint8Array, start: number, end: number, isWord: boolean): number {
     const limit = Math.min(end, start + HASHED_MAX);
+    const separator = this.#separator;
+    const quote = this.#quote;
     let hash = 0;
     for (let at = start; at < limit; at++) {
       const byte = bytes[at]!;
-      if (this.#endsCell(byte) || (isWord && (byte === BLANK || byte === COLON))) break;
+      if (byte === separator || byte === quote || byte === LF || byte === CR) break;
+      if (isWord && (byte === BLANK || byte === COLON)) break;
       // The mask keeps the hash a small integer of V8.
       if (byte !== BLANK) hash = (Math.imul(hash, 31) + (byte | LOWER_CASE)) & 0x3fff_ffff;
     }
@@ -96,4 +112,9 @@ export class LineFilter {
   #endsCell(byte: number): boolean {
     return byte === this.#separator || byte === this.#quote || byte === LF || byte === CR;
   }
+}
+
+/** The low five bits of three bytes, which are the same for a letter in either case. */
+function prefixAt(bytes: Uint8Array, at: number): number {
+  return ((bytes[at]! & 31) << 10) | ((bytes[at + 1]! & 31) << 5) | (bytes[at + 2]! & 31);
 }

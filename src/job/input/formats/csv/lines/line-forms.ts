@@ -44,7 +44,7 @@ const POSSIBLE_LABEL = new RegExp(`^(?:all$|${TOTAL}[ :(])`, "iu");
 /** The first words of these labels, besides `TOTAL_WORDS`. */
 export const LABEL_WORDS = ["grand", "all", "sub-total"];
 /** Matches a line that may have one of these labels. */
-export const MAY_HAVE_LABEL = new RegExp(`${TOTAL}|ergebnis|all`, "iu");
+export const MAY_HAVE_LABEL = new RegExp(`${TOTAL}|ergebnis|all`, "i");
 
 const UNIT =
   "(?:[kMGmcµμnhd]?(?:m|g|s|l|L|W|Wh|V|A|Pa|Hz|J|N|B|bar|mol)|°.?|deg(?:rees?)?[ _]?\\w*|%|‰|" +

@@ -32,6 +32,9 @@ export async function findKinds(
     let found: string | undefined;
     for (const kind of kinds.flatMap((each) => [each, `${each}?`])) {
       const tried = await triedRecords(() => read(name, kind), peeked, ROWS_TRIED);
+      // As "int", 1.234 is 1234. Only the job can know that the column has whole numbers.
+      if (kind.startsWith("int") && !(tried instanceof Error) && (await mayBeFraction(name)))
+        continue;
       if (!(tried instanceof Error)) found = kind;
       else if (isAmbiguous(tried)) {
         question ??= tried.message;
@@ -42,6 +45,12 @@ export async function findKinds(
     columns.push({ name, kind: found ?? `${kinds.at(-1)!}?` });
   }
   return { columns, question };
+
+  async function mayBeFraction(name: string): Promise<boolean> {
+    if (!kinds.includes("number")) return false;
+    const tried = await triedRecords(() => read(name, "number?"), peeked, ROWS_TRIED);
+    return tried instanceof Error && isAmbiguous(tried);
+  }
 }
 
 /** Whether the cell has the right kind, but can be parsed in two ways. */

@@ -9,6 +9,7 @@ import { type CsvGrammar, isBackslashed, SINGLE_QUOTE, TAB } from "../csv-gramma
 import { type ReadStart, unconvertedHead } from "./csv-head.ts";
 import { type CsvLayout, type CsvSettings, detectLayout } from "./csv-layout.ts";
 import { noSuchColumn } from "./find-columns.ts";
+import type { HeadRow } from "./head-rows.ts";
 
 /** `sales.csv: ";" between fields, header in line 3, windows-1252, decimal comma`. */
 export async function describeCsv(
@@ -29,15 +30,18 @@ export async function describeCsv(
 }
 
 /** Says how to correct the header, if another reading is possible. */
-function doubtOf({ isHeaderDoubtful, headerLine, firstRow, ...layout }: CsvLayout): string {
-  if (isHeaderDoubtful) return `; if line ${headerLine} is data, say csv({ header: false })`;
-  if (headerLine === undefined || firstRow === undefined) return "";
-  const { text, cells, line } = firstRow;
-  if (cells.some(isNumberOrDate) || layout.otherLines.kindOf(text, cells) !== undefined) return "";
-  const hasNames = layout
-    .valueColumns()
-    .some((has, field) => has && !isEmptyWord(cells[field] ?? ""));
-  return hasNames ? `; line ${line} has no numbers: see csv({ header }) and csv({ skip })` : "";
+function doubtOf(layout: CsvLayout): string {
+  const { isHeaderDoubtful, headerLine, firstRow } = layout;
+  if (headerLine !== undefined && firstRow !== undefined && mayBeHeader(firstRow, layout)) {
+    return `; line ${firstRow.line} has no numbers: see csv({ header }) and csv({ skip })`;
+  }
+  return isHeaderDoubtful ? `; if line ${headerLine} is data, say csv({ header: false })` : "";
+}
+
+/** Whether a row has only texts, and some of them above numbers or dates. */
+function mayBeHeader({ text, cells }: HeadRow, { otherLines, valueColumns }: CsvLayout): boolean {
+  if (cells.some(isNumberOrDate) || otherLines.kindOf(text, cells) !== undefined) return false;
+  return valueColumns().some((has, field) => has && !isEmptyWord(cells[field] ?? ""));
 }
 
 function factsOf(layout: CsvLayout): string[] {

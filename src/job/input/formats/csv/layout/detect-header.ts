@@ -125,6 +125,9 @@ function areUnits(cells: readonly string[], below: readonly HeadRow[]): boolean 
 export function hasRowNames(header: HeadRow, rows: readonly HeadRow[]): boolean {
   const width = header.cells.length + 1;
   if (rows.length === 0 || rows.some(({ cells }) => cells.length !== width)) return false;
+  // The numbers are the column `id`, and the rows have a field too many.
+  if (/^id$/i.test(header.cells[0]!) && !header.quoted[0] && !isNumberOrDate(rows[0]!.cells[1]!))
+    return false;
   if (rows.every(({ cells }, index) => cells[0]!.trim() === String(index + 1))) return true;
   const isQuoted = !header.quoted.includes(false) && rows.every(({ quoted }) => quoted[0]);
   return (
@@ -194,15 +197,18 @@ function isHeaderByContent(
   let hasTextAboveValues = false;
   let looksLikeData = false;
   let hasYears = false;
+  let hasNull = false;
   let hasLowerCaseName = false;
   for (const [index, name] of header.cells.entries()) {
     const values = others
       .map(({ cells }) => cells[index] ?? "")
       .filter((cell) => !isEmptyWord(cell));
-    if (isEmptyWord(name) || values.length === 0) continue;
+    if (!isFull(name) || values.length === 0) continue;
     const isMost = (test: (cell: string) => boolean): boolean =>
       values.filter(test).length > values.length * VALUES_SHARE_MIN;
-    if (isMost(isNumberOrDate)) {
+    if (isEmptyWord(name)) {
+      hasNull ||= isMost(isNumberOrDate);
+    } else if (isMost(isNumberOrDate)) {
       if (!isNumberOrDate(name)) hasTextAboveValues = true;
       else if (isYear(name)) hasYears = true;
       else looksLikeData = true;
@@ -216,7 +222,7 @@ function isHeaderByContent(
     }
   }
   if (hasTextAboveValues && !looksLikeData) return true;
-  if (looksLikeData && !hasTextAboveValues) return false;
+  if ((looksLikeData || hasNull) && !hasTextAboveValues) return false;
   if (hasTextAboveValues || hasYears) return undefined;
   if (others.length === 0) return hasValues(header) ? false : "weak";
   return hasLowerCaseName ? "weak" : "likely";

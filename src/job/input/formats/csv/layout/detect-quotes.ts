@@ -17,9 +17,6 @@ export function orUnquoted(
   const { grammar, rows, head } = parsed;
   if (options.quote !== undefined && options.quote !== -1) return parsed;
   const quoted = rows.filter((row) => row.quoted.includes(true) || row.isBroken);
-  if (grammar.separator === HIVE_SEPARATOR && quoted.length * 2 <= rows.length) {
-    return read({ ...grammar, quote: -1, escaping: options.escaping ?? -1 });
-  }
   const isTabbed = grammar.separator === TAB;
   if (options.escaping !== -1 && head.bytes.includes(BACKSLASH) && !grammar.isAligned) {
     const escaped = read({ ...grammar, quote: -1, escaping: BACKSLASH });
@@ -36,6 +33,9 @@ export function orUnquoted(
       isShown &&
       escaped.rows.every(({ text }) => hasOnlyEscapes(text));
     if (isDump) return escaped;
+  }
+  if (grammar.separator === HIVE_SEPARATOR && quoted.length * 2 <= rows.length) {
+    return read({ ...grammar, quote: -1, escaping: options.escaping ?? -1 });
   }
   if (!isTabbed || quoted.length === 0 || quoted.length * 2 > rows.length) return parsed;
   const swallowsRows = swallowedRowsTest(grammar, rows);

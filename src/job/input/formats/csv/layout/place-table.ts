@@ -84,32 +84,51 @@ function byFirstFile(
 
 /** Refuses a header that has rows of the table above it, as in a file that was sorted. */
 function checked(file: InputFile, rows: readonly HeadRow[], place: HeaderPlace): HeaderPlace {
-  const { header = 0, first, isDoubtful } = place;
-  const above = rows.slice(0, header);
-  const width = above[0]?.cells.length ?? 0;
-  const isBlock =
-    width > 1 &&
-    above.every(
-      ({ cells, linesAfter }, index) =>
-        cells.length === width &&
-        cells.filter(isFull).length * 2 > width &&
-        rows[index + 1]!.line === linesAfter + 1,
-    );
-  if (!isBlock) return place;
-  const columns = valueColumns(first < rows.length ? rows.slice(first) : above);
-  const data = above.filter(({ cells }) => hasValuesIn(cells, columns)).length;
-  const isAsWide = width === rows[header]!.cells.length;
-  const isData =
-    (isDoubtful === true && header > 1) ||
-    (isAsWide && data === header && (header > 1 || width > 2)) ||
-    (isAsWide && width > 2 && header > TITLE_ROWS_MAX);
-  if (!isData) return place;
-  const { line } = rows[header]!;
+  if (!hasRowsAbove(rows, place)) return place;
+  const header = rows[place.header!]!;
+  const [{ line, cells }] = rows as [HeadRow];
+  const other =
+    cells.length === header.cells.length
+      ? "Else move the header to the top."
+      : "If the rows differ in their fields, split the file there, or say " +
+        `csv({ ragged: true }) with header: ${line} or header: false.`;
   throw unreadableCsv(
     file,
-    `${shown(rows[header]!)} seems to name the columns, but the lines above it look like rows`,
-    `Move the header to the top, or say where the table begins: csv({ header: ${line} }) leaves ` +
-      "out what is above.",
+    `${shown(header)} seems to name the columns, but the lines above it look like rows`,
+    `To leave them out, say csv({ header: ${header.line} }). ${other}`,
+  );
+}
+
+function hasRowsAbove(
+  rows: readonly HeadRow[],
+  { header = 0, first, isDoubtful }: HeaderPlace,
+): boolean {
+  const above = rows.slice(0, header);
+  if (header === 0) return false;
+  const { cells: names } = rows[header]!;
+  const columns = valueColumns(first < rows.length ? rows.slice(first) : above);
+  const isData = above.map(({ cells }) => hasValuesIn(cells, columns));
+  // A program has added a column, and has written a new header.
+  const hasOlderHeader = above.some(
+    ({ cells }, index) =>
+      isData[index + 1] === true &&
+      cells.filter((cell) => isFull(cell) && names.includes(cell)).length > 1,
+  );
+  if (hasOlderHeader) return true;
+  const width = above[0]!.cells.length;
+  const isBlock = above.every(
+    ({ cells, linesAfter }, index) =>
+      cells.length === width &&
+      cells.filter(isFull).length > Math.max(1, width / 2) &&
+      rows[index + 1]!.line === linesAfter + 1,
+  );
+  // Pairs of a name and a value are the usual lines above a table.
+  const isWide = width > 2 && width === names.length;
+  return (
+    isBlock &&
+    ((isDoubtful === true && header > 1) ||
+      (!isData.includes(false) && (header > 1 || isWide)) ||
+      (isWide && header > TITLE_ROWS_MAX))
   );
 }
 

@@ -96,5 +96,5 @@ export function hasEscapes(text: string): boolean {
 }
 
 export function hasOnlyEscapes(text: string): boolean {
-  return !text.replace(/\\(?:[\\nrtbfvZ0'"\t\r\n,;|]|N(?!\w)|$)/g, "").includes("\\");
+  return !text.replace(/\\(?:[\\nrtbfvZ0'",;|]|\p{Cc}|N(?!\w)|$)/gu, "").includes("\\");
 }

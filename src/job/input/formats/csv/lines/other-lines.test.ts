@@ -113,6 +113,15 @@ describe("csv() does not take rows for titles", () => {
     expect([rows.length + errors.length, counts]).toEqual([7, undefined]);
   });
 
+  test("rows above a newer header", async () => {
+    const text = `${TABLE}\nshop,n,tax\n${"west,3,4\n".repeat(5)}`;
+    expect(await refusalOf(text)).toContain("the lines above it look like rows");
+  });
+
+  test("a first row with a null", async () => {
+    expect((await readCsv("east,NULL\nnorth,1\nsouth,2\n")).rows).toHaveLength(3);
+  });
+
   test("rows above the header of a sorted file", async () => {
     const text = "east,5\nnorth,1\nshop,n\nsouth,2\n";
     expect(await refusalOf(text, { columns: { shop: "string", n: "int" } })).toContain(

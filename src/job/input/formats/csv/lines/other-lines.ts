@@ -99,8 +99,8 @@ export class OtherLines {
     for (const word of [...TOTAL_WORDS, ...LABEL_WORDS, ...FOOTER_WORDS]) filter.addWord(word);
     for (const { start, next } of top) filter.addCell(bytes.subarray(start, next));
     for (const { text, cells, start, next } of rows) {
-      // Subtotals have their label after a name. The search must be quick, because few rows do.
-      const isLabelled = /total|summe|gesamt|ergebnis/i.test(text) && cells.some(isTotalLabel);
+      // The filter does not know a label after a name, or one in another encoding.
+      const isLabelled = MAY_HAVE_LABEL.test(text) && cells.some(isTotalLabel);
       if (isLabelled) filter.addCell(bytes.subarray(start, next));
     }
     if (rows[0]?.text.startsWith("(") !== true) filter.addStart(BRACKET);

@@ -93,7 +93,7 @@ export async function runMapAttempt(
           })
         : new CallLoop({ ...parts, job, calls: job.calls, spec, sink: collector, partitionOf });
     await loop.run();
-    // If attempts share a split, each reads it from its start. The one that ends it counts its lines.
+    // If attempts share a split, each reads it from its start. The last counts its lines.
     const hasEndedSplit = loop.records >= start && !progress.isBeyondEnd(loop.records);
     if (hasEndedSplit) {
       for (const name of LINE_COUNTERS) context.task[name] = lines[name];

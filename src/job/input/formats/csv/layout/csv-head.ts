@@ -5,9 +5,13 @@
 
 import { headAsUtf8, streamedEncoding } from "../../../read/encoding/utf8-source.ts";
 import { HEAD_BYTES } from "../../../read/file-head.ts";
-import type { CsvSettings } from "./csv-layout.ts";
 
 const ROWS_MIN = 3;
+
+interface HeadSettings {
+  readonly encoding: string | undefined;
+  readonly grammar: { readonly rowBytesMax: number };
+}
 
 export interface CsvHead {
   readonly bytes: Buffer;
@@ -23,7 +27,7 @@ export type ReadStart = (bytes: number) => Buffer | Promise<Buffer>;
 /** `read` gives the bytes after their conversion. */
 export async function csvHead(
   read: ReadStart,
-  { grammar }: CsvSettings,
+  { grammar }: HeadSettings,
   converted?: string,
 ): Promise<CsvHead> {
   for (let length = HEAD_BYTES; ; length = Math.min(4 * length, grammar.rowBytesMax)) {
@@ -36,7 +40,7 @@ export async function csvHead(
 }
 
 /** The head of a file that is not open. `read` gives its bytes before any conversion. */
-export async function unconvertedHead(read: ReadStart, settings: CsvSettings): Promise<CsvHead> {
+export async function unconvertedHead(read: ReadStart, settings: HeadSettings): Promise<CsvHead> {
   const converted = streamedEncoding(settings.encoding, await read(HEAD_BYTES));
   if (converted === undefined) return await csvHead(read, settings);
   // A character of UTF-16 has at most twice as many bytes as in UTF-8.

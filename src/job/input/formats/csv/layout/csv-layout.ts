@@ -12,19 +12,30 @@ import type { Spelling } from "../cells/cell-values.ts";
 import { type CsvGrammar, TAB } from "../csv-grammar.ts";
 import { isClearComment } from "../lines/line-forms.ts";
 import { type LineOptions, misfitKind, namedKind, OtherLines } from "../lines/other-lines.ts";
-import type { TextColumn } from "../rows/known-cells.ts";
 import type { RowSchema } from "../rows/schema-rows.ts";
 import { unreadableCsv } from "../unreadable-csv.ts";
 import { columnsNamed, type WantedColumn, WantedNames } from "./csv-columns.ts";
 import { type CsvEncoding, csvEncoding } from "./csv-encoding.ts";
 import type { CsvHead } from "./csv-head.ts";
-import { detectGrammar, type GrammarOptions } from "./detect-grammar.ts";
+import { detectGrammar } from "./detect-grammar.ts";
 import { hasRowNames, linesOfHeader } from "./detect-header.ts";
 import { isPadded } from "./detect-padding.ts";
 import { swallowedRowsTest } from "./detect-quotes.ts";
 import { detectSpelling } from "./detect-spelling.ts";
-import { checkOrder, type FoundColumn, findColumns, folderColumns } from "./find-columns.ts";
-import { type HeadRow, usedWidth, usualWidth, valueColumns } from "./head-rows.ts";
+import {
+  checkOrder,
+  type FoundColumn,
+  findColumns,
+  folderColumns,
+  type TextColumn,
+} from "./find-columns.ts";
+import {
+  type GrammarOptions,
+  type HeadRow,
+  usedWidth,
+  usualWidth,
+  valueColumns,
+} from "./head-rows.ts";
 import { placeTable, type TablePlace } from "./place-table.ts";
 
 /**
@@ -129,7 +140,7 @@ export async function detectLayout(
   const place: TablePlace =
     rows.length === 0
       ? { header: undefined, first: 0 }
-      : await placeTable(file, rows, settings, wanted, firstLayout);
+      : await placeTable(file, rows, settings.header, wanted, firstLayout);
   const header = place.header === undefined ? undefined : rows[place.header]!;
   const isAbove = ({ line }: HeadRow) => line < ((header ?? rows[place.first])?.line ?? 0);
   const above = all.filter(isAbove);

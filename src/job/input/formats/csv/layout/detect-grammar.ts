@@ -24,26 +24,15 @@ import { type LineOptions, namedKind } from "../lines/other-lines.ts";
 import type { WantedNames } from "./csv-columns.ts";
 import { hasRowNames } from "./detect-header.ts";
 import { orUnquoted } from "./detect-quotes.ts";
-import { HEADER_ROWS_MAX, type Head, type HeadRow, headRows, usualWidth } from "./head-rows.ts";
-
-/** The job's options for the grammar. Those that are undefined are detected from the head. */
-export interface GrammarOptions {
-  readonly separator: number | undefined;
-  readonly isAligned: boolean;
-  /** -1 for a file without quotes. */
-  readonly quote: number | undefined;
-  readonly escaping: number | undefined;
-  readonly rowBytesMax: number;
-}
-
-/** A grammar, and the head's rows as parsed with it. */
-export interface ParsedHead {
-  readonly grammar: CsvGrammar;
-  readonly head: Head;
-  readonly all: readonly HeadRow[];
-  /** The rows without those that look like comments or footers, which show nothing of a grammar. */
-  readonly rows: readonly HeadRow[];
-}
+import {
+  type GrammarOptions,
+  HEADER_ROWS_MAX,
+  type Head,
+  type HeadRow,
+  headRows,
+  type ParsedHead,
+  usualWidth,
+} from "./head-rows.ts";
 
 /**
  * Ordered from the rarest in texts to the most frequent. If several fit equally well, the first one

@@ -5,8 +5,14 @@
 
 import { BACKSLASH, type CsvGrammar, HIVE_SEPARATOR, TAB } from "../csv-grammar.ts";
 import { hasOnlyEscapes } from "../lines/line-forms.ts";
-import type { GrammarOptions, ParsedHead } from "./detect-grammar.ts";
-import { type HeadRow, hasValuesIn, usualWidth, valueColumns } from "./head-rows.ts";
+import {
+  type GrammarOptions,
+  type HeadRow,
+  hasValuesIn,
+  type ParsedHead,
+  usualWidth,
+  valueColumns,
+} from "./head-rows.ts";
 
 /** Returns the head as it is read without quotes, if it shows that this is right. */
 export function orUnquoted(
@@ -52,9 +58,9 @@ function misfits(rows: readonly HeadRow[]): number {
 }
 
 /**
- * Returns a test for a row with line ends in quotes: whether each of its lines would be a row of the
- * table. Texts have commas, so with other separators than tabs the lines also need the numbers or
- * dates of a row.
+ * Returns a test for a row with line ends in quotes: whether each of its lines would be a row of
+ * the table. Texts have commas, so with other separators than tabs the lines also need the numbers
+ * or dates of a row.
  */
 export function swallowedRowsTest(
   { separator, lineEnd }: CsvGrammar,

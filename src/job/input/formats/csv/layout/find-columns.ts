@@ -9,10 +9,8 @@ import { nearest } from "../../../../../base/wording/suggest.ts";
 import { columnIndexes } from "../../../columns.ts";
 import type { InputFile } from "../../../input.ts";
 import { partitionTexts, partitionValue } from "../../../partition-values.ts";
-import type { TextColumn } from "../rows/known-cells.ts";
 import { unreadableCsv } from "../unreadable-csv.ts";
 import type { WantedColumn } from "./csv-columns.ts";
-import type { CsvLayout } from "./csv-layout.ts";
 
 /** A column of the job in a file. */
 export interface FoundColumn extends WantedColumn {
@@ -20,6 +18,24 @@ export interface FoundColumn extends WantedColumn {
   readonly field: number;
   /** Set if the name of a folder gives the value of all rows. */
   readonly folder?: { readonly value: unknown } | undefined;
+}
+
+/** A column whose cells are all returned as text, even the empty ones. */
+export interface TextColumn {
+  readonly name: string;
+  readonly field: number;
+  readonly kind: "text";
+  readonly folder?: FoundColumn["folder"];
+}
+
+/** The part of the first file's `CsvLayout` with which other files are compared. */
+export interface FirstTable {
+  readonly headerLine: number | undefined;
+  readonly isHeaderDoubtful: boolean;
+  readonly named: readonly string[];
+  readonly fieldsMin: number;
+  readonly columns: readonly FoundColumn[];
+  readonly valueColumns: () => boolean[];
 }
 
 /** How many names a message lists. */
@@ -83,7 +99,7 @@ export async function checkOrder(
   file: InputFile,
   columns: readonly FoundColumn[],
   width: number,
-  firstLayout: () => Promise<CsvLayout | undefined>,
+  firstLayout: () => Promise<FirstTable | undefined>,
 ): Promise<void> {
   const own = columns.filter(({ field }) => field !== -1);
   if (own.length !== width || own.every(({ field }, index) => field === index)) return;

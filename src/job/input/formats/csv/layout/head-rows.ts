@@ -49,6 +49,25 @@ export interface Head {
   readonly isWhole: boolean;
 }
 
+/** The job's options for the grammar. Those that are undefined are detected from the head. */
+export interface GrammarOptions {
+  readonly separator: number | undefined;
+  readonly isAligned: boolean;
+  /** -1 for a file without quotes. */
+  readonly quote: number | undefined;
+  readonly escaping: number | undefined;
+  readonly rowBytesMax: number;
+}
+
+/** A grammar, and the head's rows as parsed with it. */
+export interface ParsedHead {
+  readonly grammar: CsvGrammar;
+  readonly head: Head;
+  readonly all: readonly HeadRow[];
+  /** The rows without those that look like comments or footers, which show nothing of a grammar. */
+  readonly rows: readonly HeadRow[];
+}
+
 /**
  * The table of `findRows`, with room for one row. It is reused, because a head is read several
  * times.

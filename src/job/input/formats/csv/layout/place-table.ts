@@ -1,17 +1,18 @@
 /**
- * Decides where the table in a file begins and what names its columns: by the job's `header`, by the
- * content of the file (`detect-header.ts`), and by the input's first file.
+ * Decides where the table in a file begins and what names its columns: by the job's `header`, by
+ * the content of the file (`detect-header.ts`), and by the input's first file.
  *
  * What always holds: rows that look like the data below them are never taken for titles.
  */
 
 import { looseName } from "../../../columns.ts";
 import type { InputFile } from "../../../input.ts";
+import type { CsvOptions } from "../csv-types.ts";
 import { isFull } from "../lines/line-forms.ts";
 import { unreadableCsv } from "../unreadable-csv.ts";
 import type { WantedNames } from "./csv-columns.ts";
-import type { CsvLayout, CsvSettings } from "./csv-layout.ts";
 import { findHeader, firstDataRow, firstFullRow, type HeaderPlace } from "./detect-header.ts";
+import type { FirstTable } from "./find-columns.ts";
 import { type HeadRow, hasValuesIn, usualWidth, valueColumns } from "./head-rows.ts";
 
 /** So many full rows above a header are more than the lines of a title, whatever they hold. */
@@ -19,16 +20,16 @@ const TITLE_ROWS_MAX = 5;
 
 export interface TablePlace extends HeaderPlace {
   /** The layout of the first file, if this file has its columns and no header of its own. */
-  readonly continues?: CsvLayout;
+  readonly continues?: FirstTable;
 }
 
 /** `rows` are not empty, and hold a `header` that the job names by its line. */
 export async function placeTable(
   file: InputFile,
   rows: readonly HeadRow[],
-  { header: option }: CsvSettings,
+  option: CsvOptions["header"],
   wanted: WantedNames,
-  firstLayout: () => Promise<CsvLayout | undefined>,
+  firstLayout: () => Promise<FirstTable | undefined>,
 ): Promise<TablePlace> {
   if (option === false) return { header: undefined, first: 0 };
   if (typeof option === "number") {
@@ -56,12 +57,12 @@ export async function placeTable(
   throw unreadableCsv(file, why, "Say which: csv({ header: true }) or csv({ header: false }).");
 }
 
-/** The place of a table that does not clearly show a header; undefined if the first file is no help. */
+/** Places a table that shows no clear header; undefined if the first file does not help. */
 function byFirstFile(
   file: InputFile,
   rows: readonly HeadRow[],
   place: HeaderPlace | "unclear",
-  first: CsvLayout,
+  first: FirstTable,
 ): TablePlace | undefined {
   const hasNone = place !== "unclear" && place.header === undefined;
   const index = place === "unclear" ? firstFullRow(rows) : (place.header ?? place.first);

@@ -1,7 +1,7 @@
 /**
  * Tells from the first bytes of a row whether it may be something else than data, so that only few
- * rows are decoded for a closer look. Most rows are ruled out by their first three bytes, and nearly
- * all others by a hash of their first word or cell.
+ * rows are decoded for a closer look. Most rows are ruled out by their first three bytes, and
+ * nearly all others by a hash of their first word or cell.
  */
 
 import { BLANK, CR, type CsvGrammar, LF, TAB } from "../csv-grammar.ts";

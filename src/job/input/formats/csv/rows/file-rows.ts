@@ -7,11 +7,11 @@ import type { LineCounts } from "../../../../counters.ts";
 import { CellTexts } from "../cells/cell-text.ts";
 import { BACKSLASH, BLANK, CR, LF } from "../csv-grammar.ts";
 import type { CsvLayout } from "../layout/csv-layout.ts";
+import type { TextColumn } from "../layout/find-columns.ts";
 import { lineCells } from "../layout/head-rows.ts";
 import type { LineFilter } from "../lines/line-filter.ts";
 import { hasEscapes, isFull } from "../lines/line-forms.ts";
 import { BROKEN, FIELD_ENDS, FIELDS, LINE } from "./find-rows.ts";
-import type { TextColumn } from "./known-cells.ts";
 import { RowDecoder } from "./row-decoder.ts";
 import {
   brokenQuote,

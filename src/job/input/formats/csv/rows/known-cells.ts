@@ -7,16 +7,8 @@
 import { knownRowMaker, type Row } from "../../../make-row.ts";
 import { knownField, noteFieldTexts } from "../../../words/known-field.ts";
 import type { CsvLayout } from "../layout/csv-layout.ts";
-import type { FoundColumn } from "../layout/find-columns.ts";
+import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
 import type { RowFinder } from "./row-finder.ts";
-
-/** A column whose cells are all returned as text, even the empty ones. */
-export interface TextColumn {
-  readonly name: string;
-  readonly field: number;
-  readonly kind: "text";
-  readonly folder?: FoundColumn["folder"];
-}
 
 /** How the kernel reads the cells of a column. */
 type ReadMode = "not" | "as numbers" | "as texts" | "from folder";

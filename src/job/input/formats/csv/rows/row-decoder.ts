@@ -17,9 +17,9 @@ import { amountIn, withoutCurrency } from "../cells/currencies.ts";
 import { plainNumber, plainTime } from "../cells/plain-cells.ts";
 import { type CsvGrammar, isQuoted } from "../csv-grammar.ts";
 import type { CsvLayout } from "../layout/csv-layout.ts";
-import type { FoundColumn } from "../layout/find-columns.ts";
+import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
 import { FIELD_ENDS } from "./find-rows.ts";
-import { KnownCells, type TextColumn } from "./known-cells.ts";
+import { KnownCells } from "./known-cells.ts";
 import type { RowFault } from "./row-fault.ts";
 import type { RowFinder } from "./row-finder.ts";
 

@@ -5,13 +5,21 @@
 
 import { counted } from "../../../../../base/wording/numbers.ts";
 import { BLANK, type CsvGrammar, TAB } from "../csv-grammar.ts";
-import type { CsvLayout } from "../layout/csv-layout.ts";
+import type { HeadRow } from "../layout/head-rows.ts";
 import { hasEscapes, isFull, isTotalLabel, isUnit } from "../lines/line-forms.ts";
 
 export interface RowFault {
   readonly why: string;
   /** What to do about it. */
   readonly advice: string;
+}
+
+/** What the advice needs of a `CsvLayout`. */
+interface Table {
+  readonly grammar: CsvGrammar;
+  readonly names: readonly string[];
+  readonly headerLine: number | undefined;
+  readonly firstRow: HeadRow | undefined;
 }
 
 const NO_QUOTES = "If quotes are text in this file, say so: csv({ quote: false }).";
@@ -48,7 +56,7 @@ export function swallowedRows(text: string, { quote }: CsvGrammar): RowFault {
 export function wrongWidth(
   text: string,
   cells: readonly string[],
-  { names: { length: width }, grammar, firstRow, headerLine }: CsvLayout,
+  { names: { length: width }, grammar, firstRow, headerLine }: Table,
 ): RowFault {
   const why = `it has ${counted(cells.length, "field")}, and the file has ${counted(width, "column")}`;
   const escaped = escapeAdvice(text, grammar);

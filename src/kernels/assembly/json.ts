@@ -83,16 +83,31 @@ function indexOfName(from: usize, length: i32, names: usize, count: i32): i32 {
   return -1;
 }
 
+/** The bits of the names that may have other spellings, so that one test excludes most names. */
+let looseBits: u64 = 0;
+
+/** A bit that is the same for all spellings of a name: it depends on its first and last letter. */
+function bitOfName(from: usize, to: usize): u64 {
+  let last = to - 1;
+  while (last > from && isSeparator(load<u8>(last))) last--;
+  return (1 as u64) << (((load<u8>(from) & 31) as u64) * 7 + ((load<u8>(last) & 31) as u64));
+}
+
+/** The length of a name in `names` that may have other spellings; else at most 0. */
+function looseLength(name: usize): i32 {
+  return (load<u8>(name, 31) as i32) - IS_LOOSE;
+}
+
 /** The index of the name that [from, to) spells in another way, and `OTHER_SPELLING`; else -1. */
 function looseIndexOfName(from: usize, to: usize, names: usize, count: i32): i32 {
-  if (from === to) return -1;
+  if (from === to || (inline.always(bitOfName(from, to)) & looseBits) === 0) return -1;
   const first = lowerCase(load<u8>(from));
   for (let index = 0; index < count; index++) {
     const name = names + (index as usize) * NAME_BYTES;
-    const length = (load<u8>(name, 31) as i32) - IS_LOOSE;
+    const length = looseLength(name);
     if (length <= 0 || lowerCase(load<u8>(name)) !== first) continue;
-    if (isSameFolded(from + 1, to, name + 1, name + (length as usize)))
-      return index + OTHER_SPELLING;
+    const end = name + (length as usize);
+    if (isSameFolded(from + 1, to, name + 1, end)) return index + OTHER_SPELLING;
   }
   return -1;
 }
@@ -231,6 +246,11 @@ export function readLines(
   // Invalidates the stored gaps, because the previous call may have had other `names`.
   for (let gap: usize = 0; gap < GAPS_MAX; gap++) {
     store<i32>(gaps + gap * GAP_BYTES, i32.MAX_VALUE, GAP_LENGTH);
+  }
+  looseBits = 0;
+  for (let name = names; name < names + (count as usize) * NAME_BYTES; name += NAME_BYTES) {
+    const length = looseLength(name);
+    if (length > 0) looseBits |= bitOfName(name, name + (length as usize));
   }
   let at = from;
   let line = 0;

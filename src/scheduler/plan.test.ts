@@ -152,9 +152,9 @@ describe("plan", () => {
 
   it("assigns nothing to excluded and lost workers", () => {
     const leader = new Leader(register("a"), register("b"), submit(5, 1));
-    leader.planner.excluded.add(workerName("a"));
+    leader.excluded.add(workerName("a"));
     expect(leader.step()).toEqual(["map 0 on b", "map 1 on b"]);
-    leader.planner.excluded.clear();
+    leader.excluded.clear();
     leader.do(lose("b"));
     expect(leader.step()).toEqual(["map 0 on a", "map 1 on a"]);
   });
@@ -246,7 +246,7 @@ describe("plan, near the input", () => {
     );
     expect(leader.step()).toEqual(["map 2 on a"]);
     leader.do(succeed(ref("map", 2, 0)), register("b", 1, near("h3")));
-    leader.planner.excluded.add(workerName("a"));
+    leader.excluded.add(workerName("a"));
     expect(leader.step()).toEqual([]);
     leader.pass(900);
     leader.do(register("c", 1, near("h2")));

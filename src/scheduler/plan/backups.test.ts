@@ -140,9 +140,9 @@ describe("plan, of backups of maps that reduces wait for", () => {
     expect(leader.step()[0]).toBe("map 0 on a");
     leader.pass(1000);
     for (let task = 1; task < 2 + slots; task++) leader.do(succeed(ref("map", task, 0)));
-    leader.planner.excluded.add(workerName("a"));
+    leader.excluded.add(workerName("a"));
     expect(leader.step()).toEqual(["reduce 0 on b", "reduce 1 on c"]);
-    leader.planner.excluded.clear();
+    leader.excluded.clear();
     leader.pass(4000);
     leader.progress(ref("map", 0, 0), 0.01);
     return leader;
@@ -185,9 +185,9 @@ describe("plan, of backups of maps that reduces wait for", () => {
 
   it("preempts none where a backup is impossible", () => {
     const leader = crawling();
-    leader.planner.excluded.add(workerName("b")).add(workerName("c"));
+    leader.excluded.add(workerName("b")).add(workerName("c"));
     expect(leader.step()).toEqual([]);
-    leader.planner.excluded.delete(workerName("b"));
+    leader.excluded.delete(workerName("b"));
     expect(leader.step()).toEqual(["kill reduce 0"]);
   });
 

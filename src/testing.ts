@@ -11,6 +11,7 @@ import { nearest } from "./base/wording/suggest.ts";
 import { type Counters, countersOfRuns } from "./job/counters.ts";
 import type { Position, RecordReader } from "./job/input/input.ts";
 import type { Job } from "./job/job.ts";
+import { textOutput } from "./job/output/text-output.ts";
 import { type RawParams, validateParams } from "./job/params.ts";
 import type { Pipeline, PipelineStep } from "./job/pipeline.ts";
 import { checkSource } from "./job/step-source.ts";
@@ -187,7 +188,7 @@ async function formatAll(
   records: readonly EncodedRecord[],
 ): Promise<string> {
   const { output, key, result } = step.job.definition;
-  const format = output(params);
+  const format = output?.(params) ?? textOutput();
   await format.load?.();
   const formatter = format.formatter({ key, value: result });
   const writer = new ByteWriter();

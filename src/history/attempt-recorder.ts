@@ -6,7 +6,7 @@
 
 import type { AttemptLabel } from "../job/context.ts";
 import type { Counters } from "../job/counters.ts";
-import type { Region } from "../shuffle/map-output.ts";
+import type { Region } from "../output/region.ts";
 import type { AttemptMetrics } from "../task/attempt-metrics.ts";
 import type { KeyCount } from "../task/task-spec.ts";
 import type { AttemptOutcome } from "./attempt-table.ts";

@@ -42,7 +42,7 @@ describe("defineJob", () => {
     const { definition } = job;
     expect(definition.result).toBe(definition.value);
     expect(definition.partition).toMatchObject({ kind: "hash" });
-    expect(definition.output({}).name).toBe("textOutput()");
+    expect(definition.output).toBeUndefined();
     expect(definition.input({}).name).toBe("text()");
     expect(Object.isFrozen(job) && Object.isFrozen(definition)).toBe(true);
   });

@@ -22,7 +22,6 @@ import type {
 } from "./functions.ts";
 import type { InputFormat } from "./input/input.ts";
 import type { OutputFormat } from "./output/output.ts";
-import { textOutput } from "./output/text-output.ts";
 import type { Schema } from "./params.ts";
 import { hash, type Partitioner } from "./partitioner.ts";
 
@@ -126,7 +125,8 @@ export interface ErasedDefinition {
   readonly calls: CallSettings | undefined;
   readonly combine: Combiner<unknown, unknown, unknown> | undefined;
   readonly reduce: Reducer<unknown, unknown, unknown, unknown>;
-  readonly output: (params: unknown) => OutputFormat<unknown, unknown>;
+  /** Undefined if the job names no format. The engine then uses `textOutput()`. */
+  readonly output: ((params: unknown) => OutputFormat<unknown, unknown>) | undefined;
   /** Whether `input` and `output` were given as functions of the params rather than as formats. */
   readonly computed: { readonly input: boolean; readonly output: boolean };
 }
@@ -172,7 +172,7 @@ export function defineJob<K1, V1, K2, K2In, V2, V2In, V3 = V2, V3In = V2In, P = 
     calls: definition.calls === undefined ? undefined : callSettings(definition.calls),
     combine,
     reduce,
-    output: typeof output === "function" ? output : () => output ?? textOutput(),
+    output: typeof output === "object" ? () => output : output,
     computed: { input: typeof input === "function", output: typeof output === "function" },
   };
   // The types end here: the engine handles keys and values as bytes.

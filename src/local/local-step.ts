@@ -11,6 +11,7 @@ import type { Counters } from "../job/counters.ts";
 import { sumCounters } from "../job/counters.ts";
 import type { JobEvent } from "../job/report.ts";
 import type { Written } from "../output/part/written.ts";
+import type { RunRegion } from "../output/region.ts";
 import { cancelled } from "../run/cancellation.ts";
 import type { StepOutcome, StepPlan } from "../run/executor.ts";
 import {
@@ -34,7 +35,6 @@ import {
   type JobState,
   skipListOf,
 } from "../scheduler/state.ts";
-import type { RunRegion } from "../shuffle/map-output.ts";
 import type { SlotAnswer } from "../slot/slot-message.ts";
 import type { AnyTaskSpec } from "../task/task-spec.ts";
 import { type AuditResult, auditStep } from "./audit/audit-step.ts";

@@ -5,11 +5,12 @@
 
 import { taskIndex } from "../base/ids.ts";
 import type { SkippedRecord } from "../job/failure.ts";
+import type { RunRegion } from "../output/region.ts";
 import { stepRunPath } from "../output/step-runs.ts";
 import type { StepPlan } from "../run/executor.ts";
 import type { AssignTask } from "../scheduler/command.ts";
 import { type JobState, phaseOf, skipListOf } from "../scheduler/state.ts";
-import type { MapOutput, RunRegion } from "../shuffle/map-output.ts";
+import type { MapOutput } from "../shuffle/map-output.ts";
 import type {
   AnyTaskSpec,
   MapTaskSpec,

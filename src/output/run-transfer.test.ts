@@ -7,9 +7,9 @@ import { isOwnServer, TestBucket } from "../../test/support/s3/bucket.ts";
 import { FAULTS, QUICK_FAULTS, seededFaults } from "../../test/support/s3/fault-proxy.ts";
 import { UPLOAD_PIECE_BYTES } from "../base/limits.ts";
 import { parseS3Url } from "../s3/s3-url.ts";
-import type { RunRegion } from "../shuffle/map-output.ts";
 import { RunReader } from "../shuffle/run-file/run-reader.ts";
 import { RunWriter } from "../shuffle/run-file/run-writer.ts";
+import type { RunRegion } from "./region.ts";
 import { fetchRun, uploadRun } from "./run-transfer.ts";
 
 let bucket: TestBucket;

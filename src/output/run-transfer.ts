@@ -14,10 +14,10 @@ import { assert } from "../base/assert.ts";
 import { INPUT_BLOCK_BYTES, UPLOAD_PIECE_BYTES } from "../base/limits.ts";
 import { isRemoteUrl, type UploadTarget } from "../remote/remote-url.ts";
 import { S3Store } from "../s3/s3-store.ts";
-import type { RunRegion } from "../shuffle/map-output.ts";
 import { runWriteError } from "../shuffle/run-file/run-error.ts";
 import { openOwnObject } from "./own-object.ts";
 import { type FileUpload, uploadFile } from "./part/part-upload.ts";
+import type { RunRegion } from "./region.ts";
 
 /** Downloads a run to this machine, if it is not here. */
 export type FetchRun = (run: RunRegion) => Promise<RunRegion>;

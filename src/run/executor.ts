@@ -8,7 +8,7 @@ import type { Split } from "../job/input/input.ts";
 import type { PipelineStep } from "../job/pipeline.ts";
 import type { StepLabel } from "../job/report.ts";
 import type { OutputCommitter } from "../output/output-committer.ts";
-import type { RunRegion } from "../shuffle/map-output.ts";
+import type { RunRegion } from "../output/region.ts";
 import type { SampleWindow } from "../task/task-spec.ts";
 import type { AttemptFiles } from "./attempt-files.ts";
 import type { InputPlaces } from "./plan/input-places.ts";

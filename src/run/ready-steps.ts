@@ -9,6 +9,7 @@ import type { JobBundle } from "../bundle/job-bundle.ts";
 import type { LoadedJob } from "../bundle/load-bundle.ts";
 import type { InputFormat } from "../job/input/input.ts";
 import type { OutputFormat } from "../job/output/output.ts";
+import { textOutput } from "../job/output/text-output.ts";
 import { type RawParams, validateParams } from "../job/params.ts";
 import type { PipelineStep } from "../job/pipeline.ts";
 import { checkCodecs, checkSource } from "../job/step-source.ts";
@@ -58,7 +59,7 @@ export async function outputFormatOf(
   bundle: JobBundle,
   last: ReadyStep,
 ): Promise<OutputFormat<unknown, unknown>> {
-  const { output, computed } = last.step.job.definition;
+  const { output = () => textOutput(), computed } = last.step.job.definition;
   const [format] = computed.output
     ? await callInterruptibly(bundle, "output", () => output(last.params))
     : [output(last.params)];

@@ -8,9 +8,9 @@ import type { Counters } from "../job/counters.ts";
 import type { Failure, SkippedRecord } from "../job/failure.ts";
 import type { Split } from "../job/input/input.ts";
 import type { StepLabel } from "../job/report.ts";
+import type { RunRegion } from "../output/region.ts";
 import type { StepOutput } from "../run/step-output.ts";
 import type { JobFailure, Phase } from "../scheduler/state.ts";
-import type { RunRegion } from "../shuffle/map-output.ts";
 import type { AttemptMetrics } from "../task/attempt-metrics.ts";
 import type {
   KeyCount,

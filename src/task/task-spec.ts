@@ -7,8 +7,9 @@ import type { Counters } from "../job/counters.ts";
 import type { BadRecord, Failure, SkippedRecord } from "../job/failure.ts";
 import type { Split } from "../job/input/input.ts";
 import type { Written } from "../output/part/written.ts";
+import type { RunRegion } from "../output/region.ts";
 import type { UploadTarget } from "../remote/remote-url.ts";
-import type { MapOutput, RunRegion } from "../shuffle/map-output.ts";
+import type { MapOutput } from "../shuffle/map-output.ts";
 import type { RecordFailure } from "./record-failure.ts";
 
 /** The fields that the requests of all attempts have. */

@@ -11,9 +11,10 @@ import { join } from "node:path";
 import { assert } from "../../base/assert.ts";
 import { taskIndex } from "../../base/ids.ts";
 import { auditWarning } from "../../history/audit-warning.ts";
+import type { RunRegion } from "../../output/region.ts";
 import type { StepPlan } from "../../run/executor.ts";
 import type { JobState, Phase } from "../../scheduler/state.ts";
-import type { MapOutput, RunRegion } from "../../shuffle/map-output.ts";
+import type { MapOutput } from "../../shuffle/map-output.ts";
 import type { NondeterministicCall } from "../../slot/nondeterminism-watch.ts";
 import type { AnyTaskResult, AnyTaskSpec, ReduceTaskSpec } from "../../task/task-spec.ts";
 import type { SlotPool } from "../slot-pool.ts";
@@ -96,7 +97,7 @@ export function sampleOf(count: number, share: number): number[] {
 
 /** Whether the job has its own sink, which would get the results twice. */
 function hasOwnSink({ step, params, output }: StepPlan): boolean {
-  return output.kind === "part" && step.job.definition.output(params).sink !== undefined;
+  return output.kind === "part" && step.job.definition.output?.(params).sink !== undefined;
 }
 
 /** Turns the result of an audit into warnings. */

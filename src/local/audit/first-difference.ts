@@ -8,7 +8,7 @@ import { setImmediate } from "node:timers/promises";
 import { ByteReader } from "../../base/bytes/bytes.ts";
 import { show } from "../../base/wording/show.ts";
 import type { AnyCodec } from "../../job/codec/codec.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
+import type { RunRegion } from "../../output/region.ts";
 import { RunReader } from "../../shuffle/run-file/run-reader.ts";
 
 const BLOCK_BYTES = 1024 * 1024;

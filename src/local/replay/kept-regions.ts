@@ -8,8 +8,8 @@ import { closeSync, openSync, readFileSync, readSync, writeFileSync } from "node
 import { join } from "node:path";
 import type { Segment } from "../../job/input/input.ts";
 import type { ErasedDefinition } from "../../job/job.ts";
+import type { RunRegion } from "../../output/region.ts";
 import { visitGroup } from "../../run/report/visit-group.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
 import type { RecordSource } from "../../shuffle/record-source.ts";
 import { RunReader } from "../../shuffle/run-file/run-reader.ts";
 import { RunWriter } from "../../shuffle/run-file/run-writer.ts";

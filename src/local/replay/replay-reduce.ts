@@ -19,7 +19,7 @@ export async function replayReduceTask(
   watcher: ReplayWatcher,
 ): Promise<void> {
   const { job, params, progress } = environment;
-  const isSink = spec.output === "part" && job.output(params).sink !== undefined;
+  const isSink = spec.output === "part" && job.output?.(params).sink !== undefined;
   progress.reset();
   await runReduceAttempt(
     {

@@ -2,7 +2,7 @@
 
 import type { Part } from "../../job/report.ts";
 import type { BegunUpload, UploadedPiece } from "../../s3/s3-uploads.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
+import type { RunRegion } from "../region.ts";
 
 /** A part that does not have its final name yet. */
 export interface WrittenPart extends Omit<Part, "name"> {

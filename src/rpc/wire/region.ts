@@ -6,7 +6,7 @@
 
 import type { Incarnation, WorkerName } from "../../base/ids.ts";
 import { PARTITIONS_MAX } from "../../base/limits.ts";
-import type { Region } from "../../shuffle/map-output.ts";
+import type { Region } from "../../output/region.ts";
 import { BLOCK_HEADER_BYTES, BLOCK_PAYLOAD_BYTES_MAX } from "../../shuffle/run-file/run-format.ts";
 import type {
   Region as WireRegion,

@@ -3,7 +3,7 @@
 import { asStored, type InputFile, type Split } from "../../job/input/input.ts";
 import type { PipelineStep } from "../../job/pipeline.ts";
 import type { StepLabel } from "../../job/report.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
+import type { RunRegion } from "../../output/region.ts";
 import type { SampleWindow } from "../../task/task-spec.ts";
 import type { ResolvedOptions } from "../options.ts";
 import type { ReadyStep } from "../ready-steps.ts";

@@ -8,8 +8,8 @@ import type { WorkerName } from "../../base/ids.ts";
 import { cutToEnd } from "../../base/wording/cut.ts";
 import type { Failure, RecordOrigin } from "../../job/failure.ts";
 import type { Split } from "../../job/input/input.ts";
+import type { RunRegion } from "../../output/region.ts";
 import type { JobFailure, Phase } from "../../scheduler/state.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
 import type { StepPlan } from "../executor.ts";
 import { findRecord } from "./find-record.ts";
 

@@ -6,7 +6,7 @@ import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { MERGE_FAN_IN_MAX } from "../../base/limits.ts";
 import { string } from "../../job/codec/string.ts";
 import type { ErasedDefinition } from "../../job/job.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
+import type { RunRegion } from "../../output/region.ts";
 import { RunWriter } from "../../shuffle/run-file/run-writer.ts";
 import { locateGroup } from "./find-record.ts";
 

@@ -6,8 +6,8 @@
 import { setImmediate } from "node:timers/promises";
 import { RUN_BLOCK_BYTES } from "../../base/limits.ts";
 import type { ErasedDefinition } from "../../job/job.ts";
+import type { RunRegion } from "../../output/region.ts";
 import { GroupCounter } from "../../shuffle/groups/group-counter.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
 import { mergeSources } from "../../shuffle/merge/merge.ts";
 import type { RecordSource } from "../../shuffle/record-source.ts";
 import { RunReader } from "../../shuffle/run-file/run-reader.ts";

@@ -14,7 +14,7 @@ import {
   temporaryFolder,
 } from "../../../test/support/shuffle-model.ts";
 import { type MemoryArea, SlotMemory } from "../../kernels/slot-memory.ts";
-import type { RunRegion } from "../map-output.ts";
+import type { RunRegion } from "../../output/region.ts";
 import { RunReader } from "../run-file/run-reader.ts";
 import { RunWriter } from "../run-file/run-writer.ts";
 import { BatchedMerge } from "./batched-merge.ts";

@@ -14,7 +14,7 @@ import { KEY_BYTES_MAX, MERGE_RUNS_MAX } from "../../base/limits.ts";
 import { code } from "../../kernels/generated/merge.ts";
 import { MERGE_SCRATCH } from "../../kernels/scratch.ts";
 import type { MemoryArea, SlotMemory } from "../../kernels/slot-memory.ts";
-import type { RunRegion } from "../map-output.ts";
+import type { RunRegion } from "../../output/region.ts";
 import { PLACE_WORDS, type RecordBatches } from "../record-batches.ts";
 import type { RecordSource } from "../record-source.ts";
 import { RegionBlocks } from "../run-file/region-blocks.ts";

@@ -12,7 +12,7 @@ import {
   temporaryFolder,
 } from "../../../test/support/shuffle-model.ts";
 import { MERGE_FAN_IN_MAX } from "../../base/limits.ts";
-import type { RunRegion } from "../map-output.ts";
+import type { RunRegion } from "../../output/region.ts";
 import { RunWriter } from "../run-file/run-writer.ts";
 import { fanInFor, nextMerge } from "./merge-plan.ts";
 import { mergeRuns } from "./merge-runs.ts";

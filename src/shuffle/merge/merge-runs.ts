@@ -4,7 +4,7 @@
  */
 
 import type { MemoryArea } from "../../kernels/slot-memory.ts";
-import type { RunRegion } from "../map-output.ts";
+import type { RunRegion } from "../../output/region.ts";
 import type { RecordSource } from "../record-source.ts";
 import { RunFiller } from "../run-file/run-filler.ts";
 import { RunReader, sharedBuffers } from "../run-file/run-reader.ts";

@@ -10,7 +10,7 @@ import { rmSync } from "node:fs";
 import { messageOf, type SheafError } from "../../base/error.ts";
 import { RUN_BLOCK_BYTES } from "../../base/limits.ts";
 import { checksumOfBlock } from "../../kernels/checksum.ts";
-import type { Region } from "../map-output.ts";
+import type { Region } from "../../output/region.ts";
 import { regionCorrupt } from "./run-error.ts";
 import type { RunFiles } from "./run-files.ts";
 import { BLOCK_HEADER_BYTES, BLOCK_PAYLOAD_BYTES_MAX } from "./run-format.ts";

@@ -6,7 +6,7 @@
 import { attemptUse } from "../../base/attempt-use.ts";
 import { messageOf } from "../../base/error.ts";
 import { KEY_BYTES_MAX } from "../../base/limits.ts";
-import type { Region } from "../map-output.ts";
+import type { Region } from "../../output/region.ts";
 import type { RecordSource } from "../record-source.ts";
 import { type BlockBuffer, RegionBlocks } from "./region-blocks.ts";
 import { RunFiles } from "./run-files.ts";

@@ -16,7 +16,8 @@ import { checksumOfBlock } from "../../kernels/checksum.ts";
 import { code as runCode } from "../../kernels/generated/run.ts";
 import { RUN_SCRATCH } from "../../kernels/scratch.ts";
 import type { SlotMemory } from "../../kernels/slot-memory.ts";
-import type { MapOutput, Region } from "../map-output.ts";
+import type { Region } from "../../output/region.ts";
+import type { MapOutput } from "../map-output.ts";
 import { runWriteError } from "./run-error.ts";
 import {
   BLOCK_HEADER_BYTES,

@@ -15,6 +15,7 @@ import type { AttemptLabel } from "../../job/context.ts";
 import { type Counters, sumCounters } from "../../job/counters.ts";
 import type { Split } from "../../job/input/input.ts";
 import type { RemoteRun } from "../../local/remote-engine.ts";
+import type { RunRegion } from "../../output/region.ts";
 import { stepRunPath } from "../../output/step-runs.ts";
 import { unlessCancelled } from "../../run/cancellation.ts";
 import type { StepOutcome, StepPlan } from "../../run/executor.ts";
@@ -22,7 +23,6 @@ import { describeJobFailure, leftRunningWarning } from "../../run/report/failure
 import { shownWarnings } from "../../run/report/input-warnings.ts";
 import { stepOutputOf } from "../../run/step-output.ts";
 import type { JobFailure } from "../../scheduler/state.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
 import type { MapTaskSpec, ReduceResult } from "../../task/task-spec.ts";
 import {
   lostReport,

@@ -12,7 +12,8 @@
 
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
 import { SheafError } from "../../base/error.ts";
-import type { MapOutput, RunRegion } from "../../shuffle/map-output.ts";
+import type { RunRegion } from "../../output/region.ts";
+import type { MapOutput } from "../../shuffle/map-output.ts";
 import { runWriteError } from "../../shuffle/run-file/run-error.ts";
 import type { Frame } from "./frames.ts";
 

@@ -14,10 +14,10 @@ import { attemptNumber, taskIndex } from "../../base/ids.ts";
 import { ATTEMPT_LOG_BYTES_MAX } from "../../base/limits.ts";
 import { cut } from "../../base/wording/cut.ts";
 import { type Failure, failureInWords, mayBeFaultOfMachine } from "../../job/failure.ts";
+import type { RunRegion } from "../../output/region.ts";
 import { describeUncaught, lateEmitError } from "../../run/report/failure-message.ts";
 import { sampleBoundaries } from "../../run/sample-boundaries.ts";
 import { sharedPathOf, uploadOf } from "../../run/step-output.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
 import type { SlotAnswer } from "../../slot/slot-message.ts";
 import type { MapTaskSpec, ReduceTaskSpec, TaskSpec } from "../../task/task-spec.ts";
 import {

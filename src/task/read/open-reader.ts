@@ -15,9 +15,9 @@ import type {
 } from "../../job/input/input.ts";
 import { contentOf } from "../../job/input/read/record-content.ts";
 import { jsonText } from "../../job/json-text.ts";
+import type { RunRegion } from "../../output/region.ts";
 import type { FetchRun } from "../../output/run-transfer.ts";
 import { isRemoteUrl } from "../../remote/remote-url.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
 import { RunReader } from "../../shuffle/run-file/run-reader.ts";
 import { ContentReader, isPlainFile } from "./content-reader.ts";
 

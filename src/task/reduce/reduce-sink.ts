@@ -6,6 +6,7 @@
 import { ByteReader } from "../../base/bytes/bytes.ts";
 import type { ErasedDefinition } from "../../job/job.ts";
 import type { OutputFormat, RecordFormatter } from "../../job/output/output.ts";
+import { textOutput } from "../../job/output/text-output.ts";
 import type { MemoryArea } from "../../kernels/slot-memory.ts";
 import { PartWriter } from "../../output/part/part-writer.ts";
 import { STORED_RECORDS } from "../../output/part/stored-records.ts";
@@ -48,7 +49,7 @@ export async function openSink(
   area?: MemoryArea,
 ): Promise<ReduceSink> {
   if (spec.output === "step") return new StepSink(spec.outputPath);
-  const format = spec.asRecords ? STORED_RECORDS : job.output(params);
+  const format = spec.asRecords ? STORED_RECORDS : (job.output?.(params) ?? textOutput());
   await format.load?.();
   return format.sink === undefined
     ? new PartSink(spec.outputPath, job, format, area)

@@ -11,7 +11,7 @@ import type { OutputSink, SinkPart } from "../../job/output/output.ts";
 import { removeQuietly } from "../../output/folders.ts";
 import { PartWriter } from "../../output/part/part-writer.ts";
 import type { Written } from "../../output/part/written.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
+import type { RunRegion } from "../../output/region.ts";
 import { RunReader } from "../../shuffle/run-file/run-reader.ts";
 import { RunWriter } from "../../shuffle/run-file/run-writer.ts";
 import { SharedFailure } from "../record-failure.ts";

@@ -5,7 +5,7 @@
  * What always holds: `finish` reports a region only if it is verified and written.
  */
 
-import type { RunRegion } from "../../shuffle/map-output.ts";
+import type { RunRegion } from "../../output/region.ts";
 import { BlockCheck } from "./block-check.ts";
 import type { RegionFile } from "./region-file.ts";
 import { type FetchedRegions, regionFault, type WantedRegions } from "./wanted-region.ts";

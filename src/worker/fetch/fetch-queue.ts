@@ -9,8 +9,8 @@
 
 import type { Cancel, Clock } from "../../base/clock.ts";
 import { SheafError } from "../../base/error.ts";
+import type { RunRegion } from "../../output/region.ts";
 import type { RegionSource } from "../../rpc/wire/region.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
 import type { RegionFile } from "./region-file.ts";
 import {
   type FetchedRegions,

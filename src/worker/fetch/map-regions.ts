@@ -11,11 +11,11 @@
 import type { Cancel, Clock } from "../../base/clock.ts";
 import { SheafError } from "../../base/error.ts";
 import type { Incarnation } from "../../base/ids.ts";
+import type { RunRegion } from "../../output/region.ts";
 import type { RegionStore } from "../../rpc/regions/region-store.ts";
 import type { AnyAttemptRef } from "../../rpc/wire/attempt.ts";
 import type { RegionLocation } from "../../rpc/wire/from-master.ts";
 import type { FetchFailed } from "../../rpc/wire/from-worker.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
 import type { FetchRequester } from "./fetch-queue.ts";
 import { faultOf, fetchFailed, regionFault, type WantedRegion } from "./wanted-region.ts";
 

@@ -3,12 +3,12 @@
  */
 
 import { SheafError } from "../../base/error.ts";
+import type { RunRegion } from "../../output/region.ts";
 import { attemptInWords } from "../../rpc/attempt-name.ts";
 import { MESSAGE_CHARS_MAX } from "../../rpc/limits.ts";
 import type { AnyAttemptRef } from "../../rpc/wire/attempt.ts";
 import type { FetchFailed, FetchFault } from "../../rpc/wire/from-worker.ts";
 import type { RegionSize, RegionSource } from "../../rpc/wire/region.ts";
-import type { RunRegion } from "../../shuffle/map-output.ts";
 import type { RegionFile } from "./region-file.ts";
 
 /** A region to fetch, and the worker that has it. */

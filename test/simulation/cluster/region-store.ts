@@ -5,11 +5,11 @@
 
 import { SheafError } from "../../../src/base/error.ts";
 import type { Incarnation, JobId, TaskIndex } from "../../../src/base/ids.ts";
+import type { RunRegion } from "../../../src/output/region.ts";
 import { attemptKey } from "../../../src/rpc/attempt-name.ts";
 import type { FoundRegion, RegionName } from "../../../src/rpc/regions/region-store.ts";
 import type { AnyAttemptRef } from "../../../src/rpc/wire/attempt.ts";
 import type { FetchFault, FinishedMaps } from "../../../src/rpc/wire/from-worker.ts";
-import type { RunRegion } from "../../../src/shuffle/map-output.ts";
 import { regionFault, type WantedRegion } from "../../../src/worker/fetch/wanted-region.ts";
 import type { SuccessReport } from "../../../src/worker/finished/finished-record.ts";
 import type { Chance } from "../../storage/support/chance.ts";

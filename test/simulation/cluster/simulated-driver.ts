@@ -16,8 +16,8 @@ import type {
 } from "../../../src/master/driver/driver-message.ts";
 import type { JobDriver } from "../../../src/master/leader/leader-context.ts";
 import { attemptPartName, partName } from "../../../src/output/part/part-name.ts";
+import type { RunRegion } from "../../../src/output/region.ts";
 import type { StepOutcome } from "../../../src/run/executor.ts";
-import type { RunRegion } from "../../../src/shuffle/map-output.ts";
 import type { Ledger } from "../checks/ledger.ts";
 import { inputOf, sizeOf, unpackWorkload, type Workload } from "../workload/workload.ts";
 import type { Process } from "../world/host.ts";

@@ -8,6 +8,7 @@ import { sumCounters } from "../../../job/counters.ts";
 import type { RecordOrigin } from "../../../job/failure.ts";
 import type { PhaseProgress, Progress, SlowRecord } from "../../../job/report.ts";
 import type { Written } from "../../../output/part/written.ts";
+import type { RunRegion } from "../../../output/region.ts";
 import { stepRunPath } from "../../../output/step-runs.ts";
 import type { AttemptProgress } from "../../../rpc/wire/from-worker.ts";
 import type { StepOutcome } from "../../../run/executor.ts";
@@ -21,7 +22,6 @@ import {
   type TaskState,
   winnerOf,
 } from "../../../scheduler/state.ts";
-import type { RunRegion } from "../../../shuffle/map-output.ts";
 import type { PlannedStep } from "../../driver/driver-message.ts";
 import type { StepTotals } from "../../state/cluster-command.ts";
 import { type KeptResult, type PackedResult, unpackResult } from "../../state/task-result.ts";

@@ -94,20 +94,19 @@ export class FlatColumn implements GroupColumn {
     const page = await this.#pages.dictionary();
     const { element } = this.#pages.leaf;
     const isText = this.#convert === textOf || this.#convert === textType.usual;
-    let values: unknown[] | undefined =
-      isText && element.type === "BYTE_ARRAY" ? asciiTexts(page.bytes, page.count) : undefined;
-    if (values === undefined) {
-      const stored = this.#pages.valuesOf(page);
-      const valueAt = (index: number): unknown => this.#convert(stored.at(index));
-      const numbers = this.#numbersOf(stored);
-      values = numbers === undefined ? primitivesOf(page.count, valueAt) : Array.from(numbers);
-      if (values === undefined) {
-        return { size: page.count, shared: undefined, areAllValid: false, valueAt };
-      }
-    }
-    const shared = values;
-    const areAllValid = !shared.some((value) => isFault(value, this.#isOptional));
-    return { size: page.count, shared, areAllValid, valueAt: (index) => shared[index] };
+    const size = page.count;
+    const sharing = (shared: unknown[], areAllValid: boolean): ColumnDictionary => {
+      return { size, shared, areAllValid, valueAt: (index) => shared[index] };
+    };
+    const texts = isText && element.type === "BYTE_ARRAY" && asciiTexts(page.bytes, size);
+    if (texts) return sharing(texts, true);
+    const stored = this.#pages.valuesOf(page);
+    const numbers = this.#numbersOf(stored);
+    if (numbers !== undefined) return sharing(Array.from(numbers), true);
+    const valueAt = (index: number): unknown => this.#convert(stored.at(index));
+    const values = primitivesOf(size, valueAt);
+    if (values === undefined) return { size, shared: undefined, areAllValid: false, valueAt };
+    return sharing(values, !values.some((value) => isFault(value, this.#isOptional)));
   }
 
   /** The values as numbers, if the job gets them as numbers, and none of them loses a digit. */

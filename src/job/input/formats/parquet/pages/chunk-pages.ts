@@ -203,11 +203,7 @@ export function hasIndices({ encoding, valueCount }: DataPage): boolean {
 /** Decodes the indices of a page into `indices`. The first byte is their width. */
 export function indicesOf(page: DataPage, dictionarySize: number, indices: Int32Array): Int32Array {
   const { valueBytes } = page;
-  decodeRuns(valueBytes.subarray(1), valueBytes[0] ?? 0, indices);
-  for (let i = 0; i < indices.length; i++) {
-    if (indices[i]! >>> 0 >= dictionarySize) throw new Error("a value is not in the dictionary");
-  }
-  return indices;
+  return decodeRuns(valueBytes.subarray(1), valueBytes[0] ?? 0, dictionarySize - 1, indices);
 }
 
 /** The error for a chunk that has fewer rows than its group. */

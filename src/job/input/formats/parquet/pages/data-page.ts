@@ -48,7 +48,7 @@ export function dataPageOf(
     const runs = take(typeof given === "number" ? given : take(LENGTH_BYTES).readUInt32LE());
     return isOneRun(runs, usual, entries)
       ? undefined
-      : decodeRuns(runs, bits, new Int32Array(entries));
+      : decodeRuns(runs, bits, most, new Int32Array(entries));
   };
   const { repetition, definition } = leaf;
   const repetitions = levels(

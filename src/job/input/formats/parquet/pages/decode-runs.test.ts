@@ -45,9 +45,9 @@ test("indices are decoded as hyparquet decodes them, whatever their width and ru
       const expected = all.flatMap(({ indices }) => indices);
       // The last group may have more indices than the page has rows.
       if (all.at(-1)!.isPacked) expected.length -= unused;
-      expect([...decodeRuns(bytes.subarray(1), bits, new Int32Array(expected.length))]).toEqual(
-        expected,
-      );
+      expect([
+        ...decodeRuns(bytes.subarray(1), bits, 2 ** bits - 1, new Int32Array(expected.length)),
+      ]).toEqual(expected);
       // It misreads packed indices of 25 bits or more.
       if (bits >= 25) return;
       const theirs = new Array<number>(expected.length);
@@ -59,8 +59,14 @@ test("indices are decoded as hyparquet decodes them, whatever their width and ru
   );
 });
 
+test("a number above the greatest is an error, in a run and among packed numbers", () => {
+  for (const bytes of [Uint8Array.of(2, 5), Uint8Array.of(3, 5, 0, 0)]) {
+    expect(() => decodeRuns(bytes, 3, 4, new Int32Array(1))).toThrow("not in the dictionary");
+  }
+});
+
 test("a page that ends before its indices is an error", () => {
-  expect(() => decodeRuns(Uint8Array.of(4, 1), 3, new Int32Array(8))).toThrow(
+  expect(() => decodeRuns(Uint8Array.of(4, 1), 3, 7, new Int32Array(8))).toThrow(
     "a page ends before its rows",
   );
 });

@@ -7,10 +7,19 @@
 /** The widest number that fits in a four-byte read at any bit offset. */
 const NARROW_BITS_MAX = 25;
 
-/** Fills `numbers`, each of which is stored in `bits` bits. Throws if the bytes end too early. */
-export function decodeRuns(bytes: Uint8Array, bits: number, numbers: Int32Array): Int32Array {
+/**
+ * Fills `numbers`, each of which is stored in `bits` bits. Throws if the bytes end too early, or if
+ * a number is above `most`. A second pass for that check would take half as long as the decoding.
+ */
+export function decodeRuns(
+  bytes: Uint8Array,
+  bits: number,
+  most: number,
+  numbers: Int32Array,
+): Int32Array {
   if (bits > 32) throw new Error(`a page has numbers of ${bits} bits`);
   const count = numbers.length;
+  if (most < 0) throw outOfRange();
   // A width of 0 means that the dictionary has one value.
   if (bits === 0) return numbers.fill(0);
   // Numbers are read four bytes at a time, except near the end.
@@ -31,6 +40,7 @@ export function decodeRuns(bytes: Uint8Array, bits: number, numbers: Int32Array)
       let number = 0;
       for (let shift = 0; shift < bits; shift += 8) number |= (bytes[at++] ?? 0) << shift;
       if (at > bytes.length) throw endsEarly();
+      if (length > 0 && (number < 0 || number > most)) throw outOfRange();
       const end = Math.min(count, done + length);
       numbers.fill(number, done, end);
       done = end;
@@ -44,7 +54,9 @@ export function decodeRuns(bytes: Uint8Array, bits: number, numbers: Int32Array)
       const shift = bit & 7;
       const word =
         from <= safeEnd ? view.getInt32(from, true) >> shift : wordAt(bytes, from, shift);
-      numbers[done] = word & mask;
+      const number = word & mask;
+      if (number < 0 || number > most) throw outOfRange();
+      numbers[done] = number;
     }
     at += length * bits;
   }
@@ -54,6 +66,10 @@ export function decodeRuns(bytes: Uint8Array, bits: number, numbers: Int32Array)
 /** The error for a page that has fewer bytes than its values need. */
 export function endsEarly(): Error {
   return new Error("a page ends before its rows");
+}
+
+function outOfRange(): Error {
+  return new Error("a level is too high, or a value is not in the dictionary");
 }
 
 /** The 32 bits that begin `shift` bits into a byte. Bytes past the end count as zeros. */

@@ -49,7 +49,7 @@ export function decodeValues(
     case "PLAIN":
       return plain(bytes, count, layout);
     case "RLE":
-      return decodeRuns(bytes.subarray(LENGTH_BYTES), 1, new Int32Array(count));
+      return decodeRuns(bytes.subarray(LENGTH_BYTES), 1, 1, new Int32Array(count));
     case "BYTE_STREAM_SPLIT":
       return plain(joinStreams(bytes, count, widthOf(layout)), count, layout);
     case "DELTA_BINARY_PACKED":

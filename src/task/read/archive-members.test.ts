@@ -24,6 +24,7 @@ import { planInput } from "../../job/input/plan-input.ts";
 import { MemberNames } from "../../job/input/read/archive/member-names.ts";
 import { openContents } from "../../job/input/read/open-contents.ts";
 import { openStored } from "../../job/input/read/open-source.ts";
+import { openReader } from "./open-reader.ts";
 
 /** The names and the decompressed sizes of the files in an archive. */
 async function sizesIn(folder: InputFolder, name: string): Promise<string[]> {
@@ -103,6 +104,14 @@ describe("a tar archive", () => {
     link(source, "out", target);
     using folder = new InputFolder({ "x.tar": tarOf(source, ["out", "b"]) });
     await expect(read(text(), folder)).rejects.toThrow("which is not in the archive");
+  });
+
+  test("gives a warning if it ends between two files", async () => {
+    using source = new InputFolder({ a: "one", b: "two" });
+    using folder = new InputFolder({ x: tarOf(source, ["a", "b"]).subarray(0, 1024) });
+    const reader = openReader(text(), folder.split("x"));
+    while (await reader.fill()) while (reader.next());
+    expect(reader.warnings).toEqual([expect.stringContaining("x lacks the end of a tar archive")]);
   });
 
   test("may have any bytes after its end, up to the end of its record", async () => {

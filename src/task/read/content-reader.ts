@@ -220,7 +220,7 @@ export class ContentReader implements Reader {
       this.#stored = stored;
       this.#currentBytesRead = () => Math.min(stored.position, end);
       return this.#format.takesStored
-        ? openStoredContent(file, stored)
+        ? openStoredContent(file, stored, leftOut)
         : openContents(file, stored, this.#format.takesAny, leftOut);
     };
     try {

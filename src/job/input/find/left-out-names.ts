@@ -19,6 +19,7 @@ export class LeftOutNames {
   readonly #examples: string[] = [];
   #repeated = 0;
   #repeatedPath = "";
+  #unended: string | undefined;
 
   /** Adds a file or folder that is not input because of its name. */
   hidden(name: string): void {
@@ -38,10 +39,16 @@ export class LeftOutNames {
     this.#repeatedPath ||= path;
   }
 
+  /** Notes a tar archive without an end, whose last files may be missing. */
+  unended(name: string): void {
+    this.#unended ??= name;
+  }
+
   /** Adds all that another list has left out. */
   addAll(other: LeftOutNames): void {
     this.#hidden += other.#hidden;
     this.#links += other.#links;
+    this.#unended ??= other.#unended;
     for (const name of other.#examples) this.#addExample(name);
   }
 
@@ -51,8 +58,17 @@ export class LeftOutNames {
     return { hidden: this.#hidden, links: this.#links, examples: this.#examples.map(portableName) };
   }
 
-  /** The same as a sentence, for the files in archives, which only the map tasks see. */
+  /** Warnings about the files in archives, which only the map tasks see. */
   get inArchives(): string[] {
+    if (this.#unended === undefined) return this.#notRead;
+    const name = cut(this.#unended, EXAMPLE_CHARS_MAX);
+    return [
+      ...this.#notRead,
+      `${name} lacks the end of a tar archive. If it is cut, files are missing.`,
+    ];
+  }
+
+  get #notRead(): string[] {
     const { hidden = 0, links = 0, examples = [] } = this.facts ?? {};
     const counts = [
       hidden > 0 && `${withCommas(hidden)} hidden`,

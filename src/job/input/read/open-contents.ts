@@ -97,7 +97,7 @@ async function* openLayer(member: Member, layer: Layer): AsyncGenerator<OpenedFi
         { ...layer, depth: depth + 1, isNamed: false },
       );
     } else if (content.kind === "tar") {
-      yield* openMembers(await openTar(asPlain(file), source, reopen), layer);
+      yield* openMembers(await openTar(asPlain(file), source, reopen, layer), layer);
     } else {
       const { openZip } = await import("./archive/zip.ts");
       const zip = await openZip(asPlain(file), (start, end) => openStored(file, start, end));
@@ -120,6 +120,7 @@ async function openTar(
   file: InputFile,
   source: ByteSource,
   reopen: Member["reopen"],
+  { leftOut }: Layer,
 ): Promise<Archive> {
   const { tarEntries } = await import("./archive/tar.ts");
   async function* again() {
@@ -130,7 +131,8 @@ async function openTar(
       reopened.close();
     }
   }
-  return { file, entries: tarEntries(file, source), again: reopen && again };
+  const entries = tarEntries(file, source, () => leftOut.unended(file.name));
+  return { file, entries, again: reopen && again };
 }
 
 function unpacked(file: InputFile, source: PeekedSource, compression: Packing): Member {
@@ -174,8 +176,9 @@ function inMemory(file: InputFile, stored: ByteSource): Member {
 export async function* openStoredContent(
   file: InputFile,
   stored: ByteSource,
+  leftOut?: LeftOutNames,
 ): AsyncGenerator<OpenedFile> {
-  if (file.members !== undefined) return yield* openContents(file, stored, true);
+  if (file.members !== undefined) return yield* openContents(file, stored, true, leftOut);
   if (file.isUnsized) return yield { ...inMemory(file, stored), isStored: false };
   const source = await PeekedSource.open(stored, KIND_BYTES);
   try {

@@ -39,10 +39,14 @@ const RECORD_BYTES = 20 * TAR_BLOCK_BYTES;
 /** The maximum size of an entry that contains a long name, a large size, or other attributes. */
 export const TAR_EXTENSION_BYTES_MAX = 1024 * 1024;
 
-/** Yields the entries of an archive. The caller closes `stored`. */
+/**
+ * Yields the entries of an archive. The caller closes `stored`. It calls `onUnended` if the zeros
+ * at the end are missing: the archive may be cut between two files, but some programs write none.
+ */
 export async function* tarEntries(
   archive: InputFile,
   stored: ByteSource,
+  onUnended?: () => void,
 ): AsyncGenerator<ArchiveEntry, void> {
   const bytes = new StoredBytes(stored);
   let extension: TarExtension = {};
@@ -82,6 +86,7 @@ export async function* tarEntries(
     if (!NO_CONTENT.test(type)) await content.skip();
   }
   if (extension.path !== undefined) throw corrupt(archive, "unexpected end of file");
+  if (zeroBlocks === 0) onUnended?.();
 }
 
 function entryOf(

@@ -220,12 +220,20 @@ describe("a file is refused", () => {
   test("if it has too many layers, or unpacks to too much", async () => {
     const pack = (bytes: Buffer, times: number): Buffer =>
       times === 0 ? bytes : pack(gzipSync(bytes), times - 1);
-    const megabyte = gzipSync(Buffer.alloc(1 << 20, "a"));
-    const bomb = pack(Buffer.concat(Array.from({ length: 2000 }, () => megabyte)), 2);
+    const megabyte = gzipSync(Buffer.alloc(1 << 20, `${"a".repeat(1023)}\n`));
+    const bomb = pack(Buffer.concat(Array.from({ length: 400 }, () => megabyte)), 2);
     using folder = new InputFolder({ bomb, five: pack(megabyte, 4), six: pack(megabyte, 5) });
     expect(await sizesIn(folder, "five")).toEqual(["five 1048576"]);
     await expect(sizesIn(folder, "six")).rejects.toThrow("packed more than 5 times");
-    await expect(sizesIn(folder, "bomb")).rejects.toThrow("more than 100,000 times its size");
+    const reader = openReader(text(), folder.split("bomb"));
+    let fills = 0;
+    const reading = async () => {
+      for (; await reader.fill(); fills++) while (reader.next());
+    };
+    await expect(reading()).rejects.toThrow("more than 100,000 times its size");
+    reader.close();
+    // The job has got only the first megabytes.
+    expect(fills).toBeLessThan(200);
   });
 
   test.each([

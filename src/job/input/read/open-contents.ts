@@ -4,7 +4,7 @@
  */
 
 import type { SheafError } from "../../../base/error.ts";
-import { LAYERS_MAX } from "../../../base/limits.ts";
+import { INPUT_BLOCK_BYTES, LAYERS_MAX } from "../../../base/limits.ts";
 import { LeftOutNames } from "../find/left-out-names.ts";
 import type { InputFile, Packing } from "../input.ts";
 import { noMembers, tooManyLayers, unreadableFormat } from "../input-error.ts";
@@ -51,10 +51,16 @@ export function openContents(
   takesAny = false,
   leftOut = new LeftOutNames(),
 ): AsyncGenerator<OpenedFile> {
-  const expansion = new Expansion(file);
+  const reopen = () => openStored(file, 0, file.sizeBytes);
+  const expansion: Expansion = new Expansion(file, async (trial) => {
+    const block = Buffer.allocUnsafe(INPUT_BLOCK_BYTES);
+    const tried = { ...layer, leftOut: new LeftOutNames(), expansion: trial };
+    for await (const { source, refusal } of openLayer({ file, source: reopen(), reopen }, tried)) {
+      while (refusal === undefined && (await source.read(block, 0, block.length)) > 0);
+    }
+  });
   const layer = { depth: 0, isNamed: true, isInArchive: false, takesAny, leftOut, expansion };
   if (file.isUnsized) return openLayer(inMemory(file, stored), { ...layer, depth: 1 });
-  const reopen = () => openStored(file, 0, file.sizeBytes);
   return openLayer({ file, source: stored, reopen }, layer);
 }
 

@@ -9,6 +9,7 @@ import { counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import { findInputFiles } from "../../job/input/find/find-input-files.ts";
 import type { InputFile } from "../../job/input/input.ts";
+import { withFingerprints } from "../../job/input/read/fingerprint.ts";
 import { openHead } from "../../job/input/read/open-head.ts";
 import { jsonText } from "../../job/json-text.ts";
 import { storedHead } from "../../run/inspect-input.ts";
@@ -58,7 +59,8 @@ async function showFiles(
   { cwd, stdout, env }: Dependencies,
   shown: (text: string) => string = (text) => text,
 ): Promise<number> {
-  const files = (await findInputFiles(patterns, cwd)).filter(({ sizeBytes }) => sizeBytes > 0);
+  const planned = await withFingerprints(await findInputFiles(patterns, cwd));
+  const files = planned.filter(({ sizeBytes, isUnsized }) => sizeBytes > 0 || isUnsized);
   for (const [index, file] of files.slice(0, FILES_MAX).entries()) {
     const { lines, text } = await shownFile(file, count);
     writeLines(stdout, env, index === 0 ? lines : [[], ...lines]);

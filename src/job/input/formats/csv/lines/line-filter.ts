@@ -1,6 +1,6 @@
 /**
  * Tells from the first bytes of a row whether it may be something else than data, so that only few
- * rows are decoded for a closer look. Most rows are ruled out by their first three bytes, and
+ * rows are decoded for a closer look. Most rows are ruled out by their first four bytes, and
  * nearly all others by a hash of their first word or cell.
  */
 
@@ -20,7 +20,7 @@ const HASHED_MAX = 16;
 
 export class LineFilter {
   readonly #byFirstByte = new Uint8Array(256);
-  /** Has a 1 for each `prefixAt` of a word or cell. */
+  /** For the `prefixAt` of each word and cell, has the bit of its fourth byte. */
   readonly #prefixes = new Uint8Array(1 << 15);
   readonly #words = new Set<number>();
   readonly #cells = new Set<number>();
@@ -54,15 +54,19 @@ export class LineFilter {
   passes(bytes: Uint8Array, start: number, end: number): boolean {
     const at = bytes[start] === this.#quote ? start + 1 : start;
     const way = this.#byFirstByte[bytes[at]!];
-    if (way === NEVER || (way === BY_HASH && this.#prefixes[prefixAt(bytes, at)] === 0))
-      return false;
+    if (way === NEVER || (way === BY_HASH && !this.#hasPrefix(bytes, at))) return false;
     return way === ALWAYS || this.#hasKnownHash(bytes, start, end);
+  }
+
+  #hasPrefix(bytes: Uint8Array, at: number): boolean {
+    const bits = this.#prefixes[prefixAt(bytes, at)]!;
+    return bits !== 0 && (bits & (1 << (bytes[at + 3]! & 7))) !== 0;
   }
 
   #hasKnownHash(bytes: Uint8Array, start: number, end: number): boolean {
     const from = this.#textStart(bytes, start, end);
     if (from === end) return true;
-    if (this.#prefixes[prefixAt(bytes, from)] === 0) return false;
+    if (!this.#hasPrefix(bytes, from)) return false;
     return (
       this.#words.has(this.#hash(bytes, from, end, true)) ||
       this.#cells.has(this.#hash(bytes, from, end, false))
@@ -75,11 +79,12 @@ export class LineFilter {
     hashes.add(this.#hash(line, from, line.length, hashes === this.#words));
     // Any bytes may follow a short text.
     let length = 1;
-    while (length < 3 && !this.#endsCell(line[from + length]!) && line[from + length] !== BLANK)
+    while (length < 4 && !this.#endsCell(line[from + length]!) && line[from + length] !== BLANK)
       length++;
-    const variants = 1 << (5 * (3 - length));
+    const variants = 1 << (5 * Math.max(0, 3 - length));
     const prefix = prefixAt(line, from) & -variants;
-    this.#prefixes.fill(1, prefix, prefix + variants);
+    if (length < 4) this.#prefixes.fill(0xff, prefix, prefix + variants);
+    else this.#prefixes[prefix]! |= 1 << (line[from + 3]! & 7);
     const first = line[from]!;
     const isLetter = /[a-z]/i.test(String.fromCharCode(first));
     this.#byFirstByte[first] ||= BY_HASH;

@@ -89,6 +89,11 @@ export class WantedNames {
     return best;
   }
 
+  /** Whether the job names several columns, and these cells have all of their names. */
+  areAllIn(cells: readonly string[]): boolean {
+    return this.#names.length > 1 && this.#countIn(cells) === this.#names.length;
+  }
+
   #countIn(cells: readonly string[]): number {
     const found = new Set(
       cells.flatMap((cell) => (cell.length > this.#charsMax ? [] : [looseName(cell)])),

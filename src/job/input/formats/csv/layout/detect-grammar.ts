@@ -68,6 +68,9 @@ export function detectGrammar(
   const separator = options.separator ?? line?.[1]?.charCodeAt(0);
   // Only bytes that occur are tried, because each parse takes milliseconds, in every thread.
   const isInHead = (byte: number): boolean => rest.bytes.includes(byte, rest.start);
+  const [firstLine = ""] = rest.bytes
+    .toString("utf8", rest.start, rest.start + 1024)
+    .split(/[\r\n]/, 1);
   const isAside = ({ text }: HeadRow): boolean =>
     namedKind(text, settings) !== undefined ||
     (!/^[\w"]/.test(text) &&
@@ -84,8 +87,18 @@ export function detectGrammar(
     const readWith = (each: number, isAligned = options.isAligned): ParsedHead =>
       parse({ ...options, separator: each, isAligned, quote, escaping, lineEnd });
     if (separator !== undefined) return readWith(separator);
-    const candidates = SEPARATORS.filter(isInHead).map((each) => readWith(each));
-    const fit = bestFit(candidates, wanted);
+    const present = SEPARATORS.filter(isInHead);
+    // No separator fits better than one that gives all of the job's names in the first line.
+    const named = present.filter((each) =>
+      wanted.areAllIn(firstLine.split(String.fromCharCode(each))),
+    );
+    const fitOfAll = (separators: number[]) =>
+      bestFit(
+        separators.map((each) => readWith(each)),
+        wanted,
+      );
+    const first = named.length === 1 ? fitOfAll(named) : undefined;
+    const fit = first !== undefined && first.names > 1 ? first : fitOfAll(present);
     if (fit !== undefined && (fit.share > DOUBTFUL_SHARE || fit.names > 0)) return fit.parsed;
     const spaced = readWith(BLANK);
     const hasGaps = spaced.rows.some(({ text }) => /^ | {2}/.test(text));

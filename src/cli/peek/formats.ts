@@ -10,10 +10,12 @@ import { parquet } from "../../job/input/formats/parquet/parquet.ts";
 import { text } from "../../job/input/formats/text/text.ts";
 import { warc } from "../../job/input/formats/warc/warc.ts";
 import { detectEncoding } from "../../job/input/read/encoding/detect-encoding.ts";
+import { READING } from "../../job/input/read/open-source.ts";
 import { columnsCall, findKinds, propertyName, ROWS_TRIED } from "./column-kinds.ts";
 import {
   type Findings,
   firstRecords,
+  type PeekedColumn,
   type PeekedFile,
   type PeekFormat,
   triedRecords,
@@ -40,10 +42,18 @@ async function peekParquet(peeked: PeekedFile): Promise<Findings | undefined> {
   if (!isParquet(peeked.head)) return undefined;
   const records = await firstRecords(parquet(), peeked, ROWS_TRIED);
   const names = Object.keys((records[0] as object | undefined) ?? {});
-  const kinds = ["int", "number", "bigint", "boolean", "date", "string", "json", "bytes"];
-  const { columns } = await findKinds(peeked, names, kinds, (name, kind) =>
-    parquet({ columns: { [name]: kind as "string" } }),
-  );
+  const { ParquetFile } = await import("../../job/input/formats/parquet/parquet-file.ts");
+  const stored = (await ParquetFile.open(peeked.file, READING)).columns;
+  const columns: PeekedColumn[] = [];
+  for (const name of names) {
+    // Only the kinds that suit the stored type: a column of floats is no "int" for its first rows.
+    const { kinds } = stored.find((column) => column.name === name)?.type ?? {};
+    const tried = kinds ? Object.keys(kinds).filter((kind) => kind !== "float") : ["string"];
+    const found = await findKinds(peeked, [name], tried, (_name, kind) =>
+      parquet({ columns: { [name]: kind as "string" } }),
+    );
+    columns.push(...found.columns);
+  }
   return { format: "parquet", facts: [], columns, records, call: columnsCall("parquet", columns) };
 }
 

@@ -256,3 +256,8 @@ describe("findInputFiles explains", () => {
     },
   );
 });
+
+test("the folder of a partition is read, even if its column begins with an underscore", async () => {
+  using folder = new InputFolder({ "_day=1/a.csv": "a", "_old/b.csv": "b" });
+  expect((await folder.find(".")).map(({ name }) => name)).toEqual(["_day=1/a.csv"]);
+});

@@ -39,10 +39,10 @@ export function isMarker(name: string): boolean {
 
 /**
  * Whether a name is never read as part of a folder: markers, and names that begin with "." or "_",
- * as in Hadoop.
+ * as in Hadoop. As in Spark, the folder of a partition such as `_day=1` is read.
  */
 export function isHidden(name: string): boolean {
-  return name.startsWith(".") || name.startsWith("_") || isMarker(name);
+  return name.startsWith(".") || /^_[^=]*$/.test(name) || isMarker(name);
 }
 
 /** The path of the file that a sidecar file of this path would belong to. */

@@ -19,6 +19,7 @@ export class LeftOutNames {
   readonly #examples: string[] = [];
   #repeated = 0;
   #repeatedPath = "";
+  #replaced = 0;
   #unended: string | undefined;
 
   /** Adds a file or folder that is not input because of its name. */
@@ -37,6 +38,11 @@ export class LeftOutNames {
   repeated(path: string): void {
     this.#repeated++;
     this.#repeatedPath ||= path;
+  }
+
+  /** Adds a file that is not in the current version of its table. */
+  replaced(): void {
+    this.#replaced++;
   }
 
   /** Notes a tar archive without an end, whose last files may be missing. */
@@ -81,8 +87,14 @@ export class LeftOutNames {
       : [`not read in archives: ${counts.filter(Boolean).join(", ")} (${names})`];
   }
 
-  /** Warnings about inputs that are probably a mistake. */
+  /** Warnings about the inputs. */
   get warnings(): string[] {
+    if (this.#replaced === 0) return this.#readTwice;
+    const files = counted(this.#replaced, "file");
+    return [...this.#readTwice, `not read: ${files} of earlier versions of a Delta table`];
+  }
+
+  get #readTwice(): string[] {
     if (this.#repeated === 0) return [];
     const what = this.#repeated === 1 ? "A file is" : `${counted(this.#repeated, "file")} are`;
     return [

@@ -111,7 +111,7 @@ describe("planInput of a Delta table", () => {
     symlinkSync(folder.at("t/k=c"), folder.at("link"), "junction");
     const leftOut = new LeftOutNames();
     expect(await planInput(["link"], folder.path, leftOut)).toHaveLength(1);
-    expect(leftOut.facts?.examples).toEqual(["uncommitted.parquet"]);
+    expect(leftOut.warnings).toEqual(["not read: 1 file of earlier versions of a Delta table"]);
   });
 
   test("reads the table's own folders if the input is nothing else", async () => {

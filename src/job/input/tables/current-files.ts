@@ -63,7 +63,7 @@ export async function findCurrentFiles(
     const { root = "", path = "" } = tableFiles.get(file) ?? {};
     unread.get(root)?.delete(path);
     const isCurrent = !tableFiles.has(file) || (current.get(root)?.has(path) ?? true);
-    if (!isCurrent) leftOut?.hidden(file.name);
+    if (!isCurrent) leftOut?.replaced();
     return isCurrent;
   });
   const named = new Set(await Promise.all(patterns.map((pattern) => folderOf(pattern, cwd))));

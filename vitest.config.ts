@@ -30,7 +30,7 @@ const NEEDS_PROCESS = new RegExp(
 
 /** Tests of what kernels do, which run a second time without kernels. */
 const KERNELS = new RegExp(
-  "^src/(kernels|shuffle|task|output/part|job/input/(words|formats/(csv|ndjson)))/|" +
+  "^src/(kernels|engine/(shuffle|task)|files/commit/part|api/words|formats/(csv|json))/|" +
     "^test/integration/(combiner-results|equality|secondary-sort)",
 );
 

@@ -36,8 +36,8 @@ const PUBLIC = ["index", "testing"];
 const ENTRIES = [
   ...PUBLIC,
   "cli/launch",
-  "slot/cached-slot-thread",
-  "master/driver/cached-driver-thread",
+  "engine/slot/cached-slot-thread",
+  "cluster/master/driver/cached-driver-thread",
   "spark/task-runner",
 ];
 
@@ -49,11 +49,11 @@ const ENTRIES = [
  */
 const CHUNKS = {
   launch: ["cli/launch"],
-  engine: ["index", "testing", "slot/slot-thread"],
+  engine: ["index", "testing", "engine/slot/slot-thread"],
   local: ["local/run"],
-  driver: ["master/driver/driver-thread"],
+  driver: ["cluster/master/driver/driver-thread"],
   "command-line": ["cli/main", "cli/run/run-command"],
-  s3: ["s3/s3-sdk"],
+  s3: ["files/stores/s3/s3-sdk"],
   cluster: ["cli/run/cluster-run-command", "cli/cluster/cluster-command"],
   pages: ["cli/ui/ui-command"],
 };

@@ -1,5 +1,5 @@
 /**
- * `npm run proto`: checks the .proto files with buf, and generates src/rpc/generated from them. A
+ * `npm run proto`: checks the .proto files with buf, and generates src/cluster/rpc/generated from them. A
  * test checks that the files there are up to date.
  */
 

@@ -6,41 +6,38 @@
 
 // Jobs
 
-export { defineJob, type Job, type JobDefinition } from "./job/job.ts";
+export { defineJob, type Job, type JobDefinition } from "./api/job.ts";
 export {
   outputOf,
   type Pipeline,
   pipeline,
   type RepeatOptions,
   type StepProgress,
-} from "./job/pipeline.ts";
+} from "./api/pipeline.ts";
 
 // Inputs
 
-export { csv } from "./job/input/formats/csv/csv.ts";
+export type { InputFormat, InputPiece, Position } from "./api/input.ts";
+export { located } from "./api/located.ts";
+export { csv } from "./formats/csv/csv.ts";
 export type {
   CsvColumn,
   CsvColumnType,
   CsvColumnTypes,
   CsvOptions,
   CsvValue,
-} from "./job/input/formats/csv/csv-types.ts";
-export {
-  type FilesBytesOptions,
-  type FilesOptions,
-  files,
-} from "./job/input/formats/files/files.ts";
+} from "./formats/csv/csv-types.ts";
 export {
   type FixedRecordsOptions,
   fixedRecords,
-} from "./job/input/formats/fixed-records/fixed-records.ts";
+} from "./formats/fixed-records/fixed-records.ts";
 export type {
   NdjsonColumn,
   NdjsonColumns,
   NdjsonColumnType,
   NdjsonValue,
-} from "./job/input/formats/ndjson/json-columns.ts";
-export { type NdjsonOptions, ndjson } from "./job/input/formats/ndjson/ndjson.ts";
+} from "./formats/json/json-columns.ts";
+export { type NdjsonOptions, ndjson } from "./formats/json/ndjson.ts";
 export {
   type ParquetColumn,
   type ParquetColumns,
@@ -48,25 +45,27 @@ export {
   type ParquetOptions,
   type ParquetValue,
   parquet,
-} from "./job/input/formats/parquet/parquet.ts";
+} from "./formats/parquet/parquet.ts";
 export {
   type BatchSourceOptions,
   type SourceFile,
   type SourceOptions,
   type SourcePieces,
   source,
-} from "./job/input/formats/source/source.ts";
-export type { Records, SourcePosition } from "./job/input/formats/source/source-reader.ts";
-export { type TextBytesOptions, type TextOptions, text } from "./job/input/formats/text/text.ts";
-export { type WarcOptions, warc } from "./job/input/formats/warc/warc.ts";
-export type { WarcRecord } from "./job/input/formats/warc/warc-record.ts";
-export type { InputFormat, InputPiece, Position } from "./job/input/input.ts";
-export { located } from "./job/input/located.ts";
+} from "./formats/source/source.ts";
+export type { Records, SourcePosition } from "./formats/source/source-reader.ts";
+export { type TextBytesOptions, type TextOptions, text } from "./formats/text/text.ts";
+export { type WarcOptions, warc } from "./formats/warc/warc.ts";
+export type { WarcRecord } from "./formats/warc/warc-record.ts";
+export {
+  type FilesBytesOptions,
+  type FilesOptions,
+  files,
+} from "./formats/whole-files/files.ts";
 
 // Bytes instead of text
 
-export { ByteView } from "./base/bytes/byte-view.ts";
-export { distinctWords } from "./job/input/words/distinct-words.ts";
+export { distinctWords } from "./api/words/distinct-words.ts";
 export {
   letters,
   nonSpace,
@@ -74,26 +73,27 @@ export {
   type WordBytesOptions,
   wordBytes,
   words,
-} from "./job/input/words/words.ts";
+} from "./api/words/words.ts";
+export { ByteView } from "./base/bytes/byte-view.ts";
 
 // Codecs
 
+export { array } from "./api/codec/array.ts";
+export { bigint } from "./api/codec/bigint.ts";
+export { boolean } from "./api/codec/boolean.ts";
+export { bytes } from "./api/codec/bytes.ts";
+export type { Codec, Decoded, Encodable, KeyCodec } from "./api/codec/codec.ts";
+export { date } from "./api/codec/date.ts";
+export { type FloatOptions, float } from "./api/codec/float.ts";
+export { grouped } from "./api/codec/grouped.ts";
+export { int } from "./api/codec/int.ts";
+export { json } from "./api/codec/json.ts";
+export { nothing } from "./api/codec/nothing.ts";
+export { optional } from "./api/codec/optional.ts";
+export { string } from "./api/codec/string.ts";
+export { structured } from "./api/codec/structured.ts";
+export { tuple } from "./api/codec/tuple.ts";
 export { compareUtf8 } from "./base/bytes/compare-utf8.ts";
-export { array } from "./job/codec/array.ts";
-export { bigint } from "./job/codec/bigint.ts";
-export { boolean } from "./job/codec/boolean.ts";
-export { bytes } from "./job/codec/bytes.ts";
-export type { Codec, Decoded, Encodable, KeyCodec } from "./job/codec/codec.ts";
-export { date } from "./job/codec/date.ts";
-export { type FloatOptions, float } from "./job/codec/float.ts";
-export { grouped } from "./job/codec/grouped.ts";
-export { int } from "./job/codec/int.ts";
-export { json } from "./job/codec/json.ts";
-export { nothing } from "./job/codec/nothing.ts";
-export { optional } from "./job/codec/optional.ts";
-export { string } from "./job/codec/string.ts";
-export { structured } from "./job/codec/structured.ts";
-export { tuple } from "./job/codec/tuple.ts";
 
 // Map, combine and reduce
 
@@ -101,20 +101,20 @@ export {
   type Aggregate,
   type AggregateOptions,
   aggregate,
-} from "./job/aggregates/aggregate.ts";
-export { average } from "./job/aggregates/average.ts";
-export { count } from "./job/aggregates/count.ts";
-export { type QuantileOptions, quantile } from "./job/aggregates/quantile.ts";
+} from "./api/aggregates/aggregate.ts";
+export { average } from "./api/aggregates/average.ts";
+export { count } from "./api/aggregates/count.ts";
+export { type QuantileOptions, quantile } from "./api/aggregates/quantile.ts";
 export {
   countDistinct,
   distinct,
   first,
   last,
   type Selection,
-} from "./job/aggregates/selection.ts";
-export { type Rank, type TopN, topN } from "./job/aggregates/top-n.ts";
-export type { CallOptions } from "./job/calls.ts";
-export type { AttemptLabel, Context } from "./job/context.ts";
+} from "./api/aggregates/selection.ts";
+export { type Rank, type TopN, topN } from "./api/aggregates/top-n.ts";
+export type { CallOptions } from "./api/calls.ts";
+export type { AttemptLabel, Context } from "./api/context.ts";
 export {
   type Combiner,
   type Emit,
@@ -128,8 +128,8 @@ export {
   type ReduceFunction,
   type Reducer,
   sum,
-} from "./job/functions.ts";
-export type { RawParams, Schema, SchemaIssue, SchemaResult } from "./job/params.ts";
+} from "./api/functions.ts";
+export type { RawParams, Schema, SchemaIssue, SchemaResult } from "./api/params.ts";
 
 // Partitioners
 
@@ -140,19 +140,10 @@ export {
   type Partitioner,
   type RangePartitioner,
   range,
-} from "./job/partitioner.ts";
+} from "./api/partitioner.ts";
 
 // Outputs
 
-export { type BytesOutputOptions, bytesOutput } from "./job/output/bytes-output.ts";
-export {
-  type CsvColumns,
-  type CsvRows,
-  type CsvStyle,
-  csvOutput,
-} from "./job/output/csv/csv-output.ts";
-export { jsonOutput } from "./job/output/json-output.ts";
-export { type NdjsonOutputOptions, ndjsonOutput } from "./job/output/ndjson-output.ts";
 export type {
   BuiltinOutput,
   FileFrame,
@@ -162,16 +153,25 @@ export type {
   PartFile,
   RecordFormatter,
   SinkPart,
-} from "./job/output/output.ts";
-export type { ParquetCells, ParquetOutputKind } from "./job/output/parquet/column-kinds.ts";
+} from "./api/output.ts";
+export {
+  type CsvColumns,
+  type CsvRows,
+  type CsvStyle,
+  csvOutput,
+} from "./formats/csv/write/csv-output.ts";
+export { type BytesOutputOptions, bytesOutput } from "./formats/fixed-records/bytes-output.ts";
+export { jsonOutput } from "./formats/json/json-output.ts";
+export { type NdjsonOutputOptions, ndjsonOutput } from "./formats/json/ndjson-output.ts";
+export type { ParquetCells, ParquetOutputKind } from "./formats/parquet/write/column-kinds.ts";
 export {
   type ParquetOutputColumns,
   type ParquetRows,
   parquetOutput,
-} from "./job/output/parquet/parquet-output.ts";
-export { type SinkOutputOptions, sinkOutput } from "./job/output/sink-output.ts";
-export type { Cell, TableFormat } from "./job/output/table.ts";
-export { type TextOutputOptions, textOutput } from "./job/output/text-output.ts";
+} from "./formats/parquet/write/parquet-output.ts";
+export type { Cell, TableFormat } from "./formats/rows/table.ts";
+export { type SinkOutputOptions, sinkOutput } from "./formats/sink/sink-output.ts";
+export { type TextOutputOptions, textOutput } from "./formats/text/text-output.ts";
 
 // Custom formats
 
@@ -179,9 +179,8 @@ export type { ByteReader, ByteWriter } from "./base/bytes/bytes.ts";
 
 // Running a job from a program
 
-export { type ErrorCode, type ErrorData, SheafError } from "./base/error.ts";
-export type { Counters, TaskCounter } from "./job/counters.ts";
-export type { Failure, RecordOrigin } from "./job/failure.ts";
+export type { Counters, TaskCounter } from "./api/results/counters.ts";
+export type { Failure, RecordOrigin } from "./api/results/failure.ts";
 export type {
   AttemptEnded,
   JobEnded,
@@ -197,8 +196,9 @@ export type {
   StepLabel,
   StepStarted,
   Warning,
-} from "./job/report.ts";
+} from "./api/results/report.ts";
+export { type ErrorCode, type ErrorData, SheafError } from "./base/error.ts";
+export type { RunOptions } from "./engine/plan/options.ts";
+export type { JobSource } from "./engine/plan/resolve-job.ts";
 export type { JobRecords, RecordsOptions } from "./local/run-for-records.ts";
 export { run } from "./local/run-lazily.ts";
-export type { RunOptions } from "./run/options.ts";
-export type { JobSource } from "./run/resolve-job.ts";

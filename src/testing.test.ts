@@ -1,10 +1,10 @@
 /** Options of `testJob` that the compiler would refuse, and wrong ones that it cannot find. */
 
 import { expect, test } from "vitest";
-import { int } from "./job/codec/int.ts";
-import { string } from "./job/codec/string.ts";
-import { text } from "./job/input/formats/text/text.ts";
-import { type AnyJob, defineJob } from "./job/job.ts";
+import { int } from "./api/codec/int.ts";
+import { string } from "./api/codec/string.ts";
+import { type AnyJob, defineJob } from "./api/job.ts";
+import { text } from "./formats/text/text.ts";
 import { testJob } from "./testing.ts";
 
 const job = defineJob({

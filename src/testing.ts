@@ -3,18 +3,18 @@
  * executor, which defines what a job means, without files, threads or temporary folders.
  */
 
+import type { Position, RecordReader } from "./api/input.ts";
+import type { Job } from "./api/job.ts";
+import { type RawParams, validateParams } from "./api/params.ts";
+import type { Pipeline, PipelineStep } from "./api/pipeline.ts";
+import { type Counters, countersOfRuns } from "./api/results/counters.ts";
+import { checkSource } from "./api/step-source.ts";
 import { byName } from "./base/by-name.ts";
 import { ByteReader, ByteWriter } from "./base/bytes/bytes.ts";
 import { SheafError } from "./base/error.ts";
 import { show } from "./base/wording/show.ts";
 import { nearest } from "./base/wording/suggest.ts";
-import { type Counters, countersOfRuns } from "./job/counters.ts";
-import type { Position, RecordReader } from "./job/input/input.ts";
-import type { Job } from "./job/job.ts";
-import { textOutput } from "./job/output/text-output.ts";
-import { type RawParams, validateParams } from "./job/params.ts";
-import type { Pipeline, PipelineStep } from "./job/pipeline.ts";
-import { checkSource } from "./job/step-source.ts";
+import { textOutput } from "./formats/text/text-output.ts";
 import { runSequentially } from "./local/sequential.ts";
 
 /**

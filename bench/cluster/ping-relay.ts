@@ -3,14 +3,14 @@
  * The workers connect to the relay instead of the master, and the relay passes all messages on.
  */
 
-import { Channel } from "../../src/rpc/client/channel.ts";
-import { type Stub, stub } from "../../src/rpc/client/stub.ts";
-import { parseAddress } from "../../src/rpc/security/address.ts";
-import { RpcServer } from "../../src/rpc/server/rpc-server.ts";
-import { service } from "../../src/rpc/server/serve.ts";
-import { workerService } from "../../src/rpc/services/worker-service.ts";
-import type { FromMaster } from "../../src/rpc/wire/from-master.ts";
-import type { FromWorker } from "../../src/rpc/wire/from-worker.ts";
+import { Channel } from "../../src/cluster/rpc/client/channel.ts";
+import { type Stub, stub } from "../../src/cluster/rpc/client/stub.ts";
+import { parseAddress } from "../../src/cluster/rpc/security/address.ts";
+import { RpcServer } from "../../src/cluster/rpc/server/rpc-server.ts";
+import { service } from "../../src/cluster/rpc/server/serve.ts";
+import { workerService } from "../../src/cluster/rpc/services/worker-service.ts";
+import type { FromMaster } from "../../src/cluster/rpc/wire/from-master.ts";
+import type { FromWorker } from "../../src/cluster/rpc/wire/from-worker.ts";
 
 /** `await using` ends it. */
 export class PingRelay {

@@ -8,10 +8,13 @@
 import { once } from "node:events";
 import process from "node:process";
 import { memberId } from "../../src/base/ids.ts";
-import { DataFolder } from "../../src/replica/data-folder.ts";
-import { GrpcTransport, raftServiceOf } from "../../src/replica/grpc-transport.ts";
-import { Replica } from "../../src/replica/replica.ts";
-import { RpcServer } from "../../src/rpc/server/rpc-server.ts";
+import { DataFolder } from "../../src/cluster/consensus/replica/data-folder.ts";
+import {
+  GrpcTransport,
+  raftServiceOf,
+} from "../../src/cluster/consensus/replica/grpc-transport.ts";
+import { Replica } from "../../src/cluster/consensus/replica/replica.ts";
+import { RpcServer } from "../../src/cluster/rpc/server/rpc-server.ts";
 import type { MemberArguments, MemberPorts, MemberReport } from "./group-run.ts";
 
 const HOST = "127.0.0.1";

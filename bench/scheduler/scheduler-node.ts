@@ -6,11 +6,15 @@
  */
 
 import process from "node:process";
-import { nextTurn, REAL_REPLICA_CLOCK, WorkSlice } from "../../src/replica/clock.ts";
-import { REPLICA_LIMITS } from "../../src/replica/limits.ts";
-import { StateDecoder } from "../../src/scheduler/snapshot/decode-state.ts";
-import { encodeState } from "../../src/scheduler/snapshot/encode-state.ts";
-import type { SchedulerState } from "../../src/scheduler/state.ts";
+import {
+  nextTurn,
+  REAL_REPLICA_CLOCK,
+  WorkSlice,
+} from "../../src/cluster/consensus/replica/clock.ts";
+import { REPLICA_LIMITS } from "../../src/cluster/consensus/replica/limits.ts";
+import { StateDecoder } from "../../src/engine/scheduler/snapshot/decode-state.ts";
+import { encodeState } from "../../src/engine/scheduler/snapshot/encode-state.ts";
+import type { SchedulerState } from "../../src/engine/scheduler/state.ts";
 import { LargeJob, packedResults } from "../../test/scheduler/support/large-job.ts";
 import { median } from "../report/figures.ts";
 import type { SchedulerFigures, SchedulerRun } from "./scheduler-run.ts";

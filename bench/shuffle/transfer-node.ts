@@ -11,11 +11,11 @@ import path from "node:path";
 import process from "node:process";
 import { connect as connectTls, createServer as createTlsServer } from "node:tls";
 import { attemptNumber, incarnation, jobId, taskIndex } from "../../src/base/ids.ts";
-import { readCertificateFolder } from "../../src/rpc/certificates/certificate-folder.ts";
-import { REGION_SERVER_LIMITS, RegionServer } from "../../src/rpc/regions/region-server.ts";
-import { RegionSocket } from "../../src/rpc/regions/region-socket.ts";
-import { RegionStore } from "../../src/rpc/regions/region-store.ts";
-import { RpcServer } from "../../src/rpc/server/rpc-server.ts";
+import { readCertificateFolder } from "../../src/cluster/rpc/certificates/certificate-folder.ts";
+import { REGION_SERVER_LIMITS, RegionServer } from "../../src/cluster/rpc/regions/region-server.ts";
+import { RegionSocket } from "../../src/cluster/rpc/regions/region-socket.ts";
+import { RegionStore } from "../../src/cluster/rpc/regions/region-store.ts";
+import { RpcServer } from "../../src/cluster/rpc/server/rpc-server.ts";
 import type { Part, Transfer, TransferReport } from "./transfer.ts";
 
 const [part, what] = process.argv.slice(2).map((word) => JSON.parse(word)) as [Part, Transfer];

@@ -5,12 +5,12 @@
 
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { bundleJob } from "../../src/bundle/bundle-job.ts";
-import { packBundle } from "../../src/bundle/packed-bundle.ts";
-import { Cluster } from "../../src/client/cluster.ts";
-import { submitJob } from "../../src/client/submit-job.ts";
-import { packParams } from "../../src/job/packed-params.ts";
-import { parseAddress } from "../../src/rpc/security/address.ts";
+import { packParams } from "../../src/api/packed-params.ts";
+import { Cluster } from "../../src/cluster/client/cluster.ts";
+import { submitJob } from "../../src/cluster/client/submit-job.ts";
+import { parseAddress } from "../../src/cluster/rpc/security/address.ts";
+import { bundleJob } from "../../src/engine/bundle/bundle-job.ts";
+import { packBundle } from "../../src/engine/bundle/packed-bundle.ts";
 import { BenchCluster, type ClusterRun } from "../cluster/bench-cluster.ts";
 import { runEmptyTasks } from "../cluster/empty-tasks.ts";
 import { Marks } from "../cluster/marks.ts";

@@ -31,7 +31,7 @@ const RECORDING = new RegExp(
   [
     ...["src/history/", "garbage-meter", "attempt-use", "largest-groups", "recorded-attempt"],
     ...["packed-numbers", "perf/observe", "MarkGarbageCollection", "PerformanceEntry"],
-    ...["src/master/history/", "attempt-journal", "attempt-meter", "wire/metrics"],
+    ...["src/cluster/master/history/", "attempt-journal", "attempt-meter", "wire/metrics"],
   ].join("|"),
 );
 const PROFILES_MAX = 25;

@@ -5,7 +5,7 @@
  */
 
 import path from "node:path";
-import { makeCertificateFolder } from "../../src/rpc/certificates/certificate-folder.ts";
+import { makeCertificateFolder } from "../../src/cluster/rpc/certificates/certificate-folder.ts";
 import { median, sizeText } from "../report/figures.ts";
 import { type Transfer, transfer } from "../shuffle/transfer.ts";
 import type { Check, Setting, Suite, SuiteMaker } from "../suite.ts";

@@ -10,7 +10,7 @@ import { delimiter, join } from "node:path";
 import process from "node:process";
 
 /** The folder of the generated code, relative to the root of the project. */
-export const GENERATED = "src/rpc/generated";
+export const GENERATED = "src/cluster/rpc/generated";
 
 const COLUMNS = 100;
 

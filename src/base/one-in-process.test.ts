@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { definedIn, rememberDefinition } from "../job/defined-in.ts";
+import { definedIn, rememberDefinition } from "../api/defined-in.ts";
 import { SheafError } from "./error.ts";
 
 /** Loads a module again, as another copy of Sheaf would. */
 const copyOf = async <T>(path: string): Promise<T> => (await import(`${path}?another-copy`)) as T;
 
 test("a job that was defined with one copy of Sheaf runs with another", async () => {
-  const copy = await copyOf<typeof import("../job/defined-in.ts")>("../job/defined-in.ts");
+  const copy = await copyOf<typeof import("../api/defined-in.ts")>("../api/defined-in.ts");
   expect(copy.rememberDefinition).not.toBe(rememberDefinition);
   const define = (job = {}): object => {
     rememberDefinition(job, define);
@@ -18,8 +18,8 @@ test("a job that was defined with one copy of Sheaf runs with another", async ()
 });
 
 test("if one copy runs a job of a file, the other copy knows it as the first one", async () => {
-  const copy = await copyOf<typeof import("../job/program-copy.ts")>("../job/program-copy.ts");
-  const own = await import("../job/program-copy.ts");
+  const copy = await copyOf<typeof import("../api/program-copy.ts")>("../api/program-copy.ts");
+  const own = await import("../api/program-copy.ts");
   const define = (job = {}): object => {
     rememberDefinition(job, define);
     return job;

@@ -3,10 +3,10 @@
  * engine. Tests pass fakes; `processDependencies` returns the real ones.
  */
 
+import type { JobResult } from "../api/results/report.ts";
+import type { RunOptions } from "../engine/plan/options.ts";
 import type { RecordedRun } from "../history/store/recorded-run.ts";
-import type { JobResult } from "../job/report.ts";
 import type { RunHooks } from "../local/run-job.ts";
-import type { RunOptions } from "../run/options.ts";
 import { isDetached } from "./detached.ts";
 
 /** The part of a `WriteStream` that the command line uses. */

@@ -4,8 +4,8 @@
  * signal that the terminal has sent to this process, too.
  */
 
-import { cancelled } from "../run/cancellation.ts";
-import { signalsDelivered } from "../run/interruptible.ts";
+import { cancelled } from "../engine/plan/cancellation.ts";
+import { signalsDelivered } from "../engine/plan/interruptible.ts";
 import type { Dependencies } from "./dependencies.ts";
 import { type EndSignal, EXIT_BY_SIGNAL } from "./exit-code.ts";
 

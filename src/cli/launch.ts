@@ -8,8 +8,8 @@ import { statSync } from "node:fs";
 import { saveCodeCache, useCodeCache } from "../base/cache/code-cache.ts";
 import { ALL_SLOTS_BYTES } from "../base/limits.ts";
 import { type SlotSizes, slotSizes } from "../base/machine.ts";
-import { startThreadAhead } from "../slot/start-thread.ts";
-import { compileInPlace, heapMiBFor } from "../slot/v8-settings.ts";
+import { startThreadAhead } from "../engine/slot/start-thread.ts";
+import { compileInPlace, heapMiBFor } from "../engine/slot/v8-settings.ts";
 import { isDetached } from "./detached.ts";
 
 /** With these flags, a run needs no slot thread, or needs different thread options. */

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { FakeProcess, jobResult, jobStarted } from "../../test/support/fake-process.ts";
 import { SheafError } from "../base/error.ts";
 import { packageFacts } from "../base/package-facts.ts";
-import type { RunOptions } from "../run/options.ts";
+import type { RunOptions } from "../engine/plan/options.ts";
 import { main } from "./main.ts";
 
 /** Runs a command. The simulated engine records its options, and succeeds. */

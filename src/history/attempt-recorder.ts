@@ -4,11 +4,11 @@
  * cluster.
  */
 
-import type { AttemptLabel } from "../job/context.ts";
-import type { Counters } from "../job/counters.ts";
-import type { Region } from "../output/region.ts";
-import type { AttemptMetrics } from "../task/attempt-metrics.ts";
-import type { KeyCount } from "../task/task-spec.ts";
+import type { AttemptLabel } from "../api/context.ts";
+import type { Counters } from "../api/results/counters.ts";
+import type { AttemptMetrics } from "../engine/task/attempt-metrics.ts";
+import type { KeyCount } from "../engine/task/task-spec.ts";
+import type { Region } from "../files/commit/region.ts";
 import type { AttemptOutcome } from "./attempt-table.ts";
 
 /** An attempt of the running step. */

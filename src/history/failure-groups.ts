@@ -3,8 +3,8 @@
  * may fail for one reason.
  */
 
+import type { Failure } from "../api/results/failure.ts";
 import { cut, cutToEnd } from "../base/wording/cut.ts";
-import type { Failure } from "../job/failure.ts";
 import type { FailedAttempt, FailureGroup } from "./run-record.ts";
 
 /** If there are more messages, the latest ones are kept. */

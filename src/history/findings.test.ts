@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { attemptRow, plainText, runRecord, stepRecord } from "../../test/support/run-records.ts";
-import type { Failure } from "../job/failure.ts";
+import type { Failure } from "../api/results/failure.ts";
 import { findingsOf } from "./findings.ts";
 import type { RunRecord, StepRecord } from "./run-record.ts";
 

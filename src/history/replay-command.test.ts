@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Failure, failureInWords } from "../job/failure.ts";
+import { type Failure, failureInWords } from "../api/results/failure.ts";
 import { canReplay, replayCommandLine } from "./replay-command.ts";
 
 const at = (file: string): Failure => ({

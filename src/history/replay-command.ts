@@ -3,8 +3,8 @@
  * The user copies it into a shell. Its arguments need no quotes.
  */
 
-import type { Failure } from "../job/failure.ts";
-import type { StepLabel } from "../job/report.ts";
+import type { Failure } from "../api/results/failure.ts";
+import type { StepLabel } from "../api/results/report.ts";
 import { type FailedAttempt, type RunRecord, ranHere } from "./run-record.ts";
 
 /**

@@ -4,13 +4,13 @@
  * attempts can be written as JSON.
  */
 
-import type { Counters } from "../job/counters.ts";
-import type { Failure, RecordOrigin } from "../job/failure.ts";
-import type { StepLabel } from "../job/report.ts";
-import type { RunSummary } from "../job/run-summary.ts";
+import type { Counters } from "../api/results/counters.ts";
+import type { Failure, RecordOrigin } from "../api/results/failure.ts";
+import type { StepLabel } from "../api/results/report.ts";
+import type { RunSummary } from "../api/results/run-summary.ts";
 import type { Finding } from "./finding.ts";
 
-export type { PhaseCount, RunState, RunSummary } from "../job/run-summary.ts";
+export type { PhaseCount, RunState, RunSummary } from "../api/results/run-summary.ts";
 
 /** The complete record of a run. */
 export interface RunRecord extends RunSummary {

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { jobStarted, mapPhase, reducePhase, stepStarted } from "../../test/support/fake-process.ts";
 import { NO_METRICS } from "../../test/support/slot-answers.ts";
-import { type Counters, zeroTaskCounters } from "../job/counters.ts";
-import { failureInWords } from "../job/failure.ts";
-import type { JobEvent, JobResult } from "../job/report.ts";
+import { type Counters, zeroTaskCounters } from "../api/results/counters.ts";
+import { failureInWords } from "../api/results/failure.ts";
+import type { JobEvent, JobResult } from "../api/results/report.ts";
 import type { EndedAttempt, StartedAttempt } from "./attempt-recorder.ts";
 import { unpackAttempts } from "./attempt-table.ts";
 import { RunRecorder } from "./run-recorder.ts";

@@ -3,10 +3,10 @@
  * threads nor files, so every executor can use it.
  */
 
+import type { Counters } from "../api/results/counters.ts";
+import type { JobEnded, JobEvent, StepStarted } from "../api/results/report.ts";
 import { packageFacts } from "../base/package-facts.ts";
 import { cut } from "../base/wording/cut.ts";
-import type { Counters } from "../job/counters.ts";
-import type { JobEnded, JobEvent, StepStarted } from "../job/report.ts";
 import type { AttemptRecorder, EndedAttempt, StartedAttempt } from "./attempt-recorder.ts";
 import { findingsOf } from "./findings.ts";
 import type { RunRecord, RunState, StepRecord } from "./run-record.ts";

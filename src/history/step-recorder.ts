@@ -8,9 +8,9 @@ import {
   type Counters,
   TASK_COUNTERS,
   zeroTaskCounters,
-} from "../job/counters.ts";
-import type { AttemptEnded, Progress, StepStarted } from "../job/report.ts";
-import type { KeyCount } from "../task/task-spec.ts";
+} from "../api/results/counters.ts";
+import type { AttemptEnded, Progress, StepStarted } from "../api/results/report.ts";
+import type { KeyCount } from "../engine/task/task-spec.ts";
 import type { EndedAttempt, StartedAttempt } from "./attempt-recorder.ts";
 import { type AttemptRow, packAttempts } from "./attempt-table.ts";
 import { FailureGroups } from "./failure-groups.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { runRecord, stepRecord } from "../../test/support/run-records.ts";
-import type { Failure } from "../job/failure.ts";
+import type { Failure } from "../api/results/failure.ts";
 import { auditWarning } from "./audit-warning.ts";
 import type { RunRecord } from "./run-record.ts";
 import { withoutRecords } from "./without-records.ts";

@@ -3,7 +3,7 @@
  * quotes of records in error messages.
  */
 
-import type { Failure, RecordOrigin } from "../job/failure.ts";
+import type { Failure, RecordOrigin } from "../api/results/failure.ts";
 import { withoutDifference } from "./audit-warning.ts";
 import { findingsOf } from "./findings.ts";
 import type { HotKey, RunRecord, StepRecord } from "./run-record.ts";

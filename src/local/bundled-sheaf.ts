@@ -20,7 +20,8 @@ declare const __webpack_require__: unknown;
  */
 export function refuseBundledSheaf(address: string | undefined = import.meta.url): void {
   // In a CommonJS bundle, `import.meta.url` is undefined.
-  const thread = address && new URL(`../slot/cached-slot-thread${extname(address)}`, address);
+  const thread =
+    address && new URL(`../engine/slot/cached-slot-thread${extname(address)}`, address);
   const isWebpack = typeof __webpack_require__ !== "undefined";
   if (thread && existsSync(thread) && !isWebpack) return;
   throw new SheafError(

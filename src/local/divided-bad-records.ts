@@ -6,11 +6,11 @@
  * other split is waiting, so this class keeps the records of at most one split per slot.
  */
 
+import type { AttemptLabel } from "../api/context.ts";
+import type { BadRecord } from "../api/results/failure.ts";
 import { BAD_RECORDS_BYTES_MAX } from "../base/limits.ts";
-import type { AttemptLabel } from "../job/context.ts";
-import type { BadRecord } from "../job/failure.ts";
-import type { AttemptSideFiles } from "../output/side-files.ts";
-import type { StepPlan } from "../run/executor.ts";
+import type { StepPlan } from "../engine/plan/executor.ts";
+import type { AttemptSideFiles } from "../files/commit/side-files.ts";
 import type { MapShares } from "./map-shares.ts";
 
 export class DividedBadRecords {

@@ -4,29 +4,26 @@
  * into commands.
  */
 
+import type { Counters } from "../api/results/counters.ts";
+import { sumCounters } from "../api/results/counters.ts";
+import type { JobEvent } from "../api/results/report.ts";
 import { assert } from "../base/assert.ts";
 import type { SheafError } from "../base/error.ts";
-import type { AttemptRecorder } from "../history/attempt-recorder.ts";
-import type { Counters } from "../job/counters.ts";
-import { sumCounters } from "../job/counters.ts";
-import type { JobEvent } from "../job/report.ts";
-import type { Written } from "../output/part/written.ts";
-import type { RunRegion } from "../output/region.ts";
-import { cancelled } from "../run/cancellation.ts";
-import type { StepOutcome, StepPlan } from "../run/executor.ts";
+import { cancelled } from "../engine/plan/cancellation.ts";
+import type { StepOutcome, StepPlan } from "../engine/plan/executor.ts";
 import {
   describeJobFailure,
   describeUncaught,
   lateEmitError,
   leftRunningWarning,
-} from "../run/report/failure-message.ts";
-import { shownWarnings } from "../run/report/input-warnings.ts";
-import { sampleBoundaries } from "../run/sample-boundaries.ts";
-import { apply } from "../scheduler/apply.ts";
-import type { AssignTask } from "../scheduler/command.ts";
-import type { Liveness } from "../scheduler/liveness/liveness.ts";
-import { PlanMemory } from "../scheduler/plan/memory.ts";
-import { plan } from "../scheduler/plan.ts";
+} from "../engine/plan/report/failure-message.ts";
+import { shownWarnings } from "../engine/plan/report/input-warnings.ts";
+import { sampleBoundaries } from "../engine/plan/sample-boundaries.ts";
+import { apply } from "../engine/scheduler/apply.ts";
+import type { AssignTask } from "../engine/scheduler/command.ts";
+import type { Liveness } from "../engine/scheduler/liveness/liveness.ts";
+import { PlanMemory } from "../engine/scheduler/plan/memory.ts";
+import { plan } from "../engine/scheduler/plan.ts";
 import {
   emptyState,
   hasEnded,
@@ -34,9 +31,12 @@ import {
   type JobFailure,
   type JobState,
   skipListOf,
-} from "../scheduler/state.ts";
-import type { SlotAnswer } from "../slot/slot-message.ts";
-import type { AnyTaskSpec } from "../task/task-spec.ts";
+} from "../engine/scheduler/state.ts";
+import type { SlotAnswer } from "../engine/slot/slot-message.ts";
+import type { AnyTaskSpec } from "../engine/task/task-spec.ts";
+import type { Written } from "../files/commit/part/written.ts";
+import type { RunRegion } from "../files/commit/region.ts";
+import type { AttemptRecorder } from "../history/attempt-recorder.ts";
 import { type AuditResult, auditStep } from "./audit/audit-step.ts";
 import { DividedBadRecords } from "./divided-bad-records.ts";
 import { MapShares } from "./map-shares.ts";

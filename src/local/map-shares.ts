@@ -7,9 +7,9 @@
  * output is the same however often a map task was divided.
  */
 
+import type { Split } from "../api/input.ts";
 import { assert } from "../base/assert.ts";
-import type { Split } from "../job/input/input.ts";
-import type { RecordShare } from "../task/task-spec.ts";
+import type { RecordShare } from "../engine/task/task-spec.ts";
 
 interface MapShare extends RecordShare {
   readonly split: Split;

@@ -3,12 +3,12 @@
  * of the finished attempts.
  */
 
-import type { PhaseProgress, Progress, SlowRecord } from "../job/report.ts";
-import type { StepPlan } from "../run/executor.ts";
-import { findRecord } from "../run/report/find-record.ts";
-import { SlowRecords } from "../run/report/slow-records.ts";
-import { type JobState, phaseOf } from "../scheduler/state.ts";
-import type { MapResult, ReduceResult } from "../task/task-spec.ts";
+import type { PhaseProgress, Progress, SlowRecord } from "../api/results/report.ts";
+import type { StepPlan } from "../engine/plan/executor.ts";
+import { findRecord } from "../engine/plan/report/find-record.ts";
+import { SlowRecords } from "../engine/plan/report/slow-records.ts";
+import { type JobState, phaseOf } from "../engine/scheduler/state.ts";
+import type { MapResult, ReduceResult } from "../engine/task/task-spec.ts";
 import type { SlotPool } from "./slot-pool.ts";
 import type { TaskSpecs } from "./task-specs.ts";
 

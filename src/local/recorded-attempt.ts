@@ -1,8 +1,8 @@
 /** Converts the answer of a slot into the `EndedAttempt` that the run's recorder stores. */
 
+import type { AttemptLabel } from "../api/context.ts";
+import type { SlotAnswer } from "../engine/slot/slot-message.ts";
 import type { EndedAttempt } from "../history/attempt-recorder.ts";
-import type { AttemptLabel } from "../job/context.ts";
-import type { SlotAnswer } from "../slot/slot-message.ts";
 
 /**
  * `isKilled` means that the result is discarded, because the attempt mapped a record that had been

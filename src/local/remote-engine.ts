@@ -3,11 +3,11 @@
  * process still plans the job and commits its output, as in a local run.
  */
 
-import type { JobBundle } from "../bundle/job-bundle.ts";
+import type { JobEvent } from "../api/results/report.ts";
+import type { JobBundle } from "../engine/bundle/job-bundle.ts";
+import type { Executor } from "../engine/plan/executor.ts";
+import type { ResolvedOptions } from "../engine/plan/options.ts";
 import type { RunRecorder } from "../history/run-recorder.ts";
-import type { JobEvent } from "../job/report.ts";
-import type { Executor } from "../run/executor.ts";
-import type { ResolvedOptions } from "../run/options.ts";
 import type { FailedTasks } from "./replay/failed-tasks.ts";
 
 /** A run whose job is loaded, and whose input and output are checked. */

@@ -6,13 +6,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import type { ErasedDefinition } from "../api/job.ts";
+import type { JobResult } from "../api/results/report.ts";
 import { ByteReader } from "../base/bytes/bytes.ts";
 import { SheafError } from "../base/error.ts";
-import type { ErasedDefinition } from "../job/job.ts";
-import type { JobResult } from "../job/report.ts";
-import { readStoredFields } from "../output/part/stored-records.ts";
-import type { RunOptions } from "../run/options.ts";
-import type { AroundLoad, JobSource } from "../run/resolve-job.ts";
+import type { RunOptions } from "../engine/plan/options.ts";
+import type { AroundLoad, JobSource } from "../engine/plan/resolve-job.ts";
+import { readStoredFields } from "../files/commit/part/stored-records.ts";
 import { run } from "./run.ts";
 
 /** The options of a run that has no output, and returns its records to the program. */

@@ -3,11 +3,11 @@
  * fast, the implementation of `run()` is loaded only at the first call.
  */
 
+import { noteRun } from "../api/program-copy.ts";
+import type { JobResult } from "../api/results/report.ts";
 import type { FileUrl } from "../base/platform-types.ts";
-import { noteRun } from "../job/program-copy.ts";
-import type { JobResult } from "../job/report.ts";
-import type { RunOptions } from "../run/options.ts";
-import type { JobSource } from "../run/resolve-job.ts";
+import type { RunOptions } from "../engine/plan/options.ts";
+import type { JobSource } from "../engine/plan/resolve-job.ts";
 import type { JobRecords, RecordsOptions } from "./run-for-records.ts";
 
 /** A job or pipeline whose results have keys of type K and values of type V. */

@@ -4,14 +4,14 @@
  * happens.
  */
 
+import type { JobEvent, JobResult } from "../api/results/report.ts";
 import { messageOf, SheafError } from "../base/error.ts";
-import { typedInput } from "../job/input/find/typed-input.ts";
-import type { JobEvent, JobResult } from "../job/report.ts";
-import { throwIfCancelled } from "../run/cancellation.ts";
-import { checkShapes } from "../run/option-shapes.ts";
-import { type RunOptions, resolveOptions } from "../run/options.ts";
-import type { JobSource } from "../run/resolve-job.ts";
-import { heapMiBFor } from "../slot/v8-settings.ts";
+import { throwIfCancelled } from "../engine/plan/cancellation.ts";
+import { checkShapes } from "../engine/plan/option-shapes.ts";
+import { type RunOptions, resolveOptions } from "../engine/plan/options.ts";
+import type { JobSource } from "../engine/plan/resolve-job.ts";
+import { heapMiBFor } from "../engine/slot/v8-settings.ts";
+import { typedInput } from "../files/find/typed-input.ts";
 import { refuseBundledSheaf } from "./bundled-sheaf.ts";
 import { type RunHooks, type RunRequest, runJob } from "./run-job.ts";
 import { SlotPool } from "./slot-pool.ts";

@@ -3,28 +3,28 @@
  * debugger shows the output of `console.log`.
  */
 
+import type { AttemptLabel } from "../api/context.ts";
+import { formatOfSplit, type RecordReader, type Split } from "../api/input.ts";
+import { sumCounters } from "../api/results/counters.ts";
 import { SheafError } from "../base/error.ts";
 import { show } from "../base/wording/show.ts";
-import type { JobBundle } from "../bundle/job-bundle.ts";
-import { describeUserError, formatUserError } from "../bundle/user-error.ts";
+import type { JobBundle } from "../engine/bundle/job-bundle.ts";
+import { describeUserError, formatUserError } from "../engine/bundle/user-error.ts";
+import { cancelled } from "../engine/plan/cancellation.ts";
+import type { Executor, StepOutcome, StepPlan } from "../engine/plan/executor.ts";
+import { interruptible, signalsDelivered } from "../engine/plan/interruptible.ts";
+import { describeFailure, describeRecord } from "../engine/plan/report/failure-message.ts";
+import { RunReader } from "../engine/shuffle/run-file/run-reader.ts";
+import { isPromise } from "../engine/task/is-promise.ts";
+import { ProgressCells } from "../engine/task/progress.ts";
+import { openReader } from "../engine/task/read/open-reader.ts";
+import { isCausedByRecord, originOf, SharedFailure } from "../engine/task/record-failure.ts";
+import { openSink, type ReduceSink } from "../engine/task/reduce/reduce-sink.ts";
+import { runSampleAttempt } from "../engine/task/sample-attempt.ts";
+import { uploadPart } from "../files/commit/part/part-upload.ts";
+import type { RunRegion } from "../files/commit/region.ts";
+import { stepRunPath } from "../files/commit/step-runs.ts";
 import type { AttemptRecorder, EndedAttempt } from "../history/attempt-recorder.ts";
-import type { AttemptLabel } from "../job/context.ts";
-import { sumCounters } from "../job/counters.ts";
-import { formatOfSplit, type RecordReader, type Split } from "../job/input/input.ts";
-import { uploadPart } from "../output/part/part-upload.ts";
-import type { RunRegion } from "../output/region.ts";
-import { stepRunPath } from "../output/step-runs.ts";
-import { cancelled } from "../run/cancellation.ts";
-import type { Executor, StepOutcome, StepPlan } from "../run/executor.ts";
-import { interruptible, signalsDelivered } from "../run/interruptible.ts";
-import { describeFailure, describeRecord } from "../run/report/failure-message.ts";
-import { RunReader } from "../shuffle/run-file/run-reader.ts";
-import { isPromise } from "../task/is-promise.ts";
-import { ProgressCells } from "../task/progress.ts";
-import { openReader } from "../task/read/open-reader.ts";
-import { isCausedByRecord, originOf, SharedFailure } from "../task/record-failure.ts";
-import { openSink, type ReduceSink } from "../task/reduce/reduce-sink.ts";
-import { runSampleAttempt } from "../task/sample-attempt.ts";
 import { runSequentially, type SequentialPlace, type Turn } from "./sequential.ts";
 
 /** The job's code blocks the event loop for at most this long, unless one call takes longer. */

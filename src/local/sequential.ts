@@ -7,21 +7,21 @@
  */
 
 import { setTimeout } from "node:timers/promises";
+import type { AnyCodec, KeyCodec } from "../api/codec/codec.ts";
+import type { RecordReader } from "../api/input.ts";
+import type { ErasedDefinition } from "../api/job.ts";
+import { type Counters, sumCounters } from "../api/results/counters.ts";
 import { ByteReader, ByteWriter } from "../base/bytes/bytes.ts";
 import { hashBytes } from "../base/bytes/hash.ts";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../base/limits.ts";
-import type { AnyCodec, KeyCodec } from "../job/codec/codec.ts";
-import { type Counters, sumCounters } from "../job/counters.ts";
-import type { RecordReader } from "../job/input/input.ts";
-import type { ErasedDefinition } from "../job/job.ts";
-import type { ValueCursor } from "../shuffle/combine-option.ts";
-import { AttemptContext } from "../task/attempt-context.ts";
-import { withAll } from "../task/emit/emit-all.ts";
-import { EmitGate } from "../task/emit/emit-gate.ts";
-import { keyTooLarge, valueTooLarge } from "../task/emit/emitted-size.ts";
-import { callAgain } from "../task/map/retry-wait.ts";
-import { groupEndFunction, partitionFunction } from "../task/partition.ts";
-import { LazyValues } from "../task/values.ts";
+import type { ValueCursor } from "../engine/shuffle/combine-option.ts";
+import { AttemptContext } from "../engine/task/attempt-context.ts";
+import { withAll } from "../engine/task/emit/emit-all.ts";
+import { EmitGate } from "../engine/task/emit/emit-gate.ts";
+import { keyTooLarge, valueTooLarge } from "../engine/task/emit/emitted-size.ts";
+import { callAgain } from "../engine/task/map/retry-wait.ts";
+import { groupEndFunction, partitionFunction } from "../engine/task/partition.ts";
+import { LazyValues } from "../engine/task/values.ts";
 
 /**
  * The records of one partition: for each encoded key, its encoded values in the order in which they

@@ -2,13 +2,13 @@
  * The slots of this machine. It starts threads when tasks need them, up to the number of slots.
  */
 
+import type { Failure } from "../api/results/failure.ts";
 import { assert } from "../base/assert.ts";
-import type { Failure } from "../job/failure.ts";
-import { type CurrentRecord, Slot, type SlotJob } from "../slot/slot.ts";
-import type { SlotAnswer } from "../slot/slot-message.ts";
-import type { SlotOptions } from "../slot/start-thread.ts";
-import type { ProgressReading } from "../task/progress.ts";
-import type { AnyTaskSpec } from "../task/task-spec.ts";
+import { type CurrentRecord, Slot, type SlotJob } from "../engine/slot/slot.ts";
+import type { SlotAnswer } from "../engine/slot/slot-message.ts";
+import type { SlotOptions } from "../engine/slot/start-thread.ts";
+import type { ProgressReading } from "../engine/task/progress.ts";
+import type { AnyTaskSpec } from "../engine/task/task-spec.ts";
 
 export class SlotPool {
   readonly size: number;

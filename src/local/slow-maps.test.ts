@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Split } from "../job/input/input.ts";
+import type { Split } from "../api/input.ts";
 import { MapShares } from "./map-shares.ts";
 import { SlowMaps } from "./slow-maps.ts";
 

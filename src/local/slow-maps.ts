@@ -5,9 +5,9 @@
  * of tasks is fixed when a step begins, so there users ask for more tasks with `--map-tasks`.
  */
 
-import { isPiece } from "../job/input/formats/source/piece.ts";
-import { mayBeCut, type Split } from "../job/input/input.ts";
-import type { Slot } from "../slot/slot.ts";
+import { mayBeCut, type Split } from "../api/input.ts";
+import type { Slot } from "../engine/slot/slot.ts";
+import { isPiece } from "../formats/source/piece.ts";
 import type { MapShares } from "./map-shares.ts";
 
 /**

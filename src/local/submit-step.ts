@@ -1,9 +1,9 @@
 /** Submits a step of a local run to the scheduler, with this machine as the only worker. */
 
 import { jobId, type WorkerId, workerId, workerName } from "../base/ids.ts";
-import type { StepPlan } from "../run/executor.ts";
-import { apply } from "../scheduler/apply.ts";
-import type { JobState, SchedulerState } from "../scheduler/state.ts";
+import type { StepPlan } from "../engine/plan/executor.ts";
+import { apply } from "../engine/scheduler/apply.ts";
+import type { JobState, SchedulerState } from "../engine/scheduler/state.ts";
 
 /** This machine. */
 export const HERE: WorkerId = workerId("local");

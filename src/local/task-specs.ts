@@ -3,20 +3,20 @@
  * the map outputs so far.
  */
 
+import type { SkippedRecord } from "../api/results/failure.ts";
 import { taskIndex } from "../base/ids.ts";
-import type { SkippedRecord } from "../job/failure.ts";
-import type { RunRegion } from "../output/region.ts";
-import { stepRunPath } from "../output/step-runs.ts";
-import type { StepPlan } from "../run/executor.ts";
-import type { AssignTask } from "../scheduler/command.ts";
-import { type JobState, phaseOf, skipListOf } from "../scheduler/state.ts";
-import type { MapOutput } from "../shuffle/map-output.ts";
+import type { StepPlan } from "../engine/plan/executor.ts";
+import type { AssignTask } from "../engine/scheduler/command.ts";
+import { type JobState, phaseOf, skipListOf } from "../engine/scheduler/state.ts";
+import type { MapOutput } from "../engine/shuffle/map-output.ts";
 import type {
   AnyTaskSpec,
   MapTaskSpec,
   ReduceTaskSpec,
   SampleTaskSpec,
-} from "../task/task-spec.ts";
+} from "../engine/task/task-spec.ts";
+import type { RunRegion } from "../files/commit/region.ts";
+import { stepRunPath } from "../files/commit/step-runs.ts";
 import type { MapShares } from "./map-shares.ts";
 
 /** The data from which specs are made. */

@@ -5,9 +5,9 @@
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { makeFolder } from "../output/folders.ts";
-import { unlessCancelled } from "../run/cancellation.ts";
-import type { Executor, StepOutcome, StepPlan } from "../run/executor.ts";
+import { unlessCancelled } from "../engine/plan/cancellation.ts";
+import type { Executor, StepOutcome, StepPlan } from "../engine/plan/executor.ts";
+import { makeFolder } from "../files/commit/folders.ts";
 import { shownDifferences } from "./audit/audit-step.ts";
 import { LocalStep, type ThreadExecutorOptions } from "./local-step.ts";
 

@@ -4,21 +4,21 @@
  * of Sheaf, because the client sends its own code to the executors.
  */
 
-import type { Counters } from "../job/counters.ts";
-import type { Failure, SkippedRecord } from "../job/failure.ts";
-import type { Split } from "../job/input/input.ts";
-import type { StepLabel } from "../job/report.ts";
-import type { RunRegion } from "../output/region.ts";
-import type { StepOutput } from "../run/step-output.ts";
-import type { JobFailure, Phase } from "../scheduler/state.ts";
-import type { AttemptMetrics } from "../task/attempt-metrics.ts";
+import type { Split } from "../api/input.ts";
+import type { Counters } from "../api/results/counters.ts";
+import type { Failure, SkippedRecord } from "../api/results/failure.ts";
+import type { StepLabel } from "../api/results/report.ts";
+import type { StepOutput } from "../engine/plan/step-output.ts";
+import type { JobFailure, Phase } from "../engine/scheduler/state.ts";
+import type { AttemptMetrics } from "../engine/task/attempt-metrics.ts";
 import type {
   KeyCount,
   MapResult,
   ReduceResult,
   SampleResult,
   SampleWindow,
-} from "../task/task-spec.ts";
+} from "../engine/task/task-spec.ts";
+import type { RunRegion } from "../files/commit/region.ts";
 
 /** The settings for all tasks of a run, sent as a Spark broadcast. */
 export interface SparkJobSetup {

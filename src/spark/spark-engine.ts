@@ -10,14 +10,14 @@
  * that runs tasks in a thread, its *slot*), and `python/` has the code that runs inside Spark.
  */
 
+import { packParams } from "../api/packed-params.ts";
 import { messageOf } from "../base/error.ts";
-import type { JobBundle } from "../bundle/job-bundle.ts";
-import { packBundle } from "../bundle/packed-bundle.ts";
-import { packParams } from "../job/packed-params.ts";
+import type { JobBundle } from "../engine/bundle/job-bundle.ts";
+import { packBundle } from "../engine/bundle/packed-bundle.ts";
+import { unlessCancelled } from "../engine/plan/cancellation.ts";
+import type { StepOutcome, StepPlan } from "../engine/plan/executor.ts";
+import { storeEnvironment } from "../files/stores/store-environment.ts";
 import type { RemoteEngine, RemoteRun } from "../local/remote-engine.ts";
-import { storeEnvironment } from "../remote/store-environment.ts";
-import { unlessCancelled } from "../run/cancellation.ts";
-import type { StepOutcome, StepPlan } from "../run/executor.ts";
 import { canSendOwnNode } from "./client/archive.ts";
 import { DriverError, type DriverLink, type SparkApplication } from "./client/driver-link.ts";
 import { ExecutorSlots } from "./client/executor-slots.ts";

@@ -9,8 +9,8 @@
 
 import { Socket } from "node:net";
 import { assert } from "../base/assert.ts";
-import { makeWorkDirectory, removeWorkDirectory } from "../run/work-directory.ts";
-import { compileInPlace } from "../slot/v8-settings.ts";
+import { makeWorkDirectory, removeWorkDirectory } from "../engine/plan/work-directory.ts";
+import { compileInPlace } from "../engine/slot/v8-settings.ts";
 import { decode, type SparkJobSetup, type SparkStepSetup } from "./messages.ts";
 import { type Frame, readFrames, TAG, writeFrame } from "./task/frames.ts";
 import { RunnerJob } from "./task/runner-job.ts";

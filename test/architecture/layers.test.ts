@@ -11,38 +11,26 @@ const SOURCE = join(import.meta.dirname, "../../src");
 
 /** From the bottom to the top. A file of a layer may import its own layer and those before it. */
 const LAYERS = [
-  "base",
-  "kernels",
-  "s3",
-  "hdfs",
-  "remote",
-  "job",
-  "shuffle",
-  "output",
-  "task",
-  "bundle",
-  "slot",
-  "scheduler",
-  "raft",
-  "storage",
-  "rpc",
-  "replica",
-  "run",
-  "history",
-  "local",
-  "spark",
-  "master",
-  "worker",
-  "client",
-  "pages",
-  "cli",
+  ...["base", "kernels", "api", "files", "formats"],
+  ...["shuffle", "task", "bundle", "slot", "scheduler", "plan"].map((name) => `engine/${name}`),
+  ...["history", "local", "spark"],
+  ...[
+    "consensus/raft",
+    "consensus/log",
+    "rpc",
+    "consensus/replica",
+    "master",
+    "worker",
+    "client",
+  ].map((name) => `cluster/${name}`),
+  ...["pages", "cli"],
 ];
 /** Generated code, which only `rpc` imports. */
-const GENERATED = "rpc/generated/";
+const GENERATED = "cluster/rpc/generated/";
 /** Files above all layers except the command line. */
 const PUBLIC = ["index.ts", "testing.ts"];
 /** Layers that take events and return effects: no clock, no randomness, no I/O. */
-const PURE = ["scheduler", "raft"];
+const PURE = ["engine/scheduler", "cluster/consensus/raft"];
 
 interface Import {
   readonly from: string;
@@ -73,7 +61,7 @@ function internalImports(): Import[] {
 
 function layerOf(file: string): number {
   if (PUBLIC.includes(file)) return LAYERS.indexOf("cli") - 0.5;
-  const layer = LAYERS.indexOf(file.split("/")[0]!);
+  const layer = LAYERS.findIndex((folder) => file.startsWith(`${folder}/`));
   if (layer < 0) throw new Error(`${file} is in no layer. Add its folder to LAYERS, in its place.`);
   return layer;
 }
@@ -86,9 +74,18 @@ describe("the layers of src", () => {
 
   it("import the generated code only in rpc", () => {
     const others = internalImports().filter(
-      ({ from, to }) => to.startsWith(GENERATED) && !from.startsWith("rpc/"),
+      ({ from, to }) => to.startsWith(GENERATED) && !from.startsWith("cluster/rpc/"),
     );
     expect(others.map(({ from, to }) => `${from} -> ${to}`)).toEqual([]);
+  });
+
+  it("have an API that opens no file and no socket", () => {
+    const modules = sourceFiles()
+      .filter((file) => file.startsWith("api/"))
+      .flatMap(importsOf);
+    expect(modules.filter((name) => /^node:(fs|net|tls|https?|child_process)/.test(name))).toEqual(
+      [],
+    );
   });
 
   it("have no circular imports", () => {

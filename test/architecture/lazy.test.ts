@@ -14,7 +14,7 @@ import { requireBuild } from "../docs/support/snippet-project.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 
-test("sheaf run loads neither gRPC nor src/rpc nor the code of other commands", () => {
+test("sheaf run loads neither gRPC nor src/cluster/rpc nor the code of other commands", () => {
   requireBuild();
   const folder = mkdtempSync(join(tmpdir(), "sheaf-lazy-"));
   try {
@@ -42,10 +42,10 @@ test("sheaf run loads neither gRPC nor src/rpc nor the code of other commands", 
     const loaded = readFileSync(log, "utf8").split("\n");
     const sources = loaded.flatMap(sourcesOf);
     expect(sources.some((path) => path.endsWith("src/local/run.ts"))).toBe(true);
-    expect(sources.some((path) => path.endsWith("src/slot/slot-thread.ts"))).toBe(true);
-    expect(sources.filter((path) => /src\/rpc\/|@grpc|protobuf/.test(path))).toEqual([]);
+    expect(sources.some((path) => path.endsWith("src/engine/slot/slot-thread.ts"))).toBe(true);
+    expect(sources.filter((path) => /src\/cluster\/rpc\/|@grpc|protobuf/.test(path))).toEqual([]);
     const hdfs = sources.filter((path) => /hdfs|htmlparser2/.test(path.replace(/.*src\//, "")));
-    expect(hdfs.filter((path) => !path.endsWith("src/hdfs/hdfs-url.ts"))).toEqual([]);
+    expect(hdfs.filter((path) => !path.endsWith("src/files/stores/hdfs/hdfs-url.ts"))).toEqual([]);
     expect(loaded).toContain("NativeModule zlib");
     // Each thread would need 5 ms to load Node's TLS.
     expect(loaded.filter((name) => /^NativeModule (tls|https?)$/.test(name))).toEqual([]);

@@ -1,5 +1,5 @@
 /**
- * The .proto files pass the linter and are documented, and src/rpc/generated is generated from
+ * The .proto files pass the linter and are documented, and src/cluster/rpc/generated is generated from
  * them.
  */
 

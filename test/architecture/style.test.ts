@@ -14,7 +14,7 @@ const VAGUE = /^(utils?|helpers?|common|manager|misc|shared|stuff)\b/;
 
 function filesOf(folder: string): string[] {
   return readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
-    .filter((name) => /\.tsx?$/.test(name) && !/node_modules|^rpc.generated|^\./.test(name))
+    .filter((name) => /\.tsx?$/.test(name) && !/node_modules|^cluster.rpc.generated|^\./.test(name))
     .map((name) => join(folder, name))
     .sort();
 }
@@ -45,7 +45,7 @@ describe("source files", () => {
     expect(long).toEqual([]);
   });
 
-  // See src/rpc/security/certificate.ts: one process in four that made a thousand keys did not end.
+  // See src/cluster/rpc/certificates/certificate.ts: one process in four that made a thousand keys did not end.
   it("never export a key as a JWK, because Node 20 may hang", () => {
     const asks = ALL.filter((path) =>
       /\bformat: "jwk"/.test(readFileSync(join(ROOT, path), "utf8")),

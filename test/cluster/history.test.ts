@@ -5,14 +5,14 @@
 
 import { readdirSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { Cluster } from "../../src/client/cluster.ts";
-import { clusterRuns } from "../../src/client/cluster-runs.ts";
+import { Cluster } from "../../src/cluster/client/cluster.ts";
+import { clusterRuns } from "../../src/cluster/client/cluster-runs.ts";
+import { parseAddress } from "../../src/cluster/rpc/security/address.ts";
 import { unpackAttempts } from "../../src/history/attempt-table.ts";
 import type { RunRecord, RunSummary } from "../../src/history/run-record.ts";
 import type { RunSource } from "../../src/history/run-source.ts";
 import { RunStore } from "../../src/history/store/run-store.ts";
 import type { LedCluster } from "../../src/pages/api.ts";
-import { parseAddress } from "../../src/rpc/security/address.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
 import { runOfReport } from "../support/pages/run-of-report.ts";
 import type { ClusterFolder } from "./support/cluster-folder.ts";

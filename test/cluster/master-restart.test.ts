@@ -8,7 +8,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
-import { NEW_FOLDER } from "../../src/output/folder/output-publish.ts";
+import { NEW_FOLDER } from "../../src/files/stores/disk/output-publish.ts";
 import { sheaf } from "../integration/support/command.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
 import type { ClusterFolder } from "./support/cluster-folder.ts";

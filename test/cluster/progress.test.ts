@@ -3,7 +3,7 @@
  */
 
 import { expect, test } from "vitest";
-import type { JobEvent } from "../../src/job/report.ts";
+import type { JobEvent } from "../../src/api/results/report.ts";
 import { sheaf } from "../integration/support/command.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
 import { ClusterFolder } from "./support/cluster-folder.ts";

@@ -6,11 +6,11 @@
 import { create, createFileRegistry, fromBinary, toBinary, toJson } from "@bufbuild/protobuf";
 import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { stub } from "../../src/rpc/client/stub.ts";
-import { parseAddress } from "../../src/rpc/security/address.ts";
-import { ROLES } from "../../src/rpc/security/role.ts";
-import { healthService } from "../../src/rpc/services/health.ts";
-import { reflectionService } from "../../src/rpc/services/reflection.ts";
+import { stub } from "../../src/cluster/rpc/client/stub.ts";
+import { parseAddress } from "../../src/cluster/rpc/security/address.ts";
+import { ROLES } from "../../src/cluster/rpc/security/role.ts";
+import { healthService } from "../../src/cluster/rpc/services/health.ts";
+import { reflectionService } from "../../src/cluster/rpc/services/reflection.ts";
 import { ClusterCertificates } from "../support/cluster-certificates.ts";
 import { type Caller, RpcNodes } from "../support/rpc-nodes.ts";
 import { ClusterFolder } from "./support/cluster-folder.ts";

@@ -7,9 +7,9 @@ import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { SheafError } from "../../src/base/error.ts";
 import { attemptNumber } from "../../src/base/ids.ts";
-import { attemptFileName } from "../../src/rpc/attempt-name.ts";
-import type { AnyAttemptRef } from "../../src/rpc/wire/attempt.ts";
-import type { FetchFailed, FetchFault } from "../../src/rpc/wire/from-worker.ts";
+import { attemptFileName } from "../../src/cluster/rpc/attempt-name.ts";
+import type { AnyAttemptRef } from "../../src/cluster/rpc/wire/attempt.ts";
+import type { FetchFailed, FetchFault } from "../../src/cluster/rpc/wire/from-worker.ts";
 import {
   isOf,
   type MappedTask,

@@ -6,7 +6,7 @@
 import { readdirSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { memberId, term } from "../../src/base/ids.ts";
-import type { WorkerRefusalReason } from "../../src/rpc/wire/from-master.ts";
+import type { WorkerRefusalReason } from "../../src/cluster/rpc/wire/from-master.ts";
 import { ClusterCertificates } from "../support/cluster-certificates.ts";
 import { isOf, sourceOf, succeeded } from "../support/scripted-job.ts";
 import { ScriptedMaster, type ScriptedSession } from "../support/scripted-master.ts";

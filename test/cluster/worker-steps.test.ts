@@ -5,9 +5,9 @@
 
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { InputFile, Split } from "../../src/job/input/input.ts";
-import { stepRunName } from "../../src/output/part/part-name.ts";
-import type { RegionSize } from "../../src/rpc/wire/region.ts";
+import type { InputFile, Split } from "../../src/api/input.ts";
+import type { RegionSize } from "../../src/cluster/rpc/wire/region.ts";
+import { stepRunName } from "../../src/files/commit/part/part-name.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
 import { type ScriptedJob, succeeded } from "../support/scripted-job.ts";
 import { ScriptedMaster, type ScriptedSession } from "../support/scripted-master.ts";

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { makeWorkDirectory } from "../../src/run/work-directory.ts";
+import { makeWorkDirectory } from "../../src/engine/plan/work-directory.ts";
 import { allPages } from "../docs/support/pages.ts";
 import { callOfSheaf } from "./support/call-of-sheaf.ts";
 

@@ -6,9 +6,9 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RpcServer } from "../../src/rpc/server/rpc-server.ts";
-import { HealthRegister } from "../../src/rpc/services/health.ts";
-import { workerService } from "../../src/rpc/services/worker-service.ts";
+import { RpcServer } from "../../src/cluster/rpc/server/rpc-server.ts";
+import { HealthRegister } from "../../src/cluster/rpc/services/health.ts";
+import { workerService } from "../../src/cluster/rpc/services/worker-service.ts";
 import { ClusterCertificates } from "../support/cluster-certificates.ts";
 
 const SCRIPT = join(import.meta.dirname, "../../deploy/image/sheaf-health.mjs");

@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
 import { DataFolder } from "../../bench/data/data-folder.ts";
-import { seededRandom } from "../../src/raft/seeded-random.ts";
+import { seededRandom } from "../../src/cluster/consensus/raft/seeded-random.ts";
 import { sheaf } from "../integration/support/command.ts";
 import { ComposeCluster, type UndoFault } from "./support/compose-cluster.ts";
 import { findEngine } from "./support/engine.ts";

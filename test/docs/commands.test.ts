@@ -51,7 +51,7 @@ const NOT_RUN: readonly (readonly [page: string, command: string, why: string])[
   ...["npm run check", "npm run format"].map(
     (command) => ["CONTRIBUTING.md", command, ".ci/run runs what it does"] as const,
   ),
-  ...["npm test", "npm test -- src/job/codec", "SHEAF_TEST_NODES=24 npm test"].map(
+  ...["npm test", "npm test -- src/api/codec", "SHEAF_TEST_NODES=24 npm test"].map(
     (command) => ["CONTRIBUTING.md", command, "this is it"] as const,
   ),
   ["CONTRIBUTING.md", "SHEAF_KERNELS=off npm test", "the engine's tests run both ways anyway"],

@@ -8,11 +8,11 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { unpackParams } from "../../src/api/packed-params.ts";
+import type { JobEvent } from "../../src/api/results/report.ts";
 import { SheafError } from "../../src/base/error.ts";
 import { attemptNumber, taskIndex, workerName } from "../../src/base/ids.ts";
-import { unpackBundle } from "../../src/bundle/packed-bundle.ts";
-import { unpackParams } from "../../src/job/packed-params.ts";
-import type { JobEvent } from "../../src/job/report.ts";
+import { unpackBundle } from "../../src/engine/bundle/packed-bundle.ts";
 import {
   attemptFailed,
   jobResult,

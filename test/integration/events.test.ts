@@ -2,7 +2,7 @@
 
 import { type JobEvent, run, type SlowRecord } from "sheaf";
 import { describe, expect, test } from "vitest";
-import { readManifest } from "../../src/output/verify-output.ts";
+import { readManifest } from "../../src/files/commit/verify-output.ts";
 import { jobFile, RunFolder } from "./support/run-folder.ts";
 
 const WORDS = `const words = defineJob({

@@ -11,7 +11,7 @@ import { runInThisContext } from "node:vm";
 import { type Job, type JobResult, run, SheafError } from "sheaf";
 import { testJob } from "sheaf/testing";
 import { describe, expect, test } from "vitest";
-import { verifyOutput } from "../../src/output/verify-output.ts";
+import { verifyOutput } from "../../src/files/commit/verify-output.ts";
 import wordLengths from "./jobs/word-lengths.ts";
 import { jobFile, RunFolder } from "./support/run-folder.ts";
 

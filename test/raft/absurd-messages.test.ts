@@ -7,10 +7,17 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { memberId } from "../../src/base/ids.ts";
-import { MEMBER_ID_MAX, NUMBER_MAX, TERM_LEAP_MAX } from "../../src/raft/limits.ts";
-import { encodeMembership, membershipOf } from "../../src/raft/membership/membership.ts";
-import type { Message } from "../../src/raft/message.ts";
-import { isWellFormed } from "../../src/raft/well-formed.ts";
+import {
+  MEMBER_ID_MAX,
+  NUMBER_MAX,
+  TERM_LEAP_MAX,
+} from "../../src/cluster/consensus/raft/limits.ts";
+import {
+  encodeMembership,
+  membershipOf,
+} from "../../src/cluster/consensus/raft/membership/membership.ts";
+import type { Message } from "../../src/cluster/consensus/raft/message.ts";
+import { isWellFormed } from "../../src/cluster/consensus/raft/well-formed.ts";
 import { LoneMember, messageTo } from "./support/lone-member.ts";
 
 const number = fc.oneof(

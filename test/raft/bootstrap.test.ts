@@ -1,12 +1,12 @@
 /**
  * How a new group bootstraps, although its members cannot be told apart from members that lost
- * their disks (src/raft/membership/recovery.ts, "Bootstrap").
+ * their disks (src/cluster/consensus/raft/membership/recovery.ts, "Bootstrap").
  */
 
 import { describe, expect, it } from "vitest";
 import { memberId } from "../../src/base/ids.ts";
-import { membershipOf } from "../../src/raft/membership/membership.ts";
-import type { RaftStatus } from "../../src/raft/status.ts";
+import { membershipOf } from "../../src/cluster/consensus/raft/membership/membership.ts";
+import type { RaftStatus } from "../../src/cluster/consensus/raft/status.ts";
 import { Cluster } from "./support/cluster.ts";
 
 const GROUP = membershipOf([1, 2, 3]);

@@ -1,9 +1,9 @@
 /**
- * Every queue, window and message has a bound (src/raft/limits.ts).
+ * Every queue, window and message has a bound (src/cluster/consensus/raft/limits.ts).
  */
 
 import { describe, expect, it } from "vitest";
-import { ENTRY_OVERHEAD_BYTES, type RaftLimits } from "../../src/raft/limits.ts";
+import { ENTRY_OVERHEAD_BYTES, type RaftLimits } from "../../src/cluster/consensus/raft/limits.ts";
 import { LoneMember, only } from "./support/lone-member.ts";
 
 function leaderWith(limits: Partial<RaftLimits>): LoneMember {

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../src/raft/seeded-random.ts";
+import { seededRandom } from "../../src/cluster/consensus/raft/seeded-random.ts";
 import { LoneMember, only } from "./support/lone-member.ts";
 
 /** A member that has heard from member 2 as its leader. */

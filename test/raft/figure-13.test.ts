@@ -4,9 +4,9 @@
 
 import { describe, expect, it } from "vitest";
 import { logIndex, term } from "../../src/base/ids.ts";
-import { membershipOf } from "../../src/raft/membership/membership.ts";
-import type { Message } from "../../src/raft/message.ts";
-import type { StoredSnapshot } from "../../src/raft/snapshot/stored-snapshot.ts";
+import { membershipOf } from "../../src/cluster/consensus/raft/membership/membership.ts";
+import type { Message } from "../../src/cluster/consensus/raft/message.ts";
+import type { StoredSnapshot } from "../../src/cluster/consensus/raft/snapshot/stored-snapshot.ts";
 import { checksumOf } from "./support/list-machine.ts";
 import { entries, LoneMember, messageTo } from "./support/lone-member.ts";
 

@@ -8,8 +8,8 @@ import {
   type MembershipChange,
   membershipOf,
   NO_MEMBERS,
-} from "../../src/raft/membership/membership.ts";
-import type { Proposal } from "../../src/raft/refusal.ts";
+} from "../../src/cluster/consensus/raft/membership/membership.ts";
+import type { Proposal } from "../../src/cluster/consensus/raft/refusal.ts";
 import { Cluster } from "./support/cluster.ts";
 import { entries, LoneMember, membershipEntry, only } from "./support/lone-member.ts";
 

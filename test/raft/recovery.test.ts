@@ -1,10 +1,10 @@
 /**
- * Members that return without their log (src/raft/membership/recovery.ts).
+ * Members that return without their log (src/cluster/consensus/raft/membership/recovery.ts).
  */
 
 import { describe, expect, it } from "vitest";
 import { memberId } from "../../src/base/ids.ts";
-import { membershipOf } from "../../src/raft/membership/membership.ts";
+import { membershipOf } from "../../src/cluster/consensus/raft/membership/membership.ts";
 import { Cluster } from "./support/cluster.ts";
 import { entries, LoneMember, membershipEntry, only } from "./support/lone-member.ts";
 

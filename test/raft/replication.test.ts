@@ -6,7 +6,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { memberId } from "../../src/base/ids.ts";
-import { membershipOf } from "../../src/raft/membership/membership.ts";
+import { membershipOf } from "../../src/cluster/consensus/raft/membership/membership.ts";
 import { Cluster } from "./support/cluster.ts";
 import { command, entries, LoneMember, only } from "./support/lone-member.ts";
 

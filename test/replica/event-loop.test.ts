@@ -6,11 +6,14 @@
 
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { memberId } from "../../src/base/ids.ts";
-import { membershipOf } from "../../src/raft/membership/membership.ts";
-import { REAL_REPLICA_CLOCK, type ReplicaClock } from "../../src/replica/clock.ts";
-import { DataFolder } from "../../src/replica/data-folder.ts";
-import { Replica } from "../../src/replica/replica.ts";
-import type { StateMachine } from "../../src/replica/state-machine.ts";
+import { membershipOf } from "../../src/cluster/consensus/raft/membership/membership.ts";
+import {
+  REAL_REPLICA_CLOCK,
+  type ReplicaClock,
+} from "../../src/cluster/consensus/replica/clock.ts";
+import { DataFolder } from "../../src/cluster/consensus/replica/data-folder.ts";
+import { Replica } from "../../src/cluster/consensus/replica/replica.ts";
+import type { StateMachine } from "../../src/cluster/consensus/replica/state-machine.ts";
 import { Group } from "./support/group.ts";
 
 const PIECE_MS = 4;

@@ -7,7 +7,7 @@ import { rm } from "node:fs/promises";
 import { afterEach, describe, expect, test } from "vitest";
 import { SheafError } from "../../src/base/error.ts";
 import { memberId } from "../../src/base/ids.ts";
-import { membershipOf } from "../../src/raft/membership/membership.ts";
+import { membershipOf } from "../../src/cluster/consensus/raft/membership/membership.ts";
 import { Group, type GroupSettings, type Member, type Wiring } from "./support/group.ts";
 import { set } from "./support/map-machine.ts";
 import { noSpace } from "./support/observed-disk.ts";

@@ -6,12 +6,15 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { REAL_CLOCK } from "../../src/base/clock.ts";
 import { type MemberId, memberId, term } from "../../src/base/ids.ts";
-import type { Message } from "../../src/raft/message.ts";
-import { GrpcTransport, raftServiceOf } from "../../src/replica/grpc-transport.ts";
-import { stub } from "../../src/rpc/client/stub.ts";
-import type { Address } from "../../src/rpc/security/address.ts";
-import { raftService } from "../../src/rpc/services/raft-service.ts";
-import type { SentMessage } from "../../src/rpc/wire/raft.ts";
+import type { Message } from "../../src/cluster/consensus/raft/message.ts";
+import {
+  GrpcTransport,
+  raftServiceOf,
+} from "../../src/cluster/consensus/replica/grpc-transport.ts";
+import { stub } from "../../src/cluster/rpc/client/stub.ts";
+import type { Address } from "../../src/cluster/rpc/security/address.ts";
+import { raftService } from "../../src/cluster/rpc/services/raft-service.ts";
+import type { SentMessage } from "../../src/cluster/rpc/wire/raft.ts";
 import { ChangeSignal } from "../support/change-signal.ts";
 import { ManualClock } from "../support/manual-clock.ts";
 import { RpcNodes } from "../support/rpc-nodes.ts";

@@ -6,7 +6,7 @@
 
 import { describe, expect, it } from "vitest";
 import { jobId, workerName } from "../../src/base/ids.ts";
-import type { SubmitJob } from "../../src/scheduler/command.ts";
+import type { SubmitJob } from "../../src/engine/scheduler/command.ts";
 import { JOB, submit } from "./support/commands.ts";
 import { type Sightings, SimulatedCluster } from "./support/simulated-cluster.ts";
 

@@ -5,10 +5,14 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { apply } from "../../src/scheduler/apply.ts";
-import type { Command } from "../../src/scheduler/command.ts";
-import { encodeState } from "../../src/scheduler/snapshot/encode-state.ts";
-import { type AttemptState, emptyState, type SchedulerState } from "../../src/scheduler/state.ts";
+import { apply } from "../../src/engine/scheduler/apply.ts";
+import type { Command } from "../../src/engine/scheduler/command.ts";
+import { encodeState } from "../../src/engine/scheduler/snapshot/encode-state.ts";
+import {
+  type AttemptState,
+  emptyState,
+  type SchedulerState,
+} from "../../src/engine/scheduler/state.ts";
 import { checkInvariants } from "./support/invariants.ts";
 import { type Draw, draw, RandomCommands } from "./support/random-commands.ts";
 import { decoded, encoded, textResults } from "./support/snapshots.ts";

@@ -5,8 +5,8 @@
  */
 
 import { describe, expect, it } from "vitest";
-import { StateDecoder } from "../../src/scheduler/snapshot/decode-state.ts";
-import { encodeState } from "../../src/scheduler/snapshot/encode-state.ts";
+import { StateDecoder } from "../../src/engine/scheduler/snapshot/decode-state.ts";
+import { encodeState } from "../../src/engine/scheduler/snapshot/encode-state.ts";
 import { checkInvariants } from "./support/invariants.ts";
 import { LargeJob, packedResults } from "./support/large-job.ts";
 

@@ -6,12 +6,12 @@
 
 import { beforeAll, describe, expect, test } from "vitest";
 import { logIndex, term } from "../../src/base/ids.ts";
-import type { FolderCondition } from "../../src/storage/folder-condition.ts";
-import { createLog } from "../../src/storage/opening/create-log.ts";
-import { openLog } from "../../src/storage/opening/open-log.ts";
-import { writePage } from "../../src/storage/record/page.ts";
-import { fileSeedOf } from "../../src/storage/record/record.ts";
-import { StateFile } from "../../src/storage/state-file.ts";
+import type { FolderCondition } from "../../src/cluster/consensus/log/folder-condition.ts";
+import { createLog } from "../../src/cluster/consensus/log/opening/create-log.ts";
+import { openLog } from "../../src/cluster/consensus/log/opening/open-log.ts";
+import { writePage } from "../../src/cluster/consensus/log/record/page.ts";
+import { fileSeedOf } from "../../src/cluster/consensus/log/record/record.ts";
+import { StateFile } from "../../src/cluster/consensus/log/state-file.ts";
 import { Chance } from "./support/chance.ts";
 import { entryOf, IDENTITY, MEMBERS } from "./support/contents.ts";
 import { expectFull, type FullFolder, fullFolder } from "./support/full-folder.ts";

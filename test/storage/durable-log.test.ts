@@ -4,9 +4,9 @@
 
 import { beforeEach, describe, expect, test } from "vitest";
 import { logIndex, memberId, term } from "../../src/base/ids.ts";
-import type { DurableLog } from "../../src/storage/durable-log.ts";
-import { createLog } from "../../src/storage/opening/create-log.ts";
-import { openLog } from "../../src/storage/opening/open-log.ts";
+import type { DurableLog } from "../../src/cluster/consensus/log/durable-log.ts";
+import { createLog } from "../../src/cluster/consensus/log/opening/create-log.ts";
+import { openLog } from "../../src/cluster/consensus/log/opening/open-log.ts";
 import { Chance } from "./support/chance.ts";
 import {
   chunksOf,

@@ -10,9 +10,9 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { logIndex, memberId, term } from "../../src/base/ids.ts";
-import { replaceFile } from "../../src/storage/disk/disk.ts";
-import { FolderDisk } from "../../src/storage/disk/folder-disk.ts";
-import { createLog } from "../../src/storage/opening/create-log.ts";
+import { replaceFile } from "../../src/cluster/consensus/log/disk/disk.ts";
+import { FolderDisk } from "../../src/cluster/consensus/log/disk/folder-disk.ts";
+import { createLog } from "../../src/cluster/consensus/log/opening/create-log.ts";
 import { entryOf, IDENTITY, MEMBERS, snapshotBytes, snapshotMeta } from "./support/contents.ts";
 
 /** The paths of the files with bytes at risk, and of those with names at risk. */

@@ -9,9 +9,9 @@ import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { FolderDisk } from "../../src/storage/disk/folder-disk.ts";
-import { lockFolder } from "../../src/storage/disk/folder-lock.ts";
-import { openLog } from "../../src/storage/opening/open-log.ts";
+import { FolderDisk } from "../../src/cluster/consensus/log/disk/folder-disk.ts";
+import { lockFolder } from "../../src/cluster/consensus/log/disk/folder-lock.ts";
+import { openLog } from "../../src/cluster/consensus/log/opening/open-log.ts";
 import { type AnsweringProcess, startAnswering } from "../support/answering-process.ts";
 import { entryOf, IDENTITY, readWhole, snapshotBytes } from "./support/contents.ts";
 

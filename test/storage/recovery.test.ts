@@ -5,8 +5,8 @@
 
 import { describe, expect, test } from "vitest";
 import { logIndex, memberId, term } from "../../src/base/ids.ts";
-import { beginRecovery } from "../../src/storage/opening/begin-recovery.ts";
-import { openLog } from "../../src/storage/opening/open-log.ts";
+import { beginRecovery } from "../../src/cluster/consensus/log/opening/begin-recovery.ts";
+import { openLog } from "../../src/cluster/consensus/log/opening/open-log.ts";
 import { Chance } from "./support/chance.ts";
 import { entryOf, IDENTITY, MEMBERS } from "./support/contents.ts";
 import { fullFolder } from "./support/full-folder.ts";

@@ -3,8 +3,8 @@
  */
 
 import { SheafError } from "../../src/base/error.ts";
-import type { Contract } from "../../src/rpc/contract.ts";
-import { type Handlers, type Service, service } from "../../src/rpc/server/serve.ts";
+import type { Contract } from "../../src/cluster/rpc/contract.ts";
+import { type Handlers, type Service, service } from "../../src/cluster/rpc/server/serve.ts";
 
 /** A service with some handlers; the others throw. */
 export function partialService<C extends Contract>(

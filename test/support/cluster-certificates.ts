@@ -9,11 +9,11 @@ import {
   makeCertificateFolder,
   readCertificateFolder,
   tlsFiles,
-} from "../../src/rpc/certificates/certificate-folder.ts";
-import { parseHostName } from "../../src/rpc/certificates/host-name.ts";
-import type { NodeRole } from "../../src/rpc/security/role.ts";
-import { readTlsIdentity, TlsIdentity } from "../../src/rpc/security/tls-identity.ts";
-import type { Token } from "../../src/rpc/security/token.ts";
+} from "../../src/cluster/rpc/certificates/certificate-folder.ts";
+import { parseHostName } from "../../src/cluster/rpc/certificates/host-name.ts";
+import type { NodeRole } from "../../src/cluster/rpc/security/role.ts";
+import { readTlsIdentity, TlsIdentity } from "../../src/cluster/rpc/security/tls-identity.ts";
+import type { Token } from "../../src/cluster/rpc/security/token.ts";
 
 const DAY_MS = 24 * 3600 * 1000;
 

@@ -4,21 +4,21 @@
  */
 
 import fc from "fast-check";
-import { array } from "../../src/job/codec/array.ts";
-import { bigint } from "../../src/job/codec/bigint.ts";
-import { boolean } from "../../src/job/codec/boolean.ts";
-import { bytes } from "../../src/job/codec/bytes.ts";
-import type { AnyCodec, AnyKeyCodec } from "../../src/job/codec/codec.ts";
-import { date } from "../../src/job/codec/date.ts";
-import { float } from "../../src/job/codec/float.ts";
-import { grouped } from "../../src/job/codec/grouped.ts";
-import { int } from "../../src/job/codec/int.ts";
-import { json } from "../../src/job/codec/json.ts";
-import { nothing } from "../../src/job/codec/nothing.ts";
-import { optional } from "../../src/job/codec/optional.ts";
-import { string } from "../../src/job/codec/string.ts";
-import { structured } from "../../src/job/codec/structured.ts";
-import { tuple } from "../../src/job/codec/tuple.ts";
+import { array } from "../../src/api/codec/array.ts";
+import { bigint } from "../../src/api/codec/bigint.ts";
+import { boolean } from "../../src/api/codec/boolean.ts";
+import { bytes } from "../../src/api/codec/bytes.ts";
+import type { AnyCodec, AnyKeyCodec } from "../../src/api/codec/codec.ts";
+import { date } from "../../src/api/codec/date.ts";
+import { float } from "../../src/api/codec/float.ts";
+import { grouped } from "../../src/api/codec/grouped.ts";
+import { int } from "../../src/api/codec/int.ts";
+import { json } from "../../src/api/codec/json.ts";
+import { nothing } from "../../src/api/codec/nothing.ts";
+import { optional } from "../../src/api/codec/optional.ts";
+import { string } from "../../src/api/codec/string.ts";
+import { structured } from "../../src/api/codec/structured.ts";
+import { tuple } from "../../src/api/codec/tuple.ts";
 
 type Compare = (a: never, b: never) => number;
 

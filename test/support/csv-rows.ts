@@ -1,13 +1,13 @@
 /** Reads texts with `csv()`, for its tests. */
 
+import type { Schema } from "../../src/api/params.ts";
+import { zeroTaskCounters } from "../../src/api/results/counters.ts";
 import { SheafError } from "../../src/base/error.ts";
-import { zeroTaskCounters } from "../../src/job/counters.ts";
-import { csvSettings } from "../../src/job/input/formats/csv/csv-options.ts";
-import type { CsvOptions } from "../../src/job/input/formats/csv/csv-types.ts";
-import { describeCsv } from "../../src/job/input/formats/csv/layout/describe-csv.ts";
-import { CsvReader } from "../../src/job/input/formats/csv/rows/csv-reader.ts";
-import { rowSchema } from "../../src/job/input/formats/csv/rows/schema-rows.ts";
-import type { Schema } from "../../src/job/params.ts";
+import { csvSettings } from "../../src/formats/csv/csv-options.ts";
+import type { CsvOptions } from "../../src/formats/csv/csv-types.ts";
+import { describeCsv } from "../../src/formats/csv/layout/describe-csv.ts";
+import { CsvReader } from "../../src/formats/csv/rows/csv-reader.ts";
+import { rowSchema } from "../../src/formats/csv/rows/schema-rows.ts";
 import { inputFile, readingOf, splitOf } from "./input-bytes.ts";
 
 /** Options that the compiler has not checked. */

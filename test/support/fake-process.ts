@@ -4,9 +4,9 @@
  */
 
 import { EventEmitter } from "node:events";
+import { type Counters, zeroTaskCounters } from "../../src/api/results/counters.ts";
+import type { JobEvent, JobResult, PhaseProgress } from "../../src/api/results/report.ts";
 import type { Dependencies, OutputStream, RunFunction } from "../../src/cli/dependencies.ts";
-import { type Counters, zeroTaskCounters } from "../../src/job/counters.ts";
-import type { JobEvent, JobResult, PhaseProgress } from "../../src/job/report.ts";
 
 /** A stream that is not a terminal, and keeps its text. */
 export class FakeStream implements OutputStream {

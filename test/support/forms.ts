@@ -2,8 +2,8 @@
  * Encodes and decodes single values for tests of codecs, in both forms, and shows them as text.
  */
 
+import type { Codec } from "../../src/api/codec/codec.ts";
 import { ByteReader, ByteWriter } from "../../src/base/bytes/bytes.ts";
-import type { Codec } from "../../src/job/codec/codec.ts";
 
 /**
  * The bytes of the inner form. The writer's buffer is small and the value does not start at 0, so

@@ -3,9 +3,9 @@
  * that a reader returns, as text.
  */
 
+import type { InputFile, RecordReader, Segment, Split } from "../../src/api/input.ts";
 import { SheafError } from "../../src/base/error.ts";
-import type { InputFile, RecordReader, Segment, Split } from "../../src/job/input/input.ts";
-import type { ByteSource, Reading } from "../../src/job/input/read/byte-source.ts";
+import type { ByteSource, Reading } from "../../src/files/read/byte-source.ts";
 
 /** A file of an input, as a plan would describe it. */
 export function inputFile(bytes: number, about: Partial<InputFile> = {}): InputFile {

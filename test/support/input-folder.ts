@@ -5,8 +5,8 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { findInputFiles } from "../../src/job/input/find/find-input-files.ts";
-import type { Compression, InputFile, Split } from "../../src/job/input/input.ts";
+import type { Compression, InputFile, Split } from "../../src/api/input.ts";
+import { findInputFiles } from "../../src/files/find/find-input-files.ts";
 
 export class InputFolder {
   readonly path = realpathSync(mkdtempSync(join(tmpdir(), "sheaf-input-")));

@@ -10,8 +10,8 @@ import { dirname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
 import { build } from "esbuild";
-import type { JobBundle, RuntimeModules } from "../../src/bundle/job-bundle.ts";
-import type { UserErrorDescription } from "../../src/bundle/user-error.ts";
+import type { JobBundle, RuntimeModules } from "../../src/engine/bundle/job-bundle.ts";
+import type { UserErrorDescription } from "../../src/engine/bundle/user-error.ts";
 
 const SOURCES = fileURLToPath(new URL("../../src/", import.meta.url));
 

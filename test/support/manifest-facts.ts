@@ -1,7 +1,7 @@
 /** The data of a finished job, for tests of manifests. */
 
-import { zeroTaskCounters } from "../../src/job/counters.ts";
-import type { ManifestFacts } from "../../src/job/manifest.ts";
+import { zeroTaskCounters } from "../../src/api/results/counters.ts";
+import type { ManifestFacts } from "../../src/api/results/manifest.ts";
 
 export const MANIFEST_FACTS: ManifestFacts = {
   sheaf: "0.1.0",

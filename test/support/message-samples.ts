@@ -3,6 +3,10 @@
  */
 
 import fc from "fast-check";
+import type { InputFile, Split } from "../../src/api/input.ts";
+import { type Counters, TASK_COUNTERS } from "../../src/api/results/counters.ts";
+import type { BadRecord, Failure } from "../../src/api/results/failure.ts";
+import type { JobEvent, PhaseProgress } from "../../src/api/results/report.ts";
 import type {
   AttemptNumber,
   Incarnation,
@@ -12,22 +16,22 @@ import type {
   Term,
   WorkerName,
 } from "../../src/base/ids.ts";
-import { type Counters, TASK_COUNTERS } from "../../src/job/counters.ts";
-import type { BadRecord, Failure } from "../../src/job/failure.ts";
-import type { InputFile, Split } from "../../src/job/input/input.ts";
-import type { JobEvent, PhaseProgress } from "../../src/job/report.ts";
-import type { Message } from "../../src/raft/message.ts";
-import type { AnyAttemptRef, LeaderHint } from "../../src/rpc/wire/attempt.ts";
-import type { ClusterStatus } from "../../src/rpc/wire/cluster.ts";
-import type { NumberedEvent } from "../../src/rpc/wire/event.ts";
-import type { FromMaster, MasterMessage } from "../../src/rpc/wire/from-master.ts";
-import type { FromWorker, WorkerMessage } from "../../src/rpc/wire/from-worker.ts";
-import type { JobReport, JobSummary, Submission } from "../../src/rpc/wire/job.ts";
-import type { SentMessage } from "../../src/rpc/wire/raft.ts";
-import { columnsOf, type RegionSize, type RegionSource } from "../../src/rpc/wire/region.ts";
-import type { RegionRequest } from "../../src/rpc/wire/region-calls.ts";
-import type { ReportedResult } from "../../src/rpc/wire/result.ts";
-import type { Assignment, JobSetup } from "../../src/rpc/wire/task.ts";
+import type { Message } from "../../src/cluster/consensus/raft/message.ts";
+import type { AnyAttemptRef, LeaderHint } from "../../src/cluster/rpc/wire/attempt.ts";
+import type { ClusterStatus } from "../../src/cluster/rpc/wire/cluster.ts";
+import type { NumberedEvent } from "../../src/cluster/rpc/wire/event.ts";
+import type { FromMaster, MasterMessage } from "../../src/cluster/rpc/wire/from-master.ts";
+import type { FromWorker, WorkerMessage } from "../../src/cluster/rpc/wire/from-worker.ts";
+import type { JobReport, JobSummary, Submission } from "../../src/cluster/rpc/wire/job.ts";
+import type { SentMessage } from "../../src/cluster/rpc/wire/raft.ts";
+import {
+  columnsOf,
+  type RegionSize,
+  type RegionSource,
+} from "../../src/cluster/rpc/wire/region.ts";
+import type { RegionRequest } from "../../src/cluster/rpc/wire/region-calls.ts";
+import type { ReportedResult } from "../../src/cluster/rpc/wire/result.ts";
+import type { Assignment, JobSetup } from "../../src/cluster/rpc/wire/task.ts";
 
 const safe = fc.maxSafeNat();
 const nat = (max: number) => fc.nat({ max });

@@ -7,15 +7,18 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { zeroTaskCounters } from "../../src/api/results/counters.ts";
+import type { BadRecord } from "../../src/api/results/failure.ts";
+import { buildManifest, type Manifest } from "../../src/api/results/manifest.ts";
+import type { Part } from "../../src/api/results/report.ts";
 import { SheafError } from "../../src/base/error.ts";
-import { zeroTaskCounters } from "../../src/job/counters.ts";
-import type { BadRecord } from "../../src/job/failure.ts";
-import { buildManifest, type Manifest } from "../../src/job/manifest.ts";
-import type { Part } from "../../src/job/report.ts";
-import { FolderCommitter } from "../../src/output/folder/folder-committer.ts";
-import type { OutputCommitter, OutputCommitterOptions } from "../../src/output/output-committer.ts";
-import { PartWriter } from "../../src/output/part/part-writer.ts";
-import { verifyOutput } from "../../src/output/verify-output.ts";
+import type {
+  OutputCommitter,
+  OutputCommitterOptions,
+} from "../../src/files/commit/output-committer.ts";
+import { PartWriter } from "../../src/files/commit/part/part-writer.ts";
+import { verifyOutput } from "../../src/files/commit/verify-output.ts";
+import { FolderCommitter } from "../../src/files/stores/disk/folder-committer.ts";
 
 /** A record that some job has skipped. */
 export const BAD_RECORD: BadRecord = {

@@ -6,7 +6,7 @@
 import type { CompressionCodec, SchemaElement } from "hyparquet";
 import { ByteWriter, ParquetWriter } from "hyparquet-writer";
 import { serializeTCompactProtocol } from "hyparquet-writer/src/thrift.js";
-import type { InputFile, InputFormat, Position } from "../../src/job/input/input.ts";
+import type { InputFile, InputFormat, Position } from "../../src/api/input.ts";
 import { InputFolder } from "./input-folder.ts";
 
 /** A page: its header with the numbers of parquet.thrift, except for the sizes, and its bytes. */

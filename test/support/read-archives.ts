@@ -2,11 +2,11 @@
 
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import type { InputFormat } from "../../src/api/input.ts";
 import type { SheafError } from "../../src/base/error.ts";
-import type { InputFormat } from "../../src/job/input/input.ts";
-import { planInput } from "../../src/job/input/plan-input.ts";
-import { planSplits } from "../../src/job/input/plan-splits.ts";
-import { openLenientReader, openReader } from "../../src/task/read/open-reader.ts";
+import { planInput } from "../../src/engine/plan/input/plan-input.ts";
+import { planSplits } from "../../src/engine/plan/input/plan-splits.ts";
+import { openLenientReader, openReader } from "../../src/engine/task/read/open-reader.ts";
 import type { InputFolder } from "./input-folder.ts";
 
 type Format = InputFormat<unknown, unknown>;

@@ -2,13 +2,13 @@
  * Servers and channels on loopback for tests. `close` closes the channels before the servers.
  */
 
-import { Channel, type ChannelLimits } from "../../src/rpc/client/channel.ts";
-import type { Address } from "../../src/rpc/security/address.ts";
-import type { NodeRole } from "../../src/rpc/security/role.ts";
-import type { TlsIdentity } from "../../src/rpc/security/tls-identity.ts";
-import type { Token } from "../../src/rpc/security/token.ts";
-import { RpcServer, type RpcServerOptions } from "../../src/rpc/server/rpc-server.ts";
-import type { Service } from "../../src/rpc/server/serve.ts";
+import { Channel, type ChannelLimits } from "../../src/cluster/rpc/client/channel.ts";
+import type { Address } from "../../src/cluster/rpc/security/address.ts";
+import type { NodeRole } from "../../src/cluster/rpc/security/role.ts";
+import type { TlsIdentity } from "../../src/cluster/rpc/security/tls-identity.ts";
+import type { Token } from "../../src/cluster/rpc/security/token.ts";
+import { RpcServer, type RpcServerOptions } from "../../src/cluster/rpc/server/rpc-server.ts";
+import type { Service } from "../../src/cluster/rpc/server/serve.ts";
 
 /** The identity of a caller in a test. */
 export interface Caller {

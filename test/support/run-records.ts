@@ -1,9 +1,9 @@
 /** Records of runs for tests. The default values are those of a run without problems. */
 
+import { zeroTaskCounters } from "../../src/api/results/counters.ts";
 import { type AttemptRow, packAttempts } from "../../src/history/attempt-table.ts";
 import type { RichText } from "../../src/history/finding.ts";
 import type { RunRecord, StepRecord } from "../../src/history/run-record.ts";
-import { zeroTaskCounters } from "../../src/job/counters.ts";
 
 /** An attempt that succeeded in a second. */
 export function attemptRow(row: Partial<AttemptRow>): AttemptRow {

@@ -6,23 +6,32 @@
 
 import { createHash } from "node:crypto";
 import { EventEmitter, once } from "node:events";
+import type { JobEnded, JobEvent, PhaseProgress } from "../../src/api/results/report.ts";
 import type { RetryClock } from "../../src/base/backoff.ts";
 import { SheafError } from "../../src/base/error.ts";
 import { incarnation, type JobId, jobId, memberId, term, workerName } from "../../src/base/ids.ts";
-import { Cluster } from "../../src/client/cluster.ts";
-import type { JobEnded, JobEvent, PhaseProgress } from "../../src/job/report.ts";
-import type { TlsIdentity } from "../../src/rpc/security/tls-identity.ts";
-import type { Token } from "../../src/rpc/security/token.ts";
-import type { RpcServer } from "../../src/rpc/server/rpc-server.ts";
-import type { Call, Handlers } from "../../src/rpc/server/serve.ts";
-import { clusterService } from "../../src/rpc/services/cluster-service.ts";
-import { jobService } from "../../src/rpc/services/job-service.ts";
-import { notLeader } from "../../src/rpc/status.ts";
-import type { BundlePiece } from "../../src/rpc/wire/bundle.ts";
-import type { ClusterStatus, MemberStatus, Replacement } from "../../src/rpc/wire/cluster.ts";
-import type { NumberedEvent } from "../../src/rpc/wire/event.ts";
-import type { ClusterJobState, JobReport, JobSpec, JobSummary } from "../../src/rpc/wire/job.ts";
-import type { LogPiece, LogsRequest } from "../../src/rpc/wire/job-calls.ts";
+import { Cluster } from "../../src/cluster/client/cluster.ts";
+import type { TlsIdentity } from "../../src/cluster/rpc/security/tls-identity.ts";
+import type { Token } from "../../src/cluster/rpc/security/token.ts";
+import type { RpcServer } from "../../src/cluster/rpc/server/rpc-server.ts";
+import type { Call, Handlers } from "../../src/cluster/rpc/server/serve.ts";
+import { clusterService } from "../../src/cluster/rpc/services/cluster-service.ts";
+import { jobService } from "../../src/cluster/rpc/services/job-service.ts";
+import { notLeader } from "../../src/cluster/rpc/status.ts";
+import type { BundlePiece } from "../../src/cluster/rpc/wire/bundle.ts";
+import type {
+  ClusterStatus,
+  MemberStatus,
+  Replacement,
+} from "../../src/cluster/rpc/wire/cluster.ts";
+import type { NumberedEvent } from "../../src/cluster/rpc/wire/event.ts";
+import type {
+  ClusterJobState,
+  JobReport,
+  JobSpec,
+  JobSummary,
+} from "../../src/cluster/rpc/wire/job.ts";
+import type { LogPiece, LogsRequest } from "../../src/cluster/rpc/wire/job-calls.ts";
 import { partialService } from "./answering-services.ts";
 import { RpcNodes } from "./rpc-nodes.ts";
 

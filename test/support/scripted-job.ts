@@ -5,6 +5,9 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Split } from "../../src/api/input.ts";
+import { packParams } from "../../src/api/packed-params.ts";
+import type { RawParams } from "../../src/api/params.ts";
 import {
   type AttemptNumber,
   attemptNumber,
@@ -12,19 +15,16 @@ import {
   jobId,
   taskIndex,
 } from "../../src/base/ids.ts";
-import { bundleJob } from "../../src/bundle/bundle-job.ts";
-import { packBundle } from "../../src/bundle/packed-bundle.ts";
-import { findInputFiles } from "../../src/job/input/find/find-input-files.ts";
-import type { Split } from "../../src/job/input/input.ts";
-import { planSplits } from "../../src/job/input/plan-splits.ts";
-import { packParams } from "../../src/job/packed-params.ts";
-import type { RawParams } from "../../src/job/params.ts";
-import { attemptPartName } from "../../src/output/part/part-name.ts";
-import type { AnyAttemptRef, AnyPhase } from "../../src/rpc/wire/attempt.ts";
-import type { RegionLocation } from "../../src/rpc/wire/from-master.ts";
-import type { WorkerMessage } from "../../src/rpc/wire/from-worker.ts";
-import { type RegionSource, regionOf } from "../../src/rpc/wire/region.ts";
-import type { AssignedTask, Assignment, JobSetup } from "../../src/rpc/wire/task.ts";
+import type { AnyAttemptRef, AnyPhase } from "../../src/cluster/rpc/wire/attempt.ts";
+import type { RegionLocation } from "../../src/cluster/rpc/wire/from-master.ts";
+import type { WorkerMessage } from "../../src/cluster/rpc/wire/from-worker.ts";
+import { type RegionSource, regionOf } from "../../src/cluster/rpc/wire/region.ts";
+import type { AssignedTask, Assignment, JobSetup } from "../../src/cluster/rpc/wire/task.ts";
+import { bundleJob } from "../../src/engine/bundle/bundle-job.ts";
+import { packBundle } from "../../src/engine/bundle/packed-bundle.ts";
+import { planSplits } from "../../src/engine/plan/input/plan-splits.ts";
+import { attemptPartName } from "../../src/files/commit/part/part-name.ts";
+import { findInputFiles } from "../../src/files/find/find-input-files.ts";
 import type { ScriptedMaster, ScriptedSession } from "./scripted-master.ts";
 
 type Succeeded = Extract<WorkerMessage, { readonly type: "attempt-succeeded" }>;

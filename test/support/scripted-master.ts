@@ -7,12 +7,16 @@
 import { createHash } from "node:crypto";
 import { SheafError } from "../../src/base/error.ts";
 import { type Incarnation, type Term, term } from "../../src/base/ids.ts";
-import { OutgoingQueue } from "../../src/rpc/outgoing-queue.ts";
-import type { RpcServer, RpcServerOptions } from "../../src/rpc/server/rpc-server.ts";
-import { service } from "../../src/rpc/server/serve.ts";
-import { workerService } from "../../src/rpc/services/worker-service.ts";
-import type { FromMaster, MasterMessage } from "../../src/rpc/wire/from-master.ts";
-import type { FromWorker, Register, WorkerMessage } from "../../src/rpc/wire/from-worker.ts";
+import { OutgoingQueue } from "../../src/cluster/rpc/outgoing-queue.ts";
+import type { RpcServer, RpcServerOptions } from "../../src/cluster/rpc/server/rpc-server.ts";
+import { service } from "../../src/cluster/rpc/server/serve.ts";
+import { workerService } from "../../src/cluster/rpc/services/worker-service.ts";
+import type { FromMaster, MasterMessage } from "../../src/cluster/rpc/wire/from-master.ts";
+import type {
+  FromWorker,
+  Register,
+  WorkerMessage,
+} from "../../src/cluster/rpc/wire/from-worker.ts";
 import { ChangeSignal } from "./change-signal.ts";
 import { RpcNodes } from "./rpc-nodes.ts";
 

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll } from "vitest";
-import type { RecordSource } from "../../src/shuffle/record-source.ts";
+import type { RecordSource } from "../../src/engine/shuffle/record-source.ts";
 
 /** A record, encoded. */
 export interface Encoded {

@@ -5,7 +5,7 @@
 
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
-import type { Address } from "../../src/rpc/security/address.ts";
+import type { Address } from "../../src/cluster/rpc/security/address.ts";
 
 const HOST = "127.0.0.1";
 

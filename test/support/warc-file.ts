@@ -1,8 +1,8 @@
 /** Writes and reads the records of web archives, for the tests of `warc()`. */
 
-import { warc } from "../../src/job/input/formats/warc/warc.ts";
-import type { WarcRecord } from "../../src/job/input/formats/warc/warc-record.ts";
-import type { RecordReader } from "../../src/job/input/input.ts";
+import type { RecordReader } from "../../src/api/input.ts";
+import { warc } from "../../src/formats/warc/warc.ts";
+import type { WarcRecord } from "../../src/formats/warc/warc-record.ts";
 import { InputFolder } from "./input-folder.ts";
 
 /** A record of an archive, with the length that belongs to its content. */

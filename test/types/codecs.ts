@@ -3,25 +3,25 @@
  * here runs: `tsc` is the test, and reports each missing error.
  */
 
+import { array } from "../../src/api/codec/array.ts";
+import { bigint } from "../../src/api/codec/bigint.ts";
+import { boolean } from "../../src/api/codec/boolean.ts";
+import { bytes } from "../../src/api/codec/bytes.ts";
+import type { Codec, Decoded, Encodable, KeyCodec } from "../../src/api/codec/codec.ts";
+import { date } from "../../src/api/codec/date.ts";
+import { float } from "../../src/api/codec/float.ts";
+import { grouped } from "../../src/api/codec/grouped.ts";
+import { int } from "../../src/api/codec/int.ts";
+import { json } from "../../src/api/codec/json.ts";
+import { nothing } from "../../src/api/codec/nothing.ts";
+import { optional } from "../../src/api/codec/optional.ts";
+import { string } from "../../src/api/codec/string.ts";
+import { structured } from "../../src/api/codec/structured.ts";
+import { tuple } from "../../src/api/codec/tuple.ts";
+import { sum } from "../../src/api/functions.ts";
+import type { InputFormat } from "../../src/api/input.ts";
+import { defineJob } from "../../src/api/job.ts";
 import type { ByteView } from "../../src/base/bytes/byte-view.ts";
-import { array } from "../../src/job/codec/array.ts";
-import { bigint } from "../../src/job/codec/bigint.ts";
-import { boolean } from "../../src/job/codec/boolean.ts";
-import { bytes } from "../../src/job/codec/bytes.ts";
-import type { Codec, Decoded, Encodable, KeyCodec } from "../../src/job/codec/codec.ts";
-import { date } from "../../src/job/codec/date.ts";
-import { float } from "../../src/job/codec/float.ts";
-import { grouped } from "../../src/job/codec/grouped.ts";
-import { int } from "../../src/job/codec/int.ts";
-import { json } from "../../src/job/codec/json.ts";
-import { nothing } from "../../src/job/codec/nothing.ts";
-import { optional } from "../../src/job/codec/optional.ts";
-import { string } from "../../src/job/codec/string.ts";
-import { structured } from "../../src/job/codec/structured.ts";
-import { tuple } from "../../src/job/codec/tuple.ts";
-import { sum } from "../../src/job/functions.ts";
-import type { InputFormat } from "../../src/job/input/input.ts";
-import { defineJob } from "../../src/job/job.ts";
 
 /** True if A and B are the same type, and not merely assignable to each other. */
 type Same<A, B> =

@@ -3,18 +3,18 @@
  * of its fields. `tsc` checks this file, and nothing here runs.
  */
 
-import type { Codec, KeyCodec } from "../../src/job/codec/codec.ts";
-import { identity, sum } from "../../src/job/functions.ts";
-import type { InputFormat } from "../../src/job/input/input.ts";
-import { defineJob } from "../../src/job/job.ts";
-import { bytesOutput } from "../../src/job/output/bytes-output.ts";
-import { csvOutput } from "../../src/job/output/csv/csv-output.ts";
-import { ndjsonOutput } from "../../src/job/output/ndjson-output.ts";
-import type { OutputFormat } from "../../src/job/output/output.ts";
-import { parquetOutput } from "../../src/job/output/parquet/parquet-output.ts";
-import { sinkOutput } from "../../src/job/output/sink-output.ts";
-import { textOutput } from "../../src/job/output/text-output.ts";
-import type { Schema } from "../../src/job/params.ts";
+import type { Codec, KeyCodec } from "../../src/api/codec/codec.ts";
+import { identity, sum } from "../../src/api/functions.ts";
+import type { InputFormat } from "../../src/api/input.ts";
+import { defineJob } from "../../src/api/job.ts";
+import type { OutputFormat } from "../../src/api/output.ts";
+import type { Schema } from "../../src/api/params.ts";
+import { csvOutput } from "../../src/formats/csv/write/csv-output.ts";
+import { bytesOutput } from "../../src/formats/fixed-records/bytes-output.ts";
+import { ndjsonOutput } from "../../src/formats/json/ndjson-output.ts";
+import { parquetOutput } from "../../src/formats/parquet/write/parquet-output.ts";
+import { sinkOutput } from "../../src/formats/sink/sink-output.ts";
+import { textOutput } from "../../src/formats/text/text-output.ts";
 
 declare const text: () => InputFormat<number, string>;
 declare const string: () => KeyCodec<string, string | Uint8Array>;

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { lastForm } from "../../../test/support/forms.ts";
-import { string } from "../../job/codec/string.ts";
+import { string } from "../../api/codec/string.ts";
 import { compareUtf8 } from "./compare-utf8.ts";
 
 // Texts of few different UTF-16 units, so that many begin alike. Surrogates occur in pairs and

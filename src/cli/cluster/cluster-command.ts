@@ -4,10 +4,10 @@
  */
 
 import { type MemberId, memberId } from "../../base/ids.ts";
-import { clusterState, replaceMaster } from "../../client/cluster-state.ts";
-import { STATUS_TIMEOUTS } from "../../client/leader-timeouts.ts";
-import { addressText, parseAddress } from "../../rpc/security/address.ts";
-import type { MemberStatus, Replacement } from "../../rpc/wire/cluster.ts";
+import { clusterState, replaceMaster } from "../../cluster/client/cluster-state.ts";
+import { STATUS_TIMEOUTS } from "../../cluster/client/leader-timeouts.ts";
+import { addressText, parseAddress } from "../../cluster/rpc/security/address.ts";
+import type { MemberStatus, Replacement } from "../../cluster/rpc/wire/cluster.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { writeLines } from "../display/table.ts";
 import { themeFor } from "../display/theme.ts";

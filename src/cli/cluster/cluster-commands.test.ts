@@ -11,7 +11,7 @@ import { ClusterCertificates } from "../../../test/support/cluster-certificates.
 import { FakeProcess } from "../../../test/support/fake-process.ts";
 import { ScriptedCluster } from "../../../test/support/scripted-cluster.ts";
 import { memberId } from "../../base/ids.ts";
-import { AUTHORITY_FILE } from "../../rpc/certificates/certificate-folder.ts";
+import { AUTHORITY_FILE } from "../../cluster/rpc/certificates/certificate-folder.ts";
 
 let masters: ScriptedCluster;
 beforeEach(async () => {

@@ -2,13 +2,13 @@
 
 import { durationInWords } from "../../base/wording/duration.ts";
 import { counted, withCommas } from "../../base/wording/numbers.ts";
-import type { MasterAnswer } from "../../client/cluster-state.ts";
+import type { MasterAnswer } from "../../cluster/client/cluster-state.ts";
 import type {
   ClusterStatus,
   MemberStatus,
   WorkerStanding,
   WorkerStatus,
-} from "../../rpc/wire/cluster.ts";
+} from "../../cluster/rpc/wire/cluster.ts";
 import { type Line, span } from "../display/line.ts";
 import { type Column, type DisplayCell, tableLines } from "../display/table.ts";
 import type { Style } from "../display/theme.ts";

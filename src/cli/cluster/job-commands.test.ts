@@ -18,7 +18,7 @@ import {
 import { FakeTerminal } from "../../../test/support/fake-terminal.ts";
 import { ScriptedCluster, type ScriptedJob } from "../../../test/support/scripted-cluster.ts";
 import { attemptNumber, type JobId, taskIndex, workerName } from "../../base/ids.ts";
-import type { LogPiece } from "../../rpc/wire/job-calls.ts";
+import type { LogPiece } from "../../cluster/rpc/wire/job-calls.ts";
 
 let masters: ScriptedCluster;
 beforeEach(async () => {

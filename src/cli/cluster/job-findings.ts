@@ -4,8 +4,8 @@
  */
 
 import type { JobId } from "../../base/ids.ts";
-import type { Cluster } from "../../client/cluster.ts";
-import { clusterRuns } from "../../client/cluster-runs.ts";
+import type { Cluster } from "../../cluster/client/cluster.ts";
+import { clusterRuns } from "../../cluster/client/cluster-runs.ts";
 import type { Finding } from "../../history/finding.ts";
 import { RUN_MS_MIN } from "../../history/findings.ts";
 

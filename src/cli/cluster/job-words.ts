@@ -2,10 +2,10 @@
  * The texts for jobs and times in the tables of `sheaf jobs` and `sheaf status`.
  */
 
+import type { PhaseProgress } from "../../api/results/report.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
-import type { PhaseProgress } from "../../job/report.ts";
-import type { ClusterJobState, JobSummary } from "../../rpc/wire/job.ts";
+import type { ClusterJobState, JobSummary } from "../../cluster/rpc/wire/job.ts";
 import type { DisplayCell } from "../display/table.ts";
 import type { Style } from "../display/theme.ts";
 

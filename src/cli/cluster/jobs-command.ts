@@ -1,8 +1,8 @@
 /** `sheaf jobs`: lists the jobs of a cluster, newest first. */
 
-import type { Cluster } from "../../client/cluster.ts";
-import { PAGE_JOBS_DEFAULT, PAGE_JOBS_MAX } from "../../rpc/limits.ts";
-import type { JobSummary } from "../../rpc/wire/job.ts";
+import type { Cluster } from "../../cluster/client/cluster.ts";
+import { PAGE_JOBS_DEFAULT, PAGE_JOBS_MAX } from "../../cluster/rpc/limits.ts";
+import type { JobSummary } from "../../cluster/rpc/wire/job.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { type Column, type DisplayCell, tableLines, writeLines } from "../display/table.ts";
 import { EXIT_DONE } from "../exit-code.ts";

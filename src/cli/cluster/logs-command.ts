@@ -6,8 +6,8 @@
 import { taskIndex } from "../../base/ids.ts";
 import { SPLITS_MAX } from "../../base/limits.ts";
 import { spellControls, spellOneLine } from "../../base/wording/controls.ts";
-import { readLogs } from "../../client/read-logs.ts";
-import type { LogPiece, LogsRequest } from "../../rpc/wire/job-calls.ts";
+import { readLogs } from "../../cluster/client/read-logs.ts";
+import type { LogPiece, LogsRequest } from "../../cluster/rpc/wire/job-calls.ts";
 import type { Dependencies, OutputStream } from "../dependencies.ts";
 import { paint, type Theme, themeFor } from "../display/theme.ts";
 import { EXIT_DONE } from "../exit-code.ts";

@@ -3,13 +3,13 @@
  * failures, and its result.
  */
 
+import type { JobEnded, PhaseProgress } from "../../api/results/report.ts";
 import { spellControls, spellOneLine } from "../../base/wording/controls.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { compact, counted, withCommas } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
-import type { JobEnded, PhaseProgress } from "../../job/report.ts";
-import type { AnyAttemptRef } from "../../rpc/wire/attempt.ts";
-import type { JobReport, RunningAttempt } from "../../rpc/wire/job.ts";
+import type { AnyAttemptRef } from "../../cluster/rpc/wire/attempt.ts";
+import type { JobReport, RunningAttempt } from "../../cluster/rpc/wire/job.ts";
 import { incidentsOf } from "../display/incidents.ts";
 import { type Line, span } from "../display/line.ts";
 import { partsInWords } from "../display/summary.ts";

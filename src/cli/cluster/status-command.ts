@@ -4,8 +4,8 @@
  */
 
 import type { JobId } from "../../base/ids.ts";
-import type { Cluster } from "../../client/cluster.ts";
-import { watchToEnd } from "../../client/follow-job.ts";
+import type { Cluster } from "../../cluster/client/cluster.ts";
+import { watchToEnd } from "../../cluster/client/follow-job.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { findingLines } from "../display/finding-lines.ts";
 import { writeLines } from "../display/table.ts";

@@ -3,7 +3,7 @@
  */
 
 import { Option } from "commander";
-import type { ClusterJobState } from "../../rpc/wire/job.ts";
+import type { ClusterJobState } from "../../cluster/rpc/wire/job.ts";
 import { EXIT_DONE } from "../exit-code.ts";
 import type { ClusterFlags } from "../flags/cluster-flags.ts";
 import {

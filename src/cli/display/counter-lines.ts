@@ -4,15 +4,15 @@
  * mean different things in two steps. The engine's counters are sums over all steps and iterations.
  */
 
-import { spellOneLine } from "../../base/wording/controls.ts";
-import { counted, withCommas } from "../../base/wording/numbers.ts";
 import {
   type Counters,
   LINE_COUNTERS,
   type LineCounter,
   type TaskCounter,
-} from "../../job/counters.ts";
-import type { JobResult } from "../../job/report.ts";
+} from "../../api/results/counters.ts";
+import type { JobResult } from "../../api/results/report.ts";
+import { spellOneLine } from "../../base/wording/controls.ts";
+import { counted, withCommas } from "../../base/wording/numbers.ts";
 import { cellWidth } from "./cell-width.ts";
 import { type Line, type Span, span } from "./line.ts";
 

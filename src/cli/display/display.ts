@@ -3,7 +3,7 @@
  * NDJSON, and none.
  */
 
-import type { JobEvent } from "../../job/report.ts";
+import type { JobEvent } from "../../api/results/report.ts";
 
 export interface Display {
   /** Shows the next event. An event from a cluster may arrive late: it happened `agoMs` ago. */

@@ -2,8 +2,8 @@
  * The texts for spills, retries, backups and skipped records, which all displays share.
  */
 
+import type { PhaseProgress } from "../../api/results/report.ts";
 import { counted } from "../../base/wording/numbers.ts";
-import type { PhaseProgress } from "../../job/report.ts";
 
 /** One kind of incident, and how often it happened. */
 export interface IncidentCount {

@@ -3,8 +3,8 @@
  * is printed once a second at most. Output of the user's code goes to stderr.
  */
 
+import type { JobEvent } from "../../api/results/report.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
-import type { JobEvent } from "../../job/report.ts";
 import type { OutputStream } from "../dependencies.ts";
 import { CANCELLING, type Display } from "./display.ts";
 import { divertWrites } from "./divert-writes.ts";

@@ -4,8 +4,8 @@
  * the end, and when the process is suspended or forced to exit.
  */
 
+import type { JobEvent } from "../../api/results/report.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
-import type { JobEvent } from "../../job/report.ts";
 import type { Dependencies, OutputStream, Signals } from "../dependencies.ts";
 import type { Display } from "./display.ts";
 import { divertWrites } from "./divert-writes.ts";

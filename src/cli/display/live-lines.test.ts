@@ -8,7 +8,7 @@ import {
   reducePhase,
   stepStarted,
 } from "../../../test/support/fake-process.ts";
-import type { JobEvent, Progress } from "../../job/report.ts";
+import type { JobEvent, Progress } from "../../api/results/report.ts";
 import { lineWidth, paintLine } from "./line.ts";
 import { liveLines } from "./live-lines.ts";
 import { PLAIN_THEME, themeFor } from "./theme.ts";

@@ -8,7 +8,7 @@ import {
   reducePhase,
   stepStarted,
 } from "../../../test/support/fake-process.ts";
-import type { AttemptEnded, JobEvent } from "../../job/report.ts";
+import type { AttemptEnded, JobEvent } from "../../api/results/report.ts";
 import { PlainDisplay } from "./plain-display.ts";
 
 /** What is written when each event comes `intervalMs` after the one before. */

@@ -3,11 +3,11 @@
  * the job is planned, every two seconds, at the end of each phase, and for each failed attempt.
  */
 
+import type { AttemptEnded, JobEvent } from "../../api/results/report.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { compact, counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
-import type { AttemptEnded, JobEvent } from "../../job/report.ts";
 import type { OutputStream } from "../dependencies.ts";
 import { CANCELLING, type Display } from "./display.ts";
 import { incidentsOf } from "./incidents.ts";

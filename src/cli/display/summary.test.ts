@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { counters, jobResult } from "../../../test/support/fake-process.ts";
-import { zeroTaskCounters } from "../../job/counters.ts";
+import { zeroTaskCounters } from "../../api/results/counters.ts";
 import { paintLine } from "./line.ts";
 import { type SummaryFacts, shortPath, summaryLines } from "./summary.ts";
 import { PLAIN_THEME } from "./theme.ts";

@@ -4,14 +4,14 @@
  */
 
 import { isAbsolute, relative } from "node:path";
+import type { JobResult, Part } from "../../api/results/report.ts";
 import { withSlashes } from "../../base/paths/slashes.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
+import { isRemoteUrl } from "../../files/stores/remote-url.ts";
 import type { Finding } from "../../history/finding.ts";
-import type { JobResult, Part } from "../../job/report.ts";
-import { isRemoteUrl } from "../../remote/remote-url.ts";
 import { shellWord } from "../shell-word.ts";
 import { counterLines, passedLines } from "./counter-lines.ts";
 import { findingLines } from "./finding-lines.ts";

@@ -6,7 +6,7 @@ import {
   reducePhase,
   stepStarted,
 } from "../../../test/support/fake-process.ts";
-import type { JobStarted, PhaseProgress, Progress } from "../../job/report.ts";
+import type { JobStarted, PhaseProgress, Progress } from "../../api/results/report.ts";
 import { advance, describeSlowRecord, newView, remainingMs, type ViewState } from "./view-state.ts";
 
 const MIB = 1024 ** 2;

@@ -3,9 +3,6 @@
  * each event and its time. It uses no stream and no clock.
  */
 
-import { durationInWords } from "../../base/wording/duration.ts";
-import { counted, withCommas } from "../../base/wording/numbers.ts";
-import { sizeInWords } from "../../base/wording/size.ts";
 import type {
   AttemptEnded,
   JobEvent,
@@ -14,7 +11,10 @@ import type {
   Progress,
   SlowRecord,
   StepLabel,
-} from "../../job/report.ts";
+} from "../../api/results/report.ts";
+import { durationInWords } from "../../base/wording/duration.ts";
+import { counted, withCommas } from "../../base/wording/numbers.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
 
 /** Rates are measured over this time, so that they follow a change of speed. */
 const RATE_WINDOW_MS = 5000;

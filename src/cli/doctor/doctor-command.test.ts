@@ -27,10 +27,10 @@ import {
 import { FakeProcess } from "../../../test/support/fake-process.ts";
 import { OutputFolder } from "../../../test/support/output-folder.ts";
 import { logIndex, memberId, term } from "../../base/ids.ts";
-import { FolderDisk } from "../../storage/disk/folder-disk.ts";
-import { lockFolder } from "../../storage/disk/folder-lock.ts";
-import { beginRecovery } from "../../storage/opening/begin-recovery.ts";
-import { createLog } from "../../storage/opening/create-log.ts";
+import { FolderDisk } from "../../cluster/consensus/log/disk/folder-disk.ts";
+import { lockFolder } from "../../cluster/consensus/log/disk/folder-lock.ts";
+import { beginRecovery } from "../../cluster/consensus/log/opening/begin-recovery.ts";
+import { createLog } from "../../cluster/consensus/log/opening/create-log.ts";
 import { main } from "../main.ts";
 
 const root = mkdtempSync(join(tmpdir(), "sheaf-doctor-"));

@@ -7,11 +7,11 @@
 import { statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { messageOf, SheafError, systemCodeOf } from "../../base/error.ts";
-import { BUNDLES_FOLDER, BundleFolder } from "../../master/bundle-folder.ts";
-import { FolderDisk } from "../../storage/disk/folder-disk.ts";
-import { checkUnused } from "../../storage/disk/folder-lock.ts";
-import { LOG_FOLDER } from "../../storage/file-names.ts";
-import { inspectFolder } from "../../storage/opening/inspect.ts";
+import { FolderDisk } from "../../cluster/consensus/log/disk/folder-disk.ts";
+import { checkUnused } from "../../cluster/consensus/log/disk/folder-lock.ts";
+import { LOG_FOLDER } from "../../cluster/consensus/log/file-names.ts";
+import { inspectFolder } from "../../cluster/consensus/log/opening/inspect.ts";
+import { BUNDLES_FOLDER, BundleFolder } from "../../cluster/master/bundle-folder.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { writeLines } from "../display/table.ts";
 import { EXIT_DONE, EXIT_FAILED } from "../exit-code.ts";

@@ -6,8 +6,12 @@
 import { spellOneLine } from "../../base/wording/controls.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
-import type { Fault } from "../../storage/folder-condition.ts";
-import type { Contents, Inspection, LogContents } from "../../storage/opening/inspect.ts";
+import type { Fault } from "../../cluster/consensus/log/folder-condition.ts";
+import type {
+  Contents,
+  Inspection,
+  LogContents,
+} from "../../cluster/consensus/log/opening/inspect.ts";
 import { type Line, span } from "../display/line.ts";
 
 /** The result of examining a master's folder. */

@@ -5,14 +5,14 @@
 
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { type Manifest, PART_NAME, SUCCESS_FILE } from "../../api/results/manifest.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
-import { type Manifest, PART_NAME, SUCCESS_FILE } from "../../job/manifest.ts";
 import {
   type CheckedOutput,
   manifestFolders,
   verifyOutput,
   verifyOutputFile,
-} from "../../output/verify-output.ts";
+} from "../../files/commit/verify-output.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { type Line, span } from "../display/line.ts";
 import { partsInWords } from "../display/summary.ts";

@@ -5,11 +5,11 @@
 
 import { resolve } from "node:path";
 import { type JobId, jobId } from "../../base/ids.ts";
-import { Cluster } from "../../client/cluster.ts";
-import { DEFAULT_TIMEOUTS } from "../../client/leader-timeouts.ts";
-import { readCertificateFolder } from "../../rpc/certificates/certificate-folder.ts";
-import { readToken } from "../../rpc/security/token.ts";
-import { isId } from "../../rpc/wire/checks.ts";
+import { Cluster } from "../../cluster/client/cluster.ts";
+import { DEFAULT_TIMEOUTS } from "../../cluster/client/leader-timeouts.ts";
+import { readCertificateFolder } from "../../cluster/rpc/certificates/certificate-folder.ts";
+import { readToken } from "../../cluster/rpc/security/token.ts";
+import { isId } from "../../cluster/rpc/wire/checks.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { shellWord } from "../shell-word.ts";
 import { readDuration, usage } from "./flag-values.ts";

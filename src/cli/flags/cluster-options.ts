@@ -5,7 +5,7 @@
 
 import { Option } from "commander";
 import { durationInWords } from "../../base/wording/duration.ts";
-import { DEFAULT_TIMEOUTS, STATUS_TIMEOUTS } from "../../client/leader-timeouts.ts";
+import { DEFAULT_TIMEOUTS, STATUS_TIMEOUTS } from "../../cluster/client/leader-timeouts.ts";
 
 /** The title of commands and options that need a cluster. */
 export const ON_A_CLUSTER = "On a cluster:";

@@ -4,15 +4,15 @@
 
 import { resolve } from "node:path";
 import { type MemberId, memberId } from "../../base/ids.ts";
-import type { MasterOptions } from "../../master/master.ts";
-import { readCertificateFolder } from "../../rpc/certificates/certificate-folder.ts";
-import { MEMBERS_MAX } from "../../rpc/limits.ts";
+import type { MasterOptions } from "../../cluster/master/master.ts";
+import { readCertificateFolder } from "../../cluster/rpc/certificates/certificate-folder.ts";
+import { MEMBERS_MAX } from "../../cluster/rpc/limits.ts";
 import {
   type Address,
   addressText,
   checkListen,
   parseAddress,
-} from "../../rpc/security/address.ts";
+} from "../../cluster/rpc/security/address.ts";
 import { readCount, readDuration, usage } from "./flag-values.ts";
 import { readHistoryUrl } from "./history-url.ts";
 import {

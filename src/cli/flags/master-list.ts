@@ -2,7 +2,7 @@
  * Reads the list of masters that clients and workers take.
  */
 
-import { type Address, parseAddress } from "../../rpc/security/address.ts";
+import { type Address, parseAddress } from "../../cluster/rpc/security/address.ts";
 
 /**
  * Reads "HOST:PORT,HOST:PORT". Ignores empty entries, such as after a last comma. Throws `USAGE`.

@@ -4,7 +4,7 @@
  */
 
 import * as limits from "../../base/limits.ts";
-import type { RunOptions } from "../../run/options.ts";
+import type { RunOptions } from "../../engine/plan/options.ts";
 import { readCount, readDuration, readSize, usage } from "./flag-values.ts";
 
 /** The unparsed flags: a string for each value, and a boolean for each switch. */

@@ -7,10 +7,15 @@ import {
   METRICS_TOKEN_FILE,
   PAGES_FILE,
   PAGES_KEY_FILE,
-} from "../../rpc/certificates/certificate-folder.ts";
-import { type Address, checkListen, isLoopback, parseAddress } from "../../rpc/security/address.ts";
-import { readTlsIdentity, type TlsIdentity } from "../../rpc/security/tls-identity.ts";
-import { readToken, type Token } from "../../rpc/security/token.ts";
+} from "../../cluster/rpc/certificates/certificate-folder.ts";
+import {
+  type Address,
+  checkListen,
+  isLoopback,
+  parseAddress,
+} from "../../cluster/rpc/security/address.ts";
+import { readTlsIdentity, type TlsIdentity } from "../../cluster/rpc/security/tls-identity.ts";
+import { readToken, type Token } from "../../cluster/rpc/security/token.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { CERTS_VARIABLE, type ClusterFlags } from "./cluster-flags.ts";
 import { usage } from "./flag-values.ts";

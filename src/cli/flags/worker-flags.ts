@@ -7,16 +7,16 @@ import { resolve } from "node:path";
 import { workerName } from "../../base/ids.ts";
 import * as limits from "../../base/limits.ts";
 import { slotSizes } from "../../base/machine.ts";
-import { readCertificateFolder } from "../../rpc/certificates/certificate-folder.ts";
-import { ID_CHARS_MAX } from "../../rpc/limits.ts";
+import { readCertificateFolder } from "../../cluster/rpc/certificates/certificate-folder.ts";
+import { ID_CHARS_MAX } from "../../cluster/rpc/limits.ts";
 import {
   type Address,
   checkAdvertise,
   checkListen,
   parseAddress,
-} from "../../rpc/security/address.ts";
-import { isId } from "../../rpc/wire/checks.ts";
-import type { WorkerOptions } from "../../worker/worker.ts";
+} from "../../cluster/rpc/security/address.ts";
+import { isId } from "../../cluster/rpc/wire/checks.ts";
+import type { WorkerOptions } from "../../cluster/worker/worker.ts";
 import { readCount, readDuration, readSize, usage } from "./flag-values.ts";
 import { readMasterList } from "./master-list.ts";
 

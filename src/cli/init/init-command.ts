@@ -9,7 +9,7 @@ import { messageOf, SheafError, systemCodeOf } from "../../base/error.ts";
 import { type PackageFacts, packageFacts } from "../../base/package-facts.ts";
 import { makeFolders } from "../../base/paths/make-folders.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
-import { removeEmptyFolders } from "../../output/folders.ts";
+import { removeEmptyFolders } from "../../files/commit/folders.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { paint, themeFor } from "../display/theme.ts";
 import { EXIT_DONE } from "../exit-code.ts";

@@ -7,8 +7,8 @@
 import { resolve } from "node:path";
 import { SheafError } from "../../base/error.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
-import { makeCertificateFolder } from "../../rpc/certificates/certificate-folder.ts";
-import { type HostName, parseHostName } from "../../rpc/certificates/host-name.ts";
+import { makeCertificateFolder } from "../../cluster/rpc/certificates/certificate-folder.ts";
+import { type HostName, parseHostName } from "../../cluster/rpc/certificates/host-name.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { paint, themeFor } from "../display/theme.ts";
 import { EXIT_DONE } from "../exit-code.ts";

@@ -3,8 +3,8 @@
  */
 
 import { saveCodeCache } from "../../base/cache/code-cache.ts";
-import { Master } from "../../master/master.ts";
-import { allocateYoung } from "../../slot/v8-settings.ts";
+import { Master } from "../../cluster/master/master.ts";
+import { allocateYoung } from "../../engine/slot/v8-settings.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { themeFor } from "../display/theme.ts";
 import { EXIT_BY_SIGNAL, EXIT_DONE } from "../exit-code.ts";

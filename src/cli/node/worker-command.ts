@@ -3,8 +3,8 @@
  */
 
 import { saveCodeCache } from "../../base/cache/code-cache.ts";
-import { compileInPlace } from "../../slot/v8-settings.ts";
-import { Worker } from "../../worker/worker.ts";
+import { Worker } from "../../cluster/worker/worker.ts";
+import { compileInPlace } from "../../engine/slot/v8-settings.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { themeFor } from "../display/theme.ts";
 import { EXIT_BY_SIGNAL, EXIT_DONE, EXIT_FAILED } from "../exit-code.ts";

@@ -4,7 +4,7 @@
  * format.
  */
 
-import type { InputFormat } from "../../job/input/input.ts";
+import type { InputFormat } from "../../api/input.ts";
 import { type PeekedColumn, type PeekedFile, triedRecords } from "./peeked-file.ts";
 
 /** Rows that are read to find out the kinds. */

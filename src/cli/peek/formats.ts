@@ -3,14 +3,14 @@
  * a job reads the file. To add one, write its function here and name it in `FORMATS`.
  */
 
-import { csv } from "../../job/input/formats/csv/csv.ts";
-import { files } from "../../job/input/formats/files/files.ts";
-import { ndjson } from "../../job/input/formats/ndjson/ndjson.ts";
-import { parquet } from "../../job/input/formats/parquet/parquet.ts";
-import { text } from "../../job/input/formats/text/text.ts";
-import { warc } from "../../job/input/formats/warc/warc.ts";
-import { detectEncoding } from "../../job/input/read/encoding/detect-encoding.ts";
-import { READING } from "../../job/input/read/open-source.ts";
+import { detectEncoding } from "../../files/encodings/detect-encoding.ts";
+import { READING } from "../../files/read/open-source.ts";
+import { csv } from "../../formats/csv/csv.ts";
+import { ndjson } from "../../formats/json/ndjson.ts";
+import { parquet } from "../../formats/parquet/parquet.ts";
+import { text } from "../../formats/text/text.ts";
+import { warc } from "../../formats/warc/warc.ts";
+import { files } from "../../formats/whole-files/files.ts";
 import { columnsCall, findKinds, propertyName, ROWS_TRIED } from "./column-kinds.ts";
 import {
   type Findings,
@@ -42,7 +42,7 @@ async function peekParquet(peeked: PeekedFile): Promise<Findings | undefined> {
   if (!isParquet(peeked.head)) return undefined;
   const records = await firstRecords(parquet(), peeked, ROWS_TRIED);
   const names = Object.keys((records[0] as object | undefined) ?? {});
-  const { ParquetFile } = await import("../../job/input/formats/parquet/parquet-file.ts");
+  const { ParquetFile } = await import("../../formats/parquet/parquet-file.ts");
   const stored = (await ParquetFile.open(peeked.file, READING)).columns;
   const columns: PeekedColumn[] = [];
   for (const name of names) {

@@ -3,16 +3,16 @@
  * first records, and the line of TypeScript that reads them.
  */
 
+import type { InputFile } from "../../api/input.ts";
+import { jsonText } from "../../api/json/json-text.ts";
 import { messageOf } from "../../base/error.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
-import { findInputFiles } from "../../job/input/find/find-input-files.ts";
-import type { InputFile } from "../../job/input/input.ts";
-import { withFingerprints } from "../../job/input/read/fingerprint.ts";
-import { openHead } from "../../job/input/read/open-head.ts";
-import { jsonText } from "../../job/json-text.ts";
-import { storedHead } from "../../run/inspect-input.ts";
+import { storedHead } from "../../engine/plan/inspect-input.ts";
+import { findInputFiles } from "../../files/find/find-input-files.ts";
+import { withFingerprints } from "../../files/read/fingerprint.ts";
+import { openHead } from "../../files/read/open-head.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { type Line, span } from "../display/line.ts";
 import { tableLines, writeLines } from "../display/table.ts";

@@ -3,9 +3,9 @@
  * job's own readers, so the command shows exactly the records that `map` would get.
  */
 
-import type { InputFile, InputFormat } from "../../job/input/input.ts";
-import { keepRecord } from "../../job/input/keep-record.ts";
-import { openReader } from "../../task/read/open-reader.ts";
+import type { InputFile, InputFormat } from "../../api/input.ts";
+import { keepRecord } from "../../api/keep-record.ts";
+import { openReader } from "../../engine/task/read/open-reader.ts";
 
 /** A file, and its first bytes after decompression. */
 export interface PeekedFile {

@@ -6,15 +6,15 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { SheafError } from "../../base/error.ts";
+import type { Phase } from "../../engine/scheduler/state.ts";
+import { folderBeside } from "../../files/commit/one-file/folder-beside.ts";
+import { isRemoteUrl } from "../../files/stores/remote-url.ts";
 import type { ReplayStore } from "../../history/replay/replay-store.ts";
 import type {
   ReplayableRecord,
   ReplayableRun,
   ReplayableTask,
 } from "../../history/replay/replayable-run.ts";
-import { folderBeside } from "../../output/one-file/folder-beside.ts";
-import { isRemoteUrl } from "../../remote/remote-url.ts";
-import type { Phase } from "../../scheduler/state.ts";
 import { usage } from "../flags/flag-values.ts";
 
 /** The task and the record to replay. */

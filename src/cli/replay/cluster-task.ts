@@ -1,6 +1,6 @@
 /** Fetches a failed task from the cluster, for `sheaf replay JOB --masters`. */
 
-import { fetchFailedTask } from "../../client/failed-task.ts";
+import { fetchFailedTask } from "../../cluster/client/failed-task.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { type ClusterFlags, openCluster, readJobId } from "../flags/cluster-flags.ts";
 import { type ChosenTask, readTask } from "./chosen-task.ts";

@@ -5,19 +5,19 @@
  */
 
 import { existsSync, readFileSync } from "node:fs";
+import type { Failure } from "../../api/results/failure.ts";
 import { spellControls, spellOneLine } from "../../base/wording/controls.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { counted } from "../../base/wording/numbers.ts";
-import { bundleJob } from "../../bundle/bundle-job.ts";
-import type { JobBundle } from "../../bundle/job-bundle.ts";
-import { displayPath } from "../../bundle/job-name.ts";
-import { unpackBundle } from "../../bundle/packed-bundle.ts";
-import { sourcesOf } from "../../bundle/source-map.ts";
+import { bundleJob } from "../../engine/bundle/bundle-job.ts";
+import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
+import { displayPath } from "../../engine/bundle/job-name.ts";
+import { unpackBundle } from "../../engine/bundle/packed-bundle.ts";
+import { sourcesOf } from "../../engine/bundle/source-map.ts";
+import { describeFailure } from "../../engine/plan/report/failure-message.ts";
 import { HISTORY_VARIABLE, historyPlace } from "../../history/history-folder.ts";
 import { ReplayStore } from "../../history/replay/replay-store.ts";
-import type { Failure } from "../../job/failure.ts";
 import { replayTask } from "../../local/replay/replay-task.ts";
-import { describeFailure } from "../../run/report/failure-message.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { themeFor } from "../display/theme.ts";
 import { EXIT_DONE, EXIT_FAILED } from "../exit-code.ts";

@@ -4,16 +4,16 @@
  */
 
 import { basename } from "node:path";
+import type { AttemptEnded } from "../../api/results/report.ts";
 import type { JobId } from "../../base/ids.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
-import type { Cluster } from "../../client/cluster.ts";
-import { clusterRuns } from "../../client/cluster-runs.ts";
-import { type ClusterJobOptions, prepareJob } from "../../client/prepare-job.ts";
-import { runOnCluster } from "../../client/run-on-cluster.ts";
-import { submitJob } from "../../client/submit-job.ts";
+import type { Cluster } from "../../cluster/client/cluster.ts";
+import { clusterRuns } from "../../cluster/client/cluster-runs.ts";
+import { type ClusterJobOptions, prepareJob } from "../../cluster/client/prepare-job.ts";
+import { runOnCluster } from "../../cluster/client/run-on-cluster.ts";
+import { submitJob } from "../../cluster/client/submit-job.ts";
+import { PRIORITY_MAX } from "../../cluster/rpc/limits.ts";
 import { typedCommand } from "../../history/typed-command.ts";
-import type { AttemptEnded } from "../../job/report.ts";
-import { PRIORITY_MAX } from "../../rpc/limits.ts";
 import { findingsOfJob } from "../cluster/job-findings.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { EXIT_DONE } from "../exit-code.ts";

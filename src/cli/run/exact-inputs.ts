@@ -6,7 +6,7 @@
 
 import { readFileSync } from "node:fs";
 import { mayHaveLostBytes, portablePath, textOfBytes } from "../../base/paths/path-bytes.ts";
-import { absoluteInput } from "../../client/cluster-paths.ts";
+import { absoluteInput } from "../../cluster/client/cluster-paths.ts";
 
 const COMMAND_LINE = "/proc/self/cmdline";
 

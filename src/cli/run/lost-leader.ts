@@ -5,7 +5,7 @@
 
 import { SheafError } from "../../base/error.ts";
 import type { JobId } from "../../base/ids.ts";
-import type { LeaderChange } from "../../client/resumed-stream.ts";
+import type { LeaderChange } from "../../cluster/client/resumed-stream.ts";
 import { type ClusterFlags, howToFollow } from "../flags/cluster-flags.ts";
 import { isExpected } from "../report-error.ts";
 

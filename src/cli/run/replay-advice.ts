@@ -1,9 +1,9 @@
 /** Appends the `sheaf replay` command to the error of a job that has failed on a cluster. */
 
+import type { AttemptEnded } from "../../api/results/report.ts";
 import { SheafError } from "../../base/error.ts";
 import type { JobId } from "../../base/ids.ts";
 import { canReplay, replayCommandLine } from "../../history/replay-command.ts";
-import type { AttemptEnded } from "../../job/report.ts";
 import { type ClusterFlags, flagsInWords } from "../flags/cluster-flags.ts";
 import { isExpected } from "../report-error.ts";
 

@@ -1,9 +1,9 @@
 /** Prints the first records of a result on standard output, for `sheaf run --show`. */
 
+import type { JobResult } from "../../api/results/report.ts";
 import { spellFor } from "../../base/wording/controls.ts";
-import { findInputFiles } from "../../job/input/find/find-input-files.ts";
-import { text } from "../../job/input/formats/text/text.ts";
-import type { JobResult } from "../../job/report.ts";
+import { findInputFiles } from "../../files/find/find-input-files.ts";
+import { text } from "../../formats/text/text.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { triedRecords } from "../peek/peeked-file.ts";
 

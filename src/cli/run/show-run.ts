@@ -5,11 +5,11 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import type { JobEvent, JobResult } from "../../api/results/report.ts";
 import { messageOf } from "../../base/error.ts";
-import type { JobEvent, JobResult } from "../../job/report.ts";
-import { isRemoteUrl } from "../../remote/remote-url.ts";
-import { cancelled } from "../../run/cancellation.ts";
-import type { AroundLoad } from "../../run/resolve-job.ts";
+import { cancelled } from "../../engine/plan/cancellation.ts";
+import type { AroundLoad } from "../../engine/plan/resolve-job.ts";
+import { isRemoteUrl } from "../../files/stores/remote-url.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { type Display, QUIET_DISPLAY } from "../display/display.ts";
 import { divertWrites } from "../display/divert-writes.ts";

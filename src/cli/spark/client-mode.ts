@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { SLOT_MEMORY_BYTES_DEFAULT } from "../../base/limits.ts";
 import { cut } from "../../base/wording/cut.ts";
-import { unpackBundle } from "../../bundle/packed-bundle.ts";
+import { unpackBundle } from "../../engine/bundle/packed-bundle.ts";
 import { connectToDriver, DRIVER_VARIABLE, startDriver } from "../../spark/client/spark-driver.ts";
 import { SparkEngine } from "../../spark/spark-engine.ts";
 import type { Dependencies } from "../dependencies.ts";

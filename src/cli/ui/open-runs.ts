@@ -37,7 +37,7 @@ async function openCopiedRuns(url: string): Promise<OpenRuns> {
 
 async function openClusterRuns(flags: UiFlags, dependencies: Dependencies): Promise<OpenRuns> {
   const { openCluster } = await import("../flags/cluster-flags.ts");
-  const { clusterRuns } = await import("../../client/cluster-runs.ts");
+  const { clusterRuns } = await import("../../cluster/client/cluster-runs.ts");
   const cluster = openCluster(flags, dependencies);
   const masters = cluster.masters.all().map(({ peer }) => peer);
   return {

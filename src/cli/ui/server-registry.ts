@@ -15,9 +15,9 @@ import { systemCodeOf } from "../../base/error.ts";
 import { lockState, type ProcessLock, takeLock } from "../../base/lock/process-lock.ts";
 import { makeFolders } from "../../base/paths/make-folders.ts";
 import { stateFolder } from "../../base/paths/user-folders.ts";
+import { addressText } from "../../cluster/rpc/security/address.ts";
 import { historyPlace } from "../../history/history-folder.ts";
 import type { ServerName } from "../../pages/server/access/one-time-token.ts";
-import { addressText } from "../../rpc/security/address.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { readMasterList } from "../flags/master-list.ts";
 

@@ -3,8 +3,8 @@
  * job runs, rule `failing` reports that tasks fail and will run again.
  */
 
+import type { Failure } from "../../api/results/failure.ts";
 import { counted } from "../../base/wording/numbers.ts";
-import type { Failure } from "../../job/failure.ts";
 import type { Finding, RichText } from "../finding.ts";
 import type { FailureGroup, RunRecord } from "../run-record.ts";
 

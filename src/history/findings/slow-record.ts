@@ -3,10 +3,10 @@
  * never returns looks like a slow record until its task times out.
  */
 
+import type { RecordOrigin } from "../../api/results/failure.ts";
 import { cut } from "../../base/wording/cut.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
-import type { RecordOrigin } from "../../job/failure.ts";
 import type { Finding, RichText } from "../finding.ts";
 import type { StepFacts } from "./step-facts.ts";
 

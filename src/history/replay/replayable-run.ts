@@ -4,10 +4,10 @@
  * and modification times show later whether they have changed. The job's environment is never kept.
  */
 
-import type { RecordOrigin } from "../../job/failure.ts";
-import type { RawParams } from "../../job/params.ts";
-import type { StepLabel } from "../../job/report.ts";
-import type { MapTaskSpec, ReduceTaskSpec } from "../../task/task-spec.ts";
+import type { RawParams } from "../../api/params.ts";
+import type { RecordOrigin } from "../../api/results/failure.ts";
+import type { StepLabel } from "../../api/results/report.ts";
+import type { MapTaskSpec, ReduceTaskSpec } from "../../engine/task/task-spec.ts";
 
 /** A run with at least one task that failed or skipped bad records. */
 export interface ReplayableRun {

@@ -5,10 +5,10 @@
 
 import { type FileHandle, open, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { parseManifest, SUCCESS_FILE } from "../../job/manifest.ts";
-import { folderBeside } from "../../output/one-file/folder-beside.ts";
-import { logName } from "../../output/side-files.ts";
-import { isRemoteUrl } from "../../remote/remote-url.ts";
+import { parseManifest, SUCCESS_FILE } from "../../api/results/manifest.ts";
+import { folderBeside } from "../../files/commit/one-file/folder-beside.ts";
+import { logName } from "../../files/commit/side-files.ts";
+import { isRemoteUrl } from "../../files/stores/remote-url.ts";
 import { type AttemptOutcome, unpackAttempts } from "../attempt-table.ts";
 import type { RunRecord } from "../run-record.ts";
 import type { AttemptName } from "../run-source.ts";

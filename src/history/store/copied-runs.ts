@@ -3,9 +3,9 @@
  * files in a master's history. They never change, so each summary is read only once.
  */
 
-import { planningPolicy } from "../../s3/s3-settings.ts";
-import { S3Store, type StoredObject } from "../../s3/s3-store.ts";
-import type { S3Location } from "../../s3/s3-url.ts";
+import { planningPolicy } from "../../files/stores/s3/s3-settings.ts";
+import { S3Store, type StoredObject } from "../../files/stores/s3/s3-store.ts";
+import type { S3Location } from "../../files/stores/s3/s3-url.ts";
 import { RECORD_BYTES_MAX, readSummary, SUMMARY_BYTES_MAX, unpackRun } from "../run-file.ts";
 import type { RunRecord, RunSummary } from "../run-record.ts";
 import type { RunSource } from "../run-source.ts";

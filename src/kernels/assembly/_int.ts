@@ -1,5 +1,5 @@
 /**
- * Decodes and encodes integers as the `int()` codec does. `job/codec/int.ts` describes the format.
+ * Decodes and encodes integers as the `int()` codec does. `api/codec/int.ts` describes the format.
  */
 
 const ZERO = 0x80;

@@ -1,5 +1,5 @@
 /**
- * Writes sorted records as a block of a run (`src/shuffle/run-file/run-format.ts`). `sort.ts`
+ * Writes sorted records as a block of a run (`src/engine/shuffle/run-file/run-format.ts`). `sort.ts`
  * describes records and their entries.
  *
  *     block    [u32 payload length][u32 checksum, which the caller writes][payload]

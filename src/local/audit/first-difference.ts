@@ -5,11 +5,11 @@
 
 import { closeSync, openSync, readSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
+import type { AnyCodec } from "../../api/codec/codec.ts";
 import { ByteReader } from "../../base/bytes/bytes.ts";
 import { show } from "../../base/wording/show.ts";
-import type { AnyCodec } from "../../job/codec/codec.ts";
-import type { RunRegion } from "../../output/region.ts";
-import { RunReader } from "../../shuffle/run-file/run-reader.ts";
+import { RunReader } from "../../engine/shuffle/run-file/run-reader.ts";
+import type { RunRegion } from "../../files/commit/region.ts";
 
 const BLOCK_BYTES = 1024 * 1024;
 /** The loop yields to the event loop after this many records, so the thread can react to Ctrl-C. */

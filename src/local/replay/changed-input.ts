@@ -4,14 +4,14 @@
  */
 
 import { closeSync, openSync } from "node:fs";
+import { type InputFile, isRemote } from "../../api/input.ts";
 import { SheafError } from "../../base/error.ts";
 import { systemPath } from "../../base/paths/path-bytes.ts";
 import { counted } from "../../base/wording/numbers.ts";
-import { isPiece } from "../../job/input/formats/source/piece.ts";
-import { type InputFile, isRemote } from "../../job/input/input.ts";
-import type { FileChange } from "../../job/input/input-error.ts";
-import { changeOf } from "../../job/input/read/same-file.ts";
-import type { MapTaskSpec } from "../../task/task-spec.ts";
+import type { MapTaskSpec } from "../../engine/task/task-spec.ts";
+import type { FileChange } from "../../files/input-error.ts";
+import { changeOf } from "../../files/read/same-file.ts";
+import { isPiece } from "../../formats/source/piece.ts";
 
 const NAMED_MAX = 5;
 const WORDS: Readonly<Record<Exclude<FileChange, "same">, string>> = {

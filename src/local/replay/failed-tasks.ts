@@ -5,8 +5,14 @@
  * What always holds: an error in this module never changes the result of the run.
  */
 
+import type { ErasedDefinition } from "../../api/job.ts";
+import type { BadRecord, Failure, RecordOrigin } from "../../api/results/failure.ts";
 import type { ErrorCode } from "../../base/error.ts";
-import { packBundle } from "../../bundle/packed-bundle.ts";
+import { packBundle } from "../../engine/bundle/packed-bundle.ts";
+import type { StepPlan } from "../../engine/plan/executor.ts";
+import type { JobFailure } from "../../engine/scheduler/state.ts";
+import type { SlotJob } from "../../engine/slot/slot.ts";
+import type { AnyTaskSpec } from "../../engine/task/task-spec.ts";
 import { ReplayStore } from "../../history/replay/replay-store.ts";
 import {
   REPLAY_FILE_FORMAT,
@@ -14,12 +20,6 @@ import {
   type ReplayableTask,
 } from "../../history/replay/replayable-run.ts";
 import { replayCommandLine } from "../../history/replay-command.ts";
-import type { BadRecord, Failure, RecordOrigin } from "../../job/failure.ts";
-import type { ErasedDefinition } from "../../job/job.ts";
-import type { StepPlan } from "../../run/executor.ts";
-import type { JobFailure } from "../../scheduler/state.ts";
-import type { SlotJob } from "../../slot/slot.ts";
-import type { AnyTaskSpec } from "../../task/task-spec.ts";
 import { type CopiedRegions, copyRecord, copyRegions, regionsOf } from "./kept-regions.ts";
 
 /** If more tasks fail, the earliest ones are dropped. */

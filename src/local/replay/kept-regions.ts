@@ -6,14 +6,14 @@
 
 import { closeSync, openSync, readFileSync, readSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Segment } from "../../job/input/input.ts";
-import type { ErasedDefinition } from "../../job/job.ts";
-import type { RunRegion } from "../../output/region.ts";
-import { visitGroup } from "../../run/report/visit-group.ts";
-import type { RecordSource } from "../../shuffle/record-source.ts";
-import { RunReader } from "../../shuffle/run-file/run-reader.ts";
-import { RunWriter } from "../../shuffle/run-file/run-writer.ts";
-import type { MapTaskSpec, ReduceTaskSpec } from "../../task/task-spec.ts";
+import type { Segment } from "../../api/input.ts";
+import type { ErasedDefinition } from "../../api/job.ts";
+import { visitGroup } from "../../engine/plan/report/visit-group.ts";
+import type { RecordSource } from "../../engine/shuffle/record-source.ts";
+import { RunReader } from "../../engine/shuffle/run-file/run-reader.ts";
+import { RunWriter } from "../../engine/shuffle/run-file/run-writer.ts";
+import type { MapTaskSpec, ReduceTaskSpec } from "../../engine/task/task-spec.ts";
+import type { RunRegion } from "../../files/commit/region.ts";
 
 export type KeptSpec = MapTaskSpec | ReduceTaskSpec;
 

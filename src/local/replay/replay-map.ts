@@ -4,29 +4,29 @@
  */
 
 import { setImmediate } from "node:timers/promises";
-import { SheafError } from "../../base/error.ts";
-import type { ReplayableRecord } from "../../history/replay/replayable-run.ts";
-import type { RecordOrigin } from "../../job/failure.ts";
-import type { MapFunction } from "../../job/functions.ts";
+import type { MapFunction } from "../../api/functions.ts";
 import {
   formatOfSplit,
   type InputFormat,
   mayBeCut,
   type RecordReader,
   type Split,
-} from "../../job/input/input.ts";
-import type { ErasedDefinition } from "../../job/job.ts";
-import { AttemptContext } from "../../task/attempt-context.ts";
-import { withAll } from "../../task/emit/emit-all.ts";
-import { EmitGate } from "../../task/emit/emit-gate.ts";
-import { emitFactory } from "../../task/emit/emitter.ts";
-import type { RecordSink } from "../../task/emit/record-sink.ts";
-import { type AttemptEnvironment, runMapAttempt } from "../../task/map/map-attempt.ts";
-import { maySkipRecords } from "../../task/map/record-guard.ts";
-import { partitionFunction } from "../../task/partition.ts";
-import { openLenientReader, openReader } from "../../task/read/open-reader.ts";
-import { originOf, RecordFailure } from "../../task/record-failure.ts";
-import type { MapTaskSpec } from "../../task/task-spec.ts";
+} from "../../api/input.ts";
+import type { ErasedDefinition } from "../../api/job.ts";
+import type { RecordOrigin } from "../../api/results/failure.ts";
+import { SheafError } from "../../base/error.ts";
+import { AttemptContext } from "../../engine/task/attempt-context.ts";
+import { withAll } from "../../engine/task/emit/emit-all.ts";
+import { EmitGate } from "../../engine/task/emit/emit-gate.ts";
+import { emitFactory } from "../../engine/task/emit/emitter.ts";
+import type { RecordSink } from "../../engine/task/emit/record-sink.ts";
+import { type AttemptEnvironment, runMapAttempt } from "../../engine/task/map/map-attempt.ts";
+import { maySkipRecords } from "../../engine/task/map/record-guard.ts";
+import { partitionFunction } from "../../engine/task/partition.ts";
+import { openLenientReader, openReader } from "../../engine/task/read/open-reader.ts";
+import { originOf, RecordFailure } from "../../engine/task/record-failure.ts";
+import type { MapTaskSpec } from "../../engine/task/task-spec.ts";
+import type { ReplayableRecord } from "../../history/replay/replayable-run.ts";
 import type { ReplayWatcher } from "./replay-watcher.ts";
 
 /**

@@ -4,11 +4,11 @@
  */
 
 import { join } from "node:path";
-import type { ReduceFunction } from "../../job/functions.ts";
-import type { ErasedDefinition } from "../../job/job.ts";
-import type { AttemptEnvironment } from "../../task/map/map-attempt.ts";
-import { runReduceAttempt } from "../../task/reduce/reduce-attempt.ts";
-import type { ReduceTaskSpec } from "../../task/task-spec.ts";
+import type { ReduceFunction } from "../../api/functions.ts";
+import type { ErasedDefinition } from "../../api/job.ts";
+import type { AttemptEnvironment } from "../../engine/task/map/map-attempt.ts";
+import { runReduceAttempt } from "../../engine/task/reduce/reduce-attempt.ts";
+import type { ReduceTaskSpec } from "../../engine/task/task-spec.ts";
 import type { ReplayWatcher } from "./replay-watcher.ts";
 
 type AnyReduce = ReduceFunction<unknown, unknown, unknown, unknown>;

@@ -6,28 +6,28 @@
  */
 
 import { tmpdir } from "node:os";
+import { validateParams } from "../../api/params.ts";
+import type { Failure } from "../../api/results/failure.ts";
 import { assert } from "../../base/assert.ts";
-import type { JobBundle } from "../../bundle/job-bundle.ts";
-import { type LoadedJob, loadBundle } from "../../bundle/load-bundle.ts";
+import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
+import { type LoadedJob, loadBundle } from "../../engine/bundle/load-bundle.ts";
+import { unlessCancelled } from "../../engine/plan/cancellation.ts";
+import { leftRunningWarning } from "../../engine/plan/report/failure-message.ts";
+import { UncaughtErrors } from "../../engine/plan/uncaught-errors.ts";
+import {
+  clearWorkDirectories,
+  makeWorkDirectory,
+  removeWorkDirectory,
+} from "../../engine/plan/work-directory.ts";
+import { exitFailure, failureOf } from "../../engine/slot/failure-of.ts";
+import { LeftRunning } from "../../engine/slot/left-running.ts";
+import type { AttemptEnvironment } from "../../engine/task/map/map-attempt.ts";
+import { ProgressCells } from "../../engine/task/progress.ts";
 import type {
   ReplayableRecord,
   ReplayableRun,
   ReplayableTask,
 } from "../../history/replay/replayable-run.ts";
-import type { Failure } from "../../job/failure.ts";
-import { validateParams } from "../../job/params.ts";
-import { unlessCancelled } from "../../run/cancellation.ts";
-import { leftRunningWarning } from "../../run/report/failure-message.ts";
-import { UncaughtErrors } from "../../run/uncaught-errors.ts";
-import {
-  clearWorkDirectories,
-  makeWorkDirectory,
-  removeWorkDirectory,
-} from "../../run/work-directory.ts";
-import { exitFailure, failureOf } from "../../slot/failure-of.ts";
-import { LeftRunning } from "../../slot/left-running.ts";
-import type { AttemptEnvironment } from "../../task/map/map-attempt.ts";
-import { ProgressCells } from "../../task/progress.ts";
 import { refuseChangedInput } from "./changed-input.ts";
 import { copyRecord, placeRegions } from "./kept-regions.ts";
 import { replayMapTask, replayRecord } from "./replay-map.ts";

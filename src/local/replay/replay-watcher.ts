@@ -4,12 +4,12 @@
  * the record that fails is shown.
  */
 
+import type { RecordOrigin } from "../../api/results/failure.ts";
 import { ByteView } from "../../base/bytes/byte-view.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { show } from "../../base/wording/show.ts";
+import { describeRecord } from "../../engine/plan/report/failure-message.ts";
 import type { ReplayableRecord, ReplayableTask } from "../../history/replay/replayable-run.ts";
-import type { RecordOrigin } from "../../job/failure.ts";
-import { describeRecord } from "../../run/report/failure-message.ts";
 
 /** At most this many calls of `emit` are shown for one input record. The rest are counted. */
 const EMITS_SHOWN_MAX = 1000;

@@ -5,9 +5,9 @@
 import { Buffer } from "node:buffer";
 import { SheafError } from "../../base/error.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
+import { isId } from "../../cluster/rpc/wire/checks.ts";
 import type { RunRecord } from "../../history/run-record.ts";
 import type { AttemptName, RunSource } from "../../history/run-source.ts";
-import { isId } from "../../rpc/wire/checks.ts";
 import type { AttemptLogView, RunList, SentRun, TaskPage } from "../api.ts";
 import { pastOf, runPage, runSortOf, runStateOf } from "../run-list.ts";
 import { taskPage, taskSortOf } from "../task-page.ts";

@@ -14,11 +14,11 @@ import { PagesClient } from "../../../test/support/pages-client.ts";
 import { attemptRow, runRecord, stepRecord } from "../../../test/support/run-records.ts";
 import { RunsInMemory } from "../../../test/support/run-source.ts";
 import { SheafError } from "../../base/error.ts";
+import { makeCertificateFolder } from "../../cluster/rpc/certificates/certificate-folder.ts";
+import { parseHostName } from "../../cluster/rpc/certificates/host-name.ts";
+import { readTlsIdentity } from "../../cluster/rpc/security/tls-identity.ts";
+import { Token } from "../../cluster/rpc/security/token.ts";
 import { unpackAttempts } from "../../history/attempt-table.ts";
-import { makeCertificateFolder } from "../../rpc/certificates/certificate-folder.ts";
-import { parseHostName } from "../../rpc/certificates/host-name.ts";
-import { readTlsIdentity } from "../../rpc/security/tls-identity.ts";
-import { Token } from "../../rpc/security/token.ts";
 import type { RunList, SentRun, TaskPage } from "../api.ts";
 import { PagesServer, type PagesServerOptions } from "./pages-server.ts";
 

@@ -7,10 +7,10 @@
 import { setTimeout as after } from "node:timers/promises";
 import { SheafError } from "../../base/error.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
+import { unlessCancelled } from "../../engine/plan/cancellation.ts";
 import { type AttemptRow, unpackAttempts } from "../../history/attempt-table.ts";
 import type { RunRecord, RunSummary, StepRecord } from "../../history/run-record.ts";
 import type { RunSource } from "../../history/run-source.ts";
-import { unlessCancelled } from "../../run/cancellation.ts";
 import {
   FRESH_ENDED_MS,
   FRESH_MS,

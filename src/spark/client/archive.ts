@@ -23,9 +23,9 @@ import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { ZipFile } from "yazl";
 import { packageFacts } from "../../base/package-facts.ts";
-import type { JobBundle } from "../../bundle/job-bundle.ts";
-import { packBundle } from "../../bundle/packed-bundle.ts";
-import { outputError } from "../../output/output-error.ts";
+import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
+import { packBundle } from "../../engine/bundle/packed-bundle.ts";
+import { outputError } from "../../files/commit/output-error.ts";
 
 /** Files that no running program reads. */
 const UNUSED = /\.(map|d\.[cm]?ts|md)$|^(commonjs|node_modules|spark\/python)\//;

@@ -4,7 +4,7 @@
  */
 
 import { SheafError } from "../../base/error.ts";
-import { unlessCancelled } from "../../run/cancellation.ts";
+import { unlessCancelled } from "../../engine/plan/cancellation.ts";
 import { endsWithin, SparkSubmit, type SubmitOptions } from "./spark-submit.ts";
 
 const KILL_TIMEOUT_MS = 30_000;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { planSplits } from "../../job/input/plan-splits.ts";
-import { resolveOptions } from "../../run/options.ts";
+import { planSplits } from "../../engine/plan/input/plan-splits.ts";
+import { resolveOptions } from "../../engine/plan/options.ts";
 import { fewPartitionsWarning, optionsFor } from "./scale.ts";
 
 const TIB = 1024 ** 4;

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { makeWorkDirectory, removeWorkDirectory } from "../../run/work-directory.ts";
+import { makeWorkDirectory, removeWorkDirectory } from "../../engine/plan/work-directory.ts";
 import { writeArchive } from "./archive.ts";
 import { DriverLink } from "./driver-link.ts";
 import { driverEnded } from "./spark-errors.ts";

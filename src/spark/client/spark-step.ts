@@ -8,22 +8,25 @@
  * nor the output.
  */
 
+import type { AttemptLabel } from "../../api/context.ts";
+import type { Split } from "../../api/input.ts";
+import { type Counters, sumCounters } from "../../api/results/counters.ts";
 import { assert } from "../../base/assert.ts";
 import { SheafError } from "../../base/error.ts";
 import { attemptNumber, taskIndex, workerName } from "../../base/ids.ts";
-import type { AttemptLabel } from "../../job/context.ts";
-import { type Counters, sumCounters } from "../../job/counters.ts";
-import type { Split } from "../../job/input/input.ts";
+import { unlessCancelled } from "../../engine/plan/cancellation.ts";
+import type { StepOutcome, StepPlan } from "../../engine/plan/executor.ts";
+import {
+  describeJobFailure,
+  leftRunningWarning,
+} from "../../engine/plan/report/failure-message.ts";
+import { shownWarnings } from "../../engine/plan/report/input-warnings.ts";
+import { stepOutputOf } from "../../engine/plan/step-output.ts";
+import type { JobFailure } from "../../engine/scheduler/state.ts";
+import type { MapTaskSpec, ReduceResult } from "../../engine/task/task-spec.ts";
+import type { RunRegion } from "../../files/commit/region.ts";
+import { stepRunPath } from "../../files/commit/step-runs.ts";
 import type { RemoteRun } from "../../local/remote-engine.ts";
-import type { RunRegion } from "../../output/region.ts";
-import { stepRunPath } from "../../output/step-runs.ts";
-import { unlessCancelled } from "../../run/cancellation.ts";
-import type { StepOutcome, StepPlan } from "../../run/executor.ts";
-import { describeJobFailure, leftRunningWarning } from "../../run/report/failure-message.ts";
-import { shownWarnings } from "../../run/report/input-warnings.ts";
-import { stepOutputOf } from "../../run/step-output.ts";
-import type { JobFailure } from "../../scheduler/state.ts";
-import type { MapTaskSpec, ReduceResult } from "../../task/task-spec.ts";
 import {
   lostReport,
   type SparkStepSetup,

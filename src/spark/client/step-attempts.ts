@@ -7,12 +7,12 @@
  * counted only once.
  */
 
+import type { AttemptLabel } from "../../api/context.ts";
+import { type Failure, failureInWords } from "../../api/results/failure.ts";
+import type { JobEvent } from "../../api/results/report.ts";
+import type { StepPlan } from "../../engine/plan/executor.ts";
+import type { Phase } from "../../engine/scheduler/state.ts";
 import type { AttemptRecorder, EndedAttempt } from "../../history/attempt-recorder.ts";
-import type { AttemptLabel } from "../../job/context.ts";
-import { type Failure, failureInWords } from "../../job/failure.ts";
-import type { JobEvent } from "../../job/report.ts";
-import type { StepPlan } from "../../run/executor.ts";
-import type { Phase } from "../../scheduler/state.ts";
 import type { AttemptNote, RunnerProgress, SparkTask, TaskReport } from "../messages.ts";
 import { type ExecutorSlots, executorName } from "./executor-slots.ts";
 

@@ -1,10 +1,10 @@
 /** The progress of a step on Spark: the sums of its finished tasks and of its running attempts. */
 
-import type { PhaseProgress, Progress, SlowRecord } from "../../job/report.ts";
-import type { StepPlan } from "../../run/executor.ts";
-import { findRecord } from "../../run/report/find-record.ts";
-import { SlowRecords } from "../../run/report/slow-records.ts";
-import type { Phase } from "../../scheduler/state.ts";
+import type { PhaseProgress, Progress, SlowRecord } from "../../api/results/report.ts";
+import type { StepPlan } from "../../engine/plan/executor.ts";
+import { findRecord } from "../../engine/plan/report/find-record.ts";
+import { SlowRecords } from "../../engine/plan/report/slow-records.ts";
+import type { Phase } from "../../engine/scheduler/state.ts";
 import type { Succeeded } from "../messages.ts";
 import type { AttemptOnExecutor, StepAttempts } from "./step-attempts.ts";
 

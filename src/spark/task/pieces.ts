@@ -12,9 +12,9 @@
 
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
 import { SheafError } from "../../base/error.ts";
-import type { RunRegion } from "../../output/region.ts";
-import type { MapOutput } from "../../shuffle/map-output.ts";
-import { runWriteError } from "../../shuffle/run-file/run-error.ts";
+import type { MapOutput } from "../../engine/shuffle/map-output.ts";
+import type { RunRegion } from "../../files/commit/region.ts";
+import { runWriteError } from "../../files/commit/run-error.ts";
 import type { Frame } from "./frames.ts";
 
 /** PySpark holds up to a thousand pieces before it checks its memory use. */

@@ -5,11 +5,11 @@
 
 import { randomUUID } from "node:crypto";
 import { connect, type TLSSocket } from "node:tls";
-import { unpackBundle } from "../../bundle/packed-bundle.ts";
-import { unpackParams } from "../../job/packed-params.ts";
-import { jobEnvironment } from "../../slot/job-environment.ts";
-import { Slot } from "../../slot/slot.ts";
-import { heapMiBFor } from "../../slot/v8-settings.ts";
+import { unpackParams } from "../../api/packed-params.ts";
+import { unpackBundle } from "../../engine/bundle/packed-bundle.ts";
+import { jobEnvironment } from "../../engine/slot/job-environment.ts";
+import { Slot } from "../../engine/slot/slot.ts";
+import { heapMiBFor } from "../../engine/slot/v8-settings.ts";
 import {
   encode,
   type SparkJobSetup,

@@ -8,18 +8,18 @@
 import { mkdirSync, rmSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { type Failure, failureInWords, mayBeFaultOfMachine } from "../../api/results/failure.ts";
 import { assert } from "../../base/assert.ts";
 import { SheafError } from "../../base/error.ts";
 import { attemptNumber, taskIndex } from "../../base/ids.ts";
 import { ATTEMPT_LOG_BYTES_MAX } from "../../base/limits.ts";
 import { cut } from "../../base/wording/cut.ts";
-import { type Failure, failureInWords, mayBeFaultOfMachine } from "../../job/failure.ts";
-import type { RunRegion } from "../../output/region.ts";
-import { describeUncaught, lateEmitError } from "../../run/report/failure-message.ts";
-import { sampleBoundaries } from "../../run/sample-boundaries.ts";
-import { sharedPathOf, uploadOf } from "../../run/step-output.ts";
-import type { SlotAnswer } from "../../slot/slot-message.ts";
-import type { MapTaskSpec, ReduceTaskSpec, TaskSpec } from "../../task/task-spec.ts";
+import { describeUncaught, lateEmitError } from "../../engine/plan/report/failure-message.ts";
+import { sampleBoundaries } from "../../engine/plan/sample-boundaries.ts";
+import { sharedPathOf, uploadOf } from "../../engine/plan/step-output.ts";
+import type { SlotAnswer } from "../../engine/slot/slot-message.ts";
+import type { MapTaskSpec, ReduceTaskSpec, TaskSpec } from "../../engine/task/task-spec.ts";
+import type { RunRegion } from "../../files/commit/region.ts";
 import {
   type AttemptNote,
   decode,

@@ -4,11 +4,16 @@
  * so that the same rules apply as in any other run.
  */
 
+import type { Failure, SkippedRecord } from "../../api/results/failure.ts";
 import { attemptNumber, taskIndex } from "../../base/ids.ts";
-import type { Failure, SkippedRecord } from "../../job/failure.ts";
+import { apply } from "../../engine/scheduler/apply.ts";
+import {
+  emptyState,
+  type JobFailure,
+  type JobState,
+  skipListOf,
+} from "../../engine/scheduler/state.ts";
 import { HERE, submitStep } from "../../local/submit-step.ts";
-import { apply } from "../../scheduler/apply.ts";
-import { emptyState, type JobFailure, type JobState, skipListOf } from "../../scheduler/state.ts";
 import type { SparkStepSetup } from "../messages.ts";
 
 const ONLY_TASK = { phase: "map", task: taskIndex(0) } as const;

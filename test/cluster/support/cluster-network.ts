@@ -7,7 +7,7 @@
 
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import { type Address, parseAddress } from "../../../src/rpc/security/address.ts";
+import { type Address, parseAddress } from "../../../src/cluster/rpc/security/address.ts";
 import { ownerOf } from "./connection-owner.ts";
 import { TcpLink } from "./tcp-link.ts";
 

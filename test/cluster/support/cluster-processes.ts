@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { parseAddress } from "../../../src/rpc/security/address.ts";
+import { parseAddress } from "../../../src/cluster/rpc/security/address.ts";
 import { Command, type Ended, SHEAF_PROGRAM } from "../../integration/support/command.ts";
 import type { RunFolder } from "../../integration/support/run-folder.ts";
 import { ClusterNetwork } from "./cluster-network.ts";

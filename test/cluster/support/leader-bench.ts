@@ -3,28 +3,28 @@
  * so it can check exact times and very many tasks.
  */
 
+import { packParams } from "../../../src/api/packed-params.ts";
+import { type Counters, zeroTaskCounters } from "../../../src/api/results/counters.ts";
+import { failureInWords } from "../../../src/api/results/failure.ts";
 import { incarnation, term, workerName } from "../../../src/base/ids.ts";
 import { packageFacts, WORKER_REVISION } from "../../../src/base/package-facts.ts";
-import { type Counters, zeroTaskCounters } from "../../../src/job/counters.ts";
-import { failureInWords } from "../../../src/job/failure.ts";
-import { packParams } from "../../../src/job/packed-params.ts";
 import type {
   FromDriver,
   PlannedStep,
   ToDriver,
-} from "../../../src/master/driver/driver-message.ts";
-import { Leader } from "../../../src/master/leader/leader.ts";
-import type { WorkerSession } from "../../../src/master/leader/workers/worker-session.ts";
-import type { ClusterCommand } from "../../../src/master/state/cluster-command.ts";
-import { ClusterMachine } from "../../../src/master/state/cluster-machine.ts";
-import { decodeCommand, encodeCommand } from "../../../src/master/state/command-codec.ts";
-import { OutgoingQueue } from "../../../src/rpc/outgoing-queue.ts";
-import type { AnyAttemptRef } from "../../../src/rpc/wire/attempt.ts";
-import type { FromMaster, MasterMessage } from "../../../src/rpc/wire/from-master.ts";
-import type { Register } from "../../../src/rpc/wire/from-worker.ts";
-import type { JobSpec } from "../../../src/rpc/wire/job.ts";
-import { columnsOf } from "../../../src/rpc/wire/region.ts";
-import type { ReportedOutput } from "../../../src/rpc/wire/result.ts";
+} from "../../../src/cluster/master/driver/driver-message.ts";
+import { Leader } from "../../../src/cluster/master/leader/leader.ts";
+import type { WorkerSession } from "../../../src/cluster/master/leader/workers/worker-session.ts";
+import type { ClusterCommand } from "../../../src/cluster/master/state/cluster-command.ts";
+import { ClusterMachine } from "../../../src/cluster/master/state/cluster-machine.ts";
+import { decodeCommand, encodeCommand } from "../../../src/cluster/master/state/command-codec.ts";
+import { OutgoingQueue } from "../../../src/cluster/rpc/outgoing-queue.ts";
+import type { AnyAttemptRef } from "../../../src/cluster/rpc/wire/attempt.ts";
+import type { FromMaster, MasterMessage } from "../../../src/cluster/rpc/wire/from-master.ts";
+import type { Register } from "../../../src/cluster/rpc/wire/from-worker.ts";
+import type { JobSpec } from "../../../src/cluster/rpc/wire/job.ts";
+import { columnsOf } from "../../../src/cluster/rpc/wire/region.ts";
+import type { ReportedOutput } from "../../../src/cluster/rpc/wire/result.ts";
 import { ChangeSignal } from "../../support/change-signal.ts";
 
 const SPEC: JobSpec = {

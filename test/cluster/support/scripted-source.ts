@@ -4,11 +4,11 @@
  */
 
 import { incarnation, workerName } from "../../../src/base/ids.ts";
-import type { RpcServer } from "../../../src/rpc/server/rpc-server.ts";
-import { service } from "../../../src/rpc/server/serve.ts";
-import { regionService } from "../../../src/rpc/services/region-service.ts";
-import type { RegionSource } from "../../../src/rpc/wire/region.ts";
-import { RegionChunk, type RegionRequest } from "../../../src/rpc/wire/region-calls.ts";
+import type { RpcServer } from "../../../src/cluster/rpc/server/rpc-server.ts";
+import { service } from "../../../src/cluster/rpc/server/serve.ts";
+import { regionService } from "../../../src/cluster/rpc/services/region-service.ts";
+import type { RegionSource } from "../../../src/cluster/rpc/wire/region.ts";
+import { RegionChunk, type RegionRequest } from "../../../src/cluster/rpc/wire/region-calls.ts";
 import { ChangeSignal } from "../../support/change-signal.ts";
 import { RpcNodes } from "../../support/rpc-nodes.ts";
 

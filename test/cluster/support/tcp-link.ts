@@ -5,7 +5,7 @@
  */
 
 import { connect, type Socket } from "node:net";
-import type { Address } from "../../../src/rpc/security/address.ts";
+import type { Address } from "../../../src/cluster/rpc/security/address.ts";
 
 /** `"up"` is from the caller to the callee. */
 export type Direction = "up" | "down";

@@ -5,7 +5,7 @@
 
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import { type Address, parseAddress } from "../../../src/rpc/security/address.ts";
+import { type Address, parseAddress } from "../../../src/cluster/rpc/security/address.ts";
 import { TcpLink } from "./tcp-link.ts";
 
 export class TcpProxy extends TcpLink {

@@ -1,7 +1,7 @@
 /** Virtual members on a virtual network. */
 
 import { type MemberId, memberId } from "../../../src/base/ids.ts";
-import type { Membership } from "../../../src/raft/log/log-entry.ts";
+import type { Membership } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
 import { type MemberHooks, type MemberSettings, VirtualMember } from "./virtual-member.ts";
 import { VirtualNetwork } from "./virtual-network.ts";
 

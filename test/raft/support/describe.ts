@@ -1,9 +1,18 @@
 /** Messages and effects as lines of text, for traces that people read. */
 
-import type { LogEntry, Membership, SnapshotMeta } from "../../../src/raft/log/log-entry.ts";
-import { decodeMembership } from "../../../src/raft/membership/membership.ts";
-import type { Message, OutgoingMessage } from "../../../src/raft/message.ts";
-import type { Persist, ReadOutcome, Ready, SoftState } from "../../../src/raft/ready.ts";
+import type {
+  LogEntry,
+  Membership,
+  SnapshotMeta,
+} from "../../../src/cluster/consensus/raft/log/log-entry.ts";
+import { decodeMembership } from "../../../src/cluster/consensus/raft/membership/membership.ts";
+import type { Message, OutgoingMessage } from "../../../src/cluster/consensus/raft/message.ts";
+import type {
+  Persist,
+  ReadOutcome,
+  Ready,
+  SoftState,
+} from "../../../src/cluster/consensus/raft/ready.ts";
 
 type AnyMessage = Message | OutgoingMessage;
 

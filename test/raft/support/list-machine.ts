@@ -5,8 +5,12 @@
 
 import { hashBytes } from "../../../src/base/bytes/hash.ts";
 import type { LogIndex } from "../../../src/base/ids.ts";
-import { type LogEntry, NO_INDEX, type SnapshotMeta } from "../../../src/raft/log/log-entry.ts";
-import type { StoredSnapshot } from "../../../src/raft/snapshot/stored-snapshot.ts";
+import {
+  type LogEntry,
+  NO_INDEX,
+  type SnapshotMeta,
+} from "../../../src/cluster/consensus/raft/log/log-entry.ts";
+import type { StoredSnapshot } from "../../../src/cluster/consensus/raft/snapshot/stored-snapshot.ts";
 
 export interface SnapshotFile {
   readonly stored: StoredSnapshot;

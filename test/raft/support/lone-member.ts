@@ -4,11 +4,14 @@
  */
 
 import { logIndex, type MemberId, memberId, type Term, term } from "../../../src/base/ids.ts";
-import type { LogEntry } from "../../../src/raft/log/log-entry.ts";
-import { encodeMembership, membershipOf } from "../../../src/raft/membership/membership.ts";
-import type { Message } from "../../../src/raft/message.ts";
-import type { ReadOutcome, Ready } from "../../../src/raft/ready.ts";
-import type { RaftStatus } from "../../../src/raft/status.ts";
+import type { LogEntry } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
+import {
+  encodeMembership,
+  membershipOf,
+} from "../../../src/cluster/consensus/raft/membership/membership.ts";
+import type { Message } from "../../../src/cluster/consensus/raft/message.ts";
+import type { ReadOutcome, Ready } from "../../../src/cluster/consensus/raft/ready.ts";
+import type { RaftStatus } from "../../../src/cluster/consensus/raft/status.ts";
 import { type MemberSettings, VirtualMember } from "./virtual-member.ts";
 
 /** A message of one type. */

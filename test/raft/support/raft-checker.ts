@@ -4,8 +4,8 @@
  */
 
 import type { LogIndex, MemberId, Term } from "../../../src/base/ids.ts";
-import type { LogEntry } from "../../../src/raft/log/log-entry.ts";
-import type { ReadOutcome, Ready } from "../../../src/raft/ready.ts";
+import type { LogEntry } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
+import type { ReadOutcome, Ready } from "../../../src/cluster/consensus/raft/ready.ts";
 import { describeEntry } from "./describe.ts";
 import type { VirtualDisk } from "./virtual-disk.ts";
 import type { VirtualMember } from "./virtual-member.ts";

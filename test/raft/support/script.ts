@@ -24,10 +24,13 @@
  */
 
 import { logIndex, type MemberId, memberId, term } from "../../../src/base/ids.ts";
-import type { RaftLimits } from "../../../src/raft/limits.ts";
-import { type LogEntry, NO_INDEX } from "../../../src/raft/log/log-entry.ts";
-import { type MembershipChange, membershipOf } from "../../../src/raft/membership/membership.ts";
-import type { Message } from "../../../src/raft/message.ts";
+import type { RaftLimits } from "../../../src/cluster/consensus/raft/limits.ts";
+import { type LogEntry, NO_INDEX } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
+import {
+  type MembershipChange,
+  membershipOf,
+} from "../../../src/cluster/consensus/raft/membership/membership.ts";
+import type { Message } from "../../../src/cluster/consensus/raft/message.ts";
 import { Cluster } from "./cluster.ts";
 import { describeEntry, describeMembership, describeMessage, describeReady } from "./describe.ts";
 import { JOINING } from "./virtual-member.ts";

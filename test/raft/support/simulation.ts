@@ -11,10 +11,10 @@ import {
   membershipOf,
   membersOf,
   NO_MEMBERS,
-} from "../../../src/raft/membership/membership.ts";
-import type { Message } from "../../../src/raft/message.ts";
-import type { Persist } from "../../../src/raft/ready.ts";
-import { seededRandom } from "../../../src/raft/seeded-random.ts";
+} from "../../../src/cluster/consensus/raft/membership/membership.ts";
+import type { Message } from "../../../src/cluster/consensus/raft/message.ts";
+import type { Persist } from "../../../src/cluster/consensus/raft/ready.ts";
+import { seededRandom } from "../../../src/cluster/consensus/raft/seeded-random.ts";
 import { Cluster } from "./cluster.ts";
 import { type EventKind, type EventRates, eventRatesOf, pickEvent } from "./event-rates.ts";
 import { RaftChecker } from "./raft-checker.ts";

@@ -5,11 +5,18 @@
  */
 
 import { logIndex } from "../../../src/base/ids.ts";
-import type { HardState, LogEntry, Membership } from "../../../src/raft/log/log-entry.ts";
-import { decodeMembership } from "../../../src/raft/membership/membership.ts";
-import { emptyDisk, type RestoredState } from "../../../src/raft/options.ts";
-import type { Persist } from "../../../src/raft/ready.ts";
-import { isSameSnapshot, type StoredSnapshot } from "../../../src/raft/snapshot/stored-snapshot.ts";
+import type {
+  HardState,
+  LogEntry,
+  Membership,
+} from "../../../src/cluster/consensus/raft/log/log-entry.ts";
+import { decodeMembership } from "../../../src/cluster/consensus/raft/membership/membership.ts";
+import { emptyDisk, type RestoredState } from "../../../src/cluster/consensus/raft/options.ts";
+import type { Persist } from "../../../src/cluster/consensus/raft/ready.ts";
+import {
+  isSameSnapshot,
+  type StoredSnapshot,
+} from "../../../src/cluster/consensus/raft/snapshot/stored-snapshot.ts";
 import { checksumOf, type SnapshotFile } from "./list-machine.ts";
 
 export class VirtualDisk {

@@ -4,12 +4,12 @@
  */
 
 import type { MemberId } from "../../../src/base/ids.ts";
-import type { Membership } from "../../../src/raft/log/log-entry.ts";
-import { NO_MEMBERS } from "../../../src/raft/membership/membership.ts";
-import type { Message, OutgoingMessage } from "../../../src/raft/message.ts";
-import type { RaftOptions } from "../../../src/raft/options.ts";
-import { Raft } from "../../../src/raft/raft.ts";
-import type { Persist, ReadOutcome, Ready } from "../../../src/raft/ready.ts";
+import type { Membership } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
+import { NO_MEMBERS } from "../../../src/cluster/consensus/raft/membership/membership.ts";
+import type { Message, OutgoingMessage } from "../../../src/cluster/consensus/raft/message.ts";
+import type { RaftOptions } from "../../../src/cluster/consensus/raft/options.ts";
+import { Raft } from "../../../src/cluster/consensus/raft/raft.ts";
+import type { Persist, ReadOutcome, Ready } from "../../../src/cluster/consensus/raft/ready.ts";
 import { ListMachine } from "./list-machine.ts";
 import { VirtualDisk } from "./virtual-disk.ts";
 

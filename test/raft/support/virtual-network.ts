@@ -4,7 +4,7 @@
  */
 
 import type { MemberId } from "../../../src/base/ids.ts";
-import type { Message } from "../../../src/raft/message.ts";
+import type { Message } from "../../../src/cluster/consensus/raft/message.ts";
 
 export class VirtualNetwork {
   underWay: Message[] = [];

@@ -7,17 +7,20 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type MemberId, memberId, type Term } from "../../../src/base/ids.ts";
-import type { Membership } from "../../../src/raft/log/log-entry.ts";
-import { membershipOf } from "../../../src/raft/membership/membership.ts";
-import type { Message } from "../../../src/raft/message.ts";
-import { openReplicaLog } from "../../../src/replica/data-folder.ts";
-import { GrpcTransport, raftServiceOf } from "../../../src/replica/grpc-transport.ts";
-import type { ReplicaOptions } from "../../../src/replica/options.ts";
-import { Replica } from "../../../src/replica/replica.ts";
-import type { Address } from "../../../src/rpc/security/address.ts";
-import { RpcServer } from "../../../src/rpc/server/rpc-server.ts";
-import { FolderDisk } from "../../../src/storage/disk/folder-disk.ts";
-import type { DurableLog } from "../../../src/storage/durable-log.ts";
+import { FolderDisk } from "../../../src/cluster/consensus/log/disk/folder-disk.ts";
+import type { DurableLog } from "../../../src/cluster/consensus/log/durable-log.ts";
+import type { Membership } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
+import { membershipOf } from "../../../src/cluster/consensus/raft/membership/membership.ts";
+import type { Message } from "../../../src/cluster/consensus/raft/message.ts";
+import { openReplicaLog } from "../../../src/cluster/consensus/replica/data-folder.ts";
+import {
+  GrpcTransport,
+  raftServiceOf,
+} from "../../../src/cluster/consensus/replica/grpc-transport.ts";
+import type { ReplicaOptions } from "../../../src/cluster/consensus/replica/options.ts";
+import { Replica } from "../../../src/cluster/consensus/replica/replica.ts";
+import type { Address } from "../../../src/cluster/rpc/security/address.ts";
+import { RpcServer } from "../../../src/cluster/rpc/server/rpc-server.ts";
 import { ChangeSignal } from "../../support/change-signal.ts";
 import { MapMachine } from "./map-machine.ts";
 import { ObservedDisk } from "./observed-disk.ts";

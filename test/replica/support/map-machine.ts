@@ -6,7 +6,7 @@
 
 import { crc32 } from "node:zlib";
 import type { LogIndex } from "../../../src/base/ids.ts";
-import type { StateMachine } from "../../../src/replica/state-machine.ts";
+import type { StateMachine } from "../../../src/cluster/consensus/replica/state-machine.ts";
 import { ChangeSignal } from "../../support/change-signal.ts";
 
 const PIECE_ENTRIES = 500;

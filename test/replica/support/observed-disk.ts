@@ -2,8 +2,8 @@
  * A real folder whose calls a test can count, delay or make fail.
  */
 
-import type { Disk, DiskFile, OpenMode } from "../../../src/storage/disk/disk.ts";
-import { FolderDisk } from "../../../src/storage/disk/folder-disk.ts";
+import type { Disk, DiskFile, OpenMode } from "../../../src/cluster/consensus/log/disk/disk.ts";
+import { FolderDisk } from "../../../src/cluster/consensus/log/disk/folder-disk.ts";
 
 /** Called before each call on a file. If it throws, the call fails with that error. */
 type Hook = (name: string) => void | Promise<void>;

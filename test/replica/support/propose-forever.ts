@@ -5,9 +5,9 @@
  */
 
 import { memberId } from "../../../src/base/ids.ts";
-import { membershipOf } from "../../../src/raft/membership/membership.ts";
-import { DataFolder } from "../../../src/replica/data-folder.ts";
-import { Replica } from "../../../src/replica/replica.ts";
+import { membershipOf } from "../../../src/cluster/consensus/raft/membership/membership.ts";
+import { DataFolder } from "../../../src/cluster/consensus/replica/data-folder.ts";
+import { Replica } from "../../../src/cluster/consensus/replica/replica.ts";
 import { MapMachine, set } from "./map-machine.ts";
 
 const IN_FLIGHT = 8;

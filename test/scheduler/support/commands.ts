@@ -2,6 +2,7 @@
  * Short functions that make commands for tests, with defaults for everything that does not matter.
  */
 
+import type { Failure } from "../../../src/api/results/failure.ts";
 import {
   attemptNumber,
   type JobId,
@@ -11,9 +12,8 @@ import {
   workerId,
   workerName,
 } from "../../../src/base/ids.ts";
-import type { Failure } from "../../../src/job/failure.ts";
-import type { AttemptRef, Command, SubmitJob } from "../../../src/scheduler/command.ts";
-import type { Phase } from "../../../src/scheduler/state.ts";
+import type { AttemptRef, Command, SubmitJob } from "../../../src/engine/scheduler/command.ts";
+import type { Phase } from "../../../src/engine/scheduler/state.ts";
 
 export const JOB = jobId("job");
 

@@ -1,5 +1,5 @@
 /**
- * The invariants of src/scheduler/state.ts, checked the slow way by looking at every task. The
+ * The invariants of src/engine/scheduler/state.ts, checked the slow way by looking at every task. The
  * conditions are simple, because they are checked after each of many thousand commands.
  */
 
@@ -11,7 +11,7 @@ import {
   phaseOf,
   type SchedulerState,
   type TaskState,
-} from "../../../src/scheduler/state.ts";
+} from "../../../src/engine/scheduler/state.ts";
 
 function must(condition: boolean, what: string): void {
   if (!condition) throw new Error(`It does not hold that ${what}.`);

@@ -4,17 +4,17 @@
  */
 
 import { type WorkerId, workerId } from "../../../src/base/ids.ts";
-import { apply } from "../../../src/scheduler/apply.ts";
-import type { AssignTask, SubmitJob } from "../../../src/scheduler/command.ts";
-import { PlanMemory } from "../../../src/scheduler/plan/memory.ts";
-import { plan } from "../../../src/scheduler/plan.ts";
-import type { ResultCodec } from "../../../src/scheduler/snapshot/result-codec.ts";
+import { apply } from "../../../src/engine/scheduler/apply.ts";
+import type { AssignTask, SubmitJob } from "../../../src/engine/scheduler/command.ts";
+import { PlanMemory } from "../../../src/engine/scheduler/plan/memory.ts";
+import { plan } from "../../../src/engine/scheduler/plan.ts";
+import type { ResultCodec } from "../../../src/engine/scheduler/snapshot/result-codec.ts";
 import {
   emptyState,
   type JobState,
   type Phase,
   type SchedulerState,
-} from "../../../src/scheduler/state.ts";
+} from "../../../src/engine/scheduler/state.ts";
 import { JOB, register, submit } from "./commands.ts";
 
 /** The size of each task's result, which stands in for a real one. */

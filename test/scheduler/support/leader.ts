@@ -3,24 +3,24 @@
  */
 
 import type { WorkerId, WorkerName } from "../../../src/base/ids.ts";
-import { apply } from "../../../src/scheduler/apply.ts";
+import { apply } from "../../../src/engine/scheduler/apply.ts";
 import type {
   AssignTask,
   AttemptRef,
   Command,
   KillAttempt,
-} from "../../../src/scheduler/command.ts";
-import type { Effect } from "../../../src/scheduler/effect.ts";
-import { AttemptClock } from "../../../src/scheduler/liveness/attempt-clock.ts";
-import type { Liveness } from "../../../src/scheduler/liveness/liveness.ts";
-import { PlanMemory } from "../../../src/scheduler/plan/memory.ts";
-import { plan } from "../../../src/scheduler/plan.ts";
+} from "../../../src/engine/scheduler/command.ts";
+import type { Effect } from "../../../src/engine/scheduler/effect.ts";
+import { AttemptClock } from "../../../src/engine/scheduler/liveness/attempt-clock.ts";
+import type { Liveness } from "../../../src/engine/scheduler/liveness/liveness.ts";
+import { PlanMemory } from "../../../src/engine/scheduler/plan/memory.ts";
+import { plan } from "../../../src/engine/scheduler/plan.ts";
 import {
   type AttemptState,
   attemptOf,
   emptyState,
   type SchedulerState,
-} from "../../../src/scheduler/state.ts";
+} from "../../../src/engine/scheduler/state.ts";
 
 export class Leader {
   readonly state: SchedulerState;

@@ -6,14 +6,14 @@
 
 import fc from "fast-check";
 import { jobId, type WorkerId } from "../../../src/base/ids.ts";
-import type { AttemptRef, Command } from "../../../src/scheduler/command.ts";
+import type { AttemptRef, Command } from "../../../src/engine/scheduler/command.ts";
 import {
   type AttemptState,
   idleCount,
   type JobState,
   type Phase,
   type SchedulerState,
-} from "../../../src/scheduler/state.ts";
+} from "../../../src/engine/scheduler/state.ts";
 import {
   assign,
   fail,

@@ -4,26 +4,26 @@
  */
 
 import { type WorkerId, type WorkerName, workerId, workerName } from "../../../src/base/ids.ts";
-import { seededRandom } from "../../../src/raft/seeded-random.ts";
-import { apply } from "../../../src/scheduler/apply.ts";
-import type { Command } from "../../../src/scheduler/command.ts";
-import type { Effect } from "../../../src/scheduler/effect.ts";
-import { AttemptClock } from "../../../src/scheduler/liveness/attempt-clock.ts";
-import { Exclusion, type Incident } from "../../../src/scheduler/liveness/exclusion.ts";
+import { seededRandom } from "../../../src/cluster/consensus/raft/seeded-random.ts";
+import { apply } from "../../../src/engine/scheduler/apply.ts";
+import type { Command } from "../../../src/engine/scheduler/command.ts";
+import type { Effect } from "../../../src/engine/scheduler/effect.ts";
+import { AttemptClock } from "../../../src/engine/scheduler/liveness/attempt-clock.ts";
+import { Exclusion, type Incident } from "../../../src/engine/scheduler/liveness/exclusion.ts";
 import {
   type FetchFailureReason,
   FetchFailures,
-} from "../../../src/scheduler/liveness/fetch-failures.ts";
-import { PlanMemory } from "../../../src/scheduler/plan/memory.ts";
-import { PLAN_INTERVAL_MS, plan } from "../../../src/scheduler/plan.ts";
+} from "../../../src/engine/scheduler/liveness/fetch-failures.ts";
+import { PlanMemory } from "../../../src/engine/scheduler/plan/memory.ts";
+import { PLAN_INTERVAL_MS, plan } from "../../../src/engine/scheduler/plan.ts";
 import {
   type AttemptRef,
   attemptOf,
   emptyState,
   type SchedulerState,
   winnerOf,
-} from "../../../src/scheduler/state.ts";
-import { incarnationStatus } from "../../../src/scheduler/workers.ts";
+} from "../../../src/engine/scheduler/state.ts";
+import { incarnationStatus } from "../../../src/engine/scheduler/workers.ts";
 import { fail, failure, lose, loseOutput, register, succeed } from "./commands.ts";
 import { checkInvariants } from "./invariants.ts";
 import {

@@ -4,8 +4,8 @@
  */
 
 import type { WorkerId } from "../../../src/base/ids.ts";
-import type { FetchFailureReason } from "../../../src/scheduler/liveness/fetch-failures.ts";
-import type { AttemptRef } from "../../../src/scheduler/state.ts";
+import type { FetchFailureReason } from "../../../src/engine/scheduler/liveness/fetch-failures.ts";
+import type { AttemptRef } from "../../../src/engine/scheduler/state.ts";
 import type { VirtualTime } from "./virtual-time.ts";
 
 /** The reports of a worker to the current leader. */

@@ -2,10 +2,10 @@
  * Reads and writes snapshots of states whose results are strings.
  */
 
-import { StateDecoder } from "../../../src/scheduler/snapshot/decode-state.ts";
-import { encodeState } from "../../../src/scheduler/snapshot/encode-state.ts";
-import type { ResultCodec } from "../../../src/scheduler/snapshot/result-codec.ts";
-import type { SchedulerState } from "../../../src/scheduler/state.ts";
+import { StateDecoder } from "../../../src/engine/scheduler/snapshot/decode-state.ts";
+import { encodeState } from "../../../src/engine/scheduler/snapshot/encode-state.ts";
+import type { ResultCodec } from "../../../src/engine/scheduler/snapshot/result-codec.ts";
+import type { SchedulerState } from "../../../src/engine/scheduler/state.ts";
 
 /** The codec for the results that tests use. */
 export const textResults: ResultCodec = {

@@ -6,9 +6,9 @@
 
 import { crc32 } from "node:zlib";
 import type { MemberId, Term } from "../../../src/base/ids.ts";
-import type { SnapshotMeta } from "../../../src/raft/log/log-entry.ts";
-import type { Message } from "../../../src/raft/message.ts";
-import type { RestoredState } from "../../../src/raft/options.ts";
+import type { SnapshotMeta } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
+import type { Message } from "../../../src/cluster/consensus/raft/message.ts";
+import type { RestoredState } from "../../../src/cluster/consensus/raft/options.ts";
 import { kept } from "../../support/kept.ts";
 import type { World } from "../world/world.ts";
 import { type EntryMark, MemberLog, type PersistRequest } from "./member-log.ts";

@@ -4,8 +4,8 @@
  */
 
 import type { Incarnation, JobId } from "../../../src/base/ids.ts";
-import { attemptKey } from "../../../src/rpc/attempt-name.ts";
-import type { AnyAttemptRef } from "../../../src/rpc/wire/attempt.ts";
+import { attemptKey } from "../../../src/cluster/rpc/attempt-name.ts";
+import type { AnyAttemptRef } from "../../../src/cluster/rpc/wire/attempt.ts";
 import type { Workload } from "../workload/workload.ts";
 import type { World } from "../world/world.ts";
 

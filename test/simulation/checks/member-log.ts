@@ -5,9 +5,13 @@
 
 import { crc32 } from "node:zlib";
 import type { MemberId, Term } from "../../../src/base/ids.ts";
-import { type LogEntry, NO_TERM, type SnapshotMeta } from "../../../src/raft/log/log-entry.ts";
-import { decodeMembership } from "../../../src/raft/membership/membership.ts";
-import type { Persist } from "../../../src/raft/ready.ts";
+import {
+  type LogEntry,
+  NO_TERM,
+  type SnapshotMeta,
+} from "../../../src/cluster/consensus/raft/log/log-entry.ts";
+import { decodeMembership } from "../../../src/cluster/consensus/raft/membership/membership.ts";
+import type { Persist } from "../../../src/cluster/consensus/raft/ready.ts";
 
 /** The part of an entry that is compared. */
 export interface EntryMark {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { logIndex, memberId, term } from "../../../src/base/ids.ts";
-import { encodeMembership } from "../../../src/raft/membership/membership.ts";
+import { encodeMembership } from "../../../src/cluster/consensus/raft/membership/membership.ts";
 import { Memberships } from "./memberships.ts";
 
 const voters = (...numbers: number[]) => numbers.map(memberId);

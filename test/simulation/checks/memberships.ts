@@ -3,8 +3,8 @@
  */
 
 import type { MemberId, Term } from "../../../src/base/ids.ts";
-import { type LogEntry, NO_TERM } from "../../../src/raft/log/log-entry.ts";
-import { decodeMembership } from "../../../src/raft/membership/membership.ts";
+import { type LogEntry, NO_TERM } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
+import { decodeMembership } from "../../../src/cluster/consensus/raft/membership/membership.ts";
 
 export class Memberships {
   /** In the order of their indices. Logs that have disagreed have two at one index. */

@@ -3,8 +3,8 @@
  * counters of the oracle.
  */
 
-import type { ClusterJob } from "../../../src/master/state/cluster-state.ts";
-import { partName } from "../../../src/output/part/part-name.ts";
+import type { ClusterJob } from "../../../src/cluster/master/state/cluster-state.ts";
+import { partName } from "../../../src/files/commit/part/part-name.ts";
 import { expectedOf } from "../workload/oracle.ts";
 import type { Workload } from "../workload/workload.ts";
 import type { MountedFolder } from "../world/mounted-folder.ts";

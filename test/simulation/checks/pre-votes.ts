@@ -5,7 +5,7 @@
  */
 
 import type { MemberId } from "../../../src/base/ids.ts";
-import type { PreVoteResponse } from "../../../src/raft/message.ts";
+import type { PreVoteResponse } from "../../../src/cluster/consensus/raft/message.ts";
 import { kept } from "../../support/kept.ts";
 
 export class PreVotes {

@@ -4,19 +4,22 @@
  * same state is checked by their snapshots (consensus.ts).
  */
 
-import { applyCommand } from "../../../src/master/state/apply-command.ts";
-import type { ClusterCommand } from "../../../src/master/state/cluster-command.ts";
-import type { ClusterEffect } from "../../../src/master/state/cluster-effect.ts";
-import { type ClusterState, emptyClusterState } from "../../../src/master/state/cluster-state.ts";
-import { decodeCommand } from "../../../src/master/state/command-codec.ts";
-import type { FailAttempt } from "../../../src/scheduler/command.ts";
+import { applyCommand } from "../../../src/cluster/master/state/apply-command.ts";
+import type { ClusterCommand } from "../../../src/cluster/master/state/cluster-command.ts";
+import type { ClusterEffect } from "../../../src/cluster/master/state/cluster-effect.ts";
+import {
+  type ClusterState,
+  emptyClusterState,
+} from "../../../src/cluster/master/state/cluster-state.ts";
+import { decodeCommand } from "../../../src/cluster/master/state/command-codec.ts";
+import type { FailAttempt } from "../../../src/engine/scheduler/command.ts";
 import type {
   AttemptState,
   AttemptStatus,
   JobState,
   Phase,
   TaskState,
-} from "../../../src/scheduler/state.ts";
+} from "../../../src/engine/scheduler/state.ts";
 import { checkInvariants } from "../../scheduler/support/invariants.ts";
 import { kept } from "../../support/kept.ts";
 import type { World } from "../world/world.ts";

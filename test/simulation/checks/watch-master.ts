@@ -3,10 +3,10 @@
  */
 
 import type { MemberId } from "../../../src/base/ids.ts";
-import type { ClusterMachine } from "../../../src/master/state/cluster-machine.ts";
-import { encodeCluster } from "../../../src/master/state/cluster-snapshot.ts";
-import type { StateMachine } from "../../../src/replica/state-machine.ts";
-import type { DurableLog } from "../../../src/storage/durable-log.ts";
+import type { DurableLog } from "../../../src/cluster/consensus/log/durable-log.ts";
+import type { StateMachine } from "../../../src/cluster/consensus/replica/state-machine.ts";
+import type { ClusterMachine } from "../../../src/cluster/master/state/cluster-machine.ts";
+import { encodeCluster } from "../../../src/cluster/master/state/cluster-snapshot.ts";
 import type { ConsensusCheck } from "./consensus.ts";
 
 /** Reports each request to the log to the check, and when it is done. */

@@ -2,7 +2,7 @@
  * Finds masters, and the region servers of workers, by their addresses.
  */
 
-import type { Message } from "../../../src/raft/message.ts";
+import type { Message } from "../../../src/cluster/consensus/raft/message.ts";
 import type { SimulatedMaster } from "./simulated-master.ts";
 import type { SimulatedWorker } from "./simulated-worker.ts";
 

@@ -1,24 +1,27 @@
 /**
- * One process of a master: the product's own member of a group (src/master/group/group-member.ts)
+ * One process of a master: the product's own member of a group (src/cluster/master/group/group-member.ts)
  * with the simulated world in the place of sockets, threads, timers and disks.
  */
 
 import { SheafError } from "../../../src/base/error.ts";
 import type { MemberId } from "../../../src/base/ids.ts";
-import { GroupMember, type MemberReplicaOptions } from "../../../src/master/group/group-member.ts";
-import type { MemberAddresses } from "../../../src/master/group/member-addresses.ts";
-import { replaceMember } from "../../../src/master/group/replace-member.ts";
-import { JobCalls } from "../../../src/master/services/job-calls.ts";
-import { serveWorkerStream } from "../../../src/master/services/worker-stream.ts";
-import type { Message } from "../../../src/raft/message.ts";
-import type { ReplicaOptions } from "../../../src/replica/options.ts";
-import { Replica } from "../../../src/replica/replica.ts";
-import { OutgoingQueue } from "../../../src/rpc/outgoing-queue.ts";
-import { parseAddress } from "../../../src/rpc/security/address.ts";
-import type { Replacement } from "../../../src/rpc/wire/cluster.ts";
-import type { FromMaster } from "../../../src/rpc/wire/from-master.ts";
-import type { FromWorker } from "../../../src/rpc/wire/from-worker.ts";
-import type { DurableLog } from "../../../src/storage/durable-log.ts";
+import type { DurableLog } from "../../../src/cluster/consensus/log/durable-log.ts";
+import type { Message } from "../../../src/cluster/consensus/raft/message.ts";
+import type { ReplicaOptions } from "../../../src/cluster/consensus/replica/options.ts";
+import { Replica } from "../../../src/cluster/consensus/replica/replica.ts";
+import {
+  GroupMember,
+  type MemberReplicaOptions,
+} from "../../../src/cluster/master/group/group-member.ts";
+import type { MemberAddresses } from "../../../src/cluster/master/group/member-addresses.ts";
+import { replaceMember } from "../../../src/cluster/master/group/replace-member.ts";
+import { JobCalls } from "../../../src/cluster/master/services/job-calls.ts";
+import { serveWorkerStream } from "../../../src/cluster/master/services/worker-stream.ts";
+import { OutgoingQueue } from "../../../src/cluster/rpc/outgoing-queue.ts";
+import { parseAddress } from "../../../src/cluster/rpc/security/address.ts";
+import type { Replacement } from "../../../src/cluster/rpc/wire/cluster.ts";
+import type { FromMaster } from "../../../src/cluster/rpc/wire/from-master.ts";
+import type { FromWorker } from "../../../src/cluster/rpc/wire/from-worker.ts";
 import type { ConsensusCheck } from "../checks/consensus.ts";
 import type { Ledger } from "../checks/ledger.ts";
 import { watchLog, watchMachine } from "../checks/watch-master.ts";

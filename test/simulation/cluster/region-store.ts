@@ -1,17 +1,17 @@
 /**
  * The map outputs of one worker incarnation, and the regions that it has fetched from others. If its
- * process dies, the next one takes over the outputs, as src/worker/finished does.
+ * process dies, the next one takes over the outputs, as src/cluster/worker/finished does.
  */
 
 import { SheafError } from "../../../src/base/error.ts";
 import type { Incarnation, JobId, TaskIndex } from "../../../src/base/ids.ts";
-import type { RunRegion } from "../../../src/output/region.ts";
-import { attemptKey } from "../../../src/rpc/attempt-name.ts";
-import type { FoundRegion, RegionName } from "../../../src/rpc/regions/region-store.ts";
-import type { AnyAttemptRef } from "../../../src/rpc/wire/attempt.ts";
-import type { FetchFault, FinishedMaps } from "../../../src/rpc/wire/from-worker.ts";
-import { regionFault, type WantedRegion } from "../../../src/worker/fetch/wanted-region.ts";
-import type { SuccessReport } from "../../../src/worker/finished/finished-record.ts";
+import { attemptKey } from "../../../src/cluster/rpc/attempt-name.ts";
+import type { FoundRegion, RegionName } from "../../../src/cluster/rpc/regions/region-store.ts";
+import type { AnyAttemptRef } from "../../../src/cluster/rpc/wire/attempt.ts";
+import type { FetchFault, FinishedMaps } from "../../../src/cluster/rpc/wire/from-worker.ts";
+import { regionFault, type WantedRegion } from "../../../src/cluster/worker/fetch/wanted-region.ts";
+import type { SuccessReport } from "../../../src/cluster/worker/finished/finished-record.ts";
+import type { RunRegion } from "../../../src/files/commit/region.ts";
 import type { Chance } from "../../storage/support/chance.ts";
 import { kept } from "../../support/kept.ts";
 import { sizeOf } from "../workload/workload.ts";

@@ -3,9 +3,9 @@
  * be reached.
  */
 
-import type { RaftLimits } from "../../../src/raft/limits.ts";
-import type { ReplicaLimits } from "../../../src/replica/limits.ts";
-import type { StorageLimits } from "../../../src/storage/limits.ts";
+import type { StorageLimits } from "../../../src/cluster/consensus/log/limits.ts";
+import type { RaftLimits } from "../../../src/cluster/consensus/raft/limits.ts";
+import type { ReplicaLimits } from "../../../src/cluster/consensus/replica/limits.ts";
 import type { Chance } from "../../storage/support/chance.ts";
 
 export interface Setup {

@@ -5,7 +5,7 @@
 
 import { SheafError } from "../../../src/base/error.ts";
 import type { JobId } from "../../../src/base/ids.ts";
-import type { JobSpec, Submission } from "../../../src/rpc/wire/job.ts";
+import type { JobSpec, Submission } from "../../../src/cluster/rpc/wire/job.ts";
 import type { Chance } from "../../storage/support/chance.ts";
 import type { History, Operation } from "../checks/history.ts";
 import type { Ledger } from "../checks/ledger.ts";

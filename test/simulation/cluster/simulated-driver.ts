@@ -1,23 +1,23 @@
 /**
- * A driver like that of src/master/driver, without a thread. It plans the steps of the job one
+ * A driver like that of src/cluster/master/driver, without a thread. It plans the steps of the job one
  * after the other, is told the winners, commits their parts in the shared folder, and publishes the
  * output. The driver of the next leader starts again, and finds what this one has left.
  */
 
-import { type Counters, countersOfRuns } from "../../../src/job/counters.ts";
-import type { InputFile, Split } from "../../../src/job/input/input.ts";
-import { SUCCESS_FILE } from "../../../src/job/manifest.ts";
-import type { JobEvent, JobResult, Part, StepLabel } from "../../../src/job/report.ts";
+import type { InputFile, Split } from "../../../src/api/input.ts";
+import { type Counters, countersOfRuns } from "../../../src/api/results/counters.ts";
+import { SUCCESS_FILE } from "../../../src/api/results/manifest.ts";
+import type { JobEvent, JobResult, Part, StepLabel } from "../../../src/api/results/report.ts";
 import type {
   DriverData,
   FromDriver,
   PlannedStep,
   ToDriver,
-} from "../../../src/master/driver/driver-message.ts";
-import type { JobDriver } from "../../../src/master/leader/leader-context.ts";
-import { attemptPartName, partName } from "../../../src/output/part/part-name.ts";
-import type { RunRegion } from "../../../src/output/region.ts";
-import type { StepOutcome } from "../../../src/run/executor.ts";
+} from "../../../src/cluster/master/driver/driver-message.ts";
+import type { JobDriver } from "../../../src/cluster/master/leader/leader-context.ts";
+import type { StepOutcome } from "../../../src/engine/plan/executor.ts";
+import { attemptPartName, partName } from "../../../src/files/commit/part/part-name.ts";
+import type { RunRegion } from "../../../src/files/commit/region.ts";
 import type { Ledger } from "../checks/ledger.ts";
 import { inputOf, sizeOf, unpackWorkload, type Workload } from "../workload/workload.ts";
 import type { Process } from "../world/host.ts";

@@ -5,9 +5,12 @@
 
 import { SheafError } from "../../../src/base/error.ts";
 import type { MemberId } from "../../../src/base/ids.ts";
-import { openReplicaLog } from "../../../src/replica/data-folder.ts";
-import type { DurableLog } from "../../../src/storage/durable-log.ts";
-import type { Fault, FolderCondition } from "../../../src/storage/folder-condition.ts";
+import type { DurableLog } from "../../../src/cluster/consensus/log/durable-log.ts";
+import type {
+  Fault,
+  FolderCondition,
+} from "../../../src/cluster/consensus/log/folder-condition.ts";
+import { openReplicaLog } from "../../../src/cluster/consensus/replica/data-folder.ts";
 import type { Chance } from "../../storage/support/chance.ts";
 import type { SimulatedDisk } from "../../storage/support/simulated-disk.ts";
 import { SimulatedMachine } from "../../storage/support/simulated-machine.ts";

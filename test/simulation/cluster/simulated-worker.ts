@@ -5,8 +5,8 @@
 
 import { incarnation, term, workerName } from "../../../src/base/ids.ts";
 import { packageFacts } from "../../../src/base/package-facts.ts";
-import type { FromMaster, Refused } from "../../../src/rpc/wire/from-master.ts";
-import type { FromWorker, Register } from "../../../src/rpc/wire/from-worker.ts";
+import type { FromMaster, Refused } from "../../../src/cluster/rpc/wire/from-master.ts";
+import type { FromWorker, Register } from "../../../src/cluster/rpc/wire/from-worker.ts";
 import type { Chance } from "../../storage/support/chance.ts";
 import type { Ledger } from "../checks/ledger.ts";
 import { End } from "../world/connection.ts";

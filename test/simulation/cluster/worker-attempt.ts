@@ -1,23 +1,23 @@
 /**
  * One attempt on a simulated worker. It takes time, reports its progress, and writes its output. A
- * reduce gets its regions by the product's own code (src/worker/fetch/map-regions.ts).
+ * reduce gets its regions by the product's own code (src/cluster/worker/fetch/map-regions.ts).
  */
 
 import { crc32 } from "node:zlib";
+import { zeroTaskCounters } from "../../../src/api/results/counters.ts";
+import { failureInWords } from "../../../src/api/results/failure.ts";
 import { SheafError } from "../../../src/base/error.ts";
 import type { Incarnation } from "../../../src/base/ids.ts";
-import { zeroTaskCounters } from "../../../src/job/counters.ts";
-import { failureInWords } from "../../../src/job/failure.ts";
-import { attemptPartName, stepRunName } from "../../../src/output/part/part-name.ts";
-import type { AnyAttemptRef } from "../../../src/rpc/wire/attempt.ts";
-import type { RegionLocation } from "../../../src/rpc/wire/from-master.ts";
-import type { AttemptProgress, FetchFailed } from "../../../src/rpc/wire/from-worker.ts";
-import { columnsOf } from "../../../src/rpc/wire/region.ts";
-import type { ReportedOutput, ReportedResult } from "../../../src/rpc/wire/result.ts";
-import type { Assignment, JobSetup } from "../../../src/rpc/wire/task.ts";
-import { AttemptMeter } from "../../../src/worker/attempt-meter.ts";
-import type { AttemptEnd } from "../../../src/worker/ended-attempts.ts";
-import { MapRegions } from "../../../src/worker/fetch/map-regions.ts";
+import type { AnyAttemptRef } from "../../../src/cluster/rpc/wire/attempt.ts";
+import type { RegionLocation } from "../../../src/cluster/rpc/wire/from-master.ts";
+import type { AttemptProgress, FetchFailed } from "../../../src/cluster/rpc/wire/from-worker.ts";
+import { columnsOf } from "../../../src/cluster/rpc/wire/region.ts";
+import type { ReportedOutput, ReportedResult } from "../../../src/cluster/rpc/wire/result.ts";
+import type { Assignment, JobSetup } from "../../../src/cluster/rpc/wire/task.ts";
+import { AttemptMeter } from "../../../src/cluster/worker/attempt-meter.ts";
+import type { AttemptEnd } from "../../../src/cluster/worker/ended-attempts.ts";
+import { MapRegions } from "../../../src/cluster/worker/fetch/map-regions.ts";
+import { attemptPartName, stepRunName } from "../../../src/files/commit/part/part-name.ts";
 import type { Ledger } from "../checks/ledger.ts";
 import {
   inputOf,

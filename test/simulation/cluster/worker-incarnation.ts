@@ -1,17 +1,17 @@
 /**
- * One incarnation of a simulated worker, as src/worker/incarnation.ts and attempts.ts implement it,
+ * One incarnation of a simulated worker, as src/cluster/worker/incarnation.ts and attempts.ts implement it,
  * without threads and files. After the leader has declared it lost, the next incarnation must have
  * none of its data.
  */
 
+import { failureInWords } from "../../../src/api/results/failure.ts";
 import type { Incarnation, JobId } from "../../../src/base/ids.ts";
-import { failureInWords } from "../../../src/job/failure.ts";
-import { attemptKey } from "../../../src/rpc/attempt-name.ts";
-import type { AnyAttemptRef } from "../../../src/rpc/wire/attempt.ts";
-import type { MasterMessage, RegionLocation } from "../../../src/rpc/wire/from-master.ts";
-import type { Register, WorkerMessage } from "../../../src/rpc/wire/from-worker.ts";
-import type { Assignment, JobSetup } from "../../../src/rpc/wire/task.ts";
-import { type AttemptEnd, EndedAttempts } from "../../../src/worker/ended-attempts.ts";
+import { attemptKey } from "../../../src/cluster/rpc/attempt-name.ts";
+import type { AnyAttemptRef } from "../../../src/cluster/rpc/wire/attempt.ts";
+import type { MasterMessage, RegionLocation } from "../../../src/cluster/rpc/wire/from-master.ts";
+import type { Register, WorkerMessage } from "../../../src/cluster/rpc/wire/from-worker.ts";
+import type { Assignment, JobSetup } from "../../../src/cluster/rpc/wire/task.ts";
+import { type AttemptEnd, EndedAttempts } from "../../../src/cluster/worker/ended-attempts.ts";
 import { kept } from "../../support/kept.ts";
 import type { Ledger } from "../checks/ledger.ts";
 import type { Process } from "../world/host.ts";

@@ -1,12 +1,20 @@
 /**
- * One session of a simulated worker with one master, as src/worker/session.ts implements it.
+ * One session of a simulated worker with one master, as src/cluster/worker/session.ts implements it.
  * Messages of an older leader, or for another incarnation, are ignored. The worker leaves a leader
  * that is silent for too long.
  */
 
 import { type Incarnation, type Term, term } from "../../../src/base/ids.ts";
-import type { FromMaster, MasterMessage, Refused } from "../../../src/rpc/wire/from-master.ts";
-import type { FromWorker, Register, WorkerMessage } from "../../../src/rpc/wire/from-worker.ts";
+import type {
+  FromMaster,
+  MasterMessage,
+  Refused,
+} from "../../../src/cluster/rpc/wire/from-master.ts";
+import type {
+  FromWorker,
+  Register,
+  WorkerMessage,
+} from "../../../src/cluster/rpc/wire/from-worker.ts";
 import type { End } from "../world/connection.ts";
 import type { Cancel } from "../world/world.ts";
 

@@ -7,7 +7,7 @@ import {
   type ClusterJob,
   type ClusterState,
   stepJobId,
-} from "../../../src/master/state/cluster-state.ts";
+} from "../../../src/cluster/master/state/cluster-state.ts";
 import type { Chance } from "../../storage/support/chance.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { SimulatedMaster } from "../cluster/simulated-master.ts";

@@ -5,7 +5,7 @@
  * committed.
  */
 
-import type { Append, Message } from "../../../src/raft/message.ts";
+import type { Append, Message } from "../../../src/cluster/consensus/raft/message.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Interceptor } from "../cluster/directory.ts";
 import type { SimulatedMaster } from "../cluster/simulated-master.ts";

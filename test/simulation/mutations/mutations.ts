@@ -23,7 +23,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a vote is not written to the disk",
     edits: [
       {
-        file: "storage/segments/log-writer.ts",
+        file: "cluster/consensus/log/segments/log-writer.ts",
         find: "await state.writeVote({ term, votedFor });",
         replace: "await state.writeVote({ term, votedFor: undefined });",
       },
@@ -33,7 +33,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a second vote in one term",
     edits: [
       {
-        file: "raft/election/election.ts",
+        file: "cluster/consensus/raft/election/election.ts",
         find: "const granted = isFree && mayVote",
         replace: "const granted = (isFree || true) && mayVote",
       },
@@ -43,7 +43,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a term begins without a pre-vote",
     edits: [
       {
-        file: "raft/election/election.ts",
+        file: "cluster/consensus/raft/election/election.ts",
         find: "if (mayCampaign(state)) return startPreVote(state);",
         // With `emptyMembers`, because otherwise an assertion would already fail in a new group.
         replace:
@@ -55,7 +55,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a vote for a log that is behind",
     edits: [
       {
-        file: "raft/election/election.ts",
+        file: "cluster/consensus/raft/election/election.ts",
         find: "return lastIndex >= log.lastIndex;",
         replace: "return true;",
       },
@@ -65,7 +65,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "entries of an older term are committed by counting",
     edits: [
       {
-        file: "raft/log/commit.ts",
+        file: "cluster/consensus/raft/log/commit.ts",
         find: "if (state.log.termAt(index) !== state.term) return;",
         replace: "",
       },
@@ -75,7 +75,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a leader counts itself before its disk has the entry",
     edits: [
       {
-        file: "raft/log/commit.ts",
+        file: "cluster/consensus/raft/log/commit.ts",
         find: "if (voter === state.id) return state.log.durableIndex;",
         replace: "if (voter === state.id) return state.log.lastIndex;",
       },
@@ -85,7 +85,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "entries are acknowledged before their fsync",
     edits: [
       {
-        file: "storage/segments/segment-writer.ts",
+        file: "cluster/consensus/log/segments/segment-writer.ts",
         find: "await this.#file.sync();",
         replace: "",
       },
@@ -95,7 +95,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a new segment's name is not made durable",
     edits: [
       {
-        file: "storage/segments/segment-writer.ts",
+        file: "cluster/consensus/log/segments/segment-writer.ts",
         find: "await disk.syncFolder();",
         replace: "",
       },
@@ -105,7 +105,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a snapshot's name is not made durable",
     edits: [
       {
-        file: "storage/snapshots/snapshot-file.ts",
+        file: "cluster/consensus/log/snapshots/snapshot-file.ts",
         find: "await this.#disk.syncFolder();",
         replace: "",
       },
@@ -115,7 +115,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "an append is accepted behind another leader's entries",
     edits: [
       {
-        file: "raft/replication/follower.ts",
+        file: "cluster/consensus/raft/replication/follower.ts",
         find: "const agrees = prevIndex < state.commitIndex || state.log.matches(prevIndex, prevTerm);",
         replace: "const agrees = prevIndex <= state.log.lastIndex;",
       },
@@ -125,7 +125,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "an append is accepted behind a gap that a snapshot has left",
     edits: [
       {
-        file: "raft/replication/follower.ts",
+        file: "cluster/consensus/raft/replication/follower.ts",
         find: "const agrees = prevIndex < state.commitIndex || state.log.matches(prevIndex, prevTerm);",
         replace: "const agrees = (state.log.termAt(prevIndex) ?? prevTerm) === prevTerm;",
       },
@@ -135,7 +135,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a late append cuts off what came after it",
     edits: [
       {
-        file: "raft/replication/follower.ts",
+        file: "cluster/consensus/raft/replication/follower.ts",
         find: "return index > log.baseIndex && !log.matches(index, term);",
         replace: "return index > state.commitIndex;",
       },
@@ -145,12 +145,12 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a heartbeat commits what its leader has not verified",
     edits: [
       {
-        file: "raft/replication/replication.ts",
+        file: "cluster/consensus/raft/replication/replication.ts",
         find: "const commitIndex = minIndex(state.commitIndex, peer.matchIndex);",
         replace: "const { commitIndex } = state;",
       },
       {
-        file: "raft/replication/follower.ts",
+        file: "cluster/consensus/raft/replication/follower.ts",
         find: "follower.verifiedIndex));\n  finishRecovery",
         replace: "state.log.lastIndex));\n  finishRecovery",
       },
@@ -160,7 +160,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "an empty disk is taken for a beginning",
     edits: [
       {
-        file: "replica/data-folder.ts",
+        file: "cluster/consensus/replica/data-folder.ts",
         find: "if (!isAlone) return",
         replace: 'if (!isAlone && condition.kind === "damaged") return',
       },
@@ -170,7 +170,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a member that has lost its log votes",
     edits: [
       {
-        file: "raft/election/election.ts",
+        file: "cluster/consensus/raft/election/election.ts",
         find: "return state.recoveryId !== undefined;",
         replace: "return false;",
       },
@@ -180,7 +180,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a member that has lost its log counts for commitment",
     edits: [
       {
-        file: "raft/membership/recovery.ts",
+        file: "cluster/consensus/raft/membership/recovery.ts",
         find: "return peer !== undefined && peer.recovery === undefined;",
         replace: "return peer !== undefined;",
       },
@@ -190,7 +190,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "two changes of the members at once",
     edits: [
       {
-        file: "raft/membership/membership-change.ts",
+        file: "cluster/consensus/raft/membership/membership-change.ts",
         find: 'if (members.currentIndex > state.commitIndex) return refuse(state, "change-pending");',
         replace: "",
       },
@@ -200,7 +200,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a read is answered without asking the others",
     edits: [
       {
-        file: "master/services/job-calls.ts",
+        file: "cluster/master/services/job-calls.ts",
         find: "await replica.read(CONFIRM_MS);",
         replace: "",
       },
@@ -210,12 +210,12 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a new leader answers before it has applied what others have committed",
     edits: [
       {
-        file: "raft/reads/reads.ts",
+        file: "cluster/consensus/raft/reads/reads.ts",
         find: "if (!hasCommittedInTerm(state)) return leader.reads.hold(origin);",
         replace: "",
       },
       {
-        file: "replica/leadership.ts",
+        file: "cluster/consensus/replica/leadership.ts",
         find: "    if (softState.isRemoved",
         replace:
           "    if (leads && this.#leadingTerm !== term) this.#observer.onLeading((this.#leadingTerm = term));\n" +
@@ -227,7 +227,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a submission that is repeated is another job",
     edits: [
       {
-        file: "master/state/apply-command.ts",
+        file: "cluster/master/state/apply-command.ts",
         find: "if (state.submissions.has(command.submission) || state.jobs.has(command.job)) return NONE;",
         replace: "if (state.jobs.has(command.job)) return NONE;",
       },
@@ -237,7 +237,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a zombie's attempt is accepted",
     edits: [
       {
-        file: "scheduler/workers.ts",
+        file: "engine/scheduler/workers.ts",
         find: "  loseAttempts(transition, worker, how);\n  loseOutputs",
         replace: "  loseOutputs",
       },
@@ -247,7 +247,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a completed map is kept after its worker's death",
     edits: [
       {
-        file: "scheduler/workers.ts",
+        file: "engine/scheduler/workers.ts",
         find: "  loseOutputs(transition, worker);\n}",
         replace: "}",
       },
@@ -257,7 +257,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "the counters of a task that ran twice are counted twice",
     edits: [
       {
-        file: "master/leader/jobs/running-step.ts",
+        file: "cluster/master/leader/jobs/running-step.ts",
         find: "counters.push(kept.counters);",
         replace: "for (let i = 0; i < task.nextAttempt; i++) counters.push(kept.counters);",
       },
@@ -267,7 +267,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "the loser of a race runs on",
     edits: [
       {
-        file: "scheduler/transition.ts",
+        file: "engine/scheduler/transition.ts",
         find: 'if (other.state === "running") this.endAttempt(other, "killed", "lost-race");',
         replace: "",
       },
@@ -277,7 +277,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "the last step is forgotten before its output is published",
     edits: [
       {
-        file: "master/leader/jobs/job-drivers.ts",
+        file: "cluster/master/leader/jobs/job-drivers.ts",
         find: 'if (output.kind === "part") {',
         replace: "if (Boolean(0)) {",
       },
@@ -287,7 +287,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a worker's end is taken for recorded before the log has it",
     edits: [
       {
-        file: "worker/ended-attempts.ts",
+        file: "cluster/worker/ended-attempts.ts",
         find: "this.#ends.set(attemptKey(end.attempt), { end, endedMs: this.#clock.nowMs() });",
         replace: "",
       },
@@ -297,12 +297,12 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a region counts whose map attempt was replaced",
     edits: [
       {
-        file: "worker/fetch/map-regions.ts",
+        file: "cluster/worker/fetch/map-regions.ts",
         find: "entry.cancel?.();",
         replace: "",
       },
       {
-        file: "worker/fetch/map-regions.ts",
+        file: "cluster/worker/fetch/map-regions.ts",
         find: "known?.cancel?.();",
         replace: "",
       },
@@ -312,7 +312,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a snapshot leaves out which submissions are known",
     edits: [
       {
-        file: "master/state/cluster-snapshot.ts",
+        file: "cluster/master/state/cluster-snapshot.ts",
         find: "this.#state.submissions.set(job.submission, job.id);",
         replace: "",
       },
@@ -322,7 +322,7 @@ export const MUTATIONS: readonly Mutation[] = [
     name: "a master cannot answer one that it has not heard of in its log",
     edits: [
       {
-        file: "master/group/member-addresses.ts",
+        file: "cluster/master/group/member-addresses.ts",
         find: "if (text === undefined || this.#peers.has(member)) return;",
         replace: "return;",
       },

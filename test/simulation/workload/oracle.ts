@@ -4,7 +4,7 @@
  * sums could hide an error.
  */
 
-import type { Counters } from "../../../src/job/counters.ts";
+import type { Counters } from "../../../src/api/results/counters.ts";
 import type { Numbers } from "../world/mounted-folder.ts";
 import {
   inputOf,

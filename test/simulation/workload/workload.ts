@@ -4,7 +4,7 @@
  * depends on the order of its values.
  */
 
-import { type Counters, zeroTaskCounters } from "../../../src/job/counters.ts";
+import { type Counters, zeroTaskCounters } from "../../../src/api/results/counters.ts";
 import type { Chance } from "../../storage/support/chance.ts";
 import type { Numbers } from "../world/mounted-folder.ts";
 

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { findInputFiles } from "../../../src/job/input/find/find-input-files.ts";
+import { findInputFiles } from "../../../src/files/find/find-input-files.ts";
 import { ClusterFolder } from "../../cluster/support/cluster-folder.ts";
 import { GatedJob } from "../../cluster/support/gated-job.ts";
 import { Command, sheaf } from "../../integration/support/command.ts";

@@ -5,7 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { delegationToken } from "../../../src/hdfs/delegation-token.ts";
+import { delegationToken } from "../../../src/files/stores/hdfs/delegation-token.ts";
 import { ClusterFolder } from "../../cluster/support/cluster-folder.ts";
 import { Command } from "../../integration/support/command.ts";
 import { JavaProcess, javaHome } from "./java-process.ts";

@@ -4,11 +4,11 @@
  */
 
 import { logIndex, term } from "../../../src/base/ids.ts";
-import { FolderDisk } from "../../../src/storage/disk/folder-disk.ts";
-import { lockFolder } from "../../../src/storage/disk/folder-lock.ts";
-import type { DurableLog } from "../../../src/storage/durable-log.ts";
-import { createLog } from "../../../src/storage/opening/create-log.ts";
-import { openLog } from "../../../src/storage/opening/open-log.ts";
+import { FolderDisk } from "../../../src/cluster/consensus/log/disk/folder-disk.ts";
+import { lockFolder } from "../../../src/cluster/consensus/log/disk/folder-lock.ts";
+import type { DurableLog } from "../../../src/cluster/consensus/log/durable-log.ts";
+import { createLog } from "../../../src/cluster/consensus/log/opening/create-log.ts";
+import { openLog } from "../../../src/cluster/consensus/log/opening/open-log.ts";
 import { entryOf, IDENTITY, MEMBERS, snapshotBytes, snapshotMeta } from "./contents.ts";
 
 const IN_FLIGHT = 8;

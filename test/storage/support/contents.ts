@@ -5,10 +5,10 @@
 
 import { crc32 } from "node:zlib";
 import { logIndex, memberId, term } from "../../../src/base/ids.ts";
-import type { LogEntry, SnapshotMeta } from "../../../src/raft/log/log-entry.ts";
-import type { ChunkWrite } from "../../../src/raft/ready.ts";
-import type { StoredSnapshot } from "../../../src/raft/snapshot/stored-snapshot.ts";
-import type { DurableLog } from "../../../src/storage/durable-log.ts";
+import type { DurableLog } from "../../../src/cluster/consensus/log/durable-log.ts";
+import type { LogEntry, SnapshotMeta } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
+import type { ChunkWrite } from "../../../src/cluster/consensus/raft/ready.ts";
+import type { StoredSnapshot } from "../../../src/cluster/consensus/raft/snapshot/stored-snapshot.ts";
 import { Chance } from "./chance.ts";
 
 export const IDENTITY = { cluster: "tests", member: memberId(1) };

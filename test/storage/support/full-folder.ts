@@ -6,9 +6,9 @@
 
 import { expect } from "vitest";
 import { logIndex, memberId, term } from "../../../src/base/ids.ts";
-import type { LogEntry } from "../../../src/raft/log/log-entry.ts";
-import type { DurableLog } from "../../../src/storage/durable-log.ts";
-import { createLog } from "../../../src/storage/opening/create-log.ts";
+import type { DurableLog } from "../../../src/cluster/consensus/log/durable-log.ts";
+import { createLog } from "../../../src/cluster/consensus/log/opening/create-log.ts";
+import type { LogEntry } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
 import { Chance } from "./chance.ts";
 import {
   chunksOf,

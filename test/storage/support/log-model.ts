@@ -6,10 +6,10 @@
 import { crc32 } from "node:zlib";
 import { expect } from "vitest";
 import { term } from "../../../src/base/ids.ts";
-import type { LogEntry, SnapshotMeta } from "../../../src/raft/log/log-entry.ts";
-import type { DurableLog } from "../../../src/storage/durable-log.ts";
-import type { PersistRequest } from "../../../src/storage/segments/log-writer.ts";
-import type { Vote } from "../../../src/storage/state-file.ts";
+import type { DurableLog } from "../../../src/cluster/consensus/log/durable-log.ts";
+import type { PersistRequest } from "../../../src/cluster/consensus/log/segments/log-writer.ts";
+import type { Vote } from "../../../src/cluster/consensus/log/state-file.ts";
+import type { LogEntry, SnapshotMeta } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
 import { readWhole, snapshotBytes } from "./contents.ts";
 
 /** The contents of a log, as a reader gets them. */

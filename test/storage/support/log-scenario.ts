@@ -7,12 +7,12 @@
 import { expect } from "vitest";
 import { SheafError } from "../../../src/base/error.ts";
 import { logIndex, memberId, term } from "../../../src/base/ids.ts";
-import type { HardState, LogEntry } from "../../../src/raft/log/log-entry.ts";
-import type { StoredSnapshot } from "../../../src/raft/snapshot/stored-snapshot.ts";
-import type { DurableLog } from "../../../src/storage/durable-log.ts";
-import { createLog } from "../../../src/storage/opening/create-log.ts";
-import { openLog } from "../../../src/storage/opening/open-log.ts";
-import type { PersistRequest } from "../../../src/storage/segments/log-writer.ts";
+import type { DurableLog } from "../../../src/cluster/consensus/log/durable-log.ts";
+import { createLog } from "../../../src/cluster/consensus/log/opening/create-log.ts";
+import { openLog } from "../../../src/cluster/consensus/log/opening/open-log.ts";
+import type { PersistRequest } from "../../../src/cluster/consensus/log/segments/log-writer.ts";
+import type { HardState, LogEntry } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
+import type { StoredSnapshot } from "../../../src/cluster/consensus/raft/snapshot/stored-snapshot.ts";
 import type { Chance } from "./chance.ts";
 import {
   chunksOf,

@@ -9,7 +9,7 @@ import {
   type Disk,
   type DiskFile,
   type OpenMode,
-} from "../../../src/storage/disk/disk.ts";
+} from "../../../src/cluster/consensus/log/disk/disk.ts";
 import { ioError, SECTOR_BYTES, SimulatedFile } from "./simulated-file.ts";
 import type { SimulatedMachine } from "./simulated-machine.ts";
 

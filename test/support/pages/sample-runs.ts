@@ -3,11 +3,11 @@
  * the engine would find.
  */
 
+import type { TaskCounter } from "../../../src/api/results/counters.ts";
+import type { Failure, RecordOrigin } from "../../../src/api/results/failure.ts";
 import { type AttemptRow, endMsOf } from "../../../src/history/attempt-table.ts";
 import { findingsOf } from "../../../src/history/findings.ts";
 import type { FailureGroup, RunRecord, StepRecord } from "../../../src/history/run-record.ts";
-import type { TaskCounter } from "../../../src/job/counters.ts";
-import type { Failure, RecordOrigin } from "../../../src/job/failure.ts";
 import { runRecord, stepRecord } from "../run-records.ts";
 import { MB, MINUTE, partitionRecords, SECOND, Seeded, simulateStep } from "./simulate-step.ts";
 

@@ -5,8 +5,8 @@ import { readFileSync } from "node:fs";
 import { type AddressInfo, connect } from "node:net";
 import { join } from "node:path";
 import { createServer, type TLSSocket } from "node:tls";
-import { makeCertificateFolder } from "../../../src/rpc/certificates/certificate-folder.ts";
-import { parseHostName } from "../../../src/rpc/certificates/host-name.ts";
+import { makeCertificateFolder } from "../../../src/cluster/rpc/certificates/certificate-folder.ts";
+import { parseHostName } from "../../../src/cluster/rpc/certificates/host-name.ts";
 
 export class TlsFront {
   /** The certificate of its authority. */

@@ -1,9 +1,9 @@
 /** All counters of a step and their meanings. The job's own counters come first. */
 
 import { Fragment, type JSX } from "preact";
+import type { Counters as AllCounters, TaskCounter } from "../../../api/results/counters.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
 import { sizeInWords } from "../../../base/wording/size.ts";
-import type { Counters as AllCounters, TaskCounter } from "../../../job/counters.ts";
 import { Section } from "../parts/section.tsx";
 
 const MEANINGS: Readonly<Record<TaskCounter, string>> = {

@@ -1,10 +1,10 @@
 /** Shows failures: the line of the user's code, the record and its position, and the count. */
 
 import type { JSX } from "preact";
+import type { RecordOrigin } from "../../../api/results/failure.ts";
 import { counted, withCommas } from "../../../base/wording/numbers.ts";
 import { canReplay, replayCommandLine } from "../../../history/replay-command.ts";
 import type { FailedAttempt, FailureGroup } from "../../../history/run-record.ts";
-import type { RecordOrigin } from "../../../job/failure.ts";
 import type { SentRun } from "../../api.ts";
 import { Facts, Section } from "../parts/section.tsx";
 import { ShellCommand } from "../parts/sentences.tsx";

@@ -5,8 +5,8 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
 import { SheafError } from "../../../base/error.ts";
-import type { TlsIdentity } from "../../../rpc/security/tls-identity.ts";
-import type { Token } from "../../../rpc/security/token.ts";
+import type { TlsIdentity } from "../../../cluster/rpc/security/tls-identity.ts";
+import type { Token } from "../../../cluster/rpc/security/token.ts";
 import { OneTimeTokens } from "./one-time-token.ts";
 import { HostNames, hostNameOf, isFromOwnPage } from "./origin.ts";
 import { isFromSameUser } from "./same-user.ts";

@@ -7,8 +7,8 @@
 import { X509Certificate } from "node:crypto";
 import type { IncomingHttpHeaders } from "node:http";
 import { isIP } from "node:net";
-import { isLoopback } from "../../../rpc/security/address.ts";
-import type { TlsIdentity } from "../../../rpc/security/tls-identity.ts";
+import { isLoopback } from "../../../cluster/rpc/security/address.ts";
+import type { TlsIdentity } from "../../../cluster/rpc/security/tls-identity.ts";
 
 /** The name in a `host` header, without port and without the brackets of IPv6. */
 export function hostNameOf(host: string): string {

@@ -1,0 +1,307 @@
+/**
+ * The types of a job's input: files, their splits, and the format that turns a split's bytes into
+ * records. Files and splits are plain data, because they are sent to other threads and machines.
+ *
+ * To add an input format, write `formats/NAME/NAME.ts` and export its function from `src/index.ts`.
+ *
+ * - A format gives an {@link InputFormat}: its name, whether files may be cut into splits, and
+ *   `open`, which returns a {@link RecordReader} for a split.
+ * - The engine does the rest: it finds, opens and decompresses the files, cuts them into splits,
+ *   shows progress, retries, and skips bad records. A reader reports a bad record by throwing
+ *   `recordInvalid()` or `recordTooLarge()` (`input-error.ts`) from `next`. The next call of `next`
+ *   continues with the record after it.
+ * - Copy the format that is most like the new one: `json/` if a record is a line, `whole-files/` if
+ *   a record needs the whole file, `fixed-records/` if the reader finds records in blocks of bytes,
+ *   `warc/` if each record has a header, and `parquet/` if the reader has to seek.
+ */
+
+import type { AnyCodec } from "./codec/codec.ts";
+import type { LineCounts } from "./results/counters.ts";
+
+/** The compression formats that Sheaf reads. */
+export type Packing =
+  | "gzip"
+  | "zstd"
+  | "bzip2"
+  | "xz"
+  | "lz4"
+  | "snappy"
+  | "brotli"
+  | "deflate"
+  | "deflate-raw"
+  | "hadoop-lz4"
+  | "hadoop-snappy";
+
+/**
+ * How a file is compressed. In a plan, this is "none", "gzip" or "zstd", according to the name of
+ * the file, because earlier versions know only these. The reader of the file detects the actual
+ * compression from the content.
+ */
+export type Compression = "none" | Packing;
+
+/**
+ * An input file, as it was when the job was planned. Bytes that were appended later are not read.
+ */
+export interface InputFile {
+  /**
+   * Where to open it: an absolute path, a URL on S3 or HDFS, or the `file:` URL of a file
+   * whose path is not UTF-8.
+   */
+  readonly path: string;
+  /** The name that the job sees: see `Position.path`. */
+  readonly name: string;
+  /** The index of the file in the input, from 0. */
+  readonly index: number;
+  readonly sizeBytes: number;
+  /** With `sizeBytes`, shows whether the file was written to after planning. */
+  readonly modifiedMs: number;
+  readonly compression: Compression;
+  /**
+   * Whether the content can be read as it is stored, so that the file may be cut into segments.
+   * False for a compressed file, an archive, or a file that cannot be read: these are one segment.
+   * Undefined if planning has not read the file. Then its reader finds out.
+   */
+  readonly isPlain?: boolean;
+  /**
+   * With `inodeChangedMs`, shows whether another file of the same size and time has replaced this
+   * one. Both are valid only on the machine that planned the job, because another machine may see
+   * other numbers.
+   */
+  readonly inode?: number;
+  /** The time at which the inode was changed (ctime). */
+  readonly inodeChangedMs?: number;
+  /**
+   * A hash of the first and last bytes. It shows whether the file has only grown since planning
+   * (`files/read/fingerprint.ts`).
+   */
+  readonly fingerprint?: number;
+  /** Shows whether a remote file is still the planned one: its ETag on S3, its inode on HDFS. */
+  readonly etag?: string;
+  /** For an archive: the pattern of its files that are input, as in `export.zip/*.csv`. */
+  readonly members?: string;
+  /** Set if the size says nothing about the content, as below `/proc` (`files/read/unsized-file.ts`). */
+  readonly isUnsized?: boolean;
+}
+
+/** Whether a file is read over the network, so that reading is asynchronous. */
+export function isRemote(file: InputFile): boolean {
+  return file.etag !== undefined;
+}
+
+/** Returns a cache key for a file. The key changes when the file's content does. */
+export function contentKey({ path, sizeBytes, modifiedMs, etag }: InputFile): string {
+  return JSON.stringify([path, sizeBytes, modifiedMs, etag]);
+}
+
+/** The compression of a file with this name. */
+export function compressionOf(name: string): Compression {
+  if (/\.gz$/i.test(name)) return "gzip";
+  return /\.zst$/i.test(name) ? "zstd" : "none";
+}
+
+/** Whether a file may be cut into several segments, as far as planning knows. */
+export function mayBeCut({ compression, isPlain }: InputFile): boolean {
+  return compression === "none" && isPlain !== false;
+}
+
+/**
+ * Marks a file as plain, for a format that reads files as they are stored
+ * (`InputFormat.takesStored`). Only a file whose name says that it is compressed stays unmarked.
+ */
+export function asStored(file: InputFile): InputFile {
+  const isStored = file.compression === "none" && !file.isUnsized && file.members === undefined;
+  return isStored ? { ...file, isPlain: true } : file;
+}
+
+/** The bytes [start, end) of one file. The split has the records that begin in these bytes. */
+export interface Segment {
+  readonly file: InputFile;
+  readonly start: number;
+  readonly end: number;
+  /** Set if the segment is a run that the previous step wrote, not a piece of an input file. */
+  readonly run?: StepRun;
+}
+
+/** The metadata of a sorted run that the previous step wrote. */
+export interface StepRun {
+  readonly records: number;
+  readonly blockBytesMax: number;
+}
+
+/**
+ * A piece of an input file: the bytes [start, end). The function that a job passes to `located`
+ * says where the piece is stored.
+ */
+export interface InputPiece {
+  /**
+   * The file: an absolute path, a URL on S3 or HDFS, or the `file:` URL of a file whose
+   * path is not UTF-8.
+   */
+  readonly path: string;
+  readonly start: number;
+  readonly end: number;
+}
+
+/** The input of one map task: a piece of a large file, or several small files. */
+export interface Split {
+  readonly index: number;
+  readonly segments: readonly Segment[];
+  readonly sizeBytes: number;
+  /** The first file of the whole input that is not empty; see `InputFormat.needsFirst`. */
+  readonly first?: InputFile | undefined;
+}
+
+/**
+ * The position of a record in the input. It is the key of records of `text()`, `ndjson()` and
+ * `fixedRecords()`.
+ *
+ * All records share one object, which changes with each record: read its fields during the call of
+ * `map`, and do not keep the object.
+ *
+ * @example
+ * ```ts
+ * import { defineJob, int, string, tuple, text, identity } from "sheaf";
+ *
+ * // Sorts the errors of a log by file and offset.
+ * export default defineJob({
+ *   input: text(),
+ *   intermediate: { key: tuple(string(), int()), value: string() },
+ *   map({ path, offset }, line, emit) {
+ *     if (line.includes("ERROR")) emit([path, offset], line);
+ *   },
+ *   reduce: identity,
+ * });
+ * ```
+ */
+export interface Position {
+  /**
+   * The path of the file relative to the input folder (or the prefix on S3), with forward slashes.
+   * For an input that is a file, its base name.
+   *
+   * If files of several inputs would get the same path, the paths of those inputs are relative to
+   * the folder that holds them all: `logs/web1/access.log logs/web2/access.log` become
+   * `web1/access.log` and `web2/access.log`. For a glob, paths are relative to the last folder
+   * before its first wildcard, so a quoted glob for the same two files gives the same paths.
+   *
+   * For a file in an archive, the path begins with the archive's path: `2024.zip/may/sales.csv`.
+   *
+   * Bytes of a path that are not UTF-8 are written as in a URL: `caf%E9.txt`.
+   */
+  readonly path: string;
+  /** The index of the file in the input, from 0. Files in an archive have the archive's index. */
+  readonly fileIndex: number;
+  /**
+   * The offset of the record's first byte in its file, or in the decompressed data of a compressed
+   * file. For a UTF-16 file, it is the offset after conversion to UTF-8. The first line has offset
+   * 0, even after a byte order mark.
+   */
+  readonly offset: number;
+}
+
+/**
+ * Reads the records of one split in order. The caller repeats `while (reader.next())
+ * use(reader.key, reader.value)` and `await reader.fill()` until `fill` returns false. `next` is
+ * synchronous; `fill` returns a promise only if it has to wait, as for a compressed or remote file.
+ */
+export interface RecordReader<K, V> {
+  /**
+   * Moves to the next record in memory; false if more bytes are needed. Throws for a bad record.
+   */
+  next(): boolean;
+  /** Reads more bytes; false at the end of the split. */
+  fill(): boolean | Promise<boolean>;
+  readonly key: K;
+  readonly value: V;
+  /**
+   * The position of the current record, for messages and `_bad/`: one object, which changes with
+   * each record.
+   */
+  readonly position: Position;
+  /** The current record as readable text, cut to `charsMax` characters. */
+  excerpt(charsMax: number): string;
+  /**
+   * A copy of the current record's bytes in its file, for `_bad/`; JSON for a record of a previous
+   * step. Undefined if there are more than `bytesMax`, or if not all of them are in memory.
+   */
+  content(bytesMax: number): Uint8Array | undefined;
+  /** Input bytes read so far, for progress; of a compressed file, the compressed bytes. */
+  readonly bytesRead: number;
+  /**
+   * Set if this reader only wraps another reader. A loop may then call the inner reader directly,
+   * until the next call of `fill`, which may change it. @internal
+   */
+  readonly inner?: RecordReader<K, V> | undefined;
+  /** A few sentences about input that the job has not got, for the run to show. @internal */
+  readonly warnings?: readonly string[];
+  close(): void;
+}
+
+/**
+ * An input format for records with keys of type K and values of type V: what `text()`, `ndjson()`,
+ * `files()`, `fixedRecords()` and `outputOf()` return. Only the engine calls its methods.
+ */
+export interface InputFormat<K, V> {
+  /** The name that messages show: `text()`. */
+  readonly name: string;
+  /** Whether an uncompressed file may be cut into several splits, at any byte. */
+  readonly splittable: boolean;
+  /** Whether the format filters records, so that the job sorts little. @internal */
+  readonly picks?: boolean;
+  /** Whether each record is a whole file. @internal */
+  readonly wholeFiles?: boolean;
+  /** Whether the format also reads files without text or records, such as PDF. @internal */
+  readonly takesAny?: boolean;
+  /** Whether only `.gz` and `.zst` files are decompressed for the format. @internal */
+  readonly takesStored?: boolean;
+  /** Whether the format compares each file with the first, which splits then name. @internal */
+  readonly needsFirst?: boolean;
+  /** What `Position.offset` counts, if not bytes; for messages. @internal */
+  readonly offsetUnit?: "row" | "record";
+  /**
+   * Set for `source()`, which reads no files: lists the pieces of its input, for the files that the
+   * run was given. @internal
+   */
+  readonly pieces?: (files: readonly InputFile[]) => unknown;
+  /** Opens a split, in a slot. The reader adds the lines it passes over to `counts`. @internal */
+  open(split: Split, counts?: LineCounts): RecordReader<K, V>;
+  /**
+   * Checks the first file when the job is planned, and returns one line about it; "" if there is
+   * nothing to say. Throws if the job cannot read the file, so that the run ends before its first
+   * task. `head` is the beginning of the file; it is empty for a format with `takesStored`, which
+   * reads the file itself. `readHead` gives a longer beginning.
+   *
+   * @internal
+   */
+  readonly inspect?: (
+    file: InputFile,
+    head: Uint8Array,
+    readHead?: (bytes: number) => Promise<Buffer>,
+  ) => Promise<string>;
+  /** The hosts and racks that are near a piece of a file; called by the job's driver. @internal */
+  readonly locate?: (piece: InputPiece) => readonly string[];
+  /** Set if the input is the output of another step: its codecs. @internal */
+  readonly step?: StepSource;
+  /** Never set; only for type inference. @internal */
+  readonly types?: { readonly key: K; readonly value: V };
+}
+
+/**
+ * The format as the reader of one split needs it. Packed files are opened one by one, as splits of
+ * their own, and each of them has to know the first file and to add to the same counts.
+ */
+export function formatOfSplit<K, V>(
+  format: InputFormat<K, V>,
+  { first }: Split,
+  counts?: LineCounts,
+): InputFormat<K, V> {
+  if (format.needsFirst !== true) return format;
+  return { ...format, open: (part) => format.open({ ...part, first }, counts) };
+}
+
+/** The codecs of an input that is another step's output. */
+export interface StepSource {
+  /** The job that `outputOf()` was given. */
+  readonly job: object;
+  readonly key: AnyCodec;
+  readonly value: AnyCodec;
+}

@@ -1,0 +1,157 @@
+/**
+ * Prepares a job for submission: it is bundled and loaded on this machine. So errors in its file or
+ * its params are found before anything is sent, with the same messages as in a local run.
+ */
+
+import { packParams } from "../../api/packed-params.ts";
+import { SheafError } from "../../base/error.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
+import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
+import { type PackedBundle, packBundle } from "../../engine/bundle/packed-bundle.ts";
+import { throwIfCancelled, unlessCancelled } from "../../engine/plan/cancellation.ts";
+import { checkInputs } from "../../engine/plan/input/job-input.ts";
+import { type RunOptions, resolveOptions } from "../../engine/plan/options.ts";
+import { isOneFile } from "../../engine/plan/output-plan.ts";
+import { outputFormatOf, readySteps } from "../../engine/plan/ready-steps.ts";
+import { type AroundLoad, resolveJob } from "../../engine/plan/resolve-job.ts";
+import { UncaughtErrors } from "../../engine/plan/uncaught-errors.ts";
+import { STANDARD_STREAM } from "../../files/commit/one-file/standard-output.ts";
+import { typedInput } from "../../files/find/typed-input.ts";
+import { storeEnvironment } from "../../files/stores/store-environment.ts";
+import * as limits from "../rpc/limits.ts";
+import type { JobSpec } from "../rpc/wire/job.ts";
+import { absoluteInput, absoluteOutput } from "./cluster-paths.ts";
+import { fileForStream } from "./stream-output.ts";
+
+/**
+ * The options of a run on a cluster: the options of a local run, without those that the workers'
+ * own flags set.
+ */
+export interface ClusterJobOptions
+  extends Omit<RunOptions, "slots" | "inline" | "workDirectory" | "onEvent" | "audit"> {
+  readonly cwd: string;
+  /** Environment variables for the job's code, in addition to the few that nodes pass on. */
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly aroundLoad?: AroundLoad;
+  /** -100 to 100; 0 by default. */
+  readonly priority?: number;
+  /** The share of map tasks that must be completed before the first reduce task starts, 0 to 1. */
+  readonly slowStart?: number;
+  /**
+   * Whether a slow attempt gets a backup attempt beside it; true by default. Use false for jobs
+   * with side effects, which two attempts must not cause at the same time.
+   */
+  readonly backups?: boolean;
+  /** The command that submits the job, without secrets, for the history. */
+  readonly command?: readonly string[];
+}
+
+/** A job that can be submitted. */
+export interface PreparedJob {
+  readonly bundle: PackedBundle;
+  readonly spec: JobSpec;
+  /** Warnings about code that may not work on the cluster, one sentence each. */
+  readonly warnings: readonly string[];
+}
+
+/** Throws `USAGE`, `JOB_INVALID`, `USER_CODE`, `CANCELLED` as `run()` does. */
+export async function prepareJob(job: string, options: ClusterJobOptions): Promise<PreparedJob> {
+  const resolved = resolveOptions(options);
+  const { cwd, params } = resolved;
+  const inputs = inputsOf(options.inputs ?? [], cwd);
+  const stores = await storeEnvironment([...inputs, options.output], {
+    ...process.env,
+    ...options.environment,
+  });
+  const environment = { ...stores, ...options.environment };
+  const variables = Object.entries(environment).flat();
+  refuseTooLarge("environment", bytesOf(variables), limits.ENVIRONMENT_BYTES_MAX);
+  const uncaught = new UncaughtErrors();
+  const { signal } = options;
+  try {
+    const anySignal =
+      signal === undefined ? uncaught.signal : AbortSignal.any([uncaught.signal, signal]);
+    throwIfCancelled(anySignal);
+    const beforeLoad = (bundle: JobBundle): void => uncaught.watch(bundle);
+    const resolving = resolveJob(job, cwd, beforeLoad, options.aroundLoad, { leavesMachine: true });
+    const loaded = await unlessCancelled(resolving, anySignal);
+    const steps = await unlessCancelled(readySteps(loaded, params), anySignal);
+    checkInputs({ format: steps[0]!.format, inputs });
+    const format = await outputFormatOf(loaded.bundle, steps.at(-1)!);
+    const isFile = isOneFile(options.output, format, options.oneFile);
+    const bundle = packBundle(loaded.bundle);
+    refuseTooLarge("bundle", bundle.bytes.length, limits.BUNDLE_BYTES_MAX);
+    const packedParams = packParams(params);
+    refuseTooLarge("params", packedParams.length, limits.PARAMS_BYTES_MAX);
+    const spec: JobSpec = {
+      name: loaded.bundle.entryName,
+      bundle: bundle.hash,
+      inputs,
+      output:
+        options.output === STANDARD_STREAM
+          ? fileForStream(cwd, format)
+          : absoluteOutput(options.output, cwd),
+      overwrite: options.overwrite ?? false,
+      params: packedParams,
+      environment,
+      partitions: options.partitions,
+      splitBytes: options.splitBytes,
+      memoryBytes: options.memoryBytes,
+      skipBadRecords: options.skipBadRecords,
+      taskTimeoutMs: options.taskTimeoutMs,
+      attemptsMax: options.maxAttempts,
+      priority: options.priority ?? 0,
+      slowStart: options.slowStart,
+      backups: options.backups,
+      mapTasks: options.mapTasks,
+      ...(isFile && { oneFile: true }),
+      ...(fits(options.command) && { command: options.command }),
+    };
+    return { bundle, spec, warnings: loaded.bundle.warnings };
+  } catch (error) {
+    throw uncaught.error ?? error;
+  } finally {
+    uncaught.close();
+  }
+}
+
+/**
+ * Whether the masters accept the command. A glob that the shell has expanded can make it too long.
+ */
+function fits(command: readonly string[] | undefined): command is readonly string[] {
+  if (command === undefined || command.length > limits.COMMAND_WORDS_MAX) return false;
+  return command.reduce((sum, { length }) => sum + length, 0) <= limits.COMMAND_CHARS_MAX;
+}
+
+/** The absolute inputs. Throws if there are more than the masters accept. */
+function inputsOf(names: readonly string[], cwd: string): string[] {
+  const inputs = names.map((input) => absoluteInput(typedInput(input), cwd));
+  const [count, sizeBytes] = [inputs.length, bytesOf(inputs)];
+  if (count <= limits.INPUTS_MAX && sizeBytes <= limits.INPUTS_BYTES_MAX) return inputs;
+  const [much, most] =
+    count > limits.INPUTS_MAX
+      ? [`there are ${withCommas(count)} of them`, `${withCommas(limits.INPUTS_MAX)} are`]
+      : [
+          `their names take ${sizeInWords(sizeBytes)}`,
+          `${sizeInWords(limits.INPUTS_BYTES_MAX)} is`,
+        ];
+  throw new SheafError(
+    "USAGE",
+    `Cannot send the job's inputs to a cluster: ${much}, and ${most} the most. Name a folder or a ` +
+      "glob instead.",
+  );
+}
+
+function bytesOf(texts: readonly string[]): number {
+  return texts.reduce((sum, each) => sum + Buffer.byteLength(each), 0);
+}
+
+function refuseTooLarge(what: string, sizeBytes: number, bytesMax: number): void {
+  if (sizeBytes <= bytesMax) return;
+  throw new SheafError(
+    "JOB_INVALID",
+    `Cannot send the job's ${what} to a cluster: it takes ${sizeInWords(sizeBytes)}, and the ` +
+      `limit is ${sizeInWords(bytesMax)}. Read data from files instead.`,
+  );
+}

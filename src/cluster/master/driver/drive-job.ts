@@ -1,0 +1,259 @@
+/**
+ * Drives one job of the cluster: loads the job, lists its input, plans its steps one after the
+ * other, publishes the output of attempts, and commits the job's output at the end. Only the tasks
+ * run elsewhere.
+ *
+ * After a change of leader, a driver gets everything that it needs from the log, except the list of
+ * input files. That list is stored with the output until the output is published. The driver of the
+ * next leader starts again: it gets the outcomes of the steps that have ended, and plans the
+ * running step for the same files, so that the plan is the same.
+ */
+
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { InputFile, InputFormat } from "../../../api/input.ts";
+import type { OutputFormat } from "../../../api/output.ts";
+import { unpackParams } from "../../../api/packed-params.ts";
+import type { Manifest } from "../../../api/results/manifest.ts";
+import type { JobEnded, JobResult } from "../../../api/results/report.ts";
+import { messageOf, SheafError } from "../../../base/error.ts";
+import { SLOT_MEMORY_BYTES_DEFAULT } from "../../../base/limits.ts";
+import type { JobBundle } from "../../../engine/bundle/job-bundle.ts";
+import { loadBundle } from "../../../engine/bundle/load-bundle.ts";
+import { unpackBundle } from "../../../engine/bundle/packed-bundle.ts";
+import { throwIfCancelled, unlessCancelled } from "../../../engine/plan/cancellation.ts";
+import { checkOutput } from "../../../engine/plan/check-output.ts";
+import { listInput } from "../../../engine/plan/input/job-input.ts";
+import { planInput } from "../../../engine/plan/input/plan-input.ts";
+import { type ResolvedOptions, resolveOptions } from "../../../engine/plan/options.ts";
+import { joinOf } from "../../../engine/plan/output-plan.ts";
+import { outputFormatOf, readySteps } from "../../../engine/plan/ready-steps.ts";
+import { runSteps } from "../../../engine/plan/run-steps.ts";
+import {
+  clearWorkDirectories,
+  makeWorkDirectory,
+  removeWorkDirectory,
+  type WorkDirectory,
+} from "../../../engine/plan/work-directory.ts";
+import { openCommitter } from "../../../files/commit/open-committer.ts";
+import type { OutputCommitter } from "../../../files/commit/output-committer.ts";
+import { partName } from "../../../files/commit/part/part-name.ts";
+import { LeftOutNames } from "../../../files/find/left-out-names.ts";
+import { textOutput } from "../../../formats/text/text-output.ts";
+import type { DriverExecutor } from "./driver-executor.ts";
+import type { DriverData, FromDriver } from "./driver-message.ts";
+import { refuseForeignPaths } from "./foreign-path.ts";
+import { keepInput, type PlannedInput, readInput } from "./planned-input.ts";
+
+/** What a driver needs to drive its job. */
+export interface DriveOptions {
+  readonly data: DriverData;
+  readonly executor: DriverExecutor;
+  readonly send: (message: FromDriver) => void;
+  readonly signal: AbortSignal;
+}
+
+/** Drives the job to its end. The last event that it sends is `job-ended`. */
+export async function driveJob(driving: DriveOptions): Promise<void> {
+  let ended: JobEnded;
+  try {
+    ended = { type: "job-ended", ok: true, result: await drive(driving) };
+  } catch (error) {
+    const code = error instanceof SheafError ? error.code : "BUG";
+    ended = { type: "job-ended", ok: false, error: { code, message: messageOf(error) } };
+  }
+  driving.send({ type: "event", event: ended });
+}
+
+async function drive(driving: DriveOptions): Promise<JobResult> {
+  const { data, executor, send, signal } = driving;
+  const { isResumed, outputId } = data;
+  const startMs = performance.now() - Math.max(0, Date.now() - data.submittedMs);
+  const options = optionsOf(data);
+  const leftOut = new LeftOutNames();
+  let loaded: Awaited<ReturnType<typeof load>>;
+  try {
+    loaded = await load(driving, options, leftOut);
+  } catch (error) {
+    const result = isResumed ? await orUndefined(() => settleOutput(data, startMs)) : undefined;
+    if (result === undefined) throw error;
+    return result;
+  }
+  const { bundle, steps, listing } = loaded;
+  const format = await outputFormatOf(bundle, steps.at(-1)!);
+  const committer = await committerOf(data, format);
+  const workFolder = await makeWorkFolder();
+  try {
+    const published = isResumed ? await committer.published() : undefined;
+    if (published !== undefined) return resultOf(published, committer, startMs);
+    const { path } = workFolder;
+    const part = data.spec.oneFile === true ? undefined : partName(0, format.compression);
+    const output = { committer, path, partName: part };
+    const source = steps[0]!.format;
+    const input = await prepare({ driving, bundle, source, listing, leftOut, ...output });
+    executor.isFoundAgain = input.isFoundAgain;
+    return await runSteps({
+      bundle,
+      steps,
+      files: input.files,
+      leftOut,
+      options,
+      executor,
+      committer,
+      stepRuns: committer.stepRuns,
+      workDirectory: path,
+      signal,
+      onEvent: (event) => send({ type: "event", event }),
+      startMs,
+      runId: outputId,
+    });
+  } catch (error) {
+    // The driver of a deposed leader may have published the output just before it ended.
+    const published = isResumed ? await orUndefined(() => committer.published()) : undefined;
+    if (published === undefined) throw error;
+    return resultOf(published, committer, startMs);
+  } finally {
+    await committer.abort();
+    removeWorkDirectory(workFolder);
+  }
+}
+
+/** Loads the job. Lists its input too, unless an earlier driver has done that. */
+async function load(
+  { data, send, signal }: DriveOptions,
+  { params, cwd }: ResolvedOptions,
+  leftOut: LeftOutNames,
+) {
+  throwIfCancelled(signal);
+  refuseForeignPaths([...data.spec.inputs, data.spec.output]);
+  const loading = Promise.all([
+    loadBundle(unpackBundle(data.bundle)),
+    data.isResumed ? undefined : planInput(data.spec.inputs, cwd, leftOut),
+  ]);
+  const [loaded, listing] = await unlessCancelled(loading, signal);
+  const { bundle } = loaded;
+  for (const message of bundle.warnings)
+    send({ type: "event", event: { type: "warning", message } });
+  const steps = await unlessCancelled(readySteps(loaded, params), signal);
+  return { bundle, steps, listing };
+}
+
+/** What `prepare` needs. */
+interface PrepareOptions {
+  readonly driving: DriveOptions;
+  readonly bundle: JobBundle;
+  /** The format that reads the input. */
+  readonly source: InputFormat<unknown, unknown>;
+  readonly listing: readonly InputFile[] | undefined;
+  readonly leftOut: LeftOutNames;
+  readonly committer: OutputCommitter;
+  /** A folder on this machine, for `committer.prepare`. */
+  readonly path: string;
+  readonly partName: string | undefined;
+}
+
+/**
+ * Prepares the output, or takes over the output that an earlier driver has prepared. Returns the
+ * job's input.
+ */
+async function prepare(preparing: PrepareOptions): Promise<PlannedInput> {
+  const { driving, bundle, source, listing, leftOut, committer, path, partName } = preparing;
+  const { data, signal } = driving;
+  const { inputs, output } = data.spec;
+  const { isResumed } = data;
+  const find = () => unlessCancelled(planInput(inputs, "/", leftOut), signal);
+  const list = (files: readonly InputFile[]) =>
+    unlessCancelled(listInput({ bundle, format: source, inputs, files }), signal);
+  // If an earlier driver has prepared the output, it has checked the output too.
+  if (isResumed && (await committer.resume(path))) {
+    const kept = await readInput(committer);
+    if (kept !== undefined) return kept;
+    return await keepInput(committer, { files: await list(await find()), isFoundAgain: true });
+  }
+  const found = listing ?? (await find());
+  const files = await list(found);
+  const checked = { committer, output, inputs, files: found, bundle, partName, cwd: "/", signal };
+  await checkOutput(checked);
+  throwIfCancelled(signal);
+  await unlessCancelled(Promise.resolve(committer.prepare(path)), signal);
+  return await keepInput(committer, { files, isFoundAgain: isResumed });
+}
+
+function committerOf(
+  { spec, outputId }: DriverData,
+  format: OutputFormat<unknown, unknown>,
+): Promise<OutputCommitter> {
+  const { output, overwrite, oneFile } = spec;
+  const join = oneFile === true ? joinOf(format) : undefined;
+  const { compression } = format;
+  return openCommitter({ output, overwrite, jobId: outputId, compression, cwd: "/", join });
+}
+
+async function makeWorkFolder(): Promise<WorkDirectory> {
+  const parent = join(tmpdir(), "sheaf-master");
+  await clearWorkDirectories(parent);
+  return makeWorkDirectory(parent);
+}
+
+/**
+ * Handles the output of an earlier driver when this driver cannot load the job. If the output is
+ * published, returns it as the job's result. An unpublished output is removed.
+ */
+async function settleOutput(data: DriverData, startMs: number): Promise<JobResult | undefined> {
+  // Nothing is written in this format, so any format can be used.
+  const committer = await committerOf(data, textOutput());
+  const published = await committer.published();
+  if (published !== undefined) return resultOf(published, committer, startMs);
+  const workFolder = await makeWorkFolder();
+  try {
+    await committer.resume(workFolder.path);
+    return undefined;
+  } finally {
+    await committer.abort();
+    removeWorkDirectory(workFolder);
+  }
+}
+
+function optionsOf({ spec, slots }: DriverData): ResolvedOptions {
+  const given = {
+    partitions: spec.partitions,
+    splitBytes: spec.splitBytes,
+    mapTasks: spec.mapTasks,
+    skipBadRecords: spec.skipBadRecords,
+    taskTimeoutMs: spec.taskTimeoutMs,
+    maxAttempts: spec.attemptsMax,
+  };
+  return resolveOptions({
+    inputs: spec.inputs,
+    output: spec.output,
+    params: unpackParams(spec.params),
+    slots,
+    memoryBytes: spec.memoryBytes ?? SLOT_MEMORY_BYTES_DEFAULT,
+    cwd: "/",
+    ...Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)),
+  });
+}
+
+/**
+ * Makes the job's result from the manifest. An earlier driver has published the output, but has not
+ * reported the result.
+ */
+function resultOf(
+  manifest: Manifest,
+  { output, folderBeside: folder }: OutputCommitter,
+  startMs: number,
+): JobResult {
+  const { parts, counters, steps, skippedRecords } = manifest;
+  const elapsedMs = Math.round(performance.now() - startMs);
+  const place = folder === undefined ? { output } : { output, folder };
+  return { ...place, parts, counters, steps, skippedRecords, elapsedMs };
+}
+
+/** The result of a call, or undefined if it fails. The caller then reports its earlier error. */
+async function orUndefined<T>(call: () => T | Promise<T>): Promise<T | undefined> {
+  try {
+    return await call();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * The executor of a driver. It sends each step's plan to the leader, which runs the step on the
+ * cluster, and gets the results of attempts back. If the step has already ended under an earlier
+ * leader, the leader sends its outcome at once.
+ */
+
+import { assert } from "../../../base/assert.ts";
+import { SheafError } from "../../../base/error.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
+import { cancelled } from "../../../engine/plan/cancellation.ts";
+import type { Executor, StepOutcome, StepPlan } from "../../../engine/plan/executor.ts";
+import { describeJobFailure } from "../../../engine/plan/report/failure-message.ts";
+import { findRecord } from "../../../engine/plan/report/find-record.ts";
+import { stepOutputOf } from "../../../engine/plan/step-output.ts";
+import type { FromDriver, PlannedStep, ToStep } from "./driver-message.ts";
+import { planHash } from "./plan-hash.ts";
+
+/** The step that is running. */
+interface DrivenStep {
+  readonly plan: StepPlan;
+  readonly resolve: (outcome: StepOutcome) => void;
+  readonly reject: (reason: unknown) => void;
+}
+
+export class DriverExecutor implements Executor {
+  readonly #send: (message: FromDriver) => void;
+  #step: DrivenStep | undefined;
+  /** See `PlannedInput.isFoundAgain`. */
+  isFoundAgain = false;
+
+  constructor(send: (message: FromDriver) => void, signal: AbortSignal) {
+    this.#send = send;
+    signal.addEventListener("abort", () => this.#step?.reject(cancelled()), { once: true });
+  }
+
+  runStep(plan: StepPlan): Promise<StepOutcome> {
+    assert(this.#step === undefined, "steps run one after the other");
+    const { byLabel, endsAt } = plan.places();
+    if (endsAt !== undefined) this.#warn(placesLeftOutWarning(endsAt, plan.splits.length));
+    const ended = new Promise<StepOutcome>((resolve, reject) => {
+      this.#step = { plan, resolve, reject };
+    });
+    this.#send({ type: "plan", plan: this.#planned(plan, byLabel) });
+    return ended.finally(() => {
+      this.#step = undefined;
+    });
+  }
+
+  #planned(plan: StepPlan, mapHosts: PlannedStep["mapHosts"]): PlannedStep {
+    const { label, splits, windows, partitions, runs, inputBytes, previous } = plan;
+    return {
+      label,
+      splits,
+      windows,
+      partitions,
+      runs,
+      inputBytes,
+      previous,
+      mapHosts,
+      skippedMax: plan.skippedMax,
+      skipped: plan.skipped,
+      hash: planHash(plan),
+      isFoundAgain: this.isFoundAgain,
+      output: stepOutputOf(plan),
+    };
+  }
+
+  #warn(message: string): void {
+    this.#send({ type: "event", event: { type: "warning", message } });
+  }
+
+  /** Takes a message of the leader about the running step. */
+  take(message: ToStep): void {
+    const step = this.#step;
+    // The step has already failed, so the message no longer matters.
+    if (step === undefined) return;
+    try {
+      this.#take(step, message);
+    } catch (error) {
+      step.reject(error);
+    }
+  }
+
+  #take({ plan, resolve, reject }: DrivenStep, message: ToStep) {
+    switch (message.type) {
+      case "keep":
+        plan.files
+          .preserve(plan.label, message.attempt, message)
+          .then(() => this.#send({ type: "kept", id: message.id }), reject);
+        return;
+      case "won": {
+        const { attempt, attempts, written } = message;
+        if (written?.kind === "part" && plan.output.kind === "part") {
+          const { committer } = plan.output;
+          // Planning has registered only the upload target of the first attempt. The committer must
+          // know the targets of all attempts, because each may have uploaded something.
+          for (let more = 1; more < attempts; more++) committer.uploadTarget(attempt.task, more);
+          committer.commitTask(attempt.task, attempt.attempt, written.part);
+        }
+        return plan.files.commit(plan.label, attempt);
+      }
+      case "step-done":
+        return resolve(message.outcome);
+      case "step-failed":
+        describeJobFailure(message.jobFailure, plan, message).then(reject, reject);
+        return;
+      case "find-record":
+        // The input of a reduce is on its worker, where this process cannot read it.
+        findRecord(message.record, plan, undefined).then(
+          (record) => this.#send({ type: "found-record", record }),
+          reject,
+        );
+        return;
+      case "step-impossible":
+        return reject(new SheafError(message.code, message.message));
+    }
+  }
+}
+
+function placesLeftOutWarning(endsAt: number, splits: number): string {
+  return (
+    `The masters cannot store where all of the input is: ${withCommas(splits - endsAt)} of ` +
+    `${withCommas(splits)} map tasks may run far from their input.`
+  );
+}

@@ -1,0 +1,45 @@
+/**
+ * The hash of a step's plan. A leader compares it to find out whether its driver has planned the
+ * step exactly as an earlier driver did.
+ *
+ * What always holds: masters of all versions compute the same hash for the same plan, because a job
+ * may move to a master of another version. So the hash covers the fields that the first version
+ * covered, in the same order, and no later ones. These fields include inodes. A driver uses the
+ * inodes from the time when the job was first planned (planned-input.ts).
+ */
+
+import { createHash } from "node:crypto";
+import type { InputFile, Split } from "../../../api/input.ts";
+import type { StepPlan } from "../../../engine/plan/executor.ts";
+
+/** What the hash covers. */
+export type HashedPlan = Pick<StepPlan, "label" | "splits" | "windows" | "partitions" | "runs">;
+
+export function planHash({ label, splits, windows, partitions, runs }: HashedPlan): string {
+  const facts = {
+    label,
+    splits: splits.map(hashedSplit),
+    windows: windows.map(({ split, stride }) => ({ split: hashedSplit(split), stride })),
+    partitions,
+    runs,
+  };
+  return createHash("sha256").update(JSON.stringify(facts)).digest("hex");
+}
+
+function hashedSplit({ index, segments, sizeBytes }: Split): unknown {
+  const hashedSegments = segments.map(({ file, start, end, run }) => {
+    return { file: hashedFile(file), start, end, run };
+  });
+  return { index, segments: hashedSegments, sizeBytes };
+}
+
+/**
+ * The fields of a file that the hash covers. Undefined ones do not change it, because JSON leaves
+ * them out.
+ */
+function hashedFile(file: InputFile): unknown {
+  const { path, name, index, sizeBytes, modifiedMs, compression } = file;
+  const { inode, inodeChangedMs, etag } = file;
+  const firstFields = { path, name, index, sizeBytes, modifiedMs, compression };
+  return { ...firstFields, inode, inodeChangedMs, etag };
+}

@@ -1,0 +1,39 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import type { InputFile } from "../../../api/input.ts";
+import { packInput, unpackInput } from "./planned-input.ts";
+
+const file: fc.Arbitrary<InputFile> = fc.record(
+  {
+    path: fc.string({ unit: "binary" }),
+    name: fc.string({ unit: "binary" }),
+    index: fc.nat(),
+    sizeBytes: fc.maxSafeNat(),
+    modifiedMs: fc.double({ noNaN: true, noDefaultInfinity: true }).map((ms) => ms + 0),
+    compression: fc.constantFrom("none", "gzip", "zstd"),
+    inode: fc.maxSafeNat(),
+    inodeChangedMs: fc.double({ noNaN: true, noDefaultInfinity: true }).map((ms) => ms + 0),
+    fingerprint: fc.nat(),
+  },
+  { requiredKeys: ["path", "name", "index", "sizeBytes", "modifiedMs", "compression"] },
+);
+
+test("the next leader's driver gets each file as in the plan", () => {
+  fc.assert(
+    fc.property(fc.array(file), fc.boolean(), (files, isFoundAgain) => {
+      const input = { files, isFoundAgain };
+      expect(unpackInput(packInput(input).toString())).toEqual(input);
+    }),
+  );
+  const files = Array.from({ length: 2500 }, (_, index) => ({ ...fc.sample(file, 1)[0]!, index }));
+  expect(unpackInput(packInput({ files, isFoundAgain: false }).toString())?.files).toEqual(files);
+});
+
+test("an incomplete plan, or one in another format, is ignored", () => {
+  const files = Array.from({ length: 2500 }, (_, index) => ({ ...fc.sample(file, 1)[0]!, index }));
+  const text = packInput({ files, isFoundAgain: false }).toString();
+  for (const cut of [0, 10, text.indexOf("\n"), text.indexOf("\n") + 40, text.lastIndexOf("\n")]) {
+    expect(unpackInput(text.slice(0, cut))).toBeUndefined();
+  }
+  expect(unpackInput(text.replace('"format":1', '"format":2'))).toBeUndefined();
+});

@@ -1,0 +1,88 @@
+/**
+ * Makes a job's summary for the list of runs from the replicated state. When the job has ended and
+ * its record is written, the history has a more complete summary.
+ */
+
+import type { JobResult } from "../../../api/results/report.ts";
+import type { RunState, RunSummary } from "../../../api/results/run-summary.ts";
+import { type JobState, type PhaseState, phaseOf } from "../../../engine/scheduler/state.ts";
+import type { Leader } from "../leader/leader.ts";
+import { waitOf } from "../services/waiting-jobs.ts";
+import { type ClusterJob, stepJobId } from "../state/cluster-state.ts";
+
+export function jobSummary(leader: Leader, job: ClusterJob): RunSummary {
+  const { id, spec, submittedMs, ended } = job;
+  const facts = { id, name: spec.name, submittedMs };
+  const priority = spec.priority === 0 ? {} : { priority: spec.priority };
+  if (ended === undefined) return { ...facts, ...liveFacts(leader, job), ...priority };
+  const { result, error } = ended.event;
+  return {
+    ...{ ...facts, state: job.standing as RunState, endedMs: ended.timeMs },
+    sums: result === undefined ? NO_SUMS : sumsOfResult(result),
+    skippedRecords: result?.skippedRecords ?? 0,
+    ...(error !== undefined && { error }),
+    ...priority,
+  };
+}
+
+/** Whether no attempt of the job has begun. */
+export function hasNotStarted({ steps, current }: ClusterJob): boolean {
+  return steps.length === 0 && (current === undefined || current.journal?.entries.length === 0);
+}
+
+const NO_SUMS = { inputRecords: 0, inputBytes: 0, outputRecords: 0, outputBytes: 0 };
+
+function liveFacts(
+  leader: Leader,
+  job: ClusterJob,
+): Omit<RunSummary, "id" | "name" | "submittedMs"> {
+  if (hasNotStarted(job)) {
+    const wait = waitOf(leader, job);
+    const waits = wait === undefined ? {} : { waits: `for ${wait.forWhat}` };
+    return { state: "waiting", sums: NO_SUMS, skippedRecords: 0, ...waits };
+  }
+  const progress = leader.progressOf(job.id);
+  const step = job.current && leader.state.scheduler.jobs.get(stepJobId(job.id, job.current.label));
+  const first = job.steps[0]?.outcome.counters.task;
+  const silentMs = progress?.slowRecord?.elapsedMs;
+  return {
+    state: "running",
+    ...(progress !== undefined && {
+      progress: { map: countsOf(progress.map), reduce: countsOf(progress.reduce) },
+    }),
+    sums: {
+      ...NO_SUMS,
+      inputRecords: first?.MAP_INPUT_RECORDS ?? progress?.map.records ?? 0,
+      inputBytes: first?.MAP_INPUT_BYTES ?? progress?.map.bytes ?? 0,
+    },
+    skippedRecords: step?.skipped ?? 0,
+    failingTasks: step === undefined ? 0 : failingTasks(step),
+    ...(silentMs !== undefined && { silentMs: Math.round(silentMs) }),
+  };
+}
+
+function countsOf({ completed, tasks }: { readonly completed: number; readonly tasks: number }) {
+  return { completed, tasks };
+}
+
+/** Counts the tasks that have failed and are waiting for a retry or running again. */
+function failingTasks(step: JobState): number {
+  return (["map", "reduce"] as const).reduce((sum, name) => {
+    return sum + failingIn(phaseOf(step, name));
+  }, 0);
+}
+
+function failingIn({ retry, running, tasks }: PhaseState): number {
+  const tried = new Set<number>(retry);
+  for (const { task } of running) tried.add(task);
+  return [...tried].filter((task) => (tasks[task]?.trouble?.failures ?? 0) > 0).length;
+}
+
+function sumsOfResult({ parts, counters }: JobResult): RunSummary["sums"] {
+  return {
+    inputRecords: counters.task.MAP_INPUT_RECORDS,
+    inputBytes: counters.task.MAP_INPUT_BYTES,
+    outputRecords: parts.reduce((sum, { records }) => sum + records, 0),
+    outputBytes: parts.reduce((sum, { bytes }) => sum + bytes, 0),
+  };
+}

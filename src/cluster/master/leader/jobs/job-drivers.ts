@@ -1,0 +1,262 @@
+/**
+ * Connects the leader with its drivers, the threads that plan jobs. Each step that a driver plans
+ * is written to the log, and the outcome of the step goes back to the driver.
+ */
+
+import type { AttemptLabel } from "../../../../api/context.ts";
+import type { StepLabel } from "../../../../api/results/report.ts";
+import { messageOf, SheafError } from "../../../../base/error.ts";
+import { type JobId, ownerOf, type WorkerName } from "../../../../base/ids.ts";
+import { ATTEMPTS_MAX_DEFAULT, LOSSES_MAX } from "../../../../base/limits.ts";
+import {
+  type AttemptState,
+  attemptOf,
+  type JobFailure,
+  type JobState,
+  type PastIncarnation,
+  type SchedulerState,
+  winnerOf,
+} from "../../../../engine/scheduler/state.ts";
+import type { DriverData, FromDriver, PlannedStep } from "../../driver/driver-message.ts";
+import { PendingDriver } from "../../driver/pending-driver.ts";
+import { type ClusterJob, stepJobId } from "../../state/cluster-state.ts";
+import type { ActiveJob, JobDriver, LeaderContext } from "../leader-context.ts";
+import type { RegionShares } from "../regions/region-shares.ts";
+import { DriverQueue } from "./driver-queue.ts";
+import { isRecorded } from "./recorded-events.ts";
+import { RunningStep } from "./running-step.ts";
+import { planDifference } from "./same-plan.ts";
+
+/**
+ * The share of the maps that must be completed before reduces start, unless the job says otherwise.
+ */
+const SLOW_START_DEFAULT = 0.05;
+
+/** How drivers are made. */
+export interface JobDriversOptions {
+  /** Resolves with the bundle of a hash once some master has it. Rejects if no master ever will. */
+  readonly bundleOf: (hash: string, signal: AbortSignal) => Promise<Uint8Array>;
+  readonly drive: (data: DriverData, onMessage: (message: FromDriver) => void) => JobDriver;
+  /** How many jobs may have a driver at once. The others wait. */
+  readonly drivenJobsMax: number;
+}
+
+export class JobDrivers {
+  readonly #context: LeaderContext;
+  readonly #options: JobDriversOptions;
+  readonly #shares: RegionShares;
+  readonly #queue: DriverQueue;
+  readonly #closing = new AbortController();
+
+  constructor(context: LeaderContext, options: JobDriversOptions, shares: RegionShares) {
+    this.#queue = new DriverQueue(options.drivenJobsMax);
+    this.#context = context;
+    this.#options = options;
+    this.#shares = shares;
+  }
+
+  /** Ends all drivers, because another master continues the jobs. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await Promise.all([...this.#context.active.values()].map(({ driver }) => driver.close()));
+  }
+
+  /** Starts the driver of a job. `isResumed` says that another leader had begun the job. */
+  start(job: ClusterJob, isResumed: boolean): void {
+    const { bundleOf, drive, drivenJobsMax } = this.#options;
+    const { id, spec, outputId, slots, submittedMs } = job;
+    const startWith = (bundle: Uint8Array) => () => {
+      const { isCancelled } = job;
+      const data = { spec, bundle, outputId, slots, submittedMs, isResumed, isCancelled };
+      return drive(data, (message) => this.#fromDriver(id, message));
+    };
+    const request = { isCancelled: job.isCancelled, hasRunningStep: job.current !== undefined };
+    const turn = this.#queue.waitForTurn(id, request);
+    const ready = turn.then(() => bundleOf(spec.bundle, this.#closing.signal)).then(startWith);
+    ready.catch((thrown: unknown) => this.#failJob(id, thrown));
+    const driver = new PendingDriver(ready);
+    const isQueued = (): boolean => this.#queue.isWaiting(id);
+    const facts = { driver, isQueued, planned: undefined, step: undefined, sample: undefined };
+    const empty = { waitingForFiles: new Map(), warnings: new Set<string>(), waitingForPlan: [] };
+    this.#context.active.set(id, { ...facts, ...empty });
+    if (isResumed || !this.#queue.isWaiting(id)) return;
+    const message =
+      `The job waits until another one ends: ${drivenJobsMax} jobs are running, and the master has no ` +
+      "memory to plan more.";
+    this.#context.recordEvent(id, { type: "warning", message });
+  }
+
+  /** The client has cancelled the job. */
+  cancel(id: JobId): void {
+    this.#context.active.get(id)?.driver.stop();
+    this.#queue.cancelled(id);
+  }
+
+  /** The log says that the job has ended. */
+  jobEnded(id: JobId): void {
+    const active = this.#context.active.get(id);
+    this.#context.active.delete(id);
+    void active?.driver.close();
+    this.#queue.ended(id);
+  }
+
+  /** Fails a job whose driver cannot start. */
+  #failJob(id: JobId, thrown: unknown): void {
+    if (this.#closing.signal.aborted || !this.#context.active.has(id)) return;
+    const code = thrown instanceof SheafError ? thrown.code : "BUG";
+    const error = { code, message: messageOf(thrown) };
+    this.#context.recordEvent(id, { type: "job-ended", ok: false, error });
+  }
+
+  #fromDriver(id: JobId, message: FromDriver): void {
+    const job = this.#context.state.jobs.get(id);
+    const active = this.#context.active.get(id);
+    if (this.#closing.signal.aborted || job === undefined || active === undefined) return;
+    switch (message.type) {
+      case "kept":
+        active.waitingForFiles.get(message.id)?.();
+        active.waitingForFiles.delete(message.id);
+        return;
+      case "found-record":
+        return active.step?.foundRecord(message.record);
+      case "event":
+        if (!isRecorded(job, message.event)) this.#context.recordEvent(id, message.event);
+        return;
+      case "plan":
+        return this.#planned(job, active, message.plan);
+    }
+  }
+
+  #planned(job: ClusterJob, active: ActiveJob, step: PlannedStep): void {
+    const isSame = ({ label }: { label: PlannedStep["label"] }) =>
+      label.step === step.label.step && label.iteration === step.label.iteration;
+    const ended = job.steps.find(isSame);
+    if (ended !== undefined)
+      return active.driver.send({ type: "step-done", outcome: ended.outcome });
+    const { current } = job;
+    if (current !== undefined) return this.#resume(job, active, step);
+    if (step.windows.length > 0 && step.partitions > 1) {
+      const empty = { attempts: 0, reader: undefined, losses: 0, skip: [] };
+      active.sample = { plan: step, ...empty, pauseEndMs: Number.NEGATIVE_INFINITY };
+      return this.#context.planSoon();
+    }
+    this.beginStep(job, step, undefined);
+  }
+
+  /** Continues a step that another leader had begun, if the driver has planned the same step. */
+  #resume(job: ClusterJob, active: ActiveJob, step: PlannedStep): void {
+    const begunStep = this.#context.state.scheduler.jobs.get(stepJobId(job.id, step.label));
+    const message = planDifference(job, step, begunStep);
+    if (message !== undefined) {
+      return active.driver.send({ type: "step-impossible", code: "INPUT_CHANGED", message });
+    }
+    // `planDifference` has reported a missing step.
+    const state = begunStep!;
+    active.step = this.#runningStep(active, step, state);
+    for (const task of [...state.map.tasks, ...state.reduce.tasks]) {
+      const winner = winnerOf(task);
+      if (task === undefined || winner === undefined) continue;
+      const written = active.step.completed(winner, task);
+      const attempts = task.nextAttempt;
+      active.driver.send({ type: "won", attempt: labelOf(winner), attempts, written });
+      if (winner.phase === "map") this.#shares.completed(state, winner);
+    }
+    this.#startStep(active, state);
+  }
+
+  /**
+   * Puts a planned step into the log, after its sample has been read. Then its tasks may be
+   * assigned.
+   */
+  beginStep(
+    job: ClusterJob,
+    step: PlannedStep,
+    boundaries: readonly Uint8Array[] | undefined,
+  ): void {
+    const { label, splits, partitions, mapHosts, hash, skippedMax, skipped } = step;
+    const active = this.#context.active.get(job.id)!;
+    active.sample = undefined;
+    active.planned = step;
+    const attemptsMax = job.spec.attemptsMax ?? ATTEMPTS_MAX_DEFAULT;
+    const submit = {
+      type: "submit-job",
+      job: stepJobId(job.id, label),
+      mapTasks: splits.length,
+      reduceTasks: partitions,
+      limits: { attemptsMax, lossesMax: LOSSES_MAX, skippedMax },
+      skipped,
+      priority: job.spec.priority,
+      slowStart: job.spec.slowStart ?? SLOW_START_DEFAULT,
+      speculation: job.spec.backups ?? true,
+      mapHosts,
+    } as const;
+    const facts = { job: job.id, label, planHash: hash, boundaries, submit };
+    this.#context.propose({ type: "begin-step", ...facts });
+  }
+
+  /** The log has the step: its tasks may be assigned. */
+  begun(id: JobId, label: StepLabel): void {
+    const active = this.#context.active.get(id);
+    const state = this.#context.state.scheduler.jobs.get(stepJobId(id, label));
+    if (active?.planned === undefined || state === undefined) return;
+    active.step = this.#runningStep(active, active.planned, state);
+    active.planned = undefined;
+    this.#startStep(active, state);
+  }
+
+  #runningStep({ driver }: ActiveJob, step: PlannedStep, state: JobState): RunningStep {
+    return new RunningStep(step, state, {
+      startMs: this.#context.clock.nowMs(),
+      findRecord: (record) => driver.send({ type: "find-record", record }),
+    });
+  }
+
+  #startStep(active: ActiveJob, state: JobState): void {
+    for (const proceed of active.waitingForPlan.splice(0)) proceed();
+    this.endStepIfDone(state);
+    this.#context.planSoon();
+  }
+
+  /** If the job's step has ended, reports the outcome so that the job continues. */
+  endStepIfDone(state: JobState): void {
+    const id = ownerOf(state.id);
+    const active = this.#context.active.get(id);
+    if (active?.step?.job !== state || active.step.isReported) return;
+    if (state.status === "done") {
+      const { label, output } = active.step.plan;
+      const outcome = active.step.outcome();
+      // The last step stays in the log until its parts are published: the next leader must send the
+      // successful attempts to its own driver.
+      if (output.kind === "part") {
+        active.step.isReported = true;
+        active.driver.send({ type: "step-done", outcome });
+      } else {
+        const totals = active.step.totals();
+        this.#context.propose({ type: "end-step", job: id, label, outcome, totals });
+      }
+    } else if (state.status === "failed" && state.jobFailure !== undefined) {
+      const { jobFailure } = state;
+      const worker = blamedWorker(this.#context.state.scheduler, state.id, jobFailure);
+      active.driver.send({ type: "step-failed", jobFailure, worker });
+    }
+  }
+}
+
+/** The name of an attempt within its step. */
+export function labelOf({ phase, task, attempt }: AttemptState): AttemptLabel {
+  return { phase, task, attempt };
+}
+
+/** The worker whose attempt made the job fail. That worker may have been lost since then. */
+function blamedWorker(
+  scheduler: SchedulerState,
+  job: JobId,
+  { phase, task, attempt }: JobFailure,
+): WorkerName | undefined {
+  const worker = attemptOf(scheduler, { job, phase, task, attempt })?.worker;
+  if (worker === undefined) return undefined;
+  const { live, past } = scheduler.workers;
+  const includesWorker = ([, incarnations]: [WorkerName, readonly PastIncarnation[]]) =>
+    incarnations.some(({ id }) => id === worker);
+  return live.get(worker)?.name ?? [...past].find(includesWorker)?.[0];
+}

@@ -1,0 +1,122 @@
+/**
+ * The replicated state of the masters: the result of applying the log's commands to an empty state,
+ * and so the same on each master. Plain data. apply-command.ts changes it.
+ */
+
+import type { JobEnded, StepLabel } from "../../../api/results/report.ts";
+import { assert } from "../../../base/assert.ts";
+import {
+  type Incarnation,
+  incarnation,
+  type JobId,
+  jobId,
+  type MemberId,
+  ownerOf,
+  type WorkerId,
+  workerId,
+} from "../../../base/ids.ts";
+import type { StepOutcome } from "../../../engine/plan/executor.ts";
+import type { AttemptRef } from "../../../engine/scheduler/command.ts";
+import {
+  attemptOf,
+  emptyState,
+  type SchedulerState,
+  type WorkerState,
+} from "../../../engine/scheduler/state.ts";
+import type { NumberedEvent } from "../../rpc/wire/event.ts";
+import type { ClusterJobState, JobSpec } from "../../rpc/wire/job.ts";
+import type { AttemptJournal } from "./attempt-journal.ts";
+import type { StepTotals } from "./cluster-command.ts";
+
+export interface ClusterState {
+  readonly scheduler: SchedulerState;
+  /** In the order in which they were accepted. */
+  readonly jobs: Map<JobId, ClusterJob>;
+  /** By submission id. */
+  readonly submissions: Map<string, JobId>;
+  /** The addresses of masters that joined after the group began. */
+  readonly members: Map<MemberId, string>;
+}
+
+/** A client's job. Snapshots store its field names, so these must not change. */
+export interface ClusterJob {
+  readonly id: JobId;
+  readonly submission: string;
+  /**
+   * What the client submitted. After the job has ended, the large fields that only a run needs are
+   * empty.
+   */
+  spec: JobSpec;
+  readonly outputId: string;
+  readonly slots: number;
+  readonly submittedMs: number;
+  standing: ClusterJobState;
+  isCancelled: boolean;
+  /** The steps that have ended, in order. */
+  steps: EndedStep[];
+  current: CurrentStep | undefined;
+  /** The progress of the step that ended last. */
+  totals: StepTotals | undefined;
+  /** The events for clients that watch the job, numbered from 1 without a gap. */
+  readonly events: NumberedEvent[];
+  ended: { readonly event: JobEnded; readonly timeMs: number } | undefined;
+}
+
+export interface EndedStep {
+  readonly label: StepLabel;
+  readonly outcome: StepOutcome;
+  /** Absent after the job has ended, and if an earlier version began the step. */
+  readonly journal?: AttemptJournal;
+}
+
+/** The running step. */
+export interface CurrentStep {
+  readonly label: StepLabel;
+  readonly planHash: string;
+  readonly boundaries: readonly Uint8Array[] | undefined;
+  /** Absent if an earlier version began the step. */
+  readonly journal?: AttemptJournal;
+}
+
+/** The state before the first command. */
+export function emptyClusterState(): ClusterState {
+  return {
+    scheduler: emptyState(),
+    jobs: new Map(),
+    submissions: new Map(),
+    members: new Map(),
+  };
+}
+
+/** The scheduler's id for one run of a step. */
+export function stepJobId(job: JobId, { step, iteration }: StepLabel): JobId {
+  return jobId(`${job}.${step}.${iteration}`);
+}
+
+/** What the client submitted for the job that a step belongs to. */
+export function specOf(state: ClusterState, stepJob: JobId): JobSpec {
+  const job = state.jobs.get(ownerOf(stepJob));
+  assert(job !== undefined, "a step exists only while its job exists");
+  return job.spec;
+}
+
+/** The state of a registered worker incarnation. Undefined if it has ended. */
+export function workerOf({ scheduler }: ClusterState, id: Incarnation): WorkerState | undefined {
+  return scheduler.workers.live.get(workerId(id));
+}
+
+/** Converts the scheduler's worker id to an incarnation id. Both are the same string. */
+export function incarnationOf(worker: WorkerId): Incarnation {
+  return incarnation(worker);
+}
+
+/** The worker on which an attempt runs. Undefined if it does not run. */
+export function workerRunning({ scheduler }: ClusterState, ref: AttemptRef): WorkerId | undefined {
+  const attempt = attemptOf(scheduler, ref);
+  return attempt?.state === "running" ? attempt.worker : undefined;
+}
+
+/** Whether an attempt is running. */
+export function isRunning(state: ClusterState, ref: AttemptRef): boolean {
+  return workerRunning(state, ref) !== undefined;
+}

@@ -1,0 +1,281 @@
+/**
+ * Bundles a job file: esbuild turns the user's TypeScript, its imports and its npm dependencies
+ * into one ES module with a source map. Errors refer to the lines of the user's files.
+ */
+
+import { createHash } from "node:crypto";
+import { createRequire } from "node:module";
+import { dirname, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { BuildOptions, BuildResult, Message, Metafile, Plugin } from "esbuild";
+import { SheafError } from "../../base/error.ts";
+import { JOB_CODE_BYTES_MAX } from "../../base/limits.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
+import { BundleCache } from "./bundle-cache.ts";
+import {
+  compileFailure,
+  esbuildFailure,
+  isAboutMetadata,
+  isBuildFailure,
+  isTypeofRequire,
+  LOG_OVERRIDES,
+  machineOnlyImports,
+  optionalPackages,
+  warningText,
+} from "./bundle-error.ts";
+import {
+  ADDRESS_DEFINES,
+  addressPlugin,
+  noAddonPlugin,
+  runtimePlugin,
+  sourcePlugin,
+  usesAddresses,
+  withoutAddressImport,
+} from "./bundle-plugin.ts";
+import { COMMON_JS, installedFiles, installedPlugin } from "./installed-packages.ts";
+import type { JobBundle } from "./job-bundle.ts";
+import { findJobFile } from "./job-file.ts";
+import { displayPath, jobName } from "./job-name.ts";
+import { type TsconfigPluginMaker, tsconfigPluginFor } from "./tsconfig/needs-tsconfig.ts";
+
+export type { JobBundle } from "./job-bundle.ts";
+
+/** The helper that esbuild adds for a `require()` of a module that is not in the bundle. */
+const USES_REQUIRE = /^var __require = /m;
+/** A source in the map that is not a path, such as `sheaf-address:...` or `webpack://...`. */
+const HAS_SCHEME = /^[a-z][a-z0-9+.-]+:/i;
+
+/** Where a bundle will run. */
+export interface BundleOptions {
+  /**
+   * Whether the job will run on other machines. Then the bundle must contain all modules that the
+   * job's own files load. False by default.
+   */
+  readonly leavesMachine?: boolean;
+  /** The text to bundle in the place of the job file's own. */
+  readonly source?: string | undefined;
+}
+
+/**
+ * Bundles the job file at `entryPath`, relative to `cwd`, without running it.
+ *
+ * @throws SheafError `JOB_INVALID` when there is no such file, when the file or one of its imports
+ *   does not compile, or when an import cannot be found or sent; the message shows the line.
+ */
+export async function bundleJob(
+  entryPath: string,
+  cwd = process.cwd(),
+  { leavesMachine = false, source }: BundleOptions = {},
+): Promise<JobBundle> {
+  const entry = await findJobFile(entryPath, cwd);
+  const names = { entry, entryName: jobName(resolve(cwd, entryPath)), cwd };
+  const cache = source === undefined ? new BundleCache(entry) : undefined;
+  const cached = cache?.read();
+  if (cached !== undefined) return { ...cached, ...names, nativeAddons: [], warnings: [] };
+  const nativeAddons = new Set<string>();
+  const given = source === undefined ? [] : [sourcePlugin(entry, source), addressPlugin];
+  const output = await (leavesMachine
+    ? build(entry, cwd, [...given, noAddonPlugin((name) => nativeAddons.add(name))])
+    : build(entry, cwd, [...given, installedPlugin(/\.node$/)], installedFiles));
+  const unsendable = leavesMachine ? machineOnlyImports(output.warnings) : [];
+  if (unsendable.length > 0) throw compileFailure(unsendable, entry, cwd);
+  const { code, map } = withRequire(
+    output.code,
+    absoluteSources(output.map, dirname(entry)),
+    entry,
+  );
+  const bytes = Buffer.byteLength(code);
+  if (bytes > JOB_CODE_BYTES_MAX) {
+    throw new SheafError(
+      "JOB_INVALID",
+      `Cannot bundle the job ${displayPath(entry, cwd)}: its code and dependencies take ` +
+        `${sizeInWords(bytes)}, and the limit is ${sizeInWords(JOB_CODE_BYTES_MAX)}. ` +
+        "Read data from files instead of importing it.",
+    );
+  }
+  const hash = createHash("sha256").update(code).digest("hex");
+  const bundled = { code, map: JSON.stringify(map), hash };
+  // The plugin for a tsconfig reads files that are not inputs of the bundle.
+  if (output.warnings.length === 0 && !output.ownTsconfig) cache?.write(bundled, output.metafile);
+  return {
+    ...bundled,
+    ...names,
+    nativeAddons: [...nativeAddons].sort(),
+    warnings: output.warnings.map((warning) => warningText(warning, dirname(entry), cwd)),
+  };
+}
+
+interface BuildOutput {
+  readonly code: string;
+  readonly map: SourceMapJson;
+  readonly metafile: Metafile;
+  readonly warnings: readonly Message[];
+  /**
+   * Creates the plugin that compiles each file with its own tsconfig. Undefined if no file needs
+   * that.
+   */
+  readonly ownTsconfig: TsconfigPluginMaker | undefined;
+}
+
+/** The fields of a source map that are used here. */
+interface SourceMapJson {
+  sources: string[];
+  sourcesContent?: (string | null)[];
+  mappings: string;
+}
+
+async function build(
+  entry: string,
+  cwd: string,
+  ownPlugins: readonly Plugin[],
+  findInstalled: typeof installedFiles = () => new Set(),
+): Promise<BuildOutput> {
+  const folder = dirname(entry);
+  const plugins = [runtimePlugin, ...ownPlugins];
+  const options = {
+    entryPoints: [entry],
+    // Paths in comments and messages are relative to this folder, so the code does not depend on
+    // the folder in which the command runs.
+    absWorkingDir: folder,
+    outdir: folder,
+    write: false,
+    bundle: true,
+    format: "esm",
+    platform: "node",
+    target: "node20",
+    // esbuild assumes that Node lacks these features, and would replace a regular expression
+    // literal by `new RegExp(...)`, which would be compiled for every record.
+    supported: Object.fromEntries(REGEXP_FEATURES.map((name) => [`regexp-${name}`, true])),
+    sourcemap: "external",
+    sourcesContent: true,
+    metafile: true,
+    legalComments: "none",
+    charset: "utf8",
+    // keepNames is off, because it wraps every closure in a call: a closure that is created for
+    // each record would cost 230 ns instead of 9.
+    keepNames: false,
+    define: ADDRESS_DEFINES,
+    logLevel: "silent",
+    logOverride: LOG_OVERRIDES,
+    plugins,
+  } satisfies BuildOptions;
+  const output = await withOwnTsconfig(options, entry, cwd);
+  const installed = findInstalled(output, folder);
+  const hasAddresses = usesAddresses(output.code);
+  const morePlugins = [
+    ...(installed.size > 0 ? [installedPlugin(COMMON_JS, installed)] : []),
+    ...(hasAddresses ? [addressPlugin] : []),
+  ];
+  if (morePlugins.length === 0) return output;
+  const { ownTsconfig } = output;
+  const allPlugins = [
+    ...plugins,
+    ...(ownTsconfig ? [ownTsconfig(hasAddresses)] : []),
+    ...morePlugins,
+  ];
+  return await runEsbuild({ ...options, plugins: allPlugins }, entry, cwd, ownTsconfig);
+}
+
+/**
+ * Runs esbuild. If the result shows that some files need the tsconfig plugin, runs it again with
+ * that plugin.
+ */
+async function withOwnTsconfig(
+  options: BuildOptions,
+  entry: string,
+  cwd: string,
+): Promise<BuildOutput> {
+  const first = await runEsbuild(options, entry, cwd);
+  if (first.ownTsconfig) return first;
+  const { sources, sourcesContent = [] } = first.map;
+  const folder = dirname(entry);
+  const texts = sources.map((path, i) => [resolve(folder, path), sourcesContent[i] ?? ""] as const);
+  const ownTsconfig = await tsconfigPluginFor(texts);
+  if (ownTsconfig === undefined) return first;
+  return await runEsbuild(withPlugin(options, ownTsconfig(false)), entry, cwd, ownTsconfig);
+}
+
+function withPlugin(options: BuildOptions, plugin: Plugin): BuildOptions {
+  return { ...options, plugins: [...(options.plugins ?? []), plugin] };
+}
+
+/** Features of regular expressions that all supported versions of Node have. */
+const REGEXP_FEATURES = [
+  "dot-all-flag",
+  "lookbehind-assertions",
+  "match-indices",
+  "named-capture-groups",
+  "set-notation",
+  "sticky-and-unicode-flags",
+  "unicode-property-escapes",
+];
+
+/**
+ * Runs esbuild. It is loaded only here, because the threads that run tasks never need it. It is
+ * loaded with `require`, which takes 6 to 13 ms, where `import()` takes 31 to 67 ms (Node 20).
+ */
+async function runEsbuild(
+  options: BuildOptions,
+  entry: string,
+  cwd: string,
+  ownTsconfig?: TsconfigPluginMaker,
+): Promise<BuildOutput> {
+  try {
+    const esbuild = createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
+    return { ...outputOf(await esbuild.build(options)), ownTsconfig };
+  } catch (error) {
+    if (!isBuildFailure(error)) throw esbuildFailure(error, entry, cwd);
+    // An import that was not found may be an alias from a tsconfig that esbuild does not use.
+    const files = error.errors.flatMap(({ location }) => location?.file ?? []);
+    const texts = files.map((file) => [resolve(dirname(entry), file), ""] as const);
+    const maker = ownTsconfig ? undefined : await tsconfigPluginFor(texts);
+    if (maker) return await runEsbuild(withPlugin(options, maker(false)), entry, cwd, maker);
+    const { external = [] } = options;
+    const missing = optionalPackages(error.errors).filter((name) => !external.includes(name));
+    if (missing.length === 0) throw compileFailure(error.errors, entry, cwd);
+    // A `require` of a package that is left out throws an error only if it runs.
+    const withoutMissing = { ...options, external: [...external, ...missing] };
+    return await runEsbuild(withoutMissing, entry, cwd, ownTsconfig);
+  }
+}
+
+function outputOf({
+  outputFiles,
+  metafile,
+  warnings,
+}: BuildResult): Omit<BuildOutput, "ownTsconfig"> {
+  const code = outputFiles!.find(({ path }) => !path.endsWith(".map"))!.text;
+  const map = outputFiles!.find(({ path }) => path.endsWith(".map"))!.text;
+  return {
+    code,
+    map: JSON.parse(map) as SourceMapJson,
+    metafile: metafile!,
+    warnings: warnings.filter((warning) => !isTypeofRequire(warning) && !isAboutMetadata(warning)),
+  };
+}
+
+/** The source map with absolute paths, and with the original texts of the sources. */
+function absoluteSources(map: SourceMapJson, folder: string): SourceMapJson {
+  return {
+    ...map,
+    sources: map.sources.map((path) => (HAS_SCHEME.test(path) ? path : resolve(folder, path))),
+    sourcesContent: (map.sourcesContent ?? []).map((text) => text && withoutAddressImport(text)),
+  };
+}
+
+/**
+ * Defines `require` on a line before the code, because CommonJS dependencies need it for built-in
+ * modules.
+ */
+function withRequire(
+  code: string,
+  map: SourceMapJson,
+  entry: string,
+): { code: string; map: SourceMapJson } {
+  if (!USES_REQUIRE.test(code)) return { code, map };
+  const address = JSON.stringify(pathToFileURL(entry).href);
+  const line =
+    'import { createRequire as __sheaf_createRequire } from "node:module"; ' +
+    `const require = __sheaf_createRequire(${address});\n`;
+  return { code: line + code, map: { ...map, mappings: `;${map.mappings}` } };
+}

@@ -1,0 +1,72 @@
+/**
+ * Maps positions in a bundle to the user's files. The source map is parsed only when an error needs
+ * it, and once for each bundle.
+ */
+
+import { SourceMap, type SourceMapPayload } from "node:module";
+import { pathsLike } from "../../base/paths/slashes.ts";
+import type { JobBundle } from "./job-bundle.ts";
+
+/** A place in a source file; line and column count from 1, columns in UTF-16 units. */
+export interface SourceLocation {
+  /** An absolute path on the machine that bundled the job. */
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+}
+
+/** The sources of one bundle. */
+export class BundleSources {
+  readonly #map: SourceMap;
+  readonly #texts = new Map<string, string>();
+  readonly #folder: string;
+
+  constructor(bundle: JobBundle) {
+    const payload = JSON.parse(bundle.map) as SourceMapPayload;
+    this.#map = new SourceMap(payload);
+    this.#folder = pathsLike(bundle.entry).dirname(bundle.entry);
+    for (const [index, file] of payload.sources.entries()) {
+      this.#texts.set(file, payload.sourcesContent?.[index] ?? "");
+    }
+  }
+
+  /**
+   * The source of a line and column (from 1) in the bundle; undefined for code that esbuild added.
+   */
+  locate(line: number, column: number): SourceLocation | undefined {
+    const entry = this.#map.findEntry(line - 1, column - 1);
+    // For a line without a mapping, the lookup returns the mapping of an earlier line.
+    if (!("originalSource" in entry) || entry.generatedLine !== line - 1) return undefined;
+    const { originalSource: file, originalLine, originalColumn } = entry;
+    if (!pathsLike(this.#folder).isAbsolute(file)) return undefined;
+    return { file, line: originalLine + 1, column: originalColumn + 1 };
+  }
+
+  /** The text of a source; undefined if the bundle does not have the file. */
+  textOf(file: string): string | undefined {
+    return this.#texts.get(file);
+  }
+
+  /** Every source, by its absolute path. */
+  get files(): Iterable<string> {
+    return this.#texts.keys();
+  }
+
+  /** Whether a file belongs to the user, and not to a package in `node_modules`. */
+  isOwn(file: string): boolean {
+    const { isAbsolute, relative } = pathsLike(this.#folder);
+    return isAbsolute(file) && !relative(this.#folder, file).includes("node_modules");
+  }
+}
+
+const parsed = new WeakMap<JobBundle, BundleSources>();
+
+/** The sources of a bundle, parsed at the first call. */
+export function sourcesOf(bundle: JobBundle): BundleSources {
+  let sources = parsed.get(bundle);
+  if (sources === undefined) {
+    sources = new BundleSources(bundle);
+    parsed.set(bundle, sources);
+  }
+  return sources;
+}

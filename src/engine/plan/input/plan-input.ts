@@ -1,0 +1,18 @@
+/**
+ * Plans the input of a job: its files in order, each with a fingerprint, which shows whether the
+ * file is still the same when it is read.
+ */
+
+import type { InputFile } from "../../../api/input.ts";
+import type { LeftOutNames } from "../../../files/find/left-out-names.ts";
+import { withFingerprints } from "../../../files/read/fingerprint.ts";
+import { findCurrentFiles } from "../../../formats/tables/current-files.ts";
+
+/** The files that the patterns name, as {@link findCurrentFiles} finds them. */
+export async function planInput(
+  patterns: readonly string[],
+  cwd: string,
+  leftOut?: LeftOutNames,
+): Promise<InputFile[]> {
+  return await withFingerprints(await findCurrentFiles(patterns, cwd, leftOut));
+}

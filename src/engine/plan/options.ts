@@ -1,0 +1,220 @@
+/**
+ * The options of `run()`, their checks and their defaults. The command line sets the same options
+ * from its flags.
+ */
+
+import type { RawParams } from "../../api/params.ts";
+import type { JobEvent } from "../../api/results/report.ts";
+import { SheafError } from "../../base/error.ts";
+import {
+  ATTEMPTS_MAX_DEFAULT,
+  ATTEMPTS_MAX_LIMIT,
+  PARTITIONS_MAX,
+  SLOT_MEMORY_BYTES_MAX,
+  SLOT_MEMORY_BYTES_MIN,
+  SLOTS_MAX,
+  SPLIT_BYTES_MIN,
+  SPLITS_MAX,
+  TASK_TIMEOUT_MS_DEFAULT,
+  TASK_TIMEOUT_MS_MAX,
+  TASK_TIMEOUT_MS_MIN,
+} from "../../base/limits.ts";
+import { slotSizes } from "../../base/machine.ts";
+import type { CancelSignal } from "../../base/platform-types.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
+import { refuseOtherStore } from "../../files/stores/other-stores.ts";
+
+/**
+ * Options of `run()`: those of `sheaf run`, with sizes in bytes and times in milliseconds. A number
+ * out of its bounds is refused with `USAGE`.
+ *
+ * @example
+ * ```ts
+ * import { run } from "sheaf";
+ *
+ * const tooLong = AbortSignal.timeout(60_000);
+ * await run(new URL("./word-count.ts", import.meta.url), {
+ *   inputs: ["logs/", "more/*.gz"],
+ *   output: "out",
+ *   overwrite: true,
+ *   params: { least: 3 },
+ *   signal: tooLong,
+ * });
+ * ```
+ */
+export interface RunOptions {
+  /**
+   * Files, folders and globs, in the order in which they are read. A folder includes all files
+   * below it, except names that begin with "." or "_" and files that programs leave there. Any of
+   * them may be on S3: `s3://bucket/key`, `s3://bucket/prefix/`. Credentials, region and endpoint
+   * are those of the environment. They may also be on HDFS: `hdfs://namenode/path`, `hdfs:///path`.
+   * A job with a `source()` needs none.
+   */
+  readonly inputs?: readonly string[];
+  /**
+   * The folder for the parts, or `s3://bucket/prefix`, or `hdfs://namenode/path`. It must be
+   * missing or empty, unless `overwrite` is set. It must not be in a place where the next run would
+   * read it as input.
+   *
+   * With `csvOutput()`, `jsonOutput()` and `parquetOutput()`, a name with an ending, such as
+   * `report.csv`, is one file. With any format, `"-"` is the standard output of this process.
+   */
+  readonly output: string;
+  /**
+   * Whether `output` is one file, in which the parts follow each other, or a folder of parts. By
+   * default, the job's output format and the name decide.
+   */
+  readonly oneFile?: boolean;
+  /**
+   * R, the number of reduce tasks and parts, 1 to 100,000; by default one for each 64 MB of input,
+   * up to 32.
+   */
+  readonly partitions?: number;
+  /**
+   * Attempts that run at once, each in a thread of its own, 1 to 1024. By default there is one per
+   * core, within the limits of a container and as far as the memory allows.
+   */
+  readonly slots?: number;
+  /** Buffers of one slot, in bytes, 16 MB to 16 GB; 256 MB by default. More is spilled to disk. */
+  readonly memoryBytes?: number;
+  /**
+   * The input of one map task, in bytes, at least 1 KB. The default is 64 MB for jobs that search
+   * for a pattern or fold records into numbers. On one machine, jobs that fold get up to 256 MB.
+   * Jobs that sort their records get 16 to 64 MB, and at most half of `memoryBytes`. The default is
+   * smaller if slots would otherwise be idle, but at least 1 MB unless `map` is async. With any
+   * size, a map task whose records take long passes some of them to idle slots.
+   */
+  readonly splitBytes?: number;
+  /**
+   * The minimum number of map tasks, as far as the input can be cut, 1 to 1,000,000. Use it on a
+   * cluster for an input of few records that each take long. Choose a few tasks for each slot.
+   */
+  readonly mapTasks?: number;
+  /** The job's params, before its schema has checked them. */
+  readonly params?: RawParams;
+  /**
+   * How many bad records may be skipped; 0 by default. They are kept in `_bad/` of the output: up
+   * to 2 MB of each task in full, and excerpts of the others. A compressed file that is cut or
+   * damaged counts as one bad record, and none of its records is used. To detect this, compressed
+   * files of more than 8 MB are read twice.
+   */
+  readonly skipBadRecords?: number;
+  /**
+   * Replaces the content of the output folder when the run succeeds. On S3 and HDFS, it replaces
+   * only the output of an earlier run.
+   */
+  readonly overwrite?: boolean;
+  /**
+   * Runs everything in this thread, one record after the other, for a debugger. Ctrl-C (SIGINT)
+   * ends the run even if a function of the job loops forever, unless that function is async.
+   */
+  readonly inline?: boolean;
+  /**
+   * Time without progress after which an attempt is ended, 100 to 86,400,000 (a day); 600,000 (ten
+   * minutes) by default.
+   */
+  readonly taskTimeoutMs?: number;
+  /** Attempts of one task before the job fails, 1 to 100; 4 by default. */
+  readonly maxAttempts?: number;
+  /**
+   * Runs a share of the map and reduce tasks a second time, from 0 to 1, and at least one of each.
+   * A `warning` event names each task that gives another result, the first record that differs, and
+   * the lines in which the job reads the clock or random numbers. A job whose `map` or `reduce`
+   * changes something elsewhere does that twice, too. A `sinkOutput()` gets its results only once:
+   * then no reduce task runs again.
+   */
+  readonly audit?: number;
+  /** Where intermediate files go; the system's temporary folder by default. */
+  readonly workDirectory?: string;
+  /** Cancels the run: it cleans up and rejects with `CANCELLED`. */
+  readonly signal?: CancelSignal;
+  /** Called with each event of the run. An error that it throws is not caught. */
+  readonly onEvent?: (event: JobEvent) => void;
+  /** The folder for relative paths; the current folder of the process by default. */
+  readonly cwd?: string;
+}
+
+/** Options with all defaults filled in, except R, which depends on the input. */
+export interface ResolvedOptions {
+  readonly slots: number;
+  readonly memoryBytes: number;
+  readonly splitBytes: number | undefined;
+  readonly mapTasks?: number | undefined;
+  readonly partitions: number | undefined;
+  readonly params: RawParams;
+  readonly skipBadRecords: number;
+  readonly taskTimeoutMs: number;
+  readonly maxAttempts: number;
+  readonly cwd: string;
+  /** Whether the parts hold encoded records. The job's output format is then not used. */
+  readonly asRecords?: boolean;
+  /** Whether a job that aggregates numbers, as with `sum`, may get larger splits than usual. */
+  readonly allowsLargeSplits?: boolean;
+}
+
+/** Checks the numbers and fills in the defaults. Throws `USAGE`. */
+export function resolveOptions(options: RunOptions): ResolvedOptions {
+  if (options.output === "") {
+    throw new SheafError("USAGE", "There is no output. Name the folder for the parts.");
+  }
+  refuseOtherStore(options.output);
+  const whole = (name: string, value: number | undefined, min: number, max: number): void => {
+    if (value === undefined || (Number.isSafeInteger(value) && value >= min && value <= max))
+      return;
+    throw new SheafError(
+      "USAGE",
+      `${name} is ${value}; it must be a whole number ${rangeInWords(name, min, max)}.`,
+    );
+  };
+  whole("partitions", options.partitions, 1, PARTITIONS_MAX);
+  whole("slots", options.slots, 1, SLOTS_MAX);
+  whole("memoryBytes", options.memoryBytes, SLOT_MEMORY_BYTES_MIN, SLOT_MEMORY_BYTES_MAX);
+  whole("splitBytes", options.splitBytes, SPLIT_BYTES_MIN, Number.MAX_SAFE_INTEGER);
+  whole("mapTasks", options.mapTasks, 1, SPLITS_MAX);
+  whole("skipBadRecords", options.skipBadRecords, 0, Number.MAX_SAFE_INTEGER);
+  whole("taskTimeoutMs", options.taskTimeoutMs, TASK_TIMEOUT_MS_MIN, TASK_TIMEOUT_MS_MAX);
+  whole("maxAttempts", options.maxAttempts, 1, ATTEMPTS_MAX_LIMIT);
+  checkAudit(options);
+  if (options.inline === true && (options.skipBadRecords ?? 0) > 0) {
+    throw new SheafError(
+      "USAGE",
+      "A run in this thread (inline) stops at the first error, to show it to a debugger: it cannot " +
+        "skip bad records. Leave out one of the two.",
+    );
+  }
+  return {
+    ...slotSizes(options),
+    splitBytes: options.splitBytes,
+    mapTasks: options.mapTasks,
+    partitions: options.partitions,
+    params: options.params ?? {},
+    skipBadRecords: options.skipBadRecords ?? 0,
+    taskTimeoutMs: options.taskTimeoutMs ?? TASK_TIMEOUT_MS_DEFAULT,
+    maxAttempts: options.maxAttempts ?? ATTEMPTS_MAX_DEFAULT,
+    cwd: options.cwd ?? process.cwd(),
+  };
+}
+
+function checkAudit({ audit, inline }: RunOptions): void {
+  if (audit === undefined) return;
+  if (!(audit > 0 && audit <= 1)) {
+    throw new SheafError("USAGE", `audit is ${audit}; it must be more than 0, and 1 at the most.`);
+  }
+  if (inline !== true) return;
+  throw new SheafError(
+    "USAGE",
+    "A run in this thread (inline) has no tasks that could run again (audit). Leave out one of the " +
+      "two.",
+  );
+}
+
+/**
+ * `from 1 to 1,024` or `of 0 or more`. A number of bytes is followed by its size in larger units.
+ */
+function rangeInWords(name: string, min: number, max: number): string {
+  const inWords = (value: number): string =>
+    name.endsWith("Bytes") ? `${withCommas(value)} (${sizeInWords(value)})` : withCommas(value);
+  if (max === Number.MAX_SAFE_INTEGER) return `of ${inWords(min)} or more`;
+  return `from ${inWords(min)} to ${inWords(max)}`;
+}

@@ -1,0 +1,25 @@
+/**
+ * The maximum size of a record: a share of the slot's memory, so that several records always fit.
+ */
+
+import { SheafError } from "../../../base/error.ts";
+import { RECORD_MEMORY_SHARE } from "../../../base/limits.ts";
+import { exactSizeInWords } from "../../../base/wording/size.ts";
+
+/** The maximum size of a record's key and value together. */
+export function recordBytesMaxFor(memoryBytes: number): number {
+  return Math.floor(memoryBytes * RECORD_MEMORY_SHARE);
+}
+
+/** The error for a record above this limit. */
+export function recordTooLarge(recordBytes: number, memoryBytes: number): SheafError {
+  const recordBytesMax = recordBytesMaxFor(memoryBytes);
+  return new SheafError(
+    "RECORD_TOO_LARGE",
+    `Cannot collect a record of ${exactSizeInWords(recordBytes)}: with ` +
+      `${exactSizeInWords(memoryBytes)} of memory a slot, a record may have ` +
+      `${exactSizeInWords(recordBytesMax)} at most. Give each slot more (--memory), or emit ` +
+      "smaller values.",
+    { data: { recordBytes, recordBytesMax, memoryBytes } },
+  );
+}

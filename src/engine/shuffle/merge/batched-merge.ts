@@ -1,0 +1,208 @@
+/**
+ * Merges regions with a WebAssembly kernel (`kernels/assembly/merge.ts`). The kernel returns
+ * batches of *places*: the offsets of each record's key and value (`record-batches.ts`). The
+ * current block of each region is in the slot's memory:
+ *
+ *     area   [the key that was merged last | room for a key | block of region 0 | ...]
+ *
+ * What always holds: the records and errors are the same as with `mergeSources` over
+ * `RunReader`s.
+ */
+
+import { attemptUse } from "../../../base/attempt-use.ts";
+import { KEY_BYTES_MAX, MERGE_RUNS_MAX } from "../../../base/limits.ts";
+import type { RunRegion } from "../../../files/commit/region.ts";
+import { code } from "../../../kernels/generated/merge.ts";
+import { MERGE_SCRATCH } from "../../../kernels/scratch.ts";
+import type { MemoryArea, SlotMemory } from "../../../kernels/slot-memory.ts";
+import { PLACE_WORDS, type RecordBatches } from "../record-batches.ts";
+import type { RecordSource } from "../record-source.ts";
+import { RegionBlocks } from "../run-file/region-blocks.ts";
+import { RunFiles } from "../run-file/run-files.ts";
+import { RunReader } from "../run-file/run-reader.ts";
+
+/** The maximum number of records in a batch. */
+export const BATCH_RECORDS = 1024;
+
+interface MergeKernel {
+  readonly stoppedAt: { readonly value: number };
+  readonly isDamaged: { readonly value: number };
+  readonly keys: { readonly value: number };
+  open(scratch: number, runs: number, recordsMax: number, keyRoom: number): void;
+  firstPlace(): number;
+  setBlock(run: number, start: number, end: number): number;
+  start(): void;
+  resume(hasEnded: boolean): void;
+  merge(): number;
+}
+
+export class BatchedMerge implements RecordSource, RecordBatches {
+  readonly memory: SlotMemory;
+  /** The address of a spare buffer that fits the longest key. The batches' consumer may use it. */
+  readonly keyRoom: number;
+  readonly #kernel: MergeKernel;
+  readonly #regions: readonly RunRegion[];
+  readonly #files: RunFiles;
+  readonly #blocks: RegionBlocks[] = [];
+  /** For each region, the number of records in the blocks before the current one. */
+  readonly #records: Float64Array;
+  /** The records and the bytes of all regions. */
+  readonly #recordsTotal: number;
+  readonly #lengthBytes: number;
+  #hasBegun = false;
+  /** Indexes in `places`: the record that `next` will read, and the end of the batch. */
+  #next = 0;
+  #end = 0;
+  /** All of the slot's memory. Places are offsets in it. */
+  readonly bytes: Buffer;
+  readonly places: Int32Array;
+  readonly first: number;
+  records = 0;
+  sameKey = false;
+  staysValid = false;
+  readonly keyBytes: Buffer;
+  keyStart = 0;
+  keyEnd = 0;
+  readonly valueBytes: Buffer;
+  valueStart = 0;
+  valueEnd = 0;
+
+  private constructor(
+    kernel: MergeKernel,
+    regions: readonly RunRegion[],
+    area: MemoryArea,
+    files: RunFiles,
+  ) {
+    this.#files = files;
+    this.memory = area.memory;
+    this.#kernel = kernel;
+    this.#regions = regions;
+    this.#records = new Float64Array(regions.length);
+    this.#recordsTotal = regions.reduce((sum, { records }) => sum + records, 0) || 1;
+    this.#lengthBytes = regions.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0);
+    const { buffer } = area.memory;
+    this.bytes = Buffer.from(buffer);
+    this.keyBytes = this.bytes;
+    this.valueBytes = this.bytes;
+    this.places = new Int32Array(buffer);
+    kernel.open(MERGE_SCRATCH.offset, regions.length, BATCH_RECORDS, area.start);
+    this.first = kernel.firstPlace() / 4;
+    this.keyRoom = area.start + keyBytesMax(regions);
+    let start = this.keyRoom + keyBytesMax(regions);
+    for (const region of regions) {
+      const end = start + region.blockBytesMax;
+      const room = { bytes: this.bytes, start, end };
+      this.#blocks.push(new RegionBlocks(files, region.path, region, room));
+      start = end;
+    }
+    attemptUse.noteMemory(start - area.start);
+  }
+
+  /**
+   * Undefined if the blocks do not fit into the area, or if there are no kernels. Several merges
+   * may use the same files, one after another; closing any merge closes the files.
+   */
+  static of(
+    regions: readonly RunRegion[],
+    area: MemoryArea,
+    files: RunFiles = new RunFiles(),
+  ): BatchedMerge | undefined {
+    if (regions.length > MERGE_RUNS_MAX) return undefined;
+    const bytes = regions.reduce((sum, { blockBytesMax }) => sum + blockBytesMax, 0);
+    if (2 * keyBytesMax(regions) + bytes > area.end - area.start) return undefined;
+    const kernel = area.memory.kernel<MergeKernel>(code);
+    return kernel && new BatchedMerge(kernel, regions, area, files);
+  }
+
+  /** An estimate, as if all records were of the same size. */
+  get bytesRead(): number {
+    const unread = (this.#end - this.#next) / PLACE_WORDS;
+    const share = (this.records - unread) / this.#recordsTotal;
+    return Math.floor(this.#lengthBytes * share);
+  }
+
+  next(): boolean {
+    if (this.#next === this.#end && this.nextBatch() === 0) return false;
+    const { places } = this;
+    const at = this.#next;
+    this.keyStart = places[at]!;
+    this.keyEnd = places[at + 1]!;
+    this.valueStart = places[at + 2]!;
+    this.valueEnd = places[at + 3]!;
+    this.sameKey = places[at + 4] !== 0;
+    this.#next = at + PLACE_WORDS;
+    this.staysValid = this.#next < this.#end;
+    return true;
+  }
+
+  nextBatch(): number {
+    const kernel = this.#kernel;
+    if (this.#hasBegun) this.#resume(kernel.stoppedAt.value);
+    else this.#begin();
+    const count = kernel.merge();
+    this.#next = this.first;
+    this.#end = this.first + count * PLACE_WORDS;
+    this.records += count;
+    return count;
+  }
+
+  get keys(): number {
+    return this.#kernel.keys.value;
+  }
+
+  close(): void {
+    this.#files.close();
+    for (const blocks of this.#blocks) blocks.removeCopy();
+  }
+
+  #begin(): void {
+    this.#hasBegun = true;
+    for (let run = 0; run < this.#regions.length; run++) this.#nextBlock(run);
+    if (this.#regions.length > 0) this.#kernel.start();
+    this.#checkDamage();
+  }
+
+  /**
+   * Loads the next block of the run at which the kernel has stopped. `run` is -1 if there is none.
+   */
+  #resume(run: number): void {
+    if (run < 0) return;
+    this.#checkDamage();
+    this.#kernel.resume(!this.#nextBlock(run));
+    this.#checkDamage();
+  }
+
+  #nextBlock(run: number): boolean {
+    const blocks = this.#blocks[run]!;
+    const hasBlock = blocks.next();
+    // A block that exceeds the region's `blockBytesMax` was read into a separate buffer.
+    if (blocks.bytes !== this.bytes) this.#throwDamage(run);
+    this.#records[run]! += this.#kernel.setBlock(run, blocks.start, blocks.end);
+    if (!hasBlock) blocks.checkRecords(this.#records[run]!);
+    return hasBlock;
+  }
+
+  #checkDamage(): void {
+    if (this.#kernel.isDamaged.value !== 0) this.#throwDamage(this.#kernel.stoppedAt.value);
+  }
+
+  /** Reads a damaged region again, with a `RunReader`, whose error says what is wrong. */
+  #throwDamage(run: number): never {
+    const region = this.#regions[run]!;
+    const reader = new RunReader(region.path, region);
+    try {
+      while (reader.next()) {
+        // The reader throws when it reaches the damage.
+      }
+    } finally {
+      reader.close();
+    }
+    throw this.#blocks[run]!.corrupt(region.offset, "its index is wrong");
+  }
+}
+
+/** The room for the longest key, which may be as long as its block. */
+function keyBytesMax(regions: readonly RunRegion[]): number {
+  const max = regions.reduce((max, { blockBytesMax }) => Math.max(max, blockBytesMax), 0);
+  return Math.min(max, KEY_BYTES_MAX);
+}

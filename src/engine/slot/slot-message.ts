@@ -1,0 +1,76 @@
+/**
+ * The messages between the main thread and a slot's thread. They are plain data.
+ */
+
+import type { RawParams } from "../../api/params.ts";
+import type { Counters } from "../../api/results/counters.ts";
+import type { Failure } from "../../api/results/failure.ts";
+import type { JobBundle } from "../bundle/job-bundle.ts";
+import type { AttemptMetrics } from "../task/attempt-metrics.ts";
+import type { AnyTaskResult, AnyTaskSpec } from "../task/task-spec.ts";
+import type { NondeterministicCall } from "./nondeterminism-watch.ts";
+
+/** The data that a thread is started with. */
+export interface SlotData {
+  /** The shared memory in which the thread reports its progress (see `ProgressCells`). */
+  readonly progress: SharedArrayBuffer;
+  /** How much of the heap the job's objects may fill. */
+  readonly heapMiB: number;
+}
+
+/** Main thread to slot. */
+export type SlotRequest =
+  | {
+      readonly type: "load";
+      readonly bundle: JobBundle;
+      /**
+       * Which of the bundle's definitions is the job; undefined if that has not been determined
+       * yet.
+       */
+      readonly definitionIndex: number | undefined;
+      readonly params: RawParams;
+      /** Replaces the thread's environment variables; undefined to keep them. */
+      readonly environment: Readonly<Record<string, string>> | undefined;
+    }
+  | { readonly type: "run"; readonly spec: AnyTaskSpec };
+
+/** How an attempt ended, and the time and memory that it used. */
+export type SlotAnswer = AttemptAnswer & { readonly metrics: AttemptMetrics };
+
+/** The metrics that the thread measures. The main thread adds the elapsed time. */
+export type MeasuredInThread = Omit<AttemptMetrics, "elapsedMs">;
+
+export type AttemptAnswer =
+  | {
+      readonly type: "succeeded";
+      readonly result: AnyTaskResult;
+      /** The kinds of timers, requests or sockets that the job's code left running. */
+      readonly leftRunning: readonly string[];
+      /** Present only if the spec sets `reportsNondeterminism`. */
+      readonly nondeterministicCalls?: readonly NondeterministicCall[];
+    }
+  | {
+      readonly type: "failed";
+      readonly failure: Failure;
+      readonly fatal: boolean;
+      /** The engine's counters at the time of the failure, as far as they are known. */
+      readonly counters: Counters["task"];
+      /** The file that could not be read or written, if that was the cause. */
+      readonly path: string | undefined;
+      /** The console output of the job's code. `failure` contains only the end of it. */
+      readonly log: string;
+    };
+
+/** Slot to main thread: one answer per `run`, or a report that the thread is ending. */
+export type SlotReport = { readonly measured: MeasuredInThread } & (
+  | AttemptAnswer
+  /** The thread is ending. `failure` contains the reason, but not the record. */
+  | {
+      readonly type: "died";
+      readonly failure: Failure;
+      readonly fatal: boolean;
+      /** Whether the record that the attempt was processing may be the cause. */
+      readonly blamesRecord: boolean;
+      readonly log: string;
+    }
+);

@@ -1,0 +1,234 @@
+/**
+ * The thread of a slot. It loads the job once, then runs one attempt after the other, and answers
+ * each with a result or a failure. The job's map and reduce functions run only here, except with
+ * `--inline`.
+ */
+
+import { parentPort, workerData } from "node:worker_threads";
+import { type RawParams, validateParams } from "../../api/params.ts";
+import { type Counters, zeroTaskCounters } from "../../api/results/counters.ts";
+import { type Failure, failureInWords } from "../../api/results/failure.ts";
+import { assert } from "../../base/assert.ts";
+import { attemptUse, whileFetching } from "../../base/attempt-use.ts";
+import { saveCodeCache } from "../../base/cache/code-cache.ts";
+import { SheafError } from "../../base/error.ts";
+import { fetchRun } from "../../files/commit/run-transfer.ts";
+import type { JobBundle } from "../bundle/job-bundle.ts";
+import { type LoadedJob, loadBundle, loadRuntimeAhead } from "../bundle/load-bundle.ts";
+import { AttemptLog, tailOf } from "../task/attempt-log.ts";
+import { LateEmit } from "../task/emit/emit-gate.ts";
+import { type AttemptEnvironment, runMapAttempt } from "../task/map/map-attempt.ts";
+import { ProgressCells } from "../task/progress.ts";
+import { isFatal, rootCauseOf } from "../task/record-failure.ts";
+import { runReduceAttempt } from "../task/reduce/reduce-attempt.ts";
+import { runSampleAttempt } from "../task/sample-attempt.ts";
+import type { AnyTaskResult, AnyTaskSpec } from "../task/task-spec.ts";
+import { exitFailure, failureOf } from "./failure-of.ts";
+import { GarbageMeter } from "./garbage-meter.ts";
+import { HeapLimit, outOfMemoryWords } from "./heap-limit.ts";
+import { LeftRunning } from "./left-running.ts";
+import type { NondeterminismWatch } from "./nondeterminism-watch.ts";
+import type { MeasuredInThread, SlotData, SlotReport, SlotRequest } from "./slot-message.ts";
+
+const AWAIT_ADVICE =
+  "Await everything that the job's functions start. Promise.all() awaits several promises at once.";
+
+assert(parentPort !== null, "slot-thread.ts runs as a worker thread");
+const port = parentPort;
+const endThread = process.exit.bind(process);
+const { progress: cells, heapMiB } = workerData as SlotData;
+const heapLimit = new HeapLimit(heapMiB);
+const progress = new ProgressCells(cells, checkHeap);
+const log = new AttemptLog();
+const garbage = new GarbageMeter();
+let bundle: JobBundle | undefined;
+let loading: Promise<LoadedJob> | undefined;
+let params: RawParams = {};
+/**
+ * Holds the answer of a failed attempt while the thread waits for Node's garbage collection times.
+ */
+let unsent: SlotReport | undefined;
+
+loadRuntimeAhead();
+log.capture();
+// The default of 10 frames may not reach the user's own code behind a deep dependency.
+Error.stackTraceLimit = 30;
+process.exit = exit;
+process.on("uncaughtException", (thrown, origin) => {
+  // A rejected promise may belong to an earlier record, so the current record is not blamed.
+  const isRejection = origin === "unhandledRejection";
+  const isLateEmit = thrown instanceof LateEmit;
+  const failure = uncaught(thrown, isRejection && !isLateEmit);
+  die(failure, { fatal: isLateEmit, blamesRecord: !isRejection && !isLateEmit });
+});
+port.on("message", (request: SlotRequest) => {
+  switch (request.type) {
+    case "load":
+      if (request.environment !== undefined) setEnvironment(request.environment);
+      params = request.params;
+      bundle = request.bundle;
+      loading = loadWithoutWarning(request.bundle, request.definitionIndex);
+      return;
+    case "run":
+      void runTask(request.spec).then(send);
+      return;
+  }
+});
+
+function send(report: SlotReport): void {
+  port.postMessage(report);
+}
+
+/**
+ * Replaces the environment variables of this thread. The process and other threads have their own
+ * copies.
+ */
+function setEnvironment(variables: Readonly<Record<string, string>>): void {
+  for (const name of Object.keys(process.env)) delete process.env[name];
+  Object.assign(process.env, variables);
+}
+
+/**
+ * Reports the failure, and ends the thread. The main thread knows which record was being processed.
+ */
+function die(failure: Failure, how = { fatal: false, blamesRecord: true }): never {
+  if (unsent !== undefined) send(unsent);
+  const text = log.take();
+  const measured = measuredSoFar();
+  send({
+    type: "died",
+    failure: { ...failure, logTail: tailOf(text) },
+    ...how,
+    log: text,
+    measured,
+  });
+  return endThread(1);
+}
+
+/**
+ * Called between records and values. Ends the thread if its heap is full. The module's own
+ * variables may fill the heap, so a new thread must load the module again.
+ */
+function checkHeap(): void {
+  garbage.tick(performance.now());
+  if (!heapLimit.isPassed()) return;
+  die(failureInWords("failed", "THREAD_DIED", outOfMemoryWords(heapMiB)));
+}
+
+/** Replaces `process.exit`, so that the failure names the line that called it. */
+function exit(code?: number | string | null): never {
+  return die(exitFailure(code, bundle));
+}
+
+/**
+ * The failure for an error that nothing caught, from a callback or from a promise that was not
+ * awaited.
+ */
+function uncaught(thrown: unknown, isRejection: boolean): Failure {
+  const failure = failureOf(thrown, bundle);
+  const { message } = failure;
+  if (!isRejection) return { ...failure, message: `Uncaught error: ${message}` };
+  const words = `Uncaught error in a promise that was not awaited: ${message}`;
+  return { ...failure, message: `${words}\n${AWAIT_ADVICE}` };
+}
+
+/**
+ * Loads the job. A failure is reported by the next `run`, so until then it must not count as an
+ * unhandled rejection.
+ */
+function loadWithoutWarning(
+  bundle: JobBundle,
+  definitionIndex: number | undefined,
+): Promise<LoadedJob> {
+  const promise = loadBundle(bundle, { definitionIndex });
+  void promise.catch(() => undefined);
+  return promise;
+}
+
+async function runTask(spec: AnyTaskSpec): Promise<SlotReport> {
+  progress.reset();
+  attemptUse.reset();
+  garbage.begin(performance.now());
+  let counters: Counters["task"] | undefined;
+  let watch: NondeterminismWatch | undefined;
+  try {
+    assert(loading !== undefined, "a job is loaded before its tasks run");
+    const loaded = await loading;
+    if (spec.reportsNondeterminism === true) watch = await watchNondeterminism(loaded.bundle);
+    const leftRunning = new LeftRunning();
+    const result = await attempt(loaded, spec, (counted) => {
+      counters = counted.task;
+    });
+    garbage.end();
+    // By now the thread has called most of the functions that it needs.
+    if (spec.kind === "reduce") saveCodeCache();
+    const kinds = await leftRunning.settle();
+    const measured = measuredSoFar();
+    const succeeded = { type: "succeeded", result, leftRunning: kinds, measured } as const;
+    return watch === undefined ? succeeded : { ...succeeded, nondeterministicCalls: watch.stop() };
+  } catch (thrown) {
+    const text = log.take();
+    const answer = {
+      type: "failed",
+      failure: failureOf(thrown, bundle, text),
+      fatal: isFatal(thrown),
+      counters: counters ?? zeroTaskCounters(),
+      path: pathOf(thrown),
+      log: text,
+    } as const;
+    unsent = { ...answer, measured: measuredSoFar() };
+    garbage.end();
+    await garbage.settle();
+    unsent = undefined;
+    return { ...answer, measured: measuredSoFar() };
+  } finally {
+    watch?.stop();
+  }
+}
+
+/** Imports the module lazily, because only `--audit` needs it. */
+async function watchNondeterminism(watched: JobBundle): Promise<NondeterminismWatch> {
+  const { NondeterminismWatch } = await import("./nondeterminism-watch.ts");
+  return new NondeterminismWatch(watched);
+}
+
+function measuredSoFar(): MeasuredInThread {
+  const { fetchMs, writeMs, memoryBytes } = attemptUse;
+  const gcMs = garbage.read(performance.now());
+  return { fetchMs, gcMs, writeMs, memoryBytes, spills: progress.read().spills };
+}
+
+async function attempt(
+  loaded: LoadedJob,
+  spec: AnyTaskSpec,
+  onFailure: (counters: Counters) => void,
+): Promise<AnyTaskResult> {
+  const step = loaded.steps[spec.step];
+  assert(step !== undefined, "the step of a task exists in its job");
+  const job = step.job.definition;
+  const environment: AttemptEnvironment = {
+    job,
+    params: await validateParams(job.params, job.params === undefined ? {} : params),
+    progress,
+    fetchRun: (run) => whileFetching(fetchRun(run, spec, () => progress.showAlive())),
+    onFailure,
+  };
+  if (spec.kind === "sample") {
+    const boundaries = await runSampleAttempt(spec, environment);
+    log.take();
+    return { kind: "sample", boundaries };
+  }
+  const { lastFailure, ...result } =
+    spec.kind === "map"
+      ? await runMapAttempt(spec, environment)
+      : await runReduceAttempt(spec, environment);
+  const text = log.take();
+  const lastSkipped = lastFailure === undefined ? undefined : failureOf(lastFailure, bundle, text);
+  return { log: text, lastSkipped, ...result };
+}
+
+function pathOf(thrown: unknown): string | undefined {
+  const root = rootCauseOf(thrown);
+  const path = root instanceof SheafError ? root.data.path : undefined;
+  return typeof path === "string" ? path : undefined;
+}

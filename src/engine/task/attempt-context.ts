@@ -1,0 +1,70 @@
+/**
+ * The context that an attempt passes to the user's functions, and its counters. `save` and
+ * `rollback` undo the counts of a record that failed, so that a skipped record is not counted.
+ */
+
+import type { AttemptLabel, Context } from "../../api/context.ts";
+import { type Counters, tooManyCounters, zeroTaskCounters } from "../../api/results/counters.ts";
+import { byName } from "../../base/by-name.ts";
+import { SheafError } from "../../base/error.ts";
+import { USER_COUNTERS_MAX } from "../../base/limits.ts";
+
+export class AttemptContext implements Context {
+  readonly params: unknown;
+  readonly previous: Readonly<Record<string, number>>;
+  readonly attempt: AttemptLabel;
+  /** The engine's own counters, for the engine to add to. */
+  readonly task = zeroTaskCounters();
+  #user = new Map<string, number>();
+  #saved: Map<string, number> | undefined;
+
+  constructor(params: unknown, previous: Readonly<Record<string, number>>, attempt: AttemptLabel) {
+    this.params = params;
+    this.previous = byName(previous);
+    this.attempt = attempt;
+    // Users destructure the context: map(_key, value, emit, { count }).
+    this.count = this.count.bind(this);
+  }
+
+  count(name: string, amount = 1): void {
+    const sum = (this.#user.get(name) ?? 0) + amount;
+    if (typeof name !== "string" || !Number.isSafeInteger(amount) || !Number.isSafeInteger(sum)) {
+      throw new SheafError(
+        "VALUE_INVALID",
+        `count() cannot add ${String(amount)} to the counter "${String(name)}": the name must be a ` +
+          "string, the amount and the sum safe integers.",
+      );
+    }
+    if (!this.#user.has(name) && this.#user.size >= USER_COUNTERS_MAX) {
+      throw tooManyCounters(name);
+    }
+    this.#user.set(name, sum);
+  }
+
+  /**
+   * A new context for one record, so that its counts can be dropped if the record fails. Used if
+   * several records are mapped at a time.
+   */
+  forRecord(): AttemptContext {
+    return new AttemptContext(this.params, this.previous, this.attempt);
+  }
+
+  /** Adds the counts from a context that `forRecord` made. */
+  absorb(other: AttemptContext): void {
+    for (const [name, amount] of other.#user) this.count(name, amount);
+  }
+
+  /** Remembers the user's counts, for `rollback`. */
+  save(): void {
+    this.#saved = new Map(this.#user);
+  }
+
+  /** Restores the user's counts to their values at `save`. */
+  rollback(): void {
+    if (this.#saved !== undefined) this.#user = new Map(this.#saved);
+  }
+
+  counters(): Counters {
+    return { task: this.task, user: Object.fromEntries(this.#user) };
+  }
+}

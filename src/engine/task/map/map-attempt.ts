@@ -1,0 +1,120 @@
+/**
+ * A map attempt: split -> records -> the user's map -> encoded records -> a map output of R sorted
+ * regions. It runs in a slot. Its I/O is synchronous, except for decompression.
+ *
+ * What always holds: either it returns a complete map output, or it throws and leaves no file.
+ */
+
+import { formatOfSplit } from "../../../api/input.ts";
+import type { ErasedDefinition } from "../../../api/job.ts";
+import { type Counters, LINE_COUNTERS, zeroTaskCounters } from "../../../api/results/counters.ts";
+import type { FetchRun } from "../../../files/commit/run-transfer.ts";
+import { MapOutputCollector } from "../../shuffle/collect/map-output-collector.ts";
+import { AttemptContext } from "../attempt-context.ts";
+import { combineOption, foldsNumbers } from "../combine.ts";
+import { emitFactory } from "../emit/emitter.ts";
+import { partitionFunction } from "../partition.ts";
+import type { ProgressCells } from "../progress.ts";
+import { openLenientReader, openReader } from "../read/open-reader.ts";
+import { withSharedFailures } from "../record-failure.ts";
+import type { Attempted, MapResult, MapTaskSpec } from "../task-spec.ts";
+import { CallLoop } from "./call-loop.ts";
+import { MapLoop } from "./map-loop.ts";
+import { maySkipRecords, RecordGuard } from "./record-guard.ts";
+
+/**
+ * An attempt's inputs besides its spec: the job as loaded in this thread, and the shared memory in
+ * which it reports progress.
+ */
+export interface AttemptEnvironment {
+  readonly job: ErasedDefinition;
+  readonly params: unknown;
+  readonly progress: ProgressCells;
+  /** Downloads runs of the step before, if they are on S3. */
+  readonly fetchRun?: FetchRun;
+  /** Receives the attempt's counters if it fails. */
+  readonly onFailure?: (counters: Counters) => void;
+}
+
+/**
+ * Runs a map attempt. Throws `RecordFailure` for errors that a record caused, and other errors
+ * unchanged.
+ */
+export async function runMapAttempt(
+  spec: MapTaskSpec,
+  environment: AttemptEnvironment,
+): Promise<Attempted<MapResult>> {
+  const { job, params, progress } = environment;
+  const attempt = { phase: "map", task: spec.task, attempt: spec.attempt } as const;
+  const context = new AttemptContext(params, spec.previous, attempt);
+  const partitionOf = partitionFunction(job, spec.partitions, spec.boundaries);
+  const collector = new MapOutputCollector({
+    partitions: spec.partitions,
+    memoryBytes: spec.memoryBytes,
+    directory: spec.directory,
+    fileName: spec.fileName,
+    // Folded numbers get their partitions later, when they are sorted, so a partitioner error
+    // cannot be blamed on one record.
+    partitionOf: partitionOf && foldsNumbers(job) ? withSharedFailures(partitionOf) : partitionOf,
+    combine: combineOption(job, params),
+    onSpill: (spills) => progress.setSpills(spills),
+  });
+  const lines = zeroTaskCounters();
+  const format = formatOfSplit(job.input(params), spec.split, lines);
+  const reader = maySkipRecords(spec)
+    ? openLenientReader(format, spec.split, environment.fetchRun, () => progress.showAlive())
+    : openReader(format, spec.split, environment.fetchRun);
+  const start = spec.share?.start ?? 0;
+  let loop: MapLoop | CallLoop | undefined;
+  let guard: RecordGuard | undefined;
+  const counters = (): Counters => {
+    const { task } = context;
+    task.MAP_INPUT_RECORDS = Math.max(0, (loop?.records ?? 0) - start);
+    task.MAP_INPUT_BYTES = loop?.bytes ?? 0;
+    task.MAP_SKIPPED_RECORDS = guard?.bad.list.length ?? 0;
+    task.MAP_OUTPUT_RECORDS = collector.outputRecords;
+    task.MAP_OUTPUT_BYTES = collector.outputBytes;
+    task.MAP_OUTPUT_MATERIALIZED_BYTES = collector.materializedBytes;
+    task.COMBINE_INPUT_RECORDS = collector.combineInputRecords;
+    task.COMBINE_OUTPUT_RECORDS = collector.combineOutputRecords;
+    task.SPILLED_RECORDS = collector.spilledRecords;
+    return context.counters();
+  };
+  try {
+    guard = new RecordGuard({ spec, reader, sink: collector, context, partitionOf });
+    const parts = { split: spec.split, reader, context, progress, guard };
+    loop =
+      job.calls === undefined
+        ? new MapLoop({
+            ...parts,
+            start,
+            map: job.map,
+            emitThrough: emitFactory(job, guard.isActive ? guard : collector),
+          })
+        : new CallLoop({ ...parts, job, calls: job.calls, spec, sink: collector, partitionOf });
+    await loop.run();
+    // If attempts share a split, each reads it from its start. The last counts its lines.
+    const hasEndedSplit = loop.records >= start && !progress.isBeyondEnd(loop.records);
+    if (hasEndedSplit) {
+      for (const name of LINE_COUNTERS) context.task[name] = lines[name];
+    }
+    const output = collector.finish();
+    return {
+      kind: "map",
+      output,
+      end: loop.records,
+      warnings: hasEndedSplit ? reader.warnings : undefined,
+      counters: counters(),
+      spills: collector.spills,
+      bad: guard.bad.list,
+      skipped: guard.failedCount,
+      lastFailure: guard.lastFailure,
+    };
+  } catch (error) {
+    collector.discard();
+    environment.onFailure?.(counters());
+    throw error;
+  } finally {
+    reader.close();
+  }
+}

@@ -1,0 +1,234 @@
+/**
+ * The loop of a map attempt: it calls the user's map for each record of a split, with an `emit`
+ * that works only during the call. There are two variants. The fast loop stops at the first error.
+ * The guarded loop is for jobs that may skip bad records: it buffers each record's output until map
+ * has returned.
+ *
+ * What always holds: an error that a record caused is thrown together with that record.
+ */
+
+import type { Emit, MapFunction } from "../../../api/functions.ts";
+import type { RecordReader, Split } from "../../../api/input.ts";
+import type { RecordOrigin } from "../../../api/results/failure.ts";
+import type { AttemptContext } from "../attempt-context.ts";
+import { EmitGate } from "../emit/emit-gate.ts";
+import type { EmitFactory } from "../emit/emitter.ts";
+import { isPromise } from "../is-promise.ts";
+import { EndOfShare, type ProgressCells } from "../progress.ts";
+import { isCausedByRecord, originOf, RecordFailure, UndecodableRecord } from "../record-failure.ts";
+import { DoneBytes } from "./done-bytes.ts";
+import type { RecordGuard } from "./record-guard.ts";
+
+/** The dependencies of a map loop. */
+export interface MapLoopParts {
+  readonly split: Split;
+  /** The ordinal (index in the split) of the first record to map. `progress` says where to end. */
+  readonly start: number;
+  readonly reader: RecordReader<unknown, unknown>;
+  readonly map: MapFunction<unknown, unknown, unknown, unknown, unknown>;
+  readonly emitThrough: EmitFactory;
+  readonly context: AttemptContext;
+  readonly progress: ProgressCells;
+  readonly guard: RecordGuard;
+}
+
+export class MapLoop {
+  /**
+   * How many records were read so far. This includes the records before `start`, and those that
+   * could not be decoded.
+   */
+  records = 0;
+  readonly #parts: MapLoopParts;
+  #gate: EmitGate;
+  #emit: Emit<unknown, unknown>;
+  readonly #done: DoneBytes;
+  /** The bytes before the first record to map; undefined until that record is reached. */
+  #bytesBefore: number | undefined;
+
+  constructor(parts: MapLoopParts) {
+    this.#parts = parts;
+    this.#done = new DoneBytes(parts.reader, parts.split);
+    if (parts.start === 0) this.#bytesBefore = 0;
+    this.#gate = new EmitGate("map", parts.progress);
+    this.#emit = parts.emitThrough(this.#gate);
+  }
+
+  async run(): Promise<void> {
+    const { reader, progress, guard } = this.#parts;
+    await progress.follow(
+      () => this.bytes,
+      async () => {
+        if (!(await this.#skip())) return;
+        try {
+          do {
+            await (guard.isActive ? this.#mapGuarded() : this.#mapAll());
+            // `fill` is called outside the loops, because the error of an unreadable file belongs
+            // to no record.
+          } while (await reader.fill());
+          this.#done.finish();
+        } catch (error) {
+          if (!(error instanceof EndOfShare)) throw error;
+          this.records = error.ordinal;
+        }
+      },
+    );
+  }
+
+  /** The input size of the records that were mapped so far. */
+  get bytes(): number {
+    if (this.records < this.#parts.start) return 0;
+    const { count } = this.#done;
+    this.#bytesBefore ??= count;
+    return count - this.#bytesBefore;
+  }
+
+  /** Skips the records that other attempts map. Returns false if no records follow them. */
+  async #skip(): Promise<boolean> {
+    const { start, reader, progress } = this.#parts;
+    if (start === 0) return true;
+    for (;;) {
+      try {
+        while (this.records < start && reader.next()) this.records++;
+      } catch {
+        // The attempt that maps this record reports that it cannot be decoded.
+        this.records++;
+      }
+      if (this.records === start) break;
+      progress.showAlive();
+      if (!(await reader.fill())) return false;
+    }
+    // Forces a progress report at the first record to map. The report reads `bytes`, which sets
+    // `#bytesBefore`.
+    progress.ask();
+    return true;
+  }
+
+  async #mapAll(): Promise<void> {
+    try {
+      this.#gate.isOpen = true;
+      // When map returns a promise, the inner loop ends at that record, and starts again after the
+      // wait.
+      for (let waiting = this.#mapLoaded(); waiting !== undefined; waiting = this.#mapLoaded()) {
+        await waiting;
+        this.#renewGate();
+      }
+      this.#gate.close();
+    } catch (error) {
+      this.#gate.close();
+      if (error instanceof EndOfShare || !isCausedByRecord(error)) throw error;
+      const failure = this.#failureOf(error);
+      const ordinal = this.records - 1;
+      const isBeyondEnd = this.#parts.progress.isBeyondEnd(ordinal);
+      throw isBeyondEnd && failure instanceof UndecodableRecord ? new EndOfShare(ordinal) : failure;
+    }
+  }
+
+  /** Wraps an error together with the current record. */
+  #failureOf(error: unknown): RecordFailure {
+    const ordinal = this.records - 1;
+    const origin = this.#origin(ordinal);
+    // `begin` is called as soon as a record is decoded.
+    const isDecoded = this.#parts.progress.read().ordinal === ordinal;
+    return isDecoded ? new RecordFailure(origin, error) : new UndecodableRecord(origin, error);
+  }
+
+  /** Operations that an async map has not awaited must not emit during the next record. */
+  #renewGate(): void {
+    this.#gate.close();
+    this.#gate = new EmitGate("map", this.#parts.progress);
+    this.#emit = this.#parts.emitThrough(this.#gate);
+    this.#gate.isOpen = true;
+  }
+
+  #origin(ordinal: number): RecordOrigin {
+    return originOf(this.#parts.reader, this.#parts.split, ordinal);
+  }
+
+  /** The hot loop: it maps all records that are in memory, until a call returns a promise. */
+  #mapLoaded(): Promise<void> | undefined {
+    const { map, context, progress } = this.#parts;
+    const reader = this.#parts.reader.inner ?? this.#parts.reader;
+    const gate = this.#gate;
+    const emit = this.#emit;
+    let records = this.records;
+    try {
+      for (;;) {
+        // The record is counted before it is read, because a record that cannot be decoded counts
+        // too.
+        records++;
+        if (!reader.next()) {
+          records--;
+          return undefined;
+        }
+        progress.begin(records - 1);
+        const result = map(reader.key, reader.value, emit, context);
+        if (result !== undefined && isPromise(result)) return result;
+        // The gate is closed if the engine threw an error in `emit`, even if map has caught that
+        // error.
+        if (!gate.isOpen) return undefined;
+      }
+    } finally {
+      this.records = records;
+    }
+  }
+
+  /**
+   * Maps all records that are in memory. Each record's output is buffered until map has succeeded.
+   */
+  async #mapGuarded(): Promise<void> {
+    const { reader, context, progress, guard } = this.#parts;
+    for (;;) {
+      const ordinal = this.records;
+      if (progress.isBeyondEnd(ordinal)) throw new EndOfShare(ordinal);
+      try {
+        this.records++;
+        if (!reader.next()) {
+          this.records--;
+          return;
+        }
+      } catch (error) {
+        // Trying again would not help to decode the record.
+        progress.begin(ordinal);
+        guard.skipFailed(this.#origin(ordinal), error);
+        continue;
+      }
+      const knownError = guard.fatalErrorOf(ordinal);
+      if (knownError !== undefined) {
+        progress.skipRecord();
+        guard.skip(this.#origin(ordinal), knownError);
+        continue;
+      }
+      progress.begin(ordinal);
+      await guard.attempt(
+        () => this.#mapOne(reader, context),
+        () => this.#origin(ordinal),
+      );
+    }
+  }
+
+  #mapOne(
+    { key, value }: RecordReader<unknown, unknown>,
+    context: AttemptContext,
+  ): void | Promise<void> {
+    const gate = this.#gate;
+    gate.isOpen = true;
+    let waiting: void | Promise<void>;
+    try {
+      waiting = this.#parts.map(key, value, this.#emit, context);
+    } catch (error) {
+      gate.close();
+      throw error;
+    }
+    if (!isPromise(waiting)) return gate.close();
+    return this.#mapAsync(waiting);
+  }
+
+  async #mapAsync(waiting: PromiseLike<unknown>): Promise<void> {
+    try {
+      await waiting;
+    } finally {
+      this.#renewGate();
+      this.#gate.isOpen = false;
+    }
+  }
+}

@@ -1,0 +1,122 @@
+/**
+ * Opens a split with the job's input format. If the input is the output of another step, it reads
+ * the runs that the reduce tasks of that step wrote.
+ */
+
+import type { InputFormat, RecordReader, Segment, Split, StepSource } from "../../../api/input.ts";
+import { jsonText } from "../../../api/json/json-text.ts";
+import { assert } from "../../../base/assert.ts";
+import { ByteReader } from "../../../base/bytes/bytes.ts";
+import { show } from "../../../base/wording/show.ts";
+import type { RunRegion } from "../../../files/commit/region.ts";
+import type { FetchRun } from "../../../files/commit/run-transfer.ts";
+import { contentOf } from "../../../files/read/record-content.ts";
+import { isRemoteUrl } from "../../../files/stores/remote-url.ts";
+import { RunReader } from "../../shuffle/run-file/run-reader.ts";
+import { ContentReader, isPlainFile } from "./content-reader.ts";
+
+/** Opens the reader of a split. `fetchRun` downloads runs from a remote store. */
+export function openReader(
+  format: InputFormat<unknown, unknown>,
+  split: Split,
+  fetchRun?: FetchRun,
+): RecordReader<unknown, unknown> {
+  if (format.step !== undefined) return new StepReader(format.step, split, fetchRun);
+  if (split.segments.every(isPlainFile)) return format.open(split);
+  return new ContentReader(format, split);
+}
+
+/**
+ * Like `openReader`, but for a task that may skip bad records. A file that is broken, or
+ * that the format refuses, counts as one bad record. The reader calls `onAlive` while it checks
+ * files.
+ */
+export function openLenientReader(
+  format: InputFormat<unknown, unknown>,
+  split: Split,
+  fetchRun: FetchRun | undefined,
+  onAlive: () => void,
+): RecordReader<unknown, unknown> {
+  if (format.step !== undefined) return openReader(format, split, fetchRun);
+  return new ContentReader(format, split, onAlive);
+}
+
+/** Reads the records of runs, decoding keys and values with the codecs of the step before. */
+class StepReader implements RecordReader<unknown, unknown> {
+  key: unknown;
+  value: unknown;
+  readonly position = { path: "", fileIndex: 0, offset: 0 };
+  readonly #source: StepSource;
+  readonly #split: Split;
+  readonly #fetchRun: FetchRun | undefined;
+  readonly #reader = new ByteReader();
+  #segment = -1;
+  #bytesBefore = 0;
+  #run: RunReader | undefined;
+
+  constructor(source: StepSource, split: Split, fetchRun: FetchRun | undefined) {
+    this.#source = source;
+    this.#split = split;
+    this.#fetchRun = fetchRun;
+  }
+
+  get bytesRead(): number {
+    return this.#bytesBefore + (this.#run?.bytesRead ?? 0);
+  }
+
+  next(): boolean {
+    const run = this.#run;
+    if (run === undefined || !run.next()) return false;
+    this.position.offset++;
+    this.#reader.reset(run.keyBytes, run.keyStart, run.keyEnd);
+    this.key = this.#source.key.readLast(this.#reader);
+    this.#reader.reset(run.valueBytes, run.valueStart, run.valueEnd);
+    this.value = this.#source.value.readLast(this.#reader);
+    return true;
+  }
+
+  fill(): boolean | Promise<boolean> {
+    this.close();
+    const before = this.#split.segments[this.#segment];
+    if (before !== undefined) this.#bytesBefore += before.end - before.start;
+    const segment = this.#split.segments[++this.#segment];
+    if (segment === undefined) return false;
+    const { file, start, end, run } = segment;
+    assert(run !== undefined, "the input of a later step consists of runs");
+    const { path } = file;
+    const region = { path, offset: start, lengthBytes: end - start, ...run };
+    if (!isRemoteUrl(path)) return this.#open(file, region);
+    assert(
+      this.#fetchRun !== undefined,
+      "a remote run is read only by an attempt that can download it",
+    );
+    return this.#fetchRun(region).then((here) => this.#open(file, here));
+  }
+
+  #open(file: Segment["file"], run: RunRegion): true {
+    this.#run = new RunReader(run.path, run);
+    this.position.path = file.name;
+    this.position.fileIndex = file.index;
+    // In the output of a step, the position counts records, because byte offsets would not help
+    // users.
+    this.position.offset = -1;
+    return true;
+  }
+
+  excerpt(charsMax: number): string {
+    return `${show(this.key, charsMax)} ${show(this.value, charsMax)}`.slice(0, charsMax);
+  }
+
+  content(bytesMax: number): Uint8Array | undefined {
+    const { keyStart, keyEnd, valueStart, valueEnd } = this.#run!;
+    // Checked before the conversion to text, which takes several times as much memory.
+    if (keyEnd - keyStart + valueEnd - valueStart > bytesMax) return undefined;
+    const json = Buffer.from(`{"key":${jsonText(this.key)},"value":${jsonText(this.value)}}`);
+    return contentOf(json, 0, json.length, bytesMax);
+  }
+
+  close(): void {
+    this.#run?.close();
+    this.#run = undefined;
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * Takes the sample for `range()`: it maps some records of the input, sorts the emitted keys, and
+ * cuts them into R equal parts. The boundaries decide each key's partition, so they must depend
+ * only on the input and R, and not on the number of threads or the split size.
+ */
+
+import { formatOfSplit } from "../../api/input.ts";
+import type { ErasedDefinition } from "../../api/job.ts";
+import { compareBytes } from "../../base/bytes/bytes.ts";
+import { isBroken } from "../../files/read/checked-file.ts";
+import type { GroupEnd } from "../shuffle/groups/group.ts";
+import { AttemptContext } from "./attempt-context.ts";
+import { EmitGate } from "./emit/emit-gate.ts";
+import { emitFactory } from "./emit/emitter.ts";
+import type { RecordSink } from "./emit/record-sink.ts";
+import type { AttemptEnvironment } from "./map/map-attempt.ts";
+import { groupEndFunction } from "./partition.ts";
+import { openLenientReader, openReader } from "./read/open-reader.ts";
+import { isCausedByRecord } from "./record-failure.ts";
+import type { SampleTaskSpec } from "./task-spec.ts";
+
+/** The maximum number of records that are sampled from one window (a piece of the input). */
+const WINDOW_RECORDS_MAX = 1000;
+/** The limit of keys in the sample, because map may emit any number of them. */
+const KEYS_MAX = 100_000;
+/** A compressed file up to this size is first read to its end, to check that it is intact. */
+const CHECKED_BYTES_MAX = 1024 * 1024;
+
+/** Returns the R - 1 encoded keys at which partitions 1 to R - 1 begin. */
+export async function runSampleAttempt(
+  spec: Pick<SampleTaskSpec, "windows" | "partitions" | "previous" | "skip">,
+  environment: AttemptEnvironment,
+): Promise<Uint8Array[]> {
+  const { job, params, progress } = environment;
+  const context = new AttemptContext(params, spec.previous, { phase: "map", task: -1, attempt: 0 });
+  const sample = new KeySample(job);
+  const gate = new EmitGate("map");
+  const emit = emitFactory(job, sample)(gate);
+  gate.isOpen = true;
+  const skip = new Set(spec.skip.map(({ ordinal }) => ordinal));
+  let steps = 0;
+  for (const { split, stride } of spec.windows) {
+    const format = formatOfSplit(job.input(params), split);
+    const reader =
+      split.sizeBytes <= CHECKED_BYTES_MAX
+        ? openLenientReader(format, split, environment.fetchRun, () => progress.showAlive())
+        : openReader(format, split, environment.fetchRun);
+    const before = sample.count;
+    try {
+      let left = WINDOW_RECORDS_MAX * stride;
+      while (left > 0 && (await reader.fill())) {
+        for (; left > 0; left--) {
+          const step = steps++;
+          progress.begin(step);
+          try {
+            if (!reader.next()) break;
+            if (left % stride === 0 && !skip.has(step))
+              await job.map(reader.key, reader.value, emit, context);
+          } catch (error) {
+            // An error that the record caused is ignored: the map attempt of the record will report
+            // it, and the sample does not need the record.
+            if (!isCausedByRecord(error)) throw error;
+          }
+        }
+      }
+    } catch (error) {
+      // The map attempt will report a broken file too. Its keys are dropped, because the number of
+      // keys read before the error varies from run to run.
+      if (!isBroken(error)) throw error;
+      sample.count = before;
+    } finally {
+      reader.close();
+    }
+  }
+  return sample.boundaries(spec.partitions);
+}
+
+/** Collects the emitted keys instead of writing map output. */
+class KeySample implements RecordSink {
+  readonly #keys: Uint8Array[] = [];
+  readonly #groupEnd: GroupEnd | undefined;
+
+  constructor(job: ErasedDefinition) {
+    this.#groupEnd = groupEndFunction(job.key);
+  }
+
+  collect(bytes: Buffer, start: number, end: number): void {
+    if (this.#keys.length >= KEYS_MAX) return;
+    const keyEnd = this.#groupEnd === undefined ? end : this.#groupEnd(bytes, start, end);
+    this.#keys.push(Uint8Array.prototype.slice.call(bytes, start, keyEnd));
+  }
+
+  collectNumber(bytes: Buffer, start: number, end: number): void {
+    this.collect(bytes, start, end);
+  }
+
+  get count(): number {
+    return this.#keys.length;
+  }
+
+  /** Drops all but the first `count` keys. */
+  set count(count: number) {
+    this.#keys.length = count;
+  }
+
+  boundaries(partitions: number): Uint8Array[] {
+    const keys = this.#keys.sort((a, b) => compareBytes(a, 0, a.length, b, 0, b.length));
+    const boundaries: Uint8Array[] = [];
+    for (let index = 1; index < partitions && keys.length > 0; index++) {
+      boundaries.push(keys[Math.floor((index * keys.length) / partitions)]!);
+    }
+    return boundaries;
+  }
+}

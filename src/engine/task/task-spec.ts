@@ -1,0 +1,149 @@
+/**
+ * The request and the result of an attempt. Both are plain data, so that a slot can be a thread of
+ * this process or a process on another machine.
+ */
+
+import type { Split } from "../../api/input.ts";
+import type { Counters } from "../../api/results/counters.ts";
+import type { BadRecord, Failure, SkippedRecord } from "../../api/results/failure.ts";
+import type { Written } from "../../files/commit/part/written.ts";
+import type { RunRegion } from "../../files/commit/region.ts";
+import type { UploadTarget } from "../../files/stores/remote-url.ts";
+import type { MapOutput } from "../shuffle/map-output.ts";
+import type { RecordFailure } from "./record-failure.ts";
+
+/** The fields that the requests of all attempts have. */
+export interface TaskSpec {
+  /** Index of the step in its pipeline. */
+  readonly step: number;
+  readonly task: number;
+  readonly attempt: number;
+  /** The budget of the slot for buffers, in bytes. */
+  readonly memoryBytes: number;
+  /** The folder for the attempt's files, whose names begin with `fileName`. */
+  readonly directory: string;
+  readonly fileName: string;
+  /** The user counters of the previous step. */
+  readonly previous: Readonly<Record<string, number>>;
+  /** Records (or groups) to skip, because they crashed the threads of earlier attempts. */
+  readonly skip: readonly SkippedRecord[];
+  /**
+   * How many bad records the attempt may skip itself. With 0, the first bad record fails the
+   * attempt.
+   */
+  readonly skipsLeft: number;
+  /**
+   * Set when an audit repeats a task to check that it is deterministic: the slot reports the job's
+   * calls of `Math.random()`, `Date.now()` and similar functions.
+   */
+  readonly reportsNondeterminism?: boolean;
+}
+
+/** A range of a split's records, by their ordinals (indexes in the split): [start, end). */
+export interface RecordShare {
+  readonly start: number;
+  /** Infinite if all records from `start` on belong to the share. */
+  readonly end: number;
+}
+
+/** One map attempt: a split in, R sorted regions out. */
+export interface MapTaskSpec extends TaskSpec {
+  readonly kind: "map";
+  readonly split: Split;
+  /** The records of the split that this attempt maps; by default all. */
+  readonly share?: RecordShare | undefined;
+  readonly partitions: number;
+  /** Boundaries between partitions as encoded keys, for `range()`. */
+  readonly boundaries: readonly Uint8Array[] | undefined;
+}
+
+/** One reduce attempt: a partition's regions in the order of their map tasks, one part out. */
+export interface ReduceTaskSpec extends TaskSpec {
+  readonly kind: "reduce";
+  /** Identifies the run of the job. It is the same for all attempts. */
+  readonly run: string;
+  readonly regions: readonly RunRegion[];
+  /**
+   * Whether the regions already hold results, which only have to be written in the output's format.
+   */
+  readonly passThrough: boolean;
+  /** A part of the job's output, or a run that the next step reads. */
+  readonly output: "part" | "step";
+  /** Whether the part is written as encoded records instead of in the job's output format. */
+  readonly asRecords?: boolean;
+  readonly outputPath: string;
+  /** Where the finished file is uploaded; undefined if the file itself is committed. */
+  readonly upload: UploadTarget | undefined;
+}
+
+/** A piece of the input that a sample reads. */
+export interface SampleWindow {
+  readonly split: Split;
+  /** The sample takes every n-th record; 1 for all. */
+  readonly stride: number;
+}
+
+/** Reads a sample of the input through `map`, to find the boundaries of `range()`. */
+export interface SampleTaskSpec extends TaskSpec {
+  readonly kind: "sample";
+  readonly windows: readonly SampleWindow[];
+  readonly partitions: number;
+}
+
+export type AnyTaskSpec = MapTaskSpec | ReduceTaskSpec | SampleTaskSpec;
+
+/** The fields that the results of map and reduce attempts have. */
+interface TaskResult {
+  readonly counters: Counters;
+  readonly spills: number;
+  readonly bad: readonly BadRecord[];
+  /** How many records the attempt skipped after they had failed in it. */
+  readonly skipped: number;
+  /** The error of the last skipped record. It is shown if the job has skipped too many. */
+  readonly lastSkipped: Failure | undefined;
+  /** What the attempt wrote to the console; usually empty. */
+  readonly log: string;
+}
+
+export interface MapResult extends TaskResult {
+  readonly kind: "map";
+  readonly output: MapOutput;
+  /**
+   * The ordinal of the first record that the attempt has not mapped: the number of records read, or
+   * the end of its share.
+   */
+  readonly end: number;
+  /** See `RecordReader.warnings`. */
+  readonly warnings?: readonly string[] | undefined;
+}
+
+export interface ReduceResult extends TaskResult {
+  readonly kind: "reduce";
+  readonly written: Written;
+  /**
+   * The keys with the most records, the largest first; up to ten. Empty if the attempt has not seen
+   * each key, because WebAssembly kernels reduced whole batches.
+   */
+  readonly keys: readonly KeyCount[];
+}
+
+/** A key, and how many records a reduce task has received for it. */
+export interface KeyCount {
+  /** The key as text, cut to 200 characters; undefined if the key was too long to store. */
+  readonly key: string | undefined;
+  readonly records: number;
+}
+
+export interface SampleResult {
+  readonly kind: "sample";
+  readonly boundaries: readonly Uint8Array[];
+}
+
+/**
+ * A result to which the slot has not yet added the log and the description of the last failure.
+ */
+export type Attempted<R extends TaskResult> = Omit<R, "log" | "lastSkipped"> & {
+  readonly lastFailure: RecordFailure | undefined;
+};
+
+export type AnyTaskResult = MapResult | ReduceResult | SampleResult;

@@ -1,0 +1,93 @@
+/**
+ * An output that is one file. The committer commits the parts to a folder beside the file. When all
+ * parts are there, they are joined into the file. The folder then keeps only the manifest, the bad
+ * records and the logs.
+ *
+ *     report.csv
+ *     .report.csv.sheaf/_SUCCESS, _bad/, _logs/
+ *
+ * What always holds: the complete file appears in one step, and an older file stays until then. The
+ * manifest is written first, under a temporary name, and has the file's size and checksum. So after
+ * a crash, the next process can tell whether the file is in place, and can complete the
+ * publication.
+ */
+
+import { closeSync, openSync, writeSync } from "node:fs";
+import { crc32 } from "node:zlib";
+import type { JoinedFile } from "../../../api/results/manifest.ts";
+import { crc32Text } from "../../../base/bytes/checksum.ts";
+import { SheafError } from "../../../base/error.ts";
+import { outputError } from "../output-error.ts";
+import type { SizeAndChecksum } from "../part/part-writer.ts";
+import type { JoinParts, StoredPart } from "./join-parts.ts";
+
+export interface OutputFile {
+  /** The file as results and messages show it: its real path, or its URL. */
+  readonly output: string;
+  /**
+   * Refuses a file that must not be replaced. `inputs` are the files that the job reads, and `code`
+   * returns its source files.
+   *
+   * @throws SheafError `USAGE` or `OUTPUT_EXISTS`.
+   */
+  check(inputs: readonly string[], code: () => Iterable<string>): void | Promise<void>;
+  /**
+   * Joins the parts into a temporary file in `folder`.
+   *
+   * @throws SheafError `OUTPUT_FAILED` or `NO_SPACE`.
+   */
+  join(parts: readonly StoredPart[], folder: string): Promise<JoinedFile>;
+  /**
+   * Puts the joined file in place. It also succeeds if a file with the same bytes is already there.
+   *
+   * @throws SheafError `OUTPUT_EXISTS` or `OUTPUT_FAILED`. Then the old file is unchanged.
+   */
+  place(file: JoinedFile, folder: string): void | Promise<void>;
+  /** Whether a file with these bytes is in place. */
+  isPlaced(file: JoinedFile): boolean | Promise<boolean>;
+}
+
+/** The name of the joined file until it is put in place. */
+export const PRIVATE_NAME = "joined";
+
+/** Writes the joined parts to a file on this machine. */
+export async function writeJoined(
+  path: string,
+  join: JoinParts,
+  parts: readonly StoredPart[],
+): Promise<SizeAndChecksum> {
+  let bytes = 0;
+  let crc = 0;
+  let file: number | undefined;
+  try {
+    file = openSync(path, "w");
+    for await (const block of join(parts)) {
+      for (let at = 0; at < block.length; ) at += writeSync(file, block, at);
+      crc = crc32(block, crc);
+      bytes += block.length;
+    }
+    return { bytes, crc32: crc32Text(crc) };
+  } catch (error) {
+    throw outputError("write", path, error);
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+}
+
+export function fileExists(shown: string): SheafError {
+  return new SheafError(
+    "OUTPUT_EXISTS",
+    `The output file ${shown} exists. Choose another, or pass --overwrite to replace it when the ` +
+      "job succeeds.",
+    { data: { path: shown } },
+  );
+}
+
+export function fileAppeared(shown: string): SheafError {
+  return new SheafError(
+    "OUTPUT_EXISTS",
+    `Cannot put the output in place: ${shown} has appeared while the job ran. ` +
+      "Run the job again with another output.",
+    { data: { path: shown } },
+  );
+}

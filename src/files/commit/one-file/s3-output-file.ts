@@ -1,0 +1,72 @@
+/**
+ * An output that is one object on S3. The parts are joined on the machine that commits the output,
+ * and uploaded from there.
+ */
+
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { JoinedFile } from "../../../api/results/manifest.ts";
+import { SheafError } from "../../../base/error.ts";
+import { planningPolicy } from "../../stores/s3/s3-settings.ts";
+import { S3Store } from "../../stores/s3/s3-store.ts";
+import { parseS3Url, type S3Location, s3Url } from "../../stores/s3/s3-url.ts";
+import { uploadFile } from "../part/part-upload.ts";
+import { hasChecksum, type JoinParts, type StoredPart } from "./join-parts.ts";
+import {
+  fileAppeared,
+  fileExists,
+  type OutputFile,
+  PRIVATE_NAME,
+  writeJoined,
+} from "./output-file.ts";
+
+export class S3OutputFile implements OutputFile {
+  readonly output: string;
+  readonly #location: S3Location;
+  readonly #overwrite: boolean;
+  readonly #join: JoinParts;
+
+  constructor(url: string, options: { readonly overwrite: boolean; readonly join: JoinParts }) {
+    this.#location = parseS3Url(url);
+    this.output = s3Url(this.#location);
+    this.#overwrite = options.overwrite;
+    this.#join = options.join;
+  }
+
+  async check(inputs: readonly string[]): Promise<void> {
+    if (inputs.includes(this.output)) {
+      throw new SheafError(
+        "USAGE",
+        `Cannot write to ${this.output}: it is an input of the job. Choose another name.`,
+      );
+    }
+    const store = new S3Store({ role: "write", policy: planningPolicy() });
+    if (this.#overwrite || (await store.head(this.#location)) === undefined) return;
+    throw fileExists(this.output);
+  }
+
+  async join(parts: readonly StoredPart[], folder: string): Promise<JoinedFile> {
+    const facts = await writeJoined(join(folder, PRIVATE_NAME), this.#join, parts);
+    return { name: this.#location.key.slice(this.#location.key.lastIndexOf("/") + 1), ...facts };
+  }
+
+  async place(file: JoinedFile, folder: string): Promise<void> {
+    const path = join(folder, PRIVATE_NAME);
+    const store = new S3Store({ role: "write" });
+    try {
+      if (!this.#overwrite && (await store.head(this.#location)) !== undefined) {
+        if (await this.isPlaced(file)) return;
+        throw fileAppeared(this.output);
+      }
+      const { uploadId, pieces } = await uploadFile(path, file.bytes, this.#location, () => {});
+      await store.uploads.finish(this.#location, uploadId, pieces, file.bytes);
+    } finally {
+      await rm(path, { force: true });
+    }
+  }
+
+  async isPlaced(file: JoinedFile): Promise<boolean> {
+    const found = await new S3Store({ role: "write" }).head(this.#location);
+    return found?.sizeBytes === file.bytes && (await hasChecksum(this.output, file));
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * Stores the sorted runs that pass from one pipeline step to the next: in a folder on a disk that
+ * all tasks can reach, or in the remote store of the output. Each iteration of a step has its own
+ * folder or prefix there, and each attempt its own file name. So no attempt overwrites a file that
+ * a reader may have opened.
+ */
+
+import { join } from "node:path";
+import type { StepLabel } from "../../api/results/report.ts";
+import { isRemoteUrl } from "../stores/remote-url.ts";
+import { makeFolder, removeQuietly } from "./folders.ts";
+import { stepRunName } from "./part/part-name.ts";
+
+/** The remaining runs are removed when the output is published or aborted. */
+export interface StepRuns {
+  /**
+   * Makes the folder or prefix for the runs of one iteration of a step. Returns the path of a
+   * folder, or a URL on S3 or HDFS.
+   */
+  open(step: StepLabel): string;
+  /**
+   * Removes this folder or prefix with its runs, after the next step has read them. It never
+   * throws.
+   */
+  remove(location: string): void | Promise<void>;
+}
+
+/** The name of the folder or prefix for the runs of one iteration. */
+export function stepRunsName({ step, iteration }: StepLabel): string {
+  return `runs-${step}-${iteration}`;
+}
+
+/** The path or URL of an attempt's run. `location` comes from `StepRuns.open`. */
+export function stepRunPath(location: string, task: number, attempt: number): string {
+  const name = stepRunName(task, attempt);
+  return isRemoteUrl(location) ? `${location}/${name}` : join(location, name);
+}
+
+/** Stores runs in subfolders of a folder that the caller removes. */
+export class FolderStepRuns implements StepRuns {
+  readonly #parent: string;
+
+  constructor(parent: string) {
+    this.#parent = parent;
+  }
+
+  open(step: StepLabel): string {
+    const location = join(this.#parent, stepRunsName(step));
+    makeFolder(location);
+    return location;
+  }
+
+  remove(location: string): void {
+    removeQuietly(location);
+  }
+}

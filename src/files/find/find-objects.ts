@@ -1,0 +1,128 @@
+/**
+ * Finds the objects that an input on S3 names, as `find-input-files.ts` does for files: an object,
+ * all objects below a prefix, or those that match a glob, sorted by the bytes of their names.
+ *
+ * What always holds: in the output of a job, only the parts that its manifest lists are read. So
+ * parts of a run that failed, or of one that is still writing, are never read.
+ */
+
+import { compressionOf } from "../../api/input.ts";
+import { compareUtf8 } from "../../base/bytes/compare-utf8.ts";
+import { SheafError } from "../../base/error.ts";
+import { INPUT_FILES_MAX } from "../../base/limits.ts";
+import { tooMany } from "../input-error.ts";
+import { planningPolicy } from "../stores/s3/s3-settings.ts";
+import { S3Store, type StoredObject } from "../stores/s3/s3-store.ts";
+import { parseS3Url, type S3Location, s3Url } from "../stores/s3/s3-url.ts";
+import { requireNotArchived, requireReadable } from "./archived-objects.ts";
+import type { FoundFile, FoundInput } from "./file-names.ts";
+import { KeyTree } from "./key-tree.ts";
+import type { LeftOutNames } from "./left-out-names.ts";
+import { isGlob, literalStart, matchGlob, splitGlob } from "./match-glob.ts";
+import { onlyPublished } from "./published-parts.ts";
+
+/** State that the listings of all patterns share. */
+interface Listing {
+  /** The number of files that the previous patterns named. */
+  readonly first: number;
+  readonly leftOut: LeftOutNames;
+}
+
+export async function findObjects(url: string, listing: Listing): Promise<FoundInput> {
+  const store = new S3Store({ role: "read", policy: planningPolicy() });
+  const location = parseS3Url(url);
+  const { bucket, key } = location;
+  const file = (object: StoredObject, folder: string, index: number): FoundFile => ({
+    path: s3Url({ bucket, key: object.key }),
+    name: object.key.slice(folder.length),
+    index: listing.first + index,
+    sizeBytes: object.sizeBytes,
+    modifiedMs: object.modifiedMs,
+    compression: compressionOf(object.key),
+    etag: object.etag,
+  });
+  const single = key === "" || key.endsWith("/") ? undefined : await store.head(location);
+  if (single !== undefined) requireReadable(bucket, single);
+  const found = await (single !== undefined
+    ? { objects: [single], folder: key.slice(0, key.lastIndexOf("/") + 1) }
+    : isGlob(key)
+      ? objectsOfGlob(store, url, location, listing)
+      : objectsBelow(store, url, location, listing));
+  const { objects, folder } = found;
+  if (single === undefined) await requireNotArchived(store, bucket, objects);
+  return {
+    folder: s3Url({ bucket, key: folder }),
+    files: objects.map((object, index) => file(object, folder, index)),
+  };
+}
+
+/** Objects, and the key of the folder to which their names are relative. */
+interface Found {
+  readonly objects: readonly StoredObject[];
+  readonly folder: string;
+}
+
+async function objectsBelow(
+  store: S3Store,
+  url: string,
+  { bucket, key }: S3Location,
+  listing: Listing,
+): Promise<Found> {
+  const folder = key === "" || key.endsWith("/") ? key : `${key}/`;
+  const listed = await list(store, { bucket, key: folder }, listing);
+  const byName = new Map(listed.map((object) => [object.key.slice(folder.length), object]));
+  const names = new KeyTree(byName.keys()).listFiles("", listing.leftOut);
+  const visible = names.sort(compareUtf8).map((name) => byName.get(name)!);
+  const leaveOut = (left: string) => listing.leftOut.hidden(left.slice(folder.length));
+  const objects = await onlyPublished(store, bucket, visible, "all", leaveOut);
+  if (objects.length > 0) return { objects, folder };
+  throw new SheafError(
+    "INPUT_MISSING",
+    listed.length === 0
+      ? `Cannot find the input "${url}": no key in the bucket ${bucket} is that or begins with ` +
+          `"${folder}". Check the key.`
+      : `Cannot find any input in "${url}": it holds no objects ` +
+          '(names that begin with "." or "_" do not count).',
+    { data: { file: url } },
+  );
+}
+
+async function objectsOfGlob(
+  store: S3Store,
+  url: string,
+  { bucket, key }: S3Location,
+  listing: Listing,
+): Promise<Found> {
+  const split = splitGlob(key);
+  const folder = split.folder === "." ? "" : split.folder;
+  const listed = await list(store, { bucket, key: literalStart(key) }, listing);
+  const byName = new Map(listed.map((object) => [object.key.slice(folder.length), object]));
+  const names = await matchGlob(new KeyTree(byName.keys()), split.rest, listing.leftOut);
+  const matched = names.sort(compareUtf8).map((name) => byName.get(name)!);
+  const leaveOut = (left: string) => listing.leftOut.hidden(left.slice(folder.length));
+  const objects = await onlyPublished(store, bucket, matched, "some", leaveOut);
+  if (objects.length > 0) return { objects, folder };
+  throw new SheafError(
+    "INPUT_MISSING",
+    `Cannot find any input that matches "${url}". ` +
+      'Check the pattern; "*" stays within one folder, "**" goes down.',
+    { data: { file: url } },
+  );
+}
+
+/** The objects below a prefix, sorted by key, without the empty ones that represent folders. */
+async function list(
+  store: S3Store,
+  location: S3Location,
+  { first, leftOut }: Listing,
+): Promise<StoredObject[]> {
+  const objects: StoredObject[] = [];
+  for await (const page of store.list(location, { asksRestored: true })) {
+    for (const object of page) {
+      if (!object.key.endsWith("/")) objects.push(object);
+      else if (object.sizeBytes > 0) leftOut.hidden(object.key);
+    }
+    if (first + objects.length > INPUT_FILES_MAX) throw tooMany();
+  }
+  return objects.sort((a, b) => compareUtf8(a.key, b.key));
+}

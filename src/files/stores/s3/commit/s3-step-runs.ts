@@ -1,0 +1,59 @@
+/**
+ * On a cluster without a shared disk, sorted runs pass from one pipeline step to the next through
+ * S3. They are objects below the output, under the id of the job, with names that readers of the
+ * output ignore.
+ */
+
+import type { StepLabel } from "../../../../api/results/report.ts";
+import { inParallel } from "../../../../base/in-parallel.ts";
+import { type StepRuns, stepRunsName } from "../../../commit/step-runs.ts";
+import { planningPolicy } from "../s3-settings.ts";
+import { S3Store } from "../s3-store.ts";
+import { parseS3Url, type S3Location, s3Url } from "../s3-url.ts";
+import { collectPages } from "./s3-leftovers.ts";
+import type { S3OutputLayout } from "./s3-output-layout.ts";
+
+const REQUESTS_AT_ONCE = 16;
+
+export class S3StepRuns implements StepRuns {
+  readonly #layout: S3OutputLayout;
+  readonly #run: string;
+
+  constructor(layout: S3OutputLayout, run: string) {
+    this.#layout = layout;
+    this.#run = run;
+  }
+
+  /** Makes nothing, because a folder on S3 is only a prefix of keys. */
+  open(step: StepLabel): string {
+    return s3Url(this.#layout.intermediate(this.#run, stepRunsName(step)));
+  }
+
+  async remove(location: string): Promise<void> {
+    const { bucket, key } = parseS3Url(location);
+    await removeBelow({ bucket, key: `${key}/` });
+  }
+
+  /** Removes all intermediate objects of this job. It never throws. */
+  async removeAll(): Promise<void> {
+    await removeBelow(this.#layout.intermediate(this.#run, ""));
+  }
+}
+
+/** Removes the objects and aborts the uploads with this prefix. */
+async function removeBelow(location: S3Location): Promise<void> {
+  const { bucket } = location;
+  // The job waits for this, so it uses few retries. If it fails, the rest is removed when the job
+  // ends, or by the next job with this output.
+  const store = new S3Store({ role: "write", policy: planningPolicy() });
+  try {
+    for await (const page of store.list(location)) {
+      await inParallel(page, REQUESTS_AT_ONCE, ({ key }) => store.remove({ bucket, key }));
+    }
+    for (const { key, uploadId } of await collectPages(store.uploads.list(location))) {
+      await store.uploads.abort({ bucket, key }, uploadId);
+    }
+  } catch {
+    // See above.
+  }
+}

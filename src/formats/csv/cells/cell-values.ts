@@ -1,0 +1,265 @@
+/**
+ * Converts the text of a cell to a value of its column's kind. `plain-cells.ts` has a faster way
+ * for the most common spellings, which gives the same values.
+ */
+
+import { show } from "../../../base/wording/show.ts";
+import type { CsvKind } from "../csv-types.ts";
+import { type DateOrder, timeOf } from "./date-cells.ts";
+import { type DecimalSign, decimalSignIn, type NumberParts, numberParts } from "./number-cells.ts";
+
+/** How a file spells its values. */
+export interface Spelling {
+  /** The decimal sign; undefined if no number in the file shows it. */
+  readonly decimal: DecimalSign | undefined;
+  /** Whether `1.799` has a decimal point if the sign is not known, as between commas. */
+  readonly prefersPoint?: boolean;
+  /** The order of the day and the month; undefined if no date in the file shows it. */
+  readonly dates: DateOrder | undefined;
+  /** The words for true, in lower case. */
+  readonly yes: ReadonlySet<string>;
+  /** The words for false, in lower case. */
+  readonly no: ReadonlySet<string>;
+  /** The texts that stand for an empty cell, if the job names them. */
+  readonly empty: ReadonlySet<string> | undefined;
+  /** Whether the file quotes all texts, as R does. Then `NA` without quotes is an empty cell. */
+  readonly quotesTexts: boolean;
+  /** The currency of each money column, by column name. */
+  readonly currencies?: ReadonlyMap<string, string>;
+}
+
+/** Why a cell cannot be converted. In the error message, `why` follows the column name. */
+export class BadCell {
+  readonly why: string;
+  readonly advice: string;
+
+  constructor(why: string, advice: string) {
+    this.why = why;
+    this.advice = advice;
+  }
+}
+
+/** True and false in English, German, Dutch, French, Spanish, Italian and Portuguese. */
+export const YES: ReadonlySet<string> = new Set(
+  "true t yes y 1 on wahr w ja j vrai v oui o verdadero verdadeiro vero sí si sim".split(" "),
+);
+export const NO: ReadonlySet<string> = new Set(
+  "false f no n 0 off falsch nein nee faux non falso não nao".split(" "),
+);
+
+/** Common null markers in number, date and boolean columns, in lower case. */
+const EMPTY = new Set(["null", "na", "n/a", "#n/a", "nan", "nat", "none", "nil", "<na>", "\\n"]);
+/** Common null markers in string columns. `NA` is not one, because it may mean Namibia. */
+const EMPTY_TEXTS = new Set(["NULL", "\\N"]);
+
+/** A number with more digits may lose some of them. */
+const EXACT_DIGITS = 15;
+/** `toExponential` gives at most this many digits, so longer numbers cannot be compared. */
+const DIGITS_MAX = 100;
+/** Excel writes whole numbers of more than eleven digits as `1.23457E+11`. */
+const SHORTENED_EXPONENT_MIN = 11;
+
+/** Whether a text stands for an empty cell. */
+export function isEmptyCell(
+  text: string,
+  isQuoted: boolean,
+  kind: CsvKind,
+  { empty, quotesTexts }: Spelling,
+): boolean {
+  if (text === "") return true;
+  if (kind === "string") {
+    if (empty !== undefined) return empty.has(text);
+    return !isQuoted && (EMPTY_TEXTS.has(text) || (quotesTexts && text === "NA"));
+  }
+  return empty === undefined ? isEmptyWord(text) : text.trim() === "" || empty.has(text.trim());
+}
+
+/** Whether a text counts as an empty cell in a number, date or boolean column. */
+export function isEmptyWord(text: string): boolean {
+  const word = text.trim();
+  return word === "" || EMPTY.has(word.toLowerCase());
+}
+
+/** Whether a text is a number or a date in any spelling. */
+export function isNumberOrDate(text: string): boolean {
+  if (numberParts(text, ".") !== undefined || numberParts(text, ",") !== undefined) return true;
+  const time = timeOf(text, undefined);
+  return typeof time === "number" || time === "is ambiguous" || time === "has an unknown zone";
+}
+
+/** Converts a non-empty text to a value of `kind`. Returns a `BadCell` if that fails. */
+export function cellValue(text: string, kind: CsvKind, spelling: Spelling): unknown {
+  switch (kind) {
+    case "string":
+      return text;
+    case "date":
+      return dateValue(text, spelling.dates);
+    case "boolean":
+      return booleanValue(text, spelling);
+    case "int":
+    case "number":
+    case "float":
+    case "bigint":
+      return numberValue(text, kind, spelling);
+  }
+}
+
+type NumberKind = "int" | "number" | "float" | "bigint";
+
+/** Whether the cells of a column are numbers. */
+export function isNumberKind(kind: CsvKind | "text"): kind is NumberKind {
+  return kind === "int" || kind === "number" || kind === "float" || kind === "bigint";
+}
+
+function numberValue(
+  text: string,
+  kind: NumberKind,
+  spelling: Spelling,
+): number | bigint | BadCell {
+  const shown = spelling.decimal ?? decimalSignIn(text) ?? ".";
+  const sign = shown === "either" ? likelySign(text, kind, spelling) : shown;
+  if (sign === undefined) return ambiguousNumber(text);
+  const parts = numberParts(text, sign);
+  if (parts === undefined) {
+    const infinite = /^([-+]?)inf(?:inity)?$/i.exec(text.trim());
+    if (infinite === null || kind === "int" || kind === "bigint") return noNumber(text, sign);
+    return infinite[1] === "-" ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
+  }
+  const value = numberOf(parts);
+  if (kind === "float") return value;
+  if (kind === "number") return keepsDigits(value, parts) ? value : tooManyDigits(text, kind);
+  if (parts.isShortened && parts.exponent >= SHORTENED_EXPONENT_MIN) return shortened(text);
+  const digits = wholeDigits(parts);
+  if (digits === undefined) return notWhole(text);
+  if (kind === "bigint") return parts.isNegative ? -BigInt(digits) : BigInt(digits);
+  return Number.isSafeInteger(value) ? value : tooManyDigits(text, kind);
+}
+
+/**
+ * The decimal sign of a number such as `1.799` or `1,234`, which does not show it. In a column of
+ * whole numbers, only one of its two readings is possible, unless it ends with three zeros.
+ */
+export function likelySign(
+  text: string,
+  kind: CsvKind,
+  { prefersPoint }: Spelling,
+): DecimalSign | undefined {
+  const hasPoint = text.includes(".");
+  if (hasPoint && prefersPoint === true) return ".";
+  if ((kind !== "int" && kind !== "bigint") || /[.,]000/.test(text)) return undefined;
+  return hasPoint ? "," : ".";
+}
+
+function numberOf({ isNegative, whole, fraction, exponent }: NumberParts): number {
+  const value = Number(`${whole}.${fraction}0e${exponent}`);
+  return isNegative && value !== 0 ? -value : value;
+}
+
+/** Whether the number has kept all digits of its text. */
+function keepsDigits(value: number, { whole, fraction }: NumberParts): boolean {
+  const digits = (whole + fraction).replace(/^0+|0+$/g, "");
+  if (digits.length <= EXACT_DIGITS) return true;
+  if (digits.length > DIGITS_MAX) return false;
+  const written = Math.abs(value).toExponential(digits.length - 1);
+  return written.slice(0, written.indexOf("e")).replace(".", "") === digits;
+}
+
+/** All digits of a whole number; undefined if it has a fraction. */
+function wholeDigits({ whole, fraction, exponent }: NumberParts): string | undefined {
+  const digits = (whole + fraction).replace(/0+$/, "");
+  const places = whole.length + exponent;
+  if (digits === "") return "0";
+  return digits.length > places || places > DIGITS_MAX ? undefined : digits.padEnd(places, "0");
+}
+
+function dateValue(text: string, order: DateOrder | undefined): Date | BadCell {
+  const time = timeOf(text, order);
+  if (typeof time === "number") return new Date(time);
+  const orders = ["dd/mm/yyyy", "mm/dd/yyyy"].map((dates) => `csv({ dates: "${dates}" })`);
+  switch (time) {
+    case "is no date":
+      if (/^\d{5}$/.test(text.trim())) {
+        return new BadCell(
+          `is ${show(text)}, which may be the number of a day in a spreadsheet`,
+          "Show the column as dates in the spreadsheet, and save the file again.",
+        );
+      }
+      return new BadCell(
+        `is ${show(text)}, which is no date${order === undefined ? "" : ` as ${DATE_ORDER_NAMES[order]}`}`,
+        'Correct it, or read the column as "string".',
+      );
+    case "is ambiguous":
+      return new BadCell(
+        `is ${show(text)}, and the day or the month may come first`,
+        `Say which: ${orders.join(" or ")}.`,
+      );
+    case "has an unknown zone":
+      return new BadCell(
+        `is ${show(text)}, and the name of its time zone does not tell the offset from UTC`,
+        'Write the zone as in +01:00, or read the column as "string" and convert it in map.',
+      );
+    case "has an ambiguous year":
+      return new BadCell(
+        `is ${show(text)}, whose year may be in this century or the last`,
+        'Write years with four digits, or read the column as "string".',
+      );
+  }
+}
+
+/** The value of the `dates` option for each date order. */
+export const DATE_ORDER_NAMES = { dmy: "dd/mm/yyyy", mdy: "mm/dd/yyyy", ymd: "yy/mm/dd" } as const;
+
+function booleanValue(text: string, { yes, no }: Spelling): boolean | BadCell {
+  const word = text.trim().toLowerCase();
+  if (yes.has(word)) return true;
+  if (no.has(word)) return false;
+  return new BadCell(
+    `is ${show(text)}, which is neither true nor false`,
+    'Name the words of the file, as in csv({ booleans: ["open", "closed"] }).',
+  );
+}
+
+function ambiguousNumber(text: string): BadCell {
+  const digits = text.trim();
+  return new BadCell(
+    `is ${show(text)}, which may be ${digits.replace(/[.,]/, "")} or ${digits.replace(",", ".")}`,
+    'Say what comes before a fraction: csv({ decimal: "." }) or csv({ decimal: "," }).',
+  );
+}
+
+function noNumber(text: string, sign: DecimalSign): BadCell {
+  const other = sign === "." ? "," : ".";
+  if (numberParts(text, other) === undefined) {
+    return new BadCell(
+      `is ${show(text)}, which is not a number`,
+      'Correct it, or read the column as "string" and take the number out in map.',
+    );
+  }
+  return new BadCell(
+    `is ${show(text)}, which is not a number with a decimal ${sign === "." ? "point" : "comma"}`,
+    `Correct it, or say how the file writes numbers: csv({ decimal: "${other}" }).`,
+  );
+}
+
+function notWhole(text: string): BadCell {
+  const advice =
+    decimalSignIn(text) === "either"
+      ? `Read the column as "number", or say csv({ decimal: "${text.includes(".") ? "," : "."}" }).`
+      : 'Correct it, or read the column as "number".';
+  return new BadCell(`is ${show(text)}, which is no whole number`, advice);
+}
+
+function tooManyDigits(text: string, kind: "int" | "number"): BadCell {
+  const others = kind === "int" ? '"bigint" or "string"' : '"string", or as "float" to round it';
+  return new BadCell(
+    `is ${show(text)}, which has more digits than a JavaScript number`,
+    `Read the column as ${others}.`,
+  );
+}
+
+function shortened(text: string): BadCell {
+  return new BadCell(
+    `is ${show(text)}: a spreadsheet has shortened it, and its last digits are lost`,
+    "Show the column as whole numbers in the spreadsheet, and save the file again.",
+  );
+}

@@ -1,0 +1,138 @@
+/**
+ * Checks the options of `csv()`. Options that are not given are detected from the head of each
+ * file.
+ */
+
+import { isRegExp } from "node:util/types";
+import { byteCount, checkNames, oneOf } from "../../api/format-options.ts";
+import { SheafError } from "../../base/error.ts";
+import { show } from "../../base/wording/show.ts";
+import { encodingOption } from "../../files/encodings/text-encoding.ts";
+import { NO, type Spelling, YES } from "./cells/cell-values.ts";
+import { BLANK, CR, LF } from "./csv-grammar.ts";
+import type { CsvOptions } from "./csv-types.ts";
+import { wantedColumns } from "./layout/csv-columns.ts";
+import type { CsvSettings } from "./layout/csv-layout.ts";
+import type { RowSchema } from "./rows/schema-rows.ts";
+
+/**
+ * The default maximum length of a row. Longer rows are rare. A higher limit costs time, because the
+ * reader may have to look ahead by this many bytes where a split begins.
+ */
+const ROW_BYTES_MAX = 2 * 1024 * 1024;
+const CALL = "csv()";
+const OPTIONS = [
+  "columns",
+  "separator",
+  "quote",
+  "escape",
+  "header",
+  "rowNames",
+  "ragged",
+  "comment",
+  "totals",
+  "skip",
+  "encoding",
+  "decimal",
+  "dates",
+  "booleans",
+  "empty",
+  "rowBytesMax",
+];
+const DATE_ORDERS = { "dd/mm/yyyy": "dmy", "mm/dd/yyyy": "mdy", "yy/mm/dd": "ymd" } as const;
+
+/** Checks the options. Throws `JOB_INVALID`. */
+export function csvSettings(
+  options: CsvOptions & { readonly columns?: unknown },
+  schema?: RowSchema,
+): CsvSettings {
+  checkNames(CALL, options, OPTIONS);
+  const { columns, separator, quote, header, comment, skip, totals } = options;
+  if (
+    header !== undefined &&
+    header !== "first" &&
+    typeof header !== "boolean" &&
+    !(Number.isInteger(header) && header > 0)
+  ) {
+    throw refused("header", header, `it is true, false, "first", or the number of a line, from 1`);
+  }
+  if (comment !== undefined && comment !== false && (typeof comment !== "string" || !comment)) {
+    throw refused("comment", comment, 'it is what a comment begins with, such as "#", or false');
+  }
+  if (skip !== undefined && skip !== false && !isRegExp(skip)) {
+    throw refused("skip", skip, "it is a regular expression, such as /^Source:/, or false");
+  }
+  const grammar = {
+    separator: separator === "blanks" ? BLANK : characterOf("separator", separator),
+    isAligned: separator === "blanks",
+    quote: quote === false ? -1 : characterOf("quote", quote),
+    escaping: options.escape === false ? -1 : characterOf("escape", options.escape),
+    rowBytesMax: byteCount(CALL, "rowBytesMax", options.rowBytesMax, ROW_BYTES_MAX),
+  };
+  if (grammar.separator !== undefined && grammar.separator === grammar.quote) {
+    throw refused("separator", separator, "it is the quote, too");
+  }
+  return {
+    columns: columns === undefined ? [] : wantedColumns(columns),
+    schema,
+    grammar,
+    header,
+    rowNames: flagOf("rowNames", options.rowNames),
+    isRagged: flagOf("ragged", options.ragged) === true,
+    comment,
+    totals: totals === undefined ? undefined : oneOf(CALL, "totals", totals, ["skip", "keep"]),
+    // With these flags, a test would depend on the one before.
+    skip: skip && new RegExp(skip.source, skip.flags.replace(/[gy]/g, "")),
+    encoding: encodingOf(options.encoding),
+    spelling: spellingOf(options),
+  };
+}
+
+function flagOf(name: string, value: boolean | undefined): boolean | undefined {
+  if (value === undefined || typeof value === "boolean") return value;
+  throw refused(name, value, "it is true or false");
+}
+
+function spellingOf({ decimal, dates, booleans, empty }: CsvOptions): Spelling {
+  const [yes, no] = booleans ?? [];
+  const areWords = [yes, no].every((word) => typeof word === "string" && word.trim() !== "");
+  if (booleans !== undefined && (!areWords || booleans.length !== 2)) {
+    throw refused("booleans", booleans, 'it has the words for true and false, as ["yes", "no"]');
+  }
+  if (
+    empty !== undefined &&
+    !(Array.isArray(empty) && empty.every((text) => typeof text === "string"))
+  ) {
+    throw refused("empty", empty, 'it is a list of texts, such as ["-", "n/a"]');
+  }
+  return {
+    decimal: decimal && oneOf(CALL, "decimal", decimal, [".", ","]),
+    dates:
+      dates && DATE_ORDERS[oneOf(CALL, "dates", dates, ["dd/mm/yyyy", "mm/dd/yyyy", "yy/mm/dd"])],
+    yes: yes === undefined ? YES : new Set([yes.trim().toLowerCase()]),
+    no: no === undefined ? NO : new Set([no.trim().toLowerCase()]),
+    empty: empty && new Set(empty),
+    quotesTexts: false,
+  };
+}
+
+/**
+ * The code of an ASCII character. It is the same byte in every encoding that is read without
+ * conversion.
+ */
+function characterOf(name: string, value: string | undefined): number | undefined {
+  if (value === undefined) return undefined;
+  const code = typeof value === "string" && value.length === 1 ? value.charCodeAt(0) : -1;
+  if (code >= 0 && code < 0x80 && code !== LF && code !== CR) return code;
+  throw refused(name, value, 'it is one ASCII character, such as ";" or "\\t"');
+}
+
+/** `csv()` reads "latin1" as browsers do, not byte for byte as `text()` does. */
+function encodingOf(label: string | undefined): string | undefined {
+  const encoding = encodingOption(CALL, label);
+  return encoding === "latin1" ? "windows-1252" : encoding;
+}
+
+function refused(name: string, value: unknown, what: string): SheafError {
+  return new SheafError("JOB_INVALID", `${CALL} cannot take ${name} ${show(value)}: ${what}.`);
+}

@@ -1,0 +1,75 @@
+/**
+ * The types of `csv()` that its users see.
+ */
+
+import type { ColumnValues } from "../rows/columns.ts";
+
+/** The kinds of columns. */
+export const KINDS = ["string", "int", "number", "float", "bigint", "boolean", "date"] as const;
+
+export type CsvKind = (typeof KINDS)[number];
+
+/** The type of a column. With a question mark, cells may be empty, and are `undefined` then. */
+export type CsvColumnType = CsvKind | `${CsvKind}?`;
+
+/** A column of `csv({ columns })` that has a different name in the file. */
+export interface CsvColumn {
+  /** Its name in the file, or its number, from 1. */
+  readonly column: string | number;
+  readonly type: CsvColumnType;
+}
+
+/** The columns that a job reads, with their types. */
+export type CsvColumnTypes = Readonly<Record<string, CsvColumnType | CsvColumn>>;
+
+/** The value of a cell in a column that is declared as C. */
+export type CsvValue<C> = C extends { readonly type: infer T }
+  ? CsvValue<T>
+  : C extends `${infer K extends CsvKind}?`
+    ? ColumnValues[K] | undefined
+    : C extends CsvKind
+      ? ColumnValues[C]
+      : never;
+
+/** Options of `csv()`. Those that are not given are detected from the head of each file. */
+export interface CsvOptions {
+  /** The character between fields: `"\t"` for TSV; `"blanks"` for any number of blanks. */
+  readonly separator?: string;
+  /** The character around fields, or false if quotes are text. */
+  readonly quote?: string | false;
+  /**
+   * The character that escapes a quote inside a quoted field, if quotes are not doubled: `"\\"`;
+   * false for none. With `quote: false`, it escapes as in the dumps of PostgreSQL and MySQL.
+   */
+  readonly escape?: string | false;
+  /**
+   * Whether the files have a header line, or its line number, from 1; `"first"` if the files are
+   * parts of a table, and only the first has one.
+   */
+  readonly header?: boolean | number | "first";
+  /** Whether each row begins with a cell that the header does not name, as R writes it. */
+  readonly rowNames?: boolean;
+  /** If true, cells that a row lacks at its end are empty, and cells beyond the header are left. */
+  readonly ragged?: boolean;
+  /** What the lines of comments begin with, such as `"#"`; false if there are none. */
+  readonly comment?: string | false;
+  /** Whether rows with a label such as `Total` or `North Total` are passed over or read. */
+  readonly totals?: "skip" | "keep";
+  /**
+   * Further lines to pass over, such as `/^Printed by/`. With false, repeated headers, units, lines
+   * of dashes and footers are read as rows.
+   */
+  readonly skip?: RegExp | false;
+  /** The encoding of the files, as a `TextDecoder` label: `"windows-1252"`. */
+  readonly encoding?: string;
+  /** The character before a fraction. */
+  readonly decimal?: "." | ",";
+  /** The order of the day and the month in dates such as 01/02/2024. */
+  readonly dates?: "dd/mm/yyyy" | "mm/dd/yyyy" | "yy/mm/dd";
+  /** The words for true and for false, in any case. */
+  readonly booleans?: readonly [string, string];
+  /** The texts that stand for an empty cell, besides the empty text. */
+  readonly empty?: readonly string[];
+  /** The maximum length of a row in bytes; 2 MB by default, at most 256 MB. */
+  readonly rowBytesMax?: number;
+}

@@ -1,0 +1,117 @@
+/**
+ * `csv()`: rows of CSV files and of similar ones.
+ *
+ * - `layout/` detects a file's layout from its first bytes: its grammar (`csv-grammar.ts`), its
+ *   encoding, its header and its columns.
+ * - `rows/` finds the rows of a split and makes an object of each.
+ * - `lines/` recognizes the lines that are no rows, such as comments and totals.
+ * - `cells/` converts the text of a cell to a value.
+ */
+
+import type { InputFormat, Position } from "../../api/input.ts";
+import type { Schema } from "../../api/params.ts";
+import { HEAD_BYTES } from "../../files/read/file-head.ts";
+import { READING } from "../../files/read/open-source.ts";
+import { csvSettings } from "./csv-options.ts";
+import type { CsvColumnTypes, CsvOptions, CsvValue } from "./csv-types.ts";
+import { describeCsv } from "./layout/describe-csv.ts";
+import { CsvReader } from "./rows/csv-reader.ts";
+import { rowSchema } from "./rows/schema-rows.ts";
+
+/**
+ * Reads CSV, TSV and the like: one record for each row. The key is the position of the row, and the
+ * value an object with its columns.
+ *
+ * - `csv({ columns })` names the columns that the job needs, with their types, and gives them as
+ *   values of these types. Other columns are not decoded.
+ * - `csv(schema)` gives each row to a schema (any Standard Schema that validates synchronously:
+ *   valibot, zod, arktype, ...) as texts by column name, and `map` gets what the schema returns.
+ * - `csv()` gives all columns as texts. A column without a name has its number, from 1.
+ *
+ * | type | cells |
+ * | --- | --- |
+ * | `"string"` | any text |
+ * | `"int"` | whole numbers up to 2^53; larger ones are `"bigint"` or `"string"` |
+ * | `"number"` | `1234.5`, `1,234.50`, `1.234,5`, `-1`, `12-`, `(12)`, `1e5`, `$5`, `5,00 €` |
+ * | `"float"` | the same |
+ * | `"bigint"` | whole numbers of any size |
+ * | `"boolean"` | `true`/`false`, `yes`/`no`, `1`/`0`, `ja`/`nein`, `oui`/`non`, ... |
+ * | `"date"` | `2024-03-15`, `15.03.2024`, `3/15/2024`, `15 Mar 2024`, `20240315` |
+ *
+ * A number that would lose digits is a bad record; only `"float"` rounds it, as JavaScript does. A
+ * date may have a time, and is in UTC unless it names a zone: `+01:00`, `CET`, `PDT`.
+ *
+ * With a question mark, as in `"int?"`, a cell may be empty and is `undefined` then. In other
+ * columns an empty cell is a bad record. `NULL`, `NA`, `n/a`, `NaN` and the like are empty cells
+ * too; in a string column, only unquoted `NULL` and `\N` are. Amounts with a currency are numbers
+ * if the whole column has the same currency.
+ *
+ * A column is found by its name, whatever the case, blanks and underscores: `orderDate` is `Order
+ * Date`. `{ column: "Total (EUR)", type: "number" }` reads a column with another name in the file,
+ * and `{ column: 3, type: "number" }` reads the third. The files of an input may have their columns
+ * in different orders.
+ *
+ * The separator, the quote, the line end, the header line, the encoding, and the number and date
+ * formats are detected from the first 64 KiB of each file, or from its first three rows if these
+ * are longer. The run prints what it found in the first file. Options override the detection. If a
+ * value is ambiguous, such as 01/02/2024, the run ends with a message that names the option.
+ *
+ * A file without a header has the columns of the first file, if it has as many. The name of a
+ * folder, such as `day=2026-01-31`, gives a column to the files in it that do not have it.
+ *
+ * Line breaks and separators within quotes belong to their field, and a file may still be cut into
+ * splits of any size. Empty rows are passed over. So are titles, comments, repeated headers, units,
+ * lines of dashes, footers and a row of totals; the run counts these (`CSV_TITLE_LINES` and
+ * others), and its summary names the option that reads them.
+ *
+ * Bad records: `RECORD_INVALID` for a row with too many or too few fields, for a cell that is not
+ * of its type, for a quote that is not closed, for a later header with other columns, and for a row
+ * that the schema refuses;
+ * `RECORD_TOO_LARGE` for a row longer than `rowBytesMax`.
+ *
+ * @throws SheafError `JOB_INVALID` for unknown or invalid options.
+ * @example
+ * ```ts
+ * import { csv, defineJob, float, string, sum } from "sheaf";
+ *
+ * // Revenue by customer and month.
+ * export default defineJob({
+ *   input: csv({ columns: { customer: "string", date: "date", amount: "number" } }),
+ *   intermediate: { key: string(), value: float() },
+ *   map(_position, { customer, date, amount }, emit) {
+ *     emit(`${customer} ${date.toISOString().slice(0, 7)}`, amount);
+ *   },
+ *   combine: sum,
+ *   reduce: sum,
+ * });
+ * ```
+ */
+export function csv(
+  options?: CsvOptions & { readonly columns?: undefined },
+): InputFormat<Position, Record<string, string>>;
+export function csv<Out>(
+  schema: Schema<unknown, Out>,
+  options?: CsvOptions,
+): InputFormat<Position, Out>;
+export function csv<C extends CsvColumnTypes>(
+  options: CsvOptions & { readonly columns: C },
+): InputFormat<Position, { [Name in keyof C]: CsvValue<C[Name]> }>;
+export function csv(
+  schemaOrOptions: Schema<unknown, unknown> | (CsvOptions & { readonly columns?: unknown }) = {},
+  optionsAfterSchema: CsvOptions = {},
+): InputFormat<Position, unknown> {
+  const schema = "~standard" in schemaOrOptions ? schemaOrOptions : undefined;
+  const options = schema === undefined ? (schemaOrOptions as CsvOptions) : optionsAfterSchema;
+  const settings = csvSettings(options, schema && rowSchema(schema));
+  return {
+    name: schema === undefined ? "csv()" : "csv(schema)",
+    splittable: true,
+    needsFirst: true,
+    open: (split, counts) => new CsvReader(split, settings, READING, counts),
+    inspect: (file, head, readHead) => {
+      const read = (bytes: number) =>
+        bytes > HEAD_BYTES && readHead !== undefined ? readHead(bytes) : Buffer.from(head);
+      return describeCsv(file, read, settings);
+    },
+  };
+}

@@ -1,0 +1,238 @@
+/**
+ * The layout of a CSV file: its grammar, its header, where the columns of the job are, and how it
+ * spells values. The layout depends only on the head of the file (`csv-head.ts`) and on that of the
+ * input's first file, so all splits of a file are read in the same way on any machine.
+ */
+
+import type { InputFile } from "../../../api/input.ts";
+import type { LineCounter } from "../../../api/results/counters.ts";
+import { sizeInWords } from "../../../base/wording/size.ts";
+import { columnIndexes } from "../../rows/columns.ts";
+import type { Spelling } from "../cells/cell-values.ts";
+import { type CsvGrammar, TAB } from "../csv-grammar.ts";
+import { isClearComment } from "../lines/line-forms.ts";
+import { type LineOptions, misfitKind, namedKind, OtherLines } from "../lines/other-lines.ts";
+import type { RowSchema } from "../rows/schema-rows.ts";
+import { unreadableCsv } from "../unreadable-csv.ts";
+import { columnsNamed, type WantedColumn, WantedNames } from "./csv-columns.ts";
+import { type CsvEncoding, csvEncoding } from "./csv-encoding.ts";
+import type { CsvHead } from "./csv-head.ts";
+import { detectGrammar } from "./detect-grammar.ts";
+import { hasRowNames, linesOfHeader } from "./detect-header.ts";
+import { isPadded } from "./detect-padding.ts";
+import { swallowedRowsTest } from "./detect-quotes.ts";
+import { detectSpelling } from "./detect-spelling.ts";
+import {
+  checkOrder,
+  type FoundColumn,
+  findColumns,
+  folderColumns,
+  type TextColumn,
+} from "./find-columns.ts";
+import {
+  type GrammarOptions,
+  type HeadRow,
+  usedWidth,
+  usualWidth,
+  valueColumns,
+} from "./head-rows.ts";
+import { placeTable, type TablePlace } from "./place-table.ts";
+
+/**
+ * The beginning of a JSON object, or of an array of objects. A table may begin with a JSON object
+ * too, as PostgreSQL exports columns of JSON; then a separator follows the object.
+ */
+const JSON_START = /^(?!.*\}[\t;|])\s*(?:\[\s*)?\{\s*(?:"(?:[^"\\]|\\.)*"\s*:|\})/;
+const START_BYTES = 1000;
+
+/** The options of `csv()`. Those that are undefined are detected from the head of each file. */
+export interface CsvSettings extends LineOptions {
+  /** Empty if the job names no columns. Rows then have all columns, as text. */
+  readonly columns: readonly WantedColumn[];
+  /** Checks and converts the rows; only for a job that names no columns. */
+  readonly schema: RowSchema | undefined;
+  readonly grammar: GrammarOptions;
+  /** Whether the files have a header, or the number of its line, from 1. */
+  readonly header: boolean | number | "first" | undefined;
+  readonly rowNames: boolean | undefined;
+  readonly isRagged: boolean;
+  readonly encoding: string | undefined;
+  readonly spelling: Spelling;
+}
+
+export interface CsvLayout {
+  readonly grammar: CsvGrammar;
+  readonly encoding: CsvEncoding;
+  /** The line of the header, from 1; undefined if there is none. */
+  readonly headerLine: number | undefined;
+  /** Whether the header looks like data, so that it may really be the first data row. */
+  readonly isHeaderDoubtful: boolean;
+  /** For each line above the table, the counter that it gets. */
+  readonly above: readonly LineCounter[];
+  readonly otherLines: OtherLines;
+  /** Where the first row after the header begins. */
+  readonly start: number;
+  /** How many lines end before `start`. */
+  readonly lines: number;
+  /** The names of the columns as the header has them; empty texts where it has none. */
+  readonly named: readonly string[];
+  /** Whether the header has no cell for the first column. */
+  readonly hasRowNames: boolean;
+  /** The names of all columns. A column without a name has its number. */
+  readonly names: readonly string[];
+  /**
+   * The minimum number of fields in a row. The last columns may have no names, and rows may lack
+   * their cells.
+   */
+  readonly fieldsMin: number;
+  readonly isRagged: boolean;
+  readonly columns: readonly FoundColumn[];
+  /** The columns in the names of folders, for a job that names no columns. */
+  readonly folderColumns: readonly TextColumn[];
+  /** For each column, whether it holds numbers or dates. */
+  readonly valueColumns: () => boolean[];
+  /** Whether the file may be a dump whose head has not shown its escapes. */
+  readonly mayHaveEscapes: boolean;
+  /** Whether a row is several rows between stray quotes; undefined if the job names the quote. */
+  readonly swallowsRows: ((text: string) => boolean) | undefined;
+  /** Whether blanks around fields are padding, which is trimmed. */
+  readonly isPadded: boolean;
+  readonly spelling: Spelling;
+  /** Undefined if the head has no row. */
+  readonly firstRow: HeadRow | undefined;
+}
+
+/** Finds out the layout of a file. `firstLayout` gives that of the first file, for another one. */
+export async function detectLayout(
+  file: InputFile,
+  { bytes, isWhole, converted }: CsvHead,
+  settings: CsvSettings,
+  firstLayout: () => Promise<CsvLayout | undefined> = async () => undefined,
+): Promise<CsvLayout> {
+  const encoding = await csvEncoding(file, bytes, settings.encoding, converted);
+  const { markBytes, decodeAny } = encoding;
+  const isNamed = settings.grammar.separator !== undefined || settings.header !== undefined;
+  if (!isNamed && JSON_START.test(bytes.toString("latin1", markBytes, markBytes + START_BYTES))) {
+    throw unreadableCsv(file, "it holds JSON", "Read it with ndjson().");
+  }
+  const fields = settings.schema?.fields ?? [];
+  // The header is the row that has the names of the schema's fields, or of the job's columns.
+  const wanted = new WantedNames(fields.length > 0 ? columnsNamed(fields) : settings.columns);
+  const start = { bytes, start: markBytes, lines: 0, isWhole };
+  const { grammar, head, all, rows: likely } = detectGrammar(start, settings, decodeAny, wanted);
+  if (all.length === 0 && !isWhole) {
+    const why = `its first row is longer than ${sizeInWords(bytes.length)}`;
+    throw unreadableCsv(file, why, "Raise the limit with csv({ rowBytesMax }).");
+  }
+  const usual = usualWidth(likely);
+  const kindOf = (row: HeadRow) =>
+    namedKind(row.text, settings) ?? misfitKind(row, usual, settings);
+  // A header may begin like a comment, and lack the separators with which the rows end.
+  const used = usedWidth(likely);
+  const mayBeHeader = ({ line, text, cells }: HeadRow) =>
+    line === settings.header ||
+    (line + 1 === likely[0]!.line &&
+      cells.length === used &&
+      used > 1 &&
+      isClearComment(text) &&
+      settings.comment === undefined);
+  const rows = all.filter((row) => kindOf(row) === undefined || mayBeHeader(row));
+  const place: TablePlace =
+    rows.length === 0
+      ? { header: undefined, first: 0 }
+      : await placeTable(file, rows, settings.header, wanted, firstLayout);
+  const header = place.header === undefined ? undefined : rows[place.header]!;
+  const isAbove = ({ line }: HeadRow) => line < ((header ?? rows[place.first])?.line ?? 0);
+  const above = all.filter(isAbove);
+  const before = header ?? above.at(-1);
+  const more = header && settings.skip !== false ? linesOfHeader(rows.slice(place.first)) : 0;
+  const top = rows.slice(0, place.first + more);
+  const below = rows.slice(top.length);
+  const isShifted = header !== undefined && (settings.rowNames ?? hasRowNames(header, below));
+  const named = place.continues?.named ?? columnNames(header, below, isShifted, settings);
+  const hasNames = header !== undefined || place.continues !== undefined;
+  const names = distinctNames(asFields(file, named, fields));
+  // An empty file has no columns, and no rows either.
+  const columns = findColumns(
+    file,
+    rows.length === 0 ? [] : settings.columns,
+    named,
+    hasNames,
+    names,
+  );
+  if (header !== undefined) await checkOrder(file, columns, names.length, firstLayout);
+  const hasComments = all.some((row) => isClearComment(row.text) && kindOf(row) !== undefined);
+  const table = { grammar, bytes, isWhole, top, rows: below, hasComments };
+  const given = settings.grammar;
+  return {
+    grammar,
+    encoding,
+    headerLine: header?.line,
+    isHeaderDoubtful: place.isDoubtful === true,
+    above: above.map((row) => kindOf(row) ?? "CSV_TITLE_LINES"),
+    otherLines: new OtherLines(
+      { ...table, width: names.length, names: header?.cells ?? (hasNames ? named : []) },
+      settings,
+    ),
+    start: before?.next ?? head.start,
+    lines: before?.linesAfter ?? head.lines,
+    named,
+    hasRowNames: isShifted,
+    names,
+    fieldsMin: hasNames ? 1 + named.findLastIndex((name) => name !== "") : named.length,
+    isRagged: settings.isRagged,
+    columns,
+    folderColumns: settings.columns.length > 0 ? [] : folderColumns(file, names, fields),
+    valueColumns: () => valueColumns(below.length > 2 ? below.slice(1) : below),
+    mayHaveEscapes:
+      grammar.separator === TAB && grammar.escaping === -1 && given.escaping === undefined,
+    swallowsRows: given.quote === undefined ? swallowedRowsTest(grammar, below) : undefined,
+    isPadded: grammar.isAligned === true || isPadded(header ? [header, ...below] : below),
+    spelling: detectSpelling(file, below, columns, settings.spelling, grammar),
+    firstRow: below[0],
+  };
+}
+
+/** The names of the columns; empty texts if there is no header. */
+function columnNames(
+  header: HeadRow | undefined,
+  below: readonly HeadRow[],
+  isShifted: boolean,
+  { isRagged }: CsvSettings,
+): string[] {
+  if (header !== undefined) {
+    return [...(isShifted ? [""] : []), ...header.cells.map((name) => name.trim())];
+  }
+  const widest = below.reduce((most, { cells }) => Math.max(most, cells.length), 0);
+  return Array.from({ length: isRagged ? widest : usualWidth(below) }, () => "");
+}
+
+/** Renames each column that loosely matches a schema field to the name of that field. */
+function asFields(file: InputFile, names: readonly string[], fields: readonly string[]): string[] {
+  const renamed = [...names];
+  for (const field of fields) {
+    const indexes = columnIndexes(field, names);
+    if (indexes.length === 1) renamed[indexes[0]!] = field;
+    if (indexes.length < 2) continue;
+    const found = indexes.map((index) => `"${names[index]!}"`).join(" and ");
+    throw unreadableCsv(
+      file,
+      `"${field}" may be ${found}`,
+      "Write it in the schema as in the file.",
+    );
+  }
+  return renamed;
+}
+
+/** Makes column names unique: a repeated name gets its column number as a suffix. */
+function distinctNames(named: readonly string[]): string[] {
+  const names = new Set<string>();
+  for (const [index, name] of named.entries()) {
+    const own = name === "" ? String(index + 1) : name;
+    // An object cannot have a field with the name `__proto__`.
+    let distinct = own;
+    while (names.has(distinct) || distinct === "__proto__") distinct += `_${index + 1}`;
+    names.add(distinct);
+  }
+  return [...names];
+}

@@ -1,0 +1,134 @@
+/**
+ * Finds out from the cells of the job's columns how a file writes numbers and dates. If a value has
+ * two meanings, and no other value in the head shows which is right, the run fails. The message
+ * then names the option to set.
+ */
+
+import type { InputFile } from "../../../api/input.ts";
+import {
+  BadCell,
+  cellValue,
+  isEmptyCell,
+  isEmptyWord,
+  isNumberKind,
+  isNumberOrDate,
+  likelySign,
+  type Spelling,
+} from "../cells/cell-values.ts";
+import { currenciesIn, withoutCurrency } from "../cells/currencies.ts";
+import { dateOrderIn } from "../cells/date-cells.ts";
+import { type DecimalSign, decimalSignIn } from "../cells/number-cells.ts";
+import { COMMA, type CsvGrammar, HIVE_SEPARATOR, isBackslashed } from "../csv-grammar.ts";
+import { unreadableCsv } from "../unreadable-csv.ts";
+import type { FoundColumn } from "./find-columns.ts";
+import type { HeadRow } from "./head-rows.ts";
+
+/** Detects how a file spells its values. The job's options take precedence. */
+export function detectSpelling(
+  file: InputFile,
+  rows: readonly HeadRow[],
+  columns: readonly FoundColumn[],
+  options: Spelling,
+  grammar: CsvGrammar,
+): Spelling {
+  const inNumbers = columns.filter(({ kind }) => isNumberKind(kind));
+  const inDates = columns.filter(({ kind }) => kind === "date");
+  const currencies = currenciesIn(rows, inNumbers);
+  // Programs that write these grammars do not group digits with points. Spreadsheets do that in
+  // amounts, such as `1.799 €`.
+  const prefersPoint =
+    ([COMMA, HIVE_SEPARATOR].includes(grammar.separator) || isBackslashed(grammar)) &&
+    [...currencies.values()].every((currency) => currency === "$" || currency === "£");
+  const known = { ...options, currencies, prefersPoint };
+  const numbers = options.decimal ? [] : cellsOf(rows, inNumbers, known);
+  const dates = options.dates ? [] : cellsOf(rows, inDates, options);
+  const signs = answersOf(numbers, decimalSignIn);
+  const orders = answersOf(dates, dateOrderIn);
+  const likely = signs.shown.length > 0 ? signs.shown : likelySigns(signs.unclear, numbers, known);
+  if (likely.length === 0) refuseUnclear(file, signs.unclear, known);
+  if (orders.shown.length === 0) refuseUnclear(file, orders.unclear, known);
+  return {
+    ...known,
+    prefersPoint: prefersPoint && likely.length < 2,
+    decimal: options.decimal ?? (likely.length === 1 ? likely[0] : undefined),
+    dates: options.dates ?? (orders.shown.length === 1 ? orders.shown[0] : undefined),
+    quotesTexts: quotesTexts(rows, options),
+  };
+}
+
+interface Cell {
+  readonly line: number;
+  readonly column: FoundColumn;
+  /** Without the currency. */
+  readonly text: string;
+}
+
+/** The cells of the columns that are not empty. */
+function cellsOf(
+  rows: readonly HeadRow[],
+  columns: readonly FoundColumn[],
+  options: Spelling,
+): Cell[] {
+  const found: Cell[] = [];
+  for (const { line, cells, quoted } of rows) {
+    for (const column of columns) {
+      const text = withoutCurrency(cells[column.field] ?? "", options.currencies?.get(column.name));
+      if (isEmptyCell(text, quoted[column.field] === true, column.kind, options)) continue;
+      found.push({ line, column, text });
+    }
+  }
+  return found;
+}
+
+/** The different answers that `look` gives for the cells, and the cells that allow two. */
+function answersOf<T extends string>(
+  cells: readonly Cell[],
+  look: (text: string) => T | "either" | undefined,
+): { readonly shown: T[]; readonly unclear: Cell[] } {
+  const shown = new Set<T>();
+  const unclear: Cell[] = [];
+  for (const cell of cells) {
+    const answer = look(cell.text);
+    if (answer === "either") unclear.push(cell);
+    else if (answer !== undefined) shown.add(answer);
+  }
+  return { shown: [...shown], unclear };
+}
+
+/** The decimal signs that the grammar and the types suggest for numbers that show none. */
+function likelySigns(
+  unclear: readonly Cell[],
+  all: readonly Cell[],
+  spelling: Spelling,
+): DecimalSign[] {
+  if (unclear.length === 0) return [];
+  // A column that has 800 does not write three zeros after its whole numbers: 1,000 is a thousand.
+  const bare = new Set(all.filter(({ text }) => /^\d+$/.test(text)).map(({ column }) => column));
+  const signs = unclear.flatMap(({ text, column }) => {
+    const telling = bare.has(column) ? text.replaceAll("000", "111") : text;
+    return likelySign(telling, column.kind, spelling) ?? [];
+  });
+  return [...new Set(signs)];
+}
+
+function refuseUnclear(file: InputFile, [first]: readonly Cell[], spelling: Spelling): void {
+  if (first === undefined) return;
+  const { line, column, text } = first;
+  const bad = cellValue(text, column.kind, spelling);
+  if (!(bad instanceof BadCell)) return;
+  throw unreadableCsv(file, `in line ${line}, the column "${column.name}" ${bad.why}`, bad.advice);
+}
+
+/**
+ * Whether the file quotes all texts: only numbers, dates, booleans and empty cells have no quotes.
+ */
+function quotesTexts(rows: readonly HeadRow[], { yes, no }: Spelling): boolean {
+  const isOther = (cell: string): boolean => {
+    const word = cell.trim().toLowerCase();
+    return isEmptyWord(word) || yes.has(word) || no.has(word) || isNumberOrDate(word);
+  };
+  return (
+    rows.some(({ quoted }) => quoted.includes(true)) &&
+    rows.every(({ cells, quoted }) => cells.every((cell, at) => quoted[at] || isOther(cell)))
+  );
+}

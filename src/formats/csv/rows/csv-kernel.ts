@@ -1,0 +1,126 @@
+/**
+ * Calls the WebAssembly kernel of `csv()` on the slot's memory. The kernel reads a block of input
+ * in place. Its scratch area has this layout:
+ *
+ *     [rows, lines][table of `findRows`][cells][texts]        see `assembly/csv.ts`
+ */
+
+import { code } from "../../../kernels/generated/csv.ts";
+import { KnownTexts } from "../../../kernels/known-texts.ts";
+import { CSV_SCRATCH } from "../../../kernels/scratch.ts";
+import { currentSlotMemory, type SlotMemory } from "../../../kernels/slot-memory.ts";
+import type { CsvGrammar } from "../csv-grammar.ts";
+import type { FoundRows } from "./find-rows.ts";
+
+/** The functions of `assembly/csv.ts`. */
+interface Functions {
+  findRows(...numbers: number[]): void;
+  readNumbers(...numbers: number[]): void;
+  findTexts(...numbers: number[]): void;
+}
+
+/** Describes the rows in the table, so that the kernel can locate their cells. */
+export interface CellPlaces {
+  /** Where the first row begins in the block. */
+  readonly start: number;
+  readonly count: number;
+  /** How many numbers each row has in the table. */
+  readonly stride: number;
+}
+
+/**
+ * The length of the row table. The table and the bytes of its rows fit into the L2 cache together.
+ */
+export const ROWS_NUMBERS = 16 * 1024;
+
+const FOUND = CSV_SCRATCH.offset;
+const TABLE = FOUND + 64;
+/** The kernel may write about 70 numbers past the end of the table. */
+const CELLS = TABLE + 4 * (ROWS_NUMBERS + 128);
+const TEXTS = CELLS + 8 * ROWS_NUMBERS;
+
+export class CsvKernel {
+  readonly table: Int32Array;
+  /** The results of `readNumbers` and `findTexts`: for each row, a number for each column. */
+  readonly cells: Float64Array;
+  /** Numbers the distinct cell texts, and caches their decoded strings. */
+  readonly texts: KnownTexts;
+  readonly #memory: SlotMemory;
+  readonly #block: number;
+  readonly #functions: Functions;
+  readonly #found: Int32Array;
+
+  private constructor(memory: SlotMemory, functions: Functions) {
+    const { buffer } = memory;
+    this.table = new Int32Array(buffer, TABLE, ROWS_NUMBERS);
+    this.cells = new Float64Array(buffer, CELLS, ROWS_NUMBERS);
+    this.texts = new KnownTexts(memory, TEXTS);
+    this.#memory = memory;
+    this.#block = memory.block.byteOffset;
+    this.#functions = functions;
+    this.#found = new Int32Array(buffer, FOUND, 2);
+  }
+
+  /** Returns the kernel for the rows in this buffer; undefined if the kernel cannot read them. */
+  static on(buffer: Buffer, grammar: CsvGrammar, stride: number): CsvKernel | undefined {
+    const memory = currentSlotMemory();
+    if (memory === undefined || buffer !== memory.block) return undefined;
+    // The kernel does not know escapes or aligned columns. It also reads every digit as part of a
+    // number, even if the file uses that digit as its quote.
+    const { escaping, quote, isAligned } = grammar;
+    const isKnown = escaping === -1 && !isAligned && !/\d/.test(String.fromCharCode(quote));
+    if (!isKnown || stride > ROWS_NUMBERS) return undefined;
+    if (last !== undefined && last.#memory === memory) return last;
+    const functions = memory.kernel<Functions>(code);
+    last = functions && new CsvKernel(memory, functions);
+    return last;
+  }
+
+  /** Adds rows to the table as `findRows` does. Stops at a row with an unusually placed quote. */
+  findRows(
+    start: number,
+    limit: number,
+    end: number,
+    { separator, quote, lineEnd, rowBytesMax }: CsvGrammar,
+    stride: number,
+    found: FoundRows,
+  ): void {
+    this.#found[0] = found.count;
+    this.#found[1] = found.lines;
+    const rowsMax = Math.floor(ROWS_NUMBERS / stride);
+    const place = [this.#block, start, limit, end] as const;
+    const grammar = [separator, quote, lineEnd, rowBytesMax] as const;
+    this.#functions.findRows(...place, ...grammar, stride, rowsMax, TABLE, FOUND);
+    found.count = this.#found[0];
+    found.lines = this.#found[1];
+  }
+
+  /**
+   * Reads the cells of a field as numbers, as `plainNumber` does. The number in row r is written to
+   * `cells[r * columns + column]`.
+   */
+  readNumbers(
+    { start, count, stride }: CellPlaces,
+    field: number,
+    decimal: number,
+    column: number,
+    columns: number,
+  ): void {
+    const place = [this.#block, start, TABLE, count, stride, field] as const;
+    this.#functions.readNumbers(...place, decimal, CELLS + 8 * column, columns);
+  }
+
+  /** As `readNumbers`, but writes the index in `texts` of each cell's text. */
+  findTexts(
+    { start, count, stride }: CellPlaces,
+    field: number,
+    column: number,
+    columns: number,
+  ): void {
+    const place = [this.#block, start, TABLE, count, stride, field] as const;
+    this.#functions.findTexts(...place, TEXTS, CELLS + 8 * column, columns);
+  }
+}
+
+/** The kernel of this thread. */
+let last: CsvKernel | undefined;

@@ -1,0 +1,325 @@
+/**
+ * Reads the rows of a split. The input is read in blocks, and each block is parsed in pieces of 64
+ * KiB. `RowFinder` finds the rows of a piece, and `next` makes an object of each.
+ */
+
+import type { InputFile, Position, RecordReader, Segment, Split } from "../../../api/input.ts";
+import { MovingPosition } from "../../../api/moving-position.ts";
+import { type LineCounts, zeroTaskCounters } from "../../../api/results/counters.ts";
+import { SheafError } from "../../../base/error.ts";
+import { exactSizeInWords } from "../../../base/wording/size.ts";
+import { excerptOf } from "../../../files/encodings/decode-text.ts";
+import { recordTooLarge } from "../../../files/input-error.ts";
+import { BlockReader } from "../../../files/read/block-reader.ts";
+import type { Reading } from "../../../files/read/byte-source.ts";
+import { HEAD_BYTES } from "../../../files/read/file-head.ts";
+import { contentOf } from "../../../files/read/record-content.ts";
+import { CR, LF } from "../csv-grammar.ts";
+import type { CsvSettings } from "../layout/csv-layout.ts";
+import { countLines } from "./count-lines.ts";
+import { FileRows } from "./file-rows.ts";
+import { LINE, NEXT } from "./find-rows.ts";
+import { openQuoteAt } from "./open-quote.ts";
+import { openSegment } from "./open-segment.ts";
+import { escapeAdvice } from "./row-fault.ts";
+import { RowFinder } from "./row-finder.ts";
+
+/**
+ * All rows that begin in a piece of this size are found in one call, and their texts are decoded
+ * together.
+ */
+const PIECE_BYTES = 64 * 1024;
+
+const UNKNOWN = -1;
+
+export class CsvReader implements RecordReader<Position, unknown> {
+  value: unknown;
+  readonly key = new MovingPosition();
+  readonly position = this.key;
+  /** Converts the rows of the open file to values. */
+  #rows: FileRows | undefined;
+  /** The rows of the piece. */
+  readonly #found = new RowFinder();
+  /** The index of the next row in the piece. */
+  #index = 0;
+  /** Where the next row begins in the block. */
+  #next = 0;
+  /** The current row in the block. */
+  #start = 0;
+  #end = 0;
+  /** Rows from this offset on belong to the next split. */
+  #limit = 0;
+  /** The offset in the file at which the first row of the segment begins. */
+  #firstOffset = 0;
+  /**
+   * How many lines end before the first row of the segment. They are counted when a message needs
+   * their number; it is `UNKNOWN` if counting would take too long.
+   */
+  #linesBefore: number | undefined;
+  /** How many lines end between the first row of the segment and the current piece. */
+  #lines = 0;
+  /** Whether the next row is bad, and `fill` has to count the lines before it for the message. */
+  #needsLine = false;
+  /** The error of a row that does not end within `rowBytesMax`. `next` throws it. */
+  #failure: SheafError | undefined;
+  /** Whether the block begins within the line of such a row. The rest of that line is skipped. */
+  #isInLine = false;
+  readonly #settings: CsvSettings;
+  readonly #reading: Reading;
+  readonly #bytes: BlockReader;
+  readonly #firstFile: InputFile | undefined;
+  readonly #counts: LineCounts;
+
+  constructor(split: Split, settings: CsvSettings, reading: Reading, counts?: LineCounts) {
+    const { rowBytesMax } = settings.grammar;
+    // One byte more than the longest row has to fit, because that byte shows that a row is too
+    // long.
+    const bytesMax = Math.max(reading.blockBytes, 2 * HEAD_BYTES, rowBytesMax + 2);
+    this.#settings = settings;
+    this.#reading = reading;
+    this.#firstFile = split.first;
+    this.#counts = counts ?? zeroTaskCounters();
+    this.#bytes = new BlockReader(split, reading, reading.blockBytes, bytesMax);
+  }
+
+  get bytesRead(): number {
+    return this.#bytes.bytesRead;
+  }
+
+  next(): boolean {
+    const rows = this.#rows;
+    const found = this.#found;
+    while (this.#index < found.count) {
+      const index = this.#index;
+      const start = this.#next;
+      const base = index * found.stride;
+      const end = found.table[base + NEXT]!;
+      this.#start = start;
+      this.#end = end;
+      this.key.at = start;
+      if (rows!.read(this.#bytes.buffer, start, end, found, index)) {
+        this.#moveOn(end);
+        this.value = rows!.value;
+        return true;
+      }
+      const { fault } = rows!;
+      if (fault !== undefined && this.#linesBefore === undefined) {
+        this.#needsLine = true;
+        return false;
+      }
+      this.#moveOn(end);
+      if (fault !== undefined) {
+        throw this.#invalid(this.#lines + found.table[base + LINE]!, fault.why, fault.advice);
+      }
+    }
+    const failure = this.#failure;
+    if (failure === undefined) return false;
+    this.#failure = undefined;
+    throw failure;
+  }
+
+  fill(): boolean | Promise<boolean> {
+    if (this.#needsLine) {
+      this.#needsLine = false;
+      return this.#countLines().then(() => true);
+    }
+    this.#bytes.start = this.#next;
+    this.#lines += this.#found.lines;
+    this.#clear();
+    return this.#readPiece();
+  }
+
+  excerpt(charsMax: number): string {
+    const { buffer } = this.#bytes;
+    // A character has at most 4 bytes.
+    const end = Math.min(this.#contentEnd(), this.#start + 4 * (charsMax + 1));
+    const bytes = buffer.subarray(this.#start, end);
+    return excerptOf(this.#rows?.layout.encoding.decodeAny(bytes) ?? "", charsMax);
+  }
+
+  content(bytesMax: number): Uint8Array | undefined {
+    if (this.#isInLine) return undefined;
+    return contentOf(this.#bytes.buffer, this.#start, this.#contentEnd(), bytesMax);
+  }
+
+  close(): void {
+    this.#clear();
+    this.#failure = undefined;
+    this.#bytes.close();
+  }
+
+  #moveOn(end: number): void {
+    this.#index++;
+    this.#next = end;
+  }
+
+  /** Finds the next rows in the block, or reads more. */
+  #readPiece(): boolean | Promise<boolean> {
+    const { rowBytesMax } = this.#settings.grammar;
+    const bytes = this.#bytes;
+    for (;;) {
+      if (bytes.segment === undefined) {
+        const segment = bytes.nextSegment();
+        if (segment === undefined) return false;
+        return this.#open(segment).then(() => this.#readPiece());
+      }
+      if (this.#isInLine) this.#skipLine();
+      const { buffer, start, end, atFileEnd } = bytes;
+      if (bytes.offset >= this.#limit || (atFileEnd && start === end)) {
+        this.#isInLine = false;
+        bytes.finishSegment();
+      } else if (!this.#isInLine && this.#findRows()) {
+        return true;
+      } else if (end - start <= rowBytesMax && !(atFileEnd && end < buffer.length)) {
+        // At the end of the file, `more` reads nothing, but makes room for a missing line end.
+        const wait = bytes.more();
+        if (wait !== undefined) return wait.then(() => this.#readPiece());
+      } else {
+        return this.#readEndless();
+      }
+    }
+  }
+
+  async #open(segment: Segment): Promise<void> {
+    const opened = await openSegment(
+      segment,
+      this.#bytes,
+      this.#settings,
+      this.#reading,
+      this.#firstFile,
+    );
+    if (opened === undefined) return;
+    const { layout, first, limit } = opened;
+    const rows = new FileRows(layout, this.#settings.schema, this.#counts);
+    if (segment.start === 0) for (const counter of layout.above) this.#counts[counter]++;
+    this.#rows = rows;
+    this.#firstOffset = first;
+    this.#limit = limit;
+    this.#linesBefore = segment.start === 0 ? layout.lines : undefined;
+    this.#lines = 0;
+    this.key.afterMark = layout.encoding.markBytes;
+  }
+
+  /** Fills the table with the next whole rows; false if there is none in the block. */
+  #findRows(): boolean {
+    const { buffer, start, end, offset, segment, atFileEnd } = this.#bytes;
+    const rows = this.#rows!;
+    const { grammar } = rows.layout;
+    const limit = start + Math.min(PIECE_BYTES, this.#limit - offset, end - start);
+    // The last line of a file may have no end.
+    const lacksEnd = atFileEnd && end < buffer.length && buffer[end - 1] !== grammar.lineEnd;
+    if (lacksEnd) buffer[end] = grammar.lineEnd;
+    const found = this.#found;
+    const seen = lacksEnd ? end + 1 : end;
+    found.find(buffer, start, limit, seen, grammar, rows.columns);
+    this.key.moveToBlock(segment!.file, offset - start);
+    this.#next = start;
+    if (found.count === 0) return false;
+    const last = (found.count - 1) * found.stride + NEXT;
+    found.table[last] = Math.min(found.table[last]!, end);
+    rows.enter(buffer, start, found.table[last], found);
+    return true;
+  }
+
+  /**
+   * Makes a bad record of a row that does not end within `rowBytesMax`. The record ends with its
+   * line, so one wrong quote does not spoil the rows after it.
+   */
+  #readEndless(): boolean | Promise<boolean> {
+    if (this.#linesBefore === undefined) {
+      return this.#countLines().then(() => this.#readPiece());
+    }
+    const { buffer, start, end, atFileEnd } = this.#bytes;
+    const { grammar } = this.#rows!.layout;
+    const lineEnd = buffer.subarray(start, end).indexOf(grammar.lineEnd);
+    this.#start = start;
+    this.#end = lineEnd === -1 ? end : start + lineEnd + 1;
+    this.#next = this.#end;
+    this.key.at = start;
+    this.#isInLine = lineEnd === -1 && !atFileEnd;
+    const seen = Math.min(end, start + grammar.rowBytesMax);
+    const quote = openQuoteAt(buffer, start, seen, grammar);
+    this.#failure = quote === -1 ? this.#tooLarge() : this.#unclosed(quote);
+    if (lineEnd !== -1) this.#found.lines = 1;
+    return true;
+  }
+
+  /** Passes over the rest of a line that is longer than the block. */
+  #skipLine(): void {
+    const bytes = this.#bytes;
+    const { buffer, start, end } = bytes;
+    const lineEnd = buffer.subarray(start, end).indexOf(this.#rows!.layout.grammar.lineEnd);
+    this.#isInLine = lineEnd === -1;
+    bytes.start = lineEnd === -1 ? end : start + lineEnd + 1;
+    if (lineEnd !== -1) this.#lines++;
+  }
+
+  async #countLines(): Promise<void> {
+    const { file } = this.#bytes.segment!;
+    const { lineEnd } = this.#rows!.layout.grammar;
+    const lines = await countLines(file, this.#firstOffset, lineEnd, this.#reading);
+    this.#linesBefore = lines ?? UNKNOWN;
+  }
+
+  #tooLarge(): SheafError {
+    const { rowBytesMax } = this.#settings.grammar;
+    const option = "csv({ rowBytesMax })";
+    const { file } = this.#bytes.segment!;
+    return recordTooLarge(file, "row", this.key.offset, rowBytesMax, option);
+  }
+
+  /** The error for a row with a quote that is not closed; `quote` is its index in the block. */
+  #unclosed(quote: number): SheafError {
+    const { buffer, atFileEnd } = this.#bytes;
+    const { grammar } = this.#rows!.layout;
+    const { rowBytesMax, lineEnd } = grammar;
+    let lines = 0;
+    for (let at = this.#start; at < quote; at++) if (buffer[at] === lineEnd) lines++;
+    const opened = this.#placeOf(this.#lines + lines, quote);
+    const where = atFileEnd ? "before the file ends" : `within ${exactSizeInWords(rowBytesMax)}`;
+    return this.#invalid(
+      this.#lines,
+      `the quote that opens ${opened} is not closed ${where}`,
+      escapeAdvice(buffer.toString("latin1", quote, Math.max(quote, this.#end)), grammar) ??
+        "Close it, write a quote within quotes twice, or say that quotes are text in this file: " +
+          "csv({ quote: false }).",
+    );
+  }
+
+  /** The error for the current row. `lines` is how many lines of the segment end before it. */
+  #invalid(lines: number, why: string, advice: string): SheafError {
+    const { file } = this.#bytes.segment!;
+    const { offset } = this.key;
+    const where = this.#placeOf(lines, this.#start);
+    return new SheafError(
+      "RECORD_INVALID",
+      `Cannot read the row ${where} of ${file.path}: ${why}. ${advice}`,
+      { data: { file: file.path, offset } },
+    );
+  }
+
+  /** `in line 8 (byte 147)`, as an editor counts lines. */
+  #placeOf(lines: number, index: number): string {
+    const { offset, start } = this.#bytes;
+    const byte = offset + index - start;
+    const before = this.#linesBefore;
+    if (before === undefined || before === UNKNOWN) return `at byte ${byte}`;
+    // In a converted file, offsets are not those of the stored bytes.
+    const { isConverted } = this.#rows!.layout.encoding;
+    return `in line ${before + lines + 1}${isConverted ? "" : ` (byte ${byte})`}`;
+  }
+
+  /** The end of the current row without its line end. */
+  #contentEnd(): number {
+    const { buffer } = this.#bytes;
+    let end = this.#end;
+    while (end > this.#start && (buffer[end - 1] === LF || buffer[end - 1] === CR)) end--;
+    return end;
+  }
+
+  /** Forgets the rows of the piece. */
+  #clear(): void {
+    this.#found.clear();
+    this.#index = 0;
+  }
+}

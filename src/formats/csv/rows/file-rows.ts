@@ -1,0 +1,196 @@
+/**
+ * Converts the rows of one file to values, according to its layout. A row of the table's width that
+ * begins like data is decoded at once. Any other row is examined first: it may be no data, or bad.
+ */
+
+import type { LineCounts } from "../../../api/results/counters.ts";
+import { CellTexts } from "../cells/cell-text.ts";
+import { BACKSLASH, BLANK, CR, LF } from "../csv-grammar.ts";
+import type { CsvLayout } from "../layout/csv-layout.ts";
+import type { TextColumn } from "../layout/find-columns.ts";
+import { lineCells } from "../layout/head-rows.ts";
+import type { LineFilter } from "../lines/line-filter.ts";
+import { hasEscapes, isFull } from "../lines/line-forms.ts";
+import { BROKEN, FIELD_ENDS, FIELDS, LINE } from "./find-rows.ts";
+import { RowDecoder } from "./row-decoder.ts";
+import {
+  brokenQuote,
+  OTHER_HEADER,
+  type RowFault,
+  swallowedRows,
+  withWayToSkip,
+  wrongWidth,
+} from "./row-fault.ts";
+import type { RowFinder } from "./row-finder.ts";
+import type { RowSchema } from "./schema-rows.ts";
+
+/** The length of a byte order mark, which stands before a row where files were joined. */
+const MARK_BYTES = 3;
+
+export class FileRows {
+  value: unknown;
+  /** What is wrong with the last row; undefined if nothing is. */
+  fault: RowFault | undefined;
+  readonly layout: CsvLayout;
+  /** How many fields of a row `findRows` must locate: up to the last column that the job reads. */
+  readonly columns: number;
+  readonly #width: number;
+  readonly #filter: LineFilter;
+  readonly #counts: LineCounts;
+  readonly #texts: CellTexts;
+  /** Decodes whole lines, even with invalid bytes. */
+  readonly #lineTexts: CellTexts;
+  readonly #decoder: RowDecoder;
+  readonly #check: RowSchema["check"] | undefined;
+  /** Whether the batch has line ends or backslashes in its rows that the grammar may misread. */
+  #isInDoubt = false;
+  #hasBackslashes = false;
+
+  constructor(layout: CsvLayout, schema: RowSchema | undefined, counts: LineCounts) {
+    const { encoding, columns, names } = layout;
+    const read = columns.length > 0 ? columns : [...names.map(asText), ...layout.folderColumns];
+    this.layout = layout;
+    this.columns = read.reduce((last, { field }) => Math.max(last, field), 0) + 1;
+    this.#width = names.length;
+    this.#filter = layout.otherLines.filter;
+    this.#counts = counts;
+    this.#texts = new CellTexts(layout, encoding.decode);
+    this.#lineTexts = new CellTexts({ ...layout, isPadded: false }, encoding.decodeAny);
+    this.#decoder = new RowDecoder(read, this.#texts, layout);
+    this.#check = schema?.check;
+  }
+
+  /** Starts a new batch: the rows in bytes[start, end), which `found` has located. */
+  enter(bytes: Buffer, start: number, end: number, found: RowFinder): void {
+    const { mayHaveEscapes, swallowsRows } = this.layout;
+    this.#texts.enter(bytes, start, end);
+    this.#decoder.enter(found);
+    this.#hasBackslashes = mayHaveEscapes && bytes.subarray(start, end).includes(BACKSLASH);
+    this.#isInDoubt =
+      this.#hasBackslashes || (swallowsRows !== undefined && found.lines > found.count);
+  }
+
+  /**
+   * Reads the row with this index, which is in bytes[start, end). Returns false if the row gives no
+   * value, because it is passed over or bad.
+   */
+  read(bytes: Buffer, start: number, end: number, found: RowFinder, index: number): boolean {
+    if (this.#isInDoubt && !this.#checkGrammar(bytes, start, end, found, index)) return false;
+    const fields = found.table[index * found.stride + FIELDS]!;
+    if (this.#filter.passes(bytes, start, end))
+      return this.#examine(bytes, start, end, found, index);
+    if (fields !== this.#width) return this.#readUneven(bytes, start, end, found, index);
+    const row = this.#decoder.decode(bytes, start, found, index, true);
+    return this.#accept(row) || this.#explain(bytes, start, end);
+  }
+
+  #accept(row: unknown): boolean {
+    this.fault = this.#decoder.fault;
+    if (this.fault !== undefined) return false;
+    if (this.#check === undefined) {
+      this.value = row;
+      return true;
+    }
+    const checked = this.#check(row);
+    if ("why" in checked) {
+      this.fault = checked;
+      return false;
+    }
+    this.value = checked.value;
+    return true;
+  }
+
+  /** Reads a row that begins like data and has another width, as all rows of a file may have. */
+  #readUneven(bytes: Buffer, start: number, end: number, found: RowFinder, index: number): boolean {
+    const { grammar, fieldsMin, isRagged } = this.layout;
+    const fields = found.table[index * found.stride + FIELDS]!;
+    let used = fields;
+    for (let at = end - 1; at >= start && used > this.#width; at--) {
+      const byte = bytes[at];
+      if (byte === grammar.separator && grammar.isAligned !== true) used--;
+      else if (byte !== BLANK && byte !== LF && byte !== CR) break;
+    }
+    const fits = isRagged || (fields >= fieldsMin && used <= this.#width);
+    if (!fits || fields < 2 || (fields & BROKEN) !== 0) {
+      return this.#examine(bytes, start, end, found, index);
+    }
+    return this.#decode(bytes, start, end, found, index, fields >= this.#width);
+  }
+
+  /** Decodes a row of any width. The kernel's results are right only for a row that `isWhole`. */
+  #decode(
+    bytes: Buffer,
+    start: number,
+    end: number,
+    found: RowFinder,
+    index: number,
+    isWhole: boolean,
+  ): boolean {
+    const { table, stride } = found;
+    const ends = index * stride + FIELD_ENDS;
+    const last = ends + table[index * stride + FIELDS]! - 1;
+    // The columns that the row lacks get empty fields.
+    for (let at = last + 1; at < ends + this.columns; at++) table[at] = table[last]!;
+    const row = this.#decoder.decode(bytes, start, found, index, isWhole);
+    return this.#accept(row) || this.#explain(bytes, start, end);
+  }
+
+  /** Reads a row that may be no data. */
+  #examine(bytes: Buffer, from: number, end: number, found: RowFinder, index: number): boolean {
+    const { grammar, otherLines, fieldsMin, isRagged } = this.layout;
+    const fields = found.table[index * found.stride + FIELDS]!;
+    this.fault = undefined;
+    if (fields === 0) return false;
+    const hasMark = bytes[from] === 0xef && bytes[from + 1] === 0xbb && bytes[from + 2] === 0xbf;
+    const start = hasMark ? from + MARK_BYTES : from;
+    const { text, cells, quoted } = lineCells(bytes, start, end, grammar, this.#lineTexts);
+    // Spreadsheets write empty rows as separators.
+    if (!cells.some(isFull) && !quoted.includes(true)) return false;
+    const kind = otherLines.kindOf(text, cells);
+    if (kind === "other header") return this.#fail(OTHER_HEADER);
+    // A quote in a comment must not take the rows below with it.
+    const isData = kind === "CSV_COMMENT_LINES" ? /[\r\n]/.test(text) : !kind?.endsWith("_LINES");
+    if (!isData) {
+      this.#counts[kind!]++;
+      return false;
+    }
+    if (kind === "CSV_COMMENT_LINES") return this.#fail(swallowedRows(text, grammar));
+    if ((fields & BROKEN) !== 0) return this.#fail(brokenQuote(text, grammar));
+    const fits = fields >= fieldsMin && !cells.slice(this.#width).some(isFull);
+    if (!fits && !isRagged) {
+      return this.#fail(withWayToSkip(wrongWidth(text, cells, this.layout), text, cells));
+    }
+    if (!this.#decode(bytes, start, end, found, index, fields >= this.#width && !hasMark))
+      return false;
+    if (kind !== undefined) this.#counts[kind]++;
+    return true;
+  }
+
+  /** Looks for what the head did not show: stray quotes, and escapes. False for a bad row. */
+  #checkGrammar(bytes: Buffer, start: number, end: number, found: RowFinder, row: number): boolean {
+    const { grammar, swallowsRows } = this.layout;
+    const { table, stride, count, lines } = found;
+    const after = row + 1 === count ? lines : table[(row + 1) * stride + LINE]!;
+    const hasLines = after - table[row * stride + LINE]! > 1;
+    if (!hasLines && !this.#hasBackslashes) return true;
+    const text = bytes.toString("latin1", start, end).replace(/[\r\n]+$/, "");
+    if (hasLines && swallowsRows?.(text)) return this.#fail(swallowedRows(text, grammar));
+    if (this.#hasBackslashes && hasEscapes(text)) this.#counts.CSV_BACKSLASH_ROWS++;
+    return true;
+  }
+
+  /** Adds to the advice for a row whose cells are bad. */
+  #explain(bytes: Buffer, start: number, end: number): false {
+    const { text, cells } = lineCells(bytes, start, end, this.layout.grammar, this.#lineTexts);
+    return this.#fail(withWayToSkip(this.fault!, text, cells));
+  }
+
+  #fail(fault: RowFault): false {
+    this.fault = fault;
+    return false;
+  }
+}
+
+function asText(name: string, field: number): TextColumn {
+  return { name, field, kind: "text" };
+}

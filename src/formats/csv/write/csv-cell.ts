@@ -1,0 +1,95 @@
+/**
+ * The cells of a CSV: how a value becomes text, and which text is quoted (RFC 4180). A cell without
+ * a value is empty, and an empty text is `""`, so that a reader can tell them apart.
+ */
+
+import type { ByteWriter } from "../../../base/bytes/bytes.ts";
+import { SheafError } from "../../../base/error.ts";
+import { show } from "../../../base/wording/show.ts";
+import type { Cell } from "../../rows/table.ts";
+import { spreadsheetText } from "./spreadsheet-text.ts";
+
+/** How cells are written. */
+export interface CellStyle {
+  readonly separator: string;
+  readonly decimalComma: boolean;
+  /**
+   * Which strings are protected from being reinterpreted by a spreadsheet: all (true), only strings
+   * that look like formulas ("formulas"), or none (false).
+   */
+  readonly spreadsheet: boolean | "formulas";
+}
+
+/** Spreadsheets keep this many digits of a number; the others become 0. */
+const SPREADSHEET_DIGITS = 15;
+
+/** Returns the function that writes a cell; `alone` marks the only cell of a row. */
+export function cellWriter(
+  style: CellStyle,
+): (part: ByteWriter, cell: Cell, alone: boolean) => void {
+  const special = quotedPattern(style.separator);
+  return (part, cell, alone) => {
+    const text = cellText(cell, style);
+    // Readers skip empty lines, so a row of one empty cell needs the quotes.
+    if (text === undefined) part.writeText(alone ? '""' : "");
+    else if (special.test(text)) part.writeText(`"${text.replaceAll('"', '""')}"`);
+    else part.writeText(text);
+  };
+}
+
+/**
+ * Matches text that must be quoted. This includes text with white space at its start or end, which
+ * some readers would remove.
+ */
+function quotedPattern(separator: string): RegExp {
+  const escaped = separator.replace(/[\\\]^-]/g, "\\$&");
+  return new RegExp(`["\\r\\n${escaped}]|^\\s|\\s$|^$`);
+}
+
+function cellText(cell: Cell, style: CellStyle): string | undefined {
+  switch (typeof cell) {
+    case "string":
+      return style.spreadsheet === false ? cell : guarded(cell, style.spreadsheet);
+    case "number":
+      return numberText(String(cell), style);
+    case "bigint":
+      return numberText(String(cell), style);
+    case "boolean":
+      return String(cell);
+    case "undefined":
+      return undefined;
+    default:
+      if (cell === null) return undefined;
+      if (cell instanceof Date && !Number.isNaN(cell.getTime())) return dateText(cell, style);
+      throw notCell(cell);
+  }
+}
+
+function guarded(text: string, spreadsheet: true | "formulas"): string {
+  return spreadsheetText(text, spreadsheet === true ? "all" : spreadsheet);
+}
+
+function numberText(digits: string, { decimalComma, spreadsheet }: CellStyle): string {
+  if (spreadsheet === true && /^-?\d+$/.test(digits) && digits.length > SPREADSHEET_DIGITS) {
+    return spreadsheetText(digits);
+  }
+  return decimalComma ? digits.replace(".", ",") : digits;
+}
+
+/**
+ * ISO 8601 in UTC. Spreadsheets recognise a date only without the letters: `2024-03-01 12:30:00`.
+ */
+function dateText(date: Date, { spreadsheet }: CellStyle): string {
+  const text = date.toISOString();
+  if (spreadsheet === false) return text;
+  return text.replace(/T00:00:00\.000Z$|\.000Z$|Z$/, "").replace("T", " ");
+}
+
+function notCell(cell: unknown): SheafError {
+  return new SheafError(
+    "VALUE_INVALID",
+    `csvOutput() cannot write ${show(cell)} into a cell: it must be text, a number, true or false, ` +
+      'a valid Date, or null. Say with "row" what the cells are, such as ' +
+      "row: (key, value) => [key, value.total].",
+  );
+}

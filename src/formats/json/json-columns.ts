@@ -1,0 +1,256 @@
+/**
+ * The columns of `ndjson({ columns })`: the properties of each record that a job reads, with their
+ * types. A column is the property of its name. In a record that has none, it is the property whose
+ * name is spelled in another way, such as `coupon_code` for `couponCode`, or else the value in the
+ * name of a folder.
+ */
+
+import type { InputFile } from "../../api/input.ts";
+import { SheafError } from "../../base/error.ts";
+import { show } from "../../base/wording/show.ts";
+import { nearest } from "../../base/wording/suggest.ts";
+import { type ColumnValues, columnTypeAdvice, parseColumnType } from "../rows/columns.ts";
+import { type MakeRow, rowMaker } from "../rows/make-row.ts";
+import { partitionValue } from "../rows/partition-values.ts";
+import { unwrapped } from "./extended-json.ts";
+
+const KINDS = ["string", "int", "number", "float", "bigint", "boolean", "json"] as const;
+
+export type NdjsonKind = (typeof KINDS)[number];
+
+/** A property's type. With a question mark, a missing or `null` property becomes `undefined`. */
+export type NdjsonColumnType = NdjsonKind | `${NdjsonKind}?`;
+
+/** A column of `ndjson({ columns })` whose property in the records has another name. */
+export interface NdjsonColumn {
+  /** The name of the property, spelled exactly as in the records. */
+  readonly column: string;
+  readonly type: NdjsonColumnType;
+}
+
+/** The properties that a job reads, with their types. */
+export type NdjsonColumns = Readonly<Record<string, NdjsonColumnType | NdjsonColumn>>;
+
+/** The value of a property that is declared as T. */
+export type NdjsonValue<T> = T extends { readonly type: infer U }
+  ? NdjsonValue<U>
+  : T extends `${infer K extends NdjsonKind}?`
+    ? ColumnValues[K] | undefined
+    : T extends NdjsonKind
+      ? ColumnValues[T]
+      : never;
+
+/** A property that a job names. */
+export interface WantedProperty {
+  /** Its property name in the objects that `map` gets. */
+  readonly name: string;
+  /** Its name in the records. */
+  readonly column: string;
+  readonly kind: NdjsonKind;
+  readonly isOptional: boolean;
+  /** Whether the job has given `column` itself, so that no other spelling counts. */
+  readonly isExact: boolean;
+}
+
+/** Gives the value that a column has in the folders of the current file, by its index. */
+export type InFolder = (index: number) => { readonly value: unknown } | undefined;
+
+/** How many names of properties are remembered with the column that they spell. */
+const KNOWN_NAMES_MAX = 10_000;
+
+/** What is wrong with a record, and what to do about it. */
+export class PropertyFault {
+  readonly why: string;
+  readonly advice: string;
+
+  constructor(why: string, advice: string) {
+    this.why = why;
+    this.advice = advice;
+  }
+}
+
+/** Extracts the job's properties from parsed records. */
+export class JsonColumns {
+  readonly wanted: readonly WantedProperty[];
+  /** Builds the object for `map` from the property values, given in the order of `wanted`. */
+  readonly make: MakeRow;
+  /** The columns by their folded names; -1 if several columns have this one. */
+  readonly #folded = new Map<string, number>();
+  readonly #known = new Map<string, number>();
+
+  /** Checks the columns that a job names. Throws `JOB_INVALID`. */
+  constructor(columns: unknown) {
+    const isObject = typeof columns === "object" && columns !== null && !Array.isArray(columns);
+    const entries = isObject ? Object.entries(columns) : [];
+    if (entries.length === 0) {
+      throw invalid('it names properties with their types: { url: "string", bytes: "int" }.');
+    }
+    this.wanted = entries.map(([name, given]) => wantedProperty(name, given));
+    this.make = rowMaker(this.wanted.map(({ name }) => name));
+    for (const [index, { column, isExact }] of this.wanted.entries()) {
+      const key = folded(column);
+      this.#folded.set(key, isExact || this.#folded.has(key) ? -1 : index);
+    }
+  }
+
+  /** The index of the column that a name spells, exactly or in another way; -1 if there is none. */
+  looseIndexOf(name: string): number {
+    let index = this.#known.get(name);
+    if (index === undefined) {
+      index = this.#folded.get(folded(name)) ?? -1;
+      if (this.#known.size === KNOWN_NAMES_MAX) this.#known.clear();
+      if (name.length < 100) this.#known.set(name, index);
+    }
+    return index;
+  }
+
+  /** The value that `map` gets for a record, or what is wrong with the record. */
+  valueOf(record: unknown, inFolder?: InFolder): object | PropertyFault {
+    if (typeof record !== "object" || record === null || Array.isArray(record)) {
+      return new PropertyFault(
+        "it is not an object",
+        "Leave out the columns to read any JSON value.",
+      );
+    }
+    const values: unknown[] = [];
+    for (const property of this.wanted) {
+      const { column } = property;
+      const value = Object.hasOwn(record, column)
+        ? propertyValue((record as Properties)[column], property, record)
+        : this.#valueElsewhere(record as Properties, values.length, inFolder);
+      if (value instanceof PropertyFault) return value;
+      values.push(value);
+    }
+    return this.make(values);
+  }
+
+  #valueElsewhere(record: Properties, index: number, inFolder: InFolder | undefined): unknown {
+    const property = this.wanted[index]!;
+    let found: string | undefined;
+    for (const name in record) {
+      if (this.looseIndexOf(name) !== index) continue;
+      if (found !== undefined) {
+        return new PropertyFault(
+          `both its "${found}" and its "${name}" may be "${property.column}"`,
+          `Name one of them: { column: "${found}", type: ... }.`,
+        );
+      }
+      found = name;
+    }
+    if (found !== undefined)
+      return propertyValue(record[found], { ...property, column: found }, record);
+    const folder = inFolder?.(index);
+    return folder === undefined ? propertyValue(undefined, property, record) : folder.value;
+  }
+}
+
+/**
+ * A name without capitals and separators; `assembly/json.ts` has the same rule. The first character
+ * stays, because `_id` is not `id`.
+ */
+function folded(name: string): string {
+  return name.replace(/(?<!^)[ _.-]/g, "").replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+}
+
+/**
+ * The values of columns in the folders of one file after another. Each is looked for when a record
+ * first lacks it, because the folder's text need not fit a column that the records have themselves.
+ */
+export class FolderValues {
+  readonly #columns: JsonColumns;
+  #file: InputFile | undefined;
+  /** Null if no folder has the column. */
+  #values: ({ readonly value: unknown } | null | undefined)[] = [];
+
+  constructor(columns: JsonColumns) {
+    this.#columns = columns;
+  }
+
+  of(file: InputFile, index: number): ReturnType<InFolder> {
+    if (file !== this.#file) this.#values = [];
+    this.#file = file;
+    if (this.#values[index] === undefined) {
+      this.#values[index] = partitionValue(file, this.#columns.wanted[index]!) ?? null;
+    }
+    return this.#values[index] ?? undefined;
+  }
+}
+
+type Properties = Readonly<Record<string, unknown>>;
+
+function wantedProperty(name: string, given: unknown): WantedProperty {
+  const isObject = typeof given === "object" && given !== null;
+  const { column = name, type } = isObject ? (given as Partial<NdjsonColumn>) : { type: given };
+  if (typeof column !== "string") throw invalid(`"${name}" is ${show(column)}: write its name.`);
+  const parsed = parseColumnType(type, KINDS);
+  if (parsed !== undefined)
+    return { name, column, ...parsed, isExact: isObject && "column" in given };
+  const advice = columnTypeAdvice(type, KINDS, "values may be missing");
+  throw invalid(`"${name}" has the type ${show(type)}. ${advice}`);
+}
+
+function invalid(why: string): SheafError {
+  return new SheafError("JOB_INVALID", `ndjson() cannot take these columns: ${why}`);
+}
+
+function propertyValue(
+  held: unknown,
+  { column, kind, isOptional }: WantedProperty,
+  record: object,
+): unknown {
+  // pandas has NaN in the place of a missing value of any type.
+  if (isOptional && Number.isNaN(held) && !/number|float|json/.test(kind)) return undefined;
+  if (held === undefined || held === null) {
+    if (isOptional) return undefined;
+    if (held === null && kind === "json") return null;
+    const meant = held === null ? undefined : nearest(column, Object.keys(record));
+    const question = meant === undefined ? "" : `Did you mean "${meant}"? `;
+    return new PropertyFault(
+      held === null ? `its "${column}" is null` : `it has no "${column}"`,
+      `${question}If it may be ${held === null ? "null" : "missing"}, write "${kind}?" and get undefined.`,
+    );
+  }
+  const value = converted(held, kind) ?? converted(unwrapped(held, kind), kind);
+  if (value !== undefined) return value;
+  const isLarge =
+    typeof unwrapped(held, kind) === "bigint" && kind !== "string" && kind !== "boolean";
+  return new PropertyFault(
+    `its "${column}" is ${show(held)}, which ${isLarge ? "a number would round" : `is no ${NAMES[kind]}`}`,
+    isLarge
+      ? 'Read it as "bigint", or as "float" to round it.'
+      : "Correct the record, or the type.",
+  );
+}
+
+const NAMES: Readonly<Record<NdjsonKind, string>> = {
+  string: "text",
+  int: "whole number",
+  number: "number",
+  float: "number",
+  bigint: "whole number",
+  boolean: "boolean",
+  json: "value",
+};
+
+/**
+ * Converts a value to a kind; undefined if it does not fit. An integer beyond 2^53 - 1 is a bigint.
+ */
+function converted(held: unknown, kind: NdjsonKind): unknown {
+  switch (kind) {
+    case "string":
+      return typeof held === "string" ? held : undefined;
+    case "int":
+      return Number.isSafeInteger(held) ? held : undefined;
+    case "number":
+      return typeof held === "number" ? held : undefined;
+    case "float":
+      return typeof held === "number" || typeof held === "bigint" ? Number(held) : undefined;
+    case "bigint":
+      if (typeof held === "bigint") return held;
+      return Number.isSafeInteger(held) ? BigInt(held as number) : undefined;
+    case "boolean":
+      return typeof held === "boolean" ? held : undefined;
+    case "json":
+      return held;
+  }
+}

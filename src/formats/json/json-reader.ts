@@ -1,0 +1,276 @@
+/**
+ * Reads the records of JSON files: parses each line that `json-source.ts` gives, and checks the
+ * value by the schema, if there is one.
+ */
+
+import type { Position, RecordReader, Split } from "../../api/input.ts";
+import { jsonFault } from "../../api/json/json-fault.ts";
+import type { Schema } from "../../api/params.ts";
+import { SheafError } from "../../base/error.ts";
+import { JSON_DEPTH_MAX } from "../../base/limits.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
+import { excerptOf } from "../../files/encodings/decode-text.ts";
+import { recordInvalid } from "../../files/input-error.ts";
+import type { Reading } from "../../files/read/byte-source.ts";
+import { contentOf } from "../../files/read/record-content.ts";
+import { checkRecord } from "../rows/record-schema.ts";
+import { TextReader } from "../text/lines/text-reader.ts";
+import type { TextSettings } from "../text/lines/text-settings.ts";
+import { AddedBreaks } from "./added-breaks.ts";
+import { isTooDeep, joinedStarts } from "./brackets.ts";
+import { hasWords, mayHoldBigIntegers, parseExactly, withoutWords } from "./exact-integers.ts";
+import { FolderValues, type JsonColumns, PropertyFault } from "./json-columns.ts";
+import { jsonReading } from "./json-source.ts";
+import { KnownLines } from "./known-lines.ts";
+import type { LayoutFinder } from "./layout-finder.ts";
+
+const SPACE = 0x20;
+const BIG_ADVICE = " Integers beyond 2^53 - 1 come as bigint: see ndjson({ bigIntegers }).";
+
+export const BIG_INTEGERS = ["bigint", "string", "number", "error"] as const;
+
+/** The options of `ndjson()`, with defaults filled in. */
+export interface JsonSettings {
+  readonly schema: Schema<unknown, unknown> | undefined;
+  /** The properties that the job reads; undefined if it reads whole values. */
+  readonly columns?: JsonColumns | undefined;
+  readonly integers: (typeof BIG_INTEGERS)[number];
+  /** Undefined if all files are NDJSON. */
+  readonly finder: LayoutFinder | undefined;
+  readonly text: TextSettings;
+}
+
+/** A line of several values, and the one that is the current record. */
+interface JoinedLine {
+  readonly line: string;
+  readonly starts: readonly number[];
+  next: number;
+  text: string;
+  /** How many bytes of the line are before `text`. */
+  offset: number;
+}
+
+export class JsonReader implements RecordReader<Position, unknown> {
+  value: unknown;
+  readonly key: Position;
+  readonly position: Position;
+  readonly #lines: TextReader;
+  readonly #settings: JsonSettings;
+  readonly #known: KnownLines | undefined;
+  /** The index of the next line among those that the kernel (`#known`) has read. */
+  #line = 0;
+  /** Whether the current lines may have integers that a number would round; found on first use. */
+  #mayRound: boolean | undefined;
+  /** An error at the end of a file. `next` throws it after the last record of the file. */
+  #failure: SheafError | undefined;
+  /** Whether a record had `NaN` or `Infinity`. Looking for them is faster than failing on them. */
+  #expectsWords = false;
+  #joined: JoinedLine | undefined;
+  readonly #breaks = new AddedBreaks();
+  readonly #folders: FolderValues | undefined;
+
+  constructor(split: Split, settings: JsonSettings, reading: Reading) {
+    const { finder, text, columns } = settings;
+    const files =
+      finder === undefined ? reading : jsonReading(reading, finder, split, this.#breaks);
+    this.#folders = columns && new FolderValues(columns);
+    this.#known = columns && new KnownLines(columns, text.lineBytesMax, this.#inFolder);
+    this.#lines = new TextReader(split, text, files);
+    this.#lines.taker = this.#known;
+    this.#settings = settings;
+    this.key = this.#lines.key;
+    this.position = this.#lines.position;
+    this.#lines.key.corrected = (offset) => {
+      const added = this.#breaks.has(this.#lines.file) ? this.#breaks.before(offset) : 0;
+      return offset - added + (this.#joined?.offset ?? 0);
+    };
+  }
+
+  readonly #inFolder = (index: number) => this.#folders!.of(this.#lines.file!, index);
+
+  get bytesRead(): number {
+    return this.#lines.bytesRead;
+  }
+
+  next(): boolean {
+    if (this.#joined !== undefined && this.#nextJoined(this.#joined)) return true;
+    const known = this.#known;
+    while (known !== undefined && this.#line < known.count) {
+      const line = this.#line++;
+      this.#lines.moveToTaken(known.startOf(line));
+      const value = known.valueOf(line);
+      if (value !== undefined) {
+        this.value = value;
+        return true;
+      }
+      if (this.#read(this.#lines.decodeTaken())) return true;
+    }
+    return this.#nextDecoded();
+  }
+
+  #nextDecoded(): boolean {
+    while (this.#lines.next()) if (this.#read(this.#lines.value)) return true;
+    const failure = this.#failure;
+    if (failure === undefined) return false;
+    this.#failure = undefined;
+    throw failure;
+  }
+
+  /** Makes a line the current record; false if it is blank. */
+  #read(line: string): boolean {
+    // For an empty line, this compares NaN, which gives false.
+    if (!(line.charCodeAt(0) > SPACE) && line.trim() === "") return false;
+    const value = this.#parse(line);
+    if (value !== undefined) {
+      this.value = this.#checked(value);
+      return true;
+    }
+    // With `each: "line"`, the job has said that a line is one value.
+    const mayBeJoined = this.#settings.finder !== undefined && this.#joined === undefined;
+    const starts = mayBeJoined ? joinedStarts(line) : undefined;
+    if (starts === undefined) throw this.#notJson(line);
+    this.#joined = { line, starts, next: 0, text: line.slice(0, starts[0]), offset: 0 };
+    return this.#nextJoined(this.#joined);
+  }
+
+  #nextJoined(joined: JoinedLine): boolean {
+    const { line, starts } = joined;
+    if (joined.next === starts.length) {
+      this.#joined = undefined;
+      return false;
+    }
+    joined.offset += Buffer.byteLength(joined.text);
+    joined.text = line.slice(starts[joined.next], starts[++joined.next]);
+    return this.#read(joined.text);
+  }
+
+  fill(): boolean | Promise<boolean> {
+    this.#leavePiece();
+    if (this.#breaks.has(this.#lines.file)) this.#breaks.pass(this.#lines.key.byte);
+    try {
+      const filled = this.#lines.fill();
+      if (typeof filled === "boolean") return filled;
+      return filled.catch((error: unknown) => this.#keepFailure(error));
+    } catch (error) {
+      return this.#keepFailure(error);
+    }
+  }
+
+  excerpt(charsMax: number): string {
+    const text = this.#joined?.text;
+    return text === undefined ? this.#lines.excerpt(charsMax) : excerptOf(text, charsMax);
+  }
+
+  content(bytesMax: number): Uint8Array | undefined {
+    if (this.#joined === undefined) return this.#lines.content(bytesMax);
+    const bytes = Buffer.from(this.#joined.text);
+    return contentOf(bytes, 0, bytes.length, bytesMax);
+  }
+
+  close(): void {
+    this.#failure = undefined;
+    this.#leavePiece();
+    this.#lines.close();
+  }
+
+  #leavePiece(): void {
+    this.#mayRound = undefined;
+    this.#joined = undefined;
+    this.#line = 0;
+    if (this.#known !== undefined) this.#known.count = 0;
+  }
+
+  get #hasBigIntegers(): boolean {
+    this.#mayRound ??=
+      this.#settings.integers !== "number" && mayHoldBigIntegers(this.#lines.pieceBytes);
+    return this.#mayRound;
+  }
+
+  /**
+   * Keeps the error of a document that does not end correctly. `next` throws it as a bad record.
+   */
+  #keepFailure(error: unknown): true {
+    const isBadRecord = error instanceof SheafError && error.code === "RECORD_INVALID";
+    if (!isBadRecord) throw error;
+    this.#failure = error;
+    return true;
+  }
+
+  /** The value of a text; undefined if it is not JSON. */
+  #parse(line: string): unknown {
+    if (line.length > JSON_DEPTH_MAX && isTooDeep(line)) {
+      const why = `it nests more than ${withCommas(JSON_DEPTH_MAX)} arrays and objects`;
+      throw this.#invalid(why, "Correct the record, or pass over it with --skip-bad-records.");
+    }
+    if (this.#expectsWords && hasWords(line)) return this.#parseExactly(line, true);
+    let value: unknown;
+    try {
+      value = this.#hasBigIntegers ? this.#parseExactly(line, false) : JSON.parse(line);
+    } catch (error) {
+      if (error instanceof SheafError) throw error;
+    }
+    if (value !== undefined || !hasWords(line)) return value;
+    this.#expectsWords = true;
+    return this.#parseExactly(line, true);
+  }
+
+  #parseExactly(line: string, takesWords: boolean): unknown {
+    const { integers } = this.#settings;
+    let tooBig: string | undefined;
+    let value: unknown;
+    const make = (digits: string): unknown => {
+      if (integers === "bigint") return BigInt(digits);
+      if (integers === "number") return Number(digits);
+      tooBig = digits;
+      return digits;
+    };
+    try {
+      value = parseExactly(line, make, takesWords);
+    } catch {
+      return undefined;
+    }
+    if (tooBig === undefined || integers === "string") return value;
+    throw this.#invalid(
+      `a number would round its integer ${tooBig}`,
+      'Read it with ndjson({ bigIntegers: "bigint" }) or ndjson({ bigIntegers: "string" }).',
+    );
+  }
+
+  #notJson(text: string): SheafError {
+    const { column, what } = jsonFault(withoutWords(text));
+    const isLine = this.#what === "line";
+    return this.#invalid(
+      `it is not JSON: ${what} at ${isLine ? "column" : "character"} ${column}`,
+      isLine ? "Each line has to hold one whole JSON value." : "Correct the record.",
+    );
+  }
+
+  /** Applies the schema or the columns to a parsed value. */
+  #checked(value: unknown): unknown {
+    const { schema, columns } = this.#settings;
+    if (schema !== undefined) return this.#check(schema, value);
+    if (columns === undefined) return value;
+    const picked = columns.valueOf(value, this.#inFolder);
+    if (picked instanceof PropertyFault) throw this.#invalid(picked.why, picked.advice);
+    return picked;
+  }
+
+  #check(schema: Schema<unknown, unknown>, value: unknown): unknown {
+    const checked = checkRecord(schema, value, "ndjson(schema)");
+    if ("value" in checked) return checked.value;
+    const isBig = this.#hasBigIntegers && this.#settings.integers === "bigint";
+    throw this.#invalid(
+      `it does not match the schema: ${checked.issues}`,
+      `Correct the ${this.#what}, or the schema of ndjson(schema).${isBig ? BIG_ADVICE : ""}`,
+    );
+  }
+
+  /** The word for a record of the current file in messages. */
+  get #what(): "line" | "record" {
+    return this.#settings.finder?.isDocument(this.#lines.file!) === true ? "record" : "line";
+  }
+
+  #invalid(why: string, advice: string): SheafError {
+    return recordInvalid(this.#lines.file!, this.#what, this.position.offset, why, advice);
+  }
+}

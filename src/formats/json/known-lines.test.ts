@@ -1,0 +1,200 @@
+/** Holds the kernel that reads properties to `JSON.parse`. */
+
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { inputFile, readingOf, splitOf } from "../../../test/support/input-bytes.ts";
+import { SheafError } from "../../base/error.ts";
+import { borrowSlotMemory, returnSlotMemory } from "../../kernels/slot-memory.ts";
+import { JsonColumns, type NdjsonColumns } from "./json-columns.ts";
+import { JsonReader } from "./json-reader.ts";
+import { KnownLines } from "./known-lines.ts";
+
+const MIB = 1024 * 1024;
+const COLUMNS: NdjsonColumns = {
+  a: "string",
+  b: { column: "a longer name than sixteen", type: "number?" },
+  ü: "json?",
+  "": "int?",
+  c: "boolean?",
+  d: "bigint?",
+};
+/** The names of the columns, and other spellings of some. */
+const NAMES = ["a", "a longer name than sixteen", "ü", "", "c", "d", "C", "c_", "_c", "D-", "Ü"];
+
+/** All records of a file, and the messages of bad ones. */
+function read(content: string | Buffer, columns = COLUMNS, lineBytesMax = MIB): unknown[] {
+  const bytes = Buffer.from(content);
+  const file = inputFile(bytes.length);
+  const text = { invalid: "error", exact: false, lineBytesMax } as const;
+  const settings = {
+    schema: undefined,
+    columns: new JsonColumns(columns),
+    integers: "bigint",
+    finder: undefined,
+    text: { ...text, limitOption: "", invalidAdvice: "" },
+  } as const;
+  const reader = new JsonReader(splitOf(file), settings, readingOf(bytes, MIB));
+  const seen: unknown[] = [];
+  do {
+    for (;;) {
+      try {
+        if (!reader.next()) break;
+        seen.push([reader.position.offset, reader.value, reader.excerpt(30)]);
+      } catch (error) {
+        if (!(error instanceof SheafError)) throw error;
+        seen.push([reader.position.offset, error.message, reader.excerpt(30)]);
+      }
+    }
+  } while (reader.fill());
+  reader.close();
+  return seen;
+}
+
+/** The same, with the block in the memory of a slot. */
+function readInSlot(...how: Parameters<typeof read>): unknown[] {
+  const memory = borrowSlotMemory(16 * MIB);
+  try {
+    return read(...how);
+  } finally {
+    returnSlotMemory(memory);
+  }
+}
+
+/** Mostly undefined. */
+function rarely<T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> {
+  return fc.oneof({ arbitrary, weight: 1 }, { arbitrary: fc.constant(undefined), weight: 5 });
+}
+
+const space = fc.constantFrom("", "", "", " ", "\t", "\r");
+const string = fc.oneof(
+  fc.string({ maxLength: 40 }).map((text) => JSON.stringify(text)),
+  fc.constantFrom(
+    '"\\u00e9\\/"',
+    '"\\ud800"',
+    '"é漢😀"',
+    '"a\\"b"',
+    '"\\x"',
+    '"\\u12g4"',
+    '"\\uabcF"',
+    '"\\u12/4"',
+  ),
+);
+const number = fc.oneof(
+  fc.double({ noNaN: true, noDefaultInfinity: true }).map((value) => JSON.stringify(value)),
+  fc.integer().map(String),
+  fc.constantFrom(
+    ...["-0", "0.1", "1e5", "1E+2", "01", "1.", ".5", "-", "+1", "999999999999999", "1e", "0x1"],
+    ...["12345678", "123456789", "1e+", "-01", "12345678901234567890123456789012345", "1.e1"],
+    ...["9007199254740993", "0.1234567890123456789", "-1.5e-7", "123456.78901234567", "1e999"],
+  ),
+);
+const { value } = fc.letrec<{ value: string; list: string; object: string }>((tie) => ({
+  value: fc.oneof(
+    { maxDepth: 3 },
+    string,
+    number,
+    fc.constantFrom("true", "false", "null", "nul", "True", "fals"),
+    tie("list"),
+    tie("object"),
+  ),
+  list: fc
+    .tuple(fc.array(tie("value"), { maxLength: 3 }), space)
+    .map(([values, blank]) => `[${blank}${values.join(`,${blank}`)}${blank}]`),
+  object: fc
+    .tuple(fc.array(fc.tuple(string, tie("value")), { maxLength: 3 }), space)
+    .map(([pairs, blank]) => `{${pairs.map((pair) => pair.join(`:${blank}`)).join(",")}${blank}}`),
+}));
+/** Properties of the job, mostly with values of their types. */
+const wanted = fc
+  .tuple(fc.constantFrom(...NAMES), fc.integer(), string, rarely(value))
+  .map(([name, integer, text, other]) => {
+    const usual = name === "a" ? text : /^c/i.test(name) ? "true" : String(integer);
+    return `${JSON.stringify(name)}:${other ?? usual}`;
+  });
+const others = fc
+  .tuple(string, value, space)
+  .map(([name, held, blank]) => `${name}${blank}:${blank}${held}`);
+/** An object with the properties of the job and others, and perhaps a character too many. */
+const line = fc
+  .tuple(
+    fc.constantFrom('"a":"x"', '"a":"x" ', '"a":"\\u00e9"'),
+    fc.array(fc.oneof(wanted, others), { maxLength: 4 }),
+    rarely(fc.tuple(fc.nat(), fc.constantFrom(...'{}[]",:\\ 1e-\u0001'))),
+  )
+  .map(([first, more, wrong]) => {
+    const text = `{${[first, ...more].join(",")}}`;
+    if (wrong === undefined) return text;
+    const at = wrong[0] % (text.length + 1);
+    return text.slice(0, at) + wrong[1] + text.slice(at);
+  });
+
+describe("ndjson({ columns }) in a slot", () => {
+  test("returns the same as JSON.parse, and refuses the same lines", () => {
+    let values = 0;
+    fc.assert(
+      fc.property(fc.array(line, { maxLength: 8 }), space, (lines, blank) => {
+        const content = lines.join(`${blank}\n`);
+        const expected = read(content);
+        expect(readInSlot(content)).toEqual(expected);
+        values += expected.filter((each) => typeof (each as unknown[])[1] === "object").length;
+      }),
+      { numRuns: 1000, seed: 21 },
+    );
+    expect(values).toBeGreaterThan(1000);
+  });
+
+  test("judges a line that differs in one byte from the line before as JSON.parse does", () => {
+    const properties = fc.array(fc.oneof(wanted, others), { maxLength: 5 });
+    const change = fc.tuple(fc.nat(), fc.nat(1), fc.constantFrom("", ...'{}[]",:\\ \t\r\n1a-.'));
+    const columns = fc.constantFrom<NdjsonColumns>(COLUMNS, { a: "string", "": "int" });
+    const limits = fc.constantFrom(MIB, MIB, 60);
+    fc.assert(
+      fc.property(properties, fc.array(change, { minLength: 8 }), columns, limits, (...given) => {
+        const [more, changes, ...how] = given;
+        const text = `{"a": "x", "":7${more.map((each) => `,${each}`).join("")}}`;
+        const lines = changes.map(([place, removed, added]) => {
+          const at = place % (text.length + 1);
+          return `${text}\n${text.slice(0, at)}${added}${text.slice(at + removed)}\n`;
+        });
+        expect(readInSlot(lines.join(""), ...how)).toEqual(read(lines.join(""), ...how));
+      }),
+      { numRuns: 250, seed: 22 },
+    );
+  });
+
+  const many = Array.from({ length: 200 }, (_, index) => `"p${index}":${index},`).join("");
+  test.each<[string, string | Buffer, NdjsonColumns]>([
+    [
+      "two columns of one property",
+      '{"a":"x"}\n',
+      { a: "string", b: { column: "a", type: "string?" } },
+    ],
+    ["hundreds of properties", `{${many}"a":"x"}\n`.repeat(3), { a: "string", p150: "int" }],
+    ["more lines than cells", '{"a":"x"}\n'.repeat(3000), COLUMNS],
+    [
+      "bytes that are not UTF-8",
+      Buffer.from('{"a":"x"}\n{"b":"\xff"}\n{"a":"y"}\n', "latin1"),
+      COLUMNS,
+    ],
+    ["a byte order mark", '\ufeff{"a":"é"}\r\n\r\n{"a":1}\r\n{"a":"y"}', COLUMNS],
+  ])("reads a file with %s as without a kernel", (_, content, columns) => {
+    expect(readInSlot(content, columns)).toEqual(read(content, columns));
+  });
+
+  test("reads ordinary lines with a kernel", () => {
+    const memory = borrowSlotMemory(16 * MIB);
+    const lines = new KnownLines(new JsonColumns({ url: "string", n: "int?", ok: "boolean" }), MIB);
+    const text = '{"url":"/a","x":[1,{"y":"\\n"}],"n":5,"ok":true}\n{"ok":false, "url":"/ü"}\n{}\n';
+    const { length } = Buffer.from(text);
+    memory.block.write(text);
+    const takenBytes = lines.take(memory.block.subarray(0, length));
+    returnSlotMemory(memory);
+    const isOn = process.env.SHEAF_KERNELS !== "off";
+    expect(takenBytes).toBe(isOn ? length : 0);
+    expect(Array.from({ length: lines.count }, (_, index) => lines.valueOf(index))).toEqual(
+      isOn
+        ? [{ url: "/a", n: 5, ok: true }, { url: "/ü", n: undefined, ok: false }, undefined]
+        : [],
+    );
+  });
+});

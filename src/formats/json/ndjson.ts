@@ -1,0 +1,175 @@
+/**
+ * `ndjson()`: NDJSON (also called JSON Lines), and JSON files that hold their records in another
+ * way, such as an array. `layout-finder.ts` finds out where a file holds its records,
+ * `json-source.ts` puts each record on one line, and `json-reader.ts` parses the lines.
+ */
+
+import { byteCount, checkNames, oneOf } from "../../api/format-options.ts";
+import type { InputFormat, Position } from "../../api/input.ts";
+import type { Schema } from "../../api/params.ts";
+import { SheafError } from "../../base/error.ts";
+import { LINE_BYTES_MAX } from "../../base/limits.ts";
+import { show } from "../../base/wording/show.ts";
+import { READING } from "../../files/read/open-source.ts";
+import type { TextSettings } from "../text/lines/text-settings.ts";
+import { recordRemarks } from "./describe-records.ts";
+import { JsonColumns, type NdjsonColumns, type NdjsonValue } from "./json-columns.ts";
+import { BIG_INTEGERS, JsonReader } from "./json-reader.ts";
+import { LayoutFinder, type LayoutOptions } from "./layout-finder.ts";
+import { unitsOf } from "./units.ts";
+
+/** Options of `ndjson()`. */
+export interface NdjsonOptions {
+  /**
+   * What a record is: `"line"` for the JSON value on a line, `"value"` for a JSON value on any
+   * number of lines, or `"element"` for an element of an array. By default, it is detected.
+   */
+  readonly each?: "line" | "value" | "element";
+  /**
+   * The array that holds the records, if a file is an object: its name, or the names that lead to
+   * it from the outside in, such as `["response", "docs"]`. Not needed if there is only one such
+   * array.
+   */
+  readonly array?: string | readonly string[];
+  /**
+   * How to read an integer beyond 2^53 - 1, which a number would round: `"bigint"` (the default),
+   * `"string"` for its digits, `"number"` for the nearest number, or `"error"` to make its record a
+   * bad one. Numbers with a fraction or an exponent are always numbers.
+   */
+  readonly bigIntegers?: "bigint" | "string" | "number" | "error";
+  /**
+   * The maximum length of a record in bytes, without its line ending; 16 MB by default, at most 256
+   * MB.
+   */
+  readonly lineBytesMax?: number;
+}
+
+type AnyOptions = NdjsonOptions & { readonly columns?: unknown };
+
+/**
+ * Reads JSON: NDJSON, which has a record on each line, and other files of records. The key is the
+ * position of the record, and the value its JSON value. Blank lines are skipped.
+ *
+ * The beginning of each file decides how it is read:
+ *
+ * - A JSON value on each line: this is NDJSON. The file is cut into splits and read in parallel.
+ * - An array of objects: each element is a record, on one line or on many.
+ * - An object with such an array, as in `{"data": [...], "total": 5}`: each element of the array is
+ *   a record. If it is not clear which array is meant, or whether the object itself is a record,
+ *   the job fails. The options `array` and `each` then make it clear.
+ * - Values that follow each other on any number of lines, as `jq` prints them, or with nothing
+ *   between them, as Firehose writes them: each is a record.
+ *
+ * A file that is not NDJSON is read by one map task, as a stream, so it may have any size. A file
+ * with a single line is NDJSON, unless its value is an array of objects and the file is not named
+ * `.ndjson`, `.jsonl` or `part-...`. So an object on one line is one record, also if it holds an
+ * array: `ndjson({ array: "data" })` reads the elements.
+ *
+ * Integers beyond 2^53 - 1, such as ids, come as bigint, because a number would round them; see
+ * `bigIntegers`. `NaN`, `Infinity` and `-Infinity`, which Python writes, are numbers.
+ *
+ * With a schema (any Standard Schema that validates synchronously: valibot, zod, arktype, ...) each
+ * value is checked, and `map` gets the value that the schema returns. Without a schema,
+ * `ndjson<T>()` gives the values the type `T` and checks nothing.
+ *
+ * `ndjson({ columns })` names the properties that the job needs, with their types, and gives an
+ * object with these. It is several times as fast, because the others are not decoded. Types are
+ * `"string"`, `"int"` (a whole number), `"number"`, `"float"` (a number that may lose digits),
+ * `"bigint"`, `"boolean"`, and `"json"` for any value. With a question mark, as in `"int?"`, a
+ * property that is missing or `null` is `undefined`, and so is `NaN` for a type that cannot hold
+ * it. If a record lacks `userId`, another spelling counts, such as `user_id` or `User ID`, or else
+ * a folder of the path, such as `user_id=7/`. `{ column: "uid", type: "int" }` reads exactly
+ * this property, under another name. Values of `mongoexport` such as `{"$numberLong": "7"}`, `$oid`
+ * and `$date` are read as the type says: a date is ISO 8601 as a string, or else milliseconds.
+ *
+ * Bad records: `RECORD_INVALID` for a record that is not JSON, is not valid UTF-8, is more than
+ * 10,000 levels deep, or does not match the schema or `columns`, and for a file that ends inside
+ * its array; `RECORD_TOO_LARGE` for a record longer than `lineBytesMax`.
+ *
+ * @throws SheafError `JOB_INVALID` for unknown or invalid options.
+ * @example
+ * ```ts
+ * import { defineJob, int, ndjson, string, sum } from "sheaf";
+ * import * as v from "valibot";
+ *
+ * export default defineJob({
+ *   input: ndjson(v.object({ url: v.string(), text: v.string() })),
+ *   intermediate: { key: string(), value: int() },
+ *   map(_position, page, emit) {
+ *     emit(new URL(page.url).hostname, page.text.length);
+ *   },
+ *   reduce: sum,
+ * });
+ * ```
+ */
+export function ndjson<T = unknown>(options?: NdjsonOptions): InputFormat<Position, T>;
+export function ndjson<C extends NdjsonColumns>(
+  options: Omit<NdjsonOptions, "bigIntegers"> & { readonly columns: C },
+): InputFormat<Position, { [Name in keyof C]: NdjsonValue<C[Name]> }>;
+export function ndjson<Out>(
+  schema: Schema<unknown, Out>,
+  options?: NdjsonOptions,
+): InputFormat<Position, Out>;
+export function ndjson(
+  schemaOrOptions: Schema<unknown, unknown> | AnyOptions = {},
+  optionsAfterSchema: NdjsonOptions = {},
+): InputFormat<Position, unknown> {
+  const schema = "~standard" in schemaOrOptions ? schemaOrOptions : undefined;
+  const options = schema === undefined ? (schemaOrOptions as AnyOptions) : optionsAfterSchema;
+  const names = ["each", "array", "bigIntegers", "lineBytesMax"];
+  checkNames("ndjson()", options, schema === undefined ? ["columns", ...names] : names);
+  const columns = columnsOf(options);
+  const layout = layoutOptions(options);
+  const integers = oneOf("ndjson()", "bigIntegers", options.bigIntegers, BIG_INTEGERS);
+  const lineBytesMax = byteCount("ndjson()", "lineBytesMax", options.lineBytesMax, LINE_BYTES_MAX);
+  const text: TextSettings = {
+    invalid: "error",
+    exact: false,
+    lineBytesMax,
+    limitOption: "ndjson({ lineBytesMax })",
+    invalidAdvice: "JSON is UTF-8: convert the file first, for example with iconv.",
+  };
+  const finder = layout === "lines" ? undefined : new LayoutFinder(layout, READING, lineBytesMax);
+  return {
+    name: schema === undefined ? "ndjson()" : "ndjson(schema)",
+    splittable: finder?.mayBeLines ?? true,
+    async inspect(file, bytes) {
+      const head = Buffer.from(bytes);
+      const remarks = recordRemarks(file, unitsOf(head).decode(head), columns);
+      const all = [finder?.describe(file, head), ...remarks].filter(Boolean);
+      return all.length === 0 ? "" : `${file.name}: ${all.join("; ")}`;
+    },
+    open: (split) => new JsonReader(split, { schema, columns, integers, finder, text }, READING),
+  };
+}
+
+function columnsOf({ columns, bigIntegers }: AnyOptions): JsonColumns | undefined {
+  if (columns === undefined) return undefined;
+  if (bigIntegers === undefined) return new JsonColumns(columns);
+  throw new SheafError(
+    "JOB_INVALID",
+    "ndjson() cannot take bigIntegers with columns. The type of a column says what becomes of its " +
+      'integers: "bigint", or "float" to round them.',
+  );
+}
+
+/** What the options say about the layout of the files. */
+function layoutOptions({ each, array }: NdjsonOptions): "lines" | LayoutOptions {
+  if (each !== undefined) oneOf("ndjson()", "each", each, ["line", "value", "element"]);
+  if (array === undefined) return each === "line" ? "lines" : { each, array };
+  const path = typeof array === "string" ? [array] : array;
+  const isPath =
+    Array.isArray(path) && path.length > 0 && path.every((name) => typeof name === "string");
+  if (!isPath) {
+    throw new SheafError(
+      "JOB_INVALID",
+      `ndjson() cannot take array ${show(array)}: it is the name of an array, or a list of the ` +
+        "names that lead to it.",
+    );
+  }
+  if (each === undefined || each === "element") return { each: "element", array: path };
+  throw new SheafError(
+    "JOB_INVALID",
+    `ndjson() cannot take array with each "${each}": it names the array whose elements are records.`,
+  );
+}

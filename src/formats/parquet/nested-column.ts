@@ -1,0 +1,143 @@
+/**
+ * Assembles the lists, maps and structures of a column from its leaves, some rows at a time. The
+ * rules for the forms that old writers use are in the section "Nested Types" of
+ * https://github.com/apache/parquet-format/blob/master/LogicalTypes.md
+ */
+
+import { rowMaker } from "../rows/make-row.ts";
+import { type ColumnPiece, type GroupColumn, PIECE_ROWS, pieceOf } from "./column-piece.ts";
+import { LeafCursor, levelsDisagree } from "./leaf-cursor.ts";
+import type { ChunkPages } from "./pages/chunk-pages.ts";
+import type { SchemaNode } from "./parquet-schema.ts";
+import { textOf } from "./values/texts.ts";
+import { type StoredVariant, variantOf } from "./values/variant.ts";
+
+/** A piece ends after this many entries of all leaves, so that long lists take bounded memory. */
+const PIECE_ENTRIES = 32 * 1024;
+
+/** Reads the next value of a field, and moves the cursors of its leaves past it. */
+type Read = () => unknown;
+
+export class NestedColumn implements GroupColumn {
+  readonly #node: SchemaNode;
+  readonly #cursors: readonly LeafCursor[];
+  readonly #read: Read;
+  readonly #isOptional: boolean;
+
+  /** `leaves` has the pages of each leaf of the column. */
+  constructor(node: SchemaNode, leaves: readonly ChunkPages[], isOptional: boolean) {
+    this.#node = node;
+    this.#cursors = leaves.map((pages) => new LeafCursor(pages));
+    this.#read = this.#field(node);
+    this.#isOptional = isOptional;
+  }
+
+  async pieceWith(row: number, rowsEnd: number): Promise<ColumnPiece> {
+    const ends = await Promise.all(this.#cursors.map((cursor) => cursor.load(row)));
+    const end = ends.reduce((a, b) => Math.min(a, b), Math.min(rowsEnd, row + PIECE_ROWS));
+    const values: unknown[] = [];
+    const passedMax = this.#passedAtRow() + PIECE_ENTRIES;
+    do values.push(this.#read());
+    while (this.#passedAtRow() < passedMax && row + values.length < end);
+    return pieceOf(row, values, this.#isOptional);
+  }
+
+  /** The entries that all leaves have passed. Throws unless each is at the beginning of a row. */
+  #passedAtRow(): number {
+    let passed = 0;
+    for (const cursor of this.#cursors) {
+      if (cursor.repetition !== 0) throw levelsDisagree();
+      passed += cursor.passed;
+    }
+    return passed;
+  }
+
+  /** A missing value is null, and a missing list, map or structure is undefined. */
+  #field(node: SchemaNode): Read {
+    const read = this.#value(node);
+    const { repetition_type: times } = node.element;
+    if (times === "REPEATED") return this.#repeated(node, read);
+    if (times !== "OPTIONAL") return read;
+    const isMissing = this.#skipper(node);
+    const missing = node.children.length === 0 ? null : undefined;
+    return () => (isMissing() ? missing : read());
+  }
+
+  #repeated(node: SchemaNode, read: Read): () => unknown[] {
+    const isEmpty = this.#skipper(node);
+    const cursor = this.#cursorsOf(node)[0]!;
+    return () => {
+      if (isEmpty()) return [];
+      const items = [read()];
+      while (cursor.repetition === node.repetition) items.push(read());
+      return items;
+    };
+  }
+
+  /** The function returns whether the field is absent, and then skips its entry in each leaf. */
+  #skipper(node: SchemaNode): () => boolean {
+    const cursors = this.#cursorsOf(node);
+    const first = cursors[0]!;
+    return () => {
+      if (first.definition >= node.definition) return false;
+      for (const cursor of cursors) cursor.skip();
+      return true;
+    };
+  }
+
+  /** Reads one occurrence of a field that is there. */
+  #value(node: SchemaNode): Read {
+    const { element, children } = node;
+    const [inner] = children;
+    if (inner === undefined) {
+      const cursor = this.#cursorsOf(node)[0]!;
+      return () => cursor.take();
+    }
+    const annotation = element.logical_type?.type ?? element.converted_type;
+    if (children.length === 1 && inner.element.repetition_type === "REPEATED") {
+      const [first, second, ...more] = inner.children;
+      if (annotation === "LIST") {
+        return this.#repeated(
+          inner,
+          isWrapper(inner, node) ? this.#field(first!) : this.#value(inner),
+        );
+      }
+      if (annotation?.startsWith("MAP") && first !== undefined && more.length === 0) {
+        // A map without values is a set of keys.
+        if (second === undefined) return this.#repeated(inner, this.#field(first));
+        const [key, value] = [this.#field(first), this.#field(second)];
+        const pairs = this.#repeated(inner, () => [key(), value() ?? null]);
+        return () => mapOf(pairs() as Pair[]);
+      }
+    }
+    const fields = children.map((child) => this.#field(child));
+    const make = rowMaker(children.map((child) => child.element.name));
+    const read = () => make(fields.map((field) => field()));
+    return annotation === "VARIANT" ? () => variantOf(read() as unknown as StoredVariant) : read;
+  }
+
+  #cursorsOf({ firstLeaf, endLeaf }: SchemaNode): readonly LeafCursor[] {
+    return this.#cursors.slice(firstLeaf - this.#node.firstLeaf, endLeaf - this.#node.firstLeaf);
+  }
+}
+
+/** Whether the repeated field of a list only wraps the element. If not, it is the element. */
+function isWrapper({ element, children }: SchemaNode, list: SchemaNode): boolean {
+  if (children.length !== 1 || children[0]!.element.repetition_type === "REPEATED") return false;
+  return element.name !== "array" && element.name !== `${list.element.name}_tuple`;
+}
+
+type Pair = readonly [key: unknown, value: unknown];
+
+/** An object; a Map if a key has no text that tells it from the others, as a structure has none. */
+function mapOf(pairs: readonly Pair[]): unknown {
+  const named = pairs.map(([key, value]): Pair => [nameOf(key), value]);
+  const haveNames = named.every(([name]) => typeof name === "string");
+  return haveNames ? Object.fromEntries(named) : new Map(pairs);
+}
+
+function nameOf(key: unknown): unknown {
+  if (key instanceof Date) return key.toJSON();
+  if (key instanceof Uint8Array) return textOf(Buffer.from(key.buffer, key.byteOffset, key.length));
+  return typeof key === "object" && key !== null ? key : String(key);
+}

@@ -1,0 +1,240 @@
+/**
+ * An open Parquet file: lists its columns, says which rows a split has, and opens the columns of a
+ * row group. `parquet-footer.ts` reads its footer, and `pages/` its pages.
+ */
+
+import type { ColumnChunk, ColumnMetaData, FileMetaData } from "hyparquet";
+import { contentKey, type InputFile, isRemote } from "../../api/input.ts";
+import { messageOf, SheafError } from "../../base/error.ts";
+import type { Reading } from "../../files/read/byte-source.ts";
+import { constantColumn, type GroupColumn, PageRoom } from "./column-piece.ts";
+import { FlatColumn } from "./flat-column.ts";
+import { NestedColumn } from "./nested-column.ts";
+import { type Chunk, ChunkPages, type FileBytes, keepPagesOf } from "./pages/chunk-pages.ts";
+import { UnknownEncoding } from "./pages/decode-values.ts";
+import { hasCodec } from "./pages/decompress-page.ts";
+import { DAMAGED, ENCRYPTED, readFooter, storedBytesOf, unreadable } from "./parquet-footer.ts";
+import type { ParquetKind } from "./parquet-kinds.ts";
+import { columnsOf, leavesOf, type SchemaNode, type StoredColumn } from "./parquet-schema.ts";
+import { textOf } from "./values/texts.ts";
+import type { Convert } from "./values/unfit-value.ts";
+import { UnfitValue } from "./values/unfit-value.ts";
+import { bytesType, unmarkedType } from "./values/value-types.ts";
+
+/** A field of the rows of one file. */
+export type ParquetField = {
+  readonly name: string;
+  /** Undefined if the job names none. */
+  readonly kind: ParquetKind | undefined;
+  readonly isOptional: boolean;
+} & (
+  | { readonly column: StoredColumn; readonly convert: Convert }
+  | {
+      readonly column: undefined;
+      /** The value of all rows. */
+      readonly value: unknown;
+      readonly isInFolder: boolean;
+    }
+);
+
+/** Rows that are stored together, and the bytes of the file that hold them. */
+interface RowGroup {
+  readonly firstRow: number;
+  readonly rows: number;
+  readonly start: number;
+  readonly end: number;
+  /** One for each leaf of the schema. */
+  readonly chunks: readonly ColumnChunk[];
+}
+
+/** This thread caches the most recently used files, because a footer may be megabytes long. */
+const FILES_MAX = 4;
+const files = new Map<string, Promise<ParquetFile>>();
+
+const MIB = 1024 * 1024;
+/** How many bytes of a chunk are read at once, at most. A request over the network costs more. */
+const AHEAD_BYTES = { local: MIB, remote: 8 * MIB };
+/** The same for all chunks together. */
+const ALL_AHEAD_BYTES = 32 * MIB;
+
+const WRITE_AGAIN = "Write it again with the default settings of pyarrow or DuckDB.";
+
+export class ParquetFile {
+  readonly columns: readonly StoredColumn[];
+  readonly groups: readonly RowGroup[];
+  readonly rows: number;
+  readonly #file: InputFile;
+  readonly #bytes: FileBytes;
+  readonly #chunks = new Map<ColumnChunk, Chunk>();
+  readonly #unmarked = new Map<StoredColumn, Convert>();
+
+  /** Opens a file, or returns the one that this thread has open. */
+  static async open(file: InputFile, reading: Reading): Promise<ParquetFile> {
+    const key = contentKey(file);
+    const bytes = storedBytesOf(file, reading);
+    const opened =
+      files.get(key) ?? readFooter(file, bytes, (footer) => new ParquetFile(file, footer, bytes));
+    files.delete(key);
+    files.set(key, opened);
+    if (files.size > FILES_MAX) files.delete(files.keys().next().value!);
+    try {
+      return await opened;
+    } catch (error) {
+      files.delete(key);
+      throw error;
+    }
+  }
+
+  private constructor(file: InputFile, metadata: FileMetaData, bytes: FileBytes) {
+    this.#file = file;
+    this.#bytes = bytes;
+    this.columns = columnsOf(metadata);
+    this.groups = groupsOf(metadata, this.columns.at(-1)?.node.endLeaf ?? 0);
+    this.rows = this.groups.reduce((sum, { rows }) => sum + rows, 0);
+  }
+
+  /**
+   * The rows [first, end) that belong to the bytes [start, end) of the file. Rows are spread evenly
+   * over the bytes of their group, so a file can be cut anywhere, and each row belongs to one
+   * segment.
+   */
+  rowsOf(start: number, end: number): { first: number; end: number } {
+    return { first: this.#rowAt(start), end: this.#rowAt(end) };
+  }
+
+  /** Whether the statistics say that a column has only nulls. Its type then means nothing. */
+  hasNoValues({ node, isNested }: StoredColumn): boolean {
+    return this.groups.every(({ chunks, rows }) => {
+      const nulls = chunks[node.firstLeaf]!.meta_data?.statistics?.null_count;
+      return !isNested && Number(nulls) === rows;
+    });
+  }
+
+  /**
+   * The conversion of a column whose kind the job does not name. Byte arrays that are not marked as
+   * texts are taken for texts, unless the first rows of the file show that they are none.
+   */
+  async usualConversion(column: StoredColumn): Promise<Convert> {
+    const [group] = this.groups;
+    if (column.type !== unmarkedType || group === undefined) return column.type.usual;
+    if (!this.#unmarked.has(column)) {
+      const pages = new ChunkPages(this.#bytes, this.#chunkOf(group, column.node), 0, 0);
+      const texts = new FlatColumn(pages, { convert: textOf, isOptional: true }, new PageRoom());
+      const { values } = await texts.pieceWith(0).catch((error) => {
+        throw this.failure(error);
+      });
+      const hasBytes = (values as unknown[]).some((value) => value instanceof UnfitValue);
+      this.#unmarked.set(column, hasBytes ? bytesType.usual : unmarkedType.usual);
+    }
+    return this.#unmarked.get(column)!;
+  }
+
+  /**
+   * Opens the fields for the rows [first, end) of a group, counted within the group. `rooms` has
+   * one page buffer per field.
+   */
+  openGroup(
+    group: RowGroup,
+    [first, end]: readonly [number, number],
+    fields: readonly ParquetField[],
+    rooms: readonly PageRoom[],
+  ): GroupColumn[] {
+    const leaves = fields.map(({ column }) => (column === undefined ? [] : leavesOf(column.node)));
+    keepPagesOf(leaves.flat().map((leaf) => this.#chunkOf(group, leaf)));
+    const aheadBytesMax = Math.min(
+      AHEAD_BYTES[isRemote(this.#file) ? "remote" : "local"],
+      ALL_AHEAD_BYTES / leaves.flat().length,
+    );
+    const pagesOf = (leaf: SchemaNode): ChunkPages => {
+      const chunk = this.#chunkOf(group, leaf);
+      const ownBytes = ((chunk.end - chunk.start) * (end - first)) / group.rows;
+      const aheadBytes = Math.ceil(Math.min(aheadBytesMax, ownBytes));
+      return new ChunkPages(this.#bytes, chunk, first, aheadBytes);
+    };
+    return fields.map((field, index) => {
+      if (field.column === undefined) return constantColumn(field.value);
+      const pages = leaves[index]!.map(pagesOf);
+      return field.column.isNested
+        ? new NestedColumn(field.column.node, pages, field.isOptional)
+        : new FlatColumn(pages[0]!, field, rooms[index]!);
+    });
+  }
+
+  /** The error for pages that cannot be decoded. */
+  failure(error: unknown): SheafError {
+    if (error instanceof SheafError) return error;
+    const { path } = this.#file;
+    const failed = (code: SheafError["code"], why: string, advice: string) => {
+      const message = `Cannot read ${path} as Parquet: ${why}. ${advice}`;
+      return new SheafError(code, message, { data: { file: path }, cause: error });
+    };
+    if (error instanceof UnknownEncoding) {
+      return failed("INPUT_UNREADABLE", "a page has an encoding that is too new", WRITE_AGAIN);
+    }
+    if (/allocation failed|allocate memory|Memory\.grow/i.test(messageOf(error))) {
+      const advice = "Run fewer slots, or write the file again with smaller pages.";
+      return failed("LIMIT_REACHED", "there is no memory for one of its pages", advice);
+    }
+    return failed("INPUT_CORRUPT", messageOf(error), DAMAGED);
+  }
+
+  #chunkOf({ chunks }: RowGroup, leaf: SchemaNode): Chunk {
+    const stored = chunks[leaf.firstLeaf]!;
+    const known = this.#chunks.get(stored);
+    if (known !== undefined) return known;
+    const { meta_data: data, crypto_metadata, file_path } = stored;
+    const refused = (why: string, advice: string) =>
+      unreadable(this.#file, `its column "${leaf.element.name}" ${why}`, advice);
+    if (data === undefined || crypto_metadata) throw refused("is encrypted", ENCRYPTED);
+    if (file_path) throw refused("is stored in other files", "Give the job those files.");
+    if (!hasCodec(data.codec)) {
+      throw refused(`is compressed with ${data.codec ?? "an unknown codec"}`, WRITE_AGAIN);
+    }
+    const [start, end] = bytesOf(data);
+    const entries = Number(data.num_values);
+    const chunk = {
+      leaf,
+      codec: data.codec,
+      start,
+      end,
+      entries,
+      lastPage: { offset: start, row: 0 },
+    };
+    this.#chunks.set(stored, chunk);
+    return chunk;
+  }
+
+  #rowAt(offset: number): number {
+    if (offset >= this.#file.sizeBytes) return this.rows;
+    for (const { firstRow, rows, start, end } of this.groups) {
+      if (offset <= start) return firstRow;
+      if (offset < end) return firstRow + Math.ceil(((offset - start) / (end - start)) * rows);
+    }
+    return this.rows;
+  }
+}
+
+/** The row groups that have rows. */
+function groupsOf({ row_groups }: FileMetaData, leaves: number): RowGroup[] {
+  let firstRow = 0;
+  let next = 0;
+  return row_groups.flatMap(({ columns: chunks, num_rows }) => {
+    if (num_rows === 0n) return [];
+    if (num_rows < 0n || chunks.length !== leaves)
+      throw new Error("a row group does not fit the schema");
+    const ranges = chunks.flatMap(({ meta_data }) => (meta_data ? [bytesOf(meta_data)] : []));
+    const start = ranges.reduce((least, [from]) => Math.min(least, from), Number.MAX_SAFE_INTEGER);
+    const end = ranges.reduce((most, [, to]) => Math.max(most, to), 0);
+    const group = { firstRow, rows: Number(num_rows), start: Math.max(next, start), end, chunks };
+    firstRow += group.rows;
+    next = end;
+    return [group];
+  });
+}
+
+/** The bytes of a column in a row group. */
+function bytesOf(column: ColumnMetaData): [start: number, end: number] {
+  // If there is no dictionary, some writers give it the offset 0.
+  const start = Number(column.dictionary_page_offset || column.data_page_offset);
+  return [start, start + Number(column.total_compressed_size)];
+}

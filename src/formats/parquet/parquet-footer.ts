@@ -1,0 +1,99 @@
+/**
+ * Reads the footer of a Parquet file, and says why a file has none. The bytes come through the same
+ * sources as those of other formats, so a file may be on S3 or HDFS too.
+ */
+
+import { type FileMetaData, parquetMetadata } from "hyparquet";
+import type { InputFile } from "../../api/input.ts";
+import { messageOf, SheafError } from "../../base/error.ts";
+import { UnreadableContent } from "../../files/input-error.ts";
+import type { Reading } from "../../files/read/byte-source.ts";
+import { contentKindOf, KIND_BYTES } from "../../files/read/content-kind.ts";
+import type { FileBytes } from "./pages/chunk-pages.ts";
+
+export const DAMAGED = "It may be cut or damaged: write or fetch it again.";
+export const ENCRYPTED = "Write it without encryption.";
+
+/** The length of the footer, and `PAR1`. */
+const TAIL_BYTES = 8;
+/** Most footers are within this many bytes of the end, so one read gets them. */
+const FOOTER_BYTES = 64 * 1024;
+
+/** The bytes as they are stored: pandas users name a file `.parquet.gz` for the gzip inside it. */
+export function storedBytesOf(file: InputFile, { open }: Reading): FileBytes {
+  const stored: InputFile = { ...file, compression: "none" };
+  return {
+    sizeBytes: file.sizeBytes,
+    async read(target, start) {
+      const end = start + target.length;
+      const source = open(stored, start, end);
+      try {
+        for (let at = 0; at < target.length; ) {
+          const count = await source.read(target, at, target.length);
+          if (count === 0) throw new Error(`the file ends before byte ${end}`);
+          at += count;
+        }
+        source.verify();
+      } finally {
+        source.close();
+      }
+    },
+  };
+}
+
+/** Reads the footer, and returns what `use` makes of it. */
+export async function readFooter<T>(
+  file: InputFile,
+  bytes: FileBytes,
+  use: (metadata: FileMetaData) => T,
+): Promise<T> {
+  const read = async (start: number, length: number): Promise<Buffer> => {
+    const target = Buffer.allocUnsafe(Math.min(length, file.sizeBytes));
+    await bytes.read(target, Math.max(0, start));
+    return target;
+  };
+  requireParquet(file, await read(0, KIND_BYTES));
+  let tail = await read(file.sizeBytes - FOOTER_BYTES, FOOTER_BYTES);
+  if (tail.length < TAIL_BYTES || tail.toString("latin1", tail.length - 4) !== "PAR1") {
+    throw unreadable(file, "it does not end with a footer", DAMAGED);
+  }
+  const length = tail.readUInt32LE(tail.length - TAIL_BYTES) + TAIL_BYTES;
+  if (length > tail.length && length <= file.sizeBytes) {
+    tail = await read(file.sizeBytes - length, length);
+  }
+  try {
+    // Columns that only GeoParquet's notes mark as geometries are returned as they are stored.
+    return use(parquetMetadata(tail, { geoparquet: false }));
+  } catch (error) {
+    throw error instanceof SheafError ? error : unreadable(file, messageOf(error), DAMAGED, error);
+  }
+}
+
+function requireParquet(file: InputFile, head: Buffer): void {
+  const magic = head.toString("latin1", 0, 4);
+  if (magic === "PAR1") return;
+  if (magic === "PARE") throw unreadable(file, "it is encrypted", ENCRYPTED);
+  const content = contentKindOf(head, file.name);
+  const why = "and the columns of Parquet are read in any order";
+  if (content.kind === "packed") {
+    const advice = "Decompress it first, and unpack it if it is an archive.";
+    throw unreadable(file, `it is compressed with ${content.packing}, ${why}`, advice);
+  }
+  if (content.kind === "tar" || content.kind === "zip") {
+    const advice = "Unpack the archive first, and give the job its files.";
+    throw unreadable(file, `it is a ${content.kind} archive, ${why}`, advice);
+  }
+  throw unreadable(file, "it is not a Parquet file", "Leave it out of the input.");
+}
+
+/** The error for a file of which no row can be read. */
+export function unreadable(
+  file: InputFile,
+  why: string,
+  advice: string,
+  cause?: unknown,
+): UnreadableContent {
+  const message = `Cannot read ${file.path} as Parquet: ${why}. ${advice}`;
+  const code = advice === DAMAGED ? "INPUT_CORRUPT" : "INPUT_UNREADABLE";
+  return new UnreadableContent(file, message, code, cause);
+}

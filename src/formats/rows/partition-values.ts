@@ -1,0 +1,130 @@
+/**
+ * The columns in the names of a file's folders, as Hive, Spark, DuckDB and pandas write them:
+ * `sales/day=2026-01-31/part-0.csv`. The formats of tables add them to each row of the file. A
+ * column that the file has itself wins over a folder of the same name, so a reader asks here only
+ * for the others. Of two folders with the same name, the inner one wins.
+ */
+
+import type { InputFile } from "../../api/input.ts";
+import { pathText } from "../../base/paths/path-bytes.ts";
+import { withSlashes } from "../../base/paths/slashes.ts";
+import { show } from "../../base/wording/show.ts";
+import { UnreadableContent } from "../../files/input-error.ts";
+import { type ColumnValues, columnIndexes } from "./columns.ts";
+
+/** The name of the folder that holds the rows without a value. */
+const HIVE_NULL = "__HIVE_DEFAULT_PARTITION__";
+
+/** The texts of columns, by their names, from the outermost folder on; undefined for a null. */
+export type PartitionTexts = ReadonlyMap<string, string | undefined>;
+
+/**
+ * The columns that the rows of a file get if the job names no columns: those of the folders below
+ * the input (the folders in `Position.path`), as in Spark. So a file in `runs/seed=1/` gets no
+ * column `seed` if that folder, or the file, is the input.
+ */
+export function partitionTexts(file: InputFile): PartitionTexts {
+  // The name may have escapes for bytes that are not UTF-8, so only its depth is used.
+  const depth = file.name.split("/").length - 1;
+  return partitionTextsOf(depth === 0 ? [] : foldersOf(file).slice(-depth));
+}
+
+/** A column that a job names. */
+export interface NamedColumn {
+  readonly column: string;
+  readonly kind: keyof ColumnValues;
+  readonly isOptional: boolean;
+}
+
+/**
+ * The value of a column that the job names and the file lacks; undefined if no folder has it. Every
+ * folder of the path counts, so that the job also reads one partition or one file of its table.
+ *
+ * @throws UnreadableContent `JOB_INVALID` if the folder's value is not of the column's type.
+ */
+export function partitionValue(
+  file: InputFile,
+  { column, kind, isOptional }: NamedColumn,
+): { readonly value: unknown } | undefined {
+  const texts = partitionTextsOf(foldersOf(file));
+  const names = [...texts.keys()];
+  const index = columnIndexes(column, names).at(-1);
+  if (index === undefined) return undefined;
+  const text = texts.get(names[index]!);
+  // DuckDB writes NULL, which may also be a text.
+  const isNull = text === undefined || (kind !== "string" && (text === "" || text === "NULL"));
+  const value = isNull ? undefined : PARSERS[kind](text);
+  if (value !== undefined || (isNull && isOptional)) return { value };
+  const why = isNull
+    ? `its folder says that it has no value. If that is right, read the column as "${kind}?"`
+    : `its folder says ${show(text)}. Read the column as "string"`;
+  const message = `Cannot read the column "${column}" of ${file.path} as "${kind}": ${why}.`;
+  throw new UnreadableContent(file, message, "JOB_INVALID");
+}
+
+function foldersOf({ path }: InputFile): string[] {
+  return withSlashes(pathText(path)).split("/").slice(0, -1);
+}
+
+/** The columns in these names of folders. */
+export function partitionTextsOf(folders: readonly string[]): PartitionTexts {
+  const texts = new Map<string, string | undefined>();
+  for (const folder of folders) {
+    const [, name, text] = /^([^=]+)=(.*)$/s.exec(folder) ?? [];
+    if (name === undefined || text === undefined) continue;
+    texts.set(unescaped(name), text === HIVE_NULL ? undefined : unescaped(text));
+  }
+  return texts;
+}
+
+/** Decodes `%2F`. A percent sign that begins no escape of UTF-8 stays, and so does a plus sign. */
+function unescaped(text: string): string {
+  return text.replace(/(?:%[\da-f]{2})+/gi, (escapes) => {
+    try {
+      return decodeURIComponent(escapes);
+    } catch {
+      return escapes;
+    }
+  });
+}
+
+/** Each returns undefined for a text that is not of its kind. */
+const PARSERS: { readonly [Kind in keyof ColumnValues]: (text: string) => unknown } = {
+  string: (text) => text,
+  json: (text) => text,
+  bytes: (text) => Buffer.from(text),
+  boolean: (text) => (/^(?:true|false)$/i.test(text) ? /^t/i.test(text) : undefined),
+  bigint: wholeNumberOf,
+  int: safeIntegerOf,
+  number: (text) => (wholeNumberOf(text) === undefined ? floatOf(text) : safeIntegerOf(text)),
+  float: floatOf,
+  date: dateOf,
+};
+
+/** pandas writes `2024.0` if the column has a gap. */
+function wholeNumberOf(text: string): bigint | undefined {
+  const digits = /^(-?\d+)(?:\.0*)?$/.exec(text)?.[1];
+  return digits === undefined ? undefined : BigInt(digits);
+}
+
+function safeIntegerOf(text: string): number | undefined {
+  const number = Number(wholeNumberOf(text));
+  return Number.isSafeInteger(number) ? number : undefined;
+}
+
+function floatOf(text: string): number | undefined {
+  if (/^nan$/i.test(text)) return Number.NaN;
+  const number = text.replace(/^(-?)inf$/, "$1Infinity");
+  return /^-?(?:\d+(?:\.\d*)?(?:e[+-]?\d+)?|Infinity)$/i.test(number) ? Number(number) : undefined;
+}
+
+const DATE = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d(?::?\d\d)?)?)?$/;
+
+/** A time without an offset is in UTC. */
+function dateOf(text: string): Date | undefined {
+  const [, day, time = "00:00", zone = "Z"] = DATE.exec(text) ?? [];
+  // Date takes February 30 for a day in March.
+  if (day === undefined || new Date(day).getUTCDate() !== Number(day.slice(-2))) return undefined;
+  const date = new Date(`${day}T${time}${zone.length === 3 ? `${zone}:00` : zone}`);
+  return Number.isNaN(date.getTime()) ? undefined : date;
+}

@@ -1,0 +1,139 @@
+/**
+ * A Delta, Iceberg or Hudi table keeps the files of its earlier versions, so its folder holds rows
+ * twice, and rows that are deleted. Of a Delta table, only the current files are input; the others
+ * are refused. A table is found from its files upwards, so it does not matter how the input names
+ * them: by the table's folder, a partition, a glob or a list.
+ */
+
+import { resolve } from "node:path";
+import type { InputFile } from "../../api/input.ts";
+import { inParallel } from "../../base/in-parallel.ts";
+import { withSlashes } from "../../base/paths/slashes.ts";
+import { findInputFiles } from "../../files/find/find-input-files.ts";
+import type { LeftOutNames } from "../../files/find/left-out-names.ts";
+import { isRemoteUrl } from "../../files/stores/remote-url.ts";
+import { type TableKind, tableRefused } from "./table-error.ts";
+import { hasEntry, parentOf, realFolder, splitPath } from "./table-folders.ts";
+
+/** The names of files that tables have, so that other inputs cost no look. Trino adds no ending. */
+const TABLE_FILE = /\.(?:parquet|orc|avro)$|^\d{8}_\d{6}_\d{5}_\w{5}[-_][\w-]+$|^deletion_vector_/;
+/** Hudi's files end with the attempt that wrote them, and the time of their commit. */
+const HUDI_FILE = /_\d+-\d+-\d+_\d+\.\w+$/;
+const FOLDERS_AT_ONCE = 32;
+
+interface Table {
+  readonly kind: TableKind;
+  readonly root: string;
+}
+
+/** A file of a table, and its path below the table's folder. */
+interface TableFile extends Table {
+  readonly path: string;
+}
+
+/**
+ * Finds the files that the patterns name, without those that a table has replaced.
+ *
+ * @throws SheafError `INPUT_UNREADABLE` for a table whose current rows cannot be read.
+ */
+export async function findCurrentFiles(
+  patterns: readonly string[],
+  cwd: string,
+  leftOut?: LeftOutNames,
+): Promise<InputFile[]> {
+  const tables = new Tables();
+  const found = await findInputFiles(patterns, cwd, leftOut);
+  const current = new Map<string, ReadonlySet<string>>();
+  for (const { kind, root, path } of (await tables.of(found)).values()) {
+    // One file adds up no versions, and a job may want the table's own files, such as its log.
+    if (kind === "Delta" ? /^_[^=/]*\//.test(path) : isOneFile(patterns, found)) continue;
+    if (kind !== "Delta") {
+      const why = "its folder also keeps replaced and deleted rows, which Sheaf cannot tell apart";
+      throw tableRefused(root, kind, why);
+    }
+    const { currentDeltaFiles } = await import("./delta-log.ts");
+    if (!current.has(root)) current.set(root, await currentDeltaFiles(root));
+  }
+  if (current.size === 0) return found;
+  // A commit after the first listing may have replaced files by others that it does not have.
+  const files = await findInputFiles(patterns, cwd);
+  const tableFiles = await tables.of(files);
+  const unread = new Map([...current].map(([root, paths]) => [root, new Set(paths)]));
+  const kept = files.filter((file) => {
+    const { root = "", path = "" } = tableFiles.get(file) ?? {};
+    unread.get(root)?.delete(path);
+    const isCurrent = !tableFiles.has(file) || (current.get(root)?.has(path) ?? true);
+    if (!isCurrent) leftOut?.replaced();
+    return isCurrent;
+  });
+  const named = new Set(await Promise.all(patterns.map((pattern) => folderOf(pattern, cwd))));
+  for (const [root, paths] of unread) {
+    const missing = [...paths].find((path) => isBelow(named, `${root}/${path}`));
+    if (missing !== undefined) {
+      throw tableRefused(root, "Delta", `its current file ${missing} is missing or hidden`);
+    }
+    if (kept.length === 0 && paths.size > 0) {
+      throw tableRefused(root, "Delta", "the input names no file of its current version");
+    }
+  }
+  return kept.map((file, index) => ({ ...file, index }));
+}
+
+function isOneFile(patterns: readonly string[], files: readonly InputFile[]): boolean {
+  return files.length === 1 && withSlashes(patterns[0]!).split("/").at(-1) === files[0]!.name;
+}
+
+function isBelow(folders: ReadonlySet<string>, path: string): boolean {
+  const parent = parentOf(path);
+  return parent !== undefined && (folders.has(parent) || isBelow(folders, parent));
+}
+
+/** A pattern in the form in which a table's folder is written. */
+async function folderOf(pattern: string, cwd: string): Promise<string> {
+  if (isRemoteUrl(pattern)) return pattern.replace(/^s3[an]:/, "s3:").replace(/\/$/, "");
+  return await realFolder(withSlashes(resolve(cwd, pattern)));
+}
+
+/** Finds the table that a file is in. Each folder is looked at once. */
+class Tables {
+  readonly #realFolders = new Map<string, Promise<string>>();
+  readonly #tables = new Map<string, Promise<Table | undefined>>();
+
+  async of(files: readonly InputFile[]): Promise<Map<InputFile, TableFile>> {
+    const candidates = files.filter(({ name }) =>
+      TABLE_FILE.test(name.slice(name.lastIndexOf("/") + 1)),
+    );
+    const found = await inParallel(candidates, FOLDERS_AT_ONCE, async (file) => {
+      const [given, name] = splitPath(file.path);
+      const folder = await once(this.#realFolders, given, () => realFolder(given));
+      const table = await this.#above(folder, HUDI_FILE.test(name));
+      if (table === undefined) return [];
+      return [
+        [file, { ...table, path: `${folder}/${name}`.slice(table.root.length + 1) }] as const,
+      ];
+    });
+    return new Map(found.flat());
+  }
+
+  /** The nearest table at or above a folder. */
+  #above(folder: string, mayBeHudi: boolean): Promise<Table | undefined> {
+    return once(this.#tables, `${mayBeHudi} ${folder}`, async (): Promise<Table | undefined> => {
+      if (await hasEntry(`${folder}/_delta_log`, /^\d{20}\./))
+        return { kind: "Delta", root: folder };
+      if (mayBeHudi && (await hasEntry(`${folder}/.hoodie`, /^hoodie\.properties$/))) {
+        return { kind: "Hudi", root: folder };
+      }
+      const root = parentOf(folder);
+      if (root === undefined) return undefined;
+      const isIceberg =
+        folder.endsWith("/data") &&
+        (await hasEntry(`${root}/metadata`, /\.metadata\.json(?:\.gz)?$/));
+      return isIceberg ? { kind: "Iceberg", root } : await this.#above(root, mayBeHudi);
+    });
+  }
+}
+
+function once<T>(known: Map<string, T>, key: string, make: () => T): T {
+  if (!known.has(key)) known.set(key, make());
+  return known.get(key)!;
+}

@@ -1,0 +1,130 @@
+/**
+ * Finds the files of the current version of a Delta table. Its log is a series of commits that add
+ * and remove files, and a checkpoint stands for all commits up to its own:
+ * https://github.com/delta-io/delta/blob/master/PROTOCOL.md
+ *
+ * What always holds: a table is refused unless its rows are exactly those of these files.
+ */
+
+import { ndjson } from "../json/ndjson.ts";
+import { parquet } from "../parquet/parquet.ts";
+import { partitionTextsOf } from "../rows/partition-values.ts";
+import { tableRefused } from "./table-error.ts";
+import { entriesOf, type FolderEntry } from "./table-folders.ts";
+
+/** A line of a commit, or a row of a checkpoint. */
+interface Action {
+  readonly add?: { readonly path: string; readonly deletionVector?: unknown } | null;
+  readonly remove?: { readonly path: string } | null;
+  readonly protocol?: {
+    readonly minReaderVersion: number;
+    readonly readerFeatures?: readonly string[] | null;
+  } | null;
+  readonly metaData?: {
+    readonly partitionColumns?: readonly string[];
+    readonly configuration?: Readonly<Record<string, string>>;
+  } | null;
+}
+
+/** The features that leave the rows of files as they are, or whose use is checked below. */
+const KNOWN_FEATURES = new Set([
+  ...["columnMapping", "deletionVectors", "timestampNtz", "vacuumProtocolCheck"],
+  ...["typeWidening", "variantType", "variantShredding"],
+]);
+const READER_VERSION_MAX = 3;
+
+const COMMIT = /^(\d{20})\.json$/;
+/** The version, and perhaps the number of this part and of all parts. */
+const CHECKPOINT = /^(\d{20})\.checkpoint(?:\.\d{10}\.(\d{10}))?\.parquet$/;
+
+/** The paths of the current files, relative to the table's folder. */
+export async function currentDeltaFiles(root: string): Promise<ReadonlySet<string>> {
+  const refused = (why: string) => tableRefused(root, "Delta", why);
+  /** For each file, whether some of its rows are marked as deleted. */
+  const files = new Map<string, boolean>();
+  let protocol: Action["protocol"];
+  let metaData: Action["metaData"];
+  for (const entry of await logOf(root)) {
+    // A commit that changes a deletion vector removes the file and adds it, in any order.
+    const added = new Set<string>();
+    for await (const { add, remove, ...action } of actionsOf(entry)) {
+      if (add) {
+        files.set(add.path, Boolean(add.deletionVector));
+        added.add(add.path);
+      }
+      if (remove && !added.has(remove.path)) files.delete(remove.path);
+      protocol = action.protocol ?? protocol;
+      metaData = action.metaData ?? metaData;
+    }
+  }
+  const feature = protocol?.readerFeatures?.find(
+    (name) => !KNOWN_FEATURES.has(name.replace(/-preview$/, "")),
+  );
+  if (feature !== undefined) throw refused(`it uses the feature ${feature}`);
+  if ((protocol?.minReaderVersion ?? 1) > READER_VERSION_MAX) throw refused("it is too new");
+  if ((metaData?.configuration?.["delta.columnMapping.mode"] ?? "none") !== "none") {
+    throw refused("its columns have other names in its files (column mapping)");
+  }
+  const paths = new Set<string>();
+  for (const [url, hasDeletedRows] of files) {
+    if (hasDeletedRows) throw refused("its files hold rows that are deleted (deletion vectors)");
+    if (/^(?:\/|\w+:\/)/.test(url)) throw refused("it has files of another table");
+    const path = decodeURIComponent(url);
+    const inFolders = partitionTextsOf(path.split("/").slice(0, -1));
+    const lost = metaData?.partitionColumns?.find((column) => !inFolders.has(column));
+    if (lost !== undefined) throw refused(`only its log has the values of the column "${lost}"`);
+    paths.add(path);
+  }
+  return paths;
+}
+
+/** The parts of the last complete checkpoint, and the commits after it in their order. */
+async function logOf(root: string): Promise<FolderEntry[]> {
+  const commits = new Map<number, FolderEntry>();
+  const checkpoints = new Map<string, FolderEntry[]>();
+  let log: FolderEntry[] = [];
+  let next = 0;
+  let last = 0;
+  for await (const entry of entriesOf(`${root}/_delta_log`)) {
+    const [, version, parts = "1"] = COMMIT.exec(entry.name) ?? CHECKPOINT.exec(entry.name) ?? [];
+    if (version === undefined) continue;
+    last = Math.max(last, Number(version));
+    if (COMMIT.test(entry.name)) {
+      commits.set(Number(version), entry);
+      continue;
+    }
+    const found = checkpoints.get(version + parts) ?? [];
+    checkpoints.set(version + parts, found);
+    if (found.push(entry) === Number(parts) && Number(version) >= next) {
+      log = found;
+      next = Number(version) + 1;
+    }
+  }
+  for (; next <= last; next++) {
+    const commit = commits.get(next);
+    if (commit === undefined) {
+      const why = `its log has neither version ${next} nor a later checkpoint of the classic kind`;
+      throw tableRefused(root, "Delta", why);
+    }
+    log.push(commit);
+  }
+  return log;
+}
+
+async function* actionsOf(entry: FolderEntry): AsyncGenerator<Action> {
+  const file = await entry.file();
+  const { sizeBytes } = file;
+  const format = COMMIT.test(entry.name)
+    ? ndjson()
+    : parquet({ columns: { add: "json?", protocol: "json?", metaData: "json?" } });
+  const reader = format.open({
+    index: 0,
+    segments: [{ file, start: 0, end: sizeBytes }],
+    sizeBytes,
+  });
+  try {
+    while (await reader.fill()) while (reader.next()) yield reader.value as Action;
+  } finally {
+    reader.close();
+  }
+}

@@ -1,9 +1,0 @@
-/**
- * The entry of a slot's thread. It is a module of its own, because the code cache covers only the
- * files that are loaded after it is turned on.
- */
-
-import { useCodeCache } from "../base/cache/code-cache.ts";
-
-useCodeCache("slot");
-void import("./slot-thread.ts");

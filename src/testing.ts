@@ -11,7 +11,7 @@ import { type Counters, countersOfRuns } from "./api/results/counters.ts";
 import { checkSource } from "./api/step-source.ts";
 import { byName } from "./base/by-name.ts";
 import { ByteReader, ByteWriter } from "./base/bytes/bytes.ts";
-import { SheafError } from "./base/error.ts";
+import { SheafError, usage } from "./base/error.ts";
 import { show } from "./base/wording/show.ts";
 import { nearest } from "./base/wording/suggest.ts";
 import { textOutput } from "./formats/text/text-output.ts";
@@ -159,10 +159,6 @@ function checkOptions(options: unknown): void {
   if (partitions !== undefined && !(Number.isSafeInteger(partitions) && Number(partitions) >= 1)) {
     throw usage(`partitions is ${show(partitions)}; it must be a whole number, 1 or more.`);
   }
-}
-
-function usage(message: string): SheafError {
-  return new SheafError("USAGE", message);
 }
 
 function stepsOf(job: { readonly kind: string } | undefined): readonly PipelineStep[] {

@@ -3,7 +3,7 @@
  * `defineJob` infers all types from the input format and the codecs.
  */
 
-import { SheafError } from "../base/error.ts";
+import { jobInvalid } from "../base/error.ts";
 import { nearest } from "../base/wording/suggest.ts";
 import type { Aggregate } from "./aggregates/aggregate.ts";
 import { functionsOf } from "./aggregates/functions-of.ts";
@@ -200,7 +200,7 @@ const FIELDS = [
 /** Checks the fields at run time, for jobs that were not type-checked. */
 function checkDefinition(definition: unknown): void {
   if (typeof definition !== "object" || definition === null) {
-    throw invalid("defineJob takes an object with input, intermediate, map and reduce.");
+    throw jobInvalid("defineJob takes an object with input, intermediate, map and reduce.");
   }
   const fields = definition as Record<string, unknown>;
   for (const name of Object.keys(fields)) {
@@ -210,44 +210,48 @@ function checkDefinition(definition: unknown): void {
       suggestion === undefined
         ? `The fields are ${FIELDS.join(", ")}.`
         : `Did you mean "${suggestion}"?`;
-    throw invalid(`"${name}" is not a field of a job. ${advice}`);
+    throw jobInvalid(`"${name}" is not a field of a job. ${advice}`);
   }
   if (fields.params !== undefined && !isSchema(fields.params)) {
-    throw invalid('"params" must be a Standard Schema, such as one of valibot or zod.');
+    throw jobInvalid('"params" must be a Standard Schema, such as one of valibot or zod.');
   }
   const intermediate = fields.intermediate as { key?: unknown; value?: unknown } | undefined;
   if (!isFormat(fields.input, "open")) {
-    throw invalid('"input" must be an input format such as text(), or a function of the params.');
+    throw jobInvalid(
+      '"input" must be an input format such as text(), or a function of the params.',
+    );
   }
   if (!isCodec(intermediate?.key) || !hasField(intermediate.key, "ordered")) {
-    throw invalid(
+    throw jobInvalid(
       '"intermediate.key" must be a codec that keeps order, such as string() or int().',
     );
   }
   if (!isCodec(intermediate?.value)) {
-    throw invalid('"intermediate.value" must be a codec, such as int() or json().');
+    throw jobInvalid('"intermediate.value" must be a codec, such as int() or json().');
   }
   if (fields.result !== undefined && !isCodec(fields.result)) {
-    throw invalid('"result" must be a codec, such as string().');
+    throw jobInvalid('"result" must be a codec, such as string().');
   }
-  if (typeof fields.map !== "function") throw invalid('"map" must be a function.');
+  if (typeof fields.map !== "function") throw jobInvalid('"map" must be a function.');
   if (typeof fields.reduce !== "function" && !isBuiltin(fields.reduce)) {
-    throw invalid('"reduce" must be a function, or a built-in such as sum.');
+    throw jobInvalid('"reduce" must be a function, or a built-in such as sum.');
   }
   const combine = fields.combine;
   const isCombiner = typeof combine === "function" || hasField(combine, "reduce");
   if (combine !== undefined && !isCombiner && !hasField(combine, "partsFor")) {
-    throw invalid('"combine" must be a function of two values, or { reduce(key, values, emit) }.');
+    throw jobInvalid(
+      '"combine" must be a function of two values, or { reduce(key, values, emit) }.',
+    );
   }
   for (const name of ["map", "combine", "reduce"]) {
     checkFunction(name, fields[name], intermediate.value);
   }
   const partition = fields.partition;
   if (partition !== undefined && typeof partition !== "function" && !hasField(partition, "kind")) {
-    throw invalid('"partition" must be hash(), range() or a function of (key, R).');
+    throw jobInvalid('"partition" must be hash(), range() or a function of (key, R).');
   }
   if (fields.output !== undefined && !isFormat(fields.output, "formatter")) {
-    throw invalid(
+    throw jobInvalid(
       '"output" must be an output format such as textOutput(), or a function of the params.',
     );
   }
@@ -259,14 +263,16 @@ function checkDefinition(definition: unknown): void {
  */
 function checkFunction(name: string, value: unknown, values: AnyCodec): void {
   if (isGenerator(value) || isGenerator((value as { reduce?: unknown } | undefined)?.reduce)) {
-    throw invalid(
+    throw jobInvalid(
       `"${name}" is a generator function (function*), which does nothing when it is called. ` +
         "Leave out the * and pass what it yields to emit().",
     );
   }
   if (isNumberFold(value) && neverNumbers(values)) {
     const { builtin } = value;
-    throw invalid(`"${name}" is ${builtin}, which takes numbers; the values are ${values.name}.`);
+    throw jobInvalid(
+      `"${name}" is ${builtin}, which takes numbers; the values are ${values.name}.`,
+    );
   }
 }
 
@@ -296,8 +302,4 @@ function isGenerator(value: unknown): boolean {
 /** Whether it is `sum`, `min` or `max`. */
 function isNumberFold(value: unknown): value is NumberFold {
   return typeof value === "function" && "builtin" in value;
-}
-
-function invalid(message: string): SheafError {
-  return new SheafError("JOB_INVALID", message);
 }

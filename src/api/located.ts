@@ -4,7 +4,7 @@
  * file.
  */
 
-import { SheafError } from "../base/error.ts";
+import { jobInvalid } from "../base/error.ts";
 import type { InputFormat, InputPiece } from "./input.ts";
 
 /**
@@ -48,20 +48,16 @@ export function located<K, V>(
   locate: (piece: InputPiece) => readonly string[],
 ): InputFormat<K, V> {
   if (typeof format?.open !== "function") {
-    throw invalid("located() takes an input format such as text(), and a function.");
+    throw jobInvalid("located() takes an input format such as text(), and a function.");
   }
   if (format.step !== undefined) {
-    throw invalid(`located() needs a format that reads files, and ${format.name} reads none.`);
+    throw jobInvalid(`located() needs a format that reads files, and ${format.name} reads none.`);
   }
   if (format.pieces !== undefined) {
-    throw invalid("located() is about files. Give the function to source({ locate }) instead.");
+    throw jobInvalid("located() is about files. Give the function to source({ locate }) instead.");
   }
   if (typeof locate !== "function") {
-    throw invalid(`located(${format.name}, ...) takes a function that returns names of hosts.`);
+    throw jobInvalid(`located(${format.name}, ...) takes a function that returns names of hosts.`);
   }
   return { ...format, locate };
-}
-
-function invalid(message: string): SheafError {
-  return new SheafError("JOB_INVALID", message);
 }

@@ -4,7 +4,7 @@
  * one step.
  */
 
-import { SheafError } from "../base/error.ts";
+import { jobInvalid } from "../base/error.ts";
 import { show } from "../base/wording/show.ts";
 import { rememberDefinition } from "./defined-in.ts";
 import type { InputFormat } from "./input.ts";
@@ -100,7 +100,7 @@ export function pipeline<K1, V1, K, V, P>(first: Job<K1, V1, K, V, P>): Pipeline
 export function pipeline(first: AnyJob, ...others: unknown[]): unknown {
   checkJob("pipeline()", first);
   if (others.length > 0) {
-    throw invalid("pipeline() takes the first job alone: pipeline(first).step(second).");
+    throw jobInvalid("pipeline() takes the first job alone: pipeline(first).step(second).");
   }
   const started = extend([{ job: first, times: 1, until: undefined }]);
   rememberDefinition(started, pipeline);
@@ -122,7 +122,7 @@ function extend<K1, V1, K, V, P>(steps: readonly PipelineStep[]): Pipeline<K1, V
     checkJob(".repeat()", job);
     if (typeof options !== "object" || options === null) {
       const example = ".repeat(job, { times: 10 })";
-      throw invalid(`.repeat() takes how often the job runs: ${example}.`);
+      throw jobInvalid(`.repeat() takes how often the job runs: ${example}.`);
     }
     const { times, until } = options as Pick<PipelineStep, "times" | "until">;
     const repeated = { job: job as AnyJob, times, until, isRepeated: true };
@@ -171,7 +171,7 @@ export function outputOf<K, V>(job: Job<unknown, unknown, K, V, unknown>): Input
     splittable: false,
     step: { job, key, value: result },
     open() {
-      throw invalid(
+      throw jobInvalid(
         "This job reads the output of another one. Export pipeline(theOther).step(thisOne) instead.",
       );
     },
@@ -183,9 +183,5 @@ function checkJob(call: string, value: unknown): void {
   const { kind } = (value ?? {}) as { kind?: unknown };
   if (kind === "job") return;
   const given = kind === "pipeline" ? "a pipeline" : show(value);
-  throw invalid(`${call} takes a job, which is what defineJob() returns, not ${given}.`);
-}
-
-function invalid(message: string): SheafError {
-  return new SheafError("JOB_INVALID", message);
+  throw jobInvalid(`${call} takes a job, which is what defineJob() returns, not ${given}.`);
 }

@@ -4,7 +4,7 @@
  * mean the step before it.
  */
 
-import { SheafError } from "../base/error.ts";
+import { jobInvalid } from "../base/error.ts";
 import { stackOf } from "./defined-in.ts";
 import type { InputFormat, StepSource } from "./input.ts";
 import type { AnyJob } from "./job.ts";
@@ -25,13 +25,15 @@ export function checkSource(
   const before = steps[index - 1];
   if (before === undefined) {
     if (source === undefined) return undefined;
-    throw invalid(
+    throw jobInvalid(
       "This job reads the output of another one. Export pipeline(theOther).step(thisOne) instead.",
     );
   }
   const step = `Step ${index + 1} of the pipeline`;
   if (source === undefined) {
-    throw invalid(`${step} reads ${name}; its input must be outputOf(...) of the step before it.`);
+    throw jobInvalid(
+      `${step} reads ${name}; its input must be outputOf(...) of the step before it.`,
+    );
   }
   checkCodecs(index, source, before.job);
   const { job } = steps[index]!;
@@ -48,7 +50,7 @@ export function checkSource(
   const what = `the job of step ${(last === -1 ? named : last) + 1}`;
   const between = earlier.slice(last + 1);
   if (last !== -1 && between.every((each) => isRound(each, job))) return warning(what);
-  throw invalid(
+  throw jobInvalid(
     `${step} names outputOf(${what}), but a step can only read the step before it, which is ` +
       `step ${index}. If you mean step ${index}, name its job in outputOf(). If two steps are to ` +
       "read the same output, make a pipeline for each of them.",
@@ -60,7 +62,7 @@ export function checkCodecs(index: number, source: StepSource, before: AnyJob): 
   const read = `${source.key.name} and ${source.value.name}`;
   const written = `${before.definition.key.name} and ${before.definition.result.name}`;
   if (read === written) return;
-  throw invalid(
+  throw jobInvalid(
     `Step ${index + 1} of the pipeline reads records of ${read}, but the step before it writes ` +
       `records of ${written}. Its input must be outputOf(...) of that step.`,
   );
@@ -72,8 +74,4 @@ export function checkCodecs(index: number, source: StepSource, before: AnyJob): 
  */
 function isRound(step: PipelineStep, later: AnyJob): boolean {
   return step.isRepeated === true || stackOf(step.job) === stackOf(later);
-}
-
-function invalid(message: string): SheafError {
-  return new SheafError("JOB_INVALID", message);
 }

@@ -123,6 +123,16 @@ Object.defineProperty(SheafError, Symbol.hasInstance, {
   },
 });
 
+/** The error for a wrong call: a flag, an option or an argument. */
+export function usage(message: string, cause?: unknown): SheafError {
+  return new SheafError("USAGE", message, { cause });
+}
+
+/** The error for a job that is defined wrongly. */
+export function jobInvalid(message: string, cause?: unknown): SheafError {
+  return new SheafError("JOB_INVALID", message, { cause });
+}
+
 /** The message of anything that was thrown. */
 export function messageOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);

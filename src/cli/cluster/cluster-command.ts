@@ -3,6 +3,7 @@
  * come back.
  */
 
+import { usage } from "../../base/error.ts";
 import { type MemberId, memberId } from "../../base/ids.ts";
 import { clusterState, replaceMaster } from "../../cluster/client/cluster-state.ts";
 import { STATUS_TIMEOUTS } from "../../cluster/client/leader-timeouts.ts";
@@ -13,7 +14,7 @@ import { writeLines } from "../display/table.ts";
 import { themeFor } from "../display/theme.ts";
 import { EXIT_DONE, EXIT_UNREACHABLE } from "../exit-code.ts";
 import { type ClusterFlags, openCluster } from "../flags/cluster-flags.ts";
-import { readCount, usage } from "../flags/flag-values.ts";
+import { readCount } from "../flags/flag-values.ts";
 import { MASTER_NUMBER_MAX } from "../flags/master-defaults.ts";
 import { expectedErrorText } from "../report-error.ts";
 import { leaderlessLines, memberLines, statusLines, withLag } from "./cluster-lines.ts";

@@ -3,6 +3,7 @@
  * its attempt, so that `grep` and `sort` can tell them apart.
  */
 
+import { usage } from "../../base/error.ts";
 import { taskIndex } from "../../base/ids.ts";
 import { SPLITS_MAX } from "../../base/limits.ts";
 import { spellControls, spellOneLine } from "../../base/wording/controls.ts";
@@ -12,7 +13,6 @@ import type { Dependencies, OutputStream } from "../dependencies.ts";
 import { paint, type Theme, themeFor } from "../display/theme.ts";
 import { EXIT_DONE } from "../exit-code.ts";
 import { type ClusterFlags, openCluster, readJobId } from "../flags/cluster-flags.ts";
-import { usage } from "../flags/flag-values.ts";
 import { leaderChangeInWords } from "../run/lost-leader.ts";
 
 /** The flags as commander returns them. */

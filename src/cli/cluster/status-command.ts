@@ -3,6 +3,7 @@
  * does, with the same exit code.
  */
 
+import { usage } from "../../base/error.ts";
 import type { JobId } from "../../base/ids.ts";
 import type { Cluster } from "../../cluster/client/cluster.ts";
 import { watchToEnd } from "../../cluster/client/follow-job.ts";
@@ -11,7 +12,6 @@ import { findingLines } from "../display/finding-lines.ts";
 import { writeLines } from "../display/table.ts";
 import { EXIT_DONE } from "../exit-code.ts";
 import { type ClusterFlags, openCluster, readJobId } from "../flags/cluster-flags.ts";
-import { usage } from "../flags/flag-values.ts";
 import { leaderChangeInWords, withFollowAdvice } from "../run/lost-leader.ts";
 import { showRun } from "../run/show-run.ts";
 import { findingsOfJob } from "./job-findings.ts";

@@ -6,7 +6,7 @@
 
 import { statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { messageOf, SheafError, systemCodeOf } from "../../base/error.ts";
+import { messageOf, SheafError, systemCodeOf, usage } from "../../base/error.ts";
 import { FolderDisk } from "../../cluster/consensus/log/disk/folder-disk.ts";
 import { checkUnused } from "../../cluster/consensus/log/disk/folder-lock.ts";
 import { LOG_FOLDER } from "../../cluster/consensus/log/file-names.ts";
@@ -15,7 +15,6 @@ import { BUNDLES_FOLDER, BundleFolder } from "../../cluster/master/bundle-folder
 import type { Dependencies } from "../dependencies.ts";
 import { writeLines } from "../display/table.ts";
 import { EXIT_DONE, EXIT_FAILED } from "../exit-code.ts";
-import { usage } from "../flags/flag-values.ts";
 import { doctorLines, type Examined, isHealthy } from "./doctor-lines.ts";
 import { examineOutput, holdsOutput } from "./doctor-output.ts";
 

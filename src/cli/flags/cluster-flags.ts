@@ -4,6 +4,7 @@
  */
 
 import { resolve } from "node:path";
+import { usage } from "../../base/error.ts";
 import { type JobId, jobId } from "../../base/ids.ts";
 import { Cluster } from "../../cluster/client/cluster.ts";
 import { DEFAULT_TIMEOUTS } from "../../cluster/client/leader-timeouts.ts";
@@ -12,7 +13,7 @@ import { readToken } from "../../cluster/rpc/security/token.ts";
 import { isId } from "../../cluster/rpc/wire/checks.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { shellWord } from "../shell-word.ts";
-import { readDuration, usage } from "./flag-values.ts";
+import { readDuration } from "./flag-values.ts";
 import { readMasterList } from "./master-list.ts";
 
 /** The flags as commander returns them. */

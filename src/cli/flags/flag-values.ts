@@ -3,15 +3,10 @@
  * flag and its valid values. A flag that was not given is undefined.
  */
 
-import { SheafError } from "../../base/error.ts";
+import { usage } from "../../base/error.ts";
 import { DURATION_HINT, durationInWords, parseDurationMs } from "../../base/wording/duration.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { parseSizeBytes, SIZE_HINT, sizeInWords } from "../../base/wording/size.ts";
-
-/** The error for wrong arguments. */
-export function usage(message: string): SheafError {
-  return new SheafError("USAGE", message);
-}
 
 /** A whole number. Throws `USAGE`. */
 export function readCount(

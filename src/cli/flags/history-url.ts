@@ -2,8 +2,8 @@
  * Reads `--history` of `sheaf master` and `sheaf ui`.
  */
 
+import { usage } from "../../base/error.ts";
 import { isS3Url, parseS3Url, type S3Location } from "../../files/stores/s3/s3-url.ts";
-import { usage } from "./flag-values.ts";
 
 /** The key of the returned location is empty or ends with a slash. Throws `USAGE`. */
 export function readHistoryUrl(words: string): S3Location {

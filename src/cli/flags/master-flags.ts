@@ -3,6 +3,7 @@
  */
 
 import { resolve } from "node:path";
+import { usage } from "../../base/error.ts";
 import { type MemberId, memberId } from "../../base/ids.ts";
 import type { MasterOptions } from "../../cluster/master/master.ts";
 import { readCertificateFolder } from "../../cluster/rpc/certificates/certificate-folder.ts";
@@ -13,7 +14,7 @@ import {
   checkListen,
   parseAddress,
 } from "../../cluster/rpc/security/address.ts";
-import { readCount, readDuration, usage } from "./flag-values.ts";
+import { readCount, readDuration } from "./flag-values.ts";
 import { readHistoryUrl } from "./history-url.ts";
 import {
   MASTER_LISTEN_DEFAULT,

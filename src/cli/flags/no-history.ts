@@ -3,8 +3,8 @@
  */
 
 import type { SheafError } from "../../base/error.ts";
+import { usage } from "../../base/error.ts";
 import { HISTORY_VARIABLE } from "../../history/history-folder.ts";
-import { usage } from "./flag-values.ts";
 
 export function noHistory(what: string): SheafError {
   return usage(

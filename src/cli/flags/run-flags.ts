@@ -3,9 +3,10 @@
  * error names the flag and its valid values.
  */
 
+import { usage } from "../../base/error.ts";
 import * as limits from "../../base/limits.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
-import { readCount, readDuration, readSize, usage } from "./flag-values.ts";
+import { readCount, readDuration, readSize } from "./flag-values.ts";
 
 /** The unparsed flags: a string for each value, and a boolean for each switch. */
 export interface RunFlags {

@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from "node:fs";
-import { usage } from "./flag-values.ts";
+import { usage } from "../../base/error.ts";
 import { type RunFlags, refuseClusterFlags } from "./run-flags.ts";
 
 /** The flags that do not work on Spark, each with advice on what to do instead. */

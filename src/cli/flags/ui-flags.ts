@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { usage } from "../../base/error.ts";
 import {
   AUTHORITY_FILE,
   METRICS_TOKEN_FILE,
@@ -18,7 +19,6 @@ import { readTlsIdentity, type TlsIdentity } from "../../cluster/rpc/security/tl
 import { readToken, type Token } from "../../cluster/rpc/security/token.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { CERTS_VARIABLE, type ClusterFlags } from "./cluster-flags.ts";
-import { usage } from "./flag-values.ts";
 
 /** The flags as commander returns them. */
 export interface UiFlags extends ClusterFlags {

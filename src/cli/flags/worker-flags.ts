@@ -4,6 +4,7 @@
 
 import { tmpdir } from "node:os";
 import { resolve } from "node:path";
+import { usage } from "../../base/error.ts";
 import { workerName } from "../../base/ids.ts";
 import * as limits from "../../base/limits.ts";
 import { slotSizes } from "../../base/machine.ts";
@@ -17,7 +18,7 @@ import {
 } from "../../cluster/rpc/security/address.ts";
 import { isId } from "../../cluster/rpc/wire/checks.ts";
 import type { WorkerOptions } from "../../cluster/worker/worker.ts";
-import { readCount, readDuration, readSize, usage } from "./flag-values.ts";
+import { readCount, readDuration, readSize } from "./flag-values.ts";
 import { readMasterList } from "./master-list.ts";
 
 /** The flags as commander returns them. */

@@ -5,7 +5,7 @@
  */
 
 import { resolve } from "node:path";
-import { SheafError } from "../../base/error.ts";
+import { usage } from "../../base/error.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
 import { makeCertificateFolder } from "../../cluster/rpc/certificates/certificate-folder.ts";
 import { type HostName, parseHostName } from "../../cluster/rpc/certificates/host-name.ts";
@@ -87,8 +87,4 @@ function readHosts(words: string): HostName[] {
   });
   if (hosts.length <= HOSTS_MAX) return hosts;
   throw usage(`--hosts takes at most ${HOSTS_MAX} hosts, not ${hosts.length}.`);
-}
-
-function usage(message: string): SheafError {
-  return new SheafError("USAGE", message);
 }

@@ -20,7 +20,6 @@ import {
   type PeekFormat,
   triedRecords,
 } from "./peeked-file.ts";
-import { typeText } from "./type-text.ts";
 
 /** The first one that accepts a file is used. The last one accepts any file. */
 export const FORMATS: readonly PeekFormat[] = [
@@ -167,4 +166,52 @@ async function peekText(peeked: PeekedFile): Promise<Findings | undefined> {
 async function peekBytes({ head }: PeekedFile): Promise<Findings> {
   const bytes = head.toString("hex", 0, 16).replace(/..(?=.)/g, "$& ");
   return { format: "files", facts: ["no text"], records: [bytes], call: 'files({ as: "bytes" })' };
+}
+
+const DEPTH_MAX = 5;
+
+/**
+ * The TypeScript type of values, as text: `{ id: number; tags: string[]; note?: string }`.
+ */
+function typeText(values: readonly unknown[], depth = 0): string {
+  const types = new Set<string>();
+  const objects: object[] = [];
+  const elements: unknown[] = [];
+  let hasArrays = false;
+  for (const value of values) {
+    if (Array.isArray(value)) {
+      hasArrays = true;
+      elements.push(...value);
+    } else if (typeof value === "object" && value !== null) objects.push(value);
+    else types.add(value === null ? "null" : typeof value);
+  }
+  if (objects.length > 0) types.add(objectType(objects, depth));
+  if (hasArrays) types.add(arrayType(elements, depth));
+  return types.size === 0 ? "unknown" : [...types].sort(nullLast).join(" | ");
+}
+
+function objectType(objects: readonly object[], depth: number): string {
+  const fields = new Map<string, unknown[]>();
+  for (const object of objects) {
+    for (const [name, value] of Object.entries(object)) {
+      const known = fields.get(name);
+      if (known === undefined) fields.set(name, [value]);
+      else known.push(value);
+    }
+  }
+  if (fields.size === 0 || depth >= DEPTH_MAX) return "object";
+  const texts = [...fields].map(([name, values]) => {
+    const mark = values.length < objects.length ? "?" : "";
+    return `${propertyName(name)}${mark}: ${typeText(values, depth + 1)}`;
+  });
+  return `{ ${texts.join("; ")} }`;
+}
+
+function arrayType(elements: readonly unknown[], depth: number): string {
+  const type = typeText(elements, depth + 1);
+  return type.includes(" | ") ? `(${type})[]` : `${type}[]`;
+}
+
+function nullLast(a: string, b: string): number {
+  return Number(a === "null") - Number(b === "null");
 }

@@ -5,7 +5,7 @@
 
 import type { InputFile } from "../../api/input.ts";
 import { jsonText } from "../../api/json/json-text.ts";
-import { messageOf } from "../../base/error.ts";
+import { messageOf, usage } from "../../base/error.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
@@ -17,7 +17,7 @@ import type { Dependencies } from "../dependencies.ts";
 import { type Line, span } from "../display/line.ts";
 import { tableLines, writeLines } from "../display/table.ts";
 import { EXIT_DONE } from "../exit-code.ts";
-import { readCount, usage } from "../flags/flag-values.ts";
+import { readCount } from "../flags/flag-values.ts";
 import { FORMATS, isParquet } from "./formats.ts";
 import type { Findings, PeekedFile } from "./peeked-file.ts";
 

@@ -5,7 +5,7 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { SheafError } from "../../base/error.ts";
+import { SheafError, usage } from "../../base/error.ts";
 import type { Phase } from "../../engine/scheduler/state.ts";
 import { folderBeside } from "../../files/commit/one-file/folder-beside.ts";
 import { isRemoteUrl } from "../../files/stores/remote-url.ts";
@@ -15,7 +15,6 @@ import type {
   ReplayableRun,
   ReplayableTask,
 } from "../../history/replay/replayable-run.ts";
-import { usage } from "../flags/flag-values.ts";
 
 /** The task and the record to replay. */
 export interface ChosenTask {

@@ -6,6 +6,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import type { Failure } from "../../api/results/failure.ts";
+import { usage } from "../../base/error.ts";
 import { spellControls, spellOneLine } from "../../base/wording/controls.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { counted } from "../../base/wording/numbers.ts";
@@ -22,7 +23,6 @@ import type { Dependencies } from "../dependencies.ts";
 import { themeFor } from "../display/theme.ts";
 import { EXIT_DONE, EXIT_FAILED } from "../exit-code.ts";
 import type { ClusterFlags } from "../flags/cluster-flags.ts";
-import { usage } from "../flags/flag-values.ts";
 import { readEnvironment } from "../flags/run-flags.ts";
 import { expectedErrorText } from "../report-error.ts";
 import { type ChosenTask, chooseTask } from "./chosen-task.ts";

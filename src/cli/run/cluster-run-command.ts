@@ -5,6 +5,7 @@
 
 import { basename } from "node:path";
 import type { AttemptEnded } from "../../api/results/report.ts";
+import { SheafError, usage } from "../../base/error.ts";
 import type { JobId } from "../../base/ids.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
 import type { Cluster } from "../../cluster/client/cluster.ts";
@@ -13,16 +14,22 @@ import { type ClusterJobOptions, prepareJob } from "../../cluster/client/prepare
 import { runOnCluster } from "../../cluster/client/run-on-cluster.ts";
 import { submitJob } from "../../cluster/client/submit-job.ts";
 import { PRIORITY_MAX } from "../../cluster/rpc/limits.ts";
+import { canReplay, replayCommandLine } from "../../history/replay-command.ts";
 import { typedCommand } from "../../history/typed-command.ts";
 import { findingsOfJob } from "../cluster/job-findings.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { EXIT_DONE } from "../exit-code.ts";
-import { howToFollow, openCluster } from "../flags/cluster-flags.ts";
-import { readCount, usage } from "../flags/flag-values.ts";
+import {
+  type ClusterFlags,
+  flagsInWords,
+  howToFollow,
+  openCluster,
+} from "../flags/cluster-flags.ts";
+import { readCount } from "../flags/flag-values.ts";
 import { type RunFlags, readRunCall } from "../flags/run-flags.ts";
+import { isExpected } from "../report-error.ts";
 import { openPages } from "../ui/open-pages.ts";
 import { leaderChangeInWords, withFollowAdvice } from "./lost-leader.ts";
-import { withReplayAdvice } from "./replay-advice.ts";
 import { showRun } from "./show-run.ts";
 
 /** Flags for runs on this machine only, and what to do instead. */
@@ -164,4 +171,22 @@ async function detach(
   pages?.show(job);
   await pages?.close();
   return EXIT_DONE;
+}
+
+/**
+ * Appends the `sheaf replay` command to the error of a job that has failed on a cluster, if `last`,
+ * its last failure, was caused by a record of the input.
+ */
+function withReplayAdvice(
+  thrown: unknown,
+  job: JobId,
+  last: AttemptEnded | undefined,
+  flags: ClusterFlags,
+): unknown {
+  if (!isExpected(thrown) || last === undefined || last.retry) return thrown;
+  if (!canReplay({ isLocal: false, inputs: [] }, last, last.failure)) return thrown;
+  const command = `${replayCommandLine({ id: job }, last)}${flagsInWords(flags)}`;
+  const advice = `To run this record alone again, in a debugger if you like: ${command}`;
+  const { code, message, data } = thrown;
+  return new SheafError(code, `${message}\n\n${advice}`, { ...(data && { data }), cause: thrown });
 }

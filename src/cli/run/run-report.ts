@@ -5,7 +5,7 @@
 
 import { rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { messageOf } from "../../base/error.ts";
+import { messageOf, usage } from "../../base/error.ts";
 import { fileAbove } from "../../base/paths/file-above.ts";
 import { makeFolders } from "../../base/paths/make-folders.ts";
 import { renameWhenFree } from "../../base/paths/rename.ts";
@@ -20,7 +20,6 @@ import { reportOf } from "../../pages/report/report.ts";
 import { pastOf } from "../../pages/run-list.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { paint, themeFor } from "../display/theme.ts";
-import { usage } from "../flags/flag-values.ts";
 import type { RunFlags } from "../flags/run-flags.ts";
 
 type ReportFlags = Pick<RunFlags, "report" | "noRecords" | "json" | "quiet">;

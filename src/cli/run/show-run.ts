@@ -6,7 +6,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { JobEvent, JobResult } from "../../api/results/report.ts";
-import { messageOf } from "../../base/error.ts";
+import { messageOf, usage } from "../../base/error.ts";
 import { cancelled } from "../../engine/plan/cancellation.ts";
 import type { AroundLoad } from "../../engine/plan/resolve-job.ts";
 import { isRemoteUrl } from "../../files/stores/remote-url.ts";
@@ -20,7 +20,7 @@ import { PlainDisplay } from "../display/plain-display.ts";
 import { incidentLines, type SummaryFacts, summaryLines } from "../display/summary.ts";
 import { isLive, paint, themeFor } from "../display/theme.ts";
 import { EXIT_DONE, EXIT_FAILED, exitCodeOf } from "../exit-code.ts";
-import { readCount, usage } from "../flags/flag-values.ts";
+import { readCount } from "../flags/flag-values.ts";
 import { Interrupts } from "../interrupts.ts";
 import { bugText, expectedErrorText, isExpected } from "../report-error.ts";
 

@@ -10,13 +10,12 @@ import { join, resolve } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { pathToFileURL } from "node:url";
 import type { JobResult } from "../../api/results/report.ts";
-import { messageOf, SheafError, systemCodeOf } from "../../base/error.ts";
+import { messageOf, SheafError, systemCodeOf, usage } from "../../base/error.ts";
 import { findJobFile } from "../../engine/bundle/job-file.ts";
 import { throwIfCancelled } from "../../engine/plan/cancellation.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
 import { makeWorkDirectory, removeWorkDirectory } from "../../engine/plan/work-directory.ts";
 import type { Dependencies } from "../dependencies.ts";
-import { usage } from "../flags/flag-values.ts";
 import type { DisplayHooks } from "./show-run.ts";
 
 /** The name of the file, which the job and messages show. */

@@ -2,6 +2,7 @@
 
 import { statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { usage } from "../../base/error.ts";
 import { makeFolders } from "../../base/paths/make-folders.ts";
 import { spellControls } from "../../base/wording/controls.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
@@ -11,7 +12,6 @@ import { outputError } from "../../files/commit/output-error.ts";
 import { canSendOwnNode, writeArchive } from "../../spark/client/archive.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { EXIT_DONE } from "../exit-code.ts";
-import { usage } from "../flags/flag-values.ts";
 import { shellWord } from "../shell-word.ts";
 
 const USAGE = "Usage: sheaf bundle JOB... --for spark -o DIR";

@@ -4,13 +4,13 @@
 
 import { readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
+import { usage } from "../../base/error.ts";
 import { SLOT_MEMORY_BYTES_DEFAULT } from "../../base/limits.ts";
 import { cut } from "../../base/wording/cut.ts";
 import { unpackBundle } from "../../engine/bundle/packed-bundle.ts";
 import { connectToDriver, DRIVER_VARIABLE, startDriver } from "../../spark/client/spark-driver.ts";
 import { SparkEngine } from "../../spark/spark-engine.ts";
 import type { Dependencies } from "../dependencies.ts";
-import { usage } from "../flags/flag-values.ts";
 import type { RunCall, RunFlags } from "../flags/run-flags.ts";
 import type { SparkCall } from "../flags/spark-flags.ts";
 import type { DisplayHooks } from "../run/show-run.ts";

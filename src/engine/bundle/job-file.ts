@@ -5,7 +5,7 @@
 
 import { access, constants, readdir, realpath, stat } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { SheafError, systemCodeOf } from "../../base/error.ts";
+import { jobInvalid, systemCodeOf } from "../../base/error.ts";
 import { nearest } from "../../base/wording/suggest.ts";
 import { displayPath } from "./job-name.ts";
 
@@ -19,15 +19,18 @@ export async function findJobFile(entryPath: string, cwd: string): Promise<strin
   try {
     isFolder = (await stat(path)).isDirectory();
   } catch (error) {
-    throw invalid(`Cannot read the job ${shown}: ${await whyUnreadable(path, error, cwd)}`, error);
+    throw jobInvalid(
+      `Cannot read the job ${shown}: ${await whyUnreadable(path, error, cwd)}`,
+      error,
+    );
   }
   if (isFolder) {
     const first = (await namesIn(path)).filter((name) => JOB_FILE.test(name)).sort()[0];
     const example = first === undefined ? "" : `, such as ${join(shown, first)}`;
-    throw invalid(`Cannot read the job ${shown}: it is a folder. Name a file in it${example}.`);
+    throw jobInvalid(`Cannot read the job ${shown}: it is a folder. Name a file in it${example}.`);
   }
   if (!JOB_FILE.test(path)) {
-    throw invalid(
+    throw jobInvalid(
       `Cannot read the job ${shown}: a job is a TypeScript or JavaScript module, and its name ` +
         "ends in .ts, .mts, .cts, .js, .mjs or .cjs.",
     );
@@ -36,7 +39,10 @@ export async function findJobFile(entryPath: string, cwd: string): Promise<strin
     await access(path, constants.R_OK);
     return await realpath(path);
   } catch (error) {
-    throw invalid(`Cannot read the job ${shown}: ${await whyUnreadable(path, error, cwd)}`, error);
+    throw jobInvalid(
+      `Cannot read the job ${shown}: ${await whyUnreadable(path, error, cwd)}`,
+      error,
+    );
   }
 }
 
@@ -66,8 +72,4 @@ export function nearName(wanted: string, names: readonly string[]): string | und
 
 async function namesIn(folder: string): Promise<string[]> {
   return await readdir(folder).catch(() => []);
-}
-
-function invalid(message: string, cause?: unknown): SheafError {
-  return new SheafError("JOB_INVALID", message, { cause });
 }

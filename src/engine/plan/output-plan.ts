@@ -8,7 +8,7 @@
 
 import { basename } from "node:path";
 import type { OutputFormat } from "../../api/output.ts";
-import { SheafError } from "../../base/error.ts";
+import { usage } from "../../base/error.ts";
 import { type JoinParts, joinFramed, readPart } from "../../files/commit/one-file/join-parts.ts";
 import { STANDARD_STREAM } from "../../files/commit/one-file/standard-output.ts";
 
@@ -58,8 +58,4 @@ function checkName(output: string, { name, compression }: OutputFormat<unknown, 
       : `Cannot write ${basename(output)}: the job's output is compressed. Name it ` +
           `${basename(output)}.gz, or leave out gzip: true in the job.`,
   );
-}
-
-function usage(message: string): SheafError {
-  return new SheafError("USAGE", message);
 }

@@ -9,7 +9,7 @@ import type { OutputFormat } from "../../api/output.ts";
 import { type RawParams, validateParams } from "../../api/params.ts";
 import type { PipelineStep } from "../../api/pipeline.ts";
 import { checkCodecs, checkSource } from "../../api/step-source.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import { textOutput } from "../../formats/text/text-output.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import type { LoadedJob } from "../bundle/load-bundle.ts";
@@ -44,7 +44,7 @@ export async function readySteps(loaded: LoadedJob, raw: RawParams): Promise<Rea
       ? await callInterruptibly(bundle, "input", () => definition.input(params))
       : [definition.input(params)];
     if (typeof format?.open !== "function") {
-      throw invalid('The function "input" must return an input format such as text().');
+      throw jobInvalid('The function "input" must return an input format such as text().');
     }
     const times = await timesOf(bundle, step, params, index);
     const warning = checkSource(steps, index, format);
@@ -64,7 +64,7 @@ export async function outputFormatOf(
     ? await callInterruptibly(bundle, "output", () => output(last.params))
     : [output(last.params)];
   if (typeof format?.formatter === "function") return format;
-  throw invalid('The function "output" must return an output format such as textOutput().');
+  throw jobInvalid('The function "output" must return an output format such as textOutput().');
 }
 
 async function timesOf(
@@ -79,12 +79,8 @@ async function timesOf(
       ? await callInterruptibly(bundle, "times", () => times(params))
       : [times];
   if (Number.isSafeInteger(count) && count >= 1) return count;
-  throw invalid(
+  throw jobInvalid(
     `Step ${index + 1} of the pipeline is to run ${String(count)} times; it must be a whole ` +
       "number, 1 or more.",
   );
-}
-
-function invalid(message: string): SheafError {
-  return new SheafError("JOB_INVALID", message);
 }

@@ -83,3 +83,10 @@ describe("a time zone", () => {
     expect((await read(zone)).errors[0]).toContain("time zone");
   });
 });
+
+test("a table with more columns than the limit is refused", async () => {
+  const row = (cell: (index: number) => string) =>
+    Array.from({ length: 100_001 }, (_, i) => cell(i));
+  const text = `${row((index) => `c${index}`)}\n${row(String)}\n`;
+  expect(await refusalOf(text)).toContain("more than 100,000 columns");
+});

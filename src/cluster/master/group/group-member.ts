@@ -11,12 +11,15 @@
 import type { Cancel } from "../../../base/clock.ts";
 import type { MemberId, Term } from "../../../base/ids.ts";
 import { PLAN_INTERVAL_MS } from "../../../engine/scheduler/plan.ts";
+import type { WorkerTable } from "../../../engine/scheduler/state.ts";
 import type { Message } from "../../consensus/raft/message.ts";
 import type { ReplicaClock } from "../../consensus/replica/clock.ts";
 import type { ReplicaObserver, ReplicaOptions } from "../../consensus/replica/options.ts";
 import type { Replica } from "../../consensus/replica/replica.ts";
 import type { MemberListener, Transport } from "../../consensus/replica/transport.ts";
+import { BUSY_MINUTES_MAX } from "../../rpc/limits.ts";
 import type { Address } from "../../rpc/security/address.ts";
+import type { BusySlots } from "../../rpc/wire/cluster.ts";
 import { Leader, type LeaderOptions } from "../leader/leader.ts";
 import type { LeaderClock } from "../leader/leader-context.ts";
 import type { ClusterEffect, FinishedRun } from "../state/cluster-effect.ts";
@@ -25,7 +28,6 @@ import type { ClusterState } from "../state/cluster-state.ts";
 import { CurrentLeader } from "./current-leader.ts";
 import { MemberAddresses } from "./member-addresses.ts";
 import { replicatedLog } from "./replicated-log.ts";
-import { SlotMinutes } from "./slot-minutes.ts";
 import { successorOf } from "./successor.ts";
 
 /** The replica options that `GroupMember` fills in. */
@@ -162,5 +164,48 @@ export class GroupMember implements MemberListener {
   #lead(term: Term): Leader {
     const log = replicatedLog(this.replica);
     return new Leader({ ...this.#options, state: this.state, log, term });
+  }
+}
+
+const MINUTE_MS = 60_000;
+
+/**
+ * Counts the busy slots of the cluster for each minute of the last hour. Every master counts them
+ * in its own copy of the replicated state, so a new leader also has the minutes before its
+ * election.
+ */
+class SlotMinutes {
+  readonly #minutes: BusySlots[] = [];
+  #sinceMs: number | undefined;
+  #samples = 0;
+  #running = 0;
+  #slots = 0;
+
+  /** Takes one sample of the slots. Call it at a steady interval. */
+  sample({ live, slots }: WorkerTable, nowMs: number): void {
+    this.#sinceMs ??= nowMs;
+    // If the process was suspended, this minute is longer.
+    if (nowMs - this.#sinceMs >= MINUTE_MS) {
+      this.#minutes.push(this.#average());
+      if (this.#minutes.length >= BUSY_MINUTES_MAX) this.#minutes.shift();
+      this.#sinceMs = nowMs;
+      this.#samples = 0;
+      this.#running = 0;
+      this.#slots = 0;
+    }
+    this.#samples++;
+    this.#slots += slots;
+    // A worker may have more attempts than slots, because short attempts queue there.
+    for (const worker of live.values())
+      this.#running += Math.min(worker.slots, worker.running.size);
+  }
+
+  /** The oldest minute is first. The last one has not ended yet. */
+  get minutes(): readonly BusySlots[] {
+    return this.#samples === 0 ? this.#minutes : [...this.#minutes, this.#average()];
+  }
+
+  #average(): BusySlots {
+    return { running: this.#running / this.#samples, slots: this.#slots / this.#samples };
   }
 }

@@ -14,9 +14,12 @@ import type { RunSource } from "../../../history/run-source.ts";
 import { localRuns } from "../../../history/store/local-runs.ts";
 import { RunStore } from "../../../history/store/run-store.ts";
 import { REAL_REPLICA_CLOCK, WorkSlice } from "../../consensus/replica/clock.ts";
+import type { Channel } from "../../rpc/client/channel.ts";
+import { stub } from "../../rpc/client/stub.ts";
+import { joinRun } from "../../rpc/run-chunks.ts";
+import { historyService } from "../../rpc/services/history-service.ts";
 import type { OtherMasters } from "../group/other-masters.ts";
 import type { FinishedRun } from "../state/cluster-effect.ts";
-import { fetchRunRecord, listStoredRuns } from "./fetch-runs.ts";
 import { HistoryCopy } from "./history-copy.ts";
 import { rebuildRecord } from "./rebuild-record.ts";
 
@@ -172,4 +175,40 @@ export class MasterHistory {
 
 export function newSlice(): WorkSlice {
   return new WorkSlice(REAL_REPLICA_CLOCK, SLICE_MS);
+}
+
+const PAGE_SIZE = 100;
+/** The time limit for a page of the list. */
+const LIST_MS = 5000;
+/** The time limit for a record. */
+const READ_MS = 60_000;
+
+/**
+ * The runs in the folder of a master, page by page, the latest first.
+ */
+async function* listStoredRuns(
+  channel: Channel,
+  signal: AbortSignal,
+): AsyncGenerator<readonly RunSummary[]> {
+  let pageToken = "";
+  do {
+    const request = { pageSize: PAGE_SIZE, pageToken, keptHere: true };
+    const options = { signal, deadlineMs: LIST_MS };
+    const page = await stub(historyService, channel).listRuns(request, options);
+    yield page.runs;
+    pageToken = page.nextPageToken;
+  } while (pageToken !== "");
+}
+
+/** Throws `NOT_FOUND`, and `MESSAGE_INVALID` for a record that this version cannot read. */
+async function fetchRunRecord(
+  channel: Channel,
+  run: JobId,
+  signal: AbortSignal,
+): Promise<RunRecord> {
+  const options = { signal, deadlineMs: READ_MS };
+  return await joinRun(
+    run,
+    stub(historyService, channel).readRun({ run, keptHere: true }, options),
+  );
 }

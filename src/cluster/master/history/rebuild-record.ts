@@ -5,8 +5,10 @@
  * work is done in time slices.
  */
 
+import { type Counters, TASK_COUNTERS, zeroTaskCounters } from "../../../api/results/counters.ts";
 import type { JobEvent, Progress, SlowRecord, StepLabel } from "../../../api/results/report.ts";
 import { SLOT_MEMORY_BYTES_DEFAULT } from "../../../base/limits.ts";
+import type { JobState } from "../../../engine/scheduler/state.ts";
 import type { AttemptMetrics } from "../../../engine/task/attempt-metrics.ts";
 import type { RunRecord, StepRecord } from "../../../history/run-record.ts";
 import { RunRecorder } from "../../../history/run-recorder.ts";
@@ -18,8 +20,8 @@ import {
   workersIn,
 } from "../state/attempt-journal.ts";
 import type { FinishedRun } from "../state/cluster-effect.ts";
+import { addRegions, type PackedResult, unpackResult } from "../state/task-result.ts";
 import { type PlacedAttempt, placeAttempts } from "./slot-places.ts";
-import { sumsOfTasks } from "./task-sums.ts";
 
 /** Data about a running job that only the leader has, outside the replicated state. */
 export interface LiveFacts {
@@ -172,4 +174,33 @@ function journalOf({ steps, last }: FinishedRun, label: StepLabel): AttemptJourn
 function metricsOf(measures: Measures): AttemptMetrics {
   const { elapsedMs, fetchMs, gcMs, writeMs, spills, memoryMib } = measures;
   return { elapsedMs, fetchMs, gcMs, writeMs, spills, memoryBytes: memoryMib * MIB };
+}
+
+interface TaskSums {
+  readonly counters: Counters["task"];
+  readonly partitions: { readonly records: number[]; readonly bytes: number[] };
+}
+
+/** Adding up more regions would take over half a second. The regions of later maps are left out. */
+const REGIONS_MAX = 10_000_000;
+
+/**
+ * Adds up the counters of the completed tasks, and the records and bytes of each partition, for a
+ * step that is still running or was aborted.
+ */
+async function sumsOfTasks(step: JobState, slice: WorkSlice): Promise<TaskSums> {
+  const counters = zeroTaskCounters();
+  const partitions = { records: [], bytes: [] };
+  const mapsMax = REGIONS_MAX / Math.max(1, step.reduce.count);
+  for (const [phase, { tasks }] of [["map", step.map] as const, ["reduce", step.reduce] as const]) {
+    for (const task of tasks) {
+      if (task?.wasCompleted !== true) continue;
+      const result = task.result as PackedResult;
+      const counted = unpackResult(result).counters.task;
+      for (const name of TASK_COUNTERS) counters[name] += counted[name];
+      if (phase === "map" && task.index < mapsMax) addRegions(result, partitions);
+      if (slice.isOver) await slice.pause();
+    }
+  }
+  return { counters, partitions };
 }

@@ -6,7 +6,7 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
-import { messageOf, SheafError } from "../../../base/error.ts";
+import { messageOf, usage } from "../../../base/error.ts";
 
 /** Only TLS 1.3 is allowed. Every supported version of Node has it, and all peers run Sheaf. */
 const TLS_VERSION = "TLSv1.3";
@@ -72,8 +72,4 @@ function read(path: string): Buffer {
   } catch (error) {
     throw usage(`Cannot read ${path}: ${messageOf(error)}.`, error);
   }
-}
-
-function usage(message: string, cause?: unknown): SheafError {
-  return new SheafError("USAGE", message, { cause });
 }

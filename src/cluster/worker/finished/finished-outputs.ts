@@ -11,7 +11,7 @@
  * output, and reports it as the output of the new attempt.
  */
 
-import { lstat, readdir, readFile, rename, rm } from "node:fs/promises";
+import { type FileHandle, lstat, open, readdir, readFile, rename, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import process from "node:process";
 import type { Incarnation, JobId, TaskIndex } from "../../../base/ids.ts";
@@ -21,6 +21,8 @@ import type { RegionStore } from "../../rpc/regions/region-store.ts";
 import type { AnyAttemptRef } from "../../rpc/wire/attempt.ts";
 import { isId } from "../../rpc/wire/checks.ts";
 import type { FinishedMaps } from "../../rpc/wire/from-worker.ts";
+import type { RegionColumns } from "../../rpc/wire/region.ts";
+import { BlockCheck } from "../fetch/block-check.ts";
 import type { IncarnationFolder } from "../incarnation-folder.ts";
 import {
   decodeFinished,
@@ -28,8 +30,6 @@ import {
   recordsIn,
   type SuccessReport,
 } from "./finished-record.ts";
-import { RecordWriter } from "./record-writer.ts";
-import { isWholeOutput } from "./verify-output.ts";
 
 const RECORDS_NAME = "finished";
 /**
@@ -192,4 +192,89 @@ async function succeeds(action: Promise<unknown>): Promise<boolean> {
     () => true,
     () => false,
   );
+}
+
+/**
+ * Appends records to a file. The records that are added during a write are written together after
+ * it, because a worker may finish a thousand maps a second. Errors are ignored: a map that is not
+ * recorded runs again after a crash, which does no harm.
+ */
+class RecordWriter {
+  readonly #path: string;
+  #file: FileHandle | undefined;
+  #waiting: Buffer[] = [];
+  #writing: Promise<void> | undefined;
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  add(record: Buffer): void {
+    this.#waiting.push(record);
+    this.#writing ??= this.#writeAll().catch(() => {});
+  }
+
+  /** Resolves when all records are written. */
+  async close(): Promise<void> {
+    await this.#writing;
+    await this.#file?.close().catch(() => {});
+  }
+
+  async #writeAll(): Promise<void> {
+    try {
+      this.#file ??= await open(this.#path, "a");
+      while (this.#waiting.length > 0) {
+        const records = Buffer.concat(this.#waiting);
+        this.#waiting = [];
+        await this.#file.appendFile(records);
+      }
+    } finally {
+      this.#waiting = [];
+      this.#writing = undefined;
+    }
+  }
+}
+
+const PIECE_BYTES = 1024 * 1024;
+
+/**
+ * Reads a map output to its end, and verifies the checksums of all its blocks.
+ *
+ * Whether the file has exactly these regions, and none is damaged.
+ */
+async function isWholeOutput(path: string, regions: RegionColumns): Promise<boolean> {
+  const file = await open(path).catch(() => undefined);
+  if (file === undefined) return false;
+  try {
+    return await hasValidRegions(file, regions);
+  } catch {
+    return false;
+  } finally {
+    await file.close();
+  }
+}
+
+async function hasValidRegions(
+  file: FileHandle,
+  { lengthBytes, blockBytesMax }: RegionColumns,
+): Promise<boolean> {
+  const buffer = Buffer.allocUnsafe(PIECE_BYTES);
+  let piece = buffer.subarray(0, 0);
+  for (const [partition, length] of lengthBytes.entries()) {
+    const check = new BlockCheck(blockBytesMax[partition]!);
+    for (let left = length; left > 0; ) {
+      if (piece.length === 0) {
+        const { bytesRead } = await file.read(buffer, 0, PIECE_BYTES);
+        if (bytesRead === 0) return false;
+        piece = buffer.subarray(0, bytesRead);
+      }
+      const ours = piece.subarray(0, left);
+      if (check.add(ours) !== undefined) return false;
+      left -= ours.length;
+      piece = piece.subarray(ours.length);
+    }
+    if (!check.isWhole) return false;
+  }
+  const rest = await file.read(buffer, 0, 1);
+  return piece.length === 0 && rest.bytesRead === 0;
 }

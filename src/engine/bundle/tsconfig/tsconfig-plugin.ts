@@ -5,13 +5,13 @@
  */
 
 import { readFile } from "node:fs/promises";
+import { SourceMap, type SourceMapPayload } from "node:module";
 import { basename, resolve } from "node:path";
-import type { Loader, OnLoadResult, PartialMessage, Plugin, PluginBuild } from "esbuild";
+import type { Loader, Location, OnLoadResult, PartialMessage, Plugin, PluginBuild } from "esbuild";
 import { isAboutMetadata } from "../bundle-error.ts";
 import { packageOf, withAddressImport } from "../bundle-plugin.ts";
 import type { MappedText } from "./decorator-metadata.ts";
 import { hasDecorator, TYPESCRIPT } from "./has-decorator.ts";
-import { toSource } from "./message-source.ts";
 import { type OwnConfig, OwnConfigs } from "./own-config.ts";
 import { TYPES_OF } from "./serialized-type.ts";
 
@@ -156,4 +156,19 @@ function resolveTypes(build: PluginBuild): void {
     return found.errors.length === 0 ? found : { path, namespace };
   });
   build.onLoad({ filter: /.*/, namespace }, () => ({ contents: "export {};" }));
+}
+
+/**
+ * Maps the location of an esbuild message to the source; empty if the map has none. `map` is JSON.
+ * Columns are in bytes.
+ */
+function toSource(place: Location, map: string): Partial<Location> {
+  const payload = JSON.parse(map) as SourceMapPayload;
+  const before = Buffer.from(place.lineText).subarray(0, place.column).toString();
+  const entry = new SourceMap(payload).findEntry(place.line - 1, before.length);
+  if (!("originalLine" in entry)) return {};
+  const source = payload.sourcesContent?.[payload.sources.indexOf(entry.originalSource)] ?? "";
+  const lineText = source.split(/\r?\n/)[entry.originalLine] ?? "";
+  const column = Buffer.byteLength(lineText.slice(0, entry.originalColumn));
+  return { line: entry.originalLine + 1, column, lineText };
 }

@@ -3,7 +3,7 @@
 import { chmodSync, linkSync, lstatSync, rmSync, statSync } from "node:fs";
 import { basename, join, parse } from "node:path";
 import type { JoinedFile } from "../../../api/results/manifest.ts";
-import { SheafError } from "../../../base/error.ts";
+import { usage } from "../../../base/error.ts";
 import { mayHaveLostBytes, pathInText } from "../../../base/paths/path-bytes.ts";
 import { renameWhenFree } from "../../../base/paths/rename.ts";
 import { canonicalPath, entriesOf } from "../../stores/disk/check-folder.ts";
@@ -127,8 +127,4 @@ function copyMode(from: string, to: string): void {
   } catch {
     // There is no old file, or this user may not change permissions.
   }
-}
-
-function usage(message: string): SheafError {
-  return new SheafError("USAGE", message);
 }

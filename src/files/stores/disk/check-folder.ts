@@ -7,7 +7,7 @@
 import { existsSync, lstatSync, readdirSync, readlinkSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, parse, resolve, sep } from "node:path";
-import { SheafError, systemCodeOf } from "../../../base/error.ts";
+import { SheafError, systemCodeOf, usage } from "../../../base/error.ts";
 import { mayHaveLostBytes, pathInText } from "../../../base/paths/path-bytes.ts";
 import { realPath } from "../../../base/paths/real-path.ts";
 import { outputError } from "../../commit/output-error.ts";
@@ -162,10 +162,6 @@ export function canonicalPath(path: string, links = 0): string {
     }
     return join(canonicalPath(parent, links), basename(absolute));
   }
-}
-
-function usage(message: string): SheafError {
-  return new SheafError("USAGE", message);
 }
 
 function exists(message: string, path: string): SheafError {

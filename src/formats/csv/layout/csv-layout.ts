@@ -6,6 +6,7 @@
 
 import type { InputFile } from "../../../api/input.ts";
 import type { LineCounter } from "../../../api/results/counters.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
 import { sizeInWords } from "../../../base/wording/size.ts";
 import { columnIndexes } from "../../rows/columns.ts";
 import type { Spelling } from "../cells/cell-values.ts";
@@ -19,7 +20,6 @@ import { type CsvEncoding, csvEncoding } from "./csv-encoding.ts";
 import type { CsvHead } from "./csv-head.ts";
 import { detectGrammar } from "./detect-grammar.ts";
 import { hasRowNames, linesOfHeader } from "./detect-header.ts";
-import { isPadded } from "./detect-padding.ts";
 import { swallowedRowsTest } from "./detect-quotes.ts";
 import { detectSpelling } from "./detect-spelling.ts";
 import {
@@ -30,6 +30,7 @@ import {
   type TextColumn,
 } from "./find-columns.ts";
 import {
+  COLUMNS_MAX,
   type GrammarOptions,
   type HeadRow,
   usedWidth,
@@ -123,6 +124,10 @@ export async function detectLayout(
   if (all.length === 0 && !isWhole) {
     const why = `its first row is longer than ${sizeInWords(bytes.length)}`;
     throw unreadableCsv(file, why, "Raise the limit with csv({ rowBytesMax }).");
+  }
+  if (all.some(({ cells }) => cells.length > COLUMNS_MAX)) {
+    const why = `it has more than ${withCommas(COLUMNS_MAX)} columns`;
+    throw unreadableCsv(file, why, "Read its lines with text(), and split them in map.");
   }
   const usual = usualWidth(likely);
   const kindOf = (row: HeadRow) =>
@@ -235,4 +240,32 @@ function distinctNames(named: readonly string[]): string[] {
     names.add(distinct);
   }
   return [...names];
+}
+
+/**
+ * Finds out whether the blanks around fields are padding rather than data. People type a blank
+ * after each separator. Programs such as `sqlcmd` fill up all cells of a column to the same width.
+ */
+function isPadded(rows: readonly HeadRow[]): boolean {
+  return rows.length > 1 && (rows.every(hasBlanksBefore) || isOfFixedWidth(rows));
+}
+
+/** Whether each field but the first begins with a blank. Blanks before quotes do not count. */
+function hasBlanksBefore({ cells, quoted }: HeadRow): boolean {
+  const others = cells.slice(1).filter((_, index) => quoted[index + 1] !== true);
+  return others.length > 0 && others.every((cell) => cell === "" || cell.startsWith(" "));
+}
+
+function isOfFixedWidth(rows: readonly HeadRow[]): boolean {
+  const [first, ...others] = rows;
+  const widths = first!.cells.map(({ length }) => length);
+  return (
+    widths.length > 1 &&
+    rows.some(({ cells }) => cells.some((cell) => cell.endsWith(" "))) &&
+    others.every(
+      ({ cells }) =>
+        cells.length === widths.length &&
+        cells.every((cell, index) => cell.length === widths[index] || index === widths.length - 1),
+    )
+  );
 }

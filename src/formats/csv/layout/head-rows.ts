@@ -8,8 +8,9 @@ import { CR, type CsvGrammar, isQuoted, LF } from "../csv-grammar.ts";
 import { isFull } from "../lines/line-forms.ts";
 import { BROKEN, FIELD_ENDS, FIELDS, findRows, LINE, NEXT } from "../rows/find-rows.ts";
 
-/** The maximum number of columns. Further fields of a row are ignored here. */
 export const COLUMNS_MAX = 100_000;
+/** One more field is read, to show that a row has too many. */
+const FIELDS_READ = COLUMNS_MAX + 1;
 
 /** The header is looked for in this many rows. */
 export const HEADER_ROWS_MAX = 100;
@@ -72,7 +73,7 @@ export interface ParsedHead {
  * The table of `findRows`, with room for one row. It is reused, because a head is read several
  * times.
  */
-const table = new Int32Array(FIELD_ENDS + COLUMNS_MAX);
+const table = new Int32Array(FIELD_ENDS + FIELDS_READ);
 
 /** Returns the non-empty rows of a head, without an incomplete last row. */
 export function headRows(head: Head, grammar: CsvGrammar, decode: DecodeCell): HeadRow[] {
@@ -86,7 +87,7 @@ export function headRows(head: Head, grammar: CsvGrammar, decode: DecodeCell): H
   while (start < head.bytes.length) {
     const { length } = bytes;
     const found = { count: 0, lines: 0 };
-    findRows(bytes, start, length, length, grammar, COLUMNS_MAX, table, found);
+    findRows(bytes, start, length, length, grammar, FIELDS_READ, table, found);
     if (found.count === 0) {
       // A quote that is not closed, or a row that the end of the head cuts.
       const next = bytes.indexOf(grammar.lineEnd, start) + 1;
@@ -122,7 +123,7 @@ export function lineCells(
   const row = Buffer.allocUnsafe(end - start + 1);
   row[bytes.copy(row, 0, start, end)] = grammar.lineEnd;
   const found = { count: 0, lines: 0 };
-  findRows(row, 0, 1, row.length, grammar, COLUMNS_MAX, table, found);
+  findRows(row, 0, 1, row.length, grammar, FIELDS_READ, table, found);
   texts.enter(row, 0, row.length);
   if (found.count === 1) return foundCells(row, 0, grammar, texts);
   const text = texts.raw(0, row.length).trimEnd();
@@ -136,7 +137,7 @@ function foundCells(
   grammar: CsvGrammar,
   texts: CellTexts,
 ): LineCells {
-  const count = Math.min(table[FIELDS]! & ~BROKEN, COLUMNS_MAX);
+  const count = Math.min(table[FIELDS]! & ~BROKEN, FIELDS_READ);
   const cells: string[] = [];
   const quoted: boolean[] = [];
   let from = start;

@@ -4,20 +4,23 @@
 
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import { withCommas } from "../../../base/wording/numbers.ts";
-import type { ClusterView, LedCluster } from "../../api.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
+import { counted, withCommas } from "../../../base/wording/numbers.ts";
+import type { RichText } from "../../../history/finding.ts";
+import type { ClusterView, ClusterWait, LedCluster } from "../../api.ts";
+import { jobUrl } from "../address.ts";
 import { Headline } from "../job/headline.tsx";
 import { LoadingNotice, StaleNotice } from "../parts/notice.tsx";
+import { Section } from "../parts/section.tsx";
 import { ShellCommand } from "../parts/sentences.tsx";
 import { TopBar } from "../parts/top-bar.tsx";
 import type { PageSource } from "../source/page-source.ts";
 import { useLoaded } from "../source/use-loaded.ts";
+import { percent } from "../words/numbers.ts";
 import { isUtc } from "../words/settings.ts";
 import { clock, day } from "../words/times.ts";
 import { BusySlotsChart } from "./busy-slots.tsx";
-import { remarksOn } from "./cluster-remarks.ts";
 import { LeaderlessMasters, MasterList } from "./masters.tsx";
-import { Waits } from "./waits.tsx";
 import { Workers } from "./workers.tsx";
 
 /**
@@ -98,5 +101,79 @@ function ClusterWithLeader({ cluster }: { readonly cluster: LedCluster }): JSX.E
         <MasterList members={members} />
       </div>
     </>
+  );
+}
+
+const DISK_FULL_MIN = 0.9;
+
+/** Describes the problems of a cluster, one sentence each. The page shows the first three. */
+function remarksOn({ members, workers, waits = [] }: LedCluster): readonly RichText[] {
+  const live = workers.filter(({ state }) => state === "live");
+  if (live.length === 0) {
+    const waiting = new Set(waits.map(({ job }) => job)).size;
+    const jobs =
+      waiting === 0 ? "" : `, so ${counted(waiting, "job")} ${waiting === 1 ? "waits" : "wait"}`;
+    return [
+      [{ strong: `No worker is here${jobs}.` }],
+      ["Start one on any machine that sees the same files:"],
+    ];
+  }
+  const remarks: RichText[] = [];
+  for (const { worker } of workers.filter(({ state }) => state === "excluded"))
+    remarks.push([
+      { strong: `${worker} gets no tasks` },
+      ", because attempts get lost there and not elsewhere.",
+    ]);
+  for (const { worker, silentMs } of workers.filter(({ state }) => state === "suspect"))
+    remarks.push([{ strong: `${worker} has not answered for ${durationInWords(silentMs)}.` }]);
+  for (const { member, silentMs } of members.filter(({ isReachable }) => !isReachable)) {
+    const since = silentMs === undefined ? "does not answer" : silence(silentMs);
+    remarks.push([`Master ${member} ${since}; the others go on without it.`]);
+  }
+  for (const { worker, disk = 0 } of live)
+    if (disk > DISK_FULL_MIN) remarks.push([`The disk of ${worker} is ${percent(disk)} full.`]);
+  return remarks.length > 0 ? remarks : [[{ strong: "All masters and workers are healthy." }]];
+}
+
+function silence(ms: number): string {
+  return `has not answered for ${durationInWords(ms)}`;
+}
+
+/** The table of waiting work, and what it is waiting for. */
+function Waits({
+  waits,
+}: {
+  readonly waits: readonly ClusterWait[] | undefined;
+}): JSX.Element | null {
+  if (waits === undefined) return null;
+  return (
+    <Section name="waits" title="What waits, and for what">
+      {waits.length === 0 ? (
+        <p class="empty">Nothing waits.</p>
+      ) : (
+        <table>
+          <thead>
+            <tr>
+              <th>Job</th>
+              <th>What</th>
+              <th>For</th>
+              <th class="num">Since</th>
+            </tr>
+          </thead>
+          <tbody>
+            {waits.map(({ job, name, what, forWhat, sinceMs }) => (
+              <tr key={`${job} ${what}`}>
+                <td>
+                  <a href={jobUrl(job)}>{name}</a>
+                </td>
+                <td>{what}</td>
+                <td>{forWhat}</td>
+                <td class="num">{clock(sinceMs)}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+    </Section>
   );
 }

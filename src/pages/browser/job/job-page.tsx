@@ -5,10 +5,13 @@
 
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { withCommas } from "../../../base/wording/numbers.ts";
+import { sizeInWords } from "../../../base/wording/size.ts";
 import type { SentRun } from "../../api.ts";
 import { urlOf, useQuery } from "../address.ts";
 import { useNow } from "../parts/clock.tsx";
 import { LoadingNotice, StaleNotice } from "../parts/notice.tsx";
+import { Section } from "../parts/section.tsx";
 import { TopBar } from "../parts/top-bar.tsx";
 import type { PageSource } from "../source/page-source.ts";
 import { useLoaded } from "../source/use-loaded.ts";
@@ -20,7 +23,6 @@ import { Headline, sentencesOf, Warnings } from "./headline.tsx";
 import { StepDetails } from "./step-details.tsx";
 import { shownStep, stepView } from "./step-view.ts";
 import { StopJob } from "./stop-job.tsx";
-import { SummaryOnly } from "./summary-only.tsx";
 import { taskNameOf } from "./task-name.ts";
 import { Title } from "./title.tsx";
 
@@ -121,4 +123,39 @@ function useScrollToSection(otherwise: string | undefined): void {
     const name = location.hash.slice(1) || otherwise;
     if (name !== undefined) document.getElementById(name)?.scrollIntoView();
   });
+}
+
+/**
+ * The page's content for a job whose record has no steps: the job waits, it failed before its first
+ * task, or only its summary is kept.
+ */
+function SummaryOnly({ run }: { readonly run: SentRun["run"] }): JSX.Element {
+  const { state, sums } = run;
+  if (state === "waiting" || state === "running")
+    return <p class="empty">The job starts automatically. You can close this page.</p>;
+  if (state === "failed")
+    return <p class="empty">It failed before its first task began, so there is no more to show.</p>;
+  const stages = [
+    ["read", sums.inputRecords, sums.inputBytes],
+    ["written", sums.outputRecords, sums.outputBytes],
+  ] as const;
+  return (
+    <>
+      <Section name="flow" title="Records">
+        <div class="flow">
+          {stages.map(([label, records, bytes]) => (
+            <div key={label}>
+              <div class="dim label">{label}</div>
+              <div class="n">{withCommas(records)}</div>
+              <div class="dim more">{sizeInWords(bytes)}</div>
+            </div>
+          ))}
+        </div>
+      </Section>
+      <p class="empty">
+        Its timeline, tasks and logs are no longer kept. To keep them permanently, run a job with{" "}
+        <code>--report out.html</code>.
+      </p>
+    </>
+  );
 }

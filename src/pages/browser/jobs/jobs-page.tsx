@@ -15,7 +15,6 @@ import { useLoaded } from "../source/use-loaded.ts";
 import { isUtc } from "../words/settings.ts";
 import { JobRows } from "./job-rows.tsx";
 import { NoJobs } from "./no-jobs.tsx";
-import { handleShortcut } from "./shortcuts.ts";
 
 const FILTERS: readonly (readonly [state: RunState | "", label: string])[] = [
   ["", "All"],
@@ -100,4 +99,26 @@ function List({ list }: { readonly list: RunList }): JSX.Element {
       </p>
     </>
   );
+}
+
+/**
+ * The keyboard shortcuts of the list of jobs: `j` and `k` go to the next and the previous job, and
+ * `/` goes to the search field. The browser itself opens a link on Enter.
+ */
+function handleShortcut(
+  event: KeyboardEvent,
+  search: HTMLInputElement | null,
+  rows: HTMLElement | null,
+): void {
+  if (event.ctrlKey || event.metaKey || event.altKey) return;
+  const links = [...(rows?.querySelectorAll<HTMLAnchorElement>(".job a") ?? [])];
+  const at = links.indexOf(document.activeElement as HTMLAnchorElement);
+  if (event.target === search) {
+    if (event.key !== "Escape" && event.key !== "Enter") return;
+    links[0]?.focus();
+  } else if (event.key === "/") search?.focus();
+  else if (event.key === "j") links[Math.min(at + 1, links.length - 1)]?.focus();
+  else if (event.key === "k") links[Math.max(at - 1, 0)]?.focus();
+  else return;
+  event.preventDefault();
 }

@@ -5,14 +5,16 @@
 
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { counted } from "../../../base/wording/numbers.ts";
+import { durationInWords } from "../../../base/wording/duration.ts";
+import { counted, withCommas } from "../../../base/wording/numbers.ts";
 import type { StepRecord } from "../../../history/run-record.ts";
+import { OUTCOME_WORDS } from "../job/outcome-words.ts";
+import { taskInWords } from "../job/task-name.ts";
 import { hideTip, showTip } from "../parts/tip.tsx";
-import { clockSeconds } from "../words/times.ts";
-import { attemptInLines } from "./attempt-words.ts";
-import { Axis } from "./axis.tsx";
+import { clock, clockSeconds } from "../words/times.ts";
 import { useCanvasWidth, useDrag, useWheel } from "./canvas-events.ts";
 import { attemptAfterKey } from "./keys.ts";
+import { KIND_WORDS, KINDS, PARTS } from "./kinds.ts";
 import { layOutLanes } from "./lanes.ts";
 import { Legend } from "./legend.tsx";
 import { paintLanes, paintStrip } from "./paint.ts";
@@ -202,4 +204,67 @@ export function Timeline(props: TimelineProps): JSX.Element {
       </p>
     </div>
   );
+}
+
+/**
+ * Describes an attempt in three lines: its task and outcome, how it spent its time, and when and
+ * where it ran.
+ */
+function attemptInLines(times: SlotTimes, at: number, worker: string, beganMs: number): string[] {
+  const row = times.rows[at]!;
+  const { attempt, isBackup, outcome, startMs } = row;
+  const which = attempt > 0 ? `, attempt ${withCommas(attempt)}` : "";
+  const parts = PARTS.filter(([part]) => row[part] > 0).map(
+    ([part, kind]) => `${KIND_WORDS[KINDS[kind]!]} ${durationInWords(row[part])}`,
+  );
+  const took = durationInWords(times.endMsAt(at) - startMs);
+  return [
+    `${taskInWords(row)}${which}${isBackup ? ", a backup" : ""}: ${OUTCOME_WORDS[outcome]}`,
+    parts.join(", "),
+    `${clockSeconds(beganMs + startMs)}, ${took}, on ${worker}`,
+  ];
+}
+
+const SECOND = 1000;
+const MINUTE = 60 * SECOND;
+const HOUR = 60 * MINUTE;
+const UNITS = [
+  ...[1, 2, 5, 10, 20, 50, 100, 200, 500],
+  ...[1, 2, 5, 10, 30].map((seconds) => seconds * SECOND),
+  ...[1, 2, 5, 10, 30].map((minutes) => minutes * MINUTE),
+  ...[1, 2, 6, 24].map((hours) => hours * HOUR),
+];
+
+/** The time axis above the attempts. It shows times of day, as the logs do. */
+function Axis({
+  span: { fromMs, toMs },
+  beganMs,
+  width,
+}: {
+  readonly span: TimeSpan;
+  readonly beganMs: number;
+  readonly width: number;
+}): JSX.Element {
+  const length = toMs - fromMs;
+  const unit =
+    UNITS.find((ms) => length / ms <= width / (ms >= MINUTE ? 54 : 72)) ??
+    Math.ceil(length / (24 * HOUR)) * 24 * HOUR;
+  // If the ticks are less than a second apart, they count from the start of the step.
+  const base = unit < SECOND ? 0 : beganMs;
+  const words = (ms: number): string => {
+    if (unit >= MINUTE) return clock(ms);
+    return unit >= SECOND ? clockSeconds(ms) : `${withCommas(ms)} ms`;
+  };
+  const marks: JSX.Element[] = [];
+  const room = unit >= MINUTE ? 38 : 58;
+  for (let ms = Math.ceil((base + fromMs) / unit) * unit; ms <= base + toMs; ms += unit) {
+    const share = (ms - base - fromMs) / length;
+    if ((1 - share) * width <= room) break;
+    marks.push(
+      <span key={ms} style={{ left: `${100 * share}%` }}>
+        {words(ms)}
+      </span>,
+    );
+  }
+  return <div class="axis">{marks}</div>;
 }

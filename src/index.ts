@@ -1,6 +1,6 @@
 /**
  * The public API of Sheaf. Users may import what this file exports, and nothing else. Its comments
- * are the headings of docs/reference/api.md, which scripts/docs.ts generates from this file and the
+ * name the pages of docs/reference/api/, which scripts/docs.ts generates from this file and the
  * docstrings.
  */
 
@@ -19,33 +19,10 @@ export {
 
 export type { InputFormat, InputPiece, Position } from "./api/input.ts";
 export { located } from "./api/located.ts";
-export { csv } from "./formats/csv/csv.ts";
-export type {
-  CsvColumn,
-  CsvColumnType,
-  CsvColumnTypes,
-  CsvOptions,
-  CsvValue,
-} from "./formats/csv/csv-types.ts";
 export {
   type FixedRecordsOptions,
   fixedRecords,
 } from "./formats/fixed-records/fixed-records.ts";
-export type {
-  NdjsonColumn,
-  NdjsonColumns,
-  NdjsonColumnType,
-  NdjsonValue,
-} from "./formats/json/json-columns.ts";
-export { type NdjsonOptions, ndjson } from "./formats/json/ndjson.ts";
-export {
-  type ParquetColumn,
-  type ParquetColumns,
-  type ParquetColumnType,
-  type ParquetOptions,
-  type ParquetValue,
-  parquet,
-} from "./formats/parquet/parquet.ts";
 export {
   type BatchSourceOptions,
   type SourceFile,
@@ -62,6 +39,32 @@ export {
   type FilesOptions,
   files,
 } from "./formats/whole-files/files.ts";
+
+// Inputs with columns
+
+export { csv } from "./formats/csv/csv.ts";
+export type {
+  CsvColumn,
+  CsvColumnType,
+  CsvColumnTypes,
+  CsvOptions,
+  CsvValue,
+} from "./formats/csv/csv-types.ts";
+export type {
+  NdjsonColumn,
+  NdjsonColumns,
+  NdjsonColumnType,
+  NdjsonValue,
+} from "./formats/json/json-columns.ts";
+export { type NdjsonOptions, ndjson } from "./formats/json/ndjson.ts";
+export {
+  type ParquetColumn,
+  type ParquetColumns,
+  type ParquetColumnType,
+  type ParquetOptions,
+  type ParquetValue,
+  parquet,
+} from "./formats/parquet/parquet.ts";
 
 // Bytes instead of text
 

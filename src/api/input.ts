@@ -152,8 +152,8 @@ export interface Split {
 }
 
 /**
- * The position of a record in the input. It is the key of records of `text()`, `ndjson()` and
- * `fixedRecords()`.
+ * The position of a record in the input. It is the key of records of `text()`, `csv()`, `ndjson()`,
+ * `parquet()`, `warc()` and `fixedRecords()`.
  *
  * All records share one object, which changes with each record: read its fields during the call of
  * `map`, and do not keep the object.
@@ -237,8 +237,9 @@ export interface RecordReader<K, V> {
 }
 
 /**
- * An input format for records with keys of type K and values of type V: what `text()`, `ndjson()`,
- * `files()`, `fixedRecords()` and `outputOf()` return. Only the engine calls its methods.
+ * An input format for records with keys of type K and values of type V: what `text()`, `csv()`,
+ * `ndjson()`, `parquet()`, `warc()`, `files()`, `fixedRecords()`, `source()` and `outputOf()`
+ * return. Only the engine calls its methods.
  */
 export interface InputFormat<K, V> {
   /** The name that messages show: `text()`. */

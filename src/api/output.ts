@@ -26,7 +26,8 @@ export interface OutputCodecs<K, V> {
 
 /**
  * An output format for records with keys of type K and values of type V, as `textOutput()`,
- * `ndjsonOutput()` and `bytesOutput()` return it. A job can define its own.
+ * `csvOutput()`, `ndjsonOutput()`, `jsonOutput()`, `parquetOutput()`, `bytesOutput()` and
+ * `sinkOutput()` return it. A job can define its own.
  *
  * @example
  * ```ts
@@ -125,7 +126,7 @@ export interface FileFrame {
 }
 
 /**
- * The return type of `textOutput()`, `ndjsonOutput()` and `bytesOutput()`: an output format that is
+ * The return type of `textOutput()` and all other built-in output formats: a format that is
  * also a function of the params. The function returns the format itself.
  *
  * The call signature is only for type inference. It makes TypeScript infer the job's key and value

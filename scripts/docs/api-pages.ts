@@ -1,50 +1,68 @@
 /**
- * Generates docs/reference/api.md from the published declarations. Each topic has first the
- * functions that a job calls, and then the types.
+ * Generates the reference of the API from the published declarations: a page for each topic of
+ * src/index.ts, and api.md, which lists them. A page has first the functions that a job calls, and
+ * then the types.
  */
 
 import { type Declaration, declarationsOf, publicTopics, testingTopic } from "./declarations.ts";
 import { formatCode } from "./format-code.ts";
 
-const HEAD = `# The API
+/** The folder of the topics' pages. It has no other files. */
+export const API_FOLDER = "docs/reference/api";
 
-<!-- Made by \`npm run docs\` from the docstrings in src/. Change them there. -->
+const MADE = "<!-- Made by `npm run docs` from the docstrings in src/. Change them there. -->";
+
+const INDEX_HEAD = `# The API
+
+${MADE}
 
 The exports of \`sheaf\` and \`sheaf/testing\`. You never write their type arguments in a job, because
 TypeScript infers them. \`K1\` and \`V1\` are the types of the input keys and values, \`K2\` and \`V2\` those
 of the records between \`map\` and \`reduce\`, \`V3\` that of the output values, and \`P\` that of the params.
-`;
 
-const CONTENTS = "| topic | to call | types |\n| --- | --- | --- |\n";
+| topic | to call | types |
+| --- | --- | --- |`;
 
-/** The text of the page. */
-export function apiPage(root: string): string {
-  const topics = publicTopics(root);
-  const testing = testingTopic(root);
-  const exported = new Set([...topics, testing].flatMap(({ declarations }) => declarations));
-  const known = new Set([...exported].map(({ name }) => name));
-  const sections = [...topics, testing].map(({ title, declarations }) => ({
+/** The texts of the pages, by their paths. */
+export function apiPages(root: string): Map<string, string> {
+  const topics = [...publicTopics(root), testingTopic(root)].map(({ title, declarations }) => ({
     title,
-    entries: [...declarations.filter(isValue), ...declarations.filter((it) => !isValue(it))].map(
-      (declaration) => ({ declaration, code: codeOf(root, declaration, known) }),
-    ),
+    file: `${slugOf(title)}.md`,
+    values: declarations.filter(isValue),
+    types: declarations.filter((it) => !isValue(it)),
   }));
-  const codes = sections.flatMap(({ entries }) => entries.map(({ code }) => code));
-  const formatted = new Map(formatCode(root, codes).map((code, index) => [codes[index]!, code]));
-  const links = new Map([...exported].map((it) => [it.name, `#${slugOf(headingOf(it))}`]));
-  const linksTo = (declarations: readonly Declaration[]): string =>
-    declarations.map(({ name }) => `[\`${name}\`](${links.get(name)})`).join(", ");
-  const contents = sections.map(({ title, entries }) => {
-    const all = entries.map(({ declaration }) => declaration);
-    const types = linksTo(all.filter((it) => !isValue(it)));
-    const row = [`[${title}](#${slugOf(title)})`, linksTo(all.filter(isValue)), types];
-    return `| ${row.join(" | ")} |`;
+  const exported = topics.flatMap(({ file, values, types }) =>
+    [...values, ...types].map((declaration) => ({ file, declaration })),
+  );
+  /** Relative to the folder of the topics. */
+  const links = new Map(
+    exported.map(({ file, declaration }) => [
+      declaration.name,
+      `${file}#${slugOf(headingOf(declaration))}`,
+    ]),
+  );
+  const known = new Set(links.keys());
+  const codes = formatCode(
+    root,
+    exported.map(({ declaration }) => codeOf(root, declaration, known)),
+  );
+  const linksTo = (declarations: readonly Declaration[], folder = ""): string =>
+    declarations.map(({ name }) => `[\`${name}\`](${folder}${links.get(name)})`).join(", ");
+
+  const rows = topics.map(({ title, file, values, types }) => {
+    const names = types.map(({ name }) => `\`${name}\``).join(", ");
+    return `| [${title}](api/${file}) | ${linksTo(values, "api/")} | ${names} |`;
   });
-  const body = sections.map(({ title, entries }) => {
-    const parts = entries.map((it) => entryOf(it.declaration, formatted.get(it.code)!, links));
-    return [`## ${title}\n`, ...parts].join("\n");
-  });
-  return [HEAD, `${CONTENTS}${contents.join("\n")}\n`, ...body].join("\n");
+  const pages = new Map([[`${API_FOLDER}.md`, `${[INDEX_HEAD, ...rows].join("\n")}\n`]]);
+  for (const { title, file, values, types } of topics) {
+    const contents = `Part of [the API](../api.md): ${linksTo([...values, ...types])}.`;
+    const entries = exported.flatMap((it, index) =>
+      it.file === file ? [entryOf(it.declaration, codes[index]!, links)] : [],
+    );
+    const text = [`# ${title}\n\n${MADE}\n\n${contents}\n`, ...entries].join("\n");
+    pages.set(`${API_FOLDER}/${file}`, text.replaceAll(`](${file}#`, "](#"));
+  }
+  return pages;
 }
 
 function isValue({ isTypeOnly }: Declaration): boolean {
@@ -92,7 +110,7 @@ function entryOf(
   links: ReadonlyMap<string, string>,
 ): string {
   const { docstring } = declaration;
-  const blocks = [`### ${headingOf(declaration)}\n`];
+  const blocks = [`## ${headingOf(declaration)}\n`];
   if (docstring !== undefined) blocks.push(`${linked(docstring.prose, links, declaration.name)}\n`);
   // Marked as "typescript", because tests run all blocks that are marked as "ts".
   blocks.push(`\`\`\`typescript\n${code}\n\`\`\`\n`);

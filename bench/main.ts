@@ -11,11 +11,12 @@ import { isRunning, killRunning } from "./measure/run-process.ts";
 import { type Options, readOptions, USAGE } from "./options.ts";
 import { PeerTools } from "./peers/peer-tools.ts";
 import { makeToolbox } from "./peers/toolbox.ts";
-import { judgeChecks, judgeGoals } from "./report/judge.ts";
+import { compareAll } from "./report/compare.ts";
 import { thisMachine } from "./report/machine.ts";
 import { putSection } from "./report/report.ts";
 import { sectionMarkdown } from "./report/section.ts";
-import { runSuite, type SuiteResult } from "./run-suite.ts";
+import { runSuite } from "./run-suite.ts";
+import type { SuiteResult } from "./suite.ts";
 import { CASES } from "./suites/cases.ts";
 
 const ROOT = path.dirname(path.dirname(path.resolve(process.argv[1]!)));
@@ -34,7 +35,7 @@ function say(line: string): void {
 }
 
 async function bench(options: Options): Promise<boolean> {
-  const { sizeBytes, rounds, slots, emptyTasks, workers, spinMs, leaderDeaths } = options;
+  const { sizeBytes, rounds, slots, workers, leaderDeaths } = options;
   const roster = new PeerTools(options.peers);
   const tools = makeToolbox({ root: ROOT, dataRoot: DATA_ROOT, slots, say });
   const data = new DataFolder(path.join(DATA_ROOT, "inputs"), say);
@@ -44,27 +45,23 @@ async function bench(options: Options): Promise<boolean> {
 
   const results: SuiteResult[] = [];
   for (const maker of options.cases.flatMap((name) => CASES[name]!)) {
-    const suite = maker.make({
-      ...{ sizeBytes, slots, rounds, emptyTasks, workers, spinMs, leaderDeaths, data, tools },
-      baseline: options.baseline,
-    });
+    const suite = maker.make({ sizeBytes, slots, rounds, workers, leaderDeaths, data, tools });
     say(`\n${suite.title}: ${suite.input}`);
-    const facts = { machine: thisMachine(), startedAt: new Date(), sizeBytes, rounds, slots };
+    const facts = { machine: thisMachine(), startedAt: new Date(), sizeBytes };
     const result = await runSuite(suite, { roster, rounds, scratch: SCRATCH, timeoutMs, say });
     results.push(result);
-    for (const row of [...judgeGoals(result), ...judgeChecks(result)]) {
-      say(
-        `  => ${row.name} / ${row.peer}: ${row.figure} (goal ${row.goal}, met: ${row.met}; CPU ${row.cpuRatio})`,
-      );
+    for (const { name, peer, ratio, cpuRatio } of compareAll(result)) {
+      say(`  => ${name} / ${peer}: ${ratio} (CPU ${cpuRatio})`);
     }
+    if (result.contenders.length + result.probes.length === 0) continue;
     mkdirSync(path.dirname(out), { recursive: true });
-    const section = sectionMarkdown(result, { ...facts, tools: roster.of(suite) });
+    const section = sectionMarkdown(result, { ...facts, versions: roster.versionsOf(suite) });
     writeFileSync(out, putSection(existsSync(out) ? readFileSync(out, "utf8") : "", section));
   }
   say(`\nWritten: ${path.relative(ROOT, out)}`);
   if (!options.keepData) rmSync(data.root, { recursive: true });
   return results
-    .flatMap(({ contenders, checks }) => [...contenders, ...checks])
+    .flatMap(({ contenders, probes }) => [...contenders, ...probes])
     .every(({ failed }) => failed === undefined);
 }
 
@@ -104,6 +101,6 @@ if (args.includes("--help")) {
   setAuthoritiesAside();
   // Sheaf keeps its history as for any user, but not among the user's own runs.
   process.env.SHEAF_HISTORY = path.join(SCRATCH, "history");
-  // The benchmark fails only if a contender fails. A missed goal is only shown in the report.
+  // The benchmark fails only if a contender fails. No figure makes it fail.
   if (!(await bench(options))) process.exitCode = 1;
 }

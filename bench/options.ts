@@ -1,6 +1,5 @@
 /** The flags of the benchmark. */
 
-import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { PEER_NAMES } from "./peers/peer-tools.ts";
 import { CASES } from "./suites/cases.ts";
@@ -21,8 +20,6 @@ export const USAGE = `Usage: npm run bench -- [flags]
   --slots N       threads for each contender (2)
   --leader-kills N
                   how often the case "leaders-killed" kills one (20)
-  --baseline DIR  another clone of Sheaf, built, with which the case "recording"
-                  also compares
   --out FILE      where the report goes (bench/RESULTS.md for a full benchmark,
                   bench/.data/results.md for a part of it); what it has of
                   other cases stays
@@ -38,10 +35,7 @@ export interface Options {
   readonly peers: readonly string[];
   readonly slots: number;
   readonly leaderDeaths: number;
-  readonly emptyTasks: number;
   readonly workers: number;
-  readonly spinMs: number;
-  readonly baseline: string | undefined;
   /** The path of the report; undefined for the default one. */
   readonly out: string | undefined;
   readonly smoke: boolean;
@@ -57,12 +51,8 @@ export interface Options {
 const LARGE_PEERS = ["spark", "clickhouse", "polars"];
 const SMOKE_BYTES = 2_000_000;
 const FULL_BYTES = 500_000_000;
-const SMOKE_TASKS = 200;
-const FULL_TASKS = 10_000;
 const SMOKE_WORKERS = 2;
 const FULL_WORKERS = 8;
-const SMOKE_SPIN_MS = 3000;
-const FULL_SPIN_MS = 60_000;
 const LEADER_DEATHS = 20;
 
 /** Reads the flags. @throws Error with a message for the user. */
@@ -76,7 +66,6 @@ export function readOptions(args: readonly string[]): Options {
       peers: { type: "string" },
       slots: { type: "string" },
       "leader-kills": { type: "string" },
-      baseline: { type: "string" },
       out: { type: "string" },
       smoke: { type: "boolean", default: false },
       "discard-data": { type: "boolean", default: false },
@@ -92,10 +81,7 @@ export function readOptions(args: readonly string[]): Options {
     peers: readNames("--peers", values.peers, PEER_NAMES, smoke ? quickPeers : PEER_NAMES),
     slots: values.slots === undefined ? 2 : readCount("--slots", values.slots),
     leaderDeaths: readLeaderDeaths(values["leader-kills"], smoke),
-    emptyTasks: smoke ? SMOKE_TASKS : FULL_TASKS,
     workers: smoke ? SMOKE_WORKERS : FULL_WORKERS,
-    spinMs: smoke ? SMOKE_SPIN_MS : FULL_SPIN_MS,
-    baseline: values.baseline && resolve(values.baseline),
     out: values.out,
     smoke,
     keepData: !values["discard-data"],

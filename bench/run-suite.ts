@@ -9,7 +9,15 @@ import path from "node:path";
 import { CommandError, type Measurement, runProcess } from "./measure/run-process.ts";
 import type { PeerTools } from "./peers/peer-tools.ts";
 import { figures } from "./report/figures.ts";
-import type { Contender, RunFolder, Suite } from "./suite.ts";
+import type {
+  Contender,
+  ContenderResult,
+  ProbeResult,
+  RunFolder,
+  Suite,
+  SuiteResult,
+  Tool,
+} from "./suite.ts";
 
 /** The options of all runs. */
 export interface SuiteOptions {
@@ -21,43 +29,18 @@ export interface SuiteOptions {
   readonly say: (line: string) => void;
 }
 
-/** The results of a suite. */
-export interface SuiteResult {
-  readonly suite: Suite;
-  readonly contenders: readonly ContenderResult[];
-  readonly checks: readonly CheckResult[];
-}
-
-/** The measurements of a contender, one for each round, or the reason why there are none. */
-export interface ContenderResult {
-  readonly id: string;
-  readonly label: string;
-  readonly measurements: Measurement[];
-  /** Why its tool cannot be used. */
-  absent?: string;
-  /** Why it failed, in a few words: its process failed, or its answer differs from the others. */
-  failed?: string;
-}
-
-/** The result of a check. `met` is undefined if the check could not run. */
-export interface CheckResult {
-  readonly name: string;
-  readonly goal?: string;
-  readonly found: string;
-  readonly met: boolean | undefined;
-  /** The check threw an error. */
-  readonly failed?: true;
-}
-
 export async function runSuite(suite: Suite, options: SuiteOptions): Promise<SuiteResult> {
-  const results = suite.contenders.map((contender) => enter(contender, options.roster));
+  const present = suite.contenders.filter(({ label, tool }) => isPresent(label, tool, options));
+  const results = present.map(
+    ({ id, label }): ContenderResult => ({ id, label, measurements: [] }),
+  );
   for (const input of suite.inputPaths) await warm(input);
   const rounds = Math.min(options.rounds, suite.roundsMax ?? options.rounds);
   const answers = new Map<ContenderResult, string>();
   for (let round = 0; round < rounds; round++) {
-    for (const [index, contender] of suite.contenders.entries()) {
+    for (const [index, contender] of present.entries()) {
       const result = results[index]!;
-      if (result.absent !== undefined || result.failed !== undefined) continue;
+      if (result.failed !== undefined) continue;
       try {
         const folder = emptyRunFolder(options.scratch);
         const measurement = await runOnce(contender, folder, options);
@@ -73,15 +56,13 @@ export async function runSuite(suite: Suite, options: SuiteOptions): Promise<Sui
     }
     if (round === 0) compareAnswers(suite, results, answers, options);
   }
-  return { suite, contenders: results, checks: await runChecks(suite, options) };
+  return { suite, rounds, contenders: results, probes: await runProbes(suite, options) };
 }
 
-function enter(contender: Contender, roster: PeerTools): ContenderResult {
-  const found = roster.look(contender.tool);
-  const { id, label } = contender;
-  return "absent" in found
-    ? { id, label, measurements: [], absent: found.absent }
-    : { id, label, measurements: [] };
+function isPresent(name: string, tool: Tool, { roster, say }: SuiteOptions): boolean {
+  const found = roster.look(tool);
+  if ("absent" in found) say(`  ${name} is not measured: ${found.absent}`);
+  return "version" in found;
 }
 
 function emptyRunFolder(root: string): RunFolder {
@@ -123,23 +104,20 @@ function compareAnswers(
   if (agreed.length > 1) say(`  the same answer from ${agreed.length} contenders: ${right}`);
 }
 
-async function runChecks(suite: Suite, options: SuiteOptions): Promise<CheckResult[]> {
-  const results: CheckResult[] = [];
-  for (const check of suite.checks ?? []) {
-    const { name, goal = "holds" } = check;
-    const found = options.roster.look(check.tool);
-    if ("absent" in found) {
-      results.push({ name, goal, found: found.absent, met: undefined });
-      continue;
+async function runProbes(suite: Suite, options: SuiteOptions): Promise<ProbeResult[]> {
+  const results: ProbeResult[] = [];
+  for (const probe of suite.probes ?? []) {
+    const { name, tool } = probe;
+    if (!isPresent(name, tool, options)) continue;
+    try {
+      const found = await probe.run(emptyRunFolder(options.scratch).scratch);
+      options.say(`  ${name}: ${found}`);
+      results.push({ name, found });
+    } catch (thrown) {
+      options.say(`  ${name} FAILED: ${thrown instanceof Error ? thrown.stack : String(thrown)}`);
+      results.push({ name, found: "FAILED", failed: true });
     }
-    const { scratch } = emptyRunFolder(options.scratch);
-    const result = await check.run(scratch).catch((thrown: unknown) => {
-      options.say(`  ${name} FAILED: ${thrown instanceof Error ? thrown.stack : thrown}`);
-      return { found: "could not run", met: false, failed: true as const };
-    });
     rmSync(options.scratch, { recursive: true, force: true });
-    options.say(`  ${name}: ${result.found}`);
-    results.push({ name, goal, ...result });
   }
   return results;
 }

@@ -1,41 +1,11 @@
 /**
  * The terms of the benchmark. A suite is one task with one right answer. Its contenders, which are
- * Sheaf and its peers, solve it in turn, each in a process of its own. A goal compares two
- * contenders, or one contender with a limit.
+ * Sheaf and its peers, solve it in turn, each in a process of its own. A comparison divides
+ * the time of one contender by that of another.
  */
 
-import type { DataFolder } from "./data/data-folder.ts";
 import type { Answer } from "./measure/answers.ts";
-import type { Command } from "./measure/run-process.ts";
-import type { Toolbox } from "./peers/toolbox.ts";
-
-/** The settings of a benchmark, from which all suites are made. */
-export interface Setting {
-  /** The size of the input, for most suites. */
-  readonly sizeBytes: number;
-  /** How many threads each contender may use, unless its label says otherwise. */
-  readonly slots: number;
-  /** How many measurements the median of a check is taken from. */
-  readonly rounds: number;
-  /** The number of tasks in jobs whose tasks do nothing. */
-  readonly emptyTasks: number;
-  /** The number of workers in clusters with many workers. */
-  readonly workers: number;
-  /** How many times a leader is killed. */
-  readonly leaderDeaths: number;
-  /** How long all workers are busy while their answers to pings are measured. */
-  readonly spinMs: number;
-  /** Another clone of Sheaf, which is built, for the case `recording`. */
-  readonly baseline: string | undefined;
-  readonly data: DataFolder;
-  readonly tools: Toolbox;
-}
-
-/** Makes a suite and its input data. */
-export interface SuiteMaker {
-  readonly id: string;
-  make(setting: Setting): Suite;
-}
+import type { Command, Measurement } from "./measure/run-process.ts";
 
 export interface Suite {
   /** The heading of its section in the report. It is unique. */
@@ -51,11 +21,11 @@ export interface Suite {
   readonly contenders: readonly Contender[];
   /** Computes a digest of an answer. Two answers are the same if their digests are. */
   readonly answer: Answer;
-  readonly goals: readonly Goal[];
+  readonly comparisons: readonly Comparison[];
   /** The maximum number of rounds, if one is enough or many would take too long. */
   readonly roundsMax?: number;
-  /** Conditions that are checked in addition to the times of contenders. */
-  readonly checks?: readonly Check[];
+  /** Figures besides the times of contenders. */
+  readonly probes?: readonly Probe[];
 }
 
 /** A program that solves the task of a suite. */
@@ -90,55 +60,46 @@ export interface Tool {
 /** The version of a tool, or the reason why it cannot be used. */
 export type FoundTool = { readonly version: string } | { readonly absent: string };
 
-/** A goal in a row of the report; `ours` and `peer` are ids of contenders. */
-export type Goal =
-  | RatioGoal
-  | {
-      readonly kind: "seconds";
-      readonly name: string;
-      readonly ours: string;
-      readonly atMost: number;
-    }
-  | {
-      readonly kind: "speed-up";
-      readonly name: string;
-      readonly ours: string;
-      readonly peer: string;
-      readonly atLeast: number;
-    }
-  | {
-      readonly kind: "memory";
-      readonly name: string;
-      readonly ours: string;
-      readonly peer: string;
-      readonly bytesMax: number;
-    };
-
-/**
- * The wall time of Sheaf divided by that of the peer. Without `atMost`, the report shows the ratio
- * and does not judge it.
- */
-export interface RatioGoal {
-  readonly kind: "ratio";
+/** A row of the report: the time of `ours` divided by that of `peer`. Both are ids of contenders. */
+export interface Comparison {
+  /** The name of our job. In the whole report, a name means one job. */
   readonly name: string;
   readonly ours: string;
   readonly peer: string;
-  readonly atMost?: number;
+  /** Shows the inverse ratio: how many times as fast ours is. */
+  readonly isSpeedUp?: true;
 }
 
-/** A condition that the benchmark checks. */
-export interface Check {
+/** A figure that a suite measures in its own way, because it is not the time of one process. */
+export interface Probe {
   readonly name: string;
-  /** What must be true, in words. By default, the check is answered with yes or no. */
-  readonly goal?: string;
-  /** The tool that it needs. The check is left out if the tool is not installed. */
+  /** The tool that it needs. The probe is left out if the tool is not installed. */
   readonly tool: Tool;
-  run(scratch: string): Promise<CheckFinding>;
+  /** Resolves to the figure, in words. */
+  run(scratch: string): Promise<string>;
 }
 
-/** The result of a check, in words, and whether it meets the goal. */
-export interface CheckFinding {
+/** The results of a suite. They have nothing of a contender or a probe whose tool is absent. */
+export interface SuiteResult {
+  readonly suite: Suite;
+  /** How many rounds were run. */
+  readonly rounds: number;
+  readonly contenders: readonly ContenderResult[];
+  readonly probes: readonly ProbeResult[];
+}
+
+/** The measurements of a contender, one for each round. */
+export interface ContenderResult {
+  readonly id: string;
+  readonly label: string;
+  readonly measurements: Measurement[];
+  /** Why it failed, in a few words: its process failed, or its answer differs from the others. */
+  failed?: string;
+}
+
+export interface ProbeResult {
+  readonly name: string;
   readonly found: string;
-  /** Undefined if there is no goal. */
-  readonly met: boolean | undefined;
+  /** The probe threw an error. */
+  readonly failed?: true;
 }

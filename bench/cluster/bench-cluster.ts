@@ -1,9 +1,9 @@
 /**
- * A cluster of real processes on loopback, for one check of the benchmark. Pings and memory have
+ * A cluster of real processes on loopback, for one probe of the benchmark. Pings and memory have
  * their default settings, as in a cluster that a user starts.
  */
 
-import { mkdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import {
   ClusterProcesses,
@@ -19,19 +19,12 @@ export interface ClusterSize {
   readonly workers: number;
   /** Additional flags for each worker. */
   readonly workerFlags?: readonly string[];
-  /** The environment of all masters and workers. */
-  readonly environment?: NodeJS.ProcessEnv;
 }
 
 /** The measurements of a successful run. */
 export interface ClusterRun {
   readonly wallS: number;
   readonly output: string;
-  /**
-   * The time from the moment when the first task could start to the end of the last one, summed
-   * over all steps.
-   */
-  readonly stepsS: number;
   /** How many attempts the client saw besides the first attempt of each task. */
   readonly retries: number;
 }
@@ -62,13 +55,13 @@ export class BenchCluster {
 
   /** @param scratch an existing folder for all files of the cluster. */
   static async start(scratch: string, size: ClusterSize) {
-    const { masters = 1, workers, workerFlags = [], environment = process.env } = size;
+    const { masters = 1, workers, workerFlags = [] } = size;
     const path = join(scratch, `cluster-${masters}-${workers}`);
     mkdirSync(path, { recursive: true });
     const folder = { path, at: (name: string) => join(path, name) };
     const processes = await ClusterProcesses.start(folder, 0, {
       masters,
-      environment,
+      environment: process.env,
       masterFlags: USUAL_PINGS,
       pingTimeout: USUAL_TIMEOUT,
     });
@@ -100,12 +93,6 @@ export class BenchCluster {
     return { command, output, ended };
   }
 
-  /** The peak memory of the master in bytes, as the kernel reports it. */
-  peakBytesOfMaster(): number {
-    const status = readFileSync(`/proc/${this.processes.master.process.pid}/status`, "latin1");
-    return Number(/VmHWM:\s+(\d+) kB/.exec(status)?.[1]) * 1024;
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
     await this.processes[Symbol.asyncDispose]();
     running.delete(this.processes);
@@ -121,25 +108,22 @@ export function beginRun(cwd: string, words: readonly string[], output: string) 
     const { code, stdout, stderr } = await command.ended();
     const wallS = (performance.now() - startMs) / 1000;
     if (code !== 0) throw new Error(`sheaf ${words.join(" ")} ended with ${code}: ${stderr}`);
-    return { wallS, output, ...factsOf(stdout) };
+    return { wallS, output, retries: retriesOf(stdout) };
   };
   return { command, ended: finish() };
 }
 
 interface Event {
   readonly type: string;
-  readonly elapsedMs?: number;
   readonly map?: { readonly retries: number };
   readonly reduce?: { readonly retries: number };
 }
 
-function factsOf(stdout: string): Pick<ClusterRun, "stepsS" | "retries"> {
+function retriesOf(stdout: string): number {
   const events = stdout
     .trim()
     .split("\n")
     .map((line) => JSON.parse(line) as Event);
-  const steps = events.filter(({ type }) => type === "step-ended");
-  const stepsS = steps.reduce((sum, { elapsedMs = 0 }) => sum + elapsedMs, 0) / 1000;
   const last = events.findLast(({ type }) => type === "progress");
-  return { stepsS, retries: (last?.map?.retries ?? 0) + (last?.reduce?.retries ?? 0) };
+  return (last?.map?.retries ?? 0) + (last?.reduce?.retries ?? 0);
 }

@@ -22,9 +22,9 @@ export class PeerTools {
   readonly #chosen: ReadonlySet<string>;
   readonly #found = new Map<string, FoundTool>();
 
-  /** @param chosen names of peers. Sheaf and its profiler are always used. */
+  /** @param chosen names of peers. Sheaf and its containers are no peers, and are always used. */
   constructor(chosen: Iterable<string>) {
-    this.#chosen = new Set(["sheaf", "perf", ...chosen]);
+    this.#chosen = new Set(["sheaf", "containers", ...chosen]);
   }
 
   look(tool: Tool): FoundTool {
@@ -36,8 +36,13 @@ export class PeerTools {
     return found;
   }
 
-  /** The tools that the contenders and the checks of a suite need, by name. */
-  of({ contenders, checks = [] }: Suite): ReadonlyMap<string, FoundTool> {
-    return new Map([...contenders, ...checks].map(({ tool }) => [tool.name, this.look(tool)]));
+  /** The versions of the tools that a suite needs and that are there, by name. */
+  versionsOf({ contenders, probes = [] }: Suite): ReadonlyMap<string, string> {
+    return new Map(
+      [...contenders, ...probes].flatMap(({ tool }) => {
+        const found = this.look(tool);
+        return "version" in found ? [[tool.name, found.version] as const] : [];
+      }),
+    );
   }
 }

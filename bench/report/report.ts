@@ -5,11 +5,15 @@
 
 const HEAD = `# Benchmark results
 
-Written by \`npm run bench\`; [README.md](README.md) says how it measures and how to read this. Each part
-says when and on which machine it was measured, so only the figures of one part compare. Ratio: our wall
-time divided by the peer's, the median over the rounds; CPU ratio: the same of CPU time. Wall and CPU time
-of a contender: medians; the range of the wall time in brackets. Peak: resident memory of all processes
-together, among the goals the highest of the rounds.
+\`npm run bench\` writes these parts, unless a part names another method; [README.md](README.md) says how it
+measures. Each part says when and on which machine it was measured, so only the figures of one part compare.
+The programs of a part must give the same answer.
+
+- Ratio: Sheaf's wall time divided by the peer's, the median over the rounds. **Above 1, Sheaf is slower.**
+  CPU ratio: the same for CPU time.
+- Wall and CPU time of a contender: medians, with the range of the wall time in brackets.
+- Peak: the resident memory of all processes together. Beside a ratio it is the highest of the rounds, Sheaf's
+  and then the peer's; for a contender it is the median.
 `;
 
 /**

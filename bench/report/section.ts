@@ -1,36 +1,37 @@
 /**
- * The section of a suite in the report, as Markdown: how it was run, its goals, and the
- * measurements of each contender.
+ * The section of a suite in the report, as Markdown: how it was run, its comparisons, and the
+ * measurements of each contender. It says only what this suite has used and measured.
  */
 
 import type { Measurement } from "../measure/run-process.ts";
-import type { ContenderResult, SuiteResult } from "../run-suite.ts";
-import type { FoundTool } from "../suite.ts";
+import type { ContenderResult, SuiteResult } from "../suite.ts";
+import { compareAll, type Row } from "./compare.ts";
 import { barText, median, peakText, secondsText, sizeText } from "./figures.ts";
-import { judgeChecks, judgeGoals, type Row } from "./judge.ts";
 import type { Machine } from "./machine.ts";
 
 /** The facts about a run that a section contains. */
 export interface RunFacts {
   readonly machine: Machine;
   readonly startedAt: Date;
+  /** That of `--size`. A suite's own input may be a multiple of it. */
   readonly sizeBytes: number;
-  readonly rounds: number;
-  readonly slots: number;
-  /** The tools that the suite needs, by name. */
-  readonly tools: ReadonlyMap<string, FoundTool>;
+  /** The versions of the tools that were used, by name. */
+  readonly versions: ReadonlyMap<string, string>;
 }
 
 export function sectionMarkdown(result: SuiteResult, facts: RunFacts): string {
-  const { suite, contenders } = result;
+  const { suite, contenders, probes } = result;
   return [
     `## ${suite.title}`,
     "",
-    ...describeRun(suite.input, facts),
+    ...describeRun(result, facts),
     "",
     ...(facts.sizeBytes < MEANINGFUL_BYTES ? [TOO_SMALL, ""] : []),
-    ...table(GOAL_COLUMNS, judgeGoals(result).map(goalCells)),
-    ...table(CHECK_COLUMNS, judgeChecks(result).map(checkCells)),
+    ...table(RATIO_COLUMNS, compareAll(result).map(ratioCells)),
+    ...table(
+      PROBE_COLUMNS,
+      probes.map(({ name, found }) => [name, found]),
+    ),
     ...table(CONTENDER_COLUMNS, contenderRows(contenders)),
   ].join("\n");
 }
@@ -39,54 +40,40 @@ export function sectionMarkdown(result: SuiteResult, facts: RunFacts): string {
 const MEANINGFUL_BYTES = 100_000_000;
 const TOO_SMALL = "**So little data only proves that everything works; the figures mean nothing.**";
 
-const GOAL_COLUMNS = [
-  ...["case", "Sheaf", "peer", "its time", "ratio", "goal", "met", "CPU ratio", "peak MB"],
-];
-const CHECK_COLUMNS = ["what", "found", "goal", "met"];
+const RATIO_COLUMNS = ["case", "Sheaf", "peer", "its time", "ratio", "CPU ratio", "peak MB"];
+const PROBE_COLUMNS = ["what", "found"];
 const CONTENDER_COLUMNS = ["contender", "wall", "", "CPU", "peak MB"];
 
-function describeRun(input: string, facts: RunFacts): string[] {
-  const { machine, startedAt, sizeBytes, rounds, slots, tools } = facts;
-  const versions = [...tools].map(([name, found]) =>
-    "version" in found ? `${name}: ${found.version}` : `${name}: absent (${found.absent})`,
-  );
+function describeRun({ suite, rounds }: SuiteResult, facts: RunFacts): string[] {
+  const { machine, startedAt, versions } = facts;
+  const programs = [...versions].map(([name, version]) => `${name}: ${version}`);
   return [
-    `- Input: ${input}; size ${sizeText(sizeBytes)}, rounds ${rounds}, slots ${slots}`,
+    `- Input: ${suite.input}`,
+    `- Rounds: ${rounds}`,
     `- Begun: ${startedAt.toISOString().slice(0, 16).replace("T", " ")} UTC, load ${machine.load.toFixed(2)}`,
     `- Machine: ${machine.cores} cores (${machine.model}), ${sizeText(machine.memoryBytes)} of ` +
       `memory, ${machine.system}, Node ${machine.node}`,
-    `- Programs: ${versions.join("; ")}`,
+    `- Programs: ${programs.join("; ")}`,
   ];
 }
 
-function goalCells(row: Row): string[] {
-  const peaks = row.peerPeakMb === "–" ? row.oursPeakMb : `${row.oursPeakMb} / ${row.peerPeakMb}`;
-  return [
-    ...[row.name, row.ours, row.peer, row.peerTime, row.figure, row.goal, row.met],
-    ...[row.cpuRatio, peaks],
-  ];
-}
-
-function checkCells({ name, figure, goal, met }: Row): string[] {
-  return [name, figure, goal, met];
+function ratioCells(row: Row): string[] {
+  return [row.name, row.oursTime, row.peer, row.peerTime, row.ratio, row.cpuRatio, row.peaksMb];
 }
 
 /** A row for each contender. Its bar compares the wall time with that of the slowest contender. */
 function contenderRows(contenders: readonly ContenderResult[]): string[][] {
   const medians = contenders.map(({ measurements }) => medianOf(measurements, "wallS") ?? 0);
   const slowestS = Math.max(...medians);
-  return contenders.map(({ label, measurements, absent, failed }, index) => {
-    const reason = absent ?? failed;
-    if (reason !== undefined || measurements.length === 0) {
-      return [label, `${absent === undefined ? "FAILED" : "absent"}: ${reason}`, "", "–", "–"];
-    }
+  return contenders.map(({ label, measurements, failed }, index) => {
+    if (failed !== undefined) return [label, `FAILED: ${failed}`, "", "–", "–"];
     const walls = measurements.map(({ wallS }) => wallS);
     const range = `${Math.min(...walls).toFixed(2)}–${Math.max(...walls).toFixed(2)}`;
     const cpuS = medianOf(measurements, "cpuS");
     const wallS = medians[index]!;
     return [
       label,
-      `${secondsText(wallS)} (${range})`,
+      walls.length > 1 ? `${secondsText(wallS)} (${range})` : secondsText(wallS),
       barText(wallS / slowestS),
       cpuS === undefined ? "–" : secondsText(cpuS),
       peakText(medianOf(measurements, "peakBytes")),

@@ -9,35 +9,28 @@ import { kill } from "../../test/cluster/support/cluster-processes.ts";
 import { BenchCluster } from "../cluster/bench-cluster.ts";
 import { type Mark, Marks } from "../cluster/marks.ts";
 import { median } from "../report/figures.ts";
-import type { Check, CheckFinding, Setting, Suite, SuiteMaker } from "../suite.ts";
-import { NO_CONTENDERS } from "./no-contenders.ts";
+import type { Probe, Suite } from "../suite.ts";
+import { NO_CONTENDERS, type Setting, type SuiteMaker } from "./setting.ts";
 
 const WORKERS = 4;
 const TASKS = 200;
 const TASK_MS = 40;
-const SILENCE_MS_MAX = 2000;
 const SHARE = 0.99;
 /** At this time, the job is far from its beginning and from its end. */
 const KILL_AT_TASK = 40;
 
 export const clusterFailover: SuiteMaker = {
-  id: "cluster-failover",
   make({ leaderDeaths, data, tools }: Setting): Suite {
     const input = data.blocks(TASKS);
     const job = tools.sheaf.jobFile("marked");
-    // Both checks use one measurement, which the first one makes.
+    // Both probes use one measurement, which the first one makes.
     let measured: Promise<Failovers> | undefined;
-    const check = (
-      name: string,
-      goal: string,
-      judge: (failovers: Failovers) => CheckFinding,
-    ): Check => ({
+    const probe = (name: string, describe: (failovers: Failovers) => string): Probe => ({
       name,
-      goal,
       tool: tools.sheaf,
       run: async (scratch) => {
         measured ??= killLeaders(job, input, leaderDeaths, scratch);
-        return judge(await measured);
+        return describe(await measured);
       },
     });
     return {
@@ -45,21 +38,17 @@ export const clusterFailover: SuiteMaker = {
       input: `${leaderDeaths} jobs of ${TASKS} tasks of ${TASK_MS} ms, 3 masters, ${WORKERS} workers`,
       inputPaths: [input],
       ...NO_CONTENDERS,
-      checks: [
-        check(
+      roundsMax: 1,
+      probes: [
+        probe(
           `leader killed: until a task is assigned again, p99 of ${leaderDeaths}`,
-          `≤ ${SILENCE_MS_MAX} ms`,
           ({ silencesMs }) => {
             const sorted = [...silencesMs].sort((a, b) => a - b);
             const high = sorted[Math.ceil(SHARE * sorted.length) - 1]!;
-            const found = `${high} ms (median ${median(sorted)} ms)`;
-            return { found, met: high <= SILENCE_MS_MAX };
+            return `${high} ms (median ${median(sorted)} ms)`;
           },
         ),
-        check("tasks run again because of a leader's death", "0", ({ again }) => ({
-          found: String(again),
-          met: again === 0,
-        })),
+        probe("tasks run again because of a leader's death", ({ again }) => String(again)),
       ],
     };
   },

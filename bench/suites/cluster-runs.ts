@@ -10,16 +10,12 @@ import { BenchCluster, beginRun, type ClusterRun } from "../cluster/bench-cluste
 import { bytesInOrder } from "../measure/answers.ts";
 import { partFiles, type Sheaf } from "../peers/sheaf.ts";
 import { median, secondsText, sizeText } from "../report/figures.ts";
-import type { Check, CheckFinding, Setting, Suite, SuiteMaker } from "../suite.ts";
-import { NO_CONTENDERS } from "./no-contenders.ts";
+import type { Probe, Suite } from "../suite.ts";
+import { NO_CONTENDERS, ONE_BY_ONE, type Setting, type SuiteMaker } from "./setting.ts";
 
-const WORD_COUNT_MAX = 1.15;
-const SORT_MAX = 1.3;
-const MANY_REDUCES_MAX = 1.3;
 /** The job with many reduces has this many maps, and a reduce for each 500 KB of input. */
 const MAPS = 125;
 const REDUCE_BYTES = 500_000;
-const KILL_MAX = 1.1;
 /**
  * Without this flag, workers read the outputs of their own maps from the disk. With two workers,
  * that is half of all outputs.
@@ -27,7 +23,6 @@ const KILL_MAX = 1.1;
 const ALL_FETCHED = ["--fetch-own"];
 
 export const clusterRuns: SuiteMaker = {
-  id: "cluster-runs",
   make({ sizeBytes, slots, rounds, workers, data, tools }: Setting): Suite {
     const words = data.words(sizeBytes);
     const records = data.records(sizeBytes);
@@ -39,52 +34,47 @@ export const clusterRuns: SuiteMaker = {
       job: string,
       name: string,
       input: string,
-      atMost: number,
       workerFlags: readonly string[],
-    ): Check => ({
-      name: `${name} of ${size}: a master and ${slots} workers against run --slots ${slots}`,
-      goal: `≤ ${atMost}`,
+    ): Probe => ({
+      name: `${name}: a master and ${slots} workers against run --slots ${slots}`,
       tool: sheaf,
-      run: (scratch) => compare({ sheaf, job, input, slots, rounds, atMost, workerFlags, scratch }),
+      run: (scratch) => compare({ sheaf, job, input, slots, rounds, workerFlags, scratch }),
     });
     return {
       title: "Jobs on a cluster",
       input: `${size} of text, of records and of lines`,
       inputPaths: [words, records, lines],
       ...NO_CONTENDERS,
-      checks: [
-        against("word-count", "word count", words, WORD_COUNT_MAX, []),
-        against("sort-records", "sort", records, SORT_MAX, ALL_FETCHED),
+      probes: [
+        against("word-count-one-by-one", ONE_BY_ONE, words, []),
+        against("sort-records", "sort of records", records, ALL_FETCHED),
         {
-          name: `sort of ${size} of lines, ${MAPS} maps, R = ${reduces}: 3 workers against 3 slots`,
-          goal: `≤ ${MANY_REDUCES_MAX}`,
+          name: `sort of lines, ${MAPS} maps, R = ${reduces}: 3 workers against 3 slots`,
           tool: sheaf,
           run: (scratch) =>
             compare({
               ...{ sheaf, job: "sort-lines", input: lines, slots: 3, rounds, scratch },
-              ...{ atMost: MANY_REDUCES_MAX, workerFlags: [] },
+              workerFlags: [],
               flags: ["--split-size", `${Math.ceil(sizeBytes / MAPS)}B`, "-R", String(reduces)],
             }),
         },
         {
-          name: `1 of ${workers} workers killed in mid-job, word count of ${size}`,
-          goal: `≤ ${KILL_MAX} times, beyond what it held`,
+          name: `${ONE_BY_ONE}: 1 of ${workers} workers killed in mid-job, against none`,
           tool: sheaf,
           run: (scratch) =>
-            killOne(sheaf.jobFile("word-count"), words, { rounds, workers, scratch }),
+            killOne(sheaf.jobFile("word-count-one-by-one"), words, { rounds, workers, scratch }),
         },
       ],
     };
   },
 };
 
-interface Comparison {
+interface Runs {
   readonly sheaf: Sheaf;
   readonly job: string;
   readonly input: string;
   readonly slots: number;
   readonly rounds: number;
-  readonly atMost: number;
   readonly workerFlags: readonly string[];
   /** Flags of both runs. */
   readonly flags?: readonly string[];
@@ -92,8 +82,8 @@ interface Comparison {
 }
 
 /** Runs both in turn, with the same number of parts. Returns the median of the ratios. */
-async function compare(what: Comparison): Promise<CheckFinding> {
-  const { sheaf, input, slots, rounds, atMost, workerFlags, flags = [], scratch } = what;
+async function compare(what: Runs): Promise<string> {
+  const { sheaf, input, slots, rounds, workerFlags, flags = [], scratch } = what;
   const job = sheaf.jobFile(what.job);
   await using cluster = await BenchCluster.start(scratch, { workers: slots, workerFlags });
   const ours: number[] = [];
@@ -109,7 +99,7 @@ async function compare(what: Comparison): Promise<CheckFinding> {
   }
   const ratio = median(ours.map((wallS, round) => wallS / alone[round]!));
   const times = `${secondsText(median(ours))} of ${secondsText(median(alone))}`;
-  return { found: `${ratio.toFixed(2)} (${times})`, met: ratio <= atMost };
+  return `${ratio.toFixed(2)} (${times})`;
 }
 
 async function expectSame(one: ClusterRun, other: ClusterRun): Promise<void> {
@@ -124,7 +114,7 @@ async function killOne(
   job: string,
   input: string,
   { rounds, workers, scratch }: Pick<Setting, "rounds" | "workers"> & { readonly scratch: string },
-): Promise<CheckFinding> {
+): Promise<string> {
   await using cluster = await BenchCluster.start(scratch, { workers });
   const flags = ["--split-size", "4MB", "-R", "8"];
   await cluster.run(job, input, flags);
@@ -143,6 +133,5 @@ async function killOne(
   const ratio = median(ratios);
   // By then, the worker has done at most half of its share of the work.
   const held = 1 / (2 * workers);
-  const found = `${ratio.toFixed(2)} times (held ${held.toFixed(2)}; ${median(retries)} tasks again)`;
-  return { found, met: ratio <= KILL_MAX + held };
+  return `${ratio.toFixed(2)} times (it held ${held.toFixed(2)} of the work; ${median(retries)} tasks again)`;
 }

@@ -5,7 +5,8 @@ import { bytesInOrder } from "../measure/answers.ts";
 import { SQL_PLAIN, sqlLines, sqlText } from "../peers/duckdb.ts";
 import { shellContender } from "../peers/shell.ts";
 import { sizeText } from "../report/figures.ts";
-import type { Setting, Suite, SuiteMaker } from "../suite.ts";
+import type { Suite } from "../suite.ts";
+import type { Setting, SuiteMaker } from "./setting.ts";
 
 /** About how many lines each word should match, for any size of the input. */
 const MATCHES = 300;
@@ -14,7 +15,6 @@ const WORD_BYTES = 5.7;
 const ZIPF_SUM = 12.3;
 
 export const grepWord: SuiteMaker = {
-  id: "grep",
   make: (setting) => {
     const [word] = rareWords(setting.data, setting.sizeBytes, 1);
     return grepSuite(setting, "grep, a rare word", word!);
@@ -22,7 +22,6 @@ export const grepWord: SuiteMaker = {
 };
 
 export const grepChoice: SuiteMaker = {
-  id: "grep-choice",
   make: (setting) => {
     const [first, second, third] = rareWords(setting.data, setting.sizeBytes, 3);
     return grepSuite(setting, "grep, three rare words", `${first}|${second}|${third}`);
@@ -31,15 +30,14 @@ export const grepChoice: SuiteMaker = {
 
 /** With four times the input, Node's start is a smaller part of the time. */
 export const grepLarge: SuiteMaker = {
-  id: "grep-large",
   make: (setting) => {
     const sizeBytes = 4 * setting.sizeBytes;
     const [word] = rareWords(setting.data, sizeBytes, 1);
-    return grepSuite({ ...setting, sizeBytes }, "grep, a large file", word!, { atMost: 1.5 });
+    return grepSuite({ ...setting, sizeBytes }, "grep, a large file", word!);
   },
 };
 
-function grepSuite(setting: Setting, name: string, pattern: string, ripgrepGoal = {}): Suite {
+function grepSuite(setting: Setting, name: string, pattern: string): Suite {
   const { sizeBytes, slots, data, tools } = setting;
   const input = data.words(sizeBytes);
   return {
@@ -79,11 +77,11 @@ function grepSuite(setting: Setting, name: string, pattern: string, ripgrepGoal 
       tools.spark.contender({ id: "spark", job: "grep", args: [input, pattern] }),
     ],
     answer: bytesInOrder,
-    goals: [
-      { kind: "ratio", name, ours: "sheaf", peer: "grep", atMost: 0.6 },
-      { kind: "ratio", name, ours: "sheaf", peer: "spark", atMost: 0.5 },
-      { kind: "ratio", name, ours: "sheaf", peer: "duckdb" },
-      { kind: "ratio", name, ours: "sheaf", peer: "ripgrep", ...ripgrepGoal },
+    comparisons: [
+      { name, ours: "sheaf", peer: "grep" },
+      { name, ours: "sheaf", peer: "spark" },
+      { name, ours: "sheaf", peer: "duckdb" },
+      { name, ours: "sheaf", peer: "ripgrep" },
     ],
   };
 }

@@ -5,7 +5,8 @@ import { linesInAnyOrder } from "../measure/answers.ts";
 import { SQL_PLAIN, sqlLines } from "../peers/duckdb.ts";
 import { shellContender } from "../peers/shell.ts";
 import { sizeText } from "../report/figures.ts";
-import type { Setting, Suite, SuiteMaker } from "../suite.ts";
+import type { Suite } from "../suite.ts";
+import type { Setting, SuiteMaker } from "./setting.ts";
 
 /**
  * The first mawk prints each word once for each file. So sort gets an eighth of the words, in the
@@ -21,7 +22,6 @@ const PIPELINE = `cd "$2" && mawk '
 '`;
 
 export const invertedIndex: SuiteMaker = {
-  id: "inverted-index",
   make({ sizeBytes, slots, data, tools }: Setting): Suite {
     const folder = data.manyFiles(sizeBytes);
     const name = "inverted index";
@@ -57,10 +57,10 @@ export const invertedIndex: SuiteMaker = {
         tools.spark.contender({ id: "spark", job: "inverted-index", args: [folder] }),
       ],
       answer: linesInAnyOrder,
-      goals: [
-        { kind: "ratio", name, ours: "sheaf", peer: "pipeline", atMost: 0.5 },
-        { kind: "ratio", name, ours: "sheaf", peer: "spark", atMost: 0.5 },
-        { kind: "ratio", name, ours: "sheaf", peer: "duckdb", atMost: 0.4 },
+      comparisons: [
+        { name, ours: "sheaf", peer: "pipeline" },
+        { name, ours: "sheaf", peer: "spark" },
+        { name, ours: "sheaf", peer: "duckdb" },
       ],
     };
   },

@@ -3,16 +3,16 @@
 import { linesInAnyOrder } from "../measure/answers.ts";
 import { SQL_PLAIN, sqlLines, sqlText } from "../peers/duckdb.ts";
 import { sizeText } from "../report/figures.ts";
-import type { Setting, Suite, SuiteMaker } from "../suite.ts";
+import type { Suite } from "../suite.ts";
+import type { Setting, SuiteMaker } from "./setting.ts";
 
 /** The pattern of `jobs/log-sum.ts`, without backslashes, which each peer would quote differently. */
 const PATTERN = sqlText('"GET ([^ ]+) [^"]*" [0-9]+ ([0-9]+)');
 
 export const logByRegex: SuiteMaker = {
-  id: "log",
   make({ sizeBytes, slots, data, tools }: Setting): Suite {
     const input = data.accessLog(sizeBytes);
-    const ratio = { kind: "ratio", name: "sum from a log", ours: "sheaf", atMost: 1 } as const;
+    const ratio = { name: "sum from a log", ours: "sheaf" };
     return {
       title: "Sum by key from a log",
       input: `${sizeText(sizeBytes)} of requests in Apache's combined format`,
@@ -49,7 +49,7 @@ export const logByRegex: SuiteMaker = {
         ),
       ],
       answer: linesInAnyOrder,
-      goals: ["duckdb", "clickhouse", "polars"].map((peer) => ({ ...ratio, peer })),
+      comparisons: ["duckdb", "clickhouse", "polars"].map((peer) => ({ ...ratio, peer })),
     };
   },
 };

@@ -1,20 +1,19 @@
 /**
- * Checks the memory budget with jobs that are much larger than `--memory 64MB`. They must stay
- * within their budget, and give the same answer as with more memory.
+ * The memory of jobs that are much larger than `--memory 64MB`. They must give the same answer as
+ * with more memory.
  */
 
 import { bytesInOrder } from "../measure/answers.ts";
 import { countText, sizeText } from "../report/figures.ts";
-import type { Setting, Suite, SuiteMaker } from "../suite.ts";
+import type { Suite } from "../suite.ts";
+import type { Setting, SuiteMaker } from "./setting.ts";
 
-const PEAK_BYTES_MAX = 600_000_000;
 /** With the default size of 500 MB, these are 2 GB with 20 million keys, and ten million values. */
 const KEY_LINES_PER_BYTE = 1 / 25;
 const KEY_LINE_BYTES = 100;
 const VALUES_PER_BYTE = 1 / 50;
 
 export const manyKeys: SuiteMaker = {
-  id: "memory-keys",
   make(setting: Setting): Suite {
     const keys = Math.round(setting.sizeBytes * KEY_LINES_PER_BYTE);
     const input = setting.data.distinctKeys(keys);
@@ -29,7 +28,6 @@ export const manyKeys: SuiteMaker = {
 };
 
 export const oneKey: SuiteMaker = {
-  id: "memory-values",
   make(setting: Setting): Suite {
     const values = Math.round(setting.sizeBytes * VALUES_PER_BYTE);
     return memorySuite(setting, {
@@ -65,14 +63,6 @@ function memorySuite(setting: Setting, { name, description, job, input }: Memory
     contenders: [run("tight", "64MB"), run("ample", "4GB")],
     answer: bytesInOrder,
     roundsMax: 1,
-    goals: [
-      {
-        kind: "memory",
-        name: `memory, ${description}`,
-        ours: "tight",
-        peer: "ample",
-        bytesMax: PEAK_BYTES_MAX,
-      },
-    ],
+    comparisons: [],
   };
 }

@@ -5,12 +5,10 @@ import path from "node:path";
 import { bytesInOrder, linesInAnyOrder } from "../measure/answers.ts";
 import { partFiles, type SheafRun } from "../peers/sheaf.ts";
 import { median, secondsText, sizeText } from "../report/figures.ts";
-import type { CheckFinding, Contender, Setting, Suite, SuiteMaker } from "../suite.ts";
+import type { Contender, Suite } from "../suite.ts";
+import type { Setting, SuiteMaker } from "./setting.ts";
 
 const WORD_COUNT = "../../examples/word-count";
-const LATER_STEP_SECONDS_MAX = 2;
-/** For each JVM its heap of 1 GB and 384 MB, and for each slot its `--memory` and 512 MB. */
-const peakBytesMax = (slots: number) => ((slots + 1) * (1024 + 384) + slots * (64 + 512)) * 2 ** 20;
 
 /** A master with one executor for each slot, each a process of its own. */
 const localCluster = (slots: number) => `local-cluster[${slots},1,1024]`;
@@ -42,7 +40,6 @@ function submitOptions(master: string, scratch: string): string[] {
 }
 
 export const sparkSteps: SuiteMaker = {
-  id: "spark-steps",
   make(setting: Setting): Suite {
     const { sizeBytes, slots, data, tools } = setting;
     const run = { job: WORD_COUNT, input: data.words(Math.round(sizeBytes / 5)) };
@@ -55,13 +52,10 @@ export const sparkSteps: SuiteMaker = {
         onSpark(setting, localCluster(slots), { id: "first", ...run }),
       ],
       answer: linesInAnyOrder,
-      goals: [
-        { kind: "seconds", name: "first step, with Spark's start", ours: "first", atMost: 15 },
-      ],
-      checks: [
+      comparisons: [],
+      probes: [
         {
           name: "a later step in the same application, beyond the time of `sheaf run`",
-          goal: `≤ ${LATER_STEP_SECONDS_MAX} s`,
           tool: tools.spark,
           run: async (scratch) => laterSteps(setting, run.input, scratch),
         },
@@ -70,11 +64,7 @@ export const sparkSteps: SuiteMaker = {
   },
 };
 
-function laterSteps(
-  { slots, rounds, tools }: Setting,
-  input: string,
-  scratch: string,
-): CheckFinding {
+function laterSteps({ slots, rounds, tools }: Setting, input: string, scratch: string): string {
   const { sheaf, spark } = tools;
   const job = sheaf.jobFile(WORD_COUNT);
   execFileSync(sheaf.program, ["bundle", job, "--for", "spark", "-o", scratch, "--no-node"], {
@@ -96,12 +86,10 @@ function laterSteps(
   });
   const more = median(times.map(({ here, there }) => there - here));
   const both = (["there", "here"] as const).map((name) => median(times.map((each) => each[name])));
-  const found = `${secondsText(more)} (${both.map(secondsText).join(" against ")})`;
-  return { found, met: more <= LATER_STEP_SECONDS_MAX };
+  return `${secondsText(more)} (${both.map(secondsText).join(" against ")})`;
 }
 
 export const sparkWordCount: SuiteMaker = {
-  id: "spark-word-count",
   make(setting: Setting): Suite {
     const { sizeBytes, slots, data, tools } = setting;
     const input = data.words(2 * sizeBytes);
@@ -114,23 +102,19 @@ export const sparkWordCount: SuiteMaker = {
         tools.spark.contender({ id: "spark", job: "word-count", args: [input] }),
       ],
       answer: linesInAnyOrder,
-      goals: [
-        { kind: "ratio", name: "word count on Spark", ours: "sheaf", peer: "spark", atMost: 0.3 },
-      ],
+      comparisons: [{ name: "word count on Spark", ours: "sheaf", peer: "spark" }],
     };
   },
 };
 
 export const sparkMemory: SuiteMaker = {
-  id: "spark-memory",
   make(setting: Setting): Suite {
     const { sizeBytes, slots, data, tools } = setting;
     const input = data.lines(10 * sizeBytes);
     const run = { job: "sort-lines", input, flags: ["--memory", "64MB"] };
-    const name = `sort of ${sizeText(10 * sizeBytes)} on Spark, 64 MB a slot`;
     return {
       title: "Memory on Spark",
-      input: `${sizeText(10 * sizeBytes)} of lines, all of which pass through the shuffle`,
+      input: `${sizeText(10 * sizeBytes)} of lines, which are sorted with --memory 64MB a slot`,
       inputPaths: [],
       contenders: [
         onSpark(setting, localCluster(slots), { id: "spark", ...run }),
@@ -138,7 +122,7 @@ export const sparkMemory: SuiteMaker = {
       ],
       answer: bytesInOrder,
       roundsMax: 1,
-      goals: [{ kind: "memory", name, ours: "spark", peer: "here", bytesMax: peakBytesMax(slots) }],
+      comparisons: [],
     };
   },
 };

@@ -4,10 +4,10 @@ import { bytesInOrder } from "../measure/answers.ts";
 import { SQL_PLAIN, sqlLines } from "../peers/duckdb.ts";
 import { gnuSort } from "../peers/gnu-sort.ts";
 import { sizeText } from "../report/figures.ts";
-import type { Setting, Suite, SuiteMaker } from "../suite.ts";
+import type { Suite } from "../suite.ts";
+import type { Setting, SuiteMaker } from "./setting.ts";
 
 export const sortLines: SuiteMaker = {
-  id: "sort-lines",
   make({ sizeBytes, slots, data, tools }: Setting): Suite {
     const input = data.lines(sizeBytes);
     return {
@@ -17,7 +17,7 @@ export const sortLines: SuiteMaker = {
       contenders: [
         tools.sheaf.contender({
           id: "sheaf",
-          label: "Sheaf, --memory 2GB a slot",
+          label: `Sheaf, ${slots} slots, --memory 2GB a slot`,
           job: "sort-lines",
           input,
           flags: ["--memory", "2GB"],
@@ -33,10 +33,10 @@ export const sortLines: SuiteMaker = {
         tools.spark.contender({ id: "spark", job: "sort-lines", args: [input] }),
       ],
       answer: bytesInOrder,
-      goals: [
-        { kind: "ratio", name: "sort of lines", ours: "sheaf", peer: "sort", atMost: 0.5 },
-        { kind: "ratio", name: "sort of lines", ours: "sheaf", peer: "spark", atMost: 0.5 },
-        { kind: "ratio", name: "sort of lines", ours: "sheaf", peer: "duckdb", atMost: 0.6 },
+      comparisons: [
+        { name: "sort of lines", ours: "sheaf", peer: "sort" },
+        { name: "sort of lines", ours: "sheaf", peer: "spark" },
+        { name: "sort of lines", ours: "sheaf", peer: "duckdb" },
       ],
     };
   },

@@ -6,10 +6,10 @@ import { bytesInOrder } from "../measure/answers.ts";
 import { SQL_PLAIN, sqlLines } from "../peers/duckdb.ts";
 import { gnuSort } from "../peers/gnu-sort.ts";
 import { countText } from "../report/figures.ts";
-import type { Setting, Suite, SuiteMaker } from "../suite.ts";
+import type { Suite } from "../suite.ts";
+import type { Setting, SuiteMaker } from "./setting.ts";
 
 export const sortRecords: SuiteMaker = {
-  id: "sort-records",
   make({ sizeBytes, slots, data, tools }: Setting): Suite {
     const input = data.records(sizeBytes);
     const job = "sort-records";
@@ -21,14 +21,14 @@ export const sortRecords: SuiteMaker = {
       contenders: [
         tools.sheaf.contender({
           id: "ample",
-          label: "Sheaf, --memory 2GB a slot",
+          label: `Sheaf, ${slots} slots, --memory 2GB a slot`,
           job,
           input,
           flags: ["--memory", "2GB"],
         }),
         tools.sheaf.contender({
           id: "tight",
-          label: "Sheaf, --memory 64MB a slot",
+          label: `Sheaf, ${slots} slots, --memory 64MB a slot`,
           job,
           input,
           flags: ["--memory", "64MB"],
@@ -45,24 +45,12 @@ export const sortRecords: SuiteMaker = {
         tools.spark.contender({ id: "spark", job: "sort-lines", args: [input] }),
       ],
       answer: bytesInOrder,
-      goals: [
-        { kind: "ratio", name: "sort of records", ours: "ample", peer: "sort", atMost: 0.5 },
-        {
-          kind: "ratio",
-          name: "sort of records, 64 MB a slot",
-          ours: "tight",
-          peer: "sort-tight",
-          atMost: 0.7,
-        },
-        { kind: "ratio", name: "sort of records", ours: "ample", peer: "spark", atMost: 0.5 },
-        {
-          kind: "ratio",
-          name: "sort of records, 64 MB a slot",
-          ours: "tight",
-          peer: "spark",
-          atMost: 0.5,
-        },
-        { kind: "ratio", name: "sort of records", ours: "ample", peer: "duckdb", atMost: 0.6 },
+      comparisons: [
+        { name: "sort of records", ours: "ample", peer: "sort" },
+        { name: "sort of records, 64 MB a slot", ours: "tight", peer: "sort-tight" },
+        { name: "sort of records", ours: "ample", peer: "spark" },
+        { name: "sort of records, 64 MB a slot", ours: "tight", peer: "spark" },
+        { name: "sort of records", ours: "ample", peer: "duckdb" },
       ],
     };
   },

@@ -3,39 +3,34 @@
 import { linesInAnyOrder } from "../measure/answers.ts";
 import { SQL_PLAIN, sqlText } from "../peers/duckdb.ts";
 import { sizeText } from "../report/figures.ts";
-import type { Contender, Goal, Setting, Suite, SuiteMaker } from "../suite.ts";
+import type { Comparison, Contender, Suite } from "../suite.ts";
+import type { Setting, SuiteMaker } from "./setting.ts";
 
 export const csvSum: SuiteMaker = {
-  id: "csv",
   make(setting: Setting): Suite {
     const input = setting.data.requests(setting.sizeBytes);
     const { csvParse } = setting.tools;
     return sumByKey(setting, {
       format: "CSV",
       records: `${sizeText(setting.sizeBytes)} of requests with 9 columns`,
-      duckdbRatioMax: 1,
       input,
       job: "csv-sum",
       clickhouseFormat: "CSVWithNames",
       polarsFrame: "pl.scan_csv(path)",
       table: `read_csv(${sqlText(input)})`,
       peers: [csvParse.contender({ id: "csv-parse", input, key: "url", value: "bytes" })],
-      goals: [
-        { kind: "ratio", name: "sum from CSV", ours: "sheaf", peer: "csv-parse", atMost: 0.25 },
-      ],
+      comparisons: [{ name: "sum from CSV", ours: "sheaf", peer: "csv-parse" }],
     });
   },
 };
 
 export const ndjsonSum: SuiteMaker = {
-  id: "ndjson",
   make(setting: Setting): Suite {
     const input = setting.data.events(setting.sizeBytes);
     const label = `Sheaf, JSON.parse of each line, ${setting.slots} slots`;
     return sumByKey(setting, {
       format: "NDJSON",
       records: `${sizeText(setting.sizeBytes)} of requests with 11 properties`,
-      duckdbRatioMax: 1,
       input,
       job: "ndjson-sum",
       clickhouseFormat: "JSONEachRow",
@@ -43,7 +38,7 @@ export const ndjsonSum: SuiteMaker = {
       table: `read_json(${sqlText(input)},
                format = 'newline_delimited', columns = {url: 'VARCHAR', bytes: 'BIGINT'})`,
       peers: [setting.tools.sheaf.contender({ id: "parse", label, job: "json-parse-sum", input })],
-      goals: [{ kind: "ratio", name: "sum with JSON.parse", ours: "parse", peer: "duckdb" }],
+      comparisons: [{ name: "sum with JSON.parse", ours: "parse", peer: "duckdb" }],
     });
   },
 };
@@ -52,21 +47,19 @@ export const ndjsonSum: SuiteMaker = {
 const ROW_BYTES = 100;
 
 export const parquetSum: SuiteMaker = {
-  id: "parquet",
   make(setting: Setting): Suite {
     const rows = Math.round(setting.sizeBytes / ROW_BYTES);
     const input = setting.data.requestTable(rows);
     return sumByKey(setting, {
       format: "Parquet",
       records: `${rows.toLocaleString("en-US")} requests with 9 columns`,
-      duckdbRatioMax: 3,
       input,
       job: "parquet-sum",
       clickhouseFormat: "Parquet",
       polarsFrame: "pl.scan_parquet(path)",
       table: `read_parquet(${sqlText(input)})`,
       peers: [],
-      goals: [],
+      comparisons: [],
     });
   },
 };
@@ -75,8 +68,6 @@ interface SumByKey {
   readonly format: string;
   /** How many records there are, and how many columns they have, in words. */
   readonly records: string;
-  /** The goal: Sheaf's time divided by that of DuckDB. */
-  readonly duckdbRatioMax: number;
   readonly input: string;
   readonly job: string;
   /** The input as a table of DuckDB. */
@@ -86,14 +77,12 @@ interface SumByKey {
   readonly polarsFrame: string;
   /** Contenders that only read this format. */
   readonly peers: readonly Contender[];
-  readonly goals: readonly Goal[];
+  readonly comparisons: readonly Comparison[];
 }
 
 function sumByKey({ slots, tools }: Setting, sum: SumByKey): Suite {
   const { format, records, input, job, table, clickhouseFormat, polarsFrame, peers } = sum;
-  const ratio = { kind: "ratio", name: `sum from ${format}`, ours: "sheaf" } as const;
-  // Text is to be read as fast as any of them does.
-  const others = sum.duckdbRatioMax === 1 ? { atMost: 1 } : {};
+  const name = `sum from ${format}`;
   return {
     title: `Sum by key from ${format}`,
     input: `${records}, of which 2 are needed`,
@@ -117,11 +106,9 @@ function sumByKey({ slots, tools }: Setting, sum: SumByKey): Suite {
       ...peers,
     ],
     answer: linesInAnyOrder,
-    goals: [
-      ...sum.goals,
-      { ...ratio, peer: "duckdb", atMost: sum.duckdbRatioMax },
-      { peer: "clickhouse", ...ratio, ...others },
-      { peer: "polars", ...ratio, ...others },
+    comparisons: [
+      ...sum.comparisons,
+      ...["duckdb", "clickhouse", "polars"].map((peer) => ({ name, ours: "sheaf", peer })),
     ],
   };
 }

@@ -4,7 +4,8 @@ import { linesInAnyOrder } from "../measure/answers.ts";
 import { SQL_PLAIN, sqlLines, sqlText } from "../peers/duckdb.ts";
 import { shellContender } from "../peers/shell.ts";
 import { sizeText } from "../report/figures.ts";
-import type { Setting, Suite, SuiteMaker } from "../suite.ts";
+import type { Suite } from "../suite.ts";
+import { ONE_BY_ONE, type Setting, type SuiteMaker } from "./setting.ts";
 
 const COUNT = `exec mawk '
   { for (i = 1; i <= NF; i++) count[$i]++ }
@@ -12,7 +13,6 @@ const COUNT = `exec mawk '
 ' "$1"`;
 
 export const wordCount: SuiteMaker = {
-  id: "word-count",
   make({ sizeBytes, slots, data, tools }: Setting): Suite {
     const input = data.words(sizeBytes);
     const { sheaf } = tools;
@@ -29,8 +29,8 @@ export const wordCount: SuiteMaker = {
         }),
         sheaf.contender({
           id: "one-by-one",
-          label: `Sheaf, strings one by one, ${slots} slots`,
-          job: "word-count",
+          label: `Sheaf, words emitted one by one, ${slots} slots`,
+          job: "word-count-one-by-one",
           input,
         }),
         sheaf.contender({
@@ -53,8 +53,8 @@ export const wordCount: SuiteMaker = {
         }),
         sheaf.contender({
           id: "one-slot",
-          label: "Sheaf, strings one by one, 1 slot",
-          job: "word-count",
+          label: "Sheaf, words emitted one by one, 1 slot",
+          job: "word-count-one-by-one",
           input,
           slots: 1,
         }),
@@ -90,55 +90,24 @@ export const wordCount: SuiteMaker = {
         tools.spark.contender({ id: "spark", job: "word-count", args: [input] }),
       ],
       answer: linesInAnyOrder,
-      goals: [
-        { kind: "ratio", name: "word count", ours: "strings", peer: "mawk", atMost: 0.5 },
-        { kind: "ratio", name: "word count", ours: "strings", peer: "duckdb", atMost: 0.5 },
-        { kind: "ratio", name: "word count", ours: "strings", peer: "clickhouse", atMost: 0.8 },
-        { kind: "ratio", name: "word count", ours: "strings", peer: "polars" },
+      comparisons: [
+        { name: "word count", ours: "strings", peer: "mawk" },
+        { name: "word count", ours: "strings", peer: "duckdb" },
+        { name: "word count", ours: "strings", peer: "clickhouse" },
+        { name: "word count", ours: "strings", peer: "polars" },
+        { name: ONE_BY_ONE, ours: "one-by-one", peer: "duckdb" },
+        { name: 'word count, line.split(" ")', ours: "split", peer: "duckdb" },
+        { name: "word count, line.match()", ours: "match", peer: "duckdb" },
+        { name: "word count, bytes", ours: "bytes", peer: "duckdb" },
+        { name: `${ONE_BY_ONE}, one slot`, ours: "one-slot", peer: "mawk" },
+        { name: "word count", ours: "strings", peer: "spark" },
+        { name: "word count, bytes", ours: "bytes", peer: "spark" },
+        { name: `${ONE_BY_ONE}, one slot`, ours: "one-slot", peer: "spark" },
         {
-          kind: "ratio",
-          name: "word count, words emitted one by one",
-          ours: "one-by-one",
-          peer: "duckdb",
-          atMost: 0.7,
-        },
-        {
-          kind: "ratio",
-          name: 'word count, line.split(" ")',
-          ours: "split",
-          peer: "duckdb",
-          atMost: 1.2,
-        },
-        {
-          kind: "ratio",
-          name: "word count, line.match()",
-          ours: "match",
-          peer: "duckdb",
-          atMost: 1.2,
-        },
-        { kind: "ratio", name: "word count, bytes", ours: "bytes", peer: "duckdb", atMost: 0.5 },
-        {
-          kind: "ratio",
-          name: "word count, one slot",
-          ours: "one-slot",
-          peer: "mawk",
-          atMost: 0.9,
-        },
-        { kind: "ratio", name: "word count", ours: "strings", peer: "spark", atMost: 0.5 },
-        { kind: "ratio", name: "word count, bytes", ours: "bytes", peer: "spark", atMost: 0.5 },
-        {
-          kind: "ratio",
-          name: "word count, one slot",
-          ours: "one-slot",
-          peer: "spark",
-          atMost: 0.5,
-        },
-        {
-          kind: "speed-up",
-          name: `word count, ${slots} slots against one`,
+          name: `${ONE_BY_ONE}, ${slots} slots against one`,
           ours: "one-by-one",
           peer: "one-slot",
-          atLeast: 1.7,
+          isSpeedUp: true,
         },
       ],
     };

@@ -1,7 +1,6 @@
 /**
  * The paper's largest job: 200,000 maps and 5,000 reduces on 2,000 workers. The time limits are
- * generous, because the test also runs on busy machines. bench/suites/scheduler.ts measures the
- * times.
+ * generous, because the test also runs on busy machines.
  */
 
 import { describe, expect, it } from "vitest";

@@ -89,6 +89,8 @@ export const PIECE_CHARS_MAX = 8000;
 export const PARTITIONS_MAX = 100_000;
 /** Worker threads of one machine (`--slots`). */
 export const SLOTS_MAX = 1024;
+/** Priorities range from `-PRIORITY_MAX` to `PRIORITY_MAX`. */
+export const PRIORITY_MAX = 100;
 /** Workers of one cluster. */
 export const WORKERS_MAX = 10_000;
 /** Attempts of one task before its job fails. */

@@ -9,6 +9,7 @@ import { sumCounters } from "../api/results/counters.ts";
 import type { JobEvent } from "../api/results/report.ts";
 import { assert } from "../base/assert.ts";
 import type { SheafError } from "../base/error.ts";
+import { type Settings, settingOf } from "../base/settings.ts";
 import { cancelled } from "../engine/plan/cancellation.ts";
 import type { StepOutcome, StepPlan } from "../engine/plan/executor.ts";
 import {
@@ -57,8 +58,7 @@ export interface ThreadExecutorOptions {
   readonly pool: SlotPool;
   /** Identifies the run. */
   readonly run: string;
-  readonly memoryBytes: number;
-  readonly maxAttempts: number;
+  readonly settings: Settings;
   readonly workDirectory: string;
   readonly signal: AbortSignal | undefined;
   readonly onEvent: (event: JobEvent) => void;
@@ -114,14 +114,14 @@ export class LocalStep {
     };
     this.#job = submitStep(this.#state, stepPlan, {
       slots: options.pool.size,
-      attemptsMax: options.maxAttempts,
+      attemptsMax: settingOf(options.settings, "maxAttempts"),
     });
-    const { memoryBytes, run } = options;
+    const { settings, run } = options;
     this.#specs = new TaskSpecs({
       plan: this.#plan,
       shares,
       job: this.#job,
-      memoryBytes,
+      settings,
       run,
       directory,
     });

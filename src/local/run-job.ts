@@ -11,6 +11,7 @@ import { definitionIndex } from "../api/defined-in.ts";
 import type { InputFile } from "../api/input.ts";
 import type { JobEvent, JobResult } from "../api/results/report.ts";
 import { ALL_SLOTS_BYTES } from "../base/limits.ts";
+import { settingOf, settingsIn } from "../base/settings.ts";
 import { throwIfCancelled, unlessCancelled } from "../engine/plan/cancellation.ts";
 import { checkOutput } from "../engine/plan/check-output.ts";
 import type { Executor } from "../engine/plan/executor.ts";
@@ -142,9 +143,9 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
     cleanups.push(() => removeWorkDirectory(made));
     cleanups.push(() => committer.abort());
     await unlessCancelled(Promise.resolve(committer.prepare(workDirectory)), signal);
-    const { params, taskTimeoutMs } = resolved;
+    const { params } = resolved;
     const job = { bundle, params, definitionIndex: definitionIndex(loaded.exported) };
-    pool.load({ ...job, taskTimeoutMs });
+    pool.load({ ...job, taskTimeoutMs: settingOf(resolved, "taskTimeoutMs") });
     const failedTasks = request.failedTasks && new FailedTasks(request.failedTasks, id, path, job);
     if (inline) uncaught.running();
     const run = { bundle, options: resolved, workDirectory, signal, onEvent };
@@ -180,7 +181,8 @@ function localExecutor(
   run: StartedRun,
 ): Executor {
   if (options.inline === true) return new SequentialExecutor(run);
-  return new ThreadExecutor({ ...resolved, ...run, pool, audit: options.audit, onAudit });
+  const settings = settingsIn(resolved);
+  return new ThreadExecutor({ ...run, settings, pool, audit: options.audit, onAudit });
 }
 
 function anyOf(signal: AbortSignal, other: AbortSignal | undefined): AbortSignal {

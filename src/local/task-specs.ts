@@ -5,16 +5,12 @@
 
 import type { SkippedRecord } from "../api/results/failure.ts";
 import { taskIndex } from "../base/ids.ts";
+import type { Settings } from "../base/settings.ts";
 import type { StepPlan } from "../engine/plan/executor.ts";
 import type { AssignTask } from "../engine/scheduler/command.ts";
 import { type JobState, phaseOf, skipListOf } from "../engine/scheduler/state.ts";
 import type { MapOutput } from "../engine/shuffle/map-output.ts";
-import type {
-  AnyTaskSpec,
-  MapTaskSpec,
-  ReduceTaskSpec,
-  SampleTaskSpec,
-} from "../engine/task/task-spec.ts";
+import { type AnyTaskSpec, type TaskWork, taskSpec } from "../engine/task/task-spec.ts";
 import type { RunRegion } from "../files/commit/region.ts";
 import { stepRunPath } from "../files/commit/step-runs.ts";
 import type { MapShares } from "./map-shares.ts";
@@ -25,7 +21,7 @@ export interface TaskSpecSources {
   readonly shares: MapShares;
   /** The current state of the job in the scheduler. */
   readonly job: JobState;
-  readonly memoryBytes: number;
+  readonly settings: Settings;
   /** Identifies the run, for the job's own sink. */
   readonly run: string;
   /** The folder for the files of attempts. */
@@ -44,33 +40,32 @@ export class TaskSpecs {
   }
 
   /** The spec of an attempt that the scheduler has assigned. */
-  of(command: AttemptOfTask): AnyTaskSpec {
-    return command.phase === "map" ? this.#map(command) : this.#reduce(command);
+  of({ phase, task, attempt }: AttemptOfTask): AnyTaskSpec {
+    const skip = skipListOf(phaseOf(this.#sources.job, phase), taskIndex(task));
+    const work = phase === "map" ? this.#map(task) : this.#reduce(task, attempt);
+    return this.#spec(work, task, attempt, skip);
   }
 
   /** The spec of the attempt that samples keys for `range()`. It skips the given records. */
-  sample(skip: readonly SkippedRecord[]): SampleTaskSpec {
-    const { windows, partitions } = this.#sources.plan;
-    return { ...this.#base("sample", 0, skip.length), kind: "sample", windows, partitions, skip };
+  sample(skip: readonly SkippedRecord[]): AnyTaskSpec {
+    return this.#spec(
+      { kind: "sample", windows: this.#sources.plan.windows },
+      0,
+      skip.length,
+      skip,
+    );
   }
 
-  #map({ task, attempt }: AttemptOfTask): MapTaskSpec {
-    const { plan, shares } = this.#sources;
-    const { partitions } = plan;
-    const { boundaries } = this;
-    const base = { ...this.#base("map", task, attempt), skip: this.#skip("map", task) };
-    const { split, ...share } = shares.of(task);
-    return { ...base, kind: "map", split, share, partitions, boundaries };
+  #map(task: number): TaskWork {
+    const { split, ...share } = this.#sources.shares.of(task);
+    return { kind: "map", split, share };
   }
 
-  #reduce({ task, attempt }: AttemptOfTask): ReduceTaskSpec {
+  #reduce(task: number, attempt: number): TaskWork {
     const { output, runs } = this.#sources.plan;
     const isPart = output.kind === "part";
     return {
-      ...this.#base("reduce", task, attempt),
-      skip: this.#skip("reduce", task),
       kind: "reduce",
-      run: this.#sources.run,
       regions: this.regionsOf(task),
       passThrough: runs !== undefined,
       output: output.kind,
@@ -95,21 +90,15 @@ export class TaskSpecs {
     });
   }
 
-  #base(kind: AnyTaskSpec["kind"], task: number, attempt: number) {
-    const { plan, job, memoryBytes, directory } = this.#sources;
-    return {
-      step: plan.label.step,
-      task,
-      attempt,
-      memoryBytes,
-      directory,
-      fileName: `${kind}-${task}-${attempt}`,
-      previous: plan.previous,
-      skipsLeft: Math.max(0, job.limits.skippedMax - job.skipped),
-    };
-  }
-
-  #skip(phase: "map" | "reduce", task: number): readonly SkippedRecord[] {
-    return skipListOf(phaseOf(this.#sources.job, phase), taskIndex(task));
+  #spec(work: TaskWork, task: number, attempt: number, skip: readonly SkippedRecord[]) {
+    const { plan, job, settings, run, directory } = this.#sources;
+    const { label, previous, partitions } = plan;
+    const fileName = `${work.kind}-${task}-${attempt}`;
+    const skipsLeft = Math.max(0, job.limits.skippedMax - job.skipped);
+    return taskSpec(
+      { step: label.step, settings, previous, partitions, boundaries: this.boundaries, run },
+      { task, attempt, directory, fileName, skip, skipsLeft },
+      work,
+    );
   }
 }

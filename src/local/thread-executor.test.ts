@@ -69,8 +69,7 @@ test("ThreadExecutor releases the bad records of a task after they were written"
   const executor = new ThreadExecutor({
     pool: slot as unknown as SlotPool,
     run: "run",
-    memoryBytes: 0,
-    maxAttempts: 1,
+    settings: { maxAttempts: 1 },
     workDirectory: folder.around,
     signal: undefined,
     onEvent: () => undefined,

@@ -8,6 +8,7 @@ import type { Split } from "../api/input.ts";
 import type { Counters } from "../api/results/counters.ts";
 import type { Failure, SkippedRecord } from "../api/results/failure.ts";
 import type { StepLabel } from "../api/results/report.ts";
+import type { Settings } from "../base/settings.ts";
 import type { StepOutput } from "../engine/plan/step-output.ts";
 import type { JobFailure, Phase } from "../engine/scheduler/state.ts";
 import type { AttemptMetrics } from "../engine/task/attempt-metrics.ts";
@@ -32,9 +33,7 @@ export interface SparkJobSetup {
   readonly environment: Readonly<Record<string, string>>;
   /** Environment variables that apply only if the executor does not set them itself. */
   readonly defaults: Readonly<Record<string, string>>;
-  readonly memoryBytes: number;
-  readonly taskTimeoutMs: number;
-  readonly attemptsMax: number;
+  readonly settings: Settings;
   /** How many tasks run at once in one executor. */
   readonly executorSlots: number;
   /** Undefined if the client does not listen for status messages. */

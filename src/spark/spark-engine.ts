@@ -12,6 +12,7 @@
 
 import { packParams } from "../api/packed-params.ts";
 import { messageOf } from "../base/error.ts";
+import { settingsIn } from "../base/settings.ts";
 import type { JobBundle } from "../engine/bundle/job-bundle.ts";
 import { packBundle } from "../engine/bundle/packed-bundle.ts";
 import { unlessCancelled } from "../engine/plan/cancellation.ts";
@@ -104,9 +105,7 @@ export class SparkEngine implements RemoteEngine {
       params: packParams(options.params),
       environment: { ...stores, ...this.#options.environment },
       defaults: Object.fromEntries(defaults) as Record<string, string>,
-      memoryBytes: options.memoryBytes,
-      taskTimeoutMs: options.taskTimeoutMs,
-      attemptsMax: options.maxAttempts,
+      settings: settingsIn(options),
       executorSlots,
       status: this.#address,
     });

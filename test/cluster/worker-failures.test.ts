@@ -85,7 +85,7 @@ describe("an attempt fails because", () => {
   });
 
   test("of an endless loop, after the task timeout", async () => {
-    const { failure } = await failureOf("for (;;);", { taskTimeoutMs: 1000 });
+    const { failure } = await failureOf("for (;;);", { settings: { taskTimeoutMs: 1000 } });
     expect(failure).toMatchObject({ kind: "failed", code: "TASK_TIMEOUT", record: { ordinal: 0 } });
     await works();
   });

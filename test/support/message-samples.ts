@@ -16,6 +16,7 @@ import type {
   Term,
   WorkerName,
 } from "../../src/base/ids.ts";
+import { fromStored } from "../../src/base/settings.ts";
 import type { Message } from "../../src/cluster/consensus/raft/message.ts";
 import type { AnyAttemptRef, LeaderHint } from "../../src/cluster/rpc/wire/attempt.ts";
 import type { ClusterStatus } from "../../src/cluster/rpc/wire/cluster.ts";
@@ -265,8 +266,12 @@ const setup: fc.Arbitrary<JobSetup> = fc.record({
   previous: userCounters,
   output: fc.constantFrom("part", "step"),
   outputPath: fc.string({ unit: "grapheme-ascii", minLength: 1, maxLength: 30 }),
-  taskTimeoutMs: fc.integer({ min: 1, max: 86_400_000 }),
-  memoryBytesMax: maybe(fc.integer({ min: 1, max: 16 * 2 ** 30 })),
+  settings: fc.record({
+    taskTimeoutMs: fc.integer({ min: 1, max: 86_400_000 }),
+    memoryBytes: maybe(fc.integer({ min: 1, max: 16 * 2 ** 30 })),
+    maxAttempts: fc.integer({ min: 1, max: 100 }),
+    backups: fc.boolean(),
+  }),
 });
 
 const assignment: fc.Arbitrary<Assignment> = fc
@@ -507,7 +512,10 @@ export const report: fc.Arbitrary<JobReport> = fc.record({
   ended: maybe(ended),
   lastSequence: safe,
   failed: maybe(
-    submission.map(({ spec: { bundle, inputs, params } }) => ({ bundle, inputs, params })),
+    submission.map(({ spec }) => {
+      const { bundle, inputs, params } = spec;
+      return { bundle, inputs, params, settings: fromStored(spec) };
+    }),
   ),
 });
 

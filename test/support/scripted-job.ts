@@ -77,8 +77,7 @@ export class ScriptedJob {
       previous: {},
       output: "part",
       outputPath: output,
-      taskTimeoutMs: 60_000,
-      memoryBytesMax: undefined,
+      settings: { taskTimeoutMs: 60_000 },
       ...options.setup,
     };
     return new ScriptedJob(setup, splits);

@@ -3,17 +3,16 @@
  */
 
 import { Option } from "commander";
-import {
-  ATTEMPTS_MAX_DEFAULT,
-  SLOT_MEMORY_BYTES_DEFAULT,
-  SPLIT_BYTES_DEFAULT,
-  TASK_TIMEOUT_MS_DEFAULT,
-} from "../../base/limits.ts";
-import { durationInWords } from "../../base/wording/duration.ts";
-import { sizeInWords } from "../../base/wording/size.ts";
 import { identityOptions, ON_A_CLUSTER, WAIT_FOLLOWING } from "../flags/cluster-options.ts";
 import type { TypedRunFlags } from "../flags/run-flags.ts";
+import { SETTING_FLAGS } from "../flags/setting-flags.ts";
 import type { CommandDefinition } from "./command.ts";
+
+/** The flags of the settings for any run, or of those that need a cluster. */
+function settingOptions(needsCluster: boolean): Option[] {
+  const rows = SETTING_FLAGS.filter(({ only }) => (only === "cluster") === needsCluster);
+  return rows.map(({ option }) => option);
+}
 
 const CLUSTER_OPTIONS = [
   new Option(
@@ -21,15 +20,7 @@ const CLUSTER_OPTIONS = [
     "run the job on a cluster: the addresses of some or all of its masters",
   ),
   new Option("--detach", "submit the job, print its id on standard output, and exit"),
-  new Option("--priority <N>", "jobs with a higher priority run first, -100 to 100 (default: 0)"),
-  new Option(
-    "--slowstart <SHARE>",
-    "share of map tasks that complete before reduce tasks start, 0 to 1",
-  ),
-  new Option(
-    "--no-backups",
-    "never run a second attempt beside a slow one; for jobs with side effects",
-  ),
+  ...settingOptions(true),
   new Option("--slow-start <SHARE>").conflicts("slowstart").hideHelp(),
   ...identityOptions(WAIT_FOLLOWING),
 ];
@@ -58,62 +49,8 @@ export const run: CommandDefinition<TypedRunFlags> = {
     ],
   ],
   options: [
-    new Option(
-      "-o, --output <DIR>",
-      "the folder for the result, s3://BUCKET/PREFIX or hdfs:///PATH; it must be empty or missing. For formats of " +
-        "tables and documents, a name such as report.csv is one file; - is standard output",
-    ),
-    new Option("--one-file", "write the parts into one file, one after the other, for any format"),
-    new Option("--overwrite", "replace the contents of the output folder when the job succeeds"),
-    new Option(
-      "-R, --partitions <N>",
-      "number of reduce tasks and of output parts (default: by the size of the input, up to 32)",
-    ),
+    ...settingOptions(false),
     new Option("--reducers <N>", "the same as -R").conflicts("partitions").hideHelp(),
-    new Option(
-      "--slots <N>",
-      "number of tasks that run at once (default: the number of cores, as far as the memory allows)",
-    ),
-    new Option(
-      "--memory <SIZE>",
-      `memory for each slot (default: ${sizeInWords(SLOT_MEMORY_BYTES_DEFAULT)}, or less in a small container)`,
-    ),
-    new Option(
-      "--split-size <SIZE>",
-      `input of one map task (default: ${sizeInWords(SPLIT_BYTES_DEFAULT)}; less if the job sorts ` +
-        "its records: at most half of --memory; more on one machine if it combines numbers)",
-    ),
-    new Option(
-      "--map-tasks <N>",
-      "cut the input into at least N map tasks; for few lines that each take long",
-    ),
-    new Option(
-      "--param <NAME=VALUE>",
-      "set a param of the job; can be given several times",
-    ).argParser(collect),
-    new Option(
-      "--env <NAME[=VALUE]>",
-      "set a variable in the job's process.env; without =VALUE, to its value here",
-    ).argParser(collect),
-    new Option(
-      "--skip-bad-records <N>",
-      "skip up to N records that fail twice, or files that cannot be read, and name them in " +
-        "_bad/ (default: 0)",
-    ),
-    new Option(
-      "--task-timeout <TIME>",
-      `end an attempt that makes no progress (default: ${durationInWords(TASK_TIMEOUT_MS_DEFAULT)})`,
-    ),
-    new Option("--max-attempts <N>", `attempts of a task (default: ${ATTEMPTS_MAX_DEFAULT})`),
-    new Option(
-      "--audit <SHARE>",
-      "run some of the tasks twice, such as 5%, and warn of those that give other results",
-    ),
-    new Option(
-      "--work-dir <DIR>",
-      "where intermediate data goes (default: the system's temporary folder)",
-    ),
-    new Option("--inline", "run all tasks in this process, one after the other; for a debugger"),
     new Option(
       "--show <N>",
       "print the first N lines of the result on standard output, up to 1,000",
@@ -189,8 +126,3 @@ Sizes: 64MB, 1.5GB, 512KB; a KB is 1024 bytes. Durations: 500ms, 30s, 5m, 1h.
     return await runCommand(job, inputs, flags, dependencies);
   },
 };
-
-/** Gathers the values of an option that may be given more than once. */
-function collect(word: string, words: readonly string[] | undefined): readonly string[] {
-  return [...(words ?? []), word];
-}

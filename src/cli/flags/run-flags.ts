@@ -7,24 +7,15 @@ import { usage } from "../../base/error.ts";
 import * as limits from "../../base/limits.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
 import { readCount, readDuration, readSize } from "./flag-values.ts";
+import { givenSettings, type SettingFlag } from "./setting-flags.ts";
 
-/** The unparsed flags: a string for each value, and a boolean for each switch. */
+/**
+ * The unparsed flags: a string for each value, and a boolean for each switch. The flags of the
+ * other settings are in the same object, and `givenSettings` finds them.
+ */
 export interface RunFlags {
   readonly output?: string;
-  readonly oneFile?: boolean;
-  readonly partitions?: string;
-  readonly slots?: string;
-  readonly memory?: string;
-  readonly splitSize?: string;
-  readonly mapTasks?: string;
-  readonly param?: readonly string[];
   readonly env?: readonly string[];
-  readonly skipBadRecords?: string;
-  readonly taskTimeout?: string;
-  readonly maxAttempts?: string;
-  readonly audit?: string;
-  readonly workDir?: string;
-  readonly overwrite?: boolean;
   readonly inline?: boolean;
   readonly json?: boolean;
   readonly quiet?: boolean;
@@ -39,30 +30,24 @@ export interface RunFlags {
   readonly certs?: string;
   readonly tokenFile?: string;
   readonly wait?: string;
-  readonly priority?: string;
-  readonly slowstart?: string;
-  readonly noBackups?: boolean;
   readonly detach?: boolean;
 }
 
 /** The flags as commander returns them: some have two spellings. */
-export type TypedRunFlags = Omit<RunFlags, "noBackups" | "noRecords"> & {
+export type TypedRunFlags = Omit<RunFlags, "noRecords"> & {
   readonly reducers?: string;
   readonly slowStart?: string;
-  /** Commander's name for `--no-backups`: false if that was given. */
-  readonly backups: boolean;
   /** Commander's name for `--no-records`: false if that was given. */
   readonly records: boolean;
 };
 
 /** Replaces the second spelling of a flag by its usual name. */
 export function toRunFlags(typed: TypedRunFlags): RunFlags {
-  const { reducers, slowStart, backups, records, ...flags } = typed;
+  const { reducers, slowStart, records, ...flags } = typed;
   return {
     ...flags,
     ...(reducers !== undefined && { partitions: reducers }),
     ...(slowStart !== undefined && { slowstart: slowStart }),
-    ...(!backups && { noBackups: true }),
     ...(!records && { noRecords: true }),
   };
 }
@@ -91,62 +76,50 @@ export function readRunCall(
   if (flags.output === "-" && flags.json === true) {
     throw usage("--json prints events on standard output, where -o - writes the result.");
   }
-  const options: RunOptions = {
-    inputs,
-    output: flags.output === "-" ? "-" : readFolder("-o (--output)", flags.output),
-    ...given("oneFile", flags.oneFile),
-    ...given(
-      "partitions",
-      readCount("-R (--partitions)", flags.partitions, 1, limits.PARTITIONS_MAX),
-    ),
-    ...given("slots", readCount("--slots", flags.slots, 1, limits.SLOTS_MAX)),
-    ...given(
-      "memoryBytes",
-      readSize(
-        "--memory",
-        flags.memory,
-        limits.SLOT_MEMORY_BYTES_MIN,
-        limits.SLOT_MEMORY_BYTES_MAX,
-      ),
-    ),
-    ...given("splitBytes", readSize("--split-size", flags.splitSize, limits.SPLIT_BYTES_MIN)),
-    ...given("mapTasks", readCount("--map-tasks", flags.mapTasks, 1, limits.SPLITS_MAX)),
-    ...given("params", readParams(flags.param)),
-    ...given(
-      "skipBadRecords",
-      readCount("--skip-bad-records", flags.skipBadRecords, 0, Number.MAX_SAFE_INTEGER),
-    ),
-    ...given(
-      "taskTimeoutMs",
-      readDuration(
-        "--task-timeout",
-        flags.taskTimeout,
-        limits.TASK_TIMEOUT_MS_MIN,
-        limits.TASK_TIMEOUT_MS_MAX,
-      ),
-    ),
-    ...given(
-      "maxAttempts",
-      readCount("--max-attempts", flags.maxAttempts, 1, limits.ATTEMPTS_MAX_LIMIT),
-    ),
-    ...given("audit", readAudit(flags.audit)),
-    ...given(
-      "workDirectory",
-      flags.workDir === undefined ? undefined : readFolder("--work-dir", flags.workDir),
-    ),
-    ...given("overwrite", flags.overwrite),
-    ...given("inline", flags.inline),
-  };
-  return { job, options };
+  if (flags.output === undefined) {
+    throw usage(`No output folder was given: add -o DIR. Usage: ${RUN_USAGE}`);
+  }
+  const given = givenSettings(flags).filter(({ only }) => only !== "command");
+  const values = Object.fromEntries(given.map((row) => [row.name, readValue(row, row.words)]));
+  return { job, options: { inputs, output: flags.output, ...values } };
 }
 
-/** `5%`, or `0.05`. */
-function readAudit(words: string | undefined): number | undefined {
-  if (words === undefined) return undefined;
-  const [, digits, percent] = /^(\d+(?:\.\d*)?|\.\d+)(%?)$/.exec(words) ?? [];
-  const share = Number(digits) / (percent === "%" ? 100 : 1);
-  if (share > 0 && share <= 1) return share;
-  throw usage(`--audit takes a share of the tasks, such as 5% or 0.05, not "${words}".`);
+function readValue(row: SettingFlag, words: readonly string[]): unknown {
+  const { short, long, negate } = row.option;
+  const flag = short === undefined ? long! : `${short} (${long})`;
+  const [word = ""] = words;
+  switch (row.kind) {
+    case "count":
+      return readCount(flag, word, row.min, row.max);
+    case "size":
+      return readSize(flag, word, row.min, row.max);
+    case "duration":
+      return readDuration(flag, word, row.min, row.max);
+    case "share": {
+      const share = word.endsWith("%") ? Number.NaN : shareOf(word);
+      if (share <= 1) return share;
+      throw usage(
+        `${flag} takes a share of the ${row.of} from 0 to 1, such as 0.8, not "${word}".`,
+      );
+    }
+    case "percentage": {
+      const share = shareOf(word);
+      if (share > 0 && share <= 1) return share;
+      throw usage(`${flag} takes a share of the ${row.of}, such as 5% or 0.05, not "${word}".`);
+    }
+    case "switch":
+      return !negate;
+    case "params":
+      return readParams(words);
+    default:
+      return row.kind === "output" && word === "-" ? word : readFolder(flag, word);
+  }
+}
+
+/** Reads `5%` or `0.05`; NaN for other words. */
+function shareOf(word: string): number {
+  const [, digits, percent] = /^(\d+(?:\.\d*)?|\.\d+)(%?)$/.exec(word) ?? [];
+  return Number(digits) / (percent === "%" ? 100 : 1);
 }
 
 /** Masters and workers check names by the same rule. */
@@ -183,35 +156,19 @@ export function readEnvironment(
   return Object.fromEntries(variables);
 }
 
-/** Flags that only a run on a cluster takes. */
-const CLUSTER_FLAGS = [
-  ["certs", "--certs"],
-  ["tokenFile", "--token-file"],
-  ["wait", "--wait"],
-  ["priority", "--priority"],
-  ["slowstart", "--slowstart"],
-  ["noBackups", "--no-backups"],
-  ["detach", "--detach"],
-] as const satisfies readonly (readonly [keyof RunFlags, string])[];
-
 /** Throws `USAGE` if a run on this machine has flags for a cluster. */
 export function refuseClusterFlags(flags: RunFlags): void {
-  const given = CLUSTER_FLAGS.find(([name]) => flags[name] !== undefined);
-  if (given === undefined) return;
-  throw usage(`${given[1]} works only on a cluster: add --masters HOST:PORT,...`);
+  const flag = [
+    flags.certs !== undefined && "--certs",
+    flags.tokenFile !== undefined && "--token-file",
+    flags.wait !== undefined && "--wait",
+    givenSettings(flags).find(({ only }) => only === "cluster")?.option.long,
+    flags.detach !== undefined && "--detach",
+  ].find(Boolean);
+  if (flag) throw usage(`${flag} works only on a cluster: add --masters HOST:PORT,...`);
 }
 
-/** `{ name: value }`, or an empty object if there is no value. */
-function given<Name extends keyof RunOptions>(
-  name: Name,
-  value: RunOptions[Name] | undefined,
-): Partial<RunOptions> {
-  return value === undefined ? {} : ({ [name]: value } as Partial<RunOptions>);
-}
-
-function readFolder(flag: string, words: string | undefined): string {
-  if (words === undefined)
-    throw usage(`No output folder was given: add -o DIR. Usage: ${RUN_USAGE}`);
+function readFolder(flag: string, words: string): string {
   if (words === "") throw usage(`${flag} takes a folder, not an empty name.`);
   // In `-o --overwrite` the folder was forgotten.
   if (words.startsWith("-")) {
@@ -220,8 +177,7 @@ function readFolder(flag: string, words: string | undefined): string {
   return words;
 }
 
-function readParams(words: readonly string[] | undefined): Record<string, string> | undefined {
-  if (words === undefined) return undefined;
+function readParams(words: readonly string[]): Record<string, string> {
   const params = new Map<string, string>();
   for (const word of words) {
     const equals = word.indexOf("=");

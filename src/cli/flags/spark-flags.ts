@@ -6,16 +6,7 @@
 import { existsSync } from "node:fs";
 import { usage } from "../../base/error.ts";
 import { type RunFlags, refuseClusterFlags } from "./run-flags.ts";
-
-/** The flags that do not work on Spark, each with advice on what to do instead. */
-const OTHER_FLAGS = [
-  ["masters", "--masters", "For Spark's master, write: -- --master URL"],
-  ["inline", "--inline", "To debug the job, run it on this machine: leave out --on."],
-  ["audit", "--audit", "Run the job here, on a part of its input: leave out --on."],
-  ["slots", "--slots", "Spark decides how many tasks run at once: -- --num-executors N"],
-  ["detach", "--detach", "To let Spark run the whole job, write: -- --deploy-mode cluster"],
-  ["noBackups", "--no-backups", "Spark runs backups only with spark.speculation=true."],
-] as const satisfies readonly (readonly [keyof RunFlags, string, string])[];
+import { givenSettings } from "./setting-flags.ts";
 
 /** Flags that need the client on this machine. */
 const CLIENT_MODE_FLAGS = [
@@ -52,8 +43,15 @@ export function readSparkCall(
   }
   if (flags.on !== "spark") throw usage(`--on takes "spark", not "${flags.on}".`);
   if (process.platform === "win32") throw usage(NOT_ON_WINDOWS);
-  const other = OTHER_FLAGS.find(([name]) => flags[name] !== undefined);
-  if (other !== undefined) throw usage(`${other[1]} does not work with --on spark. ${other[2]}`);
+  if (flags.masters !== undefined) {
+    throw notOnSpark("--masters", "For Spark's master, write: -- --master URL");
+  }
+  for (const { option, notOnSpark: advice } of givenSettings(flags)) {
+    if (advice !== undefined) throw notOnSpark(option.long!, advice);
+  }
+  if (flags.detach !== undefined) {
+    throw notOnSpark("--detach", "To let Spark run the whole job, write: -- --deploy-mode cluster");
+  }
   refuseClusterFlags(flags);
   const submit = words.includes("--") ? words.slice(words.indexOf("--") + 1) : [];
   const inputs = operands.slice(0, operands.length - submit.length);
@@ -67,6 +65,9 @@ export function readSparkCall(
   if (isClusterMode) refuseInClusterMode(inputs, flags);
   return { inputs, submit, isClusterMode };
 }
+
+const notOnSpark = (flag: string, advice: string) =>
+  usage(`${flag} does not work with --on spark. ${advice}`);
 
 const NOT_ON_WINDOWS =
   "--on spark needs Linux or macOS on this machine. Run it in WSL, or make files for spark-submit " +

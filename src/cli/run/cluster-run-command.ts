@@ -13,7 +13,6 @@ import { clusterRuns } from "../../cluster/client/cluster-runs.ts";
 import { type ClusterJobOptions, prepareJob } from "../../cluster/client/prepare-job.ts";
 import { runOnCluster } from "../../cluster/client/run-on-cluster.ts";
 import { submitJob } from "../../cluster/client/submit-job.ts";
-import { PRIORITY_MAX } from "../../cluster/rpc/limits.ts";
 import { canReplay, replayCommandLine } from "../../history/replay-command.ts";
 import { typedCommand } from "../../history/typed-command.ts";
 import { findingsOfJob } from "../cluster/job-findings.ts";
@@ -25,20 +24,12 @@ import {
   howToFollow,
   openCluster,
 } from "../flags/cluster-flags.ts";
-import { readCount } from "../flags/flag-values.ts";
 import { type RunFlags, readRunCall } from "../flags/run-flags.ts";
+import { givenSettings } from "../flags/setting-flags.ts";
 import { isExpected } from "../report-error.ts";
 import { openPages } from "../ui/open-pages.ts";
 import { leaderChangeInWords, withFollowAdvice } from "./lost-leader.ts";
 import { showRun } from "./show-run.ts";
-
-/** Flags for runs on this machine only, and what to do instead. */
-const LOCAL_FLAGS = [
-  ["inline", "--inline", "To debug the job, run it on this machine: leave out --masters."],
-  ["audit", "--audit", "Run the job here, on a part of its input: leave out --masters."],
-  ["slots", "--slots", "Each worker says how many slots it has: sheaf worker --slots N."],
-  ["workDir", "--work-dir", "Each worker has a folder of its own: sheaf worker --work-dir DIR."],
-] as const satisfies readonly (readonly [keyof RunFlags, string, string])[];
 
 /** The flags, and the values of the variables in `--env`. */
 export type ClusterRunFlags = RunFlags & {
@@ -127,28 +118,11 @@ function readClusterRunCall(
         "file or a folder.",
     );
   }
-  const local = LOCAL_FLAGS.find(([name]) => flags[name] !== undefined);
-  if (local !== undefined) throw usage(`${local[1]} works only on this machine. ${local[2]}`);
-  const priority = readCount("--priority", flags.priority, -PRIORITY_MAX, PRIORITY_MAX);
-  const slowStart = readShare("--slowstart", flags.slowstart);
-  return {
-    path,
-    options: {
-      ...options,
-      cwd,
-      environment: flags.environment,
-      ...(priority !== undefined && { priority }),
-      ...(slowStart !== undefined && { slowStart }),
-      ...(flags.noBackups === true && { backups: false }),
-    },
-  };
-}
-
-function readShare(flag: string, words: string | undefined): number | undefined {
-  if (words === undefined) return undefined;
-  const share = /^(\d+(\.\d*)?|\.\d+)$/.test(words) ? Number(words) : Number.NaN;
-  if (share >= 0 && share <= 1) return share;
-  throw usage(`${flag} takes a share of the map tasks from 0 to 1, such as 0.8, not "${words}".`);
+  for (const row of givenSettings(flags)) {
+    if (!("notOnCluster" in row)) continue;
+    throw usage(`${row.option.long} works only on this machine. ${row.notOnCluster}`);
+  }
+  return { path, options: { ...options, cwd, environment: flags.environment } };
 }
 
 async function detach(

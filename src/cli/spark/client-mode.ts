@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { usage } from "../../base/error.ts";
-import { SLOT_MEMORY_BYTES_DEFAULT } from "../../base/limits.ts";
+import { settingOf } from "../../base/settings.ts";
 import { cut } from "../../base/wording/cut.ts";
 import { unpackBundle } from "../../engine/bundle/packed-bundle.ts";
 import { connectToDriver, DRIVER_VARIABLE, startDriver } from "../../spark/client/spark-driver.ts";
@@ -82,7 +82,7 @@ export function openSpark(
     openDriver: driverPath === undefined ? start : () => connectToDriver(driverPath),
     bundle: env[PACKED_VARIABLE] === undefined ? undefined : unpackBundle(readFileSync(job)),
     environment,
-    memoryBytes: options.memoryBytes ?? SLOT_MEMORY_BYTES_DEFAULT,
+    memoryBytes: settingOf(options, "memoryBytes"),
     onStarted({ application, url }) {
       stopWaiting();
       const pages = url === null ? "" : ` Spark's pages: ${url}`;

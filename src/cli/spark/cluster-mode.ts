@@ -16,24 +16,10 @@ import { ClusterApplication } from "../../spark/client/cluster-application.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { EXIT_DONE } from "../exit-code.ts";
 import type { RunFlags } from "../flags/run-flags.ts";
+import { givenSettings } from "../flags/setting-flags.ts";
 import { sparkOption, sparkSetting } from "../flags/spark-flags.ts";
 import { Interrupts } from "../interrupts.ts";
 import type { SparkRunCall } from "./client-mode.ts";
-
-/** The flags that are passed unchanged to the client inside Spark's driver. */
-const PASSED_FLAGS = [
-  "oneFile",
-  "overwrite",
-  "partitions",
-  "memory",
-  "splitSize",
-  "mapTasks",
-  "param",
-  "skipBadRecords",
-  "taskTimeout",
-  "maxAttempts",
-  "workDir",
-] as const satisfies readonly (keyof RunFlags)[];
 
 /** If one of these is false, spark-submit does not wait for the end of the application. */
 const WAIT_SETTINGS = [
@@ -107,10 +93,10 @@ function submitOptions(name: string, submit: readonly string[], { archive }: Spa
   return [...defaults, ...submit, "--py-files", pyFiles];
 }
 
+/** The flags of all settings but -o and --env, for the client inside Spark's driver. */
 function passedFlags(flags: RunFlags): string[] {
-  return PASSED_FLAGS.flatMap((name) => {
-    const flag = `--${name.replace(/[A-Z]/g, (capital) => `-${capital.toLowerCase()}`)}`;
-    const values = [flags[name] ?? []].flat();
-    return values.map((value) => (value === true ? flag : `${flag}=${value}`));
+  return givenSettings(flags).flatMap(({ kind, option: { long }, words }) => {
+    if (kind === "output" || kind === "variables") return [];
+    return kind === "switch" ? [long!] : words.map((word) => `${long}=${word}`);
   });
 }

@@ -8,10 +8,10 @@ import type { InputFile } from "../../api/input.ts";
 import { unpackParams } from "../../api/packed-params.ts";
 import { SheafError } from "../../base/error.ts";
 import type { JobId } from "../../base/ids.ts";
-import { SLOT_MEMORY_BYTES_DEFAULT } from "../../base/limits.ts";
 import { bundleHash } from "../../engine/bundle/packed-bundle.ts";
 import { planInput } from "../../engine/plan/input/plan-input.ts";
 import type { Phase } from "../../engine/scheduler/state.ts";
+import { taskSpec } from "../../engine/task/task-spec.ts";
 import { LeftOutNames } from "../../files/find/left-out-names.ts";
 import { REPLAY_FILE_FORMAT, type ReplayableRun } from "../../history/replay/replayable-run.ts";
 import { joinChunks } from "../rpc/bundle-pieces.ts";
@@ -58,6 +58,15 @@ export async function fetchFailedTask(
   const file = await findFile(failed.inputs, record.file);
   const segment = { file, start: 0, end: file.sizeBytes };
   const [error] = failure.failure.message.split("\n", 1);
+  const { step, task, attempt } = failure;
+  // The job's memory was chosen for the workers, not for this machine.
+  const settings = { ...failed.settings, memoryBytes: undefined };
+  const partitions = Math.max(1, summary.reduce.tasks);
+  const spec = taskSpec(
+    { step, settings, previous: {}, partitions, boundaries: undefined, run: job },
+    { task, attempt, directory: "", fileName: "", skip: [], skipsLeft: 0 },
+    { kind: "map", split: { index: 0, segments: [segment], sizeBytes: file.sizeBytes } },
+  );
   return {
     format: REPLAY_FILE_FORMAT,
     id: job,
@@ -69,22 +78,8 @@ export async function fetchFailedTask(
     variables: [],
     tasks: [
       {
-        label: { step: failure.step, iteration: failure.iteration },
-        spec: {
-          kind: "map",
-          step: failure.step,
-          task: failure.task,
-          attempt: failure.attempt,
-          memoryBytes: SLOT_MEMORY_BYTES_DEFAULT,
-          directory: "",
-          fileName: "",
-          previous: {},
-          skip: [],
-          skipsLeft: 0,
-          split: { index: 0, segments: [segment], sizeBytes: file.sizeBytes },
-          partitions: Math.max(1, summary.reduce.tasks),
-          boundaries: undefined,
-        },
+        label: { step, iteration: failure.iteration },
+        spec,
         offsetUnit: undefined,
         error,
         records: [record],

@@ -5,6 +5,7 @@
 
 import { packParams } from "../../api/packed-params.ts";
 import { SheafError } from "../../base/error.ts";
+import { type NameWith, type Settings, settingOf, toStored } from "../../base/settings.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
@@ -29,20 +30,12 @@ import { fileForStream } from "./stream-output.ts";
  * own flags set.
  */
 export interface ClusterJobOptions
-  extends Omit<RunOptions, "slots" | "inline" | "workDirectory" | "onEvent" | "audit"> {
+  extends Omit<RunOptions, NameWith<{ notOnCluster: string }> | "onEvent">,
+    Pick<Settings, NameWith<{ only: "cluster" }>> {
   readonly cwd: string;
   /** Environment variables for the job's code, in addition to the few that nodes pass on. */
   readonly environment?: Readonly<Record<string, string>>;
   readonly aroundLoad?: AroundLoad;
-  /** -100 to 100; 0 by default. */
-  readonly priority?: number;
-  /** The share of map tasks that must be completed before the first reduce task starts, 0 to 1. */
-  readonly slowStart?: number;
-  /**
-   * Whether a slow attempt gets a backup attempt beside it; true by default. Use false for jobs
-   * with side effects, which two attempts must not cause at the same time.
-   */
-  readonly backups?: boolean;
   /** The command that submits the job, without secrets, for the history. */
   readonly command?: readonly string[];
 }
@@ -85,6 +78,7 @@ export async function prepareJob(job: string, options: ClusterJobOptions): Promi
     const packedParams = packParams(params);
     refuseTooLarge("params", packedParams.length, limits.PARAMS_BYTES_MAX);
     const spec: JobSpec = {
+      ...toStored({ ...options, oneFile: isFile || undefined }),
       name: loaded.bundle.entryName,
       bundle: bundle.hash,
       inputs,
@@ -95,17 +89,7 @@ export async function prepareJob(job: string, options: ClusterJobOptions): Promi
       overwrite: options.overwrite ?? false,
       params: packedParams,
       environment,
-      partitions: options.partitions,
-      splitBytes: options.splitBytes,
-      memoryBytes: options.memoryBytes,
-      skipBadRecords: options.skipBadRecords,
-      taskTimeoutMs: options.taskTimeoutMs,
-      attemptsMax: options.maxAttempts,
-      priority: options.priority ?? 0,
-      slowStart: options.slowStart,
-      backups: options.backups,
-      mapTasks: options.mapTasks,
-      ...(isFile && { oneFile: true }),
+      priority: settingOf(options, "priority"),
       ...(fits(options.command) && { command: options.command }),
     };
     return { bundle, spec, warnings: loaded.bundle.warnings };

@@ -55,8 +55,6 @@ export const MEMBERS_MAX = 15;
 export const STEP_RUNS_MAX = 100_000;
 /** The bytes of a job's bundle. */
 export const BUNDLE_BYTES_MAX = 256 * MIB;
-/** Priorities range from `-PRIORITY_MAX` to `PRIORITY_MAX`. */
-export const PRIORITY_MAX = 100;
 /** Jobs in one page of a list. */
 export const PAGE_JOBS_MAX = 1000;
 export const PAGE_JOBS_DEFAULT = 100;

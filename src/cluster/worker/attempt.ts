@@ -14,9 +14,15 @@ import type { Split } from "../../api/input.ts";
 import type { Clock } from "../../base/clock.ts";
 import { SheafError } from "../../base/error.ts";
 import type { Incarnation } from "../../base/ids.ts";
+import { settingOf } from "../../base/settings.ts";
 import { sharedPathOf } from "../../engine/plan/step-output.ts";
 import type { SlotAnswer } from "../../engine/slot/slot-message.ts";
-import type { AnyTaskSpec, KeyCount } from "../../engine/task/task-spec.ts";
+import {
+  type AnyTaskSpec,
+  type KeyCount,
+  type TaskWork,
+  taskSpec,
+} from "../../engine/task/task-spec.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
 import { attemptFileName } from "../rpc/attempt-name.ts";
 import type { RegionStore } from "../rpc/regions/region-store.ts";
@@ -142,7 +148,7 @@ export class Attempt {
     const { folder, environmentOf } = this.#context;
     folder.makeJob(job.setup.job);
     slot.prepare(job, () => {
-      const { taskTimeoutMs } = job.setup;
+      const taskTimeoutMs = settingOf(job.setup.settings, "taskTimeoutMs");
       const environment = environmentOf(job.setup);
       return { bundle, params: job.params(), taskTimeoutMs, environment };
     });
@@ -189,37 +195,29 @@ export class Attempt {
 
   async #taskSpec(meter: AttemptMeter): Promise<AnyTaskSpec> {
     const { setup, boundaries } = this.job;
-    const { skip, skipsLeft, task } = this.#assignment;
-    const { folder, memoryBytes } = this.#context;
-    const base = {
-      step: setup.step,
-      task: this.ref.task,
-      attempt: this.ref.attempt,
-      memoryBytes: Math.min(memoryBytes, setup.memoryBytesMax ?? memoryBytes),
-      directory: folder.job(setup.job),
-      fileName: attemptFileName(this.ref),
-      previous: setup.previous,
-      skip,
-      skipsLeft,
-    };
-    const { partitions } = setup;
-    // The spread object comes last: V8 takes a hundred times as long for each property that follows
-    // a spread.
-    switch (task.kind) {
-      case "map":
-        return { kind: "map", split: task.split, partitions, boundaries, ...base };
-      case "sample":
-        return { kind: "sample", windows: task.windows, partitions, ...base };
-      case "reduce": {
-        const { passThrough, upload, input } = task;
-        const fetched = () => meter.whileFetching(this.#regions!.all(), () => this.#locatedMs);
-        const regions = input === undefined ? await fetched() : runsOf(input);
-        const outputPath = this.#outputPath();
-        const { output } = setup;
-        const run = setup.job.replace(STEP_OF_JOB, "");
-        return { kind: "reduce", run, regions, passThrough, output, outputPath, upload, ...base };
-      }
-    }
+    const { skip, skipsLeft } = this.#assignment;
+    const { folder, memoryBytes: slotBytes } = this.#context;
+    const { step, previous, partitions } = setup;
+    const { task, attempt } = this.ref;
+    const memoryBytes = Math.min(slotBytes, setup.settings.memoryBytes ?? slotBytes);
+    const settings = { ...setup.settings, memoryBytes };
+    const run = setup.job.replace(STEP_OF_JOB, "");
+    const [directory, fileName] = [folder.job(setup.job), attemptFileName(this.ref)];
+    return taskSpec(
+      { step, settings, previous, partitions, boundaries, run },
+      { task, attempt, directory, fileName, skip, skipsLeft },
+      await this.#work(meter),
+    );
+  }
+
+  async #work(meter: AttemptMeter): Promise<TaskWork> {
+    const { task } = this.#assignment;
+    if (task.kind !== "reduce") return task;
+    const { passThrough, upload, input } = task;
+    const fetched = () => meter.whileFetching(this.#regions!.all(), () => this.#locatedMs);
+    const regions = input === undefined ? await fetched() : runsOf(input);
+    const { output } = this.job.setup;
+    return { kind: "reduce", regions, passThrough, output, outputPath: this.#outputPath(), upload };
   }
 
   /**

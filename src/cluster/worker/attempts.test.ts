@@ -69,8 +69,7 @@ const SETUP: JobSetup = {
   previous: {},
   output: "part",
   outputPath: "/nowhere",
-  taskTimeoutMs: 1000,
-  memoryBytesMax: 2 ** 25,
+  settings: { taskTimeoutMs: 1000, memoryBytes: 2 ** 25 },
 };
 
 const FAILURE: Failure = {

@@ -4,6 +4,7 @@
  */
 
 import { SheafError } from "../../base/error.ts";
+import { OPTIONS, type Setting } from "../../base/settings.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
 import type { RunOptions } from "./options.ts";
@@ -15,66 +16,43 @@ interface Kind {
 }
 
 const TEXT: Kind = { words: "a string", includes: (value) => typeof value === "string" };
-const TEXTS: Kind = {
-  words: 'an array of strings, such as ["logs/*.txt"]',
-  includes: (value) => Array.isArray(value) && value.every(TEXT.includes),
-};
-const FLAG: Kind = { words: "true or false", includes: (value) => typeof value === "boolean" };
-const OBJECT: Kind = {
-  words: "an object",
-  includes: (value) => typeof value === "object" && value !== null,
-};
-const FUNCTION: Kind = { words: "a function", includes: (value) => typeof value === "function" };
-const SIGNAL: Kind = {
-  words: "an AbortSignal",
-  includes: (value) => value instanceof AbortSignal,
-};
-/** Checked in `options.ts`, with its bounds. */
-const NUMBER: Kind = { words: "a number", includes: () => true };
 
-const KINDS: Readonly<Record<keyof RunOptions, Kind>> = {
-  inputs: TEXTS,
+/** Numbers are missing here, because they are checked with their bounds. */
+const KINDS: { readonly [Name in Setting["kind"]]?: Kind } = {
+  text: TEXT,
+  folder: TEXT,
   output: TEXT,
-  partitions: NUMBER,
-  slots: NUMBER,
-  memoryBytes: NUMBER,
-  splitBytes: NUMBER,
-  mapTasks: NUMBER,
-  params: OBJECT,
-  skipBadRecords: NUMBER,
-  overwrite: FLAG,
-  oneFile: FLAG,
-  inline: FLAG,
-  taskTimeoutMs: NUMBER,
-  maxAttempts: NUMBER,
-  audit: NUMBER,
-  workDirectory: TEXT,
-  signal: SIGNAL,
-  onEvent: FUNCTION,
-  cwd: TEXT,
+  inputs: {
+    words: 'an array of strings, such as ["logs/*.txt"]',
+    includes: (value) => Array.isArray(value) && value.every(TEXT.includes),
+  },
+  switch: { words: "true or false", includes: (value) => typeof value === "boolean" },
+  params: { words: "an object", includes: (value) => typeof value === "object" && value !== null },
+  function: { words: "a function", includes: (value) => typeof value === "function" },
+  signal: { words: "an AbortSignal", includes: (value) => value instanceof AbortSignal },
 };
 
-const NEEDED: readonly string[] = ["output"];
+const NAMES: readonly string[] = OPTIONS.map(({ name }) => name);
 
 /** @throws SheafError `USAGE` for an unknown option, and for an option of the wrong type. */
 export function checkShapes(options: unknown): asserts options is RunOptions {
   if (typeof options !== "object" || options === null) {
     throw new SheafError("USAGE", "run() takes options, such as { inputs, output }.");
   }
-  for (const name of Object.keys(options)) if (!Object.hasOwn(KINDS, name)) throw unknown(name);
-  for (const [name, kind] of Object.entries(KINDS)) {
-    const value = (options as Record<string, unknown>)[name];
-    if (kind.includes(value) || (value === undefined && !NEEDED.includes(name))) continue;
+  for (const name of Object.keys(options)) if (!NAMES.includes(name)) throw unknown(name);
+  for (const { name, kind: kindName } of OPTIONS) {
+    const [kind, value] = [KINDS[kindName], (options as Record<string, unknown>)[name]];
+    if (kind === undefined || kind.includes(value)) continue;
+    if (value === undefined && name !== "output") continue;
     throw new SheafError("USAGE", `${name} is ${show(value)}; it must be ${kind.words}.`);
   }
 }
 
 function unknown(name: string): SheafError {
-  const names = Object.keys(KINDS);
-  const suggestion = nearest(name, names);
+  const suggestion = nearest(name, NAMES);
   const advice =
     suggestion === undefined
-      ? `Its options are ${names.join(", ")}.`
+      ? `Its options are ${NAMES.join(", ")}.`
       : `Did you mean "${suggestion}"?`;
   return new SheafError("USAGE", `run() has no option "${name}". ${advice}`);
 }

@@ -18,16 +18,12 @@ function refusalOf(options: Partial<RunOptions>): string {
 }
 
 describe("the options of a run", () => {
-  test("are complete after they were resolved, except those that depend on the input", () => {
+  test("have what planning needs after they were resolved", () => {
     expect(resolveOptions({ ...LEAST, slots: 3, cwd: "/data" })).toEqual({
       slots: 3,
       memoryBytes: 256 * 1024 * 1024,
-      splitBytes: undefined,
-      partitions: undefined,
       params: {},
       skipBadRecords: 0,
-      taskTimeoutMs: 600_000,
-      maxAttempts: 4,
       cwd: "/data",
     });
   });

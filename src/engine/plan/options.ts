@@ -1,26 +1,21 @@
 /**
- * The options of `run()`, their checks and their defaults. The command line sets the same options
- * from its flags.
+ * The options of `run()`, as programs see them. Their bounds and defaults follow from the table in
+ * `base/settings.ts`, and so do the flags that set the same options.
  */
 
 import type { RawParams } from "../../api/params.ts";
 import type { JobEvent } from "../../api/results/report.ts";
-import { SheafError } from "../../base/error.ts";
-import {
-  ATTEMPTS_MAX_DEFAULT,
-  ATTEMPTS_MAX_LIMIT,
-  PARTITIONS_MAX,
-  SLOT_MEMORY_BYTES_MAX,
-  SLOT_MEMORY_BYTES_MIN,
-  SLOTS_MAX,
-  SPLIT_BYTES_MIN,
-  SPLITS_MAX,
-  TASK_TIMEOUT_MS_DEFAULT,
-  TASK_TIMEOUT_MS_MAX,
-  TASK_TIMEOUT_MS_MIN,
-} from "../../base/limits.ts";
+import { usage } from "../../base/error.ts";
 import { slotSizes } from "../../base/machine.ts";
 import type { CancelSignal } from "../../base/platform-types.ts";
+import {
+  type NamedSetting,
+  type NameWith,
+  OPTIONS,
+  type Settings,
+  settingOf,
+  settingsIn,
+} from "../../base/settings.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import { refuseOtherStore } from "../../files/stores/other-stores.ts";
@@ -135,17 +130,16 @@ export interface RunOptions {
   readonly cwd?: string;
 }
 
-/** Options with all defaults filled in, except R, which depends on the input. */
-export interface ResolvedOptions {
+/** Fails to compile unless `RunOptions` and the table of settings have the same names. */
+type Same<A extends B, B extends Again, Again = A> = A;
+type OptionName = Same<keyof RunOptions, Exclude<NameWith<object>, NameWith<{ only: string }>>>;
+
+/** The checked options of a run. `settingOf` gives the default of any that is missing. */
+export interface ResolvedOptions extends Settings {
   readonly slots: number;
   readonly memoryBytes: number;
-  readonly splitBytes: number | undefined;
-  readonly mapTasks?: number | undefined;
-  readonly partitions: number | undefined;
   readonly params: RawParams;
   readonly skipBadRecords: number;
-  readonly taskTimeoutMs: number;
-  readonly maxAttempts: number;
   readonly cwd: string;
   /** Whether the parts hold encoded records. The job's output format is then not used. */
   readonly asRecords?: boolean;
@@ -156,65 +150,44 @@ export interface ResolvedOptions {
 /** Checks the numbers and fills in the defaults. Throws `USAGE`. */
 export function resolveOptions(options: RunOptions): ResolvedOptions {
   if (options.output === "") {
-    throw new SheafError("USAGE", "There is no output. Name the folder for the parts.");
+    throw usage("There is no output. Name the folder for the parts.");
   }
   refuseOtherStore(options.output);
-  const whole = (name: string, value: number | undefined, min: number, max: number): void => {
-    if (value === undefined || (Number.isSafeInteger(value) && value >= min && value <= max))
-      return;
-    throw new SheafError(
-      "USAGE",
-      `${name} is ${value}; it must be a whole number ${rangeInWords(name, min, max)}.`,
+  for (const row of OPTIONS) checkBounds(row, options[row.name as OptionName]);
+  if (options.inline === true && options.audit !== undefined) {
+    throw usage(
+      "A run in this thread (inline) has no tasks that could run again (audit). Leave out one of the " +
+        "two.",
     );
-  };
-  whole("partitions", options.partitions, 1, PARTITIONS_MAX);
-  whole("slots", options.slots, 1, SLOTS_MAX);
-  whole("memoryBytes", options.memoryBytes, SLOT_MEMORY_BYTES_MIN, SLOT_MEMORY_BYTES_MAX);
-  whole("splitBytes", options.splitBytes, SPLIT_BYTES_MIN, Number.MAX_SAFE_INTEGER);
-  whole("mapTasks", options.mapTasks, 1, SPLITS_MAX);
-  whole("skipBadRecords", options.skipBadRecords, 0, Number.MAX_SAFE_INTEGER);
-  whole("taskTimeoutMs", options.taskTimeoutMs, TASK_TIMEOUT_MS_MIN, TASK_TIMEOUT_MS_MAX);
-  whole("maxAttempts", options.maxAttempts, 1, ATTEMPTS_MAX_LIMIT);
-  checkAudit(options);
+  }
   if (options.inline === true && (options.skipBadRecords ?? 0) > 0) {
-    throw new SheafError(
-      "USAGE",
+    throw usage(
       "A run in this thread (inline) stops at the first error, to show it to a debugger: it cannot " +
         "skip bad records. Leave out one of the two.",
     );
   }
   return {
+    ...settingsIn(options),
     ...slotSizes(options),
-    splitBytes: options.splitBytes,
-    mapTasks: options.mapTasks,
-    partitions: options.partitions,
     params: options.params ?? {},
-    skipBadRecords: options.skipBadRecords ?? 0,
-    taskTimeoutMs: options.taskTimeoutMs ?? TASK_TIMEOUT_MS_DEFAULT,
-    maxAttempts: options.maxAttempts ?? ATTEMPTS_MAX_DEFAULT,
+    skipBadRecords: settingOf(options, "skipBadRecords"),
     cwd: options.cwd ?? process.cwd(),
   };
 }
 
-function checkAudit({ audit, inline }: RunOptions): void {
-  if (audit === undefined) return;
-  if (!(audit > 0 && audit <= 1)) {
-    throw new SheafError("USAGE", `audit is ${audit}; it must be more than 0, and 1 at the most.`);
+function checkBounds(row: NamedSetting, given: unknown): void {
+  if (given === undefined) return;
+  const value = given as number;
+  const wrong = (bounds: string) => usage(`${row.name} is ${value}; it must be ${bounds}.`);
+  if (row.kind === "share" && !(value >= 0 && value <= 1)) throw wrong("from 0 to 1");
+  if (row.kind === "percentage" && !(value > 0 && value <= 1)) {
+    throw wrong("more than 0, and 1 at the most");
   }
-  if (inline !== true) return;
-  throw new SheafError(
-    "USAGE",
-    "A run in this thread (inline) has no tasks that could run again (audit). Leave out one of the " +
-      "two.",
-  );
-}
-
-/**
- * `from 1 to 1,024` or `of 0 or more`. A number of bytes is followed by its size in larger units.
- */
-function rangeInWords(name: string, min: number, max: number): string {
-  const inWords = (value: number): string =>
-    name.endsWith("Bytes") ? `${withCommas(value)} (${sizeInWords(value)})` : withCommas(value);
-  if (max === Number.MAX_SAFE_INTEGER) return `of ${inWords(min)} or more`;
-  return `from ${inWords(min)} to ${inWords(max)}`;
+  if (!("min" in row)) return;
+  const { kind, min, max } = row;
+  if (Number.isSafeInteger(value) && value >= min && value <= max) return;
+  const inWords = (bound: number): string =>
+    kind === "size" ? `${withCommas(bound)} (${sizeInWords(bound)})` : withCommas(bound);
+  if (max === Number.MAX_SAFE_INTEGER) throw wrong(`a whole number of ${inWords(min)} or more`);
+  throw wrong(`a whole number from ${inWords(min)} to ${inWords(max)}`);
 }

@@ -1,11 +1,12 @@
 /**
  * The request and the result of an attempt. Both are plain data, so that a slot can be a thread of
- * this process or a process on another machine.
+ * this process or a process on another machine. `taskSpec` builds every request.
  */
 
 import type { Split } from "../../api/input.ts";
 import type { Counters } from "../../api/results/counters.ts";
 import type { BadRecord, Failure, SkippedRecord } from "../../api/results/failure.ts";
+import { type Settings, settingOf } from "../../base/settings.ts";
 import type { Written } from "../../files/commit/part/written.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
 import type { UploadTarget } from "../../files/stores/remote-url.ts";
@@ -18,6 +19,8 @@ export interface TaskSpec {
   readonly step: number;
   readonly task: number;
   readonly attempt: number;
+  /** Read them with `settingOf`, because a replay of an earlier version has none. */
+  readonly settings?: Settings;
   /** The budget of the slot for buffers, in bytes. */
   readonly memoryBytes: number;
   /** The folder for the attempt's files, whose names begin with `fileName`. */
@@ -91,6 +94,34 @@ export interface SampleTaskSpec extends TaskSpec {
 }
 
 export type AnyTaskSpec = MapTaskSpec | ReduceTaskSpec | SampleTaskSpec;
+
+/** What all attempts of a step have in common. */
+export type StepFacts = Pick<MapTaskSpec, "step" | "previous" | "partitions" | "boundaries"> &
+  Pick<ReduceTaskSpec, "run"> & { readonly settings: Settings };
+
+/** What differs between the attempts of a task. */
+export type AttemptFacts = Pick<
+  TaskSpec,
+  "task" | "attempt" | "directory" | "fileName" | "skip" | "skipsLeft"
+>;
+
+type WorkOf<Spec> = Spec extends TaskSpec ? Omit<Spec, keyof TaskSpec | keyof StepFacts> : never;
+
+/** The kind of a task, with what it reads and writes. */
+export type TaskWork = WorkOf<AnyTaskSpec>;
+
+/** The spec of an attempt: for a slot of this machine, of a worker or of Spark, or for a replay. */
+export function taskSpec<Work extends TaskWork>(
+  { step, settings, previous, partitions, boundaries, run }: StepFacts,
+  attempt: AttemptFacts,
+  work: Work,
+): Extract<AnyTaskSpec, Pick<Work, "kind">> {
+  const common = { step, settings, memoryBytes: settingOf(settings, "memoryBytes"), previous };
+  const ofKind = { map: { partitions, boundaries }, sample: { partitions }, reduce: { run } };
+  // V8 takes a hundred times as long for each property that follows a spread.
+  const spec: TaskSpec = Object.assign(common, attempt, work as TaskWork, ofKind[work.kind]);
+  return spec as Extract<AnyTaskSpec, Pick<Work, "kind">>;
+}
 
 /** The fields that the results of map and reduce attempts have. */
 interface TaskResult {

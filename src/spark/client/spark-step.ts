@@ -14,6 +14,7 @@ import { type Counters, sumCounters } from "../../api/results/counters.ts";
 import { assert } from "../../base/assert.ts";
 import { SheafError } from "../../base/error.ts";
 import { attemptNumber, taskIndex, workerName } from "../../base/ids.ts";
+import { settingsIn } from "../../base/settings.ts";
 import { unlessCancelled } from "../../engine/plan/cancellation.ts";
 import type { StepOutcome, StepPlan } from "../../engine/plan/executor.ts";
 import {
@@ -23,7 +24,7 @@ import {
 import { shownWarnings } from "../../engine/plan/report/input-warnings.ts";
 import { stepOutputOf } from "../../engine/plan/step-output.ts";
 import type { JobFailure } from "../../engine/scheduler/state.ts";
-import type { MapTaskSpec, ReduceResult } from "../../engine/task/task-spec.ts";
+import { type MapTaskSpec, type ReduceResult, taskSpec } from "../../engine/task/task-spec.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
 import { stepRunPath } from "../../files/commit/step-runs.ts";
 import type { RemoteRun } from "../../local/remote-engine.ts";
@@ -249,21 +250,15 @@ export class SparkStep {
   /** The spec with which a map task has run, as `sheaf replay` needs it. */
   #mapSpec({ skip }: TaskReport, { task, attempt }: AttemptLabel): MapTaskSpec {
     const { label, splits, partitions, previous, workDirectory, skippedMax, skipped } = this.#plan;
-    return {
-      kind: "map",
-      step: label.step,
-      task,
-      attempt,
-      memoryBytes: this.#run.options.memoryBytes,
-      directory: workDirectory,
-      fileName: `map-${task}-${attempt}`,
-      previous,
-      skip,
-      skipsLeft: Math.max(0, skippedMax - skipped - skip.length),
-      split: splits[task]!,
-      partitions,
-      boundaries: this.#setup.boundaries,
-    };
+    const { run, options } = this.#run;
+    const { boundaries } = this.#setup;
+    const fileName = `map-${task}-${attempt}`;
+    const skipsLeft = Math.max(0, skippedMax - skipped - skip.length);
+    return taskSpec(
+      { step: label.step, settings: settingsIn(options), previous, partitions, boundaries, run },
+      { task, attempt, directory: workDirectory, fileName, skip, skipsLeft },
+      { kind: "map", split: splits[task]! },
+    );
   }
 }
 

@@ -6,6 +6,7 @@
 import { randomUUID } from "node:crypto";
 import { connect, type TLSSocket } from "node:tls";
 import { unpackParams } from "../../api/packed-params.ts";
+import { settingOf } from "../../base/settings.ts";
 import { unpackBundle } from "../../engine/bundle/packed-bundle.ts";
 import { jobEnvironment } from "../../engine/slot/job-environment.ts";
 import { Slot } from "../../engine/slot/slot.ts";
@@ -28,13 +29,15 @@ export class RunnerJob {
   readonly #status: TLSSocket | undefined;
 
   constructor(setup: SparkJobSetup) {
-    const { memoryBytes, taskTimeoutMs, executorSlots, status } = setup;
+    const { settings, executorSlots, status } = setup;
     this.setup = setup;
-    this.slot = new Slot({ heapMiB: heapMiBFor(executorSlots, memoryBytes) });
+    this.slot = new Slot({
+      heapMiB: heapMiBFor(executorSlots, settingOf(settings, "memoryBytes")),
+    });
     this.slot.load({
       bundle: unpackBundle(setup.bundle),
       params: unpackParams(setup.params),
-      taskTimeoutMs,
+      taskTimeoutMs: settingOf(settings, "taskTimeoutMs"),
       environment: jobEnvironment(setup.environment, { ...setup.defaults, ...process.env }),
     });
     this.#status = status && connectTo(status);

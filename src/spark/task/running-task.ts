@@ -13,12 +13,13 @@ import { assert } from "../../base/assert.ts";
 import { SheafError } from "../../base/error.ts";
 import { attemptNumber, taskIndex } from "../../base/ids.ts";
 import { ATTEMPT_LOG_BYTES_MAX } from "../../base/limits.ts";
+import { settingOf } from "../../base/settings.ts";
 import { cut } from "../../base/wording/cut.ts";
 import { describeUncaught, lateEmitError } from "../../engine/plan/report/failure-message.ts";
 import { sampleBoundaries } from "../../engine/plan/sample-boundaries.ts";
 import { sharedPathOf, uploadOf } from "../../engine/plan/step-output.ts";
 import type { SlotAnswer } from "../../engine/slot/slot-message.ts";
-import type { MapTaskSpec, ReduceTaskSpec, TaskSpec } from "../../engine/task/task-spec.ts";
+import { type AnyTaskSpec, type TaskWork, taskSpec } from "../../engine/task/task-spec.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
 import {
   type AttemptNote,
@@ -83,7 +84,7 @@ export class RunningTask {
     this.#directory = join(folder, `task-${sparkId}`);
     mkdirSync(this.#directory, { recursive: true });
     this.#received = new ReceivedRegions(join(this.#directory, "regions"));
-    this.#failures = new TaskFailures(step, job.setup.attemptsMax);
+    this.#failures = new TaskFailures(step, settingOf(job.setup.settings, "maxAttempts"));
     this.#note({ type: "started", atMs: this.#startMs });
   }
 
@@ -135,7 +136,7 @@ export class RunningTask {
     let fetchMs = input === undefined ? performance.now() - this.#startMs : 0;
     for (; ; this.#tries++, fetchMs = 0) {
       if (this.#tries > 0) this.#note({ type: "started", atMs: performance.now() });
-      const spec = input === undefined ? this.#reduceSpec(regions) : this.#mapSpec(input);
+      const spec = this.#spec(input ?? this.#reduceWork(regions));
       if (spec.kind === "reduce") this.#unfinished = spec.outputPath;
       const ran = await this.#job.slot.run(spec);
       const metrics = { ...ran.metrics, fetchMs: ran.metrics.fetchMs + fetchMs };
@@ -148,11 +149,10 @@ export class RunningTask {
     }
   }
 
-  async #sample({ windows }: TaskInput & { readonly kind: "sample" }): Promise<TaskEnd> {
-    const { partitions } = this.#step;
+  async #sample(input: TaskInput & { readonly kind: "sample" }): Promise<TaskEnd> {
     try {
       const boundaries = await sampleBoundaries((skip) =>
-        this.#job.slot.run({ ...this.#baseSpec(), kind: "sample", windows, partitions, skip }),
+        this.#job.slot.run(this.#spec(input, skip)),
       );
       return { type: "sampled", boundaries };
     } catch (thrown) {
@@ -225,36 +225,33 @@ export class RunningTask {
     return run === undefined ? regions : [run];
   }
 
-  #mapSpec({ split }: TaskInput & { readonly kind: "map" }): MapTaskSpec {
-    const { partitions, boundaries } = this.#step;
-    return { ...this.#baseSpec(), kind: "map", split, partitions, boundaries };
-  }
-
-  #reduceSpec(regions: readonly RunRegion[]): ReduceTaskSpec {
+  #reduceWork(regions: readonly RunRegion[]): TaskWork {
     const { output, runs } = this.#step;
-    const base = this.#baseSpec();
     const file = { task: this.#sparkTask.task, attempt: this.#fileNumber };
     const upload = uploadOf(output, file);
-    const ownPath = join(this.#directory, `${base.fileName}.output`);
-    return {
-      ...base,
-      kind: "reduce",
-      run: this.#job.setup.run,
-      regions,
-      passThrough: runs !== undefined,
-      output: output.kind,
-      outputPath: upload === undefined ? sharedPathOf(output, file) : ownPath,
-      upload,
-    };
+    const ownPath = join(this.#directory, `attempt-${this.#ref.attempt}.output`);
+    const outputPath = upload === undefined ? sharedPathOf(output, file) : ownPath;
+    const passThrough = runs !== undefined;
+    return { kind: "reduce", regions, passThrough, output: output.kind, outputPath, upload };
   }
 
-  #baseSpec(): TaskSpec {
-    const { label, previous } = this.#step;
-    const { skip, skipsLeft } = this.#failures;
+  #spec(work: TaskWork, skip = this.#failures.skip): AnyTaskSpec {
+    const { label, previous, partitions, boundaries } = this.#step;
+    const { settings, run } = this.#job.setup;
     const { task, attempt } = this.#ref;
-    const { memoryBytes } = this.#job.setup;
-    const files = { directory: this.#directory, fileName: `attempt-${attempt}` };
-    return { step: label.step, task, attempt, memoryBytes, ...files, previous, skip, skipsLeft };
+    const { skipsLeft } = this.#failures;
+    return taskSpec(
+      { step: label.step, settings, previous, partitions, boundaries, run },
+      {
+        task,
+        attempt,
+        directory: this.#directory,
+        fileName: `attempt-${attempt}`,
+        skip,
+        skipsLeft,
+      },
+      work,
+    );
   }
 
   get #ref() {

@@ -17,7 +17,7 @@ import { unpackParams } from "../../../api/packed-params.ts";
 import type { Manifest } from "../../../api/results/manifest.ts";
 import type { JobEnded, JobResult } from "../../../api/results/report.ts";
 import { messageOf, SheafError } from "../../../base/error.ts";
-import { SLOT_MEMORY_BYTES_DEFAULT } from "../../../base/limits.ts";
+import { fromStored, settingOf } from "../../../base/settings.ts";
 import type { JobBundle } from "../../../engine/bundle/job-bundle.ts";
 import { loadBundle } from "../../../engine/bundle/load-bundle.ts";
 import { unpackBundle } from "../../../engine/bundle/packed-bundle.ts";
@@ -25,7 +25,11 @@ import { throwIfCancelled, unlessCancelled } from "../../../engine/plan/cancella
 import { checkOutput } from "../../../engine/plan/check-output.ts";
 import { listInput } from "../../../engine/plan/input/job-input.ts";
 import { planInput } from "../../../engine/plan/input/plan-input.ts";
-import { type ResolvedOptions, resolveOptions } from "../../../engine/plan/options.ts";
+import {
+  type ResolvedOptions,
+  type RunOptions,
+  resolveOptions,
+} from "../../../engine/plan/options.ts";
 import { joinOf } from "../../../engine/plan/output-plan.ts";
 import { outputFormatOf, readySteps } from "../../../engine/plan/ready-steps.ts";
 import { runSteps } from "../../../engine/plan/run-steps.ts";
@@ -215,22 +219,15 @@ async function settleOutput(data: DriverData, startMs: number): Promise<JobResul
 }
 
 function optionsOf({ spec, slots }: DriverData): ResolvedOptions {
-  const given = {
-    partitions: spec.partitions,
-    splitBytes: spec.splitBytes,
-    mapTasks: spec.mapTasks,
-    skipBadRecords: spec.skipBadRecords,
-    taskTimeoutMs: spec.taskTimeoutMs,
-    maxAttempts: spec.attemptsMax,
-  };
+  const settings = fromStored(spec);
   return resolveOptions({
+    ...(settings as Partial<RunOptions>),
     inputs: spec.inputs,
     output: spec.output,
     params: unpackParams(spec.params),
     slots,
-    memoryBytes: spec.memoryBytes ?? SLOT_MEMORY_BYTES_DEFAULT,
+    memoryBytes: settingOf(settings, "memoryBytes"),
     cwd: "/",
-    ...Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)),
   });
 }
 

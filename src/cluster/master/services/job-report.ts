@@ -4,6 +4,7 @@
 
 import { SheafError } from "../../../base/error.ts";
 import type { JobId } from "../../../base/ids.ts";
+import { fromStored } from "../../../base/settings.ts";
 import { attemptOf } from "../../../engine/scheduler/state.ts";
 import { MESSAGE_BYTES_MAX } from "../../rpc/limits.ts";
 import type { AnyAttemptRef } from "../../rpc/wire/attempt.ts";
@@ -77,7 +78,8 @@ export function reportOf(leader: Leader, job: ClusterJob): JobReport {
 function failedJob({ standing, spec }: ClusterJob): JobReport["failed"] {
   const { bundle, inputs, params } = spec;
   // Params are never empty bytes, unless they were removed when the job ended.
-  return standing === "failed" && params.length > 0 ? { bundle, inputs, params } : undefined;
+  if (standing !== "failed" || params.length === 0) return undefined;
+  return { bundle, inputs, params, settings: fromStored(spec) };
 }
 
 /** The latest failures that fit into one answer, the latest first. */

@@ -4,9 +4,9 @@
 
 import type { PhaseCount, RunState, RunSummary } from "../../../api/results/run-summary.ts";
 import { type JobId, jobId } from "../../../base/ids.ts";
-import { SPLITS_MAX } from "../../../base/limits.ts";
+import { PRIORITY_MAX, SPLITS_MAX } from "../../../base/limits.ts";
 import * as wire from "../generated/sheaf/v1/history.ts";
-import { MESSAGE_CHARS_MAX, PAGE_JOBS_DEFAULT, PAGE_JOBS_MAX, PRIORITY_MAX } from "../limits.ts";
+import { MESSAGE_CHARS_MAX, PAGE_JOBS_DEFAULT, PAGE_JOBS_MAX } from "../limits.ts";
 import { jobFromWire } from "./attempt.ts";
 import { chunkFromWire } from "./bundle.ts";
 import { choice, count, ifDefined, list, numberOf, text } from "./checks.ts";

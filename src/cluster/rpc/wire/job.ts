@@ -9,17 +9,13 @@ import type {
   StepLabel,
 } from "../../../api/results/report.ts";
 import type { JobId, WorkerName } from "../../../base/ids.ts";
+import { JOB_NAME_CHARS_MAX, PRIORITY_MAX } from "../../../base/limits.ts";
 import {
-  ATTEMPTS_MAX_LIMIT,
-  JOB_NAME_CHARS_MAX,
-  PARTITIONS_MAX,
-  SLOT_MEMORY_BYTES_MAX,
-  SLOT_MEMORY_BYTES_MIN,
-  SPLIT_BYTES_MIN,
-  SPLITS_MAX,
-  TASK_TIMEOUT_MS_MAX,
-  TASK_TIMEOUT_MS_MIN,
-} from "../../../base/limits.ts";
+  fromStored,
+  type Settings,
+  type StoredSettings,
+  toStored,
+} from "../../../base/settings.ts";
 import * as wire from "../generated/sheaf/v1/job.ts";
 import * as limits from "../limits.ts";
 import {
@@ -40,10 +36,11 @@ import {
   stepFromWire,
   stepToWire,
 } from "./event.ts";
+import { settingsFromWire, settingsToWire } from "./settings.ts";
 import { environmentFromWire, paramsFromWire } from "./task.ts";
 
 /** A job as a client submits it. The master chooses a value for each undefined option. */
-export interface JobSpec {
+export interface JobSpec extends StoredSettings {
   readonly name: string;
   /** SHA-256 of the bundle's bytes, in hexadecimal. */
   readonly bundle: string;
@@ -53,21 +50,7 @@ export interface JobSpec {
   /** `RawParams` as MessagePack. */
   readonly params: Uint8Array;
   readonly environment: Readonly<Record<string, string>>;
-  readonly partitions: number | undefined;
-  readonly splitBytes: number | undefined;
-  readonly memoryBytes: number | undefined;
-  readonly skipBadRecords: number | undefined;
-  readonly taskTimeoutMs: number | undefined;
-  readonly attemptsMax: number | undefined;
   readonly priority: number;
-  /** The share of map tasks, 0 to 1, that must be completed before the first reduce task starts. */
-  readonly slowStart: number | undefined;
-  /** Whether slow attempts get backup attempts; true by default. */
-  readonly backups?: boolean | undefined;
-  /** The minimum number of map tasks. A small input may have fewer. */
-  readonly mapTasks?: number | undefined;
-  /** Whether the output is one file and not a folder of parts. */
-  readonly oneFile?: boolean | undefined;
   /** The command that submits the job, for the history. */
   readonly command?: readonly string[];
 }
@@ -109,7 +92,9 @@ export interface JobReport {
 }
 
 /** The fields of a failed job that the masters keep for `sheaf replay`. */
-export type FailedJob = Pick<JobSpec, "bundle" | "inputs" | "params">;
+export type FailedJob = Pick<JobSpec, "bundle" | "inputs" | "params"> & {
+  readonly settings: Settings;
+};
 
 export interface RunningAttempt {
   readonly attempt: AnyAttemptRef;
@@ -143,6 +128,7 @@ export function submissionToWire({ submission, spec }: Submission): wire.SubmitJ
     paramsMsgpack: params,
     environment: new Map(Object.entries(environment)),
     command: [...command],
+    settings: settingsToWire(fromStored(spec)),
   };
   return { submissionId: submission, job };
 }
@@ -155,10 +141,8 @@ export function submissionFromWire(request: wire.SubmitJobRequest): Submission {
 }
 
 function specFromWire(job: wire.JobSpec): JobSpec {
-  const { count } = check;
-  const optional = (field: string, value: number | undefined, most: number, least: number) =>
-    value === undefined ? undefined : count(field, value, most, least);
   return {
+    ...toStored(settingsFromWire("job", job.settings, job)),
     name: check.text("job.name", job.name, JOB_NAME_CHARS_MAX),
     bundle: check.sha256("job.bundle_sha256", job.bundleSha256),
     inputs: inputsFromWire("job.inputs", job.inputs),
@@ -166,38 +150,7 @@ function specFromWire(job: wire.JobSpec): JobSpec {
     overwrite: job.overwrite,
     params: paramsFromWire("job.params_msgpack", job.paramsMsgpack),
     environment: environmentFromWire("job.environment", job.environment),
-    partitions: optional("job.partitions", job.partitions, PARTITIONS_MAX, 1),
-    splitBytes: optional(
-      "job.split_bytes",
-      job.splitBytes,
-      Number.MAX_SAFE_INTEGER,
-      SPLIT_BYTES_MIN,
-    ),
-    memoryBytes: optional(
-      "job.memory_bytes",
-      job.memoryBytes,
-      SLOT_MEMORY_BYTES_MAX,
-      SLOT_MEMORY_BYTES_MIN,
-    ),
-    skipBadRecords: optional(
-      "job.skip_bad_records",
-      job.skipBadRecords,
-      Number.MAX_SAFE_INTEGER,
-      0,
-    ),
-    taskTimeoutMs: optional(
-      "job.task_timeout_ms",
-      job.taskTimeoutMs,
-      TASK_TIMEOUT_MS_MAX,
-      TASK_TIMEOUT_MS_MIN,
-    ),
-    attemptsMax: optional("job.attempts_max", job.attemptsMax, ATTEMPTS_MAX_LIMIT, 1),
-    priority: priorityFromWire("job.priority", job.priority),
-    slowStart:
-      job.slowStart === undefined ? undefined : shareFromWire("job.slow_start", job.slowStart),
-    backups: job.backups,
-    mapTasks: optional("job.map_tasks", job.mapTasks, SPLITS_MAX, 1),
-    oneFile: job.oneFile,
+    priority: job.priority,
     ...(job.command.length > 0 && { command: commandFromWire("job.command", job.command) }),
   };
 }
@@ -214,15 +167,6 @@ function inputsFromWire(field: string, inputs: readonly string[]): string[] {
   return check.list(field, inputs, limits.INPUTS_MAX, (name, input) =>
     check.path(name, input, limits.PATH_CHARS_MAX),
   );
-}
-
-function priorityFromWire(field: string, priority: number): number {
-  return check.count(field, priority, limits.PRIORITY_MAX, -limits.PRIORITY_MAX);
-}
-
-function shareFromWire(field: string, value: number): number {
-  if (value >= 0 && value <= 1) return value;
-  throw check.invalid(field, `is ${value}, which is not from 0 to 1`);
 }
 
 export function summaryToWire(summary: JobSummary): wire.JobSummary {
@@ -248,7 +192,7 @@ export function summaryFromWire(field: string, summary: wire.JobSummary | undefi
       received.endedMs === undefined
         ? undefined
         : check.count(`${field}.ended_ms`, received.endedMs),
-    priority: priorityFromWire(`${field}.priority`, received.priority),
+    priority: check.count(`${field}.priority`, received.priority, PRIORITY_MAX, -PRIORITY_MAX),
     map: phaseProgressFromWire(`${field}.map`, received.map),
     reduce: phaseProgressFromWire(`${field}.reduce`, received.reduce),
     runningAttempts: check.count(`${field}.running_attempts`, received.runningAttempts),
@@ -273,6 +217,7 @@ export function reportToWire(report: JobReport): wire.GetJobResponse {
       bundleSha256: check.sha256Bytes(report.failed.bundle),
       inputs: [...report.failed.inputs],
       paramsMsgpack: report.failed.params,
+      settings: settingsToWire(report.failed.settings),
     },
   };
 }
@@ -293,6 +238,7 @@ export function reportFromWire(report: wire.GetJobResponse): JobReport {
       bundle: check.sha256("failed.bundle_sha256", report.failed.bundleSha256),
       inputs: inputsFromWire("failed.inputs", report.failed.inputs),
       params: paramsFromWire("failed.params_msgpack", report.failed.paramsMsgpack),
+      settings: settingsFromWire("failed", report.failed.settings),
     },
   };
 }

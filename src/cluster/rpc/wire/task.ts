@@ -16,6 +16,7 @@ import {
   SPLITS_MAX,
   TASK_TIMEOUT_MS_MAX,
 } from "../../../base/limits.ts";
+import { type Settings, settingOf } from "../../../base/settings.ts";
 import type { SampleWindow } from "../../../engine/task/task-spec.ts";
 import type { UploadTarget } from "../../../files/stores/remote-url.ts";
 import {
@@ -30,6 +31,7 @@ import * as check from "./checks.ts";
 import { userCountersFromWire, userCountersToWire } from "./counters.ts";
 import { skippedFromWire, skippedToWire } from "./failure.ts";
 import { splitFromWire, splitToWire } from "./input.ts";
+import { settingsFromWire, settingsToWire } from "./settings.ts";
 
 /** The settings for all attempts of a job. They are sent once per worker. */
 export interface JobSetup {
@@ -46,9 +48,8 @@ export interface JobSetup {
   readonly previous: Readonly<Record<string, number>>;
   readonly output: "part" | "step";
   readonly outputPath: string;
-  readonly taskTimeoutMs: number;
-  /** Lowers the memory of one slot for this job; undefined to use the worker's setting. */
-  readonly memoryBytesMax: number | undefined;
+  /** `memoryBytes` can only lower the memory that the worker has for a slot. */
+  readonly settings: Settings;
 }
 
 /** The assignment of one attempt. */
@@ -77,6 +78,7 @@ export type AssignedTask =
 const OUTPUTS = { part: ReduceOutput.PART, step: ReduceOutput.STEP } as const;
 
 export function setupToWire(setup: JobSetup): WireSetup {
+  const { memoryBytes = 0, taskTimeoutMs: _, ...others } = setup.settings;
   return {
     jobId: setup.job,
     bundleSha256: check.sha256Bytes(setup.bundle),
@@ -88,8 +90,9 @@ export function setupToWire(setup: JobSetup): WireSetup {
     previousCounters: userCountersToWire(setup.previous),
     output: check.numberOf(setup.output, OUTPUTS),
     outputPath: setup.outputPath,
-    taskTimeoutMs: setup.taskTimeoutMs,
-    memoryBytesMax: setup.memoryBytesMax ?? 0,
+    taskTimeoutMs: settingOf(setup.settings, "taskTimeoutMs"),
+    memoryBytesMax: memoryBytes,
+    settings: settingsToWire(others),
   };
 }
 
@@ -105,15 +108,18 @@ export function setupFromWire(wire: WireSetup): JobSetup {
     previous: userCountersFromWire("job_setup.previous_counters", wire.previousCounters),
     output: check.choice("job_setup.output", wire.output, OUTPUTS),
     outputPath: check.path("job_setup.output_path", wire.outputPath, limits.PATH_CHARS_MAX),
-    taskTimeoutMs: check.count(
-      "job_setup.task_timeout_ms",
-      wire.taskTimeoutMs,
-      TASK_TIMEOUT_MS_MAX,
-      1,
-    ),
-    memoryBytesMax:
-      check.count("job_setup.memory_bytes_max", wire.memoryBytesMax, SLOT_MEMORY_BYTES_MAX) ||
-      undefined,
+    settings: {
+      ...settingsFromWire("job_setup", wire.settings),
+      taskTimeoutMs: check.count(
+        "job_setup.task_timeout_ms",
+        wire.taskTimeoutMs,
+        TASK_TIMEOUT_MS_MAX,
+        1,
+      ),
+      memoryBytes:
+        check.count("job_setup.memory_bytes_max", wire.memoryBytesMax, SLOT_MEMORY_BYTES_MAX) ||
+        undefined,
+    },
   };
 }
 

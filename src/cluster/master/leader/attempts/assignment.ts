@@ -4,7 +4,7 @@
 
 import type { SkippedRecord } from "../../../../api/results/failure.ts";
 import type { JobId } from "../../../../base/ids.ts";
-import { TASK_TIMEOUT_MS_DEFAULT } from "../../../../base/limits.ts";
+import { fromStored } from "../../../../base/settings.ts";
 import { uploadOf } from "../../../../engine/plan/step-output.ts";
 import type { AttemptRef } from "../../../../engine/scheduler/command.ts";
 import type { JobSpec } from "../../../rpc/wire/job.ts";
@@ -24,8 +24,7 @@ export function setupOf(job: JobId, spec: JobSpec, step: PlannedStep): JobSetup 
     previous: step.previous,
     output: step.output.kind,
     outputPath: step.output.path,
-    taskTimeoutMs: spec.taskTimeoutMs ?? TASK_TIMEOUT_MS_DEFAULT,
-    memoryBytesMax: spec.memoryBytes,
+    settings: fromStored(spec),
   };
 }
 

@@ -7,7 +7,8 @@ import type { AttemptLabel } from "../../../../api/context.ts";
 import type { StepLabel } from "../../../../api/results/report.ts";
 import { messageOf, SheafError } from "../../../../base/error.ts";
 import { type JobId, ownerOf, type WorkerName } from "../../../../base/ids.ts";
-import { ATTEMPTS_MAX_DEFAULT, LOSSES_MAX } from "../../../../base/limits.ts";
+import { LOSSES_MAX } from "../../../../base/limits.ts";
+import { fromStored, settingOf } from "../../../../base/settings.ts";
 import {
   type AttemptState,
   attemptOf,
@@ -26,11 +27,6 @@ import { DriverQueue } from "./driver-queue.ts";
 import { isRecorded } from "./recorded-events.ts";
 import { RunningStep } from "./running-step.ts";
 import { planDifference } from "./same-plan.ts";
-
-/**
- * The share of the maps that must be completed before reduces start, unless the job says otherwise.
- */
-const SLOW_START_DEFAULT = 0.05;
 
 /** How drivers are made. */
 export interface JobDriversOptions {
@@ -177,17 +173,21 @@ export class JobDrivers {
     const active = this.#context.active.get(job.id)!;
     active.sample = undefined;
     active.planned = step;
-    const attemptsMax = job.spec.attemptsMax ?? ATTEMPTS_MAX_DEFAULT;
+    const settings = fromStored(job.spec);
     const submit = {
       type: "submit-job",
       job: stepJobId(job.id, label),
       mapTasks: splits.length,
       reduceTasks: partitions,
-      limits: { attemptsMax, lossesMax: LOSSES_MAX, skippedMax },
+      limits: {
+        attemptsMax: settingOf(settings, "maxAttempts"),
+        lossesMax: LOSSES_MAX,
+        skippedMax,
+      },
       skipped,
       priority: job.spec.priority,
-      slowStart: job.spec.slowStart ?? SLOW_START_DEFAULT,
-      speculation: job.spec.backups ?? true,
+      slowStart: settingOf(settings, "slowStart"),
+      speculation: settingOf(settings, "backups"),
       mapHosts,
     } as const;
     const facts = { job: job.id, label, planHash: hash, boundaries, submit };

@@ -171,9 +171,20 @@ export interface JobSpec {
    * items, and 64 KiB in total. Values of environment variables are left out. May be empty.
    */
   command: string[];
+  /**
+   * The job's settings by the names of the options of `run()`, such as "maxAttempts": numbers in
+   * decimal, "true" or "false". If a field above has a value for a setting, that value counts.
+   * Unknown names are ignored.
+   */
+  settings: Map<string, string>;
 }
 
 export interface JobSpec_EnvironmentEntry {
+  key: string;
+  value: string;
+}
+
+export interface JobSpec_SettingsEntry {
   key: string;
   value: string;
 }
@@ -290,6 +301,13 @@ export interface FailedJob {
   inputs: string[];
   /** The params, as in JobSpec. */
   paramsMsgpack: Uint8Array;
+  /** The settings, as in JobSpec. */
+  settings: Map<string, string>;
+}
+
+export interface FailedJob_SettingsEntry {
+  key: string;
+  value: string;
 }
 
 /** An attempt that runs now. */
@@ -674,6 +692,7 @@ function createBaseJobSpec(): JobSpec {
     mapTasks: undefined,
     oneFile: undefined,
     command: [],
+    settings: new Map(),
   };
 }
 
@@ -736,6 +755,9 @@ export const JobSpec: MessageFns<JobSpec> = {
     for (const v of message.command) {
       writer.uint32(154).string(v!);
     }
+    message.settings.forEach((value, key) => {
+      JobSpec_SettingsEntry.encode({ key: key as any, value }, writer.uint32(162).fork()).join();
+    });
     return writer;
   },
 
@@ -907,6 +929,17 @@ export const JobSpec: MessageFns<JobSpec> = {
             message.command.push(reader.string());
             continue;
           }
+          case 20: {
+            if (tag !== 162) {
+              break;
+            }
+
+            const entry20 = JobSpec_SettingsEntry.decode(reader, reader.uint32());
+            if (entry20.value !== undefined) {
+              message.settings.set(entry20.key, entry20.value);
+            }
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -945,6 +978,63 @@ export const JobSpec_EnvironmentEntry: MessageFns<JobSpec_EnvironmentEntry> = {
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
       const message = createBaseJobSpec_EnvironmentEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseJobSpec_SettingsEntry(): JobSpec_SettingsEntry {
+  return { key: "", value: "" };
+}
+
+export const JobSpec_SettingsEntry: MessageFns<JobSpec_SettingsEntry> = {
+  encode(message: JobSpec_SettingsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): JobSpec_SettingsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseJobSpec_SettingsEntry();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
@@ -1574,7 +1664,7 @@ export const GetJobResponse: MessageFns<GetJobResponse> = {
 };
 
 function createBaseFailedJob(): FailedJob {
-  return { bundleSha256: new Uint8Array(0), inputs: [], paramsMsgpack: new Uint8Array(0) };
+  return { bundleSha256: new Uint8Array(0), inputs: [], paramsMsgpack: new Uint8Array(0), settings: new Map() };
 }
 
 export const FailedJob: MessageFns<FailedJob> = {
@@ -1588,6 +1678,9 @@ export const FailedJob: MessageFns<FailedJob> = {
     if (message.paramsMsgpack.length !== 0) {
       writer.uint32(26).bytes(message.paramsMsgpack);
     }
+    message.settings.forEach((value, key) => {
+      FailedJob_SettingsEntry.encode({ key: key as any, value }, writer.uint32(34).fork()).join();
+    });
     return writer;
   },
 
@@ -1626,6 +1719,74 @@ export const FailedJob: MessageFns<FailedJob> = {
             }
 
             message.paramsMsgpack = reader.bytes();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            const entry4 = FailedJob_SettingsEntry.decode(reader, reader.uint32());
+            if (entry4.value !== undefined) {
+              message.settings.set(entry4.key, entry4.value);
+            }
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseFailedJob_SettingsEntry(): FailedJob_SettingsEntry {
+  return { key: "", value: "" };
+}
+
+export const FailedJob_SettingsEntry: MessageFns<FailedJob_SettingsEntry> = {
+  encode(message: FailedJob_SettingsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FailedJob_SettingsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFailedJob_SettingsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
             continue;
           }
         }

@@ -73,6 +73,8 @@ export interface JobSetup {
   taskTimeoutMs: number;
   /** The job's limit for the buffer size of one slot. With 0, the worker's own size applies. */
   memoryBytesMax: number;
+  /** The job's other settings, as in JobSpec. */
+  settings: Map<string, string>;
 }
 
 export interface JobSetup_EnvironmentEntry {
@@ -83,6 +85,11 @@ export interface JobSetup_EnvironmentEntry {
 export interface JobSetup_PreviousCountersEntry {
   key: string;
   value: number;
+}
+
+export interface JobSetup_SettingsEntry {
+  key: string;
+  value: string;
 }
 
 /** The boundaries between the partitions of a job that partitions by range. */
@@ -275,6 +282,7 @@ function createBaseJobSetup(): JobSetup {
     outputPath: "",
     taskTimeoutMs: 0,
     memoryBytesMax: 0,
+    settings: new Map(),
   };
 }
 
@@ -316,6 +324,9 @@ export const JobSetup: MessageFns<JobSetup> = {
     if (message.memoryBytesMax !== 0) {
       writer.uint32(96).uint64(message.memoryBytesMax);
     }
+    message.settings.forEach((value, key) => {
+      JobSetup_SettingsEntry.encode({ key: key as any, value }, writer.uint32(106).fork()).join();
+    });
     return writer;
   },
 
@@ -434,6 +445,17 @@ export const JobSetup: MessageFns<JobSetup> = {
             message.memoryBytesMax = longToNumber(reader.uint64());
             continue;
           }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            const entry13 = JobSetup_SettingsEntry.decode(reader, reader.uint32());
+            if (entry13.value !== undefined) {
+              message.settings.set(entry13.key, entry13.value);
+            }
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -546,6 +568,63 @@ export const JobSetup_PreviousCountersEntry: MessageFns<JobSetup_PreviousCounter
             }
 
             message.value = longToNumber(reader.sint64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseJobSetup_SettingsEntry(): JobSetup_SettingsEntry {
+  return { key: "", value: "" };
+}
+
+export const JobSetup_SettingsEntry: MessageFns<JobSetup_SettingsEntry> = {
+  encode(message: JobSetup_SettingsEntry, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.key !== "") {
+      writer.uint32(10).string(message.key);
+    }
+    if (message.value !== "") {
+      writer.uint32(18).string(message.value);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): JobSetup_SettingsEntry {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseJobSetup_SettingsEntry();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.key = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.value = reader.string();
             continue;
           }
         }

@@ -42,10 +42,11 @@ const pages = namesIn("docs/how-to", ".md").filter((name) => name !== "README");
 /**
  * Pages whose commands need more than a checkout. Others test them: how-to-s3.test.ts, test/docker,
  * test/cluster, test/spark, databases.test.ts, and test/windows for `systems`. No test runs the
- * commands of `kubernetes`.
+ * commands of `kubernetes`, and `cloud-stores` has none.
  */
 const followedElsewhere = [
   "api-calls",
+  "cloud-stores",
   "cluster",
   "databases",
   "docker",

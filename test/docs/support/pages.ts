@@ -31,7 +31,10 @@ export function allPages(): Page[] {
   const docs = readdirSync(join(ROOT, "docs"), { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".md"))
     .map((name) => `docs/${name.replaceAll("\\", "/")}`);
-  return ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", ...docs.sort()].map(readPage);
+  const bench = ["bench/README.md", "bench/RESULTS.md"];
+  return ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", ...bench, ...docs.sort()].map(
+    readPage,
+  );
 }
 
 /**

@@ -19,9 +19,8 @@ import { Shell } from "./support/shell.ts";
 const NOT_RUN: readonly (readonly [page: string, command: string, why: string])[] = [
   ["README.md", "npm run demo", ".ci/run runs it"],
   ["README.md", "npm test", "this is it"],
+  ["README.md", "npm run test:all", "this is it"],
   ["README.md", "npm install path/to/sheaf", "test/package installs"],
-  ["README.md", "npm install path/to/sheaf-0.1.0.tgz", "likewise"],
-  ["README.md", "npm install git+ssh://YOUR-GIT-HOST/sheaf.git", "likewise"],
   ["README.md", "docker compose -f deploy/compose.yaml up --detach", "test/docker runs it"],
   [
     "README.md",

@@ -21,9 +21,9 @@ import { openReader } from "../engine/task/read/open-reader.ts";
 import { isCausedByRecord, originOf, SharedFailure } from "../engine/task/record-failure.ts";
 import { openSink, type ReduceSink } from "../engine/task/reduce/reduce-sink.ts";
 import { runSampleAttempt } from "../engine/task/sample-attempt.ts";
-import { uploadPart } from "../files/commit/part/part-upload.ts";
 import type { RunRegion } from "../files/commit/region.ts";
 import { stepRunPath } from "../files/commit/step-runs.ts";
+import { uploadPart } from "../files/stores/s3/commit/s3-upload.ts";
 import type { AttemptRecorder, EndedAttempt } from "../history/attempt-recorder.ts";
 import { runSequentially, type SequentialPlace, type Turn } from "./sequential.ts";
 

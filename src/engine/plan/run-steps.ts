@@ -138,7 +138,7 @@ class StepRunner {
     const { executor, files, signal } = this.#run;
     if (executor.isLocal === true || format.locate !== undefined) return format;
     if (!files.some(({ path }) => isHdfsUrl(path))) return format;
-    const { locateBlocks } = await import("./input/block-places.ts");
+    const { locateBlocks } = await import("../../files/stores/hdfs/block-places.ts");
     return { ...format, locate: await unlessCancelled(locateBlocks(files, signal), signal) };
   }
 

@@ -4,11 +4,11 @@
  */
 
 import { FolderCommitter } from "../stores/disk/folder-committer.ts";
+import { LocalOutputFile } from "../stores/disk/local-output-file.ts";
 import { isHdfsUrl } from "../stores/hdfs/hdfs-url.ts";
 import { isS3Url } from "../stores/s3/s3-url.ts";
 import { folderBeside } from "./one-file/folder-beside.ts";
 import type { JoinParts } from "./one-file/join-parts.ts";
-import { LocalOutputFile } from "./one-file/local-output-file.ts";
 import { STANDARD_STREAM, StandardOutputCommitter } from "./one-file/standard-output.ts";
 import type { OutputCommitter, OutputCommitterOptions } from "./output-committer.ts";
 
@@ -32,14 +32,14 @@ export async function openCommitter(options: OpenOptions): Promise<OutputCommitt
   if (isS3Url(output)) {
     const { S3Committer } = await import("../stores/s3/commit/s3-committer.ts");
     if (join === undefined) return new S3Committer(rest);
-    const { S3OutputFile } = await import("./one-file/s3-output-file.ts");
+    const { S3OutputFile } = await import("../stores/s3/commit/s3-output-file.ts");
     const file = new S3OutputFile(output, { overwrite, join });
     return new S3Committer({ ...rest, output: folderBeside(output), overwrite: true, file });
   }
   if (isHdfsUrl(output)) {
     const { HdfsCommitter } = await import("../stores/hdfs/commit/hdfs-committer.ts");
     if (join === undefined) return new HdfsCommitter(rest);
-    const { HdfsOutputFile } = await import("./one-file/hdfs-output-file.ts");
+    const { HdfsOutputFile } = await import("../stores/hdfs/commit/hdfs-output-file.ts");
     const file = new HdfsOutputFile(output, { overwrite, join });
     return new HdfsCommitter({ ...rest, output: folderBeside(file.output), overwrite: true, file });
   }

@@ -13,9 +13,9 @@ import { join } from "node:path";
 import { assert } from "../../base/assert.ts";
 import { INPUT_BLOCK_BYTES, UPLOAD_PIECE_BYTES } from "../../base/limits.ts";
 import { isRemoteUrl, type UploadTarget } from "../stores/remote-url.ts";
+import { type FileUpload, uploadFile } from "../stores/s3/commit/s3-upload.ts";
 import { S3Store } from "../stores/s3/s3-store.ts";
 import { openOwnObject } from "./own-object.ts";
-import { type FileUpload, uploadFile } from "./part/part-upload.ts";
 import type { RunRegion } from "./region.ts";
 import { runWriteError } from "./run-error.ts";
 

@@ -18,10 +18,10 @@ import { nearest } from "../../base/wording/suggest.ts";
 import { linkToNowhere, notAFile, tooMany, unreadable } from "../input-error.ts";
 import { isHdfsUrl } from "../stores/hdfs/hdfs-url.ts";
 import { refuseOtherStore } from "../stores/other-stores.ts";
+import { findObjects } from "../stores/s3/find/find-objects.ts";
 import { isS3Url } from "../stores/s3/s3-url.ts";
 import { asOnDisk } from "./disk-names.ts";
 import { type FoundFile, type FoundInput, nameFiles } from "./file-names.ts";
-import { findObjects } from "./find-objects.ts";
 import { FolderTree } from "./folder-tree.ts";
 import { LeftOutNames } from "./left-out-names.ts";
 import { isGlob, matchGlob, splitGlob } from "./match-glob.ts";
@@ -73,7 +73,7 @@ interface Listing {
 async function findFiles(pattern: string, cwd: string, listing: Listing): Promise<FoundInput> {
   if (isS3Url(pattern)) return await findObjects(pattern, listing);
   if (isHdfsUrl(pattern)) {
-    const { findHdfsFiles } = await import("./find-hdfs-files.ts");
+    const { findHdfsFiles } = await import("../stores/hdfs/find-hdfs-files.ts");
     return await findHdfsFiles(pattern, listing);
   }
   refuseOtherStore(pattern);

@@ -5,8 +5,8 @@
 
 import { readFileSync } from "node:fs";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { locateBlocks } from "../../../src/engine/plan/input/block-places.ts";
 import { findInputFiles } from "../../../src/files/find/find-input-files.ts";
+import { locateBlocks } from "../../../src/files/stores/hdfs/block-places.ts";
 import { ClusterFolder } from "../../cluster/support/cluster-folder.ts";
 import { ClusterProcesses } from "../../cluster/support/cluster-processes.ts";
 import { GatedJob } from "../../cluster/support/gated-job.ts";

@@ -8,12 +8,12 @@ import { isOwnServer, TestBucket } from "../../../../../test/support/s3/bucket.t
 import { FAULTS, seededFaults } from "../../../../../test/support/s3/fault-proxy.ts";
 import { UPLOAD_PIECE_BYTES } from "../../../../base/limits.ts";
 import type { OutputCommitterOptions } from "../../../commit/output-committer.ts";
-import { uploadPart } from "../../../commit/part/part-upload.ts";
 import { PartWriter } from "../../../commit/part/part-writer.ts";
 import type { WrittenPart } from "../../../commit/part/written.ts";
 import { findInputFiles } from "../../../find/find-input-files.ts";
 import { S3Store } from "../s3-store.ts";
 import { S3Committer } from "./s3-committer.ts";
+import { uploadPart } from "./s3-upload.ts";
 
 let bucket: TestBucket;
 let folder: string;

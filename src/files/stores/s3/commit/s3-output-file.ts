@@ -5,20 +5,24 @@
 
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { JoinedFile } from "../../../api/results/manifest.ts";
-import { SheafError } from "../../../base/error.ts";
-import { planningPolicy } from "../../stores/s3/s3-settings.ts";
-import { S3Store } from "../../stores/s3/s3-store.ts";
-import { parseS3Url, type S3Location, s3Url } from "../../stores/s3/s3-url.ts";
-import { uploadFile } from "../part/part-upload.ts";
-import { hasChecksum, type JoinParts, type StoredPart } from "./join-parts.ts";
+import type { JoinedFile } from "../../../../api/results/manifest.ts";
+import { SheafError } from "../../../../base/error.ts";
+import {
+  hasChecksum,
+  type JoinParts,
+  type StoredPart,
+} from "../../../commit/one-file/join-parts.ts";
 import {
   fileAppeared,
   fileExists,
   type OutputFile,
   PRIVATE_NAME,
   writeJoined,
-} from "./output-file.ts";
+} from "../../../commit/one-file/output-file.ts";
+import { planningPolicy } from "../s3-settings.ts";
+import { S3Store } from "../s3-store.ts";
+import { parseS3Url, type S3Location, s3Url } from "../s3-url.ts";
+import { uploadFile } from "./s3-upload.ts";
 
 export class S3OutputFile implements OutputFile {
   readonly output: string;

@@ -6,19 +6,19 @@
  * parts of a run that failed, or of one that is still writing, are never read.
  */
 
-import { compressionOf } from "../../api/input.ts";
-import { compareUtf8 } from "../../base/bytes/compare-utf8.ts";
-import { SheafError } from "../../base/error.ts";
-import { INPUT_FILES_MAX } from "../../base/limits.ts";
-import { tooMany } from "../input-error.ts";
-import { planningPolicy } from "../stores/s3/s3-settings.ts";
-import { S3Store, type StoredObject } from "../stores/s3/s3-store.ts";
-import { parseS3Url, type S3Location, s3Url } from "../stores/s3/s3-url.ts";
+import { compressionOf } from "../../../../api/input.ts";
+import { compareUtf8 } from "../../../../base/bytes/compare-utf8.ts";
+import { SheafError } from "../../../../base/error.ts";
+import { INPUT_FILES_MAX } from "../../../../base/limits.ts";
+import type { FoundFile, FoundInput } from "../../../find/file-names.ts";
+import { KeyTree } from "../../../find/key-tree.ts";
+import type { LeftOutNames } from "../../../find/left-out-names.ts";
+import { isGlob, literalStart, matchGlob, splitGlob } from "../../../find/match-glob.ts";
+import { tooMany } from "../../../input-error.ts";
+import { planningPolicy } from "../s3-settings.ts";
+import { S3Store, type StoredObject } from "../s3-store.ts";
+import { parseS3Url, type S3Location, s3Url } from "../s3-url.ts";
 import { requireNotArchived, requireReadable } from "./archived-objects.ts";
-import type { FoundFile, FoundInput } from "./file-names.ts";
-import { KeyTree } from "./key-tree.ts";
-import type { LeftOutNames } from "./left-out-names.ts";
-import { isGlob, literalStart, matchGlob, splitGlob } from "./match-glob.ts";
 import { onlyPublished } from "./published-parts.ts";
 
 /** State that the listings of all patterns share. */

@@ -6,16 +6,25 @@
 
 import { posix } from "node:path";
 import { crc32 } from "node:zlib";
-import type { JoinedFile } from "../../../api/results/manifest.ts";
-import { assert } from "../../../base/assert.ts";
-import { crc32Text } from "../../../base/bytes/checksum.ts";
-import { SheafError } from "../../../base/error.ts";
-import { inputWithin } from "../../stores/hdfs/commit/hdfs-output-check.ts";
-import { stagingGone } from "../../stores/hdfs/commit/hdfs-upload.ts";
-import { HdfsStore } from "../../stores/hdfs/hdfs-store.ts";
-import { type HdfsLocation, parseHdfsUrl } from "../../stores/hdfs/hdfs-url.ts";
-import { hasChecksum, type JoinParts, type StoredPart } from "./join-parts.ts";
-import { fileAppeared, fileExists, type OutputFile, PRIVATE_NAME } from "./output-file.ts";
+import type { JoinedFile } from "../../../../api/results/manifest.ts";
+import { assert } from "../../../../base/assert.ts";
+import { crc32Text } from "../../../../base/bytes/checksum.ts";
+import { SheafError } from "../../../../base/error.ts";
+import {
+  hasChecksum,
+  type JoinParts,
+  type StoredPart,
+} from "../../../commit/one-file/join-parts.ts";
+import {
+  fileAppeared,
+  fileExists,
+  type OutputFile,
+  PRIVATE_NAME,
+} from "../../../commit/one-file/output-file.ts";
+import { HdfsStore } from "../hdfs-store.ts";
+import { type HdfsLocation, parseHdfsUrl } from "../hdfs-url.ts";
+import { inputWithin } from "./hdfs-output-check.ts";
+import { stagingGone } from "./hdfs-upload.ts";
 
 export class HdfsOutputFile implements OutputFile {
   readonly output: string;

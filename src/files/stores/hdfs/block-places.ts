@@ -6,8 +6,8 @@
 
 import type { InputFile, InputPiece } from "../../../api/input.ts";
 import { inParallel } from "../../../base/in-parallel.ts";
-import { type HdfsBlock, HdfsStore } from "../../../files/stores/hdfs/hdfs-store.ts";
-import { isHdfsUrl, parseHdfsUrl } from "../../../files/stores/hdfs/hdfs-url.ts";
+import { type HdfsBlock, HdfsStore } from "./hdfs-store.ts";
+import { isHdfsUrl, parseHdfsUrl } from "./hdfs-url.ts";
 
 const FILES_MAX = 100_000;
 const ASKING_MS_MAX = 10_000;

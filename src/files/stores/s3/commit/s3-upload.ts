@@ -7,16 +7,16 @@
  */
 
 import { type FileHandle, open, rm } from "node:fs/promises";
-import { assert } from "../../../base/assert.ts";
-import { SheafError } from "../../../base/error.ts";
-import { UPLOAD_PIECE_BYTES, UPLOAD_PIECES_MAX } from "../../../base/limits.ts";
-import { exactSizeInWords } from "../../../base/wording/size.ts";
-import type { UploadTarget } from "../../stores/remote-url.ts";
-import { S3Store } from "../../stores/s3/s3-store.ts";
-import type { UploadedPiece } from "../../stores/s3/s3-uploads.ts";
-import { type S3Location, s3Url } from "../../stores/s3/s3-url.ts";
-import { outputError } from "../output-error.ts";
-import type { PartUpload, WrittenPart } from "./written.ts";
+import { assert } from "../../../../base/assert.ts";
+import { SheafError } from "../../../../base/error.ts";
+import { UPLOAD_PIECE_BYTES, UPLOAD_PIECES_MAX } from "../../../../base/limits.ts";
+import { exactSizeInWords } from "../../../../base/wording/size.ts";
+import { outputError } from "../../../commit/output-error.ts";
+import type { PartUpload, WrittenPart } from "../../../commit/part/written.ts";
+import type { UploadTarget } from "../../remote-url.ts";
+import { S3Store } from "../s3-store.ts";
+import type { UploadedPiece } from "../s3-uploads.ts";
+import { type S3Location, s3Url } from "../s3-url.ts";
 
 /** Pieces that are uploaded at the same time; each has its own buffer. */
 const PIECES_AT_ONCE = 3;
@@ -42,7 +42,7 @@ export async function uploadPart(
   const { bytes } = part;
   let uploaded: PartUpload;
   if ("url" in upload) {
-    const { uploadHdfsPart } = await import("../../stores/hdfs/commit/hdfs-upload.ts");
+    const { uploadHdfsPart } = await import("../../hdfs/commit/hdfs-upload.ts");
     uploaded = await uploadHdfsPart({ path: outputPath, bytes, url: upload.url, onAlive });
   } else {
     uploaded = await uploadFile(outputPath, bytes, upload, onAlive);

@@ -8,12 +8,12 @@ import {
   parseManifest,
   runOfPart,
   SUCCESS_FILE,
-} from "../../api/results/manifest.ts";
-import { SheafError } from "../../base/error.ts";
-import { inParallel } from "../../base/in-parallel.ts";
-import { MANIFEST_BYTES_MAX } from "../../base/limits.ts";
-import type { S3Store, StoredObject } from "../stores/s3/s3-store.ts";
-import { s3Url } from "../stores/s3/s3-url.ts";
+} from "../../../../api/results/manifest.ts";
+import { SheafError } from "../../../../base/error.ts";
+import { inParallel } from "../../../../base/in-parallel.ts";
+import { MANIFEST_BYTES_MAX } from "../../../../base/limits.ts";
+import type { S3Store, StoredObject } from "../s3-store.ts";
+import { s3Url } from "../s3-url.ts";
 
 const MANIFESTS_AT_ONCE = 16;
 

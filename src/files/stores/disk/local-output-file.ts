@@ -6,21 +6,21 @@ import type { JoinedFile } from "../../../api/results/manifest.ts";
 import { usage } from "../../../base/error.ts";
 import { mayHaveLostBytes, pathInText } from "../../../base/paths/path-bytes.ts";
 import { renameWhenFree } from "../../../base/paths/rename.ts";
-import { canonicalPath, entriesOf } from "../../stores/disk/check-folder.ts";
-import { linkIfAbsent } from "../../stores/disk/write-if-absent.ts";
-import { isRemoteUrl } from "../../stores/remote-url.ts";
-import { outputError } from "../output-error.ts";
-import type { SizeAndChecksum } from "../part/part-writer.ts";
-import { checksumOf } from "../verify-output.ts";
-import { folderBeside } from "./folder-beside.ts";
-import type { JoinParts, StoredPart } from "./join-parts.ts";
+import { folderBeside } from "../../commit/one-file/folder-beside.ts";
+import type { JoinParts, StoredPart } from "../../commit/one-file/join-parts.ts";
 import {
   fileAppeared,
   fileExists,
   type OutputFile,
   PRIVATE_NAME,
   writeJoined,
-} from "./output-file.ts";
+} from "../../commit/one-file/output-file.ts";
+import { outputError } from "../../commit/output-error.ts";
+import type { SizeAndChecksum } from "../../commit/part/part-writer.ts";
+import { checksumOf } from "../../commit/verify-output.ts";
+import { isRemoteUrl } from "../remote-url.ts";
+import { canonicalPath, entriesOf } from "./check-folder.ts";
+import { linkIfAbsent } from "./write-if-absent.ts";
 
 /** The names that an earlier job may have left in the manifest folder beside the file. */
 const OWN_ENTRY = /^(?:_SUCCESS|_bad|_logs|part-\d{5,}(?:\.gz)?)$/;

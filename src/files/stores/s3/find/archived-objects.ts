@@ -3,11 +3,11 @@
  * be read only after a copy of it was restored.
  */
 
-import { SheafError } from "../../base/error.ts";
-import { inParallel } from "../../base/in-parallel.ts";
-import { archivedWords } from "../stores/s3/archived.ts";
-import type { S3Store, StoredObject } from "../stores/s3/s3-store.ts";
-import { s3Url } from "../stores/s3/s3-url.ts";
+import { SheafError } from "../../../../base/error.ts";
+import { inParallel } from "../../../../base/in-parallel.ts";
+import { archivedWords } from "../archived.ts";
+import type { S3Store, StoredObject } from "../s3-store.ts";
+import { s3Url } from "../s3-url.ts";
 
 const REQUESTS_AT_ONCE = 16;
 /** S3 Intelligent-Tiering may archive objects that were not read for this time. */

@@ -5,19 +5,19 @@
  */
 
 import { posix } from "node:path";
-import { compressionOf } from "../../api/input.ts";
-import { compareUtf8 } from "../../base/bytes/compare-utf8.ts";
-import { SheafError } from "../../base/error.ts";
-import { inParallel } from "../../base/in-parallel.ts";
-import { INPUT_FILES_MAX } from "../../base/limits.ts";
-import { tooMany } from "../input-error.ts";
-import { type HdfsEntry, HdfsStore } from "../stores/hdfs/hdfs-store.ts";
-import { parseHdfsUrl } from "../stores/hdfs/hdfs-url.ts";
-import type { FoundInput } from "./file-names.ts";
-import { visibleEntries } from "./hidden-names.ts";
-import type { LeftOutNames } from "./left-out-names.ts";
-import { isGlob, matchGlob, splitGlob } from "./match-glob.ts";
-import type { Tree } from "./tree.ts";
+import { compressionOf } from "../../../api/input.ts";
+import { compareUtf8 } from "../../../base/bytes/compare-utf8.ts";
+import { SheafError } from "../../../base/error.ts";
+import { inParallel } from "../../../base/in-parallel.ts";
+import { INPUT_FILES_MAX } from "../../../base/limits.ts";
+import type { FoundInput } from "../../find/file-names.ts";
+import { visibleEntries } from "../../find/hidden-names.ts";
+import type { LeftOutNames } from "../../find/left-out-names.ts";
+import { isGlob, matchGlob, splitGlob } from "../../find/match-glob.ts";
+import type { Tree } from "../../find/tree.ts";
+import { tooMany } from "../../input-error.ts";
+import { type HdfsEntry, HdfsStore } from "./hdfs-store.ts";
+import { parseHdfsUrl } from "./hdfs-url.ts";
 
 const FOLDERS_AT_ONCE = 16;
 

@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { errorFrom } from "../../../test/support/input-bytes.ts";
-import { InputFolder } from "../../../test/support/input-folder.ts";
-import { isOwnServer, TestBucket } from "../../../test/support/s3/bucket.ts";
-import { seededFaults } from "../../../test/support/s3/fault-proxy.ts";
-import { zeroTaskCounters } from "../../api/results/counters.ts";
-import { buildManifest, manifestText } from "../../api/results/manifest.ts";
-import { findInputFiles } from "./find-input-files.ts";
-import { LeftOutNames } from "./left-out-names.ts";
+import { errorFrom } from "../../../../../test/support/input-bytes.ts";
+import { InputFolder } from "../../../../../test/support/input-folder.ts";
+import { isOwnServer, TestBucket } from "../../../../../test/support/s3/bucket.ts";
+import { seededFaults } from "../../../../../test/support/s3/fault-proxy.ts";
+import { zeroTaskCounters } from "../../../../api/results/counters.ts";
+import { buildManifest, manifestText } from "../../../../api/results/manifest.ts";
+import { findInputFiles } from "../../../find/find-input-files.ts";
+import { LeftOutNames } from "../../../find/left-out-names.ts";
 
 let bucket: TestBucket;
 beforeAll(async () => {

@@ -22,8 +22,8 @@ import { isCausedByRecord, originOf, SharedFailure } from "../engine/task/record
 import { openSink, type ReduceSink } from "../engine/task/reduce/reduce-sink.ts";
 import { runSampleAttempt } from "../engine/task/sample-attempt.ts";
 import type { RunRegion } from "../files/commit/region.ts";
+import { uploadPart } from "../files/commit/run-transfer.ts";
 import { stepRunPath } from "../files/commit/step-runs.ts";
-import { uploadPart } from "../files/stores/s3/commit/s3-upload.ts";
 import type { AttemptRecorder, EndedAttempt } from "../history/attempt-recorder.ts";
 import { runSequentially, type SequentialPlace, type Turn } from "./sequential.ts";
 

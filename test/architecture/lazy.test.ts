@@ -44,8 +44,10 @@ test("sheaf run loads neither gRPC nor src/cluster/rpc nor the code of other com
     expect(sources.some((path) => path.endsWith("src/local/run.ts"))).toBe(true);
     expect(sources.some((path) => path.endsWith("src/engine/slot/slot-thread.ts"))).toBe(true);
     expect(sources.filter((path) => /src\/cluster\/rpc\/|@grpc|protobuf/.test(path))).toEqual([]);
-    const hdfs = sources.filter((path) => /hdfs|htmlparser2/.test(path.replace(/.*src\//, "")));
-    expect(hdfs.filter((path) => !path.endsWith("src/files/stores/hdfs/hdfs-url.ts"))).toEqual([]);
+    const stores = sources.filter((path) =>
+      /stores\/(?!disk\/)[\w-]+\/|htmlparser2/.test(path.replace(/.*src\//, "")),
+    );
+    expect(stores.filter((path) => !/\/(s3|hdfs)-url\.ts$/.test(path))).toEqual([]);
     expect(loaded).toContain("NativeModule zlib");
     // Each thread would need 5 ms to load Node's TLS.
     expect(loaded.filter((name) => /^NativeModule (tls|https?)$/.test(name))).toEqual([]);

@@ -9,7 +9,8 @@
 import { basename } from "node:path";
 import type { OutputFormat } from "../../api/output.ts";
 import { usage } from "../../base/error.ts";
-import { type JoinParts, joinFramed, readPart } from "../../files/commit/one-file/join-parts.ts";
+import { joinFramed, readPart } from "../../files/commit/one-file/join-parts.ts";
+import type { JoinParts } from "../../files/commit/one-file/output-file.ts";
 import { STANDARD_STREAM } from "../../files/commit/one-file/standard-output.ts";
 
 /** A file extension, such as `.csv` or `.json.gz`. The number at the end of `v1.2` is not one. */

@@ -12,11 +12,10 @@ import { SheafError } from "../../base/error.ts";
 import { SPLIT_BYTES_DEFAULT } from "../../base/limits.ts";
 import { packageFacts } from "../../base/package-facts.ts";
 import { show } from "../../base/wording/show.ts";
-import type { OutputCommitter } from "../../files/commit/output-committer.ts";
+import type { OutputCommitter, StepRuns } from "../../files/commit/output-committer.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
-import type { StepRuns } from "../../files/commit/step-runs.ts";
 import type { LeftOutNames } from "../../files/find/left-out-names.ts";
-import { isHdfsUrl } from "../../files/stores/hdfs/hdfs-url.ts";
+import { locateFiles } from "../../files/stores/remote-url.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { AttemptFiles } from "./attempt-files.ts";
 import { throwIfCancelled, unlessCancelled } from "./cancellation.ts";
@@ -133,13 +132,12 @@ class StepRunner {
     );
   }
 
-  /** Adds the HDFS block locations to the format, unless the job has its own `located()`. */
+  /** Adds the locations of the files to the format, unless the job has its own `located()`. */
   async #located(format: ReadyStep["format"]): Promise<ReadyStep["format"]> {
     const { executor, files, signal } = this.#run;
     if (executor.isLocal === true || format.locate !== undefined) return format;
-    if (!files.some(({ path }) => isHdfsUrl(path))) return format;
-    const { locateBlocks } = await import("../../files/stores/hdfs/block-places.ts");
-    return { ...format, locate: await unlessCancelled(locateBlocks(files, signal), signal) };
+    const locate = await unlessCancelled(locateFiles(files, signal), signal);
+    return locate === undefined ? format : { ...format, locate };
   }
 
   async #runOnce(

@@ -1,20 +1,15 @@
 /**
  * The environment variables that a job's code sees on a cluster, both on workers and where a master
  * plans the job. The job gets the variables that were submitted with it. From the node's own
- * environment it gets only the variables for finding local files and for reaching S3 and HDFS. So
+ * environment it gets only the variables for finding local files and for reaching the stores. So
  * the node's secrets, such as its token, cannot leak into logs and outputs.
  */
 
+import { isStoreVariable } from "../../files/stores/remote-url.ts";
+
 const NAMES = ["HOME", "LANG", "NODE_EXTRA_CA_CERTS", "PATH", "SHEAF_KERNELS", "TMPDIR", "TZ"];
-const HADOOP_NAMES = [
-  "HADOOP_CONF_DIR",
-  "HADOOP_HOME",
-  "HADOOP_TOKEN_FILE_LOCATION",
-  "HADOOP_USER_NAME",
-];
 /** Node needs these variables to find folders on Windows, and spells them this way. */
 const WINDOWS_NAMES = ["SystemRoot", "TEMP", "TMP", "USERPROFILE"];
-const PREFIXES = ["AWS_", "LC_", "SHEAF_HDFS_", "SHEAF_S3_"];
 
 /** Combines the submitted variables with those of this process. Submitted ones take precedence. */
 export function jobEnvironment(
@@ -30,10 +25,7 @@ export function jobEnvironment(
 }
 
 function knownName(name: string): string | undefined {
-  const isKnown =
-    NAMES.includes(name) ||
-    HADOOP_NAMES.includes(name) ||
-    PREFIXES.some((prefix) => name.startsWith(prefix));
+  const isKnown = NAMES.includes(name) || name.startsWith("LC_") || isStoreVariable(name);
   return isKnown ? name : undefined;
 }
 

@@ -8,12 +8,10 @@
  */
 
 import type { Manifest } from "../../api/results/manifest.ts";
-import type { Part } from "../../api/results/report.ts";
-import type { UploadTarget } from "../stores/remote-url.ts";
+import type { Part, StepLabel } from "../../api/results/report.ts";
 import type { OutputFile } from "./one-file/output-file.ts";
-import type { WrittenPart } from "./part/written.ts";
+import type { UploadTarget, WrittenPart } from "./part/written.ts";
 import type { AttemptSideFiles, SideFileLabel, SideFiles } from "./side-files.ts";
-import type { StepRuns } from "./step-runs.ts";
 
 /** The options of a committer. */
 export interface OutputCommitterOptions {
@@ -104,4 +102,18 @@ export interface OutputCommitter {
    * throws.
    */
   abort(): void | Promise<void>;
+}
+
+/** Where runs pass from step to step. The remaining ones are removed when the output is published or aborted. */
+export interface StepRuns {
+  /**
+   * Makes the folder or prefix for the runs of one iteration of a step. Returns the path of a
+   * folder, or a URL.
+   */
+  open(step: StepLabel): string;
+  /**
+   * Removes this folder or prefix with its runs, after the next step has read them. It never
+   * throws.
+   */
+  remove(location: string): void | Promise<void>;
 }

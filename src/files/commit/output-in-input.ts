@@ -16,9 +16,7 @@ import { LeftOutNames } from "../find/left-out-names.ts";
 import { isGlob, matchGlob, splitGlob } from "../find/match-glob.ts";
 import type { TreeEntry } from "../find/tree.ts";
 import { canonicalPath } from "../stores/disk/check-folder.ts";
-import { isHdfsUrl, parseHdfsUrl } from "../stores/hdfs/hdfs-url.ts";
-import { isRemoteUrl } from "../stores/remote-url.ts";
-import { isS3Url, parseS3Url } from "../stores/s3/s3-url.ts";
+import { isRemoteUrl, remoteStoreOf } from "../stores/remote-url.ts";
 
 /** An output, and the inputs that must not include it. */
 export interface OutputInInputOptions {
@@ -51,25 +49,15 @@ export async function refuseOutputInInput(options: OutputInInputOptions): Promis
 /** Tells whether a pattern would match a part of the output. */
 type Includes = (pattern: string) => Promise<boolean>;
 
-/** The bucket or the file system of a URL, and the path in it; undefined for a local path. */
-async function remotePlace(url: string): Promise<{ store: string; key: string } | undefined> {
-  if (isS3Url(url)) {
-    const { bucket, key } = parseS3Url(url);
-    return { store: bucket, key };
-  }
-  if (!isHdfsUrl(url)) return undefined;
-  const { hdfsSettings } = await import("../stores/hdfs/hdfs-settings.ts");
-  const location = parseHdfsUrl(url);
-  return { store: hdfsSettings(location).nameNodes.join(), key: location.path.slice(1) };
-}
-
 function inputInStore(output: string, partName: string | undefined): Includes {
   const below = partName === undefined ? "" : `/${partName}`;
   const written = `${output.replace(/\/+$/, "")}${below}`;
   return async (pattern) => {
-    const { store, key } = (await remotePlace(written))!;
-    const input = await remotePlace(pattern);
-    if (input?.store !== store) return false;
+    const store = await remoteStoreOf(written);
+    const place = store?.writer?.place;
+    if (place === undefined || (await remoteStoreOf(pattern)) !== store) return false;
+    const [{ root: outputRoot, key }, input] = [place(written), place(pattern)];
+    if (input.root !== outputRoot) return false;
     const { folder, rest } = isGlob(input.key)
       ? splitGlob(input.key)
       : { folder: input.key.replace(/\/?$/, "/"), rest: undefined };

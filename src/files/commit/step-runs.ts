@@ -9,26 +9,8 @@ import { join } from "node:path";
 import type { StepLabel } from "../../api/results/report.ts";
 import { isRemoteUrl } from "../stores/remote-url.ts";
 import { makeFolder, removeQuietly } from "./folders.ts";
-import { stepRunName } from "./part/part-name.ts";
-
-/** The remaining runs are removed when the output is published or aborted. */
-export interface StepRuns {
-  /**
-   * Makes the folder or prefix for the runs of one iteration of a step. Returns the path of a
-   * folder, or a URL on S3 or HDFS.
-   */
-  open(step: StepLabel): string;
-  /**
-   * Removes this folder or prefix with its runs, after the next step has read them. It never
-   * throws.
-   */
-  remove(location: string): void | Promise<void>;
-}
-
-/** The name of the folder or prefix for the runs of one iteration. */
-export function stepRunsName({ step, iteration }: StepLabel): string {
-  return `runs-${step}-${iteration}`;
-}
+import type { StepRuns } from "./output-committer.ts";
+import { stepRunName, stepRunsName } from "./part/part-name.ts";
 
 /** The path or URL of an attempt's run. `location` comes from `StepRuns.open`. */
 export function stepRunPath(location: string, task: number, attempt: number): string {

@@ -5,38 +5,19 @@
  * in Hadoop.
  */
 
-import type { Stats } from "node:fs";
-import { access, constants, lstat, readdir, readlink, stat } from "node:fs/promises";
-import { basename, dirname, join, relative, resolve } from "node:path";
-import { compressionOf, type InputFile } from "../../api/input.ts";
-import { compareUtf8 } from "../../base/bytes/compare-utf8.ts";
-import { SheafError, systemCodeOf } from "../../base/error.ts";
-import { inParallel } from "../../base/in-parallel.ts";
-import { INPUT_FILES_MAX } from "../../base/limits.ts";
-import { pathText, portableName, portablePath, systemPath } from "../../base/paths/path-bytes.ts";
-import { nearest } from "../../base/wording/suggest.ts";
-import { linkToNowhere, notAFile, tooMany, unreadable } from "../input-error.ts";
-import { isHdfsUrl } from "../stores/hdfs/hdfs-url.ts";
-import { refuseOtherStore } from "../stores/other-stores.ts";
-import { findObjects } from "../stores/s3/find/find-objects.ts";
-import { isS3Url } from "../stores/s3/s3-url.ts";
-import { asOnDisk } from "./disk-names.ts";
-import { type FoundFile, type FoundInput, nameFiles } from "./file-names.ts";
-import { FolderTree } from "./folder-tree.ts";
+import { basename } from "node:path";
+import type { InputFile } from "../../api/input.ts";
+import { SheafError } from "../../base/error.ts";
+import type { Listing } from "../stores/store.ts";
+import { storeOf } from "../stores/store-of.ts";
+import { type FoundInput, nameFiles } from "./file-names.ts";
 import { LeftOutNames } from "./left-out-names.ts";
-import { isGlob, matchGlob, splitGlob } from "./match-glob.ts";
 import { memberMatcher, splitAtArchive } from "./member-pattern.ts";
 import { RepeatedFiles } from "./repeated-files.ts";
-import { withoutTextLinks } from "./text-links.ts";
-
-/** Parallel system calls: enough to hide the latency of a network file system. */
-const PARALLEL_CALLS = 32;
-/** At most this many names are compared for a "did you mean". */
-const SUGGESTIONS_MAX = 10_000;
 
 /**
  * Finds the files that the patterns name. A pattern is a file, a folder (which is read with all its
- * subfolders, but without hidden names) or a glob, on this machine, on S3 or on HDFS. Relative
+ * subfolders, but without hidden names) or a glob, in any store. Relative
  * patterns are below `cwd`. `leftOut` records the names that are not read.
  *
  * @throws SheafError `INPUT_MISSING` for a pattern that names no file, `INPUT_UNREADABLE` for a
@@ -51,9 +32,9 @@ export async function findInputFiles(
   const repeated = new RepeatedFiles();
   let count = 0;
   for (const pattern of patterns) {
-    const listing = { first: count, leftOut, repeated };
-    const found = await findFiles(pattern, cwd, listing).catch((error: unknown) =>
-      findInArchives(pattern, cwd, listing, error),
+    const listing = { cwd, first: count, leftOut, repeated };
+    const found = await findFiles(pattern, listing).catch((error: unknown) =>
+      findInArchives(pattern, listing, error),
     );
     inputs.push(found);
     count += found.files.length;
@@ -62,22 +43,8 @@ export async function findInputFiles(
   return nameFiles(inputs);
 }
 
-/** State that the listings of all patterns share. */
-interface Listing {
-  /** The number of files that the previous patterns named. */
-  readonly first: number;
-  readonly leftOut: LeftOutNames;
-  readonly repeated: RepeatedFiles;
-}
-
-async function findFiles(pattern: string, cwd: string, listing: Listing): Promise<FoundInput> {
-  if (isS3Url(pattern)) return await findObjects(pattern, listing);
-  if (isHdfsUrl(pattern)) {
-    const { findHdfsFiles } = await import("../stores/hdfs/find-hdfs-files.ts");
-    return await findHdfsFiles(pattern, listing);
-  }
-  refuseOtherStore(pattern);
-  return await findLocalFiles(pattern, cwd, listing);
+async function findFiles(pattern: string, listing: Listing): Promise<FoundInput> {
+  return await (await storeOf(pattern)).find(pattern, listing);
 }
 
 /**
@@ -86,191 +53,16 @@ async function findFiles(pattern: string, cwd: string, listing: Listing): Promis
  */
 async function findInArchives(
   pattern: string,
-  cwd: string,
   listing: Listing,
   missing: unknown,
 ): Promise<FoundInput> {
   const isMissing = missing instanceof SheafError && missing.code === "INPUT_MISSING";
   const split = isMissing ? splitAtArchive(pattern) : undefined;
   if (split === undefined) throw missing;
-  const { folder, files } = await findFiles(split.archive, cwd, listing);
+  const { folder, files } = await findFiles(split.archive, listing);
   // A folder may have the name of an archive.
   const match = memberMatcher(basename(split.archive));
   if (files.some(({ name }) => match(basename(name)) === -1)) throw missing;
   const { members } = split;
   return { folder, files: files.map((file) => ({ ...file, members, isPlain: false })) };
-}
-
-async function findLocalFiles(
-  pattern: string,
-  cwd: string,
-  { first, leftOut, repeated }: Listing,
-): Promise<FoundInput> {
-  const { folder, names } = await namesOf(pattern, cwd, leftOut);
-  if (first + names.length > INPUT_FILES_MAX) throw tooMany();
-  const files = await inParallel(names, PARALLEL_CALLS, async (name, index): Promise<FoundFile> => {
-    const found = join(folder, name);
-    const path = portablePath(found);
-    const stats = await statsOf(found);
-    repeated.see(path, stats);
-    return {
-      path,
-      name: portableName(name),
-      index: first + index,
-      sizeBytes: stats.size,
-      modifiedMs: stats.mtimeMs,
-      compression: compressionOf(name),
-      inode: stats.ino,
-      inodeChangedMs: stats.ctimeMs,
-    };
-  });
-  const own = repeated.withoutHardLinks(files, leftOut);
-  return { folder, files: await withoutTextLinks(own, leftOut) };
-}
-
-/** The folder of a pattern, and the files below it in the order in which they are read. */
-interface FoundNames {
-  readonly folder: string;
-  readonly names: readonly string[];
-}
-
-async function namesOf(pattern: string, cwd: string, leftOut: LeftOutNames): Promise<FoundNames> {
-  if (pattern === "") {
-    const message = "An input has an empty name. Name a file, a folder or a glob.";
-    throw new SheafError("INPUT_MISSING", message);
-  }
-  const path = await asOnDisk(resolve(cwd, pathText(pattern)));
-  const stats = await statIfThere(path, isGlob(pattern));
-  if (stats?.isDirectory()) return await namesInFolder(pattern, path, leftOut);
-  if (stats !== undefined) return { folder: dirname(path), names: [basename(path)] };
-  if (isGlob(pattern)) return await namesOfGlob(pattern, cwd, leftOut);
-  throw await missing(pattern, path, cwd);
-}
-
-async function namesInFolder(
-  pattern: string,
-  folder: string,
-  leftOut: LeftOutNames,
-): Promise<FoundNames> {
-  const tree = new FolderTree(folder);
-  const names = inOrder(tree, await tree.listFiles("", leftOut), leftOut);
-  if (names.length > 0) return { folder, names };
-  throw new SheafError(
-    "INPUT_MISSING",
-    `Cannot find any input in the folder "${pattern}": it holds no files ` +
-      '(names that begin with "." or "_" do not count).',
-    { data: { file: portablePath(folder) } },
-  );
-}
-
-async function namesOfGlob(
-  pattern: string,
-  cwd: string,
-  leftOut: LeftOutNames,
-): Promise<FoundNames> {
-  const { folder, rest } = splitGlob(pathText(pattern));
-  const root = await asOnDisk(resolve(cwd, folder));
-  const stats = await statIfThere(root, false);
-  if (stats === undefined) throw await missing(pattern, root, cwd);
-  const tree = new FolderTree(root);
-  const matched = stats.isDirectory() ? await matchGlob(tree, rest, leftOut) : [];
-  if (matched.length > 0) return { folder: root, names: inOrder(tree, matched, leftOut) };
-  throw new SheafError(
-    "INPUT_MISSING",
-    `Cannot find any input that matches "${pattern}" in ${cwd}. ` +
-      'Check the pattern; "*" stays within one folder, "**" goes down.',
-    { data: { file: pattern } },
-  );
-}
-
-function inOrder(tree: FolderTree, names: string[], leftOut: LeftOutNames): readonly string[] {
-  return tree.withoutLinks(names.sort(compareUtf8), leftOut);
-}
-
-/** The stats of a file; throws if it cannot be read. */
-async function statsOf(path: string): Promise<Stats> {
-  const systemName = systemPath(path);
-  let stats: Stats;
-  try {
-    stats = await stat(systemName);
-    if (stats.isFile()) await access(systemName, constants.R_OK);
-  } catch (error) {
-    const target = systemCodeOf(error) === "ENOENT" ? await targetOf(path) : undefined;
-    if (target !== undefined) throw linkToNowhere(portablePath(path), target);
-    throw unreadable(portablePath(path), error);
-  }
-  if (!stats.isFile()) throw notAFile(portablePath(path), kindOf(stats));
-  return stats;
-}
-
-/** The target of a link; undefined for anything else. */
-async function targetOf(path: string): Promise<string | undefined> {
-  return await readlink(systemPath(path)).catch(() => undefined);
-}
-
-function kindOf(stats: Stats): string {
-  if (stats.isFIFO()) return "a named pipe";
-  if (stats.isSocket()) return "a socket";
-  return stats.isDirectory() ? "a folder" : "a device";
-}
-
-/**
- * The stats of a path; undefined if it does not exist. A glob that is too long for a file name
- * counts as missing too.
- */
-async function statIfThere(path: string, mayBeGlob: boolean): Promise<Stats | undefined> {
-  try {
-    return await stat(systemPath(path));
-  } catch (error) {
-    const code = systemCodeOf(error);
-    if (code === "ENOENT" || code === "ENOTDIR") return undefined;
-    if (code === "ENAMETOOLONG" && mayBeGlob) return undefined;
-    throw unreadable(portablePath(path), error);
-  }
-}
-
-/**
- * The error for a path that does not exist. It says which part is missing, and suggests a similar
- * name.
- */
-async function missing(pattern: string, path: string, cwd: string): Promise<SheafError> {
-  const data = { data: { file: path } };
-  const target = await targetOf(path);
-  if (target !== undefined) {
-    return new SheafError(
-      "INPUT_MISSING",
-      `Cannot find the input "${pattern}": it is a link to "${target}", which is not there.`,
-      data,
-    );
-  }
-  const missingPath = await firstMissing(path);
-  const names = await readdir(dirname(missingPath)).catch(() => []);
-  const near = nearest(basename(missingPath), names.slice(0, SUGGESTIONS_MAX));
-  const found = near === undefined ? undefined : join(dirname(missingPath), near);
-  return new SheafError(
-    "INPUT_MISSING",
-    `Cannot find the input "${pattern}": there is no ${missingPath}. ` +
-      (found === undefined ? "Check the path." : `Did you mean "${asGiven(found, pattern, cwd)}"?`),
-    data,
-  );
-}
-
-/** The topmost folder or file on the way to `path` that does not exist. */
-async function firstMissing(path: string): Promise<string> {
-  let missingPath = path;
-  for (;;) {
-    const parent = dirname(missingPath);
-    if (parent === missingPath) return missingPath;
-    const isThere = await lstat(parent).then(
-      () => true,
-      () => false,
-    );
-    if (isThere) return missingPath;
-    missingPath = parent;
-  }
-}
-
-/** The path relative to the current folder, unless the pattern was absolute. */
-function asGiven(path: string, pattern: string, cwd: string): string {
-  return resolve(pattern) === pattern ? path : relative(cwd, path);
 }

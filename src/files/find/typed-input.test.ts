@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { typedInput } from "./typed-input.ts";
 
 test("typedInput: a web address is refused, with a command that reads it", () => {
-  expect(() => typedInput("https://example.org/it's.csv?a=1&b=2")).toThrow(
-    "curl -fL 'https://example.org/it%27s.csv?a=1&b=2' | sheaf run JOB - -o DIR",
+  expect(() => typedInput("ftp://example.org/it's.csv?a=1&b=2")).toThrow(
+    "curl -fL 'ftp://example.org/it%27s.csv?a=1&b=2' | sheaf run JOB - -o DIR",
   );
 });
 

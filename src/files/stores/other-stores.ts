@@ -14,6 +14,16 @@ export function refuseOtherStore(path: string): void {
   throw new SheafError("USAGE", `Cannot use ${path}: ${adviceFor(scheme.toLowerCase(), rest)}`);
 }
 
+/** @throws SheafError `USAGE` with a command that reads the input. */
+export function refuseWebAddress(input: string): void {
+  if (!/^(ht|f)tps?:\/\//i.test(input)) return;
+  throw new SheafError(
+    "USAGE",
+    `Cannot read ${input}: Sheaf has no store for such URLs. Fetch it with another program: ` +
+      `curl -fL '${input.replaceAll("'", "%27")}' | sheaf run JOB - -o DIR`,
+  );
+}
+
 function adviceFor(scheme: string, rest: string): string {
   const below = rest.replace(/^[^/]*\/?/, "");
   switch (scheme) {

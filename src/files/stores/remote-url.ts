@@ -1,21 +1,98 @@
 /**
- * The remote stores, S3 and HDFS, as the rest of Sheaf sees them: a URL instead of a path. Input is
- * read over the network. For output, an attempt writes a local file and uploads it.
+ * The table of the remote stores, which picks one by its URL. A store's code is loaded when it is
+ * first used. Input is read over the network. For output, an attempt writes a local file and
+ * uploads it.
  */
 
-import { isHdfsUrl } from "./hdfs/hdfs-url.ts";
-import { isS3Url, parseS3Url, type S3Location } from "./s3/s3-url.ts";
+import { HDFS_URL } from "./hdfs/hdfs-url.ts";
+import type { InputFile } from "../../api/input.ts";
+import { usage } from "../../base/error.ts";
+import type { UploadTarget } from "../commit/part/written.ts";
+import { isS3Url, parseS3Url, S3_URL, s3Url } from "./s3/s3-url.ts";
+import type { Locate, Store, StoreWriter } from "./store.ts";
 
-/** Where an attempt uploads its file: an object on S3, or a file on HDFS. It is plain data. */
-export type UploadTarget = S3Location | { readonly url: string };
+export type { UploadTarget };
+
+const HADOOP = /^(SHEAF_HDFS_|HADOOP_(CONF_DIR|HOME|TOKEN_FILE_LOCATION|USER_NAME)$)/;
+
+/** The URLs of a store, the environment variables that it reads, and its code. */
+const STORES: readonly (readonly [RegExp, RegExp, () => Promise<{ store: Store }>])[] = [
+  [S3_URL, /^(AWS_|SHEAF_S3_)/, () => import("./s3/s3.ts")],
+  [HDFS_URL, HADOOP, () => import("./hdfs/hdfs.ts")],
+];
 
 /** Whether an input or an output is in a remote store. */
 export function isRemoteUrl(words: string): boolean {
-  return isS3Url(words) || isHdfsUrl(words);
+  return STORES.some(([urls]) => urls.test(words));
+}
+
+/** Whether a store reads this environment variable. */
+export function isStoreVariable(name: string): boolean {
+  return STORES.some(([, variables]) => variables.test(name));
+}
+
+/** The store of a URL; undefined for a local path. */
+export async function remoteStoreOf(path: string): Promise<Store | undefined> {
+  return (await remoteStoresOf([path]))[0];
+}
+
+async function remoteStoresOf(paths: readonly string[]): Promise<Store[]> {
+  const used = STORES.filter(([urls]) => paths.some((path) => urls.test(path)));
+  return await Promise.all(used.map(async ([, , load]) => (await load()).store));
+}
+
+/** How a store is written. @throws SheafError `USAGE` if it can only be read. */
+export function writerOf({ writer }: Store, output: string): StoreWriter {
+  if (writer !== undefined) return writer;
+  throw usage(
+    `Cannot write to ${output}: Sheaf only reads such URLs. Write to a disk, to S3 or to HDFS.`,
+  );
+}
+
+/** Refuses a job's URLs before they are stored or shown. @throws SheafError `USAGE`. */
+export async function checkUrls(inputs: readonly string[], output = ""): Promise<void> {
+  for (const url of [...inputs, output].filter(isRemoteUrl))
+    (await remoteStoreOf(url))?.check?.(url);
+  const store = await remoteStoreOf(output);
+  if (store !== undefined) writerOf(store, output);
+}
+
+/**
+ * The variables that a client sends with a job whose inputs and output are `paths`. They contain no
+ * secret: each machine has its own credentials, or the user sends them with `--env`.
+ *
+ * @throws SheafError `USAGE` if a store's settings cannot be read.
+ */
+export async function storeEnvironment(
+  paths: readonly string[],
+  env: Readonly<Record<string, string | undefined>> = process.env,
+): Promise<Record<string, string>> {
+  const stores = await remoteStoresOf(paths);
+  return Object.assign({}, ...stores.map((store) => store.environment?.(env)));
+}
+
+/** Asks the stores where the files are. Undefined if none of them can tell. */
+export async function locateFiles(
+  files: readonly InputFile[],
+  signal: AbortSignal | undefined,
+): Promise<Locate | undefined> {
+  const asked: Locate[] = [];
+  for (const [urls, , load] of STORES) {
+    const own = files.filter(({ path }) => urls.test(path));
+    const locate = own.length > 0 && (await (await load()).store.locate?.(own, signal));
+    if (locate) asked.push(locate);
+  }
+  return asked.length === 0 ? undefined : (piece) => asked.flatMap((locate) => locate(piece));
 }
 
 /** The upload target for a URL. Undefined for a local path, to which attempts write directly. */
 export function uploadTargetAt(path: string): UploadTarget | undefined {
-  if (isHdfsUrl(path)) return { url: path };
-  return isS3Url(path) ? parseS3Url(path) : undefined;
+  if (isS3Url(path)) return parseS3Url(path);
+  return isRemoteUrl(path) ? { url: path } : undefined;
+}
+
+/** The URL of an upload target, and how its store is written. */
+export async function uploadTo(target: UploadTarget): Promise<[string, StoreWriter]> {
+  const url = "url" in target ? target.url : s3Url(target);
+  return [url, writerOf((await remoteStoreOf(url))!, url)];
 }

@@ -90,7 +90,7 @@ function isBelow(folders: ReadonlySet<string>, path: string): boolean {
 
 /** A pattern in the form in which a table's folder is written. */
 async function folderOf(pattern: string, cwd: string): Promise<string> {
-  if (isRemoteUrl(pattern)) return pattern.replace(/^s3[an]:/, "s3:").replace(/\/$/, "");
+  if (isRemoteUrl(pattern)) return await realFolder(pattern.replace(/\/$/, ""));
   return await realFolder(withSlashes(resolve(cwd, pattern)));
 }
 

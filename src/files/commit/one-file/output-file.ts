@@ -15,11 +15,27 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import type { JoinedFile } from "../../../api/results/manifest.ts";
+import type { Part } from "../../../api/results/report.ts";
 import { crc32Text } from "../../../base/bytes/checksum.ts";
 import { SheafError } from "../../../base/error.ts";
 import { outputError } from "../output-error.ts";
 import type { SizeAndChecksum } from "../part/part-writer.ts";
-import type { JoinParts, StoredPart } from "./join-parts.ts";
+
+/** A part, and where it is: the path of a file, or a URL. */
+export interface StoredPart extends Part {
+  readonly path: string;
+}
+
+/**
+ * Returns the bytes of the joined file, block by block. The next block may overwrite the previous
+ * block.
+ */
+export type JoinParts = (parts: readonly StoredPart[]) => AsyncIterable<Uint8Array>;
+
+export interface OutputFileOptions {
+  readonly overwrite: boolean;
+  readonly join: JoinParts;
+}
 
 export interface OutputFile {
   /** The file as results and messages show it: its real path, or its URL. */

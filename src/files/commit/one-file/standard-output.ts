@@ -13,13 +13,13 @@ import type { Part } from "../../../api/results/report.ts";
 import { assert } from "../../../base/assert.ts";
 import { systemCodeOf } from "../../../base/error.ts";
 import { spellControls } from "../../../base/wording/controls.ts";
-import type { OutputCommitter } from "../output-committer.ts";
+import type { OutputCommitter, StepRuns } from "../output-committer.ts";
 import { outputError } from "../output-error.ts";
 import { attemptPartName, partName } from "../part/part-name.ts";
 import type { WrittenPart } from "../part/written.ts";
 import { type AttemptSideFiles, type SideFileLabel, SideFiles } from "../side-files.ts";
-import { FolderStepRuns, type StepRuns } from "../step-runs.ts";
-import type { JoinParts } from "./join-parts.ts";
+import { FolderStepRuns } from "../step-runs.ts";
+import type { JoinParts } from "./output-file.ts";
 
 /** The name of standard output, as an output and as an input. */
 export const STANDARD_STREAM = "-";

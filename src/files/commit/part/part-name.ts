@@ -1,5 +1,7 @@
 /** The file names of parts and runs. */
 
+import type { StepLabel } from "../../../api/results/report.ts";
+
 /** The beginning of a part's name: `part-00003`. */
 export function partStem(partition: number): string {
   return `part-${String(partition).padStart(5, "0")}`;
@@ -18,4 +20,9 @@ export function attemptPartName(partition: number, attempt: number): string {
 /** The name of a run that the next step of a pipeline reads, in the folder of its step. */
 export function stepRunName(task: number, attempt: number): string {
   return `run-${task}-${attempt}`;
+}
+
+/** The name of the folder or prefix for the runs of one iteration. */
+export function stepRunsName({ step, iteration }: StepLabel): string {
+  return `runs-${step}-${iteration}`;
 }

@@ -1,5 +1,5 @@
 /**
- * Fetches a piece of a file on S3 or HDFS. The request starts at once, and received bytes are kept
+ * Fetches a piece of a remote file. The request starts at once, and received bytes are kept
  * until they are read. If the connection breaks, only the rest is requested again.
  *
  * What always holds: the bytes are those of the object that was planned, or the piece fails.

@@ -1,3 +1,4 @@
+import { openObject } from "../../stores/s3/s3-ranges.ts";
 import { gzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { errorFrom, readAll, splitOf } from "../../../../test/support/input-bytes.ts";
@@ -44,7 +45,7 @@ async function read(
   end = file.sizeBytes,
   blockBytes = 1 << 20,
 ): Promise<Buffer> {
-  const source = new ObjectSource(file, start, end);
+  const source = openObject(file, start, end);
   const target = Buffer.alloc(blockBytes);
   const blocks: Buffer[] = [];
   try {
@@ -72,7 +73,7 @@ describe("ObjectSource", () => {
 
   test("starts at any position, and continues after the expected end", async () => {
     const start = READ_PIECE_BYTES - 3;
-    const source = new ObjectSource(large, start, start + 10);
+    const source = openObject(large, start, start + 10);
     const target = Buffer.alloc(600_000);
     let at = 0;
     while (at < target.length) at += await source.read(target, at, target.length);
@@ -81,11 +82,11 @@ describe("ObjectSource", () => {
   });
 
   test("returns 0 at the end, and for an empty object without a request", async () => {
-    const source = new ObjectSource(large, LARGE.length - 1, LARGE.length);
+    const source = openObject(large, LARGE.length - 1, LARGE.length);
     expect(await source.read(Buffer.alloc(9), 0, 9)).toBe(1);
     expect(await source.read(Buffer.alloc(9), 0, 9)).toBe(0);
     const empty = await put("empty", "");
-    expect(new ObjectSource(empty, 0, 0).read(Buffer.alloc(9), 0, 9)).toBe(0);
+    expect(openObject(empty, 0, 0).read(Buffer.alloc(9), 0, 9)).toBe(0);
   });
 
   test("requests only the needed bytes, in a bounded number of requests at a time", async () => {
@@ -106,7 +107,7 @@ describe("ObjectSource", () => {
 
   test("returns nothing after it was closed", async () => {
     bucket.proxy.plan = () => "stall";
-    const source = new ObjectSource(large, 0, LARGE.length);
+    const source = openObject(large, 0, LARGE.length);
     await source.read(Buffer.alloc(10), 0, 10);
     // Half of each body comes, so this one waits.
     const waiting = source.read(Buffer.alloc(LARGE.length), 0, LARGE.length);
@@ -161,7 +162,7 @@ describe("a fault of the network", () => {
 describe("an object that differs from the plan", () => {
   test("is INPUT_CHANGED if it is replaced while it is read", async () => {
     const file = await put("moving", bytesOf(3 * READ_PIECE_BYTES));
-    const source = new ObjectSource(file, 0, READ_PIECE_BYTES);
+    const source = openObject(file, 0, READ_PIECE_BYTES);
     await source.read(Buffer.alloc(10), 0, 10);
     await bucket.put("moving", bytesOf(3 * READ_PIECE_BYTES + 1));
     const error = await errorFrom(read(file));

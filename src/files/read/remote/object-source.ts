@@ -1,5 +1,5 @@
 /**
- * Reads objects on S3, and files on HDFS. The next few pieces are fetched ahead of the reader, each
+ * Reads a remote file in ranges of bytes. The next few pieces are fetched ahead of the reader, each
  * over its own connection, so that a slot can compute while bytes arrive, and does not wait for a
  * round trip at each block.
  *
@@ -10,9 +10,6 @@
 import { setImmediate } from "node:timers/promises";
 import type { InputFile } from "../../../api/input.ts";
 import { READ_PIECE_BYTES, READ_PIECES_MAX } from "../../../base/limits.ts";
-import { isHdfsUrl } from "../../stores/hdfs/hdfs-url.ts";
-import { s3Ranges } from "../../stores/s3/s3-ranges.ts";
-import { S3Store } from "../../stores/s3/s3-store.ts";
 import type { ByteSource } from "../byte-source.ts";
 import { ObjectPiece } from "./object-piece.ts";
 import type { FetchRange } from "./remote-ranges.ts";
@@ -45,7 +42,7 @@ export class ObjectSource implements ByteSource {
   #isClosed = false;
 
   /** `end` is the offset up to which the reader expects to read. */
-  constructor(file: InputFile, start: number, end: number, fetchRange = rangesOf(file)) {
+  constructor(file: InputFile, start: number, end: number, fetchRange: FetchRange) {
     this.#file = file;
     this.#fetchRange = fetchRange;
     this.position = start;
@@ -110,12 +107,4 @@ export class ObjectSource implements ByteSource {
       this.#next = end;
     }
   }
-}
-
-function rangesOf({ path }: InputFile): FetchRange {
-  if (!isHdfsUrl(path)) return s3Ranges(new S3Store({ role: "read" }));
-  return async (range, signal) => {
-    const { fetchHdfsRange } = await import("../../stores/hdfs/hdfs-ranges.ts");
-    await fetchHdfsRange(range, signal);
-  };
 }

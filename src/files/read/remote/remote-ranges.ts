@@ -1,4 +1,4 @@
-/** The interface by which `ObjectPiece` gets bytes from S3 and from HDFS. */
+/** The interface by which `ObjectPiece` gets bytes from a store. */
 
 import type { InputFile } from "../../../api/input.ts";
 

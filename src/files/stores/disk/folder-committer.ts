@@ -26,12 +26,16 @@ import { assert } from "../../../base/assert.ts";
 import { SheafError, systemCodeOf } from "../../../base/error.ts";
 import { removeEmptyFolders, removeQuietly } from "../../commit/folders.ts";
 import type { OutputFile } from "../../commit/one-file/output-file.ts";
-import type { OutputCommitter, OutputCommitterOptions } from "../../commit/output-committer.ts";
+import type {
+  OutputCommitter,
+  OutputCommitterOptions,
+  StepRuns,
+} from "../../commit/output-committer.ts";
 import { outputError } from "../../commit/output-error.ts";
 import { attemptPartName, partName } from "../../commit/part/part-name.ts";
 import type { WrittenPart } from "../../commit/part/written.ts";
 import { type AttemptSideFiles, type SideFileLabel, SideFiles } from "../../commit/side-files.ts";
-import { FolderStepRuns, type StepRuns } from "../../commit/step-runs.ts";
+import { FolderStepRuns } from "../../commit/step-runs.ts";
 import { isRemoteUrl } from "../remote-url.ts";
 import { canonicalPath, checkOutputFolder } from "./check-folder.ts";
 import { holdsOldOutput, NEW_FOLDER, publish } from "./output-publish.ts";

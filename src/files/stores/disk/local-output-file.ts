@@ -7,12 +7,13 @@ import { usage } from "../../../base/error.ts";
 import { mayHaveLostBytes, pathInText } from "../../../base/paths/path-bytes.ts";
 import { renameWhenFree } from "../../../base/paths/rename.ts";
 import { folderBeside } from "../../commit/one-file/folder-beside.ts";
-import type { JoinParts, StoredPart } from "../../commit/one-file/join-parts.ts";
 import {
   fileAppeared,
   fileExists,
   type OutputFile,
+  type OutputFileOptions,
   PRIVATE_NAME,
+  type StoredPart,
   writeJoined,
 } from "../../commit/one-file/output-file.ts";
 import { outputError } from "../../commit/output-error.ts";
@@ -25,21 +26,13 @@ import { linkIfAbsent } from "./write-if-absent.ts";
 /** The names that an earlier job may have left in the manifest folder beside the file. */
 const OWN_ENTRY = /^(?:_SUCCESS|_bad|_logs|part-\d{5,}(?:\.gz)?)$/;
 
-/** The options of a local file. */
-export interface LocalFileOptions {
-  /** As the user wrote it, for messages. */
-  readonly shown: string;
-  readonly overwrite: boolean;
-  readonly join: JoinParts;
-}
-
 export class LocalOutputFile implements OutputFile {
   readonly output: string;
-  readonly #options: LocalFileOptions;
+  readonly #options: OutputFileOptions & { readonly shown: string };
 
-  constructor(path: string, options: LocalFileOptions) {
+  constructor(path: string, options: OutputFileOptions) {
     this.output = canonicalPath(path);
-    this.#options = options;
+    this.#options = { ...options, shown: path };
   }
 
   check(inputs: readonly string[], code: () => Iterable<string>): void {

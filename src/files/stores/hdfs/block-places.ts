@@ -7,7 +7,7 @@
 import type { InputFile, InputPiece } from "../../../api/input.ts";
 import { inParallel } from "../../../base/in-parallel.ts";
 import { type HdfsBlock, HdfsStore } from "./hdfs-store.ts";
-import { isHdfsUrl, parseHdfsUrl } from "./hdfs-url.ts";
+import { parseHdfsUrl } from "./hdfs-url.ts";
 
 const FILES_MAX = 100_000;
 const ASKING_MS_MAX = 10_000;
@@ -28,7 +28,7 @@ export async function locateBlocks(
   signal: AbortSignal | undefined,
 ): Promise<(piece: InputPiece) => string[]> {
   const largest = files
-    .filter(({ path, sizeBytes }) => isHdfsUrl(path) && sizeBytes > 0)
+    .filter(({ sizeBytes }) => sizeBytes > 0)
     .sort((a, b) => b.sizeBytes - a.sizeBytes)
     .slice(0, FILES_MAX);
   const deadline = AbortSignal.timeout(ASKING_MS_MAX);

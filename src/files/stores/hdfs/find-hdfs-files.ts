@@ -1,5 +1,5 @@
 /**
- * Finds the files that an input on HDFS names, as `find-input-files.ts` does on a disk: a file, all
+ * Finds the files that an input on HDFS names, as `find-local-files.ts` does on a disk: a file, all
  * files below a folder, or those that match a glob, sorted by the bytes of their names. Only
  * folders that may hold input are listed.
  */
@@ -16,17 +16,11 @@ import type { LeftOutNames } from "../../find/left-out-names.ts";
 import { isGlob, matchGlob, splitGlob } from "../../find/match-glob.ts";
 import type { Tree } from "../../find/tree.ts";
 import { tooMany } from "../../input-error.ts";
+import type { Listing } from "../store.ts";
 import { type HdfsEntry, HdfsStore } from "./hdfs-store.ts";
 import { parseHdfsUrl } from "./hdfs-url.ts";
 
 const FOLDERS_AT_ONCE = 16;
-
-/** State that the listings of all patterns share. */
-interface Listing {
-  /** The number of files that the previous patterns named. */
-  readonly first: number;
-  readonly leftOut: LeftOutNames;
-}
 
 export async function findHdfsFiles(url: string, { first, leftOut }: Listing): Promise<FoundInput> {
   const location = parseHdfsUrl(url);

@@ -7,13 +7,18 @@
 import { finished } from "node:stream/promises";
 import type { InputFile } from "../../../api/input.ts";
 import { changed, vanished } from "../../input-error.ts";
+import type { OpenSource } from "../../read/byte-source.ts";
+import { ObjectSource } from "../../read/remote/object-source.ts";
 import type { MissingRange } from "../../read/remote/remote-ranges.ts";
 import { BrokenAnswer, HdfsRefusal, isAbsent } from "./hdfs-answer.ts";
 import { type HdfsEntry, HdfsStore } from "./hdfs-store.ts";
 import { parseHdfsUrl } from "./hdfs-url.ts";
 
+export const openHdfsFile: OpenSource = (file, start, end) =>
+  new ObjectSource(file, start, end, fetchHdfsRange);
+
 /** See `FetchRange`. */
-export async function fetchHdfsRange(range: MissingRange, signal: AbortSignal): Promise<void> {
+async function fetchHdfsRange(range: MissingRange, signal: AbortSignal): Promise<void> {
   const { file } = range;
   const location = parseHdfsUrl(file.path);
   const { path } = location;

@@ -7,6 +7,7 @@
 import { posix } from "node:path";
 import { SheafError } from "../../../base/error.ts";
 
+export const HDFS_URL = /^(?:hdfs|s?webhdfs):\//;
 const URL_PARTS = /^(hdfs|s?webhdfs):(?:\/\/([^/]*))?(\/.*)?$/s;
 const AUTHORITY = /^(?:(?:[\w.-]+|\[[\da-f:]+\])(?::\d{1,5})?)?$/i;
 
@@ -25,7 +26,7 @@ export interface HdfsLocation extends HdfsCluster {
 
 /** Whether an input or an output is on HDFS. */
 export function isHdfsUrl(words: string): boolean {
-  return /^(?:hdfs|s?webhdfs):\//.test(words);
+  return HDFS_URL.test(words);
 }
 
 /** Parses a URL. @throws SheafError `USAGE` if it names no valid host. */

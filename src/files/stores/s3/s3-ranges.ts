@@ -4,14 +4,19 @@ import { finished } from "node:stream/promises";
 import type { InputFile } from "../../../api/input.ts";
 import { type StallWatch, watched } from "../../../base/stall-watch.ts";
 import { changed, vanished } from "../../input-error.ts";
+import type { OpenSource } from "../../read/byte-source.ts";
+import { ObjectSource } from "../../read/remote/object-source.ts";
 import type { FetchRange, MissingRange } from "../../read/remote/remote-ranges.ts";
 import { isSameEtag } from "./etag.ts";
 import { BrokenAnswer, httpStatusOf, isAbsent, isConditionFailed } from "./s3-answer.ts";
 import { s3Library } from "./s3-client.ts";
 import { s3Error } from "./s3-error.ts";
 import { s3Settings } from "./s3-settings.ts";
-import type { ObjectBody, S3Store } from "./s3-store.ts";
+import { type ObjectBody, S3Store } from "./s3-store.ts";
 import { parseS3Url } from "./s3-url.ts";
+
+export const openObject: OpenSource = (file, start, end) =>
+  new ObjectSource(file, start, end, s3Ranges(new S3Store({ role: "read" })));
 
 export function s3Ranges(store: S3Store): FetchRange {
   return async (range, signal) => {

@@ -4,6 +4,7 @@
  */
 
 import type * as Sdk from "@aws-sdk/client-s3";
+import type { BegunUpload, UploadedPiece } from "../../commit/part/written.ts";
 import { finishUpload, type HeadObject } from "./s3-finish.ts";
 import { bucketAndKey, type S3Requests, sendingMs } from "./s3-requests.ts";
 import { type S3Location, s3Url } from "./s3-url.ts";
@@ -13,19 +14,6 @@ export interface PendingUpload {
   readonly key: string;
   readonly uploadId: string;
   readonly startedMs: number;
-}
-
-/** A multipart upload that was just created. */
-export interface BegunUpload {
-  readonly uploadId: string;
-  /** False if the request was retried: an earlier try may have created another upload. */
-  readonly isOnly: boolean;
-}
-
-/** A part of an upload: its number, from 1, and its ETag. */
-export interface UploadedPiece {
-  readonly number: number;
-  readonly etag: string;
 }
 
 export class S3Uploads {

@@ -5,7 +5,7 @@
 
 import { SheafError } from "../../../base/error.ts";
 
-const SCHEME = /^s3[an]?:\/\//;
+export const S3_URL = /^s3[an]?:\/\//;
 
 /** An object, or a prefix of keys. */
 export interface S3Location {
@@ -16,12 +16,12 @@ export interface S3Location {
 
 /** Whether an input or an output is on S3. */
 export function isS3Url(words: string): boolean {
-  return SCHEME.test(words);
+  return S3_URL.test(words);
 }
 
 /** Parses a URL. @throws SheafError `USAGE` if it names no bucket. */
 export function parseS3Url(url: string): S3Location {
-  const rest = url.replace(SCHEME, "");
+  const rest = url.replace(S3_URL, "");
   const slash = rest.indexOf("/");
   const bucket = slash === -1 ? rest : rest.slice(0, slash);
   const key = slash === -1 ? "" : rest.slice(slash + 1);
@@ -36,4 +36,11 @@ export function parseS3Url(url: string): S3Location {
 /** The URL of an object or a prefix. */
 export function s3Url({ bucket, key }: S3Location): string {
   return `s3://${bucket}/${key}`;
+}
+
+/** A folder, whose key is empty or ends with a slash. Undefined if the words are no URL on S3. */
+export function s3FolderOf(words: string): S3Location | undefined {
+  if (!isS3Url(words)) return undefined;
+  const { bucket, key } = parseS3Url(words);
+  return { bucket, key: key === "" || key.endsWith("/") ? key : `${key}/` };
 }

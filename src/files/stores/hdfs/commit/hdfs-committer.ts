@@ -24,18 +24,21 @@ import { inParallel } from "../../../../base/in-parallel.ts";
 import { KEPT_INPUT_BYTES_MAX, MANIFEST_BYTES_MAX } from "../../../../base/limits.ts";
 import { withSlashes } from "../../../../base/paths/slashes.ts";
 import type { OutputFile } from "../../../commit/one-file/output-file.ts";
-import type { OutputCommitter, OutputCommitterOptions } from "../../../commit/output-committer.ts";
-import { attemptPartName, partName } from "../../../commit/part/part-name.ts";
-import type { WrittenPart } from "../../../commit/part/written.ts";
-import { download } from "../../../commit/run-transfer.ts";
+import type {
+  OutputCommitter,
+  OutputCommitterOptions,
+  StepRuns,
+} from "../../../commit/output-committer.ts";
+import { download } from "../../../commit/own-object.ts";
+import { attemptPartName, partName, stepRunsName } from "../../../commit/part/part-name.ts";
+import type { UploadTarget, WrittenPart } from "../../../commit/part/written.ts";
 import {
   type AttemptSideFiles,
   SIDE_FOLDERS,
   type SideFileLabel,
   SideFiles,
 } from "../../../commit/side-files.ts";
-import { type StepRuns, stepRunsName } from "../../../commit/step-runs.ts";
-import type { UploadTarget } from "../../remote-url.ts";
+import { openHdfsFile } from "../hdfs-ranges.ts";
 import { HdfsStore, privatePath } from "../hdfs-store.ts";
 import { type HdfsLocation, parseHdfsUrl } from "../hdfs-url.ts";
 import { checkHdfsOutput, holdsOnlyOutput } from "./hdfs-output-check.ts";
@@ -97,7 +100,7 @@ export class HdfsCommitter implements OutputCommitter {
       const entries = await this.#store.entries(path);
       await inParallel(entries, REQUESTS_AT_ONCE, async ({ name, sizeBytes: lengthBytes }) => {
         const from = { path: this.#store.url(`${path}/${name}`), offset: 0, lengthBytes };
-        await download(from, join(this.partsFolder, folder, name), () => undefined);
+        await download(from, join(this.partsFolder, folder, name), openHdfsFile);
       });
     }
     this.#sideFiles = new SideFiles(this.partsFolder);
@@ -132,10 +135,7 @@ export class HdfsCommitter implements OutputCommitter {
     return {
       // The first upload makes the folder.
       open: (step) => this.#store.url(this.#staging.at(stepRunsName(step))),
-      remove: (url) =>
-        this.#cleanupStore()
-          .remove(parseHdfsUrl(url).path)
-          .catch(() => undefined),
+      remove: removeFolder,
     };
   }
 
@@ -246,7 +246,7 @@ export class HdfsCommitter implements OutputCommitter {
   async #end(): Promise<void> {
     if (this.#isOver) return;
     this.#isOver = true;
-    await this.#staging.remove(this.#cleanupStore()).catch(() => undefined);
+    await this.#staging.remove(cleanupStore(this.#location)).catch(() => undefined);
   }
 
   async #manifestIn(folder: string): Promise<Manifest | undefined> {
@@ -262,9 +262,16 @@ export class HdfsCommitter implements OutputCommitter {
   #newAt(name: string): string {
     return this.#staging.at(`new/${name}`);
   }
+}
 
-  #cleanupStore(): HdfsStore {
-    const signal = AbortSignal.timeout(CLEAR_MS_MAX);
-    return new HdfsStore(this.#location, { role: "write", failsFast: true, signal });
-  }
+/** See `StoreWriter.remove`. */
+export async function removeFolder(url: string): Promise<void> {
+  const location = parseHdfsUrl(url);
+  const removing = cleanupStore(location).remove(location.path);
+  await removing.catch(() => undefined);
+}
+
+function cleanupStore(location: HdfsLocation): HdfsStore {
+  const signal = AbortSignal.timeout(CLEAR_MS_MAX);
+  return new HdfsStore(location, { role: "write", failsFast: true, signal });
 }

@@ -11,16 +11,16 @@ import { assert } from "../../../../base/assert.ts";
 import { crc32Text } from "../../../../base/bytes/checksum.ts";
 import { SheafError } from "../../../../base/error.ts";
 import {
-  hasChecksum,
-  type JoinParts,
-  type StoredPart,
-} from "../../../commit/one-file/join-parts.ts";
-import {
   fileAppeared,
   fileExists,
+  type JoinParts,
   type OutputFile,
+  type OutputFileOptions,
   PRIVATE_NAME,
+  type StoredPart,
 } from "../../../commit/one-file/output-file.ts";
+import { hasChecksum } from "../../../commit/own-object.ts";
+import { openHdfsFile } from "../hdfs-ranges.ts";
 import { HdfsStore } from "../hdfs-store.ts";
 import { type HdfsLocation, parseHdfsUrl } from "../hdfs-url.ts";
 import { inputWithin } from "./hdfs-output-check.ts";
@@ -34,7 +34,7 @@ export class HdfsOutputFile implements OutputFile {
   readonly #join: JoinParts;
   #joined: string | undefined;
 
-  constructor(url: string, options: { readonly overwrite: boolean; readonly join: JoinParts }) {
+  constructor(url: string, options: OutputFileOptions) {
     this.#location = parseHdfsUrl(url);
     this.#store = new HdfsStore(this.#location, { role: "write" });
     this.output = this.#store.url(this.#location.path);
@@ -85,6 +85,6 @@ export class HdfsOutputFile implements OutputFile {
   async isPlaced(file: JoinedFile): Promise<boolean> {
     const found = await this.#store.status(this.#location.path);
     if (found?.sizeBytes !== file.bytes || found.isFolder) return false;
-    return await hasChecksum(this.output, file);
+    return await hasChecksum(this.output, file, openHdfsFile);
   }
 }

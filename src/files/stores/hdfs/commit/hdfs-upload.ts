@@ -12,20 +12,12 @@
 
 import { posix } from "node:path";
 import { SheafError } from "../../../../base/error.ts";
-import { readPart } from "../../../commit/one-file/join-parts.ts";
+import { readOwn } from "../../../commit/own-object.ts";
 import type { PartUpload } from "../../../commit/part/written.ts";
+import type { LocalBytes } from "../../store.ts";
 import { isAbsent } from "../hdfs-answer.ts";
 import { HdfsStore } from "../hdfs-store.ts";
 import { parseHdfsUrl } from "../hdfs-url.ts";
-
-/** The file on this machine, and the URL of its target. */
-export interface HdfsUpload {
-  readonly path: string;
-  readonly bytes: number;
-  readonly url: string;
-  /** Called after each block. */
-  readonly onAlive: () => void;
-}
 
 /** Returns the prefix that the paths of all uploads for a target share. */
 export function uploadStem(target: string): string {
@@ -33,8 +25,8 @@ export function uploadStem(target: string): string {
 }
 
 /** Uploads a part. Later, the committer renames the winner's upload to the target. */
-export async function uploadHdfsPart(upload: HdfsUpload): Promise<PartUpload> {
-  const { uploadId } = await send(upload);
+export async function uploadHdfsPart(url: string, file: LocalBytes): Promise<PartUpload> {
+  const { uploadId } = await send(url, file);
   return { uploadId, isOnly: false, pieces: [] };
 }
 
@@ -42,9 +34,9 @@ export async function uploadHdfsPart(upload: HdfsUpload): Promise<PartUpload> {
  * Uploads a sorted run for the next pipeline step. No other attempt has the same target, so the
  * upload is renamed at once.
  */
-export async function uploadHdfsRun(upload: HdfsUpload): Promise<void> {
-  const { store, path, target } = await send(upload);
-  if ((await nameUpload(store, path, target, true)) !== "done") throw stagingGone(upload.url);
+export async function uploadHdfsRun(url: string, file: LocalBytes): Promise<void> {
+  const { store, path, target } = await send(url, file);
+  if ((await nameUpload(store, path, target, true)) !== "done") throw stagingGone(url);
 }
 
 /** Renames an upload to its target. Creates the target's folder if it is missing. */
@@ -70,11 +62,11 @@ export function stagingGone(url: string): SheafError {
   );
 }
 
-async function send({ path, bytes, url, onAlive }: HdfsUpload) {
+async function send(url: string, { path, bytes, onAlive }: LocalBytes) {
   const location = parseHdfsUrl(url);
   const store = new HdfsStore(location, { role: "write" });
   const uploading = store.upload(uploadStem(location.path), async function* () {
-    for await (const block of readPart(path, 0, bytes)) {
+    for await (const block of readOwn(path, 0, bytes)) {
       yield block;
       onAlive();
     }

@@ -10,10 +10,10 @@ import { UPLOAD_PIECE_BYTES } from "../../../../base/limits.ts";
 import type { OutputCommitterOptions } from "../../../commit/output-committer.ts";
 import { PartWriter } from "../../../commit/part/part-writer.ts";
 import type { WrittenPart } from "../../../commit/part/written.ts";
+import { uploadPart } from "../../../commit/run-transfer.ts";
 import { findInputFiles } from "../../../find/find-input-files.ts";
 import { S3Store } from "../s3-store.ts";
 import { S3Committer } from "./s3-committer.ts";
-import { uploadPart } from "./s3-upload.ts";
 
 let bucket: TestBucket;
 let folder: string;

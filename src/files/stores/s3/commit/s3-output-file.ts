@@ -8,21 +8,21 @@ import { join } from "node:path";
 import type { JoinedFile } from "../../../../api/results/manifest.ts";
 import { SheafError } from "../../../../base/error.ts";
 import {
-  hasChecksum,
-  type JoinParts,
-  type StoredPart,
-} from "../../../commit/one-file/join-parts.ts";
-import {
   fileAppeared,
   fileExists,
+  type JoinParts,
   type OutputFile,
+  type OutputFileOptions,
   PRIVATE_NAME,
+  type StoredPart,
   writeJoined,
 } from "../../../commit/one-file/output-file.ts";
+import { hasChecksum } from "../../../commit/own-object.ts";
+import { openObject } from "../s3-ranges.ts";
 import { planningPolicy } from "../s3-settings.ts";
 import { S3Store } from "../s3-store.ts";
 import { parseS3Url, type S3Location, s3Url } from "../s3-url.ts";
-import { uploadFile } from "./s3-upload.ts";
+import { uploadObject } from "./s3-upload.ts";
 
 export class S3OutputFile implements OutputFile {
   readonly output: string;
@@ -30,7 +30,7 @@ export class S3OutputFile implements OutputFile {
   readonly #overwrite: boolean;
   readonly #join: JoinParts;
 
-  constructor(url: string, options: { readonly overwrite: boolean; readonly join: JoinParts }) {
+  constructor(url: string, options: OutputFileOptions) {
     this.#location = parseS3Url(url);
     this.output = s3Url(this.#location);
     this.#overwrite = options.overwrite;
@@ -62,8 +62,7 @@ export class S3OutputFile implements OutputFile {
         if (await this.isPlaced(file)) return;
         throw fileAppeared(this.output);
       }
-      const { uploadId, pieces } = await uploadFile(path, file.bytes, this.#location, () => {});
-      await store.uploads.finish(this.#location, uploadId, pieces, file.bytes);
+      await uploadObject(this.#location, { path, bytes: file.bytes, onAlive: () => {} });
     } finally {
       await rm(path, { force: true });
     }
@@ -71,6 +70,6 @@ export class S3OutputFile implements OutputFile {
 
   async isPlaced(file: JoinedFile): Promise<boolean> {
     const found = await new S3Store({ role: "write" }).head(this.#location);
-    return found?.sizeBytes === file.bytes && (await hasChecksum(this.output, file));
+    return found?.sizeBytes === file.bytes && (await hasChecksum(this.output, file, openObject));
   }
 }

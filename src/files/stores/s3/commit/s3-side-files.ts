@@ -9,8 +9,9 @@ import { mkdir } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { inParallel } from "../../../../base/in-parallel.ts";
 import { withSlashes } from "../../../../base/paths/slashes.ts";
-import { download } from "../../../commit/run-transfer.ts";
+import { download } from "../../../commit/own-object.ts";
 import { SIDE_FOLDERS } from "../../../commit/side-files.ts";
+import { openObject } from "../s3-ranges.ts";
 import type { S3Store } from "../s3-store.ts";
 import { s3Url } from "../s3-url.ts";
 import { collectPages } from "./s3-leftovers.ts";
@@ -50,7 +51,7 @@ export class S3SideFiles {
       await inParallel(objects, REQUESTS_AT_ONCE, async ({ key, sizeBytes }) => {
         const path = join(this.#folder, folder, key.slice(location.key.length));
         const from = { path: s3Url({ bucket, key }), offset: 0, lengthBytes: sizeBytes };
-        await download(from, path, () => undefined);
+        await download(from, path, openObject);
       });
     }
   }

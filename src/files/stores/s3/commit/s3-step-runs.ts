@@ -6,7 +6,8 @@
 
 import type { StepLabel } from "../../../../api/results/report.ts";
 import { inParallel } from "../../../../base/in-parallel.ts";
-import { type StepRuns, stepRunsName } from "../../../commit/step-runs.ts";
+import type { StepRuns } from "../../../commit/output-committer.ts";
+import { stepRunsName } from "../../../commit/part/part-name.ts";
 import { planningPolicy } from "../s3-settings.ts";
 import { S3Store } from "../s3-store.ts";
 import { parseS3Url, type S3Location, s3Url } from "../s3-url.ts";
@@ -29,15 +30,17 @@ export class S3StepRuns implements StepRuns {
     return s3Url(this.#layout.intermediate(this.#run, stepRunsName(step)));
   }
 
-  async remove(location: string): Promise<void> {
-    const { bucket, key } = parseS3Url(location);
-    await removeBelow({ bucket, key: `${key}/` });
-  }
+  readonly remove = removeFolder;
 
   /** Removes all intermediate objects of this job. It never throws. */
   async removeAll(): Promise<void> {
     await removeBelow(this.#layout.intermediate(this.#run, ""));
   }
+}
+
+/** See `StoreWriter.remove`. */
+export async function removeFolder(url: string): Promise<void> {
+  await removeBelow(parseS3Url(`${url}/`));
 }
 
 /** Removes the objects and aborts the uploads with this prefix. */

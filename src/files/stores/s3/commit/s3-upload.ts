@@ -6,60 +6,27 @@
  * with a temporary file.
  */
 
-import { type FileHandle, open, rm } from "node:fs/promises";
+import { type FileHandle, open } from "node:fs/promises";
 import { assert } from "../../../../base/assert.ts";
 import { SheafError } from "../../../../base/error.ts";
 import { UPLOAD_PIECE_BYTES, UPLOAD_PIECES_MAX } from "../../../../base/limits.ts";
 import { exactSizeInWords } from "../../../../base/wording/size.ts";
 import { outputError } from "../../../commit/output-error.ts";
-import type { PartUpload, WrittenPart } from "../../../commit/part/written.ts";
-import type { UploadTarget } from "../../remote-url.ts";
+import type { PartUpload, UploadedPiece } from "../../../commit/part/written.ts";
+import type { LocalBytes } from "../../store.ts";
 import { S3Store } from "../s3-store.ts";
-import type { UploadedPiece } from "../s3-uploads.ts";
 import { type S3Location, s3Url } from "../s3-url.ts";
 
 /** Pieces that are uploaded at the same time; each has its own buffer. */
 const PIECES_AT_ONCE = 3;
-
-/** The file of a part, and where to upload it. */
-export interface FileUpload {
-  readonly outputPath: string;
-  readonly upload: UploadTarget | undefined;
-}
-
-/**
- * Uploads the part of an attempt and removes its file, if the part belongs in a remote store.
- * `onAlive` is called after each piece, so that a slow upload does not count as a hanging task.
- *
- * @throws SheafError after the upload is aborted.
- */
-export async function uploadPart(
-  part: WrittenPart,
-  { outputPath, upload }: FileUpload,
-  onAlive: () => void,
-): Promise<WrittenPart> {
-  if (upload === undefined) return part;
-  const { bytes } = part;
-  let uploaded: PartUpload;
-  if ("url" in upload) {
-    const { uploadHdfsPart } = await import("../../hdfs/commit/hdfs-upload.ts");
-    uploaded = await uploadHdfsPart({ path: outputPath, bytes, url: upload.url, onAlive });
-  } else {
-    uploaded = await uploadFile(outputPath, bytes, upload, onAlive);
-  }
-  await rm(outputPath, { force: true });
-  return { ...part, upload: uploaded };
-}
 
 /**
  * Uploads a file of `bytes` bytes in pieces. They become an object only when the caller completes
  * the upload. If an error is thrown, the upload is aborted.
  */
 export async function uploadFile(
-  path: string,
-  bytes: number,
   location: S3Location,
-  onAlive: () => void,
+  { path, bytes, onAlive }: LocalBytes,
 ): Promise<PartUpload> {
   // An empty object also needs one piece, which is empty.
   const count = Math.max(1, Math.ceil(bytes / UPLOAD_PIECE_BYTES));
@@ -100,6 +67,12 @@ export async function uploadFile(
     await store.uploads.abort(location, uploadId).catch(() => undefined);
     throw error;
   }
+}
+
+/** Uploads a file in pieces, and makes them an object. */
+export async function uploadObject(location: S3Location, file: LocalBytes): Promise<void> {
+  const { uploadId, pieces } = await uploadFile(location, file);
+  await new S3Store({ role: "write" }).uploads.finish(location, uploadId, pieces, file.bytes);
 }
 
 async function readPiece(

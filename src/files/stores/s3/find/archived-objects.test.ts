@@ -1,9 +1,9 @@
+import { openObject } from "../s3-ranges.ts";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { errorFrom } from "../../../../../test/support/input-bytes.ts";
 import { isOwnServer, TestBucket } from "../../../../../test/support/s3/bucket.ts";
 import type { Archive } from "../../../../../test/support/s3/objects.ts";
 import { findInputFiles } from "../../../find/find-input-files.ts";
-import { ObjectSource } from "../../../read/remote/object-source.ts";
 
 const YEAR_MS = 365 * 24 * 3600 * 1000;
 
@@ -78,7 +78,7 @@ describe.runIf(isOwnServer)("an archived object", () => {
     const files = await find();
     expect(files).toHaveLength(3);
     const [file] = files;
-    const source = new ObjectSource(file!, 0, file!.sizeBytes);
+    const source = openObject(file!, 0, file!.sizeBytes);
     const target = Buffer.alloc(100);
     const count = await source.read(target, 0, 100);
     expect(target.toString("utf8", 0, count)).toBe("DEEP_ARCHIVE");
@@ -107,7 +107,7 @@ describe.runIf(isOwnServer)("an archived object", () => {
     await put("a");
     const [file] = await find();
     bucket.held.get(`${prefix}a`).archive = { storageClass: "GLACIER" };
-    const source = new ObjectSource(file!, 0, file!.sizeBytes);
+    const source = openObject(file!, 0, file!.sizeBytes);
     const error = await errorFrom(Promise.resolve(source.read(Buffer.alloc(10), 0, 10)));
     expect(error.code).toBe("INPUT_UNREADABLE");
     expect(error.message).toContain("it is archived");

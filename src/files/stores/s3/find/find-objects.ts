@@ -1,5 +1,5 @@
 /**
- * Finds the objects that an input on S3 names, as `find-input-files.ts` does for files: an object,
+ * Finds the objects that an input on S3 names, as `find-local-files.ts` does for files: an object,
  * all objects below a prefix, or those that match a glob, sorted by the bytes of their names.
  *
  * What always holds: in the output of a job, only the parts that its manifest lists are read. So
@@ -12,21 +12,14 @@ import { SheafError } from "../../../../base/error.ts";
 import { INPUT_FILES_MAX } from "../../../../base/limits.ts";
 import type { FoundFile, FoundInput } from "../../../find/file-names.ts";
 import { KeyTree } from "../../../find/key-tree.ts";
-import type { LeftOutNames } from "../../../find/left-out-names.ts";
 import { isGlob, literalStart, matchGlob, splitGlob } from "../../../find/match-glob.ts";
 import { tooMany } from "../../../input-error.ts";
+import type { Listing } from "../../store.ts";
 import { planningPolicy } from "../s3-settings.ts";
 import { S3Store, type StoredObject } from "../s3-store.ts";
 import { parseS3Url, type S3Location, s3Url } from "../s3-url.ts";
 import { requireNotArchived, requireReadable } from "./archived-objects.ts";
 import { onlyPublished } from "./published-parts.ts";
-
-/** State that the listings of all patterns share. */
-interface Listing {
-  /** The number of files that the previous patterns named. */
-  readonly first: number;
-  readonly leftOut: LeftOutNames;
-}
 
 export async function findObjects(url: string, listing: Listing): Promise<FoundInput> {
   const store = new S3Store({ role: "read", policy: planningPolicy() });

@@ -1,0 +1,42 @@
+/** The disks of this machine as a store. */
+
+import { copyFile, readdir, realpath, rename, stat } from "node:fs/promises";
+import { systemPath, textOfBytes } from "../../../base/paths/path-bytes.ts";
+import { withSlashes } from "../../../base/paths/slashes.ts";
+import { removeQuietly } from "../../commit/folders.ts";
+import { LocalFile } from "../../read/local-file.ts";
+import type { FileFacts, Store } from "../store.ts";
+import { findLocalFiles } from "./find-local-files.ts";
+import { FolderCommitter } from "./folder-committer.ts";
+import { LocalOutputFile } from "./local-output-file.ts";
+
+export const store: Store = {
+  find: findLocalFiles,
+  async *list(folder) {
+    for (const name of await readdir(systemPath(folder))) {
+      yield { name, facts: async () => factsOf(await stat(systemPath(`${folder}/${name}`))) };
+    }
+  },
+  async look(path) {
+    const stats = await stat(systemPath(path)).catch(() => undefined);
+    return stats?.isFile() ? factsOf(stats) : undefined;
+  },
+  open: (file, start) => new LocalFile(file, start),
+  async realFolder(folder) {
+    const real = await realpath(systemPath(`${folder}/`), "buffer").catch(() => undefined);
+    return real === undefined ? folder : withSlashes(textOfBytes(real)).replace(/\/$/, "");
+  },
+  writer: {
+    async write(path, file) {
+      await copyFile(file.path, `${path}.partial`);
+      await rename(`${path}.partial`, path);
+    },
+    remove: removeQuietly,
+    committer: (options) => new FolderCommitter(options),
+    outputFile: (path, options) => new LocalOutputFile(path, options),
+  },
+};
+
+function factsOf({ size, mtimeMs }: { size: number; mtimeMs: number }): FileFacts {
+  return { sizeBytes: size, modifiedMs: mtimeMs };
+}

@@ -1,0 +1,46 @@
+/** S3 as a store. */
+
+import { readFile } from "node:fs/promises";
+import { UPLOAD_PIECE_BYTES } from "../../../base/limits.ts";
+import type { Store } from "../store.ts";
+import { S3Committer } from "./commit/s3-committer.ts";
+import { S3OutputFile } from "./commit/s3-output-file.ts";
+import { removeFolder } from "./commit/s3-step-runs.ts";
+import { uploadFile, uploadObject } from "./commit/s3-upload.ts";
+import { findObjects } from "./find/find-objects.ts";
+import { openObject } from "./s3-ranges.ts";
+import { planningPolicy } from "./s3-settings.ts";
+import { S3Store } from "./s3-store.ts";
+import { parseS3Url, S3_URL } from "./s3-url.ts";
+
+const planning = () => new S3Store({ role: "read", policy: planningPolicy() });
+
+export const store: Store = {
+  find: findObjects,
+  async *list(folder) {
+    const location = parseS3Url(`${folder}/`);
+    for await (const page of planning().list(location)) {
+      yield* page.map((found) => ({
+        name: found.key.slice(location.key.length),
+        facts: () => found,
+      }));
+    }
+  },
+  look: (url) => planning().head(parseS3Url(url)),
+  open: openObject,
+  realFolder: (folder) => folder.replace(S3_URL, "s3://"),
+  writer: {
+    async write(url, file) {
+      if (file.bytes > UPLOAD_PIECE_BYTES) return await uploadObject(parseS3Url(url), file);
+      await new S3Store({ role: "write" }).write(parseS3Url(url), await readFile(file.path));
+    },
+    remove: removeFolder,
+    committer: (options) => new S3Committer(options),
+    outputFile: (url, options) => new S3OutputFile(url, options),
+    uploadPart: (url, file) => uploadFile(parseS3Url(url), file),
+    place(url) {
+      const { bucket, key } = parseS3Url(url);
+      return { root: bucket, key };
+    },
+  },
+};

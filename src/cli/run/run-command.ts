@@ -9,6 +9,7 @@ import { SheafError } from "../../base/error.ts";
 import { mayHaveLostBytes } from "../../base/paths/path-bytes.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
 import { compileInPlace } from "../../engine/slot/v8-settings.ts";
+import { checkUrls } from "../../files/stores/remote-url.ts";
 import { historyPlace } from "../../history/history-folder.ts";
 import type { RecordedRun } from "../../history/store/recorded-run.ts";
 import type { AuditResult } from "../../local/audit/audit-step.ts";
@@ -41,6 +42,7 @@ export async function runCommand(
   const inputs = typedInputs.some(mayHaveLostBytes)
     ? (await import("./exact-inputs.ts")).exactInputs(typedInputs, cwd)
     : typedInputs;
+  await checkUrls(inputs, flags.output);
   // The job's module may read these variables while it is loaded, so they are set before.
   const environment = readEnvironment(flags.env, dependencies.env);
   Object.assign(dependencies.env, environment);

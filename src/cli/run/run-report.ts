@@ -10,6 +10,7 @@ import { fileAbove } from "../../base/paths/file-above.ts";
 import { makeFolders } from "../../base/paths/make-folders.ts";
 import { renameWhenFree } from "../../base/paths/rename.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
+import { isRemoteUrl } from "../../files/stores/remote-url.ts";
 import type { HistoryPlace } from "../../history/history-folder.ts";
 import type { RunRecord } from "../../history/run-record.ts";
 import type { RunSource } from "../../history/run-source.ts";
@@ -32,7 +33,7 @@ export function checkReport(path: string, cwd: string): void {
   if (path === "") throw usage("--report takes a file, not an empty name.");
   if (path.startsWith("-"))
     throw usage(`--report takes a file, not "${path}". If it is one, write "./${path}".`);
-  if (/^(?:s3[an]?|hdfs|s?webhdfs):/i.test(path))
+  if (isRemoteUrl(path.toLowerCase().replace(/:\/*/, "://")))
     throw usage(`--report writes a file on this machine, and cannot write ${path}.`);
   const file = fileAbove(resolve(cwd, path));
   if (file !== undefined)

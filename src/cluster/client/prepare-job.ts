@@ -19,7 +19,7 @@ import { type AroundLoad, resolveJob } from "../../engine/plan/resolve-job.ts";
 import { UncaughtErrors } from "../../engine/plan/uncaught-errors.ts";
 import { STANDARD_STREAM } from "../../files/commit/one-file/standard-output.ts";
 import { typedInput } from "../../files/find/typed-input.ts";
-import { storeEnvironment } from "../../files/stores/remote-url.ts";
+import { checkUrls, storeEnvironment } from "../../files/stores/remote-url.ts";
 import * as limits from "../rpc/limits.ts";
 import type { JobSpec } from "../rpc/wire/job.ts";
 import { absoluteInput, absoluteOutput } from "./cluster-paths.ts";
@@ -52,6 +52,7 @@ export interface PreparedJob {
 export async function prepareJob(job: string, options: ClusterJobOptions): Promise<PreparedJob> {
   const resolved = resolveOptions(options);
   const { cwd, params } = resolved;
+  await checkUrls(options.inputs ?? [], options.output);
   const inputs = inputsOf(options.inputs ?? [], cwd);
   const stores = await storeEnvironment([...inputs, options.output], {
     ...process.env,

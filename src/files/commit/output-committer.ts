@@ -104,7 +104,7 @@ export interface OutputCommitter {
   abort(): void | Promise<void>;
 }
 
-/** Where runs pass from step to step. The remaining ones are removed when the output is published or aborted. */
+/** Where runs pass between steps. The rest is removed when the output is published or aborted. */
 export interface StepRuns {
   /**
    * Makes the folder or prefix for the runs of one iteration of a step. Returns the path of a

@@ -4,10 +4,10 @@
  * uploads it.
  */
 
-import { HDFS_URL } from "./hdfs/hdfs-url.ts";
 import type { InputFile } from "../../api/input.ts";
 import { usage } from "../../base/error.ts";
 import type { UploadTarget } from "../commit/part/written.ts";
+import { HDFS_URL } from "./hdfs/hdfs-url.ts";
 import { isS3Url, parseS3Url, S3_URL, s3Url } from "./s3/s3-url.ts";
 import type { Locate, Store, StoreWriter } from "./store.ts";
 

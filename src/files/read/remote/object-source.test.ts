@@ -1,4 +1,3 @@
-import { openObject } from "../../stores/s3/s3-ranges.ts";
 import { gzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { errorFrom, readAll, splitOf } from "../../../../test/support/input-bytes.ts";
@@ -13,7 +12,7 @@ import { ndjson } from "../../../formats/json/ndjson.ts";
 import { text } from "../../../formats/text/text.ts";
 import { files } from "../../../formats/whole-files/files.ts";
 import { findInputFiles } from "../../find/find-input-files.ts";
-import { s3Ranges } from "../../stores/s3/s3-ranges.ts";
+import { openObject, s3Ranges } from "../../stores/s3/s3-ranges.ts";
 import { S3Store } from "../../stores/s3/s3-store.ts";
 import { ObjectSource } from "./object-source.ts";
 

@@ -10,6 +10,7 @@ import { lookup } from "node:dns/promises";
 import type { IncomingMessage } from "node:http";
 import { REAL_RETRY_CLOCK, retrying } from "../../../base/backoff.ts";
 import { type StallWatch, watched } from "../../../base/stall-watch.ts";
+import { shortened } from "../request-limits.ts";
 import {
   type Blocks,
   exchange,
@@ -40,7 +41,6 @@ export interface Operation {
   readonly params?: Readonly<Record<string, string | number | boolean>>;
 }
 
-const FAIL_FAST_TRIES_MAX = 4;
 /** For this long after a DataNode has failed, it is used only if the NameNode offers no other. */
 const AVOIDED_MS = 10 * 60_000;
 const AVOIDED_MAX = 32;
@@ -73,8 +73,7 @@ export class HdfsRequests {
   async retry<T>(action: string, call: (failures: number) => Promise<T>): Promise<T> {
     const { settings } = this;
     const { role, failsFast = false, signal } = this.#options;
-    const triesMax = Math.min(settings.policy.triesMax, failsFast ? FAIL_FAST_TRIES_MAX : Infinity);
-    const policy = { ...settings.policy, triesMax };
+    const policy = failsFast ? shortened(settings.policy) : settings.policy;
     let tries = 0;
     try {
       const bounds = {

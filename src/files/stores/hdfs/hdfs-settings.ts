@@ -7,7 +7,7 @@
 import { userInfo } from "node:os";
 import type { RetryPolicy } from "../../../base/backoff.ts";
 import { SheafError } from "../../../base/error.ts";
-import { parseDurationMs } from "../../../base/wording/duration.ts";
+import { policyOf, stallMsOf } from "../request-limits.ts";
 import { delegationToken } from "./delegation-token.ts";
 import { readSite, type Variables } from "./hadoop-site.ts";
 import { type HdfsCluster, hostOf } from "./hdfs-url.ts";
@@ -38,9 +38,6 @@ const READ_VARIABLES = [
   ...["SHEAF_HDFS_SITE", "SHEAF_HDFS_TOKEN", "HADOOP_TOKEN_FILE_LOCATION"],
   ...["HADOOP_CONF_DIR", "HADOOP_HOME", "HADOOP_USER_NAME"],
 ];
-const TRIES_DEFAULT = 10;
-const TRIES_LIMIT = 100;
-const STALL_MS_DEFAULT = 30_000;
 const UMASK_DEFAULT = 0o022;
 /**
  * How long settings are cached. Then the files are read again, because the user may have renewed
@@ -79,8 +76,8 @@ export function readSettings(given: HdfsCluster, env: Variables): HdfsSettings {
     user: userOf(env),
     token: delegationToken([hostOf(cluster.authority), ...hosts], env),
     umask: umaskOf(site["fs.permissions.umask-mode"]),
-    policy: { triesMax: triesOf(env), firstWaitMs: 100, waitMsMax: 20_000 },
-    stallMs: stallMsOf(env),
+    policy: policyOf("SHEAF_HDFS_TRIES", env.SHEAF_HDFS_TRIES || undefined),
+    stallMs: stallMsOf("SHEAF_HDFS_TIMEOUT", env.SHEAF_HDFS_TIMEOUT || undefined),
   };
 }
 
@@ -119,22 +116,4 @@ function umaskOf(text: string | undefined): number {
     }
   }
   return 0o777 & ~allowed;
-}
-
-function triesOf({ SHEAF_HDFS_TRIES: text }: Variables): number {
-  const tries = text ? Number(text) : TRIES_DEFAULT;
-  if (Number.isInteger(tries) && tries >= 1 && tries <= TRIES_LIMIT) return tries;
-  throw new SheafError(
-    "USAGE",
-    `SHEAF_HDFS_TRIES is "${text}"; it must be a whole number from 1 to ${TRIES_LIMIT}.`,
-  );
-}
-
-function stallMsOf({ SHEAF_HDFS_TIMEOUT: text }: Variables): number {
-  const stallMs = text ? parseDurationMs(text) : STALL_MS_DEFAULT;
-  if (stallMs !== undefined && stallMs >= 1) return stallMs;
-  throw new SheafError(
-    "USAGE",
-    `SHEAF_HDFS_TIMEOUT is "${text}"; it must be a duration such as 30s.`,
-  );
 }

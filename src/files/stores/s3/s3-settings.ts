@@ -4,8 +4,7 @@
  */
 
 import type { RetryPolicy } from "../../../base/backoff.ts";
-import { SheafError } from "../../../base/error.ts";
-import { parseDurationMs } from "../../../base/wording/duration.ts";
+import { policyOf, shortened, stallMsOf } from "../request-limits.ts";
 
 export interface S3Settings {
   /** The retries of requests while tasks run. They cover an outage of half a minute. */
@@ -13,14 +12,6 @@ export interface S3Settings {
   /** A request without progress for this time is sent again. */
   readonly stallMs: number;
 }
-
-const TRIES_DEFAULT = 10;
-const TRIES_LIMIT = 100;
-/** Fewer tries while a job is planned, so that a mistyped endpoint is reported soon. */
-const PLANNING_TRIES_MAX = 4;
-const FIRST_WAIT_MS = 100;
-const WAIT_MS_MAX = 20_000;
-const STALL_MS_DEFAULT = 30_000;
 
 let settings: S3Settings | undefined;
 
@@ -35,27 +26,13 @@ export function s3Settings(): S3Settings {
 
 /** The retries of requests before the first task runs. */
 export function planningPolicy(): RetryPolicy {
-  const { policy } = s3Settings();
-  return { ...policy, triesMax: Math.min(policy.triesMax, PLANNING_TRIES_MAX) };
+  return shortened(s3Settings().policy);
 }
 
 /** See `s3Settings`. */
 export function readSettings(env: Readonly<Record<string, string | undefined>>): S3Settings {
-  const { AWS_MAX_ATTEMPTS, SHEAF_S3_TIMEOUT } = env;
-  const triesMax = AWS_MAX_ATTEMPTS === undefined ? TRIES_DEFAULT : Number(AWS_MAX_ATTEMPTS);
-  if (!Number.isInteger(triesMax) || triesMax < 1 || triesMax > TRIES_LIMIT) {
-    throw new SheafError(
-      "USAGE",
-      `AWS_MAX_ATTEMPTS is "${AWS_MAX_ATTEMPTS}"; it must be a whole number from 1 to ${TRIES_LIMIT}.`,
-    );
-  }
-  const stallMs =
-    SHEAF_S3_TIMEOUT === undefined ? STALL_MS_DEFAULT : parseDurationMs(SHEAF_S3_TIMEOUT);
-  if (stallMs === undefined || stallMs < 1) {
-    throw new SheafError(
-      "USAGE",
-      `SHEAF_S3_TIMEOUT is "${SHEAF_S3_TIMEOUT}"; it must be a duration such as 30s.`,
-    );
-  }
-  return { policy: { triesMax, firstWaitMs: FIRST_WAIT_MS, waitMsMax: WAIT_MS_MAX }, stallMs };
+  return {
+    policy: policyOf("AWS_MAX_ATTEMPTS", env.AWS_MAX_ATTEMPTS),
+    stallMs: stallMsOf("SHEAF_S3_TIMEOUT", env.SHEAF_S3_TIMEOUT),
+  };
 }

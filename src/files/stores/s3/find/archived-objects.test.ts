@@ -1,9 +1,9 @@
-import { openObject } from "../s3-ranges.ts";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { errorFrom } from "../../../../../test/support/input-bytes.ts";
 import { isOwnServer, TestBucket } from "../../../../../test/support/s3/bucket.ts";
 import type { Archive } from "../../../../../test/support/s3/objects.ts";
 import { findInputFiles } from "../../../find/find-input-files.ts";
+import { openObject } from "../s3-ranges.ts";
 
 const YEAR_MS = 365 * 24 * 3600 * 1000;
 

@@ -19,6 +19,7 @@ const HADOOP = /^(SHEAF_HDFS_|HADOOP_(CONF_DIR|HOME|TOKEN_FILE_LOCATION|USER_NAM
 const STORES: readonly (readonly [RegExp, RegExp, () => Promise<{ store: Store }>])[] = [
   [S3_URL, /^(AWS_|SHEAF_S3_)/, () => import("./s3/s3.ts")],
   [HDFS_URL, HADOOP, () => import("./hdfs/hdfs.ts")],
+  [/^https?:\/\//i, /^SHEAF_HTTP_/, () => import("./https/https.ts")],
 ];
 
 /** Whether an input or an output is in a remote store. */

@@ -1,0 +1,92 @@
+/** Jobs read their input from web servers: on this machine, and on a cluster. */
+
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { expect, onTestFinished, test } from "vitest";
+import { ClusterProcesses } from "../cluster/support/cluster-processes.ts";
+import { childEnvironment } from "../support/child-environment.ts";
+import { TlsFront } from "../support/s3/tls-front.ts";
+import { type Habits, WebServer } from "../support/web-server.ts";
+import { RunFolder } from "./support/run-folder.ts";
+import { addUp, SUMS, WEB_FILES, WEB_JOBS } from "./support/web-jobs.ts";
+
+const TOKEN = { SHEAF_HTTP_TOKEN: "s3cret" };
+const NEEDS_TOKEN: Habits = {
+  before: ({ headers }, response) =>
+    headers.authorization !== "Bearer s3cret" && Boolean(response.writeHead(401).end()),
+};
+
+/** The content of all files below a folder. */
+function storedIn(folder: string): string {
+  const entries = readdirSync(folder, { recursive: true, withFileTypes: true });
+  const files = entries.filter((entry) => entry.isFile());
+  const contents = files.map(({ parentPath, name }) => readFileSync(join(parentPath, name)));
+  return contents.map((bytes) => (bytes[0] === 0x1f ? gunzipSync(bytes) : bytes)).join();
+}
+
+test.each<[string, Habits]>([
+  ["a.csv?v=1", {}],
+  ["a.parquet", {}],
+  ["a.csv", { noLength: true, encoding: "gzip" }],
+  ["a.csv.gz", { noRanges: true }],
+  ["a.parquet", { noRanges: true }],
+])("%s is read from a server with %j", async (name, habits) => {
+  using folder = new RunFolder(WEB_JOBS);
+  await using server = await WebServer.start(WEB_FILES);
+  server.habits = habits;
+  const { stdout, stderr } = await addUp(folder.path, server.url(name));
+  expect(stdout, stderr).toBe(SUMS);
+  const starts = new Set(server.requests.map(({ headers }) => headers.range?.split("-")[0]));
+  expect(starts.size > 3).toBe(Object.keys(habits).length === 0);
+});
+
+test("HTTPS needs a trusted certificate, is never left, and its token is not kept", async () => {
+  using folder = new RunFolder(WEB_JOBS);
+  await using server = await WebServer.start(WEB_FILES);
+  const front = new TlsFront(folder.at("certs"), () => server.url());
+  await front.start();
+  onTestFinished(() => front.stop());
+  const url = `${front.url}/a.csv`;
+  expect((await addUp(folder.path, url)).stderr).toContain("NODE_EXTRA_CA_CERTS");
+
+  const history = folder.at("history");
+  const env = { ...TOKEN, NODE_EXTRA_CA_CERTS: front.authorityPath, SHEAF_HISTORY: history };
+  server.habits = NEEDS_TOKEN;
+  expect((await addUp(folder.path, url, env)).stdout).toBe(SUMS);
+  const location = server.url("a.csv?sig=s3cret");
+  server.habits = { before: (_, response) => Boolean(response.writeHead(301, { location }).end()) };
+  const downgraded = await addUp(folder.path, url, env);
+  expect(downgraded.stderr).toContain("without HTTPS");
+  const refused = await addUp(folder.path, url.replace("//", "//me:s3cret@"), env);
+  expect(refused.code).toBe(2);
+  expect(storedIn(history)).toContain(url);
+  expect(storedIn(history) + downgraded.stderr + refused.stderr).not.toContain("s3cret");
+});
+
+test("a URL is refused as an output, before any request", async () => {
+  using folder = new RunFolder(WEB_JOBS);
+  await using server = await WebServer.start(WEB_FILES);
+  const ended = await addUp(folder.path, server.url("a.csv"), {}, ["-o", server.url("out")]);
+  expect(ended).toMatchObject({ code: 2, stderr: expect.stringContaining("only reads such") });
+  expect(server.requests).toEqual([]);
+});
+
+test("a cluster reads with the token of its own machines, and stores it nowhere", async () => {
+  using folder = new RunFolder(WEB_JOBS);
+  await using server = await WebServer.start(WEB_FILES);
+  const environment = childEnvironment(TOKEN);
+  await using cluster = await ClusterProcesses.start(folder, 1, { environment });
+  for (const [name, output, habits] of [
+    ["a.parquet?v=1", "first", {}],
+    ["a.csv", "second", { noLength: true }],
+  ] as const) {
+    server.habits = { ...NEEDS_TOKEN, ...habits };
+    const flags = ["-o", output, "--masters", cluster.address];
+    const { code, stderr } = await addUp(folder.path, server.url(name), TOKEN, flags);
+    expect(code, stderr).toBe(0);
+    expect(folder.read(`${output}/part-00000`)).toBe(SUMS);
+  }
+  expect(storedIn(folder.at("master-1"))).toContain(server.url("a.csv"));
+  expect(storedIn(folder.at("master-1"))).not.toContain("s3cret");
+});

@@ -286,19 +286,6 @@ export interface InputFormat<K, V> {
   readonly types?: { readonly key: K; readonly value: V };
 }
 
-/**
- * The format as the reader of one split needs it. Packed files are opened one by one, as splits of
- * their own, and each of them has to know the first file and to add to the same counts.
- */
-export function formatOfSplit<K, V>(
-  format: InputFormat<K, V>,
-  { first }: Split,
-  counts?: LineCounts,
-): InputFormat<K, V> {
-  if (format.needsFirst !== true) return format;
-  return { ...format, open: (part) => format.open({ ...part, first }, counts) };
-}
-
 /** The codecs of an input that is another step's output. */
 export interface StepSource {
   /** The job that `outputOf()` was given. */

@@ -62,6 +62,7 @@ export interface ThreadExecutorOptions {
   readonly workDirectory: string;
   readonly signal: AbortSignal | undefined;
   readonly onEvent: (event: JobEvent) => void;
+  readonly warn: (message: string) => void;
   /** Records all attempts for the history. */
   readonly recorder?: AttemptRecorder | undefined;
   readonly failedTasks?: FailedTasks | undefined;
@@ -79,7 +80,6 @@ export class LocalStep {
   readonly #dividedBad: DividedBadRecords;
   readonly #processors: ProcessorUse;
   readonly #specs: TaskSpecs;
-  readonly #warn: (message: string) => void;
   readonly #state = emptyState();
   readonly #memory = new PlanMemory();
   readonly #job: JobState;
@@ -91,15 +91,9 @@ export class LocalStep {
   #reject!: (reason: unknown) => void;
   readonly #inputWarnings = new Set<string>();
 
-  constructor(
-    options: ThreadExecutorOptions,
-    stepPlan: StepPlan,
-    directory: string,
-    warn: (message: string) => void,
-  ) {
+  constructor(options: ThreadExecutorOptions, stepPlan: StepPlan, directory: string) {
     this.#options = options;
     this.#directory = directory;
-    this.#warn = warn;
     const shares = new MapShares(stepPlan.splits);
     this.#shares = shares;
     this.#slowMaps = new SlowMaps(shares);
@@ -267,9 +261,9 @@ export class LocalStep {
       apply(this.#state, { type: "kill-attempt", job, phase, task, attempt });
       return;
     }
-    if (leftRunning.length > 0) this.#warn(leftRunningWarning(phase, leftRunning));
+    if (leftRunning.length > 0) this.#options.warn(leftRunningWarning(phase, leftRunning));
     const warnings = result.kind === "map" ? result.warnings : [];
-    for (const warning of shownWarnings(warnings, this.#inputWarnings)) this.#warn(warning);
+    for (const warning of shownWarnings(warnings, this.#inputWarnings)) this.#options.warn(warning);
     assert(result.kind === phase, "a slot answers for the attempt that it runs");
     if (result.kind === "reduce") this.#keep(task, attempt, result.written);
     const sideFiles = this.#dividedBad.take(command, result);

@@ -19,6 +19,8 @@ export interface StartedRun {
   readonly workDirectory: string;
   readonly signal: AbortSignal;
   readonly onEvent: (event: JobEvent) => void;
+  /** Reports each warning once, because every task may cause the same one. */
+  readonly warn: (message: string) => void;
   readonly recorder: RunRecorder | undefined;
   readonly failedTasks: FailedTasks | undefined;
 }

@@ -149,7 +149,12 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
     const failedTasks = request.failedTasks && new FailedTasks(request.failedTasks, id, path, job);
     if (inline) uncaught.running();
     const run = { bundle, options: resolved, workDirectory, signal, onEvent };
-    const running = { run: id, recorder, failedTasks };
+    const warnings = new Set<string>();
+    const warn = (message: string): void => {
+      if (!warnings.has(message)) onEvent({ type: "warning", message });
+      warnings.add(message);
+    };
+    const running = { run: id, warn, recorder, failedTasks };
     const locations = [...inputs, path];
     const where =
       remote === undefined

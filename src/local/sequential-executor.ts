@@ -4,7 +4,7 @@
  */
 
 import type { AttemptLabel } from "../api/context.ts";
-import { formatOfSplit, type RecordReader, type Split } from "../api/input.ts";
+import type { RecordReader, Split } from "../api/input.ts";
 import { sumCounters } from "../api/results/counters.ts";
 import { SheafError } from "../base/error.ts";
 import { show } from "../base/wording/show.ts";
@@ -14,6 +14,7 @@ import { cancelled } from "../engine/plan/cancellation.ts";
 import type { Executor, StepOutcome, StepPlan } from "../engine/plan/executor.ts";
 import { interruptible, signalsDelivered } from "../engine/plan/interruptible.ts";
 import { describeFailure, describeRecord } from "../engine/plan/report/failure-message.ts";
+import { shownWarnings } from "../engine/plan/report/input-warnings.ts";
 import { RunReader } from "../engine/shuffle/run-file/run-reader.ts";
 import { isPromise } from "../engine/task/is-promise.ts";
 import { ProgressCells } from "../engine/task/progress.ts";
@@ -36,6 +37,7 @@ export interface SequentialExecutorOptions {
   readonly signal: AbortSignal | undefined;
   /** Identifies the run. */
   readonly run: string;
+  readonly warn: (message: string) => void;
   /** Gets each task as an attempt, for the history. */
   readonly recorder?: AttemptRecorder | undefined;
 }
@@ -54,11 +56,15 @@ export class SequentialExecutor implements Executor {
     let split: Split | undefined;
     let place: SequentialPlace | undefined;
     const tasks = new RecordedTasks(this.#options.recorder);
+    const { warn } = this.#options;
+    const warnings = new Set<string>();
     const readers = function* (): Generator<RecordReader<unknown, unknown>> {
       for (const [task, next] of plan.splits.entries()) {
         split = next;
         tasks.begin("map", task);
-        yield openReader(formatOfSplit(job.input(plan.params), split), split);
+        const reader = openReader(job.input(plan.params), split);
+        yield reader;
+        for (const warning of shownWarnings(reader.warnings, warnings)) warn(warning);
       }
     };
     try {

@@ -73,6 +73,7 @@ test("ThreadExecutor releases the bad records of a task after they were written"
     workDirectory: folder.around,
     signal: undefined,
     onEvent: () => undefined,
+    warn: () => undefined,
   });
   let written = 0;
   const plan = {

@@ -14,7 +14,6 @@ import { LocalStep, type ThreadExecutorOptions } from "./local-step.ts";
 export class ThreadExecutor implements Executor {
   readonly isLocal = true;
   readonly #options: ThreadExecutorOptions;
-  readonly #warnings = new Set<string>();
   #stepsRun = 0;
 
   constructor(options: ThreadExecutorOptions) {
@@ -24,7 +23,7 @@ export class ThreadExecutor implements Executor {
   async runStep(stepPlan: StepPlan): Promise<StepOutcome> {
     const directory = join(this.#options.workDirectory, `step-${this.#stepsRun++}`);
     makeFolder(directory);
-    const run = new LocalStep(this.#options, stepPlan, directory, (message) => this.#warn(message));
+    const run = new LocalStep(this.#options, stepPlan, directory);
     const outcome = await run.result();
     await this.#audit(run);
     this.#options.failedTasks?.endStep();
@@ -34,17 +33,10 @@ export class ThreadExecutor implements Executor {
   }
 
   async #audit(run: LocalStep): Promise<void> {
-    const { audit, onAudit, signal } = this.#options;
+    const { audit, onAudit, signal, warn } = this.#options;
     if (audit === undefined) return;
     const result = await unlessCancelled(run.audit(audit), signal);
-    for (const message of shownDifferences(result)) this.#warn(message);
+    for (const message of shownDifferences(result)) warn(message);
     onAudit?.(result);
-  }
-
-  /** Reports each warning once, because every task may cause the same one. */
-  #warn(message: string): void {
-    if (this.#warnings.has(message)) return;
-    this.#warnings.add(message);
-    this.#options.onEvent({ type: "warning", message });
   }
 }

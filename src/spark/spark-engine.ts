@@ -53,7 +53,6 @@ export interface SparkEngineOptions {
 export class SparkEngine implements RemoteEngine {
   readonly bundle: JobBundle | undefined;
   readonly #options: SparkEngineOptions;
-  readonly #warnings = new Set<string>();
   readonly #status = new StatusServer({
     received: (message) => this.#step?.received(message),
     runnerEnded: (id) => {
@@ -79,12 +78,7 @@ export class SparkEngine implements RemoteEngine {
   }
 
   async start(run: RemoteRun): ReturnType<RemoteEngine["start"]> {
-    const { bundle, options, inputBytes, signal, onEvent } = run;
-    const warn = (message: string): void => {
-      if (this.#warnings.has(message)) return;
-      this.#warnings.add(message);
-      onEvent({ type: "warning", message });
-    };
+    const { bundle, options, inputBytes, signal, warn } = run;
     const warning = fewPartitionsWarning(options, inputBytes);
     if (warning !== undefined) warn(warning);
     const stores = await storeEnvironment(run.locations, process.env);
@@ -92,7 +86,7 @@ export class SparkEngine implements RemoteEngine {
     const [link, application] = await unlessCancelled(starting, signal);
     const { executorSlots } = application;
     const slots = new ExecutorSlots(executorSlots);
-    this.#run = { ...run, link, slots, warn };
+    this.#run = { ...run, link, slots };
     this.#options.onStarted(application);
     run.recorder?.runsAs(application.application);
     this.#address = await this.#listen(application, warn);

@@ -50,6 +50,8 @@ describe("the inputs of a run", () => {
     writeFileSync(folder.at("x.zip"), zipFile(names.map((name) => ({ name, content: "1" }))));
     const all = await run(folder, "x.zip");
     expect(all.stderr).toContain("not read in archives: 1 hidden (x.zip/__MACOSX)");
+    const inline = await run(folder, "x.zip --inline");
+    expect(inline.stderr).toContain("not read in archives: 1 hidden (x.zip/__MACOSX)");
     const some = await run(folder, "x.zip/b.txt 'x.zip/a*'");
     expect(some.text).toBe("x.zip/a.txt\t1\nx.zip/b.txt\t1\n");
     expect(some.stderr).not.toContain("warning");

@@ -6,7 +6,7 @@ import type { InputFormat } from "../../src/api/input.ts";
 import type { SheafError } from "../../src/base/error.ts";
 import { planInput } from "../../src/engine/plan/input/plan-input.ts";
 import { planSplits } from "../../src/engine/plan/input/plan-splits.ts";
-import { openLenientReader, openReader } from "../../src/engine/task/read/open-reader.ts";
+import { openReader } from "../../src/engine/task/read/open-reader.ts";
 import type { InputFolder } from "./input-folder.ts";
 
 type Format = InputFormat<unknown, unknown>;
@@ -22,7 +22,7 @@ export async function read(
   const seen: string[] = [];
   for (const split of splits) {
     const reader = isLenient
-      ? openLenientReader(format, split, undefined, () => undefined)
+      ? openReader(format, split, { onAlive() {} })
       : openReader(format, split);
     while (await reader.fill()) {
       for (;;) {

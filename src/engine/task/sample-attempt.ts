@@ -4,7 +4,6 @@
  * only on the input and R, and not on the number of threads or the split size.
  */
 
-import { formatOfSplit } from "../../api/input.ts";
 import type { ErasedDefinition } from "../../api/job.ts";
 import { compareBytes } from "../../base/bytes/bytes.ts";
 import { isBroken } from "../../files/read/checked-file.ts";
@@ -15,7 +14,7 @@ import { emitFactory } from "./emit/emitter.ts";
 import type { RecordSink } from "./emit/record-sink.ts";
 import type { AttemptEnvironment } from "./map/map-attempt.ts";
 import { groupEndFunction } from "./partition.ts";
-import { openLenientReader, openReader } from "./read/open-reader.ts";
+import { openReader } from "./read/open-reader.ts";
 import { isCausedByRecord } from "./record-failure.ts";
 import type { SampleTaskSpec } from "./task-spec.ts";
 
@@ -40,11 +39,11 @@ export async function runSampleAttempt(
   const skip = new Set(spec.skip.map(({ ordinal }) => ordinal));
   let steps = 0;
   for (const { split, stride } of spec.windows) {
-    const format = formatOfSplit(job.input(params), split);
-    const reader =
-      split.sizeBytes <= CHECKED_BYTES_MAX
-        ? openLenientReader(format, split, environment.fetchRun, () => progress.showAlive())
-        : openReader(format, split, environment.fetchRun);
+    const onAlive = split.sizeBytes <= CHECKED_BYTES_MAX ? () => progress.showAlive() : undefined;
+    const reader = openReader(job.input(params), split, {
+      fetchRun: environment.fetchRun,
+      onAlive,
+    });
     const before = sample.count;
     try {
       let left = WINDOW_RECORDS_MAX * stride;

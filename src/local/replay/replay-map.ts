@@ -5,13 +5,7 @@
 
 import { setImmediate } from "node:timers/promises";
 import type { MapFunction } from "../../api/functions.ts";
-import {
-  formatOfSplit,
-  type InputFormat,
-  mayBeCut,
-  type RecordReader,
-  type Split,
-} from "../../api/input.ts";
+import { type InputFormat, mayBeCut, type RecordReader, type Split } from "../../api/input.ts";
 import type { ErasedDefinition } from "../../api/job.ts";
 import type { RecordOrigin } from "../../api/results/failure.ts";
 import { SheafError } from "../../base/error.ts";
@@ -23,7 +17,7 @@ import type { RecordSink } from "../../engine/task/emit/record-sink.ts";
 import { type AttemptEnvironment, runMapAttempt } from "../../engine/task/map/map-attempt.ts";
 import { maySkipRecords } from "../../engine/task/map/record-guard.ts";
 import { partitionFunction } from "../../engine/task/partition.ts";
-import { openLenientReader, openReader } from "../../engine/task/read/open-reader.ts";
+import { openReader } from "../../engine/task/read/open-reader.ts";
 import { originOf, RecordFailure } from "../../engine/task/record-failure.ts";
 import type { MapTaskSpec } from "../../engine/task/task-spec.ts";
 import type { ReplayableRecord } from "../../history/replay/replayable-run.ts";
@@ -43,11 +37,10 @@ export async function replayRecord(
   record: ReplayableRecord,
   watcher: ReplayWatcher,
 ): Promise<void> {
-  const format = formatOfSplit(job.input(params), spec.split);
+  const format = job.input(params);
   const split = record.excerpt === undefined ? spec.split : splitAt(spec.split, record, format);
-  const reader = maySkipRecords(spec)
-    ? openLenientReader(format, split, undefined, () => undefined)
-    : openReader(format, split);
+  const onAlive = maySkipRecords(spec) ? () => undefined : undefined;
+  const reader = openReader(format, split, { onAlive });
   const originNow = (ordinal: number): RecordOrigin => originOf(reader, split, ordinal);
   try {
     const thrown = await readUpTo(reader, (ordinal) =>

@@ -49,8 +49,6 @@ const LARGE_STEP_BYTES = 1024 ** 3;
 export interface SparkRun extends RemoteRun {
   readonly link: DriverLink;
   readonly slots: ExecutorSlots;
-  /** Reports a warning once. */
-  readonly warn: (message: string) => void;
 }
 
 /**

@@ -6,13 +6,13 @@
  */
 
 import { setImmediate } from "node:timers/promises";
-import { formatOfSplit, type InputFormat, type Split } from "../../../api/input.ts";
+import type { InputFormat, Split } from "../../../api/input.ts";
 import type { ErasedDefinition } from "../../../api/job.ts";
 import type { RecordOrigin } from "../../../api/results/failure.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
 import { fetchRun } from "../../../files/commit/run-transfer.ts";
 import type { Phase } from "../../scheduler/state.ts";
-import { openLenientReader, openReader } from "../../task/read/open-reader.ts";
+import { openReader } from "../../task/read/open-reader.ts";
 import { originOf } from "../../task/record-failure.ts";
 import { originOfGroup } from "../../task/reduce/group-record.ts";
 import type { StepPlan } from "../executor.ts";
@@ -62,9 +62,8 @@ export async function locateRecord(
 ): Promise<RecordOrigin | undefined> {
   const place = { directory, fileName: FILE_NAME };
   const fetchHere = (run: RunRegion) => fetchRun(run, place, () => undefined);
-  const reader = isLenient
-    ? openLenientReader(formatOfSplit(format, split), split, fetchHere, () => undefined)
-    : openReader(formatOfSplit(format, split), split, fetchHere);
+  const onAlive = isLenient ? () => undefined : undefined;
+  const reader = openReader(format, split, { fetchRun: fetchHere, onAlive });
   try {
     let seen = -1;
     while (await reader.fill()) {

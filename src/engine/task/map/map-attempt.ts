@@ -5,7 +5,6 @@
  * What always holds: either it returns a complete map output, or it throws and leaves no file.
  */
 
-import { formatOfSplit } from "../../../api/input.ts";
 import type { ErasedDefinition } from "../../../api/job.ts";
 import { type Counters, LINE_COUNTERS, zeroTaskCounters } from "../../../api/results/counters.ts";
 import type { FetchRun } from "../../../files/commit/run-transfer.ts";
@@ -15,7 +14,7 @@ import { combineOption, foldsNumbers } from "../combine.ts";
 import { emitFactory } from "../emit/emitter.ts";
 import { partitionFunction } from "../partition.ts";
 import type { ProgressCells } from "../progress.ts";
-import { openLenientReader, openReader } from "../read/open-reader.ts";
+import { openReader } from "../read/open-reader.ts";
 import { withSharedFailures } from "../record-failure.ts";
 import type { Attempted, MapResult, MapTaskSpec } from "../task-spec.ts";
 import { CallLoop } from "./call-loop.ts";
@@ -60,10 +59,11 @@ export async function runMapAttempt(
     onSpill: (spills) => progress.setSpills(spills),
   });
   const lines = zeroTaskCounters();
-  const format = formatOfSplit(job.input(params), spec.split, lines);
-  const reader = maySkipRecords(spec)
-    ? openLenientReader(format, spec.split, environment.fetchRun, () => progress.showAlive())
-    : openReader(format, spec.split, environment.fetchRun);
+  const reader = openReader(job.input(params), spec.split, {
+    fetchRun: environment.fetchRun,
+    onAlive: maySkipRecords(spec) ? () => progress.showAlive() : undefined,
+    counts: lines,
+  });
   const start = spec.share?.start ?? 0;
   let loop: MapLoop | CallLoop | undefined;
   let guard: RecordGuard | undefined;

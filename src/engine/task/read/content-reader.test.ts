@@ -11,7 +11,7 @@ import { files } from "../../../formats/whole-files/files.ts";
 import { planInput } from "../../plan/input/plan-input.ts";
 import { planSplits } from "../../plan/input/plan-splits.ts";
 import { ContentReader } from "./content-reader.ts";
-import { openLenientReader, openReader } from "./open-reader.ts";
+import { openReader } from "./open-reader.ts";
 
 type Format = InputFormat<unknown, unknown>;
 
@@ -35,9 +35,7 @@ function readPlanned(
   const { splittable } = format;
   const splits = planSplits(found, { splittable, splitBytes, slots: 1 });
   const open = (split: Split) =>
-    isLenient
-      ? openLenientReader(format, split, undefined, () => undefined)
-      : openReader(format, split);
+    isLenient ? openReader(format, split, { onAlive() {} }) : openReader(format, split);
   return readAll(splits, open);
 }
 
@@ -177,7 +175,7 @@ describe("on S3", () => {
     bucket.proxy.atOnceMax = 0;
     let reader: ContentReader | undefined;
     const seen = await readAll([split!], (each) => {
-      reader = new ContentReader(text(), each, () => undefined);
+      reader = new ContentReader(text(), each, { onAlive() {} });
       return reader;
     });
     const expected = names.map((name, i) => (isCut(i) ? "INPUT_CORRUPT" : `in ${name}`));

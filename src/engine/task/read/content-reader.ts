@@ -11,6 +11,7 @@
  */
 
 import type { InputFormat, Position, RecordReader, Segment, Split } from "../../../api/input.ts";
+import type { LineCounts } from "../../../api/results/counters.ts";
 import { INPUT_WARNINGS_MAX } from "../../../base/limits.ts";
 import { LeftOutNames } from "../../../files/find/left-out-names.ts";
 import { isUnreadableContent } from "../../../files/input-error.ts";
@@ -26,10 +27,21 @@ const WHOLE_FILE = "(the whole file)";
 
 type Reader = RecordReader<unknown, unknown>;
 
+export interface ContentOptions {
+  /**
+   * Set if the task may skip bad records: a file that is broken, or that the format refuses, then
+   * counts as one. It is called while a file is checked, which may take a long time.
+   */
+  readonly onAlive?: (() => void) | undefined;
+  /** The readers of all files add to these counts. */
+  readonly counts?: LineCounts;
+}
+
 export class ContentReader implements Reader {
   position: Position = { path: "", fileIndex: 0, offset: 0 };
   readonly #format: InputFormat<unknown, unknown>;
   readonly #split: Split;
+  readonly #counts: LineCounts | undefined;
   readonly #checker: FileChecker | undefined;
   /** Opens the files that are not known to be plain. */
   readonly #queue: SourceQueue;
@@ -52,11 +64,12 @@ export class ContentReader implements Reader {
   /** Returns how many bytes were read from the current file, or group of plain files. */
   #currentBytesRead: () => number = () => 0;
 
-  /**
-   * `onAlive` is set if the task may skip bad records. It is called while a file is checked, which
-   * may take a long time.
-   */
-  constructor(format: InputFormat<unknown, unknown>, split: Split, onAlive?: () => void) {
+  constructor(
+    format: InputFormat<unknown, unknown>,
+    split: Split,
+    { onAlive, counts }: ContentOptions,
+  ) {
+    this.#counts = counts;
     this.#format = format;
     this.#split = split;
     this.#checker = onAlive && new FileChecker(onAlive);
@@ -201,7 +214,8 @@ export class ContentReader implements Reader {
   }
 
   #openSegments(segments: readonly Segment[]): Reader {
-    return this.#format.open({ index: this.#split.index, segments, sizeBytes: bytesOf(segments) });
+    const part = { ...this.#split, segments, sizeBytes: bytesOf(segments) };
+    return this.#format.open(part, this.#counts);
   }
 
   /** Opens a file that is not known to be plain. */

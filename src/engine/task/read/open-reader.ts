@@ -13,32 +13,17 @@ import type { FetchRun } from "../../../files/commit/run-transfer.ts";
 import { contentOf } from "../../../files/read/record-content.ts";
 import { isRemoteUrl } from "../../../files/stores/remote-url.ts";
 import { RunReader } from "../../shuffle/run-file/run-reader.ts";
-import { ContentReader, isPlainFile } from "./content-reader.ts";
+import { type ContentOptions, ContentReader, isPlainFile } from "./content-reader.ts";
 
 /** Opens the reader of a split. `fetchRun` downloads runs from a remote store. */
 export function openReader(
   format: InputFormat<unknown, unknown>,
   split: Split,
-  fetchRun?: FetchRun,
+  options: ContentOptions & { readonly fetchRun?: FetchRun | undefined } = {},
 ): RecordReader<unknown, unknown> {
-  if (format.step !== undefined) return new StepReader(format.step, split, fetchRun);
-  if (split.segments.every(isPlainFile)) return format.open(split);
-  return new ContentReader(format, split);
-}
-
-/**
- * Like `openReader`, but for a task that may skip bad records. A file that is broken, or
- * that the format refuses, counts as one bad record. The reader calls `onAlive` while it checks
- * files.
- */
-export function openLenientReader(
-  format: InputFormat<unknown, unknown>,
-  split: Split,
-  fetchRun: FetchRun | undefined,
-  onAlive: () => void,
-): RecordReader<unknown, unknown> {
-  if (format.step !== undefined) return openReader(format, split, fetchRun);
-  return new ContentReader(format, split, onAlive);
+  if (format.step !== undefined) return new StepReader(format.step, split, options.fetchRun);
+  const isPlain = options.onAlive === undefined && split.segments.every(isPlainFile);
+  return isPlain ? format.open(split, options.counts) : new ContentReader(format, split, options);
 }
 
 /** Reads the records of runs, decoding keys and values with the codecs of the step before. */

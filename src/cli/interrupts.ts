@@ -12,17 +12,20 @@ import { type EndSignal, EXIT_BY_SIGNAL } from "./exit-code.ts";
 const SAME_PRESS_MS = 100;
 const END_SIGNALS = Object.keys(EXIT_BY_SIGNAL) as EndSignal[];
 
-/** What an interrupt does. */
+/** What an interrupt does besides aborting `signal`. */
 export interface InterruptActions {
   /** Called at the first signal. */
-  readonly cancel: () => void;
+  readonly cancel?: () => void;
   /** Called at the second signal, before the process ends. */
-  readonly force: () => void;
+  readonly force?: () => void;
 }
 
 export class Interrupts {
   /** The first signal that came. */
   first: EndSignal | undefined;
+  readonly #controller = new AbortController();
+  /** Aborted at the first signal. */
+  readonly signal: AbortSignal = this.#controller.signal;
   #firstMs = 0;
   #isClosed = false;
   readonly #dependencies: Pick<Dependencies, "signals" | "nowMs" | "exit">;
@@ -31,7 +34,7 @@ export class Interrupts {
 
   constructor(
     dependencies: Pick<Dependencies, "signals" | "nowMs" | "exit">,
-    actions: InterruptActions,
+    actions: InterruptActions = {},
   ) {
     this.#dependencies = dependencies;
     this.#actions = actions;
@@ -79,9 +82,10 @@ export class Interrupts {
     if (this.first === undefined) {
       this.first = signal;
       this.#firstMs = nowMs;
-      this.#actions.cancel();
+      this.#actions.cancel?.();
+      this.#controller.abort();
     } else if (nowMs - this.#firstMs >= SAME_PRESS_MS) {
-      this.#actions.force();
+      this.#actions.force?.();
       this.#dependencies.exit(EXIT_BY_SIGNAL[signal]);
     }
   }

@@ -31,7 +31,7 @@ export async function masterCommand(
   const endRequested = new Promise<void>((resolve) => {
     requestEnd = resolve;
   });
-  const interrupts = new Interrupts(dependencies, { cancel: () => requestEnd(), force: () => {} });
+  const interrupts = new Interrupts(dependencies, { cancel: () => requestEnd() });
   try {
     const master = await Master.start({
       ...options,

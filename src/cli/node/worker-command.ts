@@ -22,17 +22,13 @@ export async function workerCommand(
   const options = readWorkerFlags(flags, cwd);
   const theme = themeFor(stderr, env);
   const log = new NodeLog(stderr, { theme, json: flags.json === true });
-  const controller = new AbortController();
-  const interrupts = new Interrupts(dependencies, {
-    cancel: () => controller.abort(),
-    force: () => {},
-  });
+  const interrupts = new Interrupts(dependencies);
   // The next start loads this code before it changes the flags of V8.
   saveCodeCache();
   compileInPlace();
   try {
     const worker = await Worker.start({ ...options, environment: env, log });
-    await worker.run(controller.signal);
+    await worker.run(interrupts.signal);
     log.info("ended", "The worker has ended.");
     // A service manager stops a service with SIGTERM, so that is not a failure.
     return interrupts.first === "SIGINT" ? EXIT_BY_SIGNAL.SIGINT : EXIT_DONE;

@@ -89,17 +89,15 @@ export async function showRun(run: ShownRun, dependencies: Dependencies): Promis
   const restoreStdout = flags.output === "-" ? divertStdout(dependencies) : undefined;
   const display = openDisplay(run, dependencies);
   const reported: ReportedSoFar = { started: false, ended: false, failures: 0 };
-  const controller = new AbortController();
   const interrupts = new Interrupts(dependencies, {
     cancel: () => {
       if (atInterrupt === "cancel") display.cancelling();
-      controller.abort();
     },
     force: () => display.close(),
   });
   try {
     const result = await run.start({
-      signal: controller.signal,
+      signal: interrupts.signal,
       onEvent: (event, agoMs) => {
         record(reported, event);
         display.event(event, agoMs);

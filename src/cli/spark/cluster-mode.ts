@@ -41,8 +41,7 @@ export async function submitToCluster(
   };
   const folder = makeWorkDirectory(tmpdir());
   const forget = dependencies.atExit(() => removeWorkDirectory(folder));
-  const controller = new AbortController();
-  const interrupts = new Interrupts(dependencies, { cancel: () => controller.abort(), force() {} });
+  const interrupts = new Interrupts(dependencies);
   try {
     const name = basename(job);
     const files = await writeArchive(folder.path, {
@@ -60,7 +59,7 @@ export async function submitToCluster(
       { options: submitOptions(name, spark.submit, files), program: [files.script, ...run], waits },
       { env, cwd, logPath, onLine: note },
     );
-    await application.result(controller.signal);
+    await application.result(interrupts.signal);
     note(
       `${name} ${waits ? "is done, and has written" : "is submitted, and will write"} ${spec.output}`,
     );

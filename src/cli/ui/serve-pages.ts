@@ -55,11 +55,7 @@ export async function servePages(
   // If the key cannot be stored, browsers must sign in again after each restart of the server.
   const key = await registry.key().catch(orElse(randomBytes(32)));
   const { source, place, close } = await openRuns(flags, dependencies);
-  const controller = new AbortController();
-  const interrupts = new Interrupts(dependencies, {
-    cancel: () => controller.abort(),
-    force: () => {},
-  });
+  const interrupts = new Interrupts(dependencies);
   try {
     const { tls, advertised, metricsToken } = options;
     const server = await listen(options, {
@@ -78,7 +74,7 @@ export async function servePages(
         .register(sourceId(flags.masters, env, flags.history), server)
         .catch(orElse(() => {}));
       try {
-        await work({ server, registry, place, ending: controller.signal });
+        await work({ server, registry, place, ending: interrupts.signal });
       } finally {
         unregister();
       }

@@ -47,27 +47,17 @@ export const UNARY_DEADLINE_MS = 10_000;
 export function stub<C extends Contract>(contract: C, channel: Channel): Stub<C> {
   const callers = Object.entries(contract.methods).map(([name, method]) => [
     name,
-    caller(method, channel),
+    (request: never, options?: RpcOptions) => CALLS[method.kind](method, channel, request, options),
   ]);
   return Object.fromEntries(callers) as Stub<C>;
 }
 
-function caller(method: AnyMethod, channel: Channel): unknown {
-  switch (method.kind) {
-    case "unary":
-      return (request: unknown, options?: RpcOptions) =>
-        callUnary(method, channel, request, options);
-    case "client-stream":
-      return (requests: AsyncIterable<unknown>, options?: RpcOptions) =>
-        callClientStream(method, channel, requests, options);
-    case "server-stream":
-      return (request: unknown, options?: RpcOptions) =>
-        callServerStream(method, channel, request, options);
-    case "bidi":
-      return (requests: AsyncIterable<unknown>, options?: RpcOptions) =>
-        callBidi(method, channel, requests, options);
-  }
-}
+const CALLS = {
+  unary: callUnary,
+  "client-stream": callClientStream,
+  "server-stream": callServerStream,
+  bidi: callBidi,
+};
 
 type Settle = (error: unknown, answer?: Received<unknown>) => void;
 

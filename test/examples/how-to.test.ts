@@ -42,7 +42,7 @@ const pages = namesIn("docs/how-to", ".md").filter((name) => name !== "README");
 /**
  * Pages whose commands need more than a checkout. Others test them: how-to-s3.test.ts, test/docker,
  * test/cluster, test/spark, databases.test.ts, and test/windows for `systems`. No test runs the
- * commands of `kubernetes`, and `cloud-stores` has none.
+ * commands of `kubernetes`, and `cloud-stores` and `https` have none.
  */
 const followedElsewhere = [
   "api-calls",
@@ -51,6 +51,7 @@ const followedElsewhere = [
   "databases",
   "docker",
   "hdfs",
+  "https",
   "kubernetes",
   "metrics",
   "s3",

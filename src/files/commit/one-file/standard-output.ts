@@ -9,15 +9,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } 
 import { join } from "node:path";
 import { Writable } from "node:stream";
 import type { Manifest } from "../../../api/results/manifest.ts";
-import type { Part } from "../../../api/results/report.ts";
-import { assert } from "../../../base/assert.ts";
 import { systemCodeOf } from "../../../base/error.ts";
 import { spellControls } from "../../../base/wording/controls.ts";
+import { BaseCommitter, type SettledAttempt } from "../base-committer.ts";
 import type { OutputCommitter, StepRuns } from "../output-committer.ts";
 import { outputError } from "../output-error.ts";
-import { attemptPartName, partName } from "../part/part-name.ts";
-import type { WrittenPart } from "../part/written.ts";
-import { type AttemptSideFiles, type SideFileLabel, SideFiles } from "../side-files.ts";
 import { FolderStepRuns } from "../step-runs.ts";
 import type { JoinParts } from "./output-file.ts";
 
@@ -35,23 +31,19 @@ export interface StandardOutputOptions {
   readonly signal: AbortSignal | undefined;
 }
 
-export class StandardOutputCommitter implements OutputCommitter {
-  readonly output = STANDARD_STREAM;
+export class StandardOutputCommitter extends BaseCommitter implements OutputCommitter {
   readonly #options: StandardOutputOptions;
-  readonly #parts = new Map<number, Part>();
-  #folder: string | undefined;
-  #sideFiles: SideFiles | undefined;
 
   constructor(options: StandardOutputOptions) {
+    super(STANDARD_STREAM, { compression: "none" });
     this.#options = options;
   }
 
   check(): void {}
 
   prepare(workDirectory: string): void {
-    this.#folder = join(workDirectory, "output");
-    mkdirSync(this.#folder);
-    this.#sideFiles = new SideFiles(this.#folder);
+    mkdirSync(join(workDirectory, "output"));
+    this.useFolders(join(workDirectory, "output"));
   }
 
   /** No other process can continue to write to the standard output of a dead process. */
@@ -71,41 +63,12 @@ export class StandardOutputCommitter implements OutputCommitter {
     return new FolderStepRuns(this.partsFolder);
   }
 
-  preserve(attempt: SideFileLabel, files: AttemptSideFiles): void {
-    this.sideFiles.write(attempt, files);
-  }
-
-  get sideFiles(): SideFiles {
-    assert(this.#sideFiles !== undefined, "an output is prepared before it is written");
-    return this.#sideFiles;
-  }
-
-  get partsFolder(): string {
-    assert(this.#folder !== undefined, "an output is prepared before it is written");
-    return this.#folder;
-  }
-
-  partPath(partition: number, attempt: number): string {
-    return join(this.partsFolder, attemptPartName(partition, attempt));
-  }
-
   uploadTarget(): undefined {}
 
-  commitTask(partition: number, attempt: number, { records, bytes, crc32 }: WrittenPart): Part {
+  protected settle({ partition, attempt, won }: SettledAttempt): void {
     const path = this.partPath(partition, attempt);
-    const winner = this.#parts.get(partition);
-    if (winner !== undefined) {
-      rmSync(path, { force: true });
-      return winner;
-    }
-    const part = { name: partName(partition, "none"), records, bytes, crc32 };
-    renameSync(path, join(this.partsFolder, part.name));
-    this.#parts.set(partition, part);
-    return part;
-  }
-
-  get parts(): Part[] {
-    return [...this.#parts].sort(([a], [b]) => a - b).map(([, part]) => part);
+    if (won === undefined) rmSync(path, { force: true });
+    else renameSync(path, join(this.partsFolder, won.name));
   }
 
   async commitJob({ parts }: Manifest): Promise<void> {

@@ -21,9 +21,9 @@ import {
   parseManifest,
   SUCCESS_FILE,
 } from "../../../api/results/manifest.ts";
-import type { Part } from "../../../api/results/report.ts";
 import { assert } from "../../../base/assert.ts";
 import { SheafError, systemCodeOf } from "../../../base/error.ts";
+import { BaseCommitter, type SettledAttempt } from "../../commit/base-committer.ts";
 import { removeEmptyFolders, removeQuietly } from "../../commit/folders.ts";
 import type { OutputFile } from "../../commit/one-file/output-file.ts";
 import type {
@@ -32,9 +32,6 @@ import type {
   StepRuns,
 } from "../../commit/output-committer.ts";
 import { outputError } from "../../commit/output-error.ts";
-import { attemptPartName, partName } from "../../commit/part/part-name.ts";
-import type { WrittenPart } from "../../commit/part/written.ts";
-import { type AttemptSideFiles, type SideFileLabel, SideFiles } from "../../commit/side-files.ts";
 import { FolderStepRuns } from "../../commit/step-runs.ts";
 import { isRemoteUrl } from "../remote-url.ts";
 import { canonicalPath, checkOutputFolder } from "./check-folder.ts";
@@ -54,18 +51,18 @@ import { writeIfAbsent } from "./write-if-absent.ts";
 const INPUT_FILE = "input";
 
 /** Call `check`, `prepare`, `commitTask` for each part, and then `commitJob` or `abort`. */
-export class FolderCommitter implements OutputCommitter {
+export class FolderCommitter extends BaseCommitter implements OutputCommitter {
   readonly #options: OutputCommitterOptions;
   readonly #output: string;
   readonly #cwd: string;
-  readonly #parts = new Map<number, Part>();
   #staging: Staging | undefined;
-  #sideFiles: SideFiles | undefined;
 
   constructor(options: OutputCommitterOptions) {
     assert(/^[\w.-]+$/.test(options.jobId), "a job's id can stand in a file name");
+    const output = canonicalPath(options.output);
+    super(output, options);
     this.#options = options;
-    this.#output = canonicalPath(options.output);
+    this.#output = output;
     this.#cwd = options.cwd ?? process.cwd();
   }
 
@@ -96,26 +93,22 @@ export class FolderCommitter implements OutputCommitter {
   prepare(): void {
     assert(this.#staging === undefined, "an output is prepared once");
     this.#staging = makeStaging(this.#output, this.#options.jobId, this.#cwd);
-    this.#sideFiles = new SideFiles(this.#path(""));
+    this.useFolders(join(this.#staging.path, ATTEMPTS_FOLDER), this.#path(""));
   }
 
   resume(): boolean {
     assert(this.#staging === undefined, "an output is prepared once");
     this.#staging = adoptStaging(this.#output, this.#options.jobId);
     if (this.#staging === undefined) return false;
-    this.#sideFiles = new SideFiles(this.#path(""));
+    this.useFolders(join(this.#staging.path, ATTEMPTS_FOLDER), this.#path(""));
     return true;
-  }
-
-  get partsFolder(): string {
-    return join(this.#staged().path, ATTEMPTS_FOLDER);
   }
 
   published(): Manifest | undefined | Promise<Manifest | undefined> {
     const manifest = storedManifest(this.#output);
     const { jobId, file } = this.#options;
     // Compared by id, because the clocks of two masters cannot tell which output is newer.
-    if (manifest?.run !== jobId) return file && this.#publishedFile(file);
+    if (manifest?.run !== jobId) return file && this.#publishedFile();
     if (file !== undefined) this.#removeJoined(manifest);
     try {
       // The output is published, so this only removes the rest of the staging folder.
@@ -127,10 +120,10 @@ export class FolderCommitter implements OutputCommitter {
   }
 
   /** For a single-file output: if the file is published, also publishes its manifest folder. */
-  async #publishedFile(file: OutputFile): Promise<Manifest | undefined> {
+  async #publishedFile(): Promise<Manifest | undefined> {
     const { path } = findStaging(this.#output, this.#options.jobId);
     const manifest = path === undefined ? undefined : storedManifest(join(path, NEW_FOLDER));
-    if (manifest?.file === undefined || !(await file.isPlaced(manifest.file))) return undefined;
+    if (manifest === undefined || !(await this.isFilePlaced(manifest))) return undefined;
     this.#staging = adoptStaging(this.#output, this.#options.jobId);
     if (this.#staging !== undefined) this.#publishFolderBeside(manifest);
     return manifest;
@@ -153,32 +146,19 @@ export class FolderCommitter implements OutputCommitter {
     return new FolderStepRuns(this.#staged().path);
   }
 
-  preserve(attempt: SideFileLabel, files: AttemptSideFiles): void {
-    this.sideFiles.write(attempt, files);
-  }
-
-  partPath(partition: number, attempt: number): string {
-    return join(this.partsFolder, attemptPartName(partition, attempt));
-  }
-
   uploadTarget(): undefined {
     return undefined;
   }
 
-  commitTask(partition: number, attempt: number, written: WrittenPart): Part {
+  protected settle({ partition, attempt, won }: SettledAttempt): void {
     const path = this.partPath(partition, attempt);
-    const winner = this.#parts.get(partition);
-    if (winner !== undefined) {
+    if (won === undefined) {
       rmSync(path, { force: true });
-      return winner;
+      return;
     }
-    const name = partName(partition, this.#options.compression);
-    const { records, bytes, crc32 } = written;
+    const { name, bytes } = won;
     const size = this.#rename(path, this.#path(name));
     assert(size === bytes, `${name} has the ${bytes} bytes that were written, not ${size}`);
-    const part = { name, records, bytes, crc32 };
-    this.#parts.set(partition, part);
-    return part;
   }
 
   /**
@@ -195,20 +175,8 @@ export class FolderCommitter implements OutputCommitter {
     }
   }
 
-  get output(): string {
-    return this.#options.file?.output ?? this.#output;
-  }
-
-  get folderBeside(): string | undefined {
-    return this.#options.file && this.#output;
-  }
-
-  get parts(): Part[] {
-    return [...this.#parts].sort(([a], [b]) => a - b).map(([, part]) => part);
-  }
-
   commitJob(manifest: Manifest): void | Promise<void> {
-    assert(manifest.parts.length === this.#parts.size, "the manifest lists every committed part");
+    this.assertListsAllParts(manifest);
     const { file } = this.#options;
     if (file !== undefined) return this.#publishFile(file, manifest);
     this.#complete(manifest);
@@ -217,11 +185,9 @@ export class FolderCommitter implements OutputCommitter {
 
   async #publishFile(file: OutputFile, manifest: Manifest): Promise<void> {
     const { path } = this.#staged();
-    const parts = manifest.parts.map((part) => ({ ...part, path: this.#path(part.name) }));
-    const joined = await file.join(parts, path);
-    const fullManifest = { ...manifest, file: joined };
+    const fullManifest = await this.joinParts(manifest, (name) => this.#path(name), path);
     this.#complete(fullManifest);
-    await file.place(joined, path);
+    await file.place(fullManifest.file!, path);
     this.#publishFolderBeside(fullManifest);
   }
 
@@ -274,11 +240,6 @@ export class FolderCommitter implements OutputCommitter {
     removeStaging(staging);
     const { madeParent } = staging;
     if (madeParent !== undefined) removeEmptyFolders(dirname(this.#output), madeParent);
-  }
-
-  get sideFiles(): SideFiles {
-    assert(this.#sideFiles !== undefined, "an output is prepared before it is written");
-    return this.#sideFiles;
   }
 
   #staged(): Staging {

@@ -9,9 +9,6 @@
  * files.
  */
 
-import { readFileSync } from "node:fs";
-import { mkdir } from "node:fs/promises";
-import { join, relative } from "node:path";
 import {
   type Manifest,
   manifestText,
@@ -22,22 +19,20 @@ import type { Part } from "../../../../api/results/report.ts";
 import { assert } from "../../../../base/assert.ts";
 import { inParallel } from "../../../../base/in-parallel.ts";
 import { KEPT_INPUT_BYTES_MAX, MANIFEST_BYTES_MAX } from "../../../../base/limits.ts";
-import { withSlashes } from "../../../../base/paths/slashes.ts";
-import type { OutputFile } from "../../../commit/one-file/output-file.ts";
+import type { SettledAttempt } from "../../../commit/base-committer.ts";
 import type {
   OutputCommitter,
   OutputCommitterOptions,
   StepRuns,
 } from "../../../commit/output-committer.ts";
-import { download } from "../../../commit/own-object.ts";
-import { attemptPartName, partName, stepRunsName } from "../../../commit/part/part-name.ts";
-import type { UploadTarget, WrittenPart } from "../../../commit/part/written.ts";
+import { stepRunsName } from "../../../commit/part/part-name.ts";
+import type { UploadTarget } from "../../../commit/part/written.ts";
 import {
-  type AttemptSideFiles,
-  SIDE_FOLDERS,
-  type SideFileLabel,
-  SideFiles,
-} from "../../../commit/side-files.ts";
+  CLEAR_MS_MAX,
+  type KeptFolder,
+  REQUESTS_AT_ONCE,
+  RemoteCommitter,
+} from "../../../commit/remote-committer.ts";
 import { openHdfsFile } from "../hdfs-ranges.ts";
 import { HdfsStore, privatePath } from "../hdfs-store.ts";
 import { type HdfsLocation, parseHdfsUrl } from "../hdfs-url.ts";
@@ -45,32 +40,21 @@ import { checkHdfsOutput, holdsOnlyOutput } from "./hdfs-output-check.ts";
 import { clearAbandoned, HdfsStaging } from "./hdfs-staging.ts";
 import { stagingGone, uploadStem } from "./hdfs-upload.ts";
 
-const REQUESTS_AT_ONCE = 16;
-/** The time limit for removing files, because the user waits for it. */
-const CLEAR_MS_MAX = 20_000;
-
-export class HdfsCommitter implements OutputCommitter {
-  readonly output: string;
-  readonly folderBeside: string | undefined;
+export class HdfsCommitter extends RemoteCommitter implements OutputCommitter {
   readonly #options: OutputCommitterOptions;
   readonly #location: HdfsLocation;
   readonly #store: HdfsStore;
   readonly #staging: HdfsStaging;
-  readonly #winners = new Map<number, { readonly part: Part; readonly uploadId: string }>();
-  /** The folder on this machine, for side files and the parts of local attempts. */
-  #directory: string | undefined;
-  #sideFiles: SideFiles | undefined;
   #isOver = false;
 
   constructor(options: OutputCommitterOptions) {
-    assert(/^[0-9a-f]{16}$/.test(options.jobId), "a run's id has 16 hexadecimal digits");
+    const location = parseHdfsUrl(options.output);
+    const store = new HdfsStore(location, { role: "write" });
+    super(store.url(location.path), options);
     this.#options = options;
-    this.#location = parseHdfsUrl(options.output);
-    this.#store = new HdfsStore(this.#location, { role: "write" });
-    this.#staging = new HdfsStaging(this.#store, this.#location.path, options.jobId);
-    const folder = this.#store.url(this.#location.path);
-    this.output = options.file?.output ?? folder;
-    this.folderBeside = options.file && folder;
+    this.#location = location;
+    this.#store = store;
+    this.#staging = new HdfsStaging(store, location.path, options.jobId);
   }
 
   /** Checks the output. Before that, it removes the files of dead runs with this output. */
@@ -86,39 +70,28 @@ export class HdfsCommitter implements OutputCommitter {
   }
 
   async prepare(workDirectory: string): Promise<void> {
-    await this.#makeFolder(workDirectory);
-    this.#sideFiles = new SideFiles(this.partsFolder);
+    await this.makeFolder(workDirectory);
     await this.#staging.make();
   }
 
   async resume(workDirectory: string): Promise<boolean> {
     if (!(await this.#staging.adopt())) return false;
-    await this.#makeFolder(workDirectory);
-    for (const folder of SIDE_FOLDERS) {
-      await mkdir(join(this.partsFolder, folder));
-      const path = this.#staging.at(folder);
-      const entries = await this.#store.entries(path);
-      await inParallel(entries, REQUESTS_AT_ONCE, async ({ name, sizeBytes: lengthBytes }) => {
-        const from = { path: this.#store.url(`${path}/${name}`), offset: 0, lengthBytes };
-        await download(from, join(this.partsFolder, folder, name), openHdfsFile);
-      });
-    }
-    this.#sideFiles = new SideFiles(this.partsFolder);
+    await this.makeFolder(workDirectory, openHdfsFile);
     return true;
   }
 
   async published(): Promise<Manifest | undefined> {
     const { jobId, file } = this.#options;
     const found = await this.#manifestIn(this.#location.path);
-    const manifest = found?.run === jobId ? found : file && (await this.#publishedFile(file));
+    const manifest = found?.run === jobId ? found : file && (await this.#publishedFile());
     if (manifest !== undefined) await this.#end();
     return manifest;
   }
 
   /** For a single-file output: if the file is published, also publishes its manifest folder. */
-  async #publishedFile(file: OutputFile): Promise<Manifest | undefined> {
+  async #publishedFile(): Promise<Manifest | undefined> {
     const manifest = await this.#manifestIn(this.#staging.at("new"));
-    if (manifest?.file === undefined || !(await file.isPlaced(manifest.file))) return undefined;
+    if (manifest === undefined || !(await this.isFilePlaced(manifest))) return undefined;
     await this.#publishFolderBeside(manifest);
     return manifest;
   }
@@ -139,88 +112,57 @@ export class HdfsCommitter implements OutputCommitter {
     };
   }
 
-  async preserve(attempt: SideFileLabel, files: AttemptSideFiles): Promise<void> {
-    for (const path of this.sideFiles.write(attempt, files)) {
-      await this.#staging.write(withSlashes(relative(this.partsFolder, path)), readFileSync(path));
-    }
+  protected async keep(name: string, body: Buffer): Promise<void> {
+    await this.#staging.write(name, body);
   }
 
-  get partsFolder(): string {
-    assert(this.#directory !== undefined, "an output is prepared before it is written");
-    return this.#directory;
-  }
-
-  get sideFiles(): SideFiles {
-    assert(this.#sideFiles !== undefined, "an output is prepared before it is written");
-    return this.#sideFiles;
-  }
-
-  partPath(partition: number, attempt: number): string {
-    return join(this.partsFolder, attemptPartName(partition, attempt));
+  protected async kept(folder: string): Promise<KeptFolder> {
+    const path = this.#staging.at(folder);
+    return [this.#store.url(path), await this.#store.entries(path)];
   }
 
   uploadTarget(partition: number): UploadTarget {
-    return { url: this.#store.url(this.#newAt(partName(partition, this.#options.compression))) };
+    return { url: this.#store.url(this.#newAt(this.partName(partition))) };
   }
 
   /** The uploads of other attempts are removed with the staging folder. */
-  commitTask(partition: number, _attempt: number, written: WrittenPart): Part {
-    const { upload, records, bytes, crc32 } = written;
+  protected settle({ upload }: SettledAttempt): void {
     assert(upload !== undefined, "a part for HDFS was uploaded by its attempt");
-    if (!this.#winners.has(partition)) {
-      const part = { name: partName(partition, this.#options.compression), records, bytes, crc32 };
-      this.#winners.set(partition, { part, uploadId: upload.uploadId });
-    }
-    return this.#winners.get(partition)!.part;
-  }
-
-  get parts(): Part[] {
-    return [...this.#winners].sort(([a], [b]) => a - b).map(([, { part }]) => part);
   }
 
   async commitJob(manifest: Manifest): Promise<void> {
-    assert(manifest.parts.length === this.#winners.size, "the manifest lists every committed part");
+    this.assertListsAllParts(manifest);
     const { file } = this.#options;
     await this.#nameParts();
-    await this.#addSideFiles();
-    const stored = manifest.parts.map((part) => {
-      return { ...part, path: this.#store.url(this.#newAt(part.name)) };
-    });
-    const joined = await file?.join(stored, this.#staging.path);
-    const fullManifest = joined === undefined ? manifest : { ...manifest, file: joined };
+    await this.uploadSideFiles(
+      (folder, name, body) => this.#staging.write(`new/${folder}/${name}`, body),
+      (folder) => this.#staging.makeInNew(folder),
+    );
+    const urlOf = (name: string) => this.#store.url(this.#newAt(name));
+    const fullManifest = await this.joinParts(manifest, urlOf, this.#staging.path);
     await this.#staging.write(`new/${SUCCESS_FILE}`, Buffer.from(manifestText(fullManifest)));
-    if (joined === undefined) {
+    if (file === undefined) {
       await this.#publish();
     } else {
-      await file!.place(joined, this.#staging.path);
+      await file.place(fullManifest.file!, this.#staging.path);
       await this.#publishFolderBeside(fullManifest);
     }
     await this.#end();
   }
 
   async abort(): Promise<void> {
-    if (this.#directory !== undefined) await this.#end();
+    if (this.isPrepared) await this.#end();
   }
 
   async #nameParts(): Promise<void> {
-    await inParallel([...this.#winners.values()], REQUESTS_AT_ONCE, async ({ part, uploadId }) => {
+    await inParallel([...this.winners.values()], REQUESTS_AT_ONCE, async ({ part, upload }) => {
       const target = this.#newAt(part.name);
-      const upload = privatePath(uploadStem(target), uploadId);
-      if ((await this.#store.rename(upload, target, true)) === "done") return;
+      const source = privatePath(uploadStem(target), upload!.uploadId);
+      if ((await this.#store.rename(source, target, true)) === "done") return;
       // An earlier master may have renamed it.
       const found = await this.#store.status(target);
       if (found?.sizeBytes !== part.bytes) throw stagingGone(this.output);
     });
-  }
-
-  async #addSideFiles(): Promise<void> {
-    for (const { folder, names } of this.sideFiles.finish()) {
-      await this.#staging.makeInNew(folder);
-      await inParallel(names, REQUESTS_AT_ONCE, async (name) => {
-        const body = readFileSync(join(this.partsFolder, folder, name));
-        await this.#staging.write(`new/${folder}/${name}`, body);
-      });
-    }
   }
 
   async #publish(): Promise<void> {
@@ -252,11 +194,6 @@ export class HdfsCommitter implements OutputCommitter {
   async #manifestIn(folder: string): Promise<Manifest | undefined> {
     const bytes = await this.#store.read(`${folder}/${SUCCESS_FILE}`, MANIFEST_BYTES_MAX);
     return bytes && parseManifest(bytes.toString());
-  }
-
-  async #makeFolder(workDirectory: string): Promise<void> {
-    this.#directory = join(workDirectory, "output");
-    await mkdir(this.#directory);
   }
 
   #newAt(name: string): string {

@@ -10,27 +10,26 @@
  * other's parts. Old parts are removed only after the new manifest is written.
  */
 
-import { mkdir } from "node:fs/promises";
-import { join } from "node:path";
 import {
   type Manifest,
   manifestText,
   parseManifest,
   runOfPart,
 } from "../../../../api/results/manifest.ts";
-import type { Part } from "../../../../api/results/report.ts";
 import { assert } from "../../../../base/assert.ts";
 import { SheafError } from "../../../../base/error.ts";
 import { inParallel } from "../../../../base/in-parallel.ts";
 import { KEPT_INPUT_BYTES_MAX, MANIFEST_BYTES_MAX } from "../../../../base/limits.ts";
+import type { SettledAttempt } from "../../../commit/base-committer.ts";
 import type { OutputFile } from "../../../commit/one-file/output-file.ts";
 import type { OutputCommitter, OutputCommitterOptions } from "../../../commit/output-committer.ts";
-import type { PartUpload, WrittenPart } from "../../../commit/part/written.ts";
 import {
-  type AttemptSideFiles,
-  type SideFileLabel,
-  SideFiles,
-} from "../../../commit/side-files.ts";
+  CLEAR_MS_MAX,
+  type KeptFolder,
+  REQUESTS_AT_ONCE,
+  RemoteCommitter,
+} from "../../../commit/remote-committer.ts";
+import { openObject } from "../s3-ranges.ts";
 import { planningPolicy } from "../s3-settings.ts";
 import { S3Store } from "../s3-store.ts";
 import { parseS3Url, type S3Location, s3Url } from "../s3-url.ts";
@@ -40,43 +39,25 @@ import { checkS3Output } from "./s3-output-check.ts";
 import { partName, S3OutputLayout } from "./s3-output-layout.ts";
 import { publishManifest } from "./s3-publish.ts";
 import { RunMarker } from "./s3-run-marker.ts";
-import { S3SideFiles } from "./s3-side-files.ts";
 import { S3StepRuns } from "./s3-step-runs.ts";
 
-const REQUESTS_AT_ONCE = 16;
-/** The time limit for removing leftovers, because the user waits for it. */
-const CLEAR_MS_MAX = 20_000;
-
-/** The part of a winning attempt, and the upload that will become its object. */
-interface Winner {
-  readonly part: Part;
-  readonly upload: PartUpload;
-}
-
-export class S3Committer implements OutputCommitter {
-  readonly output: string;
-  readonly folderBeside: string | undefined;
+export class S3Committer extends RemoteCommitter implements OutputCommitter {
   readonly #options: OutputCommitterOptions;
   readonly #layout: S3OutputLayout;
   readonly #store: S3Store;
   readonly #marker: RunMarker;
-  readonly #winners = new Map<number, Winner>();
   /** The uploads of losing attempts. */
   readonly #losers: { readonly location: S3Location; readonly uploadId: string }[] = [];
   /** By partition, the number of attempts that may have begun an upload without reporting it. */
   readonly #openUploads = new Map<number, number>();
-  #directory: string | undefined;
-  #sideFiles: SideFiles | undefined;
   #isOver = false;
 
   constructor(options: OutputCommitterOptions, store = new S3Store({ role: "write" })) {
-    assert(/^[0-9a-f]{16}$/.test(options.jobId), "a run's id has 16 hexadecimal digits");
+    const layout = new S3OutputLayout(parseS3Url(options.output));
+    super(s3Url(layout.at("")).replace(/\/$/, ""), options);
     this.#options = options;
     this.#store = store;
-    this.#layout = new S3OutputLayout(parseS3Url(options.output));
-    const folder = s3Url(this.#layout.at("")).replace(/\/$/, "");
-    this.output = options.file?.output ?? folder;
-    this.folderBeside = options.file && folder;
+    this.#layout = layout;
     this.#marker = new RunMarker(this.#store, this.#layout.marker(options.jobId));
   }
 
@@ -88,8 +69,7 @@ export class S3Committer implements OutputCommitter {
   }
 
   async prepare(workDirectory: string): Promise<void> {
-    await this.#makeFolder(workDirectory);
-    this.#sideFiles = new SideFiles(this.#folder());
+    await this.makeFolder(workDirectory);
     await this.#marker.write();
     // Leftovers that cannot be removed only take space.
     await this.#clear({ isOver: false }).catch(() => undefined);
@@ -97,10 +77,8 @@ export class S3Committer implements OutputCommitter {
 
   async resume(workDirectory: string): Promise<boolean> {
     if (!(await this.#marker.exists())) return false;
-    await this.#makeFolder(workDirectory);
     await this.#marker.write();
-    await this.#remoteSideFiles.fetch();
-    this.#sideFiles = new SideFiles(this.#folder());
+    await this.makeFolder(workDirectory, openObject);
     return true;
   }
 
@@ -108,7 +86,7 @@ export class S3Committer implements OutputCommitter {
     const { jobId, file } = this.#options;
     const found = await readStoredManifest(this.#store, this.#layout);
     const isPublished = found?.manifest?.run === jobId;
-    const manifest = isPublished ? found.manifest : file && (await this.#publishedFile(file));
+    const manifest = isPublished ? found.manifest : file && (await this.#publishedFile());
     if (manifest === undefined) return undefined;
     this.#isOver = true;
     if (file !== undefined) await this.#removeJoined(manifest).catch(() => undefined);
@@ -124,10 +102,10 @@ export class S3Committer implements OutputCommitter {
    * For a single-file output: writes the manifest if a process published the file and died before
    * it wrote the manifest. Returns undefined if the file is not in place.
    */
-  async #publishedFile(file: OutputFile): Promise<Manifest | undefined> {
+  async #publishedFile(): Promise<Manifest | undefined> {
     const planned = await this.#store.read(this.#plannedManifest, MANIFEST_BYTES_MAX);
     const manifest = planned && parseManifest(planned.text);
-    if (manifest?.file === undefined || !(await file.isPlaced(manifest.file))) return undefined;
+    if (manifest === undefined || !(await this.isFilePlaced(manifest))) return undefined;
     await publishManifest(this.#store, this.#layout, manifest, true);
     return manifest;
   }
@@ -140,20 +118,19 @@ export class S3Committer implements OutputCommitter {
     return (await this.#store.read(this.#inputLocation, KEPT_INPUT_BYTES_MAX))?.text;
   }
 
-  get partsFolder(): string {
-    return this.#folder();
-  }
-
   get stepRuns(): S3StepRuns {
     return new S3StepRuns(this.#layout, this.#options.jobId);
   }
 
-  async preserve(attempt: SideFileLabel, files: AttemptSideFiles): Promise<void> {
-    await this.#remoteSideFiles.preserve(this.sideFiles.write(attempt, files));
+  protected async keep(name: string, body: Buffer): Promise<void> {
+    await this.#store.write(this.#layout.intermediate(this.#options.jobId, name), body);
   }
 
-  partPath(partition: number, attempt: number): string {
-    return join(this.#folder(), `part-${partition}.attempt-${attempt}`);
+  protected async kept(folder: string): Promise<KeptFolder> {
+    const location = this.#layout.intermediate(this.#options.jobId, `${folder}/`);
+    const objects = await collectPages(this.#store.list(location));
+    const files = objects.map((each) => ({ ...each, name: each.key.slice(location.key.length) }));
+    return [s3Url(location).slice(0, -1), files];
   }
 
   uploadTarget(partition: number): S3Location {
@@ -161,31 +138,21 @@ export class S3Committer implements OutputCommitter {
     return this.#partLocation(partition);
   }
 
-  commitTask(partition: number, _attempt: number, written: WrittenPart): Part {
-    const { upload, records, bytes, crc32 } = written;
+  protected settle({ partition, upload, won }: SettledAttempt): void {
     assert(upload !== undefined, "a part for S3 was uploaded by its attempt");
     if (upload.isOnly) this.#openUploads.set(partition, this.#openUploads.get(partition)! - 1);
-    const winner = this.#winners.get(partition);
-    if (winner !== undefined) {
-      const location = this.#partLocation(partition);
-      this.#losers.push({ location, uploadId: upload.uploadId });
-      return winner.part;
-    }
-    const part = { name: this.#partName(partition), records, bytes, crc32 };
-    this.#winners.set(partition, { part, upload });
-    return part;
-  }
-
-  get parts(): Part[] {
-    return [...this.#winners].sort(([a], [b]) => a - b).map(([, { part }]) => part);
+    if (won !== undefined) return;
+    this.#losers.push({ location: this.#partLocation(partition), uploadId: upload.uploadId });
   }
 
   async commitJob(manifest: Manifest): Promise<void> {
-    assert(manifest.parts.length === this.#winners.size, "the manifest lists every committed part");
-    await this.#remoteSideFiles.publish(this.sideFiles.finish());
+    this.assertListsAllParts(manifest);
+    const { overwrite, jobId, file } = this.#options;
+    await this.uploadSideFiles((folder, name, body) =>
+      this.#store.write(this.#layout.sideFile(jobId, folder, name), body),
+    );
     await this.#finishUploads();
     if (!(await this.#marker.exists())) throw this.#declaredDeadError();
-    const { overwrite, jobId, file } = this.#options;
     const fullManifest = file === undefined ? manifest : await this.#publishFile(file, manifest);
     // From here on the parts must stay, unless it is certain that no manifest lists them.
     this.#isOver = true;
@@ -206,14 +173,14 @@ export class S3Committer implements OutputCommitter {
 
   async abort(): Promise<void> {
     this.#marker.close();
-    if (this.#isOver || this.#directory === undefined) return;
+    if (this.#isOver || !this.isPrepared) return;
     this.#isOver = true;
     const store = storeWithTimeLimit();
     try {
-      for (const [partition, { upload }] of this.#winners) {
-        this.#losers.push({ location: this.#partLocation(partition), uploadId: upload.uploadId });
+      for (const [partition, { upload }] of this.winners) {
+        this.#losers.push({ location: this.#partLocation(partition), uploadId: upload!.uploadId });
       }
-      this.#winners.clear();
+      this.winners.clear();
       await this.#abortUploads(store);
       await this.#clear({ isOver: true }, store);
     } catch {
@@ -221,18 +188,13 @@ export class S3Committer implements OutputCommitter {
     }
   }
 
-  async #makeFolder(workDirectory: string): Promise<void> {
-    this.#directory = join(workDirectory, "output");
-    await mkdir(this.#directory);
-  }
-
   async #clear(how: Omit<LeftoverOptions, "run">, store = this.#store): Promise<void> {
     await clearLeftovers(store, this.#layout, { run: this.#options.jobId, ...how });
   }
 
   async #finishUploads(): Promise<void> {
-    await inParallel([...this.#winners], REQUESTS_AT_ONCE, async ([partition, winner]) => {
-      const { uploadId, pieces } = winner.upload;
+    await inParallel([...this.winners], REQUESTS_AT_ONCE, async ([partition, winner]) => {
+      const { uploadId, pieces } = winner.upload!;
       const location = this.#partLocation(partition);
       await this.#store.uploads.finish(location, uploadId, pieces, winner.part.bytes);
     });
@@ -271,12 +233,10 @@ export class S3Committer implements OutputCommitter {
 
   /** Joins the parts into one object. Returns the manifest with that object added. */
   async #publishFile(file: OutputFile, manifest: Manifest): Promise<Manifest> {
-    const parts = this.parts.map((part) => {
-      return { ...part, path: s3Url(this.#layout.at(part.name)) };
-    });
-    const fullManifest = { ...manifest, file: await file.join(parts, this.#folder()) };
+    const urlOf = (name: string) => s3Url(this.#layout.at(name));
+    const fullManifest = await this.joinParts(manifest, urlOf, this.partsFolder);
     await this.#store.write(this.#plannedManifest, Buffer.from(manifestText(fullManifest)));
-    await file.place(fullManifest.file, this.#folder());
+    await file.place(fullManifest.file!, this.partsFolder);
     return fullManifest;
   }
 
@@ -297,20 +257,6 @@ export class S3Committer implements OutputCommitter {
     );
   }
 
-  get sideFiles(): SideFiles {
-    assert(this.#sideFiles !== undefined, "an output is prepared before it is written");
-    return this.#sideFiles;
-  }
-
-  get #remoteSideFiles(): S3SideFiles {
-    return new S3SideFiles(this.#store, this.#layout, this.#options.jobId, this.#folder());
-  }
-
-  #folder(): string {
-    assert(this.#directory !== undefined, "an output is prepared before it is written");
-    return this.#directory;
-  }
-
   /** For a single-file output: where the manifest is kept until the file is published. */
   get #plannedManifest(): S3Location {
     return this.#layout.intermediate(this.#options.jobId, "manifest");
@@ -320,12 +266,12 @@ export class S3Committer implements OutputCommitter {
     return this.#layout.intermediate(this.#options.jobId, "input");
   }
 
-  #partName(partition: number): string {
+  protected override partName(partition: number): string {
     return partName(partition, this.#options.jobId, this.#options.compression);
   }
 
   #partLocation(partition: number): S3Location {
-    return this.#layout.at(this.#partName(partition));
+    return this.#layout.at(this.partName(partition));
   }
 }
 

@@ -8,13 +8,12 @@ import type { StepLabel } from "../../../../api/results/report.ts";
 import { inParallel } from "../../../../base/in-parallel.ts";
 import type { StepRuns } from "../../../commit/output-committer.ts";
 import { stepRunsName } from "../../../commit/part/part-name.ts";
+import { REQUESTS_AT_ONCE } from "../../../commit/remote-committer.ts";
 import { planningPolicy } from "../s3-settings.ts";
 import { S3Store } from "../s3-store.ts";
 import { parseS3Url, type S3Location, s3Url } from "../s3-url.ts";
 import { collectPages } from "./s3-leftovers.ts";
 import type { S3OutputLayout } from "./s3-output-layout.ts";
-
-const REQUESTS_AT_ONCE = 16;
 
 export class S3StepRuns implements StepRuns {
   readonly #layout: S3OutputLayout;

@@ -1,0 +1,187 @@
+/** The tests that every store must pass. A store that can only be read runs the first ones. */
+
+import { randomBytes } from "node:crypto";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { crc32 } from "node:zlib";
+import { afterAll, beforeEach, expect, test } from "vitest";
+import type { InputFile } from "../../src/api/input.ts";
+import { crc32Text } from "../../src/base/bytes/checksum.ts";
+import { joinFramed } from "../../src/files/commit/one-file/join-parts.ts";
+import { type OpenOptions, openCommitter } from "../../src/files/commit/open-committer.ts";
+import type { OutputCommitter } from "../../src/files/commit/output-committer.ts";
+import { uploadPart } from "../../src/files/commit/run-transfer.ts";
+import { findInputFiles } from "../../src/files/find/find-input-files.ts";
+import { storeOf } from "../../src/files/stores/store-of.ts";
+import { errorFrom } from "./input-bytes.ts";
+import { manifestOf } from "./output-folder.ts";
+
+export interface StoreUnderTest {
+  /** Makes an empty folder of this name, and returns its path or URL. */
+  folder(name: string): string | Promise<string>;
+  /** How a file gets into a store that has no writer. */
+  put?(url: string, text: string): void;
+}
+
+const TEXT = Array.from({ length: 60_000 }, (_, index) => `${index}\n`).join("");
+
+export function storeSuite(target: StoreUnderTest): void {
+  const work = mkdtempSync(join(tmpdir(), "sheaf-stores-"));
+  let top = "";
+  beforeEach(async () => {
+    top = await target.folder(randomBytes(4).toString("hex"));
+  });
+  afterAll(() => rmSync(work, { recursive: true }));
+
+  const find = (name: string) => findInputFiles([`${top}/${name}`], work);
+  const textAt = async (name: string) =>
+    (await Promise.all((await find(name)).map((file) => read(file)))).join("");
+
+  async function put(name: string, text: string): Promise<void> {
+    if (target.put !== undefined) return target.put(`${top}/${name}`, text);
+    const file = { path: join(work, "put"), bytes: text.length, onAlive() {} };
+    writeFileSync(file.path, text);
+    await (await storeOf(top)).writer!.write(`${top}/${name}`, file);
+  }
+
+  test("finds a file, looks at it, and reads any range", async () => {
+    await put("a b.txt", TEXT);
+    const [file] = await find("a b.txt");
+    expect(file).toMatchObject({ name: "a b.txt", index: 0, sizeBytes: TEXT.length });
+    expect(file).toMatchObject(pick((await (await storeOf(top)).look(file!.path))!));
+    expect(await read(file!)).toBe(TEXT);
+    expect(await read(file!, 1, 2)).toBe(TEXT.slice(1, 2));
+    expect(await read(file!, 300_000)).toBe(TEXT.slice(300_000));
+  });
+
+  test("tells an empty file from a missing one", async () => {
+    await put("empty", "");
+    expect(await textAt("empty")).toBe("");
+    expect(await (await storeOf(top)).look(`${top}/none`)).toBeUndefined();
+    expect((await errorFrom(find("none"))).code).toBe("INPUT_MISSING");
+  });
+
+  test("returns no byte of a file that has changed since it was found", async () => {
+    await put("a", "the first version");
+    const [file] = await find("a");
+    await put("a", "the second");
+    expect((await errorFrom(read(file!))).code).toBe("INPUT_CHANGED");
+  });
+
+  if (target.put !== undefined) {
+    test("is refused as an output", async () => {
+      expect((await errorFrom(open())).code).toBe("USAGE");
+    });
+    return;
+  }
+
+  async function open(options: Partial<OpenOptions> = {}): Promise<OutputCommitter> {
+    const jobId = randomBytes(8).toString("hex");
+    const usual = { output: `${top}/out`, overwrite: false, jobId, join: undefined, cwd: work };
+    return await openCommitter({ ...usual, compression: "none", ...options });
+  }
+
+  /** A committer that has these parts. */
+  async function written(texts: readonly string[], options: Partial<OpenOptions> = {}) {
+    const job = await open(options);
+    await job.check([]);
+    await job.prepare(mkdtempSync(join(work, "job-")));
+    for (const [partition, text] of texts.entries()) await attempt(job, partition, 0, text);
+    return job;
+  }
+
+  async function names(folder: string): Promise<string[]> {
+    const found: string[] = [];
+    for await (const { name } of (await storeOf(top)).list(folder)) found.push(name);
+    return found.sort();
+  }
+
+  test("lists a folder, reads it and a glob in order without hidden names, removes it", async () => {
+    for (const name of ["b.txt", "_hidden", "a.txt", "c.csv"]) await put(name, name[0]!);
+    expect(await names(top)).toEqual(["_hidden", "a.txt", "b.txt", "c.csv"]);
+    expect([await textAt(""), await textAt("*.txt")]).toEqual(["abc", "ab"]);
+    const [file] = await find("a.txt");
+    await (await storeOf(top)).writer!.remove(top);
+    expect((await errorFrom(read(file!))).code).toBe("INPUT_MISSING");
+  });
+
+  test("publishes the first attempt of each partition, and shows nothing before", async () => {
+    const job = await written(["a", "b"]);
+    expect(await attempt(job, 1, 1, "late")).toEqual(job.parts[1]);
+    await expect(find("out")).rejects.toThrow();
+    await job.commitJob(manifestOf(job));
+    expect(await textAt("out")).toBe("ab");
+    expect(await names(`${top}/out`)).toEqual(["_SUCCESS", ...job.parts.map(({ name }) => name)]);
+  });
+
+  test("leaves nothing after an abort", async () => {
+    await (await written(["a"])).abort();
+    expect(await names(top)).toEqual([]);
+  });
+
+  test.each([
+    ["a folder", undefined],
+    ["one file", joinFramed(undefined, "none")],
+  ])("replaces %s only if it may, and keeps the old one until then", async (_, join) => {
+    const first = await written(["a", "b"], { join });
+    await first.commitJob(manifestOf(first));
+    expect((await errorFrom(written([], { join }))).code).toBe("OUTPUT_EXISTS");
+    const second = await written(["c", "", "d"], { join, overwrite: true });
+    expect(await textAt("out")).toBe("ab");
+    await second.commitJob(manifestOf(second));
+    expect(await textAt("out")).toBe("cd");
+    expect(await find("out")).toHaveLength(join === undefined ? 3 : 1);
+  });
+
+  test("lets another process finish a job, with its input list and its side files", async () => {
+    const jobId = randomBytes(8).toString("hex");
+    const dead = await written([], { jobId });
+    const label = { phase: "map", task: 3, attempt: 0 } as const;
+    expect(await dead.keepInput(Buffer.from("first"))).toBe(true);
+    await dead.preserve(label, { bad: [], log: "hello" });
+    const next = await open({ jobId });
+    expect(await next.published()).toBeUndefined();
+    expect(await next.resume(mkdtempSync(join(work, "job-")))).toBe(true);
+    expect(await next.keepInput(Buffer.from("second"))).toBe(false);
+    expect(await next.keptInput()).toBe("first");
+    await attempt(next, 0, 1, "a");
+    await next.commitJob(manifestOf(next, jobId));
+    expect([await textAt("out"), await textAt("out/_logs")]).toEqual(["a", "hello"]);
+    expect(await dead.published()).toMatchObject({ run: jobId });
+    await dead.abort();
+    expect(await textAt("out")).toBe("a");
+  });
+}
+
+function pick({ sizeBytes, etag }: Pick<InputFile, "sizeBytes" | "etag">): object {
+  return { sizeBytes, ...(etag !== undefined && { etag }) };
+}
+
+async function read(file: InputFile, start = 0, end = file.sizeBytes): Promise<string> {
+  const source = (await storeOf(file.path)).open(file, start, end);
+  const bytes = Buffer.alloc(end - start);
+  try {
+    for (let at = 0; at < bytes.length; ) {
+      const count = await source.read(bytes, at, bytes.length);
+      expect(count).toBeGreaterThan(0);
+      at += count;
+    }
+    return bytes.toString();
+  } finally {
+    source.close();
+  }
+}
+
+/** Writes, uploads and commits a part, as a reduce attempt and its driver do. */
+async function attempt(job: OutputCommitter, partition: number, ordinal: number, text: string) {
+  const outputPath = job.partPath(partition, ordinal);
+  writeFileSync(outputPath, text);
+  const part = { records: text.length, bytes: text.length, crc32: crc32Text(crc32(text)) };
+  const upload = job.uploadTarget(partition, ordinal);
+  return job.commitTask(
+    partition,
+    ordinal,
+    await uploadPart(part, { outputPath, upload }, () => {}),
+  );
+}

@@ -35,7 +35,7 @@ import { STORED_RECORDS } from "../files/commit/part/stored-records.ts";
 import { FolderStepRuns } from "../files/commit/step-runs.ts";
 import { LeftOutNames } from "../files/find/left-out-names.ts";
 import { checkWorkFolder } from "../files/stores/disk/check-folder.ts";
-import { isRemoteUrl } from "../files/stores/remote-url.ts";
+import { isRemoteUrl } from "../files/stores/remote-stores.ts";
 import type { RunRecorder } from "../history/run-recorder.ts";
 import type { AuditResult } from "./audit/audit-step.ts";
 import type { RemoteEngine, StartedRun } from "./remote-engine.ts";

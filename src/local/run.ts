@@ -12,7 +12,7 @@ import { type RunOptions, resolveOptions } from "../engine/plan/options.ts";
 import type { JobSource } from "../engine/plan/resolve-job.ts";
 import { heapMiBFor } from "../engine/slot/v8-settings.ts";
 import { typedInput } from "../files/find/typed-input.ts";
-import { checkUrls } from "../files/stores/remote-url.ts";
+import { checkUrls } from "../files/stores/remote-stores.ts";
 import { refuseBundledSheaf } from "./bundled-sheaf.ts";
 import { type RunHooks, type RunRequest, runJob } from "./run-job.ts";
 import { SlotPool } from "./slot-pool.ts";

@@ -17,7 +17,7 @@ import type { JobBundle } from "../engine/bundle/job-bundle.ts";
 import { packBundle } from "../engine/bundle/packed-bundle.ts";
 import { unlessCancelled } from "../engine/plan/cancellation.ts";
 import type { StepOutcome, StepPlan } from "../engine/plan/executor.ts";
-import { storeEnvironment } from "../files/stores/remote-url.ts";
+import { storeEnvironment } from "../files/stores/remote-stores.ts";
 import type { RemoteEngine, RemoteRun } from "../local/remote-engine.ts";
 import { canSendOwnNode } from "./client/archive.ts";
 import { DriverError, type DriverLink, type SparkApplication } from "./client/driver-link.ts";

@@ -10,7 +10,7 @@ import { spellOneLine } from "../../base/wording/controls.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
-import { isRemoteUrl } from "../../files/stores/remote-url.ts";
+import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { Finding } from "../../history/finding.ts";
 import { shellWord } from "../shell-word.ts";
 import { counterLines, passedLines } from "./counter-lines.ts";

@@ -8,7 +8,7 @@ import { join, resolve } from "node:path";
 import { SheafError, usage } from "../../base/error.ts";
 import type { Phase } from "../../engine/scheduler/state.ts";
 import { folderBeside } from "../../files/commit/one-file/folder-beside.ts";
-import { isRemoteUrl } from "../../files/stores/remote-url.ts";
+import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { ReplayStore } from "../../history/replay/replay-store.ts";
 import type {
   ReplayableRecord,

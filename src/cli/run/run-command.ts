@@ -9,7 +9,7 @@ import { SheafError } from "../../base/error.ts";
 import { mayHaveLostBytes } from "../../base/paths/path-bytes.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
 import { compileInPlace } from "../../engine/slot/v8-settings.ts";
-import { checkUrls } from "../../files/stores/remote-url.ts";
+import { checkUrls } from "../../files/stores/remote-stores.ts";
 import { historyPlace } from "../../history/history-folder.ts";
 import type { RecordedRun } from "../../history/store/recorded-run.ts";
 import type { AuditResult } from "../../local/audit/audit-step.ts";

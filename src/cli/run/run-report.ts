@@ -10,7 +10,7 @@ import { fileAbove } from "../../base/paths/file-above.ts";
 import { makeFolders } from "../../base/paths/make-folders.ts";
 import { renameWhenFree } from "../../base/paths/rename.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
-import { isRemoteUrl } from "../../files/stores/remote-url.ts";
+import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { HistoryPlace } from "../../history/history-folder.ts";
 import type { RunRecord } from "../../history/run-record.ts";
 import type { RunSource } from "../../history/run-source.ts";

@@ -9,7 +9,7 @@ import type { JobEvent, JobResult } from "../../api/results/report.ts";
 import { messageOf, usage } from "../../base/error.ts";
 import { cancelled } from "../../engine/plan/cancellation.ts";
 import type { AroundLoad } from "../../engine/plan/resolve-job.ts";
-import { isRemoteUrl } from "../../files/stores/remote-url.ts";
+import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { type Display, QUIET_DISPLAY } from "../display/display.ts";
 import { divertWrites } from "../display/divert-writes.ts";

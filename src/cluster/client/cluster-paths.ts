@@ -6,7 +6,7 @@
 import { resolve } from "node:path";
 import { isFileUrl } from "../../base/paths/path-bytes.ts";
 import { isGlob, splitGlob } from "../../files/find/match-glob.ts";
-import { isRemoteUrl } from "../../files/stores/remote-url.ts";
+import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 
 /** Characters with a special meaning in a glob. */
 const MAGIC = /[\\*?[{(]/g;

@@ -19,7 +19,7 @@ import { type AroundLoad, resolveJob } from "../../engine/plan/resolve-job.ts";
 import { UncaughtErrors } from "../../engine/plan/uncaught-errors.ts";
 import { STANDARD_STREAM } from "../../files/commit/one-file/standard-output.ts";
 import { typedInput } from "../../files/find/typed-input.ts";
-import { checkUrls, storeEnvironment } from "../../files/stores/remote-url.ts";
+import { checkUrls, storeEnvironment } from "../../files/stores/remote-stores.ts";
 import * as limits from "../rpc/limits.ts";
 import type { JobSpec } from "../rpc/wire/job.ts";
 import { absoluteInput, absoluteOutput } from "./cluster-paths.ts";

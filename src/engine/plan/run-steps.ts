@@ -15,7 +15,7 @@ import { show } from "../../base/wording/show.ts";
 import type { OutputCommitter, StepRuns } from "../../files/commit/output-committer.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
 import type { LeftOutNames } from "../../files/find/left-out-names.ts";
-import { locateFiles } from "../../files/stores/remote-url.ts";
+import { locateFiles } from "../../files/stores/remote-stores.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { AttemptFiles } from "./attempt-files.ts";
 import { throwIfCancelled, unlessCancelled } from "./cancellation.ts";

@@ -6,7 +6,7 @@
 import { join } from "node:path";
 import { attemptPartName } from "../../files/commit/part/part-name.ts";
 import { stepRunPath } from "../../files/commit/step-runs.ts";
-import { type UploadTarget, uploadTargetAt } from "../../files/stores/remote-url.ts";
+import { type UploadTarget, uploadTargetAt } from "../../files/stores/remote-stores.ts";
 import type { StepPlan } from "./executor.ts";
 
 export interface StepOutput {

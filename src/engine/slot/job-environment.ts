@@ -5,7 +5,7 @@
  * the node's secrets, such as its token, cannot leak into logs and outputs.
  */
 
-import { isStoreVariable } from "../../files/stores/remote-url.ts";
+import { isStoreVariable } from "../../files/stores/remote-stores.ts";
 
 const NAMES = ["HOME", "LANG", "NODE_EXTRA_CA_CERTS", "PATH", "SHEAF_KERNELS", "TMPDIR", "TZ"];
 /** Node needs these variables to find folders on Windows, and spells them this way. */

@@ -9,7 +9,7 @@ import type { BadRecord, Failure, SkippedRecord } from "../../api/results/failur
 import { type Settings, settingOf } from "../../base/settings.ts";
 import type { Written } from "../../files/commit/part/written.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
-import type { UploadTarget } from "../../files/stores/remote-url.ts";
+import type { UploadTarget } from "../../files/stores/remote-stores.ts";
 import type { MapOutput } from "../shuffle/map-output.ts";
 import type { RecordFailure } from "./record-failure.ts";
 

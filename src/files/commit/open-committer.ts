@@ -1,6 +1,6 @@
 /** Opens the committer for an output: a folder or one file in a store, or standard output. */
 
-import { writerOf } from "../stores/remote-url.ts";
+import { writerOf } from "../stores/remote-stores.ts";
 import { storeOf } from "../stores/store-of.ts";
 import { folderBeside } from "./one-file/folder-beside.ts";
 import type { JoinParts } from "./one-file/output-file.ts";

@@ -16,7 +16,7 @@ import { LeftOutNames } from "../find/left-out-names.ts";
 import { isGlob, matchGlob, splitGlob } from "../find/match-glob.ts";
 import type { TreeEntry } from "../find/tree.ts";
 import { canonicalPath } from "../stores/disk/check-folder.ts";
-import { isRemoteUrl, remoteStoreOf } from "../stores/remote-url.ts";
+import { isRemoteUrl, remoteStoreOf } from "../stores/remote-stores.ts";
 
 /** An output, and the inputs that must not include it. */
 export interface OutputInInputOptions {

@@ -10,7 +10,7 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { openStored } from "../read/open-source.ts";
-import { isRemoteUrl, uploadTo } from "../stores/remote-url.ts";
+import { isRemoteUrl, uploadTo } from "../stores/remote-stores.ts";
 import { download } from "./own-object.ts";
 import type { UploadTarget, WrittenPart } from "./part/written.ts";
 import type { RunRegion } from "./region.ts";

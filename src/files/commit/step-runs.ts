@@ -7,7 +7,7 @@
 
 import { join } from "node:path";
 import type { StepLabel } from "../../api/results/report.ts";
-import { isRemoteUrl } from "../stores/remote-url.ts";
+import { isRemoteUrl } from "../stores/remote-stores.ts";
 import { makeFolder, removeQuietly } from "./folders.ts";
 import type { StepRuns } from "./output-committer.ts";
 import { stepRunName, stepRunsName } from "./part/part-name.ts";

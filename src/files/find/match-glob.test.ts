@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { InputFolder } from "../../../test/support/input-folder.ts";
-import { FolderTree } from "./folder-tree.ts";
+import { FolderTree } from "../stores/disk/folder-tree.ts";
 import { LeftOutNames } from "./left-out-names.ts";
 import { matchGlob } from "./match-glob.ts";
 

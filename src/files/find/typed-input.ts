@@ -5,7 +5,7 @@
 
 import { withSlashes } from "../../base/paths/slashes.ts";
 import { refuseOtherStore, refuseWebAddress } from "../stores/other-stores.ts";
-import { isRemoteUrl } from "../stores/remote-url.ts";
+import { isRemoteUrl } from "../stores/remote-stores.ts";
 
 /**
  * The pattern with slashes instead of backslashes on Windows.

@@ -7,7 +7,7 @@
 import { type InputFile, isRemote } from "../../api/input.ts";
 import { assert } from "../../base/assert.ts";
 import { INPUT_BLOCK_BYTES } from "../../base/limits.ts";
-import { remoteStoreOf } from "../stores/remote-url.ts";
+import { remoteStoreOf } from "../stores/remote-stores.ts";
 import { decompress } from "../unpack/decompress.ts";
 import type { ByteSource, Reading } from "./byte-source.ts";
 import { LocalFile } from "./local-file.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { resolveOptions } from "../../engine/plan/options.ts";
 import { findInputFiles } from "../find/find-input-files.ts";
 import { refuseOtherStore } from "./other-stores.ts";
-import { uploadTargetAt } from "./remote-url.ts";
+import { uploadTargetAt } from "./remote-stores.ts";
 
 test.each([
   ["gs://bucket/logs", "Write s3://bucket/logs, set AWS_ENDPOINT_URL="],

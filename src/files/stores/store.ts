@@ -1,6 +1,6 @@
 /**
  * The interface of a store: a disk, S3, HDFS. A new store is a folder that exports a {@link Store}
- * as `store`, and a line in the table of `remote-url.ts`. It may not import that table, or a file
+ * as `store`, and a line in the table of `remote-stores.ts`. It may not import that table, or a file
  * that does. `stores.test.ts` checks what all stores have in common.
  *
  * What always holds: outside of this folder, no code depends on what a URL begins with.

@@ -11,7 +11,7 @@ import { inParallel } from "../../base/in-parallel.ts";
 import { withSlashes } from "../../base/paths/slashes.ts";
 import { findInputFiles } from "../../files/find/find-input-files.ts";
 import type { LeftOutNames } from "../../files/find/left-out-names.ts";
-import { isRemoteUrl } from "../../files/stores/remote-url.ts";
+import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import { type TableKind, tableRefused } from "./table-error.ts";
 import { hasEntry, parentOf, realFolder, splitPath } from "./table-folders.ts";
 

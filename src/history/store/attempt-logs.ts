@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { parseManifest, SUCCESS_FILE } from "../../api/results/manifest.ts";
 import { folderBeside } from "../../files/commit/one-file/folder-beside.ts";
 import { logName } from "../../files/commit/side-files.ts";
-import { isRemoteUrl } from "../../files/stores/remote-url.ts";
+import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import { type AttemptOutcome, unpackAttempts } from "../attempt-table.ts";
 import type { RunRecord } from "../run-record.ts";
 import type { AttemptName } from "../run-source.ts";

@@ -7,7 +7,7 @@ import { basename, extname, resolve } from "node:path";
 import { messageOf, SheafError } from "../../base/error.ts";
 import { slotSizes } from "../../base/machine.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
-import { isRemoteUrl } from "../../files/stores/remote-url.ts";
+import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { HistoryPlace } from "../history-folder.ts";
 import type { RunRecord } from "../run-record.ts";
 import { RunRecorder } from "../run-recorder.ts";

@@ -18,7 +18,7 @@ import {
 } from "../../../base/limits.ts";
 import { type Settings, settingOf } from "../../../base/settings.ts";
 import type { SampleWindow } from "../../../engine/task/task-spec.ts";
-import type { UploadTarget } from "../../../files/stores/remote-url.ts";
+import type { UploadTarget } from "../../../files/stores/remote-stores.ts";
 import {
   type ObjectLocation,
   ReduceOutput,

@@ -11,7 +11,7 @@ import { show } from "../../../base/wording/show.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
 import type { FetchRun } from "../../../files/commit/run-transfer.ts";
 import { contentOf } from "../../../files/read/record-content.ts";
-import { isRemoteUrl } from "../../../files/stores/remote-url.ts";
+import { isRemoteUrl } from "../../../files/stores/remote-stores.ts";
 import { RunReader } from "../../shuffle/run-file/run-reader.ts";
 import { type ContentOptions, ContentReader, isPlainFile } from "./content-reader.ts";
 

@@ -1,7 +1,7 @@
 /** If the output is one file, a folder beside it holds the manifest, bad records and logs. */
 
 import { basename, dirname, join } from "node:path";
-import { isRemoteUrl } from "../../stores/remote-url.ts";
+import { isRemoteUrl } from "../../stores/remote-stores.ts";
 
 /** The path of the folder for this file. Its name begins with a dot, so no input includes it. */
 export function folderBeside(file: string): string {

@@ -5,7 +5,7 @@
 
 import type { FileFrame } from "../../../api/output.ts";
 import { openStored } from "../../read/open-source.ts";
-import { isRemoteUrl } from "../../stores/remote-url.ts";
+import { isRemoteUrl } from "../../stores/remote-stores.ts";
 import { readOwn } from "../own-object.ts";
 import { frameBytes, storedMember } from "../part/file-frame.ts";
 import type { JoinParts } from "./output-file.ts";

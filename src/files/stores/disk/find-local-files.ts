@@ -19,15 +19,15 @@ import {
   systemPath,
 } from "../../../base/paths/path-bytes.ts";
 import { nearest } from "../../../base/wording/suggest.ts";
-import { asOnDisk } from "../../find/disk-names.ts";
 import type { FoundFile, FoundInput } from "../../find/file-names.ts";
-import { FolderTree } from "../../find/folder-tree.ts";
 import type { LeftOutNames } from "../../find/left-out-names.ts";
 import { isGlob, matchGlob, splitGlob } from "../../find/match-glob.ts";
-import { withoutTextLinks } from "../../find/text-links.ts";
 import { linkToNowhere, notAFile, tooMany, unreadable } from "../../input-error.ts";
 import { refuseOtherStore } from "../other-stores.ts";
 import type { Listing } from "../store.ts";
+import { asOnDisk } from "./disk-names.ts";
+import { FolderTree } from "./folder-tree.ts";
+import { withoutTextLinks } from "./text-links.ts";
 
 /** Parallel system calls: enough to hide the latency of a network file system. */
 const PARALLEL_CALLS = 32;

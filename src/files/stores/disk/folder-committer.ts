@@ -33,7 +33,7 @@ import type {
 } from "../../commit/output-committer.ts";
 import { outputError } from "../../commit/output-error.ts";
 import { FolderStepRuns } from "../../commit/step-runs.ts";
-import { isRemoteUrl } from "../remote-url.ts";
+import { isRemoteUrl } from "../remote-stores.ts";
 import { canonicalPath, checkOutputFolder } from "./check-folder.ts";
 import { holdsOldOutput, NEW_FOLDER, publish } from "./output-publish.ts";
 import {

@@ -19,7 +19,7 @@ import {
 import { outputError } from "../../commit/output-error.ts";
 import type { SizeAndChecksum } from "../../commit/part/part-writer.ts";
 import { checksumOf } from "../../commit/verify-output.ts";
-import { isRemoteUrl } from "../remote-url.ts";
+import { isRemoteUrl } from "../remote-stores.ts";
 import { canonicalPath, entriesOf } from "./check-folder.ts";
 import { linkIfAbsent } from "./write-if-absent.ts";
 

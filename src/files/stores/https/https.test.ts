@@ -5,7 +5,7 @@ import { type Habits, WebServer } from "../../../../test/support/web-server.ts";
 import type { InputFile } from "../../../api/input.ts";
 import { findInputFiles } from "../../find/find-input-files.ts";
 import { openStored } from "../../read/open-source.ts";
-import { checkUrls, storeEnvironment } from "../remote-url.ts";
+import { checkUrls, storeEnvironment } from "../remote-stores.ts";
 import { secretsFor } from "./https-access.ts";
 
 const TEXT = Array.from({ length: 40_000 }, (_, index) => `line ${index}\n`).join("");

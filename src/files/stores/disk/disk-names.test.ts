@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { describe, expect, test } from "vitest";
-import { errorFrom } from "../../../test/support/input-bytes.ts";
-import { InputFolder } from "../../../test/support/input-folder.ts";
-import type { InputFile } from "../../api/input.ts";
-import { LocalFile } from "../read/local-file.ts";
+import { errorFrom } from "../../../../test/support/input-bytes.ts";
+import { InputFolder } from "../../../../test/support/input-folder.ts";
+import type { InputFile } from "../../../api/input.ts";
+import { LocalFile } from "../../read/local-file.ts";
 
 /** Writes files whose names are in latin1, each with its base name as its content. */
 function writeLatin1(folder: InputFolder, ...names: string[]): void {

@@ -5,11 +5,11 @@
  */
 
 import { readFile } from "node:fs/promises";
-import { inParallel } from "../../base/in-parallel.ts";
-import { systemPath } from "../../base/paths/path-bytes.ts";
-import { withSlashes } from "../../base/paths/slashes.ts";
-import type { FoundFile } from "./file-names.ts";
-import type { LeftOutNames } from "./left-out-names.ts";
+import { inParallel } from "../../../base/in-parallel.ts";
+import { systemPath } from "../../../base/paths/path-bytes.ts";
+import { withSlashes } from "../../../base/paths/slashes.ts";
+import type { FoundFile } from "../../find/file-names.ts";
+import type { LeftOutNames } from "../../find/left-out-names.ts";
 
 /** No file system allows a longer file name. */
 const NAME_BYTES_MAX = 255;

@@ -5,16 +5,16 @@
  * matter how many links lead to it.
  */
 
-import { compareUtf8 } from "../../base/bytes/compare-utf8.ts";
-import { SheafError } from "../../base/error.ts";
-import { inParallel } from "../../base/in-parallel.ts";
-import { INPUT_FILES_MAX } from "../../base/limits.ts";
-import { portablePath } from "../../base/paths/path-bytes.ts";
-import { unreadable } from "../input-error.ts";
+import { compareUtf8 } from "../../../base/bytes/compare-utf8.ts";
+import { SheafError } from "../../../base/error.ts";
+import { inParallel } from "../../../base/in-parallel.ts";
+import { INPUT_FILES_MAX } from "../../../base/limits.ts";
+import { portablePath } from "../../../base/paths/path-bytes.ts";
+import { visibleEntries } from "../../find/hidden-names.ts";
+import type { LeftOutNames } from "../../find/left-out-names.ts";
+import type { Tree, TreeEntry } from "../../find/tree.ts";
+import { unreadable } from "../../input-error.ts";
 import { type FolderEntry, readFolder, type Target, targetOf } from "./disk-names.ts";
-import { visibleEntries } from "./hidden-names.ts";
-import type { LeftOutNames } from "./left-out-names.ts";
-import type { Tree, TreeEntry } from "./tree.ts";
 
 const PARALLEL_FOLDERS = 16;
 

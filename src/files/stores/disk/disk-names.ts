@@ -4,13 +4,13 @@
  */
 
 import { readdir, realpath, stat } from "node:fs/promises";
-import { SheafError } from "../../base/error.ts";
+import { SheafError } from "../../../base/error.ts";
 import {
   mayHaveLostBytes,
   portablePath,
   systemPath,
   textOfBytes,
-} from "../../base/paths/path-bytes.ts";
+} from "../../../base/paths/path-bytes.ts";
 
 /** An entry of a folder; links are not followed. */
 export interface FolderEntry {

@@ -35,6 +35,26 @@ export function notAFile(path: string, kind: string): SheafError {
   );
 }
 
+/** The error for a glob that matches nothing. `where` is the folder of a relative one. */
+export function noMatch(glob: string, where?: string): SheafError {
+  return new SheafError(
+    "INPUT_MISSING",
+    `Cannot find any input that matches "${glob}"${where === undefined ? "" : ` in ${where}`}. ` +
+      'Check the pattern; "*" stays within one folder, "**" goes down.',
+    { data: { file: glob } },
+  );
+}
+
+/** The error for a folder without input. `pattern` is its name as the user wrote it. */
+export function emptyFolder(pattern: string, file = pattern): SheafError {
+  return new SheafError(
+    "INPUT_MISSING",
+    `Cannot find any input in the folder "${pattern}": it holds no files ` +
+      '(names that begin with "." or "_" do not count).',
+    { data: { file } },
+  );
+}
+
 /** The error for more files than a job can read. */
 export function tooMany(): SheafError {
   return new SheafError(

@@ -78,3 +78,13 @@ function nearestFolder(path: string): string | undefined {
     if (dirname(folder) === folder) return undefined;
   }
 }
+
+/** The error for an output folder that was empty or missing when the job began. */
+export function outputAppeared(output: string): SheafError {
+  return new SheafError(
+    "OUTPUT_EXISTS",
+    `Cannot put the output in place: something else wrote to ${output} while the job ran. ` +
+      "Run the job again with another output folder.",
+    { data: { path: output } },
+  );
+}

@@ -22,7 +22,14 @@ import { nearest } from "../../../base/wording/suggest.ts";
 import type { FoundFile, FoundInput } from "../../find/file-names.ts";
 import type { LeftOutNames } from "../../find/left-out-names.ts";
 import { isGlob, matchGlob, splitGlob } from "../../find/match-glob.ts";
-import { linkToNowhere, notAFile, tooMany, unreadable } from "../../input-error.ts";
+import {
+  emptyFolder,
+  linkToNowhere,
+  noMatch,
+  notAFile,
+  tooMany,
+  unreadable,
+} from "../../input-error.ts";
 import { refuseOtherStore } from "../other-stores.ts";
 import type { Listing } from "../store.ts";
 import { asOnDisk } from "./disk-names.ts";
@@ -88,12 +95,7 @@ async function namesInFolder(
   const tree = new FolderTree(folder);
   const names = inOrder(tree, await tree.listFiles("", leftOut), leftOut);
   if (names.length > 0) return { folder, names };
-  throw new SheafError(
-    "INPUT_MISSING",
-    `Cannot find any input in the folder "${pattern}": it holds no files ` +
-      '(names that begin with "." or "_" do not count).',
-    { data: { file: portablePath(folder) } },
-  );
+  throw emptyFolder(pattern, portablePath(folder));
 }
 
 async function namesOfGlob(
@@ -108,12 +110,7 @@ async function namesOfGlob(
   const tree = new FolderTree(root);
   const matched = stats.isDirectory() ? await matchGlob(tree, rest, leftOut) : [];
   if (matched.length > 0) return { folder: root, names: inOrder(tree, matched, leftOut) };
-  throw new SheafError(
-    "INPUT_MISSING",
-    `Cannot find any input that matches "${pattern}" in ${cwd}. ` +
-      'Check the pattern; "*" stays within one folder, "**" goes down.',
-    { data: { file: pattern } },
-  );
+  throw noMatch(pattern, cwd);
 }
 
 function inOrder(tree: FolderTree, names: string[], leftOut: LeftOutNames): readonly string[] {

@@ -29,7 +29,7 @@ import { join } from "node:path";
 import { SUCCESS_FILE } from "../../../api/results/manifest.ts";
 import { messageOf, SheafError, systemCodeOf } from "../../../base/error.ts";
 import { renameWhenFree } from "../../../base/paths/rename.ts";
-import { outputError } from "../../commit/output-error.ts";
+import { outputAppeared, outputError } from "../../commit/output-error.ts";
 import { entriesOf, mayReplace } from "./check-folder.ts";
 
 /** The new output is built in this subfolder of the staging folder, from winning attempts only. */
@@ -90,12 +90,12 @@ function replaceByRename({ staging, output, overwrite }: Publication): boolean {
     if (cannotBeReplaced(error)) return false;
     if (systemCodeOf(error) !== "ENOENT") throw error;
   }
-  if (existsSync(old) && !mayReplace(readdirSync(old), overwrite)) throw outputNotEmpty(output);
+  if (existsSync(old) && !mayReplace(readdirSync(old), overwrite)) throw outputAppeared(output);
   try {
     renameWhenFree(fresh, output);
   } catch (error) {
     const code = systemCodeOf(error);
-    throw code === "ENOTEMPTY" || code === "EEXIST" ? outputNotEmpty(output) : error;
+    throw code === "ENOTEMPTY" || code === "EEXIST" ? outputAppeared(output) : error;
   }
   return true;
 }
@@ -120,7 +120,7 @@ function cannotBeReplaced(error: unknown): boolean {
 function replaceEntries({ staging, output, overwrite }: Publication): void {
   const moving = join(staging, MOVING_FOLDER);
   const entries = entriesOf(output);
-  if (!mayReplace(entries, overwrite)) throw outputNotEmpty(output);
+  if (!mayReplace(entries, overwrite)) throw outputAppeared(output);
   mkdirSync(moving);
   moveAll(manifestFirst(entries), output, moving);
   renameWhenFree(moving, join(staging, MOVED_FOLDER));
@@ -190,13 +190,4 @@ function moveEntry(from: string, to: string, isRollback: boolean): void {
     moveAll(readdirSync(from), from, to, isRollback);
     rmdirSync(from);
   }
-}
-
-function outputNotEmpty(output: string): SheafError {
-  return new SheafError(
-    "OUTPUT_EXISTS",
-    `Cannot put the output in place: something else wrote to ${output} while the job ran. ` +
-      "Run the job again with another output folder.",
-    { data: { path: output } },
-  );
 }

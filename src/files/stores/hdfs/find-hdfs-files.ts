@@ -15,7 +15,7 @@ import { visibleEntries } from "../../find/hidden-names.ts";
 import type { LeftOutNames } from "../../find/left-out-names.ts";
 import { isGlob, matchGlob, splitGlob } from "../../find/match-glob.ts";
 import type { Tree } from "../../find/tree.ts";
-import { tooMany } from "../../input-error.ts";
+import { emptyFolder, noMatch, tooMany } from "../../input-error.ts";
 import type { Listing } from "../store.ts";
 import { type HdfsEntry, HdfsStore } from "./hdfs-store.ts";
 import { parseHdfsUrl } from "./hdfs-url.ts";
@@ -53,8 +53,6 @@ async function entriesOf(
   path: string,
   leftOut: LeftOutNames,
 ): Promise<Found> {
-  const missing = (message: string) =>
-    new SheafError("INPUT_MISSING", message, { data: { file: url } });
   // Try the path as a name first, because a name may look like a glob. HDFS may reject a real glob
   // as an invalid name.
   const named = await store.status(path).catch((error: unknown) => {
@@ -66,24 +64,17 @@ async function entriesOf(
     const tree = new HdfsTree(store, path);
     const entries = tree.filesNamed(await tree.listFiles("", leftOut));
     if (entries.length > 0) return { folder: path, entries };
-    throw missing(
-      `Cannot find any input in the folder "${url}": it holds no files ` +
-        '(names that begin with "." or "_" do not count).',
-    );
+    throw emptyFolder(url);
   }
   if (!isGlob(path)) {
-    throw missing(
-      `Cannot find the input "${url}": there is no ${store.url(path)}. Check the path.`,
-    );
+    const message = `Cannot find the input "${url}": there is no ${store.url(path)}. Check the path.`;
+    throw new SheafError("INPUT_MISSING", message, { data: { file: url } });
   }
   const { folder, rest } = splitGlob(path);
   const tree = new HdfsTree(store, folder);
   const entries = tree.filesNamed(await matchGlob(tree, rest, leftOut));
   if (entries.length > 0) return { folder, entries };
-  throw missing(
-    `Cannot find any input that matches "${url}". ` +
-      'Check the pattern; "*" stays within one folder, "**" goes down.',
-  );
+  throw noMatch(url);
 }
 
 /** The folders below one folder. Each is listed once, when it is first needed. */

@@ -11,7 +11,7 @@
  */
 
 import { posix } from "node:path";
-import { SheafError } from "../../../../base/error.ts";
+import { outputAppeared } from "../../../commit/output-error.ts";
 import { isDead, ownerText, RENEWAL_MS } from "../../../commit/run-owner.ts";
 import type { HdfsStore } from "../hdfs-store.ts";
 import { nameUpload, stagingGone } from "./hdfs-upload.ts";
@@ -150,13 +150,4 @@ async function clear(store: HdfsStore, staging: string, output: string): Promise
 
 function prefixOf(output: string): string {
   return `.${posix.basename(output)}.sheaf-`;
-}
-
-function outputAppeared(url: string): SheafError {
-  return new SheafError(
-    "OUTPUT_EXISTS",
-    `Cannot put the output in place: something else wrote to ${url} while the job ran. ` +
-      "Run the job again with another output folder.",
-    { data: { path: url } },
-  );
 }

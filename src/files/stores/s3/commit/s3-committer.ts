@@ -22,7 +22,12 @@ import { inParallel } from "../../../../base/in-parallel.ts";
 import { KEPT_INPUT_BYTES_MAX, MANIFEST_BYTES_MAX } from "../../../../base/limits.ts";
 import type { SettledAttempt } from "../../../commit/base-committer.ts";
 import type { OutputFile } from "../../../commit/one-file/output-file.ts";
-import type { OutputCommitter, OutputCommitterOptions } from "../../../commit/output-committer.ts";
+import type {
+  OutputCommitter,
+  OutputCommitterOptions,
+  StepRuns,
+} from "../../../commit/output-committer.ts";
+import { stepRunsName } from "../../../commit/part/part-name.ts";
 import {
   CLEAR_MS_MAX,
   type KeptFolder,
@@ -33,13 +38,18 @@ import { openObject } from "../s3-ranges.ts";
 import { planningPolicy } from "../s3-settings.ts";
 import { S3Store } from "../s3-store.ts";
 import { parseS3Url, type S3Location, s3Url } from "../s3-url.ts";
-import { clearLeftovers, collectPages, type LeftoverOptions } from "./s3-leftovers.ts";
+import {
+  clearLeftovers,
+  collectPages,
+  type LeftoverOptions,
+  removeBelow,
+  removeFolder,
+} from "./s3-leftovers.ts";
 import { readStoredManifest } from "./s3-manifest.ts";
 import { checkS3Output } from "./s3-output-check.ts";
 import { partName, S3OutputLayout } from "./s3-output-layout.ts";
 import { publishManifest } from "./s3-publish.ts";
 import { RunMarker } from "./s3-run-marker.ts";
-import { S3StepRuns } from "./s3-step-runs.ts";
 
 export class S3Committer extends RemoteCommitter implements OutputCommitter {
   readonly #options: OutputCommitterOptions;
@@ -118,8 +128,10 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
     return (await this.#store.read(this.#inputLocation, KEPT_INPUT_BYTES_MAX))?.text;
   }
 
-  get stepRuns(): S3StepRuns {
-    return new S3StepRuns(this.#layout, this.#options.jobId);
+  /** `open` makes nothing, because a folder on S3 is only a prefix of keys. */
+  get stepRuns(): StepRuns {
+    const urlOf = (name: string) => s3Url(this.#layout.intermediate(this.#options.jobId, name));
+    return { open: (step) => urlOf(stepRunsName(step)), remove: removeFolder };
   }
 
   protected async keep(name: string, body: Buffer): Promise<void> {
@@ -166,7 +178,7 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
     if (file !== undefined) await this.#removeJoined(fullManifest).catch(() => undefined);
     await this.#abortUploads().catch(() => undefined);
     // Only a job on a cluster keeps the data between its pipeline steps on S3.
-    if (manifest.run !== undefined) await this.stepRuns.removeAll();
+    if (manifest.run !== undefined) await removeBelow(this.#layout.intermediate(jobId, ""));
     this.#marker.close();
     await this.#store.remove(this.#layout.marker(jobId)).catch(() => undefined);
   }

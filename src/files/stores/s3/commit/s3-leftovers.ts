@@ -11,13 +11,16 @@
 
 import { runOfPart } from "../../../../api/results/manifest.ts";
 import { inParallel } from "../../../../base/in-parallel.ts";
+import { REQUESTS_AT_ONCE } from "../../../commit/remote-committer.ts";
 import { DEAD_AFTER_MS, isDead } from "../../../commit/run-owner.ts";
-import type { S3Store, StoredObject } from "../s3-store.ts";
+import { planningPolicy } from "../s3-settings.ts";
+import { S3Store, type StoredObject } from "../s3-store.ts";
+import type { S3Location } from "../s3-url.ts";
+import { parseS3Url } from "../s3-url.ts";
 import { readStoredManifest } from "./s3-manifest.ts";
 import type { S3OutputLayout } from "./s3-output-layout.ts";
 
 /** Requests that are sent at the same time. */
-const REQUESTS_AT_ONCE = 16;
 const MARKER_BYTES_MAX = 16 * 1024;
 
 /** The options of `clearLeftovers`. */
@@ -107,4 +110,23 @@ export async function collectPages<T>(pages: AsyncIterable<readonly T[]>): Promi
   const all: T[] = [];
   for await (const page of pages) for (const each of page) all.push(each);
   return all;
+}
+
+/** See `StoreWriter.remove`. */
+export const removeFolder = (url: string) => removeBelow(parseS3Url(`${url}/`));
+
+/** Removes the objects and uploads with a prefix. The job waits, so it uses few retries. */
+export async function removeBelow(location: S3Location): Promise<void> {
+  const { bucket } = location;
+  const store = new S3Store({ role: "write", policy: planningPolicy() });
+  try {
+    for await (const page of store.list(location)) {
+      await inParallel(page, REQUESTS_AT_ONCE, ({ key }) => store.remove({ bucket, key }));
+    }
+    for (const { key, uploadId } of await collectPages(store.uploads.list(location))) {
+      await store.uploads.abort({ bucket, key }, uploadId);
+    }
+  } catch {
+    // The rest is removed when the job ends, or by the next job with this output.
+  }
 }

@@ -13,7 +13,7 @@ import { INPUT_FILES_MAX } from "../../../../base/limits.ts";
 import type { FoundFile, FoundInput } from "../../../find/file-names.ts";
 import { KeyTree } from "../../../find/key-tree.ts";
 import { isGlob, literalStart, matchGlob, splitGlob } from "../../../find/match-glob.ts";
-import { tooMany } from "../../../input-error.ts";
+import { noMatch, tooMany } from "../../../input-error.ts";
 import type { Listing } from "../../store.ts";
 import { planningPolicy } from "../s3-settings.ts";
 import { S3Store, type StoredObject } from "../s3-store.ts";
@@ -95,12 +95,7 @@ async function objectsOfGlob(
   const leaveOut = (left: string) => listing.leftOut.hidden(left.slice(folder.length));
   const objects = await onlyPublished(store, bucket, matched, "some", leaveOut);
   if (objects.length > 0) return { objects, folder };
-  throw new SheafError(
-    "INPUT_MISSING",
-    `Cannot find any input that matches "${url}". ` +
-      'Check the pattern; "*" stays within one folder, "**" goes down.',
-    { data: { file: url } },
-  );
+  throw noMatch(url);
 }
 
 /** The objects below a prefix, sorted by key, without the empty ones that represent folders. */

@@ -276,7 +276,7 @@ export interface InputFormat<K, V> {
   readonly inspect?: (
     file: InputFile,
     head: Uint8Array,
-    readHead?: (bytes: number) => Promise<Buffer>,
+    readHead?: (bytes: number) => Promise<Uint8Array>,
   ) => Promise<string>;
   /** The hosts and racks that are near a piece of a file; called by the job's driver. @internal */
   readonly locate?: (piece: InputPiece) => readonly string[];

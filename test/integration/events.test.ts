@@ -129,6 +129,7 @@ export default`,
       const { events } = await folder.run({ partitions: 1, slots: 1, inline });
       expect(linesOf(events)).toEqual([
         `job-started 1 files, ${TEXT.length} bytes, R 1, 1 slots, 3 steps`,
+        expect.stringMatching(/^warning/),
         "step-started 0.1, 3 maps, 1 reduces, some bytes",
         'step-ended 0.1, 200 in, 18 out, {"lines":200}',
         "step-started 1.1, 1 maps, 1 reduces, some bytes",

@@ -57,9 +57,11 @@ async function replay(
 async function shorten(seed: number): Promise<void> {
   const whole = await simulate(seed);
   if (whole.problem === undefined) return;
+  // With fewer faults, a run may fail in another way, which would not explain this one.
+  const kindOf = (problem: typeof whole.problem) => wordsOf(problem).replace(/[\d.]+/g, "");
   const left = await shrink(whole.faults.length, async (places) => {
     const faults = someOf(whole.faults, places);
-    return (await simulate(seed, { faults })).problem !== undefined;
+    return kindOf((await simulate(seed, { faults })).problem) === kindOf(whole.problem);
   });
   const faults = someOf(whole.faults, left);
   const { problem } = await simulate(seed, { faults });

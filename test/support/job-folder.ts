@@ -73,9 +73,9 @@ ${before}export default defineJob({
  * formats.
  */
 const RUNTIME = `
-export { defineJob } from "./job/job.ts";
-export { pipeline, outputOf } from "./job/pipeline.ts";
-export { sum, identity } from "./job/functions.ts";
+export { defineJob } from "./api/job.ts";
+export { pipeline, outputOf } from "./api/pipeline.ts";
+export { sum, identity } from "./api/functions.ts";
 export const text = () => ({ name: "text()", splittable: true, open() {} });
 const codec = () => ({ writeLast() {}, readLast() {}, ordered: true });
 export { codec as string, codec as int };

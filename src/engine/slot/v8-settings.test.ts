@@ -1,7 +1,7 @@
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { transformSync } from "esbuild";
+import { buildSync } from "esbuild";
 import { describe, expect, test } from "vitest";
 import { heapMiBFor, v8LimitMiB } from "./v8-settings.ts";
 
@@ -30,8 +30,9 @@ describe("the heap of a slot", () => {
 });
 
 test("threads that ask for the garbage collector at the same time all get it", async () => {
-  const source = readFileSync(new URL("v8-settings.ts", import.meta.url), "utf8");
-  const { code } = transformSync(source, { loader: "ts", format: "cjs" });
+  const entryPoints = [join(import.meta.dirname, "v8-settings.ts")];
+  const { outputFiles } = buildSync({ entryPoints, bundle: true, platform: "node", write: false });
+  const code = outputFiles[0]!.text;
   const asking = `${code}; for (let i = 0; i < 200; i++) garbageCollector().name;`;
   const threads = Array.from({ length: 4 }, () => new Worker(asking, { eval: true }));
   const ends = await Promise.all(threads.map((thread) => once(thread, "exit")));

@@ -110,7 +110,9 @@ export function csv(
     open: (split, counts) => new CsvReader(split, settings, READING, counts),
     inspect: (file, head, readHead) => {
       const read = (bytes: number) =>
-        bytes > HEAD_BYTES && readHead !== undefined ? readHead(bytes) : Buffer.from(head);
+        bytes > HEAD_BYTES && readHead !== undefined
+          ? readHead(bytes).then((longer) => Buffer.from(longer))
+          : Buffer.from(head);
       return describeCsv(file, read, settings);
     },
   };

@@ -69,10 +69,12 @@ export class LargeJob {
    * Runs until this many tasks of a phase are completed, and returns the milliseconds that it took.
    */
   runUntil(phase: Phase, completed: number): number {
-    const startMs = performance.now();
+    // The time on the clock would depend on what else the machine does.
+    const before = process.cpuUsage();
     const ofPhase = this.job[phase];
     while (ofPhase.completed < completed) this.#step(completed - ofPhase.completed);
-    return performance.now() - startMs;
+    const { user, system } = process.cpuUsage(before);
+    return (user + system) / 1000;
   }
 
   #step(endMax: number): void {

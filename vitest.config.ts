@@ -1,6 +1,7 @@
 /**
- * All tests but those that need Docker, Hadoop or Node for Windows: `npm test`, or `npm test --
- * PATH...` for some.
+ * The tests that need no Docker, Hadoop or Node for Windows, in two tiers. `npm test` runs the quick
+ * one, `npm run test:slow` the other, and `npm run test:all` both. `npm test -- PATH...` runs the
+ * tests of these paths, whatever their tier is.
  *
  * `SHEAF_TEST_NODES=24 npm test` runs them on another version of Node, and with several, as in
  * `"20 22 24 24"`, each file runs on one of them: all versions in the time of one. They take turns,
@@ -13,8 +14,30 @@ import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
 import { globSync } from "tinyglobby";
 import { defineConfig } from "vitest/config";
+import { parseCLI } from "vitest/node";
 import { setAuthoritiesAside } from "./test/support/authorities.ts";
 import { nodeBinaries, poolOn } from "./test/support/other-nodes.ts";
+
+/** The quick tier has every layer, needs only npm's packages, and takes at most three minutes. */
+const QUICK = [
+  "{src,bench}/**",
+  "test/{architecture,deploy,raft,replica,scheduler,storage}/**",
+  "test/docs/{environment,limits,links,metrics,reference}.test.ts",
+  "test/examples/*",
+  "test/integration/{counters,odd-names,secondary-sort}.test.ts",
+  "test/simulation/same-seed.test.ts",
+  "test/cluster/leader-killed.test.ts",
+];
+/** Tests in those places that take long, or need another program. */
+const NOT_QUICK = [
+  "**/*-splits.test.ts",
+  "**/*nginx*",
+  "**/{text-matching,distinct-words,attacks,init-command,command-codec,object-source}.test.ts",
+  "test/architecture/kernels.test.ts",
+  "test/examples/{databases,how-to,how-to-s3}.test.ts",
+  "test/scheduler/scale.test.ts",
+  "test/storage/faults.test.ts",
+];
 
 /** Folders with tests of one part in one thread. The others start processes, and take seconds. */
 const SHORT = /^(src|bench|test\/(architecture|docs|examples|raft|replica|scheduler))\//;
@@ -38,10 +61,16 @@ setAuthoritiesAside();
 // Tests start thousands of threads, which share this cache, also in tests with another home folder.
 process.env.SHEAF_CACHE ??= join(tmpdir(), `sheaf-tests-cache-${process.getuid?.() ?? ""}`);
 
-const files = globSync("{src,test,bench}/**/*.test.ts", {
-  cwd: import.meta.dirname,
-  ignore: ["test/docker/**", "test/spark/hadoop/**", "test/windows/**"],
-});
+const find = (patterns: readonly string[], ignore: readonly string[]): string[] =>
+  globSync(patterns, { cwd: import.meta.dirname, ignore }).filter((it) => it.endsWith(".test.ts"));
+const all = find(
+  ["{src,test,bench}/**"],
+  ["**/node_modules/**", "test/{docker,spark/hadoop,windows}/**"],
+);
+const quick = find(QUICK, ["**/node_modules/**", ...NOT_QUICK]);
+const { filter: namedPaths, options } = parseCLI(["vitest", ...process.argv.slice(2)]);
+const tier = namedPaths.length > 0 ? "named" : options.mode === "slow" ? "slow" : "quick";
+const files = { named: all, quick, slow: all.filter((path) => !quick.includes(path)) }[tier];
 const ourVersion = process.versions.node.replace(/\..*/, "");
 const nodes = (process.env.SHEAF_TEST_NODES || ourVersion).split(" ");
 const versions = [...new Set(nodes)];
@@ -56,8 +85,8 @@ function kindOf(path: string): (typeof KINDS)[number] {
 }
 
 /** Some tests: a project for each version of Node. */
-function projectsOf(kind: string, all: readonly string[], settings: Record<string, string> = {}) {
-  const paths = [...all].sort();
+function projectsOf(kind: string, some: readonly string[], settings: Record<string, string> = {}) {
+  const paths = [...some].sort();
   return versions.map((version, which) => {
     const binary = binaries[which]!;
     return {
@@ -83,6 +112,9 @@ function projectsOf(kind: string, all: readonly string[], settings: Record<strin
 
 export default defineConfig({
   test: {
+    // The quick tier prints only failures and the totals.
+    reporters: tier === "quick" ? ["minimal"] : ["default"],
+    silent: "passed-only",
     // Tests wait for timers and processes half of their time; four at once fill two cores.
     maxWorkers: 4,
     // Each project would transform what all of them import.
@@ -101,7 +133,7 @@ export default defineConfig({
       ),
       ...projectsOf(
         "without kernels",
-        files.filter((path) => KERNELS.test(path)),
+        tier === "quick" ? [] : all.filter((path) => KERNELS.test(path)),
         { SHEAF_KERNELS: "off" },
       ),
     ],

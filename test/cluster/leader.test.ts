@@ -11,7 +11,6 @@ import { readLogs, watchJob } from "../../src/cluster/master/services/job-stream
 import type { AnyAttemptRef } from "../../src/cluster/rpc/wire/attempt.ts";
 import type { AttemptRef } from "../../src/engine/scheduler/command.ts";
 import { register } from "../scheduler/support/commands.ts";
-import { RUNS_SLOW_TESTS } from "../support/slow-tests.ts";
 import { BenchWorker, LeaderBench } from "./support/leader-bench.ts";
 
 const HOUR_MS = 3_600_000;
@@ -389,8 +388,8 @@ test.each([
   },
 );
 
-test("tens of thousands of tiny splits are mapped, each by one attempt", async () => {
-  const MAPS = RUNS_SLOW_TESTS ? 100_000 : 20_000;
+test("a hundred thousand tiny splits are mapped, each by one attempt", async () => {
+  const MAPS = 100_000;
   const bench = new LeaderBench();
   for (let i = 0; i < 8; i++) {
     await BenchWorker.register(bench, `w${i}`, { slots: 2, partitions: 2, works: true });

@@ -29,11 +29,6 @@ async function beginGated(on: ClusterProcesses, phase: "map" | "reduce", attempt
   return begun;
 }
 
-const PHASES = [
-  ["map", 5],
-  ["reduce", 2],
-] as const;
-
 describe("a single master", () => {
   test("that is shut down and restarted continues, and still lists ended jobs", async () => {
     cluster = await kept.get(2, { pingTimeout: "10s" });
@@ -66,18 +61,6 @@ describe("three masters", () => {
   beforeEach(async () => {
     // On a busy machine, a worker must not be declared lost for a late answer.
     cluster = await kept.get(3, { masters: 3, pingTimeout: "10s" });
-  });
-
-  test.each(PHASES)("continue if the leader is killed in the %s phase", async (phase, attempts) => {
-    const begun = await beginGated(cluster, phase, attempts);
-    const leader = await cluster.leader();
-    await kill(leader.command);
-    expect((await cluster.leader()).id).not.toBe(leader.id);
-    gated.open();
-    const { parts, ended } = await cluster.output(begun);
-    expect(parts).toEqual(await folder.expected());
-    expect(gated.repeatedTasks()).toEqual([]);
-    expect(ended.stderr).toContain(`Lost the leader ${leader.address}`);
   });
 
   test("continue if the leader is suspended, which then becomes a follower", async () => {

@@ -50,9 +50,12 @@ const NOT_RUN: readonly (readonly [page: string, command: string, why: string])[
   ...["npm run check", "npm run format"].map(
     (command) => ["CONTRIBUTING.md", command, ".ci/run runs what it does"] as const,
   ),
-  ...["npm test", "npm test -- src/api/codec", "SHEAF_TEST_NODES=24 npm test"].map(
-    (command) => ["CONTRIBUTING.md", command, "this is it"] as const,
-  ),
+  ...[
+    "npm test",
+    "npm run test:all",
+    "npm test -- src/api/codec",
+    "SHEAF_TEST_NODES=24 npm test",
+  ].map((command) => ["CONTRIBUTING.md", command, "this is it"] as const),
   ["CONTRIBUTING.md", "SHEAF_KERNELS=off npm test", "the engine's tests run both ways anyway"],
   ["docs/tutorial.md", "npm run build", "npm test has done so"],
   ["docs/tutorial.md", "npm install", "test/package installs; here the packages are at hand"],
@@ -140,6 +143,8 @@ describe("the commands of", () => {
   test.each(PAGES.filter(isFollowed).map((page) => [page.path, page] as const))(
     "%s",
     (_path, page) => follow(page),
+    // The tutorial runs some forty commands.
+    300_000,
   );
 });
 

@@ -7,7 +7,6 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { authorities } from "../support/authorities.ts";
 import { childEnvironment } from "../support/child-environment.ts";
-import { RUNS_SLOW_TESTS } from "../support/slow-tests.ts";
 import { makeRepository, TOOLS } from "./repository.ts";
 import { type Ended, INSTALL_TIMEOUT_MS, pack, UserProject } from "./user-project.ts";
 
@@ -48,7 +47,7 @@ test(
   INSTALL_TIMEOUT_MS,
 );
 
-test.runIf(RUNS_SLOW_TESTS)(
+test(
   "pnpm names the setting that it needs for git, and then installs Sheaf",
   () => {
     // git.test.ts installs the tools, too.

@@ -17,7 +17,6 @@ import { foundAt, whole } from "../cluster/support/s3-output.ts";
 import { Command, SHEAF_PROGRAM } from "../integration/support/command.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
 import { TestBucket } from "../support/s3/bucket.ts";
-import { RUNS_SLOW_TESTS } from "../support/slow-tests.ts";
 import { whyNoSpark } from "./support/pyspark.ts";
 import { isRunning } from "./support/spark-run.ts";
 import { TestApplication } from "./support/test-application.ts";
@@ -311,25 +310,18 @@ async function runExample(example: (typeof ALL_EXAMPLES)[number]) {
   return ended;
 }
 
-/** A new executor takes ten seconds. These jobs have a combiner, a sample, and several steps. */
-const WITH_KILLS = ALL_EXAMPLES.filter(
-  ({ name }) => RUNS_SLOW_TESTS || ["word-count", "sort", "top-n"].includes(name),
-);
-
 onSpark("the example", () => {
-  const others = ALL_EXAMPLES.filter((example) => !WITH_KILLS.includes(example));
-  test.each(others)("$name has the bytes of the sequential executor", async (example) => {
-    await runExample(example);
-  });
-
-  test.each(WITH_KILLS)("$name has these bytes also if an executor is killed", async (example) => {
-    spark.killAnExecutor();
-    const { attempts, record } = await runExample(example);
-    const maps = attempts.filter(
-      ({ phase, outcome }) => phase === "map" && outcome === "succeeded",
-    );
-    const planned = record.steps.reduce((sum, step) => sum + step.maps, 0);
-    expect(maps.length, "a completed map task ran again").toBeGreaterThan(planned);
-    expect(record.warnings).toEqual([expect.stringContaining("finished map tasks is lost")]);
-  });
+  test.each(ALL_EXAMPLES)(
+    "$name has the sequential executor's bytes, though an executor is killed",
+    async (example) => {
+      spark.killAnExecutor();
+      const { attempts, record } = await runExample(example);
+      const maps = attempts.filter(
+        ({ phase, outcome }) => phase === "map" && outcome === "succeeded",
+      );
+      const planned = record.steps.reduce((sum, step) => sum + step.maps, 0);
+      expect(maps.length, "a completed map task ran again").toBeGreaterThan(planned);
+      expect(record.warnings).toEqual([expect.stringContaining("finished map tasks is lost")]);
+    },
+  );
 });

@@ -21,21 +21,22 @@ import { nodeBinaries, poolOn } from "./test/support/other-nodes.ts";
 /** The quick tier has every layer, needs only npm's packages, and takes at most three minutes. */
 const QUICK = [
   "{src,bench}/**",
-  "test/{architecture,deploy,raft,replica,scheduler,storage}/**",
+  "test/{architecture,raft,replica,scheduler,storage}/**",
   "test/docs/{environment,limits,links,metrics,reference}.test.ts",
-  "test/examples/*",
+  "test/examples/{every-example,word-count}.test.ts",
   "test/integration/{counters,odd-names,secondary-sort}.test.ts",
   "test/simulation/same-seed.test.ts",
   "test/cluster/leader-killed.test.ts",
 ];
 /** Tests in those places that take long, or need another program. */
 const NOT_QUICK = [
-  "**/*-splits.test.ts",
-  "**/*nginx*",
-  "**/{text-matching,distinct-words,attacks,init-command,command-codec,object-source}.test.ts",
-  "test/architecture/kernels.test.ts",
-  "test/examples/{databases,how-to,how-to-s3}.test.ts",
-  "test/scheduler/scale.test.ts",
+  "src/formats/**/{*-splits,text-matching}.test.ts",
+  "src/files/**/{s3-committer,run-transfer,object-source,output-publish,unpack}.test.ts",
+  "src/cluster/**/{attacks,command-codec,command-queue,follow-job,fetch-over-network}.test.ts",
+  "src/{api,cli}/**/{distinct-words,init-command}.test.ts",
+  "test/architecture/{kernels,lazy}.test.ts",
+  "test/replica/group-of-three.test.ts",
+  "test/scheduler/{scale,random-commands}.test.ts",
   "test/storage/faults.test.ts",
 ];
 

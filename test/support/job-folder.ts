@@ -114,8 +114,8 @@ export interface ThreadAnswer {
 
 const THREAD = `
 import { parentPort, workerData } from "node:worker_threads";
-import { loadBundle } from "./bundle/load-bundle.ts";
-import { describeUserError } from "./bundle/user-error.ts";
+import { loadBundle } from "./engine/bundle/load-bundle.ts";
+import { describeUserError } from "./engine/bundle/user-error.ts";
 
 const { bundle, runtime, line } = workerData;
 const emitted = [];

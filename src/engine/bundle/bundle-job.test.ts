@@ -534,7 +534,7 @@ test("bundleJob: a process that has bundled ends by itself, and esbuild with it"
   await mkdir(project.file("node_modules"));
   await symlink(`${packages}/esbuild`, project.file("node_modules/esbuild"));
   await compile(
-    `import { bundleJob } from "./bundle/bundle-job.ts";
+    `import { bundleJob } from "./engine/bundle/bundle-job.ts";
      const { code } = await bundleJob("job.ts");
      console.log(code.length > 0);`,
     project.file("bundle.mjs"),

@@ -14,6 +14,7 @@
  * An error is `{ error: { code, message } }` with a status of 400 or more.
  */
 
+import type { WorkerStatus } from "../cluster/rpc/wire/cluster.ts";
 import type { AttemptRow } from "../history/attempt-table.ts";
 import type { RunRecord, RunState, RunSummary, StepRecord } from "../history/run-record.ts";
 
@@ -110,23 +111,8 @@ export interface ClusterMember {
   readonly silentMs?: number;
 }
 
-export interface ClusterWorker {
+export interface ClusterWorker extends Omit<WorkerStatus, "worker" | "incarnation" | "jobs"> {
   readonly worker: string;
-  readonly address: string;
-  readonly state: "live" | "suspect" | "lost" | "excluded";
-  readonly slots: number;
-  readonly running: number;
-  readonly silentMs: number;
-  readonly host: string;
-  readonly rack: string;
-  /** Why it is excluded; empty if it is not. */
-  readonly reason: string;
-  /** The load average of the last minute. */
-  readonly load?: number;
-  /** The used fractions of the machine's memory and of the work folder's disk. */
-  readonly memory?: number;
-  readonly disk?: number;
-  /** The jobs in its busy slots, one entry for each slot. */
   readonly jobs?: readonly string[];
 }
 

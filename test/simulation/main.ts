@@ -58,7 +58,7 @@ async function shorten(seed: number): Promise<void> {
   const whole = await simulate(seed);
   if (whole.problem === undefined) return;
   // With fewer faults, a run may fail in another way, which would not explain this one.
-  const kindOf = (problem: typeof whole.problem) => wordsOf(problem).replace(/[\d.]+/g, "");
+  const kindOf = (problem: unknown) => wordsOf(problem).replace(/[\d.]+/g, "");
   const left = await shrink(whole.faults.length, async (places) => {
     const faults = someOf(whole.faults, places);
     return kindOf((await simulate(seed, { faults })).problem) === kindOf(whole.problem);

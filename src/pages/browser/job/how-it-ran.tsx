@@ -11,7 +11,6 @@ import { ranHere } from "../../../history/run-record.ts";
 import type { SentRun } from "../../api.ts";
 import { Facts, Section } from "../parts/section.tsx";
 import { ShellCommand } from "../parts/sentences.tsx";
-import { commandLine } from "../words/command-line.ts";
 import { largest } from "../words/numbers.ts";
 import { download, recordJson, traceJson } from "./downloads.ts";
 import type { StepView } from "./step-view.ts";
@@ -75,4 +74,15 @@ export function HowItRan({
       />
     </Section>
   );
+}
+
+/**
+ * A command as one line to copy into a shell.
+ *
+ * Quotes the words that a shell would otherwise change.
+ */
+function commandLine(words: readonly string[]): string {
+  return words
+    .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
+    .join(" ");
 }

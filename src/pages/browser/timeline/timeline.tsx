@@ -13,7 +13,6 @@ import { taskInWords } from "../job/task-name.ts";
 import { hideTip, showTip } from "../parts/tip.tsx";
 import { clock, clockSeconds } from "../words/times.ts";
 import { useCanvasWidth, useDrag, useWheel } from "./canvas-events.ts";
-import { attemptAfterKey } from "./keys.ts";
 import { KIND_WORDS, KINDS, PARTS } from "./kinds.ts";
 import { layOutLanes } from "./lanes.ts";
 import { Legend } from "./legend.tsx";
@@ -267,4 +266,25 @@ function Axis({
     );
   }
   return <div class="axis">{marks}</div>;
+}
+
+/**
+ * The arrow keys of the timeline. They go to the previous or next attempt of a slot, or to the next
+ * slot.
+ *
+ * The index of the attempt that the key leads to; undefined for other keys.
+ */
+function attemptAfterKey(times: SlotTimes, at: number, key: string): number | undefined {
+  if (!/^Arrow(Left|Right|Up|Down)$/.test(key) || times.rows.length === 0) return undefined;
+  if (at < 0) return 0;
+  const { slot, startMs } = times.rows[at]!;
+  if (key === "ArrowLeft") return Math.max(times.firstOf(slot), at - 1);
+  if (key === "ArrowRight") return Math.min(times.firstOf(slot + 1) - 1, at + 1);
+  const step = key === "ArrowUp" ? -1 : 1;
+  for (let other = slot + step; other >= 0 && other < times.slots; other += step) {
+    const [first, end] = [times.firstOf(other), times.firstOf(other + 1)];
+    // Skips slots without attempts.
+    if (first < end) return Math.min(times.after(other, startMs), end - 1);
+  }
+  return at;
 }

@@ -5,7 +5,7 @@
 
 import { SheafError } from "../../base/error.ts";
 
-const SEE = "See docs/how-to/hdfs.md.";
+const SEE = "See docs/how-to/cloud-stores.md.";
 
 /** @throws SheafError `USAGE` that says how to reach the store. */
 export function refuseOtherStore(path: string): void {

@@ -131,6 +131,16 @@ describe("a job is refused, with the line", () => {
       `let n = 1; mail(); const job = ${job("n")};\n${show("job")}\nn = 2;\n${show("job")}`,
       7,
     ],
+    [
+      "if a loop changes what it uses",
+      `let n = 1; mail(); const job = ${job("n")};\nwhile (n < 3) { ${show("job")}\nn += 1; }`,
+      7,
+    ],
+    [
+      "if its function changes what it uses",
+      `mail(); async function main() { let k = 1; const job = ${job("k")};\n${show("job")}\nk = 2;\n${show("job")} }\nmain();`,
+      7,
+    ],
   ])("%s", (_what, source, line) => {
     const files = { "shop.mjs": `${HEAD}export const price = 1, send = mail;` };
     const { error, mails } = outcome(HEAD + source, { files });

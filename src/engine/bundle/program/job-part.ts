@@ -201,7 +201,8 @@ class Part {
 
   /** The first use in these statements that may change what the part uses. */
   firstChange(statements: readonly Statement[]): Node | undefined {
-    return statements.flatMap((each) => this.#file.running(each)).find(this.#changes)?.node;
+    const uses = statements.flatMap((each) => this.#file.running(each, false));
+    return uses.find((use) => this.#changes(use) || this.#file.changesLocalOfJob(use))?.node;
   }
 
   #keep(statement: Statement, isCommand = false): void {

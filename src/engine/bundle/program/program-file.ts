@@ -59,6 +59,13 @@ export class ProgramFile {
     return this.#all.find(({ node }) => node === expression);
   }
 
+  /** Whether a use may change a variable of its function that a job's function names too. */
+  changesLocalOfJob(use: NameUse): boolean {
+    const changes = isAssigned(use) || (use.call !== undefined && FILLS.test(use.path.at(-1)!));
+    if (!use.isLocal || !changes || !this.#isAfterRun(use)) return false;
+    return this.#all.some((other) => other.name === use.name && this.#isInJob(other));
+  }
+
   isReassigned(name: string): boolean {
     return this.#all.some((use) => !use.isLocal && use.path.join() === name && isAssigned(use));
   }
@@ -99,13 +106,17 @@ export class ProgramFile {
     return /^(console|process|fetch|JSON|Math|String|Number|URL|Error)$/.test(name);
   }
 
-  /** The uses that may run when a statement does: its own, and those of the functions it names. */
-  running(statement: Statement): NameUse[] {
+  /**
+   * The uses that may run when a statement does: its own, and those of the functions it names. In a
+   * copy of the program, nothing runs after a `run()`.
+   */
+  running(statement: Statement, inCopy = true): NameUse[] {
     const found: NameUse[] = [];
     const reached = new Set<Statement>(definesFunction(statement) ? [] : [statement]);
     for (const each of reached) {
       for (const use of this.usesIn(each)) {
-        if (this.#isInJob(use) || this.#isAfterRun(use) || this.#isInOptions(use)) continue;
+        if (this.#isInJob(use) || this.#isInOptions(use)) continue;
+        if (inCopy && this.#isAfterRun(use)) continue;
         found.push(use);
         const named = use.isLocal ? [] : this.declarationsOf(use.name);
         for (const declaration of named.filter(definesFunction)) reached.add(declaration);

@@ -11,7 +11,7 @@ import { type Counters, countersOfRuns } from "./api/results/counters.ts";
 import { checkSource } from "./api/step-source.ts";
 import { byName } from "./base/by-name.ts";
 import { ByteReader, ByteWriter } from "./base/bytes/bytes.ts";
-import { SheafError, usage } from "./base/error.ts";
+import { jobInvalid, usage } from "./base/error.ts";
 import { show } from "./base/wording/show.ts";
 import { nearest } from "./base/wording/suggest.ts";
 import { textOutput } from "./formats/text/text-output.ts";
@@ -165,7 +165,7 @@ function stepsOf(job: { readonly kind: string } | undefined): readonly PipelineS
   if (job?.kind === "pipeline")
     return (job as { steps: readonly PipelineStep[] } & typeof job).steps;
   if (job?.kind === "job") return [{ job, times: 1, until: undefined } as unknown as PipelineStep];
-  throw new SheafError("JOB_INVALID", "testJob takes what defineJob or pipeline returns.");
+  throw jobInvalid("testJob takes what defineJob or pipeline returns.");
 }
 
 function inputRecords(

@@ -1,6 +1,6 @@
 /** How the engine calls a `map` that waits for something external, such as a server. */
 
-import { SheafError } from "../base/error.ts";
+import { jobInvalid, type SheafError } from "../base/error.ts";
 import { show } from "../base/wording/show.ts";
 import { checkNames } from "./format-options.ts";
 
@@ -68,7 +68,7 @@ export interface CallSettings {
  */
 export function callSettings(options: CallOptions): CallSettings {
   if (typeof options !== "object" || options === null) {
-    throw new SheafError("JOB_INVALID", `"calls" must be an object, such as { concurrency: 8 }.`);
+    throw jobInvalid(`"calls" must be an object, such as { concurrency: 8 }.`);
   }
   checkNames("calls", options, ["concurrency", "retries", "perSecond"]);
   const { concurrency = 8, retries = 4, perSecond = Number.POSITIVE_INFINITY } = options;
@@ -87,5 +87,5 @@ function checkWhole(name: string, value: unknown, least: number, most: number): 
 }
 
 function refuse(name: string, value: unknown, what: string): SheafError {
-  return new SheafError("JOB_INVALID", `calls cannot take ${name} ${show(value)}: it is ${what}.`);
+  return jobInvalid(`calls cannot take ${name} ${show(value)}: it is ${what}.`);
 }

@@ -4,7 +4,7 @@
  */
 
 import { types } from "node:util";
-import { SheafError } from "../base/error.ts";
+import { jobInvalid } from "../base/error.ts";
 import { RECORD_BYTES_LIMIT } from "../base/limits.ts";
 import { withCommas } from "../base/wording/numbers.ts";
 import { show } from "../base/wording/show.ts";
@@ -14,10 +14,7 @@ import { sizeInWords } from "../base/wording/size.ts";
 export function checkNames(call: string, options: object, names: readonly string[]): void {
   for (const name of Object.keys(options)) {
     if (names.includes(name)) continue;
-    throw new SheafError(
-      "JOB_INVALID",
-      `${call} has no option "${name}". Its options are ${names.join(", ")}.`,
-    );
+    throw jobInvalid(`${call} has no option "${name}". Its options are ${names.join(", ")}.`);
   }
 }
 
@@ -31,8 +28,7 @@ export function oneOf<T extends string>(
   const [fallback] = values;
   if (value === undefined) return fallback!;
   if (values.includes(value)) return value;
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     `${call} cannot take ${name} ${JSON.stringify(value)}: it is one of ` +
       `${values.map((allowed) => `"${allowed}"`).join(", ")}.`,
   );
@@ -41,17 +37,13 @@ export function oneOf<T extends string>(
 /** Returns the option, by default false. Throws if it is not a boolean. */
 export function flag(call: string, name: string, value: boolean | undefined): boolean {
   if (value === undefined || typeof value === "boolean") return value ?? false;
-  throw new SheafError(
-    "JOB_INVALID",
-    `${call} cannot take ${name} ${JSON.stringify(value)}: it is true or false.`,
-  );
+  throw jobInvalid(`${call} cannot take ${name} ${JSON.stringify(value)}: it is true or false.`);
 }
 
 /** Returns the option, if it is set. Throws if it is not a regular expression. */
 export function pattern(call: string, name: string, value: RegExp | undefined): RegExp | undefined {
   if (value === undefined || types.isRegExp(value)) return value;
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     `${call} cannot take ${name} ${show(value)}: it is a regular expression, such as /ERROR/.`,
   );
 }
@@ -63,8 +55,7 @@ export function someText(
   value: string | undefined,
 ): string | undefined {
   if (value === undefined || (typeof value === "string" && value !== "")) return value;
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     `${call} cannot take ${name} ${show(value)}: it is a text of one character or more.`,
   );
 }
@@ -78,8 +69,7 @@ export function byteCount(
 ): number {
   if (value === undefined) return fallback;
   if (Number.isInteger(value) && value >= 1 && value <= RECORD_BYTES_LIMIT) return value;
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     `${call} cannot take ${name} ${String(value)}: it is a whole number of bytes, ` +
       `from 1 to ${withCommas(RECORD_BYTES_LIMIT)} (${sizeInWords(RECORD_BYTES_LIMIT)}).`,
   );

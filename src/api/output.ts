@@ -4,7 +4,7 @@
  */
 
 import type { ByteReader, ByteWriter } from "../base/bytes/bytes.ts";
-import { SheafError } from "../base/error.ts";
+import { jobInvalid, type SheafError } from "../base/error.ts";
 import type { Codec } from "./codec/codec.ts";
 import { checkNames, flag, oneOf } from "./format-options.ts";
 
@@ -183,5 +183,5 @@ export function gzipOption(call: string, { gzip }: { readonly gzip?: boolean }):
 }
 
 function invalid(call: string, reason: string): SheafError {
-  return new SheafError("JOB_INVALID", `${call}: ${reason}`);
+  return jobInvalid(`${call}: ${reason}`);
 }

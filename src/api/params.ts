@@ -4,7 +4,7 @@
  */
 
 import { byName } from "../base/by-name.ts";
-import { SheafError } from "../base/error.ts";
+import { SheafError, usage } from "../base/error.ts";
 import { show } from "../base/wording/show.ts";
 
 /**
@@ -68,10 +68,7 @@ export async function validateParams<P>(
   if (schema === undefined) {
     const names = Object.keys(raw);
     if (names.length > 0) {
-      throw new SheafError(
-        "USAGE",
-        `The job takes no params, but was given "${names.join('", "')}".`,
-      );
+      throw usage(`The job takes no params, but was given "${names.join('", "')}".`);
     }
     return {} as P;
   }
@@ -83,7 +80,7 @@ export async function validateParams<P>(
   if (result.issues === undefined) return result.value;
   const issues = result.issues.map((issue) => `  ${describePath(issue)}${issue.message}`);
   const lines = ["The job's params are not valid:", ...issues, ...howToGive(result.issues, raw)];
-  throw new SheafError("USAGE", lines.join("\n"));
+  throw usage(lines.join("\n"));
 }
 
 /**

@@ -5,7 +5,7 @@
 
 import { getSystemErrorMap } from "node:util";
 import { type InputFile, isRemote } from "../api/input.ts";
-import { messageOf, SheafError, systemCodeOf } from "../base/error.ts";
+import { messageOf, SheafError, systemCodeOf, usage } from "../base/error.ts";
 import { EXPANSION_MAX, INPUT_FILES_MAX, RECORD_BYTES_LIMIT } from "../base/limits.ts";
 import { withCommas } from "../base/wording/numbers.ts";
 import { exactSizeInWords, sizeInWords } from "../base/wording/size.ts";
@@ -57,8 +57,7 @@ export function emptyFolder(pattern: string, file = pattern): SheafError {
 
 /** The error for more files than a job can read. */
 export function tooMany(): SheafError {
-  return new SheafError(
-    "USAGE",
+  return usage(
     `Cannot read more than ${INPUT_FILES_MAX} files in one job. Join small files into larger ones.`,
   );
 }

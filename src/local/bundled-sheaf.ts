@@ -5,7 +5,7 @@
 
 import { existsSync } from "node:fs";
 import { extname } from "node:path";
-import { SheafError } from "../base/error.ts";
+import { usage } from "../base/error.ts";
 
 /**
  * Defined only in a webpack bundle. There `import.meta.url` is still the URL of the original file,
@@ -24,8 +24,7 @@ export function refuseBundledSheaf(address: string | undefined = import.meta.url
     address && new URL(`../engine/slot/cached-slot-thread${extname(address)}`, address);
   const isWebpack = typeof __webpack_require__ !== "undefined";
   if (thread && existsSync(thread) && !isWebpack) return;
-  throw new SheafError(
-    "USAGE",
+  throw usage(
     "Cannot run a job: Sheaf was bundled with your program, without the files that it starts threads " +
       'from. Leave the package "sheaf" out of the bundle, and install it where the program runs ' +
       "(esbuild: --external:sheaf; webpack: externals; Next.js: serverExternalPackages).",

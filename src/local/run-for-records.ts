@@ -9,7 +9,7 @@ import { join, resolve } from "node:path";
 import type { ErasedDefinition } from "../api/job.ts";
 import type { JobResult } from "../api/results/report.ts";
 import { ByteReader } from "../base/bytes/bytes.ts";
-import { SheafError } from "../base/error.ts";
+import { type SheafError, usage } from "../base/error.ts";
 import type { RunOptions } from "../engine/plan/options.ts";
 import type { AroundLoad, JobSource } from "../engine/plan/resolve-job.ts";
 import { readStoredFields } from "../files/commit/part/stored-records.ts";
@@ -88,8 +88,7 @@ async function* recordsOf(
 }
 
 function readTwice(): SheafError {
-  return new SheafError(
-    "USAGE",
+  return usage(
     "The records of a run can be read only once, because they are removed then. Keep what you need " +
       "of them, or name an output.",
   );

@@ -8,7 +8,7 @@
  */
 
 import { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import type { AnyCodec, Codec } from "../codec/codec.ts";
 import { refused } from "../codec/codec-error.ts";
 import { isCodec, neverNumbers } from "../codec/composite.ts";
@@ -152,10 +152,7 @@ function decodedBy(codec: AnyCodec): (value: unknown) => unknown {
  */
 export function numbersOf(name: string, codec: AnyCodec): (value: unknown) => number {
   if (neverNumbers(codec)) {
-    throw new SheafError(
-      "JOB_INVALID",
-      `"reduce" is ${name}, which takes numbers; the values are ${codec.name}.`,
-    );
+    throw jobInvalid(`"reduce" is ${name}, which takes numbers; the values are ${codec.name}.`);
   }
   const decoded = decodedBy(codec);
   return (value) => {
@@ -170,16 +167,16 @@ export function numbersOf(name: string, codec: AnyCodec): (value: unknown) => nu
 
 function checkOptions(options: unknown): void {
   if (typeof options !== "object" || options === null) {
-    throw new SheafError("JOB_INVALID", `${NAME} takes an object with ${FIELDS.join(", ")}.`);
+    throw jobInvalid(`${NAME} takes an object with ${FIELDS.join(", ")}.`);
   }
   checkNames(NAME, options, FIELDS);
   const fields = options as Record<string, unknown>;
   for (const name of ["state", "result"]) {
     if (isCodec(fields[name])) continue;
-    throw new SheafError("JOB_INVALID", `${NAME}: "${name}" must be a codec, such as float().`);
+    throw jobInvalid(`${NAME}: "${name}" must be a codec, such as float().`);
   }
   for (const name of ["start", "combine", "finish"]) {
     if (typeof fields[name] === "function") continue;
-    throw new SheafError("JOB_INVALID", `${NAME}: "${name}" must be a function.`);
+    throw jobInvalid(`${NAME}: "${name}" must be a function.`);
   }
 }

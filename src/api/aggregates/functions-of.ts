@@ -3,7 +3,7 @@
  * turns them into the functions and codecs that the engine runs.
  */
 
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import type { AnyCodec } from "../codec/codec.ts";
 import type { NumberFold } from "../functions.ts";
 import type { Aggregate, AggregateParts, PartsFor } from "./aggregate.ts";
@@ -81,13 +81,11 @@ function checkPair(combine: unknown, reduce: unknown): void {
   const reducing = nameOf(reduce);
   if (combining === reducing && !combining?.startsWith("aggregate(")) return;
   if (reducing !== undefined) {
-    throw new SheafError(
-      "JOB_INVALID",
+    throw jobInvalid(
       `"reduce" is ${reducing}, which combines its values by itself. Leave out "combine".`,
     );
   }
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     `"combine" is ${combining}, which works only together with the same "reduce". Use it for ` +
       '"reduce", and leave out "combine".',
   );

@@ -4,7 +4,7 @@
  */
 
 import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid, SheafError } from "../../base/error.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { show } from "../../base/wording/show.ts";
 import { array } from "../codec/array.ts";
@@ -195,8 +195,7 @@ function bitsFor(error: number | undefined): number {
   if (typeof error === "number" && error >= 0.0001 && error <= 0.5) {
     return Math.ceil(-Math.log2(error));
   }
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     `${NAME} cannot take error ${show(error)}: it is a number from 0.0001 to 0.5, such as 0.01 for 1%.`,
   );
 }
@@ -204,8 +203,7 @@ function bitsFor(error: number | undefined): number {
 function checkShares(shares: readonly unknown[]): void {
   const wrong = shares.find((share) => !(typeof share === "number" && share >= 0 && share <= 1));
   if (wrong === undefined && !shares.includes(undefined) && shares.length > 0) return;
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     `${NAME} takes a number from 0 to 1, such as 0.5 for the median, or several; not ${show(wrong)}.`,
   );
 }

@@ -2,7 +2,7 @@
 
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { compareUtf8 } from "../../base/bytes/compare-utf8.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid, SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import type { AnyCodec } from "../codec/codec.ts";
 import type { Context } from "../context.ts";
@@ -62,7 +62,7 @@ export function topN<V, P>(
 ): TopN<V, P> {
   if (typeof n !== "function") checkCount(n);
   if (typeof by !== "function") {
-    throw new SheafError("JOB_INVALID", `${NAME} takes a function of a value, not ${show(by)}.`);
+    throw jobInvalid(`${NAME} takes a function of a value, not ${show(by)}.`);
   }
   const selectWith =
     (codec: AnyCodec | undefined) =>
@@ -82,8 +82,7 @@ export function topN<V, P>(
 
 function checkCount(n: unknown): number {
   if (typeof n === "number" && Number.isInteger(n) && n >= 1 && n <= COUNT_MAX) return n;
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     `${NAME} takes a whole number from 1 to 100,000, or a function of the params that returns one; ` +
       `not ${show(n)}.`,
   );

@@ -3,7 +3,7 @@
  */
 
 import type { ByteReader } from "../../base/bytes/bytes.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import type { AnyCodec, AnyKeyCodec } from "./codec.ts";
 
@@ -20,7 +20,7 @@ export function checkParts(combinator: string, parts: readonly unknown[]): void 
       typeof part === "function"
         ? `, not the function ${part.name}. Write ${part.name}().`
         : `, such as string(), not ${show(part)}.`;
-    throw new SheafError("JOB_INVALID", `${combinator}() takes codecs${why}`);
+    throw jobInvalid(`${combinator}() takes codecs${why}`);
   }
 }
 

@@ -5,7 +5,7 @@
  */
 
 import type { ByteView } from "../../base/bytes/byte-view.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import { TEXT_BYTES_MAX, wordFinder } from "../../kernels/word-finder.ts";
 import { FoundWords } from "./found-words.ts";
 import { TextWords } from "./text-words.ts";
@@ -51,8 +51,7 @@ export function wordBytes(of: RegExp | string, options: WordBytesOptions = {}): 
   if (typeof of === "string") {
     for (const character of of) {
       if (character > "\x7f") {
-        throw new SheafError(
-          "JOB_INVALID",
+        throw jobInvalid(
           `wordBytes() cannot take "${character}": it lists single bytes, and this character has ` +
             "several in UTF-8. Use { nonAscii: true } for all such characters together.",
         );

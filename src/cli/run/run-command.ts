@@ -5,7 +5,7 @@
 
 import { existsSync } from "node:fs";
 import { basename } from "node:path";
-import { SheafError } from "../../base/error.ts";
+import { type SheafError, usage } from "../../base/error.ts";
 import { mayHaveLostBytes } from "../../base/paths/path-bytes.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
 import { compileInPlace } from "../../engine/slot/v8-settings.ts";
@@ -135,8 +135,7 @@ export async function runCommand(
  * path.
  */
 function unreadableFolder(cwd: string): SheafError {
-  return new SheafError(
-    "USAGE",
+  return usage(
     `Cannot run in ${cwd}: its name, or that of a folder above, is not UTF-8. ` +
       "Rename it, or run the command in another folder.",
   );

@@ -4,7 +4,7 @@
  */
 
 import { packParams } from "../../api/packed-params.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid, usage } from "../../base/error.ts";
 import { type NameWith, type Settings, settingOf, toStored } from "../../base/settings.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
@@ -121,8 +121,7 @@ function inputsOf(names: readonly string[], cwd: string): string[] {
           `their names take ${sizeInWords(sizeBytes)}`,
           `${sizeInWords(limits.INPUTS_BYTES_MAX)} is`,
         ];
-  throw new SheafError(
-    "USAGE",
+  throw usage(
     `Cannot send the job's inputs to a cluster: ${much}, and ${most} the most. Name a folder or a ` +
       "glob instead.",
   );
@@ -134,8 +133,7 @@ function bytesOf(texts: readonly string[]): number {
 
 function refuseTooLarge(what: string, sizeBytes: number, bytesMax: number): void {
   if (sizeBytes <= bytesMax) return;
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     `Cannot send the job's ${what} to a cluster: it takes ${sizeInWords(sizeBytes)}, and the ` +
       `limit is ${sizeInWords(bytesMax)}. Read data from files instead.`,
   );

@@ -8,7 +8,7 @@ import { createRequire } from "node:module";
 import { dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BuildOptions, BuildResult, Message, Metafile, Plugin } from "esbuild";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import { JOB_CODE_BYTES_MAX } from "../../base/limits.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import { BundleCache } from "./bundle-cache.ts";
@@ -86,8 +86,7 @@ export async function bundleJob(
   );
   const bytes = Buffer.byteLength(code);
   if (bytes > JOB_CODE_BYTES_MAX) {
-    throw new SheafError(
-      "JOB_INVALID",
+    throw jobInvalid(
       `Cannot bundle the job ${displayPath(entry, cwd)}: its code and dependencies take ` +
         `${sizeInWords(bytes)}, and the limit is ${sizeInWords(JOB_CODE_BYTES_MAX)}. ` +
         "Read data from files instead of importing it.",

@@ -3,7 +3,7 @@
  * has checked. `options.ts` checks the bounds.
  */
 
-import { SheafError } from "../../base/error.ts";
+import { type SheafError, usage } from "../../base/error.ts";
 import { OPTIONS, type Setting } from "../../base/settings.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
@@ -37,14 +37,14 @@ const NAMES: readonly string[] = OPTIONS.map(({ name }) => name);
 /** @throws SheafError `USAGE` for an unknown option, and for an option of the wrong type. */
 export function checkShapes(options: unknown): asserts options is RunOptions {
   if (typeof options !== "object" || options === null) {
-    throw new SheafError("USAGE", "run() takes options, such as { inputs, output }.");
+    throw usage("run() takes options, such as { inputs, output }.");
   }
   for (const name of Object.keys(options)) if (!NAMES.includes(name)) throw unknown(name);
   for (const { name, kind: kindName } of OPTIONS) {
     const [kind, value] = [KINDS[kindName], (options as Record<string, unknown>)[name]];
     if (kind === undefined || kind.includes(value)) continue;
     if (value === undefined && name !== "output") continue;
-    throw new SheafError("USAGE", `${name} is ${show(value)}; it must be ${kind.words}.`);
+    throw usage(`${name} is ${show(value)}; it must be ${kind.words}.`);
   }
 }
 
@@ -54,5 +54,5 @@ function unknown(name: string): SheafError {
     suggestion === undefined
       ? `Its options are ${NAMES.join(", ")}.`
       : `Did you mean "${suggestion}"?`;
-  return new SheafError("USAGE", `run() has no option "${name}". ${advice}`);
+  return usage(`run() has no option "${name}". ${advice}`);
 }

@@ -9,7 +9,7 @@ import { isAbsolute } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { definedIn, stackOf } from "../../api/defined-in.ts";
 import { isFirstRun } from "../../api/program-copy.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { codeFrame } from "../bundle/code-frame.ts";
 import { displayPath } from "../bundle/job-name.ts";
 import type { Place } from "../bundle/program/job-part.ts";
@@ -36,7 +36,7 @@ export async function moduleOf(job: object, cwd: string): Promise<JobModule> {
   const refusal = (why: string, place?: Place): SheafError => {
     const frame = place ? `\n\n${codeFrame(text, place.line, place.column)}\n\n` : " ";
     const message = `Cannot run the job that ${name} defines: ${why}${frame}${OWN_MODULE}`;
-    return new SheafError("JOB_INVALID", message);
+    return jobInvalid(message);
   };
   let part: ReturnType<typeof jobPart>;
   try {
@@ -67,10 +67,7 @@ function fileOf(job: object): string {
   const url = definedIn(job);
   if (url?.startsWith("file:") === true) return fileURLToPath(url);
   if (url !== undefined && isAbsolute(url)) return url;
-  throw new SheafError(
-    "JOB_INVALID",
-    `Cannot tell which file defines the job that run() was given. ${OWN_MODULE}`,
-  );
+  throw jobInvalid(`Cannot tell which file defines the job that run() was given. ${OWN_MODULE}`);
 }
 
 /** The places of a stack trace that are in this file. */
@@ -89,8 +86,7 @@ const OWN_MODULE =
   "Make it the default export of a module, and pass that module's path or URL to run() instead.";
 
 export function notDefault(entry: string): SheafError {
-  return new SheafError(
-    "JOB_INVALID",
+  return jobInvalid(
     `The job that run() was given is not the default export of ${entry}, so other threads cannot ` +
       `find it. ${OWN_MODULE}`,
   );
@@ -98,8 +94,7 @@ export function notDefault(entry: string): SheafError {
 
 /** The error for a program that runs several jobs of its own. */
 export function notFirst(entry: string): SheafError {
-  return new SheafError(
-    "JOB_INVALID",
+  return jobInvalid(
     `The job that run() was given is not the first that ${entry} runs. Other threads load that file ` +
       `up to its first run(), so they cannot find it. ${OWN_MODULE}`,
   );

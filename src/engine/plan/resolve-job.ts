@@ -6,7 +6,7 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stackOf } from "../../api/defined-in.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import type { FileUrl } from "../../base/platform-types.ts";
 import { show } from "../../base/wording/show.ts";
 import { type BundleOptions, bundleJob } from "../bundle/bundle-job.ts";
@@ -77,8 +77,7 @@ function pathOf(source: JobSource, cwd: string): string {
   const name: unknown = typeof source === "string" ? source : (source as FileUrl | null)?.href;
   if (typeof name === "string" && name.startsWith("file:")) return fileURLToPath(name);
   if (typeof source === "string") return resolve(cwd, source);
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     typeof name === "string"
       ? `Cannot load the job ${name}: this is not the URL of a file. A bundler such as that of ` +
           'Next.js replaces new URL("./job.ts", import.meta.url) by the address of a copy. Pass ' +

@@ -8,7 +8,7 @@ import { type Counters, countersOfRuns, userCountersOfRuns } from "../../api/res
 import { buildManifest } from "../../api/results/manifest.ts";
 import type { JobEvent, JobResult, StepLabel } from "../../api/results/report.ts";
 import { byName } from "../../base/by-name.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import { SPLIT_BYTES_DEFAULT } from "../../base/limits.ts";
 import { packageFacts } from "../../base/package-facts.ts";
 import { show } from "../../base/wording/show.ts";
@@ -125,8 +125,7 @@ class StepRunner {
       until({ iteration, params, counters: byName(counters) }),
     );
     if (typeof answer === "boolean") return answer;
-    throw new SheafError(
-      "JOB_INVALID",
+    throw jobInvalid(
       `The function "until" returned ${show(answer)}; it must return true or false, and cannot be ` +
         "async.",
     );

@@ -7,7 +7,7 @@
 import { statSync } from "node:fs";
 import { isAbsolute, relative, resolve, sep } from "node:path";
 import { SUCCESS_FILE } from "../../api/results/manifest.ts";
-import { SheafError } from "../../base/error.ts";
+import { usage } from "../../base/error.ts";
 import { pathText } from "../../base/paths/path-bytes.ts";
 import { realPath } from "../../base/paths/real-path.ts";
 import { isHidden } from "../find/hidden-names.ts";
@@ -37,8 +37,7 @@ export async function refuseOutputInInput(options: OutputInInputOptions): Promis
     : inputOnDisk(output, partName, cwd);
   for (const pattern of patterns) {
     if (!(await includes(pattern))) continue;
-    throw new SheafError(
-      "USAGE",
+    throw usage(
       `Cannot write to ${output}: the input "${pattern}" includes it, so the next run would ` +
         "read the output of this one. Choose an output folder elsewhere, or one whose name begins " +
         'with "_", because inputs skip such names.',

@@ -2,7 +2,7 @@
  * The option `encoding` of the formats that read text.
  */
 
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 
 /**
  * The encoding of text: a label that `TextDecoder` knows, in any letter case, such as
@@ -27,8 +27,7 @@ export function encodingOption(call: string, value: string | undefined): string 
   try {
     return new TextDecoder(label).encoding;
   } catch {
-    throw new SheafError(
-      "JOB_INVALID",
+    throw jobInvalid(
       `${call} cannot take encoding ${JSON.stringify(value)}: it is a label that TextDecoder knows, such as ` +
         '"utf-8", "windows-1252", "shift_jis" or "utf-16le".',
     );

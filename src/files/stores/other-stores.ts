@@ -3,7 +3,7 @@
  * as relative paths, and an output would go to a folder named `gs:`.
  */
 
-import { SheafError } from "../../base/error.ts";
+import { usage } from "../../base/error.ts";
 
 const SEE = "See docs/how-to/cloud-stores.md.";
 
@@ -11,14 +11,13 @@ const SEE = "See docs/how-to/cloud-stores.md.";
 export function refuseOtherStore(path: string): void {
   const [, scheme, rest = ""] = /^(gs|abfss?|wasbs?|adl|dbfs|viewfs):\/+(.*)$/is.exec(path) ?? [];
   if (scheme === undefined) return;
-  throw new SheafError("USAGE", `Cannot use ${path}: ${adviceFor(scheme.toLowerCase(), rest)}`);
+  throw usage(`Cannot use ${path}: ${adviceFor(scheme.toLowerCase(), rest)}`);
 }
 
 /** @throws SheafError `USAGE` with a command that reads the input. */
 export function refuseWebAddress(input: string): void {
   if (!/^(ht|f)tps?:\/\//i.test(input)) return;
-  throw new SheafError(
-    "USAGE",
+  throw usage(
     `Cannot read ${input}: Sheaf has no store for such URLs. Fetch it with another program: ` +
       `curl -fL '${input.replaceAll("'", "%27")}' | sheaf run JOB - -o DIR`,
   );

@@ -5,7 +5,7 @@
 
 import { isRegExp } from "node:util/types";
 import { byteCount, checkNames, oneOf } from "../../api/format-options.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { encodingOption } from "../../files/encodings/text-encoding.ts";
 import { NO, type Spelling, YES } from "./cells/cell-values.ts";
@@ -134,5 +134,5 @@ function encodingOf(label: string | undefined): string | undefined {
 }
 
 function refused(name: string, value: unknown, what: string): SheafError {
-  return new SheafError("JOB_INVALID", `${CALL} cannot take ${name} ${show(value)}: ${what}.`);
+  return jobInvalid(`${CALL} cannot take ${name} ${show(value)}: ${what}.`);
 }

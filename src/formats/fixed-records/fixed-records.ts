@@ -7,7 +7,7 @@
 import { byteCount, checkNames } from "../../api/format-options.ts";
 import type { InputFormat, Position } from "../../api/input.ts";
 import type { ByteView } from "../../base/bytes/byte-view.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import { READING } from "../../files/read/open-source.ts";
 import { FixedRecordReader } from "./fixed-record-reader.ts";
 
@@ -44,10 +44,7 @@ export interface FixedRecordsOptions {
 export function fixedRecords(options: FixedRecordsOptions): InputFormat<Position, ByteView> {
   const recordBytes = byteCount("fixedRecords()", "bytes", options?.bytes, 0);
   if (recordBytes === 0) {
-    throw new SheafError(
-      "JOB_INVALID",
-      "fixedRecords() needs a length: fixedRecords({ bytes: 100 }).",
-    );
+    throw jobInvalid("fixedRecords() needs a length: fixedRecords({ bytes: 100 }).");
   }
   checkNames("fixedRecords()", options, ["bytes"]);
   return {

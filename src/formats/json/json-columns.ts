@@ -6,7 +6,7 @@
  */
 
 import type { InputFile } from "../../api/input.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
 import { type ColumnValues, columnTypeAdvice, parseColumnType } from "../rows/columns.ts";
@@ -190,7 +190,7 @@ function wantedProperty(name: string, given: unknown): WantedProperty {
 }
 
 function invalid(why: string): SheafError {
-  return new SheafError("JOB_INVALID", `ndjson() cannot take these columns: ${why}`);
+  return jobInvalid(`ndjson() cannot take these columns: ${why}`);
 }
 
 function propertyValue(

@@ -7,7 +7,7 @@
 import { byteCount, checkNames, oneOf } from "../../api/format-options.ts";
 import type { InputFile, InputFormat, Position } from "../../api/input.ts";
 import type { Schema } from "../../api/params.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import { LINE_BYTES_MAX } from "../../base/limits.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
@@ -149,8 +149,7 @@ export function ndjson(
 function columnsOf({ columns, bigIntegers }: AnyOptions): JsonColumns | undefined {
   if (columns === undefined) return undefined;
   if (bigIntegers === undefined) return new JsonColumns(columns);
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     "ndjson() cannot take bigIntegers with columns. The type of a column says what becomes of its " +
       'integers: "bigint", or "float" to round them.',
   );
@@ -164,15 +163,13 @@ function layoutOptions({ each, array }: NdjsonOptions): "lines" | LayoutOptions 
   const isPath =
     Array.isArray(path) && path.length > 0 && path.every((name) => typeof name === "string");
   if (!isPath) {
-    throw new SheafError(
-      "JOB_INVALID",
+    throw jobInvalid(
       `ndjson() cannot take array ${show(array)}: it is the name of an array, or a list of the ` +
         "names that lead to it.",
     );
   }
   if (each === undefined || each === "element") return { each: "element", array: path };
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     `ndjson() cannot take array with each "${each}": it names the array whose elements are records.`,
   );
 }

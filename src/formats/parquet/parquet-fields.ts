@@ -4,7 +4,7 @@
  */
 
 import type { InputFile } from "../../api/input.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
 import { excerptOf } from "../../files/encodings/decode-text.ts";
@@ -33,8 +33,7 @@ export function wantedField(name: string, given: unknown): WantedField {
     : { type: given };
   const parsed = parseColumnType(type, PARQUET_KINDS);
   if (parsed !== undefined) return { name, column, ...parsed };
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     `parquet() cannot read the column "${name}" as ${show(type)}. ` +
       columnTypeAdvice(type, PARQUET_KINDS, "values may be missing"),
   );

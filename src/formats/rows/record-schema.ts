@@ -3,7 +3,7 @@
  */
 
 import { describePath, type Schema } from "../../api/params.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 
 /** How many issues of a schema a message shows. */
 const ISSUES_MAX = 3;
@@ -20,8 +20,7 @@ export function checkRecord(
   const result = schema["~standard"].validate(value);
   if (result instanceof Promise) {
     result.catch(() => {});
-    throw new SheafError(
-      "JOB_INVALID",
+    throw jobInvalid(
       `${call} needs a schema that validates at once, and this one gives a promise. ` +
         "Take its asynchronous checks out, or make them in map.",
     );

@@ -4,7 +4,7 @@
  */
 
 import type { OutputFormat, RecordFormatter } from "../../api/output.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 
 /** A value that fits into a cell of a table. `null` and `undefined` leave it empty. */
@@ -43,15 +43,14 @@ type Fields<Cells extends readonly unknown[]> = Cells extends readonly [infer On
 export function checkColumns(call: string, columns: unknown): readonly string[] {
   const isList = Array.isArray(columns) && columns.length > 0;
   if (!isList || !columns.every((name) => typeof name === "string")) {
-    throw new SheafError(
-      "JOB_INVALID",
+    throw jobInvalid(
       `${call} takes the names of its columns, such as columns: ["customer", "revenue"], not ` +
         `${show(columns)}.`,
     );
   }
   const twice = columns.find((name, index) => columns.indexOf(name) !== index);
   if (twice === undefined) return [...columns];
-  throw new SheafError("JOB_INVALID", `${call} has two columns with the name "${twice}".`);
+  throw jobInvalid(`${call} has two columns with the name "${twice}".`);
 }
 
 /** The fields of a key and a value. A tuple has several fields. Any other value is one field. */

@@ -10,7 +10,7 @@
 
 import { checkNames } from "../../api/format-options.ts";
 import { type BuiltinOutput, builtinOutput, type SinkPart } from "../../api/output.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 
 const NAME = "sinkOutput()";
@@ -84,5 +84,5 @@ export function sinkOutput<K, V>(options: SinkOutputOptions<K, V>): BuiltinOutpu
 }
 
 function invalid(reason: string): SheafError {
-  return new SheafError("JOB_INVALID", `${NAME} ${reason}`);
+  return jobInvalid(`${NAME} ${reason}`);
 }

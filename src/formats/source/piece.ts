@@ -5,7 +5,7 @@
  */
 
 import type { InputFile } from "../../api/input.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import { PIECE_CHARS_MAX } from "../../base/limits.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { show } from "../../base/wording/show.ts";
@@ -27,8 +27,7 @@ export function isPiece({ path }: Pick<InputFile, "path">): boolean {
 export function fileOfPiece(piece: unknown, index: number): InputFile {
   const nonJson = findNonJson(piece, "the piece");
   if (nonJson !== undefined) {
-    throw new SheafError(
-      "JOB_INVALID",
+    throw jobInvalid(
       `source() cannot use piece ${index} of its list: ${nonJson}. A piece is sent to the ` +
         "machine that reads it, so it is plain data: texts, numbers, booleans, null, and arrays " +
         "and objects of them.",
@@ -36,8 +35,7 @@ export function fileOfPiece(piece: unknown, index: number): InputFile {
   }
   const text = JSON.stringify(piece);
   if (text.length > PIECE_CHARS_MAX) {
-    throw new SheafError(
-      "JOB_INVALID",
+    throw jobInvalid(
       `source() cannot use piece ${index} of its list: as JSON it has ${withCommas(text.length)} ` +
         `characters, and ${withCommas(PIECE_CHARS_MAX)} are the most. Let the piece say where the data ` +
         "is, and let `read` fetch it.",

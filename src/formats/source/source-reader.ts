@@ -5,7 +5,7 @@
 
 import type { Position, RecordReader, Split } from "../../api/input.ts";
 import { jsonText } from "../../api/json/json-text.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid, SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { contentOf } from "../../files/read/record-content.ts";
 import { pieceOf } from "./piece.ts";
@@ -179,16 +179,14 @@ function stepsOf(records: unknown): Steps {
     if (typeof later === "function") return later.call(records);
     if (typeof now === "function") return now.call(records);
   }
-  throw new SheafError(
-    "JOB_INVALID",
+  throw jobInvalid(
     `The function "read" of source() returned ${show(records)}. It must be a generator that yields ` +
       "the records, or return a list of them.",
   );
 }
 
 function noBatch(batch: unknown): SheafError {
-  return new SheafError(
-    "JOB_INVALID",
+  return jobInvalid(
     `The function "readBatches" of source() gave ${show(batch)}. Each of its steps must be an array ` +
       "of records; to give single records, call the function read.",
   );

@@ -6,7 +6,7 @@
 
 import { checkNames } from "../../api/format-options.ts";
 import type { InputFormat } from "../../api/input.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { pieceOf } from "./piece.ts";
 import { type Records, type SourcePosition, SourceReader } from "./source-reader.ts";
@@ -99,7 +99,7 @@ export function source(
   mustBeFunction(isBatched ? "readBatches" : "read", read);
   if (locate !== undefined) mustBeFunction("locate", locate);
   if (isBatched && "read" in options) {
-    throw new SheafError("JOB_INVALID", "source() takes read or readBatches, not both.");
+    throw jobInvalid("source() takes read or readBatches, not both.");
   }
   return {
     name: "source()",
@@ -115,8 +115,5 @@ export function source(
 
 function mustBeFunction(name: string, value: unknown): void {
   if (typeof value === "function") return;
-  throw new SheafError(
-    "JOB_INVALID",
-    `source() needs a function "${name}", and was given ${show(value)}.`,
-  );
+  throw jobInvalid(`source() needs a function "${name}", and was given ${show(value)}.`);
 }

@@ -3,7 +3,7 @@
  */
 
 import { pattern, someText } from "../../api/format-options.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import { isStreamed } from "../../files/encodings/utf8-source.ts";
 import { beforeNewline } from "./lines/line-blocks.ts";
 import { DelimiterEnds, FirstLineEnds, type RecordEnds } from "./lines/record-ends.ts";
@@ -30,14 +30,13 @@ export function recordEnds(
   const delimiter = someText(call, "delimiter", options.delimiter);
   const firstLine = pattern(call, "firstLine", options.firstLine);
   if (delimiter !== undefined && firstLine !== undefined) {
-    throw new SheafError("JOB_INVALID", `${call} takes delimiter or firstLine, not both.`);
+    throw jobInvalid(`${call} takes delimiter or firstLine, not both.`);
   }
   if (firstLine !== undefined) return () => new FirstLineEnds(firstLine, beforeNewline(exact));
   if (delimiter === undefined) return undefined;
   const isUtf8 = encoding === undefined || encoding === "utf-8" || isStreamed(encoding);
   if (!isUtf8 && !isSearchableIn(delimiter, encoding)) {
-    throw new SheafError(
-      "JOB_INVALID",
+    throw jobInvalid(
       `${call} cannot find the delimiter ${JSON.stringify(delimiter)} in text in ${encoding}, where ` +
         "its bytes may be parts of other characters. Convert the files to UTF-8 first.",
     );

@@ -4,7 +4,7 @@
 
 import { byteCount, checkNames } from "../../api/format-options.ts";
 import type { InputFormat, Position } from "../../api/input.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid } from "../../base/error.ts";
 import { FILE_BYTES_MAX } from "../../base/limits.ts";
 import { show } from "../../base/wording/show.ts";
 import { READING } from "../../files/read/open-source.ts";
@@ -64,10 +64,7 @@ export function warc(options: WarcOptions = {}): InputFormat<Position, WarcRecor
     FILE_BYTES_MAX,
   );
   if (types !== undefined && !isListOfTexts(types)) {
-    throw new SheafError(
-      "JOB_INVALID",
-      `warc() cannot take types ${show(types)}: it is a list such as ["response"].`,
-    );
+    throw jobInvalid(`warc() cannot take types ${show(types)}: it is a list such as ["response"].`);
   }
   const settings = { types: types && new Set(types), recordBytesMax };
   return {

@@ -3,7 +3,7 @@
  */
 
 import { Buffer } from "node:buffer";
-import { SheafError } from "../../base/error.ts";
+import { SheafError, usage } from "../../base/error.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { isId } from "../../cluster/rpc/wire/checks.ts";
 import type { RunRecord } from "../../history/run-record.ts";
@@ -125,7 +125,7 @@ function sentRun(run: RunRecord): SentRun["run"] {
 /** Validates the id, because the source may use it as the name of a file. */
 function runIdOf(word: string): string {
   if (isId(word)) return word;
-  throw new SheafError("USAGE", `"${word.slice(0, 100)}" is not the id of a run.`);
+  throw usage(`"${word.slice(0, 100)}" is not the id of a run.`);
 }
 
 function noRun(id: string): SheafError {
@@ -136,14 +136,14 @@ function textOf(parameters: Parameters, name: string): string {
   const text = parameters.get(name) ?? "";
   if (text.length <= QUERY_CHARS_MAX) return text;
   const most = withCommas(QUERY_CHARS_MAX);
-  throw new SheafError("USAGE", `The parameter "${name}" takes up to ${most} characters.`);
+  throw usage(`The parameter "${name}" takes up to ${most} characters.`);
 }
 
 function countOf(parameters: Parameters, name: string, absent: number): number {
   const word = parameters.get(name);
   if (word === null || word === "") return absent;
   if (/^\d{1,9}$/.test(word)) return Number(word);
-  throw new SheafError("USAGE", `The parameter "${name}" takes a whole number.`);
+  throw usage(`The parameter "${name}" takes a whole number.`);
 }
 
 function attemptOf(parameters: Parameters): AttemptName {
@@ -151,7 +151,7 @@ function attemptOf(parameters: Parameters): AttemptName {
     parameters.get("task") ?? "",
   ) ?? [undefined, undefined];
   if (phase !== "map" && phase !== "reduce") {
-    throw new SheafError("USAGE", 'The parameter "task" takes an attempt, such as reduce/17/0.');
+    throw usage('The parameter "task" takes an attempt, such as reduce/17/0.');
   }
   return {
     step: countOf(parameters, "step", 0),

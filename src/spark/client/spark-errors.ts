@@ -3,7 +3,7 @@
  * stack traces from Java and Python, among which the cause is hard to find.
  */
 
-import { SheafError } from "../../base/error.ts";
+import { SheafError, usage } from "../../base/error.ts";
 import { cut } from "../../base/wording/cut.ts";
 
 const LINES_MAX = 12;
@@ -28,8 +28,7 @@ const MISSING: readonly (readonly [RegExp, string])[] = [
 ];
 
 export function noSparkSubmit(): SheafError {
-  return new SheafError(
-    "USAGE",
+  return usage(
     "Cannot find spark-submit, which --on spark needs. Put it on the PATH, or set SPARK_HOME. To " +
       "install Spark on this machine: pip install pyspark",
   );
@@ -39,10 +38,9 @@ export function noSparkSubmit(): SheafError {
 export function notStarted(printed: string): SheafError {
   // This line is followed by the whole help of spark-submit.
   const [, refusal] = /^Error: (.*)\n[\s\S]*^Usage: spark-submit/m.exec(printed) ?? [];
-  if (refusal !== undefined)
-    return new SheafError("USAGE", `spark-submit refuses the words after "--": ${refusal}`);
+  if (refusal !== undefined) return usage(`spark-submit refuses the words after "--": ${refusal}`);
   const advice = MISSING.find(([pattern]) => pattern.test(printed))?.[1];
-  if (advice !== undefined) return new SheafError("USAGE", withCause(advice, printed));
+  if (advice !== undefined) return usage(withCause(advice, printed));
   const message = withCause("Cannot start Spark:", printed);
   return new SheafError("CLUSTER_UNREACHABLE", `${message}\n\n${LOG_ADVICE}`);
 }

@@ -3,7 +3,7 @@
  * relative paths in its working directory.
  */
 
-import { SheafError } from "../../../base/error.ts";
+import { usage } from "../../../base/error.ts";
 
 const WINDOWS_PATH = /^(?:[a-z]:|\\\\)/i;
 
@@ -14,8 +14,7 @@ export function refuseForeignPaths(
 ): void {
   const foreign = platform === "win32" ? undefined : paths.find((path) => WINDOWS_PATH.test(path));
   if (foreign === undefined) return;
-  throw new SheafError(
-    "USAGE",
+  throw usage(
     `Cannot use ${foreign} on this cluster: it is a Windows path, and the masters do not run Windows. ` +
       "Name inputs and output as the cluster's machines see them, /data/logs for example, or on S3.",
   );

@@ -6,7 +6,7 @@
  */
 
 import { pause, REAL_RETRY_CLOCK, type RetryClock } from "../../../base/backoff.ts";
-import { SheafError } from "../../../base/error.ts";
+import { SheafError, usage } from "../../../base/error.ts";
 import type { MemberId } from "../../../base/ids.ts";
 import type { MembershipChange } from "../../consensus/raft/membership/membership.ts";
 import type { RefusalReason } from "../../consensus/raft/refusal.ts";
@@ -44,19 +44,15 @@ export async function replaceMember(
   parseAddress("the new master's address", newAddress);
   if (!voters.includes(old) && !voters.includes(fresh)) {
     const message = `There is no master ${old} in the group: "sheaf cluster" lists them.`;
-    throw new SheafError("USAGE", message);
+    throw usage(message);
   }
   if (old === fresh) {
-    throw new SheafError(
-      "USAGE",
-      `A new master needs a number that the group has never had: not ${old}.`,
-    );
+    throw usage(`A new master needs a number that the group has never had: not ${old}.`);
   }
   const others = [...voters, ...learners].filter((id) => id !== old && id !== fresh);
   const memberAtAddress = others.find((id) => addresses.textOf(id) === newAddress);
   if (memberAtAddress !== undefined) {
-    throw new SheafError(
-      "USAGE",
+    throw usage(
       `Master ${memberAtAddress} already has the address ${newAddress}. Give the address of the new ` +
         `master; if that is master ${memberAtAddress}, add --id ${memberAtAddress} to remove the old one.`,
     );

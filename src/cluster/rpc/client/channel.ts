@@ -7,7 +7,7 @@
 
 import type { PeerCertificate } from "node:tls";
 import { ChannelCredentials, type Client, type ClientOptions, Metadata } from "@grpc/grpc-js";
-import { SheafError } from "../../../base/error.ts";
+import { usage } from "../../../base/error.ts";
 import { MESSAGE_BYTES_MAX } from "../limits.ts";
 import { type Address, addressText, isLoopback } from "../security/address.ts";
 import { type NodeRole, rolesOf } from "../security/role.ts";
@@ -70,8 +70,7 @@ export class Channel {
   constructor({ address, role, tls, token, limits }: ChannelOptions) {
     this.peer = addressText(address);
     if (tls === undefined && !isLoopback(address.host)) {
-      throw new SheafError(
-        "USAGE",
+      throw usage(
         `Cannot call ${this.peer} without TLS: give the authority's certificate, as "sheaf certs DIR" ` +
           "makes it. Only this machine's own addresses may be called without.",
       );

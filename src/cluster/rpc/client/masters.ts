@@ -15,7 +15,7 @@ import {
   type RetryPolicy,
   waitMs,
 } from "../../../base/backoff.ts";
-import { messageOf, SheafError } from "../../../base/error.ts";
+import { messageOf, SheafError, usage } from "../../../base/error.ts";
 import { MEMBERS_MAX } from "../limits.ts";
 import { type Address, addressText, parseAddress } from "../security/address.ts";
 import type { TlsIdentity } from "../security/tls-identity.ts";
@@ -111,7 +111,7 @@ export class Masters {
     const { addresses } = options;
     if (addresses.length === 0 || addresses.length > MEMBERS_MAX) {
       const message = `A cluster has 1 to ${MEMBERS_MAX} masters, not ${addresses.length}.`;
-      throw new SheafError("USAGE", message);
+      throw usage(message);
     }
     for (const address of addresses) {
       if (!this.#channels.has(addressText(address))) this.#open(address);

@@ -9,7 +9,7 @@ import type {
   ClientWritableStream,
   CallOptions as GrpcCallOptions,
 } from "@grpc/grpc-js";
-import { SheafError } from "../../../base/error.ts";
+import { usage } from "../../../base/error.ts";
 import type { AnyMethod, Contract, Method } from "../contract.ts";
 import { deserializer, messageOrThrow, type Received, serializer } from "../message-bytes.ts";
 import { errorOf } from "../status.ts";
@@ -218,7 +218,6 @@ async function sendAll(
 
 function grpcOptions({ deadlineMs }: RpcOptions): GrpcCallOptions {
   if (deadlineMs === undefined) return {};
-  if (!(deadlineMs > 0))
-    throw new SheafError("USAGE", `A deadline must be more than 0 ms, not ${deadlineMs}.`);
+  if (!(deadlineMs > 0)) throw usage(`A deadline must be more than 0 ms, not ${deadlineMs}.`);
   return { deadline: Date.now() + deadlineMs };
 }

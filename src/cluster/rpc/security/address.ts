@@ -4,7 +4,7 @@
  */
 
 import { isIP } from "node:net";
-import { SheafError } from "../../../base/error.ts";
+import { SheafError, usage } from "../../../base/error.ts";
 
 /** A place to listen on or to call. */
 export interface Address {
@@ -26,7 +26,7 @@ export function parseAddress(what: string, text: string): Address {
   if (host !== undefined && port <= 65_535 && (ip6 === undefined || isIP(ip6) === 6)) {
     return { host, port };
   }
-  throw new SheafError("USAGE", `${what} takes HOST:PORT, such as 127.0.0.1:7077, not "${text}".`);
+  throw usage(`${what} takes HOST:PORT, such as 127.0.0.1:7077, not "${text}".`);
 }
 
 /** An address as text, with an IPv6 host in brackets. */

@@ -6,7 +6,7 @@
 
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { messageOf, SheafError } from "../../../base/error.ts";
+import { messageOf, SheafError, usage } from "../../../base/error.ts";
 
 /** The environment variable that holds the token if no file is given. */
 export const TOKEN_VARIABLE = "SHEAF_TOKEN";
@@ -28,8 +28,7 @@ export class Token {
    */
   constructor(text: string, origin: string) {
     if (text.length < TOKEN_CHARS_MIN || text.length > TOKEN_CHARS_MAX || !TOKEN.test(text)) {
-      throw new SheafError(
-        "USAGE",
+      throw usage(
         `The token in ${origin} is not valid: a token is ${TOKEN_CHARS_MIN} to ${TOKEN_CHARS_MAX} ` +
           `letters, digits and "._~+/=-" on one line. To make one: sheaf certs DIR`,
       );

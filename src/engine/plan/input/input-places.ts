@@ -4,7 +4,7 @@
  */
 
 import type { InputFormat, Segment, Split } from "../../../api/input.ts";
-import { SheafError } from "../../../base/error.ts";
+import { jobInvalid } from "../../../base/error.ts";
 import { PLACE_NAME_CHARS_MAX } from "../../../base/limits.ts";
 import { show } from "../../../base/wording/show.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
@@ -95,8 +95,7 @@ function labelsOf(segments: readonly Segment[], answers: readonly unknown[]): st
 function checkedNames(answer: unknown): ReadonlySet<string> {
   const isName = (name: unknown) => typeof name === "string" && name.length <= PLACE_NAME_CHARS_MAX;
   if (!Array.isArray(answer) || answer.length > NAMES_MAX || !answer.every(isName)) {
-    throw new SheafError(
-      "JOB_INVALID",
+    throw jobInvalid(
       `The function of located() returned ${show(answer)}; it must return a list of at most ` +
         `${NAMES_MAX} names of hosts and racks, each of at most ${PLACE_NAME_CHARS_MAX} characters.`,
     );

@@ -4,7 +4,7 @@
  */
 
 import type { InputFile, InputFormat, Split } from "../../../api/input.ts";
-import { SheafError } from "../../../base/error.ts";
+import { jobInvalid, usage } from "../../../base/error.ts";
 import { SPLITS_MAX } from "../../../base/limits.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
 import { show } from "../../../base/wording/show.ts";
@@ -32,15 +32,13 @@ export function checkInputs({ format, inputs }: Pick<InputListing, "format" | "i
   const { name, pieces } = format;
   if (pieces === undefined) {
     if (inputs.length > 0) return;
-    throw new SheafError(
-      "USAGE",
+    throw usage(
       `There is no input, and this job reads files with ${name}. Name files, folders or globs: ` +
         "sheaf run JOB INPUT... -o DIR",
     );
   }
   if (inputs.length === 0 || pieces.length > 0) return;
-  throw new SheafError(
-    "USAGE",
+  throw usage(
     `This job reads no files: its source() lists all of its input. Leave out ${show(inputs[0])}, ` +
       "or give the function pieces a parameter for the files.",
   );
@@ -64,14 +62,12 @@ export async function listInput(listing: InputListing): Promise<readonly InputFi
     throw jobFailure(bundle, "pieces", thrown);
   }
   if (!Array.isArray(list)) {
-    throw new SheafError(
-      "JOB_INVALID",
+    throw jobInvalid(
       `The function "pieces" of source() returned ${show(list)}; it must return an array.`,
     );
   }
   if (list.length > SPLITS_MAX) {
-    throw new SheafError(
-      "JOB_INVALID",
+    throw jobInvalid(
       `The function "pieces" of source() returned ${withCommas(list.length)} pieces, and ` +
         `${withCommas(SPLITS_MAX)} are the most. Make them larger.`,
     );

@@ -9,7 +9,7 @@
 
 import { type InputFile, mayBeCut, type Segment, type Split } from "../../../api/input.ts";
 import { assert } from "../../../base/assert.ts";
-import { SheafError } from "../../../base/error.ts";
+import { usage } from "../../../base/error.ts";
 import { SPLIT_BYTES_DEFAULT, SPLITS_MAX } from "../../../base/limits.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
 import { exactSizeInWords } from "../../../base/wording/size.ts";
@@ -125,8 +125,7 @@ class Packer {
   /** Throws if this many more splits would be too many. */
   checkRoom(more: number): void {
     if (this.#splits.length + more <= SPLITS_MAX) return;
-    throw new SheafError(
-      "USAGE",
+    throw usage(
       `Cannot cut the input into more than ${withCommas(SPLITS_MAX)} splits of ` +
         `${exactSizeInWords(this.#splitBytes)}. ` +
         "Raise the split size, or join small files into larger ones.",

@@ -6,7 +6,7 @@
  */
 
 import { compareUtf8 } from "../../../base/bytes/compare-utf8.ts";
-import { SheafError } from "../../../base/error.ts";
+import { SheafError, usage } from "../../../base/error.ts";
 import { inParallel } from "../../../base/in-parallel.ts";
 import { INPUT_FILES_MAX } from "../../../base/limits.ts";
 import { portablePath } from "../../../base/paths/path-bytes.ts";
@@ -147,8 +147,7 @@ export class FolderTree implements Tree {
   #count(entries: number): void {
     this.#entries += entries;
     if (this.#entries <= INPUT_FILES_MAX) return;
-    throw new SheafError(
-      "USAGE",
+    throw usage(
       `Cannot read the folder ${portablePath(this.root)}: it holds more than ${INPUT_FILES_MAX} ` +
         "files and folders. Join small files into larger ones, or name fewer folders.",
     );

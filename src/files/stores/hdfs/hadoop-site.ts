@@ -10,7 +10,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { Parser } from "htmlparser2";
-import { messageOf, SheafError } from "../../../base/error.ts";
+import { messageOf, SheafError, usage } from "../../../base/error.ts";
 
 /** Environment variables, or properties of Hadoop, by their names. */
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -38,8 +38,7 @@ export function readSite(env: Variables): Variables {
 
 function siteFiles({ HADOOP_CONF_DIR, HADOOP_HOME }: Variables): string[] {
   if (HADOOP_CONF_DIR && !existsSync(HADOOP_CONF_DIR)) {
-    throw new SheafError(
-      "USAGE",
+    throw usage(
       `HADOOP_CONF_DIR is "${HADOOP_CONF_DIR}", and there is no such folder. It must be the one ` +
         "with core-site.xml and hdfs-site.xml.",
     );
@@ -56,7 +55,7 @@ function sentSite(text: string): Variables {
   } catch {
     // The error below covers this case, too.
   }
-  throw new SheafError("USAGE", "SHEAF_HDFS_SITE is not valid. Remove it: Sheaf sets it itself.");
+  throw usage("SHEAF_HDFS_SITE is not valid. Remove it: Sheaf sets it itself.");
 }
 
 class Properties {

@@ -6,7 +6,7 @@
 
 import { userInfo } from "node:os";
 import type { RetryPolicy } from "../../../base/backoff.ts";
-import { SheafError } from "../../../base/error.ts";
+import { usage } from "../../../base/error.ts";
 import { policyOf, stallMsOf } from "../request-limits.ts";
 import { delegationToken } from "./delegation-token.ts";
 import { readSite, type Variables } from "./hadoop-site.ts";
@@ -98,7 +98,7 @@ function userOf({ HADOOP_USER_NAME }: Variables): string {
     return HADOOP_USER_NAME || userInfo().username;
   } catch {
     // A container may run with a uid that has no user name.
-    throw new SheafError("USAGE", "Cannot use HDFS: this user has no name. Set HADOOP_USER_NAME.");
+    throw usage("Cannot use HDFS: this user has no name. Set HADOOP_USER_NAME.");
   }
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { posix } from "node:path";
-import { SheafError } from "../../../base/error.ts";
+import { usage } from "../../../base/error.ts";
 
 export const HDFS_URL = /^(?:hdfs|s?webhdfs):\//;
 const URL_PARTS = /^(hdfs|s?webhdfs):(?:\/\/([^/]*))?(\/.*)?$/s;
@@ -33,8 +33,7 @@ export function isHdfsUrl(words: string): boolean {
 export function parseHdfsUrl(url: string): HdfsLocation {
   const [, scheme, authority = "", path = "/"] = URL_PARTS.exec(url) ?? [];
   if (scheme === undefined || !AUTHORITY.test(authority) || portOf(authority) > 65_535) {
-    throw new SheafError(
-      "USAGE",
+    throw usage(
       `Cannot use "${url.replace(/\/\/[^/]*@/, "//...@")}": it names no valid NameNode. Write ` +
         "hdfs://HOST:PORT/PATH, or hdfs:///PATH for the default file system. HADOOP_USER_NAME sets the user.",
     );

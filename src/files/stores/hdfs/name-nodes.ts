@@ -4,7 +4,7 @@
  * otherwise Sheaf uses the URL's host with the default HTTP port.
  */
 
-import { SheafError } from "../../../base/error.ts";
+import { type SheafError, usage } from "../../../base/error.ts";
 import type { Variables } from "./hadoop-site.ts";
 import { type HdfsCluster, hostOf, isHdfsUrl, parseHdfsUrl, portOf } from "./hdfs-url.ts";
 
@@ -79,8 +79,7 @@ function givenUrl(text: string): string {
   if (url !== undefined && /^https?:$/.test(url.protocol) && url.username + url.search === "") {
     return url.origin + url.pathname.replace(/(?:\/webhdfs\/v1)?\/*$/, "");
   }
-  throw new SheafError(
-    "USAGE",
+  throw usage(
     "SHEAF_HDFS_URL is not valid. It must be the HTTP address of the NameNode, without a user, such " +
       "as http://namenode:9870, or those of all NameNodes with commas between them.",
   );
@@ -92,8 +91,7 @@ function noDefault({ scheme }: HdfsCluster, site: Variables): SheafError {
     byDefault === undefined
       ? "no core-site.xml names a default file system"
       : `the default file system is ${byDefault}`;
-  return new SheafError(
-    "USAGE",
+  return usage(
     `Cannot tell which NameNode ${scheme}:/// means: ${why}. Write ${scheme}://HOST:PORT/PATH, set ` +
       "HADOOP_CONF_DIR to the folder of Hadoop's settings, or set SHEAF_HDFS_URL=http://HOST:9870.",
   );

@@ -7,7 +7,7 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import * as tls from "node:tls";
-import { messageOf, SheafError, systemCodeOf } from "../../../base/error.ts";
+import { messageOf, SheafError, systemCodeOf, usage } from "../../../base/error.ts";
 
 /** Whether the bucket is part of the path or of the host name. "auto" decides by the endpoint. */
 export type AddressingStyle = "auto" | "path" | "virtual";
@@ -36,7 +36,7 @@ function addressingStyleOf(env: Settings, profile: Settings): AddressingStyle {
   if (style === "auto" || style === "path" || style === "virtual") return style;
   const name =
     own === undefined ? "addressing_style in ~/.aws/config" : "SHEAF_S3_ADDRESSING_STYLE";
-  throw new SheafError("USAGE", `${name} is "${style}"; it must be auto, path or virtual.`);
+  throw usage(`${name} is "${style}"; it must be auto, path or virtual.`);
 }
 
 function trustOf(env: Settings, profile: Settings): tls.SecureContext | undefined {

@@ -3,7 +3,7 @@
  * Hadoop and Spark write `s3a://` or `s3n://`, which are accepted too.
  */
 
-import { SheafError } from "../../../base/error.ts";
+import { usage } from "../../../base/error.ts";
 
 export const S3_URL = /^s3[an]?:\/\//;
 
@@ -26,8 +26,7 @@ export function parseS3Url(url: string): S3Location {
   const bucket = slash === -1 ? rest : rest.slice(0, slash);
   const key = slash === -1 ? "" : rest.slice(slash + 1);
   if (/^[A-Za-z0-9][A-Za-z0-9._-]{1,254}$/.test(bucket)) return { bucket, key };
-  throw new SheafError(
-    "USAGE",
+  throw usage(
     `Cannot use "${url}": ${bucket === "" ? "it names no bucket" : `"${bucket}" is not a valid bucket name`}. ` +
       "Write s3://BUCKET/KEY.",
   );

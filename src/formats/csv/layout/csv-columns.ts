@@ -3,7 +3,7 @@
  * a file.
  */
 
-import { SheafError } from "../../../base/error.ts";
+import { jobInvalid, type SheafError } from "../../../base/error.ts";
 import { show } from "../../../base/wording/show.ts";
 import { columnTypeAdvice, looseName, parseColumnType } from "../../rows/columns.ts";
 import type { CsvColumn, CsvKind } from "../csv-types.ts";
@@ -55,7 +55,7 @@ function wantedColumn(name: string, given: unknown): WantedColumn {
 }
 
 function invalid(why: string): SheafError {
-  return new SheafError("JOB_INVALID", `csv() cannot take these columns: ${why}`);
+  return jobInvalid(`csv() cannot take these columns: ${why}`);
 }
 
 /** Creates optional string columns from bare names, such as a schema's field names. */

@@ -11,7 +11,7 @@ import {
   type OutputFormat,
 } from "../../../api/output.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
-import { SheafError } from "../../../base/error.ts";
+import { jobInvalid, SheafError } from "../../../base/error.ts";
 import { counted } from "../../../base/wording/numbers.ts";
 import { show } from "../../../base/wording/show.ts";
 import { type Cell, checkColumns, fieldsOf, type TableFormat } from "../../rows/table.ts";
@@ -177,5 +177,5 @@ function checkLength(cells: unknown, columns: readonly string[]): void {
 }
 
 function invalid(reason: string): SheafError {
-  return new SheafError("JOB_INVALID", `${NAME}: ${reason}`);
+  return jobInvalid(`${NAME}: ${reason}`);
 }

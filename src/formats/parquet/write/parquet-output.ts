@@ -5,7 +5,7 @@
 
 import { checkNames } from "../../../api/format-options.ts";
 import { type BuiltinOutput, builtinOutput, type OutputFormat } from "../../../api/output.ts";
-import { SheafError } from "../../../base/error.ts";
+import { jobInvalid, SheafError } from "../../../base/error.ts";
 import { show } from "../../../base/wording/show.ts";
 import { type Cell, checkColumns, fieldsOf, type TableFormat } from "../../rows/table.ts";
 import {
@@ -142,5 +142,5 @@ function checkKinds(columns: unknown): ParquetOutputColumns {
 }
 
 function invalid(reason: string): SheafError {
-  return new SheafError("JOB_INVALID", `${NAME}: ${reason}`);
+  return jobInvalid(`${NAME}: ${reason}`);
 }

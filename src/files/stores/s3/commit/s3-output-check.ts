@@ -4,7 +4,7 @@
  * bucket, and removed objects cannot be restored.
  */
 
-import { SheafError } from "../../../../base/error.ts";
+import { SheafError, usage } from "../../../../base/error.ts";
 import type { S3Store } from "../s3-store.ts";
 import { isS3Url, parseS3Url } from "../s3-url.ts";
 import { readStoredManifest } from "./s3-manifest.ts";
@@ -26,8 +26,7 @@ export async function checkS3Output(
 ): Promise<void> {
   const input = inputs.find((path) => isBelow(layout, path));
   if (input !== undefined) {
-    throw new SheafError(
-      "USAGE",
+    throw usage(
       `Cannot write to ${shown}: it holds the input ${input}, which would be lost. ` +
         "Choose another output.",
     );

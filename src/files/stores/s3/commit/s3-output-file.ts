@@ -6,7 +6,7 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { JoinedFile } from "../../../../api/results/manifest.ts";
-import { SheafError } from "../../../../base/error.ts";
+import { usage } from "../../../../base/error.ts";
 import {
   fileAppeared,
   fileExists,
@@ -39,8 +39,7 @@ export class S3OutputFile implements OutputFile {
 
   async check(inputs: readonly string[]): Promise<void> {
     if (inputs.includes(this.output)) {
-      throw new SheafError(
-        "USAGE",
+      throw usage(
         `Cannot write to ${this.output}: it is an input of the job. Choose another name.`,
       );
     }

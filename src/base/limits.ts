@@ -4,7 +4,7 @@
  */
 
 const KIB = 1024;
-const MIB = 1024 * KIB;
+export const MIB = 1024 * KIB;
 
 /** An encoded key. Two of them, and a block, must fit the smallest memory budget. */
 export const KEY_BYTES_MAX = 1 * MIB;

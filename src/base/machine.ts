@@ -7,7 +7,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { posix } from "node:path";
-import { SLOT_MEMORY_BYTES_DEFAULT, SLOT_MEMORY_BYTES_MIN, SLOTS_MAX } from "./limits.ts";
+import { MIB, SLOT_MEMORY_BYTES_DEFAULT, SLOT_MEMORY_BYTES_MIN, SLOTS_MAX } from "./limits.ts";
 
 export interface Machine {
   readonly processors: number;
@@ -20,7 +20,6 @@ export interface SlotSizes {
   readonly memoryBytes: number;
 }
 
-const MIB = 1024 * 1024;
 /** What the process takes without slots, and what a slot's thread takes besides its buffers. */
 const PROCESS_BYTES = 128 * MIB;
 const THREAD_BYTES = 128 * MIB;

@@ -4,8 +4,8 @@
  */
 
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../src/cluster/consensus/raft/seeded-random.ts";
 import { LoneMember, only } from "./support/lone-member.ts";
+import { seededRandom } from "./support/seeded-random.ts";
 
 /** A member that has heard from member 2 as its leader. */
 function follower(options: ConstructorParameters<typeof LoneMember>[0] = {}): LoneMember {

@@ -7,10 +7,10 @@ import { memberId } from "../../src/base/ids.ts";
 import {
   type MembershipChange,
   membershipOf,
-  NO_MEMBERS,
 } from "../../src/cluster/consensus/raft/membership/membership.ts";
 import type { Proposal } from "../../src/cluster/consensus/raft/refusal.ts";
 import { Cluster } from "./support/cluster.ts";
+import { NO_MEMBERS } from "./support/empty-disk.ts";
 import { entries, LoneMember, membershipEntry, only } from "./support/lone-member.ts";
 
 /** A leader of term 2 whose first entry, 2, is committed. */

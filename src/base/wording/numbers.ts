@@ -27,3 +27,11 @@ export function compact(count: number): string {
 export function counted(count: number, noun: string, plural = `${noun}s`): string {
   return `${withCommas(count)} ${count === 1 ? noun : plural}`;
 }
+
+/**
+ * Returns the median, or 0 if there are no values. For an even number of values, it is the larger
+ * of the two in the middle.
+ */
+export function median(values: readonly number[]): number {
+  return [...values].sort((a, b) => a - b)[values.length >> 1] ?? 0;
+}

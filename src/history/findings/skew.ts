@@ -4,11 +4,11 @@
  */
 
 import { durationInWords } from "../../base/wording/duration.ts";
-import { counted } from "../../base/wording/numbers.ts";
+import { counted, median } from "../../base/wording/numbers.ts";
 import { endMsOf } from "../attempt-table.ts";
 import type { Finding, RichText } from "../finding.ts";
 import type { HotKey } from "../run-record.ts";
-import { median, percentInWords, type StepFacts, timesInWords, workStartMs } from "./step-facts.ts";
+import { percentInWords, type StepFacts, timesInWords, workStartMs } from "./step-facts.ts";
 
 /** A partition is skewed if it has at least this many times the records of the median partition. */
 const SKEW_RATIO_MIN = 4;

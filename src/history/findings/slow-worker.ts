@@ -1,7 +1,8 @@
 /** Rule `slow-worker`: the maps of one worker took longer than those of the others. */
 
+import { median } from "../../base/wording/numbers.ts";
 import type { Finding } from "../finding.ts";
-import { median, type StepFacts, timesInWords } from "./step-facts.ts";
+import { type StepFacts, timesInWords } from "./step-facts.ts";
 
 const RATIO_MIN = 1.3;
 /** With fewer maps on a worker, their median depends on chance. */

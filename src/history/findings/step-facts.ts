@@ -54,11 +54,6 @@ export function spanMs(rows: readonly AttemptRow[]): number {
   return rows.reduce((most, row) => Math.max(most, endMsOf(row)), 0) - start;
 }
 
-/** The value in the middle; 0 if there is none. */
-export function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[values.length >> 1] ?? 0;
-}
-
 /** Formats a ratio: `1.5`, `31`. */
 export function timesInWords(ratio: number): string {
   return ratio < 9.95 ? ratio.toFixed(1) : String(Math.round(ratio));

@@ -10,6 +10,7 @@ import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs
 import { join } from "node:path";
 import { FolderOwner, isAbandoned, removeOwned } from "../../base/lock/folder-owner.ts";
 import { writeWhole } from "../../base/paths/write-whole.ts";
+import { removeQuietly } from "../../files/commit/folders.ts";
 import { filesToRemove } from "../retention.ts";
 import { packRun } from "../run-file.ts";
 import type { RunRecord } from "../run-record.ts";
@@ -115,12 +116,4 @@ function makePrivate(folder: string): void {
 
 function writeRunFile(path: string, bytes: Buffer): void {
   writeWhole(path, `${path}${DRAFT_ENDING}`, bytes);
-}
-
-function removeQuietly(folder: string): void {
-  try {
-    rmSync(folder, { recursive: true, force: true });
-  } catch {
-    // A later run removes it.
-  }
 }

@@ -4,7 +4,7 @@
  * position among the running ones. All clients are cut off together.
  */
 
-import { seededRandom } from "../../../src/cluster/consensus/raft/seeded-random.ts";
+import { seededRandom } from "../../raft/support/seeded-random.ts";
 import type { Cut } from "./cluster-network.ts";
 
 /** A master or worker by its position among its kind, or all clients. */

@@ -10,14 +10,14 @@ import {
   isMember,
   membershipOf,
   membersOf,
-  NO_MEMBERS,
 } from "../../../src/cluster/consensus/raft/membership/membership.ts";
 import type { Message } from "../../../src/cluster/consensus/raft/message.ts";
 import type { Persist } from "../../../src/cluster/consensus/raft/ready.ts";
-import { seededRandom } from "../../../src/cluster/consensus/raft/seeded-random.ts";
 import { Cluster } from "./cluster.ts";
+import { NO_MEMBERS } from "./empty-disk.ts";
 import { type EventKind, type EventRates, eventRatesOf, pickEvent } from "./event-rates.ts";
 import { RaftChecker } from "./raft-checker.ts";
+import { seededRandom } from "./seeded-random.ts";
 import type { VirtualMember } from "./virtual-member.ts";
 
 /** The bounds are small, so that short runs reach all of them. */

@@ -11,12 +11,13 @@ import type {
   Membership,
 } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
 import { decodeMembership } from "../../../src/cluster/consensus/raft/membership/membership.ts";
-import { emptyDisk, type RestoredState } from "../../../src/cluster/consensus/raft/options.ts";
+import type { RestoredState } from "../../../src/cluster/consensus/raft/options.ts";
 import type { Persist } from "../../../src/cluster/consensus/raft/ready.ts";
 import {
   isSameSnapshot,
   type StoredSnapshot,
 } from "../../../src/cluster/consensus/raft/snapshot/stored-snapshot.ts";
+import { emptyDisk } from "./empty-disk.ts";
 import { checksumOf, type SnapshotFile } from "./list-machine.ts";
 
 export class VirtualDisk {

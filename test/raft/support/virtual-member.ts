@@ -5,11 +5,11 @@
 
 import type { MemberId } from "../../../src/base/ids.ts";
 import type { Membership } from "../../../src/cluster/consensus/raft/log/log-entry.ts";
-import { NO_MEMBERS } from "../../../src/cluster/consensus/raft/membership/membership.ts";
 import type { Message, OutgoingMessage } from "../../../src/cluster/consensus/raft/message.ts";
 import type { RaftOptions } from "../../../src/cluster/consensus/raft/options.ts";
 import { Raft } from "../../../src/cluster/consensus/raft/raft.ts";
 import type { Persist, ReadOutcome, Ready } from "../../../src/cluster/consensus/raft/ready.ts";
+import { NO_MEMBERS } from "./empty-disk.ts";
 import { ListMachine } from "./list-machine.ts";
 import { VirtualDisk } from "./virtual-disk.ts";
 

@@ -4,7 +4,6 @@
  */
 
 import { type WorkerId, type WorkerName, workerId, workerName } from "../../../src/base/ids.ts";
-import { seededRandom } from "../../../src/cluster/consensus/raft/seeded-random.ts";
 import { apply } from "../../../src/engine/scheduler/apply.ts";
 import type { Command } from "../../../src/engine/scheduler/command.ts";
 import type { Effect } from "../../../src/engine/scheduler/effect.ts";
@@ -24,6 +23,7 @@ import {
   winnerOf,
 } from "../../../src/engine/scheduler/state.ts";
 import { incarnationStatus } from "../../../src/engine/scheduler/workers.ts";
+import { seededRandom } from "../../raft/support/seeded-random.ts";
 import { fail, failure, lose, loseOutput, register, succeed } from "./commands.ts";
 import { checkInvariants } from "./invariants.ts";
 import {

@@ -4,7 +4,7 @@
  * have had their effects before the next event starts.
  */
 
-import { seededRandom } from "../../../src/cluster/consensus/raft/seeded-random.ts";
+import { seededRandom } from "../../raft/support/seeded-random.ts";
 import { VirtualTime } from "../../scheduler/support/virtual-time.ts";
 import { Chance } from "../../storage/support/chance.ts";
 import type { Sometimes } from "../sometimes.ts";

@@ -6,15 +6,7 @@
 import { assert } from "../../../base/assert.ts";
 import { type LogIndex, logIndex, type MemberId } from "../../../base/ids.ts";
 import { MEMBER_ID_MAX, RAFT_LIMITS_DEFAULT, type RaftLimits } from "./limits.ts";
-import { emptyBase } from "./log/entry-log.ts";
-import {
-  type HardState,
-  type LogEntry,
-  type Membership,
-  NO_INDEX,
-  NO_TERM,
-  type SnapshotMeta,
-} from "./log/log-entry.ts";
+import type { HardState, LogEntry, SnapshotMeta } from "./log/log-entry.ts";
 import { isMembership } from "./membership/membership.ts";
 import type { StoredSnapshot } from "./snapshot/stored-snapshot.ts";
 
@@ -61,18 +53,6 @@ export interface RaftSettings {
   readonly heartbeatTicks: number;
   readonly random: () => number;
   readonly limits: RaftLimits;
-}
-
-/**
- * The restored state of an empty disk. `membership` is the initial membership of the group. It is
- * empty if this member will join an existing group.
- */
-export function emptyDisk(membership: Membership): RestoredState {
-  return {
-    hardState: { term: NO_TERM, votedFor: undefined, commitIndex: NO_INDEX },
-    snapshot: emptyBase(membership),
-    entries: [],
-  };
 }
 
 /** Checks the options and fills in the defaults. */

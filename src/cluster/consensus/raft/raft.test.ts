@@ -1,12 +1,13 @@
 /** How a shell uses a member (ready.ts). test/raft tests the decisions of the members. */
 
 import { describe, expect, it } from "vitest";
+import { emptyDisk } from "../../../../test/raft/support/empty-disk.ts";
+import { seededRandom } from "../../../../test/raft/support/seeded-random.ts";
 import { logIndex, memberId } from "../../../base/ids.ts";
 import { membershipOf } from "./membership/membership.ts";
-import { emptyDisk, type RaftOptions } from "./options.ts";
+import type { RaftOptions } from "./options.ts";
 import { Raft } from "./raft.ts";
 import type { Ready } from "./ready.ts";
-import { seededRandom } from "./seeded-random.ts";
 
 function groupOfOne(options: Partial<RaftOptions> = {}): Raft {
   return new Raft({

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
+import { emptyDisk } from "../../../../test/raft/support/empty-disk.ts";
 import { logIndex, memberId, term } from "../../../base/ids.ts";
 import type { LogEntry } from "../raft/log/log-entry.ts";
 import { membershipOf } from "../raft/membership/membership.ts";
-import { emptyDisk } from "../raft/options.ts";
 import { Raft } from "../raft/raft.ts";
 import { REPLICA_LIMITS } from "./limits.ts";
 import { Proposals } from "./proposals.ts";

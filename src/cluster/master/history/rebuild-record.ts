@@ -7,7 +7,7 @@
 
 import { type Counters, TASK_COUNTERS, zeroTaskCounters } from "../../../api/results/counters.ts";
 import type { JobEvent, Progress, SlowRecord, StepLabel } from "../../../api/results/report.ts";
-import { SLOT_MEMORY_BYTES_DEFAULT } from "../../../base/limits.ts";
+import { MIB, SLOT_MEMORY_BYTES_DEFAULT } from "../../../base/limits.ts";
 import type { JobState } from "../../../engine/scheduler/state.ts";
 import type { AttemptMetrics } from "../../../engine/task/attempt-metrics.ts";
 import type { RunRecord, StepRecord } from "../../../history/run-record.ts";
@@ -33,7 +33,6 @@ export interface LiveFacts {
 }
 
 const INPUTS_SHOWN_MAX = 1000;
-const MIB = 1024 * 1024;
 
 /** The record of a run. `live` is given if the job has not ended. */
 export async function rebuildRecord(

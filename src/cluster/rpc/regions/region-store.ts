@@ -13,6 +13,7 @@ import { isAbsolute, relative, resolve, sep } from "node:path";
 import { assert } from "../../../base/assert.ts";
 import { messageOf, SheafError } from "../../../base/error.ts";
 import type { JobId } from "../../../base/ids.ts";
+import { attemptFileName } from "../attempt-name.ts";
 import type { AnyAttemptRef } from "../wire/attempt.ts";
 import type { RegionRequest } from "../wire/region-calls.ts";
 import { OpenFiles, type UsedFile } from "./open-files.ts";
@@ -69,7 +70,7 @@ export class RegionStore {
     const isOurs = output.path.startsWith(`${this.root}${sep}`);
     assert(isOurs, "an output lies below the folder that is served");
     const outputs = this.#jobs.get(producer.job) ?? new Map<string, KeptOutput>();
-    outputs.set(keyOf(producer), {
+    outputs.set(attemptFileName(producer), {
       path: output.path,
       offsets: offsetsOf(output.lengthBytes),
     });
@@ -97,7 +98,7 @@ export class RegionStore {
    * @throws SheafError `REGION_UNAVAILABLE` if the store does not have it.
    */
   find({ producer, partition, lengthBytes }: RegionName): FoundRegion {
-    const output = this.#jobs.get(producer.job)?.get(keyOf(producer));
+    const output = this.#jobs.get(producer.job)?.get(attemptFileName(producer));
     if (output === undefined) throw unavailable("This worker has no such output.");
     const offset = output.offsets[partition];
     const end = output.offsets[partition + 1];
@@ -150,10 +151,6 @@ function offsetsOf(lengthBytes: readonly number[]): Float64Array {
   const offsets = new Float64Array(lengthBytes.length + 1);
   for (const [i, length] of lengthBytes.entries()) offsets[i + 1] = offsets[i]! + length;
   return offsets;
-}
-
-function keyOf({ phase, task, attempt }: AnyAttemptRef): string {
-  return `${phase}-${task}-${attempt}`;
 }
 
 function isBelow(root: string, path: string): boolean {

@@ -4,10 +4,10 @@
  */
 
 import type { JSX } from "preact";
-import { compact, counted, withCommas } from "../../../base/wording/numbers.ts";
+import { compact, counted, median, withCommas } from "../../../base/wording/numbers.ts";
 import { Section } from "../parts/section.tsx";
 import { hideTip, showTip } from "../parts/tip.tsx";
-import { largest, median, times } from "../words/numbers.ts";
+import { largest, times } from "../words/numbers.ts";
 import { openTask } from "./task-name.ts";
 
 /** The widest bar, in pixels. */

@@ -5,10 +5,10 @@
 
 import type { JSX } from "preact";
 import { durationInWords } from "../../../base/wording/duration.ts";
-import { withCommas } from "../../../base/wording/numbers.ts";
+import { median, withCommas } from "../../../base/wording/numbers.ts";
 import { type AttemptRow, tookMsOf } from "../../../history/attempt-table.ts";
 import { Section } from "../parts/section.tsx";
-import { median, percent, times } from "../words/numbers.ts";
+import { percent, times } from "../words/numbers.ts";
 import type { StepView } from "./step-view.ts";
 import { TaskLink } from "./task-link.tsx";
 import { openTask } from "./task-name.ts";

@@ -2,11 +2,11 @@
  * The view model for one iteration of a step: its unpacked attempts, and values derived from them.
  */
 
+import { median } from "../../../base/wording/numbers.ts";
 import { type AttemptRow, tookMsOf, unpackAttempts } from "../../../history/attempt-table.ts";
 import type { SentRun } from "../../api.ts";
 import { SlotTimes } from "../timeline/slot-times.ts";
 import { bytesOfBase64 } from "../words/base64.ts";
-import { median } from "../words/numbers.ts";
 
 export type SentStep = SentRun["run"]["steps"][number];
 

@@ -4,9 +4,10 @@
 
 import type { JSX } from "preact";
 import { durationInWords } from "../../../base/wording/duration.ts";
+import { median } from "../../../base/wording/numbers.ts";
 import type { RunSummary } from "../../../history/run-record.ts";
 import type { PastRun } from "../../api.ts";
-import { largest, median } from "../words/numbers.ts";
+import { largest } from "../words/numbers.ts";
 import type { Now } from "./clock.tsx";
 
 const RUNS_MAX = 20;

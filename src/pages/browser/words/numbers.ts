@@ -15,14 +15,6 @@ export function times(ratio: number): string {
   return ratio < 9.95 ? ratio.toFixed(1) : withCommas(ratio);
 }
 
-/**
- * Returns the median, or 0 if there are no values. For an even number of values, it is the larger
- * of the two in the middle.
- */
-export function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[values.length >> 1] ?? 0;
-}
-
 /** The largest value; 0 if there are none. `Math.max(...values)` fails for very many values. */
 export function largest(values: readonly number[]): number {
   return values.reduce((most, value) => Math.max(most, value), 0);

@@ -19,6 +19,7 @@ import { readdir, unlink } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
+import { crc32Text } from "../../../../base/bytes/checksum.ts";
 import { messageOf, SheafError, systemCodeOf } from "../../../../base/error.ts";
 import type { LockWay } from "../../../../base/lock/lock-address.ts";
 import { bootId } from "../../../../base/lock/process-life.ts";
@@ -98,11 +99,10 @@ const NO_BOOT = "00000000";
 function thisMachine(): { readonly machine: string; readonly boot: string } {
   const boot = bootId();
   const line = `${boot}\n`;
-  return { machine: hex(crc32(hostname())), boot: boot === "" ? NO_BOOT : hex(crc32(line)) };
-}
-
-function hex(number: number): string {
-  return number.toString(16).padStart(8, "0");
+  return {
+    machine: crc32Text(crc32(hostname())),
+    boot: boot === "" ? NO_BOOT : crc32Text(crc32(line)),
+  };
 }
 
 function inUse(folder: string, socket: string, pid: string | undefined): SheafError {

@@ -8,9 +8,6 @@ import { type MemberId, memberId } from "../../../../base/ids.ts";
 import { MEMBER_ID_MAX } from "../limits.ts";
 import type { Membership } from "../log/log-entry.ts";
 
-/** The membership that a joining member starts with, before its group has sent it anything. */
-export const NO_MEMBERS: Membership = { voters: [], learners: [] };
-
 /** A change that can be requested from a leader. */
 export type MembershipChange =
   | { readonly kind: "add-learner"; readonly member: MemberId }

@@ -4,7 +4,7 @@
  */
 
 import { types } from "node:util";
-import { jobInvalid } from "../base/error.ts";
+import { jobInvalid, type SheafError } from "../base/error.ts";
 import { RECORD_BYTES_LIMIT } from "../base/limits.ts";
 import { withCommas } from "../base/wording/numbers.ts";
 import { show } from "../base/wording/show.ts";
@@ -73,4 +73,8 @@ export function byteCount(
     `${call} cannot take ${name} ${String(value)}: it is a whole number of bytes, ` +
       `from 1 to ${withCommas(RECORD_BYTES_LIMIT)} (${sizeInWords(RECORD_BYTES_LIMIT)}).`,
   );
+}
+
+export function optionInvalid(call: string, reason: string): SheafError {
+  return jobInvalid(`${call}: ${reason}`);
 }

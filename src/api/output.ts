@@ -4,9 +4,8 @@
  */
 
 import type { ByteReader, ByteWriter } from "../base/bytes/bytes.ts";
-import { jobInvalid, type SheafError } from "../base/error.ts";
 import type { Codec } from "./codec/codec.ts";
-import { checkNames, flag, oneOf } from "./format-options.ts";
+import { checkNames, flag, oneOf, optionInvalid } from "./format-options.ts";
 
 /**
  * Appends one record to a part. It reads the encoded key and value. If it throws, it may have
@@ -170,18 +169,14 @@ export function checkFieldOptions(
   const custom = fields[functionField];
   if (custom === undefined) return;
   if (typeof custom !== "function") {
-    throw invalid(call, `"${functionField}" must be a function of (key, value).`);
+    throw optionInvalid(call, `"${functionField}" must be a function of (key, value).`);
   }
   if (fields.only !== undefined) {
-    throw invalid(call, `"only" and "${functionField}" cannot be used together; remove one.`);
+    throw optionInvalid(call, `"only" and "${functionField}" cannot be used together; remove one.`);
   }
 }
 
 /** The compression that the option `gzip` asks for; refuses any value that is not a boolean. */
 export function gzipOption(call: string, { gzip }: { readonly gzip?: boolean }): "none" | "gzip" {
   return flag(call, "gzip", gzip) ? "gzip" : "none";
-}
-
-function invalid(call: string, reason: string): SheafError {
-  return jobInvalid(`${call}: ${reason}`);
 }

@@ -11,7 +11,7 @@ import { sizeInWords } from "../../base/wording/size.ts";
 import type { AnyAttemptRef } from "../../cluster/rpc/wire/attempt.ts";
 import type { JobReport, RunningAttempt } from "../../cluster/rpc/wire/job.ts";
 import { incidentsOf } from "../display/incidents.ts";
-import { type Line, span } from "../display/line.ts";
+import { fact, type Line, span } from "../display/line.ts";
 import { partsInWords } from "../display/summary.ts";
 import { type Column, tableLines } from "../display/table.ts";
 import { agoInWords, momentInWords, stateCell, tookInWords } from "./job-words.ts";
@@ -26,12 +26,6 @@ export function reportLines(report: JobReport, nowMs: number): Line[] {
     ...failureLines(report.failures),
     ...(report.ended === undefined ? [] : endLines(report.ended)),
   ];
-}
-
-const LABEL_CELLS = "submitted".length + 2;
-
-function fact(label: string, text: string): Line {
-  return [span(`  ${label.padEnd(LABEL_CELLS)}`, "faint"), span(spellOneLine(text))];
 }
 
 function headLines({ summary, step }: JobReport, nowMs: number): Line[] {

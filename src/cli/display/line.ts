@@ -3,7 +3,7 @@
  * text, and painted last, so that colours never disturb the layout.
  */
 
-import { spellControls } from "../../base/wording/controls.ts";
+import { spellControls, spellOneLine } from "../../base/wording/controls.ts";
 import { cellWidth, cutToCells } from "./cell-width.ts";
 import { paint, type Style, type Theme } from "./theme.ts";
 
@@ -41,4 +41,9 @@ export function fitLine(line: Line, width: number, mark: string): Line {
 /** The line as text, in its colours if the theme has any. */
 export function paintLine(line: Line, theme: Theme): string {
   return line.map(({ text, style }) => paint(theme, style, text)).join("");
+}
+
+/** A label and its value, for a list of facts. */
+export function fact(label: string, text: string): Line {
+  return [span(`  ${label.padEnd("submitted".length + 2)}`, "faint"), span(spellOneLine(text))];
 }

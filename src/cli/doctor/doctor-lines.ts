@@ -12,7 +12,7 @@ import type {
   Inspection,
   LogContents,
 } from "../../cluster/consensus/log/opening/inspect.ts";
-import { type Line, span } from "../display/line.ts";
+import { fact, type Line, span } from "../display/line.ts";
 
 /** The result of examining a master's folder. */
 export interface Examined extends Inspection {
@@ -22,8 +22,6 @@ export interface Examined extends Inspection {
 
 /** How many faults are shown. The others are only counted; `--json` has them all. */
 const FAULTS_MAX = 20;
-
-const LABEL_CELLS = "receiving".length + 2;
 
 const HEALTHY: readonly Line[] = [
   [span("All checksums are right: everything that this member acknowledged is there.", "good")],
@@ -94,10 +92,6 @@ export function doctorLines(folder: string, { condition, contents, bundles }: Ex
 
 function text(lines: readonly string[]): Line[] {
   return lines.map((line) => [span(line)]);
-}
-
-function fact(label: string, words: string): Line {
-  return [span(`  ${label.padEnd(LABEL_CELLS)}`, "faint"), span(spellOneLine(words))];
 }
 
 function factLines({ identity, vote, commitIndex, log, snapshot, incoming }: Contents): Line[] {

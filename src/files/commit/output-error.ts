@@ -88,3 +88,7 @@ export function outputAppeared(output: string): SheafError {
     { data: { path: output } },
   );
 }
+
+export function outputExists(message: string, path: string): SheafError {
+  return new SheafError("OUTPUT_EXISTS", message, { data: { path } });
+}

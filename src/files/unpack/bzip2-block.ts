@@ -46,13 +46,13 @@ export class Bzip2Block {
     const first = bits.read(24);
     const bytes = readBytes(bits);
     const groups = bits.read(3);
-    if (groups < GROUPS_MIN || groups > GROUPS_MAX) throw damaged();
+    if (groups < GROUPS_MIN || groups > GROUPS_MAX) throw new Error("its data is damaged");
     const selectors = readSelectors(bits, groups);
     const codes = Array.from({ length: groups }, () => readCodes(bits, bytes.length + 2));
     const counts = new Int32Array(256);
     const length = this.#readSymbols(bits, bytes, selectors, codes, counts, bytesMax);
     bits.check();
-    if (first >= length) throw damaged();
+    if (first >= length) throw new Error("its data is damaged");
     this.#connect(length, counts);
     this.#left = length;
     this.#link = this.#links[first]! >>> 8;
@@ -130,11 +130,11 @@ export class Bzip2Block {
           // The length of a run, as a binary number with the digits 1 and 2, the lowest first.
           run += runBit << symbol;
           runBit *= 2;
-          if (run > bytesMax) throw damaged();
+          if (run > bytesMax) throw new Error("its data is damaged");
           continue;
         }
         if (run > 0) {
-          if (length + run > bytesMax) throw damaged();
+          if (length + run > bytesMax) throw new Error("its data is damaged");
           const byte = bytes[0]!;
           counts[byte]! += run;
           links.fill(byte, length, length + run);
@@ -143,7 +143,7 @@ export class Bzip2Block {
           runBit = 1;
         }
         if (symbol === endSymbol) return length;
-        if (length === bytesMax) throw damaged();
+        if (length === bytesMax) throw new Error("its data is damaged");
         const place = symbol - 1;
         const byte = bytes[place]!;
         bytes.copyWithin(1, 0, place);
@@ -152,7 +152,7 @@ export class Bzip2Block {
         links[length++] = byte;
       }
     }
-    throw damaged();
+    throw new Error("its data is damaged");
   }
 
   /**
@@ -196,7 +196,7 @@ function readBytes(bits: Bits): Uint8Array {
       if ((columns & (0x8000 >> column)) !== 0) bytes.push(row * 16 + column);
     }
   }
-  if (bytes.length === 0) throw damaged();
+  if (bytes.length === 0) throw new Error("its data is damaged");
   return Uint8Array.from(bytes);
 }
 
@@ -206,7 +206,7 @@ function readSelectors(bits: Bits, groups: number): Uint8Array {
   const selectors = new Uint8Array(bits.read(15));
   for (let i = 0; i < selectors.length; i++) {
     let place = 0;
-    while (bits.read(1) === 1) if (++place === groups) throw damaged();
+    while (bits.read(1) === 1) if (++place === groups) throw new Error("its data is damaged");
     const group = recent[place]!;
     recent.copyWithin(1, 0, place);
     recent[0] = group;
@@ -221,13 +221,9 @@ function readCodes(bits: Bits, symbols: number): HuffmanCodes {
   for (let symbol = 0; symbol < symbols; symbol++) {
     while (bits.read(1) === 1) {
       length += bits.read(1) === 0 ? 1 : -1;
-      if (length < 1 || length > HuffmanCodes.bitsMax) throw damaged();
+      if (length < 1 || length > HuffmanCodes.bitsMax) throw new Error("its data is damaged");
     }
     lengths[symbol] = length;
   }
   return new HuffmanCodes(lengths);
-}
-
-function damaged(): Error {
-  return new Error("its data is damaged");
 }

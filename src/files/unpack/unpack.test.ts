@@ -14,7 +14,7 @@ import { offHeapBuffer } from "../../base/bytes/off-heap.ts";
 import { SheafError } from "../../base/error.ts";
 import type { ByteSource } from "../read/byte-source.ts";
 import { openContents } from "../read/open-contents.ts";
-import { crc32c } from "./crc32c.ts";
+import { crc32c } from "./snappy.ts";
 
 type Pack = (content: Buffer) => Buffer;
 

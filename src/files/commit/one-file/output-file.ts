@@ -17,8 +17,8 @@ import { crc32 } from "node:zlib";
 import type { JoinedFile } from "../../../api/results/manifest.ts";
 import type { Part } from "../../../api/results/report.ts";
 import { crc32Text } from "../../../base/bytes/checksum.ts";
-import { SheafError } from "../../../base/error.ts";
-import { outputError } from "../output-error.ts";
+import type { SheafError } from "../../../base/error.ts";
+import { outputError, outputExists } from "../output-error.ts";
 import type { SizeAndChecksum } from "../part/part-writer.ts";
 
 /** A part, and where it is: the path of a file, or a URL. */
@@ -91,19 +91,17 @@ export async function writeJoined(
 }
 
 export function fileExists(shown: string): SheafError {
-  return new SheafError(
-    "OUTPUT_EXISTS",
+  return outputExists(
     `The output file ${shown} exists. Choose another, or pass --overwrite to replace it when the ` +
       "job succeeds.",
-    { data: { path: shown } },
+    shown,
   );
 }
 
 export function fileAppeared(shown: string): SheafError {
-  return new SheafError(
-    "OUTPUT_EXISTS",
+  return outputExists(
     `Cannot put the output in place: ${shown} has appeared while the job ran. ` +
       "Run the job again with another output.",
-    { data: { path: shown } },
+    shown,
   );
 }

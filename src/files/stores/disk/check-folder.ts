@@ -7,10 +7,10 @@
 import { existsSync, lstatSync, readdirSync, readlinkSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, parse, resolve, sep } from "node:path";
-import { SheafError, systemCodeOf, usage } from "../../../base/error.ts";
+import { systemCodeOf, usage } from "../../../base/error.ts";
 import { mayHaveLostBytes, pathInText } from "../../../base/paths/path-bytes.ts";
 import { realPath } from "../../../base/paths/real-path.ts";
-import { outputError } from "../../commit/output-error.ts";
+import { outputError, outputExists } from "../../commit/output-error.ts";
 
 /** The prefix of staging folders inside an output. They do not count as data. */
 export const INNER_STAGING_PREFIX = ".sheaf-";
@@ -74,7 +74,7 @@ export function checkOutputFolder(options: OutputFolderOptions): void {
     );
   }
   if (!overwrite) {
-    throw exists(
+    throw outputExists(
       `The output folder ${shown} holds data (${describe(entries)}). ` +
         "Choose another, or pass --overwrite to replace it when the job succeeds.",
       shown,
@@ -162,8 +162,4 @@ export function canonicalPath(path: string, links = 0): string {
     }
     return join(canonicalPath(parent, links), basename(absolute));
   }
-}
-
-function exists(message: string, path: string): SheafError {
-  return new SheafError("OUTPUT_EXISTS", message, { data: { path } });
 }

@@ -3,7 +3,7 @@
  * value, or the result of the job's `row` function.
  */
 
-import { checkNames, flag, oneOf } from "../../../api/format-options.ts";
+import { checkNames, flag, oneOf, optionInvalid } from "../../../api/format-options.ts";
 import {
   type BuiltinOutput,
   builtinOutput,
@@ -11,7 +11,7 @@ import {
   type OutputFormat,
 } from "../../../api/output.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
-import { jobInvalid, SheafError } from "../../../base/error.ts";
+import { SheafError } from "../../../base/error.ts";
 import { counted } from "../../../base/wording/numbers.ts";
 import { show } from "../../../base/wording/show.ts";
 import { type Cell, checkColumns, fieldsOf, type TableFormat } from "../../rows/table.ts";
@@ -119,13 +119,17 @@ export function csvOutput(
   const columns = checkColumns(NAME, options?.columns);
   const { row } = options;
   if (row !== undefined && typeof row !== "function") {
-    throw invalid('"row" must be a function of (key, value) that returns a list of cells.');
+    throw optionInvalid(
+      NAME,
+      '"row" must be a function of (key, value) that returns a list of cells.',
+    );
   }
   const spreadsheet = spreadsheetOf(options.spreadsheet);
   const decimalComma = flag(NAME, "decimalComma", options.decimalComma);
   const separator = options.separator ?? (decimalComma ? ";" : ",");
   if (!SEPARATOR.test(separator)) {
-    throw invalid(
+    throw optionInvalid(
+      NAME,
       `separator ${show(separator)} cannot be used: it is one character, such as ";", and no quote, ` +
         "line break, letter or digit.",
     );
@@ -162,7 +166,7 @@ function spreadsheetOf(value: CsvStyle["spreadsheet"]): boolean | "formulas" {
   if (value === undefined || typeof value === "boolean" || value === "formulas") {
     return value ?? false;
   }
-  throw invalid(`spreadsheet ${show(value)} must be true, false or "formulas".`);
+  throw optionInvalid(NAME, `spreadsheet ${show(value)} must be true, false or "formulas".`);
 }
 
 function checkLength(cells: unknown, columns: readonly string[]): void {
@@ -174,8 +178,4 @@ function checkLength(cells: unknown, columns: readonly string[]): void {
       `${found}. Name each field of the key and the value, or return a list with a cell for each ` +
       'column from "row".',
   );
-}
-
-function invalid(reason: string): SheafError {
-  return jobInvalid(`${NAME}: ${reason}`);
 }

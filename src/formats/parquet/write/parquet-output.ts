@@ -3,9 +3,9 @@
  * first attempt that needs it.
  */
 
-import { checkNames } from "../../../api/format-options.ts";
+import { checkNames, optionInvalid } from "../../../api/format-options.ts";
 import { type BuiltinOutput, builtinOutput, type OutputFormat } from "../../../api/output.ts";
-import { jobInvalid, SheafError } from "../../../base/error.ts";
+import { SheafError } from "../../../base/error.ts";
 import { show } from "../../../base/wording/show.ts";
 import { type Cell, checkColumns, fieldsOf, type TableFormat } from "../../rows/table.ts";
 import {
@@ -73,7 +73,10 @@ export function parquetOutput(
   const kinds = row === undefined ? undefined : checkKinds(columns);
   const names = checkColumns(NAME, kinds === undefined ? columns : Object.keys(kinds));
   if (row !== undefined && typeof row !== "function") {
-    throw invalid('"row" must be a function of (key, value) that returns the values of a row.');
+    throw optionInvalid(
+      NAME,
+      '"row" must be a function of (key, value) that returns the values of a row.',
+    );
   }
   let library: typeof import("./parquet-part.ts") | undefined;
   return builtinOutput({
@@ -120,7 +123,8 @@ function cellsOf(names: readonly string[], row: unknown): unknown[] {
 function kindsOfFields(names: readonly string[], key: string, value: string): ParquetOutputColumns {
   const kinds = [...kindsOfCodec(key), ...kindsOfCodec(value)];
   if (kinds.length !== names.length) {
-    throw invalid(
+    throw optionInvalid(
+      NAME,
       `there are ${names.length} names (${names.join(", ")}), and the key ${key} and the value ` +
         `${value} have ${kinds.length} fields together.`,
     );
@@ -135,12 +139,9 @@ function checkKinds(columns: unknown): ParquetOutputColumns {
   const wrong = entries.find(([, kind]) => !kinds.includes(kind as string));
   if (wrong === undefined && isObject) return columns as ParquetOutputColumns;
   const found = wrong === undefined ? show(columns) : `${wrong[0]}: ${show(wrong[1])}`;
-  throw invalid(
+  throw optionInvalid(
+    NAME,
     `with "row", columns says what each column holds, such as { customer: "string" }, not ` +
       `${found}. A column holds ${kinds.map((kind) => `"${kind}"`).join(", ")}.`,
   );
-}
-
-function invalid(reason: string): SheafError {
-  return jobInvalid(`${NAME}: ${reason}`);
 }

@@ -4,7 +4,8 @@
  * bucket, and removed objects cannot be restored.
  */
 
-import { SheafError, usage } from "../../../../base/error.ts";
+import { usage } from "../../../../base/error.ts";
+import { outputExists } from "../../../commit/output-error.ts";
 import type { S3Store } from "../s3-store.ts";
 import { isS3Url, parseS3Url } from "../s3-url.ts";
 import { readStoredManifest } from "./s3-manifest.ts";
@@ -34,7 +35,7 @@ export async function checkS3Output(
   for await (const page of store.list(layout.at(""))) {
     const foreign = page.find(({ key }) => layout.entryOf(key).kind === "foreign");
     if (foreign === undefined) continue;
-    throw exists(
+    throw outputExists(
       `The output ${shown} holds data that is not the output of a job ` +
         `(${layout.nameOf(foreign.key)}). ` +
         "Choose another prefix, or remove it; --overwrite replaces only outputs.",
@@ -44,14 +45,14 @@ export async function checkS3Output(
   const found = await readStoredManifest(store, layout);
   if (found === undefined) return;
   if (found.manifest === undefined) {
-    throw exists(
+    throw outputExists(
       `The output ${shown} holds a _SUCCESS that another tool has written. Choose another prefix, ` +
         "or remove what is there; --overwrite replaces only outputs.",
       shown,
     );
   }
   if (overwrite) return;
-  throw exists(
+  throw outputExists(
     `The output ${shown} holds data: ${found.manifest.parts.length} parts of a run of ` +
       `${found.manifest.job}. Choose another, or pass --overwrite to replace it when the job succeeds.`,
     shown,
@@ -62,8 +63,4 @@ function isBelow(layout: S3OutputLayout, path: string): boolean {
   if (!isS3Url(path)) return false;
   const { bucket, key } = parseS3Url(path);
   return bucket === layout.bucket && key.startsWith(layout.prefix);
-}
-
-function exists(message: string, path: string): SheafError {
-  return new SheafError("OUTPUT_EXISTS", message, { data: { path } });
 }

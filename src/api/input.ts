@@ -88,6 +88,11 @@ export function isRemote(file: InputFile): boolean {
   return file.etag !== undefined;
 }
 
+/** The bytes of several files or splits. */
+export function sizeOf(all: readonly { readonly sizeBytes: number }[]): number {
+  return all.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+}
+
 /** Returns a cache key for a file. The key changes when the file's content does. */
 export function contentKey({ path, sizeBytes, modifiedMs, etag }: InputFile): string {
   return JSON.stringify([path, sizeBytes, modifiedMs, etag]);

@@ -4,7 +4,7 @@
  */
 
 import { byName } from "../base/by-name.ts";
-import { SheafError, usage } from "../base/error.ts";
+import { usage } from "../base/error.ts";
 import { show } from "../base/wording/show.ts";
 
 /**
@@ -110,7 +110,7 @@ async function validate<P>(schema: Schema<unknown, P>, raw: RawParams): Promise<
     return await schema["~standard"].validate(raw);
   } catch (thrown) {
     const words = thrown instanceof Error ? String(thrown) : `the schema threw ${show(thrown)}`;
-    throw new SheafError("USAGE", `The job's params are not valid: ${words}`, { cause: thrown });
+    throw usage(`The job's params are not valid: ${words}`, thrown);
   }
 }
 

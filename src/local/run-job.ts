@@ -8,7 +8,7 @@ import { randomBytes } from "node:crypto";
 import { tmpdir } from "node:os";
 import { resolve } from "node:path";
 import { definitionIndex } from "../api/defined-in.ts";
-import type { InputFile } from "../api/input.ts";
+import { sizeOf } from "../api/input.ts";
 import type { JobEvent, JobResult } from "../api/results/report.ts";
 import { ALL_SLOTS_BYTES } from "../base/limits.ts";
 import { settingOf, settingsIn } from "../base/settings.ts";
@@ -192,8 +192,4 @@ function localExecutor(
 
 function anyOf(signal: AbortSignal, other: AbortSignal | undefined): AbortSignal {
   return other === undefined ? signal : AbortSignal.any([signal, other]);
-}
-
-function sizeOf(files: readonly InputFile[]): number {
-  return files.reduce((sum, file) => sum + file.sizeBytes, 0);
 }

@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import type { Location, Message, Note } from "esbuild";
-import { messageOf, SheafError } from "../../base/error.ts";
+import { jobInvalid, messageOf, SheafError } from "../../base/error.ts";
 import { packageOf } from "./bundle-plugin.ts";
 import { codeFrame } from "./code-frame.ts";
 import { nearName } from "./job-file.ts";
@@ -66,12 +66,11 @@ export function compileFailure(errors: readonly Message[], entry: string, cwd: s
 /** The error if esbuild itself does not run: its binary is missing, or is for another system. */
 export function esbuildFailure(error: unknown, entry: string, cwd: string): SheafError {
   const reason = messageOf(error).trim().split("\n", 1)[0]!;
-  return new SheafError(
-    "JOB_INVALID",
+  return jobInvalid(
     `Cannot bundle the job ${displayPath(entry, cwd)}: esbuild did not run (${reason}). ` +
       "Install Sheaf again on the machine that runs it, with its optional dependencies: one of them " +
       "is esbuild for this system.",
-    { cause: error },
+    error,
   );
 }
 

@@ -12,7 +12,7 @@ import type { AnyJob } from "../../api/job.ts";
 import type { PipelineStep } from "../../api/pipeline.ts";
 import { type Evaluated, type Exports, evaluateCopy } from "../../api/program-copy.ts";
 import { importModule } from "../../base/cache/code-cache.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { JOB_LOAD_TIMEOUT_MS } from "../../base/limits.ts";
 import { type JobBundle, MODULE_ADDRESS, type RuntimeModules, scriptUrl } from "./job-bundle.ts";
 import { displayPath } from "./job-name.ts";
@@ -238,5 +238,5 @@ function notAJobWords(kind: string): string {
 
 function invalid(bundle: JobBundle, why: string, cause?: unknown): SheafError {
   const job = displayPath(bundle.entry, bundle.cwd);
-  return new SheafError("JOB_INVALID", `Cannot load the job ${job}: ${why}`, { cause });
+  return jobInvalid(`Cannot load the job ${job}: ${why}`, cause);
 }

@@ -5,7 +5,7 @@
  */
 
 import { importModule } from "../../base/cache/code-cache.ts";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { nearest } from "../../base/wording/suggest.ts";
 import { codeFrame } from "./code-frame.ts";
 import type { JobBundle, RuntimeModules } from "./job-bundle.ts";
@@ -30,9 +30,7 @@ export async function missingExport(
   const job = displayPath(bundle.entry, bundle.cwd);
   const message = `Cannot load the job ${job}: "${module}" exports no "${name}".${hint}`;
   const place = findImport(bundle, module, name);
-  return new SheafError("JOB_INVALID", place === undefined ? message : `${message}\n\n${place}`, {
-    cause: error,
-  });
+  return jobInvalid(place === undefined ? message : `${message}\n\n${place}`, error);
 }
 
 /** The name by which the user's code imports a module. */

@@ -6,7 +6,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { SheafError } from "../../base/error.ts";
+import { jobInvalid, type SheafError } from "../../base/error.ts";
 import type { JobBundle } from "./job-bundle.ts";
 
 /** The bytes of a bundle, and the hash that identifies it on a cluster. */
@@ -79,7 +79,5 @@ function sha256(data: string | Uint8Array): string {
 
 function invalid(why: string, cause?: unknown): SheafError {
   const advice = "Use the same version of Sheaf on all machines.";
-  return new SheafError("JOB_INVALID", `Cannot read the job's bundle: ${why}. ${advice}`, {
-    cause,
-  });
+  return jobInvalid(`Cannot read the job's bundle: ${why}. ${advice}`, cause);
 }

@@ -3,7 +3,7 @@
  * The parts of the last step are committed.
  */
 
-import type { InputFile } from "../../api/input.ts";
+import { type InputFile, sizeOf } from "../../api/input.ts";
 import { type Counters, countersOfRuns, userCountersOfRuns } from "../../api/results/counters.ts";
 import { buildManifest } from "../../api/results/manifest.ts";
 import type { JobEvent, JobResult, StepLabel } from "../../api/results/report.ts";
@@ -55,7 +55,7 @@ export interface ReadyRun {
 /** Runs all steps and commits the output. */
 export async function runSteps(run: ReadyRun): Promise<JobResult> {
   const { bundle, steps, files, leftOut, options, onEvent } = run;
-  const inputBytes = files.reduce((sum, file) => sum + file.sizeBytes, 0);
+  const inputBytes = sizeOf(files);
   const partitions = options.partitions ?? defaultPartitions(inputBytes);
   const inspected = inspectInput(steps[0]?.format, files, options.skipBadRecords > 0);
   const input = await unlessCancelled(inspected, run.signal);

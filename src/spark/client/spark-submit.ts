@@ -7,7 +7,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { messageOf, SheafError, systemCodeOf } from "../../base/error.ts";
+import { messageOf, type SheafError, systemCodeOf, usage } from "../../base/error.ts";
 import { noSparkSubmit, notStarted } from "./spark-errors.ts";
 
 /** How much of Spark's output is kept for error messages. */
@@ -105,7 +105,7 @@ function openLog(path: string): number {
     return openSync(path, "a", 0o600);
   } catch (cause) {
     const message = `Cannot write the file of --spark-log: ${messageOf(cause)}.`;
-    throw new SheafError("USAGE", message, { cause });
+    throw usage(message, cause);
   }
 }
 

@@ -7,7 +7,7 @@
 import { X509Certificate } from "node:crypto";
 import { closeSync, existsSync, lstatSync, openSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { messageOf, SheafError } from "../../../base/error.ts";
+import { messageOf, SheafError, usage } from "../../../base/error.ts";
 import { fileAbove } from "../../../base/paths/file-above.ts";
 import { makeFolders } from "../../../base/paths/make-folders.ts";
 import { type NodeRole, ROLES } from "../security/role.ts";
@@ -165,7 +165,7 @@ function usableAuthority(
   { days, nowMs }: CertificateFolderOptions,
 ): Authority {
   const unusable = (why: string, cause?: unknown) =>
-    new SheafError("USAGE", `Cannot use the authority in ${folder}: ${why}.`, { cause });
+    usage(`Cannot use the authority in ${folder}: ${why}.`, cause);
   let authority: Authority;
   let certificate: X509Certificate;
   try {
@@ -205,11 +205,10 @@ function read(folder: string, name: string): string {
   try {
     return readFileSync(join(folder, name), "utf8");
   } catch (error) {
-    throw new SheafError(
-      "USAGE",
+    throw usage(
       `Cannot use the authority in ${folder}: ${messageOf(error)}. It takes a folder as "sheaf certs" ` +
         `makes it, with ${AUTHORITY_KEY_FILE} in it.`,
-      { cause: error },
+      error,
     );
   }
 }

@@ -6,7 +6,7 @@
 
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { messageOf, SheafError, usage } from "../../../base/error.ts";
+import { messageOf, usage } from "../../../base/error.ts";
 
 /** The environment variable that holds the token if no file is given. */
 export const TOKEN_VARIABLE = "SHEAF_TOKEN";
@@ -79,9 +79,7 @@ export function readToken(
   try {
     text = readFileSync(file, "utf8");
   } catch (error) {
-    throw new SheafError("USAGE", `Cannot read the token in ${file}: ${messageOf(error)}.`, {
-      cause: error,
-    });
+    throw usage(`Cannot read the token in ${file}: ${messageOf(error)}.`, error);
   }
   return new Token(text.trim(), file);
 }

@@ -4,7 +4,7 @@
 
 import type { Server } from "node:net";
 import { assert } from "../../../base/assert.ts";
-import { messageOf, SheafError, systemCodeOf } from "../../../base/error.ts";
+import { messageOf, systemCodeOf, usage } from "../../../base/error.ts";
 import { type Address, addressText } from "../security/address.ts";
 
 const REASONS: Readonly<Record<string, string>> = {
@@ -28,7 +28,7 @@ export function listenOn(
     server.once("error", (error) => {
       const reason = REASONS[systemCodeOf(error) ?? ""] ?? messageOf(error);
       const message = `Cannot listen on ${addressText(address)}: ${reason}.`;
-      reject(new SheafError("USAGE", message, { cause: error }));
+      reject(usage(message, error));
     });
     server.listen({ host: address.host, port: address.port }, () => {
       server.removeAllListeners("error");

@@ -4,7 +4,7 @@
  * the size of splits moves a key to another part.
  */
 
-import { type InputFile, mayBeCut, type Split } from "../../../api/input.ts";
+import { type InputFile, mayBeCut, type Split, sizeOf } from "../../../api/input.ts";
 import type { SampleWindow } from "../../task/task-spec.ts";
 
 const WINDOWS = 64;
@@ -17,7 +17,7 @@ const STEP_RECORDS = 20_000;
  */
 export function fileWindows(files: readonly InputFile[], splittable: boolean): SampleWindow[] {
   const filled = files.filter((file) => file.sizeBytes > 0);
-  const totalBytes = filled.reduce((sum, file) => sum + file.sizeBytes, 0);
+  const totalBytes = sizeOf(filled);
   const windows: SampleWindow[] = [];
   let fileStart = 0;
   let next = 0;

@@ -1,6 +1,6 @@
 /** The input of a step: the job's input files, or the sorted runs that the previous step wrote. */
 
-import { asStored, type InputFile, type Split } from "../../../api/input.ts";
+import { asStored, type InputFile, type Split, sizeOf } from "../../../api/input.ts";
 import type { PipelineStep } from "../../../api/pipeline.ts";
 import type { StepLabel } from "../../../api/results/report.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
@@ -76,8 +76,4 @@ export function inputOfRuns({ step }: ReadyStep, { label, runs }: PreviousStep):
 function usesRange(step: PipelineStep): boolean {
   const { partition } = step.job.definition;
   return typeof partition !== "function" && partition.kind === "range";
-}
-
-function sizeOf(splits: readonly Split[]): number {
-  return splits.reduce((sum, split) => sum + split.sizeBytes, 0);
 }

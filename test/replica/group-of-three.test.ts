@@ -70,7 +70,7 @@ describe.each<Wiring>(["memory", "gRPC"])("a group of three over %s", (wiring) =
     const group = await groupOfThree(wiring);
     let next = 0;
     const acknowledged: number[] = [];
-    for (let death = 0; death < 3; death++) {
+    for (let deaths = 0; deaths < 3; ) {
       const leader = await group.leader();
       const enough = acknowledged.length + 200;
       // Some proposals are always pending, also when the leader dies. Each of them is applied or
@@ -84,8 +84,14 @@ describe.each<Wiring>(["memory", "gRPC"])("a group of three over %s", (wiring) =
         }
       });
       const ended = Promise.allSettled(proposing);
-      await group.bell.until(() => acknowledged.length >= enough);
+      // On a busy machine the leader may be deposed first, which ends all proposing.
+      await Promise.race([ended, group.bell.until(() => acknowledged.length >= enough)]);
+      if (acknowledged.length < enough) {
+        await insist(group, set(next++));
+        continue;
+      }
       await leader.end();
+      deaths++;
       for (const outcome of await ended) {
         expect(outcome).toMatchObject({ status: "rejected", reason: { code: "CANCELLED" } });
       }

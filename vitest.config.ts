@@ -122,7 +122,9 @@ export default defineConfig({
     experimental: { fsModuleCache: true },
     testTimeout: 60_000,
     hookTimeout: 60_000,
-    setupFiles: [join(import.meta.dirname, "test/support/equal-bytes.ts")],
+    setupFiles: ["equal-bytes.ts", "fixed-seed.ts"].map((name) =>
+      join(import.meta.dirname, "test/support", name),
+    ),
     // A second, as it is otherwise, is soon over on a busy machine.
     expect: { poll: { timeout: 30_000 } },
     projects: [

@@ -55,6 +55,7 @@ const NOT_RUN: readonly (readonly [page: string, command: string, why: string])[
     "npm run test:all",
     "npm test -- src/api/codec",
     "SHEAF_TEST_NODES=24 npm test",
+    "SHEAF_TEST_SEED=random npm test",
   ].map((command) => ["CONTRIBUTING.md", command, "this is it"] as const),
   ["CONTRIBUTING.md", "SHEAF_KERNELS=off npm test", "the engine's tests run both ways anyway"],
   ["docs/tutorial.md", "npm run build", "npm test has done so"],

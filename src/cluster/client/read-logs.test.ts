@@ -50,13 +50,15 @@ describe("readLogs", () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(texts, { maxLength: 5 }),
-        fc.array(fault, { maxLength: 20 }),
+        // A client gives up after ten streams that bring nothing new.
+        fc.array(fault, { maxLength: 20 }).filter((all) => all.filter(Boolean).length < 10),
         async (attempts, faults) => {
           const job = masters.add(`logs-${++jobs}`);
           attempts.forEach((pieces, task) => {
             for (const text of pieces) job.log(piece(job.id, task, 0, text));
           });
-          masters.nextFault = () => faults.shift();
+          const left = [...faults];
+          masters.nextFault = () => left.shift();
           const expected = attempts.map((pieces, task) => [`${task}.0`, pieces.join("")]);
           expect(await textsOf(job.id)).toEqual(Object.fromEntries(expected));
         },

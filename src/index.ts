@@ -4,6 +4,14 @@
  * docstrings.
  */
 
+// Datasets
+
+export type { AnyDataset, Dataset, Groups, Scope, Side } from "./api/dataset/dataset.ts";
+export type { By, FieldOf, Key, KeyPart, Order } from "./api/dataset/fields.ts";
+export { type FromOptions, from, resource, withParams } from "./api/dataset/from.ts";
+export type { Measure, Measures } from "./api/dataset/measures.ts";
+export { type Output, outputs, type WriteOptions } from "./api/dataset/write.ts";
+
 // Jobs
 
 export { defineJob, type Job, type JobDefinition } from "./api/job.ts";
@@ -195,7 +203,10 @@ export type {
   PhaseProgress,
   Progress,
   SlowRecord,
+  StepCall,
+  StepDescription,
   StepEnded,
+  StepInput,
   StepLabel,
   StepStarted,
   Warning,

@@ -39,6 +39,11 @@ export function rememberDefinition(definition: object, definer: (...of: never[])
   }
 }
 
+/** Records that `definition` was made by the same call as `site`. */
+export function sameDefinition(definition: object, site: object): void {
+  definitions.set(definition, definitions.get(site)!);
+}
+
 /** A file is evaluated again, so its jobs count from the beginning. */
 export function countAnew(file: string): void {
   counts.delete(file);

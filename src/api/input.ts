@@ -154,6 +154,8 @@ export interface Split {
   readonly sizeBytes: number;
   /** The first file of the whole input that is not empty; see `InputFormat.needsFirst`. */
   readonly first?: InputFile | undefined;
+  /** If the step has several inputs, each with its own map: the index of the split's input. */
+  readonly input?: number | undefined;
 }
 
 /**
@@ -283,6 +285,24 @@ export interface InputFormat<K, V> {
     head: Uint8Array,
     readHead?: (bytes: number) => Promise<Uint8Array>,
   ) => Promise<string>;
+  /**
+   * The columns that each record has, with their types as the job has declared them; undefined if
+   * only the files tell. @internal
+   */
+  readonly columns?: Readonly<Record<string, string>> | undefined;
+  /**
+   * Returns a format that gives the same records, but may leave out all other fields than these, and
+   * then does not decode them. @internal
+   */
+  readonly only?: (fields: readonly string[]) => InputFormat<K, V>;
+  /**
+   * The value that all records of a file have in a field, because a folder such as `day=2026-01-31`
+   * gives it. Undefined if that is not certain. @internal
+   */
+  readonly folderValue?: (
+    file: InputFile,
+    field: string,
+  ) => Promise<{ readonly value: unknown } | undefined>;
   /** The hosts and racks that are near a piece of a file; called by the job's driver. @internal */
   readonly locate?: (piece: InputPiece) => readonly string[];
   /** Set if the input is the output of another step: its codecs. @internal */

@@ -216,11 +216,9 @@ export class LocalStep {
     const { slot, index, answer } = this.#options.pool.run(spec);
     const { phase, task, attempt } = command;
     this.#options.recorder?.attemptStarted({ slot: index, phase, task, attempt });
-    // Two kinds of map tasks are not divided. Records that crash threads are identified by their
-    // task and ordinal, so a task with such records stays whole. If `map` is called for several
-    // records at a time, a new task would repeat some of these calls.
-    const { calls } = this.#plan.step.job.definition;
-    if (phase === "map" && calls === undefined && skipListOf(this.#job.map, task).length === 0) {
+    // Records that crash threads are identified by their
+    // task and ordinal, so a task with such records stays whole.
+    if (phase === "map" && this.#plan.mayDivide && skipListOf(this.#job.map, task).length === 0) {
       this.#slowMaps.began(task, slot);
     }
     answer
@@ -265,7 +263,7 @@ export class LocalStep {
     const warnings = result.kind === "map" ? result.warnings : [];
     for (const warning of shownWarnings(warnings, this.#inputWarnings)) this.#options.warn(warning);
     assert(result.kind === phase, "a slot answers for the attempt that it runs");
-    if (result.kind === "reduce") this.#keep(task, attempt, result.written);
+    if (result.kind === "reduce" && result.written) this.#keep(task, attempt, result.written);
     const sideFiles = this.#dividedBad.take(command, result);
     this.#plan.files.keep(this.#plan.label, { phase, task, attempt }, sideFiles);
     failedTasks?.skipped(this.#plan, spec, result.bad);

@@ -51,7 +51,7 @@ export class SequentialExecutor implements Executor {
   }
 
   async runStep(plan: StepPlan): Promise<StepOutcome> {
-    const job = plan.step.job.definition;
+    const { definition: job, params } = plan.code.job!;
     const sinks = await this.#openSinks(plan);
     let split: Split | undefined;
     let place: SequentialPlace | undefined;
@@ -62,7 +62,7 @@ export class SequentialExecutor implements Executor {
       for (const [task, next] of plan.splits.entries()) {
         split = next;
         tasks.begin("map", task);
-        const reader = openReader(job.input(plan.params), split);
+        const reader = openReader(job.input(params), split);
         yield reader;
         for (const warning of shownWarnings(reader.warnings, warnings)) warn(warning);
       }
@@ -71,7 +71,7 @@ export class SequentialExecutor implements Executor {
       if (plan.runs !== undefined) return await this.#writeRuns(plan, sinks, plan.runs);
       const counters = await runSequentially({
         job,
-        params: plan.params,
+        params,
         previous: plan.previous,
         partitions: plan.partitions,
         boundaries: await this.#sample(plan),
@@ -125,14 +125,15 @@ export class SequentialExecutor implements Executor {
   }
 
   async #openSinks(plan: StepPlan): Promise<ReduceSink[]> {
-    const { output, step, params, workDirectory: directory } = plan;
+    const { output, workDirectory: directory } = plan;
+    const { definition, params } = plan.code.job!;
     const { run } = this.#options;
     const opening = Array.from({ length: plan.partitions }, async (_, task) => {
       const outputPath = pathOf(plan, task);
       const asRecords = output.kind === "part" && output.asRecords;
       const place = { outputPath, asRecords, directory, fileName: `reduce-${task}` };
       const spec = { output: output.kind, run, task, attempt: 0, ...place };
-      return await openSink(spec, step.job.definition, params, () => undefined);
+      return await openSink(spec, definition, params, () => undefined);
     });
     return await Promise.all(opening);
   }
@@ -141,8 +142,8 @@ export class SequentialExecutor implements Executor {
     const { windows, partitions, previous } = plan;
     if (windows.length === 0 || partitions === 1) return undefined;
     const spec = { windows, partitions, previous, skip: [] };
-    const job = plan.step.job.definition;
-    return runSampleAttempt(spec, { job, params: plan.params, progress: new ProgressCells() });
+    const { definition: job, params } = plan.code.job!;
+    return runSampleAttempt(spec, { job, params, progress: new ProgressCells() });
   }
 
   #describe(
@@ -207,7 +208,7 @@ class RecordedTasks {
 
 function pathOf({ output }: StepPlan, task: number): string {
   if (output.kind === "part") return output.committer.partPath(task, 0);
-  return stepRunPath(output.location, task, 0);
+  return output.kind === "step" ? stepRunPath(output.location, task, 0) : "";
 }
 
 async function finishAll(plan: StepPlan, sinks: readonly ReduceSink[]): Promise<RunRegion[]> {
@@ -216,7 +217,7 @@ async function finishAll(plan: StepPlan, sinks: readonly ReduceSink[]): Promise<
   for (const [index, sink] of sinks.entries()) {
     const written = await sink.finish();
     if (written.kind === "step") runs.push(written.run);
-    if (output.kind === "step" || written.kind === "step") continue;
+    if (output.kind !== "part" || written.kind === "step") continue;
     const { committer } = output;
     const place = { outputPath: pathOf(plan, index), upload: committer.uploadTarget(index, 0) };
     committer.commitTask(index, 0, await uploadPart(written.part, place, () => undefined));

@@ -72,7 +72,9 @@ export class TaskSpecs {
       asRecords: isPart && output.asRecords,
       outputPath: isPart
         ? output.committer.partPath(task, attempt)
-        : stepRunPath(output.location, task, attempt),
+        : output.kind === "step"
+          ? stepRunPath(output.location, task, attempt)
+          : "",
       upload: isPart ? output.committer.uploadTarget(task, attempt) : undefined,
     };
   }

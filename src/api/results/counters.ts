@@ -39,6 +39,8 @@ export const TASK_COUNTERS = [
   "REDUCE_OUTPUT_RECORDS",
   "REDUCE_OUTPUT_BYTES",
   ...LINE_COUNTERS,
+  "JOIN_INPUT_RECORDS",
+  "JOIN_OUTPUT_RECORDS",
 ] as const;
 
 /**
@@ -65,6 +67,8 @@ export const TASK_COUNTERS = [
  *   repeated headers, units and footers
  * - `CSV_DOUBTFUL_ROWS`: rows that `csv()` read although they look like totals or comments
  * - `CSV_BACKSLASH_ROWS`: rows whose backslashes `csv()` kept although they look like escapes
+ * - `JOIN_INPUT_RECORDS`, `JOIN_OUTPUT_RECORDS`: the records that the joins of a dataset got,
+ *   without those of a side that is sent to every slot, and the records that they gave
  */
 export type TaskCounter = (typeof TASK_COUNTERS)[number];
 

@@ -49,7 +49,7 @@ export interface JobStarted {
   /** R: the number of reduce tasks, and of parts. */
   readonly partitions: number;
   readonly slots: number;
-  /** How many steps the pipeline has; 1 for a job. */
+  /** How many steps the pipeline has; 1 for a job. For a dataset, how many are expected. */
   readonly steps: number;
   /** Files among the input that are not read; absent if all are read. */
   readonly leftOut?: LeftOut;
@@ -83,9 +83,61 @@ export interface LeftOut {
 export interface StepStarted extends StepLabel {
   readonly type: "step-started";
   readonly mapTasks: number;
+  /** 0 if the step has no shuffle. */
   readonly reduceTasks: number;
   readonly inputBytes: number;
+  /** Present if the step is one of a dataset. Several such steps may run at the same time. */
+  readonly description?: StepDescription;
 }
+
+/** A step of a dataset, for people: what it reads, which lines it runs, and what it writes. */
+export interface StepDescription {
+  /** The line that stands for the step: that of its shuffle, or else that of its last call. */
+  readonly name: StepCall;
+  /** The calls that it runs, each after those that it reads; at most 100. */
+  readonly calls: readonly StepCall[];
+  readonly inputs: readonly StepInput[];
+  /** The outputs of the run that it writes, by name; an only output has the empty name. */
+  readonly outputs: readonly string[];
+  /** In a `repeat`: the round, from 1, and how many there are at most. */
+  readonly round?: { readonly number: number; readonly times: number };
+  /** How many steps the run is now expected to have. The steps of a round count once. */
+  readonly steps: number;
+}
+
+/** A call of a dataset's method. */
+export interface StepCall {
+  /** `join`, `groupBy`. */
+  readonly method: string;
+  /** `revenue.ts:14`; empty if it is not known. */
+  readonly place: string;
+  /** The text of that line, cut to 200 characters. */
+  readonly code: string;
+  /** For a join, its kind: whether one side is sent to every slot, or both are shuffled. */
+  readonly join?: "broadcast" | "shuffle";
+}
+
+/** What a step of a dataset reads. */
+export type StepInput =
+  | {
+      readonly kind: "files";
+      /** The name of the input; without one, its first path. */
+      readonly name: string;
+      /** `csv()`. */
+      readonly format: string;
+      readonly files: number;
+      readonly bytes: number;
+      /** The columns that are read; absent for all. */
+      readonly columns?: readonly string[];
+      /** What `RecordOrigin.offset` counts, if not bytes. */
+      readonly offsetUnit?: "row" | "record";
+    }
+  /** The output of an earlier step. Each slot has a `side` whole. */
+  | (StepLabel & {
+      readonly kind: "step" | "side";
+      readonly records: number;
+      readonly bytes: number;
+    });
 
 /** Identifies a run of a step. */
 export interface StepLabel {

@@ -49,7 +49,7 @@ function outputOf(result: AnyTaskResult): ReportedOutput {
     case "map":
       return { kind: "map", regions: columnsOf(result.output.regions) };
     case "reduce":
-      return result.written;
+      return result.written!;
   }
 }
 

@@ -17,6 +17,7 @@ import type { RunRegion } from "../../files/commit/region.ts";
 import type { LeftOutNames } from "../../files/find/left-out-names.ts";
 import { locateFiles } from "../../files/stores/remote-stores.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
+import { codeOfJob } from "../task/step-code.ts";
 import { AttemptFiles } from "./attempt-files.ts";
 import { throwIfCancelled, unlessCancelled } from "./cancellation.ts";
 import type { Executor, StepOutcome, StepPlan } from "./executor.ts";
@@ -150,15 +151,15 @@ class StepRunner {
     const input =
       before === undefined ? inputOfFiles(ready, files, options) : inputOfRuns(ready, before);
     const format = before === undefined ? await this.#located(ready.format) : undefined;
+    const { definition } = ready.step.job;
     const location = final ? "" : stepRuns.open(label);
     const outcome = await this.#execute({
       label,
-      step: ready.step,
-      params: ready.params,
+      code: codeOfJob({ definition, params: ready.params }),
+      mayDivide: definition.calls === undefined,
       splits: runs === undefined ? input.splits : [],
       windows: runs === undefined ? input.windows : [],
       partitions: this.#partitions,
-      offsetUnit: ready.format.offsetUnit,
       runs,
       places: () => (format === undefined ? NO_PLACES : placesOf(bundle, format, input.splits)),
       inputBytes: input.sizeBytes,

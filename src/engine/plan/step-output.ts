@@ -27,6 +27,7 @@ interface ReduceAttempt {
 
 export function stepOutputOf({ output, partitions }: StepPlan): StepOutput {
   if (output.kind === "step") return { kind: "step", path: output.location, uploads: undefined };
+  if (output.kind === "files") return { kind: "step", path: "", uploads: undefined };
   const { committer } = output;
   const first = committer.uploadTarget(0, 0);
   if (first === undefined) {

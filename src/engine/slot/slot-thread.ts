@@ -17,11 +17,9 @@ import type { JobBundle } from "../bundle/job-bundle.ts";
 import { type LoadedJob, loadBundle, loadRuntimeAhead } from "../bundle/load-bundle.ts";
 import { AttemptLog, tailOf } from "../task/attempt-log.ts";
 import { LateEmit } from "../task/emit/emit-gate.ts";
-import { type AttemptEnvironment, runMapAttempt } from "../task/map/map-attempt.ts";
 import { ProgressCells } from "../task/progress.ts";
 import { isFatal, rootCauseOf } from "../task/record-failure.ts";
-import { runReduceAttempt } from "../task/reduce/reduce-attempt.ts";
-import { runSampleAttempt } from "../task/sample-attempt.ts";
+import { type AttemptHost, codeOfJob } from "../task/step-code.ts";
 import type { AnyTaskResult, AnyTaskSpec } from "../task/task-spec.ts";
 import { exitFailure, failureOf } from "./failure-of.ts";
 import { GarbageMeter } from "./garbage-meter.ts";
@@ -205,23 +203,21 @@ async function attempt(
 ): Promise<AnyTaskResult> {
   const step = loaded.steps[spec.step];
   assert(step !== undefined, "the step of a task exists in its job");
-  const job = step.job.definition;
-  const environment: AttemptEnvironment = {
-    job,
-    params: await validateParams(job.params, job.params === undefined ? {} : params),
+  const { definition } = step.job;
+  const valid = await validateParams(definition.params, definition.params ? params : {});
+  const code = codeOfJob({ definition, params: valid });
+  const host: AttemptHost = {
     progress,
     fetchRun: (run) => whileFetching(fetchRun(run, spec, () => progress.showAlive())),
     onFailure,
   };
   if (spec.kind === "sample") {
-    const boundaries = await runSampleAttempt(spec, environment);
+    const boundaries = await code.sample(spec, host);
     log.take();
     return { kind: "sample", boundaries };
   }
   const { lastFailure, ...result } =
-    spec.kind === "map"
-      ? await runMapAttempt(spec, environment)
-      : await runReduceAttempt(spec, environment);
+    spec.kind === "map" ? await code.map(spec, host) : await code.reduce(spec, host);
   const text = log.take();
   const lastSkipped = lastFailure === undefined ? undefined : failureOf(lastFailure, bundle, text);
   return { log: text, lastSkipped, ...result };

@@ -7,7 +7,7 @@ import type { Split } from "../../api/input.ts";
 import type { Counters } from "../../api/results/counters.ts";
 import type { BadRecord, Failure, SkippedRecord } from "../../api/results/failure.ts";
 import { type Settings, settingOf } from "../../base/settings.ts";
-import type { Written } from "../../files/commit/part/written.ts";
+import type { TaskFile, Written } from "../../files/commit/part/written.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
 import type { UploadTarget } from "../../files/stores/remote-stores.ts";
 import type { MapOutput } from "../shuffle/map-output.ts";
@@ -17,6 +17,10 @@ import type { RecordFailure } from "./record-failure.ts";
 export interface TaskSpec {
   /** Index of the step in its pipeline. */
   readonly step: number;
+  /** See `StepPlan.work`. */
+  readonly work?: string | undefined;
+  /** Identifies the run of the job. It is the same for all attempts. */
+  readonly run: string;
   readonly task: number;
   readonly attempt: number;
   /** Read them with `settingOf`, because a replay of an earlier version has none. */
@@ -49,7 +53,7 @@ export interface RecordShare {
   readonly end: number;
 }
 
-/** One map attempt: a split in, R sorted regions out. */
+/** One map attempt: a split in, R sorted regions out. Without reduce tasks, R is 0. */
 export interface MapTaskSpec extends TaskSpec {
   readonly kind: "map";
   readonly split: Split;
@@ -63,15 +67,16 @@ export interface MapTaskSpec extends TaskSpec {
 /** One reduce attempt: a partition's regions in the order of their map tasks, one part out. */
 export interface ReduceTaskSpec extends TaskSpec {
   readonly kind: "reduce";
-  /** Identifies the run of the job. It is the same for all attempts. */
-  readonly run: string;
   readonly regions: readonly RunRegion[];
   /**
    * Whether the regions already hold results, which only have to be written in the output's format.
    */
   readonly passThrough: boolean;
-  /** A part of the job's output, or a run that the next step reads. */
-  readonly output: "part" | "step";
+  /**
+   * A part of the job's output, or a run that the next step reads. With "files", `work` says what
+   * the attempt writes, and `outputPath` is not used.
+   */
+  readonly output: "part" | "step" | "files";
   /** Whether the part is written as encoded records instead of in the job's output format. */
   readonly asRecords?: boolean;
   readonly outputPath: string;
@@ -96,8 +101,10 @@ export interface SampleTaskSpec extends TaskSpec {
 export type AnyTaskSpec = MapTaskSpec | ReduceTaskSpec | SampleTaskSpec;
 
 /** What all attempts of a step have in common. */
-export type StepFacts = Pick<MapTaskSpec, "step" | "previous" | "partitions" | "boundaries"> &
-  Pick<ReduceTaskSpec, "run"> & { readonly settings: Settings };
+export type StepFacts = Pick<
+  MapTaskSpec,
+  "step" | "work" | "previous" | "partitions" | "boundaries"
+> & { readonly run: string; readonly settings: Settings };
 
 /** What differs between the attempts of a task. */
 export type AttemptFacts = Pick<
@@ -112,12 +119,14 @@ export type TaskWork = WorkOf<AnyTaskSpec>;
 
 /** The spec of an attempt: for a slot of this machine, of a worker or of Spark, or for a replay. */
 export function taskSpec<Work extends TaskWork>(
-  { step, settings, previous, partitions, boundaries, run }: StepFacts,
+  facts: StepFacts,
   attempt: AttemptFacts,
   work: Work,
 ): Extract<AnyTaskSpec, Pick<Work, "kind">> {
-  const common = { step, settings, memoryBytes: settingOf(settings, "memoryBytes"), previous };
-  const ofKind = { map: { partitions, boundaries }, sample: { partitions }, reduce: { run } };
+  const { step, settings, previous, partitions, boundaries, run } = facts;
+  const memoryBytes = settingOf(settings, "memoryBytes");
+  const common = { step, work: facts.work, run, settings, memoryBytes, previous };
+  const ofKind = { map: { partitions, boundaries }, sample: { partitions }, reduce: {} };
   // V8 takes a hundred times as long for each property that follows a spread.
   const spec: TaskSpec = Object.assign(common, attempt, work as TaskWork, ofKind[work.kind]);
   return spec as Extract<AnyTaskSpec, Pick<Work, "kind">>;
@@ -134,6 +143,10 @@ interface TaskResult {
   readonly lastSkipped: Failure | undefined;
   /** What the attempt wrote to the console; usually empty. */
   readonly log: string;
+  /** What it has written for a step whose output is "files". */
+  readonly files?: readonly TaskFile[] | undefined;
+  /** A few sentences for the run to show, such as those of `RecordReader.warnings`. */
+  readonly warnings?: readonly string[] | undefined;
 }
 
 export interface MapResult extends TaskResult {
@@ -144,13 +157,12 @@ export interface MapResult extends TaskResult {
    * the end of its share.
    */
   readonly end: number;
-  /** See `RecordReader.warnings`. */
-  readonly warnings?: readonly string[] | undefined;
 }
 
 export interface ReduceResult extends TaskResult {
   readonly kind: "reduce";
-  readonly written: Written;
+  /** Undefined if the step's output is "files". */
+  readonly written: Written | undefined;
   /**
    * The keys with the most records, the largest first; up to ten. Empty if the attempt has not seen
    * each key, because WebAssembly kernels reduced whole batches.

@@ -14,7 +14,11 @@ import { stepRunName, stepRunsName } from "./part/part-name.ts";
 
 /** The path or URL of an attempt's run. `location` comes from `StepRuns.open`. */
 export function stepRunPath(location: string, task: number, attempt: number): string {
-  const name = stepRunName(task, attempt);
+  return taskFilePath(location, stepRunName(task, attempt));
+}
+
+/** The path or URL of a file that an attempt has written to a location of `StepRuns.open`. */
+export function taskFilePath(location: string, name: string): string {
   return isRemoteUrl(location) ? `${location}/${name}` : join(location, name);
 }
 

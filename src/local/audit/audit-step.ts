@@ -96,8 +96,8 @@ export function sampleOf(count: number, share: number): number[] {
 }
 
 /** Whether the job has its own sink, which would get the results twice. */
-function hasOwnSink({ step, params, output }: StepPlan): boolean {
-  return output.kind === "part" && step.job.definition.output?.(params).sink !== undefined;
+function hasOwnSink({ code: { job }, output }: StepPlan): boolean {
+  return output.kind === "part" && job?.definition.output?.(job.params).sink !== undefined;
 }
 
 /** Turns the result of an audit into warnings. */
@@ -134,7 +134,7 @@ class StepAuditor {
 
   async #differenceIn(task: AuditedTask, result: AnyTaskResult): Promise<string | undefined> {
     const { job, runs, plan } = this.#step;
-    const { key, value, result: resultCodec } = plan.step.job.definition;
+    const { key, value, result: resultCodec } = plan.code.job!.definition;
     if (result.kind === "map") {
       const { path, regions } = job.map.tasks[task.task]!.result as MapOutput;
       for (const [partition, region] of regions.entries()) {
@@ -145,7 +145,7 @@ class StepAuditor {
       return undefined;
     }
     assert(result.kind === "reduce", "only map and reduce tasks are audited");
-    const { written } = result;
+    const written = result.written!;
     if (written.kind === "step") {
       return await firstDifference(runs[task.task]!, written.run, { key, value: resultCodec });
     }
@@ -160,13 +160,13 @@ class StepAuditor {
    * and writes its records as runs, which can be compared.
    */
   async #differenceInRecords(task: AuditedTask): Promise<string | undefined> {
-    const { key, result: value } = this.#step.plan.step.job.definition;
+    const { key, result: value } = this.#step.plan.code.job!.definition;
     const runs: RunRegion[] = [];
     try {
       for (let time = 0; time < 2; time++) {
         const spec = this.#specOf(task) as ReduceTaskSpec;
         const { result } = await this.#repeat({ ...spec, output: "step" });
-        if (result?.kind !== "reduce" || result.written.kind !== "step") return undefined;
+        if (result?.kind !== "reduce" || result.written?.kind !== "step") return undefined;
         runs.push(result.written.run);
       }
       return await firstDifference(runs[0]!, runs[1]!, { key, value });

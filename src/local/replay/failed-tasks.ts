@@ -92,16 +92,17 @@ export class FailedTasks {
   }
 
   #note(
-    { label, offsetUnit, step }: StepPlan,
+    { label, code }: StepPlan,
     spec: AnyTaskSpec,
     error: string | undefined,
     records: readonly ReplayableRecord[],
   ): void {
-    if (spec.kind === "sample") return;
+    if (spec.kind === "sample" || code.job === undefined) return;
+    const offsetUnit = spec.kind === "map" ? code.formatOf(spec.split).offsetUnit : undefined;
     const name = `${label.step}.${label.iteration}/${spec.kind}/${spec.task}`;
     this.#tasks.delete(name);
     const task = { label, spec, offsetUnit, error, records };
-    this.#tasks.set(name, { task, definition: step.job.definition, kept: undefined });
+    this.#tasks.set(name, { task, definition: code.job.definition, kept: undefined });
     if (this.#tasks.size > TASKS_MAX) this.#tasks.delete(this.#tasks.keys().next().value!);
   }
 

@@ -211,13 +211,14 @@ export class SparkStep {
     const { output } = this.#plan;
     this.#partitions.records[task] = regions.records;
     this.#partitions.bytes[task] = regions.bytes;
+    if (output.kind === "files") return;
     if (output.kind === "step") {
-      assert(written.kind === "step", "a task of an earlier step writes a run");
+      assert(written?.kind === "step", "a task of an earlier step writes a run");
       // The result has the attempt's local path, but the file may have been uploaded since.
       this.#runs[task] = { ...written.run, path: stepRunPath(output.location, task, file) };
       return;
     }
-    assert(written.kind === "part", "a task of the last step writes a part");
+    assert(written?.kind === "part", "a task of the last step writes a part");
     // Tells the committer to look for uploads of this partition: an attempt that never reported may
     // have begun one, which must be aborted.
     output.committer.uploadTarget(task, file);

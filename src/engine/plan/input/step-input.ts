@@ -11,7 +11,7 @@ import { splitsOfFiles } from "./file-splits.ts";
 import { fileWindows, pieceWindows, stepWindows } from "./sample-windows.ts";
 
 /** Splits in input order, and the pieces that are sampled for a range partitioner. */
-export interface StepInput {
+export interface PlannedInput {
   readonly splits: readonly Split[];
   readonly windows: readonly SampleWindow[];
   readonly sizeBytes: number;
@@ -22,7 +22,7 @@ export function inputOfFiles(
   ready: ReadyStep,
   found: readonly InputFile[],
   options: ResolvedOptions,
-): StepInput {
+): PlannedInput {
   const files = ready.format.takesStored ? found.map(asStored) : found;
   const withFirst = firstAdder(ready, files);
   const splits = splitsOfFiles(ready, files, options).map(withFirst);
@@ -50,7 +50,7 @@ export interface PreviousStep {
 }
 
 /** The input of a later step: a split for each run that is not empty. */
-export function inputOfRuns({ step }: ReadyStep, { label, runs }: PreviousStep): StepInput {
+export function inputOfRuns({ step }: ReadyStep, { label, runs }: PreviousStep): PlannedInput {
   const splits: Split[] = [];
   const iteration = label.iteration > 1 ? `, iteration ${label.iteration}` : "";
   let records = 0;

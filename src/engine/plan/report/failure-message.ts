@@ -41,7 +41,7 @@ export async function describeJobFailure(
   const paragraphs = [headline(jobFailure, last), describeFailure(failure)];
   if (record !== undefined) {
     const split = phase === "map" ? plan.splits[task] : undefined;
-    paragraphs.push(describeRecord(record, split, plan.offsetUnit));
+    paragraphs.push(describeRecord(record, split, split && plan.code.formatOf(split).offsetUnit));
   }
   if (failure.logTail !== "") {
     const lines = cutToEnd(failure.logTail, CONSOLE_CHARS_MAX);
@@ -159,9 +159,9 @@ async function recordOf(
 }
 
 function adviceFor(
-  { reason, phase, failure }: JobFailure,
+  { reason, phase, task, failure }: JobFailure,
   shown: RecordOrigin | undefined,
-  { step, params, skippedMax }: StepPlan,
+  { code, splits, skippedMax }: StepPlan,
 ): string | undefined {
   const isBrokenFile = failure.code === "INPUT_CORRUPT";
   if (reason === "skipped" || (isBrokenFile && skippedMax > 0)) {
@@ -169,7 +169,7 @@ function adviceFor(
   }
   if (isBrokenFile) return `To skip such files, ${SKIP_FILES}`;
   if (failure.record === undefined) return undefined;
-  if (phase === "map" && step.job.definition.input(params).wholeFiles === true) {
+  if (phase === "map" && code.formatOf(splits[task]!).wholeFiles === true) {
     return `To skip a whole file when its record fails, ${SKIP_FILES}`;
   }
   // This advice also holds if the record was not found: its ordinal is enough to skip it.

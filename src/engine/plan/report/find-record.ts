@@ -36,17 +36,17 @@ export interface RecordNumber {
  */
 export async function findRecord(
   { phase, task, ordinal }: RecordNumber,
-  { step, params, splits, workDirectory, skippedMax }: StepPlan,
+  { code, splits, workDirectory, skippedMax }: StepPlan,
   regionsOf: ((partition: number) => readonly RunRegion[]) | undefined,
 ): Promise<RecordOrigin | undefined> {
-  const { definition } = step.job;
   if (phase === "map") {
-    const format = definition.input(params);
+    const format = code.formatOf(splits[task]!);
     // Reading a `source()` calls the job's own code, which must run in a slot.
     if (format.pieces !== undefined) return undefined;
     return await locateRecord(format, splits[task]!, ordinal, workDirectory, skippedMax > 0);
   }
-  return regionsOf && (await locateGroup(definition, regionsOf(task), ordinal));
+  const { job } = code;
+  return job && regionsOf && (await locateGroup(job.definition, regionsOf(task), ordinal));
 }
 
 /**

@@ -36,3 +36,22 @@ export interface PartUpload extends BegunUpload {
 export type Written =
   | { readonly kind: "part"; readonly part: WrittenPart }
   | { readonly kind: "step"; readonly run: RunRegion };
+
+/**
+ * A run or a part that an attempt has written to a folder that all machines share. Its step's plan
+ * knows the folder. The file is complete, and no other attempt uses its name.
+ */
+export interface TaskFile {
+  /** The index of the step's output that it belongs to. */
+  readonly output: number;
+  /** Its name in the folder. */
+  readonly name: string;
+  readonly records: number;
+  readonly bytes: number;
+  /** Of a run, the size of its largest block; 0 for a part. */
+  readonly blockBytesMax: number;
+  /** Of a part, its CRC-32 as eight hexadecimal digits; empty for a run. */
+  readonly crc32: string;
+  /** Of a partitioned output's part, its folder, such as `day=2026-01-31`; otherwise empty. */
+  readonly folder: string;
+}

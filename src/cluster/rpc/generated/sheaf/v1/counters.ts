@@ -74,6 +74,10 @@ export interface TaskCounters {
   csvDoubtfulRows: number;
   /** Rows whose backslashes it has kept although they look like escapes. */
   csvBackslashRows: number;
+  /** Records that the joins of a dataset got, without those of a side that every slot has. */
+  joinInputRecords: number;
+  /** Records that they gave. */
+  joinOutputRecords: number;
 }
 
 function createBaseCounters(): Counters {
@@ -217,6 +221,8 @@ function createBaseTaskCounters(): TaskCounters {
     csvOtherLines: 0,
     csvDoubtfulRows: 0,
     csvBackslashRows: 0,
+    joinInputRecords: 0,
+    joinOutputRecords: 0,
   };
 }
 
@@ -287,6 +293,12 @@ export const TaskCounters: MessageFns<TaskCounters> = {
     }
     if (message.csvBackslashRows !== 0) {
       writer.uint32(176).uint64(message.csvBackslashRows);
+    }
+    if (message.joinInputRecords !== 0) {
+      writer.uint32(184).uint64(message.joinInputRecords);
+    }
+    if (message.joinOutputRecords !== 0) {
+      writer.uint32(192).uint64(message.joinOutputRecords);
     }
     return writer;
   },
@@ -478,6 +490,22 @@ export const TaskCounters: MessageFns<TaskCounters> = {
             }
 
             message.csvBackslashRows = longToNumber(reader.uint64());
+            continue;
+          }
+          case 23: {
+            if (tag !== 184) {
+              break;
+            }
+
+            message.joinInputRecords = longToNumber(reader.uint64());
+            continue;
+          }
+          case 24: {
+            if (tag !== 192) {
+              break;
+            }
+
+            message.joinOutputRecords = longToNumber(reader.uint64());
             continue;
           }
         }

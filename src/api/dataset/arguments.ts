@@ -1,0 +1,67 @@
+/**
+ * Checks the arguments of a dataset's methods, because not every program is type-checked. Each
+ * error is thrown while the program is loaded, and so shows the line of the call.
+ */
+
+import { jobInvalid, type SheafError } from "../../base/error.ts";
+import { show } from "../../base/wording/show.ts";
+import type { DatasetNode, Picker, SortOrder, UserFunction } from "./nodes.ts";
+
+export function wrongArgument(
+  call: string,
+  wanted: string,
+  given: unknown,
+  but = ", not",
+): SheafError {
+  return jobInvalid(`${call} takes ${wanted}${but} ${show(given)}.`);
+}
+
+export function checkFunction(call: string, given: unknown): UserFunction {
+  if (typeof given !== "function") throw wrongArgument(call, "a function", given);
+  return given as UserFunction;
+}
+
+export function checkBy(call: string, given: unknown): Picker {
+  if (typeof given === "string" || typeof given === "function") return given as Picker;
+  throw wrongArgument(call, "the name of a field, or a function of the record", given);
+}
+
+export function checkFields(call: string, given: readonly unknown[]): string[] {
+  const wrong = given.findIndex((name) => typeof name !== "string");
+  if (given.length > 0 && wrong === -1) return [...new Set(given as string[])];
+  throw wrongArgument(call, "the names of fields, one after the other", given[wrong]);
+}
+
+export function checkCount(call: string, given: unknown, least: number): number {
+  if (Number.isSafeInteger(given) && (given as number) >= least) return given as number;
+  throw wrongArgument(call, `a whole number, ${least} or more`, given);
+}
+
+export function checkOrders(given: readonly unknown[]): SortOrder[] {
+  const wanted = 'the name of a field, a function, or { descending: "name" }';
+  if (given.length === 0) throw wrongArgument("sortBy()", wanted, undefined);
+  return given.map((order) => {
+    const isDescending = typeof order === "object" && order !== null && "descending" in order;
+    const by = isDescending ? order.descending : order;
+    if (typeof by === "string" || typeof by === "function")
+      return { by, isDescending } as SortOrder;
+    throw wrongArgument("sortBy()", wanted, order);
+  });
+}
+
+/** The node of a dataset. */
+export function nodeOf(call: string, given: unknown, wanted = "a dataset"): DatasetNode {
+  const { kind, node } = (given ?? {}) as { kind?: unknown; node?: DatasetNode };
+  if (kind === "dataset" && node !== undefined) return node;
+  if (kind === "groups") {
+    throw jobInvalid(
+      `${call} takes ${wanted}, and groupBy() alone is none yet. Add .count(), .aggregate(), ` +
+        ".take() or .flatMap().",
+    );
+  }
+  throw wrongArgument(
+    call,
+    Array.isArray(given) ? `${wanted}, such as from([...])` : wanted,
+    given,
+  );
+}

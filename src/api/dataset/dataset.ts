@@ -1,0 +1,179 @@
+/**
+ * The types of datasets, as users see them. A dataset is written like an array, and runs as
+ * MapReduce. This is the idea of FlumeJava (Chambers et al., PLDI 2010). `methods.ts` builds the
+ * nodes behind these types.
+ */
+
+import type { CallOptions } from "../calls.ts";
+import type { Context } from "../context.ts";
+import type { OutputFormat } from "../output.ts";
+import type { By, FieldOf, Flat, Key, KeyPart, Order, SameKey, ValueOf } from "./fields.ts";
+import type { Measure, Measures, Results } from "./measures.ts";
+import type { Output, WriteOptions } from "./write.ts";
+
+/** The second argument of your functions: `count`, and what `using` has named. */
+export type Scope<Used> = Pick<Context, "count"> & Used;
+
+/** A value that each slot has whole: a small dataset, or a resource. `using` gives it a name. */
+export interface Side<V> {
+  readonly kind: "side";
+  /** Never set; only for type inference. @internal */
+  readonly types?: { readonly value: V };
+}
+
+type Values<S> = { readonly [Name in keyof S]: S[Name] extends Side<infer V> ? V : never };
+
+/** A dataset of any records. */
+export interface AnyDataset {
+  readonly kind: "dataset";
+}
+
+/** Records in groups, as `groupBy` returns them. K has the fields of the key. */
+export interface Groups<K, T, Used> {
+  /** One record for each group: the fields of its key, then the measures. */
+  aggregate<M extends Record<string, Measure<unknown>>>(
+    measures: (of: Measures<T>) => M,
+  ): Dataset<Flat<Omit<K, keyof M> & Results<M>>>;
+  /** One record for each group: the fields of its key, and `count`. */
+  count(): Dataset<Flat<Omit<K, "count"> & { count: number }>>;
+  /** Orders the records within each group: a secondary sort. */
+  sortBy(...orders: Order<T>[]): Groups<K, T, Used>;
+  /** The first records of each group. */
+  take(count: number): Dataset<T>;
+  /** Reduce. `records` can be read once, and may be more than fits in memory. */
+  flatMap<U>(f: (key: K, records: Iterable<T>, scope: Scope<Used>) => Iterable<U>): Dataset<U>;
+}
+
+/**
+ * Records of type T, in an order. Nothing is read or computed until a run needs it.
+ *
+ * A record is made of texts, numbers, bigints, booleans, dates, bytes, `null` and `undefined`,
+ * arrays, plain objects, maps and sets. It needs no codec. A function may not change a record that
+ * it is given if another branch reads the same dataset.
+ *
+ * Methods that work on one record at a time keep the order. Of the others, only `sortBy` promises a
+ * certain order; the rest have the same one in each run, on each machine.
+ *
+ * @example
+ * ```ts
+ * import { csv, from } from "sheaf";
+ *
+ * const orders = from(csv({ columns: { customer: "int", amount: "number" } }), { name: "orders" });
+ * const customers = from(csv({ columns: { id: "int", country: "string" } }), { name: "customers" });
+ *
+ * export default orders
+ *   .join(customers, "customer", "id")
+ *   .groupBy(([, customer]) => ({ country: customer.country }))
+ *   .aggregate((of) => ({ orders: of.count(), revenue: of.sum(([order]) => order.amount) }))
+ *   .sortBy({ descending: "revenue" });
+ * ```
+ */
+export interface Dataset<T, Used = unknown> extends AnyDataset {
+  /** Never set; only for type inference. @internal */
+  readonly types?: { readonly record: T };
+  /** What `f` returns for each record. */
+  map<U>(f: (record: T, scope: Scope<Used>) => U): Dataset<U, Used>;
+  /** All that `f` returns or yields for each record. */
+  flatMap<U>(f: (record: T, scope: Scope<Used>) => Iterable<U>): Dataset<U, Used>;
+  /** The records for which `f` is true. */
+  filter<U extends T>(f: (record: T, scope: Scope<Used>) => record is U): Dataset<U, Used>;
+  filter(f: (record: T, scope: Scope<Used>) => boolean): Dataset<T, Used>;
+  /**
+   * The records for whose value of a field `f` is true. If folders such as `day=2026-01-31` give
+   * that field, those that `f` rules out are not read. So `f` must depend on the value alone.
+   */
+  filter<Name extends keyof T & string>(
+    name: Name,
+    f: (value: T[Name], scope: Scope<Used>) => boolean,
+  ): Dataset<T, Used>;
+  /** Records with only these fields. */
+  select<Names extends keyof T & string>(...names: Names[]): Dataset<Flat<Pick<T, Names>>, Used>;
+  /** As `map`, for a function that waits: it is called for several records at a time. */
+  mapAsync<U>(
+    f: (record: T, scope: Scope<Used>) => Promise<U>,
+    options?: CallOptions,
+  ): Dataset<U, Used>;
+  /**
+   * For a model or an API that takes many records at once. `f` gets up to `size` records, and
+   * returns one result for each. By default, each task makes one call at a time.
+   */
+  mapBatches<U>(
+    size: number,
+    f: (records: T[], scope: Scope<Used>) => readonly U[] | Promise<readonly U[]>,
+    options?: CallOptions,
+  ): Dataset<U, Used>;
+  /** Gives these values to the functions that follow, for as long as `Used` stays in the type. */
+  using<S extends Record<string, Side<unknown>>>(sides: S): Dataset<T, Used & Values<S>>;
+  /** These records, and then those of the others. */
+  concat(...others: Dataset<T>[]): Dataset<T>;
+  /** The first records. After `sortBy`, each task keeps only that many, and sorts no others. */
+  take(count: number): Dataset<T>;
+
+  /** Groups the records by some of their fields. `null` and `undefined` are one key. */
+  groupBy<Names extends FieldOf<T, KeyPart>>(...names: Names[]): Groups<Pick<T, Names>, T, Used>;
+  /** Groups the records by the fields of the object that `key` returns. */
+  groupBy<K extends Record<string, KeyPart>>(key: (record: T) => K): Groups<K, T, Used>;
+  /** One record of measures, also of an empty dataset. */
+  aggregate<M extends Record<string, Measure<unknown>>>(
+    measures: (of: Measures<T, undefined>) => M,
+  ): Dataset<Flat<Results<M>>>;
+  /** The first record of each key; without a key, of each value. */
+  distinct(by?: By<T, Key>): Dataset<T>;
+  /** Sorts, and keeps the order of equal records. Texts by their UTF-8; missing values last. */
+  sortBy(...orders: Order<T>[]): Dataset<T>;
+  /** A pair for each two records with equal keys. A key with a missing part matches nothing. */
+  join<U, const B extends By<T, Key>>(
+    other: Dataset<U>,
+    key: B,
+    otherKey: By<U, SameKey<T, B>>,
+  ): Dataset<[T, U]>;
+  /** As `join`, and a pair with `undefined` for each record of this dataset without a match. */
+  leftJoin<U, const B extends By<T, Key>>(
+    other: Dataset<U>,
+    key: B,
+    otherKey: By<U, SameKey<T, B>>,
+  ): Dataset<[T, U | undefined]>;
+  /** As `join`, and a pair with `undefined` for each record of either dataset without a match. */
+  fullJoin<U, const B extends By<T, Key>>(
+    other: Dataset<U>,
+    key: B,
+    otherKey: By<U, SameKey<T, B>>,
+  ): Dataset<[T | undefined, U | undefined]>;
+  /** The records that have a match, each once. */
+  semiJoin<U, const B extends By<T, Key>>(
+    other: Dataset<U>,
+    key: B,
+    otherKey: By<U, SameKey<T, B>>,
+  ): Dataset<T>;
+  /** The records that have no match. */
+  antiJoin<U, const B extends By<T, Key>>(
+    other: Dataset<U>,
+    key: B,
+    otherKey: By<U, SameKey<T, B>>,
+  ): Dataset<T>;
+
+  /**
+   * Applies `round` to its own result: `times` times, or until `while` gives no record. `round` and
+   * `while` are called once, and describe every round. What does not depend on `before` is computed
+   * once.
+   */
+  repeat(
+    round: (before: Dataset<T>) => Dataset<T>,
+    options: {
+      readonly times: number;
+      readonly while?: (after: Dataset<T>, before: Dataset<T>) => AnyDataset;
+    },
+  ): Dataset<T>;
+
+  /** All records, for `using`. They must fit in the memory of a slot. */
+  asArray(): Side<readonly T[]>;
+  /** All records by their keys, for `using`. Two records with one key are an error. */
+  asMap<const B extends By<T, string | number | bigint>>(
+    key: B,
+  ): Side<ReadonlyMap<ValueOf<T, B>, T>>;
+
+  /** Says how to write it. Without this, the output's name decides, and a folder gets NDJSON. */
+  write(options: WriteOptions<T>): Output;
+  /** Hands the records to a `sinkOutput()`, each as the value of the key `undefined`. */
+  write(sink: OutputFormat<undefined, T>): Output;
+}

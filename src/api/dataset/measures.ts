@@ -1,0 +1,122 @@
+/**
+ * Measures: what `aggregate` computes for each group. No result depends on how the input was
+ * divided. This file has their types and their descriptions; `engine/flow/` computes them.
+ */
+
+import { show } from "../../base/wording/show.ts";
+import { rememberDefinition } from "../defined-in.ts";
+import { checkNames } from "../format-options.ts";
+import { checkBy, checkFunction, wrongArgument } from "./arguments.ts";
+import type { By, Key, KeyPart, Missing, ValueOf } from "./fields.ts";
+import type { MeasureKind, MeasureNode } from "./nodes.ts";
+
+/** One result for each group, as a method of {@link Measures} describes it. R is its type. */
+export interface Measure<R> {
+  readonly kind: "measure";
+  /** Never set; only for type inference. @internal */
+  readonly types?: { readonly result: R };
+}
+
+export type Results<M> = { [Name in keyof M]: M[Name] extends Measure<infer R> ? R : never };
+
+/** The result is missing if all values may be. */
+type OrMissing<V, R> = [Extract<V, Missing>] extends [never] ? R : R | undefined;
+type Numeric<T> = By<T, number | Missing>;
+/** A missing result is always `undefined`. */
+type Present<V> = OrMissing<V, Exclude<V, Missing>>;
+
+/**
+ * What `aggregate` hands to its function. As in SQL, `null` and `undefined` are passed over, except
+ * by `first`, `last` and `list`. None is the result where there may be no record at all.
+ */
+export interface Measures<T, None = never> {
+  /** The number of records, or of those for which `where` is true. */
+  count(where?: (record: T) => boolean): Measure<number>;
+  /** The exact number of different values. They need not fit in memory. */
+  countDistinct(by: By<T, Key>): Measure<number>;
+  /** The exact sum of the numbers, rounded once; 0 without any. */
+  sum(by: Numeric<T>): Measure<number>;
+  /** The exact sum, divided by the number of values. */
+  average<const B extends Numeric<T>>(by: B): Measure<OrMissing<ValueOf<T, B>, number> | None>;
+  /** Of a sample; undefined for fewer than two values. */
+  standardDeviation(by: Numeric<T>): Measure<number | undefined>;
+  /**
+   * The value below which this share of the values lies: 0.5 for the median. Between two values it
+   * is interpolated. The values need not fit in memory. `error` is the relative error that you
+   * would accept; the result is exact, and so within any.
+   */
+  quantile<const B extends Numeric<T>>(
+    by: B,
+    share: number,
+    options?: { readonly error?: number },
+  ): Measure<OrMissing<ValueOf<T, B>, number> | None>;
+  /** The least value, in the order of `sortBy`. */
+  min<const B extends By<T, KeyPart>>(by: B): Measure<Present<ValueOf<T, B>> | None>;
+  /** The greatest value, in the order of `sortBy`. */
+  max<const B extends By<T, KeyPart>>(by: B): Measure<Present<ValueOf<T, B>> | None>;
+  /** The value of the first record, in the order of the dataset. */
+  first<const B extends By<T, unknown>>(by: B): Measure<ValueOf<T, B> | None>;
+  /** The value of the last record, in the order of the dataset. */
+  last<const B extends By<T, unknown>>(by: B): Measure<ValueOf<T, B> | None>;
+  /** The values of all records, in the order of the dataset; at most 32 MB for one group. */
+  list<const B extends By<T, unknown>>(by: B): Measure<ValueOf<T, B>[]>;
+}
+
+interface MeasureObject extends Measure<unknown> {
+  readonly node: Omit<MeasureNode, "name">;
+}
+
+function method(kind: MeasureKind): (...given: unknown[]) => MeasureObject {
+  const call = `of.${kind}()`;
+  return function measure(by, share, options) {
+    const site = {};
+    rememberDefinition(site, measure);
+    if (kind === "count") {
+      const where = by === undefined ? undefined : checkFunction(call, by);
+      return { kind: "measure", node: { kind, by: where, site } };
+    }
+    if (kind !== "quantile")
+      return { kind: "measure", node: { kind, by: checkBy(call, by), site } };
+    if (typeof share !== "number" || !(share >= 0 && share <= 1)) {
+      throw wrongArgument(call, "a share from 0 to 1, such as 0.5 for the median", share);
+    }
+    checkNames(call, options ?? {}, ["error"]);
+    return { kind: "measure", node: { kind, by: checkBy(call, by), share, site } };
+  };
+}
+
+const KINDS: readonly MeasureKind[] = [
+  ...(["count", "countDistinct", "sum", "average", "standardDeviation", "quantile"] as const),
+  ...(["min", "max", "first", "last", "list"] as const),
+];
+const OF = Object.freeze(Object.fromEntries(KINDS.map((kind) => [kind, method(kind)])));
+/** The shuffle numbers the measures of a group in one byte. */
+const MEASURES_MAX = 250;
+
+/** Calls the function that `aggregate` was given. @throws SheafError `JOB_INVALID`. */
+export function measuresOf(describe: unknown): MeasureNode[] {
+  const example = "(of) => ({ orders: of.count() })";
+  if (typeof describe !== "function") {
+    throw wrongArgument("aggregate()", `a function such as ${example}`, describe);
+  }
+  const described: unknown = describe(OF);
+  if (typeof described !== "object" || described === null || isMeasure(described)) {
+    const wanted = `a function that returns an object of measures, such as ${example}`;
+    throw wrongArgument("aggregate()", wanted, isMeasure(described) ? "one measure" : described);
+  }
+  const entries = Object.entries(described);
+  if (entries.length > MEASURES_MAX) {
+    throw wrongArgument("aggregate()", `at most ${MEASURES_MAX} measures`, entries.length);
+  }
+  return entries.map(([name, measure]) => {
+    if (isMeasure(measure)) return { name, ...measure.node };
+    const wanted =
+      `a measure for ${show(name)}, such as of.sum("amount"). To compute with measures, add a ` +
+      "map() after it. It was given";
+    throw wrongArgument("aggregate()", wanted, measure, "");
+  });
+}
+
+function isMeasure(value: unknown): value is MeasureObject {
+  return (value as Partial<MeasureObject> | null | undefined)?.kind === "measure";
+}

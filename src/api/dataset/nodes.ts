@@ -1,0 +1,160 @@
+/**
+ * What a dataset is inside: one node for each call of a method, which points to the nodes that it
+ * reads. Every thread loads the same module and so builds the same nodes; no function is ever sent.
+ * `engine/graph/` turns them into steps, and `local/dataset-model.ts` says what they mean.
+ */
+
+import type { CallSettings } from "../calls.ts";
+import type { InputFormat } from "../input.ts";
+import type { OutputSink } from "../output.ts";
+import type { Schema } from "../params.ts";
+import type { WriteOptions } from "./write.ts";
+
+export type UserFunction = (...args: unknown[]) => unknown;
+/** A field's name, or a function of the record. */
+export type Picker = string | UserFunction;
+/** An object that `rememberDefinition` knows, so that `stackOf` gives the user's line. */
+export type Site = object;
+
+export interface SortOrder {
+  readonly by: Picker;
+  readonly isDescending: boolean;
+}
+
+export type MeasureKind =
+  | "count"
+  | "countDistinct"
+  | "sum"
+  | "average"
+  | "standardDeviation"
+  | "quantile"
+  | "min"
+  | "max"
+  | "first"
+  | "last"
+  | "list";
+
+export interface MeasureNode {
+  readonly name: string;
+  readonly kind: MeasureKind;
+  /** For `count`, its condition, if it has one. */
+  readonly by: Picker | undefined;
+  readonly share?: number;
+  readonly site: Site;
+}
+
+/** The names of fields, or a function that returns an object. */
+export interface GroupKey {
+  readonly by: readonly string[] | UserFunction;
+  readonly site: Site;
+}
+
+export type JoinKind = "join" | "leftJoin" | "fullJoin" | "semiJoin" | "antiJoin";
+
+export type SideNode =
+  | { readonly kind: "array"; readonly of: DatasetNode; readonly site: Site }
+  | { readonly kind: "map"; readonly of: DatasetNode; readonly by: Picker; readonly site: Site }
+  | {
+      readonly kind: "resource";
+      readonly open: () => unknown;
+      readonly close: ((value: unknown) => unknown) | undefined;
+      readonly site: Site;
+    };
+
+/** What `using` has named. */
+export type Sides = ReadonlyMap<string, SideNode>;
+
+/** A call that reads one dataset. */
+type Unary = { readonly parent: DatasetNode } & (
+  | { readonly kind: "map" | "flatMap"; readonly f: UserFunction; readonly sides: Sides }
+  | {
+      readonly kind: "filter";
+      readonly f: UserFunction;
+      readonly sides: Sides;
+      /** Set if `f` gets only the value of this field. */
+      readonly field: string | undefined;
+    }
+  | { readonly kind: "select"; readonly names: readonly string[] }
+  | {
+      readonly kind: "calls";
+      readonly f: UserFunction;
+      readonly sides: Sides;
+      /** The records of one call of `mapBatches`; undefined for `mapAsync`. */
+      readonly batchRecords: number | undefined;
+      readonly calls: CallSettings;
+    }
+  | { readonly kind: "take"; readonly count: number }
+  | { readonly kind: "distinct"; readonly by: Picker | undefined }
+  | { readonly kind: "sort"; readonly orders: readonly SortOrder[] }
+  | {
+      readonly kind: "aggregate";
+      /** Undefined for one record of the whole dataset. */
+      readonly key: GroupKey | undefined;
+      readonly measures: readonly MeasureNode[];
+      /** The order within a group, which `first`, `last` and `list` see. */
+      readonly orders: readonly SortOrder[];
+    }
+  | {
+      readonly kind: "groups";
+      readonly key: GroupKey;
+      readonly orders: readonly SortOrder[];
+      /** The function of `flatMap`, or the count of `take`. */
+      readonly each: UserFunction | number;
+      readonly sides: Sides;
+    }
+  | {
+      readonly kind: "repeat";
+      /** Stands for the result of the round before; in the first round, for `parent`. */
+      readonly before: DatasetNode;
+      readonly after: DatasetNode;
+      readonly condition: DatasetNode | undefined;
+      readonly times: number;
+    }
+);
+
+export type NodeFields =
+  | Unary
+  | {
+      readonly kind: "files";
+      readonly format: InputFormat<unknown, unknown>;
+      readonly name: string | undefined;
+      readonly paths: readonly string[];
+      readonly withKeys: boolean;
+    }
+  | { readonly kind: "records"; readonly records: readonly unknown[] }
+  | { readonly kind: "concat"; readonly parents: readonly DatasetNode[] }
+  | {
+      readonly kind: "join";
+      readonly how: JoinKind;
+      readonly left: DatasetNode;
+      readonly right: DatasetNode;
+      readonly key: Picker;
+      readonly otherKey: Picker;
+    }
+  | { readonly kind: "before" }
+  | ParamsFields;
+
+/** `withParams`. What `build` returns takes the place of this node. */
+export interface ParamsFields {
+  readonly kind: "params";
+  readonly schema: Schema<unknown, unknown>;
+  readonly build: UserFunction;
+}
+
+export type DatasetNode = NodeFields & {
+  /** The method's name, for messages. */
+  readonly method: string;
+  readonly site: Site;
+};
+
+/** How a dataset is written. */
+export type Written = WriteOptions<Record<string, string>> | { sink: OutputSink<unknown, unknown> };
+
+export type OutputNode =
+  | {
+      readonly kind: "write";
+      readonly of: DatasetNode;
+      readonly how: Written;
+      readonly site: Site;
+    }
+  | { readonly kind: "outputs"; readonly named: ReadonlyMap<string, OutputNode | DatasetNode> };

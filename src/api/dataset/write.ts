@@ -1,0 +1,94 @@
+/** What a run of a dataset writes: one output, or several with names. */
+
+import { jobInvalid } from "../../base/error.ts";
+import { show } from "../../base/wording/show.ts";
+import { rememberDefinition } from "../defined-in.ts";
+import { checkNames, oneOf } from "../format-options.ts";
+import type { OutputFormat } from "../output.ts";
+import { checkFields, nodeOf, wrongArgument } from "./arguments.ts";
+import type { AnyDataset } from "./dataset.ts";
+import type { FieldOf, KeyPart } from "./fields.ts";
+import type { DatasetNode, OutputNode, Written } from "./nodes.ts";
+
+const FORMATS = ["csv", "tsv", "ndjson", "json", "parquet", "text"] as const;
+
+/** The options of a dataset's `write`. */
+export interface WriteOptions<T> {
+  readonly format: "csv" | "tsv" | "ndjson" | "json" | "parquet" | "text";
+  /** Folders such as `day=2026-01-31/`, as Hive, Spark and DuckDB read them. */
+  readonly partitionBy?: readonly FieldOf<T, KeyPart>[];
+}
+
+/** What a run writes. A module exports this by default, or a dataset. */
+export interface Output {
+  readonly kind: "output";
+}
+
+/** Checks the argument of `write`. @throws SheafError `JOB_INVALID`. */
+export function writtenOf(given: unknown): Written {
+  const { sink, formatter, name } = (given ?? {}) as Partial<OutputFormat<unknown, unknown>>;
+  if (sink !== undefined) return { sink };
+  const wanted = 'options such as { format: "csv" }, or a sinkOutput()';
+  if (formatter !== undefined) throw jobInvalid(`write() takes ${wanted}, not ${name}.`);
+  if (typeof given !== "object" || given === null) throw wrongArgument("write()", wanted, given);
+  checkNames("write()", given, ["format", "partitionBy"]);
+  const options = given as WriteOptions<Record<string, string>>;
+  oneOf("write()", "format", options.format ?? "", FORMATS);
+  const { partitionBy = [] } = options;
+  if (!Array.isArray(partitionBy)) {
+    throw wrongArgument("partitionBy", 'a list of fields, such as ["day"]', partitionBy);
+  }
+  if (partitionBy.length > 0) checkFields("partitionBy", partitionBy);
+  return { ...options };
+}
+
+/** A name that is the same folder in every store, and that no reader takes for a hidden one. */
+const OUTPUT_NAME = /^[\p{L}\p{N}][\p{L}\p{N}_.-]{0,99}$/u;
+
+/**
+ * Several outputs of one run. Each gets a folder of its name inside the run's output, and all
+ * appear at once. What they have in common is computed once.
+ *
+ * @throws SheafError `JOB_INVALID` for a name that cannot be that of a folder.
+ * @example
+ * ```ts
+ * import { from, outputs, text } from "sheaf";
+ *
+ * const lines = from(text()).map((line) => ({ line, isError: line.includes("ERROR") }));
+ *
+ * export default outputs({
+ *   errors: lines.filter(({ isError }) => isError).write({ format: "csv" }),
+ *   counts: lines.groupBy("isError").count(),
+ * });
+ * ```
+ */
+export function outputs(named: Readonly<Record<string, Output | AnyDataset>>): Output {
+  const isObject = typeof named === "object" && named !== null && !Array.isArray(named);
+  const entries = isObject && typeof named.kind !== "string" ? Object.entries(named) : [];
+  if (entries.length === 0) {
+    throw wrongArgument("outputs()", "datasets by name, such as { good, rejected }", named);
+  }
+  const nodes = new Map<string, OutputNode | DatasetNode>();
+  const folders = new Set<string>();
+  for (const [name, given] of entries) {
+    if (!OUTPUT_NAME.test(name) || name.endsWith(".") || folders.has(name.toLowerCase())) {
+      throw jobInvalid(
+        `outputs() cannot make a folder ${show(name)}. A name has up to 100 letters, digits, "_", ` +
+          '"-" and ".", begins with a letter or a digit, and differs from the others in more ' +
+          "than case.",
+      );
+    }
+    folders.add(name.toLowerCase());
+    nodes.set(name, outputNodeOf("outputs()", given));
+  }
+  const output = { kind: "output", node: { kind: "outputs", named: nodes } } as const;
+  rememberDefinition(output, outputs);
+  return Object.freeze(output);
+}
+
+/** The node of an output or of a dataset. */
+export function outputNodeOf(call: string, given: unknown): OutputNode | DatasetNode {
+  const { kind, node } = (given ?? {}) as { kind?: unknown; node?: OutputNode };
+  if (kind === "output" && node !== undefined) return node;
+  return nodeOf(call, given, "a dataset or an output");
+}

@@ -1,0 +1,50 @@
+/**
+ * The code that the tasks of a step run. A job of `defineJob` and a step of a dataset both become
+ * this, so slots and executors need not know which of the two they have.
+ */
+
+import type { InputFormat, Split } from "../../api/input.ts";
+import type { ErasedDefinition } from "../../api/job.ts";
+import { type AttemptEnvironment, runMapAttempt } from "./map/map-attempt.ts";
+import { runReduceAttempt } from "./reduce/reduce-attempt.ts";
+import { runSampleAttempt } from "./sample-attempt.ts";
+import type {
+  Attempted,
+  MapResult,
+  MapTaskSpec,
+  ReduceResult,
+  ReduceTaskSpec,
+  SampleTaskSpec,
+} from "./task-spec.ts";
+
+/** What the thread that runs an attempt gives it. */
+export type AttemptHost = Omit<AttemptEnvironment, "job" | "params">;
+
+/** A job of `defineJob`, with the params that its schema has returned. */
+export interface StepJob {
+  readonly definition: ErasedDefinition;
+  readonly params: unknown;
+}
+
+export interface StepCode {
+  map(spec: MapTaskSpec, host: AttemptHost): Promise<Attempted<MapResult>>;
+  reduce(spec: ReduceTaskSpec, host: AttemptHost): Promise<Attempted<ReduceResult>>;
+  /** Returns the boundaries between the partitions of a sorted output. */
+  sample(spec: SampleTaskSpec, host: AttemptHost): Promise<Uint8Array[]>;
+  /** The format that reads a split of the step, to find a record again. */
+  formatOf(split: Split): InputFormat<unknown, unknown>;
+  /** Set if the step has codecs, with which its keys and values can be shown. */
+  readonly job?: StepJob | undefined;
+}
+
+/** The code of a step that is a job. */
+export function codeOfJob(job: StepJob): StepCode {
+  const { definition, params } = job;
+  return {
+    map: (spec, host) => runMapAttempt(spec, { ...host, job: definition, params }),
+    reduce: (spec, host) => runReduceAttempt(spec, { ...host, job: definition, params }),
+    sample: (spec, host) => runSampleAttempt(spec, { ...host, job: definition, params }),
+    formatOf: () => definition.input(params),
+    job,
+  };
+}

@@ -6,12 +6,13 @@
 
 import type { AttemptLabel } from "../api/context.ts";
 import type { Counters } from "../api/results/counters.ts";
+import type { StepLabel } from "../api/results/report.ts";
 import type { AttemptMetrics } from "../engine/task/attempt-metrics.ts";
 import type { KeyCount } from "../engine/task/task-spec.ts";
 import type { Region } from "../files/commit/region.ts";
 import type { AttemptOutcome } from "./attempt-table.ts";
 
-/** An attempt of the running step. */
+/** An attempt of a running step. */
 export interface StartedAttempt extends AttemptLabel {
   /** The index of its slot among all slots of the step. */
   readonly slot: number;
@@ -36,7 +37,8 @@ export interface EndedAttempt extends AttemptLabel {
   readonly keys?: readonly KeyCount[] | undefined;
 }
 
+/** Several steps may run at once, so each call names its step. */
 export interface AttemptRecorder {
-  attemptStarted(attempt: StartedAttempt): void;
-  attemptEnded(attempt: EndedAttempt): void;
+  attemptStarted(step: StepLabel, attempt: StartedAttempt): void;
+  attemptEnded(step: StepLabel, attempt: EndedAttempt): void;
 }

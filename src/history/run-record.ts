@@ -6,7 +6,7 @@
 
 import type { Counters } from "../api/results/counters.ts";
 import type { Failure, RecordOrigin } from "../api/results/failure.ts";
-import type { StepLabel } from "../api/results/report.ts";
+import type { StepDescription, StepLabel } from "../api/results/report.ts";
 import type { RunSummary } from "../api/results/run-summary.ts";
 import type { Finding } from "./finding.ts";
 
@@ -29,6 +29,7 @@ export interface RunRecord extends RunSummary {
   readonly output: string;
   /** `--memory`: the buffer memory of one slot. */
   readonly memoryBytes: number;
+  /** In the order of their starts. Of a long run, the first round and the last ones are kept. */
   readonly steps: readonly StepRecord[];
   /** The user counters. */
   readonly userCounters: Readonly<Record<string, number>>;
@@ -51,6 +52,8 @@ export function ranHere({ isLocal, on }: Pick<RunRecord, "isLocal" | "on">): boo
 export interface StepRecord extends StepLabel {
   /** The name of the step, or of the job if it has only one. */
   readonly name: string;
+  /** Present if the step is one of a dataset. Then its name is the line that the user wrote. */
+  readonly description?: StepDescription;
   readonly state: "running" | "succeeded" | "failed" | "cancelled";
   /** When the step started, counted from the submission of the run. */
   readonly startMs: number;

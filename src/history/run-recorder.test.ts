@@ -36,9 +36,9 @@ function attempt(
   ended: Partial<EndedAttempt> = {},
 ): void {
   const name = { phase: "map" as const, task: 0, attempt: 0, ...started };
-  recorder.attemptStarted({ slot: 0, ...name });
+  recorder.attemptStarted(LABEL, { slot: 0, ...name });
   nowMs += lastsMs;
-  recorder.attemptEnded({ outcome: "succeeded", ...name, ...ended });
+  recorder.attemptEnded(LABEL, { outcome: "succeeded", ...name, ...ended });
 }
 
 function begin(): void {
@@ -85,7 +85,7 @@ describe("RunRecorder", () => {
     begin();
     const metrics = { ...NO_METRICS, gcMs: 5, writeMs: 10, spills: 2, memoryBytes: 2 ** 20 };
     attempt({ slot: 1 }, 100, { metrics });
-    recorder.attemptStarted({ slot: 0, phase: "map", task: 1, attempt: 0 });
+    recorder.attemptStarted(LABEL, { slot: 0, phase: "map", task: 1, attempt: 0 });
     nowMs += 30;
     const [step] = recorder.read().steps;
     expect(step).toMatchObject({ ...LABEL, name: "word-count", startMs: 50, elapsedMs: 130 });
@@ -202,7 +202,7 @@ describe("RunRecorder", () => {
     ["CANCELLED", "cancelled"],
   ])("has the step in which a run ended with %s, and kills what still ran", (code, state) => {
     begin();
-    recorder.attemptStarted({ slot: 0, phase: "map", task: 1, attempt: 0 });
+    recorder.attemptStarted(LABEL, { slot: 0, phase: "map", task: 1, attempt: 0 });
     nowMs += 10;
     recorder.event({ type: "job-ended", ok: false, error: { code, message: "no" } });
     const run = recorder.read();

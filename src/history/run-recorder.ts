@@ -4,12 +4,13 @@
  */
 
 import type { Counters } from "../api/results/counters.ts";
-import type { JobEnded, JobEvent, StepStarted } from "../api/results/report.ts";
+import type { JobEnded, JobEvent, StepLabel, StepStarted } from "../api/results/report.ts";
 import { packageFacts } from "../base/package-facts.ts";
 import { cut } from "../base/wording/cut.ts";
 import type { AttemptRecorder, EndedAttempt, StartedAttempt } from "./attempt-recorder.ts";
 import { findingsOf } from "./findings.ts";
-import type { RunRecord, RunState, StepRecord } from "./run-record.ts";
+import type { PhaseCount, RunRecord, RunState, StepRecord } from "./run-record.ts";
+import { fileReadsOf, labelKey, stepName } from "./step-graph.ts";
 import { StepRecorder, type StepSums } from "./step-recorder.ts";
 
 /** The fields of the record that are known before the run starts. */
@@ -18,7 +19,7 @@ export type RunFacts = Pick<
   "id" | "name" | "command" | "inputs" | "output" | "memoryBytes" | "isLocal" | "on" | "priority"
 >;
 
-/** The number of steps that are kept. A longer pipeline keeps its last ones. */
+/** The number of steps that are kept. A longer run keeps its first round and its last ones. */
 const STEPS_MAX = 1000;
 const WARNINGS_MAX = 100;
 const TEXT_CHARS_MAX = 8000;
@@ -29,8 +30,10 @@ export class RunRecorder implements AttemptRecorder {
   readonly #nowMs: () => number;
   readonly #submittedMs: number;
   readonly #warnings: string[] = [];
-  readonly #steps: StepRecord[] = [];
-  #step: StepRecorder | undefined;
+  /** In the order of their starts. */
+  readonly #steps: (StepRecord | StepRecorder)[] = [];
+  /** By `labelKey`. */
+  readonly #running = new Map<string, StepRecorder>();
   #workers: StepRecord["workers"] | undefined;
   #state: RunState = "waiting";
   /** The last result of `read` after the end of the run. Its findings take time to compute. */
@@ -42,7 +45,8 @@ export class RunRecorder implements AttemptRecorder {
   #files = 0;
   /** The number of records that the ended steps have skipped. */
   #skipped = 0;
-  #userCounters: Counters["user"] = {};
+  /** The user counters of the last run of each step; at the end, those of the result. */
+  readonly #userCounters = new Map<number, Counters["user"]>();
   #sums = { inputRecords: 0, inputBytes: 0, outputRecords: 0, outputBytes: 0 };
 
   /**
@@ -80,11 +84,11 @@ export class RunRecorder implements AttemptRecorder {
       case "step-started":
         return this.#startStep(event);
       case "progress":
-        return this.#step?.progressed(event);
+        return this.#step(event)?.progressed(event);
       case "attempt-failed":
-        return this.#step?.failed(event);
+        return this.#step(event)?.failed(event);
       case "step-ended":
-        return this.#endStep("succeeded", event.counters);
+        return this.#endStep(event, "succeeded", event.counters);
       case "job-ended":
         return this.#end(event);
     }
@@ -96,21 +100,21 @@ export class RunRecorder implements AttemptRecorder {
     this.#final = undefined;
   }
 
-  /** Sets the workers of the next step. By default, the only worker is this machine. */
+  /** Sets the workers of the next steps. By default, the only worker is this machine. */
   setNextWorkers(workers: StepRecord["workers"]): void {
     this.#workers = workers;
   }
 
-  setTotals(sums: StepSums): void {
-    this.#step?.setTotals(sums);
+  setTotals(step: StepLabel, sums: StepSums): void {
+    this.#step(step)?.setTotals(sums);
   }
 
-  attemptStarted(attempt: StartedAttempt): void {
-    this.#step?.attemptStarted(attempt);
+  attemptStarted(step: StepLabel, attempt: StartedAttempt): void {
+    this.#step(step)?.attemptStarted(attempt);
   }
 
-  attemptEnded(attempt: EndedAttempt): void {
-    this.#step?.attemptEnded(attempt);
+  attemptEnded(step: StepLabel, attempt: EndedAttempt): void {
+    this.#step(step)?.attemptEnded(attempt);
   }
 
   /** Returns the record as it is now. */
@@ -121,26 +125,28 @@ export class RunRecorder implements AttemptRecorder {
   }
 
   #readNow(): RunRecord {
-    const step = this.#step;
-    const running = step?.read();
-    const steps = running === undefined ? this.#steps : [...this.#steps, running];
+    const running = [...this.#running.values()];
+    const steps = this.#steps.map((step) => (step instanceof StepRecorder ? step.read() : step));
+    const silentMs = Math.max(0, ...running.map((step) => step.silentMs ?? 0));
     const record: RunRecord = {
       ...this.#facts,
       state: this.#state,
       submittedMs: this.#submittedMs,
       ...(this.#endedMs !== undefined && { endedMs: this.#endedMs }),
-      ...(step !== undefined && {
-        progress: { map: step.phase("map"), reduce: step.phase("reduce") },
-        failingTasks: step.failingTasks,
-        ...(step.silentMs !== undefined && { silentMs: step.silentMs }),
+      ...(running.length > 0 && {
+        progress: { map: phaseOf(running, "map"), reduce: phaseOf(running, "reduce") },
+        failingTasks: running.reduce((sum, step) => sum + step.failingTasks, 0),
+        ...(silentMs > 0 && { silentMs }),
       }),
-      sums: running === undefined ? this.#sums : this.#sumsWith(running),
-      skippedRecords: this.#skipped + (step?.skippedRecords ?? 0),
+      sums: steps
+        .filter(({ state }) => state === "running")
+        .reduce((sums, step) => this.#sumsWith(sums, step), this.#sums),
+      skippedRecords: running.reduce((sum, step) => sum + step.skippedRecords, this.#skipped),
       ...(this.#error !== undefined && { error: this.#error }),
       sheaf: packageFacts().version,
       files: this.#files,
-      steps: [...steps],
-      userCounters: this.#userCounters,
+      steps,
+      userCounters: shownCounters(this.#userCounters.values()),
       warnings: [...this.#warnings],
       findings: [],
     };
@@ -148,38 +154,61 @@ export class RunRecorder implements AttemptRecorder {
     return { ...record, findings, ...(findings[0] && { remark: findings[0].remark }) };
   }
 
-  #startStep(event: StepStarted): void {
-    const name = this.#stepCount === 1 ? this.#facts.name : `step ${event.step + 1}`;
-    const workers = this.#workers ?? [{ name: "this machine", slots: this.#slots }];
-    const startMs = Math.round(this.#nowMs()) - this.#submittedMs;
-    this.#step = new StepRecorder(event, { name, startMs, workers }, this.#nowMs);
+  #step(label: StepLabel): StepRecorder | undefined {
+    return this.#running.get(labelKey(label));
   }
 
-  #endStep(state: StepRecord["state"], counters?: Counters): void {
-    const step = this.#step;
+  #startStep(event: StepStarted): void {
+    const isOnly = this.#stepCount === 1 && event.description === undefined;
+    const name = isOnly ? this.#facts.name : stepName(event);
+    const workers = this.#workers ?? [{ name: "this machine", slots: this.#slots }];
+    const startMs = Math.round(this.#nowMs()) - this.#submittedMs;
+    const step = new StepRecorder(event, { name, startMs, workers }, this.#nowMs);
+    const again = this.#step(event);
+    if (again !== undefined) this.#steps.splice(this.#steps.lastIndexOf(again), 1);
+    this.#running.set(labelKey(event), step);
+    this.#steps.push(step);
+  }
+
+  #endStep(label: StepLabel, state: StepRecord["state"], counters?: Counters): void {
+    const step = this.#step(label);
     if (step === undefined) return;
     step.end(state, counters?.task);
     const record = step.read();
-    this.#sums = this.#sumsWith(record);
+    this.#sums = this.#sumsWith(this.#sums, record);
     this.#skipped += step.skippedRecords;
-    this.#step = undefined;
-    this.#steps.push(record);
-    if (this.#steps.length > STEPS_MAX) this.#steps.shift();
-    if (counters !== undefined) this.#userCounters = shownCounters(counters.user);
+    this.#running.delete(labelKey(label));
+    this.#steps[this.#steps.lastIndexOf(step)] = record;
+    if (this.#steps.length > STEPS_MAX) this.#forgetStep();
+    if (counters !== undefined) this.#userCounters.set(label.step, counters.user);
+  }
+
+  /** The first run of each step shows how the steps are connected, so it is forgotten last. */
+  #forgetStep(): void {
+    const ended = this.#steps.filter((step): step is StepRecord => !(step instanceof StepRecorder));
+    const older = ended.slice(0, Math.ceil(ended.length / 2));
+    const step = older.find(({ iteration }) => iteration > 1) ?? older[0]!;
+    this.#steps.splice(this.#steps.indexOf(step), 1);
   }
 
   #end({ ok, result, error }: JobEnded): void {
     const isCancelled = error?.code === "CANCELLED";
     this.#state = ok ? "succeeded" : isCancelled ? "cancelled" : "failed";
-    this.#endStep(isCancelled ? "cancelled" : "failed");
+    const running = [...this.#running.values()];
+    // If one of several steps fails, the others are cancelled.
+    const guilty = running.filter(({ hasFailed }) => hasFailed);
+    for (const step of running) {
+      const hasFailed = !isCancelled && (guilty.length === 0 || guilty.includes(step));
+      this.#endStep(step.label, hasFailed ? "failed" : "cancelled");
+    }
     this.#endedMs = Math.round(this.#nowMs());
     if (error !== undefined) {
       this.#error = { code: error.code, message: cut(error.message, TEXT_CHARS_MAX) };
     }
     if (result === undefined) return;
     const { parts, counters, skippedRecords } = result;
-    const { user } = counters;
-    this.#userCounters = shownCounters(user);
+    this.#userCounters.clear();
+    this.#userCounters.set(0, counters.user);
     this.#skipped = skippedRecords;
     this.#sums = {
       ...this.#sums,
@@ -188,26 +217,38 @@ export class RunRecorder implements AttemptRecorder {
     };
   }
 
-  /** The first step reads the input of the run, and the last one writes its output. */
-  #sumsWith({ step, iteration, counters }: StepRecord): RunRecord["sums"] {
-    const isFirst = step === 0 && iteration === 1;
-    const isLast = step === this.#stepCount - 1;
+  /** The last step of a pipeline writes the output. That of a dataset is known at the end. */
+  #sumsWith(sums: RunRecord["sums"], record: StepRecord): RunRecord["sums"] {
+    const { step, counters, description } = record;
+    const { records, bytes } = fileReadsOf(record, counters);
     return {
-      ...this.#sums,
-      ...(isFirst && {
-        inputRecords: counters.MAP_INPUT_RECORDS,
-        inputBytes: counters.MAP_INPUT_BYTES,
-      }),
-      ...(isLast && {
-        outputRecords: counters.REDUCE_OUTPUT_RECORDS,
-        outputBytes: counters.REDUCE_OUTPUT_BYTES,
-      }),
+      ...sums,
+      inputRecords: sums.inputRecords + records,
+      inputBytes: sums.inputBytes + bytes,
+      ...(description === undefined &&
+        step === this.#stepCount - 1 && {
+          outputRecords: counters.REDUCE_OUTPUT_RECORDS,
+          outputBytes: counters.REDUCE_OUTPUT_BYTES,
+        }),
     };
   }
 }
 
-function shownCounters(user: Counters["user"]): Counters["user"] {
-  return Object.fromEntries(Object.entries(user).slice(0, USER_COUNTERS_SHOWN_MAX));
+function phaseOf(steps: readonly StepRecorder[], phase: "map" | "reduce"): PhaseCount {
+  const counts = steps.map((step) => step.phase(phase));
+  return {
+    completed: counts.reduce((sum, { completed }) => sum + completed, 0),
+    tasks: counts.reduce((sum, { tasks }) => sum + tasks, 0),
+  };
+}
+
+function shownCounters(ofSteps: Iterable<Counters["user"]>): Counters["user"] {
+  const sums = new Map<string, number>();
+  for (const [name, count] of [...ofSteps].flatMap((user) => Object.entries(user))) {
+    if (sums.size >= USER_COUNTERS_SHOWN_MAX && !sums.has(name)) continue;
+    sums.set(name, (sums.get(name) ?? 0) + count);
+  }
+  return Object.fromEntries(sums);
 }
 
 /** A clock that starts at the time of day, and does not jump when somebody sets the system's clock. */

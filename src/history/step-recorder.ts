@@ -9,7 +9,7 @@ import {
   TASK_COUNTERS,
   zeroTaskCounters,
 } from "../api/results/counters.ts";
-import type { AttemptEnded, Progress, StepStarted } from "../api/results/report.ts";
+import type { AttemptEnded, Progress, StepLabel, StepStarted } from "../api/results/report.ts";
 import type { KeyCount } from "../engine/task/task-spec.ts";
 import type { EndedAttempt, StartedAttempt } from "./attempt-recorder.ts";
 import { type AttemptRow, packAttempts } from "./attempt-table.ts";
@@ -66,6 +66,7 @@ export class StepRecorder {
   #progress: Progress | undefined;
   #slowest: StepRecord["slowestRecord"];
   #ended: StepRecord | undefined;
+  #hasFailed = false;
 
   /** `nowMs` is any clock that never goes back. */
   constructor(started: StepStarted, facts: StepSetup, nowMs: () => number) {
@@ -115,6 +116,7 @@ export class StepRecorder {
   failed({ phase, task, attempt, retry, failure }: AttemptEnded): void {
     this.#failures.add(failure, { phase, task, attempt, retry });
     if (retry) this.#failing.add(taskKey({ phase, task }));
+    this.#hasFailed = !retry;
   }
 
   progressed(progress: Progress): void {
@@ -132,6 +134,15 @@ export class StepRecorder {
     if (counters !== undefined) this.#setCounters(counters);
     this.#ended = { ...this.read(), state, ...(counters !== undefined && { counters }) };
     this.#rows.length = 0;
+  }
+
+  get label(): StepLabel {
+    return this.#started;
+  }
+
+  /** Whether the task of the latest failed attempt does not run again. */
+  get hasFailed(): boolean {
+    return this.#hasFailed;
   }
 
   /** The number of tasks that have failed and are being retried. */
@@ -161,7 +172,7 @@ export class StepRecorder {
 
   read(): StepRecord {
     if (this.#ended !== undefined) return this.#ended;
-    const { step, iteration } = this.#started;
+    const { step, iteration, description } = this.#started;
     const elapsedMs = Math.round(this.#nowMs() - this.#beganMs);
     const running = [...this.#running.values()].map((attempt) =>
       rowOf(attempt, { outcome: "running" }, elapsedMs),
@@ -170,6 +181,7 @@ export class StepRecorder {
       step,
       iteration,
       ...this.#facts,
+      ...(description !== undefined && { description }),
       state: "running",
       elapsedMs,
       maps: this.phase("map").tasks,

@@ -215,7 +215,7 @@ export class LocalStep {
     const spec = this.#specs.of(command);
     const { slot, index, answer } = this.#options.pool.run(spec);
     const { phase, task, attempt } = command;
-    this.#options.recorder?.attemptStarted({ slot: index, phase, task, attempt });
+    this.#options.recorder?.attemptStarted(this.#plan.label, { slot: index, phase, task, attempt });
     // Records that crash threads are identified by their
     // task and ordinal, so a task with such records stays whole.
     if (phase === "map" && this.#plan.mayDivide && skipListOf(this.#job.map, task).length === 0) {
@@ -240,7 +240,10 @@ export class LocalStep {
       answer.type === "succeeded" &&
       answer.result.kind === "map" &&
       answer.result.end > this.#shares.of(task).end;
-    this.#options.recorder?.attemptEnded(recordedEnd(command, answer, hasExceededShare));
+    this.#options.recorder?.attemptEnded(
+      this.#plan.label,
+      recordedEnd(command, answer, hasExceededShare),
+    );
     if (answer.type === "failed") {
       const { failure, fatal, log } = answer;
       if (failure.code === "THREAD_DIED") this.#slowMaps.threadDied();

@@ -55,7 +55,7 @@ export class SequentialExecutor implements Executor {
     const sinks = await this.#openSinks(plan);
     let split: Split | undefined;
     let place: SequentialPlace | undefined;
-    const tasks = new RecordedTasks(this.#options.recorder);
+    const tasks = new RecordedTasks(this.#options.recorder, plan.label);
     const { warn } = this.#options;
     const warnings = new Set<string>();
     const readers = function* (): Generator<RecordReader<unknown, unknown>> {
@@ -187,21 +187,24 @@ export class SequentialExecutor implements Executor {
 /** Reports the tasks to the recorder, as attempts that run one after the other in slot 0. */
 class RecordedTasks {
   readonly #recorder: AttemptRecorder | undefined;
+  readonly #step: StepPlan["label"];
   #current: AttemptLabel | undefined;
 
-  constructor(recorder: AttemptRecorder | undefined) {
+  constructor(recorder: AttemptRecorder | undefined, step: StepPlan["label"]) {
     this.#recorder = recorder;
+    this.#step = step;
   }
 
   /** Starts a task, and records the previous task as succeeded. */
   begin(phase: "map" | "reduce", task: number): void {
     this.end("succeeded");
     this.#current = { phase, task, attempt: 0 };
-    this.#recorder?.attemptStarted({ slot: 0, ...this.#current });
+    this.#recorder?.attemptStarted(this.#step, { slot: 0, ...this.#current });
   }
 
   end(outcome: EndedAttempt["outcome"]): void {
-    if (this.#current !== undefined) this.#recorder?.attemptEnded({ ...this.#current, outcome });
+    if (this.#current !== undefined)
+      this.#recorder?.attemptEnded(this.#step, { ...this.#current, outcome });
     this.#current = undefined;
   }
 }

@@ -6,6 +6,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packAttempts, unpackAttempts } from "../attempt-table.ts";
+import { elapsedMsOf } from "../findings/step-facts.ts";
 import { findingsOf } from "../findings.ts";
 import { unpackRun } from "../run-file.ts";
 import type { RunRecord, StepRecord } from "../run-record.ts";
@@ -28,7 +29,6 @@ export function readLive(folder: string): RunRecord | undefined {
  */
 export function abandonedRecord(record: RunRecord): RunRecord {
   const { progress, failingTasks, silentMs, remark, ...rest } = record;
-  const last = record.steps.at(-1);
   const error = {
     code: "THREAD_DIED",
     message: "The process of the run has died: somebody killed it, or the machine stopped.",
@@ -38,7 +38,7 @@ export function abandonedRecord(record: RunRecord): RunRecord {
     state: "failed",
     error,
     steps: record.steps.map(abandonedStep),
-    endedMs: record.submittedMs + (last === undefined ? 0 : last.startMs + last.elapsedMs),
+    endedMs: record.submittedMs + elapsedMsOf(record),
   };
   const findings = findingsOf(ended);
   return { ...ended, findings, ...(findings[0] && { remark: findings[0].remark }) };

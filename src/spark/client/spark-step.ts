@@ -109,7 +109,7 @@ export class SparkStep {
     const { splits, partitions, runs } = this.#plan;
     const reportProgress = () => {
       const hasReduced = this.#attempts.phases.reduce.completed.size > 0;
-      if (hasReduced) recorder?.setTotals({ partitions: this.#partitions });
+      if (hasReduced) recorder?.setTotals(this.#plan.label, { partitions: this.#partitions });
       onEvent(this.#progress.read());
     };
     const ticker = setInterval(reportProgress, PROGRESS_INTERVAL_MS);

@@ -149,13 +149,18 @@ export class StepAttempts {
       progress: undefined,
     });
     const slot = this.#options.slots.slotOf(sparkTask.runner);
-    this.#options.recorder?.attemptStarted({ ...label, slot, isBackup, agoMs });
+    this.#options.recorder?.attemptStarted(this.#options.plan.label, {
+      ...label,
+      slot,
+      isBackup,
+      agoMs,
+    });
     return attempt;
   }
 
   #end({ label, sparkTask }: AttemptOnExecutor, how: Omit<EndedAttempt, keyof AttemptLabel>): void {
     this.running.delete(sparkTask.sparkId);
-    this.#options.recorder?.attemptEnded({ ...label, ...how });
+    this.#options.recorder?.attemptEnded(this.#options.plan.label, { ...label, ...how });
   }
 
   #reportFailure(

@@ -58,6 +58,7 @@ class RecordBuilder {
   #next = 0;
   #journal: AttemptJournal | undefined;
   #hasStep = false;
+  #label: StepLabel = { step: 0, iteration: 1 };
 
   constructor(run: FinishedRun, slice: WorkSlice) {
     this.#run = run;
@@ -81,11 +82,12 @@ class RecordBuilder {
     await this.#playUntil(endsStep ? Number.POSITIVE_INFINITY : timeMs);
     this.#nowMs = Math.max(this.#nowMs, timeMs);
     if (event.type === "step-started") this.#beginStep(event);
-    if (event.type === "step-ended") this.recorder.setTotals({ partitions: this.#received() });
+    if (event.type === "step-ended")
+      this.recorder.setTotals(this.#label, { partitions: this.#received() });
     if (event.type === "job-ended") await this.#sumTasks();
     if (endsStep) {
       const { slowest, failedCounters } = this.#journal ?? {};
-      this.recorder.setTotals({ slowest, failedCounters });
+      this.recorder.setTotals(this.#label, { slowest, failedCounters });
     }
     this.recorder.event(event);
     if (endsStep) this.#hasStep = false;
@@ -96,13 +98,17 @@ class RecordBuilder {
     await this.#playUntil(Number.POSITIVE_INFINITY);
     await this.#sumTasks();
     this.#nowMs = Math.max(this.#nowMs, nowMs);
-    this.recorder.setTotals({ slowest, failedCounters: this.#journal?.failedCounters });
+    this.recorder.setTotals(this.#label, {
+      slowest,
+      failedCounters: this.#journal?.failedCounters,
+    });
     if (progress !== undefined) this.recorder.event(progress);
   }
 
   #beginStep(label: StepLabel): void {
     const journal = journalOf(this.#run, label);
     this.#hasStep = true;
+    this.#label = label;
     this.#next = 0;
     this.#attempts = [];
     this.#journal = journal;
@@ -126,21 +132,29 @@ class RecordBuilder {
   #play({ attempt: played, slot, startMs }: PlacedAttempt): void {
     const { phase, task, attempt, isBackup, outcome, measures } = played;
     this.#nowMs = this.#beganMs + startMs;
-    this.recorder.attemptStarted({ phase, task, attempt, slot, isBackup });
+    this.recorder.attemptStarted(this.#label, { phase, task, attempt, slot, isBackup });
     this.#nowMs = this.#beganMs + played.endedMs;
     if (outcome === "running") return;
     const metrics = measures && metricsOf(measures);
     const waitMs = measures?.waitMs ?? 0;
     const isReduced = phase === "reduce" && outcome === "succeeded";
     const keys = isReduced ? this.#journal!.keys.filter(({ partition }) => partition === task) : [];
-    this.recorder.attemptEnded({ phase, task, attempt, outcome, metrics, waitMs, keys });
+    this.recorder.attemptEnded(this.#label, {
+      phase,
+      task,
+      attempt,
+      outcome,
+      metrics,
+      waitMs,
+      keys,
+    });
   }
 
   /** Adds up the counters of the tasks, because a running or aborted step has no totals. */
   async #sumTasks(): Promise<void> {
     const { last } = this.#run;
     if (this.#hasStep && last !== undefined)
-      this.recorder.setTotals(await sumsOfTasks(last.tasks, this.#slice));
+      this.recorder.setTotals(this.#label, await sumsOfTasks(last.tasks, this.#slice));
   }
 
   /**

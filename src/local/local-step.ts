@@ -20,13 +20,8 @@ import {
 } from "../engine/plan/report/failure-message.ts";
 import { shownWarnings } from "../engine/plan/report/input-warnings.ts";
 import { sampleBoundaries } from "../engine/plan/sample-boundaries.ts";
-import { apply } from "../engine/scheduler/apply.ts";
 import type { AssignTask } from "../engine/scheduler/command.ts";
-import type { Liveness } from "../engine/scheduler/liveness/liveness.ts";
-import { PlanMemory } from "../engine/scheduler/plan/memory.ts";
-import { plan } from "../engine/scheduler/plan.ts";
 import {
-  emptyState,
   hasEnded,
   idleCount,
   type JobFailure,
@@ -35,11 +30,12 @@ import {
 } from "../engine/scheduler/state.ts";
 import type { SlotAnswer } from "../engine/slot/slot-message.ts";
 import type { AnyTaskSpec } from "../engine/task/task-spec.ts";
-import type { Written } from "../files/commit/part/written.ts";
+import type { TaskFile, Written } from "../files/commit/part/written.ts";
 import type { RunRegion } from "../files/commit/region.ts";
 import type { AttemptRecorder } from "../history/attempt-recorder.ts";
 import { type AuditResult, auditStep } from "./audit/audit-step.ts";
 import { DividedBadRecords } from "./divided-bad-records.ts";
+import type { LocalScheduler, ScheduledStep } from "./local-scheduler.ts";
 import { MapShares } from "./map-shares.ts";
 import { ProcessorUse } from "./processor-use.ts";
 import { StepProgressMeter } from "./progress-meter.ts";
@@ -47,11 +43,7 @@ import { recordedEnd } from "./recorded-attempt.ts";
 import type { FailedTasks } from "./replay/failed-tasks.ts";
 import type { SlotPool } from "./slot-pool.ts";
 import { SlowMaps } from "./slow-maps.ts";
-import { HERE, submitStep } from "./submit-step.ts";
 import { TaskSpecs } from "./task-specs.ts";
-
-/** How often progress is reported while tasks run. */
-const PROGRESS_INTERVAL_MS = 100;
 
 /** The options of the executor. */
 export interface ThreadExecutorOptions {
@@ -72,7 +64,8 @@ export interface ThreadExecutorOptions {
 }
 
 /** A running step. */
-export class LocalStep {
+export class LocalStep implements ScheduledStep {
+  isReady = false;
   readonly #options: ThreadExecutorOptions;
   readonly #plan: StepPlan;
   readonly #shares: MapShares;
@@ -80,18 +73,25 @@ export class LocalStep {
   readonly #dividedBad: DividedBadRecords;
   readonly #processors: ProcessorUse;
   readonly #specs: TaskSpecs;
-  readonly #state = emptyState();
-  readonly #memory = new PlanMemory();
+  readonly #scheduler: LocalScheduler;
   readonly #job: JobState;
   readonly #meter: StepProgressMeter;
   readonly #counters: Counters[] = [];
   readonly #runs: RunRegion[] = [];
+  /** The files of the winning attempts, by task. */
+  readonly #files = { map: [] as (readonly TaskFile[])[], reduce: [] as (readonly TaskFile[])[] };
   readonly #directory: string;
   #resolve!: (outcome: StepOutcome) => void;
   #reject!: (reason: unknown) => void;
   readonly #inputWarnings = new Set<string>();
 
-  constructor(options: ThreadExecutorOptions, stepPlan: StepPlan, directory: string) {
+  constructor(
+    options: ThreadExecutorOptions,
+    scheduler: LocalScheduler,
+    stepPlan: StepPlan,
+    directory: string,
+  ) {
+    this.#scheduler = scheduler;
     this.#options = options;
     this.#directory = directory;
     const shares = new MapShares(stepPlan.splits);
@@ -106,10 +106,7 @@ export class LocalStep {
         return shares.splits;
       },
     };
-    this.#job = submitStep(this.#state, stepPlan, {
-      slots: options.pool.size,
-      attemptsMax: settingOf(options.settings, "maxAttempts"),
-    });
+    this.#job = scheduler.submit(stepPlan, settingOf(options.settings, "maxAttempts"), this);
     const { settings, run } = options;
     this.#specs = new TaskSpecs({
       plan: this.#plan,
@@ -131,56 +128,53 @@ export class LocalStep {
   }
 
   async result(): Promise<StepOutcome> {
-    const { signal, onEvent } = this.#options;
     const ended = new Promise<StepOutcome>((resolve, reject) => {
       this.#resolve = resolve;
       this.#reject = reject;
     });
-    const cancel = (): void => {
-      apply(this.#state, { type: "cancel-job", job: this.#job.id });
-      this.#reject(cancelled());
-    };
-    const ticker = setInterval(() => {
-      onEvent(this.#meter.read());
-      this.#divideSlowMaps();
-    }, PROGRESS_INTERVAL_MS);
     try {
-      signal?.addEventListener("abort", cancel, { once: true });
-      if (signal?.aborted === true) cancel();
-      this.#sampleFirst().then(() => this.#dispatch(), this.#reject);
+      this.#sampleFirst().then(() => this.#begin(), this.#reject);
       return await ended;
     } finally {
-      clearInterval(ticker);
-      signal?.removeEventListener("abort", cancel);
-      onEvent(this.#meter.read());
+      this.#scheduler.remove(this.#job);
+      this.#options.onEvent(this.#meter.read());
     }
+  }
+
+  /** Makes `result` reject. Attempts that still run are ignored. */
+  cancel(): void {
+    this.#scheduler.apply({ type: "cancel-job", job: this.#job.id });
+    this.#reject(cancelled());
+  }
+
+  tick(): void {
+    this.#options.onEvent(this.#meter.read());
+    this.#divideSlowMaps();
   }
 
   /** A range partitioner needs its boundaries before the first map. */
   async #sampleFirst(): Promise<void> {
     const { windows, partitions } = this.#plan;
     if (windows.length === 0 || partitions === 1) return;
-    this.#specs.boundaries = await sampleBoundaries(
-      (skip) => this.#options.pool.run(this.#specs.sample(skip)).answer,
+    this.#specs.boundaries = await sampleBoundaries((skip) =>
+      this.#scheduler.sample(this.#specs.sample(skip)),
     );
+  }
+
+  #begin(): void {
+    this.isReady = true;
+    this.#dispatch();
   }
 
   /** Assigns tasks to free slots, and completes the step if all tasks have ended. */
   #dispatch(): void {
     try {
-      this.#assign();
+      if (this.#job.status === "failed") this.#scheduler.halt();
+      this.#scheduler.assign();
       if (hasEnded(this.#job)) this.#end();
       else this.#divideSlowMaps();
     } catch (error) {
       this.#reject(error);
-    }
-  }
-
-  #assign(): void {
-    for (const command of plan(this.#state, this.#liveness(), performance.now())) {
-      assert(command.type === "assign-task", "a local run never kills an attempt for another one");
-      apply(this.#state, command);
-      this.#launch(command);
     }
   }
 
@@ -196,22 +190,11 @@ export class LocalStep {
     let count = 0;
     while (count < room && this.#slowMaps.divide(nowMs)) count++;
     if (count === 0) return;
-    apply(this.#state, { type: "add-maps", job, count });
-    this.#assign();
+    this.#scheduler.apply({ type: "add-maps", job, count });
+    this.#scheduler.assign();
   }
 
-  #liveness(): Liveness {
-    return {
-      free: new Map([[HERE, this.#options.pool.free]]),
-      excluded: new Set(),
-      isReady: undefined,
-      speeds: undefined,
-      regionShares: undefined,
-      memory: this.#memory,
-    };
-  }
-
-  #launch(command: AssignTask): void {
+  launch(command: AssignTask): void {
     const spec = this.#specs.of(command);
     const { slot, index, answer } = this.#options.pool.run(spec);
     const { phase, task, attempt } = command;
@@ -248,7 +231,7 @@ export class LocalStep {
       const { failure, fatal, log } = answer;
       if (failure.code === "THREAD_DIED") this.#slowMaps.threadDied();
       failedTasks?.failed(this.#plan, spec, failure);
-      apply(this.#state, { type: "fail-attempt", job, phase, task, attempt, failure, fatal });
+      this.#scheduler.apply({ type: "fail-attempt", job, phase, task, attempt, failure, fatal });
       const retry = !hasEnded(this.#job);
       const { label, files } = this.#plan;
       if (retry) files.keep(label, { phase, task, attempt }, { bad: [], log, hasFailed: true });
@@ -259,13 +242,14 @@ export class LocalStep {
     const { result, leftRunning } = answer;
     if (hasExceededShare) {
       // The task runs again, without that record.
-      apply(this.#state, { type: "kill-attempt", job, phase, task, attempt });
+      this.#scheduler.apply({ type: "kill-attempt", job, phase, task, attempt });
       return;
     }
     if (leftRunning.length > 0) this.#options.warn(leftRunningWarning(phase, leftRunning));
-    const warnings = result.kind === "map" ? result.warnings : [];
-    for (const warning of shownWarnings(warnings, this.#inputWarnings)) this.#options.warn(warning);
     assert(result.kind === phase, "a slot answers for the attempt that it runs");
+    const { warnings, files } = result;
+    for (const warning of shownWarnings(warnings, this.#inputWarnings)) this.#options.warn(warning);
+    if (files !== undefined) this.#files[phase][task] = files;
     if (result.kind === "reduce" && result.written) this.#keep(task, attempt, result.written);
     const sideFiles = this.#dividedBad.take(command, result);
     this.#plan.files.keep(this.#plan.label, { phase, task, attempt }, sideFiles);
@@ -273,7 +257,7 @@ export class LocalStep {
     this.#meter.succeeded(result);
     this.#counters.push(result.counters);
     const { skipped, lastSkipped } = result;
-    apply(this.#state, {
+    this.#scheduler.apply({
       type: "succeed-attempt",
       job,
       phase,
@@ -304,7 +288,9 @@ export class LocalStep {
       // A plan with `runs` only converts sorted runs to parts. It calls no map or reduce function,
       // so there is nothing to count.
       const counters = sumCounters(this.#plan.runs === undefined ? this.#counters : []);
-      this.#resolve({ runs: this.#runs, counters, skipped: job.skipped });
+      const { map, reduce } = this.#files;
+      const files = [...this.#shares.order.map((task) => map[task] ?? []), ...reduce].flat();
+      this.#resolve({ runs: this.#runs, files, counters, skipped: job.skipped });
     } else if (job.status === "failed") {
       assert(job.jobFailure !== undefined, "a failed job has a failure");
       this.#describe(job.jobFailure).then(this.#reject, this.#reject);

@@ -58,7 +58,7 @@ export class StepProgressMeter {
   }
 
   #slowRecord(): SlowRecord | undefined {
-    const slowest = this.#pool.slowestRecord;
+    const slowest = this.#pool.slowestRecord(this.#plan.label.step);
     if (slowest === undefined || slowest.spec.kind === "sample") return undefined;
     const { spec, ordinal, elapsedMs } = slowest;
     return this.#slow.describe({ phase: spec.kind, task: spec.task, ordinal }, elapsedMs);
@@ -68,9 +68,9 @@ export class StepProgressMeter {
     const phase = phaseOf(this.#job, name);
     const { count: tasks, inProgress: running, completed } = phase;
     const done = { ...this.#done[name] };
-    // On one machine the phases do not overlap, so every busy slot belongs to the phase that runs.
+    // On one machine the phases of a step do not overlap.
     if (running > 0) {
-      for (const slot of this.#pool.progress()) {
+      for (const slot of this.#pool.progress(this.#plan.label.step)) {
         done.records += slot.records;
         done.bytes += slot.bytes;
         done.spills += slot.spills;

@@ -54,15 +54,19 @@ export class SlotPool {
     return this.#slots.reduce((sum, slot) => sum + slot.lateEmits, 0);
   }
 
-  /** The progress of every busy slot. */
-  progress(): ProgressReading[] {
-    return this.#slots.filter((slot) => slot.busy).map((slot) => slot.progress());
+  /** The progress of the slots that run a step's tasks. */
+  progress(step: number): ProgressReading[] {
+    return this.#busyWith(step).map((slot) => slot.progress());
   }
 
-  /** The record that has kept a slot busy for longest. */
-  get slowestRecord(): CurrentRecord | undefined {
-    const records = this.#slots.flatMap((slot) => slot.currentRecord ?? []);
+  /** The record of a step that has kept a slot busy for longest. */
+  slowestRecord(step: number): CurrentRecord | undefined {
+    const records = this.#busyWith(step).flatMap((slot) => slot.currentRecord ?? []);
     return records.sort((a, b) => b.elapsedMs - a.elapsedMs)[0];
+  }
+
+  #busyWith(step: number): Slot[] {
+    return this.#slots.filter((slot) => slot.runningSpec?.step === step);
   }
 
   /** Ends all threads. */

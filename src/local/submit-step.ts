@@ -13,7 +13,7 @@ type SubmittedStep = Pick<StepPlan, "label" | "partitions" | "skippedMax" | "ski
   readonly splits: { readonly length: number };
 };
 
-/** Submits the step to an empty state. */
+/** Submits the step. The first step of a state registers this machine. */
 export function submitStep(
   state: SchedulerState,
   { label, splits, partitions, skippedMax, skipped }: SubmittedStep,

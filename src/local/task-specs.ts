@@ -10,7 +10,12 @@ import type { StepPlan } from "../engine/plan/executor.ts";
 import type { AssignTask } from "../engine/scheduler/command.ts";
 import { type JobState, phaseOf, skipListOf } from "../engine/scheduler/state.ts";
 import type { MapOutput } from "../engine/shuffle/map-output.ts";
-import { type AnyTaskSpec, type TaskWork, taskSpec } from "../engine/task/task-spec.ts";
+import {
+  type AnyTaskSpec,
+  type TaskWork,
+  taskSpec,
+  WRITES_FILES,
+} from "../engine/task/task-spec.ts";
 import type { RunRegion } from "../files/commit/region.ts";
 import { stepRunPath } from "../files/commit/step-runs.ts";
 import type { MapShares } from "./map-shares.ts";
@@ -63,18 +68,17 @@ export class TaskSpecs {
 
   #reduce(task: number, attempt: number): TaskWork {
     const { output, runs } = this.#sources.plan;
+    const regions = this.regionsOf(task);
+    const common = { kind: "reduce", regions, passThrough: runs !== undefined } as const;
+    if (output.kind === "files") return { ...common, ...WRITES_FILES };
     const isPart = output.kind === "part";
     return {
-      kind: "reduce",
-      regions: this.regionsOf(task),
-      passThrough: runs !== undefined,
+      ...common,
       output: output.kind,
       asRecords: isPart && output.asRecords,
       outputPath: isPart
         ? output.committer.partPath(task, attempt)
-        : output.kind === "step"
-          ? stepRunPath(output.location, task, attempt)
-          : "",
+        : stepRunPath(output.location, task, attempt),
       upload: isPart ? output.committer.uploadTarget(task, attempt) : undefined,
     };
   }
@@ -95,10 +99,11 @@ export class TaskSpecs {
   #spec(work: TaskWork, task: number, attempt: number, skip: readonly SkippedRecord[]) {
     const { plan, job, settings, run, directory } = this.#sources;
     const { label, previous, partitions } = plan;
+    const { boundaries } = this;
     const fileName = `${work.kind}-${task}-${attempt}`;
     const skipsLeft = Math.max(0, job.limits.skippedMax - job.skipped);
     return taskSpec(
-      { step: label.step, settings, previous, partitions, boundaries: this.boundaries, run },
+      { step: label.step, work: plan.work, settings, previous, partitions, boundaries, run },
       { task, attempt, directory, fileName, skip, skipsLeft },
       work,
     );

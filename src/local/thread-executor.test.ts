@@ -4,7 +4,7 @@ import { runInNewContext } from "node:vm";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { BAD_RECORD, OutputFolder } from "../../test/support/output-folder.ts";
 import { zeroTaskCounters } from "../api/results/counters.ts";
-import type { BadRecord } from "../api/results/failure.ts";
+import { type BadRecord, failureInWords } from "../api/results/failure.ts";
 import type { StepPlan } from "../engine/plan/executor.ts";
 import { emptyMapOutput } from "../engine/shuffle/map-output.ts";
 import { ProgressCells } from "../engine/task/progress.ts";
@@ -35,6 +35,8 @@ class SkippingSlot {
   progress(): [] {
     return [];
   }
+
+  slowestRecord(): undefined {}
 
   run(spec: AnyTaskSpec) {
     const answer = this.#resultOf(spec).then((result) => ({
@@ -94,4 +96,64 @@ test("ThreadExecutor releases the bad records of a task after they were written"
   await executor.runStep(plan as unknown as StepPlan);
   expect(written).toBe(3);
   expect(slot.listsKept).toBe(0);
+});
+
+/** Two slots whose attempts each list one file. The maps of `failingStep` fail. */
+function filesExecutor(failingStep?: number) {
+  const started: string[] = [];
+  const answerTo = ({ kind, task, work, step }: AnyTaskSpec) => {
+    const failure = failureInWords("failed", "USER_CODE", "broken");
+    if (step === failingStep) return { type: "failed", failure, fatal: true, log: "" };
+    const counters = { task: zeroTaskCounters(), user: {} };
+    const files = [{ name: `${work} ${kind} ${task}` }];
+    const result = { kind, counters, files, bad: [], skipped: 0, output: emptyMapOutput("", 1) };
+    return { type: "succeeded", result, leftRunning: [] };
+  };
+  const pool = {
+    size: 2,
+    free: 2,
+    progress: () => [],
+    slowestRecord: () => undefined,
+    run(spec: AnyTaskSpec) {
+      pool.free--;
+      started.push(spec.work!);
+      return { answer: setImmediate(answerTo(spec)).finally(() => pool.free++) };
+    },
+  };
+  const executor = new ThreadExecutor({
+    pool: pool as unknown as SlotPool,
+    run: "run",
+    settings: {},
+    workDirectory: folder.around,
+    signal: undefined,
+    onEvent: () => undefined,
+    warn: () => undefined,
+  });
+  const run = async (step: number, partitions: number) => {
+    const splits = [0, 1, 2].map((index) => ({ index, segments: [] }));
+    const plan = {
+      ...{ label: { step, iteration: 1 }, work: `work-${step}`, code: {}, splits, partitions },
+      ...{ windows: [], skippedMax: 0, skipped: 0, files: { keep() {} } },
+      output: { kind: "files" },
+    };
+    const { files } = await executor.runStep(plan as unknown as StepPlan);
+    return files!.map(({ name }) => name);
+  };
+  return { run, started };
+}
+
+test("ThreadExecutor runs steps at the same time, and lists their files in order", async () => {
+  const { run, started } = filesExecutor();
+  expect(await Promise.all([run(0, 0), run(1, 1)])).toEqual([
+    ["work-0 map 0", "work-0 map 1", "work-0 map 2"],
+    ["work-1 map 0", "work-1 map 1", "work-1 map 2", "work-1 reduce 0"],
+  ]);
+  expect(started.indexOf("work-1")).toBeLessThan(started.lastIndexOf("work-0"));
+});
+
+test("ThreadExecutor cancels the other steps after the one that failed", async () => {
+  const { run } = filesExecutor(1);
+  const steps = [run(0, 1), run(1, 0)];
+  await expect(Promise.all(steps)).rejects.toMatchObject({ code: "USER_CODE" });
+  await expect(steps[0]).rejects.toMatchObject({ code: "CANCELLED" });
 });

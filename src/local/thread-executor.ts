@@ -1,36 +1,71 @@
 /**
- * Runs the steps of a job on the threads of this machine, one after the other. Each has a folder
- * for its intermediate files.
+ * Runs the steps of a job on the threads of this machine. Steps that are given at the same time
+ * share the slots. Each has a folder for its intermediate files.
  */
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { unlessCancelled } from "../engine/plan/cancellation.ts";
+import { cancelled, unlessCancelled } from "../engine/plan/cancellation.ts";
 import type { Executor, StepOutcome, StepPlan } from "../engine/plan/executor.ts";
 import { makeFolder } from "../files/commit/folders.ts";
 import { shownDifferences } from "./audit/audit-step.ts";
+import { LocalScheduler } from "./local-scheduler.ts";
 import { LocalStep, type ThreadExecutorOptions } from "./local-step.ts";
 
 export class ThreadExecutor implements Executor {
   readonly isLocal = true;
   readonly #options: ThreadExecutorOptions;
+  readonly #scheduler: LocalScheduler;
+  readonly #running = new Set<LocalStep>();
   #stepsRun = 0;
+  #hasStopped = false;
+  /** In a run with an audit, the step that was given last. */
+  #last: Promise<unknown> = Promise.resolve();
 
   constructor(options: ThreadExecutorOptions) {
     this.#options = options;
+    this.#scheduler = new LocalScheduler(options.pool);
   }
 
-  async runStep(stepPlan: StepPlan): Promise<StepOutcome> {
-    const directory = join(this.#options.workDirectory, `step-${this.#stepsRun++}`);
-    makeFolder(directory);
-    const run = new LocalStep(this.#options, stepPlan, directory);
-    const outcome = await run.result();
-    await this.#audit(run);
-    this.#options.failedTasks?.endStep();
-    // The map outputs are no longer needed. A long pipeline must not accumulate them.
-    rmSync(directory, { recursive: true, force: true });
+  runStep(stepPlan: StepPlan): Promise<StepOutcome> {
+    if (this.#options.audit === undefined) return this.#run(stepPlan);
+    // An audit takes all slots, so steps run one after the other.
+    const outcome = this.#last.then(() => this.#run(stepPlan));
+    this.#last = outcome.catch(() => undefined);
     return outcome;
   }
+
+  async #run(stepPlan: StepPlan): Promise<StepOutcome> {
+    const { workDirectory, signal, failedTasks } = this.#options;
+    if (this.#hasStopped || signal?.aborted === true) throw cancelled();
+    let run: LocalStep | undefined;
+    try {
+      const directory = join(workDirectory, `step-${this.#stepsRun++}`);
+      makeFolder(directory);
+      run = new LocalStep(this.#options, this.#scheduler, stepPlan, directory);
+      this.#running.add(run);
+      // All steps share this listener: the same function is added only once.
+      signal?.addEventListener("abort", this.#stop);
+      const outcome = await run.result();
+      await this.#audit(run);
+      failedTasks?.endStep();
+      // The map outputs are no longer needed. A long pipeline must not accumulate them.
+      rmSync(directory, { recursive: true, force: true });
+      return outcome;
+    } catch (error) {
+      this.#stop();
+      throw error;
+    } finally {
+      if (run !== undefined) this.#running.delete(run);
+      if (this.#running.size === 0) signal?.removeEventListener("abort", this.#stop);
+    }
+  }
+
+  readonly #stop = (): void => {
+    this.#hasStopped = true;
+    this.#scheduler.halt();
+    for (const step of this.#running) step.cancel();
+  };
 
   async #audit(run: LocalStep): Promise<void> {
     const { audit, onAudit, signal, warn } = this.#options;

@@ -24,6 +24,7 @@ import {
   type AttemptState,
   attemptOf,
   type JobState,
+  keepsMapOutputs,
   type PhaseState,
   phaseOf,
   type SchedulerState,
@@ -197,7 +198,7 @@ function loseMapOutput(transition: Transition, command: LoseMapOutput): void {
   const job = transition.state.active.get(command.job);
   const winner = winnerOf(job?.map.tasks[command.task]);
   if (job === undefined || winner?.attempt !== command.attempt) return;
-  transition.loseOutput(job, winner);
+  if (keepsMapOutputs(job)) transition.loseOutput(job, winner);
 }
 
 function cancel(transition: Transition, command: CancelJob): void {

@@ -9,7 +9,7 @@
  * - a completed task has exactly one attempt that succeeded, and `result` is the result of that
  *   attempt;
  * - running attempts are on live workers, and while a job runs, so are the outputs of its completed
- *   maps;
+ *   maps, if it has reduces;
  * - a reduce task is assigned only while at least `mapsBeforeReduces` maps are completed, and is
  *   completed only after every map was completed once;
  * - a job that has ended (`done`, `failed`, `cancelled`) has no running attempts;
@@ -267,6 +267,14 @@ export function phaseOf(job: JobState, phase: Phase): PhaseState {
 /** Whether a job has ended. */
 export function hasEnded(job: JobState): boolean {
   return job.status !== "running";
+}
+
+/**
+ * Whether the results of a job's maps stay on their workers. Without reduces they are in a folder
+ * that all machines share, so a completed map never runs again.
+ */
+export function keepsMapOutputs(job: JobState): boolean {
+  return job.reduce.count > 0;
 }
 
 /** Tasks that wait to be assigned. */

@@ -14,6 +14,7 @@ import {
   type JobFailure,
   type JobState,
   type JobStatus,
+  keepsMapOutputs,
   type Phase,
   type PhaseState,
   phaseOf,
@@ -104,7 +105,7 @@ export class Transition {
     phase.completed++;
     if (!task.wasCompleted) phase.everCompleted++;
     task.wasCompleted = true;
-    if (winner.phase === "map") this.#keepOutput(winner);
+    if (winner.phase === "map" && keepsMapOutputs(job)) this.#keepOutput(winner);
     this.effects.push({ type: "task-completed", winner, task });
     if (phase.completed === phase.count) {
       this.effects.push({ type: "phase-completed", job, phase: winner.phase });

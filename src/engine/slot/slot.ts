@@ -85,6 +85,11 @@ export class Slot {
     return this.#finish !== undefined;
   }
 
+  /** The attempt that runs. */
+  get runningSpec(): AnyTaskSpec | undefined {
+    return this.busy ? this.#spec : undefined;
+  }
+
   /**
    * Why the thread died while no attempt ran. An earlier attempt had left something running that
    * failed.

@@ -84,6 +84,9 @@ export interface ReduceTaskSpec extends TaskSpec {
   readonly upload: UploadTarget | undefined;
 }
 
+/** The output of a reduce attempt whose `work` says what it writes. */
+export const WRITES_FILES = { output: "files", outputPath: "", upload: undefined } as const;
+
 /** A piece of the input that a sample reads. */
 export interface SampleWindow {
   readonly split: Split;

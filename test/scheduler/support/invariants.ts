@@ -113,7 +113,7 @@ function checkTask(state: SchedulerState, job: JobState, name: Phase, task: Task
     const worker = state.workers.live.get(attempt.worker);
     must(worker?.running.has(attempt) === true, "a running attempt is listed by its worker");
   }
-  if (name === "map" && job.status === "running") {
+  if (name === "map" && job.status === "running" && job.reduce.count > 0) {
     for (const winner of winners) {
       const outputs = state.workers.live.get(winner.worker)?.outputs.get(job.id);
       must(outputs?.has(winner) === true, "the output of a map is listed by its worker");

@@ -45,6 +45,8 @@ export interface JobSpec extends StoredSettings {
   /** SHA-256 of the bundle's bytes, in hexadecimal. */
   readonly bundle: string;
   readonly inputs: readonly string[];
+  /** Of a dataset: how many of `inputs` belong to each of its inputs, in their order. */
+  readonly inputCounts?: readonly number[];
   readonly output: string;
   readonly overwrite: boolean;
   /** `RawParams` as MessagePack. */
@@ -120,11 +122,12 @@ export const stateToWire = (state: ClusterJobState) => check.numberOf(state, STA
 export const stateFromWire = (field: string, state: number) => check.choice(field, state, STATES);
 
 export function submissionToWire({ submission, spec }: Submission): wire.SubmitJobRequest {
-  const { bundle, inputs, params, environment, command = [], ...rest } = spec;
+  const { bundle, inputs, params, environment, command = [], inputCounts = [], ...rest } = spec;
   const job = {
     ...rest,
     bundleSha256: check.sha256Bytes(bundle),
     inputs: [...inputs],
+    inputCounts: [...inputCounts],
     paramsMsgpack: params,
     environment: new Map(Object.entries(environment)),
     command: [...command],
@@ -152,7 +155,14 @@ function specFromWire(job: wire.JobSpec): JobSpec {
     environment: environmentFromWire("job.environment", job.environment),
     priority: job.priority,
     ...(job.command.length > 0 && { command: commandFromWire("job.command", job.command) }),
+    ...(job.inputCounts.length > 0 && { inputCounts: inputCountsFromWire(job) }),
   };
+}
+
+function inputCountsFromWire({ inputCounts, inputs }: wire.JobSpec): number[] {
+  const sum = inputCounts.reduce((before, count) => before + count, 0);
+  check.count("job.input_counts, in total,", sum, inputs.length, inputs.length);
+  return check.list("job.input_counts", inputCounts, limits.INPUTS_MAX, (_, count) => count);
 }
 
 function commandFromWire(field: string, command: readonly string[]): string[] {

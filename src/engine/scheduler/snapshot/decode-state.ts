@@ -10,6 +10,7 @@ import {
   type AttemptState,
   emptyState,
   type JobState,
+  keepsMapOutputs,
   type PastIncarnation,
   phaseOf,
   type SchedulerState,
@@ -140,9 +141,10 @@ export class StateDecoder {
     if (task.state === "completed") phase.completed++;
     if (job.status !== "running") return;
     if (task.state === "idle") phase.retry.add(task.index);
+    const hasOutput = name === "map" && keepsMapOutputs(job);
     for (const attempt of task.attempts) {
       if (attempt.state === "running") this.#running.push(attempt);
-      else if (attempt.state === "succeeded" && name === "map") this.#takeOutput(attempt);
+      else if (attempt.state === "succeeded" && hasOutput) this.#takeOutput(attempt);
     }
   }
 

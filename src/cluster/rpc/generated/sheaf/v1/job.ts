@@ -177,6 +177,11 @@ export interface JobSpec {
    * Unknown names are ignored.
    */
   settings: Map<string, string>;
+  /**
+   * Of a dataset: how many of `inputs` belong to each of its inputs, in their order. They add up to
+   * the number of `inputs`. Empty for a job.
+   */
+  inputCounts: number[];
 }
 
 export interface JobSpec_EnvironmentEntry {
@@ -693,6 +698,7 @@ function createBaseJobSpec(): JobSpec {
     oneFile: undefined,
     command: [],
     settings: new Map(),
+    inputCounts: [],
   };
 }
 
@@ -758,6 +764,13 @@ export const JobSpec: MessageFns<JobSpec> = {
     message.settings.forEach((value, key) => {
       JobSpec_SettingsEntry.encode({ key: key as any, value }, writer.uint32(162).fork()).join();
     });
+    if (message.inputCounts.length !== 0) {
+      writer.uint32(170).fork();
+      for (const v of message.inputCounts) {
+        writer.uint32(v);
+      }
+      writer.join();
+    }
     return writer;
   },
 
@@ -939,6 +952,24 @@ export const JobSpec: MessageFns<JobSpec> = {
               message.settings.set(entry20.key, entry20.value);
             }
             continue;
+          }
+          case 21: {
+            if (tag === 168) {
+              message.inputCounts.push(reader.uint32());
+
+              continue;
+            }
+
+            if (tag === 170) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.inputCounts.push(reader.uint32());
+              }
+
+              continue;
+            }
+
+            break;
           }
         }
         if ((tag & 7) === 4 || tag === 0) {

@@ -59,5 +59,6 @@ export function located<K, V>(
   if (typeof locate !== "function") {
     throw jobInvalid(`located(${format.name}, ...) takes a function that returns names of hosts.`);
   }
-  return { ...format, locate };
+  const { only } = format;
+  return { ...format, locate, ...(only && { only: (fields) => located(only(fields), locate) }) };
 }

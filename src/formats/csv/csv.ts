@@ -12,9 +12,13 @@ import type { InputFormat, Position } from "../../api/input.ts";
 import type { Schema } from "../../api/params.ts";
 import { HEAD_BYTES } from "../../files/read/file-head.ts";
 import { READING } from "../../files/read/open-source.ts";
+import { typesOf } from "../rows/columns.ts";
+import { certainValue } from "../rows/partition-values.ts";
 import { csvSettings } from "./csv-options.ts";
 import type { CsvColumnTypes, CsvOptions, CsvValue } from "./csv-types.ts";
+import type { CsvSettings } from "./layout/csv-layout.ts";
 import { describeCsv } from "./layout/describe-csv.ts";
+import { folderValueOf } from "./layout/first-file.ts";
 import { CsvReader } from "./rows/csv-reader.ts";
 import { rowSchema } from "./rows/schema-rows.ts";
 
@@ -102,9 +106,19 @@ export function csv(
 ): InputFormat<Position, unknown> {
   const schema = "~standard" in schemaOrOptions ? schemaOrOptions : undefined;
   const options = schema === undefined ? (schemaOrOptions as CsvOptions) : optionsAfterSchema;
-  const settings = csvSettings(options, schema && rowSchema(schema));
+  return csvFormat(csvSettings(options, schema && rowSchema(schema)));
+}
+
+function csvFormat(settings: CsvSettings): InputFormat<Position, unknown> {
+  const { schema, columns } = settings;
   return {
     name: schema === undefined ? "csv()" : "csv(schema)",
+    columns: columns.length > 0 && schema === undefined ? typesOf(columns) : undefined,
+    // A schema may compute its fields from any column.
+    ...(schema === undefined && {
+      only: (only) => csvFormat({ ...settings, only }),
+      folderValue: (file, field) => certainValue(file, () => folderValueOf(file, field, settings)),
+    }),
     splittable: true,
     needsFirst: true,
     open: (split, counts) => new CsvReader(split, settings, READING, counts),

@@ -78,18 +78,21 @@ export class JsonColumns {
   readonly #folded = new Map<string, number>();
   readonly #known = new Map<string, number>();
 
-  /** Checks the columns that a job names. Throws `JOB_INVALID`. */
-  constructor(columns: unknown) {
+  /** Checks the columns that a job names, and keeps `only` these. Throws `JOB_INVALID`. */
+  constructor(columns: unknown, only?: readonly string[]) {
     const isObject = typeof columns === "object" && columns !== null && !Array.isArray(columns);
     const entries = isObject ? Object.entries(columns) : [];
     if (entries.length === 0) {
       throw invalid('it names properties with their types: { url: "string", bytes: "int" }.');
     }
-    this.wanted = entries.map(([name, given]) => wantedProperty(name, given));
+    const all = entries.map(([name, given]) => wantedProperty(name, given));
+    this.wanted = all.filter(({ name }) => only?.includes(name) ?? true);
     this.make = rowMaker(this.wanted.map(({ name }) => name));
-    for (const [index, { column, isExact }] of this.wanted.entries()) {
-      const key = folded(column);
-      this.#folded.set(key, isExact || this.#folded.has(key) ? -1 : index);
+    // A column that is left out still keeps its spellings from the others.
+    for (const property of all) {
+      const key = folded(property.column);
+      const isTaken = property.isExact || this.#folded.has(key);
+      this.#folded.set(key, isTaken ? -1 : this.wanted.indexOf(property));
     }
   }
 

@@ -90,6 +90,8 @@ export class KnownLines {
   /** The property names, encoded for the kernel; undefined if it cannot handle them. */
   readonly #names: Buffer | undefined;
   readonly #values: unknown[];
+  /** The cells of a line. There is at least one, because it says whether the line is valid. */
+  readonly #width: number;
   /** The fast path, for lines in which each property is a cached string or a number. */
   readonly #makeKnown: MakeKnown | undefined;
   /** The index of the first property that is a text; -1 if there is none. */
@@ -103,7 +105,8 @@ export class KnownLines {
     this.#lineBytesMax = lineBytesMax;
     this.#names = encodedNames(columns);
     this.#values = columns.wanted.map(() => undefined);
-    this.#makeKnown = knownMaker(columns);
+    this.#width = Math.max(1, columns.wanted.length);
+    this.#makeKnown = columns.wanted.length === 0 ? undefined : knownMaker(columns);
     this.#textColumn = columns.wanted.findIndex(({ kind }) => kind === "string");
   }
 
@@ -120,7 +123,7 @@ export class KnownLines {
     scratch!.bytes.set(names, NAMES);
     const from = bytes.byteOffset;
     const to = from + bytes.lastIndexOf(NEWLINE) + 1;
-    const { length } = this.#values;
+    const length = this.#width;
     const limits = [this.#lineBytesMax, Math.floor(CELLS_MAX / length)];
     this.count = kernel.readLines(from, to, ...limits, NAMES, length, GAPS, STARTS, CELLS, TEXTS);
     return starts[this.count]! - from;
@@ -134,7 +137,7 @@ export class KnownLines {
   /** The value that `map` gets for a line; undefined if the line has to be parsed. */
   valueOf(line: number): object | undefined {
     const { words, numbers, strings } = this.#scratch!;
-    const first = line * this.#values.length;
+    const first = line * this.#width;
     const text = (first + this.#textColumn) * 4;
     if (this.#textColumn !== -1 && words[text] === TEXT) knownField.number = words[text + 3]!;
     return this.#makeKnown?.(words, numbers, strings, first) ?? this.#cellByCell(first);
@@ -213,6 +216,7 @@ function knownMaker({ wanted }: JsonColumns): MakeKnown | undefined {
  */
 function encodedNames(columns: JsonColumns): Buffer | undefined {
   const names = columns.wanted.map(({ column }) => column);
+  if (names.length === 0) names.push("unused");
   if (new Set(names).size < names.length) return undefined;
   const encoded = Buffer.alloc(names.length * NAME_BYTES);
   for (const [index, name] of names.entries()) {

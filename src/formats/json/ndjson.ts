@@ -11,9 +11,10 @@ import { jobInvalid } from "../../base/error.ts";
 import { LINE_BYTES_MAX } from "../../base/limits.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
+import { openHead } from "../../files/read/open-head.ts";
 import { READING } from "../../files/read/open-source.ts";
-import { columnIndexes } from "../rows/columns.ts";
-import { partitionTexts, partitionValue } from "../rows/partition-values.ts";
+import { columnIndexes, typesOf } from "../rows/columns.ts";
+import { certainValue, partitionTexts, partitionValue } from "../rows/partition-values.ts";
 import type { TextSettings } from "../text/lines/text-settings.ts";
 import { WRAPPED } from "./extended-json.ts";
 import { JsonColumns, type NdjsonColumns, type NdjsonValue } from "./json-columns.ts";
@@ -118,7 +119,8 @@ export function ndjson(
   optionsAfterSchema: NdjsonOptions = {},
 ): InputFormat<Position, unknown> {
   const schema = "~standard" in schemaOrOptions ? schemaOrOptions : undefined;
-  const options = schema === undefined ? (schemaOrOptions as AnyOptions) : optionsAfterSchema;
+  const options: AnyOptions =
+    schema === undefined ? (schemaOrOptions as AnyOptions) : optionsAfterSchema;
   const names = ["each", "array", "bigIntegers", "lineBytesMax"];
   checkNames("ndjson()", options, schema === undefined ? ["columns", ...names] : names);
   const columns = columnsOf(options);
@@ -133,8 +135,13 @@ export function ndjson(
     invalidAdvice: "JSON is UTF-8: convert the file first, for example with iconv.",
   };
   const finder = layout === "lines" ? undefined : new LayoutFinder(layout, READING, lineBytesMax);
-  return {
+  const formatOf = (read: JsonColumns | undefined): InputFormat<Position, unknown> => ({
     name: schema === undefined ? "ndjson()" : "ndjson(schema)",
+    ...(columns && {
+      columns: typesOf(columns.wanted),
+      only: (fields) => formatOf(new JsonColumns(options.columns, fields)),
+      folderValue: (file, field) => certainValue(file, () => folderValueOf(file, field, columns)),
+    }),
     splittable: finder?.mayBeLines ?? true,
     async inspect(file, bytes) {
       const head = Buffer.from(bytes);
@@ -142,8 +149,30 @@ export function ndjson(
       const all = [finder?.describe(file, head), ...remarks].filter(Boolean);
       return all.length === 0 ? "" : `${file.name}: ${all.join("; ")}`;
     },
-    open: (split) => new JsonReader(split, { schema, columns, integers, finder, text }, READING),
-  };
+    open: (split) =>
+      new JsonReader(split, { schema, columns: read, integers, finder, text }, READING),
+  });
+  return formatOf(columns);
+}
+
+/**
+ * Any record may have the property itself, and then that wins. So the folder is trusted only for a
+ * part as Sheaf and Spark name it, which leave the columns of folders out of all records, and only
+ * if its first records agree.
+ */
+async function folderValueOf(
+  file: InputFile,
+  field: string,
+  columns: JsonColumns,
+): Promise<{ readonly value: unknown } | undefined> {
+  const index = columns.wanted.findIndex(({ name }) => name === field);
+  const property = columns.wanted[index];
+  if (property === undefined || !/[/\\]part-\d{5}[^/\\]*$/.test(file.path)) return undefined;
+  const { file: opened, head } = await openHead(file);
+  const isOwn = namesIn(unitsOf(head).decode(head)).some(
+    (name) => name === property.column || columns.looseIndexOf(name) === index,
+  );
+  return isOwn || opened.path !== file.path ? undefined : partitionValue(file, property);
 }
 
 function columnsOf({ columns, bigIntegers }: AnyOptions): JsonColumns | undefined {
@@ -177,12 +206,16 @@ function layoutOptions({ each, array }: NdjsonOptions): "lines" | LayoutOptions 
 /** The name of a property at any depth, if it has no escapes. */
 const NAME = /"([^"\\]{0,200})"\s*:/g;
 
+function namesIn(text: string): string[] {
+  return [...new Set(Array.from(text.matchAll(NAME), ([, name]) => name!))];
+}
+
 /**
  * Looks at the first records of a job's input for what the job would miss in silence: a column that
  * none of them has, values in MongoDB's wrappers, and columns in the names of folders.
  */
 function recordRemarks(file: InputFile, text: string, columns?: JsonColumns): string[] {
-  const names = [...new Set(Array.from(text.matchAll(NAME), ([, name]) => name!))];
+  const names = namesIn(text);
   if (columns !== undefined) return names.length === 0 ? [] : missingColumns(file, names, columns);
   const remarks: string[] = [];
   const wrapper = WRAPPED.exec(text)?.[1];

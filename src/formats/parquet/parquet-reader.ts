@@ -31,6 +31,7 @@ export class ParquetReader implements RecordReader<Position, Row> {
   value: Row = {};
   readonly #segments: readonly Segment[];
   readonly #wanted: readonly WantedField[] | undefined;
+  readonly #only: readonly string[] | undefined;
   readonly #reading: Reading;
   #next = 0;
   #finishedBytes = 0;
@@ -54,8 +55,14 @@ export class ParquetReader implements RecordReader<Position, Row> {
   /** Whether a row of the piece may have a missing or unconvertible value. */
   #hasFaults = false;
 
-  /** Reads all columns if `wanted` is undefined. */
-  constructor(split: Split, wanted: readonly WantedField[] | undefined, reading: Reading) {
+  /** Reads all columns if `wanted` is undefined. With `only`, rows get no other fields. */
+  constructor(
+    split: Split,
+    wanted: readonly WantedField[] | undefined,
+    reading: Reading,
+    only?: readonly string[],
+  ) {
+    this.#only = only;
     this.#segments = split.segments;
     this.#wanted = wanted;
     this.#reading = reading;
@@ -166,7 +173,8 @@ export class ParquetReader implements RecordReader<Position, Row> {
     const { ParquetFile } = await import("./parquet-file.ts");
     const parquet = await ParquetFile.open(file, this.#reading);
     // A file without rows may have any columns, as pandas writes it for an empty table.
-    const fields = parquet.rows === 0 ? [] : await fieldsOf(file, parquet, this.#wanted);
+    const all = parquet.rows === 0 ? [] : await fieldsOf(file, parquet, this.#wanted);
+    const fields = all.filter(({ name }) => this.#only?.includes(name) ?? true);
     const rows = parquet.rowsOf(start, end);
     this.#open = { segment, parquet, fields, rooms: fields.map(() => new PageRoom()), ...rows };
     this.#indexPattern = undefined;

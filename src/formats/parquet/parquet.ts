@@ -5,7 +5,8 @@ import type { InputFile, InputFormat, Position } from "../../api/input.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { excerptOf } from "../../files/encodings/decode-text.ts";
 import { READING } from "../../files/read/open-source.ts";
-import type { ColumnValues } from "../rows/columns.ts";
+import { type ColumnValues, typesOf } from "../rows/columns.ts";
+import { certainValue } from "../rows/partition-values.ts";
 import { fieldsOf, type WantedField, wantedField } from "./parquet-fields.ts";
 import type { ParquetField } from "./parquet-file.ts";
 import type { ParquetKind } from "./parquet-kinds.ts";
@@ -100,12 +101,29 @@ export function parquet(
   const { columns } = options;
   const wanted =
     columns && Object.entries(columns).map(([name, given]) => wantedField(name, given));
+  return parquetFormat(wanted);
+}
+
+function parquetFormat(
+  wanted: readonly WantedField[] | undefined,
+  only?: readonly string[],
+): InputFormat<Position, unknown> {
   return {
     name: "parquet()",
+    columns: wanted && typesOf(wanted),
+    only: (fields) => parquetFormat(wanted, fields),
+    folderValue: (file, field) =>
+      certainValue(file, async () => {
+        const { ParquetFile } = await import("./parquet-file.ts");
+        const fields = await fieldsOf(file, await ParquetFile.open(file, READING), wanted);
+        const found = fields.find(({ name }) => name === field);
+        const isInFolder = found !== undefined && found.column === undefined && found.isInFolder;
+        return isInFolder ? { value: found.value } : undefined;
+      }),
     splittable: true,
     takesStored: true,
     offsetUnit: "row",
-    open: (split) => new ParquetReader(split, wanted, READING),
+    open: (split) => new ParquetReader(split, wanted, READING, only),
     inspect: (file) => describeParquet(file, wanted),
   };
 }

@@ -75,3 +75,16 @@ export function looseName(name: string): string {
   // A name may consist of only such characters.
   return words.replace(/[\s_.-]+/g, "") || words;
 }
+
+/** The types of columns as a job writes them, for `InputFormat.columns`. */
+export function typesOf(
+  columns: readonly {
+    readonly name: string;
+    readonly kind: string;
+    readonly isOptional: boolean;
+  }[],
+): Record<string, string> {
+  return Object.fromEntries(
+    columns.map(({ name, kind, isOptional }) => [name, isOptional ? `${kind}?` : kind]),
+  );
+}

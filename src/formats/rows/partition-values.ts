@@ -62,6 +62,18 @@ export function partitionValue(
   throw new UnreadableContent(file, message, "JOB_INVALID");
 }
 
+/**
+ * For `InputFormat.folderValue`: runs `find` only for a file in a partition's folder. If it fails,
+ * the value is not certain, and the task that reads the file reports why.
+ */
+export async function certainValue(
+  file: InputFile,
+  find: () => Promise<{ readonly value: unknown } | undefined>,
+): Promise<{ readonly value: unknown } | undefined> {
+  if (partitionTextsOf(foldersOf(file)).size === 0) return undefined;
+  return await find().catch(() => undefined);
+}
+
 function foldersOf({ path }: InputFile): string[] {
   return withSlashes(pathText(path)).split("/").slice(0, -1);
 }

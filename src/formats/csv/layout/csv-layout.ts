@@ -50,6 +50,8 @@ const START_BYTES = 1000;
 export interface CsvSettings extends LineOptions {
   /** Empty if the job names no columns. Rows then have all columns, as text. */
   readonly columns: readonly WantedColumn[];
+  /** If set, rows get only these fields. The layout does not depend on it. */
+  readonly only?: readonly string[];
   /** Checks and converts the rows; only for a job that names no columns. */
   readonly schema: RowSchema | undefined;
   readonly grammar: GrammarOptions;

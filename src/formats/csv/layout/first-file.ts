@@ -31,6 +31,19 @@ export async function firstLayout(
   return last.first?.path === file.path ? undefined : last.first?.layout;
 }
 
+/** The value that a folder gives to a field of all rows, if the header leaves no doubt. */
+export async function folderValueOf(
+  file: InputFile,
+  field: string,
+  settings: CsvSettings,
+): Promise<{ readonly value: unknown } | undefined> {
+  const { path, layout } = (await readFirst(file, settings)) ?? {};
+  // An archive has folders of its own, and a file without a header may get the first file's columns.
+  if (path !== file.path || layout?.headerLine === undefined) return undefined;
+  if (layout.isHeaderDoubtful || settings.header === "first") return undefined;
+  return [...layout.columns, ...layout.folderColumns].find(({ name }) => name === field)?.folder;
+}
+
 async function readFirst(first: InputFile, settings: CsvSettings): Promise<FirstFile | undefined> {
   try {
     const { file, head: start } = await openHead(first);

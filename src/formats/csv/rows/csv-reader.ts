@@ -190,7 +190,7 @@ export class CsvReader implements RecordReader<Position, unknown> {
     );
     if (opened === undefined) return;
     const { layout, first, limit } = opened;
-    const rows = new FileRows(layout, this.#settings.schema, this.#counts);
+    const rows = new FileRows(layout, this.#settings, this.#counts);
     if (segment.start === 0) for (const counter of layout.above) this.#counts[counter]++;
     this.#rows = rows;
     this.#firstOffset = first;

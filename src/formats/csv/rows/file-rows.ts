@@ -6,7 +6,7 @@
 import type { LineCounts } from "../../../api/results/counters.ts";
 import { CellTexts } from "../cells/cell-text.ts";
 import { BACKSLASH, BLANK, CR, LF } from "../csv-grammar.ts";
-import type { CsvLayout } from "../layout/csv-layout.ts";
+import type { CsvLayout, CsvSettings } from "../layout/csv-layout.ts";
 import type { TextColumn } from "../layout/find-columns.ts";
 import { lineCells } from "../layout/head-rows.ts";
 import type { LineFilter } from "../lines/line-filter.ts";
@@ -46,9 +46,10 @@ export class FileRows {
   #isInDoubt = false;
   #hasBackslashes = false;
 
-  constructor(layout: CsvLayout, schema: RowSchema | undefined, counts: LineCounts) {
+  constructor(layout: CsvLayout, { schema, only }: CsvSettings, counts: LineCounts) {
     const { encoding, columns, names } = layout;
-    const read = columns.length > 0 ? columns : [...names.map(asText), ...layout.folderColumns];
+    const all = columns.length > 0 ? columns : [...names.map(asText), ...layout.folderColumns];
+    const read = only === undefined ? all : all.filter(({ name }) => only.includes(name));
     this.layout = layout;
     this.columns = read.reduce((last, { field }) => Math.max(last, field), 0) + 1;
     this.#width = names.length;

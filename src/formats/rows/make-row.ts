@@ -5,6 +5,8 @@
  * character.
  */
 
+import { compiled } from "../../base/compiled.ts";
+
 export type Row = Record<string, unknown>;
 /** Makes an object whose properties have these values, in the order of the names. */
 export type MakeRow = (values: readonly unknown[]) => Row;
@@ -89,31 +91,12 @@ export function knownRowMaker<Make>(
   return compiled<Make>(parameters, `${lines.join("\n")}\nreturn ${made};`);
 }
 
-function literal(names: readonly string[], values: readonly string[]): string {
+/** The code of an object with these names, and the code of each value. */
+export function literal(names: readonly string[], values: readonly string[]): string {
   return `{ ${names.map((name, index) => `${keyCode(name)}: ${values[index]}`).join(", ")} }`;
 }
 
 /** In brackets, "__proto__" is a property like any other. Without, it sets the prototype. */
 function keyCode(name: string): string {
   return name === "__proto__" ? '["__proto__"]' : JSON.stringify(name);
-}
-
-const FUNCTIONS_MAX = 64;
-/**
- * Caches generated functions by their source. V8 optimizes a loop for the function that it calls.
- * If each split had a new function, V8 would optimize the loop again for each split.
- */
-const functions = new Map<string, unknown>();
-
-function compiled<T>(parameters: readonly string[], code: string): T | undefined {
-  const key = `${parameters.join()} ${code}`;
-  if (!functions.has(key)) {
-    if (functions.size === FUNCTIONS_MAX) functions.clear();
-    try {
-      functions.set(key, new Function(...parameters, code));
-    } catch {
-      // Node was started with --disallow-code-generation-from-strings.
-    }
-  }
-  return functions.get(key) as T | undefined;
 }

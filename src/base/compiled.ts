@@ -1,0 +1,25 @@
+/**
+ * Makes functions from generated code. V8 then sees fixed names and a single callee, where a shared
+ * function would see many. Users' names may appear in such code only as string literals.
+ */
+
+const FUNCTIONS_MAX = 256;
+/**
+ * Caches generated functions by their source. V8 optimizes a loop for the function that it calls.
+ * If each split had a new function, V8 would optimize the loop again for each split.
+ */
+const functions = new Map<string, unknown>();
+
+/** Undefined if Node forbids generated code. The caller then uses a plain function. */
+export function compiled<T>(parameters: readonly string[], code: string): T | undefined {
+  const key = `${parameters.join()} ${code}`;
+  if (!functions.has(key)) {
+    if (functions.size === FUNCTIONS_MAX) functions.clear();
+    try {
+      functions.set(key, new Function(...parameters, code));
+    } catch {
+      // Node was started with --disallow-code-generation-from-strings.
+    }
+  }
+  return functions.get(key) as T | undefined;
+}

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { datasetStep } from "../../test/support/pages/sample-dataset.ts";
 import { attemptRow, plainText, runRecord, stepRecord } from "../../test/support/run-records.ts";
 import type { Failure } from "../api/results/failure.ts";
 import { findingsOf } from "./findings.ts";
@@ -208,5 +209,54 @@ describe("findingsOf", () => {
       stepRecord([attemptRow({ phase: "reduce", runMs: 1000 })], { iteration, elapsedMs: 1000 });
     const run = runRecord([1, 2, 3, 4].map(turn));
     expect(findingsOf(run)).toMatchObject([{ rule: "few-tasks", costMs: 3000 }]);
+  });
+});
+
+describe("findingsOf a dataset", () => {
+  const described = (step: number) => {
+    const { description } = datasetStep(step, []);
+    return { step, description: description!, name: `rank.ts:${step + 4}` };
+  };
+  const keys = [{ key: "0", records: 3900, partition: 1 }];
+
+  it("names the line of a hot key, and advises what a dataset can do", () => {
+    const partitions = { records: [100, 4000, 90, 100], bytes: [] };
+    const [words] = told(
+      runRecord([reducesOf([2, 10, 2, 2], { ...described(2), partitions, keys })]),
+    );
+    expect(words).toMatch(/^hot-key .* That is at rank.ts:6\. .* filter it out before the join\.$/);
+  });
+
+  it("takes one task for enough in short rounds, a global aggregate, or beside another step", () => {
+    const rounds = Array.from({ length: 100 }, (_, index) =>
+      reducesOf([0.1], {
+        ...described(4),
+        iteration: index + 1,
+        startMs: 100 * index,
+        elapsedMs: 100,
+      }),
+    );
+    expect(told(runRecord(rounds))).toEqual([]);
+    expect(told(runRecord([reducesOf([10], described(3))]))).toEqual([]);
+    const [one, other] = [
+      reducesOf([10], described(0)),
+      reducesOf([9.5, 9.5, 9.5, 9.5], described(4)),
+    ];
+    expect(told(runRecord([one, other]))).toEqual([]);
+    expect(findingsOf(runRecord([one]))).toMatchObject([{ rule: "few-tasks" }]);
+  });
+
+  it("names a join that multiplies records and its keys, however quick it was", () => {
+    const joined = (JOIN_INPUT_RECORDS: number, JOIN_OUTPUT_RECORDS: number): string[] => {
+      const counters = { MAP_INPUT_RECORDS: 4000, JOIN_INPUT_RECORDS, JOIN_OUTPUT_RECORDS };
+      const run = runRecord([stepRecord([], { ...described(2), keys, counters })]);
+      return told({ ...run, endedMs: run.submittedMs + 500 });
+    };
+    const [words] = joined(4000, 2_000_000);
+    expect(words).toContain("The join at rank.ts:6 made 2,000,000 records of 4,000, 500 times");
+    expect(words).toContain("every pair of them: 0 has 3,900 records.");
+    // A second join of the step passes all these records on.
+    expect(joined(2_004_000, 4_000_000)).toEqual([words]);
+    expect(joined(4000, 12_000)).toEqual([]);
   });
 });

@@ -8,12 +8,13 @@
 import type { Finding } from "./finding.ts";
 import { findFailing, findFailure } from "./findings/failure.ts";
 import { findFewTasks } from "./findings/few-tasks.ts";
+import { findMultiplyingJoin } from "./findings/multiplying-join.ts";
 import { findSkew } from "./findings/skew.ts";
 import { findSlowRecord } from "./findings/slow-record.ts";
 import { findSlowWorker } from "./findings/slow-worker.ts";
 import { findSpills } from "./findings/spills.ts";
 import { elapsedMsOf, type StepFacts, stepFacts } from "./findings/step-facts.ts";
-import type { RunRecord } from "./run-record.ts";
+import type { RunRecord, StepRecord } from "./run-record.ts";
 
 const STEP_RULES = [findSkew, findSpills, findFewTasks, findSlowRecord, findSlowWorker];
 /**
@@ -38,13 +39,17 @@ const STUCK_MS = 60_000;
 /** The findings of a run, the costliest first. */
 export function findingsOf(run: RunRecord): Finding[] {
   const ofRun = [findFailure(run), findFailing(run)].filter((finding) => finding !== undefined);
+  const joins = run.steps.flatMap((step) => findMultiplyingJoin(step) ?? []);
+  ofRun.push(...joins.sort(costliestFirst).slice(0, 1));
   const elapsedMs = elapsedMsOf(run);
   if (elapsedMs < RUN_MS_MIN) return ofRun;
   const least = Math.max(COST_MS_MIN, COST_SHARE_MIN * elapsedMs);
   const ofSteps = new Map<string, Finding>();
   for (const step of run.steps) {
     for (const finding of findingsOfStep(stepFacts(run, step))) {
-      const { rule: name, costMs } = finding;
+      const { rule, costMs } = finding;
+      // The steps of a dataset are different lines, so their costs are not added up.
+      const name = step.description === undefined ? rule : `${rule} ${step.step}`;
       // Iterations of a step repeat a finding. Only the costliest one is shown, with the cost of
       // all of them.
       const before = ofSteps.get(name);
@@ -57,11 +62,26 @@ export function findingsOf(run: RunRecord): Finding[] {
     if (rule === "slow-record" && isStuck) return true;
     return costMs >= (rule === "spills" ? SPILLS_SHARE * least : least);
   });
-  return [...ofRun, ...costly.sort((a, b) => b.costMs - a.costMs)];
+  costly.sort(costliestFirst);
+  const firsts = costly.filter((it) => it === costly.find(({ rule }) => rule === it.rule));
+  return [...ofRun, ...firsts];
+}
+
+function costliestFirst(a: Finding, b: Finding): number {
+  return b.costMs - a.costMs;
+}
+
+/** Names the user's line after the first sentence, if the step is one of a dataset. */
+function withLine(finding: Finding, { name, description }: StepRecord): Finding {
+  if (description === undefined) return finding;
+  const [first = [], ...rest] = finding.sentences;
+  return { ...finding, sentences: [[...first, " That is at ", { code: name }, "."], ...rest] };
 }
 
 function findingsOfStep(facts: StepFacts): Finding[] {
-  const found = STEP_RULES.flatMap((rule) => rule(facts) ?? []);
+  const found = STEP_RULES.flatMap((rule) => rule(facts) ?? []).map((it) =>
+    withLine(it, facts.step),
+  );
   const { keys, slowestRecord: slowest } = facts.step;
   // If the slowest key is the hot key, only `hot-key` is shown, because it has the better advice.
   const isHotKey =

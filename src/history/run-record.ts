@@ -9,6 +9,7 @@ import type { Failure, RecordOrigin } from "../api/results/failure.ts";
 import type { StepDescription, StepLabel } from "../api/results/report.ts";
 import type { RunSummary } from "../api/results/run-summary.ts";
 import type { Finding } from "./finding.ts";
+import type { Amount } from "./step-graph.ts";
 
 export type { PhaseCount, RunState, RunSummary } from "../api/results/run-summary.ts";
 
@@ -27,6 +28,8 @@ export interface RunRecord extends RunSummary {
   readonly inputs: readonly string[];
   readonly files: number;
   readonly output: string;
+  /** For a dataset that has succeeded, what each output holds. An only output has no name. */
+  readonly outputs?: readonly (Amount & { readonly name: string })[];
   /** `--memory`: the buffer memory of one slot. */
   readonly memoryBytes: number;
   /** In the order of their starts. Of a long run, the first round and the last ones are kept. */

@@ -1,5 +1,12 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { jobStarted, mapPhase, reducePhase, stepStarted } from "../../test/support/fake-process.ts";
+import {
+  attemptFailed,
+  jobStarted,
+  mapPhase,
+  reducePhase,
+  stepStarted,
+} from "../../test/support/fake-process.ts";
+import { datasetEvents, datasetRun } from "../../test/support/pages/sample-dataset.ts";
 import { NO_METRICS } from "../../test/support/slot-answers.ts";
 import { type Counters, zeroTaskCounters } from "../api/results/counters.ts";
 import { failureInWords } from "../api/results/failure.ts";
@@ -52,8 +59,14 @@ const counted = (counters: Partial<Counters["task"]>): Counters["task"] => ({
   ...counters,
 });
 
-const stepEnded = (task: Partial<Counters["task"]>, user = {}): JobEvent => {
-  return { type: "step-ended", ...LABEL, counters: { task: counted(task), user }, elapsedMs: 0 };
+const stepEnded = (
+  task: Partial<Counters["task"]>,
+  user = {},
+  step = 0,
+  iteration = 1,
+): JobEvent => {
+  const counters = { task: counted(task), user };
+  return { type: "step-ended", step, iteration, counters, elapsedMs: 0 };
 };
 
 function succeed(): void {
@@ -217,9 +230,37 @@ describe("RunRecorder", () => {
     recorder.event(stepStarted(0));
     recorder.event(stepEnded({ MAP_INPUT_RECORDS: 100, REDUCE_OUTPUT_RECORDS: 50 }));
     recorder.event(stepStarted(1));
-    recorder.event(stepEnded({ MAP_INPUT_RECORDS: 50, REDUCE_OUTPUT_RECORDS: 20 }));
+    recorder.event(stepEnded({ MAP_INPUT_RECORDS: 50, REDUCE_OUTPUT_RECORDS: 20 }, {}, 1));
     const run = recorder.read();
     expect(run.steps.map(({ name }) => name)).toEqual(["step 1", "step 2"]);
     expect(run.sums).toMatchObject({ inputRecords: 100, outputRecords: 20 });
+  });
+
+  it("keeps the attempts of steps that run at once apart, and blames the one that failed", () => {
+    for (const [event] of datasetEvents(1).slice(0, 3)) recorder.event(event);
+    const name = { phase: "map", task: 3, attempt: 0 } as const;
+    const second = { step: 1, iteration: 1 };
+    recorder.attemptStarted(LABEL, { slot: 0, ...name });
+    recorder.attemptStarted(second, { slot: 1, ...name });
+    recorder.attemptEnded(second, { outcome: "succeeded", ...name });
+    expect(recorder.read().progress?.map).toEqual({ completed: 1, tasks: 8 });
+    recorder.event({ ...attemptFailed(0, "No."), retry: false } as JobEvent);
+    recorder.event({ type: "job-ended", ok: false, error: { code: "USER_CODE", message: "No." } });
+    const steps = recorder.read().steps;
+    expect(
+      steps.map(({ name, state, attempts }) => [name, state, unpackAttempts(attempts)]),
+    ).toMatchObject([
+      ["rank.ts:4 groupBy", "failed", [{ slot: 0, outcome: "killed" }]],
+      ["rank.ts:5 map", "cancelled", [{ slot: 1, outcome: "succeeded" }]],
+    ]);
+  });
+
+  it("keeps the first round and the last ones of a long dataset, and counts each input once", () => {
+    const { steps, sums, outputs } = datasetRun(700);
+    expect(steps).toHaveLength(1000);
+    expect(steps.slice(0, 5).map(({ step }) => step)).toEqual([0, 1, 2, 3, 4]);
+    expect(steps.at(-2)).toMatchObject({ step: 4, iteration: 700 });
+    expect(sums).toMatchObject({ inputRecords: 10_000, inputBytes: 100_000, outputRecords: 1000 });
+    expect(outputs).toContainEqual({ name: "top", records: 10, bytes: 100 });
   });
 });

@@ -10,7 +10,7 @@ import { cut } from "../base/wording/cut.ts";
 import type { AttemptRecorder, EndedAttempt, StartedAttempt } from "./attempt-recorder.ts";
 import { findingsOf } from "./findings.ts";
 import type { PhaseCount, RunRecord, RunState, StepRecord } from "./run-record.ts";
-import { fileReadsOf, labelKey, stepName } from "./step-graph.ts";
+import { type Amount, InputTally, labelKey, partsOfOutput, stepName, sumOf } from "./step-graph.ts";
 import { StepRecorder, type StepSums } from "./step-recorder.ts";
 
 /** The fields of the record that are known before the run starts. */
@@ -47,7 +47,9 @@ export class RunRecorder implements AttemptRecorder {
   #skipped = 0;
   /** The user counters of the last run of each step; at the end, those of the result. */
   readonly #userCounters = new Map<number, Counters["user"]>();
-  #sums = { inputRecords: 0, inputBytes: 0, outputRecords: 0, outputBytes: 0 };
+  readonly #input = new InputTally();
+  #output: Amount = { records: 0, bytes: 0 };
+  #outputs: RunRecord["outputs"];
 
   /**
    * Creates the record of a run that is submitted now. `nowMs` returns the milliseconds since 1970,
@@ -128,6 +130,9 @@ export class RunRecorder implements AttemptRecorder {
     const running = [...this.#running.values()];
     const steps = this.#steps.map((step) => (step instanceof StepRecorder ? step.read() : step));
     const silentMs = Math.max(0, ...running.map((step) => step.silentMs ?? 0));
+    for (const step of steps) if (step.state === "running") this.#count(step);
+    const { records: inputRecords, bytes: inputBytes } = this.#input.sum;
+    const { records: outputRecords, bytes: outputBytes } = this.#output;
     const record: RunRecord = {
       ...this.#facts,
       state: this.#state,
@@ -138,9 +143,8 @@ export class RunRecorder implements AttemptRecorder {
         failingTasks: running.reduce((sum, step) => sum + step.failingTasks, 0),
         ...(silentMs > 0 && { silentMs }),
       }),
-      sums: steps
-        .filter(({ state }) => state === "running")
-        .reduce((sums, step) => this.#sumsWith(sums, step), this.#sums),
+      sums: { inputRecords, inputBytes, outputRecords, outputBytes },
+      ...(this.#outputs !== undefined && { outputs: this.#outputs }),
       skippedRecords: running.reduce((sum, step) => sum + step.skippedRecords, this.#skipped),
       ...(this.#error !== undefined && { error: this.#error }),
       sheaf: packageFacts().version,
@@ -175,7 +179,7 @@ export class RunRecorder implements AttemptRecorder {
     if (step === undefined) return;
     step.end(state, counters?.task);
     const record = step.read();
-    this.#sums = this.#sumsWith(this.#sums, record);
+    this.#count(record);
     this.#skipped += step.skippedRecords;
     this.#running.delete(labelKey(label));
     this.#steps[this.#steps.lastIndexOf(step)] = record;
@@ -210,27 +214,20 @@ export class RunRecorder implements AttemptRecorder {
     this.#userCounters.clear();
     this.#userCounters.set(0, counters.user);
     this.#skipped = skippedRecords;
-    this.#sums = {
-      ...this.#sums,
-      outputRecords: parts.reduce((sum, { records }) => sum + records, 0),
-      outputBytes: parts.reduce((sum, { bytes }) => sum + bytes, 0),
-    };
+    this.#output = sumOf(parts);
+    const names = this.#steps.flatMap((step) => (step as StepRecord).description?.outputs ?? []);
+    if (names.length === 0) return;
+    this.#outputs = [...new Set(names)].map((name) => {
+      return { name, ...sumOf(partsOfOutput(name, parts)) };
+    });
   }
 
   /** The last step of a pipeline writes the output. That of a dataset is known at the end. */
-  #sumsWith(sums: RunRecord["sums"], record: StepRecord): RunRecord["sums"] {
+  #count(record: StepRecord): void {
     const { step, counters, description } = record;
-    const { records, bytes } = fileReadsOf(record, counters);
-    return {
-      ...sums,
-      inputRecords: sums.inputRecords + records,
-      inputBytes: sums.inputBytes + bytes,
-      ...(description === undefined &&
-        step === this.#stepCount - 1 && {
-          outputRecords: counters.REDUCE_OUTPUT_RECORDS,
-          outputBytes: counters.REDUCE_OUTPUT_BYTES,
-        }),
-    };
+    this.#input.set(record, counters);
+    if (description !== undefined || step !== this.#stepCount - 1) return;
+    this.#output = { records: counters.REDUCE_OUTPUT_RECORDS, bytes: counters.REDUCE_OUTPUT_BYTES };
   }
 }
 

@@ -19,18 +19,16 @@ export function findFailure(run: RunRecord): Finding | undefined {
   const { failure } = last;
   return {
     ...common,
-    sentences: [headline(last), frequency(last), adviceFor(failure)].filter(
+    sentences: [headline(last, run), frequency(last), adviceFor(failure)].filter(
       (words) => words.length > 0,
     ),
   };
 }
 
 export function findFailing(run: RunRecord): Finding | undefined {
-  const step = run.steps.at(-1);
-  if (run.state !== "running" || (run.failingTasks ?? 0) === 0 || step === undefined) {
-    return undefined;
-  }
-  const [largest] = [...step.failures].sort((a, b) => b.count - a.count);
+  if (run.state !== "running" || (run.failingTasks ?? 0) === 0) return undefined;
+  const failures = run.steps.flatMap((step) => (step.state === "running" ? step.failures : []));
+  const [largest] = failures.sort((a, b) => b.count - a.count);
   if (largest === undefined) return undefined;
   const tasks = counted(run.failingTasks!, "task");
   return {
@@ -49,13 +47,14 @@ function hasEndedTheRun({ attempts }: FailureGroup): boolean {
 }
 
 /** `map threw at jobs/sessions.ts:31.` */
-function headline({ failure, attempts }: FailureGroup): RichText {
+function headline({ failure, attempts }: FailureGroup, { steps }: RunRecord): RichText {
   const line = /\(?([^\s()]+:\d+):\d+\)?/.exec(failure.stack)?.[1];
   if (failure.code !== "USER_CODE" || line === undefined) {
     return [{ strong: firstLine(failure.message) }];
   }
-  const phase = attempts.at(-1)!.phase;
-  return [{ code: phase }, { strong: " threw at " }, { code: line }, { strong: "." }];
+  // The functions of a dataset run in either phase.
+  const who = steps[0]?.description ? { strong: "A function" } : { code: attempts.at(-1)!.phase };
+  return [who, { strong: " threw at " }, { code: line }, { strong: "." }];
 }
 
 function frequency({ failure, attempts, count }: FailureGroup): RichText {

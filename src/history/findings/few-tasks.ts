@@ -8,12 +8,14 @@ import { readsFiles, type StepFacts, spanMs } from "./step-facts.ts";
 
 /** The smallest `--split-size` that is suggested. Smaller splits cost more time than they save. */
 const SPLIT_BYTES_MIN = 1024 * 1024;
+/** A phase of a dataset that is shorter than this has enough tasks, however often it repeats. */
+const PLANNED_MS_MAX = 2000;
 
 export function findFewTasks(facts: StepFacts): Finding | undefined {
-  const { step, maps, reduces } = facts;
+  const { step, maps, reduces, sharedUntilMs } = facts;
   const found = [
-    findIn(facts, "map", step.maps, spanMs(maps)),
-    findIn(facts, "reduce", step.reduces, spanMs(reduces)),
+    findIn(facts, "map", step.maps, spanMs(maps, sharedUntilMs)),
+    findIn(facts, "reduce", step.reduces, spanMs(reduces, sharedUntilMs)),
   ].filter((finding) => finding !== undefined);
   return found.sort((a, b) => b.costMs - a.costMs)[0];
 }
@@ -26,6 +28,7 @@ function findIn(
 ): Finding | undefined {
   const { slots } = facts;
   if (tasks === 0 || tasks >= slots) return undefined;
+  if (facts.step.description !== undefined && isAsPlanned(facts, phase, phaseMs)) return undefined;
   return {
     rule: "few-tasks",
     costMs: phaseMs * (1 - tasks / slots),
@@ -37,6 +40,18 @@ function findIn(
         : [tasksInWords(tasks), adviceForMaps(facts)]),
     ],
   };
+}
+
+/**
+ * The planner of a dataset gives a small step few tasks on purpose, and one task must see all
+ * records of a global aggregate or of a `take`.
+ */
+function isAsPlanned({ step }: StepFacts, phase: "map" | "reduce", phaseMs: number): boolean {
+  if (phaseMs < PLANNED_MS_MAX) return true;
+  if (phase === "map" || step.reduces > 1) return false;
+  const { calls, name } = step.description!;
+  const isGrouped = calls.some(({ method }) => method === "groupBy");
+  return name.method === "take" || (name.method === "aggregate" && !isGrouped);
 }
 
 function tasksInWords(tasks: number): RichText {

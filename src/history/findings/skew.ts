@@ -3,6 +3,7 @@
  * others, so its reduce task keeps running while the other slots are idle.
  */
 
+import type { StepDescription } from "../../api/results/report.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { counted, median } from "../../base/wording/numbers.ts";
 import { endMsOf } from "../attempt-table.ts";
@@ -16,14 +17,15 @@ const SKEW_RATIO_MIN = 4;
 export const KEY_SHARE_MIN = 0.5;
 
 export function findSkew(facts: StepFacts): Finding | undefined {
-  const { step, slots, reduces, runMs } = facts;
+  const { step, slots, reduces, runMs, sharedUntilMs } = facts;
   const { records } = step.partitions;
   if (reduces.length < 2 || slots < 2) return undefined;
   const [last, next] = [...reduces].sort((a, b) => endMsOf(b) - endMsOf(a));
   const own = records[last!.task] ?? 0;
   const usual = median(records);
   if (own < SKEW_RATIO_MIN * Math.max(1, usual)) return undefined;
-  const aloneMs = endMsOf(last!) - Math.max(endMsOf(next!), workStartMs(last!));
+  const aloneMs = endMsOf(last!) - Math.max(endMsOf(next!), workStartMs(last!), sharedUntilMs);
+  if (aloneMs <= 0) return undefined;
   const all = records.reduce((sum, count) => sum + count, 0);
   const key = step.keys.find(
     (it) => it.partition === last!.task && it.records >= KEY_SHARE_MIN * own,
@@ -43,7 +45,13 @@ export function findSkew(facts: StepFacts): Finding | undefined {
           `Partition ${last!.task} has ${ratio} times the records of the median: its reduce task ` +
             `worked alone, while ${idle}.`,
         ],
-        ["More partitions (", { code: "-R" }, ") or another partitioner spread its keys."],
+        [
+          "More partitions (",
+          { code: "-R" },
+          step.description === undefined
+            ? ") or another partitioner spread its keys."
+            : ") spread its keys.",
+        ],
       ],
     };
   }
@@ -69,6 +77,7 @@ function nameOf({ key, records }: HotKey): RichText {
 }
 
 export function adviceForHotKey({ step }: StepFacts): RichText {
+  if (step.description !== undefined) return adviceForDataset(step.description);
   if (step.counters.COMBINE_INPUT_RECORDS > 0) {
     return ["Make the key longer, for example by the hour, and combine the results afterwards."];
   }
@@ -76,5 +85,19 @@ export function adviceForHotKey({ step }: StepFacts): RichText {
     "If its values can be added up or combined, add ",
     { code: "combine" },
     " to the job: then each map sends one value of the key.",
+  ];
+}
+
+function adviceForDataset({ name, calls }: StepDescription): RichText {
+  if (name.join !== undefined) {
+    return ["If the key is a placeholder, ", { code: "filter" }, " it out before the join."];
+  }
+  if (calls.some(({ method }) => method === "aggregate" || method === "count")) {
+    return ["Group by more fields first, for example by the hour, and then combine those groups."];
+  }
+  return [
+    "If you need only counts, sums or the like of a group, use ",
+    { code: "aggregate" },
+    ", which does most of its work in all slots. Otherwise add a field to the key.",
   ];
 }

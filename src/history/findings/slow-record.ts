@@ -19,6 +19,9 @@ export function findSlowRecord({ run, step }: StepFacts): Finding | undefined {
   // The step may go on after its slowest record has ended.
   const isRunning = step.state === "running" && (run.silentMs ?? 0) >= elapsedMs;
   const what = phase === "map" ? "record" : "key";
+  const doer = step.description
+    ? "the functions of the step do"
+    : `the job's ${phase} function does`;
   const took = durationInWords(elapsedMs);
   const title = isRunning
     ? `${phase} ${task} has worked on one ${what} for ${took}.`
@@ -38,7 +41,7 @@ export function findSlowRecord({ run, step }: StepFacts): Finding | undefined {
             { code: "--skip-bad-records 1" },
             ` the ${what} is then left out.`,
           ]
-        : [`Look at what the job's ${phase} function does with it.`],
+        : [`Look at what ${doer} with it.`],
     ].filter((words) => words.length > 0),
   };
 }

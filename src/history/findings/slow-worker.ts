@@ -20,7 +20,7 @@ export function findSlowWorker({ step, maps, runMs }: StepFacts): Finding | unde
   return {
     rule: "slow-worker",
     // The time that the run would have saved if this worker had been as fast as the others.
-    costMs: (runMs * (1 - 1 / ratio)) / workers.length,
+    costMs: ((step.description ? step.elapsedMs : runMs) * (1 - 1 / ratio)) / workers.length,
     remark: `slow: ${workers[slowest]!.name}`,
     sentences: [
       [{ strong: `${workers[slowest]!.name} was ${timesInWords(ratio)} times slower at maps.` }],

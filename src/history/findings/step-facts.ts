@@ -5,6 +5,7 @@
 
 import { type AttemptRow, endMsOf, unpackAttempts } from "../attempt-table.ts";
 import type { RunRecord, StepRecord } from "../run-record.ts";
+import { inputKeysOf } from "../step-graph.ts";
 
 export interface StepFacts {
   readonly run: RunRecord;
@@ -12,6 +13,8 @@ export interface StepFacts {
   /** How long the run has taken so far. */
   readonly runMs: number;
   readonly slots: number;
+  /** Until this time, counted from its start, other steps have used the slots too. */
+  readonly sharedUntilMs: number;
   /** Only the attempts that contribute to the result: those that succeeded or are still running. */
   readonly maps: readonly AttemptRow[];
   readonly reduces: readonly AttemptRow[];
@@ -26,14 +29,23 @@ export function stepFacts(run: RunRecord, step: StepRecord): StepFacts {
     step,
     runMs: elapsedMsOf(run),
     slots: step.workers.reduce((sum, worker) => sum + worker.slots, 0),
+    sharedUntilMs: sharedUntilMs(run, step),
     maps: rows.filter(({ phase }) => phase === "map"),
     reduces: rows.filter(({ phase }) => phase === "reduce"),
   };
 }
 
+function sharedUntilMs({ steps }: RunRecord, step: StepRecord): number {
+  if (step.description === undefined) return 0;
+  return steps.reduce((until, other) => {
+    if (other === step || other.startMs >= step.startMs + step.elapsedMs) return until;
+    return Math.max(until, other.startMs + other.elapsedMs - step.startMs);
+  }, 0);
+}
+
 /** Whether the step reads the job's input, so that `--split-size` decides about its map tasks. */
 export function readsFiles({ step }: StepFacts): boolean {
-  return step.step === 0;
+  return inputKeysOf(step).length > 0;
 }
 
 /** How long a run took, or has taken so far. */
@@ -47,11 +59,15 @@ export function workStartMs({ startMs, waitMs }: AttemptRow): number {
   return startMs + waitMs;
 }
 
-/** The time from when the first of these attempts began to work until the last one ended. */
-export function spanMs(rows: readonly AttemptRow[]): number {
+/**
+ * The time from when the first of these attempts began to work until the last one ended, without
+ * the time before `fromMs`.
+ */
+export function spanMs(rows: readonly AttemptRow[], fromMs: number): number {
   if (rows.length === 0) return 0;
   const start = rows.reduce((least, row) => Math.min(least, workStartMs(row)), Infinity);
-  return rows.reduce((most, row) => Math.max(most, endMsOf(row)), 0) - start;
+  const end = rows.reduce((most, row) => Math.max(most, endMsOf(row)), 0);
+  return Math.max(0, end - Math.max(start, fromMs));
 }
 
 /** Formats a ratio: `1.5`, `31`. */

@@ -84,6 +84,12 @@ export function counterLines({ counters, steps }: JobResult): Line[] {
   return rows.length === 0 ? [] : [[], ...layOut(rows, hasSteps ? "    " : "  ")];
 }
 
+/** For a dataset. Its user did not choose the steps, so their counters are shown as one table. */
+export function userCounterLines({ counters }: JobResult): Line[] {
+  const rows = userRows(counters.user);
+  return rows.length === 0 ? [] : [[], ...layOut(rows, "  ")];
+}
+
 /** The job's counters for the last iteration of each step. */
 function stepRows(steps: JobResult["steps"]): Row[] {
   return steps.flatMap(({ step, iteration, counters }, index) => {

@@ -12,6 +12,8 @@ import type { Style } from "./theme.ts";
 /** At most this many findings are shown. */
 const SHOWN_MAX = 3;
 const LABEL = "  slow     ";
+/** A join that multiplies records need not be slow. */
+const JOIN_LABEL = "  join     ";
 const WIDTH_MAX = 100;
 
 /** Returns no lines if there are no findings. `width` is the terminal's width, if known. */
@@ -21,9 +23,11 @@ export function findingLines(findings: readonly Finding[], width = WIDTH_MAX): L
     .filter(({ rule }) => rule !== "failure" && rule !== "failing")
     .slice(0, SHOWN_MAX);
   const room = Math.max(20, Math.min(width, WIDTH_MAX) - LABEL.length);
-  return shown.flatMap(({ sentences }) =>
+  return shown.flatMap(({ rule, sentences }) =>
     wrap(sentences.flatMap(spansOf), room).map((line, index) => [
-      index === 0 ? span(LABEL, "warning") : span(" ".repeat(LABEL.length)),
+      index === 0
+        ? span(rule === "multiplying-join" ? JOIN_LABEL : LABEL, "warning")
+        : span(" ".repeat(LABEL.length)),
       ...line,
     ]),
   );

@@ -1,25 +1,26 @@
 /**
  * The lines of the live display, as a pure function of the view, the time, the width and the theme.
  * The first line names the job. Each phase has a line with its progress, and below it a line with
- * its incidents, such as spills and retries. Columns that do not fit are left out.
+ * its incidents, such as spills and retries. A step of a dataset has the user's line above them.
+ * Columns that do not fit are left out.
  */
 
+import type { StepDescription } from "../../api/results/report.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
-import { compact } from "../../base/wording/numbers.ts";
+import { compact, counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import { cellWidth, cutToCells } from "./cell-width.ts";
 import { incidentsOf } from "./incidents.ts";
 import { fitLine, type Line, lineWidth, type Span, span } from "./line.ts";
+import { fractionOf, type PhaseView, rateOf, remainingMs } from "./phase-view.ts";
 import type { Theme } from "./theme.ts";
 import {
   describeInput,
   describeSlowRecord,
-  describeStep,
-  fractionOf,
-  type PhaseView,
-  rateOf,
-  remainingMs,
+  describeSteps,
+  type StepView,
+  shownSteps,
   type ViewState,
 } from "./view-state.ts";
 
@@ -34,10 +35,16 @@ const PUBLISHING_MS_MIN = 1000;
 /** The display at `nowMs`, each line at most `width` cells. */
 export function liveLines(view: ViewState, nowMs: number, width: number, theme: Theme): Line[] {
   const lines: Line[] = [headLine(view, nowMs, width, theme)];
-  if (view.planned) lines.push(...phaseLines(view, nowMs, width, theme));
+  const steps = shownSteps(view);
+  for (const step of steps) {
+    if (step.description !== undefined) lines.push(callLine(step.description));
+    lines.push(...phaseLines(step, nowMs, width, theme));
+    const slow = describeSlowRecord(view, step);
+    if (slow !== undefined) lines.push([span(INDENT), span(spellOneLine(slow), "warning")]);
+  }
+  const more = view.current.filter((step) => !step.hasEnded && !steps.includes(step)).length;
+  if (more > 0) lines.push([span(`and ${counted(more, "step")} more`, "faint")]);
   if (isPublishing(view, nowMs)) lines.push([span(INDENT), span("publishing the output", "faint")]);
-  const slow = describeSlowRecord(view);
-  if (slow !== undefined) lines.push([span(INDENT), span(spellOneLine(slow), "warning")]);
   if (view.lastFailure !== undefined) {
     lines.push([span(INDENT), span(spellOneLine(view.lastFailure), "warning")]);
   }
@@ -49,15 +56,24 @@ export function liveLines(view: ViewState, nowMs: number, width: number, theme: 
   return lines.map((line) => fitLine(line, width, theme.glyphs.cut));
 }
 
-function isPublishing({ step, steps, reduce }: ViewState, nowMs: number): boolean {
-  if (step < steps - 1 || reduce.endedMs === undefined) return false;
-  return nowMs - reduce.endedMs >= PUBLISHING_MS_MIN;
+function isPublishing({ current, steps }: ViewState, nowMs: number): boolean {
+  if (!current.some(({ step }) => step >= steps - 1)) return false;
+  return current.every(({ map, reduce }) => {
+    const { endedMs } = reduce.progress.tasks === 0 ? map : reduce;
+    return endedMs !== undefined && nowMs - endedMs >= PUBLISHING_MS_MIN;
+  });
+}
+
+/** `revenue.ts:14  .groupBy("country")` */
+function callLine({ name: { place, code, method } }: StepDescription): Line {
+  const text = spellOneLine(code.trim() || method);
+  return place === "" ? [span(text)] : [span(spellOneLine(place), "busy"), span(GAP + text)];
 }
 
 /** The name of the job on the left, the time on the right, and details in between if they fit. */
 function headLine(view: ViewState, nowMs: number, width: number, theme: Theme): Line {
   const elapsed = durationInWords(nowMs - view.startedMs);
-  const step = describeStep(view);
+  const step = describeSteps(view, view.current);
   const { preparing = "reading the job and listing its input" } = view;
   const facts = view.planned ? describeInput(view) : preparing;
   const name = spellOneLine(view.job);
@@ -102,10 +118,10 @@ const CELL_WIDTHS = [4, 9, 10, 10, 9];
 /** The order of the cells on the line: percent, tasks, records/s, bytes/s, time. */
 const CELL_ORDER = [0, 1, 3, 4, 2];
 
-function phaseLines(view: ViewState, nowMs: number, width: number, theme: Theme): Line[] {
+function phaseLines(step: StepView, nowMs: number, width: number, theme: Theme): Line[] {
   const phases = [
-    { label: "map", phase: view.map },
-    { label: "reduce", phase: view.reduce },
+    { label: "map", phase: step.map },
+    ...(step.reduce.progress.tasks > 0 ? [{ label: "reduce", phase: step.reduce }] : []),
   ].map(({ label, phase }) => ({ label, phase, cells: phaseCells(phase, nowMs) }));
   const widths = CELL_WIDTHS.map((least, column) =>
     Math.max(least, ...phases.map(({ cells }) => cells[column]!.length)),

@@ -8,24 +8,26 @@ import { spellOneLine } from "../../base/wording/controls.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { compact, counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
+import { stepName } from "../../history/step-graph.ts";
 import type { OutputStream } from "../dependencies.ts";
 import { CANCELLING, type Display } from "./display.ts";
 import { incidentsOf } from "./incidents.ts";
+import { fractionOf, type PhaseView, rateOf, remainingMs } from "./phase-view.ts";
 import {
   advance,
   describeInput,
   describeLeftOut,
   describeSlowRecord,
-  describeStep,
+  describeSteps,
   failureInOneLine,
-  fractionOf,
   newView,
-  type PhaseView,
-  rateOf,
-  remainingMs,
+  type StepView,
+  shownSteps,
+  stepOf,
   type ViewState,
 } from "./view-state.ts";
 
+const PHASES = ["map", "reduce"] as const;
 const LINE_INTERVAL_MS = 2000;
 /** How many failures are shown. */
 const FAILURES_SHOWN_MAX = 10;
@@ -50,23 +52,37 @@ export class PlainDisplay implements Display {
     const nowMs = this.#nowMs();
     const thenMs = nowMs - agoMs;
     const view = this.#view;
-    const before = { map: view.map, reduce: view.reduce };
+    const step = "step" in event ? stepOf(view, event) : undefined;
+    const before = {
+      map: step?.map.endedMs !== undefined,
+      reduce: step?.reduce.endedMs !== undefined,
+    };
     advance(view, event, thenMs);
     if (event.type === "job-started") {
       this.#line(startLine(view), nowMs);
       if (event.input !== undefined) this.#line(event.input, nowMs);
       if (event.leftOut !== undefined) this.#line(describeLeftOut(event.leftOut), nowMs);
     }
-    if (event.type === "warning") this.#line(`warning: ${event.message}`, nowMs);
+    if (event.type === "warning") {
+      const only = view.current.find(({ description }) => description === undefined);
+      this.#line(`warning: ${event.message}`, nowMs, only);
+    }
     if (event.type === "attempt-failed")
-      for (const line of failureLines(view, event)) this.#line(line, nowMs);
-    if (event.type !== "progress") return;
+      for (const line of failureLines(view, event)) this.#line(line, nowMs, step);
+    if (event.type !== "progress" || step === undefined) return;
     const due = nowMs - this.#lastLineMs >= LINE_INTERVAL_MS;
-    const ends = endLines(view, before, thenMs);
     // A job of many short steps would print more lines than anybody can read.
-    const shown = due || view.steps * view.iteration === 1 ? ends : [];
-    if (due && ends.length === 0) shown.push(progressLine(view, nowMs));
-    for (const line of shown) this.#line(line, nowMs);
+    const isOnly = step.description === undefined && view.steps * step.iteration === 1;
+    const ended = PHASES.filter((name) => !before[name] && step[name].endedMs !== undefined);
+    for (const name of ended) {
+      const isLong = thenMs - step[name].startedMs! >= LINE_INTERVAL_MS;
+      if (due || isOnly || isLong) this.#line(endLine(name, step[name], thenMs), nowMs, step);
+    }
+    if (!due || ended.length > 0) return;
+    for (const each of shownSteps(view)) {
+      const isBusy = !each.hasEnded && each.map.startedMs !== undefined;
+      if (each === step || isBusy) this.#line(progressLine(view, each, nowMs), nowMs, each);
+    }
   }
 
   note(text: string): void {
@@ -79,34 +95,20 @@ export class PlainDisplay implements Display {
 
   close(): void {}
 
-  #line(line: string, nowMs: number): void {
-    const step = this.#view.planned ? describeStep(this.#view) : "";
-    this.#stderr.write(`${spellOneLine(step === "" ? line : `${step}: ${line}`)}\n`);
+  #line(line: string, nowMs: number, step?: StepView): void {
+    const place = step && [describeSteps(this.#view, [step]), step.description && stepName(step)];
+    const words = place?.filter(Boolean).join(", ");
+    this.#stderr.write(`${spellOneLine(words ? `${words}: ${line}` : line)}\n`);
     this.#lastLineMs = nowMs;
   }
 }
 
 /** `word-count.ts: 12 files, 500 MB, 2 slots, 4 partitions, 3 steps`. */
 function startLine(view: ViewState): string {
-  const parts = [describeInput(view), counted(view.partitions, "partition")];
+  const parts = [describeInput(view)];
+  if (view.partitions > 0) parts.push(counted(view.partitions, "partition"));
   if (view.steps > 1) parts.push(counted(view.steps, "step"));
   return `${view.job}: ${parts.join(", ")}`;
-}
-
-/** A line for each phase that has just ended. */
-function endLines(
-  view: ViewState,
-  before: { readonly map: PhaseView; readonly reduce: PhaseView },
-  nowMs: number,
-): string[] {
-  const lines: string[] = [];
-  if (hasEnded(before.map, view.map)) lines.push(endLine("map", view.map, nowMs));
-  if (hasEnded(before.reduce, view.reduce)) lines.push(endLine("reduce", view.reduce, nowMs));
-  return lines;
-}
-
-function hasEnded(before: PhaseView, after: PhaseView): boolean {
-  return before.endedMs === undefined && after.endedMs !== undefined;
 }
 
 function failureLines(view: ViewState, event: AttemptEnded): string[] {
@@ -116,9 +118,9 @@ function failureLines(view: ViewState, event: AttemptEnded): string[] {
 }
 
 /** `map 62%, 5/8 tasks, 1.2M records/s, 98 MB/s, 4.0 s left, 3 spills`. */
-export function progressLine(view: ViewState, nowMs: number): string {
-  const inReduce = view.map.endedMs !== undefined;
-  const phase = inReduce ? view.reduce : view.map;
+function progressLine(view: ViewState, step: StepView, nowMs: number): string {
+  const inReduce = step.map.endedMs !== undefined && step.reduce.progress.tasks > 0;
+  const phase = inReduce ? step.reduce : step.map;
   const { completed, tasks } = phase.progress;
   const parts = [
     `${inReduce ? "reduce" : "map"} ${Math.floor(fractionOf(phase) * 100)}%`,
@@ -127,7 +129,7 @@ export function progressLine(view: ViewState, nowMs: number): string {
   ];
   const remaining = remainingMs(phase, nowMs);
   if (remaining !== undefined) parts.push(`${durationInWords(Math.max(1000, remaining))} left`);
-  return [...parts, ...incidents(phase), describeSlowRecord(view) ?? []].flat().join(", ");
+  return [...parts, ...incidents(phase), describeSlowRecord(view, step) ?? []].flat().join(", ");
 }
 
 function endLine(label: string, phase: PhaseView, nowMs: number): string {

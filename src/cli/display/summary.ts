@@ -12,9 +12,11 @@ import { counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { Finding } from "../../history/finding.ts";
+import { partsOfOutput, sumOf } from "../../history/step-graph.ts";
 import { shellWord } from "../shell-word.ts";
-import { counterLines, passedLines } from "./counter-lines.ts";
+import { counterLines, passedLines, userCounterLines } from "./counter-lines.ts";
 import { findingLines } from "./finding-lines.ts";
+import type { GraphSummary } from "./graph-summary.ts";
 import { type Line, type Span, span } from "./line.ts";
 import type { Theme } from "./theme.ts";
 
@@ -22,6 +24,8 @@ import type { Theme } from "./theme.ts";
 export interface SummaryFacts {
   readonly job: string;
   readonly cwd: string;
+  /** Set if the run is one of a dataset. */
+  readonly graph?: GraphSummary | undefined;
   /** Attempts that failed. */
   readonly failures: number;
   /** Whether the job's code wrote to the console, which is stored in `_logs/` of the output. */
@@ -42,7 +46,7 @@ export function summaryLines(result: JobResult, facts: SummaryFacts, theme: Them
     [span(`${tick} `, "strongGood"), span(spellOneLine(facts.job), "strong"), span(` done${head}`)],
     [],
     ...outcomeLines(result, facts),
-    ...counterLines(result),
+    ...(facts.graph === undefined ? counterLines(result) : userCounterLines(result)),
     ...(found.length === 0 ? [] : [[], ...found]),
   ];
 }
@@ -51,9 +55,14 @@ function outcomeLines(result: JobResult, facts: SummaryFacts): Line[] {
   const { parts, folder, steps } = result;
   const output = spellOneLine(shortPath(result.output, facts.cwd));
   const words = folder === undefined ? partsInWords(parts) : sizeOfParts(parts);
+  const { graph } = facts;
+  const each = graph?.outputs.map((name) => {
+    return `${spellOneLine(name)}: ${partsInWords(partsOfOutput(name, parts))}`;
+  });
   const lines: Line[] = [
+    ...(graph?.inputLines() ?? []),
     [span("  output   "), span(output, "strong")],
-    [span(`           ${words}`)],
+    ...(each?.length ? each : [words]).map((line) => [span(`           ${line}`)]),
     ...folderHint(result, output),
     ...incidentLines(result, facts),
   ];
@@ -61,6 +70,7 @@ function outcomeLines(result: JobResult, facts: SummaryFacts): Line[] {
     const logs = `${spellOneLine(shortPath(folder ?? result.output, facts.cwd))}/_logs`;
     lines.push([span("  console  kept in "), span(logs, "strong")]);
   }
+  if (graph !== undefined) return [...lines, ...graph.stepLines()];
   if (steps.length > 1) {
     const count = new Set(steps.map(({ step }) => step)).size;
     const runs = counted(steps.length, "run");
@@ -82,7 +92,10 @@ function folderHint({ output, folder }: JobResult, shown: string): Line[] {
 export function incidentLines(result: JobResult, facts: SummaryFacts): Line[] {
   const lines: Line[] = [];
   if (result.parts.every(({ records }) => records === 0)) {
-    lines.push([span("  empty    ", "warning"), span(whyEmpty(result))]);
+    lines.push([
+      span("  empty    ", "warning"),
+      span(facts.graph?.whyEmpty(result) ?? whyEmpty(result)),
+    ]);
   }
   lines.push(...passedLines(result.counters.task));
   if (result.skippedRecords > 0) {
@@ -141,8 +154,7 @@ export function partsInWords(parts: readonly Part[]): string {
 }
 
 function sizeOfParts(parts: readonly Part[]): string {
-  const records = parts.reduce((sum, part) => sum + part.records, 0);
-  const bytes = parts.reduce((sum, part) => sum + part.bytes, 0);
+  const { records, bytes } = sumOf(parts);
   return `${counted(records, "record")}, ${sizeInWords(bytes)}`;
 }
 

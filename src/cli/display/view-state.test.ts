@@ -7,7 +7,8 @@ import {
   stepStarted,
 } from "../../../test/support/fake-process.ts";
 import type { JobStarted, PhaseProgress, Progress } from "../../api/results/report.ts";
-import { advance, describeSlowRecord, newView, remainingMs, type ViewState } from "./view-state.ts";
+import { remainingMs } from "./phase-view.ts";
+import { advance, describeSlowRecord, newView, type StepView } from "./view-state.ts";
 
 const MIB = 1024 ** 2;
 
@@ -17,14 +18,14 @@ function filesRead(files: number, megabytes: number): PhaseProgress {
 }
 
 /** A view after this progress at these times in seconds. */
-function seen(...steps: readonly (readonly [second: number, map: PhaseProgress])[]): ViewState {
+function seen(...steps: readonly (readonly [second: number, map: PhaseProgress])[]): StepView {
   const view = newView("job.ts", 0);
   advance(view, jobStarted(), 0);
   advance(view, stepStarted(), 0);
   for (const [second, map] of steps) {
     advance(view, progress(map, reducePhase(0)), second * 1000);
   }
-  return view;
+  return view.current[0]!;
 }
 
 describe("remainingMs", () => {
@@ -66,7 +67,11 @@ describe("describeSlowRecord", () => {
     const view = newView("job.ts", 0);
     advance(view, { ...(jobStarted(2) as JobStarted), ...format }, 0);
     advance(view, stepStarted(step), 0);
-    advance(view, { ...(progress(mapPhase(45), reducePhase(0)) as Progress), slowRecord }, 1000);
-    expect(describeSlowRecord(view)).toContain(`: a, ${unit} 40: x`);
+    advance(
+      view,
+      { ...(progress(mapPhase(45), reducePhase(0)) as Progress), step, slowRecord },
+      1000,
+    );
+    expect(describeSlowRecord(view, view.current[0]!)).toContain(`: a, ${unit} 40: x`);
   });
 });

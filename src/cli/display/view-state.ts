@@ -7,30 +7,20 @@ import type {
   AttemptEnded,
   JobEvent,
   LeftOut,
-  PhaseProgress,
   Progress,
-  SlowRecord,
   StepLabel,
+  StepStarted,
 } from "../../api/results/report.ts";
 import { durationInWords } from "../../base/wording/duration.ts";
 import { counted, withCommas } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
+import { type DescribedStep, inputKeysOf, labelKey, stepName } from "../../history/step-graph.ts";
+import { nextPhase, type PhaseView, waitingPhase } from "./phase-view.ts";
 
-/** Rates are measured over this time, so that they follow a change of speed. */
-const RATE_WINDOW_MS = 5000;
-/** A shorter time is not enough to measure a rate. */
-const RATE_WINDOW_MS_MIN = 400;
-/**
- * If the byte count grew fewer times than this within `RATE_WINDOW_MS`, it is assumed to grow in
- * jumps of whole files.
- */
-const STEADY_GROWTHS_MIN = 3;
-/** Until this share of the work is done, the time for the rest cannot be estimated. */
-const KNOWN_SHARE_MIN = 0.01;
-/** If two estimates differ by more than this factor, neither is shown. */
-const ESTIMATES_RATIO_MAX = 2;
+/** Of the steps that run at once, the displays show at most this many. */
+const STEPS_SHOWN_MAX = 4;
 
-/** The state of a run. It shows the last step that has begun. */
+/** The state of a run. */
 export interface ViewState {
   readonly startedMs: number;
   readonly job: string;
@@ -44,13 +34,10 @@ export interface ViewState {
   inputBytes: number;
   partitions: number;
   slots: number;
-  /** How many steps the job has. */
+  /** How many steps the job has, or a dataset is expected to have. */
   steps: number;
-  /** Index of the current step, and its iteration from 1. */
-  step: number;
-  iteration: number;
-  map: PhaseView;
-  reduce: PhaseView;
+  /** The steps that run. One that has ended stays until the next one begins. */
+  current: StepView[];
   /** Attempts that failed, over the whole run. */
   failures: number;
   lastFailure: string | undefined;
@@ -61,33 +48,12 @@ export interface ViewState {
   lastEventMs: number;
 }
 
-/** A phase, with samples of its recent progress. */
-export interface PhaseView {
-  readonly progress: PhaseProgress;
-  /** When its first task began; undefined while it waits. */
-  readonly startedMs: number | undefined;
-  /** When its last task ended. */
-  readonly endedMs: number | undefined;
-  /** Samples of the records and bytes read, from the last few seconds, oldest first. */
-  readonly samples: readonly Sample[];
-  /** When its byte count last grew. */
-  readonly grownMs: number | undefined;
-  /** The record that one of its tasks has been processing for long, if any. */
-  readonly slowRecord: SlowRecord | undefined;
-  /** How many files it reads; 0 for phases that read no files, such as those of later steps. */
-  readonly files: number;
-}
-
-interface Sample {
-  readonly atMs: number;
-  readonly records: number;
-  readonly bytes: number;
-}
-
-/** Records and bytes per second. */
-export interface Rate {
-  readonly records: number;
-  readonly bytes: number;
+export interface StepView extends DescribedStep {
+  map: PhaseView;
+  reduce: PhaseView;
+  hasEnded: boolean;
+  /** When it began, or when its last progress came. */
+  lastEventMs: number;
 }
 
 /** The state of a run that has just begun. */
@@ -103,10 +69,7 @@ export function newView(job: string, nowMs: number): ViewState {
     partitions: 0,
     slots: 0,
     steps: 1,
-    step: 0,
-    iteration: 1,
-    map: waitingPhase(0),
-    reduce: waitingPhase(0),
+    current: [],
     failures: 0,
     lastFailure: undefined,
     cancelling: false,
@@ -128,150 +91,76 @@ export function advance(view: ViewState, event: JobEvent, nowMs: number): void {
       break;
     case "step-started":
       view.planned = true;
-      view.step = event.step;
-      view.iteration = event.iteration;
-      view.map = waitingPhase(event.mapTasks, event.inputBytes, filesOf(view, event));
-      view.reduce = waitingPhase(event.reduceTasks);
+      startStep(view, event, nowMs);
       break;
     case "progress":
       takeProgress(view, event, nowMs);
       break;
     case "attempt-failed":
       view.failures++;
-      view.lastFailure = failureInOneLine(event);
+      view.lastFailure = describeFailure(view, event);
       break;
-    case "step-ended":
+    case "step-ended": {
+      const step = stepOf(view, event);
+      if (step !== undefined) step.hasEnded = true;
+      break;
+    }
     case "job-ended":
       break;
   }
   view.lastEventMs = nowMs;
 }
 
-/** Only the first run of the first step reads the job's input. */
-function filesOf(view: ViewState, { step, iteration }: StepLabel): number {
-  return step === 0 && iteration === 1 ? view.files : 0;
+export function stepOf(view: ViewState, label: StepLabel): StepView | undefined {
+  return view.current.find((step) => labelKey(step) === labelKey(label));
 }
 
-function waitingPhase(tasks: number, bytesTotal = 0, files = 0): PhaseView {
-  const counts = { running: 0, completed: 0, records: 0, bytes: 0 };
-  const incidents = { spills: 0, retries: 0, skippedRecords: 0 };
-  const progress = { tasks, bytesTotal, ...counts, ...incidents };
-  const times = { startedMs: undefined, endedMs: undefined, grownMs: undefined };
-  return { progress, ...times, samples: [], slowRecord: undefined, files };
+function startStep(view: ViewState, event: StepStarted, nowMs: number): void {
+  const { step, iteration, description, mapTasks, reduceTasks, inputBytes } = event;
+  if (description !== undefined) view.steps = Math.max(description.steps, step + 1);
+  // The steps of a pipeline run one after the other.
+  const others = description ? view.current.filter(({ hasEnded }) => !hasEnded) : [];
+  const started: StepView = {
+    ...{ step, iteration, ...(description && { description }) },
+    map: waitingPhase(mapTasks, inputBytes, filesOf(view, event)),
+    reduce: waitingPhase(reduceTasks),
+    hasEnded: false,
+    lastEventMs: nowMs,
+  };
+  view.current = [...others, started];
+}
+
+/** Of a pipeline, only the first run of the first step reads the job's input. */
+function filesOf(view: ViewState, event: StepStarted): number {
+  const { description, iteration } = event;
+  if (description === undefined)
+    return iteration === 1 ? view.files * inputKeysOf(event).length : 0;
+  return description.inputs.reduce((sum, it) => sum + (it.kind === "files" ? it.files : 0), 0);
 }
 
 function takeProgress(view: ViewState, event: Progress, nowMs: number): void {
+  const step = stepOf(view, event);
+  if (step === undefined) return;
   for (const name of ["map", "reduce"] as const) {
-    const phase = nextPhase(view[name], event[name], view.lastEventMs, nowMs);
+    const phase = nextPhase(step[name], event[name], step.lastEventMs, nowMs);
     const slowRecord = event.slowRecord?.phase === name ? event.slowRecord : undefined;
-    view[name] = { ...phase, slowRecord };
+    step[name] = { ...phase, slowRecord };
   }
+  step.lastEventMs = nowMs;
 }
 
-function nextPhase(
-  phase: PhaseView,
-  progress: PhaseProgress,
-  lastEventMs: number,
-  nowMs: number,
-): PhaseView {
-  if (progress.running === 0 && progress.completed === 0) return { ...phase, progress };
-  // The phase began between the last event and this one. Taking the earlier time avoids overstating
-  // the rate.
-  const startedMs = phase.startedMs ?? lastEventMs;
-  const ended = progress.completed >= progress.tasks;
-  const endedMs = ended ? (phase.endedMs ?? nowMs) : undefined;
-  const before = phase.startedMs === undefined ? [{ atMs: startedMs, records: 0, bytes: 0 }] : [];
-  const all = [...before, ...phase.samples];
-  const recent = all.filter(({ atMs }) => nowMs - atMs <= RATE_WINDOW_MS);
-  const kept = recent.length === 0 ? all.slice(-1) : recent;
-  const sample = { atMs: nowMs, records: progress.records, bytes: progress.bytes };
-  const hasGrown = progress.bytes > phase.progress.bytes;
-  const grownMs = hasGrown ? nowMs : phase.grownMs;
-  return { ...phase, progress, startedMs, endedMs, grownMs, samples: [...kept, sample] };
+/** The steps that the displays show, in their order. If there are many, those that work are chosen. */
+export function shownSteps({ current }: ViewState): StepView[] {
+  const rank = ({ hasEnded, map }: StepView): number =>
+    hasEnded ? 2 : map.startedMs === undefined ? 1 : 0;
+  const chosen = [...current].sort((a, b) => rank(a) - rank(b)).slice(0, STEPS_SHOWN_MAX);
+  return current.filter((step) => chosen.includes(step));
 }
 
-/** The recent rate of a phase, or its mean once it has ended; undefined while unknown. */
-export function rateOf(phase: PhaseView): Rate | undefined {
-  const { progress, startedMs, endedMs, samples } = phase;
-  if (startedMs !== undefined && endedMs !== undefined) {
-    return perSecond(progress.records, progress.bytes, endedMs - startedMs);
-  }
-  const first = samples[0];
-  const last = samples.at(-1);
-  if (first === undefined || last === undefined) return undefined;
-  // The records of a failed attempt are subtracted, which could make the rate negative.
-  const records = Math.max(0, last.records - first.records);
-  const bytes = Math.max(0, last.bytes - first.bytes);
-  return perSecond(records, bytes, last.atMs - first.atMs);
-}
-
-function perSecond(records: number, bytes: number, ms: number): Rate | undefined {
-  if (ms < RATE_WINDOW_MS_MIN) return undefined;
-  return { records: (records * 1000) / ms, bytes: (bytes * 1000) / ms };
-}
-
-/** How much of a phase is done, in [0, 1]; 1 only when every task is. */
-export function fractionOf({ progress }: PhaseView): number {
-  const { tasks, completed, bytes, bytesTotal } = progress;
-  if (completed >= tasks) return 1;
-  const fraction = bytesTotal > 0 ? bytes / bytesTotal : completed / tasks;
-  return Math.min(Math.max(fraction, 0), 0.99);
-}
-
-/** The estimated time until the end of a phase; undefined while there is no good estimate. */
-export function remainingMs(phase: PhaseView, nowMs: number): number | undefined {
-  const { progress, startedMs, endedMs, files } = phase;
-  if (startedMs === undefined || endedMs !== undefined) return undefined;
-  const { completed, tasks, records, bytes, bytesTotal } = progress;
-  if (phase.slowRecord !== undefined || bytes < KNOWN_SHARE_MIN * bytesTotal) return undefined;
-  if (bytesTotal === 0) return atMeanPace(completed, tasks, nowMs - startedMs);
-  const byBytes = isSteady(phase)
-    ? atRecentPace(phase)
-    : sinceGrowth(phase, bytes, bytesTotal, nowMs);
-  // If each record may be a whole file, a large file may be quick and a small one slow, so the
-  // estimates by bytes and by files must agree.
-  if (byBytes === undefined || records > files) return byBytes;
-  const byFiles = sinceGrowth(phase, records, files, nowMs);
-  return byFiles !== undefined && areClose(byBytes, byFiles) ? byBytes : undefined;
-}
-
-function atMeanPace(done: number, total: number, elapsedMs: number): number | undefined {
-  return done === 0 ? undefined : (elapsedMs * Math.max(0, total - done)) / done;
-}
-
-function isSteady({ samples }: PhaseView): boolean {
-  const growths = samples.filter(({ bytes }, i) => i > 0 && bytes > samples[i - 1]!.bytes);
-  return growths.length >= STEADY_GROWTHS_MIN;
-}
-
-function atRecentPace(phase: PhaseView): number | undefined {
-  const { bytes, bytesTotal } = phase.progress;
-  const rate = rateOf(phase);
-  if (rate === undefined || rate.bytes === 0) return undefined;
-  return (Math.max(0, bytesTotal - bytes) * 1000) / rate.bytes;
-}
-
-/**
- * Estimates the remaining time as of the last growth of the byte count, and subtracts the time
- * since then. Returns undefined once the result is negative.
- */
-function sinceGrowth(
-  { startedMs, grownMs }: PhaseView,
-  done: number,
-  total: number,
-  nowMs: number,
-): number | undefined {
-  if (startedMs === undefined || grownMs === undefined) return undefined;
-  // If the pause since the last growth is longer than all the time before it, the pace is no longer
-  // valid.
-  if (nowMs - grownMs > grownMs - startedMs) return undefined;
-  const atGrowth = atMeanPace(done, total, grownMs - startedMs) ?? 0;
-  const remaining = atGrowth - (nowMs - grownMs);
-  return remaining > 0 ? remaining : undefined;
-}
-
-function areClose(a: number, b: number): boolean {
-  return Math.max(a, b) <= ESTIMATES_RATIO_MAX * Math.min(a, b);
+/** Tasks of several steps have the same number, so that of a dataset is named with its step. */
+function describeFailure(view: ViewState, event: AttemptEnded): string {
+  const step = stepOf(view, event);
+  return `${step?.description ? `${stepName(step)}: ` : ""}${failureInOneLine(event)}`;
 }
 
 /** A failed attempt in one line: `map 3, attempt 0 failed on w1: TypeError: x is undefined`. */
@@ -286,7 +175,8 @@ export function failureInOneLine(event: AttemptEnded): string {
  * `map 3 has been at one record for 1 min 12 s: access.log, byte 4096: GET /`; the record's own
  * text comes last, because it may be cut. Undefined if no record takes long.
  */
-export function describeSlowRecord({ map, reduce, offsetUnit }: ViewState): string | undefined {
+export function describeSlowRecord(view: ViewState, step: StepView): string | undefined {
+  const { map, reduce, description } = step;
   const slowRecord = map.slowRecord ?? reduce.slowRecord;
   if (slowRecord === undefined) return undefined;
   const { phase, task, elapsedMs, record } = slowRecord;
@@ -294,7 +184,11 @@ export function describeSlowRecord({ map, reduce, offsetUnit }: ViewState): stri
   const since = `${phase} ${task} has been at one ${what} for ${durationInWords(elapsedMs)}`;
   if (record === undefined) return since;
   const { file, offset, excerpt } = record;
-  const unit = map.files > 0 ? offsetUnit : "record";
+  const units = description?.inputs.flatMap((input) => {
+    if (input.kind === "files") return input.offsetUnit ?? "byte";
+    return input.kind === "step" ? "record" : [];
+  }) ?? [map.files > 0 ? view.offsetUnit : "record"];
+  const unit = new Set(units).size === 1 ? units[0] : "offset";
   return `${since}: ${file === "" ? "" : `${file}, ${unit} ${offset}: `}${excerpt}`;
 }
 
@@ -319,10 +213,20 @@ export function describeLeftOut({ hidden, links, examples }: LeftOut): string {
   return `not read: ${counts.join(", ")} (${examples.join(", ")}${more})`;
 }
 
-/** The current step, for jobs that have several or repeat one: `step 2 of 3, iteration 4`. */
-export function describeStep(view: ViewState): string {
+/**
+ * Where the run is, if it has several steps or repeats one: `step 2 of 3, iteration 4`, and for a
+ * dataset `steps 2-3 of 7, round 4 of 20`.
+ */
+export function describeSteps(view: ViewState, steps: readonly StepView[]): string {
+  const last = steps.at(-1);
+  if (last === undefined) return "";
+  const numbers = steps.map(({ step }) => step + 1);
+  const [low, high] = [Math.min(...numbers), Math.max(...numbers)];
   const parts: string[] = [];
-  if (view.steps > 1) parts.push(`step ${view.step + 1} of ${view.steps}`);
-  if (view.iteration > 1) parts.push(`iteration ${view.iteration}`);
+  const which = low === high ? `step ${low}` : `steps ${low}-${high}`;
+  if (view.steps > 1) parts.push(`${which} of ${Math.max(view.steps, high)}`);
+  const round = steps.findLast(({ description }) => description?.round)?.description?.round;
+  if (round !== undefined) parts.push(`round ${round.number} of ${round.times}`);
+  else if (last.iteration > 1) parts.push(`iteration ${last.iteration}`);
   return parts.join(", ");
 }

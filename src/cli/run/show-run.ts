@@ -13,6 +13,7 @@ import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { type Display, QUIET_DISPLAY } from "../display/display.ts";
 import { divertWrites } from "../display/divert-writes.ts";
+import { GraphSummary } from "../display/graph-summary.ts";
 import { JsonDisplay } from "../display/json-display.ts";
 import { paintLine } from "../display/line.ts";
 import { LiveDisplay } from "../display/live-display.ts";
@@ -75,6 +76,7 @@ interface ReportedSoFar {
   started: boolean;
   ended: boolean;
   failures: number;
+  readonly graph: GraphSummary;
 }
 
 /** Waits for the end of the run and returns the exit code. */
@@ -88,7 +90,12 @@ export async function showRun(run: ShownRun, dependencies: Dependencies): Promis
   }
   const restoreStdout = flags.output === "-" ? divertStdout(dependencies) : undefined;
   const display = openDisplay(run, dependencies);
-  const reported: ReportedSoFar = { started: false, ended: false, failures: 0 };
+  const reported: ReportedSoFar = {
+    started: false,
+    ended: false,
+    failures: 0,
+    graph: new GraphSummary(),
+  };
   const interrupts = new Interrupts(dependencies, {
     cancel: () => {
       if (atInterrupt === "cancel") display.cancelling();
@@ -143,6 +150,7 @@ function divertStdout({ stdout, stderr }: Dependencies): () => void {
 }
 
 function record(reported: ReportedSoFar, event: JobEvent): void {
+  reported.graph.event(event);
   if (event.type === "job-started") reported.started = true;
   if (event.type === "job-ended") reported.ended = true;
   if (event.type === "attempt-failed") reported.failures++;
@@ -179,7 +187,8 @@ async function printSummary(
   // On S3, this check would cost a request.
   const hasPrinted = !isRemoteUrl(folder) && existsSync(join(folder, "_logs"));
   const { failures } = reported;
-  const facts = { job, cwd, failures, hasPrinted, ...(await more?.(result)) };
+  const graph = reported.graph.isDataset ? reported.graph : undefined;
+  const facts = { job, cwd, failures, graph, hasPrinted, ...(await more?.(result)) };
   const isStream = result.output === "-";
   const lines = isStream ? incidentLines(result, facts) : summaryLines(result, facts, theme);
   for (const line of lines) stderr.write(`${paintLine(line, theme)}\n`);

@@ -20,6 +20,7 @@ import { PagesServer, type PagesServerOptions } from "../../src/pages/server/pag
 import { requireBuild } from "../docs/support/snippet-project.ts";
 import { HOSTILE, hostileRun, SHOWN_HOSTILE } from "../support/pages/hostile-run.ts";
 import { SAMPLE_CLUSTER, SAMPLE_LEADERLESS } from "../support/pages/sample-cluster.ts";
+import { datasetRun } from "../support/pages/sample-dataset.ts";
 import {
   failedInUserCode,
   manyTasks,
@@ -159,9 +160,28 @@ describe.skipIf(NO_BROWSER !== undefined)("the pages", () => {
   it("show all steps of a pipeline, and one run of a step at a time", async () => {
     const run = pipeline();
     const page = await open(new RunsInMemory(run), `runs/${run.id}`);
-    await page.getByRole("button", { name: "rank, iteration 3" }).click();
+    await page.getByRole("slider", { name: "Runs of rank" }).click({ position: { x: 30, y: 9 } });
     await expect.poll(() => textOf(page)).toContain("Records of rank, iteration 3");
     expect(page.url()).toContain("?step=3.3");
+  });
+
+  it("draw the graph of a dataset while it runs, with each step of 100 rounds once", async () => {
+    const runs = new RunsInMemory(datasetRun(100, 3));
+    const page = await open(runs, "runs/r-5d1");
+    await expect.poll(() => textOf(page)).toContain("2 of about 6 steps have begun");
+    runs.change(datasetRun(100));
+    const rows = page.getByRole("list", { name: "Steps" }).getByRole("listitem");
+    await expect.poll(() => rows.count()).toBe(10);
+    expect(await rows.nth(6).textContent()).toContain(
+      "From rank.ts:6 leftJoin, rank.ts:7 aggregate as a side.",
+    );
+    expect(await rows.last().innerText()).toMatch(/output top\s+10 records/);
+    await page.getByRole("slider", { name: "Runs of rank.ts:6 leftJoin" }).focus();
+    for (const key of ["Home", "PageUp", "ArrowRight", "Tab", "Enter"])
+      await page.keyboard.press(key);
+    await expect.poll(() => textOf(page)).toContain("Lines of rank.ts:7 aggregate, round 12");
+    expect(page.url()).toContain("?step=4.12");
+    expect(browser.errors).toEqual([]);
   });
 
   it("sort, filter and page the attempts of a step on the server", async () => {
@@ -253,7 +273,9 @@ describe.skipIf(NO_BROWSER !== undefined)("the pages", () => {
   });
 
   it("show text of users as text, wherever it is", async () => {
-    const runs = [failedInUserCode(), slowForOneKey(), ...runsWithoutSteps()].map(hostileRun);
+    const runs = [failedInUserCode(), slowForOneKey(), datasetRun(2), ...runsWithoutSteps()].map(
+      hostileRun,
+    );
     const source = new RunsInMemory(...runs);
     source.cluster = () => Promise.resolve(hostileRun(SAMPLE_CLUSTER as unknown as RunRecord));
     const page = await open(source);
@@ -268,7 +290,13 @@ describe.skipIf(NO_BROWSER !== undefined)("the pages", () => {
   });
 
   it("hinder nobody, on light and dark screens, wide and narrow", async () => {
-    const runs = [slowForOneKey(), failedInUserCode(), runningAndFailing(), ...runsWithoutSteps()];
+    const runs = [
+      slowForOneKey(),
+      failedInUserCode(),
+      runningAndFailing(),
+      datasetRun(100),
+      ...runsWithoutSteps(),
+    ];
     const source = new RunsInMemory(...runs);
     let cluster: ClusterView = SAMPLE_CLUSTER;
     source.cluster = () => Promise.resolve(cluster);
@@ -285,7 +313,7 @@ describe.skipIf(NO_BROWSER !== undefined)("the pages", () => {
       expect(await page.evaluate(isWide), `${path} is wider than a phone`).toBe(false);
       await page.setViewportSize({ width: 1280, height: 900 });
     };
-    const [slow, ...others] = runs.slice(0, 4).map(({ id }) => `runs/${id}`);
+    const [slow, ...others] = runs.slice(0, 5).map(({ id }) => `runs/${id}`);
     for (const path of ["", "cluster", `${slow}?task=reduce/17&tasks=all`, ...others])
       await see(path);
     cluster = SAMPLE_LEADERLESS;

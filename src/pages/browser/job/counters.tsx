@@ -29,6 +29,8 @@ const MEANINGS: Readonly<Record<TaskCounter, string>> = {
   CSV_OTHER_LINES: "passed over: repeated headers, units, footers",
   CSV_DOUBTFUL_ROWS: "read, but they look like totals or comments",
   CSV_BACKSLASH_ROWS: "read with backslashes that look like escapes",
+  JOIN_INPUT_RECORDS: "what joins got, without a side that every slot has",
+  JOIN_OUTPUT_RECORDS: "and gave",
 };
 
 export function CounterTable({

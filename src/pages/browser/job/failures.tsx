@@ -51,12 +51,18 @@ export function FailureDetails({
         {last !== undefined && canReplay(run, last, failure) && (
           <>
             <p class="dim small again">To run it again on this machine:</p>
-            <ShellCommand text={replayCommandLine(run, last)} />
+            <ShellCommand text={replayCommandLine(run, last, stepOf(run, group))} />
           </>
         )}
       </div>
     </div>
   );
+}
+
+/** The step of a failure, if tasks of several steps have failed. */
+function stepOf({ steps }: SentRun["run"], group: FailureGroup): SentStep | undefined {
+  const failed = steps.filter(({ failures }) => failures.length > 0);
+  return failed.length > 1 ? failed.find(({ failures }) => failures.includes(group)) : undefined;
 }
 
 type Fact = readonly [name: string, value: JSX.Element | string | false];

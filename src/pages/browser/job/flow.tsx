@@ -62,7 +62,8 @@ export function Flow({
   );
 }
 
-function stagesOf({ state, counters: c, failures }: StepView["step"], spills: number): Stage[] {
+function stagesOf(step: StepView["step"], spills: number): Stage[] {
+  const { state, counters: c, failures, description, reduces } = step;
   const hasCombined = c.COMBINE_OUTPUT_RECORDS > 0;
   const afterCombine = hasCombined ? c.COMBINE_OUTPUT_RECORDS : c.MAP_OUTPUT_RECORDS;
   // Only completed tasks are counted, but a reduce that has failed had got its records.
@@ -79,8 +80,30 @@ function stagesOf({ state, counters: c, failures }: StepView["step"], spills: nu
   const groups = c.REDUCE_INPUT_GROUPS;
   const values = groups > 0 ? c.REDUCE_INPUT_RECORDS / groups : 0;
   const each = values === 1 ? "one record each" : `${times(values)} records each`;
+  const read = {
+    label: "read",
+    records: c.MAP_INPUT_RECORDS,
+    more: sizeInWords(c.MAP_INPUT_BYTES),
+  };
+  const written = {
+    label: "written",
+    records: c.REDUCE_OUTPUT_RECORDS,
+    more: sized(c.REDUCE_OUTPUT_RECORDS, c.REDUCE_OUTPUT_BYTES),
+  };
+  if (description !== undefined) {
+    const more = sized(afterCombine, c.MAP_OUTPUT_MATERIALIZED_BYTES);
+    const shuffled = [
+      {
+        label: "shuffled",
+        records: afterCombine,
+        more: spills > 0 ? `${more}, ${counted(spills, "spill")}` : more,
+      },
+      ...(groups > 0 ? [{ label: "keys", records: groups, more: each }] : []),
+    ];
+    return [read, ...(reduces > 0 ? shuffled : []), written];
+  }
   return [
-    { label: "read", records: c.MAP_INPUT_RECORDS, more: sizeInWords(c.MAP_INPUT_BYTES) },
+    read,
     { label: "map put out", records: c.MAP_OUTPUT_RECORDS, more: sizeInWords(c.MAP_OUTPUT_BYTES) },
     {
       label: "after combine",
@@ -99,10 +122,6 @@ function stagesOf({ state, counters: c, failures }: StepView["step"], spills: nu
           more: sized(c.REDUCE_INPUT_RECORDS, c.REDUCE_SHUFFLE_BYTES),
         },
     { label: "groups to reduce", records: groups, more: groups > 0 ? each : none[state] },
-    {
-      label: "written",
-      records: c.REDUCE_OUTPUT_RECORDS,
-      more: sized(c.REDUCE_OUTPUT_RECORDS, c.REDUCE_OUTPUT_BYTES),
-    },
+    written,
   ];
 }

@@ -62,13 +62,19 @@ function headlineFinding(run: SentRun["run"]): Finding | undefined {
   return hasFailedAudit(run) ? undefined : run.findings[0];
 }
 
-function progressInWords({ progress }: SentRun["run"]): string {
-  if (progress === undefined) return "Its input is being planned.";
+function progressInWords({ progress, steps }: SentRun["run"]): string {
+  if (progress === undefined)
+    return steps.length === 0 ? "Its input is being planned." : "No step runs at the moment.";
   const { map, reduce } = progress;
-  const isMapping = map.completed < map.tasks;
+  const isMapping = map.completed < map.tasks || reduce.tasks === 0;
   const { completed, tasks } = isMapping ? map : reduce;
   const done = percent(completed / Math.max(1, tasks)).replace(" ", "\u00a0");
-  return `${done} of the ${isMapping ? "maps" : "reduces"} are done.`;
+  const running = steps.filter(({ state, description }) => state === "running" && description);
+  const round = running[0]?.description?.round;
+  const names = running.length > 1 ? counted(running.length, "step") : running[0]?.name;
+  const of = names === undefined ? "" : ` of ${names}`;
+  const words = `${done} of the ${isMapping ? "maps" : "reduces"}${of} are done.`;
+  return round === undefined ? words : `Round ${round.number} of ${round.times}: ${words}`;
 }
 
 /** The findings that are not in the headline, and the warnings of the run. */

@@ -21,7 +21,7 @@ import { AttemptPanel } from "./attempt-panel.tsx";
 import { FailureDetails, lastFailure } from "./failures.tsx";
 import { Headline, sentencesOf, Warnings } from "./headline.tsx";
 import { StepDetails } from "./step-details.tsx";
-import { shownStep, stepView } from "./step-view.ts";
+import { failedStep, shownStep, stepView } from "./step-view.ts";
 import { StopJob } from "./stop-job.tsx";
 import { taskNameOf } from "./task-name.ts";
 import { Title } from "./title.tsx";
@@ -87,7 +87,7 @@ function Job({
     document.title = `${run.name}, ${STATE_WORDS[run.state]} - Sheaf`;
   }, [run.name, run.state]);
   useScrollToSection(task === undefined ? undefined : "slots");
-  const finalFailure = run.state === "failed" ? lastFailure(run.steps.at(-1)) : undefined;
+  const finalFailure = run.state === "failed" ? lastFailure(failedStep(run.steps)) : undefined;
   // These sections are not rendered again when only the selection changes, such as the visible span
   // of the timeline. `zone` is a dependency because the sections read the time zone directly.
   const details = useMemo(

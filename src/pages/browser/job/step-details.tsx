@@ -4,10 +4,10 @@
 
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { withCommas } from "../../../base/wording/numbers.ts";
 import { ranHere } from "../../../history/run-record.ts";
 import type { SentRun } from "../../api.ts";
 import { changeQuery, useQuery } from "../address.ts";
+import { Steps } from "../graph/steps.tsx";
 import { Section } from "../parts/section.tsx";
 import type { PageSource } from "../source/page-source.ts";
 import type { TimeSpan } from "../timeline/slot-times.ts";
@@ -21,8 +21,8 @@ import { HotKeys } from "./hot-keys.tsx";
 import { HowItRan } from "./how-it-ran.tsx";
 import { Partitions } from "./partitions.tsx";
 import { SLOWEST_MAX, SlowestTasks } from "./slowest-tasks.tsx";
-import type { StepView } from "./step-view.ts";
-import { Steps } from "./steps.tsx";
+import { StepCalls } from "./step-calls.tsx";
+import { runInWords, type StepView } from "./step-view.ts";
 import { openTask, taskNameOf } from "./task-name.ts";
 
 export function StepDetails({
@@ -44,7 +44,8 @@ export function StepDetails({
   return (
     <>
       {run.state === "running" && failures}
-      <Steps steps={run.steps} shown={step} />
+      <Steps run={run} shown={step} />
+      <StepCalls step={step} of={of} />
       <Flow view={view} of={of} />
       {hasAttempts ? (
         <Slots view={view} beganMs={beganMs} />
@@ -83,7 +84,7 @@ export function StepDetails({
 function stepInWords({ steps }: SentRun["run"], { step }: StepView): string {
   if (steps.length < 2) return "";
   const isRepeated = steps.some((each) => each.step === step.step && each.iteration > 1);
-  return ` of ${step.name}${isRepeated ? `, iteration ${withCommas(step.iteration)}` : ""}`;
+  return ` of ${step.name}${isRepeated ? `, ${runInWords(step)}` : ""}`;
 }
 
 function Slots({

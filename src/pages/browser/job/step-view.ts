@@ -2,9 +2,10 @@
  * The view model for one iteration of a step: its unpacked attempts, and values derived from them.
  */
 
-import { median } from "../../../base/wording/numbers.ts";
+import { median, withCommas } from "../../../base/wording/numbers.ts";
 import { type AttemptRow, tookMsOf, unpackAttempts } from "../../../history/attempt-table.ts";
 import type { SentRun } from "../../api.ts";
+import { changeQuery } from "../address.ts";
 import { SlotTimes } from "../timeline/slot-times.ts";
 import { bytesOfBase64 } from "../words/base64.ts";
 
@@ -52,6 +53,25 @@ export function shownStep(steps: readonly SentStep[], key: string | null): SentS
   const named = steps.find((step) => stepKey(step) === key);
   const last = steps.at(-1);
   if (named !== undefined || last === undefined) return named ?? last;
-  if (last.state !== "succeeded") return last;
+  const open = failedStep(steps) ?? steps.find(({ state }) => state !== "succeeded");
+  if (open !== undefined) return open;
   return steps.reduce((longest, step) => (step.elapsedMs > longest.elapsedMs ? step : longest));
+}
+
+export function failedStep(steps: readonly SentStep[]): SentStep | undefined {
+  const failed = steps.filter(({ state }) => state === "failed");
+  return failed.find(({ failures }) => failures.length > 0) ?? failed[0];
+}
+
+/**
+ * Shows another step or iteration. The selected task, zoom and filter are cleared, because they
+ * belong to the previous one.
+ */
+export function showStep(step: SentStep): void {
+  changeQuery({ step: stepKey(step), task: undefined, zoom: undefined, tasks: undefined });
+}
+
+/** `round 3` of a dataset, `iteration 3` of a pipeline. */
+export function runInWords({ description, iteration }: SentStep): string {
+  return `${description === undefined ? "iteration" : "round"} ${withCommas(iteration)}`;
 }

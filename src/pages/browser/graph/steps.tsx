@@ -125,12 +125,16 @@ function Step({
   const { runs } = row;
   const last = runs.at(-1)!;
   // All steps of a `repeat` show the same round.
-  const isInRound = shown.step === last.step || shown.description?.round !== undefined;
-  const run = (isInRound && runs.find(({ iteration }) => iteration === shown.iteration)) || last;
+  const round = shown.description?.round?.number;
+  const inRound = round && runs.findLast(({ description }) => description?.round?.number === round);
+  const run = runs.includes(shown) ? shown : inRound || last;
+  const rounds = last.description?.round?.number ?? last.iteration;
   const { name, description, counters: c, state } = run;
   const joins = description?.calls.flatMap(({ join }) => (join ? `${join} join` : [])) ?? [];
   const notes = [
-    runs.length > 1 && `${runInWords(run)} of ${withCommas(last.iteration)}`,
+    runs.length > 1
+      ? `${runInWords(run)} of ${withCommas(rounds)}`
+      : description?.round && runInWords(run),
     ...new Set(joins),
     run.reduces === 0 && "no shuffle",
   ];

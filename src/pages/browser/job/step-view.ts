@@ -73,5 +73,6 @@ export function showStep(step: SentStep): void {
 
 /** `round 3` of a dataset, `iteration 3` of a pipeline. */
 export function runInWords({ description, iteration }: SentStep): string {
-  return `${description === undefined ? "iteration" : "round"} ${withCommas(iteration)}`;
+  const round = description?.round?.number;
+  return `${round === undefined ? "iteration" : "round"} ${withCommas(round ?? iteration)}`;
 }

@@ -82,7 +82,7 @@ describe("two attempts of a task that succeed in the same tick", () => {
 test("a backup is reported as one, not as a retry, while it runs and when it loses", async () => {
   const { bench, a, b, first, second } = await racing();
   const [job] = bench.machine.state.jobs.keys();
-  expect(bench.leader.progressOf(job!)?.reduce).toMatchObject({ retries: 1, backups: 1 });
+  expect(bench.leader.progressOf(job!)[0]?.reduce).toMatchObject({ retries: 1, backups: 1 });
   b.loses(second);
   a.loses(first);
   await turn();
@@ -96,8 +96,8 @@ test("a backup is reported as one, not as a retry, while it runs and when it los
   // After two lost attempts, a task waits for a while.
   bench.pass(1000);
   await turn();
-  expect(bench.leader.progressOf(job!)?.reduce).toMatchObject({ retries: 2, backups: 1 });
-  expect(bench.leader.progressOf(job!)?.map).not.toHaveProperty("backups");
+  expect(bench.leader.progressOf(job!)[0]?.reduce).toMatchObject({ retries: 2, backups: 1 });
+  expect(bench.leader.progressOf(job!)[0]?.map).not.toHaveProperty("backups");
 });
 
 test.each([

@@ -28,11 +28,12 @@ export function reportLines(report: JobReport, nowMs: number): Line[] {
   ];
 }
 
-function headLines({ summary, step }: JobReport, nowMs: number): Line[] {
+function headLines({ summary, step, running }: JobReport, nowMs: number): Line[] {
   const { job, name, state, submittedMs, endedMs, priority, map, reduce, output } = summary;
   const [words, style] = stateCell(state) as [string, Parameters<typeof span>[1]];
   const submitted = `${momentInWords(submittedMs)}, ${agoInWords(submittedMs, nowMs)}`;
   const isPipeline = step.step > 0 || step.iteration > 1;
+  const hasOnlyMaps = map.tasks > 0 && reduce.tasks === 0;
   return [
     [span(spellOneLine(name), "strong"), span(`  ${job}  `), span(words, style)],
     [],
@@ -40,9 +41,11 @@ function headLines({ summary, step }: JobReport, nowMs: number): Line[] {
     fact(endedMs === undefined ? "running" : "took", tookInWords(summary, nowMs)),
     ...(priority === 0 ? [] : [fact("priority", String(priority))]),
     fact("output", output),
-    ...(isPipeline ? [fact("step", `${step.step + 1}, iteration ${step.iteration}`)] : []),
+    ...(isPipeline && !areSeveralSteps(running)
+      ? [fact("step", `${step.step + 1}, iteration ${step.iteration}`)]
+      : []),
     ...phaseFacts("map", map, endedMs),
-    ...phaseFacts("reduce", reduce, endedMs),
+    ...(hasOnlyMaps ? [] : phaseFacts("reduce", reduce, endedMs)),
   ];
 }
 
@@ -79,10 +82,11 @@ function runningLines(running: readonly RunningAttempt[]): Line[] {
   if (running.length === 0) return [];
   // The longest first, because a problem is most likely there.
   const all = [...running].sort((a, b) => b.elapsedMs - a.elapsedMs);
+  const hasSteps = areSeveralSteps(running);
   const rows = all
     .slice(0, ROWS_MAX)
     .map((it) => [
-      attemptInWords(it.attempt),
+      `${hasSteps ? `${stepOf(it.attempt)}: ` : ""}${attemptInWords(it.attempt)}`,
       it.worker,
       durationInWords(it.elapsedMs),
       compact(it.records),
@@ -90,6 +94,15 @@ function runningLines(running: readonly RunningAttempt[]): Line[] {
       it.isBackup ? "backup" : "",
     ]);
   return [[], ...tableLines(RUNNING_COLUMNS, rows, "  "), ...restLine(all.length, "attempt")];
+}
+
+function areSeveralSteps(running: readonly RunningAttempt[]): boolean {
+  return running.some(({ attempt }) => attempt.job !== running[0]!.attempt.job);
+}
+
+/** The job of an attempt is `JOB.STEP.ITERATION`. */
+function stepOf({ job }: AnyAttemptRef): string {
+  return `step ${Number(job.split(".")[1]) + 1}`;
 }
 
 function attemptInWords({
@@ -109,10 +122,11 @@ const FAILURE_COLUMNS: readonly Column[] = [
 
 function failureLines(failures: JobReport["failures"]): Line[] {
   if (failures.length === 0) return [];
+  const hasSteps = failures.some(({ step }) => step > 0);
   const rows = failures
     .slice(0, ROWS_MAX)
     .map((it) => [
-      attemptInWords(it),
+      `${hasSteps ? `step ${it.step + 1}: ` : ""}${attemptInWords(it)}`,
       it.worker ?? "-",
       it.failure.kind,
       it.failure.message.split("\n", 1)[0]!,

@@ -22,6 +22,10 @@ export const MESSAGE_CHARS_MAX = 64 * KIB;
 export const LINE_CHARS_MAX = 1 * KIB;
 /** A job's params, as MessagePack. */
 export const PARAMS_BYTES_MAX = 1 * MIB;
+/** The text that says what the tasks of a dataset's step do. */
+export const WORK_BYTES_MAX = 4 * MIB;
+/** The list of the files that one attempt has written. */
+export const TASK_FILES_BYTES_MAX = 4 * MIB;
 /** Inputs of one job as the user names them, before globs and folders are expanded. */
 export const INPUTS_MAX = 100_000;
 /** The names of all these inputs together. */
@@ -51,7 +55,7 @@ export const REGIONS_MAX = 1_000_000;
 export const LOCATIONS_MAX = 50_000;
 /** Masters of one group. */
 export const MEMBERS_MAX = 15;
-/** Pipeline steps that one job executes. Each iteration of a step counts. */
+/** Steps that one job executes. Each iteration of a step counts. */
 export const STEP_RUNS_MAX = 100_000;
 /** The bytes of a job's bundle. */
 export const BUNDLE_BYTES_MAX = 256 * MIB;

@@ -9,11 +9,13 @@ import { failureInWords, mayBeFaultOfMachine } from "../../api/results/failure.t
 import { SheafError } from "../../base/error.ts";
 import { ATTEMPT_LOG_BYTES_MAX } from "../../base/limits.ts";
 import { cut } from "../../base/wording/cut.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
 import type { SlotAnswer } from "../../engine/slot/slot-message.ts";
 import type { AnyTaskResult } from "../../engine/task/task-spec.ts";
+import { TASK_FILES_BYTES_MAX } from "../rpc/limits.ts";
 import type { AnyAttemptRef } from "../rpc/wire/attempt.ts";
 import { columnsOf } from "../rpc/wire/region.ts";
-import type { ReportedOutput, ReportedResult } from "../rpc/wire/result.ts";
+import { listedBytes, type ReportedOutput, type ReportedResult } from "../rpc/wire/result.ts";
 import type { AttemptEnd } from "./ended-attempts.ts";
 import { boundedFailure, boundedResult } from "./report-bounds.ts";
 
@@ -34,6 +36,17 @@ export function successEnd(
   return { type: "attempt-succeeded", attempt, result: reported };
 }
 
+/** The error for a result whose list of files does not fit a message. */
+export function tooManyFiles(result: AnyTaskResult): SheafError | undefined {
+  const files = result.kind === "sample" ? undefined : result.files;
+  if (files === undefined || listedBytes(files) <= TASK_FILES_BYTES_MAX) return undefined;
+  return new SheafError(
+    "LIMIT_REACHED",
+    `The task has written ${withCommas(files.length)} files, and their names do not fit a message ` +
+      "to the masters. Give partitionBy fields with fewer or shorter values.",
+  );
+}
+
 function resultWithoutOutput(
   result: AnyTaskResult,
 ): Omit<ReportedResult, "leftRunning" | "output"> {
@@ -49,7 +62,7 @@ function outputOf(result: AnyTaskResult): ReportedOutput {
     case "map":
       return { kind: "map", regions: columnsOf(result.output.regions) };
     case "reduce":
-      return result.written!;
+      return result.written ?? { kind: "files" };
   }
 }
 
@@ -85,10 +98,10 @@ export function lostEnd(attempt: AnyAttemptRef, thrown: unknown): FailedEnd {
 }
 
 /**
- * The message for an attempt whose job has thrown an uncaught error, or has called emit after the
- * end of an attempt. No result of such a job can be trusted.
+ * The message for an attempt after which its job cannot go on: the job has thrown an uncaught
+ * error, has called emit after the end of an attempt, or has a result that cannot be reported.
  */
-export function uncaughtErrorEnd(attempt: AnyAttemptRef, error: SheafError): FailedEnd {
+export function fatalEnd(attempt: AnyAttemptRef, error: SheafError): FailedEnd {
   const failure = boundedFailure(failureInWords("failed", error.code, error.message));
   return { type: "attempt-failed", attempt, failure, fatal: true, log: "" };
 }

@@ -22,6 +22,7 @@ import {
   type KeyCount,
   type TaskWork,
   taskSpec,
+  WRITES_FILES,
 } from "../../engine/task/task-spec.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
 import { attemptFileName } from "../rpc/attempt-name.ts";
@@ -31,7 +32,7 @@ import type { LostRegions, RegionLocation } from "../rpc/wire/from-master.ts";
 import type { WorkerMessage } from "../rpc/wire/from-worker.ts";
 import type { Assignment, JobSetup } from "../rpc/wire/task.ts";
 import { AttemptMeter } from "./attempt-meter.ts";
-import { failureEnd, lostEnd, successEnd, uncaughtErrorEnd } from "./attempt-result.ts";
+import { failureEnd, fatalEnd, lostEnd, successEnd, tooManyFiles } from "./attempt-result.ts";
 import type { AttemptEnd } from "./ended-attempts.ts";
 import type { FetchQueue } from "./fetch/fetch-queue.ts";
 import { MapRegions } from "./fetch/map-regions.ts";
@@ -152,7 +153,7 @@ export class Attempt {
       const environment = environmentOf(job.setup);
       return { bundle, params: job.params(), taskTimeoutMs, environment };
     });
-    if (job.uncaughtError !== undefined) return uncaughtErrorEnd(this.ref, job.uncaughtError);
+    if (job.uncaughtError !== undefined) return fatalEnd(this.ref, job.uncaughtError);
     this.#beginFetching();
     for (;;) {
       const spec = await this.#taskSpec(meter);
@@ -165,7 +166,7 @@ export class Attempt {
       const metrics = meter.metrics(answer.metrics, keysOf(answer), counters);
       return job.uncaughtError === undefined
         ? { ...this.#end(answer), metrics }
-        : { ...uncaughtErrorEnd(this.ref, job.uncaughtError), metrics };
+        : { ...fatalEnd(this.ref, job.uncaughtError), metrics };
     }
   }
 
@@ -182,9 +183,11 @@ export class Attempt {
   #end(answer: SlotAnswer): Exclude<AttemptEnd, { type: "attempt-killed" }> {
     if (answer.type === "failed") return failureEnd(this.ref, answer, this.#context.folder.path);
     const { result } = answer;
+    const tooMany = tooManyFiles(result);
+    if (tooMany !== undefined) return fatalEnd(this.ref, tooMany);
     const { regionStore, finished } = this.#context;
     const end = successEnd(this.ref, answer);
-    if (result.kind === "map") {
+    if (result.kind === "map" && this.job.setup.partitions > 0) {
       const { path, regions } = result.output;
       const lengthBytes = regions.map((region) => region.lengthBytes);
       regionStore.add(this.ref, { path, lengthBytes });
@@ -197,14 +200,14 @@ export class Attempt {
     const { setup, boundaries } = this.job;
     const { skip, skipsLeft } = this.#assignment;
     const { folder, memoryBytes: slotBytes } = this.#context;
-    const { step, previous, partitions } = setup;
+    const { step, work, previous, partitions } = setup;
     const { task, attempt } = this.ref;
     const memoryBytes = Math.min(slotBytes, setup.settings.memoryBytes ?? slotBytes);
     const settings = { ...setup.settings, memoryBytes };
     const run = setup.job.replace(STEP_OF_JOB, "");
     const [directory, fileName] = [folder.job(setup.job), attemptFileName(this.ref)];
     return taskSpec(
-      { step, settings, previous, partitions, boundaries, run },
+      { step, work, settings, previous, partitions, boundaries, run },
       { task, attempt, directory, fileName, skip, skipsLeft },
       await this.#work(meter),
     );
@@ -217,6 +220,7 @@ export class Attempt {
     const fetched = () => meter.whileFetching(this.#regions!.all(), () => this.#locatedMs);
     const regions = input === undefined ? await fetched() : runsOf(input);
     const { output } = this.job.setup;
+    if (output === "files") return { kind: "reduce", regions, passThrough, ...WRITES_FILES };
     return { kind: "reduce", regions, passThrough, output, outputPath: this.#outputPath(), upload };
   }
 
@@ -268,6 +272,8 @@ export class Attempt {
     await this.#dropRegions();
     if (end !== "killed" && end.type === "attempt-succeeded") return;
     await this.#context.folder.removeAttempt(this.ref);
+    // Files that a step's `work` names go with their folder.
+    if (this.job.setup.output === "files") return;
     // A killed thread cannot remove its unfinished output. No other attempt uses this name.
     if (this.ref.phase === "reduce") await rm(this.#outputPath(), { force: true }).catch(() => {});
   }

@@ -198,8 +198,12 @@ export class WorkerIncarnation {
 
   /** Cleans up after a job whose attempts have all ended. Resolves when its files are removed. */
   async #cleanUpJob(id: JobId, job: WorkerJob | undefined): Promise<void> {
-    // There may be outputs of a former process.
-    if (job === undefined) return await this.#folder.removeJob(id);
+    if (job === undefined) {
+      // If the id is that of a whole run, no further step will come.
+      this.#slots.release(id, true);
+      // There may be outputs of a former process.
+      return await this.#folder.removeJob(id);
+    }
     const key = job.threadKey;
     const isShared = [...this.#jobs.values()].some(({ threadKey }) => threadKey === key);
     if (!isShared) this.#slots.release(key, job.setup.output === "part");

@@ -10,10 +10,10 @@ import { type UploadTarget, uploadTargetAt } from "../../files/stores/remote-sto
 import type { StepPlan } from "./executor.ts";
 
 export interface StepOutput {
-  readonly kind: "part" | "step";
+  readonly kind: StepPlan["output"]["kind"];
   /**
    * The folder that attempts write to. For a remote store, it is the URL of the job's output or of
-   * the step's runs.
+   * the step's runs. Empty for "files", whose folders `StepPlan.work` names.
    */
   readonly path: string;
   /** For parts in a remote store: the upload target of each partition. */
@@ -27,7 +27,7 @@ interface ReduceAttempt {
 
 export function stepOutputOf({ output, partitions }: StepPlan): StepOutput {
   if (output.kind === "step") return { kind: "step", path: output.location, uploads: undefined };
-  if (output.kind === "files") return { kind: "step", path: "", uploads: undefined };
+  if (output.kind === "files") return { kind: "files", path: "", uploads: undefined };
   const { committer } = output;
   const first = committer.uploadTarget(0, 0);
   if (first === undefined) {
@@ -45,7 +45,7 @@ export function uploadOf(
   { task, attempt }: ReduceAttempt,
 ): UploadTarget | undefined {
   if (kind === "part") return uploads?.[task];
-  return uploadTargetAt(stepRunPath(path, task, attempt));
+  return kind === "step" ? uploadTargetAt(stepRunPath(path, task, attempt)) : undefined;
 }
 
 /** The file of an attempt in a folder that all machines share. */

@@ -30,6 +30,7 @@ function checkOutcome(world: World, job: ClusterJob, folder: MountedFolder, ledg
     case "succeeded":
       sometimes.saw("job succeeded");
       if (workload.steps > 1) sometimes.saw("job of several steps");
+      if (workload.isGraph) sometimes.saw("graph succeeded");
       if (workload.trouble === "poisoned") wrong("has succeeded, and must fail");
       return checkOutput(job, workload, folder, wrong);
     case "failed":

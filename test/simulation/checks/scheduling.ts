@@ -10,6 +10,7 @@ import type { ClusterEffect } from "../../../src/cluster/master/state/cluster-ef
 import {
   type ClusterState,
   emptyClusterState,
+  stepJobId,
 } from "../../../src/cluster/master/state/cluster-state.ts";
 import { decodeCommand } from "../../../src/cluster/master/state/command-codec.ts";
 import type { FailAttempt } from "../../../src/engine/scheduler/command.ts";
@@ -20,6 +21,7 @@ import type {
   Phase,
   TaskState,
 } from "../../../src/engine/scheduler/state.ts";
+import { winnerOf } from "../../../src/engine/scheduler/state.ts";
 import { checkInvariants } from "../../scheduler/support/invariants.ts";
 import { kept } from "../../support/kept.ts";
 import type { World } from "../world/world.ts";
@@ -52,6 +54,7 @@ export class SchedulingCheck {
   readonly #ledger: Ledger;
   readonly #known = new Map<JobState["id"], Record<Phase, Map<number, KnownTask>>>();
   readonly #ended = new Map<string, string>();
+  readonly #begun = new Set<string>();
   #commands = 0;
 
   constructor(world: World, ledger: Ledger) {
@@ -79,7 +82,16 @@ export class SchedulingCheck {
         return this.#wins(effect.winner);
       case "worker-lost":
         if (effect.how === "lost") sometimes.saw("worker given up");
+        this.#sawFilesKept(effect.worker.id);
         return this.#ledger.givesUp(effect.worker.id);
+      case "step-begun": {
+        const id = stepJobId(effect.job, effect.label);
+        this.#world.expect(!this.#begun.has(id), () => `The step ${id} runs again.`);
+        this.#begun.add(id);
+        const { running } = this.state.jobs.get(effect.job)!;
+        if (running.length > 1) sometimes.saw("steps at the same time");
+        return;
+      }
       case "attempt-assigned":
         if (effect.attempt.backup) sometimes.saw("backup made");
         this.#sawWaiting(effect.attempt);
@@ -91,6 +103,13 @@ export class SchedulingCheck {
         return;
       case "map-output-lost":
         return sometimes.saw("map output lost");
+    }
+  }
+
+  #sawFilesKept(lost: string): void {
+    for (const { map, reduce } of this.state.scheduler.active.values()) {
+      const hasFiles = map.tasks.some((task) => winnerOf(task)?.worker === lost);
+      if (reduce.count === 0 && hasFiles) this.#world.sometimes.saw("files of a lost worker kept");
     }
   }
 
@@ -156,8 +175,9 @@ export class SchedulingCheck {
     const before = known.state;
     if (before !== task.state) {
       known.state = task.state;
-      const isLegal =
-        TASK_BEFORE[task.state].includes(before) && !(phase === "reduce" && before === "completed");
+      // Only an output on a worker's disk can be lost.
+      const isFinal = before === "completed" && (phase === "reduce" || job.reduce.count === 0);
+      const isLegal = TASK_BEFORE[task.state].includes(before) && !isFinal;
       this.#world.expect(
         isLegal,
         () => `The ${phase} ${task.index} of ${job.id} goes from ${before} to ${task.state}.`,

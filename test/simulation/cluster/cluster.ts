@@ -105,8 +105,8 @@ export class Cluster {
       );
     });
     const jobs = [...this.scheduling.state.jobs.values()].map(
-      ({ id, spec, standing: status, current }) =>
-        `${id} ${spec.name} ${status} step=${current?.label.step ?? "none"}`,
+      ({ id, spec, standing: status, running }) =>
+        `${id} ${spec.name} ${status} step=${running.map(({ label }) => label.step).join("+") || "none"}`,
     );
     const isBusy = this.administrator.isBusy ? ["a master is being replaced"] : [];
     return [`committed=${this.consensus.committedIndex}`, ...isBusy, ...masters, ...jobs].join(

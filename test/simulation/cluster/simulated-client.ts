@@ -135,7 +135,9 @@ export class SimulatedClient {
       return;
     }
     const [name, job] = this.#chance.pick(known);
-    if (this.#chance.oneIn(12)) return await this.#cancel(name, job);
+    // A graph runs long, so there are more chances to cancel it.
+    const { isGraph } = this.#options.ledger.workloadOf(name);
+    if (this.#chance.oneIn(isGraph ? 40 : 12)) return await this.#cancel(name, job);
     const answer = await this.#until((master) => master.calls.get(job), READING);
     if (answer.value === undefined) return;
     const status = answer.value.summary.state;

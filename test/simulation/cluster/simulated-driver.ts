@@ -1,10 +1,10 @@
 /**
- * A driver like that of src/cluster/master/driver, without a thread. It plans the steps of the job one
- * after the other, is told the winners, commits their parts in the shared folder, and publishes the
+ * A driver like that of src/cluster/master/driver, without a thread. It plans the steps of a pipeline
+ * or a graph, is told the winners, commits their parts in the shared folder, and publishes the
  * output. The driver of the next leader starts again, and finds what this one has left.
  */
 
-import type { InputFile, Split } from "../../../src/api/input.ts";
+import type { Split } from "../../../src/api/input.ts";
 import { type Counters, countersOfRuns } from "../../../src/api/results/counters.ts";
 import { SUCCESS_FILE } from "../../../src/api/results/manifest.ts";
 import type { JobEvent, JobResult, Part, StepLabel } from "../../../src/api/results/report.ts";
@@ -15,13 +15,15 @@ import type {
   ToDriver,
 } from "../../../src/cluster/master/driver/driver-message.ts";
 import type { JobDriver } from "../../../src/cluster/master/leader/leader-context.ts";
-import type { StepOutcome } from "../../../src/engine/plan/executor.ts";
+import { isSameStep } from "../../../src/cluster/master/state/cluster-state.ts";
+import { unpackFiles } from "../../../src/cluster/master/state/packed-files.ts";
 import { attemptPartName, partName } from "../../../src/files/commit/part/part-name.ts";
 import type { RunRegion } from "../../../src/files/commit/region.ts";
 import type { Ledger } from "../checks/ledger.ts";
-import { inputOf, sizeOf, unpackWorkload, type Workload } from "../workload/workload.ts";
+import { GRAPH, unpackWorkload, type Workload } from "../workload/workload.ts";
 import type { Process } from "../world/host.ts";
 import type { MountedFolder } from "../world/mounted-folder.ts";
+import { inputSplits, planOf, splitOf } from "./step-plans.ts";
 
 /** Ends the job with this message as its error. */
 class Ended extends Error {
@@ -50,6 +52,7 @@ export class SimulatedDriver implements JobDriver {
   readonly #onMessage: (message: FromDriver) => void;
   readonly #staging: string;
   readonly #committed = new Map<number, Part>();
+  readonly #ended: (StepLabel & { counters: Counters })[] = [];
   /** Messages of the leader that the driver has not handled yet. */
   readonly #inbox: ToDriver[] = [];
   #wake: () => void = () => {};
@@ -131,25 +134,42 @@ export class SimulatedDriver implements JobDriver {
       slots: this.#data.slots,
       steps: this.#workload.steps,
     });
-    return await this.#steps();
-  }
-
-  async #steps(): Promise<JobResult> {
-    const { steps } = this.#workload;
-    const done: (StepLabel & { counters: Counters })[] = [];
-    let runs: readonly RunRegion[] | undefined;
-    for (let step = 0; step < steps; step++) {
-      this.#throwIfStopped();
-      const label = { step, iteration: 1 };
-      const splits = runs === undefined ? this.#inputSplits() : splitsOf(runs);
-      const { counters, runs: made } = await this.#runStep(label, splits, step === steps - 1);
-      done.push({ ...label, counters });
-      if (step > 0) this.#parts.folder.removeFolder(this.#stepFolder(step - 1));
-      runs = made;
-    }
+    await (this.#workload.isGraph ? this.#runGraph() : this.#runPipeline());
     await this.#work(WORK_MS);
     this.#throwIfStopped();
-    return this.#publish(done);
+    return this.#publish(this.#ended);
+  }
+
+  async #runPipeline(): Promise<void> {
+    const { steps } = this.#workload;
+    let splits = inputSplits(this.#workload);
+    for (let step = 0; step < steps; step++) {
+      const label = { step, iteration: 1 };
+      const [runs] = await this.#runWave([label], splits, step === steps - 1 ? "part" : "step");
+      if (step > 0) this.#parts.folder.removeFolder(this.#stepFolder({ ...label, step: step - 1 }));
+      splits = runs!.map((run, index) => splitOf([run], index));
+    }
+  }
+
+  /** Its parts are the files of its last step, which an earlier driver may have moved already. */
+  async #runGraph(): Promise<void> {
+    const { folder, process } = this.#parts;
+    if (this.#data.isResumed) process.world.sometimes.saw("graph resumed by another leader");
+    let splits = inputSplits(this.#workload);
+    for (let iteration = 1; iteration <= this.#workload.steps; iteration++) {
+      const [branches, last] = GRAPH.map((wave) => wave.map((step) => ({ step, iteration })));
+      const written = await this.#runWave(branches!, splits, "files");
+      const [runs] = await this.#runWave(last!, written.map(splitOf), "files");
+      for (const label of branches!) folder.removeFolder(this.#stepFolder(label));
+      splits = runs!.map((run, index) => splitOf([run], index));
+    }
+    for (const { index, segments, sizeBytes: bytes } of splits) {
+      await this.#work(WORK_MS);
+      const name = partName(index, "none");
+      const [from, to] = [segments[0]!.file.path, `${this.#fresh}/${name}`];
+      if (!folder.rename(from, to) && !folder.has(to)) throw new Ended("OUTPUT_FAILED", "No part.");
+      this.#committed.set(index, { name, bytes, records: bytes / 8, crc32: "00000000" });
+    }
   }
 
   /** The result that an earlier driver has published without being able to report it. */
@@ -160,39 +180,38 @@ export class SimulatedDriver implements JobDriver {
     return run === this.#data.outputId ? result : undefined;
   }
 
-  async #runStep(label: StepLabel, splits: Split[], isLast: boolean): Promise<StepOutcome> {
-    const { folder } = this.#parts;
-    const { partitions, trouble } = this.#workload;
-    const path = isLast ? this.#staging : this.#stepFolder(label.step);
-    folder.makeFolder(path);
-    const sizes = { mapTasks: splits.length, reduceTasks: partitions, inputBytes: 0 };
-    await this.#event({ type: "step-started", ...label, ...sizes });
-    const facts = { label, splits, partitions, path };
-    const isSampled = trouble === "sampled" && label.step === 0;
-    const plan: PlannedStep = {
-      label,
-      splits,
-      windows: isSampled ? [{ split: splits[0]!, stride: 1 }] : [],
-      partitions,
-      runs: undefined,
-      inputBytes: splits.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
-      previous: {},
-      skippedMax: 0,
-      skipped: 0,
-      mapHosts: label.step === 0 ? placesOf(this.#workload) : [],
-      hash: JSON.stringify(facts),
-      isFoundAgain: false,
-      output: { kind: isLast ? "part" : "step", path, uploads: undefined },
-    };
-    await this.#send({ type: "plan", plan });
-    const outcome = await this.#outcome();
-    const { counters } = outcome;
-    await this.#event({ type: "step-ended", ...label, counters, elapsedMs: 0 });
-    return outcome;
+  /** Runs steps at the same time, each on these splits. Returns the runs that each has written. */
+  async #runWave(
+    labels: readonly StepLabel[],
+    splits: readonly Split[],
+    kind: PlannedStep["output"]["kind"],
+  ): Promise<(readonly RunRegion[])[]> {
+    this.#throwIfStopped();
+    for (const label of labels) {
+      const path = kind === "part" ? this.#staging : this.#stepFolder(label);
+      this.#parts.folder.makeFolder(path);
+      const plan = planOf(this.#workload, label, splits, { kind, path });
+      const sizes = { mapTasks: splits.length, reduceTasks: plan.partitions, inputBytes: 0 };
+      await this.#event({ type: "step-started", ...label, ...sizes });
+      await this.#send({ type: "plan", plan });
+    }
+    const written: (readonly RunRegion[])[] = [];
+    for (const _ of labels) {
+      const { label, outcome } = await this.#nextDone();
+      const { counters, runs, files } = outcome;
+      await this.#event({ type: "step-ended", ...label, counters, elapsedMs: 0 });
+      this.#ended.push({ ...label, counters });
+      const ofFiles = (files && unpackFiles(files))?.map(({ name, bytes, ...sizes }) => {
+        const path = `${this.#stepFolder(label)}/${name}`;
+        return { ...sizes, path, offset: 0, lengthBytes: bytes };
+      });
+      written[labels.findIndex((each) => isSameStep(each, label))] = ofFiles ?? runs;
+    }
+    return written;
   }
 
-  /** Handles the leader's messages about the running step, until the step has ended. */
-  async #outcome(): Promise<StepOutcome> {
+  /** Handles the leader's messages about the running steps, until one of them has ended. */
+  async #nextDone(): Promise<Extract<ToDriver, { type: "step-done" }>> {
     for (;;) {
       const message = await this.#next();
       switch (message.type) {
@@ -203,7 +222,7 @@ export class SimulatedDriver implements JobDriver {
           await this.#send({ type: "kept", id: message.id });
           break;
         case "step-done":
-          return message.outcome;
+          return message;
         case "step-failed":
           throw new Ended(message.jobFailure.failure.code, message.jobFailure.failure.message);
         case "step-impossible":
@@ -260,16 +279,8 @@ export class SimulatedDriver implements JobDriver {
     return `${this.#staging}/new`;
   }
 
-  #inputSplits(): Split[] {
-    return Array.from({ length: this.#workload.maps }, (_, index) => {
-      const sizeBytes = sizeOf(inputOf(this.#workload, index));
-      const file = fileOf(`/in/${index}`, index, sizeBytes);
-      return { index, segments: [{ file, start: 0, end: sizeBytes }], sizeBytes };
-    });
-  }
-
-  #stepFolder(step: number): string {
-    return `${this.#staging}/runs-${step}-1`;
+  #stepFolder({ step, iteration }: StepLabel): string {
+    return `${this.#staging}/runs-${step}-${iteration}`;
   }
 
   #event(event: JobEvent): Promise<void> {
@@ -302,26 +313,4 @@ export class SimulatedDriver implements JobDriver {
     this.#throwIfStopped();
     return this.#inbox.shift()!;
   }
-}
-
-/** Half of the jobs know the hosts of their input, which may not exist. */
-function placesOf({ seed, maps }: Workload): PlannedStep["mapHosts"] {
-  if (seed % 2 === 0) return [];
-  return [1, 2, 3].map((worker) => ({
-    label: `w${worker}`,
-    tasks: Array.from({ length: maps }, (_, map) => map).filter((map) => map % 4 === worker),
-  }));
-}
-
-function splitsOf(runs: readonly RunRegion[]): Split[] {
-  return runs.map(({ path, offset, lengthBytes, records, blockBytesMax }, index) => {
-    const file = fileOf(path, index, offset + lengthBytes);
-    const run = { records, blockBytesMax };
-    const segments = [{ file, start: offset, end: offset + lengthBytes, run }];
-    return { index, segments, sizeBytes: lengthBytes };
-  });
-}
-
-function fileOf(path: string, index: number, sizeBytes: number): InputFile {
-  return { path, name: path, index, sizeBytes, modifiedMs: 0, compression: "none" };
 }

@@ -4,7 +4,7 @@
  */
 
 import { incarnation, term, workerName } from "../../../src/base/ids.ts";
-import { packageFacts } from "../../../src/base/package-facts.ts";
+import { packageFacts, WORKER_REVISION } from "../../../src/base/package-facts.ts";
 import type { FromMaster, Refused } from "../../../src/cluster/rpc/wire/from-master.ts";
 import type { FromWorker, Register } from "../../../src/cluster/rpc/wire/from-worker.ts";
 import type { Chance } from "../../storage/support/chance.ts";
@@ -131,6 +131,7 @@ export class SimulatedWorker {
       host: this.host.name,
       rack: "",
       version: packageFacts().version,
+      revision: WORKER_REVISION,
       ...current.registrationFacts(),
     };
   }

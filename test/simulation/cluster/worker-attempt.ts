@@ -18,9 +18,11 @@ import { AttemptMeter } from "../../../src/cluster/worker/attempt-meter.ts";
 import type { AttemptEnd } from "../../../src/cluster/worker/ended-attempts.ts";
 import { MapRegions } from "../../../src/cluster/worker/fetch/map-regions.ts";
 import { attemptPartName, stepRunName } from "../../../src/files/commit/part/part-name.ts";
+import type { TaskFile } from "../../../src/files/commit/part/written.ts";
 import type { Ledger } from "../checks/ledger.ts";
 import {
   inputOf,
+  MAP_FILE_STEPS,
   mapCounters,
   mapOutputOf,
   mustFail,
@@ -140,22 +142,28 @@ export class WorkerAttempt {
     await this.#takeTime(sizeOf(input));
     this.#failIfItMust();
     const output = mapOutputOf(this.#workload, step, input);
-    this.#parts.store.keep(this.ref, output);
-    const regions = output.map((numbers) => {
+    const hasFile = this.job.output === "files" && MAP_FILE_STEPS.includes(step);
+    const files = hasFile ? [await this.#writeFile(output.flat())] : [];
+    const kept = output.slice(0, this.job.partitions);
+    if (kept.length > 0) this.#parts.store.keep(this.ref, kept);
+    const regions = kept.map((numbers) => {
       return { lengthBytes: sizeOf(numbers), records: numbers.length, blockBytesMax: 8 };
     });
     const columns = columnsOf(regions);
-    return resultOf(mapCounters(input, output), { kind: "map", regions: columns });
+    const result = resultOf(mapCounters(input, output), { kind: "map", regions: columns });
+    return hasFile ? { ...result, files } : result;
   }
 
-  /** The input: a split of the job's input, or a run of the previous step. */
+  /** The input: a split of the job's input, or runs of earlier steps. */
   #input(): Numbers {
     const { task } = this.#assignment;
-    const path = task.kind === "map" ? task.split.segments[0]!.file.path : "";
-    if (path.startsWith("/in/")) return inputOf(this.#workload, Number(path.slice(4)));
-    const numbers = this.#parts.folder.numbersAt(path);
-    if (numbers === undefined) throw new SheafError("INPUT_MISSING", MAP_READ_ERROR);
-    return numbers;
+    const segments = task.kind === "map" ? task.split.segments : [];
+    return segments.flatMap(({ file: { path } }) => {
+      if (path.startsWith("/in/")) return inputOf(this.#workload, Number(path.slice(4)));
+      const numbers = this.#parts.folder.numbersAt(path);
+      if (numbers === undefined) throw new SheafError("INPUT_MISSING", MAP_READ_ERROR);
+      return numbers;
+    });
   }
 
   async #reduce(known: Iterable<RegionLocation>): Promise<ReportedResult> {
@@ -186,19 +194,36 @@ export class WorkerAttempt {
     this.#failIfItMust();
     const output = reduceOutputOf(regions);
     const counters = reduceCounters(regions, output);
-    return resultOf(counters, await this.#write(output));
+    if (this.job.output !== "files") return resultOf(counters, await this.#writeOutput(output));
+    return { ...resultOf(counters, { kind: "files" }), files: [await this.#writeFile(output)] };
   }
 
-  /**
-   * Writes the output to the shared folder, under the attempt's private name. A process that dies
-   * leaves a part of it.
-   */
-  async #write(output: Numbers): Promise<ReportedOutput> {
-    const { folder, process, ledger, incarnation } = this.#parts;
+  async #writeOutput(output: Numbers): Promise<ReportedOutput> {
     const { task, attempt } = this.ref;
     const isPart = this.job.output === "part";
     const name = isPart ? attemptPartName(task, attempt) : stepRunName(task, attempt);
-    const path = `${this.job.outputPath}/${name}`;
+    await this.#write(`${this.job.outputPath}/${name}`, output);
+    const [bytes, records] = [sizeOf(output), output.length];
+    if (!isPart) return { kind: "step", run: { lengthBytes: bytes, records, blockBytesMax: 8 } };
+    const checksum = crc32(output.join()).toString(16).padStart(8, "0");
+    return { kind: "part", part: { bytes, records, crc32: checksum } };
+  }
+
+  /** The `work` of a graph's step is the folder for its files. */
+  async #writeFile(output: Numbers): Promise<TaskFile> {
+    const { phase, task, attempt } = this.ref;
+    const name = `${phase}-${task}-${attempt}-0`;
+    await this.#write(`${this.job.work}/${name}`, output);
+    const sizes = { records: output.length, bytes: sizeOf(output), blockBytesMax: 8 };
+    return { output: 0, name, ...sizes, crc32: "", folder: "" };
+  }
+
+  /**
+   * Writes to the shared folder, under a private name of the attempt. A process that dies leaves a
+   * part of the file.
+   */
+  async #write(path: string, output: Numbers): Promise<void> {
+    const { folder, process, ledger, incarnation } = this.#parts;
     const half = output.slice(0, output.length >> 1);
     if (!folder.write(path, half)) throw new SheafError("OUTPUT_FAILED", "Its folder is gone.");
     this.isWriting = true;
@@ -207,11 +232,6 @@ export class WorkerAttempt {
     });
     if (ledger.isGivenUp(incarnation)) process.world.sometimes.saw("zombie wrote a part");
     if (!folder.write(path, output)) throw new SheafError("OUTPUT_FAILED", "Its folder is gone.");
-    const bytes = sizeOf(output);
-    const records = output.length;
-    if (!isPart) return { kind: "step", run: { lengthBytes: bytes, records, blockBytesMax: 8 } };
-    const checksum = crc32(output.join()).toString(16).padStart(8, "0");
-    return { kind: "part", part: { bytes, records, crc32: checksum } };
   }
 
   async #takeTime(bytes: number): Promise<void> {

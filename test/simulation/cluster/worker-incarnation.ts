@@ -166,7 +166,7 @@ export class WorkerIncarnation {
     if (this.#isOver || !this.#live.delete(attemptKey(attempt.ref))) return;
     if (end.type === "attempt-succeeded") {
       ledger.finished(incarnation, attempt.ref);
-      if (end.attempt.phase === "map") this.store.finished(end);
+      if (end.attempt.phase === "map" && attempt.job.partitions > 0) this.store.finished(end);
     }
     this.#reportEnd(end);
     this.#startNext();

@@ -12,7 +12,7 @@ import type { Chance } from "../../storage/support/chance.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { SimulatedMaster } from "../cluster/simulated-master.ts";
 import type { SimulatedWorker } from "../cluster/simulated-worker.ts";
-import { unpackWorkload } from "../workload/workload.ts";
+import { GRAPH, unpackWorkload } from "../workload/workload.ts";
 import type { FaultSequence } from "./fault-sequence.ts";
 
 /** The master for which the moment is now, if there is one. */
@@ -60,8 +60,11 @@ const MOMENTS: readonly Moment[] = [
 ];
 
 /** Whether the last step of a job is done, by the log. */
-function isDone({ scheduler }: ClusterState, { id, spec, steps, current }: ClusterJob): boolean {
-  const last = unpackWorkload(spec.params).steps - 1;
+function isDone({ scheduler }: ClusterState, { id, spec, steps, running }: ClusterJob): boolean {
+  const workload = unpackWorkload(spec.params);
+  if (workload.isGraph) return steps.length === workload.steps * GRAPH.flat().length;
+  const last = workload.steps - 1;
+  const [current] = running;
   if (current === undefined) return steps.length > last;
   const { label } = current;
   return label.step === last && scheduler.jobs.get(stepJobId(id, label))?.status === "done";

@@ -7,7 +7,10 @@
 import type { Counters } from "../../../src/api/results/counters.ts";
 import type { Numbers } from "../world/mounted-folder.ts";
 import {
+  GRAPH,
   inputOf,
+  MAP_FILE_STEPS,
+  MAPS_ONLY_STEP,
   mapCounters,
   mapOutputOf,
   reduceCounters,
@@ -26,15 +29,29 @@ export function expectedOf(workload: Workload): Expected {
   let inputs: readonly Numbers[] = Array.from({ length: workload.maps }, (_, map) =>
     inputOf(workload, map),
   );
-  for (let step = 0; step < workload.steps; step++) {
-    const outputs = inputs.map((input) => mapOutputOf(workload, step, input));
-    counted.push(...outputs.map((output, map) => mapCounters(inputs[map]!, output)));
-    inputs = Array.from({ length: workload.partitions }, (_, partition) => {
+  /** Returns the files of a step. */
+  const run = (step: number, splits: readonly Numbers[]): Numbers[] => {
+    const outputs = splits.map((input) => mapOutputOf(workload, step, input));
+    counted.push(...outputs.map((output, map) => mapCounters(splits[map]!, output)));
+    const hasMapFiles = workload.isGraph && MAP_FILE_STEPS.includes(step);
+    const mapFiles = hasMapFiles ? outputs.map((output) => output.flat()) : [];
+    if (workload.isGraph && step === MAPS_ONLY_STEP) return mapFiles;
+    const parts = Array.from({ length: workload.partitions }, (_, partition) => {
       const regions = outputs.map((output) => output[partition]!);
       const part = reduceOutputOf(regions);
       counted.push(reduceCounters(regions, part));
       return part;
     });
+    return [...mapFiles, ...parts];
+  };
+  const [branches, [last]] = GRAPH;
+  for (let step = 0; step < workload.steps; step++) {
+    inputs = workload.isGraph
+      ? run(
+          last,
+          branches.map((branch) => run(branch, inputs).flat()),
+        )
+      : run(step, inputs);
   }
   const task = totals(counted.map((each) => each.task)) as Counters["task"];
   return { parts: inputs, counters: { task, user: totals(counted.map((each) => each.user)) } };

@@ -22,12 +22,25 @@ export interface Workload {
   readonly seed: number;
   readonly maps: number;
   readonly partitions: number;
+  /** Of a graph, the rounds. */
   readonly steps: number;
+  /** Whether it runs `GRAPH` as a dataset does, and not a pipeline. */
+  readonly isGraph: boolean;
   readonly records: number;
   /** How long an attempt takes on a machine of normal speed. */
   readonly attemptMs: number;
   readonly trouble: WorkloadKind;
 }
+
+/**
+ * The steps of a graph's round, in waves that run at the same time. Those of the first wave read
+ * the result of the round before. The last one reads all their files, those of a step as one split.
+ */
+export const GRAPH = [[0, 1, 2], [3]] as const;
+/** This step of a graph has no reduces. */
+export const MAPS_ONLY_STEP = 0;
+/** The maps of these steps write all their output to a file, too. */
+export const MAP_FILE_STEPS: readonly number[] = [MAPS_ONLY_STEP, 1];
 
 const MODULUS = 1_000_003;
 
@@ -36,10 +49,15 @@ const MODULUS = 1_000_003;
  * once.
  */
 const SHORT_ONE_IN = 8;
+const GRAPH_ONE_IN = 3;
 
 export function drawWorkload(chance: Chance): Workload {
   const workload = drawUsual(chance);
-  if (workload.seed % SHORT_ONE_IN !== 0) return workload;
+  if (workload.seed % SHORT_ONE_IN !== 0) {
+    if (workload.seed % GRAPH_ONE_IN !== 0) return workload;
+    const attemptMs = Math.ceil(workload.attemptMs / 2);
+    return { ...workload, isGraph: true, steps: Math.min(2, workload.steps), attemptMs };
+  }
   return { ...workload, maps: 30 + workload.maps * 10, attemptMs: 1 + (workload.attemptMs % 20) };
 }
 
@@ -50,6 +68,7 @@ function drawUsual(chance: Chance): Workload {
     maps: 1 + chance.below(8),
     partitions: 1 + chance.below(4),
     steps: chance.pick([1, 1, 2, 3]),
+    isGraph: false,
     records: 1 + chance.below(6),
     attemptMs: Math.floor(chance.between(100, 2500)),
     trouble: trouble as WorkloadKind,

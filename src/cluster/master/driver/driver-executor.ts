@@ -1,21 +1,25 @@
 /**
  * The executor of a driver. It sends each step's plan to the leader, which runs the step on the
  * cluster, and gets the results of attempts back. If the step has already ended under an earlier
- * leader, the leader sends its outcome at once.
+ * leader, the leader sends its outcome at once. Several steps may wait for their outcomes.
  */
 
 import { assert } from "../../../base/assert.ts";
 import { SheafError } from "../../../base/error.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
+import { sizeInWords } from "../../../base/wording/size.ts";
 import { cancelled } from "../../../engine/plan/cancellation.ts";
 import type { Executor, StepOutcome, StepPlan } from "../../../engine/plan/executor.ts";
 import { describeJobFailure } from "../../../engine/plan/report/failure-message.ts";
 import { findRecord } from "../../../engine/plan/report/find-record.ts";
 import { stepOutputOf } from "../../../engine/plan/step-output.ts";
+import { labelKey } from "../../../history/step-graph.ts";
+import { WORK_BYTES_MAX } from "../../rpc/limits.ts";
+import { unpackFiles } from "../state/packed-files.ts";
 import type { FromDriver, PlannedStep, ToStep } from "./driver-message.ts";
 import { planHash } from "./plan-hash.ts";
 
-/** The step that is running. */
+/** A step that is running. */
 interface DrivenStep {
   readonly plan: StepPlan;
   readonly resolve: (outcome: StepOutcome) => void;
@@ -24,32 +28,47 @@ interface DrivenStep {
 
 export class DriverExecutor implements Executor {
   readonly #send: (message: FromDriver) => void;
-  #step: DrivenStep | undefined;
+  /** By `labelKey`. */
+  readonly #steps = new Map<string, DrivenStep>();
+  #hasStopped = false;
   /** See `PlannedInput.isFoundAgain`. */
   isFoundAgain = false;
 
   constructor(send: (message: FromDriver) => void, signal: AbortSignal) {
     this.#send = send;
-    signal.addEventListener("abort", () => this.#step?.reject(cancelled()), { once: true });
+    signal.addEventListener("abort", () => this.#stop(), { once: true });
   }
 
-  runStep(plan: StepPlan): Promise<StepOutcome> {
-    assert(this.#step === undefined, "steps run one after the other");
-    const { byLabel, endsAt } = plan.places();
-    if (endsAt !== undefined) this.#warn(placesLeftOutWarning(endsAt, plan.splits.length));
-    const ended = new Promise<StepOutcome>((resolve, reject) => {
-      this.#step = { plan, resolve, reject };
-    });
-    this.#send({ type: "plan", plan: this.#planned(plan, byLabel) });
-    return ended.finally(() => {
-      this.#step = undefined;
-    });
+  async runStep(plan: StepPlan): Promise<StepOutcome> {
+    const key = labelKey(plan.label);
+    assert(!this.#steps.has(key), "steps that run at the same time have different labels");
+    try {
+      if (this.#hasStopped) throw cancelled();
+      refuseLargeWork(plan);
+      const { byLabel, endsAt } = plan.places();
+      if (endsAt !== undefined) this.#warn(placesLeftOutWarning(endsAt, plan.splits.length));
+      this.#send({ type: "plan", plan: this.#planned(plan, byLabel) });
+      return await new Promise<StepOutcome>((resolve, reject) => {
+        this.#steps.set(key, { plan, resolve, reject });
+      });
+    } catch (error) {
+      this.#stop();
+      throw error;
+    } finally {
+      this.#steps.delete(key);
+    }
+  }
+
+  #stop(): void {
+    this.#hasStopped = true;
+    for (const { reject } of this.#steps.values()) reject(cancelled());
   }
 
   #planned(plan: StepPlan, mapHosts: PlannedStep["mapHosts"]): PlannedStep {
     const { label, splits, windows, partitions, runs, inputBytes, previous } = plan;
     return {
       label,
+      work: plan.work,
       splits,
       windows,
       partitions,
@@ -69,9 +88,9 @@ export class DriverExecutor implements Executor {
     this.#send({ type: "event", event: { type: "warning", message } });
   }
 
-  /** Takes a message of the leader about the running step. */
+  /** Takes a message of the leader about a running step. */
   take(message: ToStep): void {
-    const step = this.#step;
+    const step = this.#steps.get(labelKey(message.label));
     // The step has already failed, so the message no longer matters.
     if (step === undefined) return;
     try {
@@ -99,15 +118,17 @@ export class DriverExecutor implements Executor {
         }
         return plan.files.commit(plan.label, attempt);
       }
-      case "step-done":
-        return resolve(message.outcome);
+      case "step-done": {
+        const { files, ...outcome } = message.outcome;
+        return resolve({ ...outcome, files: files && unpackFiles(files) });
+      }
       case "step-failed":
         describeJobFailure(message.jobFailure, plan, message).then(reject, reject);
         return;
       case "find-record":
         // The input of a reduce is on its worker, where this process cannot read it.
         findRecord(message.record, plan, undefined).then(
-          (record) => this.#send({ type: "found-record", record }),
+          (record) => this.#send({ type: "found-record", label: plan.label, record }),
           reject,
         );
         return;
@@ -115,6 +136,17 @@ export class DriverExecutor implements Executor {
         return reject(new SheafError(message.code, message.message));
     }
   }
+}
+
+function refuseLargeWork({ work = "" }: StepPlan): void {
+  const sizeBytes = Buffer.byteLength(work);
+  if (sizeBytes <= WORK_BYTES_MAX) return;
+  throw new SheafError(
+    "LIMIT_REACHED",
+    `Cannot send a step to the workers: its plan takes ${sizeInWords(sizeBytes)}, and the limit ` +
+      `is ${sizeInWords(WORK_BYTES_MAX)}. The plan names each file of the step's sides, so ask ` +
+      "for fewer tasks, with a larger --split-size.",
+  );
 }
 
 function placesLeftOutWarning(endsAt: number, splits: number): string {

@@ -5,10 +5,10 @@
 
 import type { AttemptLabel } from "../../../api/context.ts";
 import type { RecordOrigin } from "../../../api/results/failure.ts";
-import type { JobEvent } from "../../../api/results/report.ts";
+import type { JobEvent, StepLabel } from "../../../api/results/report.ts";
 import type { ErrorCode } from "../../../base/error.ts";
 import type { WorkerName } from "../../../base/ids.ts";
-import type { StepOutcome, StepPlan } from "../../../engine/plan/executor.ts";
+import type { StepPlan } from "../../../engine/plan/executor.ts";
 import type { InputPlaces } from "../../../engine/plan/input/input-places.ts";
 import type { RecordNumber } from "../../../engine/plan/report/find-record.ts";
 import type { StepOutput } from "../../../engine/plan/step-output.ts";
@@ -16,6 +16,7 @@ import type { JobFailure } from "../../../engine/scheduler/state.ts";
 import type { Written } from "../../../files/commit/part/written.ts";
 import type { AttemptSideFiles } from "../../../files/commit/side-files.ts";
 import type { JobSpec } from "../../rpc/wire/job.ts";
+import type { KeptOutcome } from "../state/cluster-command.ts";
 
 /** What a driver starts with. */
 export interface DriverData {
@@ -36,6 +37,7 @@ export interface DriverData {
 type PlanData = Pick<
   StepPlan,
   | "label"
+  | "work"
   | "splits"
   | "windows"
   | "partitions"
@@ -60,7 +62,12 @@ export interface PlannedStep extends PlanData {
 }
 
 /** From the leader to the driver. */
-export type ToDriver =
+export type ToDriver = ToStep | ToThread;
+
+/** The messages about a step that the driver has planned. */
+export type ToStep = { readonly label: StepLabel } & StepMessage;
+
+type StepMessage =
   /** Store an attempt's bad records and console output until it wins, and answer with `kept`. */
   | ({
       readonly type: "keep";
@@ -75,18 +82,17 @@ export type ToDriver =
       readonly attempts: number;
       readonly written: Written | undefined;
     }
-  | { readonly type: "step-done"; readonly outcome: StepOutcome }
+  | { readonly type: "step-done"; readonly outcome: KeptOutcome }
   | {
       readonly type: "step-failed";
       readonly jobFailure: JobFailure;
       /** The worker of the last attempt; undefined if the state no longer has its name. */
       readonly worker: WorkerName | undefined;
     }
-  /** Find this record of the running step, and answer with `found-record`. */
+  /** Find this record of the step, and answer with `found-record`. */
   | { readonly type: "find-record"; readonly record: RecordNumber }
   /** The step cannot continue, for a reason that is not an attempt's failure. */
-  | { readonly type: "step-impossible"; readonly code: ErrorCode; readonly message: string }
-  | ToThread;
+  | { readonly type: "step-impossible"; readonly code: ErrorCode; readonly message: string };
 
 /** The messages about the thread itself. */
 type ToThread =
@@ -98,13 +104,14 @@ type ToThread =
    */
   | { readonly type: "collect-garbage" };
 
-/** The messages about the running step. */
-export type ToStep = Exclude<ToDriver, ToThread>;
-
 /** From the driver to the leader. */
 export type FromDriver =
   | { readonly type: "event"; readonly event: JobEvent }
   | { readonly type: "plan"; readonly plan: PlannedStep }
   | { readonly type: "kept"; readonly id: number }
   /** The answer to `find-record`. Undefined if the driver has no access to the record. */
-  | { readonly type: "found-record"; readonly record: RecordOrigin | undefined };
+  | {
+      readonly type: "found-record";
+      readonly label: StepLabel;
+      readonly record: RecordOrigin | undefined;
+    };

@@ -4,7 +4,8 @@
  *
  * What always holds: masters of all versions compute the same hash for the same plan, because a job
  * may move to a master of another version. So the hash covers the fields that the first version
- * covered, in the same order, and no later ones. These fields include inodes. A driver uses the
+ * covered, in the same order, and of later ones only those that a job leaves undefined.
+ * The fields include inodes. A driver uses the
  * inodes from the time when the job was first planned (planned-input.ts).
  */
 
@@ -13,24 +14,28 @@ import type { InputFile, Split } from "../../../api/input.ts";
 import type { StepPlan } from "../../../engine/plan/executor.ts";
 
 /** What the hash covers. */
-export type HashedPlan = Pick<StepPlan, "label" | "splits" | "windows" | "partitions" | "runs">;
+export type HashedPlan = Pick<
+  StepPlan,
+  "label" | "splits" | "windows" | "partitions" | "runs" | "work"
+>;
 
-export function planHash({ label, splits, windows, partitions, runs }: HashedPlan): string {
+export function planHash({ label, splits, windows, partitions, runs, work }: HashedPlan): string {
   const facts = {
     label,
     splits: splits.map(hashedSplit),
     windows: windows.map(({ split, stride }) => ({ split: hashedSplit(split), stride })),
     partitions,
     runs,
+    work,
   };
   return createHash("sha256").update(JSON.stringify(facts)).digest("hex");
 }
 
-function hashedSplit({ index, segments, sizeBytes }: Split): unknown {
+function hashedSplit({ index, segments, sizeBytes, input }: Split): unknown {
   const hashedSegments = segments.map(({ file, start, end, run }) => {
     return { file: hashedFile(file), start, end, run };
   });
-  return { index, segments: hashedSegments, sizeBytes };
+  return { index, segments: hashedSegments, sizeBytes, input };
 }
 
 /**

@@ -3,12 +3,14 @@
  * its record is written, the history has a more complete summary.
  */
 
-import type { JobResult } from "../../../api/results/report.ts";
+import type { JobResult, Progress } from "../../../api/results/report.ts";
 import type { RunState, RunSummary } from "../../../api/results/run-summary.ts";
 import { type JobState, type PhaseState, phaseOf } from "../../../engine/scheduler/state.ts";
+import { type DescribedStep, fileReadsOf, labelKey } from "../../../history/step-graph.ts";
+import { progressTogether } from "../leader/jobs/running-step.ts";
 import type { Leader } from "../leader/leader.ts";
 import { waitOf } from "../services/waiting-jobs.ts";
-import { type ClusterJob, stepJobId } from "../state/cluster-state.ts";
+import { type ClusterJob, runningSteps } from "../state/cluster-state.ts";
 
 export function jobSummary(leader: Leader, job: ClusterJob): RunSummary {
   const { id, spec, submittedMs, ended } = job;
@@ -26,8 +28,8 @@ export function jobSummary(leader: Leader, job: ClusterJob): RunSummary {
 }
 
 /** Whether no attempt of the job has begun. */
-export function hasNotStarted({ steps, current }: ClusterJob): boolean {
-  return steps.length === 0 && (current === undefined || current.journal?.entries.length === 0);
+export function hasNotStarted({ steps, running }: ClusterJob): boolean {
+  return steps.length === 0 && running.every(({ journal }) => journal?.entries.length === 0);
 }
 
 const NO_SUMS = { inputRecords: 0, inputBytes: 0, outputRecords: 0, outputBytes: 0 };
@@ -41,24 +43,42 @@ function liveFacts(
     const waits = wait === undefined ? {} : { waits: `for ${wait.forWhat}` };
     return { state: "waiting", sums: NO_SUMS, skippedRecords: 0, ...waits };
   }
-  const progress = leader.progressOf(job.id);
-  const step = job.current && leader.state.scheduler.jobs.get(stepJobId(job.id, job.current.label));
-  const first = job.steps[0]?.outcome.counters.task;
-  const silentMs = progress?.slowRecord?.elapsedMs;
+  const ofSteps = leader.progressOf(job.id);
+  const progress = progressTogether(ofSteps);
+  const steps = runningSteps(leader.state, job).map(({ tasks }) => tasks);
+  const silentMs = Math.max(0, ...ofSteps.map(({ slowRecord }) => slowRecord?.elapsedMs ?? 0));
   return {
     state: "running",
     ...(progress !== undefined && {
       progress: { map: countsOf(progress.map), reduce: countsOf(progress.reduce) },
     }),
-    sums: {
-      ...NO_SUMS,
-      inputRecords: first?.MAP_INPUT_RECORDS ?? progress?.map.records ?? 0,
-      inputBytes: first?.MAP_INPUT_BYTES ?? progress?.map.bytes ?? 0,
-    },
-    skippedRecords: step?.skipped ?? 0,
-    failingTasks: step === undefined ? 0 : failingTasks(step),
-    ...(silentMs !== undefined && { silentMs: Math.round(silentMs) }),
+    sums: { ...NO_SUMS, ...inputSoFar(job, ofSteps) },
+    skippedRecords: Math.max(0, ...steps.map(({ skipped }) => skipped)),
+    failingTasks: steps.reduce((sum, step) => sum + failingTasks(step), 0),
+    ...(silentMs > 0 && { silentMs: Math.round(silentMs) }),
   };
+}
+
+/** What the ended and the running steps have read of the job's input. */
+function inputSoFar({ events }: ClusterJob, running: readonly Progress[]) {
+  const started = new Map<string, DescribedStep>();
+  const sums = { inputRecords: 0, inputBytes: 0 };
+  const add = (label: DescribedStep, counters: Parameters<typeof fileReadsOf>[1]): void => {
+    const step = started.get(labelKey(label));
+    if (step === undefined) return;
+    const { records, bytes } = fileReadsOf(step, counters);
+    sums.inputRecords += records;
+    sums.inputBytes += bytes;
+    started.delete(labelKey(label));
+  };
+  for (const { event } of events) {
+    if (event.type === "step-started") started.set(labelKey(event), event);
+    else if (event.type === "step-ended") add(event, event.counters.task);
+  }
+  for (const step of running) {
+    add(step, { MAP_INPUT_RECORDS: step.map.records, MAP_INPUT_BYTES: step.map.bytes });
+  }
+  return sums;
 }
 
 function countsOf({ completed, tasks }: { readonly completed: number; readonly tasks: number }) {

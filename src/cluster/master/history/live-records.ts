@@ -6,7 +6,7 @@
 import type { JobId } from "../../../base/ids.ts";
 import type { RunRecord } from "../../../history/run-record.ts";
 import type { Leader } from "../leader/leader.ts";
-import { type ClusterJob, stepJobId } from "../state/cluster-state.ts";
+import { type ClusterJob, runningSteps, stepJobId } from "../state/cluster-state.ts";
 import { jobSummary } from "./job-summary.ts";
 import { newSlice } from "./master-history.ts";
 import { rebuildRecord } from "./rebuild-record.ts";
@@ -45,13 +45,14 @@ export class LiveRecords {
 }
 
 async function recordOf(leader: Leader, job: ClusterJob): Promise<RunRecord> {
-  const { current, spec, steps } = job;
-  const tasks = current && leader.state.scheduler.jobs.get(stepJobId(job.id, current.label));
-  const last = current && tasks && { step: current, tasks };
-  const run = { job, inputs: spec.inputs, command: spec.command ?? [], steps, last };
-  const progress = leader.progressOf(job.id);
-  const slowest = leader.activeJob(job.id)?.step?.slowest;
-  const record = await rebuildRecord(run, newSlice(), { nowMs: leader.wallMs, progress, slowest });
+  const { spec, steps } = job;
+  const unended = runningSteps(leader.state, job);
+  const run = { job, inputs: spec.inputs, command: spec.command ?? [], steps, unended };
+  const planned = leader.activeJob(job.id)?.steps;
+  const running = leader.progressOf(job.id).map((progress) => {
+    return { progress, slowest: planned?.get(stepJobId(job.id, progress))?.slowest };
+  });
+  const record = await rebuildRecord(run, newSlice(), { nowMs: leader.wallMs, running });
   // The summary overrides the record's fields, so that the job's page agrees with the list of runs.
   return { ...record, ...jobSummary(leader, job) };
 }

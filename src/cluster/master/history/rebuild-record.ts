@@ -12,6 +12,7 @@ import type { JobState } from "../../../engine/scheduler/state.ts";
 import type { AttemptMetrics } from "../../../engine/task/attempt-metrics.ts";
 import type { RunRecord, StepRecord } from "../../../history/run-record.ts";
 import { RunRecorder } from "../../../history/run-recorder.ts";
+import { labelKey } from "../../../history/step-graph.ts";
 import type { WorkSlice } from "../../consensus/replica/clock.ts";
 import {
   type AttemptJournal,
@@ -20,6 +21,7 @@ import {
   workersIn,
 } from "../state/attempt-journal.ts";
 import type { FinishedRun } from "../state/cluster-effect.ts";
+import { isSameStep } from "../state/cluster-state.ts";
 import { addRegions, type PackedResult, unpackResult } from "../state/task-result.ts";
 import { type PlacedAttempt, placeAttempts } from "./slot-places.ts";
 
@@ -27,9 +29,21 @@ import { type PlacedAttempt, placeAttempts } from "./slot-places.ts";
 export interface LiveFacts {
   /** Milliseconds since 1970, by the leader's clock. */
   readonly nowMs: number;
-  readonly progress: Progress | undefined;
-  /** The slowest input record of the running step so far. */
-  readonly slowest: SlowRecord | undefined;
+  /** For each running step, its progress and its slowest input record so far. */
+  readonly running: readonly {
+    readonly progress: Progress;
+    readonly slowest: SlowRecord | undefined;
+  }[];
+}
+
+/** A step whose start has been replayed, and its end has not. */
+interface OpenStep {
+  readonly label: StepLabel;
+  readonly journal: AttemptJournal | undefined;
+  /** In the order of their ends. */
+  readonly attempts: readonly PlacedAttempt[];
+  /** How many of them have been replayed. */
+  played: number;
 }
 
 const INPUTS_SHOWN_MAX = 1000;
@@ -52,13 +66,8 @@ class RecordBuilder {
   readonly #slice: WorkSlice;
   /** The time of the event or attempt that is being replayed. It is the recorder's clock. */
   #nowMs: number;
-  #beganMs = 0;
-  /** The attempts of the running step, in the order of their ends. */
-  #attempts: readonly PlacedAttempt[] = [];
-  #next = 0;
-  #journal: AttemptJournal | undefined;
-  #hasStep = false;
-  #label: StepLabel = { step: 0, iteration: 1 };
+  /** By `labelKey`. */
+  readonly #open = new Map<string, OpenStep>();
 
   constructor(run: FinishedRun, slice: WorkSlice) {
     this.#run = run;
@@ -78,110 +87,103 @@ class RecordBuilder {
   }
 
   async event(event: JobEvent, timeMs: number): Promise<void> {
-    const endsStep = event.type === "step-ended" || event.type === "job-ended";
-    await this.#playUntil(endsStep ? Number.POSITIVE_INFINITY : timeMs);
+    const ends = ({ label }: OpenStep): boolean =>
+      event.type === "job-ended" || (event.type === "step-ended" && isSameStep(event, label));
+    const open = [...this.#open.values()];
+    for (const step of open) {
+      await this.#playUntil(step, ends(step) ? Number.POSITIVE_INFINITY : timeMs);
+    }
     this.#nowMs = Math.max(this.#nowMs, timeMs);
     if (event.type === "step-started") this.#beginStep(event);
-    if (event.type === "step-ended")
-      this.recorder.setTotals(this.#label, { partitions: this.#received() });
-    if (event.type === "job-ended") await this.#sumTasks();
-    if (endsStep) {
-      const { slowest, failedCounters } = this.#journal ?? {};
-      this.recorder.setTotals(this.#label, { slowest, failedCounters });
+    for (const step of open.filter(ends)) {
+      const { label, journal } = step;
+      if (event.type === "job-ended") await this.#sumTasks(step);
+      else this.recorder.setTotals(label, { partitions: receivedIn(step) });
+      const { slowest, failedCounters } = journal ?? {};
+      this.recorder.setTotals(label, { slowest, failedCounters });
+      this.#open.delete(labelKey(label));
     }
     this.recorder.event(event);
-    if (endsStep) this.#hasStep = false;
+    if (this.#slice.isOver) await this.#slice.pause();
   }
 
-  /** Replays the running step up to the current time. */
-  async untilNow({ nowMs, progress, slowest }: LiveFacts): Promise<void> {
-    await this.#playUntil(Number.POSITIVE_INFINITY);
-    await this.#sumTasks();
+  /** Replays the running steps up to the current time. */
+  async untilNow({ nowMs, running }: LiveFacts): Promise<void> {
+    for (const step of this.#open.values()) {
+      await this.#playUntil(step, Number.POSITIVE_INFINITY);
+      await this.#sumTasks(step);
+      const { label, journal } = step;
+      const { slowest } = running.find(({ progress }) => isSameStep(progress, label)) ?? {};
+      this.recorder.setTotals(label, { slowest, failedCounters: journal?.failedCounters });
+    }
     this.#nowMs = Math.max(this.#nowMs, nowMs);
-    this.recorder.setTotals(this.#label, {
-      slowest,
-      failedCounters: this.#journal?.failedCounters,
-    });
-    if (progress !== undefined) this.recorder.event(progress);
+    for (const { progress } of running) this.recorder.event(progress);
   }
 
   #beginStep(label: StepLabel): void {
     const journal = journalOf(this.#run, label);
-    this.#hasStep = true;
-    this.#label = label;
-    this.#next = 0;
-    this.#attempts = [];
-    this.#journal = journal;
-    if (journal === undefined) return;
-    const { workers, attempts } = placeAttempts(workersIn(journal), attemptsIn(journal));
-    this.recorder.setNextWorkers(workers);
-    this.#attempts = attempts;
-    this.#beganMs = journal.beganMs;
+    const placed = journal && placeAttempts(workersIn(journal), attemptsIn(journal));
+    if (placed !== undefined) this.recorder.setNextWorkers(placed.workers);
+    this.#open.set(labelKey(label), {
+      label,
+      journal,
+      attempts: placed?.attempts ?? [],
+      played: 0,
+    });
   }
 
-  async #playUntil(timeMs: number): Promise<void> {
-    const attempts = this.#attempts;
-    for (; this.#next < attempts.length; this.#next++) {
-      const placed = attempts[this.#next]!;
-      if (this.#beganMs + placed.attempt.endedMs > timeMs) return;
-      this.#play(placed);
+  async #playUntil(step: OpenStep, timeMs: number): Promise<void> {
+    const { attempts, journal, label } = step;
+    for (; journal !== undefined && step.played < attempts.length; step.played++) {
+      const placed = attempts[step.played]!;
+      if (journal.beganMs + placed.attempt.endedMs > timeMs) return;
+      this.#play(label, journal, placed);
       if (this.#slice.isOver) await this.#slice.pause();
     }
   }
 
-  #play({ attempt: played, slot, startMs }: PlacedAttempt): void {
-    const { phase, task, attempt, isBackup, outcome, measures } = played;
-    this.#nowMs = this.#beganMs + startMs;
-    this.recorder.attemptStarted(this.#label, { phase, task, attempt, slot, isBackup });
-    this.#nowMs = this.#beganMs + played.endedMs;
+  #play(label: StepLabel, journal: AttemptJournal, placed: PlacedAttempt): void {
+    const { phase, task, attempt, isBackup, outcome, measures, endedMs } = placed.attempt;
+    this.#nowMs = journal.beganMs + placed.startMs;
+    this.recorder.attemptStarted(label, { phase, task, attempt, slot: placed.slot, isBackup });
+    this.#nowMs = journal.beganMs + endedMs;
     if (outcome === "running") return;
     const metrics = measures && metricsOf(measures);
     const waitMs = measures?.waitMs ?? 0;
     const isReduced = phase === "reduce" && outcome === "succeeded";
-    const keys = isReduced ? this.#journal!.keys.filter(({ partition }) => partition === task) : [];
-    this.recorder.attemptEnded(this.#label, {
-      phase,
-      task,
-      attempt,
-      outcome,
-      metrics,
-      waitMs,
-      keys,
-    });
+    const keys = isReduced ? journal.keys.filter(({ partition }) => partition === task) : [];
+    this.recorder.attemptEnded(label, { phase, task, attempt, outcome, metrics, waitMs, keys });
   }
 
   /** Adds up the counters of the tasks, because a running or aborted step has no totals. */
-  async #sumTasks(): Promise<void> {
-    const { last } = this.#run;
-    if (this.#hasStep && last !== undefined)
-      this.recorder.setTotals(this.#label, await sumsOfTasks(last.tasks, this.#slice));
+  async #sumTasks({ label }: OpenStep): Promise<void> {
+    const tasks = this.#run.unended.find(({ step }) => isSameStep(step.label, label))?.tasks;
+    if (tasks !== undefined) this.recorder.setTotals(label, await sumsOfTasks(tasks, this.#slice));
   }
+}
 
-  /**
-   * The records and bytes that each reduce has received. Undefined if no worker has reported them.
-   */
-  #received(): StepRecord["partitions"] | undefined {
-    const [records, bytes]: [number[], number[]] = [[], []];
-    for (const { attempt } of this.#attempts) {
-      const { phase, task, outcome, measures } = attempt;
-      if (phase !== "reduce" || outcome !== "succeeded" || measures === undefined) continue;
-      records[task] = measures.records;
-      bytes[task] = measures.bytes;
-    }
-    if (records.length === 0) return undefined;
-    return { records: Array.from(records, orZero), bytes: Array.from(bytes, orZero) };
+/**
+ * The records and bytes that each reduce has received. Undefined if no worker has reported them.
+ */
+function receivedIn({ attempts }: OpenStep): StepRecord["partitions"] | undefined {
+  const [records, bytes]: [number[], number[]] = [[], []];
+  for (const { attempt } of attempts) {
+    const { phase, task, outcome, measures } = attempt;
+    if (phase !== "reduce" || outcome !== "succeeded" || measures === undefined) continue;
+    records[task] = measures.records;
+    bytes[task] = measures.bytes;
   }
+  if (records.length === 0) return undefined;
+  return { records: Array.from(records, orZero), bytes: Array.from(bytes, orZero) };
 }
 
 function orZero(value: number | undefined): number {
   return value ?? 0;
 }
 
-function journalOf({ steps, last }: FinishedRun, label: StepLabel): AttemptJournal | undefined {
-  const isIt = (it: StepLabel): boolean =>
-    it.step === label.step && it.iteration === label.iteration;
-  if (last !== undefined && isIt(last.step.label)) return last.step.journal;
-  return steps.find((step) => isIt(step.label))?.journal;
+function journalOf({ steps, unended }: FinishedRun, label: StepLabel): AttemptJournal | undefined {
+  const isIt = (step: { readonly label: StepLabel }): boolean => isSameStep(step.label, label);
+  return (unended.map(({ step }) => step).find(isIt) ?? steps.findLast(isIt))?.journal;
 }
 
 function metricsOf(measures: Measures): AttemptMetrics {

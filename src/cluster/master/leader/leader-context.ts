@@ -5,7 +5,7 @@
 
 import type { SkippedRecord } from "../../../api/results/failure.ts";
 import type { JobEvent } from "../../../api/results/report.ts";
-import type { Incarnation, JobId, WorkerName } from "../../../base/ids.ts";
+import { type Incarnation, type JobId, ownerOf, type WorkerName } from "../../../base/ids.ts";
 import type { PlannedStep, ToDriver } from "../driver/driver-message.ts";
 import type { ClusterCommand } from "../state/cluster-command.ts";
 import type { ClusterState } from "../state/cluster-state.ts";
@@ -23,10 +23,11 @@ export interface ActiveJob {
   readonly driver: JobDriver;
   /** Whether the driver waits until the master has memory for it. */
   readonly isQueued: () => boolean;
-  /** A planned step whose command was proposed, but not yet applied. */
-  planned: PlannedStep | undefined;
-  step: RunningStep | undefined;
-  sample: Sample | undefined;
+  /** Planned steps whose commands were proposed, but not yet applied. */
+  readonly planned: Map<JobId, PlannedStep>;
+  /** The steps whose tasks may be assigned. Like `planned` and `samples`, by `stepJobId`. */
+  readonly steps: Map<JobId, RunningStep>;
+  readonly samples: Map<JobId, Sample>;
   /**
    * Reports of ended attempts. They wait until the driver has stored the attempt's console output
    * and bad records.
@@ -35,6 +36,14 @@ export interface ActiveJob {
   readonly warnings: Set<string>;
   /** Reports of ended attempts that arrived before the driver had planned their step again. */
   readonly waitingForPlan: (() => void)[];
+}
+
+/** A running step, by its id in the scheduler. Undefined until the driver has planned it. */
+export function plannedStep(
+  { active }: Pick<LeaderContext, "active">,
+  stepJob: JobId,
+): RunningStep | undefined {
+  return active.get(ownerOf(stepJob))?.steps.get(stepJob);
 }
 
 /** A sample of the input. A worker reads it now, or will be chosen to read it. */

@@ -13,12 +13,12 @@
 import type { Progress } from "../../../api/results/report.ts";
 import { type JobId, ownerOf, type Term, type WorkerName } from "../../../base/ids.ts";
 import type { AttemptEndEffect } from "../../../engine/scheduler/effect.ts";
-import type { AttemptState, JobState, TaskState } from "../../../engine/scheduler/state.ts";
+import type { AttemptState, TaskState } from "../../../engine/scheduler/state.ts";
 import { attemptKey } from "../../rpc/attempt-name.ts";
 import type { WorkerMessage } from "../../rpc/wire/from-worker.ts";
 import type { Submission } from "../../rpc/wire/job.ts";
-import type { ClusterEffect } from "../state/cluster-effect.ts";
-import { type ClusterState, incarnationOf } from "../state/cluster-state.ts";
+import type { ClusterEffect, FinishedRun } from "../state/cluster-effect.ts";
+import { type ClusterState, incarnationOf, stepJobId } from "../state/cluster-state.ts";
 import { Assigner } from "./attempts/assigner.ts";
 import { AttemptEnds } from "./attempts/attempt-ends.ts";
 import { AttemptLogs } from "./attempts/attempt-logs.ts";
@@ -169,12 +169,15 @@ export class Leader {
     await this.#queue.commit({ type: "request-cancel", job });
   }
 
-  /**
-   * The progress of the job's current step. Undefined between steps, and after the job has ended.
-   */
-  progressOf(job: JobId): Progress | undefined {
-    const step = this.#active.get(job)?.step;
-    return step?.progress(this.nowMs, this.slotsOf(job));
+  /** The progress of each running step of a job. */
+  progressOf(job: JobId): Progress[] {
+    const slots = this.slotsOf(job);
+    return [...(this.#active.get(job)?.steps ?? [])].map(([id, step]) =>
+      step.progress(
+        this.nowMs,
+        slots.filter(({ progress }) => progress.attempt.job === id),
+      ),
+    );
   }
 
   /** The slots that attempts of a job occupy, each with its worker. */
@@ -228,7 +231,7 @@ export class Leader {
     if (this.#isClosed) return;
     this.planner.applied(effects);
     for (const effect of effects) this.#act(effect);
-    this.#announceLost(effects);
+    this.#regions.announceLost(effects);
     this.#notify();
   }
 
@@ -285,12 +288,13 @@ export class Leader {
       case "step-ended": {
         const active = this.#active.get(effect.job);
         if (active === undefined) return;
-        active.step = undefined;
-        active.driver.send({ type: "step-done", outcome: effect.outcome });
+        const { label, outcome } = effect;
+        active.steps.delete(stepJobId(effect.job, label));
+        active.driver.send({ type: "step-done", label, outcome });
         return this.#context.planSoon();
       }
       case "job-finished":
-        return this.#finished(effect.job);
+        return this.#finished(effect.run);
     }
   }
 
@@ -306,34 +310,31 @@ export class Leader {
 
   #completed(winner: AttemptState, task: TaskState): void {
     const active = this.#active.get(ownerOf(winner.job));
-    if (active?.step?.job.id !== winner.job) return;
-    const { job } = active.step;
-    const written = active.step.completed(winner, task);
+    const step = active?.steps.get(winner.job);
+    if (active === undefined || step === undefined) return;
+    const { job, plan } = step;
+    const written = step.completed(winner, task);
     // For a map, the driver only has to publish console output and bad records, if there are any.
-    if (winner.phase === "reduce" || active.step.withSideFiles.has(attemptKey(winner))) {
+    if (winner.phase === "reduce" || step.withSideFiles.has(attemptKey(winner))) {
       const attempts = task.nextAttempt;
-      active.driver.send({ type: "won", attempt: labelOf(winner), attempts, written });
+      active.driver.send({
+        type: "won",
+        label: plan.label,
+        attempt: labelOf(winner),
+        attempts,
+        written,
+      });
     }
     if (winner.phase === "reduce") return;
     this.#shares.completed(job, winner);
     this.#regions.announceOne(job, winner.task);
   }
 
-  /** Tells the reduces which map outputs a command has marked as lost, in one message. */
-  #announceLost(effects: readonly ClusterEffect[]): void {
-    const lost = new Map<JobState, AttemptState[]>();
-    for (const effect of effects) {
-      if (effect.type !== "map-output-lost") continue;
-      const job = this.state.scheduler.jobs.get(effect.attempt.job);
-      if (job !== undefined) lost.set(job, [...(lost.get(job) ?? []), effect.attempt]);
-    }
-    for (const [job, attempts] of lost) this.#regions.announceLost(job, attempts);
-  }
-
-  #finished(id: JobId): void {
+  #finished({ job: { id, events } }: FinishedRun): void {
     if (!this.#active.has(id)) return;
     this.#drivers.jobEnded(id);
-    this.#roster.forgetAllOf(id);
+    const isDataset = events.some(({ event }) => "description" in event);
+    this.#roster.forgetAllOf(id, isDataset);
     this.#context.planSoon();
   }
 

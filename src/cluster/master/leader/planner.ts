@@ -4,7 +4,7 @@
  * to the log, and take effect only when they are committed.
  */
 
-import { ownerOf, type WorkerId, type WorkerName, workerId } from "../../../base/ids.ts";
+import { type JobId, type WorkerId, type WorkerName, workerId } from "../../../base/ids.ts";
 import { AttemptClock } from "../../../engine/scheduler/liveness/attempt-clock.ts";
 import type { ExcludedWorker } from "../../../engine/scheduler/liveness/exclusion.ts";
 import type { Liveness } from "../../../engine/scheduler/liveness/liveness.ts";
@@ -14,9 +14,9 @@ import { type AttemptState, attemptOf } from "../../../engine/scheduler/state.ts
 import type { AttemptProgress } from "../../rpc/wire/from-worker.ts";
 import type { ClusterEffect } from "../state/cluster-effect.ts";
 import type { Samples } from "./jobs/samples.ts";
-import type { LeaderContext } from "./leader-context.ts";
+import { type LeaderContext, plannedStep } from "./leader-context.ts";
 import type { RegionShares } from "./regions/region-shares.ts";
-import { olderThanOthers } from "./workers/older-workers.ts";
+import { canRun, olderThanOthers } from "./workers/older-workers.ts";
 import { exclusionInWords, WorkerHealth } from "./workers/worker-health.ts";
 import { WorkerQueueLimit } from "./workers/worker-queue-limit.ts";
 import type { WorkerRoster } from "./workers/worker-roster.ts";
@@ -95,8 +95,7 @@ export class Planner {
   /** The bytes of an attempt's input. 0 if the driver has not planned the step yet. */
   #sizeOf({ job, phase, task }: AttemptState): number {
     if (phase === "reduce") return this.#options.shares.bytesOf(job, task);
-    const step = this.#context.active.get(ownerOf(job))?.step;
-    return step?.plan.splits[task]?.sizeBytes ?? 0;
+    return plannedStep(this.#context, job)?.plan.splits[task]?.sizeBytes ?? 0;
   }
 
   /** Plans soon, because there may be something to assign. */
@@ -118,6 +117,7 @@ export class Planner {
     this.#isPlanDue = false;
     const { older } = this;
     this.#reportOlder(older);
+    this.#reportAllOlder();
     samples.assign([...roster.sessions.values()].filter((session) => !older.includes(session)));
     if (roster.reusable.assign()) {
       // The other tasks are planned when the log has these assignments.
@@ -150,14 +150,21 @@ export class Planner {
       const room = roster.roomOf(session, queueLimit);
       if (room > 0) free.set(workerId(session.incarnation), room);
     }
+    const out = new Set([
+      ...excluded.map(({ worker }) => worker),
+      ...older.map(({ name }) => name),
+    ]);
+    // All of these have the same revision.
+    const usable = [...roster.sessions.values()].find(({ name }) => !out.has(name));
     return {
       free,
-      excluded: new Set([
-        ...excluded.map(({ worker }) => worker),
-        ...older.map(({ name }) => name),
-      ]),
-      // A step cannot be assigned before its driver has planned it again.
-      isReady: (job) => this.#context.active.get(ownerOf(job))?.step?.job.id === job,
+      excluded: out,
+      isReady: (job) => {
+        const step = plannedStep(this.#context, job);
+        // A step cannot be assigned before its driver has planned it again.
+        if (step === undefined) return false;
+        return usable === undefined || canRun(usable, step.plan);
+      },
       speeds: this.#speeds,
       regionShares: (job, partition) => shares.of(job, partition),
       memory: this.#memory,
@@ -170,11 +177,28 @@ export class Planner {
     const message =
       "Some workers run an older version of Sheaf than others, and get no tasks. " +
       "`sheaf cluster` names them.";
-    for (const [job, { warnings }] of this.#context.active) {
-      if (warnings.has(message)) continue;
-      warnings.add(message);
-      this.#context.recordEvent(job, { type: "warning", message });
+    for (const job of this.#context.active.keys()) this.#warnOnce(job, message);
+  }
+
+  /** Tells a dataset that it waits, if no worker can run it. */
+  #reportAllOlder(): void {
+    const sessions = [...this.#options.roster.sessions.values()];
+    if (sessions.length === 0) return;
+    for (const [job, { steps, samples }] of this.#context.active) {
+      const [step] = steps.size > 0 ? steps.values() : samples.values();
+      if (step === undefined || sessions.some((session) => canRun(session, step.plan))) continue;
+      const message =
+        "The job waits: all workers run an older version of Sheaf, which has no datasets. " +
+        "Upgrade the workers.";
+      this.#warnOnce(job, message);
     }
+  }
+
+  #warnOnce(job: JobId, message: string): void {
+    const { warnings } = this.#context.active.get(job)!;
+    if (warnings.has(message)) return;
+    warnings.add(message);
+    this.#context.recordEvent(job, { type: "warning", message });
   }
 
   /** Reports each exclusion once, to all clients that follow a job. */

@@ -9,8 +9,10 @@ import { attemptOf } from "../../../engine/scheduler/state.ts";
 import { MESSAGE_BYTES_MAX } from "../../rpc/limits.ts";
 import type { AnyAttemptRef } from "../../rpc/wire/attempt.ts";
 import type { JobReport, JobSummary } from "../../rpc/wire/job.ts";
+import { progressTogether } from "../leader/jobs/running-step.ts";
 import type { Leader } from "../leader/leader.ts";
 import type { ClusterJob } from "../state/cluster-state.ts";
+import { lastSequence } from "../state/job-events.ts";
 
 const FAILURES_SHOWN_MAX = 100;
 /**
@@ -41,7 +43,7 @@ export function jobOf(leader: Leader, id: JobId): ClusterJob {
 /** The summary of a job, for one line of a list. */
 export function summaryOf(leader: Leader, job: ClusterJob): JobSummary {
   const { map = NOTHING_DONE, reduce = NOTHING_DONE } =
-    leader.progressOf(job.id) ?? job.totals ?? {};
+    progressTogether(leader.progressOf(job.id)) ?? job.totals ?? {};
   return {
     job: job.id,
     name: job.spec.name,
@@ -65,11 +67,11 @@ export function reportOf(leader: Leader, job: ClusterJob): JobReport {
   });
   return {
     summary: summaryOf(leader, job),
-    step: job.current?.label ?? job.steps.at(-1)?.label ?? { step: 0, iteration: 1 },
+    step: (job.running[0] ?? job.steps.at(-1))?.label ?? { step: 0, iteration: 1 },
     running,
     failures: latestFailures(job),
     ended: job.ended?.event,
-    lastSequence: job.events.length,
+    lastSequence: lastSequence(job),
     failed: failedJob(job),
   };
 }

@@ -11,6 +11,7 @@ import { notLeader } from "../../rpc/status.ts";
 import type { NumberedEvent } from "../../rpc/wire/event.ts";
 import type { LogPiece, LogsRequest, WatchRequest } from "../../rpc/wire/job-calls.ts";
 import type { Leader } from "../leader/leader.ts";
+import { indexFrom } from "../state/job-events.ts";
 import { jobOf } from "./job-report.ts";
 
 /**
@@ -32,20 +33,31 @@ export async function* watchJob(
   signal: AbortSignal,
 ): AsyncGenerator<NumberedEvent> {
   const job = jobOf(leader, id);
-  let next = Math.max(0, fromSequence - 1);
+  let sequence = Math.max(1, fromSequence);
   const changes = new LeaderChanges(leader, signal);
   let progressSentMs = Number.NEGATIVE_INFINITY;
   try {
     while (!signal.aborted) {
-      while (next < job.events.length) yield job.events[next++]!;
+      const events = job.events.slice(indexFrom(job, sequence));
+      if (events.length > 0) {
+        sequence = events.at(-1)!.sequence + 1;
+        yield* events;
+        continue;
+      }
       if (job.ended !== undefined) return;
       throwIfDeposed(leader);
       const isDue = leader.nowMs - progressSentMs >= PROGRESS_INTERVAL_MS;
-      const progress = isDue ? leader.progressOf(id) : undefined;
-      if (progress !== undefined) {
+      const progress = isDue ? leader.progressOf(id) : [];
+      if (progress.length > 0) {
         progressSentMs = leader.nowMs;
         const timeMs = leader.wallMs;
-        yield { sequence: next + 1, timeMs, event: progress, worker: undefined };
+        // Clients skip a progress event that has the number and the time of the one before.
+        yield* progress.map((event, i) => ({
+          sequence,
+          timeMs: timeMs + i,
+          event,
+          worker: undefined,
+        }));
         continue;
       }
       await changes.next();

@@ -71,7 +71,7 @@ export class RunCalls {
     if (kept !== undefined || job === undefined) return kept;
     // Another master may have the record. If none has, it is rebuilt from the replicated state.
     await history.fetchMissing();
-    const ended = { job, inputs: [], command: [], steps: job.steps, last: undefined };
+    const ended = { job, inputs: [], command: [], steps: job.steps, unended: [] };
     return (await history.read(run)) ?? (await rebuildRecord(ended, newSlice()));
   }
 }

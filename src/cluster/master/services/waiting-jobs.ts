@@ -8,7 +8,7 @@ import { idleCount, type JobState } from "../../../engine/scheduler/state.ts";
 import { PAGE_JOBS_MAX } from "../../rpc/limits.ts";
 import type { WaitingJob } from "../../rpc/wire/cluster.ts";
 import type { Leader } from "../leader/leader.ts";
-import { type ClusterJob, stepJobId } from "../state/cluster-state.ts";
+import { type ClusterJob, runningSteps } from "../state/cluster-state.ts";
 
 type Wait = Pick<WaitingJob, "what" | "forWhat" | "sinceMs">;
 
@@ -26,17 +26,18 @@ export function waitsOf(leader: Leader): WaitingJob[] {
 export function waitOf(leader: Leader, job: ClusterJob): Wait | undefined {
   const active = leader.activeJob(job.id);
   if (active === undefined) return undefined;
-  const { current, submittedMs: sinceMs } = job;
+  const { running, submittedMs: sinceMs } = job;
   const planning = (forWhat: string): Wait => ({ what: "the job", forWhat, sinceMs });
   if (active.isQueued()) return planning("another job to end: the master has no memory to plan it");
-  if (active.sample !== undefined) return planning("a sample of its input");
-  if (current === undefined)
-    return job.steps.length === 0 ? planning("the list of its input") : undefined;
-  const step = leader.state.scheduler.active.get(stepJobId(job.id, current.label));
-  const what = step && idleWork(step);
-  const forWhat = step && whyNoSlot(leader, step);
-  if (what === undefined || forWhat === undefined) return undefined;
-  return { what, forWhat, sinceMs: current.journal?.beganMs ?? sinceMs };
+  if (active.samples.size > 0 && running.length === 0) return planning("a sample of its input");
+  if (running.length === 0 && job.steps.length === 0) return planning("the list of its input");
+  for (const { step, tasks } of runningSteps(leader.state, job)) {
+    const what = idleWork(tasks);
+    const forWhat = what && whyNoSlot(leader, tasks);
+    if (what === undefined || forWhat === undefined) continue;
+    return { what, forWhat, sinceMs: step.journal?.beganMs ?? sinceMs };
+  }
+  return undefined;
 }
 
 /** Describes the idle tasks that could run now. Reduces that wait for maps do not count. */

@@ -3,7 +3,6 @@
  * scheduler's own `apply` is.
  */
 
-import type { StepLabel } from "../../../api/results/report.ts";
 import { type JobId, ownerOf } from "../../../base/ids.ts";
 import { apply } from "../../../engine/scheduler/apply.ts";
 import type { Command } from "../../../engine/scheduler/command.ts";
@@ -19,13 +18,16 @@ import type {
   SetMemberAddress,
   TimedCommand,
 } from "./cluster-command.ts";
-import type { ClusterEffect, FinishedRun } from "./cluster-effect.ts";
+import type { ClusterEffect } from "./cluster-effect.ts";
 import {
   type ClusterJob,
   type ClusterState,
-  type CurrentStep,
+  currentStep,
+  isSameStep,
+  runningSteps,
   stepJobId,
 } from "./cluster-state.ts";
+import { addEvent } from "./job-events.ts";
 import { keepResult } from "./task-result.ts";
 
 /** How many ended jobs the state keeps. */
@@ -37,10 +39,6 @@ const ENDED_EVENTS_MAX = 20_000;
  * memory as one event, or less.
  */
 const PARTS_PER_EVENT = 20;
-/**
- * The limit on the events of one job. Later ones are dropped, and failures are then only counted.
- */
-const EVENTS_MAX = 10_000;
 
 /**
  * The size limit for the journals of a job's ended steps. A journal that does not fit is dropped.
@@ -95,7 +93,7 @@ function applyToTasks(
   for (const effect of effects) {
     if (effect.type !== "attempt-assigned" && effect.type !== "attempt-ended") continue;
     const { attempt } = effect;
-    const current = state.jobs.get(ownerOf(attempt.job))?.current;
+    const current = currentStep(state, attempt.job);
     if (current?.journal === undefined) continue;
     if (effect.type === "attempt-assigned") {
       const worker = state.scheduler.workers.live.get(attempt.worker)!;
@@ -106,7 +104,25 @@ function applyToTasks(
       attemptEnded(current.journal, effect, timeMs, isMeasured ? measured : {});
     }
   }
-  return effects;
+  const failed = effects.flatMap((effect) =>
+    effect.type === "job-ended" && effect.job.status === "failed" ? effect.job.id : [],
+  );
+  if (failed.length === 0) return effects;
+  // A step that fails ends its job, so the job's other steps must stop writing.
+  return [...effects, ...failed.flatMap((id) => endAll(state, ownerOf(id), "cancel-job", timeMs))];
+}
+
+/** Cancels or forgets the tasks of all running steps of a job. */
+function endAll(
+  state: ClusterState,
+  id: JobId,
+  type: "cancel-job" | "forget-job",
+  timeMs: number | undefined,
+): readonly Effect[] {
+  const running = state.jobs.get(id)?.running ?? [];
+  return running.flatMap(({ label }) =>
+    applyToTasks(state, { type, job: stepJobId(id, label) }, timeMs),
+  );
 }
 
 function acceptJob(state: ClusterState, command: AcceptJob): readonly ClusterEffect[] {
@@ -123,7 +139,7 @@ function acceptJob(state: ClusterState, command: AcceptJob): readonly ClusterEff
     standing: "pending",
     isCancelled: false,
     steps: [],
-    current: undefined,
+    running: [],
     totals: undefined,
     events: [],
     ended: undefined,
@@ -140,12 +156,8 @@ function requestCancel(
   const job = state.jobs.get(id);
   if (job === undefined || job.ended !== undefined || job.isCancelled) return NONE;
   job.isCancelled = true;
-  const { current } = job;
   // The attempts end first, so that the driver can then remove what they have written.
-  const cancelled =
-    current === undefined
-      ? NONE
-      : applyToTasks(state, { type: "cancel-job", job: stepJobId(id, current.label) }, timeMs);
+  const cancelled = endAll(state, id, "cancel-job", timeMs);
   return [...cancelled, { type: "cancel-requested", job: id }];
 }
 
@@ -156,12 +168,13 @@ function beginStep(
 ): readonly ClusterEffect[] {
   const { label, planHash, boundaries, submit } = command;
   const job = state.jobs.get(command.job);
-  if (job === undefined || job.ended !== undefined || job.current !== undefined) return NONE;
+  if (job === undefined || job.ended !== undefined) return NONE;
   // Two leaders, one after the other, may have begun the same step. It runs once.
-  if (job.steps.some((step) => isSameStep(step.label, label))) return NONE;
+  const isIt = (step: Pick<BeginStep, "label">): boolean => isSameStep(step.label, label);
+  if (job.running.some(isIt) || job.steps.some(isIt)) return NONE;
   job.standing = "running";
   const journal = timeMs === undefined ? undefined : emptyJournal(timeMs);
-  job.current = { label, planHash, boundaries, ...(journal && { journal }) };
+  job.running.push({ label, planHash, boundaries, ...(journal && { journal }) });
   const begun = { type: "step-begun", job: job.id, label } as const;
   return [begun, ...apply(state.scheduler, submit)];
 }
@@ -171,13 +184,19 @@ function endStep(
   { job: id, label, outcome, totals }: EndStep,
 ): readonly ClusterEffect[] {
   const job = state.jobs.get(id);
-  if (job?.current === undefined || !isSameStep(job.current.label, label)) return NONE;
-  const { journal } = job.current;
+  const current = job?.running.find((step) => isSameStep(step.label, label));
+  if (job === undefined || current === undefined) return NONE;
+  const { journal, planHash } = current;
   stepEnded(journal, totals);
   const isKept = journal !== undefined && journalBytes(job) + journal.bytes <= JOURNALS_BYTES_MAX;
-  job.steps.push({ label, outcome, ...(isKept && { journal }) });
+  job.steps.push({
+    label,
+    outcome,
+    ...(outcome.files && { planHash }),
+    ...(isKept && { journal }),
+  });
   job.totals = totals;
-  job.current = undefined;
+  job.running = job.running.filter((step) => step !== current);
   const forgotten = apply(state.scheduler, { type: "forget-job", job: stepJobId(id, label) });
   return [...forgotten, { type: "step-ended", job: id, label, outcome }];
 }
@@ -195,37 +214,29 @@ function setMemberAddress(
   return NONE;
 }
 
-function isSameStep(a: StepLabel, b: StepLabel): boolean {
-  return a.step === b.step && a.iteration === b.iteration;
-}
-
-function recordEvent(
-  state: ClusterState,
-  { job: id, event, timeMs, worker, totals }: RecordEvent,
-): readonly ClusterEffect[] {
+function recordEvent(state: ClusterState, recorded: RecordEvent): readonly ClusterEffect[] {
+  const { job: id, event, timeMs, totals } = recorded;
   const job = state.jobs.get(id);
   if (job === undefined || job.ended !== undefined) return NONE;
-  if (event.type !== "job-ended") {
-    if (job.events.length < EVENTS_MAX) {
-      job.events.push({ sequence: job.events.length + 1, timeMs, event, worker });
-    }
-    return NONE;
-  }
-  job.events.push({ sequence: job.events.length + 1, timeMs, event, worker });
+  addEvent(job, recorded);
+  if (event.type !== "job-ended") return NONE;
   job.ended = { event, timeMs };
   job.totals = totals ?? job.totals;
   job.standing = event.ok ? "succeeded" : job.isCancelled ? "cancelled" : "failed";
-  const { steps, current, spec } = job;
-  stepEnded(current?.journal, totals);
+  const { steps, spec } = job;
+  stepEnded(job.running[0]?.journal, totals);
   // The files between steps are removed. Their locations would waste memory for a thousand ended
   // jobs.
-  job.steps = steps.map(({ label, outcome }) => ({ label, outcome: { ...outcome, runs: [] } }));
+  job.steps = steps.slice(-1).map(({ label, outcome: { counters, skipped } }) => {
+    return { label, outcome: { runs: [], counters, skipped } };
+  });
   const { command = [], ...rest } = spec;
   job.spec = { ...rest, ...EMPTIED_FIELDS, ...(job.standing === "failed" && replayFacts(spec)) };
-  const { last, effects } = forgetCurrent(state, job, current, timeMs);
-  job.current = undefined;
+  const unended = runningSteps(state, job);
+  const effects = endAll(state, id, "forget-job", timeMs);
+  job.running = [];
   forgetOldest(state);
-  const run = { job, inputs: spec.inputs, command, steps, last };
+  const run = { job, inputs: spec.inputs, command, steps, unended };
   return [...effects, { type: "job-finished", job: id, run }];
 }
 
@@ -236,20 +247,6 @@ function recordEvent(
 function replayFacts({ inputs, params }: JobSpec): Partial<JobSpec> {
   const bytes = inputs.reduce((sum, input) => sum + input.length, params.length);
   return bytes <= REPLAY_BYTES_MAX ? { inputs, params } : {};
-}
-
-/** Forgets the tasks of the step that was running when its job ended. */
-function forgetCurrent(
-  state: ClusterState,
-  { id }: ClusterJob,
-  step: CurrentStep | undefined,
-  timeMs: number,
-): { readonly last: FinishedRun["last"]; readonly effects: readonly Effect[] } {
-  if (step === undefined) return { last: undefined, effects: [] };
-  const job = stepJobId(id, step.label);
-  const tasks = state.scheduler.jobs.get(job);
-  const effects = applyToTasks(state, { type: "forget-job", job }, timeMs);
-  return { last: tasks && { step, tasks }, effects };
 }
 
 /**

@@ -85,8 +85,14 @@ export interface EndStep {
   readonly type: "end-step";
   readonly job: JobId;
   readonly label: StepLabel;
-  readonly outcome: StepOutcome;
+  readonly outcome: KeptOutcome;
   readonly totals: StepTotals | undefined;
+}
+
+/** The outcome of a step, as the log and the state have it. */
+export interface KeptOutcome extends Omit<StepOutcome, "files"> {
+  /** See `packFiles`. Present if the step's output is "files". */
+  readonly files?: Uint8Array;
 }
 
 /** The progress of a step when it ended. */

@@ -5,9 +5,9 @@
 
 import type { StepLabel } from "../../../api/results/report.ts";
 import type { JobId } from "../../../base/ids.ts";
-import type { StepOutcome } from "../../../engine/plan/executor.ts";
 import type { Effect } from "../../../engine/scheduler/effect.ts";
 import type { JobState } from "../../../engine/scheduler/state.ts";
+import type { KeptOutcome } from "./cluster-command.ts";
 import type { ClusterJob, CurrentStep, EndedStep } from "./cluster-state.ts";
 
 /** In the order in which things happened. */
@@ -20,7 +20,7 @@ export type ClusterEffect =
       readonly type: "step-ended";
       readonly job: JobId;
       readonly label: StepLabel;
-      readonly outcome: StepOutcome;
+      readonly outcome: KeptOutcome;
     }
   /** The client's job has ended, with all of its steps. */
   | { readonly type: "job-finished"; readonly job: JobId; readonly run: FinishedRun };
@@ -33,6 +33,11 @@ export interface FinishedRun {
   readonly command: readonly string[];
   /** The ended steps, with their journals. */
   readonly steps: readonly EndedStep[];
-  /** The last step, if the log has no `end-step` for it. Nothing changes its tasks any more. */
-  readonly last: { readonly step: CurrentStep; readonly tasks: JobState } | undefined;
+  /** The steps for which the log has no `end-step`. */
+  readonly unended: readonly StepWithTasks[];
+}
+
+export interface StepWithTasks {
+  readonly step: CurrentStep;
+  readonly tasks: JobState;
 }

@@ -23,7 +23,12 @@ import {
 } from "../../../engine/scheduler/snapshot/frame.ts";
 import type { ResultCodec } from "../../../engine/scheduler/snapshot/result-codec.ts";
 import type { NumberedEvent } from "../../rpc/wire/event.ts";
-import { type ClusterJob, type ClusterState, emptyClusterState } from "./cluster-state.ts";
+import {
+  type ClusterJob,
+  type ClusterState,
+  type CurrentStep,
+  emptyClusterState,
+} from "./cluster-state.ts";
 import { keepResult, type PackedResult, resultBytes } from "./task-result.ts";
 
 /** The version of the format. A reader refuses any other. */
@@ -34,6 +39,12 @@ const PIECE_BYTES = 64 * 1024;
 const EVENTS_PER_FRAME = 32;
 
 const packr = new Packr({ useRecords: false, copyBuffers: true });
+
+/** A job in a snapshot. Masters of all versions find its first running step in `current`. */
+interface StoredJob extends Omit<ClusterJob, "events" | "running"> {
+  readonly current: CurrentStep | undefined;
+  readonly others?: readonly CurrentStep[];
+}
 
 const RESULTS: ResultCodec = {
   encode: (result) => resultBytes(result as PackedResult),
@@ -47,8 +58,10 @@ export function* encodeCluster(state: ClusterState): Generator<Uint8Array, undef
   frames.count(FORMAT);
   frames.json([...state.members]);
   frames.end();
-  for (const { events, ...job } of state.jobs.values()) {
-    writePacked(frames, FRAME.job, job);
+  for (const { events, running, ...job } of state.jobs.values()) {
+    const [current, ...others] = running;
+    const stored: StoredJob = { ...job, current, ...(others.length > 0 && { others }) };
+    writePacked(frames, FRAME.job, stored);
     for (let i = 0; i < events.length; i += EVENTS_PER_FRAME) {
       writePacked(frames, FRAME.events, events.slice(i, i + EVENTS_PER_FRAME));
       if (frames.sizeBytes >= PIECE_BYTES) yield frames.take();
@@ -99,8 +112,8 @@ export class ClusterDecoder {
         }
         return;
       case FRAME.job: {
-        const job = unpackNamed(packr, frame.bytes()) as Omit<ClusterJob, "events">;
-        this.#job = { ...job, events: [] };
+        const { current, others = [], ...job } = unpackNamed(packr, frame.bytes()) as StoredJob;
+        this.#job = { ...job, running: current ? [current, ...others] : [], events: [] };
         this.#state.jobs.set(job.id, this.#job);
         this.#state.submissions.set(job.submission, job.id);
         return;

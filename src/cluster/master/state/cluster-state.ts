@@ -15,7 +15,6 @@ import {
   type WorkerId,
   workerId,
 } from "../../../base/ids.ts";
-import type { StepOutcome } from "../../../engine/plan/executor.ts";
 import type { AttemptRef } from "../../../engine/scheduler/command.ts";
 import {
   attemptOf,
@@ -26,7 +25,7 @@ import {
 import type { NumberedEvent } from "../../rpc/wire/event.ts";
 import type { ClusterJobState, JobSpec } from "../../rpc/wire/job.ts";
 import type { AttemptJournal } from "./attempt-journal.ts";
-import type { StepTotals } from "./cluster-command.ts";
+import type { KeptOutcome, StepTotals } from "./cluster-command.ts";
 
 export interface ClusterState {
   readonly scheduler: SchedulerState;
@@ -52,24 +51,27 @@ export interface ClusterJob {
   readonly submittedMs: number;
   standing: ClusterJobState;
   isCancelled: boolean;
-  /** The steps that have ended, in order. */
+  /** The steps that have ended, in order. After the job has ended, only the last one. */
   steps: EndedStep[];
-  current: CurrentStep | undefined;
+  /** The steps that have begun and not ended, in order. Only a dataset has more than one. */
+  running: CurrentStep[];
   /** The progress of the step that ended last. */
   totals: StepTotals | undefined;
-  /** The events for clients that watch the job, numbered from 1 without a gap. */
+  /** The events for clients that watch the job, in the order of their numbers. */
   readonly events: NumberedEvent[];
   ended: { readonly event: JobEnded; readonly timeMs: number } | undefined;
 }
 
 export interface EndedStep {
   readonly label: StepLabel;
-  readonly outcome: StepOutcome;
+  readonly outcome: KeptOutcome;
+  /** Of a step that writes files. The driver of a new leader must plan the same. */
+  readonly planHash?: string;
   /** Absent after the job has ended, and if an earlier version began the step. */
   readonly journal?: AttemptJournal;
 }
 
-/** The running step. */
+/** A running step. */
 export interface CurrentStep {
   readonly label: StepLabel;
   readonly planHash: string;
@@ -91,6 +93,21 @@ export function emptyClusterState(): ClusterState {
 /** The scheduler's id for one run of a step. */
 export function stepJobId(job: JobId, { step, iteration }: StepLabel): JobId {
   return jobId(`${job}.${step}.${iteration}`);
+}
+
+/** The running step that the scheduler knows by this id. */
+export function currentStep(state: ClusterState, stepJob: JobId): CurrentStep | undefined {
+  const job = state.jobs.get(ownerOf(stepJob));
+  return job?.running.find(({ label }) => stepJobId(job.id, label) === stepJob);
+}
+
+/** The running steps of a job, each with its tasks. */
+export function runningSteps({ scheduler }: ClusterState, { id, running }: ClusterJob) {
+  return running.map((step) => ({ step, tasks: scheduler.jobs.get(stepJobId(id, step.label))! }));
+}
+
+export function isSameStep(a: StepLabel, b: StepLabel): boolean {
+  return a.step === b.step && a.iteration === b.iteration;
 }
 
 /** What the client submitted for the job that a step belongs to. */

@@ -15,6 +15,7 @@ import { assert } from "../../../base/assert.ts";
 import { packNamed, unpackNamed } from "../../../base/bytes/packed-names.ts";
 import type { RegionSize } from "../../rpc/wire/region.ts";
 import type { ReportedOutput, ReportedResult } from "../../rpc/wire/result.ts";
+import { packFiles } from "./packed-files.ts";
 
 /** The part of an attempt's result that is kept if the attempt has won. */
 export interface KeptResult extends Pick<ReportedResult, "counters" | "spills" | "skipped"> {
@@ -22,6 +23,8 @@ export interface KeptResult extends Pick<ReportedResult, "counters" | "spills" |
   readonly output:
     | Exclude<ReportedOutput, { kind: "map" | "sample" }>
     | { readonly kind: "map"; readonly partitions: number };
+  /** See `packFiles`. Undefined if it has written none. */
+  readonly files: Uint8Array | undefined;
 }
 
 /** A packed result in the state: one character for each byte. */
@@ -42,7 +45,8 @@ export function packResult(result: ReportedResult): Uint8Array {
   const columns = output.kind === "map" ? COLUMNS.map((name) => output.regions[name]) : [];
   const kept = output.kind === "map" ? { kind: "map", partitions: columns[0]!.length } : output;
   const task = TASK_COUNTERS.map((name) => counters.task[name]);
-  const head = packNamed(packr, [task, counters.user, spills, skipped, kept]);
+  const files = result.files === undefined ? [] : [packFiles(result.files)];
+  const head = packNamed(packr, [task, counters.user, spills, skipped, kept, ...files]);
   const widths = columns.map(widthOf);
   const bytes = columns.reduce((sum, { length }, i) => sum + length * widths[i]!, widths.length);
   const packed = Buffer.alloc(PREFIX_BYTES + head.length + bytes);
@@ -72,17 +76,18 @@ export function resultBytes(packed: PackedResult): Uint8Array {
 export function unpackResult(packed: PackedResult): KeptResult {
   const length = headLength(packed);
   const head = Buffer.from(packed.slice(PREFIX_BYTES, PREFIX_BYTES + length), "latin1");
-  const [task, user, spills, skipped, output] = unpackNamed(packr, head) as [
+  const [task, user, spills, skipped, output, files] = unpackNamed(packr, head) as [
     number[],
     Counters["user"],
     number,
     number,
     KeptResult["output"],
+    Uint8Array?,
   ];
   const sums = zeroTaskCounters();
   // A result of an earlier version has fewer counters.
   for (const [i, name] of TASK_COUNTERS.entries()) sums[name] = task[i] ?? 0;
-  return { counters: { task: sums, user }, spills, skipped, output };
+  return { counters: { task: sums, user }, spills, skipped, output, files };
 }
 
 /** The size of one partition's region in a map output. */

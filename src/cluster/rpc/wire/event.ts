@@ -42,6 +42,7 @@ import { count, list, present, text } from "./checks.ts";
 import { countersFromWire, countersToWire } from "./counters.ts";
 import { failureFromWire, failureToWire, originFromWire, originToWire } from "./failure.ts";
 import { partFromWire, partToWire } from "./part.ts";
+import { descriptionFromWire, descriptionToWire } from "./step-description.ts";
 
 /** An event as a client sees it. */
 export interface NumberedEvent {
@@ -68,7 +69,8 @@ function bodyToWire(event: JobEvent, worker: WorkerName | undefined): Wire {
       return { $case: "jobStarted", value: jobStartedToWire(event) };
     case "step-started": {
       const { mapTasks, reduceTasks, inputBytes } = event;
-      const value = { label: stepToWire(event), mapTasks, reduceTasks, inputBytes };
+      const description = event.description && descriptionToWire(event.description);
+      const value = { label: stepToWire(event), mapTasks, reduceTasks, inputBytes, description };
       return { $case: "stepStarted", value };
     }
     case "progress":
@@ -110,13 +112,16 @@ function bodyFromWire(field: string, wire: Wire): JobEvent {
     case "jobStarted":
       return jobStartedFromWire(field, wire.value);
     case "stepStarted": {
-      const { label, mapTasks, reduceTasks, inputBytes } = wire.value;
+      const { label, mapTasks, reduceTasks, inputBytes, description } = wire.value;
       return {
         type: "step-started",
         ...stepFromWire(`${field}.label`, label),
         mapTasks: count(`${field}.map_tasks`, mapTasks, SPLITS_MAX),
         reduceTasks: count(`${field}.reduce_tasks`, reduceTasks, PARTITIONS_MAX),
         inputBytes: count(`${field}.input_bytes`, inputBytes),
+        ...(description && {
+          description: descriptionFromWire(`${field}.description`, description),
+        }),
       };
     }
     case "stepProgress":

@@ -21,7 +21,7 @@ const COMPRESSIONS = {
   zstd: WireCompression.ZSTD,
 } as const satisfies Partial<Record<Compression, WireCompression>>;
 
-export function splitToWire({ index, segments, sizeBytes, first }: Split): WireSplit {
+export function splitToWire({ index, segments, sizeBytes, first, input }: Split): WireSplit {
   const fileIndexes = new Map<InputFile, number>();
   const wireSegments = segments.map(({ file, start, end, run }): WireSegment => {
     const fileIndex = fileIndexes.get(file) ?? fileIndexes.size;
@@ -29,11 +29,18 @@ export function splitToWire({ index, segments, sizeBytes, first }: Split): WireS
     return { file: fileIndex, startBytes: start, endBytes: end, run: run && { ...run } };
   });
   const files = [...fileIndexes.keys()].map(fileToWire);
-  return { index, files, segments: wireSegments, sizeBytes, first: first && fileToWire(first) };
+  return {
+    index,
+    files,
+    segments: wireSegments,
+    sizeBytes,
+    first: first && fileToWire(first),
+    input,
+  };
 }
 
 export function splitFromWire(field: string, wire: WireSplit | undefined): Split {
-  const { index, files: wireFiles, segments, sizeBytes, first } = present(field, wire);
+  const { index, files: wireFiles, segments, sizeBytes, first, input } = present(field, wire);
   const files = list(`${field}.files`, wireFiles, SPLIT_SEGMENTS_MAX, fileFromWire);
   return {
     index: count(`${field}.index`, index, SPLITS_MAX - 1),
@@ -42,6 +49,7 @@ export function splitFromWire(field: string, wire: WireSplit | undefined): Split
     ),
     sizeBytes: count(`${field}.size_bytes`, sizeBytes),
     ...(first !== undefined && { first: fileFromWire(`${field}.first`, first) }),
+    ...(input !== undefined && { input }),
   };
 }
 

@@ -7,14 +7,20 @@ import type { BadRecord, Failure } from "../../../api/results/failure.ts";
 import { unreachable } from "../../../base/assert.ts";
 import { crc32Text } from "../../../base/bytes/checksum.ts";
 import { ATTEMPT_LOG_BYTES_MAX, UPLOAD_PIECES_MAX } from "../../../base/limits.ts";
-import type { PartUpload, WrittenPart } from "../../../files/commit/part/written.ts";
+import type { PartUpload, TaskFile, WrittenPart } from "../../../files/commit/part/written.ts";
 import type {
+  TaskFile as WireFile,
   WrittenPart as WirePart,
   TaskResult as WireResult,
   PartUpload as WireUpload,
 } from "../generated/sheaf/v1/task.ts";
-import { BAD_RECORDS_MAX, LIST_ITEMS_MAX } from "../limits.ts";
-import { count, list, present, text } from "./checks.ts";
+import {
+  BAD_RECORDS_MAX,
+  LIST_ITEMS_MAX,
+  PATH_CHARS_MAX,
+  TASK_FILES_BYTES_MAX,
+} from "../limits.ts";
+import { count, id, list, present, text } from "./checks.ts";
 import { countersFromWire, countersToWire } from "./counters.ts";
 import { badRecordFromWire, badRecordToWire, failureFromWire, failureToWire } from "./failure.ts";
 import {
@@ -38,8 +44,10 @@ export interface ReportedResult {
   readonly log: string;
   /** The kinds of timers, requests or sockets that the job's code left running. */
   readonly leftRunning: readonly string[];
-  /** What a map task says about its input. */
+  /** Sentences for the run to show. */
   readonly warnings?: readonly string[] | undefined;
+  /** What it has written for a step whose output is "files". */
+  readonly files?: readonly TaskFile[] | undefined;
   readonly output: ReportedOutput;
 }
 
@@ -48,7 +56,9 @@ export type ReportedOutput =
   | { readonly kind: "sample"; readonly boundaries: readonly Uint8Array[] }
   | { readonly kind: "map"; readonly regions: RegionColumns }
   | { readonly kind: "part"; readonly part: WrittenPart }
-  | { readonly kind: "step"; readonly run: RegionSize };
+  | { readonly kind: "step"; readonly run: RegionSize }
+  /** A reduce whose output is only `files`. */
+  | { readonly kind: "files" };
 
 export function resultToWire(result: ReportedResult): WireResult {
   return {
@@ -60,6 +70,7 @@ export function resultToWire(result: ReportedResult): WireResult {
     log: result.log,
     leftRunning: [...result.leftRunning],
     warnings: [...(result.warnings ?? [])],
+    files: (result.files ?? []).map(fileToWire),
     output: outputToWire(result.output),
   };
 }
@@ -74,6 +85,8 @@ function outputToWire(output: ReportedOutput): WireResult["output"] {
       return { $case: "part", value: partToWire(output.part) };
     case "step":
       return { $case: "run", value: regionToWire(output.run) };
+    case "files":
+      return { $case: "onlyFiles", value: {} };
     default:
       return unreachable(output);
   }
@@ -93,6 +106,7 @@ export function resultFromWire(wire: WireResult | undefined): ReportedResult {
     ...(result.warnings.length > 0 && {
       warnings: list("result.warnings", result.warnings, LIST_ITEMS_MAX, text),
     }),
+    ...(result.files.length > 0 && { files: filesFromWire(result.files) }),
     output: outputFromWire(present("result.output", result.output)),
   };
 }
@@ -110,7 +124,37 @@ function outputFromWire(wire: NonNullable<WireResult["output"]>): ReportedOutput
       return { kind: "part", part: partFromWire(wire.value) };
     case "run":
       return { kind: "step", run: regionFromWire("result.run", wire.value) };
+    case "onlyFiles":
+      return { kind: "files" };
   }
+}
+
+/** The most that the numbers and tags of a file take. */
+const FILE_NUMBERS_BYTES = 40;
+
+/** The most that a list of files takes in a message, or in the log. */
+export function listedBytes(files: readonly Pick<TaskFile, "name" | "folder">[]): number {
+  return files.reduce(
+    (sum, { name, folder }) => sum + FILE_NUMBERS_BYTES + name.length + Buffer.byteLength(folder),
+    0,
+  );
+}
+
+function fileToWire({ bytes, crc32, ...file }: TaskFile): WireFile {
+  return { sizeBytes: bytes, crc32: crc32 === "" ? undefined : crc32ToWire(crc32), ...file };
+}
+
+function filesFromWire(files: readonly WireFile[]): TaskFile[] {
+  count("result.files, in bytes,", listedBytes(files), TASK_FILES_BYTES_MAX);
+  return files.map((file) => ({
+    output: file.output,
+    name: id("result.files.name", file.name),
+    records: count("result.files.records", file.records),
+    bytes: count("result.files.size_bytes", file.sizeBytes),
+    blockBytesMax: count("result.files.block_bytes_max", file.blockBytesMax),
+    crc32: file.crc32 === undefined ? "" : crc32FromWire(file.crc32),
+    folder: text("result.files.folder", file.folder, PATH_CHARS_MAX),
+  }));
 }
 
 function partToWire({ bytes, records, crc32, upload }: WrittenPart): WirePart {

@@ -39,6 +39,8 @@ export interface JobSetup {
   /** SHA-256 of the bundle's bytes, in hexadecimal. */
   readonly bundle: string;
   readonly step: number;
+  /** See `StepPlan.work`. */
+  readonly work?: string | undefined;
   /** `RawParams` as MessagePack. The job's schema validates them. */
   readonly params: Uint8Array;
   readonly environment: Readonly<Record<string, string>>;
@@ -46,7 +48,8 @@ export interface JobSetup {
   readonly mapTasks: number;
   /** The user counters of the previous step. */
   readonly previous: Readonly<Record<string, number>>;
-  readonly output: "part" | "step";
+  readonly output: "part" | "step" | "files";
+  /** Empty for "files". */
   readonly outputPath: string;
   /** `memoryBytes` can only lower the memory that the worker has for a slot. */
   readonly settings: Settings;
@@ -75,7 +78,11 @@ export type AssignedTask =
     }
   | { readonly kind: "sample"; readonly windows: readonly SampleWindow[] };
 
-const OUTPUTS = { part: ReduceOutput.PART, step: ReduceOutput.STEP } as const;
+const OUTPUTS = {
+  part: ReduceOutput.PART,
+  step: ReduceOutput.STEP,
+  files: ReduceOutput.FILES,
+} as const;
 
 export function setupToWire(setup: JobSetup): WireSetup {
   const { memoryBytes = 0, taskTimeoutMs: _, ...others } = setup.settings;
@@ -83,6 +90,7 @@ export function setupToWire(setup: JobSetup): WireSetup {
     jobId: setup.job,
     bundleSha256: check.sha256Bytes(setup.bundle),
     step: setup.step,
+    work: setup.work,
     paramsMsgpack: setup.params,
     environment: new Map(Object.entries(setup.environment)),
     partitions: setup.partitions,
@@ -97,17 +105,29 @@ export function setupToWire(setup: JobSetup): WireSetup {
 }
 
 export function setupFromWire(wire: WireSetup): JobSetup {
+  const output = check.choice("job_setup.output", wire.output, OUTPUTS);
+  const writesFiles = output === "files";
   return {
     job: jobFromWire("job_setup.job_id", wire.jobId),
     bundle: check.sha256("job_setup.bundle_sha256", wire.bundleSha256),
     step: check.count("job_setup.step", wire.step, limits.STEP_RUNS_MAX),
+    ...(wire.work !== undefined && {
+      work: check.text("job_setup.work", wire.work, limits.WORK_BYTES_MAX),
+    }),
     params: paramsFromWire("job_setup.params_msgpack", wire.paramsMsgpack),
     environment: environmentFromWire("job_setup.environment", wire.environment),
-    partitions: check.count("job_setup.partitions", wire.partitions, PARTITIONS_MAX, 1),
+    partitions: check.count(
+      "job_setup.partitions",
+      wire.partitions,
+      PARTITIONS_MAX,
+      writesFiles ? 0 : 1,
+    ),
     mapTasks: check.count("job_setup.map_tasks", wire.mapTasks, SPLITS_MAX),
     previous: userCountersFromWire("job_setup.previous_counters", wire.previousCounters),
-    output: check.choice("job_setup.output", wire.output, OUTPUTS),
-    outputPath: check.path("job_setup.output_path", wire.outputPath, limits.PATH_CHARS_MAX),
+    output,
+    outputPath: writesFiles
+      ? ""
+      : check.path("job_setup.output_path", wire.outputPath, limits.PATH_CHARS_MAX),
     settings: {
       ...settingsFromWire("job_setup", wire.settings),
       taskTimeoutMs: check.count(

@@ -3,17 +3,17 @@
  * of a step, the worker gets the setup of the step.
  */
 
-import { ownerOf } from "../../../../base/ids.ts";
 import {
   type AttemptRef,
   type AttemptState,
   phaseOf,
   skipListOf,
 } from "../../../../engine/scheduler/state.ts";
-import { incarnationOf, specOf } from "../../state/cluster-state.ts";
+import { currentStep, incarnationOf, specOf } from "../../state/cluster-state.ts";
 import type { RunningStep } from "../jobs/running-step.ts";
-import type { LeaderContext } from "../leader-context.ts";
+import { type LeaderContext, plannedStep } from "../leader-context.ts";
 import type { RegionAnnouncer } from "../regions/region-announcer.ts";
+import { canRun } from "../workers/older-workers.ts";
 import type { WorkerRoster } from "../workers/worker-roster.ts";
 import type { WorkerSession } from "../workers/worker-session.ts";
 import { assignmentOf, setupOf } from "./assignment.ts";
@@ -40,8 +40,8 @@ export class Assigner {
     const { roster, regions, lose } = this.#options;
     const ref = { job, phase, task, attempt };
     const session = roster.sessions.get(incarnationOf(worker));
-    const step = this.#context.active.get(ownerOf(job))?.step;
-    if (session === undefined || step === undefined) {
+    const step = plannedStep(this.#context, job);
+    if (session === undefined || step === undefined || !canRun(session, step.plan)) {
       return lose(ref, "Its worker was lost before it received the attempt.");
     }
     this.#sendSetup(session, step);
@@ -57,7 +57,7 @@ export class Assigner {
 
   #sendSetup(session: WorkerSession, { plan, job }: RunningStep): void {
     session.sendSetup(setupOf(job.id, specOf(this.#context.state, job.id), plan));
-    const keys = this.#context.state.jobs.get(ownerOf(job.id))?.current?.boundaries;
+    const keys = currentStep(this.#context.state, job.id)?.boundaries;
     // A worker that has read the sample has the setup, but not the boundaries yet.
     if (keys === undefined || session.boundaries.has(job.id)) return;
     session.boundaries.add(job.id);

@@ -17,6 +17,7 @@ export function setupOf(job: JobId, spec: JobSpec, step: PlannedStep): JobSetup 
     job,
     bundle: spec.bundle,
     step: step.label.step,
+    work: step.work,
     params: spec.params,
     environment: spec.environment,
     partitions: step.partitions,

@@ -17,7 +17,7 @@ import type { WorkerMessage } from "../../../rpc/wire/from-worker.ts";
 import type { ReportedMetrics } from "../../../rpc/wire/metrics.ts";
 import { largestKeys, measuresOf } from "../../state/attempt-journal.ts";
 import type { Measured, TaskFailed } from "../../state/cluster-command.ts";
-import { isRunning, workerRunning } from "../../state/cluster-state.ts";
+import { currentStep, isRunning, workerRunning } from "../../state/cluster-state.ts";
 import { packResult } from "../../state/task-result.ts";
 import type { ActiveJob, LeaderContext } from "../leader-context.ts";
 import { withVersionHint } from "../workers/older-workers.ts";
@@ -50,7 +50,7 @@ export class AttemptEnds {
     const isRunningThere =
       workerRunning(this.#context.state, ref) === workerId(session.incarnation);
     if (active === undefined || !isRunningThere) return false;
-    if (active.step?.job.id !== ref.job) {
+    if (!active.steps.has(ref.job)) {
       // This leader has just begun, and the driver has not planned the step again yet.
       active.waitingForPlan.push(() => {
         if (!this.accept(session, message)) session.recorded(ref);
@@ -104,7 +104,7 @@ export class AttemptEnds {
     counters?: Counters["task"],
   ): Measured {
     if (metrics === undefined) return {};
-    const journal = this.#context.state.jobs.get(ownerOf(job))?.current?.journal;
+    const journal = currentStep(this.#context.state, job)?.journal;
     const keys = journal === undefined ? [] : largestKeys(journal, metrics.keys);
     const timeMs = Math.max(0, this.#context.clock.wallMs() - metrics.endedAgoMs);
     const measures = measuresOf(metrics, counters);
@@ -123,8 +123,10 @@ export class AttemptEnds {
     const { phase, task, attempt } = ref;
     const id = ++this.#keepId;
     active.waitingForFiles.set(id, proceed);
-    if (files.hasFailed !== true) active.step?.withSideFiles.add(attemptKey(ref));
-    active.driver.send({ type: "keep", id, attempt: { phase, task, attempt }, ...files });
+    const step = active.steps.get(ref.job)!;
+    if (files.hasFailed !== true) step.withSideFiles.add(attemptKey(ref));
+    const { label } = step.plan;
+    active.driver.send({ type: "keep", label, id, attempt: { phase, task, attempt }, ...files });
   }
 
   #proposeFailure(
@@ -140,7 +142,7 @@ export class AttemptEnds {
     this.#context.propose({ type: "fail-attempt", ...name, ...end }, () => {
       applied();
       const state = this.#context.state.scheduler.jobs.get(job);
-      const step = this.#activeOf(ref)?.step;
+      const step = this.#activeOf(ref)?.steps.get(job);
       if (!wasRunning || state === undefined || step === undefined) return;
       const facts = {
         phase,

@@ -6,16 +6,10 @@
  * This state is only in the leader's memory. Workers report these maps whenever they register.
  */
 
-import {
-  attemptNumber,
-  type Incarnation,
-  type JobId,
-  ownerOf,
-  workerId,
-} from "../../../../base/ids.ts";
+import { attemptNumber, type Incarnation, type JobId, workerId } from "../../../../base/ids.ts";
 import type { FinishedMaps } from "../../../rpc/wire/from-worker.ts";
 import { workerOf } from "../../state/cluster-state.ts";
-import type { LeaderContext } from "../leader-context.ts";
+import { type LeaderContext, plannedStep } from "../leader-context.ts";
 
 export class ReusableMaps {
   readonly #context: Pick<LeaderContext, "state" | "active" | "propose">;
@@ -59,10 +53,10 @@ export class ReusableMaps {
   }
 
   #assignAll(worker: Incarnation, job: JobId, tasks: Set<number>): boolean {
-    const { state, active, propose } = this.#context;
+    const { state, propose } = this.#context;
     const map = state.scheduler.active.get(job)?.map;
     // A step cannot be assigned before its driver has planned it again.
-    const isReady = active.get(ownerOf(job))?.step?.job.id === job;
+    const isReady = plannedStep(this.#context, job) !== undefined;
     // A map that a worker has finished was attempted before, so it waits in `retry`.
     if (map === undefined || !isReady || map.retry.size === 0) return false;
     let hasAssigned = false;

@@ -20,13 +20,14 @@ import {
 } from "../../../../engine/scheduler/state.ts";
 import type { DriverData, FromDriver, PlannedStep } from "../../driver/driver-message.ts";
 import { PendingDriver } from "../../driver/pending-driver.ts";
-import { type ClusterJob, stepJobId } from "../../state/cluster-state.ts";
+import { type ClusterJob, isSameStep, stepJobId } from "../../state/cluster-state.ts";
 import type { ActiveJob, JobDriver, LeaderContext } from "../leader-context.ts";
 import type { RegionShares } from "../regions/region-shares.ts";
 import { DriverQueue } from "./driver-queue.ts";
 import { isRecorded } from "./recorded-events.ts";
 import { RunningStep } from "./running-step.ts";
-import { planDifference } from "./same-plan.ts";
+import { PLANS_DIFFERENTLY, planDifference } from "./same-plan.ts";
+import { tooLargeForLog, whyNotKept } from "./step-limits.ts";
 
 /** How drivers are made. */
 export interface JobDriversOptions {
@@ -66,13 +67,13 @@ export class JobDrivers {
       const data = { spec, bundle, outputId, slots, submittedMs, isResumed, isCancelled };
       return drive(data, (message) => this.#fromDriver(id, message));
     };
-    const request = { isCancelled: job.isCancelled, hasRunningStep: job.current !== undefined };
+    const request = { isCancelled: job.isCancelled, hasRunningStep: job.running.length > 0 };
     const turn = this.#queue.waitForTurn(id, request);
     const ready = turn.then(() => bundleOf(spec.bundle, this.#closing.signal)).then(startWith);
     ready.catch((thrown: unknown) => this.#failJob(id, thrown));
     const driver = new PendingDriver(ready);
     const isQueued = (): boolean => this.#queue.isWaiting(id);
-    const facts = { driver, isQueued, planned: undefined, step: undefined, sample: undefined };
+    const facts = { driver, isQueued, planned: new Map(), steps: new Map(), samples: new Map() };
     const empty = { waitingForFiles: new Map(), warnings: new Set<string>(), waitingForPlan: [] };
     this.#context.active.set(id, { ...facts, ...empty });
     if (isResumed || !this.#queue.isWaiting(id)) return;
@@ -114,7 +115,7 @@ export class JobDrivers {
         active.waitingForFiles.delete(message.id);
         return;
       case "found-record":
-        return active.step?.foundRecord(message.record);
+        return active.steps.get(stepJobId(id, message.label))?.foundRecord(message.record);
       case "event":
         if (!isRecorded(job, message.event)) this.#context.recordEvent(id, message.event);
         return;
@@ -124,16 +125,22 @@ export class JobDrivers {
   }
 
   #planned(job: ClusterJob, active: ActiveJob, step: PlannedStep): void {
-    const isSame = ({ label }: { label: PlannedStep["label"] }) =>
-      label.step === step.label.step && label.iteration === step.label.iteration;
-    const ended = job.steps.find(isSame);
-    if (ended !== undefined)
-      return active.driver.send({ type: "step-done", outcome: ended.outcome });
-    const { current } = job;
-    if (current !== undefined) return this.#resume(job, active, step);
+    const { label } = step;
+    const isIt = (other: { readonly label: StepLabel }) => isSameStep(other.label, label);
+    const ended = job.steps.find(isIt);
+    if (ended !== undefined) {
+      const { outcome, planHash = step.hash } = ended;
+      if (planHash === step.hash) return active.driver.send({ type: "step-done", label, outcome });
+      const refusal = { code: "INPUT_CHANGED", message: PLANS_DIFFERENTLY } as const;
+      return active.driver.send({ type: "step-impossible", label, ...refusal });
+    }
+    // Only steps that write files run beside others.
+    const hasBegun = step.output.kind === "files" ? job.running.some(isIt) : job.running.length > 0;
+    if (hasBegun) return this.#resume(job, active, step);
     if (step.windows.length > 0 && step.partitions > 1) {
       const empty = { attempts: 0, reader: undefined, losses: 0, skip: [] };
-      active.sample = { plan: step, ...empty, pauseEndMs: Number.NEGATIVE_INFINITY };
+      const sample = { plan: step, ...empty, pauseEndMs: Number.NEGATIVE_INFINITY };
+      active.samples.set(stepJobId(job.id, label), sample);
       return this.#context.planSoon();
     }
     this.beginStep(job, step, undefined);
@@ -141,20 +148,21 @@ export class JobDrivers {
 
   /** Continues a step that another leader had begun, if the driver has planned the same step. */
   #resume(job: ClusterJob, active: ActiveJob, step: PlannedStep): void {
-    const begunStep = this.#context.state.scheduler.jobs.get(stepJobId(job.id, step.label));
+    const { label } = step;
+    const begunStep = this.#context.state.scheduler.jobs.get(stepJobId(job.id, label));
     const message = planDifference(job, step, begunStep);
     if (message !== undefined) {
-      return active.driver.send({ type: "step-impossible", code: "INPUT_CHANGED", message });
+      return active.driver.send({ type: "step-impossible", label, code: "INPUT_CHANGED", message });
     }
     // `planDifference` has reported a missing step.
     const state = begunStep!;
-    active.step = this.#runningStep(active, step, state);
+    const running = this.#addStep(active, step, state);
     for (const task of [...state.map.tasks, ...state.reduce.tasks]) {
       const winner = winnerOf(task);
       if (task === undefined || winner === undefined) continue;
-      const written = active.step.completed(winner, task);
+      const written = running.completed(winner, task);
       const attempts = task.nextAttempt;
-      active.driver.send({ type: "won", attempt: labelOf(winner), attempts, written });
+      active.driver.send({ type: "won", label, attempt: labelOf(winner), attempts, written });
       if (winner.phase === "map") this.#shares.completed(state, winner);
     }
     this.#startStep(active, state);
@@ -171,12 +179,13 @@ export class JobDrivers {
   ): void {
     const { label, splits, partitions, mapHosts, hash, skippedMax, skipped } = step;
     const active = this.#context.active.get(job.id)!;
-    active.sample = undefined;
-    active.planned = step;
+    const id = stepJobId(job.id, label);
+    active.samples.delete(id);
+    active.planned.set(id, step);
     const settings = fromStored(job.spec);
     const submit = {
       type: "submit-job",
-      job: stepJobId(job.id, label),
+      job: id,
       mapTasks: splits.length,
       reduceTasks: partitions,
       limits: {
@@ -198,17 +207,20 @@ export class JobDrivers {
   begun(id: JobId, label: StepLabel): void {
     const active = this.#context.active.get(id);
     const state = this.#context.state.scheduler.jobs.get(stepJobId(id, label));
-    if (active?.planned === undefined || state === undefined) return;
-    active.step = this.#runningStep(active, active.planned, state);
-    active.planned = undefined;
+    const planned = state && active?.planned.get(state.id);
+    if (active === undefined || state === undefined || planned === undefined) return;
+    active.planned.delete(state.id);
+    this.#addStep(active, planned, state);
     this.#startStep(active, state);
   }
 
-  #runningStep({ driver }: ActiveJob, step: PlannedStep, state: JobState): RunningStep {
-    return new RunningStep(step, state, {
+  #addStep({ driver, steps }: ActiveJob, step: PlannedStep, state: JobState): RunningStep {
+    const running = new RunningStep(step, state, {
       startMs: this.#context.clock.nowMs(),
-      findRecord: (record) => driver.send({ type: "find-record", record }),
+      findRecord: (record) => driver.send({ type: "find-record", label: step.label, record }),
     });
+    steps.set(state.id, running);
+    return running;
   }
 
   #startStep(active: ActiveJob, state: JobState): void {
@@ -217,27 +229,41 @@ export class JobDrivers {
     this.#context.planSoon();
   }
 
-  /** If the job's step has ended, reports the outcome so that the job continues. */
+  /** If a step has ended, reports the outcome so that its job continues. */
   endStepIfDone(state: JobState): void {
-    const id = ownerOf(state.id);
-    const active = this.#context.active.get(id);
-    if (active?.step?.job !== state || active.step.isReported) return;
+    const active = this.#context.active.get(ownerOf(state.id));
+    const step = active?.steps.get(state.id);
+    if (active === undefined || step?.job !== state || step.isReported) return;
+    const { label, output } = step.plan;
     if (state.status === "done") {
-      const { label, output } = active.step.plan;
-      const outcome = active.step.outcome();
-      // The last step stays in the log until its parts are published: the next leader must send the
-      // successful attempts to its own driver.
+      step.isReported = true;
+      // The last step of a job stays in the log until its parts are published: the next leader must
+      // send the successful attempts to its own driver.
       if (output.kind === "part") {
-        active.step.isReported = true;
-        active.driver.send({ type: "step-done", outcome });
-      } else {
-        const totals = active.step.totals();
-        this.#context.propose({ type: "end-step", job: id, label, outcome, totals });
+        return active.driver.send({ type: "step-done", label, outcome: step.outcome() });
       }
+      const message = this.#endStep(step);
+      if (message === undefined) return;
+      active.driver.send({ type: "step-impossible", label, code: "LIMIT_REACHED", message });
     } else if (state.status === "failed" && state.jobFailure !== undefined) {
       const { jobFailure } = state;
       const worker = blamedWorker(this.#context.state.scheduler, state.id, jobFailure);
-      active.driver.send({ type: "step-failed", jobFailure, worker });
+      active.driver.send({ type: "step-failed", label, jobFailure, worker });
+    }
+  }
+
+  /** Puts the outcome of a step into the log, or says why that cannot be done. */
+  #endStep(step: RunningStep): string | undefined {
+    const job = this.#context.state.jobs.get(ownerOf(step.job.id))!;
+    const ended = { label: step.plan.label, outcome: step.outcome(), totals: step.totals() };
+    const refusal = whyNotKept(job, ended.outcome);
+    if (refusal !== undefined) return refusal;
+    try {
+      this.#context.propose({ type: "end-step", job: job.id, ...ended });
+      return undefined;
+    } catch (thrown) {
+      if (thrown instanceof SheafError) return tooLargeForLog(thrown);
+      throw thrown;
     }
   }
 }

@@ -7,7 +7,7 @@ import { sumCounters } from "../../../../api/results/counters.ts";
 import type { RecordOrigin } from "../../../../api/results/failure.ts";
 import type { PhaseProgress, Progress, SlowRecord } from "../../../../api/results/report.ts";
 import { type JobId, ownerOf } from "../../../../base/ids.ts";
-import type { StepOutcome } from "../../../../engine/plan/executor.ts";
+import { SPLITS_MAX } from "../../../../base/limits.ts";
 import type { RecordNumber } from "../../../../engine/plan/report/find-record.ts";
 import { SLOW_RECORD_MS, SlowRecords } from "../../../../engine/plan/report/slow-records.ts";
 import {
@@ -23,7 +23,7 @@ import type { RunRegion } from "../../../../files/commit/region.ts";
 import { stepRunPath } from "../../../../files/commit/step-runs.ts";
 import type { AttemptProgress } from "../../../rpc/wire/from-worker.ts";
 import type { PlannedStep } from "../../driver/driver-message.ts";
-import type { StepTotals } from "../../state/cluster-command.ts";
+import type { KeptOutcome, StepTotals } from "../../state/cluster-command.ts";
 import { type KeptResult, type PackedResult, unpackResult } from "../../state/task-result.ts";
 import type { TakenSlot } from "../workers/worker-session.ts";
 
@@ -49,7 +49,7 @@ export class RunningStep {
   readonly startMs: number;
   /** The `attemptKey` of each attempt for which the driver stores console output or bad records. */
   readonly withSideFiles = new Set<string>();
-  /** All tasks are completed, and this was reported to the driver. */
+  /** All tasks are completed, and this was reported to the driver or to the log. */
   isReported = false;
   /** The slowest input record that `progress` has reported. */
   slowest: SlowRecord | undefined;
@@ -102,9 +102,10 @@ export class RunningStep {
   }
 
   /** The outcome of the step, once all its tasks are completed. */
-  outcome(): StepOutcome {
+  outcome(): KeptOutcome {
     const counters: Counters[] = [];
     const runs: RunRegion[] = [];
+    const files: Uint8Array[] = [];
     for (const { tasks } of [this.job.map, this.job.reduce]) {
       for (const task of tasks) {
         const winner = winnerOf(task);
@@ -112,6 +113,7 @@ export class RunningStep {
         if (task?.wasCompleted !== true) continue;
         const kept = unpackResult(task.result as PackedResult);
         counters.push(kept.counters);
+        if (kept.files !== undefined) files.push(kept.files);
         const written = winner && this.#writtenBy(winner, kept);
         if (written?.kind === "step") runs.push(written.run);
       }
@@ -119,7 +121,10 @@ export class RunningStep {
     // A step with `runs` only writes the output of the last iteration. It calls none of the job's
     // functions, so its counters are left out.
     const counted = sumCounters(this.plan.runs === undefined ? counters : []);
-    return { runs, counters: counted, skipped: this.job.skipped };
+    const outcome = { runs, counters: counted, skipped: this.job.skipped };
+    return this.plan.output.kind === "files"
+      ? { ...outcome, files: Buffer.concat(files) }
+      : outcome;
   }
 
   /** The progress of the step. `slots` are the slots that its attempts occupy. */
@@ -184,6 +189,26 @@ export class RunningStep {
       ...sum,
     };
   }
+}
+
+/** The progress of several steps, as that of one. Undefined for none. */
+export function progressTogether(steps: readonly StepTotals[]): StepTotals | undefined {
+  const [first, ...others] = steps;
+  if (first === undefined) return undefined;
+  const sumOf = (phase: Phase): PhaseProgress => {
+    const sum = { ...first[phase] };
+    for (const [name, count] of others.flatMap((step) => Object.entries(step[phase]))) {
+      sum[name as keyof PhaseProgress] = (sum[name as keyof PhaseProgress] ?? 0) + count;
+    }
+    // Clients accept no more tasks than one step may have.
+    const [tasks, completed] = [
+      Math.min(sum.tasks, SPLITS_MAX),
+      Math.min(sum.completed, SPLITS_MAX),
+    ];
+    return { ...sum, tasks, completed };
+  };
+  const { slowest } = first;
+  return { map: sumOf("map"), reduce: sumOf("reduce"), ...(slowest && { slowest }) };
 }
 
 /** The jobs in which an attempt has spent at least `SLOW_RECORD_MS` on its current record. */

@@ -16,7 +16,7 @@ function saidOf(changes: Partial<PlannedStep>, begun = BEGUN, writtenMs = 5) {
   const job = {
     submittedMs: 10,
     events: [{ event }] as unknown as NumberedEvent[],
-    current: { label: LABEL, planHash: "old", boundaries: undefined },
+    running: [{ label: LABEL, planHash: "old", boundaries: undefined }],
   };
   return planDifference(job, { ...STEP, splits, ...changes } as PlannedStep, begun);
 }

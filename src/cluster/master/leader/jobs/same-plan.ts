@@ -10,6 +10,9 @@ import type { JobState } from "../../../../engine/scheduler/state.ts";
 import type { PlannedStep } from "../../driver/driver-message.ts";
 import type { ClusterJob } from "../../state/cluster-state.ts";
 
+export const PLANS_DIFFERENTLY =
+  "This master plans the job differently from the master that started it. Run the job again.";
+
 /**
  * Returns a message for the client that says how the planned step differs from the step in the log.
  * Returns undefined if they are the same.
@@ -20,16 +23,16 @@ import type { ClusterJob } from "../../state/cluster-state.ts";
  * file was modified after the job's submission.
  */
 export function planDifference(
-  { current, events, submittedMs }: Pick<ClusterJob, "current" | "events" | "submittedMs">,
+  { running, events, submittedMs }: Pick<ClusterJob, "running" | "events" | "submittedMs">,
   step: PlannedStep,
   begunStep: JobState | undefined,
 ): string | undefined {
-  if (begunStep !== undefined && current?.planHash === step.hash) return undefined;
+  if (begunStep !== undefined && running.some(({ planHash }) => planHash === step.hash))
+    return undefined;
   const { label, splits, partitions, inputBytes } = step;
   const advice = "Run the job again.";
-  if (begunStep === undefined || !step.isFoundAgain || label.step > 0) {
-    return `This master plans the job differently from the master that started it. ${advice}`;
-  }
+  const isFirstOfJob = label.step === 0 && step.work === undefined;
+  if (begunStep === undefined || !step.isFoundAgain || !isFirstOfJob) return PLANS_DIFFERENTLY;
   const { map, reduce } = begunStep;
   const written = filesOf(step).find(({ modifiedMs }) => modifiedMs > submittedMs);
   if (written !== undefined) {

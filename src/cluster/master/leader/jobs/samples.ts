@@ -20,10 +20,11 @@ import type { WorkerState } from "../../../../engine/scheduler/state.ts";
 import { WORKER_DEATH } from "../../../../engine/scheduler/workers.ts";
 import { attemptKey } from "../../../rpc/attempt-name.ts";
 import type { AnyAttemptRef } from "../../../rpc/wire/attempt.ts";
-import { incarnationOf, specOf, stepJobId } from "../../state/cluster-state.ts";
+import { incarnationOf, specOf } from "../../state/cluster-state.ts";
 import { setupOf } from "../attempts/assignment.ts";
 import type { ReportedEnd } from "../attempts/attempt-ends.ts";
 import type { ActiveJob, LeaderContext, Sample } from "../leader-context.ts";
+import { canRun } from "../workers/older-workers.ts";
 import type { WorkerSession } from "../workers/worker-session.ts";
 import type { JobDrivers } from "./job-drivers.ts";
 
@@ -39,13 +40,14 @@ export class Samples {
   /** Assigns each waiting sample to a worker with a free slot. */
   assign(sessions: readonly WorkerSession[]): void {
     const nowMs = this.#context.clock.nowMs();
-    for (const [id, { sample }] of this.#context.active) {
-      if (sample === undefined || nowMs < sample.pauseEndMs) continue;
-      if (isBeingRead(id, sample, sessions)) continue;
-      const free = sessions.filter((each) => each.freeSlots > 0);
+    for (const [id, sample] of [...this.#context.active.values()].flatMap((job) => [
+      ...job.samples,
+    ])) {
+      if (nowMs < sample.pauseEndMs || isBeingRead(id, sample, sessions)) continue;
+      const free = sessions.filter((each) => each.freeSlots > 0 && canRun(each, sample.plan));
       // After a loss, another worker is chosen.
       const session = free[sample.losses % free.length];
-      if (session === undefined) return;
+      if (session === undefined) continue;
       sample.attempts++;
       sample.reader = session.incarnation;
       const ref = lastOf(id, sample);
@@ -60,11 +62,11 @@ export class Samples {
 
   /** An attempt to read a sample has ended. If it succeeded, the step begins. */
   ended({ incarnation, name }: WorkerSession, message: ReportedEnd): void {
-    const id = ownerOf(message.attempt.job);
-    const active = this.#context.active.get(id);
-    const job = this.#context.state.jobs.get(id);
-    if (active?.sample === undefined || job === undefined) return;
-    const { sample } = active;
+    const id = message.attempt.job;
+    const active = this.#context.active.get(ownerOf(id));
+    const job = this.#context.state.jobs.get(ownerOf(id));
+    const sample = active?.samples.get(id);
+    if (active === undefined || sample === undefined || job === undefined) return;
     // The attempt counts as lost already, or was reported before.
     if (sample.reader !== incarnation) return;
     if (attemptKey(message.attempt) !== attemptKey(lastOf(id, sample))) return;
@@ -90,11 +92,12 @@ export class Samples {
   /** A worker incarnation has ended, so its sampling attempts are lost. */
   workerLost({ id, name }: WorkerState, how: WorkerLossKind): void {
     for (const active of this.#context.active.values()) {
-      const { sample } = active;
-      if (sample === undefined || sample.reader !== incarnationOf(id)) continue;
-      sample.reader = undefined;
-      // A worker that was shut down was not killed by the sample.
-      if (how !== "left") this.#lost(active, sample, WORKER_DEATH, name);
+      for (const sample of active.samples.values()) {
+        if (sample.reader !== incarnationOf(id)) continue;
+        sample.reader = undefined;
+        // A worker that was shut down was not killed by the sample.
+        if (how !== "left") this.#lost(active, sample, WORKER_DEATH, name);
+      }
     }
     this.#context.planSoon();
   }
@@ -113,8 +116,10 @@ export class Samples {
 function failStep(active: ActiveJob, sample: Sample, failure: Failure, worker: WorkerName): void {
   const last = lastAttempt(sample.attempts - 1, worker);
   const message = `Cannot sample the input${last}: ${describeFailure(failure)}`;
-  active.sample = undefined;
-  active.driver.send({ type: "step-impossible", code: failure.code, message });
+  // The job fails, so its other samples are of no use.
+  active.samples.clear();
+  const { label } = sample.plan;
+  active.driver.send({ type: "step-impossible", label, code: failure.code, message });
 }
 
 /**
@@ -128,7 +133,6 @@ function isBeingRead(id: JobId, sample: Sample, sessions: readonly WorkerSession
 }
 
 /** The last attempt of a sample, which is the one that counts. */
-function lastOf(id: JobId, { plan, attempts }: Sample): AnyAttemptRef {
-  const job = stepJobId(id, plan.label);
+function lastOf(job: JobId, { attempts }: Sample): AnyAttemptRef {
   return { job, phase: "sample", task: taskIndex(0), attempt: attemptNumber(attempts - 1) };
 }

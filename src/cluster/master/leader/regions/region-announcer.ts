@@ -10,6 +10,7 @@ import { LOCATIONS_MAX } from "../../../rpc/limits.ts";
 import type { AnyAttemptRef } from "../../../rpc/wire/attempt.ts";
 import type { RegionLocation } from "../../../rpc/wire/from-master.ts";
 import type { RegionSource } from "../../../rpc/wire/region.ts";
+import type { ClusterEffect } from "../../state/cluster-effect.ts";
 import { type ClusterState, incarnationOf, workerOf } from "../../state/cluster-state.ts";
 import { type PackedResult, regionAt } from "../../state/task-result.ts";
 import type { WorkerSession } from "../workers/worker-session.ts";
@@ -55,8 +56,18 @@ export class RegionAnnouncer {
     }
   }
 
-  /** Tells the running reduces that outputs of their job's maps are lost. */
-  announceLost(state: JobState, lost: readonly AttemptState[]): void {
+  /** Tells the running reduces which map outputs a command has marked as lost, in one message. */
+  announceLost(effects: readonly ClusterEffect[]): void {
+    const lost = new Map<JobState, AttemptState[]>();
+    for (const effect of effects) {
+      if (effect.type !== "map-output-lost") continue;
+      const job = this.#state.scheduler.jobs.get(effect.attempt.job);
+      if (job !== undefined) lost.set(job, [...(lost.get(job) ?? []), effect.attempt]);
+    }
+    for (const [job, attempts] of lost) this.#announceLost(job, attempts);
+  }
+
+  #announceLost(state: JobState, lost: readonly AttemptState[]): void {
     const regions = lost.map(({ task, attempt }) => ({ mapTask: task, mapAttempt: attempt }));
     const sessions = new Set(this.#runningReduces(state).map(({ session }) => session));
     for (const session of sessions) session.send({ type: "lost-regions", job: state.id, regions });

@@ -5,9 +5,18 @@
 
 import type { Failure } from "../../../../api/results/failure.ts";
 import { WORKER_REVISION } from "../../../../base/package-facts.ts";
+import type { PlannedStep } from "../../driver/driver-message.ts";
 import type { WorkerSession } from "./worker-session.ts";
 
 export const STANDS_BY = "It runs an older version of Sheaf than other workers, and gets no tasks.";
+
+/** The first revision that runs the steps of datasets. */
+const DATASETS_REVISION = 2;
+
+/** Whether a worker understands the setup of a step. */
+export function canRun(session: WorkerSession, { output }: Pick<PlannedStep, "output">): boolean {
+  return output.kind !== "files" || revisionOf(session) >= DATASETS_REVISION;
+}
 
 function revisionOf({ register }: WorkerSession): number {
   return register.revision ?? 0;

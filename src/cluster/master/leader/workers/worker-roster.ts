@@ -271,9 +271,12 @@ export class WorkerRoster {
   }
 
   /** A client's job has ended. Workers forget all of its steps. */
-  forgetAllOf(job: JobId): void {
+  forgetAllOf(job: JobId, isDataset: boolean): void {
     const steps = [...this.sessions.values()].flatMap(({ setups }) => [...setups]);
     for (const step of new Set(steps)) if (ownerOf(step) === job) this.forget(step);
+    if (!isDataset) return;
+    // No step of a dataset is known to be its last, so workers still keep threads for it.
+    for (const session of this.sessions.values()) session.send({ type: "forget-job", job });
   }
 
   /** A step has ended. Workers kill its remaining attempts, and remove its files. */

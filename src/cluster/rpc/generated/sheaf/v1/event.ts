@@ -21,7 +21,10 @@ export const protobufFileName = "sheaf/v1/event.proto";
  * The last event is `job_ended`.
  */
 export interface JobEvent {
-  /** The number of the event in its job, from 1, without gaps. */
+  /**
+   * The number of the event in its job, from 1. There are gaps only if a dataset has repeated its
+   * steps very often: the masters then forget the events of its earlier rounds, except the first.
+   */
   sequence: number;
   /** When it happened, by the leader's clock, in milliseconds since 1970. */
   timeMs: number;
@@ -115,6 +118,91 @@ export interface StepStarted {
   reduceTasks: number;
   /** The size of its input. */
   inputBytes: number;
+  /** Set if it is a step of a dataset. Several such steps may run at the same time. */
+  description?: StepDescription | undefined;
+}
+
+/** A step of a dataset, for people. */
+export interface StepDescription {
+  /** The line that stands for the step. */
+  name:
+    | StepCall
+    | undefined;
+  /** The calls that it runs, each after those that it reads. */
+  calls: StepCall[];
+  /** What it reads. */
+  inputs: StepInput[];
+  /** The outputs of the job that it writes, by name; an only output has the empty name. */
+  outputs: string[];
+  /** Set if the step is part of a `repeat`. */
+  round?:
+    | Round
+    | undefined;
+  /** How many steps the job is now expected to have. The steps of a round count once. */
+  steps: number;
+}
+
+/** A call of a dataset's method. */
+export interface StepCall {
+  /** Such as "groupBy". */
+  method: string;
+  /** Such as "revenue.ts:14"; empty if it is not known. */
+  place: string;
+  /** The text of that line. */
+  code: string;
+  /** For a join: "broadcast" or "shuffle". */
+  join?: string | undefined;
+}
+
+/** What a step of a dataset reads. */
+export interface StepInput {
+  /** Its size. */
+  sizeBytes: number;
+  /** Where it comes from. */
+  source:
+    | //
+    /** An input of the job. */
+    { $case: "files"; value: FilesInput }
+    | //
+    /** The output of an earlier step. */
+    { $case: "step"; value: EarlierStep }
+    | undefined;
+}
+
+/** An input of a dataset. */
+export interface FilesInput {
+  /** Its name; without one, its first path. */
+  name: string;
+  /** Such as "csv()". */
+  format: string;
+  /** How many files are read. */
+  files: number;
+  /** Whether only `columns` are read. */
+  hasColumns: boolean;
+  /** The columns that are read. */
+  columns: string[];
+  /** As in JobStarted. */
+  offsetUnit?: string | undefined;
+}
+
+/** The output of an earlier step. */
+export interface EarlierStep {
+  /** The step. */
+  label:
+    | StepLabel
+    | undefined;
+  /** Records in it. */
+  records: number;
+  /** Whether each slot has all of it. */
+  isSide: boolean;
+}
+
+/** A round of a `repeat`. */
+export interface Round {
+  /** From 1. */
+  number: number;
+  /** How many rounds there are at most. */
+  times: number;
 }
 
 /** The progress of a step, sent several times a second while tasks run. */
@@ -243,7 +331,10 @@ export interface JobResult {
   counters:
     | Counters
     | undefined;
-  /** The counters of each run of each step, in the order in which they ran. */
+  /**
+   * The counters of each run of each step, in the order in which they ran. Of very many, only the
+   * last 10,000 or fewer.
+   */
   steps: StepCounters[];
   /** Bad records that were skipped. */
   skippedRecords: number;
@@ -266,6 +357,11 @@ export interface Part {
   sizeBytes: number;
   /** CRC-32 of the file. */
   crc32: number;
+  /**
+   * Its path below the output folder, if that has another ending than ".gz" or is in a subfolder.
+   * Then `name` only numbers the part, for clients that do not know this field.
+   */
+  path?: string | undefined;
 }
 
 /** What one run of a step counted. */
@@ -750,7 +846,7 @@ export const StepLabel: MessageFns<StepLabel> = {
 };
 
 function createBaseStepStarted(): StepStarted {
-  return { label: undefined, mapTasks: 0, reduceTasks: 0, inputBytes: 0 };
+  return { label: undefined, mapTasks: 0, reduceTasks: 0, inputBytes: 0, description: undefined };
 }
 
 export const StepStarted: MessageFns<StepStarted> = {
@@ -766,6 +862,9 @@ export const StepStarted: MessageFns<StepStarted> = {
     }
     if (message.inputBytes !== 0) {
       writer.uint32(32).uint64(message.inputBytes);
+    }
+    if (message.description !== undefined) {
+      StepDescription.encode(message.description, writer.uint32(42).fork()).join();
     }
     return writer;
   },
@@ -813,6 +912,490 @@ export const StepStarted: MessageFns<StepStarted> = {
             }
 
             message.inputBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.description = StepDescription.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseStepDescription(): StepDescription {
+  return { name: undefined, calls: [], inputs: [], outputs: [], round: undefined, steps: 0 };
+}
+
+export const StepDescription: MessageFns<StepDescription> = {
+  encode(message: StepDescription, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== undefined) {
+      StepCall.encode(message.name, writer.uint32(10).fork()).join();
+    }
+    for (const v of message.calls) {
+      StepCall.encode(v!, writer.uint32(18).fork()).join();
+    }
+    for (const v of message.inputs) {
+      StepInput.encode(v!, writer.uint32(26).fork()).join();
+    }
+    for (const v of message.outputs) {
+      writer.uint32(34).string(v!);
+    }
+    if (message.round !== undefined) {
+      Round.encode(message.round, writer.uint32(42).fork()).join();
+    }
+    if (message.steps !== 0) {
+      writer.uint32(48).uint32(message.steps);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): StepDescription {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseStepDescription();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = StepCall.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.calls.push(StepCall.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.inputs.push(StepInput.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.outputs.push(reader.string());
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.round = Round.decode(reader, reader.uint32());
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.steps = reader.uint32();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseStepCall(): StepCall {
+  return { method: "", place: "", code: "", join: undefined };
+}
+
+export const StepCall: MessageFns<StepCall> = {
+  encode(message: StepCall, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.method !== "") {
+      writer.uint32(10).string(message.method);
+    }
+    if (message.place !== "") {
+      writer.uint32(18).string(message.place);
+    }
+    if (message.code !== "") {
+      writer.uint32(26).string(message.code);
+    }
+    if (message.join !== undefined) {
+      writer.uint32(34).string(message.join);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): StepCall {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseStepCall();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.method = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.place = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.code = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.join = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseStepInput(): StepInput {
+  return { sizeBytes: 0, source: undefined };
+}
+
+export const StepInput: MessageFns<StepInput> = {
+  encode(message: StepInput, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.sizeBytes !== 0) {
+      writer.uint32(8).uint64(message.sizeBytes);
+    }
+    switch (message.source?.$case) {
+      case "files":
+        FilesInput.encode(message.source.value, writer.uint32(18).fork()).join();
+        break;
+      case "step":
+        EarlierStep.encode(message.source.value, writer.uint32(26).fork()).join();
+        break;
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): StepInput {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseStepInput();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.sizeBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.source = { $case: "files", value: FilesInput.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.source = { $case: "step", value: EarlierStep.decode(reader, reader.uint32()) };
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseFilesInput(): FilesInput {
+  return { name: "", format: "", files: 0, hasColumns: false, columns: [], offsetUnit: undefined };
+}
+
+export const FilesInput: MessageFns<FilesInput> = {
+  encode(message: FilesInput, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.name !== "") {
+      writer.uint32(10).string(message.name);
+    }
+    if (message.format !== "") {
+      writer.uint32(18).string(message.format);
+    }
+    if (message.files !== 0) {
+      writer.uint32(24).uint64(message.files);
+    }
+    if (message.hasColumns !== false) {
+      writer.uint32(32).bool(message.hasColumns);
+    }
+    for (const v of message.columns) {
+      writer.uint32(42).string(v!);
+    }
+    if (message.offsetUnit !== undefined) {
+      writer.uint32(50).string(message.offsetUnit);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): FilesInput {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseFilesInput();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.format = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.files = longToNumber(reader.uint64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.hasColumns = reader.bool();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.columns.push(reader.string());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.offsetUnit = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseEarlierStep(): EarlierStep {
+  return { label: undefined, records: 0, isSide: false };
+}
+
+export const EarlierStep: MessageFns<EarlierStep> = {
+  encode(message: EarlierStep, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.label !== undefined) {
+      StepLabel.encode(message.label, writer.uint32(10).fork()).join();
+    }
+    if (message.records !== 0) {
+      writer.uint32(16).uint64(message.records);
+    }
+    if (message.isSide !== false) {
+      writer.uint32(24).bool(message.isSide);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): EarlierStep {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseEarlierStep();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.label = StepLabel.decode(reader, reader.uint32());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.records = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.isSide = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseRound(): Round {
+  return { number: 0, times: 0 };
+}
+
+export const Round: MessageFns<Round> = {
+  encode(message: Round, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.number !== 0) {
+      writer.uint32(8).uint32(message.number);
+    }
+    if (message.times !== 0) {
+      writer.uint32(16).uint32(message.times);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Round {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRound();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.number = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.times = reader.uint32();
             continue;
           }
         }
@@ -1525,7 +2108,7 @@ export const JobResult: MessageFns<JobResult> = {
 };
 
 function createBasePart(): Part {
-  return { name: "", records: 0, sizeBytes: 0, crc32: 0 };
+  return { name: "", records: 0, sizeBytes: 0, crc32: 0, path: undefined };
 }
 
 export const Part: MessageFns<Part> = {
@@ -1541,6 +2124,9 @@ export const Part: MessageFns<Part> = {
     }
     if (message.crc32 !== 0) {
       writer.uint32(37).fixed32(message.crc32);
+    }
+    if (message.path !== undefined) {
+      writer.uint32(42).string(message.path);
     }
     return writer;
   },
@@ -1588,6 +2174,14 @@ export const Part: MessageFns<Part> = {
             }
 
             message.crc32 = reader.fixed32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.path = reader.string();
             continue;
           }
         }

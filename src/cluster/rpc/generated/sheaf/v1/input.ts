@@ -124,7 +124,11 @@ export interface Split {
   /** Its size, as used for planning and for reporting progress. */
   sizeBytes: number;
   /** The first file of the whole input, for a format that compares each file with it. */
-  first?: InputFile | undefined;
+  first?:
+    | InputFile
+    | undefined;
+  /** If the step has several inputs: the index of the one that it belongs to. */
+  input?: number | undefined;
 }
 
 function createBaseInputFile(): InputFile {
@@ -432,7 +436,7 @@ export const StepRun: MessageFns<StepRun> = {
 };
 
 function createBaseSplit(): Split {
-  return { index: 0, files: [], segments: [], sizeBytes: 0, first: undefined };
+  return { index: 0, files: [], segments: [], sizeBytes: 0, first: undefined, input: undefined };
 }
 
 export const Split: MessageFns<Split> = {
@@ -451,6 +455,9 @@ export const Split: MessageFns<Split> = {
     }
     if (message.first !== undefined) {
       InputFile.encode(message.first, writer.uint32(42).fork()).join();
+    }
+    if (message.input !== undefined) {
+      writer.uint32(48).uint32(message.input);
     }
     return writer;
   },
@@ -506,6 +513,14 @@ export const Split: MessageFns<Split> = {
             }
 
             message.first = InputFile.decode(reader, reader.uint32());
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.input = reader.uint32();
             continue;
           }
         }

@@ -26,6 +26,11 @@ export const ReduceOutput = {
   PART: 1,
   /** STEP - A run for the next step of the pipeline, as "run-TASK-ATTEMPT" in the folder of the output. */
   STEP: 2,
+  /**
+   * FILES - The files that `JobSetup.work` calls for. Map attempts may write such files, too. Only workers
+   * of revision 2 or later get this value.
+   */
+  FILES: 3,
   UNRECOGNIZED: -1,
 } as const;
 
@@ -35,6 +40,7 @@ export namespace ReduceOutput {
   export type UNSPECIFIED = typeof ReduceOutput.UNSPECIFIED;
   export type PART = typeof ReduceOutput.PART;
   export type STEP = typeof ReduceOutput.STEP;
+  export type FILES = typeof ReduceOutput.FILES;
   export type UNRECOGNIZED = typeof ReduceOutput.UNRECOGNIZED;
 }
 
@@ -56,7 +62,7 @@ export interface JobSetup {
   paramsMsgpack: Uint8Array;
   /** The environment variables for the job's code, by name. */
   environment: Map<string, string>;
-  /** R, the number of reduce tasks: 1 to 100,000. */
+  /** R, the number of reduce tasks: at most 100,000. It may be 0 only with REDUCE_OUTPUT_FILES. */
   partitions: number;
   /** The number of map tasks: 0 to 1,000,000. A reduce attempt needs a region of each. */
   mapTasks: number;
@@ -66,7 +72,7 @@ export interface JobSetup {
   output: ReduceOutput;
   /**
    * The folder, or bucket and prefix, for the output of the job or of the step. All workers can
-   * write to it.
+   * write to it. Empty with REDUCE_OUTPUT_FILES.
    */
   outputPath: string;
   /** An attempt is ended if it processes no record for this time. */
@@ -75,6 +81,11 @@ export interface JobSetup {
   memoryBytesMax: number;
   /** The job's other settings, as in JobSpec. */
   settings: Map<string, string>;
+  /**
+   * For a step of a dataset: what its tasks compute, read and write; at most 4 MiB. Only the job's
+   * thread reads this text.
+   */
+  work?: string | undefined;
 }
 
 export interface JobSetup_EnvironmentEntry {
@@ -210,8 +221,10 @@ export interface TaskResult {
    * "Timeout".
    */
   leftRunning: string[];
-  /** What a map task says about its input, such as the files in archives that it has not read. */
+  /** Warnings for the job's author, such as about files in archives that the task has not read. */
   warnings: string[];
+  /** With REDUCE_OUTPUT_FILES: the files that the attempt has written; together at most 4 MiB. */
+  files: TaskFile[];
   /** The output of the attempt. */
   output:
     | //
@@ -226,7 +239,34 @@ export interface TaskResult {
     | //
     /** For PHASE_REDUCE, if it wrote a run for the next step. */
     { $case: "run"; value: Region }
+    | //
+    /** For PHASE_REDUCE with REDUCE_OUTPUT_FILES. */
+    { $case: "onlyFiles"; value: OnlyFiles }
     | undefined;
+}
+
+/** The attempt has no output but `TaskResult.files`. */
+export interface OnlyFiles {
+}
+
+/** A run or a part that an attempt has written to a folder that all machines share. */
+export interface TaskFile {
+  /** The index of the step's output that it belongs to. */
+  output: number;
+  /** Its name in the folder of that output, with the characters of `AttemptRef.job_id`. */
+  name: string;
+  /** Records in it. */
+  records: number;
+  /** The size of the file. */
+  sizeBytes: number;
+  /** Of a run, the size of its largest block. */
+  blockBytesMax: number;
+  /** Of a part, its CRC-32. */
+  crc32?:
+    | number
+    | undefined;
+  /** Of a partitioned output's part, the folder that it will have, such as "day=2026-01-31". */
+  folder: string;
 }
 
 /** The boundaries of the partitions. */
@@ -283,6 +323,7 @@ function createBaseJobSetup(): JobSetup {
     taskTimeoutMs: 0,
     memoryBytesMax: 0,
     settings: new Map(),
+    work: undefined,
   };
 }
 
@@ -327,6 +368,9 @@ export const JobSetup: MessageFns<JobSetup> = {
     message.settings.forEach((value, key) => {
       JobSetup_SettingsEntry.encode({ key: key as any, value }, writer.uint32(106).fork()).join();
     });
+    if (message.work !== undefined) {
+      writer.uint32(114).string(message.work);
+    }
     return writer;
   },
 
@@ -454,6 +498,14 @@ export const JobSetup: MessageFns<JobSetup> = {
             if (entry13.value !== undefined) {
               message.settings.set(entry13.key, entry13.value);
             }
+            continue;
+          }
+          case 14: {
+            if (tag !== 114) {
+              break;
+            }
+
+            message.work = reader.string();
             continue;
           }
         }
@@ -1095,6 +1147,7 @@ function createBaseTaskResult(): TaskResult {
     log: "",
     leftRunning: [],
     warnings: [],
+    files: [],
     output: undefined,
   };
 }
@@ -1125,6 +1178,9 @@ export const TaskResult: MessageFns<TaskResult> = {
     for (const v of message.warnings) {
       writer.uint32(98).string(v!);
     }
+    for (const v of message.files) {
+      TaskFile.encode(v!, writer.uint32(106).fork()).join();
+    }
     switch (message.output?.$case) {
       case "sample":
         SampleOutput.encode(message.output.value, writer.uint32(66).fork()).join();
@@ -1137,6 +1193,9 @@ export const TaskResult: MessageFns<TaskResult> = {
         break;
       case "run":
         Region.encode(message.output.value, writer.uint32(90).fork()).join();
+        break;
+      case "onlyFiles":
+        OnlyFiles.encode(message.output.value, writer.uint32(114).fork()).join();
         break;
     }
     return writer;
@@ -1219,6 +1278,14 @@ export const TaskResult: MessageFns<TaskResult> = {
             message.warnings.push(reader.string());
             continue;
           }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.files.push(TaskFile.decode(reader, reader.uint32()));
+            continue;
+          }
           case 8: {
             if (tag !== 66) {
               break;
@@ -1249,6 +1316,161 @@ export const TaskResult: MessageFns<TaskResult> = {
             }
 
             message.output = { $case: "run", value: Region.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 14: {
+            if (tag !== 114) {
+              break;
+            }
+
+            message.output = { $case: "onlyFiles", value: OnlyFiles.decode(reader, reader.uint32()) };
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseOnlyFiles(): OnlyFiles {
+  return {};
+}
+
+export const OnlyFiles: MessageFns<OnlyFiles> = {
+  encode(_: OnlyFiles, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): OnlyFiles {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseOnlyFiles();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseTaskFile(): TaskFile {
+  return { output: 0, name: "", records: 0, sizeBytes: 0, blockBytesMax: 0, crc32: undefined, folder: "" };
+}
+
+export const TaskFile: MessageFns<TaskFile> = {
+  encode(message: TaskFile, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.output !== 0) {
+      writer.uint32(8).uint32(message.output);
+    }
+    if (message.name !== "") {
+      writer.uint32(18).string(message.name);
+    }
+    if (message.records !== 0) {
+      writer.uint32(24).uint64(message.records);
+    }
+    if (message.sizeBytes !== 0) {
+      writer.uint32(32).uint64(message.sizeBytes);
+    }
+    if (message.blockBytesMax !== 0) {
+      writer.uint32(40).uint64(message.blockBytesMax);
+    }
+    if (message.crc32 !== undefined) {
+      writer.uint32(53).fixed32(message.crc32);
+    }
+    if (message.folder !== "") {
+      writer.uint32(58).string(message.folder);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): TaskFile {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseTaskFile();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.output = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.records = longToNumber(reader.uint64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.sizeBytes = longToNumber(reader.uint64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.blockBytesMax = longToNumber(reader.uint64());
+            continue;
+          }
+          case 6: {
+            if (tag !== 53) {
+              break;
+            }
+
+            message.crc32 = reader.fixed32();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.folder = reader.string();
             continue;
           }
         }

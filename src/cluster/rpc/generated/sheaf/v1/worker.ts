@@ -503,7 +503,10 @@ export interface Recorded {
 
 /** A job has ended: it succeeded, failed or was cancelled. */
 export interface ForgetJob {
-  /** The job, as in AttemptRef. */
+  /**
+   * The job, as in AttemptRef. When a dataset has ended, its id is also sent without a step: the
+   * worker then ends the threads that it has kept for the next step.
+   */
   jobId: string;
 }
 

@@ -3,10 +3,11 @@
  * its record is written, the history has a more complete summary.
  */
 
+import { zeroTaskCounters } from "../../../api/results/counters.ts";
 import type { JobResult, Progress } from "../../../api/results/report.ts";
 import type { RunState, RunSummary } from "../../../api/results/run-summary.ts";
 import { type JobState, type PhaseState, phaseOf } from "../../../engine/scheduler/state.ts";
-import { type DescribedStep, fileReadsOf, labelKey } from "../../../history/step-graph.ts";
+import { type DescribedStep, InputTally, labelKey } from "../../../history/step-graph.ts";
 import { progressTogether } from "../leader/jobs/running-step.ts";
 import type { Leader } from "../leader/leader.ts";
 import { waitOf } from "../services/waiting-jobs.ts";
@@ -62,23 +63,18 @@ function liveFacts(
 /** What the ended and the running steps have read of the job's input. */
 function inputSoFar({ events }: ClusterJob, running: readonly Progress[]) {
   const started = new Map<string, DescribedStep>();
-  const sums = { inputRecords: 0, inputBytes: 0 };
-  const add = (label: DescribedStep, counters: Parameters<typeof fileReadsOf>[1]): void => {
-    const step = started.get(labelKey(label));
-    if (step === undefined) return;
-    const { records, bytes } = fileReadsOf(step, counters);
-    sums.inputRecords += records;
-    sums.inputBytes += bytes;
-    started.delete(labelKey(label));
-  };
+  const tally = new InputTally();
   for (const { event } of events) {
     if (event.type === "step-started") started.set(labelKey(event), event);
-    else if (event.type === "step-ended") add(event, event.counters.task);
+    if (event.type !== "step-ended") continue;
+    tally.set(started.get(labelKey(event)) ?? event, event.counters.task);
   }
   for (const step of running) {
-    add(step, { MAP_INPUT_RECORDS: step.map.records, MAP_INPUT_BYTES: step.map.bytes });
+    const read = { MAP_INPUT_RECORDS: step.map.records, MAP_INPUT_BYTES: step.map.bytes };
+    tally.set(started.get(labelKey(step)) ?? step, { ...zeroTaskCounters(), ...read });
   }
-  return sums;
+  const { records, bytes } = tally.sum;
+  return { inputRecords: records, inputBytes: bytes };
 }
 
 function countsOf({ completed, tasks }: { readonly completed: number; readonly tasks: number }) {

@@ -57,6 +57,8 @@ export const STATUS_TLS = {
 /** The settings for all tasks of a step, sent as a Spark broadcast. */
 export interface SparkStepSetup {
   readonly label: StepLabel;
+  /** See `StepPlan.work`. */
+  readonly work: string | undefined;
   readonly partitions: number;
   readonly previous: Readonly<Record<string, number>>;
   readonly skippedMax: number;

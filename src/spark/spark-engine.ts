@@ -10,6 +10,7 @@
  * that runs tasks in a thread, its *slot*), and `python/` has the code that runs inside Spark.
  */
 
+import { setMaxListeners } from "node:events";
 import { packParams } from "../api/packed-params.ts";
 import { messageOf } from "../base/error.ts";
 import { settingsIn } from "../base/settings.ts";
@@ -18,6 +19,7 @@ import { packBundle } from "../engine/bundle/packed-bundle.ts";
 import { unlessCancelled } from "../engine/plan/cancellation.ts";
 import type { StepOutcome, StepPlan } from "../engine/plan/executor.ts";
 import { storeEnvironment } from "../files/stores/remote-stores.ts";
+import { labelKey } from "../history/step-graph.ts";
 import type { RemoteEngine, RemoteRun } from "../local/remote-engine.ts";
 import { canSendOwnNode } from "./client/archive.ts";
 import { DriverError, type DriverLink, type SparkApplication } from "./client/driver-link.ts";
@@ -54,9 +56,9 @@ export class SparkEngine implements RemoteEngine {
   readonly bundle: JobBundle | undefined;
   readonly #options: SparkEngineOptions;
   readonly #status = new StatusServer({
-    received: (message) => this.#step?.received(message),
+    received: (message) => this.#steps.get(labelKey(message.sparkTask.label))?.received(message),
     runnerEnded: (id) => {
-      this.#step?.runnerEnded(id);
+      for (const step of this.#steps.values()) step.runnerEnded(id);
       this.#run?.slots.release(id);
     },
   });
@@ -64,7 +66,10 @@ export class SparkEngine implements RemoteEngine {
   #starting: Promise<[DriverLink, SparkApplication]> | undefined;
   #address: StatusAddress | undefined;
   #run: SparkRun | undefined;
-  #step: SparkStep | undefined;
+  /** The running steps, by `labelKey`. */
+  readonly #steps = new Map<string, SparkStep>();
+  /** Cancels the other steps when one has failed. */
+  readonly #failed = new AbortController();
 
   constructor(options: SparkEngineOptions) {
     this.#options = options;
@@ -86,7 +91,9 @@ export class SparkEngine implements RemoteEngine {
     const [link, application] = await unlessCancelled(starting, signal);
     const { executorSlots } = application;
     const slots = new ExecutorSlots(executorSlots);
-    this.#run = { ...run, link, slots };
+    const stepsSignal = AbortSignal.any([signal, this.#failed.signal]);
+    setMaxListeners(0, stepsSignal);
+    this.#run = { ...run, link, slots, signal: stepsSignal };
     this.#options.onStarted(application);
     run.recorder?.runsAs(application.application);
     this.#address = await this.#listen(application, warn);
@@ -109,13 +116,21 @@ export class SparkEngine implements RemoteEngine {
 
   async runStep(plan: StepPlan): Promise<StepOutcome> {
     const run = this.#run!;
-    this.#step = new SparkStep(run, plan);
-    const outcome = await this.#step.result().finally(() => {
-      this.#step = undefined;
-    });
-    run.failedTasks?.endStep();
-    if (this.#address !== undefined && !this.#status.wasReached) run.warn(unreached(this.#address));
-    return outcome;
+    const key = labelKey(plan.label);
+    try {
+      const step = new SparkStep(run, plan);
+      this.#steps.set(key, step);
+      const outcome = await step.result();
+      run.failedTasks?.endStep();
+      const isUnreached = !this.#status.wasReached && plan.splits.length + plan.partitions > 0;
+      if (this.#address !== undefined && isUnreached) run.warn(unreached(this.#address));
+      return outcome;
+    } catch (error) {
+      this.#failed.abort();
+      throw error;
+    } finally {
+      this.#steps.delete(key);
+    }
   }
 
   async close(): Promise<void> {

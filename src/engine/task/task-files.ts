@@ -29,7 +29,7 @@ export interface OpenFile {
 
 type Attempt = Pick<
   MapTaskSpec | ReduceTaskSpec,
-  "kind" | "task" | "attempt" | "directory" | "fileName"
+  "kind" | "task" | "attempt" | "fileNumber" | "directory" | "fileName"
 >;
 
 export class TaskFiles {
@@ -43,9 +43,9 @@ export class TaskFiles {
 
   /** Names a new file of one of the step's outputs. `location` comes from `StepRuns.open`. */
   open(output: number, location: string): OpenFile {
-    const { kind, task, attempt, directory, fileName } = this.#attempt;
+    const { kind, task, attempt, fileNumber = attempt, directory, fileName } = this.#attempt;
     const number = this.#paths.length;
-    const name = `${kind}-${task}-${attempt}-${number}`;
+    const name = `${kind}-${task}-${fileNumber}-${number}`;
     const place = taskFilePath(location, name);
     const isRemote = uploadTargetAt(place) !== undefined;
     const path = isRemote ? join(directory, `${fileName}.file-${number}`) : place;

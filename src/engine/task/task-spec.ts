@@ -23,6 +23,8 @@ export interface TaskSpec {
   readonly run: string;
   readonly task: number;
   readonly attempt: number;
+  /** Replaces `attempt` in the names of shared files, if two attempts may have the same number. */
+  readonly fileNumber?: number;
   /** Read them with `settingOf`, because a replay of an earlier version has none. */
   readonly settings?: Settings;
   /** The budget of the slot for buffers, in bytes. */
@@ -112,7 +114,7 @@ export type StepFacts = Pick<
 /** What differs between the attempts of a task. */
 export type AttemptFacts = Pick<
   TaskSpec,
-  "task" | "attempt" | "directory" | "fileName" | "skip" | "skipsLeft"
+  "task" | "attempt" | "fileNumber" | "directory" | "fileName" | "skip" | "skipsLeft"
 >;
 
 type WorkOf<Spec> = Spec extends TaskSpec ? Omit<Spec, keyof TaskSpec | keyof StepFacts> : never;

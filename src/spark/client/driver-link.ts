@@ -6,12 +6,15 @@
  *     job                                    the settings that all tasks share
  *     task ... step    ─▶  report ... done   a "task" for each map task, a "report" for each task
  *
- * The end of the connection cancels the running step.
+ * Several steps may run at once. Each has an id, which its answers repeat. The end of the
+ * connection cancels them all.
  */
 
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
+import type { StepLabel } from "../../api/results/report.ts";
 import type { SheafError } from "../../base/error.ts";
+import { labelKey } from "../../history/step-graph.ts";
 import {
   decode,
   encode,
@@ -50,17 +53,27 @@ export interface StepRequest {
   readonly setup: SparkStepSetup;
   /** The input and the preferred hosts of each map task. */
   readonly tasks: Iterable<{ readonly input: TaskInput; readonly hosts: readonly string[] }>;
-  /** The number of reduce tasks; 0 for a job that only samples the input. */
+  /** The number of reduce tasks; 0 for a sample, and for a step without a shuffle. */
   readonly reduces: number;
   /** Whether the shuffle files are so large that Spark should remove them before the next step. */
   readonly isLarge: boolean;
 }
 
-type Answer =
+/** `id` is that of a step. */
+type Answer = { readonly id?: number | null } & (
   | ({ readonly type: "ready" } & SparkApplication)
   | { readonly type: "report"; readonly report: string }
   | { readonly type: "done" }
-  | { readonly type: "failed"; readonly error: string };
+  | { readonly type: "failed"; readonly error: string }
+);
+
+/** A step that the driver has not ended yet. */
+interface AwaitedStep {
+  readonly label: StepLabel;
+  readonly onReport: (report: TaskReport) => void;
+  readonly resolve: () => void;
+  readonly reject: (error: unknown) => void;
+}
 
 /** The driver has answered "failed". The message is Spark's, with its stack traces. */
 export class DriverError extends Error {}
@@ -71,6 +84,9 @@ export class DriverLink {
   readonly #socket: Socket;
   readonly #lines: AsyncIterator<string>;
   readonly #whyEnded: () => Promise<SheafError>;
+  /** By id. The answers are read while there is one. */
+  readonly #steps = new Map<number, AwaitedStep>();
+  #stepsSent = 0;
 
   /** `whyEnded` returns the error for a driver that has ended by itself. */
   constructor(socket: Socket, whyEnded: () => Promise<SheafError>) {
@@ -85,7 +101,9 @@ export class DriverLink {
 
   async start(request: StartRequest): Promise<SparkApplication> {
     this.#send({ type: "start", ...request });
-    return (await this.#receive()) as SparkApplication;
+    const answer = await this.#receive();
+    if (answer.type === "failed") throw new DriverError(answer.error);
+    return answer as SparkApplication;
   }
 
   sendJob(setup: SparkJobSetup): void {
@@ -93,23 +111,48 @@ export class DriverLink {
   }
 
   /**
-   * Runs a Spark job, and calls `onReport` for each task that ends. If the callback throws, the job
-   * is cancelled, and the connection ends.
+   * Runs a Spark job, and calls `onReport` for each task that ends. If the job fails or the
+   * callback throws, the connection ends. That cancels all jobs, and the other calls never settle.
    *
    * @throws DriverError, or the error of `whyEnded`.
    */
   async run({ tasks, setup, ...step }: StepRequest, onReport: (report: TaskReport) => void) {
     for (const { input, hosts } of tasks) this.#send({ type: "task", input: encode(input), hosts });
-    this.#send({ type: "step", setup: encode(setup), ...step });
+    const id = this.#stepsSent++;
+    this.#send({ type: "step", id, setup: encode(setup), ...step });
+    await new Promise<void>((resolve, reject) => {
+      this.#steps.set(id, { label: setup.label, onReport, resolve, reject });
+      if (this.#steps.size === 1) void this.#readAnswers();
+    });
+  }
+
+  async #readAnswers(): Promise<void> {
+    let step: AwaitedStep | undefined;
     try {
-      for (let answer = await this.#receive(); answer.type === "report"; ) {
-        onReport(decode<TaskReport>(answer.report));
-        answer = await this.#receive();
+      while (this.#steps.size > 0) {
+        step = undefined;
+        const answer = await this.#receive();
+        if (answer.type === "report") {
+          const report = decode<TaskReport>(answer.report);
+          step = this.#stepOf(report);
+          // A speculative attempt may report after the end of its step.
+          step?.onReport(report);
+          continue;
+        }
+        step = this.#steps.get(answer.id ?? -1);
+        if (answer.type === "failed") throw new DriverError(answer.error);
+        this.#steps.delete(answer.id!);
+        step!.resolve();
       }
     } catch (error) {
       this.end();
-      throw error;
+      for (const { reject } of step === undefined ? this.#steps.values() : [step]) reject(error);
     }
+  }
+
+  #stepOf({ sparkTask }: TaskReport): AwaitedStep | undefined {
+    const key = labelKey(sparkTask.label);
+    return [...this.#steps.values()].find(({ label }) => labelKey(label) === key);
   }
 
   end(): void {
@@ -122,14 +165,11 @@ export class DriverLink {
   }
 
   async #receive(): Promise<Answer> {
-    let answer: Answer;
     try {
       // Parsing fails at the end of the stream, and if a dying driver has sent half a line.
-      answer = JSON.parse((await this.#lines.next()).value);
+      return JSON.parse((await this.#lines.next()).value);
     } catch {
       throw await this.#whyEnded();
     }
-    if (answer.type === "failed") throw new DriverError(answer.error);
-    return answer;
   }
 }

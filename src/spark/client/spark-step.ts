@@ -1,5 +1,5 @@
 /**
- * Runs one step (one MapReduce of a pipeline) on Spark. One Spark job samples the input, if the
+ * Runs one step (one MapReduce) on Spark. One Spark job samples the input, if the
  * step needs that, and another runs the map and reduce tasks. Each task ends with a report, which
  * is handled as soon as it arrives.
  *
@@ -25,6 +25,7 @@ import { shownWarnings } from "../../engine/plan/report/input-warnings.ts";
 import { stepOutputOf } from "../../engine/plan/step-output.ts";
 import type { JobFailure } from "../../engine/scheduler/state.ts";
 import { type MapTaskSpec, type ReduceResult, taskSpec } from "../../engine/task/task-spec.ts";
+import type { TaskFile } from "../../files/commit/part/written.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
 import { stepRunPath } from "../../files/commit/step-runs.ts";
 import type { RemoteRun } from "../../local/remote-engine.ts";
@@ -72,6 +73,8 @@ export class SparkStep {
   readonly #attempts: StepAttempts;
   readonly #progress: SparkStepProgress;
   readonly #runs: RunRegion[] = [];
+  /** The files of the first reports, by task. */
+  readonly #files = { map: [] as (readonly TaskFile[])[], reduce: [] as (readonly TaskFile[])[] };
   readonly #partitions: { readonly records: number[]; readonly bytes: number[] };
   readonly #counters: Counters[] = [];
   readonly #inputWarnings = new Set<string>();
@@ -79,22 +82,20 @@ export class SparkStep {
   #skipped: number;
 
   constructor(run: SparkRun, plan: StepPlan) {
-    const { label, partitions, previous, skippedMax, skipped, runs } = plan;
+    const { label, work, partitions, previous, skippedMax, skipped, runs } = plan;
     this.#run = run;
     this.#plan = plan;
     this.#attempts = new StepAttempts({ ...run, plan });
     this.#progress = new SparkStepProgress(plan, this.#attempts);
     const zeros = () => new Array<number>(partitions).fill(0);
     this.#partitions = { records: zeros(), bytes: zeros() };
-    const facts = { label, partitions, previous, skippedMax, skipped, runs };
+    const facts = { label, work, partitions, previous, skippedMax, skipped, runs };
     this.#setup = { ...facts, boundaries: undefined, output: stepOutputOf(plan) };
     this.#skipped = skipped;
   }
 
   received(message: StatusMessage): void {
-    const { label, sparkId } = message.sparkTask;
-    if (label.step !== this.#plan.label.step || label.iteration !== this.#plan.label.iteration)
-      return;
+    const { sparkId } = message.sparkTask;
     if (message.type === "note") return this.#attempts.noted(message.sparkTask, message.note);
     const attempt = this.#attempts.running.get(sparkId);
     if (attempt !== undefined) attempt.progress = message.progress;
@@ -128,12 +129,14 @@ export class SparkStep {
     // A plan with `runs` only copies the last iteration's results to part files. It calls no
     // function of the job, so its counters are dropped.
     const counters = sumCounters(runs === undefined ? this.#counters : []);
-    return { runs: this.#runs, counters, skipped: this.#skipped };
+    const files = [...this.#files.map, ...this.#files.reduce].flatMap((ofTask) => ofTask ?? []);
+    return { runs: this.#runs, files, counters, skipped: this.#skipped };
   }
 
   async #runTasks(): Promise<void> {
     const { link, bundle } = this.#run;
-    const { label, windows, partitions, inputBytes } = this.#plan;
+    const { label, splits, windows, partitions, inputBytes } = this.#plan;
+    if (splits.length + partitions === 0) return;
     const iteration = label.iteration > 1 ? `, iteration ${label.iteration}` : "";
     const name = `${bundle.entryName}, step ${label.step + 1}${iteration}`;
     const run = (request: Omit<StepRequest, "setup">) =>
@@ -193,7 +196,8 @@ export class SparkStep {
     if (completed.has(task)) return;
     completed.add(task);
     if (leftRunning.length > 0) this.#run.warn(leftRunningWarning(phase, leftRunning));
-    const warnings = result.kind === "map" ? result.warnings : [];
+    const { warnings, files } = result;
+    if (files !== undefined) this.#files[phase][task] = files;
     for (const warning of shownWarnings(warnings, this.#inputWarnings)) this.#run.warn(warning);
     const skipped = report.skip.length + result.skipped;
     this.#progress.succeeded(end, skipped);
@@ -254,7 +258,15 @@ export class SparkStep {
     const fileName = `map-${task}-${attempt}`;
     const skipsLeft = Math.max(0, skippedMax - skipped - skip.length);
     return taskSpec(
-      { step: label.step, settings: settingsIn(options), previous, partitions, boundaries, run },
+      {
+        step: label.step,
+        work: this.#plan.work,
+        settings: settingsIn(options),
+        previous,
+        partitions,
+        boundaries,
+        run,
+      },
       { task, attempt, directory: workDirectory, fileName, skip, skipsLeft },
       { kind: "map", split: splits[task]! },
     );

@@ -19,7 +19,12 @@ import { describeUncaught, lateEmitError } from "../../engine/plan/report/failur
 import { sampleBoundaries } from "../../engine/plan/sample-boundaries.ts";
 import { sharedPathOf, uploadOf } from "../../engine/plan/step-output.ts";
 import type { SlotAnswer } from "../../engine/slot/slot-message.ts";
-import { type AnyTaskSpec, type TaskWork, taskSpec } from "../../engine/task/task-spec.ts";
+import {
+  type AnyTaskSpec,
+  type TaskWork,
+  taskSpec,
+  WRITES_FILES,
+} from "../../engine/task/task-spec.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
 import {
   type AttemptNote,
@@ -137,7 +142,7 @@ export class RunningTask {
     for (; ; this.#tries++, fetchMs = 0) {
       if (this.#tries > 0) this.#note({ type: "started", atMs: performance.now() });
       const spec = this.#spec(input ?? this.#reduceWork(regions));
-      if (spec.kind === "reduce") this.#unfinished = spec.outputPath;
+      if (spec.kind === "reduce" && spec.output !== "files") this.#unfinished = spec.outputPath;
       const ran = await this.#job.slot.run(spec);
       const metrics = { ...ran.metrics, fetchMs: ran.metrics.fetchMs + fetchMs };
       const answer = { ...ran, metrics };
@@ -172,7 +177,7 @@ export class RunningTask {
     if (lateEmits > 0) return jobError(lateEmitError(lateEmits));
     this.#unfinished = undefined;
     const sendingMs = performance.now();
-    if (result.kind === "map") {
+    if (result.kind === "map" && this.#step.partitions > 0) {
       for (const piece of piecesOf(this.#sparkTask.task, result.output)) await send(piece);
     }
     const atMs = performance.now();
@@ -227,6 +232,8 @@ export class RunningTask {
 
   #reduceWork(regions: readonly RunRegion[]): TaskWork {
     const { output, runs } = this.#step;
+    if (output.kind === "files")
+      return { kind: "reduce", regions, passThrough: false, ...WRITES_FILES };
     const file = { task: this.#sparkTask.task, attempt: this.#fileNumber };
     const upload = uploadOf(output, file);
     const ownPath = join(this.#directory, `attempt-${this.#ref.attempt}.output`);
@@ -241,10 +248,11 @@ export class RunningTask {
     const { task, attempt } = this.#ref;
     const { skipsLeft } = this.#failures;
     return taskSpec(
-      { step: label.step, settings, previous, partitions, boundaries, run },
+      { step: label.step, work: this.#step.work, settings, previous, partitions, boundaries, run },
       {
         task,
         attempt,
+        fileNumber: this.#fileNumber,
         directory: this.#directory,
         fileName: `attempt-${attempt}`,
         skip,
@@ -264,7 +272,7 @@ export class RunningTask {
   }
 
   /**
-   * The number in the name of the attempt's output file. It is based on Spark's task attempt id,
+   * The number in the names of the attempt's output files. It is based on Spark's task attempt id,
    * which is unique; Spark's attempt numbers restart after a fetch failure.
    */
   get #fileNumber(): number {

@@ -3,7 +3,7 @@
 Spark starts the tasks, runs lost ones again, and carries the sorted map output in pieces to the
 reduce tasks. `src/spark/client/driver-link.ts` describes the messages.
 
-What always holds: when the connection to the client ends, the running step is cancelled.
+What always holds: when the connection to the client ends, the running steps are cancelled.
 """
 
 import contextlib
@@ -18,7 +18,7 @@ import time
 import uuid
 
 from py4j.protocol import Py4JJavaError
-from pyspark import RDD, SparkConf, SparkContext
+from pyspark import RDD, InheritableThread, SparkConf, SparkContext
 from pyspark.serializers import UTF8Deserializer
 
 from . import runtime, tasks
@@ -63,7 +63,7 @@ class Driver:
         self._reports = None
         self._job = None
         self._inputs = []
-        self._steps = 0
+        self._steps = []
         self._has_large_shuffle = False
         self.context = None
 
@@ -73,25 +73,36 @@ class Driver:
         handlers = {
             "start": self._start,
             "job": self._keep_job,
-            "task": self._inputs.append,
-            "step": self._run_step,
+            "task": lambda task: self._inputs.append(task),
+            "step": self._start_step,
         }
         try:
             for request in iter(self._requests.get, None):
                 if self._has_ended.is_set():
                     break
-                try:
-                    handlers[request["type"]](request)
-                except Exception as error:
-                    if not _is_jvm_alive():
-                        break
-                    self._send({"type": "failed", "error": _text_of(error)[:ERROR_CHARS_MAX]})
+                self._handle(handlers[request["type"]], request)
         finally:
+            # `_read` then cancels the steps.
+            with contextlib.suppress(OSError):
+                self._connection.shutdown(socket.SHUT_RD)
+            for step in self._steps:
+                step.join()
             self._is_served.set()
             # `close` alone waits for the thread that reads.
             with contextlib.suppress(OSError):
                 self._connection.shutdown(socket.SHUT_RDWR)
             self._connection.close()
+
+    def _handle(self, handler, request):
+        try:
+            handler(request)
+        except Exception as error:
+            if not _is_jvm_alive():
+                self._has_ended.set()
+                self._requests.put(None)
+                return
+            text = _text_of(error)[:ERROR_CHARS_MAX]
+            self._send({"type": "failed", "id": request.get("id"), "error": text})
 
     def stop_spark(self):
         """Ends the application. Call it only before this process exits."""
@@ -170,33 +181,39 @@ class Driver:
     def _keep_job(self, request):
         self._job = self.context.broadcast(request["setup"].encode())
 
+    def _start_step(self, request):
+        """Spark runs the jobs of different threads at the same time."""
+        request["inputs"], self._inputs = self._inputs, []
+        thread = InheritableThread(self._handle, args=(self._run_step, request), daemon=True)
+        thread.start()
+        self._steps = [step for step in self._steps if step.is_alive()] + [thread]
+
     def _run_step(self, request):
         context = self.context
         # Spark removes shuffle files only after the JVM has garbage-collected the shuffle's
         # objects, and it forces a collection only every half hour. A long pipeline would fill the
         # disks.
         if self._has_large_shuffle:
+            self._has_large_shuffle = False
             gc.collect()
             context._jvm.System.gc()
-        self._steps += 1
         setup = context.broadcast(request["setup"].encode())
-        step_id = "%s-%d" % (self._id, self._steps)
+        step_id = "%s-%d" % (self._id, request["id"])
         step = tasks.Step(self._id, self._job, step_id, setup, self._nodes, self._reports)
-        maps, reduces = len(self._inputs), request["reduces"]
+        maps, reduces = len(request["inputs"]), request["reduces"]
         if maps == 0:
             stage = context.parallelize([], reduces)
         else:
-            stage = _map_inputs(context, self._inputs).mapPartitionsWithIndex(step.map)
-            self._inputs.clear()
+            stage = _map_inputs(context, request["inputs"]).mapPartitionsWithIndex(step.map)
         if maps > 0 and reduces > 0:
             stage = stage.partitionBy(reduces, int)
         if reduces > 0:
             stage = stage.mapPartitionsWithIndex(step.reduce)
         with _job_group(context, self._id, request["name"]):
             stage.collect()
-        self._send({"type": "done"})
+        self._has_large_shuffle |= request["isLarge"]
+        self._send({"type": "done", "id": request["id"]})
         setup.unpersist()
-        self._has_large_shuffle = request["isLarge"]
 
 
 def _map_inputs(context, inputs):

@@ -6,11 +6,19 @@
 
 // Datasets
 
+export type { CsvStyle } from "./api/csv-style.ts";
 export type { AnyDataset, Dataset, Groups, Scope, Side } from "./api/dataset/dataset.ts";
 export type { By, FieldOf, Key, KeyPart, Order } from "./api/dataset/fields.ts";
 export { type FromOptions, from, resource, withParams } from "./api/dataset/from.ts";
 export type { Measure, Measures } from "./api/dataset/measures.ts";
-export { type Output, outputs, type WriteOptions } from "./api/dataset/write.ts";
+export { outputs } from "./api/dataset/write.ts";
+export type {
+  Output,
+  OutputColumnKind,
+  OutputColumnType,
+  WriteFormat,
+  WriteOptions,
+} from "./api/dataset/write-options.ts";
 
 // Jobs
 
@@ -168,7 +176,6 @@ export type {
 export {
   type CsvColumns,
   type CsvRows,
-  type CsvStyle,
   csvOutput,
 } from "./formats/csv/write/csv-output.ts";
 export { type BytesOutputOptions, bytesOutput } from "./formats/fixed-records/bytes-output.ts";

@@ -68,6 +68,8 @@ export interface OutputFormat<K, V> {
    * `.csv`. By default it is a folder, whatever its name.
    */
   readonly isFile?: boolean;
+  /** The ending of parts with `partEndings`, such as "csv"; "bin" by default. */
+  readonly ending?: string;
   /** Loads what the format needs. It is awaited before `formatter` is called. */
   load?(): Promise<void>;
   /** Joins the files of parts into one. By default, their records follow each other in `frame`. */
@@ -138,11 +140,12 @@ export interface BuiltinOutput<K, V> extends OutputFormat<K, V> {
 
 /** Makes a built-in format callable; see `BuiltinOutput`. */
 export function builtinOutput<K, V>(format: OutputFormat<K, V>): BuiltinOutput<K, V> {
-  const { name, compression, frame, isFile, sink, load, join } = format;
+  const { name, compression, frame, isFile, ending, sink, load, join } = format;
   const callable = Object.assign((): OutputFormat<K, V> => format, {
     compression,
     ...(frame !== undefined && { frame }),
     ...(isFile !== undefined && { isFile }),
+    ...(ending !== undefined && { ending }),
     ...(sink !== undefined && { sink }),
     ...(load !== undefined && { load }),
     ...(join !== undefined && { join }),

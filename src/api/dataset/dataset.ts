@@ -9,7 +9,7 @@ import type { Context } from "../context.ts";
 import type { OutputFormat } from "../output.ts";
 import type { By, FieldOf, Flat, Key, KeyPart, Order, SameKey, ValueOf } from "./fields.ts";
 import type { Measure, Measures, Results } from "./measures.ts";
-import type { Output, WriteOptions } from "./write.ts";
+import type { Output, WriteOptions } from "./write-options.ts";
 
 /** The second argument of your functions: `count`, and what `using` has named. */
 export type Scope<Used> = Pick<Context, "count"> & Used;

@@ -9,7 +9,7 @@ import { checkFunction, wrongArgument } from "./arguments.ts";
 import type { AnyDataset, Dataset, Side } from "./dataset.ts";
 import { datasetOf, siteOf } from "./methods.ts";
 import type { SideNode } from "./nodes.ts";
-import type { Output } from "./write.ts";
+import type { Output } from "./write-options.ts";
 
 /** The options of `from`. */
 export interface FromOptions {

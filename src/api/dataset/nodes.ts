@@ -8,7 +8,7 @@ import type { CallSettings } from "../calls.ts";
 import type { InputFormat } from "../input.ts";
 import type { OutputSink } from "../output.ts";
 import type { Schema } from "../params.ts";
-import type { WriteOptions } from "./write.ts";
+import type { WriteOptions } from "./write-options.ts";
 
 export type UserFunction = (...args: unknown[]) => unknown;
 /** A field's name, or a function of the record. */

@@ -2,27 +2,30 @@
 
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import { CSV_STYLE, csvDialect } from "../csv-style.ts";
 import { rememberDefinition } from "../defined-in.ts";
-import { checkNames, oneOf } from "../format-options.ts";
+import { checkNames, flag, oneOf } from "../format-options.ts";
 import type { OutputFormat } from "../output.ts";
 import { checkFields, nodeOf, wrongArgument } from "./arguments.ts";
 import type { AnyDataset } from "./dataset.ts";
-import type { FieldOf, KeyPart } from "./fields.ts";
 import type { DatasetNode, OutputNode, Written } from "./nodes.ts";
+import type { Output, OutputColumnKind, WriteOptions } from "./write-options.ts";
 
 const FORMATS = ["csv", "tsv", "ndjson", "json", "parquet", "text"] as const;
-
-/** The options of a dataset's `write`. */
-export interface WriteOptions<T> {
-  readonly format: "csv" | "tsv" | "ndjson" | "json" | "parquet" | "text";
-  /** Folders such as `day=2026-01-31/`, as Hive, Spark and DuckDB read them. */
-  readonly partitionBy?: readonly FieldOf<T, KeyPart>[];
-}
-
-/** What a run writes. A module exports this by default, or a dataset. */
-export interface Output {
-  readonly kind: "output";
-}
+const KINDS: readonly OutputColumnKind[] = [
+  "string",
+  "int",
+  "int32",
+  "bigint",
+  "number",
+  "float",
+  "float32",
+  "boolean",
+  "date",
+  "day",
+  "bytes",
+  "json",
+];
 
 /** Checks the argument of `write`. @throws SheafError `JOB_INVALID`. */
 export function writtenOf(given: unknown): Written {
@@ -31,7 +34,7 @@ export function writtenOf(given: unknown): Written {
   const wanted = 'options such as { format: "csv" }, or a sinkOutput()';
   if (formatter !== undefined) throw jobInvalid(`write() takes ${wanted}, not ${name}.`);
   if (typeof given !== "object" || given === null) throw wrongArgument("write()", wanted, given);
-  checkNames("write()", given, ["format", "partitionBy"]);
+  checkNames("write()", given, ["format", "partitionBy", "columns", ...CSV_STYLE]);
   const options = given as WriteOptions<Record<string, string>>;
   oneOf("write()", "format", options.format ?? "", FORMATS);
   const { partitionBy = [] } = options;
@@ -39,7 +42,42 @@ export function writtenOf(given: unknown): Written {
     throw wrongArgument("partitionBy", 'a list of fields, such as ["day"]', partitionBy);
   }
   if (partitionBy.length > 0) checkFields("partitionBy", partitionBy);
+  if (new Set(partitionBy).size < partitionBy.length) {
+    throw wrongArgument("partitionBy", "each field once", partitionBy);
+  }
+  checkFormatOptions(options);
   return { ...options };
+}
+
+function checkFormatOptions(options: WriteOptions<Record<string, string>>): void {
+  const { format, columns } = options;
+  const isCsv = format === "csv" || format === "tsv";
+  const own: readonly string[] = isCsv ? CSV_STYLE : format === "parquet" ? ["columns"] : ["gzip"];
+  for (const name of ["columns", ...CSV_STYLE] as const) {
+    if (options[name] === undefined || own.includes(name)) continue;
+    const advice =
+      name === "columns" ? " It states the types of Parquet; select() picks fields." : "";
+    throw jobInvalid(`write() cannot take "${name}" with the format "${format}".${advice}`);
+  }
+  csvDialect("write()", options);
+  flag("write()", "gzip", options.gzip);
+  if (columns === undefined) return;
+  if (typeof columns !== "object" || columns === null || Array.isArray(columns)) {
+    throw wrongArgument("columns", 'types by field, such as { price: "float" }', columns);
+  }
+  for (const [name, type] of Object.entries(columns)) checkType(name, type);
+}
+
+function checkType(name: string, type: unknown): void {
+  const inner = typeof type === "object" && type !== null ? Object.values(type) : [];
+  if (Array.isArray(type) ? inner.length === 1 : inner.length > 0) {
+    for (const each of inner) checkType(name, each);
+  } else if (!KINDS.some((kind) => type === kind || type === `${kind}?`)) {
+    throw jobInvalid(
+      `write() cannot write the column ${show(name)} as ${show(type)}. Types are ` +
+        `${KINDS.map((kind) => `"${kind}"`).join(", ")}, a list as ["int"], and an object as { x: "int" }.`,
+    );
+  }
 }
 
 /** A name that is the same folder in every store, and that no reader takes for a hidden one. */

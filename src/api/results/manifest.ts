@@ -87,11 +87,29 @@ export function parseManifest(text: string): Manifest | undefined {
 }
 
 /**
- * The name of a part. It cannot name a file outside the output folder. On S3 it holds the id of the
- * run, because parts of two runs may be there at once, and only the manifest says which ones are
- * the output.
+ * The name of a part, with its folders in the output. It cannot name a file outside the output. On
+ * S3 it holds the id of the run, because parts of two runs may be there at once, and only the
+ * manifest says which ones are the output.
  */
-export const PART_NAME = /^part-\d{5,}(?:-([0-9a-f]{16}))?(?:\.gz)?$/;
+export const PART_NAME =
+  /^(?:[^/\\:.][^/\\:]*\/)*part-\d{5,}(?:-([0-9a-f]{16}))?(?:\.[a-z0-9]+)?(?:\.gz)?$/;
+
+/** A part with the ending of its format, in no other folders than those of partitions. */
+const TABLE_PART = /^(?:[^/=]+=[^/]*\/)*part-[^/.]+\.(?!gz$)[^/]+$/;
+
+/**
+ * Whether the output is a folder that other tools open by its path. polars reads every file in a
+ * folder that is not empty, whatever its name. So once such an output is published, its manifest,
+ * bad records and logs move to the folder beside it, and its `_SUCCESS` is empty.
+ */
+export function belongsBeside({ parts }: Manifest): boolean {
+  return parts.length > 0 && parts.every(({ name }) => TABLE_PART.test(name));
+}
+
+/** The names in the output's own folder that are parts, or hold parts. */
+export function topNames(manifest: Manifest | undefined): Set<string> {
+  return new Set(manifest?.parts.map(({ name }) => name.split("/")[0]!));
+}
 
 /** The id of the run that wrote a part; undefined if the name holds none. */
 export function runOfPart(name: string): string | undefined {

@@ -255,7 +255,7 @@ export interface JobResult {
    */
   readonly output: string;
   /**
-   * If the output is one file, the folder beside it with the manifest, `_bad/` and `_logs/`. Absent
+   * If the output is one file or a dataset's folder, the folder beside it with the manifest, `_bad/` and `_logs/`. Absent
    * otherwise: then all of them are in `output`.
    */
   readonly folder?: string;

@@ -14,6 +14,7 @@ import { folderBeside } from "../../files/commit/one-file/folder-beside.ts";
 import {
   STANDARD_STREAM,
   showSideFiles,
+  streamFileName,
   writeToStandardOutput,
 } from "../../files/commit/one-file/standard-output.ts";
 
@@ -21,9 +22,12 @@ import {
  * Returns a path in the working directory. The name begins with a dot, so jobs do not read the file
  * as input.
  */
-export function fileForStream(cwd: string, format: OutputFormat<unknown, unknown>): string {
+export function fileForStream(
+  cwd: string,
+  format: Pick<OutputFormat<unknown, unknown>, "compression">,
+): string {
   const ending = format.compression === "gzip" ? ".gz" : "";
-  return resolve(cwd, `.sheaf-output-${randomUUID()}${ending}`);
+  return resolve(cwd, streamFileName(randomUUID()) + ending);
 }
 
 /**

@@ -5,11 +5,12 @@
  */
 
 import { join } from "node:path";
-import type { Manifest } from "../../api/results/manifest.ts";
+import { belongsBeside, type Manifest, PART_NAME } from "../../api/results/manifest.ts";
 import type { Part } from "../../api/results/report.ts";
 import { assert } from "../../base/assert.ts";
-import type { OutputCommitterOptions } from "./output-committer.ts";
-import { attemptPartName, partName } from "./part/part-name.ts";
+import { folderBeside } from "./one-file/folder-beside.ts";
+import type { AdoptedPart, OutputCommitterOptions } from "./output-committer.ts";
+import { attemptPartName, partEnding, partStem } from "./part/part-name.ts";
 import type { PartUpload, WrittenPart } from "./part/written.ts";
 import { type AttemptSideFiles, type SideFileLabel, SideFiles } from "./side-files.ts";
 
@@ -19,14 +20,16 @@ interface Winner {
   readonly upload: PartUpload | undefined;
 }
 
-type BaseOptions = Pick<OutputCommitterOptions, "compression" | "file">;
+type BaseOptions = Pick<OutputCommitterOptions, "compression" | "ending" | "file">;
 
 /** `OutputCommitter` describes the public members. */
 export abstract class BaseCommitter {
   readonly output: string;
-  readonly folderBeside: string | undefined;
+  folderBeside: string | undefined;
   /** By partition. */
   protected readonly winners = new Map<number, Winner>();
+  /** Where the adopted parts of one file are, by name. They are joined from there. */
+  readonly #sources = new Map<string, string>();
   readonly #options: BaseOptions;
   #prepared: { readonly partsFolder: string; readonly sideFiles: SideFiles } | undefined;
 
@@ -68,11 +71,41 @@ export abstract class BaseCommitter {
     return winner ?? part;
   }
 
+  async adoptParts(parts: readonly AdoptedPart[]): Promise<void> {
+    const counts = new Map<string, number>();
+    const moves = parts.map(({ path, folder, ending, records, bytes, crc32 }, index): PartMove => {
+      const number = counts.get(folder) ?? 0;
+      counts.set(folder, number + 1);
+      const name = `${folder === "" ? "" : `${folder}/`}${this.partStem(number)}${ending}`;
+      assert(PART_NAME.test(name), "a part stays inside the output");
+      this.winners.set(index, { part: { name, records, bytes, crc32 }, upload: undefined });
+      return { from: path, name, bytes };
+    });
+    if (this.#options.file === undefined) await this.moveParts(moves);
+    else for (const { from, name } of moves) this.#sources.set(name, from);
+  }
+
+  /** Gives adopted parts their names. Another process may have done that for some of them. */
+  protected abstract moveParts(moves: readonly PartMove[]): void | Promise<void>;
+
   /** Keeps the file or the upload of a winner, and discards that of another attempt. */
   protected abstract settle(attempt: SettledAttempt): void;
 
   protected partName(partition: number): string {
-    return partName(partition, this.#options.compression);
+    const { compression, ending } = this.#options;
+    return this.partStem(partition) + partEnding(compression, ending);
+  }
+
+  protected partStem(partition: number): string {
+    return partStem(partition);
+  }
+
+  /** If the published manifest belongs beside the output, calls `move`, which may fail. */
+  protected async settleManifest(manifest: Manifest, move: () => Promise<boolean>): Promise<void> {
+    // The output is complete also with its manifest inside.
+    if (belongsBeside(manifest) && (await move().catch(() => false))) {
+      this.folderBeside = folderBeside(this.output);
+    }
   }
 
   protected get isPrepared(): boolean {
@@ -90,7 +123,9 @@ export abstract class BaseCommitter {
     pathOf: (name: string) => string,
     folder: string,
   ): Promise<Manifest> {
-    const parts = manifest.parts.map((part) => ({ ...part, path: pathOf(part.name) }));
+    const parts = manifest.parts.map((part) => {
+      return { ...part, path: this.#sources.get(part.name) ?? pathOf(part.name) };
+    });
     const file = await this.#options.file?.join(parts, folder);
     return file === undefined ? manifest : { ...manifest, file };
   }
@@ -103,6 +138,13 @@ export abstract class BaseCommitter {
   protected assertListsAllParts({ parts }: Manifest): void {
     assert(parts.length === this.winners.size, "the manifest lists every committed part");
   }
+}
+
+/** An adopted part: its path or URL, and its name in the output. */
+export interface PartMove {
+  readonly from: string;
+  readonly name: string;
+  readonly bytes: number;
 }
 
 export interface SettledAttempt {

@@ -27,5 +27,11 @@ export async function openCommitter(options: OpenOptions): Promise<OutputCommitt
   const writer = writerOf(await storeOf(output), output);
   if (join === undefined) return writer.committer(rest);
   const file = writer.outputFile(output, { overwrite, join });
-  return writer.committer({ ...rest, output: folderBeside(file.output), overwrite: true, file });
+  return writer.committer({
+    ...rest,
+    ending: undefined,
+    output: folderBeside(file.output),
+    overwrite: true,
+    file,
+  });
 }

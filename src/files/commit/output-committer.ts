@@ -22,17 +22,32 @@ export interface OutputCommitterOptions {
   /** Unique among the jobs that write to this output: 16 hexadecimal digits. */
   readonly jobId: string;
   readonly compression: "none" | "gzip";
+  /** The ending of the parts of `commitTask`, such as "csv"; by default they have none. */
+  readonly ending?: string | undefined;
   /** The user's current folder; by default `process.cwd()`. */
   readonly cwd?: string;
   /** The file into which the parts are joined; `output` is then the folder beside it. */
   readonly file?: OutputFile | undefined;
 }
 
-/** Call `check`, `prepare`, `commitTask` for each part, and then `commitJob` or `abort`. */
+/** A complete part that a task has written to a location of `stepRuns`. */
+export interface AdoptedPart extends Omit<Part, "name"> {
+  /** Its path or URL. In a remote store, an empty part is not there. */
+  readonly path: string;
+  /** Its folder in the output, such as `hits/day=2026-01-31`; empty for the output itself. */
+  readonly folder: string;
+  /** What follows the number in its name, such as `.csv.gz`. */
+  readonly ending: string;
+}
+
+/**
+ * Call `check`, `prepare`, `commitTask` for each part or `adoptParts` for all, and then `commitJob`
+ * or `abort`.
+ */
 export interface OutputCommitter {
   /** The output as messages show it: the real path of the folder or file, or the URL. */
   readonly output: string;
-  /** If the output is one file, the folder beside it that holds the manifest. */
+  /** Set if a folder beside the output holds the manifest. Read it after the publication. */
   readonly folderBeside?: string | undefined;
   /** The parts that are committed, by partition. */
   readonly parts: Part[];
@@ -90,6 +105,11 @@ export interface OutputCommitter {
    * is removed, and the winner's part is returned.
    */
   commitTask(partition: number, attempt: number, written: WrittenPart): Part;
+  /**
+   * Commits all parts at once, and numbers those of each folder in their order. A process that
+   * takes over may call it again with the same parts.
+   */
+  adoptParts(parts: readonly AdoptedPart[]): Promise<void>;
   /**
    * Publishes the output. If it throws, the output is as it was before the job.
    *

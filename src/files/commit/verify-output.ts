@@ -13,7 +13,9 @@ import {
 import { crc32Text } from "../../base/bytes/checksum.ts";
 import { messageOf, SheafError, systemCodeOf } from "../../base/error.ts";
 import { INPUT_BLOCK_BYTES } from "../../base/limits.ts";
+import { withSlashes } from "../../base/paths/slashes.ts";
 import { exactSizeInWords } from "../../base/wording/size.ts";
+import { manifestFolderOf } from "../stores/disk/manifest-beside.ts";
 import { unpublishedFolders } from "../stores/disk/output-staging.ts";
 import { folderBeside } from "./one-file/folder-beside.ts";
 import type { SizeAndChecksum } from "./part/part-writer.ts";
@@ -25,7 +27,7 @@ import type { SizeAndChecksum } from "./part/part-writer.ts";
  *   `INPUT_UNREADABLE`; `INPUT_CORRUPT` if the file is not a manifest of Sheaf.
  */
 export function readManifest(folder: string): Manifest {
-  const path = join(folder, SUCCESS_FILE);
+  const path = join(manifestFolderOf(folder), SUCCESS_FILE);
   let text: string;
   try {
     text = readFileSync(path, "utf8");
@@ -42,6 +44,13 @@ export function readManifest(folder: string): Manifest {
   }
   const manifest = parseManifest(text);
   if (manifest !== undefined) return manifest;
+  if (text === "") {
+    throw new SheafError(
+      "INPUT_CORRUPT",
+      `Cannot read ${path}: it is empty, and no manifest is in ${folderBeside(folder)}. Another tool ` +
+        "wrote the output, or it was moved without that folder, or a power failure damaged it.",
+    );
+  }
   throw new SheafError(
     "INPUT_CORRUPT",
     `Cannot read ${path}: it is not a manifest of Sheaf, or a power failure damaged it.`,
@@ -70,7 +79,8 @@ export function verifyOutput(folder: string): CheckedOutput {
     if (problem !== undefined) problems.push(`${part.name} ${problem}.`);
   }
   const known = new Set(manifest.parts.map((part) => part.name));
-  for (const name of readdirSync(folder).sort()) {
+  for (const path of readdirSync(folder, { recursive: true, encoding: "utf8" }).sort()) {
+    const name = withSlashes(path);
     if (PART_NAME.test(name) && !known.has(name)) problems.push(`${name} is not in the manifest.`);
   }
   return { manifest, problems };

@@ -7,11 +7,15 @@ import {
   type BuiltinOutput,
   builtinOutput,
   checkFieldOptions,
+  type FileFrame,
   gzipOption,
 } from "../../api/output.ts";
 import { documentText, type NdjsonOutputOptions } from "./ndjson-output.ts";
 
 const NAME = "jsonOutput()";
+
+/** Makes an array of records that each begin with a line break, and a comma after the first. */
+export const JSON_FRAME: FileFrame = { head: "[", between: ",", tail: "\n]\n" };
 
 /**
  * Writes all records as one JSON array, with the documents that `ndjsonOutput()` writes:
@@ -46,7 +50,8 @@ export function jsonOutput<K, V>(options: NdjsonOutputOptions<K, V> = {}): Built
   return builtinOutput({
     name: NAME,
     compression: gzipOption(NAME, options),
-    frame: { head: "[", between: ",", tail: "\n]\n" },
+    frame: JSON_FRAME,
+    ending: "json",
     isFile: true,
     formatter({ key, value }) {
       const textOf = documentText(options);

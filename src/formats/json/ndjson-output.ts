@@ -14,6 +14,9 @@ import {
 const NAME = "ndjsonOutput()";
 const LINE_FEED = 10;
 
+/** The ending of parts, as in Spark. In a folder, DuckDB finds NDJSON by no other. */
+export const NDJSON_ENDING = "json";
+
 /** Options of `ndjsonOutput`: which fields to write, or a function that returns the document. */
 export type NdjsonOutputOptions<K, V> = NdjsonFields | NdjsonRecord<K, V>;
 
@@ -66,6 +69,7 @@ export function ndjsonOutput<K, V>(options: NdjsonOutputOptions<K, V> = {}): Bui
   return builtinOutput({
     name: NAME,
     compression: gzipOption(NAME, options),
+    ending: NDJSON_ENDING,
     formatter({ key, value }) {
       const textOf = documentText(options);
       return {

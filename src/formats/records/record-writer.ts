@@ -1,10 +1,18 @@
 /**
  * Writes the records of one task to parts of a dataset's output, in the format of its destination.
+ * One part is open at a time, so the memory does not grow with the number of partitions.
  */
 
-import { jsonText } from "../../api/json/json-text.ts";
+import { assert } from "../../base/assert.ts";
+import { frameBytes } from "../../files/commit/part/file-frame.ts";
 import { PartWriter } from "../../files/commit/part/part-writer.ts";
-import type { Destination } from "./destination.ts";
+import { type Destination, OUTPUT_FILES_MAX, tooManyFiles } from "./destination.ts";
+import { hasSizedHead, SIZE_DIGITS } from "./join-records.ts";
+import { PartitionFolders } from "./partition-folder.ts";
+import type { PartEncoder, RecordEncoder } from "./record-encoder.ts";
+import { rowOf } from "./record-values.ts";
+import { AllShapes, nothingLeft } from "./shapes.ts";
+import { csvEncoder, jsonEncoder, ndjsonEncoder, textEncoder } from "./text-encoders.ts";
 
 /** A part that is being written. */
 export interface OpenPart {
@@ -30,18 +38,110 @@ export interface RecordWriter {
   discard(): void;
 }
 
-export async function openRecordWriter({ openPart }: RecordWriterOptions): Promise<RecordWriter> {
-  const file = openPart();
-  const part = new PartWriter(file.path, "none");
-  let records = 0;
-  return {
-    check: (record) => void jsonText(record),
-    write(record) {
-      part.writer.writeText(`${jsonText(record)}\n`);
-      part.flushIfLarge();
-      records++;
-    },
-    finish: () => file.complete({ records, ...part.finish() }),
-    discard: () => part.discard(),
-  };
+/** @throws SheafError `JOB_INVALID` if the records together have no schema in this format. */
+export async function openRecordWriter(options: RecordWriterOptions): Promise<RecordWriter> {
+  const { destination } = options;
+  const shapes = new AllShapes(destination, options.shapes);
+  const encoder = await encoderOf(destination, shapes, destination.partitionBy);
+  // A part without records has no folder, so it has the columns of folders itself.
+  const whole =
+    destination.partitionBy.length === 0 ? encoder : await encoderOf(destination, shapes, []);
+  return new PartsWriter(options, encoder, whole);
+}
+
+async function encoderOf(
+  { format, style = {} }: Destination,
+  shapes: AllShapes,
+  without: readonly string[],
+): Promise<RecordEncoder<unknown>> {
+  assert(format !== "sink" && format !== "records", "a record writer writes a format of files");
+  if (format === "table") return (await import("./terminal-table.ts")).tableEncoder();
+  if (format === "text") return textEncoder(without);
+  if (format === "json") return jsonEncoder(without);
+  if (format === "ndjson" || (format === "piped" && !shapes.isFlat)) return ndjsonEncoder(without);
+  const names = shapes.names().filter((name) => !without.includes(name));
+  if (names.length === 0 && without.length > 0 && shapes.hasFields) throw nothingLeft();
+  if (format !== "parquet") {
+    return csvEncoder(names, format === "tsv" ? { separator: "\t", ...style } : style);
+  }
+  const { parquetEncoder } = await import("../parquet/write/parquet-records.ts");
+  // Readers refuse a file without columns.
+  return parquetEncoder(shapes.columns(names.length === 0 ? ["value"] : names));
+}
+
+interface CurrentPart {
+  readonly file: OpenPart;
+  readonly folder: string;
+  readonly writer: PartWriter;
+  readonly encoder: PartEncoder<unknown>;
+  records: number;
+}
+
+class PartsWriter implements RecordWriter {
+  readonly #options: RecordWriterOptions;
+  readonly #encoder: RecordEncoder<unknown>;
+  readonly #emptyEncoder: RecordEncoder<unknown>;
+  readonly #folders: PartitionFolders | undefined;
+  #part: CurrentPart | undefined;
+  #room: Buffer | undefined;
+  #files = 0;
+
+  constructor(
+    options: RecordWriterOptions,
+    encoder: RecordEncoder<unknown>,
+    emptyEncoder: RecordEncoder<unknown>,
+  ) {
+    const { partitionBy } = options.destination;
+    this.#options = options;
+    this.#encoder = encoder;
+    this.#emptyEncoder = emptyEncoder;
+    this.#folders = partitionBy.length === 0 ? undefined : new PartitionFolders(partitionBy);
+  }
+
+  check(record: unknown): void {
+    this.#folders?.of(rowOf(record));
+    this.#encoder.encode(record);
+  }
+
+  write(record: unknown): void {
+    const folder = this.#folders === undefined ? "" : this.#folders.of(rowOf(record));
+    const encoded = this.#encoder.encode(record);
+    const part = this.#part?.folder === folder ? this.#part : this.#open(folder, this.#encoder);
+    part.encoder.append(part.writer.writer, encoded);
+    part.writer.flushIfLarge();
+    part.records++;
+  }
+
+  finish(): void {
+    if (this.#files === 0) this.#open("", this.#emptyEncoder);
+    this.#complete();
+  }
+
+  discard(): void {
+    this.#part?.writer.discard();
+  }
+
+  #open(folder: string, { frame, open }: RecordEncoder<unknown>): CurrentPart {
+    this.#complete();
+    if (++this.#files > OUTPUT_FILES_MAX) throw tooManyFiles();
+    const { destination, openPart } = this.#options;
+    const compression = destination.style?.gzip === true ? "gzip" : "none";
+    const size = hasSizedHead(destination)
+      ? frameBytes(frame?.head, compression).length
+      : undefined;
+    const prefix = size?.toString().padStart(SIZE_DIGITS, "0");
+    const file = openPart();
+    const writer = new PartWriter(file.path, compression, { ...frame, prefix }, this.#room);
+    this.#room = writer.room;
+    this.#part = { file, folder, writer, encoder: open(), records: 0 };
+    return this.#part;
+  }
+
+  #complete(): void {
+    if (this.#part === undefined) return;
+    const { file, folder, writer, encoder, records } = this.#part;
+    encoder.finish?.(writer.writer);
+    file.complete({ records, folder, ...writer.finish() });
+    this.#part = undefined;
+  }
 }

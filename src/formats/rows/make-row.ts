@@ -17,6 +17,18 @@ export function rowMaker(names: readonly string[]): MakeRow {
   return make ?? ((given) => Object.fromEntries(names.map((name, index) => [name, given[index]])));
 }
 
+/** Returns the function that gives a new list of a row's own values, in the order of the names. */
+export function rowValues(names: readonly string[]): (row: Row) => unknown[] {
+  const values = names.map((name) => {
+    const key = JSON.stringify(name);
+    return name in Object.prototype
+      ? `Object.hasOwn(row, ${key}) ? row[${key}] : undefined`
+      : `row[${key}]`;
+  });
+  const get = compiled<(row: Row) => unknown[]>(["row"], `return [${values.join(", ")}];`);
+  return get ?? ((row) => names.map((name) => (Object.hasOwn(row, name) ? row[name] : undefined)));
+}
+
 /**
  * The values of a column for a range of rows. With `indices`, each row has an index into `values`;
  * without, `values` has one value per row.

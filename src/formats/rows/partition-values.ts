@@ -13,7 +13,7 @@ import { UnreadableContent } from "../../files/input-error.ts";
 import { type ColumnValues, columnIndexes } from "./columns.ts";
 
 /** The name of the folder that holds the rows without a value. */
-const HIVE_NULL = "__HIVE_DEFAULT_PARTITION__";
+export const HIVE_NULL = "__HIVE_DEFAULT_PARTITION__";
 
 /** The texts of columns, by their names, from the outermost folder on; undefined for a null. */
 export type PartitionTexts = ReadonlyMap<string, string | undefined>;

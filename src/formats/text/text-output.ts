@@ -66,6 +66,7 @@ export function textOutput<K, V>(options: TextOutputOptions<K, V> = {}): Builtin
   checkFieldOptions(NAME, options, "line");
   return builtinOutput({
     name: NAME,
+    ending: "txt",
     compression: gzipOption(NAME, options),
     formatter(codecs) {
       if (options.line !== undefined) return customLines(codecs, options.line);

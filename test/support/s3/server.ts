@@ -159,6 +159,7 @@ export class S3Server {
       case "GET":
         return getObject(asked);
       case "PUT": {
+        if ("x-amz-copy-source" in request.headers) return copyObject(asked);
         if (uploadId !== null) {
           const etag = bucket.addPiece(key, uploadId, Number(query.get("partNumber")), body);
           return { headers: { etag } };
@@ -204,6 +205,25 @@ async function sendParts(response: ServerResponse, parts: AsyncGenerator<string>
     response.write(errorXml(error));
   }
   response.end();
+}
+
+/** Copies within one bucket: a whole object, or a range as a piece of an upload. */
+function copyObject({ request: { headers }, bucket, key, query }: Asked): Answer {
+  const source = decodeURIComponent(
+    String(headers["x-amz-copy-source"]).replace(/^\/?[^/]+\//, ""),
+  );
+  const { body } = bucket.get(source);
+  const uploadId = query.get("uploadId");
+  if (uploadId === null)
+    return xml(xmlDocument("CopyObjectResult", tag("ETag", bucket.put(key, body).etag)));
+  const [first, last] = String(headers["x-amz-copy-source-range"]).match(/\d+/g)!.map(Number);
+  const etag = bucket.addPiece(
+    key,
+    uploadId,
+    Number(query.get("partNumber")),
+    body.subarray(first, last! + 1),
+  );
+  return xml(xmlDocument("CopyPartResult", tag("ETag", etag)));
 }
 
 function getObject({ request, bucket, key }: Asked): Answer {

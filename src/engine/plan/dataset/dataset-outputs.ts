@@ -3,13 +3,24 @@
  * commits the parts that tasks have written.
  */
 
-import { renameSync } from "node:fs";
 import type { Written } from "../../../api/dataset/nodes.ts";
-import { joinFramed } from "../../../files/commit/one-file/join-parts.ts";
+import type { WriteFormat } from "../../../api/dataset/write-options.ts";
+import { usage } from "../../../base/error.ts";
 import type { JoinParts } from "../../../files/commit/one-file/output-file.ts";
-import type { OutputCommitter } from "../../../files/commit/output-committer.ts";
+import { streamOf } from "../../../files/commit/one-file/standard-output.ts";
+import type { AdoptedPart, OutputCommitter } from "../../../files/commit/output-committer.ts";
 import type { TaskFile } from "../../../files/commit/part/written.ts";
-import type { Destination, KnownField } from "../../../formats/records/destination.ts";
+import { NDJSON_ENDING } from "../../../formats/json/ndjson-output.ts";
+import { givenTypes } from "../../../formats/records/column-types.ts";
+import {
+  type Destination,
+  type KnownField,
+  OUTPUT_FILES_MAX,
+  tooManyFiles,
+} from "../../../formats/records/destination.ts";
+import { joinRecords } from "../../../formats/records/join-records.ts";
+import { noSuchField, nothingLeft } from "../../../formats/records/shapes.ts";
+import { hasEnding } from "../output-plan.ts";
 
 /** An output as the program states it. */
 export interface StatedOutput {
@@ -23,6 +34,7 @@ export interface StatedOutput {
 /** The output as the run names it. */
 export interface NamedOutput {
   readonly output: string;
+  /** False for a folder, whatever its name. A driver gets it as the client has decided it. */
   readonly oneFile?: boolean | undefined;
   /** Whether a program reads the records, and no format is used. */
   readonly asRecords?: boolean | undefined;
@@ -36,17 +48,132 @@ export interface OutputsPlan {
   readonly compression: "none" | "gzip";
 }
 
+const FORMATS_BY_ENDING = new Map<string, WriteFormat>([
+  ["csv", "csv"],
+  ["tsv", "tsv"],
+  ["ndjson", "ndjson"],
+  ["jsonl", "ndjson"],
+  ["json", "json"],
+  ["parquet", "parquet"],
+  ["txt", "text"],
+]);
+
+/** What the name of an output says. */
+interface Name {
+  readonly output: string;
+  readonly format: WriteFormat | undefined;
+  readonly isGzip: boolean;
+  /** Whether the name, or `oneFile`, asks for a file. */
+  readonly isFile: boolean;
+  /** Whether a folder will not do. */
+  readonly mustBeFile: boolean;
+  readonly stream: ReturnType<typeof streamOf>;
+}
+
 /** @throws SheafError `USAGE` if the name and the program do not fit together. */
 export function planOutputs(stated: readonly StatedOutput[], named: NamedOutput): OutputsPlan {
-  const isOneFile = named.oneFile ?? /^-$|\.(ndjson|jsonl)$/.test(named.output);
-  const destinations = stated.map(({ name, how, fields }): Destination => {
-    const isSink = how !== undefined && "sink" in how;
-    const format = named.asRecords ? "records" : isSink ? "sink" : "ndjson";
-    const partitionBy = (isSink ? undefined : how?.partitionBy) ?? [];
-    return { name, format, isOneFile, partitionBy, fields, needsShapes: false };
+  const name = nameOf(named);
+  const destinations = stated.map((output): Destination => {
+    const plain = { name: output.name, partitionBy: [], fields: output.fields, needsShapes: false };
+    if (named.asRecords === true) return { ...plain, format: "records", isOneFile: false };
+    if (output.name !== "" && name.isFile) {
+      throw usage(
+        `Cannot write ${name.stream ? "standard output" : `the file ${name.output}`}: the program ` +
+          "has outputs with names, and each gets a folder. Name a folder, such as -o results/.",
+      );
+    }
+    const { how } = output;
+    if (how !== undefined && "sink" in how)
+      return { ...plain, format: "sink", isOneFile: name.mustBeFile };
+    return checked({ ...plain, ...formatOf(how, name, output.name === "") });
   });
-  const join = isOneFile ? joinFramed(undefined, "none") : undefined;
-  return { destinations, join, compression: "none" };
+  const only = destinations[0]!;
+  const join = only.isOneFile ? joinRecords(only, name.stream?.columns) : undefined;
+  return { destinations, join, compression: only.isOneFile && only.style?.gzip ? "gzip" : "none" };
+}
+
+function nameOf({ output, oneFile }: NamedOutput): Name {
+  const stream = streamOf(output);
+  const isFolder = /[/\\]$/.test(output);
+  if (isFolder && oneFile === true) {
+    throw usage(`Cannot write one file to ${output}, which is the name of a folder.`);
+  }
+  const [, ending = "", gzip] = /[^/\\](?:\.([a-z]+))??(\.gz)?[/\\]*$/i.exec(output) ?? [];
+  const format = FORMATS_BY_ENDING.get(ending.toLowerCase());
+  const mustBeFile = stream !== undefined || oneFile === true;
+  const isFile = mustBeFile || (oneFile === undefined && hasEnding(output));
+  return { output, format, isGzip: gzip !== undefined, isFile, mustBeFile, stream };
+}
+
+type How = Exclude<Written, { sink: unknown }>;
+
+function formatOf(how: How | undefined, name: Name, isOnly: boolean) {
+  const { output, stream } = name;
+  const { format: stated, partitionBy = [], columns = {}, ...style } = how ?? {};
+  if (name.isFile && !name.mustBeFile && name.format === undefined) {
+    const endings = [...FORMATS_BY_ENDING.keys()].map((ending) => `.${ending}`).join(", ");
+    throw usage(
+      `Cannot write ${output}: its ending names no format that a dataset writes (${endings}, and ` +
+        `.gz after one of them). For a folder of this name, add a slash: ${output}/. For one file ` +
+        `of ${stated ?? "ndjson"} under this name, add --one-file.`,
+    );
+  }
+  if (isOnly && stated !== undefined && name.format !== undefined && name.format !== stated) {
+    throw usage(
+      `Cannot write ${output}: the program says write({ format: "${stated}" }). End the name with ` +
+        `.${stated === "text" ? "txt" : stated}, or change the program.`,
+    );
+  }
+  const fallback = stream === undefined ? "ndjson" : stream.isTerminal ? "table" : "piped";
+  const format: Destination["format"] = stated ?? name.format ?? fallback;
+  if (partitionBy.length > 0 && name.mustBeFile) {
+    throw usage(
+      `Cannot write ${stream ? "standard output" : `${output} as one file`}: partitionBy makes ` +
+        "folders. Name a folder, such as -o results/, or leave out partitionBy.",
+    );
+  }
+  // A partitioned table may be named like a file, as in Spark.
+  const isOneFile = name.isFile && partitionBy.length === 0;
+  const gzip = gzipOf(format, (style as Partial<How>).gzip, name, isOneFile);
+  const types = Object.entries(columns) as NonNullable<Destination["columns"]>;
+  return { format, isOneFile, partitionBy, columns: types, style: { ...style, gzip } };
+}
+
+function gzipOf(
+  format: Destination["format"],
+  stated: boolean | undefined,
+  { output, isGzip, stream }: Name,
+  isOneFile: boolean,
+): boolean {
+  if (isGzip && (format === "parquet" || stated === false)) {
+    const why = stated === false ? "the program says gzip: false" : "Parquet compresses itself";
+    throw usage(`Cannot write ${output}: ${why}. Leave out .gz.`);
+  }
+  if (stated === true && !isGzip && isOneFile && stream === undefined) {
+    throw usage(
+      `Cannot write ${output}: the program's output is compressed. Name it ${output}.gz, or ` +
+        "leave out gzip: true in the program.",
+    );
+  }
+  return stated ?? isGzip;
+}
+
+/** Checks the fields that `write()` names, if the program tells them, and sets `needsShapes`. */
+function checked(destination: Destination): Destination {
+  const { format, fields, partitionBy, columns = [] } = destination;
+  const names = fields?.map(({ name }) => name);
+  if (names !== undefined) {
+    for (const name of partitionBy)
+      if (!names.includes(name)) throw noSuchField("partitionBy", name, names);
+    for (const [name] of columns)
+      if (!names.includes(name)) throw noSuchField("columns", name, names);
+    if (names.length > 0 && names.length === partitionBy.length) throw nothingLeft();
+  }
+  const types = givenTypes(destination);
+  const areTyped = names?.every((name) => types.has(name) || partitionBy.includes(name)) === true;
+  const isTable = format === "csv" || format === "tsv";
+  const needsTypes = format === "parquet" || format === "piped";
+  return { ...destination, needsShapes: isTable ? names === undefined : needsTypes && !areTyped };
 }
 
 /** A part in a location of `committer.stepRuns`, with its path or URL. */
@@ -59,11 +186,25 @@ export type WrittenFile = TaskFile & { readonly path: string };
  */
 export async function commitOutputs(
   committer: OutputCommitter,
-  _plan: OutputsPlan,
+  { destinations }: OutputsPlan,
   files: readonly (readonly WrittenFile[])[],
 ): Promise<void> {
-  for (const [index, file] of files.flat().entries()) {
-    renameSync(file.path, committer.partPath(index, 0));
-    committer.commitTask(index, 0, file);
-  }
+  const parts = destinations.flatMap((destination, index): AdoptedPart[] => {
+    const all = files[index] ?? [];
+    const filled = all.filter(({ records }) => records > 0);
+    const kept = filled.length > 0 ? filled : all.slice(0, 1);
+    const ending = endingOf(destination);
+    return kept.map(({ path, records, bytes, crc32, folder }) => {
+      const folders = [destination.name, folder].filter((name) => name !== "");
+      return { path, records, bytes, crc32, folder: folders.join("/"), ending };
+    });
+  });
+  if (parts.length > OUTPUT_FILES_MAX) throw tooManyFiles();
+  await committer.adoptParts(parts);
+}
+
+function endingOf({ format, isOneFile, style }: Destination): string {
+  if (isOneFile || format === "sink" || format === "records") return "";
+  const ending = format === "ndjson" ? NDJSON_ENDING : format === "text" ? "txt" : format;
+  return `.${ending}${style?.gzip === true ? ".gz" : ""}`;
 }

@@ -30,7 +30,11 @@ export interface StoredPart extends Part {
  * Returns the bytes of the joined file, block by block. The next block may overwrite the previous
  * block.
  */
-export type JoinParts = (parts: readonly StoredPart[]) => AsyncIterable<Uint8Array>;
+export interface JoinParts {
+  (parts: readonly StoredPart[]): AsyncIterable<Uint8Array>;
+  /** Whether the joined file differs also from an only part. */
+  readonly rewrites?: boolean;
+}
 
 export interface OutputFileOptions {
   readonly overwrite: boolean;

@@ -6,12 +6,12 @@
  */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { Writable } from "node:stream";
 import type { Manifest } from "../../../api/results/manifest.ts";
 import { systemCodeOf } from "../../../base/error.ts";
 import { spellControls } from "../../../base/wording/controls.ts";
-import { BaseCommitter, type SettledAttempt } from "../base-committer.ts";
+import { BaseCommitter, type PartMove, type SettledAttempt } from "../base-committer.ts";
 import type { OutputCommitter, StepRuns } from "../output-committer.ts";
 import { outputError } from "../output-error.ts";
 import { FolderStepRuns } from "../step-runs.ts";
@@ -19,6 +19,25 @@ import type { JoinParts } from "./output-file.ts";
 
 /** The name of standard output, as an output and as an input. */
 export const STANDARD_STREAM = "-";
+
+/**
+ * The name of the file through which a cluster writes to a client's standard output. It tells the
+ * driver, which plans the job, how wide the client's terminal is.
+ */
+export function streamFileName(id: string): string {
+  const { isTTY, columns } = process.stdout;
+  return `.sheaf-output-${id}${isTTY ? `-terminal-${columns || ""}` : ""}`;
+}
+
+/** Set if the output is standard output, or a file of `streamFileName`. */
+export function streamOf(
+  output: string,
+): { readonly isTerminal: boolean; readonly columns: number | undefined } | undefined {
+  const name = output === STANDARD_STREAM ? streamFileName("0") : basename(output);
+  const found = /^\.sheaf-output-[\da-f-]+?(-terminal-(\d*))?(?:\.gz)?$/.exec(name);
+  if (found === null) return undefined;
+  return { isTerminal: found[1] !== undefined, columns: Number(found[2]) || undefined };
+}
 
 const READER_HAS_ENDED = new Set(["EPIPE", "ERR_STREAM_DESTROYED", "ERR_STREAM_WRITE_AFTER_END"]);
 
@@ -69,6 +88,10 @@ export class StandardOutputCommitter extends BaseCommitter implements OutputComm
     const path = this.partPath(partition, attempt);
     if (won === undefined) rmSync(path, { force: true });
     else renameSync(path, join(this.partsFolder, won.name));
+  }
+
+  protected moveParts(moves: readonly PartMove[]): void {
+    for (const { from, name } of moves) renameSync(from, join(this.partsFolder, name));
   }
 
   async commitJob({ parts }: Manifest): Promise<void> {

@@ -7,9 +7,14 @@ export function partStem(partition: number): string {
   return `part-${String(partition).padStart(5, "0")}`;
 }
 
-/** The name of a partition's part in an output folder. */
-export function partName(partition: number, compression: "none" | "gzip"): string {
-  return partStem(partition) + (compression === "gzip" ? ".gz" : "");
+/** The name of a partition's part in an output folder. `ending` is that of its format, if any. */
+export function partName(partition: number, compression: "none" | "gzip", ending?: string): string {
+  return partStem(partition) + partEnding(compression, ending);
+}
+
+/** What follows the number of a part: `.csv.gz`. */
+export function partEnding(compression: "none" | "gzip", ending: string | undefined): string {
+  return (ending === undefined ? "" : `.${ending}`) + (compression === "gzip" ? ".gz" : "");
 }
 
 /** The name of an attempt's part until it is committed. */

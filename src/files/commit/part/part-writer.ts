@@ -48,17 +48,23 @@ export class PartWriter {
   /** The buffer for a block. A huge record gets a larger buffer until its block is written. */
   readonly room: Buffer;
   readonly #tail: Uint8Array;
+  readonly #prefixBytes: number;
   #file: number | undefined;
   #bytes = 0;
   #crc = 0;
 
   /**
    * Creates or truncates the file. `frame` is the text around the records, such as a CSV header.
-   * `room` is a buffer of `PART_BLOCK_BYTES` bytes.
+   * Its `prefix` comes first, and is never compressed. `room` is a buffer of `PART_BLOCK_BYTES` bytes.
    *
    * @throws SheafError `OUTPUT_FAILED` or `NO_SPACE`, as every method but `discard` does.
    */
-  constructor(path: string, compression: "none" | "gzip", frame?: FileFrame, room?: Buffer) {
+  constructor(
+    path: string,
+    compression: "none" | "gzip",
+    frame?: FileFrame & { readonly prefix?: string | undefined },
+    room?: Buffer,
+  ) {
     this.#path = path;
     this.#compressed = compression === "gzip";
     this.blockBytes = this.#compressed ? GZIP_BLOCK_BYTES : BLOCK_BYTES;
@@ -67,6 +73,8 @@ export class PartWriter {
     this.writer.bytes = this.room;
     this.#tail = frameBytes(frame?.tail, compression);
     this.#file = this.#withOutputError(() => openSync(this.#path, "w"));
+    this.#write(frameBytes(frame?.prefix, "none"));
+    this.#prefixBytes = this.#bytes;
     this.#write(frameBytes(frame?.head, compression));
   }
 
@@ -80,7 +88,8 @@ export class PartWriter {
     if (this.writer.position > 0) this.#flush();
     this.#write(this.#tail);
     // An empty file is not a valid gzip file, but an empty member is.
-    if (this.#compressed && this.#bytes === 0) this.#write(gzipMember(this.writer.written()));
+    if (this.#compressed && this.#bytes === this.#prefixBytes)
+      this.#write(gzipMember(this.writer.written()));
     this.#withOutputError(() => this.#close());
     return { bytes: this.#bytes, crc32: crc32Text(this.#crc) };
   }

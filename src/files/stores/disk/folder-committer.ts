@@ -14,17 +14,19 @@
  */
 
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import {
+  belongsBeside,
   type Manifest,
   manifestText,
-  parseManifest,
   SUCCESS_FILE,
 } from "../../../api/results/manifest.ts";
 import { assert } from "../../../base/assert.ts";
 import { SheafError, systemCodeOf } from "../../../base/error.ts";
-import { BaseCommitter, type SettledAttempt } from "../../commit/base-committer.ts";
-import { removeEmptyFolders, removeQuietly } from "../../commit/folders.ts";
+import { show } from "../../../base/wording/show.ts";
+import { BaseCommitter, type PartMove, type SettledAttempt } from "../../commit/base-committer.ts";
+import { makeFolder, removeEmptyFolders, removeQuietly } from "../../commit/folders.ts";
+import { folderBeside } from "../../commit/one-file/folder-beside.ts";
 import type { OutputFile } from "../../commit/one-file/output-file.ts";
 import type {
   OutputCommitter,
@@ -35,6 +37,7 @@ import { outputError } from "../../commit/output-error.ts";
 import { FolderStepRuns } from "../../commit/step-runs.ts";
 import { isRemoteUrl } from "../remote-stores.ts";
 import { canonicalPath, checkOutputFolder } from "./check-folder.ts";
+import { manifestFolderOf, moveManifestBeside, storedManifest } from "./manifest-beside.ts";
 import { holdsOldOutput, NEW_FOLDER, publish } from "./output-publish.ts";
 import {
   ATTEMPTS_FOLDER,
@@ -105,7 +108,7 @@ export class FolderCommitter extends BaseCommitter implements OutputCommitter {
   }
 
   published(): Manifest | undefined | Promise<Manifest | undefined> {
-    const manifest = storedManifest(this.#output);
+    const manifest = storedManifest(manifestFolderOf(this.#output));
     const { jobId, file } = this.#options;
     // Compared by id, because the clocks of two masters cannot tell which output is newer.
     if (manifest?.run !== jobId) return file && this.#publishedFile();
@@ -116,7 +119,14 @@ export class FolderCommitter extends BaseCommitter implements OutputCommitter {
     } catch {
       // The next job with this output removes it.
     }
+    this.#settleManifest(manifest);
     return manifest;
+  }
+
+  #settleManifest(manifest: Manifest): void {
+    if (belongsBeside(manifest) && moveManifestBeside(this.#output)) {
+      this.folderBeside = folderBeside(this.#output);
+    }
   }
 
   /** For a single-file output: if the file is published, also publishes its manifest folder. */
@@ -161,6 +171,30 @@ export class FolderCommitter extends BaseCommitter implements OutputCommitter {
     assert(size === bytes, `${name} has the ${bytes} bytes that were written, not ${size}`);
   }
 
+  protected moveParts(moves: readonly PartMove[]): void {
+    const folders = new Map<string, string>();
+    for (const { from, name, bytes } of moves) {
+      const folder = dirname(this.#path(name));
+      const twin = folders.get(folded(folder));
+      if (twin !== folder) makeFolder(folder);
+      if (twin !== undefined && twin !== folder) this.#refuseOneFolder(twin, folder);
+      folders.set(folded(folder), folder);
+      const size = this.#rename(from, this.#path(name));
+      assert(size === bytes, `${name} has the ${bytes} bytes that were written, not ${size}`);
+    }
+  }
+
+  /** The disks of macOS and Windows take names for one that differ only in case. */
+  #refuseOneFolder(a: string, b: string): void {
+    if (statSync(a, { bigint: true }).ino !== statSync(b, { bigint: true }).ino) return;
+    const [first, second] = [a, b].map((path) => show(relative(this.#path(""), path)));
+    throw new SheafError(
+      "OUTPUT_FAILED",
+      `Cannot write the partitions ${first} and ${second}: this disk takes them for one folder. ` +
+        "Give their values one spelling with map(), for example with toLowerCase().",
+    );
+  }
+
   /**
    * Renames a file and returns its size. A file that already has its final name stays as it is.
    */
@@ -180,7 +214,8 @@ export class FolderCommitter extends BaseCommitter implements OutputCommitter {
     const { file } = this.#options;
     if (file !== undefined) return this.#publishFile(file, manifest);
     this.#complete(manifest);
-    return this.#publish();
+    this.#publish();
+    this.#settleManifest(manifest);
   }
 
   async #publishFile(file: OutputFile, manifest: Manifest): Promise<void> {
@@ -252,10 +287,6 @@ export class FolderCommitter extends BaseCommitter implements OutputCommitter {
   }
 }
 
-function storedManifest(output: string): Manifest | undefined {
-  try {
-    return parseManifest(readFileSync(join(output, SUCCESS_FILE), "utf8"));
-  } catch {
-    return undefined;
-  }
+function folded(path: string): string {
+  return path.normalize().toLowerCase();
 }

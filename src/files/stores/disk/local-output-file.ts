@@ -6,7 +6,7 @@ import type { JoinedFile } from "../../../api/results/manifest.ts";
 import { usage } from "../../../base/error.ts";
 import { mayHaveLostBytes, pathInText } from "../../../base/paths/path-bytes.ts";
 import { renameWhenFree } from "../../../base/paths/rename.ts";
-import { folderBeside } from "../../commit/one-file/folder-beside.ts";
+import { folderBeside, isEntryBeside } from "../../commit/one-file/folder-beside.ts";
 import {
   fileAppeared,
   fileExists,
@@ -22,9 +22,6 @@ import { checksumOf } from "../../commit/verify-output.ts";
 import { isRemoteUrl } from "../remote-stores.ts";
 import { canonicalPath, entriesOf } from "./check-folder.ts";
 import { linkIfAbsent } from "./write-if-absent.ts";
-
-/** The names that an earlier job may have left in the manifest folder beside the file. */
-const OWN_ENTRY = /^(?:_SUCCESS|_bad|_logs|part-\d{5,}(?:\.gz)?)$/;
 
 export class LocalOutputFile implements OutputFile {
   readonly output: string;
@@ -64,7 +61,7 @@ export class LocalOutputFile implements OutputFile {
   /** The folder beside the file is replaced, so it must not hold anything else. */
   #checkFolder(): void {
     const folder = folderBeside(this.output);
-    const foreign = entriesOf(folder, this.#options.shown).find((name) => !OWN_ENTRY.test(name));
+    const foreign = entriesOf(folder, this.#options.shown).find((name) => !isEntryBeside(name));
     if (foreign === undefined) return;
     throw usage(
       `Cannot write to ${this.#options.shown}: its manifest belongs into ${folder}, which holds ` +
@@ -75,8 +72,9 @@ export class LocalOutputFile implements OutputFile {
   async join(parts: readonly StoredPart[], folder: string): Promise<JoinedFile> {
     const path = join(folder, PRIVATE_NAME);
     rmSync(path, { force: true });
-    const facts =
-      linkSinglePart(parts, path) ?? (await writeJoined(path, this.#options.join, parts));
+    const { join: joinParts } = this.#options;
+    const linked = joinParts.rewrites === true ? undefined : linkSinglePart(parts, path);
+    const facts = linked ?? (await writeJoined(path, joinParts, parts));
     return { name: basename(this.output), ...facts };
   }
 

@@ -26,20 +26,19 @@ import {
   statSync,
 } from "node:fs";
 import { join } from "node:path";
-import { SUCCESS_FILE } from "../../../api/results/manifest.ts";
+import { SUCCESS_FILE, topNames } from "../../../api/results/manifest.ts";
 import { messageOf, SheafError, systemCodeOf } from "../../../base/error.ts";
 import { renameWhenFree } from "../../../base/paths/rename.ts";
+import { isEntryBeside } from "../../commit/one-file/folder-beside.ts";
 import { outputAppeared, outputError } from "../../commit/output-error.ts";
 import { entriesOf, mayReplace } from "./check-folder.ts";
+import { storedManifest } from "./manifest-beside.ts";
 
 /** The new output is built in this subfolder of the staging folder, from winning attempts only. */
 export const NEW_FOLDER = "new";
 const OLD_FOLDER = "old";
 const MOVING_FOLDER = "moving";
 const MOVED_FOLDER = "moved";
-
-/** The names that a job writes to its output folder. A rollback touches no other entries. */
-const OUTPUT_ENTRY = /^(?:part-\d{5,}(?:\.gz)?|_SUCCESS|_bad|_logs)$/;
 
 /** The arguments of `publish`. */
 export interface Publication {
@@ -142,7 +141,9 @@ export function rollBack(staging: string, output: string): boolean {
   }
   if (has(MOVED_FOLDER)) {
     if (existsSync(join(output, SUCCESS_FILE))) return true;
-    const newEntries = entriesOf(output).filter((name) => OUTPUT_ENTRY.test(name));
+    // A rollback touches only what the job has written.
+    const own = topNames(storedManifest(join(staging, NEW_FOLDER)));
+    const newEntries = entriesOf(output).filter((name) => own.has(name) || isEntryBeside(name));
     moveAll(newEntries, output, join(staging, NEW_FOLDER));
     renameWhenFree(join(staging, MOVED_FOLDER), join(staging, MOVING_FOLDER));
   }

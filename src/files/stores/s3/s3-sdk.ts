@@ -7,6 +7,7 @@
 export {
   AbortMultipartUploadCommand,
   CompleteMultipartUploadCommand,
+  CopyObjectCommand,
   CreateMultipartUploadCommand,
   DeleteObjectCommand,
   GetObjectCommand,
@@ -16,6 +17,7 @@ export {
   PutObjectCommand,
   S3Client,
   UploadPartCommand,
+  UploadPartCopyCommand,
 } from "@aws-sdk/client-s3";
 export { defaultProvider } from "@aws-sdk/credential-provider-node";
 export { getProfileName, loadSharedConfigFiles } from "@smithy/core/config";

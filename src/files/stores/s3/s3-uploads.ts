@@ -4,10 +4,16 @@
  */
 
 import type * as Sdk from "@aws-sdk/client-s3";
+import { inParallel } from "../../../base/in-parallel.ts";
 import type { BegunUpload, UploadedPiece } from "../../commit/part/written.ts";
 import { finishUpload, type HeadObject } from "./s3-finish.ts";
 import { bucketAndKey, type S3Requests, sendingMs } from "./s3-requests.ts";
 import { type S3Location, s3Url } from "./s3-url.ts";
+
+/** S3 copies at most 5 GB in one request, and sends nothing until it is done. */
+const COPY_PIECE_BYTES = 256 * 1024 * 1024;
+const COPY_MS_MAX = 120_000;
+const COPIES_AT_ONCE = 4;
 
 /** A multipart upload that was neither completed nor aborted. */
 export interface PendingUpload {
@@ -71,6 +77,47 @@ export class S3Uploads {
     sizeBytes: number,
   ): Promise<void> {
     await finishUpload(this.#requests, this.#head, { location, uploadId, pieces, sizeBytes });
+  }
+
+  /** Copies an object within the server. A large one is copied in pieces, as S3 demands. */
+  async copy(
+    from: S3Location,
+    to: S3Location,
+    sizeBytes: number,
+    pieceBytes = COPY_PIECE_BYTES,
+  ): Promise<void> {
+    const action = `copy ${s3Url(from)} to ${s3Url(to)}`;
+    const CopySource = `${from.bucket}/${from.key.split("/").map(encodeURIComponent).join("/")}`;
+    const request = { ...bucketAndKey(to), CopySource };
+    if (sizeBytes <= pieceBytes) {
+      await this.#requests.call(
+        action,
+        ({ sdk, client }, { signal }) =>
+          client.send(new sdk.CopyObjectCommand(request), { abortSignal: signal }),
+        COPY_MS_MAX,
+      );
+      return;
+    }
+    const { uploadId } = await this.begin(to);
+    const pieces: UploadedPiece[] = [];
+    const numbers = Array.from({ length: Math.ceil(sizeBytes / pieceBytes) }, (_, at) => at + 1);
+    try {
+      await inParallel(numbers, COPIES_AT_ONCE, async (number) => {
+        const CopySourceRange = `bytes=${(number - 1) * pieceBytes}-${Math.min(number * pieceBytes, sizeBytes) - 1}`;
+        const piece = { ...request, UploadId: uploadId, PartNumber: number, CopySourceRange };
+        const done: Sdk.UploadPartCopyOutput = await this.#requests.call(
+          action,
+          ({ sdk, client }, { signal }) =>
+            client.send(new sdk.UploadPartCopyCommand(piece), { abortSignal: signal }),
+          COPY_MS_MAX,
+        );
+        pieces[number - 1] = { number, etag: done.CopyPartResult!.ETag! };
+      });
+      await this.finish(to, uploadId, pieces, sizeBytes);
+    } catch (error) {
+      await this.abort(to, uploadId).catch(() => undefined);
+      throw error;
+    }
   }
 
   /** Aborts an upload if it still exists. Its parts are removed, and no more can be added. */

@@ -3,7 +3,6 @@
  * a value is empty, and an empty text is `""`, so that a reader can tell them apart.
  */
 
-import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { SheafError } from "../../../base/error.ts";
 import { show } from "../../../base/wording/show.ts";
 import type { Cell } from "../../rows/table.ts";
@@ -23,17 +22,14 @@ export interface CellStyle {
 /** Spreadsheets keep this many digits of a number; the others become 0. */
 const SPREADSHEET_DIGITS = 15;
 
-/** Returns the function that writes a cell; `alone` marks the only cell of a row. */
-export function cellWriter(
-  style: CellStyle,
-): (part: ByteWriter, cell: Cell, alone: boolean) => void {
+/** Returns the function that gives a cell as it is written; `alone` marks the only cell of a row. */
+export function cellSpeller(style: CellStyle): (cell: Cell, alone: boolean) => string {
   const special = quotedPattern(style.separator);
-  return (part, cell, alone) => {
+  return (cell, alone) => {
     const text = cellText(cell, style);
     // Readers skip empty lines, so a row of one empty cell needs the quotes.
-    if (text === undefined) part.writeText(alone ? '""' : "");
-    else if (special.test(text)) part.writeText(`"${text.replaceAll('"', '""')}"`);
-    else part.writeText(text);
+    if (text === undefined) return alone ? '""' : "";
+    return special.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
   };
 }
 

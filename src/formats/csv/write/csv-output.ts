@@ -3,7 +3,8 @@
  * value, or the result of the job's `row` function.
  */
 
-import { checkNames, flag, oneOf, optionInvalid } from "../../../api/format-options.ts";
+import { CSV_STYLE, type CsvStyle, csvDialect } from "../../../api/csv-style.ts";
+import { checkNames, optionInvalid } from "../../../api/format-options.ts";
 import {
   type BuiltinOutput,
   builtinOutput,
@@ -15,51 +16,10 @@ import { SheafError } from "../../../base/error.ts";
 import { counted } from "../../../base/wording/numbers.ts";
 import { show } from "../../../base/wording/show.ts";
 import { type Cell, checkColumns, fieldsOf, type TableFormat } from "../../rows/table.ts";
-import { cellWriter } from "./csv-cell.ts";
+import { cellSpeller } from "./csv-cell.ts";
 
 const NAME = "csvOutput()";
-const BYTE_ORDER_MARK = "\uFEFF";
-const SEPARATOR = /^[^"\r\n\p{L}\p{N}]$/u;
-const OPTIONS = [
-  "columns",
-  "row",
-  "header",
-  "separator",
-  "lineEnd",
-  "decimalComma",
-  "spreadsheet",
-  "gzip",
-];
-
-/** How `csvOutput` writes its rows. */
-export interface CsvStyle {
-  /** Whether each file begins with the names of the columns; true by default. */
-  readonly header?: boolean;
-  /** One character; `","` by default, or `";"` with `decimalComma`. */
-  readonly separator?: string;
-  /** `"\n"` by default, or `"\r\n"` with `spreadsheet`, as RFC 4180 has it. */
-  readonly lineEnd?: "\n" | "\r\n";
-  /** Writes 1,5 and not 1.5, as spreadsheets in many languages expect it. */
-  readonly decimalComma?: boolean;
-  /**
-   * Writes for Excel, LibreOffice and Google Sheets, which read a cell as if it had been typed.
-   * With `true`, text stays text:
-   *
-   * - Text that would become a formula, a number or a date gets an apostrophe before it:
-   *   `'=HYPERLINK(...)`, `'007`, `'2024-03`. Most spreadsheets show the apostrophe, and other
-   *   programs that read the file get it, too.
-   * - Whole numbers of more than 15 digits become such text, because spreadsheets round them.
-   *
-   * With `"formulas"`, only formulas get the apostrophe: `007` becomes 7, and `2024-03` a date.
-   *
-   * In both cases the file begins with a byte order mark, so that Excel shows umlauts. Some
-   * programs take the mark for a part of the first column's name. Dates are written without the
-   * letters of ISO 8601, in UTC: `2024-03-01 12:30:00`.
-   */
-  readonly spreadsheet?: boolean | "formulas";
-  /** Compress the parts with gzip: `part-00000.gz`. */
-  readonly gzip?: boolean;
-}
+const OPTIONS = ["columns", "row", ...CSV_STYLE];
 
 /** Names the fields of the key and the value. */
 export interface CsvColumns<Names extends readonly string[]> extends CsvStyle {
@@ -124,35 +84,26 @@ export function csvOutput(
       '"row" must be a function of (key, value) that returns a list of cells.',
     );
   }
-  const spreadsheet = spreadsheetOf(options.spreadsheet);
-  const decimalComma = flag(NAME, "decimalComma", options.decimalComma);
-  const separator = options.separator ?? (decimalComma ? ";" : ",");
-  if (!SEPARATOR.test(separator)) {
-    throw optionInvalid(
-      NAME,
-      `separator ${show(separator)} cannot be used: it is one character, such as ";", and no quote, ` +
-        "line break, letter or digit.",
-    );
-  }
-  const lineEnds = spreadsheet !== false ? (["\r\n", "\n"] as const) : (["\n", "\r\n"] as const);
-  const lineEnd = oneOf<"\n" | "\r\n">(NAME, "lineEnd", options.lineEnd, lineEnds);
-  const writeCell = cellWriter({ separator, decimalComma, spreadsheet });
+  const dialect = csvDialect(NAME, options);
+  const { separator, lineEnd } = dialect;
+  const spell = cellSpeller(dialect);
   const writeRow = (part: ByteWriter, cells: readonly unknown[]): void => {
     checkLength(cells, columns);
     for (let i = 0; i < cells.length; i++) {
       if (i > 0) part.writeText(separator);
-      writeCell(part, cells[i] as Cell, cells.length === 1);
+      part.writeText(spell(cells[i] as Cell, cells.length === 1));
     }
     part.writeText(lineEnd);
   };
   const head = new ByteWriter();
-  if (spreadsheet !== false) head.writeText(BYTE_ORDER_MARK);
-  if (options.header === undefined || flag(NAME, "header", options.header)) writeRow(head, columns);
+  head.writeText(dialect.mark);
+  if (dialect.header) writeRow(head, columns);
   return builtinOutput({
     name: NAME,
     compression: gzipOption(NAME, options),
     frame: { head: Buffer.from(head.written()).toString() },
     isFile: true,
+    ending: "csv",
     formatter: ({ key, value }) => ({
       write(part, keyReader, valueReader) {
         const [k, v] = [key.readLast(keyReader), value.readLast(valueReader)];
@@ -160,13 +111,6 @@ export function csvOutput(
       },
     }),
   });
-}
-
-function spreadsheetOf(value: CsvStyle["spreadsheet"]): boolean | "formulas" {
-  if (value === undefined || typeof value === "boolean" || value === "formulas") {
-    return value ?? false;
-  }
-  throw optionInvalid(NAME, `spreadsheet ${show(value)} must be true, false or "formulas".`);
 }
 
 function checkLength(cells: unknown, columns: readonly string[]): void {

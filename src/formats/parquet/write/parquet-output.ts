@@ -83,6 +83,7 @@ export function parquetOutput(
     name: NAME,
     compression: "none",
     isFile: true,
+    ending: "parquet",
     async load() {
       library ??= await import("./parquet-part.ts");
     },

@@ -4,6 +4,7 @@
  * of the part.
  */
 
+import type { SchemaElement } from "hyparquet";
 import { ByteWriter as ParquetBytes, ParquetWriter, schemaFromColumnData } from "hyparquet-writer";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { type ParquetOutputKind, STORAGE, storedCell } from "./column-kinds.ts";
@@ -22,18 +23,17 @@ export interface ParquetOutputColumn {
   readonly kind: ParquetOutputKind;
 }
 
+/** The part of `parquetOutput()`. */
 export class ParquetPart {
   readonly #columns: readonly ParquetOutputColumn[];
-  readonly #bytes = new ParquetBytes();
-  readonly #writer: ParquetWriter;
-  #cells: unknown[][];
-  #groupBytes = 0;
+  readonly #groups: RowGroups;
 
   constructor(columns: readonly ParquetOutputColumn[]) {
     this.#columns = columns;
-    this.#cells = columns.map(() => []);
-    const schema = schemaOf(columns);
-    this.#writer = new ParquetWriter({ writer: this.#bytes, schema, createdBy: "sheaf" });
+    this.#groups = new RowGroups(
+      columns.map(({ name }) => name),
+      schemaOf(columns),
+    );
   }
 
   /**
@@ -42,29 +42,54 @@ export class ParquetPart {
    */
   write(part: ByteWriter, row: readonly unknown[], recordBytes: number): void {
     const stored = this.#columns.map(({ name, kind }, index) => storedCell(name, kind, row[index]));
-    for (const [index, cell] of stored.entries()) this.#cells[index]!.push(cell);
-    this.#groupBytes += recordBytes;
-    const isFull = this.#cells[0]!.length >= GROUP_ROWS_MAX || this.#groupBytes >= GROUP_BYTES_MAX;
+    this.#groups.add(part, stored, recordBytes);
+  }
+
+  finish(part: ByteWriter): void {
+    this.#groups.finish(part);
+  }
+}
+
+/** Collects rows whose values are as the library takes them. */
+export class RowGroups {
+  readonly #names: readonly string[];
+  readonly #bytes = new ParquetBytes();
+  readonly #writer: ParquetWriter;
+  #cells: unknown[][];
+  #groupBytes = 0;
+
+  constructor(names: readonly string[], schema: SchemaElement[]) {
+    this.#names = names;
+    this.#cells = names.map(() => []);
+    this.#writer = new ParquetWriter({ writer: this.#bytes, schema, createdBy: "sheaf" });
+  }
+
+  add(part: ByteWriter, row: readonly unknown[], rowBytes: number): void {
+    const cells = this.#cells;
+    for (let index = 0; index < cells.length; index++) cells[index]!.push(row[index]);
+    this.#groupBytes += rowBytes;
+    const isFull = cells[0]!.length >= GROUP_ROWS_MAX || this.#groupBytes >= GROUP_BYTES_MAX;
     if (isFull) this.#writeGroup(part);
   }
 
-  /** Writes the last row group and the metadata. */
-  finish(part: ByteWriter): void {
+  /** Writes the last row group and the metadata, which gets this schema. */
+  finish(part: ByteWriter, schema = this.#writer.schema): void {
     if (this.#cells[0]!.length > 0) this.#writeGroup(part);
+    this.#writer.schema = schema;
     void this.#writer.finish();
     this.#flush(part);
   }
 
   #writeGroup(part: ByteWriter): void {
-    const columnData = this.#columns.map(({ name, kind }, index) => {
+    const columnData = this.#names.map((name, index) => {
       const data = this.#cells[index]!;
-      const column = { name, data, type: STORAGE[kind].type, offsetIndex: false };
+      const column = { name, data, offsetIndex: false };
       // The library's dictionary takes 0 and -0 for the same value.
-      const hasMinusZero = kind === "float" && data.some((cell) => Object.is(cell, -0));
+      const hasMinusZero = data.some((cell) => Object.is(cell, -0));
       return hasMinusZero ? { ...column, encoding: "PLAIN" as const } : column;
     });
     void this.#writer.write({ columnData, rowGroupSize: GROUP_ROWS_MAX });
-    this.#cells = this.#columns.map(() => []);
+    this.#cells = this.#names.map(() => []);
     this.#groupBytes = 0;
     this.#flush(part);
   }

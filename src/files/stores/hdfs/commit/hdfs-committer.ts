@@ -9,17 +9,12 @@
  * files.
  */
 
-import {
-  type Manifest,
-  manifestText,
-  parseManifest,
-  SUCCESS_FILE,
-} from "../../../../api/results/manifest.ts";
+import { type Manifest, manifestText, SUCCESS_FILE } from "../../../../api/results/manifest.ts";
 import type { Part } from "../../../../api/results/report.ts";
 import { assert } from "../../../../base/assert.ts";
 import { inParallel } from "../../../../base/in-parallel.ts";
-import { KEPT_INPUT_BYTES_MAX, MANIFEST_BYTES_MAX } from "../../../../base/limits.ts";
-import type { SettledAttempt } from "../../../commit/base-committer.ts";
+import { KEPT_INPUT_BYTES_MAX } from "../../../../base/limits.ts";
+import type { PartMove, SettledAttempt } from "../../../commit/base-committer.ts";
 import type {
   OutputCommitter,
   OutputCommitterOptions,
@@ -36,6 +31,7 @@ import {
 import { openHdfsFile } from "../hdfs-ranges.ts";
 import { HdfsStore, privatePath } from "../hdfs-store.ts";
 import { type HdfsLocation, parseHdfsUrl } from "../hdfs-url.ts";
+import { manifestIn, moveManifestBeside } from "./hdfs-manifest.ts";
 import { checkHdfsOutput, holdsOnlyOutput } from "./hdfs-output-check.ts";
 import { clearAbandoned, HdfsStaging } from "./hdfs-staging.ts";
 import { stagingGone, uploadStem } from "./hdfs-upload.ts";
@@ -82,15 +78,17 @@ export class HdfsCommitter extends RemoteCommitter implements OutputCommitter {
 
   async published(): Promise<Manifest | undefined> {
     const { jobId, file } = this.#options;
-    const found = await this.#manifestIn(this.#location.path);
+    const found = await manifestIn(this.#store, this.#location.path);
     const manifest = found?.run === jobId ? found : file && (await this.#publishedFile());
-    if (manifest !== undefined) await this.#end();
+    if (manifest === undefined) return undefined;
+    await this.#settleManifest(manifest);
+    await this.#end();
     return manifest;
   }
 
   /** For a single-file output: if the file is published, also publishes its manifest folder. */
   async #publishedFile(): Promise<Manifest | undefined> {
-    const manifest = await this.#manifestIn(this.#staging.at("new"));
+    const manifest = await manifestIn(this.#store, this.#staging.at("new"));
     if (manifest === undefined || !(await this.isFilePlaced(manifest))) return undefined;
     await this.#publishFolderBeside(manifest);
     return manifest;
@@ -143,6 +141,7 @@ export class HdfsCommitter extends RemoteCommitter implements OutputCommitter {
     await this.#staging.write(`new/${SUCCESS_FILE}`, Buffer.from(manifestText(fullManifest)));
     if (file === undefined) {
       await this.#publish();
+      await this.#settleManifest(manifest);
     } else {
       await file.place(fullManifest.file!, this.#staging.path);
       await this.#publishFolderBeside(fullManifest);
@@ -154,15 +153,34 @@ export class HdfsCommitter extends RemoteCommitter implements OutputCommitter {
     if (this.isPrepared) await this.#end();
   }
 
+  protected async moveParts(moves: readonly PartMove[]): Promise<void> {
+    const paths = moves.map(({ name }) => name.split("/"));
+    for (let depth = 1; paths.some(({ length }) => length > depth); depth++) {
+      const folders = paths.flatMap((path) =>
+        path.length > depth ? [path.slice(0, depth).join("/")] : [],
+      );
+      await inParallel([...new Set(folders)], REQUESTS_AT_ONCE, (name) =>
+        this.#staging.makeInNew(name),
+      );
+    }
+    await inParallel(moves, REQUESTS_AT_ONCE, async ({ from, name, bytes }) => {
+      if (bytes === 0) await this.#staging.write(`new/${name}`, Buffer.alloc(0));
+      else await this.#namePart(parseHdfsUrl(from).path, { name, bytes });
+    });
+  }
+
   async #nameParts(): Promise<void> {
     await inParallel([...this.winners.values()], REQUESTS_AT_ONCE, async ({ part, upload }) => {
-      const target = this.#newAt(part.name);
-      const source = privatePath(uploadStem(target), upload!.uploadId);
-      if ((await this.#store.rename(source, target, true)) === "done") return;
-      // An earlier master may have renamed it.
-      const found = await this.#store.status(target);
-      if (found?.sizeBytes !== part.bytes) throw stagingGone(this.output);
+      if (upload === undefined) return;
+      await this.#namePart(privatePath(uploadStem(this.#newAt(part.name)), upload.uploadId), part);
     });
+  }
+
+  async #namePart(source: string, { name, bytes }: Pick<Part, "name" | "bytes">): Promise<void> {
+    const target = this.#newAt(name);
+    if ((await this.#store.rename(source, target, true)) === "done") return;
+    // An earlier master may have renamed it.
+    if ((await this.#store.status(target))?.sizeBytes !== bytes) throw stagingGone(this.output);
   }
 
   async #publish(): Promise<void> {
@@ -191,9 +209,11 @@ export class HdfsCommitter extends RemoteCommitter implements OutputCommitter {
     await this.#staging.remove(cleanupStore(this.#location)).catch(() => undefined);
   }
 
-  async #manifestIn(folder: string): Promise<Manifest | undefined> {
-    const bytes = await this.#store.read(`${folder}/${SUCCESS_FILE}`, MANIFEST_BYTES_MAX);
-    return bytes && parseManifest(bytes.toString());
+  async #settleManifest(manifest: Manifest): Promise<void> {
+    const { path } = this.#location;
+    await this.settleManifest(manifest, () =>
+      moveManifestBeside(cleanupStore(this.#location), path),
+    );
   }
 
   #newAt(name: string): string {

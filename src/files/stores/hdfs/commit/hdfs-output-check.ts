@@ -4,9 +4,11 @@
  * trash.
  */
 
+import { topNames } from "../../../../api/results/manifest.ts";
 import { SheafError } from "../../../../base/error.ts";
 import { HdfsStore } from "../hdfs-store.ts";
 import { isHdfsUrl, isWithin, parseHdfsUrl } from "../hdfs-url.ts";
+import { manifestIn } from "./hdfs-manifest.ts";
 
 /** The names that Sheaf, Spark and Hadoop write into an output folder. */
 const OUTPUT_ENTRY = /^(?:part-(?:[mr]-)?\d{5}.*|_SUCCESS|_bad|_logs)$/;
@@ -38,7 +40,7 @@ export async function checkHdfsOutput(
   }
   const names = (await store.entries(path)).map(({ name }) => name);
   if (names.length === 0) return;
-  const foreign = names.find((name) => !OUTPUT_ENTRY.test(name));
+  const foreign = await foreignName(store, path, names);
   if (foreign === undefined && overwrite) return;
   throw new SheafError(
     "OUTPUT_EXISTS",
@@ -53,7 +55,20 @@ export async function checkHdfsOutput(
 
 /** Whether a folder holds nothing but the output of a job. */
 export async function holdsOnlyOutput(store: HdfsStore, path: string): Promise<boolean> {
-  return (await store.entries(path)).every(({ name }) => OUTPUT_ENTRY.test(name));
+  const names = (await store.entries(path)).map(({ name }) => name);
+  return (await foreignName(store, path, names)) === undefined;
+}
+
+/** The folders of partitions and of named outputs are known from the manifest. */
+async function foreignName(
+  store: HdfsStore,
+  path: string,
+  names: readonly string[],
+): Promise<string | undefined> {
+  const others = names.filter((name) => !OUTPUT_ENTRY.test(name));
+  if (others.length === 0) return undefined;
+  const own = topNames(await manifestIn(store, path));
+  return others.find((name) => !own.has(name));
 }
 
 /**

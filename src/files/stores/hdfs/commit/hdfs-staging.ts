@@ -10,6 +10,7 @@
  * renames, the next run with this output puts `old` back.
  */
 
+import { randomUUID } from "node:crypto";
 import { posix } from "node:path";
 import { outputAppeared } from "../../../commit/output-error.ts";
 import { isDead, ownerText, RENEWAL_MS } from "../../../commit/run-owner.ts";
@@ -70,7 +71,7 @@ export class HdfsStaging {
    * has already published it.
    */
   async makeInNew(name: string): Promise<void> {
-    const made = this.at(`new.${name}`);
+    const made = this.at(`new.${randomUUID()}`);
     await this.#store.makeFolder(made);
     await this.#store.rename(made, this.at(`new/${name}`));
   }

@@ -20,14 +20,14 @@ import { assert } from "../../../../base/assert.ts";
 import { SheafError } from "../../../../base/error.ts";
 import { inParallel } from "../../../../base/in-parallel.ts";
 import { KEPT_INPUT_BYTES_MAX, MANIFEST_BYTES_MAX } from "../../../../base/limits.ts";
-import type { SettledAttempt } from "../../../commit/base-committer.ts";
+import type { PartMove, SettledAttempt } from "../../../commit/base-committer.ts";
 import type { OutputFile } from "../../../commit/one-file/output-file.ts";
 import type {
   OutputCommitter,
   OutputCommitterOptions,
   StepRuns,
 } from "../../../commit/output-committer.ts";
-import { stepRunsName } from "../../../commit/part/part-name.ts";
+import { partStem, stepRunsName } from "../../../commit/part/part-name.ts";
 import {
   CLEAR_MS_MAX,
   type KeptFolder,
@@ -45,9 +45,9 @@ import {
   removeBelow,
   removeFolder,
 } from "./s3-leftovers.ts";
-import { readStoredManifest } from "./s3-manifest.ts";
+import { moveManifestBeside, readStoredManifest } from "./s3-manifest.ts";
 import { checkS3Output } from "./s3-output-check.ts";
-import { partName, S3OutputLayout } from "./s3-output-layout.ts";
+import { S3OutputLayout } from "./s3-output-layout.ts";
 import { publishManifest } from "./s3-publish.ts";
 import { RunMarker } from "./s3-run-marker.ts";
 
@@ -105,6 +105,9 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
     await this.#clear({ isOver: true, includesUnmarked: true }, storeWithTimeLimit()).catch(
       () => undefined,
     );
+    await this.settleManifest(manifest, () =>
+      moveManifestBeside(storeWithTimeLimit(), this.#layout, jobId),
+    );
     return manifest;
   }
 
@@ -157,13 +160,23 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
     this.#losers.push({ location: this.#partLocation(partition), uploadId: upload.uploadId });
   }
 
+  protected async moveParts(moves: readonly PartMove[]): Promise<void> {
+    await inParallel(moves, REQUESTS_AT_ONCE, async ({ from, name, bytes }) => {
+      const to = this.#layout.at(name);
+      if (bytes === 0) await this.#store.write(to, Buffer.alloc(0));
+      else await this.#store.uploads.copy(parseS3Url(from), to, bytes);
+    });
+  }
+
   async commitJob(manifest: Manifest): Promise<void> {
     this.assertListsAllParts(manifest);
     const { overwrite, jobId, file } = this.#options;
     await this.uploadSideFiles((folder, name, body) =>
       this.#store.write(this.#layout.sideFile(jobId, folder, name), body),
     );
-    await this.#finishUploads();
+    await inParallel(this.#uploads, REQUESTS_AT_ONCE, ({ location, uploadId, pieces, bytes }) =>
+      this.#store.uploads.finish(location, uploadId, pieces, bytes),
+    );
     if (!(await this.#marker.exists())) throw this.#declaredDeadError();
     const fullManifest = file === undefined ? manifest : await this.#publishFile(file, manifest);
     // From here on the parts must stay, unless it is certain that no manifest lists them.
@@ -177,8 +190,11 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
     await this.#removeOld(replaced).catch(() => undefined);
     if (file !== undefined) await this.#removeJoined(fullManifest).catch(() => undefined);
     await this.#abortUploads().catch(() => undefined);
-    // Only a job on a cluster keeps the data between its pipeline steps on S3.
-    if (manifest.run !== undefined) await removeBelow(this.#layout.intermediate(jobId, ""));
+    // On one machine, only a dataset has intermediate objects: the parts that were adopted.
+    if (manifest.run !== undefined || this.#uploads.length < this.winners.size) {
+      await removeBelow(this.#layout.intermediate(jobId, ""));
+    }
+    await this.settleManifest(manifest, () => moveManifestBeside(this.#store, this.#layout, jobId));
     this.#marker.close();
     await this.#store.remove(this.#layout.marker(jobId)).catch(() => undefined);
   }
@@ -189,9 +205,7 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
     this.#isOver = true;
     const store = storeWithTimeLimit();
     try {
-      for (const [partition, { upload }] of this.winners) {
-        this.#losers.push({ location: this.#partLocation(partition), uploadId: upload!.uploadId });
-      }
+      this.#losers.push(...this.#uploads);
       this.winners.clear();
       await this.#abortUploads(store);
       await this.#clear({ isOver: true }, store);
@@ -204,12 +218,11 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
     await clearLeftovers(store, this.#layout, { run: this.#options.jobId, ...how });
   }
 
-  async #finishUploads(): Promise<void> {
-    await inParallel([...this.winners], REQUESTS_AT_ONCE, async ([partition, winner]) => {
-      const { uploadId, pieces } = winner.upload!;
-      const location = this.#partLocation(partition);
-      await this.#store.uploads.finish(location, uploadId, pieces, winner.part.bytes);
-    });
+  /** The uploads of the winners. */
+  get #uploads() {
+    return [...this.winners].flatMap(([partition, { part, upload }]) =>
+      upload ? [{ ...upload, location: this.#partLocation(partition), bytes: part.bytes }] : [],
+    );
   }
 
   /** Aborts all uploads of this run except the winners' uploads. */
@@ -278,8 +291,8 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
     return this.#layout.intermediate(this.#options.jobId, "input");
   }
 
-  protected override partName(partition: number): string {
-    return partName(partition, this.#options.jobId, this.#options.compression);
+  protected override partStem(partition: number): string {
+    return `${partStem(partition)}-${this.#options.jobId}`;
   }
 
   #partLocation(partition: number): S3Location {

@@ -45,10 +45,7 @@ export async function clearLeftovers(
   options: LeftoverOptions,
 ): Promise<void> {
   const objects = await collectPages(store.list(layout.at("")));
-  const uploads = [
-    ...(await collectPages(store.uploads.list(layout.at("part-")))),
-    ...(await collectPages(store.uploads.list(layout.allIntermediate))),
-  ];
+  const uploads = await collectPages(store.uploads.list(layout.at("")));
   const { alive, dead, nowMs } = await runsOf(store, layout, options);
   const manifest = (await readStoredManifest(store, layout))?.manifest;
   const parts = new Set(manifest?.parts.map(({ name }) => name));
@@ -58,11 +55,18 @@ export async function clearLeftovers(
   const isLeftover = (owner: string, sinceMs: number) =>
     !alive.has(owner) &&
     (dead.has(owner) || options.includesUnmarked === true || nowMs - sinceMs > DEAD_AFTER_MS);
+  // A part in a folder may belong to another output, whose markers are in that folder.
+  const isOwn = (key: string, owner: string) =>
+    dead.has(owner) || !layout.nameOf(key).includes("/");
   const stale = objects.filter(({ key, modifiedMs }) => {
     const entry = layout.entryOf(key);
     switch (entry.kind) {
       case "part":
-        return !parts.has(layout.nameOf(key)) && isLeftover(entry.run, modifiedMs);
+        return (
+          !parts.has(layout.nameOf(key)) &&
+          isOwn(key, entry.run) &&
+          isLeftover(entry.run, modifiedMs)
+        );
       case "side file":
         return !publishedRuns.has(entry.run) && isLeftover(entry.run, modifiedMs);
       case "intermediate":
@@ -73,7 +77,8 @@ export async function clearLeftovers(
   });
   const unfinished = uploads.filter(({ key, startedMs }) => {
     const entry = layout.entryOf(key);
-    const isOfRun = entry.kind === "part" || entry.kind === "intermediate";
+    const isOfRun =
+      entry.kind === "intermediate" || (entry.kind === "part" && isOwn(key, entry.run));
     return isOfRun && isLeftover(entry.run, startedMs);
   });
   const { bucket } = layout;

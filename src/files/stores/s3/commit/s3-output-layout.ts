@@ -3,14 +3,14 @@
  * contains the id of the run that wrote it. Only the manifest says which objects are the output:
  *
  *     PREFIX/_SUCCESS                              the manifest
- *     PREFIX/part-00000-RUN[.gz]                   a part
+ *     PREFIX/[FOLDERS/]part-00000-RUN[.ENDING]     a part
  *     PREFIX/_bad/RUN/..., PREFIX/_logs/RUN/...    bad records and logs
  *     PREFIX/_runs/RUN.json                        a run that is active or has crashed
  *     PREFIX/_steps/RUN/...                        files between steps, and leftovers of attempts
  */
 
 import { runOfPart, SUCCESS_FILE } from "../../../../api/results/manifest.ts";
-import { partStem } from "../../../commit/part/part-name.ts";
+import { besideInStore } from "../../../commit/one-file/folder-beside.ts";
 import { SIDE_FOLDERS } from "../../../commit/side-files.ts";
 import type { S3Location } from "../s3-url.ts";
 
@@ -52,6 +52,14 @@ export class S3OutputLayout {
     return this.at(SUCCESS_FILE);
   }
 
+  /** The prefix beside this one, for a manifest that belongs there; none for a whole bucket. */
+  get beside(): S3OutputLayout | undefined {
+    const { bucket, prefix } = this;
+    return prefix === ""
+      ? undefined
+      : new S3OutputLayout({ bucket, key: besideInStore(prefix.slice(0, -1)) });
+  }
+
   get markers(): S3Location {
     return this.at(RUNS_FOLDER);
   }
@@ -88,9 +96,4 @@ export class S3OutputLayout {
     if (intermediate !== undefined) return { kind: "intermediate", run: intermediate };
     return { kind: "foreign" };
   }
-}
-
-/** The name of a part of a run. */
-export function partName(partition: number, run: string, compression: "none" | "gzip"): string {
-  return `${partStem(partition)}-${run}${compression === "gzip" ? ".gz" : ""}`;
 }

@@ -67,7 +67,7 @@ async function objectsBelow(
   const names = new KeyTree(byName.keys()).listFiles("", listing.leftOut);
   const visible = names.sort(compareUtf8).map((name) => byName.get(name)!);
   const leaveOut = (left: string) => listing.leftOut.hidden(left.slice(folder.length));
-  const objects = await onlyPublished(store, bucket, visible, "all", leaveOut);
+  const objects = await onlyPublished(store, bucket, visible, folder, leaveOut);
   if (objects.length > 0) return { objects, folder };
   throw new SheafError(
     "INPUT_MISSING",
@@ -93,7 +93,7 @@ async function objectsOfGlob(
   const names = await matchGlob(new KeyTree(byName.keys()), split.rest, listing.leftOut);
   const matched = names.sort(compareUtf8).map((name) => byName.get(name)!);
   const leaveOut = (left: string) => listing.leftOut.hidden(left.slice(folder.length));
-  const objects = await onlyPublished(store, bucket, matched, "some", leaveOut);
+  const objects = await onlyPublished(store, bucket, matched, undefined, leaveOut);
   if (objects.length > 0) return { objects, folder };
   throw noMatch(url);
 }

@@ -3,24 +3,20 @@
  * parts that its manifest lists are input.
  */
 
-import {
-  type Manifest,
-  parseManifest,
-  runOfPart,
-  SUCCESS_FILE,
-} from "../../../../api/results/manifest.ts";
+import { runOfPart, SUCCESS_FILE } from "../../../../api/results/manifest.ts";
 import { SheafError } from "../../../../base/error.ts";
 import { inParallel } from "../../../../base/in-parallel.ts";
-import { MANIFEST_BYTES_MAX } from "../../../../base/limits.ts";
+import { readStoredManifest } from "../commit/s3-manifest.ts";
+import { S3OutputLayout } from "../commit/s3-output-layout.ts";
 import type { S3Store, StoredObject } from "../s3-store.ts";
 import { s3Url } from "../s3-url.ts";
 
 const MANIFESTS_AT_ONCE = 16;
 
 /**
- * Removes unpublished parts from `objects`, and calls `leaveOut` for each. `extent` is "all" if
- * `objects` is a complete listing of its folders. It must then contain every part that a manifest
- * lists.
+ * Removes unpublished parts from `objects`, and calls `leaveOut` for each. `listed` is the prefix
+ * of which `objects` is a complete listing, if it is one. It must then contain every part below
+ * that prefix that a manifest lists.
  *
  * @throws SheafError `INPUT_MISSING` for a folder with parts and no manifest, `INPUT_CORRUPT` for a
  *   folder that lacks a part.
@@ -29,53 +25,94 @@ export async function onlyPublished(
   store: S3Store,
   bucket: string,
   objects: readonly StoredObject[],
-  extent: "all" | "some",
+  listed: string | undefined,
   leaveOut: (key: string) => void,
 ): Promise<readonly StoredObject[]> {
-  const folders = new Set<string>();
+  const runsByFolder = new Map<string, Set<string>>();
   for (const { key } of objects) {
     const { folder, name } = split(key);
-    if (runOfPart(name) !== undefined) folders.add(folder);
+    const run = runOfPart(name);
+    if (run !== undefined)
+      runsByFolder.set(folder, (runsByFolder.get(folder) ?? new Set<string>()).add(run));
   }
-  if (folders.size === 0) return objects;
+  if (runsByFolder.size === 0) return objects;
   const keys = new Set(objects.map(({ key }) => key));
+  const outputs = new Outputs(store, bucket);
   const published = new Map<string, ReadonlySet<string>>();
-  await inParallel([...folders], MANIFESTS_AT_ONCE, async (folder) => {
-    const { parts } = await manifestOf(store, bucket, folder);
-    const missing = parts.find(({ name }) => !keys.has(folder + name));
-    if (missing !== undefined && extent === "all") throw missingPart(bucket, folder, missing.name);
-    published.set(folder, new Set(parts.map(({ name }) => name)));
+  await inParallel([...runsByFolder], MANIFESTS_AT_ONCE, async ([folder, runs]) => {
+    const parts = await outputs.partsAround(folder);
+    if (parts !== undefined) published.set(folder, parts);
+    // Without its manifest, the parts of two runs cannot be told apart.
+    if (parts === undefined && runs.size > 1) throw noManifest(bucket, folder);
   });
+  for (const parts of listed === undefined ? [] : new Set(published.values())) {
+    const missing = [...parts].find((key) => key.startsWith(listed!) && !keys.has(key));
+    if (missing !== undefined) throw missingPart(bucket, missing);
+  }
   return objects.filter(({ key }) => {
-    const { folder, name } = split(key);
-    const isPublished = published.get(folder)?.has(name) ?? true;
+    const isPublished = published.get(split(key).folder)?.has(key) ?? true;
     if (!isPublished) leaveOut(key);
     return isPublished;
   });
 }
 
-async function manifestOf(store: S3Store, bucket: string, folder: string): Promise<Manifest> {
-  const location = { bucket, key: folder + SUCCESS_FILE };
-  const found = await store.read(location, MANIFEST_BYTES_MAX);
-  if (found === undefined) {
+/** The keys of an output's parts; "copied" if its `_SUCCESS` is empty, and no manifest is beside. */
+type PartKeys = ReadonlySet<string> | "copied";
+
+/** Reads each manifest once. */
+class Outputs {
+  readonly #store: S3Store;
+  readonly #bucket: string;
+  readonly #known = new Map<string, Promise<PartKeys | undefined>>();
+
+  constructor(store: S3Store, bucket: string) {
+    this.#store = store;
+    this.#bucket = bucket;
+  }
+
+  /**
+   * The keys of the output that a folder with parts belongs to. The folder may be that of a
+   * partition, and be in that of a named output. Undefined for a copy without its manifest.
+   */
+  async partsAround(folder: string): Promise<ReadonlySet<string> | undefined> {
+    for (let at = folder, mayClimb = true; ; ) {
+      if (!this.#known.has(at)) this.#known.set(at, this.#read(at));
+      const parts = await this.#known.get(at);
+      if (parts === "copied") return undefined;
+      if (parts !== undefined) return parts;
+      const { folder: parent, name } = split(at.slice(0, -1));
+      if (at === "" || !mayClimb) throw noManifest(this.#bucket, folder);
+      mayClimb = name.includes("=");
+      at = parent;
+    }
+  }
+
+  async #read(key: string): Promise<PartKeys | undefined> {
+    const layout = new S3OutputLayout({ bucket: this.#bucket, key });
+    const found = await readStoredManifest(this.#store, layout);
+    if (found === undefined || found.text === "") return found && "copied";
+    if (found.manifest !== undefined)
+      return new Set(found.manifest.parts.map(({ name }) => key + name));
     throw new SheafError(
-      "INPUT_MISSING",
-      `There is no complete output in ${s3Url({ bucket, key: folder })}: it holds parts and no ` +
-        `${SUCCESS_FILE}. Run the job again that writes it.`,
-      { data: { file: s3Url({ bucket, key: folder }) } },
+      "INPUT_CORRUPT",
+      `Cannot read ${s3Url(layout.manifest)}: it is not a manifest of Sheaf. Check whether another ` +
+        "tool wrote it.",
+      { data: { file: s3Url(layout.manifest) } },
     );
   }
-  const manifest = parseManifest(found.text);
-  if (manifest !== undefined) return manifest;
-  throw new SheafError(
-    "INPUT_CORRUPT",
-    `Cannot read ${s3Url(location)}: it is not a manifest of Sheaf. Check whether another tool ` +
-      "wrote it.",
-    { data: { file: s3Url(location) } },
+}
+
+function noManifest(bucket: string, folder: string): SheafError {
+  return new SheafError(
+    "INPUT_MISSING",
+    `There is no complete output in ${s3Url({ bucket, key: folder })}: it holds parts and no ` +
+      `${SUCCESS_FILE}. Run the job again that writes it.`,
+    { data: { file: s3Url({ bucket, key: folder }) } },
   );
 }
 
-function missingPart(bucket: string, folder: string, name: string): SheafError {
+function missingPart(bucket: string, key: string): SheafError {
+  const { folder, name } = split(key);
   return new SheafError(
     "INPUT_CORRUPT",
     `Cannot read the output in ${s3Url({ bucket, key: folder })}: its manifest lists ${name}, which ` +

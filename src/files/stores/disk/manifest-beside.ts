@@ -1,0 +1,68 @@
+/**
+ * Moves the manifest and the side files of a published folder to the folder beside it, and leaves
+ * an empty `_SUCCESS` (see `belongsBeside`).
+ *
+ * What always holds: a `_SUCCESS` is emptied only when its text is beside the folder. If a step
+ * fails or the process dies, the output is complete with its manifest inside.
+ */
+
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
+import { type Manifest, parseManifest, SUCCESS_FILE } from "../../../api/results/manifest.ts";
+import { folderBeside, isEntryBeside } from "../../commit/one-file/folder-beside.ts";
+import { SIDE_FOLDERS } from "../../commit/side-files.ts";
+import { canonicalPath, entriesOf } from "./check-folder.ts";
+
+/** The folder whose `_SUCCESS` holds the manifest of an output: itself, or the one beside it. */
+export function manifestFolderOf(output: string): string {
+  try {
+    if (statSync(join(output, SUCCESS_FILE)).size > 0) return output;
+    const beside = folderBeside(canonicalPath(output));
+    return existsSync(join(beside, SUCCESS_FILE)) ? beside : output;
+  } catch {
+    return output;
+  }
+}
+
+/** Returns whether the manifest is beside the folder now. It can be repeated, and never throws. */
+export function moveManifestBeside(output: string): boolean {
+  const beside = folderBeside(output);
+  const [inner, outer] = [join(output, SUCCESS_FILE), join(beside, SUCCESS_FILE)];
+  try {
+    const text = readFileSync(inner);
+    if (text.length === 0) return true;
+    const sideFolders = SIDE_FOLDERS.filter((name) => existsSync(join(output, name)));
+    // Bad records stay on the disk that the user has named, such as the volume of a container.
+    const isMounted = statSync(output).dev !== statSync(dirname(output)).dev;
+    if ((isMounted && sideFolders.length > 0) || !entriesOf(beside).every(isEntryBeside))
+      return false;
+    if (!existsSync(outer) || !readFileSync(outer).equals(text)) {
+      rmSync(beside, { recursive: true, force: true });
+      mkdirSync(beside);
+      writeFileSync(outer, text);
+    }
+    for (const name of sideFolders) renameSync(join(output, name), join(beside, name));
+    truncateSync(inner);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** The manifest in a folder's `_SUCCESS`; undefined if there is none. */
+export function storedManifest(output: string): Manifest | undefined {
+  try {
+    return parseManifest(readFileSync(join(output, SUCCESS_FILE), "utf8"));
+  } catch {
+    return undefined;
+  }
+}

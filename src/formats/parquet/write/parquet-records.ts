@@ -1,0 +1,188 @@
+/**
+ * Writes the records of a dataset as Parquet, with Parquet's own types for lists, maps and objects.
+ * Every column may be null, and a value that its column cannot hold exactly is refused.
+ */
+
+import type { SchemaElement } from "hyparquet";
+import { show } from "../../../base/wording/show.ts";
+import type { Column, ColumnType } from "../../records/column-types.ts";
+import type { RecordEncoder } from "../../records/record-encoder.ts";
+import { recordJson } from "../../records/record-json.ts";
+import { kindOf, rowOf, unwritable } from "../../records/record-values.ts";
+import { statement } from "../../records/shapes.ts";
+import { plainText } from "../../records/text-encoders.ts";
+import { type Row, rowMaker, rowValues } from "../../rows/make-row.ts";
+import { STORAGE } from "./column-kinds.ts";
+import { RowGroups } from "./parquet-part.ts";
+
+const DAY_MS = 86_400_000;
+/** About what a value takes on the heap, besides its characters or bytes. */
+const VALUE_BYTES = 16;
+
+/** A type that holds no other values. */
+interface Leaf {
+  readonly element: Omit<SchemaElement, "name">;
+  readonly words: string;
+  /** The value as it is stored; undefined if it does not fit. */
+  readonly store: (value: unknown, field: string) => unknown;
+}
+
+const TEXT = { type: "BYTE_ARRAY", converted_type: "UTF8" } as const;
+
+const LEAVES: Readonly<Record<Exclude<ColumnType["kind"], "list" | "map" | "object">, Leaf>> = {
+  string: {
+    element: TEXT,
+    words: "text",
+    store: (value, field) => (typeof value === "string" ? value : plainText(value, field)),
+  },
+  json: { element: { ...TEXT, converted_type: "JSON" }, words: "JSON", store: recordJson },
+  int: {
+    element: { type: "INT64" },
+    words: "whole numbers of 64 bits",
+    store: (value) => STORAGE[typeof value === "bigint" ? "bigint" : "int"].store(value),
+  },
+  int32: {
+    element: { type: "INT32" },
+    words: "whole numbers of 32 bits",
+    store: (value) =>
+      isNumeric(value) && (Number(value) | 0) === Number(value) ? Number(value) | 0 : undefined,
+  },
+  float: {
+    element: { type: "DOUBLE" },
+    words: "numbers",
+    store: (value) => (isNumeric(value) ? Number(value) : undefined),
+  },
+  float32: {
+    element: { type: "FLOAT" },
+    words: "numbers",
+    store: (value) => (isNumeric(value) ? Math.fround(Number(value)) : undefined),
+  },
+  boolean: { element: { type: "BOOLEAN" }, words: "true or false", store: STORAGE.boolean.store },
+  date: {
+    element: { type: "INT64", converted_type: "TIMESTAMP_MILLIS" },
+    words: "valid Dates",
+    store: STORAGE.date.store,
+  },
+  day: {
+    element: { type: "INT32", converted_type: "DATE" },
+    words: "Dates at midnight in UTC",
+    store: (value) =>
+      value instanceof Date && value.getTime() % DAY_MS === 0
+        ? value.getTime() / DAY_MS
+        : undefined,
+  },
+  bytes: { element: { type: "BYTE_ARRAY" }, words: "Uint8Arrays", store: STORAGE.bytes.store },
+};
+
+function isNumeric(value: unknown): value is number | bigint {
+  return typeof value === "number" || typeof value === "bigint";
+}
+
+export function parquetEncoder(columns: readonly Column[]): RecordEncoder<unknown[]> {
+  const schema = [{ name: "root", num_children: columns.length }, ...columns.flatMap(elementsOf)];
+  const size = { bytes: 0 };
+  const names = columns.map(({ name }) => name);
+  const stores = columns.map(({ name, type }) => storeOf(type, name, size));
+  const valuesOf = rowValues(names);
+  return {
+    encode(record) {
+      const values = valuesOf(rowOf(record));
+      size.bytes = 0;
+      for (let index = 0; index < stores.length; index++)
+        values[index] = stores[index]!(values[index]);
+      return values;
+    },
+    open() {
+      // The library would encode the text of a JSON column once more.
+      const asText = schema.map((element) =>
+        "converted_type" in element && element.converted_type === "JSON"
+          ? { ...element, ...TEXT }
+          : element,
+      );
+      const groups = new RowGroups(names, asText);
+      return {
+        append: (part, values) => groups.add(part, values, size.bytes),
+        finish: (part) => groups.finish(part, schema),
+      };
+    },
+  };
+}
+
+function elementsOf({ name, type }: Column): SchemaElement[] {
+  const own = { name, repetition_type: "OPTIONAL" } as const;
+  switch (type.kind) {
+    case "list":
+      return [
+        { ...own, converted_type: "LIST", num_children: 1 },
+        { name: "list", repetition_type: "REPEATED", num_children: 1 },
+        ...elementsOf({ name: "element", type: type.item }),
+      ];
+    case "map": {
+      const [key, ...inKey] = elementsOf({ name: "key", type: type.key });
+      return [
+        { ...own, converted_type: "MAP", num_children: 1 },
+        { name: "key_value", repetition_type: "REPEATED", num_children: 2 },
+        { ...key!, repetition_type: "REQUIRED" },
+        ...inKey,
+        ...elementsOf({ name: "value", type: type.item }),
+      ];
+    }
+    case "object":
+      return [{ ...own, num_children: type.fields.length }, ...type.fields.flatMap(elementsOf)];
+    default:
+      return [{ ...own, ...LEAVES[type.kind].element }];
+  }
+}
+
+type Store = (value: unknown) => unknown;
+
+/** Returns the function that copies a value into the form that the library takes, and counts it. */
+function storeOf(type: ColumnType, field: string, size: { bytes: number }): Store {
+  const [words, store] = convertOf(type, field, size);
+  return (value) => {
+    size.bytes += VALUE_BYTES;
+    if (value === undefined || value === null) return null;
+    const stored = store(value, field);
+    if (typeof stored === "string" || stored instanceof Uint8Array) size.bytes += stored.length;
+    if (stored !== undefined) return stored;
+    const way = statement(field, typeof value === "object" ? "json" : "string");
+    const advice = `Convert it with map(), or state another type: ${way}.`;
+    throw unwritable(value, field, `its column in Parquet holds ${words}. ${advice}`);
+  };
+}
+
+function convertOf(
+  type: ColumnType,
+  field: string,
+  size: { bytes: number },
+): [words: string, store: Leaf["store"]] {
+  switch (type.kind) {
+    case "list": {
+      const item = storeOf(type.item, field, size);
+      const store: Store = (value) =>
+        kindOf(value, field) === "list" ? Array.from(value as Iterable<unknown>, item) : undefined;
+      return ["lists", store];
+    }
+    case "map": {
+      const [key, item] = [storeOf(type.key, field, size), storeOf(type.item, field, size)];
+      const store: Store = (value) =>
+        value instanceof Map && !value.has(null) && !value.has(undefined)
+          ? Array.from(value, (entry) => ({ key: key(entry[0]), value: item(entry[1]) }))
+          : undefined;
+      return ["Maps in which no key is missing", store];
+    }
+    case "object": {
+      const names = type.fields.map(({ name }) => name);
+      const stores = type.fields.map((inner) => storeOf(inner.type, field, size));
+      const [known, valuesOf, make] = [new Set(names), rowValues(names), rowMaker(names)];
+      const store: Store = (value) => {
+        if (kindOf(value, field) !== "object") return undefined;
+        for (const name in value as Row) if (!known.has(name)) return undefined;
+        return make(valuesOf(value as Row).map((inner, index) => stores[index]!(inner)));
+      };
+      return [`objects with the fields ${show(names)}`, store];
+    }
+    default:
+      return [LEAVES[type.kind].words, LEAVES[type.kind].store];
+  }
+}

@@ -1,0 +1,94 @@
+/**
+ * Names the folder of a record for `partitionBy`, as Hive and Spark do: `day=2026-01-31/kind=a`.
+ *
+ * What always holds: each name has a "=" and no separator of paths, so it stays inside the output.
+ */
+
+import type { Row } from "../rows/make-row.ts";
+import { HIVE_NULL } from "../rows/partition-values.ts";
+import { isNested, kindOf, unwritable } from "./record-values.ts";
+
+/** The longest name of a folder on common file systems and on HDFS. */
+const NAME_BYTES_MAX = 255;
+/** A key on S3 has at most 1,024 bytes, with the output's prefix and the name of the part. */
+const PATH_BYTES_MAX = 700;
+
+/** What Hive escapes, and what Windows refuses in a name or removes from its end. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: these are what Hive escapes
+const ESCAPED = /[\x00-\x1f"#%'*/:=?\\\x7f{[\]^<>|]|[ .]$/g;
+
+export class PartitionFolders {
+  readonly #fields: readonly string[];
+  /** The values of the last record, and their folder. Most records have the same. */
+  #values: unknown[] | undefined;
+  #folder = "";
+
+  constructor(fields: readonly string[]) {
+    this.#fields = fields;
+  }
+
+  /** Throws `VALUE_INVALID` for a value that cannot be in the name of a folder. */
+  of(row: Row): string {
+    const fields = this.#fields;
+    let index = 0;
+    while (index < fields.length && isSame(row[fields[index]!], this.#values?.[index])) index++;
+    if (index === fields.length && this.#values !== undefined) return this.#folder;
+    const values = fields.map((field) => (Object.hasOwn(row, field) ? row[field] : undefined));
+    const folder = values.map((value, at) => folderName(fields[at]!, value)).join("/");
+    if (Buffer.byteLength(folder) > PATH_BYTES_MAX) {
+      throw tooLong(
+        values,
+        "",
+        `a partition's folders have at most ${PATH_BYTES_MAX} bytes together`,
+      );
+    }
+    this.#values = values.map((value) => (value instanceof Date ? new Date(value) : value));
+    this.#folder = folder;
+    return folder;
+  }
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  return a === b || (a instanceof Date && b instanceof Date && a.getTime() === b.getTime());
+}
+
+function folderName(field: string, value: unknown): string {
+  // Readers pass over a folder that begins with "_" or ".".
+  const name = `${escaped(field).replace(/^[_.]/, percent)}=${valueText(field, value)}`;
+  if (Buffer.byteLength(name) <= NAME_BYTES_MAX) return name;
+  throw tooLong(value, field, `the name of a folder has at most ${NAME_BYTES_MAX} bytes`);
+}
+
+function valueText(field: string, value: unknown): string {
+  const kind = kindOf(value, field);
+  // Spark cannot open a folder without a value, and writes an empty text as null too.
+  if (kind === "null" || value === "") return HIVE_NULL;
+  if (isNested(kind) || kind === "bytes") {
+    throw unwritable(value, field, "partitionBy takes texts, numbers, booleans and dates.");
+  }
+  if (value instanceof Date) {
+    return escaped(
+      value
+        .toISOString()
+        .replace(/T00:00:00\.000Z$|\.000Z$|Z$/, "")
+        .replace("T", " "),
+    );
+  }
+  // The round trip makes a lone surrogate U+FFFD, as the file system would.
+  const text = escaped(Buffer.from(String(value)).toString());
+  // Readers take these for null before they decode a name.
+  return text === HIVE_NULL || /^null$/i.test(text) ? text.replace(/^./, percent) : text;
+}
+
+function escaped(text: string): string {
+  return text.replace(ESCAPED, percent);
+}
+
+function percent(character: string): string {
+  return `%${character.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`;
+}
+
+function tooLong(value: unknown, field: string, limit: string): Error {
+  const advice = "Partition by a shorter field, such as its beginning, which map() can add.";
+  return unwritable(value, field, `${limit}. ${advice}`);
+}

@@ -130,6 +130,14 @@ const TABLE = {
     help: "write the parts into one file, one after the other, for any format",
     travels: true,
   },
+  partEndings: {
+    kind: "switch",
+    flag: "--part-endings",
+    help:
+      "name the parts by their format, and keep the manifest beside the folder, so that DuckDB, " +
+      "polars, pyarrow and Spark open it by its path; datasets always do",
+    travels: true,
+  },
   inline: {
     kind: "switch",
     flag: "--inline",

@@ -18,7 +18,7 @@ import type { Executor } from "../engine/plan/executor.ts";
 import { listInput } from "../engine/plan/input/job-input.ts";
 import { planInput } from "../engine/plan/input/plan-input.ts";
 import type { ResolvedOptions, RunOptions } from "../engine/plan/options.ts";
-import { isOneFile, joinOf } from "../engine/plan/output-plan.ts";
+import { endingOf, isOneFile, joinOf } from "../engine/plan/output-plan.ts";
 import { outputFormatOf, readySteps } from "../engine/plan/ready-steps.ts";
 import { type AroundLoad, type JobSource, resolveJob } from "../engine/plan/resolve-job.ts";
 import { runSteps } from "../engine/plan/run-steps.ts";
@@ -109,6 +109,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       ? STORED_RECORDS
       : await outputFormatOf(bundle, steps.at(-1)!);
     const { compression } = format;
+    const ending = resolved.asRecords ? undefined : endingOf(format, options.partEndings);
     const { output } = options;
     const isFile = !resolved.asRecords && isOneFile(output, format, options.oneFile);
     const path = isRemoteUrl(output) || output === STANDARD_STREAM ? output : resolve(cwd, output);
@@ -119,12 +120,13 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       overwrite,
       jobId: id,
       compression,
+      ending,
       cwd,
       join: isFile ? joinOf(format) : undefined,
       beforeOutput,
       signal,
     });
-    const part = isFile ? undefined : partName(0, compression);
+    const part = isFile ? undefined : partName(0, compression, ending);
     await checkOutput({
       committer,
       output,

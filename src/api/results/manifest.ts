@@ -94,8 +94,10 @@ export function parseManifest(text: string): Manifest | undefined {
 export const PART_NAME =
   /^(?:[^/\\:.][^/\\:]*\/)*part-\d{5,}(?:-([0-9a-f]{16}))?(?:\.[a-z0-9]+)?(?:\.gz)?$/;
 
-/** A part with the ending of its format, in no other folders than those of partitions. */
-const TABLE_PART = /^(?:[^/=]+=[^/]*\/)*part-[^/.]+\.(?!gz$)[^/]+$/;
+/** Whether a part has the ending of its format, and no other folders than those of partitions. */
+export function isTablePart(name: string): boolean {
+  return /^(?:[^/=]+=[^/]*\/)*part-[^/.]+\.(?!gz$)[^/]+$/.test(name);
+}
 
 /**
  * Whether the output is a folder that other tools open by its path. polars reads every file in a
@@ -103,7 +105,7 @@ const TABLE_PART = /^(?:[^/=]+=[^/]*\/)*part-[^/.]+\.(?!gz$)[^/]+$/;
  * bad records and logs move to the folder beside it, and its `_SUCCESS` is empty.
  */
 export function belongsBeside({ parts }: Manifest): boolean {
-  return parts.length > 0 && parts.every(({ name }) => TABLE_PART.test(name));
+  return parts.length > 0 && parts.every(({ name }) => isTablePart(name));
 }
 
 /** The names in the output's own folder that are parts, or hold parts. */

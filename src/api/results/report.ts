@@ -237,7 +237,8 @@ export interface JobEnded {
 export interface Part {
   /**
    * The name of the file in the output folder: `part-00000`, or `part-00000.gz`. On S3 the id of
-   * the run follows the number: `part-00000-0123456789abcdef.gz`.
+   * the run follows the number: `part-00000-0123456789abcdef.gz`. The part of a dataset has an
+   * ending, and may be in folders: `hits/day=2026-01-31/part-00000.parquet`.
    */
   readonly name: string;
   readonly records: number;
@@ -255,8 +256,8 @@ export interface JobResult {
    */
   readonly output: string;
   /**
-   * If the output is one file or a dataset's folder, the folder beside it with the manifest, `_bad/` and `_logs/`. Absent
-   * otherwise: then all of them are in `output`.
+   * If the output is one file, or a folder that other tools open by its path, the folder beside it
+   * with the manifest, `_bad/` and `_logs/`. Absent otherwise: then all of them are in `output`.
    */
   readonly folder?: string;
   /** In the order of their partitions. One file holds them all, one after the other. */

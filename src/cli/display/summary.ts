@@ -4,6 +4,7 @@
  */
 
 import { isAbsolute, relative } from "node:path";
+import { isTablePart } from "../../api/results/manifest.ts";
 import type { JobResult, Part } from "../../api/results/report.ts";
 import { withSlashes } from "../../base/paths/slashes.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
@@ -54,7 +55,8 @@ export function summaryLines(result: JobResult, facts: SummaryFacts, theme: Them
 function outcomeLines(result: JobResult, facts: SummaryFacts): Line[] {
   const { parts, folder, steps } = result;
   const output = spellOneLine(shortPath(result.output, facts.cwd));
-  const words = folder === undefined ? partsInWords(parts) : sizeOfParts(parts);
+  const isFolder = folder === undefined || parts.some(({ name }) => isTablePart(name));
+  const words = isFolder ? partsInWords(parts) : sizeOfParts(parts);
   const { graph } = facts;
   const each = graph?.outputs.map((name) => {
     return `${spellOneLine(name)}: ${partsInWords(partsOfOutput(name, parts))}`;

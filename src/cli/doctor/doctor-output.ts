@@ -4,7 +4,7 @@
  */
 
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { type Manifest, PART_NAME, SUCCESS_FILE } from "../../api/results/manifest.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
 import {
@@ -13,6 +13,7 @@ import {
   verifyOutput,
   verifyOutputFile,
 } from "../../files/commit/verify-output.ts";
+import { manifestFolderOf, storedManifest } from "../../files/stores/disk/manifest-beside.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { type Line, span } from "../display/line.ts";
 import { partsInWords } from "../display/summary.ts";
@@ -31,7 +32,8 @@ export function holdsOutput(folder: string): boolean {
     if (statSync(folder).isFile()) {
       return manifestFolders(folder).some((each) => existsSync(join(each, SUCCESS_FILE)));
     }
-    return readdirSync(folder).some((name) => name === SUCCESS_FILE || PART_NAME.test(name));
+    const names = readdirSync(wholeOutput(folder));
+    return names.some((name) => name === SUCCESS_FILE || PART_NAME.test(name));
   } catch {
     return false;
   }
@@ -39,10 +41,11 @@ export function holdsOutput(folder: string): boolean {
 
 /** Examines a job's output and returns the exit code. Throws `INPUT_UNREADABLE`. */
 export function examineOutput(
-  folder: string,
+  path: string,
   { json }: { readonly json?: boolean },
   { stdout, env }: Pick<Dependencies, "stdout" | "env">,
 ): number {
+  const folder = wholeOutput(path);
   const verdict = statSync(folder).isDirectory() ? verifyOutput(folder) : verifyOutputFile(folder);
   const { manifest, problems } = verdict;
   const healthy = problems.length === 0;
@@ -53,6 +56,17 @@ export function examineOutput(
     writeLines(stdout, env, outputLines(folder, verdict));
   }
   return healthy ? EXIT_DONE : EXIT_FAILED;
+}
+
+/** The folder of a partition, or of one of several outputs, is listed in a manifest above it. */
+function wholeOutput(path: string): string {
+  if (!statSync(path).isDirectory() || existsSync(join(path, SUCCESS_FILE))) return path;
+  for (let at = resolve(path), below = ""; at !== dirname(at); at = dirname(at)) {
+    const parts = storedManifest(manifestFolderOf(at))?.parts ?? [];
+    if (parts.some(({ name }) => name.startsWith(below))) return at;
+    below = `${basename(at)}/${below}`;
+  }
+  return path;
 }
 
 function outputLines(folder: string, { manifest, problems }: CheckedOutput): Line[] {

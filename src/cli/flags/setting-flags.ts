@@ -13,8 +13,9 @@ export type SettingFlag = NamedSetting & { readonly option: Option };
 
 /** The help has the order of the table, except that it begins and ends with these. */
 const PLACES: Readonly<Record<string, number>> = {
-  output: -3,
-  oneFile: -2,
+  output: -4,
+  oneFile: -3,
+  partEndings: -2,
   overwrite: -1,
   inline: 1,
 };

@@ -62,6 +62,12 @@ export interface RunOptions {
    */
   readonly oneFile?: boolean;
   /**
+   * Names the parts by their format, as `part-00000.parquet`, and keeps the manifest, `_bad/` and
+   * `_logs/` in `.NAME.sheaf/` beside the folder. Then DuckDB, polars, pyarrow and Spark open the
+   * folder by its path. A dataset always writes its folders so.
+   */
+  readonly partEndings?: boolean;
+  /**
    * R, the number of reduce tasks and parts, 1 to 100,000; by default one for each 64 MB of input,
    * up to 32.
    */

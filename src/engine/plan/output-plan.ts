@@ -33,6 +33,16 @@ export function isOneFile(
   return isFile;
 }
 
+/** The ending of the parts in a folder; undefined without `partEndings`. */
+export function endingOf(
+  { ending = "bin", sink }: OutputFormat<unknown, unknown>,
+  partEndings: boolean | undefined,
+): string | undefined {
+  if (partEndings !== true || sink !== undefined) return undefined;
+  if (/^(?!gz$)[a-z0-9]{1,16}$/.test(ending)) return ending;
+  throw usage(`An output format cannot have the ending "${ending}": write it as "csv" or "avro".`);
+}
+
 /** How the parts are joined. */
 export function joinOf(format: OutputFormat<unknown, unknown>): JoinParts {
   if (format.join === undefined) return joinFramed(format.frame, format.compression);

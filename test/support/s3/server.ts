@@ -208,14 +208,20 @@ async function sendParts(response: ServerResponse, parts: AsyncGenerator<string>
 }
 
 /** Copies within one bucket: a whole object, or a range as a piece of an upload. */
-function copyObject({ request: { headers }, bucket, key, query }: Asked): Answer {
+function copyObject({ request, bucket, key, query }: Asked): Answer {
+  const { headers } = request;
   const source = decodeURIComponent(
     String(headers["x-amz-copy-source"]).replace(/^\/?[^/]+\//, ""),
   );
   const { body } = bucket.get(source);
   const uploadId = query.get("uploadId");
   if (uploadId === null)
-    return xml(xmlDocument("CopyObjectResult", tag("ETag", bucket.put(key, body).etag)));
+    return xml(
+      xmlDocument(
+        "CopyObjectResult",
+        tag("ETag", bucket.put(key, body, conditionOf(request)).etag),
+      ),
+    );
   const [first, last] = String(headers["x-amz-copy-source-range"]).match(/\d+/g)!.map(Number);
   const etag = bucket.addPiece(
     key,

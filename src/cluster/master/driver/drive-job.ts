@@ -30,7 +30,7 @@ import {
   type RunOptions,
   resolveOptions,
 } from "../../../engine/plan/options.ts";
-import { joinOf } from "../../../engine/plan/output-plan.ts";
+import { endingOf, joinOf } from "../../../engine/plan/output-plan.ts";
 import { outputFormatOf, readySteps } from "../../../engine/plan/ready-steps.ts";
 import { runSteps } from "../../../engine/plan/run-steps.ts";
 import {
@@ -190,7 +190,8 @@ function committerOf(
   const { output, overwrite, oneFile } = spec;
   const join = oneFile === true ? joinOf(format) : undefined;
   const { compression } = format;
-  return openCommitter({ output, overwrite, jobId: outputId, compression, cwd: "/", join });
+  const ending = endingOf(format, spec.partEndings);
+  return openCommitter({ output, overwrite, jobId: outputId, compression, ending, cwd: "/", join });
 }
 
 async function makeWorkFolder(): Promise<WorkDirectory> {

@@ -119,14 +119,12 @@ export class FolderCommitter extends BaseCommitter implements OutputCommitter {
     } catch {
       // The next job with this output removes it.
     }
-    this.#settleManifest(manifest);
+    if (belongsBeside(manifest)) this.#moveManifest();
     return manifest;
   }
 
-  #settleManifest(manifest: Manifest): void {
-    if (belongsBeside(manifest) && moveManifestBeside(this.#output)) {
-      this.folderBeside = folderBeside(this.#output);
-    }
+  #moveManifest(): void {
+    if (moveManifestBeside(this.#output)) this.folderBeside = folderBeside(this.#output);
   }
 
   /** For a single-file output: if the file is published, also publishes its manifest folder. */
@@ -213,9 +211,10 @@ export class FolderCommitter extends BaseCommitter implements OutputCommitter {
     this.assertListsAllParts(manifest);
     const { file } = this.#options;
     if (file !== undefined) return this.#publishFile(file, manifest);
+    const isTable = belongsBeside(manifest);
     this.#complete(manifest);
     this.#publish();
-    this.#settleManifest(manifest);
+    if (isTable) this.#moveManifest();
   }
 
   async #publishFile(file: OutputFile, manifest: Manifest): Promise<void> {

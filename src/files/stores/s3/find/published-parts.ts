@@ -3,7 +3,7 @@
  * parts that its manifest lists are input.
  */
 
-import { runOfPart, SUCCESS_FILE } from "../../../../api/results/manifest.ts";
+import { isTablePart, runOfPart, SUCCESS_FILE } from "../../../../api/results/manifest.ts";
 import { SheafError } from "../../../../base/error.ts";
 import { inParallel } from "../../../../base/in-parallel.ts";
 import { readStoredManifest } from "../commit/s3-manifest.ts";
@@ -29,9 +29,11 @@ export async function onlyPublished(
   leaveOut: (key: string) => void,
 ): Promise<readonly StoredObject[]> {
   const runsByFolder = new Map<string, Set<string>>();
+  const untyped = new Set<string>();
   for (const { key } of objects) {
     const { folder, name } = split(key);
     const run = runOfPart(name);
+    if (run !== undefined && !isTablePart(name)) untyped.add(folder);
     if (run !== undefined)
       runsByFolder.set(folder, (runsByFolder.get(folder) ?? new Set<string>()).add(run));
   }
@@ -43,7 +45,8 @@ export async function onlyPublished(
     const parts = await outputs.partsAround(folder);
     if (parts !== undefined) published.set(folder, parts);
     // Without its manifest, the parts of two runs cannot be told apart.
-    if (parts === undefined && runs.size > 1) throw noManifest(bucket, folder);
+    if (parts === undefined && (runs.size > 1 || untyped.has(folder)))
+      throw notOurs(bucket, folder);
   });
   for (const parts of listed === undefined ? [] : new Set(published.values())) {
     const missing = [...parts].find((key) => key.startsWith(listed!) && !keys.has(key));
@@ -93,13 +96,17 @@ class Outputs {
     if (found === undefined || found.text === "") return found && "copied";
     if (found.manifest !== undefined)
       return new Set(found.manifest.parts.map(({ name }) => key + name));
-    throw new SheafError(
-      "INPUT_CORRUPT",
-      `Cannot read ${s3Url(layout.manifest)}: it is not a manifest of Sheaf. Check whether another ` +
-        "tool wrote it.",
-      { data: { file: s3Url(layout.manifest) } },
-    );
+    throw notOurs(this.#bucket, key);
   }
+}
+
+function notOurs(bucket: string, folder: string): SheafError {
+  const file = s3Url({ bucket, key: folder + SUCCESS_FILE });
+  return new SheafError(
+    "INPUT_CORRUPT",
+    `Cannot read ${file}: it is not a manifest of Sheaf. Check whether another tool wrote it.`,
+    { data: { file } },
+  );
 }
 
 function noManifest(bucket: string, folder: string): SheafError {

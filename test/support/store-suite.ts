@@ -8,10 +8,12 @@ import { crc32 } from "node:zlib";
 import { afterAll, beforeEach, expect, test } from "vitest";
 import type { InputFile } from "../../src/api/input.ts";
 import { crc32Text } from "../../src/base/bytes/checksum.ts";
+import { TaskFiles } from "../../src/engine/task/task-files.ts";
 import { joinFramed } from "../../src/files/commit/one-file/join-parts.ts";
 import { type OpenOptions, openCommitter } from "../../src/files/commit/open-committer.ts";
-import type { OutputCommitter } from "../../src/files/commit/output-committer.ts";
+import type { AdoptedPart, OutputCommitter } from "../../src/files/commit/output-committer.ts";
 import { uploadPart } from "../../src/files/commit/run-transfer.ts";
+import { taskFilePath } from "../../src/files/commit/step-runs.ts";
 import { findInputFiles } from "../../src/files/find/find-input-files.ts";
 import { storeOf } from "../../src/files/stores/store-of.ts";
 import { errorFrom } from "./input-bytes.ts";
@@ -152,6 +154,88 @@ export function storeSuite(target: StoreUnderTest): void {
     await dead.abort();
     expect(await textAt("out")).toBe("a");
   });
+
+  const LOG = { phase: "map", task: 0, attempt: 0 } as const;
+
+  test("adopts parts into folders, also twice, and keeps the manifest beside a table", async () => {
+    for (const [overwrite, day] of [
+      [false, "day=a%2Fb ü+"],
+      [true, "day=2"],
+    ] as const) {
+      const jobId = randomBytes(8).toString("hex");
+      const dead = await written([], { jobId, overwrite });
+      await dead.preserve(LOG, { bad: [], log: day });
+      const parts = await taskParts(dead, work, [
+        ["day=1/x=1", "a"],
+        ["day=1/x=1", ""],
+        [day, "b"],
+      ]);
+      await dead.adoptParts(parts);
+      const next = await open({ jobId, overwrite });
+      await next.resume(mkdtempSync(join(work, "job-")));
+      await next.adoptParts(parts);
+      await next.commitJob(manifestOf(next, jobId));
+      expect(await dead.published()).toMatchObject({ run: jobId });
+      await dead.abort();
+      expect([await textAt("out"), await textAt("out/day=1")]).toEqual(["ab", "a"]);
+      expect([await textAt("out/_SUCCESS"), await textAt(".out.sheaf/_logs")]).toEqual(["", day]);
+      expect((await names(`${top}/out`)).filter((name) => /^[_.]/.test(name))).toEqual([
+        "_SUCCESS",
+      ]);
+      expect([dead.folderBeside, next.folderBeside]).toEqual(Array(2).fill(`${top}/.out.sheaf`));
+    }
+    expect((await errorFrom(written([]))).code).toBe("OUTPUT_EXISTS");
+  });
+
+  test("publishes several outputs together, or none of them", async () => {
+    const texts = [
+      ["good/day=1", "a"],
+      ["rejected", "b"],
+    ] as const;
+    const failed = await written([]);
+    await failed.adoptParts(await taskParts(failed, work, texts));
+    await expect(find("out/rejected")).rejects.toThrow();
+    await failed.abort();
+    expect(await names(top)).toEqual([]);
+    for (const overwrite of [false, true]) {
+      const job = await written([], { overwrite });
+      await job.adoptParts(await taskParts(job, work, texts));
+      await job.commitJob(manifestOf(job));
+      expect([await textAt("out/good"), await textAt("out/rejected")]).toEqual(["a", "b"]);
+    }
+  });
+
+  test("joins adopted parts into one file", async () => {
+    const job = await written([], { join: joinFramed(undefined, "none") });
+    const parts = await taskParts(job, work, [
+      ["", "a"],
+      ["", "b"],
+    ]);
+    await job.adoptParts(parts.map((part) => ({ ...part, ending: "" })));
+    await job.commitJob(manifestOf(job));
+    expect([await textAt("out"), await names(`${top}/.out.sheaf`)]).toEqual(["ab", ["_SUCCESS"]]);
+  });
+}
+
+/** Writes parts as the task of a dataset does. */
+async function taskParts(
+  job: OutputCommitter,
+  directory: string,
+  texts: readonly (readonly [folder: string, text: string])[],
+): Promise<AdoptedPart[]> {
+  const location = job.stepRuns.open({ step: 0, iteration: 0 });
+  const files = new TaskFiles({ kind: "map", task: 0, attempt: 0, directory, fileName: "task" });
+  for (const [folder, text] of texts) {
+    const file = files.open(0, location);
+    writeFileSync(file.path, text);
+    file.complete({ records: 1, bytes: text.length, crc32: crc32Text(crc32(text)), folder });
+  }
+  const written = await files.finish(() => {});
+  return written.map((file) => ({
+    ...file,
+    path: taskFilePath(location, file.name),
+    ending: ".txt",
+  }));
 }
 
 function pick({ sizeBytes, etag }: Pick<InputFile, "sizeBytes" | "etag">): object {

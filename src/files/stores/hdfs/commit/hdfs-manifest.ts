@@ -30,6 +30,7 @@ export async function moveManifestBeside(store: HdfsStore, output: string): Prom
     const names = (await store.entries(beside)).map(({ name }) => name);
     if (!names.every((name) => isEntryBeside(name) || name.startsWith(".upload"))) return false;
     await store.remove(beside);
+    await store.makeFolder(beside);
     if (!(await write(beside, text))) return false;
   }
   for (const name of SIDE_FOLDERS) await store.rename(`${output}/${name}`, `${beside}/${name}`);

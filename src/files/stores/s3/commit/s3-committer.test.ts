@@ -13,6 +13,7 @@ import type { WrittenPart } from "../../../commit/part/written.ts";
 import { uploadPart } from "../../../commit/run-transfer.ts";
 import { findInputFiles } from "../../../find/find-input-files.ts";
 import { S3Store } from "../s3-store.ts";
+import { parseS3Url } from "../s3-url.ts";
 import { S3Committer } from "./s3-committer.ts";
 
 let bucket: TestBucket;
@@ -98,6 +99,15 @@ async function names(): Promise<string[]> {
 }
 
 const uploadsLeft = async () => (await bucket.uploads()).filter((key) => key.startsWith(`${out}/`));
+
+test("a large object is copied in pieces", async () => {
+  const [from, to] = ["from", "to a+%"].map((name) => parseS3Url(bucket.url(`${out}/${name}`)));
+  const text = "0123456789".repeat(UPLOAD_PIECE_BYTES / 8);
+  const store = hasty();
+  await store.write(from!, Buffer.from(text));
+  await store.uploads.copy(from!, to!, text.length, UPLOAD_PIECE_BYTES);
+  expect((await store.read(to!, text.length))?.text === text).toBe(true);
+});
 
 describe("S3Committer", () => {
   test("parts appear with their manifest, and nothing else is left", async () => {

@@ -69,10 +69,11 @@ export class SlotPool {
     return this.#slots.filter((slot) => slot.runningSpec?.step === step);
   }
 
-  /** Ends all threads. */
-  async close(): Promise<void> {
+  /** Ends all threads. Resolves with the warnings about resources that could not be closed. */
+  async close(): Promise<string[]> {
     this.#isClosed = true;
-    await Promise.all(this.#slots.map((slot) => slot.close()));
+    const warnings = await Promise.all(this.#slots.map((slot) => slot.close()));
+    return [...new Set(warnings)].filter((warning) => warning !== undefined);
   }
 
   #add(): Slot {

@@ -127,6 +127,12 @@ export type StatusMessage = { readonly sparkTask: SparkTask } & (
   | { readonly type: "progress"; readonly progress: RunnerProgress }
 );
 
+/** A runner sends this if it cannot close a resource of the job. */
+export interface RunnerWarning {
+  readonly type: "warning";
+  readonly message: string;
+}
+
 /** The final report of a task. Spark carries it to the client. */
 export interface TaskReport {
   readonly sparkTask: SparkTask;

@@ -57,6 +57,7 @@ export class SparkEngine implements RemoteEngine {
   readonly #options: SparkEngineOptions;
   readonly #status = new StatusServer({
     received: (message) => this.#steps.get(labelKey(message.sparkTask.label))?.received(message),
+    warned: (message) => this.#run?.warn(message),
     runnerEnded: (id) => {
       for (const step of this.#steps.values()) step.runnerEnded(id);
       this.#run?.slots.release(id);
@@ -68,6 +69,7 @@ export class SparkEngine implements RemoteEngine {
   #run: SparkRun | undefined;
   /** The running steps, by `labelKey`. */
   readonly #steps = new Map<string, SparkStep>();
+  #isDataset = false;
   /** Cancels the other steps when one has failed. */
   readonly #failed = new AbortController();
 
@@ -117,6 +119,7 @@ export class SparkEngine implements RemoteEngine {
   async runStep(plan: StepPlan): Promise<StepOutcome> {
     const run = this.#run!;
     const key = labelKey(plan.label);
+    this.#isDataset ||= plan.work !== undefined;
     try {
       const step = new SparkStep(run, plan);
       this.#steps.set(key, step);
@@ -136,6 +139,11 @@ export class SparkEngine implements RemoteEngine {
   async close(): Promise<void> {
     const driver = this.#driver;
     this.#driver = undefined;
+    if (this.#isDataset) {
+      // A task that still runs must not start again in a runner that has closed its thread.
+      if (this.#failed.signal.aborted) this.#run?.link.end();
+      await this.#status.endJob();
+    }
     this.#status.close();
     await driver?.close(this.#run !== undefined);
   }

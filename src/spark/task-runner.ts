@@ -4,7 +4,7 @@
  * Python, and a folder on the executor's disk.
  *
  * What always holds: when the socket ends, this process removes its files and exits, whatever the
- * job's code is doing.
+ * job's code is doing. Only the resources of a dataset get some seconds to close.
  */
 
 import { Socket } from "node:net";
@@ -39,7 +39,7 @@ async function serve(): Promise<void> {
 function take({ tag, body }: Frame): void {
   switch (tag) {
     case TAG.job:
-      job?.close();
+      void job?.close();
       job = new RunnerJob(decode<SparkJobSetup>(body.toString()));
       return;
     case TAG.step:
@@ -61,10 +61,13 @@ function take({ tag, body }: Frame): void {
   }
 }
 
-function exit(): never {
+function exit(): void {
   task?.discard();
   // `process.exit` waits for the slot's thread, which may be blocked in a call of the job.
-  removeWorkDirectory(folder);
-  process.kill(process.pid, "SIGKILL");
-  return process.exit(1);
+  const kill = (): void => {
+    removeWorkDirectory(folder);
+    process.kill(process.pid, "SIGKILL");
+  };
+  if (job === undefined) kill();
+  else void job.close().finally(kill);
 }

@@ -148,6 +148,16 @@ const upload = fc.record({
   pieces: list(fc.record({ number: fc.integer({ min: 1, max: 10_000 }), etag: words })),
 });
 
+const taskFile = fc.record({
+  output: nat(100),
+  name: fc.stringMatching(/^map-[0-9]{1,9}-0-0$/),
+  records: safe,
+  bytes: safe,
+  blockBytesMax: safe,
+  crc32: fc.oneof(fc.constant(""), hex(4)),
+  folder: words,
+});
+
 const result = fc.record({
   counters,
   spills: safe,
@@ -156,7 +166,9 @@ const result = fc.record({
   lastSkipped: maybe(failure),
   log: words,
   leftRunning: list(words),
+  files: fc.array(taskFile, { minLength: 1, maxLength: 3 }),
   output: fc.oneof(
+    fc.constant({ kind: "files" }),
     fc.record({ kind: fc.constant("sample"), boundaries: list(bytes) }),
     list(region).map((regions) => ({ kind: "map", regions: columnsOf(regions) })),
     fc.record({
@@ -259,6 +271,7 @@ const setup: fc.Arbitrary<JobSetup> = fc.record({
   job,
   bundle: hex(32),
   step: nat(100),
+  work: words,
   params: bytes,
   environment,
   partitions: fc.integer({ min: 1, max: 100_000 }),
@@ -394,7 +407,7 @@ const phaseProgress: fc.Arbitrary<PhaseProgress> = fc.oneof(
 );
 const slowRecord = fc.record({ phase, task, elapsedMs: safe, record: maybe(origin) });
 const part = fc.record({
-  name: fc.stringMatching(/^part-[0-9]{5}$/),
+  name: fc.stringMatching(/^(day=[0-9]\/)?part-[0-9]{5}(\.csv)?$/),
   records: safe,
   bytes: safe,
   crc32: hex(4),
@@ -431,6 +444,28 @@ const ended = fc.oneof(
     error: fc.record({ code: words, message: words }),
   }),
 );
+const call = fc.record(
+  { method: words, place: words, code: words, join: fc.constantFrom("broadcast", "shuffle") },
+  { requiredKeys: ["method", "place", "code"] },
+);
+const stepInput = fc.oneof(
+  fc.record({ kind: fc.constantFrom("step", "side"), ...label, records: safe, bytes: safe }),
+  fc.record(
+    {
+      ...{ kind: fc.constant("files"), name: words, format: words, files: safe, bytes: safe },
+      ...{ columns: list(words), offsetUnit: fc.constantFrom("row", "record") },
+    },
+    { requiredKeys: ["kind", "name", "format", "files", "bytes"] },
+  ),
+);
+const description = fc.record(
+  {
+    ...{ name: call, calls: list(call), inputs: list(stepInput), outputs: list(words) },
+    ...{ round: fc.record({ number: nat(100), times: nat(100) }), steps: nat(100) },
+  },
+  { requiredKeys: ["name", "calls", "inputs", "outputs", "steps"] },
+);
+
 const jobEvent = fc.oneof(
   fc.record({ type: fc.constant("warning"), message: words }),
   fc.record(
@@ -448,13 +483,17 @@ const jobEvent = fc.oneof(
     },
     { requiredKeys: ["type", "job", "files", "inputBytes", "partitions", "slots", "steps"] },
   ),
-  fc.record({
-    type: fc.constant("step-started"),
-    ...label,
-    mapTasks: nat(1_000_000),
-    reduceTasks: nat(100_000),
-    inputBytes: safe,
-  }),
+  fc.record(
+    {
+      type: fc.constant("step-started"),
+      ...label,
+      mapTasks: nat(1_000_000),
+      reduceTasks: nat(100_000),
+      inputBytes: safe,
+      description,
+    },
+    { requiredKeys: ["type", "step", "iteration", "mapTasks", "reduceTasks", "inputBytes"] },
+  ),
   fc.record(
     {
       type: fc.constant("progress"),

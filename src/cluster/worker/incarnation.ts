@@ -78,7 +78,8 @@ export class WorkerIncarnation {
     this.#finished = new FinishedOutputs(this.id, this.#folder, this.regionStore);
     this.#fetches = new FetchQueue(options.fetch, clock);
     this.#warmThreads = new WarmThreads(slots, options.startThread, clock);
-    this.#slots = new ReusableSlots(slots, () => this.#warmThreads.take(), clock);
+    const warn = (words: string): void => log.warn("trouble", words);
+    this.#slots = new ReusableSlots(slots, () => this.#warmThreads.take(), clock, warn);
     const context: IncarnationContext = {
       incarnation: this.id,
       fetchesOwn: options.fetchesOwn,

@@ -20,7 +20,8 @@ export interface SlotThread {
   load(job: SlotJob): void;
   run(spec: AnyTaskSpec): Promise<SlotAnswer>;
   progress(): ProgressReading;
-  close(): Promise<void>;
+  /** May resolve with a warning. */
+  close(): Promise<unknown>;
   readonly uncaughtFailure: Failure | undefined;
   readonly lateEmits: number;
 }
@@ -60,14 +61,16 @@ export class ReusableSlot {
   readonly index: number;
   readonly #start: StartThread;
   readonly #clock: Clock;
+  readonly #warn: (message: string) => void;
   #thread: ThreadState | undefined;
   #expiry: Cancel | undefined;
   #isTaken = false;
   /** Whether an attempt runs in the thread now. */
   isRunning = false;
 
-  constructor(index: number, start: StartThread, clock: Clock) {
+  constructor(index: number, start: StartThread, clock: Clock, warn: (message: string) => void) {
     this.index = index;
+    this.#warn = warn;
     this.#start = start;
     this.#clock = clock;
   }
@@ -156,7 +159,8 @@ export class ReusableSlot {
     this.#thread = undefined;
     this.#cancelExpiry();
     this.isRunning = false;
-    await kept?.thread.close();
+    const warning = await kept?.thread.close();
+    if (typeof warning === "string") this.#warn(warning);
   }
 
   #keepForNextJob({ thread, hasSucceeded, hasLeftNothingRunning }: ThreadState): void {
@@ -178,10 +182,15 @@ function isTainted({ uncaughtFailure, lateEmits }: SlotThread): boolean {
 export class ReusableSlots {
   readonly #slots: readonly ReusableSlot[];
 
-  constructor(count: number, start: StartThread, clock: Clock) {
+  constructor(
+    count: number,
+    start: StartThread,
+    clock: Clock,
+    warn = (_message: string): void => {},
+  ) {
     this.#slots = Array.from(
       { length: count },
-      (_, index) => new ReusableSlot(index, start, clock),
+      (_, index) => new ReusableSlot(index, start, clock, warn),
     );
   }
 

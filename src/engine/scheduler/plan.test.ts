@@ -37,6 +37,14 @@ describe("plan", () => {
     expect(leader.state.jobs.get(JOB)!.map.inProgress).toBe(4);
   });
 
+  it("gives the steps of one run the share of one job", () => {
+    const steps = ["run.0.1", "run.1.1", "run.2.1"].map(jobId);
+    const submits = [...steps, A].map((job) => submit(10, 0, { job }));
+    const leader = new Leader(register("a", 12), ...submits);
+    leader.step();
+    expect([...steps, A].map((job) => held(leader.state, job))).toEqual([2, 2, 2, 6]);
+  });
+
   it("does not change the state", () => {
     const leader = new Leader(register("a", 2), submit(3, 1));
     expect(leader.plan()).toEqual(leader.plan());

@@ -19,10 +19,12 @@ export class LeftRunning {
 
   /**
    * Waits for the resources that the attempt has added. Returns the kinds that are still active.
+   * A `resource()` may open sockets and timers at any time, so with one nothing is reported.
    */
-  async settle(): Promise<string[]> {
+  async settle(hasResource = false): Promise<string[]> {
     // Lets pending promises run. An error that they throw ends the thread.
     await setImmediate();
+    if (hasResource) return [];
     let kinds = this.#added();
     // A `setImmediate` callback ends in the next turn of the event loop, so no sleep is needed.
     // Node itself uses such callbacks to report garbage collections to `GarbageMeter`.

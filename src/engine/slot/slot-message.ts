@@ -32,7 +32,13 @@ export type SlotRequest =
       /** Replaces the thread's environment variables; undefined to keep them. */
       readonly environment: Readonly<Record<string, string>> | undefined;
     }
-  | { readonly type: "run"; readonly spec: AnyTaskSpec };
+  | { readonly type: "run"; readonly spec: AnyTaskSpec }
+  | { readonly type: "close-resources" };
+
+/** Slot to main thread: the job opens its first resource, or all of them are closed. */
+export type ResourceReport =
+  | { readonly type: "resource-opened" }
+  | { readonly type: "resources-closed"; readonly error: string | undefined };
 
 /** How an attempt ended, and the time and memory that it used. */
 export type SlotAnswer = AttemptAnswer & { readonly metrics: AttemptMetrics };

@@ -4,6 +4,7 @@
  * `--inline`.
  */
 
+import { setTimeout } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
 import { type RawParams, validateParams } from "../../api/params.ts";
 import { type Counters, zeroTaskCounters } from "../../api/results/counters.ts";
@@ -26,8 +27,16 @@ import { GarbageMeter } from "./garbage-meter.ts";
 import { HeapLimit, outOfMemoryWords } from "./heap-limit.ts";
 import { LeftRunning } from "./left-running.ts";
 import type { NondeterminismWatch } from "./nondeterminism-watch.ts";
-import type { MeasuredInThread, SlotData, SlotReport, SlotRequest } from "./slot-message.ts";
+import type {
+  MeasuredInThread,
+  ResourceReport,
+  SlotData,
+  SlotReport,
+  SlotRequest,
+} from "./slot-message.ts";
 
+/** How long a running attempt may take to stop, before the resources that it uses are closed. */
+const STOP_MS_MAX = 1000;
 const AWAIT_ADVICE =
   "Await everything that the job's functions start. Promise.all() awaits several promises at once.";
 
@@ -46,6 +55,9 @@ let params: RawParams = {};
  * Holds the answer of a failed attempt while the thread waits for Node's garbage collection times.
  */
 let unsent: SlotReport | undefined;
+let running: Promise<void> | undefined;
+/** Set once the job has opened a resource. */
+let closeResources: (() => Promise<void>) | undefined;
 
 loadRuntimeAhead();
 log.capture();
@@ -68,13 +80,33 @@ port.on("message", (request: SlotRequest) => {
       loading = loadWithoutWarning(request.bundle, request.definitionIndex);
       return;
     case "run":
-      void runTask(request.spec).then(send);
+      running = runTask(request.spec).then(send);
+      return;
+    case "close-resources":
+      void close().then((error) => send({ type: "resources-closed", error }));
       return;
   }
 });
 
-function send(report: SlotReport): void {
+function send(report: SlotReport | ResourceReport): void {
   port.postMessage(report);
+}
+
+function onResource(closeAll: () => Promise<void>): void {
+  if (closeResources === undefined) send({ type: "resource-opened" });
+  closeResources = closeAll;
+}
+
+/** Closes the job's resources. Returns the error, if there is one. */
+async function close(): Promise<string | undefined> {
+  await Promise.race([running, setTimeout(STOP_MS_MAX)]);
+  try {
+    await closeResources?.();
+    return undefined;
+  } catch (thrown) {
+    const { message, stack } = failureOf(thrown, bundle);
+    return `${message}\n${stack}`.trim();
+  }
 }
 
 /**
@@ -160,7 +192,7 @@ async function runTask(spec: AnyTaskSpec): Promise<SlotReport> {
     garbage.end();
     // By now the thread has called most of the functions that it needs.
     if (spec.kind === "reduce") saveCodeCache();
-    const kinds = await leftRunning.settle();
+    const kinds = await leftRunning.settle(closeResources !== undefined);
     const measured = measuredSoFar();
     const succeeded = { type: "succeeded", result, leftRunning: kinds, measured } as const;
     return watch === undefined ? succeeded : { ...succeeded, nondeterministicCalls: watch.stop() };
@@ -210,6 +242,7 @@ async function attempt(
     progress,
     fetchRun: (run) => whileFetching(fetchRun(run, spec, () => progress.showAlive())),
     onFailure,
+    onResource,
   };
   if (spec.kind === "sample") {
     const boundaries = await code.sample(spec, host);

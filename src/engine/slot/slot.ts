@@ -11,10 +11,12 @@ import { assert } from "../../base/assert.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { ProgressCells, type ProgressReading } from "../task/progress.ts";
 import type { AnyTaskSpec, RecordShare } from "../task/task-spec.ts";
+import { closeResourcesIn } from "./close-resources.ts";
 import { outOfMemoryWords } from "./heap-limit.ts";
 import type {
   AttemptAnswer,
   MeasuredInThread,
+  ResourceReport,
   SlotAnswer,
   SlotReport,
   SlotRequest,
@@ -75,6 +77,8 @@ export class Slot {
   #recordsBefore = 0;
   #uncaughtFailure: Failure | undefined;
   #lateEmitsBefore = 0;
+  /** Whether the job has opened a resource in the current thread. */
+  #hasResources = false;
 
   constructor(options: SlotOptions) {
     this.#options = options;
@@ -154,12 +158,31 @@ export class Slot {
     return { spec: this.#spec!, ordinal, elapsedMs: performance.now() - this.#lastProgressMs };
   }
 
-  /** Ends the thread at once. A running attempt gets no answer. */
-  async close(): Promise<void> {
-    this.#endWatch();
+  /**
+   * Ends the thread, at once unless it has resources to close. A running attempt gets no answer.
+   * Resolves with a warning if closing has failed.
+   */
+  async close(): Promise<string | undefined> {
     const worker = this.#worker;
+    const closed = this.closeResources();
+    this.#endWatch();
     this.#worker = undefined;
+    const warning = this.#hasResources ? await closed : undefined;
     await worker?.terminate();
+    return warning;
+  }
+
+  /** As `close`, but does not wait for the end of the thread, which may be blocked in a call. */
+  async closeResources(): Promise<string | undefined> {
+    const worker = this.#worker;
+    if (worker === undefined || !this.#hasResources) return undefined;
+    this.#endWatch();
+    this.#worker = undefined;
+    // A busy thread reads no messages, so its attempt must stop at the next record.
+    this.endAt(1);
+    const warning = await closeResourcesIn(worker);
+    void worker.terminate();
+    return warning;
   }
 
   #post(request: SlotRequest): void {
@@ -174,10 +197,15 @@ export class Slot {
     this.#lateEmitsBefore = this.lateEmits;
     const { worker, progress } = startThread(this.#options);
     this.#progress = progress;
-    worker.on("message", (report: SlotReport) => {
+    this.#hasResources = false;
+    worker.on("message", (report: SlotReport | ResourceReport) => {
       // A terminated thread may still send a message. It must not be mistaken for a message from
       // the new thread.
       if (this.#worker !== worker) return;
+      if (report.type === "resource-opened" || report.type === "resources-closed") {
+        this.#hasResources = report.type === "resource-opened";
+        return;
+      }
       if (report.type === "died") return this.#died(worker, report.failure, report);
       const { measured, ...answer } = report;
       this.#answer(answer, measured);

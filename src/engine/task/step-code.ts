@@ -18,7 +18,10 @@ import type {
 } from "./task-spec.ts";
 
 /** What the thread that runs an attempt gives it. */
-export type AttemptHost = Omit<AttemptEnvironment, "job" | "params">;
+export type AttemptHost = Omit<AttemptEnvironment, "job" | "params"> & {
+  /** Says that the job opens a resource. The thread calls `close` before it ends. */
+  readonly onResource?: (close: () => Promise<void>) => void;
+};
 
 /** A job of `defineJob`, with the params that its schema has returned. */
 export interface StepJob {

@@ -13,18 +13,29 @@ import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { createServer, type Server, type TLSSocket } from "node:tls";
-import { decode, STATUS_TLS, type StatusAddress, type StatusMessage } from "../messages.ts";
+import { CLOSE_MS_MAX } from "../../engine/slot/close-resources.ts";
+import {
+  decode,
+  type RunnerWarning,
+  STATUS_TLS,
+  type StatusAddress,
+  type StatusMessage,
+} from "../messages.ts";
+import { endsWithin } from "./spark-submit.ts";
 
 const KEY_BYTES = 32;
 const CONNECTIONS_MAX = 20_000;
 const HANDSHAKE_TIMEOUT_MS = 30_000;
 /** After this time without a message, the system checks whether the runner's machine is alive. */
 const KEEP_ALIVE_MS = 10_000;
+/** How long the answer of a runner may be on its way. */
+const ANSWER_MS = 1000;
 
 export interface StatusListener {
   received(message: StatusMessage): void;
   /** The runner with this id has ended, or cannot be reached any more. */
   runnerEnded(id: string): void;
+  warned?(message: string): void;
 }
 
 export class StatusServer {
@@ -33,6 +44,8 @@ export class StatusServer {
   readonly #key = randomBytes(KEY_BYTES);
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
+  /** The connections of the runners that have the key. */
+  readonly #runners = new Set<TLSSocket>();
 
   constructor(listener: StatusListener) {
     const options = { pskCallback: () => this.#key, handshakeTimeout: HANDSHAKE_TIMEOUT_MS };
@@ -57,6 +70,15 @@ export class StatusServer {
     return { host: plain(host), port: address.port, key: this.#key };
   }
 
+  /** Tells the runners that the job has ended, and waits until they have closed its resources. */
+  async endJob(): Promise<void> {
+    const closed = [...this.#runners].map((socket) => {
+      socket.write("ended\n");
+      return new Promise((resolve) => socket.once("close", resolve));
+    });
+    await endsWithin(Promise.all(closed), CLOSE_MS_MAX + ANSWER_MS);
+  }
+
   close(): void {
     this.#server.close();
     for (const socket of this.#sockets) socket.destroy();
@@ -64,25 +86,28 @@ export class StatusServer {
 
   #read(socket: TLSSocket, listener: StatusListener): void {
     this.wasReached = true;
+    this.#runners.add(socket);
     let runner: string | undefined;
     const lines = createInterface({ input: socket });
     for (const emitter of [socket, lines]) emitter.on("error", () => socket.destroy());
     lines.on("line", (line) => {
       const message = wholeMessage(line);
       if (message === undefined) return;
+      if (message.type === "warning") return listener.warned?.(message.message);
       runner = message.sparkTask.runner.id;
       listener.received(message);
     });
     socket.once("close", () => {
+      this.#runners.delete(socket);
       if (runner !== undefined) listener.runnerEnded(runner);
     });
   }
 }
 
 /** Undefined for the half line that a runner may leave when it dies. */
-function wholeMessage(line: string): StatusMessage | undefined {
+function wholeMessage(line: string): StatusMessage | RunnerWarning | undefined {
   try {
-    return decode<StatusMessage>(line);
+    return decode<StatusMessage | RunnerWarning>(line);
   } catch {
     return undefined;
   }

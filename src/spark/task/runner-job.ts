@@ -13,6 +13,7 @@ import { Slot } from "../../engine/slot/slot.ts";
 import { heapMiBFor } from "../../engine/slot/v8-settings.ts";
 import {
   encode,
+  type RunnerWarning,
   type SparkJobSetup,
   STATUS_TLS,
   type StatusAddress,
@@ -27,6 +28,7 @@ export class RunnerJob {
   readonly setup: SparkJobSetup;
   readonly slot: Slot;
   readonly #status: TLSSocket | undefined;
+  #closed: Promise<void> | undefined;
 
   constructor(setup: SparkJobSetup) {
     const { settings, executorSlots, status } = setup;
@@ -41,19 +43,26 @@ export class RunnerJob {
       environment: jobEnvironment(setup.environment, { ...setup.defaults, ...process.env }),
     });
     this.#status = status && connectTo(status);
+    // The client sends nothing but the end of the job.
+    this.#status?.once("data", () => void this.close());
   }
 
   /** Sends a message if the client can be reached. A task never waits for that. */
-  sendStatus(message: StatusMessage): void {
+  sendStatus(message: StatusMessage | RunnerWarning): void {
     const socket = this.#status;
     if (socket === undefined || socket.destroyed) return;
     if (socket.writableLength > UNSENT_BYTES_MAX) socket.destroy();
     else socket.write(`${encode(message)}\n`);
   }
 
-  close(): void {
-    this.#status?.destroy();
-    void this.slot.close();
+  /** Resolves when the job's resources are closed. The thread may still be ending then. */
+  close(): Promise<void> {
+    this.#closed ??= this.slot.closeResources().then((message) => {
+      if (message !== undefined) this.sendStatus({ type: "warning", message });
+      this.#status?.end();
+      void this.slot.close();
+    });
+    return this.#closed;
   }
 }
 

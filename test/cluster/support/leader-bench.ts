@@ -25,6 +25,7 @@ import type { Register } from "../../../src/cluster/rpc/wire/from-worker.ts";
 import type { JobSpec } from "../../../src/cluster/rpc/wire/job.ts";
 import { columnsOf } from "../../../src/cluster/rpc/wire/region.ts";
 import type { ReportedOutput } from "../../../src/cluster/rpc/wire/result.ts";
+import type { TaskFile } from "../../../src/files/commit/part/written.ts";
 import { ChangeSignal } from "../../support/change-signal.ts";
 
 const SPEC: JobSpec = {
@@ -96,22 +97,36 @@ export class LeaderBench {
     });
   }
 
+  /** Submits a job, and resolves when its driver has started. */
+  async accept(spec: Partial<JobSpec> = {}): Promise<void> {
+    await this.leader.submit({ submission: "submission-of-a-test", spec: { ...SPEC, ...spec } });
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+
   /** Submits a job of one step, and plans it. */
   async submit(
     maps: number,
     partitions: number,
     { windows = [], spec = {} }: { windows?: PlannedStep["windows"]; spec?: Partial<JobSpec> } = {},
   ): Promise<void> {
-    const submission = { submission: "submission-of-a-test", spec: { ...SPEC, ...spec } };
-    await this.leader.submit(submission);
-    await new Promise((resolve) => setImmediate(resolve));
+    await this.accept(spec);
+    this.plan(maps, partitions, { windows });
+  }
+
+  /** Sends a message of the job's driver. */
+  driverSays(message: FromDriver): void {
+    this.#fromDriver(message);
+  }
+
+  /** Plans a step of the job. */
+  plan(maps: number, partitions: number, changes: Partial<PlannedStep>): void {
     const splits = Array.from({ length: maps }, (_, index) => {
       return { index, segments: [], sizeBytes: SPLIT_BYTES };
     });
     const plan: PlannedStep = {
       label: { step: 0, iteration: 1 },
       splits,
-      windows,
+      windows: [],
       partitions,
       runs: undefined,
       inputBytes: maps * SPLIT_BYTES,
@@ -122,6 +137,7 @@ export class LeaderBench {
       hash: "h",
       isFoundAgain: false,
       output: { kind: "part", path: "/out", uploads: undefined },
+      ...changes,
     };
     this.#fromDriver({ type: "plan", plan });
   }
@@ -271,7 +287,7 @@ export class BenchWorker {
   }
 
   /** Reports the success of an attempt that has read this many records. */
-  succeeds(attempt: AnyAttemptRef, records = 1): void {
+  succeeds(attempt: AnyAttemptRef, records = 1, files?: readonly TaskFile[]): void {
     const name = attempt.phase === "map" ? "MAP_INPUT_RECORDS" : "REDUCE_INPUT_RECORDS";
     const task = { ...zeroTaskCounters(), [name]: records };
     const counters: Counters = { task, user: { seen: records } };
@@ -282,7 +298,7 @@ export class BenchWorker {
         ? { kind: "map", regions: columnsOf(new Array(this.#partitions).fill(region)) }
         : { kind: "part", part: { records, bytes: records, crc32: "00000000" } };
     const nothing = { bad: [], skipped: 0, lastSkipped: undefined, log: "", leftRunning: [] };
-    const result = { counters, spills: 0, output, ...nothing };
+    const result = { counters, spills: 0, output, files, ...nothing };
     this.#bench.leader.receive(this.#session!, { type: "attempt-succeeded", attempt, result });
   }
 

@@ -13,7 +13,7 @@ import type {
 } from "../../../../api/results/report.ts";
 import { messageOf } from "../../../../base/error.ts";
 import type { JobId, WorkerName } from "../../../../base/ids.ts";
-import { MIB, PARTITIONS_MAX } from "../../../../base/limits.ts";
+import { PARTITIONS_MAX } from "../../../../base/limits.ts";
 import { cut } from "../../../../base/wording/cut.ts";
 import { withCommas } from "../../../../base/wording/numbers.ts";
 import { LINE_CHARS_MAX, LIST_ITEMS_MAX, MESSAGE_CHARS_MAX } from "../../../rpc/limits.ts";
@@ -22,7 +22,7 @@ import type { LeaderContext } from "../leader-context.ts";
 import { progressTogether } from "./running-step.ts";
 
 /** The parts and steps of a result fit a message and an entry of the log if they take this much. */
-const RESULT_BYTES_MAX = 7 * MIB;
+const RESULT_BYTES_MAX = 7 * 1024 * 1024;
 /** How many inputs and outputs a description keeps if it is too long. */
 const DESCRIBED_MAX = 20;
 

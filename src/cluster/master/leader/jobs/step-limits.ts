@@ -4,7 +4,6 @@
  */
 
 import { messageOf } from "../../../../base/error.ts";
-import { MIB } from "../../../../base/limits.ts";
 import { withCommas } from "../../../../base/wording/numbers.ts";
 import { sizeInWords } from "../../../../base/wording/size.ts";
 import { STEP_RUNS_MAX } from "../../../rpc/limits.ts";
@@ -12,7 +11,7 @@ import type { KeptOutcome } from "../../state/cluster-command.ts";
 import type { ClusterJob } from "../../state/cluster-state.ts";
 
 /** The lists of files of a job's ended steps. A run between two steps takes about 30 bytes. */
-const FILES_BYTES_MAX = 128 * MIB;
+const FILES_BYTES_MAX = 128 * 1024 * 1024;
 const FEWER_ROUNDS = "Write the result of fewer rounds, and let another job go on from there.";
 
 /** Says why the masters cannot keep the outcome of a step. Undefined if they can. */

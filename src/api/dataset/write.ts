@@ -45,6 +45,13 @@ export function writtenOf(given: unknown): Written {
   if (new Set(partitionBy).size < partitionBy.length) {
     throw wrongArgument("partitionBy", "each field once", partitionBy);
   }
+  const hidden = partitionBy.find((name: string) => /^(?:[_.]|$)/.test(name));
+  if (hidden !== undefined) {
+    throw jobInvalid(
+      `partitionBy cannot take ${show(hidden)}: readers pass over a folder whose name begins with ` +
+        '"_", "." or "=". Give the field another name with map().',
+    );
+  }
   checkFormatOptions(options);
   return { ...options };
 }

@@ -53,8 +53,7 @@ function isSame(a: unknown, b: unknown): boolean {
 }
 
 function folderName(field: string, value: unknown): string {
-  // Readers pass over a folder that begins with "_" or ".".
-  const name = `${escaped(field).replace(/^[_.]/, percent)}=${valueText(field, value)}`;
+  const name = `${escaped(field)}=${valueText(field, value)}`;
   if (Buffer.byteLength(name) <= NAME_BYTES_MAX) return name;
   throw tooLong(value, field, `the name of a folder has at most ${NAME_BYTES_MAX} bytes`);
 }

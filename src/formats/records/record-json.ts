@@ -26,6 +26,26 @@ export function rowJson(row: Row, without: readonly string[], depth = 0): string
   return `{${text}}`;
 }
 
+const DAY_MS = 86_400_000;
+const DIGITS = Array.from({ length: 1000 }, (_, number) => String(number).padStart(2, "0"));
+let lastDay = { day: Number.NaN, text: "" };
+
+/** What `toJSON` gives. That is slow, so it is asked once for dates that follow on one day. */
+export function dateText(date: Date): string {
+  // A time from Parquet may have more digits.
+  if (date.toJSON !== Date.prototype.toJSON) return date.toJSON();
+  const day = Math.floor(date.getTime() / DAY_MS);
+  if (day !== lastDay.day) {
+    const text = date.toISOString();
+    lastDay = { day, text: text.slice(0, text.indexOf("T") + 1) };
+    return text;
+  }
+  const ms = date.getTime() - day * DAY_MS;
+  const seconds = Math.floor(ms / 1000);
+  const time = `${DIGITS[Math.floor(seconds / 3600)]}:${DIGITS[Math.floor(seconds / 60) % 60]}:${DIGITS[seconds % 60]}`;
+  return `${lastDay.text}${time}.${ms % 1000 < 100 ? "0" : ""}${DIGITS[ms % 1000]}Z`;
+}
+
 const KEYS_MAX = 1000;
 const keys = new Map<string, string>();
 
@@ -70,7 +90,7 @@ function textOf(value: unknown, field: string, depth: number): string {
     case "string":
       return JSON.stringify(value);
     case "date":
-      return `"${(value as Date).toJSON()}"`;
+      return `"${dateText(value as Date)}"`;
     case "bytes":
       return jsonText(value);
     case "list":

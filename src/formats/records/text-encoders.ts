@@ -7,7 +7,7 @@ import { JSON_FRAME } from "../json/json-output.ts";
 import { rowValues } from "../rows/make-row.ts";
 import type { Cell } from "../rows/table.ts";
 import type { RecordEncoder } from "./record-encoder.ts";
-import { recordJson, rowJson } from "./record-json.ts";
+import { dateText, recordJson, rowJson } from "./record-json.ts";
 import { isNested, kindOf, rowOf, unwritable } from "./record-values.ts";
 
 function lineEncoder(
@@ -68,7 +68,8 @@ export function textEncoder(without: readonly string[]): RecordEncoder<string> {
 export function plainText(value: unknown, field: string): string {
   const kind = kindOf(value, field);
   if (kind === "null") return "";
-  if (kind === "date" || kind === "bytes") return recordJson(value).slice(1, -1);
+  if (kind === "date") return dateText(value as Date);
+  if (kind === "bytes") return recordJson(value).slice(1, -1);
   return isNested(kind) ? recordJson(value, field) : String(value);
 }
 
@@ -78,13 +79,15 @@ export function csvEncoder(names: readonly string[], style: CsvStyle): RecordEnc
   const spell = cellSpeller(dialect);
   const isAlone = names.length === 1;
   const areNumbersPlain = !decimalComma && spreadsheet === false && !".+-".includes(separator);
+  const areDatesPlain = spreadsheet === false && !".+-:".includes(separator);
   const valuesOf = rowValues(names);
   const lineOf = (values: readonly unknown[]): string => {
     let line = "";
     for (let index = 0; index < values.length; index++) {
       const value = values[index];
       if (index > 0) line += separator;
-      if (typeof value === "number" && areNumbersPlain) line += value;
+      if (typeof value === "number" && areNumbersPlain) line += String(value);
+      else if (value instanceof Date && areDatesPlain) line += plainText(value, names[index]!);
       else line += spell(typeof value === "string" ? value : cellOf(value, names[index]!), isAlone);
     }
     return line + lineEnd;

@@ -50,7 +50,10 @@ export function moveManifestBeside(output: string): boolean {
       mkdirSync(beside);
       writeFileSync(outer, text);
     }
-    for (const name of sideFolders) renameSync(join(output, name), join(beside, name));
+    for (const name of sideFolders) {
+      rmSync(join(beside, name), { recursive: true, force: true });
+      renameSync(join(output, name), join(beside, name));
+    }
     truncateSync(inner);
     return true;
   } catch {

@@ -29,7 +29,7 @@ const SILENT_MS_MAX = 10_000;
  *
  * @throws SheafError if the store cannot be read; `NO_SPACE` or `OUTPUT_FAILED` for the copy.
  */
-export async function sharedCopy(
+export async function downloadOnce(
   run: RunRegion,
   directory: string,
   onAlive: () => void,

@@ -37,7 +37,12 @@ import { outputError } from "../../commit/output-error.ts";
 import { FolderStepRuns } from "../../commit/step-runs.ts";
 import { isRemoteUrl } from "../remote-stores.ts";
 import { canonicalPath, checkOutputFolder } from "./check-folder.ts";
-import { manifestFolderOf, moveManifestBeside, storedManifest } from "./manifest-beside.ts";
+import {
+  manifestFolderOf,
+  moveManifestBeside,
+  removeBeside,
+  storedManifest,
+} from "./manifest-beside.ts";
 import { holdsOldOutput, NEW_FOLDER, publish } from "./output-publish.ts";
 import {
   ATTEMPTS_FOLDER,
@@ -215,6 +220,7 @@ export class FolderCommitter extends BaseCommitter implements OutputCommitter {
     this.#complete(manifest);
     this.#publish();
     if (isTable) this.#moveManifest();
+    else if (this.#options.overwrite) removeBeside(this.#output);
   }
 
   async #publishFile(file: OutputFile, manifest: Manifest): Promise<void> {

@@ -61,6 +61,17 @@ export function moveManifestBeside(output: string): boolean {
   }
 }
 
+/** Removes what a replaced output has kept beside the folder. It never throws. */
+export function removeBeside(output: string): void {
+  const beside = folderBeside(output);
+  try {
+    if (existsSync(beside) && entriesOf(beside).every(isEntryBeside))
+      rmSync(beside, { recursive: true });
+  } catch {
+    // Readers look there only if the output's `_SUCCESS` is empty.
+  }
+}
+
 /** The manifest in a folder's `_SUCCESS`; undefined if there is none. */
 export function storedManifest(output: string): Manifest | undefined {
   try {

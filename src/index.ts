@@ -219,7 +219,8 @@ export type {
   Warning,
 } from "./api/results/report.ts";
 export { type ErrorCode, type ErrorData, SheafError } from "./base/error.ts";
+export type { GivenInputs, NamedInputs } from "./engine/plan/input/given-inputs.ts";
 export type { RunOptions } from "./engine/plan/options.ts";
 export type { JobSource } from "./engine/plan/resolve-job.ts";
-export type { JobRecords, RecordsOptions } from "./local/run-for-records.ts";
+export type { DatasetRecords, JobRecords, RecordsOptions } from "./local/run-for-records.ts";
 export { run } from "./local/run-lazily.ts";

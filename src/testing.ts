@@ -1,5 +1,5 @@
 /**
- * `sheaf/testing`: runs a job on records in memory, for users' own tests. It uses the sequential
+ * `sheaf/testing`: runs a job or a dataset on records in memory, for users' own tests. It uses the sequential
  * executor, which defines what a job means, without files, threads or temporary folders.
  */
 
@@ -16,6 +16,9 @@ import { show } from "./base/wording/show.ts";
 import { nearest } from "./base/wording/suggest.ts";
 import { textOutput } from "./formats/text/text-output.ts";
 import { runSequentially } from "./local/sequential.ts";
+import type { DatasetTestOptions, DatasetTestResult } from "./local/test-dataset.ts";
+
+export type { DatasetTestOptions, DatasetTestResult };
 
 /**
  * The input records of `testJob`. `records` gives keys and values. `input` gives only values, such
@@ -119,6 +122,35 @@ export async function testJob<K1, V1, K, V, P>(
   return { output: records as [K, V][], text, counters: countersOfRuns(runs) };
 }
 
+/**
+ * Runs a dataset, or the outputs of a run, on records in memory: no files, no threads, nothing to
+ * clean up. It gives the records that `sheaf run` would write. Their order may differ, unless
+ * `sortBy` promises one. An error that a function throws is passed on unchanged.
+ *
+ * @throws SheafError `USAGE` for wrong options and params, `VALUE_INVALID` for a value that is no
+ *   record.
+ * @example
+ * ```ts
+ * import assert from "node:assert/strict";
+ * import { csv, from } from "sheaf";
+ * import { testDataset } from "sheaf/testing";
+ *
+ * const orders = from(csv({ columns: { country: "string", amount: "number" } }), { name: "orders" });
+ * const revenue = orders.groupBy("country").aggregate((of) => ({ revenue: of.sum("amount") }));
+ *
+ * const inputs = { orders: [{ country: "NO", amount: 2 }, { country: "NO", amount: 3 }] };
+ * const { output } = await testDataset(revenue, { inputs });
+ * assert.deepEqual(output, [{ country: "NO", revenue: 5 }]);
+ * ```
+ */
+export async function testDataset<T = unknown>(
+  dataset: { readonly kind: "dataset" | "output"; readonly types?: { readonly record: T } },
+  options: DatasetTestOptions = {},
+): Promise<DatasetTestResult<T>> {
+  const { runModel } = await import("./local/test-dataset.ts");
+  return (await runModel(dataset, options)) as DatasetTestResult<T>;
+}
+
 interface EncodedRecord {
   readonly partition: number;
   readonly key: Buffer;
@@ -165,7 +197,9 @@ function stepsOf(job: { readonly kind: string } | undefined): readonly PipelineS
   if (job?.kind === "pipeline")
     return (job as { steps: readonly PipelineStep[] } & typeof job).steps;
   if (job?.kind === "job") return [{ job, times: 1, until: undefined } as unknown as PipelineStep];
-  throw jobInvalid("testJob takes what defineJob or pipeline returns.");
+  throw jobInvalid(
+    "testJob takes what defineJob or pipeline returns. For a dataset, use testDataset.",
+  );
 }
 
 function inputRecords(

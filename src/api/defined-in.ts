@@ -67,6 +67,12 @@ export function stackOf(definition: object): string {
   return definitions.get(definition)?.trace.stack ?? "";
 }
 
+/** Gives an error the stack trace of a definition, so that it is shown with that line. */
+export function errorAt<E extends Error>(definition: object, error: E): E {
+  error.stack = `${error.name}: ${error.message}${stackOf(definition).replace(/^.*/, "")}`;
+  return error;
+}
+
 /** The caller's file as it was loaded, not as a source map would name it. */
 function callerOf(definer: (...of: never[]) => unknown): string | undefined {
   const prepare = Error.prepareStackTrace;

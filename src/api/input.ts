@@ -317,4 +317,6 @@ export interface StepSource {
   readonly job: object;
   readonly key: AnyCodec;
   readonly value: AnyCodec;
+  /** Set if a record is only its value, as in a dataset. */
+  readonly hasNoKeys?: boolean;
 }

@@ -3,7 +3,7 @@
  * limits. If a flag or an option can change a limit, its comment names the flag or option.
  */
 
-const KIB = 1024;
+export const KIB = 1024;
 export const MIB = 1024 * KIB;
 
 /** An encoded key. Two of them, and a block, must fit the smallest memory budget. */
@@ -81,6 +81,13 @@ export const SPLIT_BYTES_MIN = 1 * KIB;
 export const INPUT_FILES_MAX = 10_000_000;
 /** Map tasks of one job. */
 export const SPLITS_MAX = 1_000_000;
+/** A join sends a side to every slot if it has at most this many bytes, and this many records. */
+export const BROADCAST_BYTES_MAX = 16 * MIB;
+export const BROADCAST_RECORDS_MAX = 1_000_000;
+/** The values of one `of.list()` of one group. */
+export const LIST_BYTES_MAX = 32 * MIB;
+/** How deep the arrays and objects of a dataset's record may be nested. */
+export const RECORD_DEPTH_MAX = 1000;
 /** The name of a host or a rack that `located` returns. */
 export const PLACE_NAME_CHARS_MAX = 1024;
 /** A piece of a `source()`, as JSON. Messages between machines carry it in the field for a path. */

@@ -43,7 +43,11 @@ export type Setting = Travel & {
 const ANY = Number.MAX_SAFE_INTEGER;
 
 const TABLE = {
-  inputs: { kind: "inputs" },
+  inputs: {
+    kind: "inputs",
+    flag: "--input <NAME=PATH>",
+    help: "read PATH as the dataset's input NAME; can be given several times, also for one name",
+  },
   output: {
     kind: "output",
     flag: "-o, --output <DIR>",

@@ -6,10 +6,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import type { ErasedDefinition } from "../api/job.ts";
+import type { AnyCodec } from "../api/codec/codec.ts";
 import type { JobResult } from "../api/results/report.ts";
 import { ByteReader } from "../base/bytes/bytes.ts";
 import { type SheafError, usage } from "../base/error.ts";
+import type { LoadedJob } from "../engine/bundle/load-bundle.ts";
 import type { RunOptions } from "../engine/plan/options.ts";
 import type { AroundLoad, JobSource } from "../engine/plan/resolve-job.ts";
 import { readStoredFields } from "../files/commit/part/stored-records.ts";
@@ -30,10 +31,22 @@ export interface JobRecords<K, V> extends JobResult {
   records(): AsyncIterableIterator<[key: K, value: V]>;
 }
 
+/** The result of a dataset's run without an output. */
+export interface DatasetRecords<T> extends JobResult {
+  /**
+   * The records, in the order of the dataset. They can be read once, and one at a time, so they need
+   * not fit in memory. Their files are removed after they were read, or when the process exits.
+   */
+  records(): AsyncIterableIterator<T>;
+}
+
+/** Decodes the fields of a part. */
+type Decode = (key: Buffer, value: Buffer) => unknown;
+
 export async function runForRecords(
   job: JobSource,
   options: RecordsOptions,
-): Promise<JobRecords<unknown, unknown>> {
+): Promise<DatasetRecords<unknown>> {
   const parent = resolve(options.cwd ?? process.cwd(), options.workDirectory ?? tmpdir());
   const folder = mkdtempSync(join(parent, "sheaf-records-"));
   const remove = (): void => {
@@ -41,10 +54,10 @@ export async function runForRecords(
     rmSync(folder, { recursive: true, force: true });
   };
   process.on("exit", remove);
-  let lastDefinition: ErasedDefinition | undefined;
+  let decode: Decode | undefined;
   const aroundLoad: AroundLoad = async (load) => {
     const loaded = await load();
-    lastDefinition = loaded.steps.at(-1)!.job.definition;
+    decode = await decodeOf(loaded);
     return loaded;
   };
   try {
@@ -56,7 +69,7 @@ export async function runForRecords(
       records() {
         if (isRead) throw readTwice();
         isRead = true;
-        return recordsOf(result, lastDefinition!, remove);
+        return recordsOf(result, decode!, remove);
       },
     };
   } catch (error) {
@@ -65,11 +78,22 @@ export async function runForRecords(
   }
 }
 
+async function decodeOf({ steps }: LoadedJob): Promise<Decode> {
+  const read = (codec: AnyCodec, bytes: Buffer): unknown => codec.readLast(new ByteReader(bytes));
+  const last = steps.at(-1)?.job.definition;
+  if (last !== undefined) return (key, value) => [read(last.key, key), read(last.result, value)];
+  const codecs = (await import("../engine/flow/encoding/stored-records.ts")).storedCodecs();
+  return (key, value) => {
+    read(codecs.key, key);
+    return read(codecs.value, value);
+  };
+}
+
 async function* recordsOf(
   { output, parts }: JobResult,
-  { key: keyCodec, result: valueCodec }: ErasedDefinition,
+  decode: Decode,
   remove: () => void,
-): AsyncGenerator<[unknown, unknown]> {
+): AsyncGenerator<unknown> {
   try {
     for (const { name } of parts) {
       let key: Buffer | undefined;
@@ -78,7 +102,7 @@ async function* recordsOf(
           key = field;
           continue;
         }
-        yield [keyCodec.readLast(new ByteReader(key)), valueCodec.readLast(new ByteReader(field))];
+        yield decode(key, field);
         key = undefined;
       }
     }

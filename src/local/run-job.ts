@@ -8,18 +8,18 @@ import { randomBytes } from "node:crypto";
 import { tmpdir } from "node:os";
 import { resolve } from "node:path";
 import { definitionIndex } from "../api/defined-in.ts";
-import { sizeOf } from "../api/input.ts";
+import { type InputFile, sizeOf } from "../api/input.ts";
 import type { JobEvent, JobResult } from "../api/results/report.ts";
 import { ALL_SLOTS_BYTES } from "../base/limits.ts";
 import { settingOf, settingsIn } from "../base/settings.ts";
 import { throwIfCancelled, unlessCancelled } from "../engine/plan/cancellation.ts";
 import { checkOutput } from "../engine/plan/check-output.ts";
 import type { Executor } from "../engine/plan/executor.ts";
-import { listInput } from "../engine/plan/input/job-input.ts";
-import { planInput } from "../engine/plan/input/plan-input.ts";
+import { bindInputs, unnamedOf } from "../engine/plan/input/given-inputs.ts";
+import { listInputs } from "../engine/plan/input/job-input.ts";
+import { planInput, planInputs } from "../engine/plan/input/plan-input.ts";
 import type { ResolvedOptions, RunOptions } from "../engine/plan/options.ts";
-import { endingOf, isOneFile, joinOf } from "../engine/plan/output-plan.ts";
-import { outputFormatOf, readySteps } from "../engine/plan/ready-steps.ts";
+import { programOf } from "../engine/plan/program.ts";
 import { type AroundLoad, type JobSource, resolveJob } from "../engine/plan/resolve-job.ts";
 import { runSteps } from "../engine/plan/run-steps.ts";
 import { UncaughtErrors } from "../engine/plan/uncaught-errors.ts";
@@ -31,13 +31,13 @@ import {
 import { STANDARD_STREAM } from "../files/commit/one-file/standard-output.ts";
 import { openCommitter } from "../files/commit/open-committer.ts";
 import { partName } from "../files/commit/part/part-name.ts";
-import { STORED_RECORDS } from "../files/commit/part/stored-records.ts";
 import { FolderStepRuns } from "../files/commit/step-runs.ts";
 import { LeftOutNames } from "../files/find/left-out-names.ts";
 import { checkWorkFolder } from "../files/stores/disk/check-folder.ts";
 import { isRemoteUrl } from "../files/stores/remote-stores.ts";
 import type { RunRecorder } from "../history/run-recorder.ts";
 import type { AuditResult } from "./audit/audit-step.ts";
+import { closeInlineResources } from "./inline-step.ts";
 import type { RemoteEngine, StartedRun } from "./remote-engine.ts";
 import { FailedTasks, type FailedTasksOptions } from "./replay/failed-tasks.ts";
 import { SequentialExecutor } from "./sequential-executor.ts";
@@ -77,7 +77,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
   const { source, options, resolved, pool, onEvent, aroundLoad, beforeOutput, startMs } = request;
   const { recorder, remote } = request;
   const { slots, cwd } = resolved;
-  const { inputs = [], inline = false, overwrite = false } = options;
+  const { inline = false, overwrite = false } = options;
   const uncaught = new UncaughtErrors();
   const signal = anyOf(uncaught.signal, options.signal);
   const workParent = resolve(cwd, options.workDirectory ?? tmpdir());
@@ -90,28 +90,30 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
   };
   try {
     const leftOut = new LeftOutNames();
-    const listing = planInput(inputs, cwd, leftOut).then((files) => {
+    const prepareSlots = (files: readonly InputFile[]): void => {
       if (!inline && remote === undefined && sizeOf(files) >= ALL_SLOTS_BYTES) pool.prepare(slots);
-      return files;
-    });
+    };
+    // The inputs without a name are listed while the job is loaded.
+    const patterns = unnamedOf(options.inputs);
+    const begun = { patterns, files: planInput(patterns, cwd, leftOut) };
     const bundling = remote && { leavesMachine: true, bundle: remote.bundle };
     const planning = Promise.all([
       resolveJob(source, cwd, (bundle) => uncaught.watch(bundle), aroundLoad, bundling),
-      listing,
+      begun.files.then(prepareSlots),
     ]);
-    const [loaded, found] = await unlessCancelled(planning, signal);
+    const [loaded] = await unlessCancelled(planning, signal);
     const { bundle } = loaded;
     for (const message of bundle.warnings) onEvent({ type: "warning", message });
-    const steps = await unlessCancelled(readySteps(loaded, resolved.params), signal);
-    const listed = listInput({ bundle, format: steps[0]!.format, inputs, files: found });
-    const files = await unlessCancelled(listed, signal);
-    const format = resolved.asRecords
-      ? STORED_RECORDS
-      : await outputFormatOf(bundle, steps.at(-1)!);
-    const { compression } = format;
-    const ending = resolved.asRecords ? undefined : endingOf(format, options.partEndings);
+    const stated = await unlessCancelled(programOf(loaded, resolved.params), signal);
+    const bound = bindInputs(stated.inputs, options.inputs);
+    const inputs = bound.flat();
+    const found = await unlessCancelled(planInputs(bound, cwd, leftOut, begun), signal);
+    prepareSlots(found.flat());
+    const files = await unlessCancelled(listInputs(stated, found), signal);
+    const program = await stated.writingTo({ ...options, asRecords: resolved.asRecords });
+    const { join, compression, ending } = program;
     const { output } = options;
-    const isFile = !resolved.asRecords && isOneFile(output, format, options.oneFile);
+    const isFile = join !== undefined;
     const path = isRemoteUrl(output) || output === STANDARD_STREAM ? output : resolve(cwd, output);
     if (!isFile && !isRemoteUrl(path)) checkWorkFolder(workParent, path);
     const id = recorder?.id.replace(/^r-/, "") ?? randomBytes(JOB_ID_BYTES).toString("hex");
@@ -122,7 +124,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       compression,
       ending,
       cwd,
-      join: isFile ? joinOf(format) : undefined,
+      join,
       beforeOutput,
       signal,
     });
@@ -131,7 +133,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       committer,
       output,
       inputs,
-      files: found,
+      files: found.flat(),
       bundle,
       partName: part,
       cwd,
@@ -165,11 +167,24 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
             stepRuns: new FolderStepRuns(workDirectory),
           }
         : {
-            ...(await remote.start({ ...run, ...running, locations, inputBytes: sizeOf(files) })),
+            ...(await remote.start({
+              ...run,
+              ...running,
+              locations,
+              inputBytes: sizeOf(files.flat()),
+            })),
             stepRuns: committer.stepRuns,
             runId: id,
           };
-    const result = await runSteps({ ...run, steps, files, leftOut, committer, startMs, ...where });
+    const result = await runSteps({
+      ...run,
+      program,
+      files,
+      leftOut,
+      committer,
+      startMs,
+      ...where,
+    });
     failedTasks?.save();
     return result;
   } catch (error) {
@@ -177,7 +192,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
   } finally {
     uncaught.close();
     // Tasks must not write to files that are being removed.
-    await Promise.all([pool.close(), remote?.close()]);
+    await Promise.all([pool.close(), remote?.close(), inline && closeInlineResources()]);
     await Promise.all(cleanUp());
     process.off("exit", cleanUp);
   }

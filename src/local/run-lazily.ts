@@ -8,7 +8,7 @@ import type { JobResult } from "../api/results/report.ts";
 import type { FileUrl } from "../base/platform-types.ts";
 import type { RunOptions } from "../engine/plan/options.ts";
 import type { JobSource } from "../engine/plan/resolve-job.ts";
-import type { JobRecords, RecordsOptions } from "./run-for-records.ts";
+import type { DatasetRecords, JobRecords, RecordsOptions } from "./run-for-records.ts";
 
 /** A job or pipeline whose results have keys of type K and values of type V. */
 type JobOf<K, V> = {
@@ -46,20 +46,26 @@ type JobOf<K, V> = {
  * ```
  */
 export function run(job: JobSource, options: RunOptions): Promise<JobResult>;
+/** Runs a dataset without an output. Its records can then be read, with their types. */
+export function run<T>(
+  dataset: { readonly kind: "dataset"; readonly types?: { readonly record: T } },
+  options?: RecordsOptions,
+): Promise<DatasetRecords<T>>;
 export function run<K = unknown, V = unknown>(
   job: JobOf<K, V> | string | FileUrl,
   options: RecordsOptions,
 ): Promise<JobRecords<K, V>>;
 export async function run(
   job: JobSource,
-  options: RunOptions | RecordsOptions,
+  options?: RunOptions | RecordsOptions,
 ): Promise<JobResult> {
   // A slot thread loads the program only to get its job, so the program must not continue after
   // this call.
   if (typeof job === "object" && noteRun(job)) return new Promise(() => {});
-  if (options?.output === undefined && options?.inputs !== undefined) {
+  const isDataset = (job as { kind?: unknown } | null)?.kind === "dataset";
+  if (options?.output === undefined && (isDataset || options?.inputs !== undefined)) {
     const { runForRecords } = await import("./run-for-records.ts");
-    return runForRecords(job, options as RecordsOptions);
+    return runForRecords(job, (options ?? {}) as RecordsOptions);
   }
   const local = await import("./run.ts");
   return local.run(job, options as RunOptions);

@@ -7,6 +7,7 @@
 import type { JobEvent, JobResult } from "../api/results/report.ts";
 import { messageOf, SheafError } from "../base/error.ts";
 import { throwIfCancelled } from "../engine/plan/cancellation.ts";
+import { allPathsOf, withPaths } from "../engine/plan/input/given-inputs.ts";
 import { checkShapes } from "../engine/plan/option-shapes.ts";
 import { type RunOptions, resolveOptions } from "../engine/plan/options.ts";
 import type { JobSource } from "../engine/plan/resolve-job.ts";
@@ -61,7 +62,7 @@ async function runOnSlots(
     asRecords: writes === "records",
     allowsLargeSplits: true,
   };
-  await checkUrls(options.inputs ?? [], options.output);
+  await checkUrls(allPathsOf(options.inputs), options.output);
   throwIfCancelled(options.signal);
   const { slots, memoryBytes } = resolved;
   const pool = new SlotPool(slots, {
@@ -73,7 +74,7 @@ async function runOnSlots(
   try {
     // Starting a thread takes as long as bundling the job, so both happen at the same time.
     if (options.inline !== true && hooks.remote === undefined) pool.prepare(1);
-    const inputs = (options.inputs ?? []).map((input) => typedInput(input));
+    const inputs = withPaths(options.inputs, (input) => typedInput(input));
     const typedOptions = { ...options, inputs };
     const request: RunRequest = { source, options: typedOptions, resolved, pool, onEvent, startMs };
     return await runJob({ ...hooks, ...request });

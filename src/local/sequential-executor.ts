@@ -7,6 +7,7 @@ import type { AttemptLabel } from "../api/context.ts";
 import type { RecordReader, Split } from "../api/input.ts";
 import { sumCounters } from "../api/results/counters.ts";
 import { SheafError } from "../base/error.ts";
+import { type Settings, settingsIn } from "../base/settings.ts";
 import { show } from "../base/wording/show.ts";
 import type { JobBundle } from "../engine/bundle/job-bundle.ts";
 import { describeUserError, formatUserError } from "../engine/bundle/user-error.ts";
@@ -26,6 +27,7 @@ import type { RunRegion } from "../files/commit/region.ts";
 import { uploadPart } from "../files/commit/run-transfer.ts";
 import { stepRunPath } from "../files/commit/step-runs.ts";
 import type { AttemptRecorder, EndedAttempt } from "../history/attempt-recorder.ts";
+import { runInline } from "./inline-step.ts";
 import { runSequentially, type SequentialPlace, type Turn } from "./sequential.ts";
 
 /** The job's code blocks the event loop for at most this long, unless one call takes longer. */
@@ -37,6 +39,7 @@ export interface SequentialExecutorOptions {
   readonly signal: AbortSignal | undefined;
   /** Identifies the run. */
   readonly run: string;
+  readonly options: Settings;
   readonly warn: (message: string) => void;
   /** Gets each task as an attempt, for the history. */
   readonly recorder?: AttemptRecorder | undefined;
@@ -45,12 +48,38 @@ export interface SequentialExecutorOptions {
 export class SequentialExecutor implements Executor {
   readonly isLocal = true;
   readonly #options: SequentialExecutorOptions;
+  /** The end of the latest step of a dataset. Those that are given at once take turns. */
+  #turn: Promise<unknown> = Promise.resolve();
 
   constructor(options: SequentialExecutorOptions) {
     this.#options = options;
   }
 
-  async runStep(plan: StepPlan): Promise<StepOutcome> {
+  runStep(plan: StepPlan): Promise<StepOutcome> {
+    if (plan.code.job !== undefined) return this.#runJob(plan);
+    const outcome = this.#turn.then(() => this.#runTasks(plan));
+    this.#turn = outcome;
+    return outcome;
+  }
+
+  async #runTasks(plan: StepPlan): Promise<StepOutcome> {
+    const { recorder, options } = this.#options;
+    const tasks = new RecordedTasks(recorder, plan.label);
+    const onTask = (phase: "map" | "reduce", task: number) => tasks.begin(phase, task);
+    try {
+      const outcome = await runInline(plan, {
+        ...this.#options,
+        settings: settingsIn(options),
+        onTask,
+      });
+      tasks.end("succeeded");
+      return outcome;
+    } finally {
+      tasks.end("failed");
+    }
+  }
+
+  async #runJob(plan: StepPlan): Promise<StepOutcome> {
     const { definition: job, params } = plan.code.job!;
     const sinks = await this.#openSinks(plan);
     let split: Split | undefined;

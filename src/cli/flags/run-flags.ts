@@ -14,6 +14,7 @@ import { givenSettings, type SettingFlag } from "./setting-flags.ts";
  * other settings are in the same object, and `givenSettings` finds them.
  */
 export interface RunFlags {
+  readonly input?: readonly string[];
   readonly output?: string;
   readonly env?: readonly string[];
   readonly inline?: boolean;
@@ -68,9 +69,10 @@ export function readRunCall(
 ): RunCall {
   if (job === undefined || job === "") throw usage(`No job was given. Usage: ${RUN_USAGE}`);
   // A job with a source() needs no inputs; whether it has one is known when it is loaded.
-  if (inputs.length === 0 && flags.output === undefined)
+  const named = readNamedInputs(flags.input ?? []);
+  if (inputs.length + named.length === 0 && flags.output === undefined)
     throw usage(`No input was given for ${job}. Usage: ${RUN_USAGE}`);
-  if (inputs.filter((input) => input === "-").length > 1) {
+  if ([...inputs, ...named.flatMap(Object.values)].filter((input) => input === "-").length > 1) {
     throw usage('"-" was given twice, and standard input can be read only once.');
   }
   if (flags.output === "-" && flags.json === true) {
@@ -79,9 +81,23 @@ export function readRunCall(
   if (flags.output === undefined) {
     throw usage(`No output folder was given: add -o DIR. Usage: ${RUN_USAGE}`);
   }
-  const given = givenSettings(flags).filter(({ only }) => only !== "command");
+  const given = givenSettings(flags).filter(
+    ({ kind, only }) => only !== "command" && kind !== "inputs",
+  );
   const values = Object.fromEntries(given.map((row) => [row.name, readValue(row, row.words)]));
-  return { job, options: { inputs, output: flags.output, ...values } };
+  return { job, options: { ...values, inputs: [...inputs, ...named], output: flags.output } };
+}
+
+/** Reads the words of `--input NAME=PATH`. */
+function readNamedInputs(words: readonly string[]): Record<string, string>[] {
+  return words.map((word) => {
+    const [, name, path] = /^([^=/\\]+)=(.+)$/s.exec(word) ?? [];
+    if (name !== undefined && path !== undefined) return { [name]: path };
+    throw usage(
+      `--input takes NAME=PATH, such as orders=orders.csv, not "${word}". An input without a name ` +
+        "needs no flag: sheaf run JOB INPUT... -o DIR",
+    );
+  });
 }
 
 function readValue(row: SettingFlag, words: readonly string[]): unknown {

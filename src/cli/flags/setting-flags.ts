@@ -13,6 +13,7 @@ export type SettingFlag = NamedSetting & { readonly option: Option };
 
 /** The help has the order of the table, except that it begins and ends with these. */
 const PLACES: Readonly<Record<string, number>> = {
+  inputs: -5,
   output: -4,
   oneFile: -3,
   partEndings: -2,
@@ -29,7 +30,7 @@ function optionOf({ kind, flag, help, default: value }: NamedSetting): Option {
   const inWords = kind === "size" ? sizeInWords : kind === "duration" ? durationInWords : String;
   const text = help?.replace("{default}", () => inWords(Number(value)));
   const option = new Option(flag!, text);
-  if (kind !== "params" && kind !== "variables") return option;
+  if (kind !== "inputs" && kind !== "params" && kind !== "variables") return option;
   return option.argParser((word, words: readonly string[] = []) => [...words, word]);
 }
 

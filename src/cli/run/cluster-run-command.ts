@@ -13,6 +13,7 @@ import { clusterRuns } from "../../cluster/client/cluster-runs.ts";
 import { type ClusterJobOptions, prepareJob } from "../../cluster/client/prepare-job.ts";
 import { runOnCluster } from "../../cluster/client/run-on-cluster.ts";
 import { submitJob } from "../../cluster/client/submit-job.ts";
+import { allPathsOf } from "../../engine/plan/input/given-inputs.ts";
 import { canReplay, replayCommandLine } from "../../history/replay-command.ts";
 import { typedCommand } from "../../history/typed-command.ts";
 import { findingsOfJob } from "../cluster/job-findings.ts";
@@ -106,7 +107,7 @@ function readClusterRunCall(
   cwd: string,
 ): { readonly path: string; readonly options: ClusterJobOptions } {
   const { job: path, options } = readRunCall(job, inputs, flags);
-  if (inputs.includes("-")) {
+  if (allPathsOf(options.inputs).includes("-")) {
     throw usage(
       'Standard input ("-") is on this machine, and the machines of a cluster cannot read it. ' +
         "Write it to a file that they all see, or to S3, and name that.",

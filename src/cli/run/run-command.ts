@@ -7,6 +7,7 @@ import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import { type SheafError, usage } from "../../base/error.ts";
 import { mayHaveLostBytes } from "../../base/paths/path-bytes.ts";
+import { allPathsOf } from "../../engine/plan/input/given-inputs.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
 import { compileInPlace } from "../../engine/slot/v8-settings.ts";
 import { checkUrls } from "../../files/stores/remote-stores.ts";
@@ -61,7 +62,7 @@ export async function runCommand(
   report?.checkReport(flags.report!, cwd);
   compileInPlace();
   // The copy of standard input is removed after the run, so its tasks cannot be replayed.
-  const hasStandardInput = inputs.includes("-");
+  const hasStandardInput = allPathsOf(call.options.inputs).includes("-");
   const kept = historyPlace(dependencies.env);
   if (flags.ui === true && kept === undefined) throw noHistory("--ui");
   const place = flags.noRecords === true && kept ? { ...kept, keepsRecords: false } : kept;
@@ -108,7 +109,7 @@ export async function runCommand(
           const { runOnStandardInput } = await import("./standard-input.ts");
           const { workDirectory } = options;
           return await runOnStandardInput(
-            { job: call.job, inputs, workDirectory, hooks, runOn },
+            { job: call.job, inputs: options.inputs, workDirectory, hooks, runOn },
             dependencies,
           );
         } catch (thrown) {

@@ -13,6 +13,7 @@ import type { JobResult } from "../../api/results/report.ts";
 import { messageOf, SheafError, systemCodeOf, usage } from "../../base/error.ts";
 import { findJobFile } from "../../engine/bundle/job-file.ts";
 import { throwIfCancelled } from "../../engine/plan/cancellation.ts";
+import { withPaths } from "../../engine/plan/input/given-inputs.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
 import { makeWorkDirectory, removeWorkDirectory } from "../../engine/plan/work-directory.ts";
 import type { Dependencies } from "../dependencies.ts";
@@ -26,7 +27,7 @@ const NOTE_MS = 2000;
 /** The arguments of `runOnStandardInput`. */
 export interface StandardInputRun {
   readonly job: string;
-  readonly inputs: readonly string[];
+  readonly inputs: RunOptions["inputs"];
   readonly workDirectory: string | undefined;
   readonly hooks: Pick<DisplayHooks, "signal" | "onEvent" | "note">;
   /** Runs the job, with these options instead of its own. */
@@ -49,7 +50,7 @@ export async function runOnStandardInput(
   };
   return await withStandardInput(copying, dependencies, ({ url, shown }) =>
     runOn({
-      inputs: inputs.map((input) => (input === "-" ? url : input)),
+      inputs: withPaths(inputs, (input) => (input === "-" ? url : input)),
       onEvent: (event) => hooks.onEvent(withTexts(event, shown)),
     }),
   );

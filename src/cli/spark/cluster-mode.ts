@@ -8,9 +8,12 @@ import { tmpdir } from "node:os";
 import { basename, resolve } from "node:path";
 import { SheafError } from "../../base/error.ts";
 import { spellControls } from "../../base/wording/controls.ts";
+import { absoluteInput } from "../../cluster/client/cluster-paths.ts";
 import { prepareJob } from "../../cluster/client/prepare-job.ts";
 import { unpackBundle } from "../../engine/bundle/packed-bundle.ts";
+import { namedOf, unnamedOf, withPaths } from "../../engine/plan/input/given-inputs.ts";
 import { makeWorkDirectory, removeWorkDirectory } from "../../engine/plan/work-directory.ts";
+import { typedInput } from "../../files/find/typed-input.ts";
 import { canSendOwnNode, type SparkFiles, writeArchive } from "../../spark/client/archive.ts";
 import { ClusterApplication } from "../../spark/client/cluster-application.ts";
 import type { Dependencies } from "../dependencies.ts";
@@ -51,7 +54,12 @@ export async function submitToCluster(
       node: nodeFor(spark.submit, cwd),
     });
     const variables = Object.keys(environment).map((variable) => `--env=${variable}`);
-    const run = [name, ...spec.inputs, "-o", spec.output, ...passedFlags(flags), ...variables];
+    const given = withPaths(options.inputs, (input) => absoluteInput(typedInput(input), cwd));
+    const inputs = [
+      ...unnamedOf(given),
+      ...namedOf(given).map((pair) => `--input=${pair.join("=")}`),
+    ];
+    const run = [name, ...inputs, "-o", spec.output, ...passedFlags(flags), ...variables];
     const logPath = flags.sparkLog === undefined ? undefined : resolve(cwd, flags.sparkLog);
     const waits = WAIT_SETTINGS.every((each) => sparkSetting(spark.submit, each) !== "false");
     note("Submitting the job to Spark.");
@@ -95,7 +103,7 @@ function submitOptions(name: string, submit: readonly string[], { archive }: Spa
 /** The flags of all settings but -o and --env, for the client inside Spark's driver. */
 function passedFlags(flags: RunFlags): string[] {
   return givenSettings(flags).flatMap(({ kind, option: { long }, words }) => {
-    if (kind === "output" || kind === "variables") return [];
+    if (kind === "inputs" || kind === "output" || kind === "variables") return [];
     return kind === "switch" ? [long!] : words.map((word) => `${long}=${word}`);
   });
 }

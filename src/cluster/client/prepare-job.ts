@@ -11,10 +11,9 @@ import { sizeInWords } from "../../base/wording/size.ts";
 import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
 import { type PackedBundle, packBundle } from "../../engine/bundle/packed-bundle.ts";
 import { throwIfCancelled, unlessCancelled } from "../../engine/plan/cancellation.ts";
-import { checkInputs } from "../../engine/plan/input/job-input.ts";
+import { allPathsOf, bindInputs } from "../../engine/plan/input/given-inputs.ts";
 import { type RunOptions, resolveOptions } from "../../engine/plan/options.ts";
-import { isOneFile } from "../../engine/plan/output-plan.ts";
-import { outputFormatOf, readySteps } from "../../engine/plan/ready-steps.ts";
+import { programOf } from "../../engine/plan/program.ts";
 import { type AroundLoad, resolveJob } from "../../engine/plan/resolve-job.ts";
 import { UncaughtErrors } from "../../engine/plan/uncaught-errors.ts";
 import { STANDARD_STREAM } from "../../files/commit/one-file/standard-output.ts";
@@ -52,15 +51,7 @@ export interface PreparedJob {
 export async function prepareJob(job: string, options: ClusterJobOptions): Promise<PreparedJob> {
   const resolved = resolveOptions(options);
   const { cwd, params } = resolved;
-  await checkUrls(options.inputs ?? [], options.output);
-  const inputs = inputsOf(options.inputs ?? [], cwd);
-  const stores = await storeEnvironment([...inputs, options.output], {
-    ...process.env,
-    ...options.environment,
-  });
-  const environment = { ...stores, ...options.environment };
-  const variables = Object.entries(environment).flat();
-  refuseTooLarge("environment", bytesOf(variables), limits.ENVIRONMENT_BYTES_MAX);
+  await checkUrls(allPathsOf(options.inputs), options.output);
   const uncaught = new UncaughtErrors();
   const { signal } = options;
   try {
@@ -70,10 +61,18 @@ export async function prepareJob(job: string, options: ClusterJobOptions): Promi
     const beforeLoad = (bundle: JobBundle): void => uncaught.watch(bundle);
     const resolving = resolveJob(job, cwd, beforeLoad, options.aroundLoad, { leavesMachine: true });
     const loaded = await unlessCancelled(resolving, anySignal);
-    const steps = await unlessCancelled(readySteps(loaded, params), anySignal);
-    checkInputs({ format: steps[0]!.format, inputs });
-    const format = await outputFormatOf(loaded.bundle, steps.at(-1)!);
-    const isFile = isOneFile(options.output, format, options.oneFile);
+    const stated = await unlessCancelled(programOf(loaded, params), anySignal);
+    const bound = bindInputs(stated.inputs, options.inputs);
+    const inputs = inputsOf(bound.flat(), cwd);
+    const stores = await storeEnvironment([...inputs, options.output], {
+      ...process.env,
+      ...options.environment,
+    });
+    const environment = { ...stores, ...options.environment };
+    const variables = Object.entries(environment).flat();
+    refuseTooLarge("environment", bytesOf(variables), limits.ENVIRONMENT_BYTES_MAX);
+    const program = await stated.writingTo(options);
+    const isFile = program.join !== undefined;
     const bundle = packBundle(loaded.bundle);
     refuseTooLarge("bundle", bundle.bytes.length, limits.BUNDLE_BYTES_MAX);
     const packedParams = packParams(params);
@@ -83,9 +82,10 @@ export async function prepareJob(job: string, options: ClusterJobOptions): Promi
       name: loaded.bundle.entryName,
       bundle: bundle.hash,
       inputs,
+      ...(loaded.steps.length === 0 && { inputCounts: bound.map(({ length }) => length) }),
       output:
         options.output === STANDARD_STREAM
-          ? fileForStream(cwd, format)
+          ? fileForStream(cwd, program)
           : absoluteOutput(options.output, cwd),
       overwrite: options.overwrite ?? false,
       params: packedParams,

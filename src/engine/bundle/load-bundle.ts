@@ -22,9 +22,10 @@ import { describeUserError, formatUserError } from "./user-error.ts";
 /** A job that is ready to run; a single job is a pipeline of one step. */
 export interface LoadedJob {
   /** The default export of the module, or the job that the module runs itself. */
-  readonly exported: { readonly kind: "job" | "pipeline" };
+  readonly exported: { readonly kind: "job" | "pipeline" | "dataset" | "output" };
   /** Whether the module is a program that runs the job itself. */
   readonly isRunByModule: boolean;
+  /** None for a dataset. */
   readonly steps: readonly PipelineStep[];
   readonly bundle: JobBundle;
 }
@@ -217,6 +218,9 @@ function asDefinition(value: unknown): Definition | undefined {
     const exported = value as Pick<LoadedJob, "steps"> & { readonly kind: "pipeline" };
     return { exported, steps: exported.steps };
   }
+  if ((value.kind === "dataset" || value.kind === "output") && "node" in value) {
+    return { exported: value as LoadedJob["exported"], steps: [] };
+  }
   return undefined;
 }
 
@@ -225,6 +229,9 @@ function whyNotAJob(exported: unknown): string {
   if (exported === null) return notAJobWords("null");
   if (Array.isArray(exported)) return notAJobWords("an array");
   if (typeof exported !== "object") return notAJobWords(`a ${typeof exported}`);
+  if ("kind" in exported && exported.kind === "groups") {
+    return "it ends with groupBy(). Add .count(), .aggregate(), .take() or .flatMap().";
+  }
   if ("then" in exported)
     return "its default export is a promise. Write: export default await ...;";
   if (!("map" in exported)) return notAJobWords("an object");
@@ -232,7 +239,7 @@ function whyNotAJob(exported: unknown): string {
 }
 
 function notAJobWords(kind: string): string {
-  const write = "Write: export default defineJob({ ... }); or export a pipeline(...).";
+  const write = "Write: export default defineJob({ ... }); or export a dataset or a pipeline(...).";
   return `its default export is ${kind}, not a job. ${write}`;
 }
 

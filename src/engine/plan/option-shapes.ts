@@ -7,6 +7,7 @@ import { type SheafError, usage } from "../../base/error.ts";
 import { OPTIONS, type Setting } from "../../base/settings.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
+import { isGivenInputs } from "./input/given-inputs.ts";
 import type { RunOptions } from "./options.ts";
 
 /** The type of an option: its description for messages, and its check. */
@@ -23,8 +24,9 @@ const KINDS: { readonly [Name in Setting["kind"]]?: Kind } = {
   folder: TEXT,
   output: TEXT,
   inputs: {
-    words: 'an array of strings, such as ["logs/*.txt"]',
-    includes: (value) => Array.isArray(value) && value.every(TEXT.includes),
+    words:
+      'an array of strings, such as ["logs/*.txt"], or paths by name, such as { orders: "a.csv" }',
+    includes: isGivenInputs,
   },
   switch: { words: "true or false", includes: (value) => typeof value === "boolean" },
   params: { words: "an object", includes: (value) => typeof value === "object" && value !== null },

@@ -19,6 +19,7 @@ import {
 import { withCommas } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import { refuseOtherStore } from "../../files/stores/other-stores.ts";
+import type { GivenInputs } from "./input/given-inputs.ts";
 
 /**
  * Options of `run()`: those of `sheaf run`, with sizes in bytes and times in milliseconds. A number
@@ -45,8 +46,11 @@ export interface RunOptions {
    * them may be on S3: `s3://bucket/key`, `s3://bucket/prefix/`. Credentials, region and endpoint
    * are those of the environment. They may also be on HDFS: `hdfs://namenode/path`, `hdfs:///path`.
    * A job with a `source()` needs none.
+   *
+   * The named inputs of a dataset are an object: `{ orders: "orders.csv", customers: ["a/", "b/"] }`.
+   * It may also stand in the list, beside the inputs without a name.
    */
-  readonly inputs?: readonly string[];
+  readonly inputs?: GivenInputs;
   /**
    * The folder for the parts, or `s3://bucket/prefix`, or `hdfs://namenode/path`. It must be
    * missing or empty, unless `overwrite` is set. It must not be in a place where the next run would

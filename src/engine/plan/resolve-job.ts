@@ -16,7 +16,10 @@ import { userFrames } from "../bundle/stack-frames.ts";
 import { moduleOf, notDefault, notFirst } from "./own-job.ts";
 
 /** The job argument of `run()`. */
-export type JobSource = string | FileUrl | { readonly kind: "job" | "pipeline" };
+export type JobSource =
+  | string
+  | FileUrl
+  | { readonly kind: "job" | "pipeline" | "dataset" | "output" };
 
 /**
  * Calls `load`, which evaluates a job's module in this thread. This may take long, and until it

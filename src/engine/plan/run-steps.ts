@@ -1,42 +1,32 @@
 /**
- * Runs the steps of a job, one after the other. The output of a step is the input of the next one.
- * The parts of the last step are committed.
+ * Runs the steps of a program on an executor, reports them, and commits the output. Which steps
+ * there are is the program's business (`program.ts`).
  */
 
-import { type InputFile, sizeOf } from "../../api/input.ts";
-import { type Counters, countersOfRuns, userCountersOfRuns } from "../../api/results/counters.ts";
+import { type InputFile, type InputFormat, sizeOf } from "../../api/input.ts";
+import { type Counters, sumCounters } from "../../api/results/counters.ts";
 import { buildManifest } from "../../api/results/manifest.ts";
-import type { JobEvent, JobResult, StepLabel } from "../../api/results/report.ts";
-import { byName } from "../../base/by-name.ts";
-import { jobInvalid } from "../../base/error.ts";
-import { SPLIT_BYTES_DEFAULT } from "../../base/limits.ts";
+import type { JobEvent, JobResult, StepDescription, StepLabel } from "../../api/results/report.ts";
+import { SheafError } from "../../base/error.ts";
 import { packageFacts } from "../../base/package-facts.ts";
-import { show } from "../../base/wording/show.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
 import type { OutputCommitter, StepRuns } from "../../files/commit/output-committer.ts";
-import type { RunRegion } from "../../files/commit/region.ts";
 import type { LeftOutNames } from "../../files/find/left-out-names.ts";
 import { locateFiles } from "../../files/stores/remote-stores.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
-import { codeOfJob } from "../task/step-code.ts";
 import { AttemptFiles } from "./attempt-files.ts";
 import { throwIfCancelled, unlessCancelled } from "./cancellation.ts";
 import type { Executor, StepOutcome, StepPlan } from "./executor.ts";
-import { NO_PLACES, placesOf } from "./input/input-places.ts";
-import { inputOfFiles, inputOfRuns, type PreviousStep } from "./input/step-input.ts";
 import { inspectInput } from "./inspect-input.ts";
-import { callInterruptibly } from "./job-function.ts";
 import type { ResolvedOptions } from "./options.ts";
-import type { ReadyStep } from "./ready-steps.ts";
-
-/** By default there is one part for each `SPLIT_BYTES_DEFAULT` of input, up to this many. */
-const PARTITIONS_DEFAULT_MAX = 32;
+import type { BoundProgram } from "./program.ts";
 
 /** Everything that a run needs to start. */
 export interface ReadyRun {
   readonly bundle: JobBundle;
-  readonly steps: readonly ReadyStep[];
-  /** The input of the first step, as `listInput` gives it. */
-  readonly files: readonly InputFile[];
+  readonly program: BoundProgram;
+  /** The files of each of the program's inputs, as `listInputs` gives them. */
+  readonly files: readonly (readonly InputFile[])[];
   /** The files that were left out when the inputs were listed. */
   readonly leftOut: LeftOutNames;
   readonly options: ResolvedOptions;
@@ -53,141 +43,125 @@ export interface ReadyRun {
   readonly runId?: string;
 }
 
+/** What a run tells before its first step. */
+export interface RunStart {
+  /** The inputs that are read. */
+  readonly inputs: readonly {
+    readonly format: InputFormat<unknown, unknown>;
+    readonly files: readonly InputFile[];
+  }[];
+  readonly partitions: number;
+  readonly steps: number;
+  /** Whether the names of side files say their step. */
+  readonly namesSteps: boolean;
+  readonly warnings: readonly string[];
+}
+
+/** A step as a program plans it. */
+export type PlannedStep = Omit<StepPlan, "skippedMax" | "skipped" | "files" | "workDirectory"> & {
+  readonly description?: StepDescription;
+};
+
 /** Runs all steps and commits the output. */
 export async function runSteps(run: ReadyRun): Promise<JobResult> {
-  const { bundle, steps, files, leftOut, options, onEvent } = run;
-  const inputBytes = sizeOf(files);
-  const partitions = options.partitions ?? defaultPartitions(inputBytes);
-  const inspected = inspectInput(steps[0]?.format, files, options.skipBadRecords > 0);
-  const input = await unlessCancelled(inspected, run.signal);
-  const { pieces, offsetUnit } = steps[0]!.format;
-  const isSource = pieces !== undefined;
-  onEvent({
-    type: "job-started",
-    job: bundle.entryName,
-    files: isSource ? 0 : files.length,
-    ...(isSource && { pieces: files.length }),
-    inputBytes,
-    partitions,
-    slots: options.slots,
-    steps: steps.length,
-    ...(leftOut.facts !== undefined && { leftOut: leftOut.facts }),
-    ...(input !== undefined && { input }),
-    ...(offsetUnit !== undefined && { offsetUnit }),
-  });
-  const warnings = [...leftOut.warnings, ...steps.flatMap(({ warning }) => warning ?? [])];
-  for (const message of warnings) onEvent({ type: "warning", message });
-  const runner = new StepRunner(run, partitions);
-  for (const [index, step] of steps.entries()) await runner.runAll(step, index);
+  const runner = new StepRunner(run);
+  await run.program.run(run, runner);
   return await runner.commit();
 }
 
-class StepRunner {
+export class StepRunner {
+  /** In the order in which they were planned. */
+  readonly ended: (StepLabel & { counters: Counters })[] = [];
+  /** The counters of the run, as the program adds them up. */
+  counters: Counters = sumCounters([]);
   readonly #run: ReadyRun;
-  readonly #partitions: number;
-  readonly #files: AttemptFiles;
-  readonly #endedSteps: (StepLabel & { counters: Counters })[] = [];
+  #files: AttemptFiles | undefined;
   #skipped = 0;
-  /** The results of the previous step, which the next step reads. */
-  #previousStep: (PreviousStep & { readonly location: string }) | undefined;
 
-  constructor(run: ReadyRun, partitions: number) {
+  constructor(run: ReadyRun) {
     this.#run = run;
-    this.#partitions = partitions;
-    this.#files = new AttemptFiles(run.committer, run.steps.length > 1);
   }
 
-  /** Runs all iterations of a step. */
-  async runAll(ready: ReadyStep, index: number): Promise<void> {
-    const isLastStep = index === this.#run.steps.length - 1;
-    for (let iteration = 1; iteration <= ready.times; iteration++) {
-      const label = { step: index, iteration };
-      const final = isLastStep && iteration === ready.times;
-      const outcome = await this.#runOnce(label, ready, final, undefined);
-      if (final || !(await this.#isEnough(ready, iteration, outcome.counters.user))) continue;
-      // `until` has ended the step early. If it is the last step, its sorted runs must still be
-      // written as parts.
-      const next = { ...label, iteration: iteration + 1 };
-      if (isLastStep) await this.#runOnce(next, ready, true, outcome.runs);
-      return;
+  /** Lets the formats look at their inputs, and reports the start. */
+  async start({ inputs, partitions, steps, namesSteps, warnings }: RunStart): Promise<void> {
+    const { bundle, committer, leftOut, options, signal, onEvent } = this.#run;
+    this.#files = new AttemptFiles(committer, namesSteps);
+    const lines: string[] = [];
+    for (const { format, files } of inputs) {
+      const inspected = inspectInput(format, files, options.skipBadRecords > 0);
+      lines.push((await unlessCancelled(inspected, signal)) ?? "");
     }
+    const input = lines.filter((line) => line !== "").join("; ");
+    const count = (isSource: boolean): number =>
+      inputs.flatMap(({ format, files }) =>
+        isSource === (format.pieces !== undefined) ? files : [],
+      ).length;
+    const offsetUnit = inputs.length === 1 ? inputs[0]!.format.offsetUnit : undefined;
+    onEvent({
+      type: "job-started",
+      job: bundle.entryName,
+      files: count(false),
+      ...(inputs.some(({ format }) => format.pieces !== undefined) && { pieces: count(true) }),
+      inputBytes: sizeOf(inputs.flatMap(({ files }) => files)),
+      partitions,
+      slots: options.slots,
+      steps,
+      ...(leftOut.facts !== undefined && { leftOut: leftOut.facts }),
+      ...(input !== "" && { input }),
+      ...(offsetUnit !== undefined && { offsetUnit }),
+    });
+    for (const message of [...leftOut.warnings, ...warnings]) onEvent({ type: "warning", message });
   }
 
-  /** Calls the step's `until` function. */
-  async #isEnough(
-    { step, params }: ReadyStep,
-    iteration: number,
-    counters: Counters["user"],
-  ): Promise<boolean> {
-    const { until } = step;
-    if (until === undefined) return false;
-    const { bundle } = this.#run;
-    const [answer] = await callInterruptibly(bundle, "until", () =>
-      until({ iteration, params, counters: byName(counters) }),
-    );
-    if (typeof answer === "boolean") return answer;
-    throw jobInvalid(
-      `The function "until" returned ${show(answer)}; it must return true or false, and cannot be ` +
-        "async.",
-    );
-  }
-
-  /** Adds the locations of the files to the format, unless the job has its own `located()`. */
-  async #located(format: ReadyStep["format"]): Promise<ReadyStep["format"]> {
-    const { executor, files, signal } = this.#run;
+  /** Adds the locations of the files to a format, unless the job has its own `located()`. */
+  async located(
+    format: InputFormat<unknown, unknown>,
+    files: readonly InputFile[],
+  ): Promise<InputFormat<unknown, unknown>> {
+    const { executor, signal } = this.#run;
     if (executor.isLocal === true || format.locate !== undefined) return format;
     const locate = await unlessCancelled(locateFiles(files, signal), signal);
     return locate === undefined ? format : { ...format, locate };
   }
 
-  async #runOnce(
-    label: StepLabel,
-    ready: ReadyStep,
-    final: boolean,
-    runs: readonly RunRegion[] | undefined,
-  ): Promise<StepOutcome> {
-    const { bundle, files, options, committer, stepRuns, workDirectory } = this.#run;
-    const before = this.#previousStep;
-    const input =
-      before === undefined ? inputOfFiles(ready, files, options) : inputOfRuns(ready, before);
-    const format = before === undefined ? await this.#located(ready.format) : undefined;
-    const { definition } = ready.step.job;
-    const location = final ? "" : stepRuns.open(label);
-    const outcome = await this.#execute({
-      label,
-      code: codeOfJob({ definition, params: ready.params }),
-      mayDivide: definition.calls === undefined,
-      splits: runs === undefined ? input.splits : [],
-      windows: runs === undefined ? input.windows : [],
-      partitions: this.#partitions,
-      runs,
-      places: () => (format === undefined ? NO_PLACES : placesOf(bundle, format, input.splits)),
-      inputBytes: input.sizeBytes,
-      previous: this.#endedSteps.at(-1)?.counters.user ?? {},
+  /** Runs steps at the same time. If one fails, it throws that error when all have stopped. */
+  async run(steps: readonly PlannedStep[]): Promise<StepOutcome[]> {
+    const { options, signal, workDirectory } = this.#run;
+    throwIfCancelled(signal);
+    const skipped = this.#skipped;
+    const shared = {
       skippedMax: options.skipBadRecords,
-      skipped: this.#skipped,
-      files: this.#files,
+      skipped,
+      files: this.#files!,
       workDirectory,
-      output: final
-        ? { kind: "part", committer, asRecords: options.asRecords ?? false }
-        : { kind: "step", location },
-    });
-    this.#skipped = outcome.skipped;
-    // If runs are only written as parts, their records were counted when the runs were made.
-    if (runs === undefined) this.#endedSteps.push({ ...label, counters: outcome.counters });
-    // Each attempt respects the limit of user counters, but all attempts together may exceed it.
-    // That error should come now, and not after the last step.
-    userCountersOfRuns(this.#endedSteps);
-    // The input of this step is no longer needed. A step with many iterations must not accumulate
-    // such files.
-    if (before !== undefined) await stepRuns.remove(before.location);
-    this.#previousStep = { label, runs: outcome.runs, location };
-    return outcome;
+    };
+    const running = steps.map(({ description, ...step }) =>
+      this.#execute({ ...step, ...shared }, description),
+    );
+    const results = await Promise.allSettled(running);
+    const errors = results.flatMap((result) =>
+      result.status === "rejected" ? [result.reason] : [],
+    );
+    const isCause = (error: unknown) =>
+      !(error instanceof SheafError && error.code === "CANCELLED");
+    if (errors.length > 0) throw errors.find(isCause) ?? errors[0];
+    const outcomes = await Promise.all(running);
+    for (const [index, { label, runs }] of steps.entries()) {
+      const { counters, skipped: after } = outcomes[index]!;
+      this.#skipped += after - skipped;
+      // If runs are only written as parts, their records were counted when the runs were made.
+      if (runs === undefined) this.ended.push({ ...label, counters });
+    }
+    if (this.#skipped <= options.skipBadRecords) return outcomes;
+    throw new SheafError(
+      "TOO_MANY_BAD_RECORDS",
+      `Too many bad records: the steps have found ${withCommas(this.#skipped)} together, and ` +
+        `${withCommas(options.skipBadRecords)} may be skipped. Raise --skip-bad-records if you expect that many.`,
+    );
   }
 
-  async #execute(plan: StepPlan): Promise<StepOutcome> {
-    const { executor, onEvent, signal } = this.#run;
-    throwIfCancelled(signal);
+  async #execute(plan: StepPlan, description: StepDescription | undefined): Promise<StepOutcome> {
+    const { executor, onEvent } = this.#run;
     const startMs = performance.now();
     const { label, splits, partitions, inputBytes } = plan;
     onEvent({
@@ -196,6 +170,7 @@ class StepRunner {
       mapTasks: splits.length,
       reduceTasks: partitions,
       inputBytes,
+      ...(description && { description }),
     });
     const outcome = await executor.runStep(plan);
     const elapsedMs = Math.round(performance.now() - startMs);
@@ -207,7 +182,7 @@ class StepRunner {
   async commit(): Promise<JobResult> {
     const { bundle, committer, options, signal, startMs, runId } = this.#run;
     throwIfCancelled(signal);
-    const counters = countersOfRuns(this.#endedSteps);
+    const { counters } = this;
     const parts = committer.parts;
     const facts = {
       sheaf: packageFacts().version,
@@ -216,7 +191,7 @@ class StepRunner {
       finishedMs: Date.now(),
       parts,
       counters,
-      steps: this.#endedSteps,
+      steps: this.ended,
       skippedRecords: this.#skipped,
       params: options.params,
     };
@@ -227,14 +202,9 @@ class StepRunner {
       ...(folder !== undefined && { folder }),
       parts,
       counters,
-      steps: this.#endedSteps,
+      steps: this.ended,
       skippedRecords: this.#skipped,
       elapsedMs: Math.round(performance.now() - startMs),
     };
   }
-}
-
-/** Depends on the input alone, so that the same input has the same parts on any machine. */
-export function defaultPartitions(inputBytes: number): number {
-  return Math.min(PARTITIONS_DEFAULT_MAX, Math.max(1, Math.ceil(inputBytes / SPLIT_BYTES_DEFAULT)));
 }

@@ -6,7 +6,7 @@
 
 import { setTimeout } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
-import { type RawParams, validateParams } from "../../api/params.ts";
+import type { RawParams } from "../../api/params.ts";
 import { type Counters, zeroTaskCounters } from "../../api/results/counters.ts";
 import { type Failure, failureInWords } from "../../api/results/failure.ts";
 import { assert } from "../../base/assert.ts";
@@ -20,12 +20,13 @@ import { AttemptLog, tailOf } from "../task/attempt-log.ts";
 import { LateEmit } from "../task/emit/emit-gate.ts";
 import { ProgressCells } from "../task/progress.ts";
 import { isFatal, rootCauseOf } from "../task/record-failure.ts";
-import { type AttemptHost, codeOfJob } from "../task/step-code.ts";
+import type { AttemptHost } from "../task/step-code.ts";
 import type { AnyTaskResult, AnyTaskSpec } from "../task/task-spec.ts";
 import { exitFailure, failureOf } from "./failure-of.ts";
 import { GarbageMeter } from "./garbage-meter.ts";
 import { HeapLimit, outOfMemoryWords } from "./heap-limit.ts";
 import { LeftRunning } from "./left-running.ts";
+import { loadedStep } from "./loaded-step.ts";
 import type { NondeterminismWatch } from "./nondeterminism-watch.ts";
 import type {
   MeasuredInThread,
@@ -233,11 +234,7 @@ async function attempt(
   spec: AnyTaskSpec,
   onFailure: (counters: Counters) => void,
 ): Promise<AnyTaskResult> {
-  const step = loaded.steps[spec.step];
-  assert(step !== undefined, "the step of a task exists in its job");
-  const { definition } = step.job;
-  const valid = await validateParams(definition.params, definition.params ? params : {});
-  const code = codeOfJob({ definition, params: valid });
+  const code = await loadedStep(loaded, params, spec);
   const host: AttemptHost = {
     progress,
     fetchRun: (run) => whileFetching(fetchRun(run, spec, () => progress.showAlive())),

@@ -55,6 +55,9 @@ export class SharedFailure extends Error {
   }
 }
 
+/** A `SharedFailure` that another attempt would only repeat. */
+export class FinalSharedFailure extends SharedFailure {}
+
 /**
  * A broken file. It counts as one bad record, because it is unknown which of its contents are
  * intact.
@@ -107,7 +110,7 @@ const FATAL_CODES = new Set([
 /** Whether trying again is pointless. */
 export function isFatal(thrown: unknown): boolean {
   if (thrown instanceof TooManyBadRecords || thrown instanceof UndecodableRecord) return true;
-  if (thrown instanceof FinalFailure) return true;
+  if (thrown instanceof FinalFailure || thrown instanceof FinalSharedFailure) return true;
   const root = rootCauseOf(thrown);
   return (
     root instanceof AssertionError || (root instanceof SheafError && FATAL_CODES.has(root.code))

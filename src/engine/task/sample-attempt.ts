@@ -4,7 +4,7 @@
  * only on the input and R, and not on the number of threads or the split size.
  */
 
-import type { ErasedDefinition } from "../../api/job.ts";
+import type { InputFormat, Split } from "../../api/input.ts";
 import { compareBytes } from "../../base/bytes/bytes.ts";
 import { isBroken } from "../../files/read/checked-file.ts";
 import type { GroupEnd } from "../shuffle/groups/group.ts";
@@ -30,20 +30,34 @@ export async function runSampleAttempt(
   spec: Pick<SampleTaskSpec, "windows" | "partitions" | "previous" | "skip">,
   environment: AttemptEnvironment,
 ): Promise<Uint8Array[]> {
-  const { job, params, progress } = environment;
+  const { job, params } = environment;
   const context = new AttemptContext(params, spec.previous, { phase: "map", task: -1, attempt: 0 });
-  const sample = new KeySample(job);
+  const sample = new KeySample(groupEndFunction(job.key));
   const gate = new EmitGate("map");
   const emit = emitFactory(job, sample)(gate);
   gate.isOpen = true;
+  const map = (key: unknown, value: unknown) => job.map(key, value, emit, context);
+  return await sampleKeys(spec, environment, { sample, formatOf: () => job.input(params), map });
+}
+
+/** How the records of a sample are read, and how their keys get into `sample`. */
+export interface Sampling {
+  readonly sample: KeySample;
+  readonly formatOf: (split: Split) => InputFormat<unknown, unknown>;
+  readonly map: (key: unknown, value: unknown) => void | Promise<void>;
+}
+
+/** Maps the records of the windows. Returns the boundaries of the partitions. */
+export async function sampleKeys(
+  spec: Pick<SampleTaskSpec, "windows" | "partitions" | "skip">,
+  { progress, fetchRun }: Pick<AttemptEnvironment, "progress" | "fetchRun">,
+  { sample, formatOf, map }: Sampling,
+): Promise<Uint8Array[]> {
   const skip = new Set(spec.skip.map(({ ordinal }) => ordinal));
   let steps = 0;
   for (const { split, stride } of spec.windows) {
     const onAlive = split.sizeBytes <= CHECKED_BYTES_MAX ? () => progress.showAlive() : undefined;
-    const reader = openReader(job.input(params), split, {
-      fetchRun: environment.fetchRun,
-      onAlive,
-    });
+    const reader = openReader(formatOf(split), split, { fetchRun, onAlive });
     const before = sample.count;
     try {
       let left = WINDOW_RECORDS_MAX * stride;
@@ -53,8 +67,7 @@ export async function runSampleAttempt(
           progress.begin(step);
           try {
             if (!reader.next()) break;
-            if (left % stride === 0 && !skip.has(step))
-              await job.map(reader.key, reader.value, emit, context);
+            if (left % stride === 0 && !skip.has(step)) await map(reader.key, reader.value);
           } catch (error) {
             // An error that the record caused is ignored: the map attempt of the record will report
             // it, and the sample does not need the record.
@@ -75,12 +88,12 @@ export async function runSampleAttempt(
 }
 
 /** Collects the emitted keys instead of writing map output. */
-class KeySample implements RecordSink {
+export class KeySample implements RecordSink {
   readonly #keys: Uint8Array[] = [];
   readonly #groupEnd: GroupEnd | undefined;
 
-  constructor(job: ErasedDefinition) {
-    this.#groupEnd = groupEndFunction(job.key);
+  constructor(groupEnd: GroupEnd | undefined) {
+    this.#groupEnd = groupEnd;
   }
 
   collect(bytes: Buffer, start: number, end: number): void {

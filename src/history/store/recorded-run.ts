@@ -6,6 +6,7 @@ import { randomBytes } from "node:crypto";
 import { basename, extname, resolve } from "node:path";
 import { messageOf, SheafError } from "../../base/error.ts";
 import { slotSizes } from "../../base/machine.ts";
+import { allPathsOf } from "../../engine/plan/input/given-inputs.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { HistoryPlace } from "../history-folder.ts";
@@ -36,7 +37,8 @@ export class RecordedRun {
 
   /** If `place` is undefined, the record is kept only in memory. */
   constructor({ job, options, words, cwd, on }: RecordedCall, place: HistoryPlace | undefined) {
-    const { output, inputs = [] } = options;
+    const { output } = options;
+    const inputs = allPathsOf(options.inputs);
     const { memoryBytes } = slotSizes(options);
     this.recorder = new RunRecorder({
       id: `r-${randomBytes(ID_BYTES).toString("hex")}`,

@@ -9,7 +9,7 @@ import { SPLIT_BYTES_DEFAULT } from "../../base/limits.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import type { ResolvedOptions } from "../../engine/plan/options.ts";
-import { defaultPartitions } from "../../engine/plan/run-steps.ts";
+import { defaultPartitions } from "../../engine/plan/pipeline-program.ts";
 
 const GIB = 1024 ** 3;
 /** If the default split size would give more map tasks than this, the splits get larger. */

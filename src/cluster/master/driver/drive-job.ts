@@ -11,27 +11,24 @@
 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { InputFile, InputFormat } from "../../../api/input.ts";
-import type { OutputFormat } from "../../../api/output.ts";
+import type { InputFile } from "../../../api/input.ts";
 import { unpackParams } from "../../../api/packed-params.ts";
 import type { Manifest } from "../../../api/results/manifest.ts";
 import type { JobEnded, JobResult } from "../../../api/results/report.ts";
 import { messageOf, SheafError } from "../../../base/error.ts";
 import { fromStored, settingOf } from "../../../base/settings.ts";
-import type { JobBundle } from "../../../engine/bundle/job-bundle.ts";
 import { loadBundle } from "../../../engine/bundle/load-bundle.ts";
 import { unpackBundle } from "../../../engine/bundle/packed-bundle.ts";
 import { throwIfCancelled, unlessCancelled } from "../../../engine/plan/cancellation.ts";
 import { checkOutput } from "../../../engine/plan/check-output.ts";
-import { listInput } from "../../../engine/plan/input/job-input.ts";
-import { planInput } from "../../../engine/plan/input/plan-input.ts";
+import { listInputs } from "../../../engine/plan/input/job-input.ts";
+import { planInputs } from "../../../engine/plan/input/plan-input.ts";
 import {
   type ResolvedOptions,
   type RunOptions,
   resolveOptions,
 } from "../../../engine/plan/options.ts";
-import { endingOf, joinOf } from "../../../engine/plan/output-plan.ts";
-import { outputFormatOf, readySteps } from "../../../engine/plan/ready-steps.ts";
+import { type BoundProgram, type Program, programOf } from "../../../engine/plan/program.ts";
 import { runSteps } from "../../../engine/plan/run-steps.ts";
 import {
   clearWorkDirectories,
@@ -39,11 +36,11 @@ import {
   removeWorkDirectory,
   type WorkDirectory,
 } from "../../../engine/plan/work-directory.ts";
+import { joinFramed } from "../../../files/commit/one-file/join-parts.ts";
 import { openCommitter } from "../../../files/commit/open-committer.ts";
 import type { OutputCommitter } from "../../../files/commit/output-committer.ts";
 import { partName } from "../../../files/commit/part/part-name.ts";
 import { LeftOutNames } from "../../../files/find/left-out-names.ts";
-import { textOutput } from "../../../formats/text/text-output.ts";
 import type { DriverExecutor } from "./driver-executor.ts";
 import type { DriverData, FromDriver } from "./driver-message.ts";
 import { refuseForeignPaths } from "./foreign-path.ts";
@@ -83,22 +80,21 @@ async function drive(driving: DriveOptions): Promise<JobResult> {
     if (result === undefined) throw error;
     return result;
   }
-  const { bundle, steps, listing } = loaded;
-  const format = await outputFormatOf(bundle, steps.at(-1)!);
-  const committer = await committerOf(data, format);
+  const { stated, program, listing } = loaded;
+  const { bundle } = stated;
+  const committer = await committerOf(data, program);
   const workFolder = await makeWorkFolder();
   try {
     const published = isResumed ? await committer.published() : undefined;
     if (published !== undefined) return resultOf(published, committer, startMs);
     const { path } = workFolder;
-    const part = data.spec.oneFile === true ? undefined : partName(0, format.compression);
+    const part = data.spec.oneFile === true ? undefined : partName(0, program.compression);
     const output = { committer, path, partName: part };
-    const source = steps[0]!.format;
-    const input = await prepare({ driving, bundle, source, listing, leftOut, ...output });
+    const input = await prepare({ driving, stated, listing, leftOut, ...output });
     executor.isFoundAgain = input.isFoundAgain;
     return await runSteps({
       bundle,
-      steps,
+      program,
       files: input.files,
       leftOut,
       options,
@@ -132,23 +128,28 @@ async function load(
   refuseForeignPaths([...data.spec.inputs, data.spec.output]);
   const loading = Promise.all([
     loadBundle(unpackBundle(data.bundle)),
-    data.isResumed ? undefined : planInput(data.spec.inputs, cwd, leftOut),
+    data.isResumed ? undefined : planInputs(patternsOf(data), cwd, leftOut),
   ]);
   const [loaded, listing] = await unlessCancelled(loading, signal);
   const { bundle } = loaded;
   for (const message of bundle.warnings)
     send({ type: "event", event: { type: "warning", message } });
-  const steps = await unlessCancelled(readySteps(loaded, params), signal);
-  return { bundle, steps, listing };
+  const stated = await unlessCancelled(programOf(loaded, params), signal);
+  const { output, oneFile = false, partEndings } = data.spec;
+  return { stated, program: await stated.writingTo({ output, oneFile, partEndings }), listing };
+}
+
+/** The paths of each input of the job. */
+function patternsOf({ spec: { inputs, inputCounts = [inputs.length] } }: DriverData): string[][] {
+  const left = [...inputs];
+  return inputCounts.map((count) => left.splice(0, count));
 }
 
 /** What `prepare` needs. */
 interface PrepareOptions {
   readonly driving: DriveOptions;
-  readonly bundle: JobBundle;
-  /** The format that reads the input. */
-  readonly source: InputFormat<unknown, unknown>;
-  readonly listing: readonly InputFile[] | undefined;
+  readonly stated: Program;
+  readonly listing: readonly (readonly InputFile[])[] | undefined;
   readonly leftOut: LeftOutNames;
   readonly committer: OutputCommitter;
   /** A folder on this machine, for `committer.prepare`. */
@@ -161,13 +162,13 @@ interface PrepareOptions {
  * job's input.
  */
 async function prepare(preparing: PrepareOptions): Promise<PlannedInput> {
-  const { driving, bundle, source, listing, leftOut, committer, path, partName } = preparing;
+  const { driving, stated, listing, leftOut, committer, path, partName } = preparing;
   const { data, signal } = driving;
   const { inputs, output } = data.spec;
   const { isResumed } = data;
-  const find = () => unlessCancelled(planInput(inputs, "/", leftOut), signal);
-  const list = (files: readonly InputFile[]) =>
-    unlessCancelled(listInput({ bundle, format: source, inputs, files }), signal);
+  const find = () => unlessCancelled(planInputs(patternsOf(data), "/", leftOut), signal);
+  const list = (found: readonly (readonly InputFile[])[]) =>
+    unlessCancelled(listInputs(stated, found), signal);
   // If an earlier driver has prepared the output, it has checked the output too.
   if (isResumed && (await committer.resume(path))) {
     const kept = await readInput(committer);
@@ -176,7 +177,16 @@ async function prepare(preparing: PrepareOptions): Promise<PlannedInput> {
   }
   const found = listing ?? (await find());
   const files = await list(found);
-  const checked = { committer, output, inputs, files: found, bundle, partName, cwd: "/", signal };
+  const checked = {
+    committer,
+    output,
+    inputs,
+    files: found.flat(),
+    bundle: stated.bundle,
+    partName,
+    cwd: "/",
+    signal,
+  };
   await checkOutput(checked);
   throwIfCancelled(signal);
   await unlessCancelled(Promise.resolve(committer.prepare(path)), signal);
@@ -185,12 +195,9 @@ async function prepare(preparing: PrepareOptions): Promise<PlannedInput> {
 
 function committerOf(
   { spec, outputId }: DriverData,
-  format: OutputFormat<unknown, unknown>,
+  { join, compression, ending }: Omit<BoundProgram, "run">,
 ): Promise<OutputCommitter> {
-  const { output, overwrite, oneFile } = spec;
-  const join = oneFile === true ? joinOf(format) : undefined;
-  const { compression } = format;
-  const ending = endingOf(format, spec.partEndings);
+  const { output, overwrite } = spec;
   return openCommitter({ output, overwrite, jobId: outputId, compression, ending, cwd: "/", join });
 }
 
@@ -205,8 +212,9 @@ async function makeWorkFolder(): Promise<WorkDirectory> {
  * published, returns it as the job's result. An unpublished output is removed.
  */
 async function settleOutput(data: DriverData, startMs: number): Promise<JobResult | undefined> {
-  // Nothing is written in this format, so any format can be used.
-  const committer = await committerOf(data, textOutput());
+  // Nothing is written, so any format can be used.
+  const join = data.spec.oneFile === true ? joinFramed(undefined, "none") : undefined;
+  const committer = await committerOf(data, { join, compression: "none" });
   const published = await committer.published();
   if (published !== undefined) return resultOf(published, committer, startMs);
   const workFolder = await makeWorkFolder();

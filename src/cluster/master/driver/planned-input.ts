@@ -16,7 +16,8 @@ const FORMAT = 1;
 const FILES_PER_LINE = 1000;
 
 export interface PlannedInput {
-  readonly files: readonly InputFile[];
+  /** For each input of the job. */
+  readonly files: readonly (readonly InputFile[])[];
   /**
    * Whether the files were listed again for a job that an earlier leader had already planned. This
    * happens if that leader has a version that does not store the list. It may have planned the job
@@ -30,6 +31,8 @@ interface Head extends Omit<PlannedInput, "files"> {
   readonly format: number;
   /** The number of files. */
   readonly files: number;
+  /** How many of them each input has; absent if there is one input. */
+  readonly counts?: readonly number[];
 }
 
 /** The input that an earlier driver has stored, if it can be read. */
@@ -47,8 +50,10 @@ export async function keepInput(
   return (await readInput(committer)) ?? input;
 }
 
-export function packInput({ files, isFoundAgain }: PlannedInput): Buffer {
-  const head: Head = { format: FORMAT, files: files.length, isFoundAgain };
+export function packInput({ files: inputs, isFoundAgain }: PlannedInput): Buffer {
+  const files = inputs.flat();
+  const counts = inputs.length === 1 ? {} : { counts: inputs.map(({ length }) => length) };
+  const head: Head = { format: FORMAT, files: files.length, isFoundAgain, ...counts };
   const lines = [Buffer.from(JSON.stringify(head))];
   for (let i = 0; i < files.length; i += FILES_PER_LINE) {
     const packed = deflateRawSync(JSON.stringify(files.slice(i, i + FILES_PER_LINE)), { level: 1 });
@@ -71,7 +76,9 @@ export function unpackInput(text: string): PlannedInput | undefined {
       const unpacked = inflateRawSync(Buffer.from(line, "base64")).toString();
       for (const file of JSON.parse(unpacked) as InputFile[]) files.push(file);
     }
-    return files.length === head.files ? { files, isFoundAgain: head.isFoundAgain } : undefined;
+    if (files.length !== head.files) return undefined;
+    const { counts = [files.length], isFoundAgain } = head;
+    return { files: counts.map((count) => files.splice(0, count)), isFoundAgain };
   } catch {
     return undefined;
   }

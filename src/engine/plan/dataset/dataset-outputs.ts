@@ -21,6 +21,7 @@ import {
 import { joinRecords } from "../../../formats/records/join-records.ts";
 import { noSuchField, nothingLeft } from "../../../formats/records/shapes.ts";
 import { hasEnding } from "../output-plan.ts";
+import type { NamedOutput } from "../program.ts";
 
 /** An output as the program states it. */
 export interface StatedOutput {
@@ -29,15 +30,6 @@ export interface StatedOutput {
   /** Undefined without `write()`. */
   readonly how: Written | undefined;
   readonly fields: readonly KnownField[] | undefined;
-}
-
-/** The output as the run names it. */
-export interface NamedOutput {
-  readonly output: string;
-  /** False for a folder, whatever its name. A driver gets it as the client has decided it. */
-  readonly oneFile?: boolean | undefined;
-  /** Whether a program reads the records, and no format is used. */
-  readonly asRecords?: boolean | undefined;
 }
 
 export interface OutputsPlan {
@@ -75,6 +67,11 @@ export function planOutputs(stated: readonly StatedOutput[], named: NamedOutput)
   const name = nameOf(named);
   const destinations = stated.map((output): Destination => {
     const plain = { name: output.name, partitionBy: [], fields: output.fields, needsShapes: false };
+    if (named.asRecords === true && (output.name !== "" || output.how !== undefined)) {
+      throw usage(
+        "There is no output, and the program says how to write one. Give run() an output.",
+      );
+    }
     if (named.asRecords === true) return { ...plain, format: "records", isOneFile: false };
     if (output.name !== "" && name.isFile) {
       throw usage(

@@ -43,7 +43,7 @@ export const NO_PLACES: InputPlaces = { byLabel: [], endsAt: undefined };
  */
 export function placesOf(
   bundle: JobBundle,
-  { locate }: InputFormat<unknown, unknown>,
+  { locate }: Pick<InputFormat<unknown, unknown>, "locate">,
   splits: readonly Split[],
 ): InputPlaces {
   if (locate === undefined) return NO_PLACES;

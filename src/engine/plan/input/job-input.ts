@@ -1,57 +1,39 @@
 /**
- * The input of a job's first step: the files that the run was given, or the pieces that a
+ * The inputs of a program: the files that the run was given, or the pieces that a
  * `source()` lists.
  */
 
 import type { InputFile, InputFormat, Split } from "../../../api/input.ts";
-import { jobInvalid, usage } from "../../../base/error.ts";
+import { jobInvalid } from "../../../base/error.ts";
 import { SPLITS_MAX } from "../../../base/limits.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
 import { show } from "../../../base/wording/show.ts";
 import { fileOfPiece } from "../../../formats/source/piece.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { callInterruptibly, jobFailure } from "../job-function.ts";
-
-/** The arguments of `listInput`. */
-export interface InputListing {
-  readonly bundle: JobBundle;
-  readonly format: InputFormat<unknown, unknown>;
-  /** The inputs, as the user named them. */
-  readonly inputs: readonly string[];
-  /** The files that were found for the inputs. */
-  readonly files: readonly InputFile[];
-}
+import type { Program } from "../program.ts";
 
 /**
- * Checks that a job that reads files has inputs, and that a `source()` that takes no files has
- * none.
+ * Lists each input of a program, given the files that were found for it. The functions of a source
+ * may take long, so they can be async.
  *
- * @throws SheafError `USAGE`.
+ * @throws SheafError `JOB_INVALID`, or `USER_CODE` if `pieces` throws.
  */
-export function checkInputs({ format, inputs }: Pick<InputListing, "format" | "inputs">): void {
-  const { name, pieces } = format;
-  if (pieces === undefined) {
-    if (inputs.length > 0) return;
-    throw usage(
-      `There is no input, and this job reads files with ${name}. Name files, folders or globs: ` +
-        "sheaf run JOB INPUT... -o DIR",
-    );
-  }
-  if (inputs.length === 0 || pieces.length > 0) return;
-  throw usage(
-    `This job reads no files: its source() lists all of its input. Leave out ${show(inputs[0])}, ` +
-      "or give the function pieces a parameter for the files.",
-  );
+export async function listInputs(
+  { bundle, inputs }: Pick<Program, "bundle" | "inputs">,
+  found: readonly (readonly InputFile[])[],
+): Promise<(readonly InputFile[])[]> {
+  const listed: (readonly InputFile[])[] = [];
+  for (const [index, { format }] of inputs.entries())
+    listed.push(await listInput(bundle, format, found[index]!));
+  return listed;
 }
 
-/**
- * Lists the input of a job. The functions of a source may take long, so they can be async.
- *
- * @throws SheafError `USAGE`, `JOB_INVALID`, or `USER_CODE` if `pieces` throws.
- */
-export async function listInput(listing: InputListing): Promise<readonly InputFile[]> {
-  checkInputs(listing);
-  const { bundle, format, files } = listing;
+async function listInput(
+  bundle: JobBundle,
+  format: InputFormat<unknown, unknown>,
+  files: readonly InputFile[],
+): Promise<readonly InputFile[]> {
   const { pieces } = format;
   if (pieces === undefined) return files;
   const [listed] = await callInterruptibly(bundle, "pieces", () => pieces(files));

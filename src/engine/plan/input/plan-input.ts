@@ -16,3 +16,23 @@ export async function planInput(
 ): Promise<InputFile[]> {
   return await withFingerprints(await findCurrentFiles(patterns, cwd, leftOut));
 }
+
+/**
+ * The files of several inputs. Inputs with the same patterns get the same files. `begun` is a listing
+ * that was started earlier.
+ */
+export async function planInputs(
+  inputs: readonly (readonly string[])[],
+  cwd: string,
+  leftOut: LeftOutNames,
+  begun?: { readonly patterns: readonly string[]; readonly files: Promise<InputFile[]> },
+): Promise<InputFile[][]> {
+  const listings = new Map(begun && [[begun.patterns.join("\0"), begun.files]]);
+  return await Promise.all(
+    inputs.map((patterns) => {
+      const key = patterns.join("\0");
+      if (!listings.has(key)) listings.set(key, planInput(patterns, cwd, leftOut));
+      return listings.get(key)!;
+    }),
+  );
+}

@@ -24,7 +24,7 @@ export function inputOfFiles(
   options: ResolvedOptions,
 ): PlannedInput {
   const files = ready.format.takesStored ? found.map(asStored) : found;
-  const withFirst = firstAdder(ready, files);
+  const withFirst = firstAdder(ready.format, files);
   const splits = splitsOfFiles(ready, files, options).map(withFirst);
   const { splittable, pieces } = ready.format;
   const takeWindows = () =>
@@ -35,7 +35,10 @@ export function inputOfFiles(
 }
 
 /** Returns a function that gives a split its `first`, if the format needs it. */
-function firstAdder({ format }: ReadyStep, files: readonly InputFile[]): (split: Split) => Split {
+export function firstAdder(
+  format: ReadyStep["format"],
+  files: readonly InputFile[],
+): (split: Split) => Split {
   const found = format.needsFirst ? files.find(({ sizeBytes }) => sizeBytes > 0) : undefined;
   if (found === undefined) return (split) => split;
   // The inode means nothing on another machine.

@@ -29,7 +29,6 @@ export function openReader(
 /** Reads the records of runs, decoding keys and values with the codecs of the step before. */
 class StepReader implements RecordReader<unknown, unknown> {
   key: unknown;
-  value: unknown;
   readonly position = { path: "", fileIndex: 0, offset: 0 };
   readonly #source: StepSource;
   readonly #split: Split;
@@ -55,9 +54,14 @@ class StepReader implements RecordReader<unknown, unknown> {
     this.position.offset++;
     this.#reader.reset(run.keyBytes, run.keyStart, run.keyEnd);
     this.key = this.#source.key.readLast(this.#reader);
-    this.#reader.reset(run.valueBytes, run.valueStart, run.valueEnd);
-    this.value = this.#source.value.readLast(this.#reader);
     return true;
+  }
+
+  /** Decoded when it is asked for, because a sample passes over most records. */
+  get value(): unknown {
+    const run = this.#run!;
+    this.#reader.reset(run.valueBytes, run.valueStart, run.valueEnd);
+    return this.#source.value.readLast(this.#reader);
   }
 
   fill(): boolean | Promise<boolean> {
@@ -89,6 +93,7 @@ class StepReader implements RecordReader<unknown, unknown> {
   }
 
   excerpt(charsMax: number): string {
+    if (this.#source.hasNoKeys) return show(this.value, charsMax);
     return `${show(this.key, charsMax)} ${show(this.value, charsMax)}`.slice(0, charsMax);
   }
 
@@ -96,7 +101,9 @@ class StepReader implements RecordReader<unknown, unknown> {
     const { keyStart, keyEnd, valueStart, valueEnd } = this.#run!;
     // Checked before the conversion to text, which takes several times as much memory.
     if (keyEnd - keyStart + valueEnd - valueStart > bytesMax) return undefined;
-    const json = Buffer.from(`{"key":${jsonText(this.key)},"value":${jsonText(this.value)}}`);
+    const value = jsonText(this.value);
+    const { hasNoKeys } = this.#source;
+    const json = Buffer.from(hasNoKeys ? value : `{"key":${jsonText(this.key)},"value":${value}}`);
     return contentOf(json, 0, json.length, bytesMax);
   }
 

@@ -24,7 +24,10 @@ const BATCH_BYTES_MAX = 4 * 1024 * 1024;
 export type DeliveringAttempt = Pick<
   ReduceTaskSpec,
   "outputPath" | "directory" | "fileName" | "run" | "task" | "attempt"
->;
+> & {
+  /** The output's name, if the run has several. */
+  readonly outputName?: string | undefined;
+};
 
 /** Implements `ReduceSink`. */
 export class SinkDelivery {
@@ -60,11 +63,12 @@ export class SinkDelivery {
   }
 
   async finish(): Promise<Written> {
-    const { outputPath, run, task, attempt } = this.#attempt;
+    const { outputPath, outputName, run, task, attempt } = this.#attempt;
     const region = this.#records.endRegion();
     this.#records.finish();
     const results = { path: this.#records.path, ...region };
-    const part: SinkPart = { id: `${run}-${task}`, run, partition: task, attempt };
+    const id = outputName ? `${run}-${outputName}-${task}` : `${run}-${task}`;
+    const part: SinkPart = { id, run, partition: task, attempt };
     const batches = this.#batches(results);
     try {
       await whileWriting(Promise.resolve(this.#sink.write(batches, part)));

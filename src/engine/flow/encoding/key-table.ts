@@ -1,0 +1,100 @@
+/**
+ * Gives encoded keys dense numbers: 0 for the first, 1 for the next that differs, and so on. What
+ * belongs to a key is then kept in arrays, by its number. The table is a hash table with linear
+ * probing in typed arrays, so it costs the garbage collector nothing.
+ */
+
+import { ByteWriter } from "../../../base/bytes/bytes.ts";
+import { hashBytes } from "../../../base/bytes/hash.ts";
+
+const SLOTS_INITIAL = 256;
+
+export class KeyTable {
+  /** The number of keys. */
+  count = 0;
+  /** All keys, one after the other. */
+  readonly keys: ByteWriter = new ByteWriter();
+  /** Two numbers for each slot: a key's hash, and its number plus 1; 0 if the slot is free. */
+  #slots = new Int32Array(2 * SLOTS_INITIAL);
+  /** Where each key begins in `keys`, and where the last one ends. */
+  #starts = new Int32Array(SLOTS_INITIAL);
+
+  /** About how much memory it uses. */
+  get sizeBytes(): number {
+    return this.keys.position + this.count * 28;
+  }
+
+  startOf(number: number): number {
+    return this.#starts[number]!;
+  }
+
+  /** The number of the key bytes[0, end), or -1. */
+  find(bytes: Uint8Array, end: number): number {
+    return this.#slots[this.#slotOf(bytes, end, hashBytes(bytes, 0, end)) + 1]! - 1;
+  }
+
+  /** The number of the key bytes[0, end). A new key gets the number that `count` had. */
+  add(bytes: Uint8Array, end: number): number {
+    const hash = hashBytes(bytes, 0, end);
+    const slot = this.#slotOf(bytes, end, hash);
+    const found = this.#slots[slot + 1]!;
+    if (found !== 0) return found - 1;
+    this.#slots[slot] = hash;
+    this.#slots[slot + 1] = ++this.count;
+    this.keys.writeBytes(bytes, 0, end);
+    this.#starts[this.count] = this.keys.position;
+    if (this.count * 4 > this.#slots.length) this.#grow();
+    return this.count - 1;
+  }
+
+  clear(): void {
+    this.#slots.fill(0);
+    this.keys.position = 0;
+    this.count = 0;
+  }
+
+  /** The slot that has the key, or else the free one where it belongs. */
+  #slotOf(bytes: Uint8Array, end: number, hash: number): number {
+    const slots = this.#slots;
+    const keys = this.keys.bytes;
+    const mask = slots.length - 2;
+    // The low bits have chosen the partition, so the keys of one may all share them.
+    for (let slot = (hash >>> 5) & mask; ; slot = (slot + 2) & mask) {
+      const found = slots[slot + 1]!;
+      if (found === 0) return slot;
+      if (slots[slot] !== hash) continue;
+      const start = this.#starts[found - 1]!;
+      if (this.#starts[found]! - start !== end) continue;
+      let i = 0;
+      while (i < end && keys[start + i] === bytes[i]) i++;
+      if (i === end) return slot;
+    }
+  }
+
+  #grow(): void {
+    const old = this.#slots;
+    const slots = new Int32Array(old.length * 2);
+    const mask = slots.length - 2;
+    for (let from = 0; from < old.length; from += 2) {
+      if (old[from + 1] === 0) continue;
+      let slot = (old[from]! >>> 5) & mask;
+      while (slots[slot + 1] !== 0) slot = (slot + 2) & mask;
+      slots[slot] = old[from]!;
+      slots[slot + 1] = old[from + 1]!;
+    }
+    this.#slots = slots;
+    this.#starts = grown(this.#starts, slots.length / 2);
+  }
+}
+
+/** The array itself if it has this length, or else a longer copy. */
+export function grown<Numbers extends Int32Array | Float64Array>(
+  numbers: Numbers,
+  length: number,
+): Numbers {
+  if (numbers.length >= length) return numbers;
+  const Kind = numbers.constructor as new (length: number) => Numbers;
+  const longer = new Kind(Math.max(length, numbers.length * 2));
+  longer.set(numbers);
+  return longer;
+}

@@ -1,0 +1,208 @@
+/**
+ * Encodes records by their shapes (`record-format.ts`).
+ *
+ * What always holds: a decoder with the same shapes gives an equal record. A value for which that
+ * cannot be promised is refused.
+ */
+
+import { writeWtf8 } from "../../../api/codec/wtf8.ts";
+import type { Site } from "../../../api/dataset/nodes.ts";
+import type { ByteWriter } from "../../../base/bytes/bytes.ts";
+import { RECORD_DEPTH_MAX } from "../../../base/limits.ts";
+import {
+  BYTE_ARRAYS,
+  isPlainObject,
+  SHAPES,
+  SMALL_NUMBERS,
+  TAG,
+  Unfit,
+  unfitRecord,
+} from "./record-format.ts";
+
+/** A shape: the names of an object's fields, in their order. */
+export type Shape = readonly string[];
+
+/**
+ * Objects that serve as dictionaries have ever new shapes. Once the names take this many characters,
+ * such objects carry their names.
+ */
+const NAMES_CHARS_MAX = 32 * 1024;
+/** Each name counts as this many more characters, which keeps the numbers of shapes small. */
+const NAME_CHARS_ADDED = 4;
+/** A text of up to this many characters has at most 255 bytes. */
+const SHORT_TEXT_CHARS_MAX = 85;
+
+/** A node of the tree of shapes: the names on the way to it. */
+class Names {
+  readonly parent: Names | undefined;
+  readonly name: string;
+  /** The child that was used last, which is nearly always the next one. */
+  latest: Names | undefined;
+  children: Map<string, Names> | undefined;
+  /** -1 until an object has exactly these names. */
+  number = -1;
+
+  constructor(parent: Names | undefined, name: string) {
+    this.parent = parent;
+    this.name = name;
+  }
+}
+
+export class RecordEncoder {
+  /** The shapes so far, by their numbers. */
+  readonly shapes: Shape[] = [];
+  readonly #root = new Names(undefined, "");
+  #chars = 0;
+
+  /** Appends a record. @throws SheafError `VALUE_INVALID`, at the line `site`. */
+  write(writer: ByteWriter, record: unknown, site: Site): void {
+    try {
+      this.#write(writer, record, 0);
+    } catch (error) {
+      throw error instanceof Unfit ? unfitRecord(record, site) : error;
+    }
+  }
+
+  #write(writer: ByteWriter, value: unknown, depth: number): void {
+    if (typeof value === "number") writeNumber(writer, value);
+    else if (typeof value === "string") writeText(writer, value);
+    else if (typeof value === "object") this.#writeObject(writer, value, depth + 1);
+    else if (value === undefined) writer.writeByte(TAG.undefined);
+    else if (typeof value === "boolean") writer.writeByte(value ? TAG.true : TAG.false);
+    else if (typeof value === "bigint") writeBigint(writer, value);
+    else throw new Unfit();
+  }
+
+  #writeObject(writer: ByteWriter, value: object | null, depth: number): void {
+    if (value === null) return writer.writeByte(TAG.null);
+    if (depth > RECORD_DEPTH_MAX) throw new Unfit();
+    if (Array.isArray(value)) {
+      writer.writeByte(TAG.array);
+      writeNumber(writer, value.length);
+      for (let i = 0; i < value.length; i++) this.#write(writer, value[i], depth);
+      return;
+    }
+    const prototype: unknown = Object.getPrototypeOf(value);
+    if (prototype === Object.prototype) return this.#writeFields(writer, value, depth);
+    if (prototype === Date.prototype) {
+      writer.writeByte(TAG.date);
+      return writeNumber(writer, (value as Date).getTime());
+    }
+    if (prototype === Map.prototype || prototype === Set.prototype) {
+      const isMap = value instanceof Map;
+      writer.writeByte(isMap ? TAG.map : TAG.set);
+      writeNumber(writer, (value as Set<unknown>).size);
+      for (const [key, each] of (value as Set<unknown>).entries()) {
+        if (isMap) this.#write(writer, key, depth);
+        this.#write(writer, each, depth);
+      }
+      return;
+    }
+    if (ArrayBuffer.isView(value)) return writeBytes(writer, value, prototype);
+    if (!isPlainObject(value)) throw new Unfit();
+    if (prototype === null) writer.writeByte(TAG.bare);
+    this.#writeFields(writer, value, depth);
+  }
+
+  /** The two bytes of the shape are filled in last, so that one pass over the fields is enough. */
+  #writeFields(writer: ByteWriter, value: object, depth: number): void {
+    writer.reserve(2);
+    const start = writer.position;
+    writer.position += 2;
+    let names: Names | undefined = this.#root;
+    for (const name in value) {
+      if (names !== undefined) {
+        const { latest }: Names = names;
+        names = latest?.name === name ? latest : this.#childOf(names, name);
+      }
+      this.#write(writer, (value as Record<string, unknown>)[name], depth);
+    }
+    const number =
+      names === undefined ? -1 : names.number >= 0 ? names.number : this.#numberOf(names);
+    writer.bytes[start] = number === -1 ? TAG.object : SHAPES | (number >> 8);
+    writer.bytes[start + 1] = number;
+    if (number !== -1) return;
+    writer.writeByte(TAG.end);
+    for (const name in value) writeText(writer, name);
+  }
+
+  /** Undefined if there is no room for another name. */
+  #childOf(names: Names, name: string): Names | undefined {
+    let child = names.children?.get(name);
+    if (child === undefined) {
+      if (!this.#takeRoom([name])) return undefined;
+      child = new Names(names, name);
+      names.children ??= new Map();
+      names.children.set(name, child);
+    }
+    names.latest = child;
+    return child;
+  }
+
+  #numberOf(names: Names): number {
+    const shape: string[] = [];
+    for (let at = names; at.parent !== undefined; at = at.parent) shape.push(at.name);
+    if (this.#takeRoom(shape)) names.number = this.shapes.push(shape.reverse()) - 1;
+    return names.number;
+  }
+
+  #takeRoom(names: readonly string[]): boolean {
+    const chars = names.reduce((sum, name) => sum + name.length + NAME_CHARS_ADDED, this.#chars);
+    if (chars > NAMES_CHARS_MAX) return false;
+    this.#chars = chars;
+    return true;
+  }
+}
+
+/** Appends a number with its tag. */
+export function writeNumber(writer: ByteWriter, value: number): void {
+  writer.reserve(9);
+  const { bytes, position } = writer;
+  if ((value | 0) !== value || Object.is(value, -0)) {
+    bytes[position] = TAG.double;
+    writer.position = bytes.writeDoubleLE(value, position + 1);
+  } else if (value >= 0 && value < SHAPES - SMALL_NUMBERS) {
+    bytes[position] = SMALL_NUMBERS + value;
+    writer.position = position + 1;
+  } else {
+    const isShort = value >>> 16 === 0;
+    bytes[position] = isShort ? TAG.uint16 : TAG.int32;
+    bytes[position + 1] = value;
+    bytes[position + 2] = value >> 8;
+    bytes[position + 3] = value >> 16;
+    bytes[position + 4] = value >> 24;
+    writer.position = position + (isShort ? 3 : 5);
+  }
+}
+
+function writeText(writer: ByteWriter, text: string): void {
+  const isShort = text.length <= SHORT_TEXT_CHARS_MAX;
+  writer.reserve(5);
+  const tag = writer.position;
+  const start = tag + (isShort ? 2 : 5);
+  writer.position = start;
+  writeWtf8(writer, text);
+  const { bytes, position } = writer;
+  bytes[tag] = isShort ? TAG.shortText : TAG.text;
+  if (isShort) bytes[tag + 1] = position - start;
+  else bytes.writeUInt32LE(position - start, tag + 1);
+}
+
+function writeBigint(writer: ByteWriter, value: bigint): void {
+  const fits = BigInt.asIntN(64, value) === value;
+  writer.writeByte(fits ? TAG.int64 : TAG.bigint);
+  if (!fits) return writeText(writer, value.toString());
+  writer.reserve(8);
+  writer.position = writer.bytes.writeBigInt64LE(value, writer.position);
+}
+
+function writeBytes(writer: ByteWriter, view: ArrayBufferView, prototype: unknown): void {
+  const kind = BYTE_ARRAYS.findIndex((each) => each.prototype === prototype);
+  if (kind === -1) throw new Unfit();
+  writer.writeByte(TAG.bytes);
+  writer.writeByte(kind);
+  writeNumber(writer, view.byteLength);
+  writer.reserve(view.byteLength);
+  writer.bytes.set(new Uint8Array(view.buffer, view.byteOffset, view.byteLength), writer.position);
+  writer.position += view.byteLength;
+}

@@ -1,0 +1,78 @@
+/** The code of a dataset's step: what its `work` says, in the graph that this thread has built. */
+
+import type { Site } from "../../api/dataset/nodes.ts";
+import type { RawParams } from "../../api/params.ts";
+import { hashBytes } from "../../base/bytes/hash.ts";
+import { jobInvalid } from "../../base/error.ts";
+import { addWriters, type WholeGraph } from "../graph/add-writers.ts";
+import { lower } from "../graph/lower.ts";
+import { AttemptContext } from "../task/attempt-context.ts";
+import type { AttemptHost, StepCode } from "../task/step-code.ts";
+import type { AnyTaskSpec } from "../task/task-spec.ts";
+import { formatOf, runFlowMap, runFlowReduce, runFlowSample } from "./flow-attempts.ts";
+import type { FlowTask } from "./flow-task.ts";
+import type { Work } from "./work.ts";
+
+/** Returns `job.ts:14` for a line of the program; empty if that is not known. */
+export type PlaceOf = (site: Site) => string;
+
+/** The graph of each dataset that this thread has loaded. All steps of a run have the same. */
+const graphs = new WeakMap<object, Promise<WholeGraph>>();
+
+/** The code of a step in a slot. `exported` is the dataset or the output that the module exports. */
+export async function codeOfWork(
+  exported: object,
+  params: RawParams,
+  text: string,
+  placeOf: PlaceOf,
+): Promise<StepCode> {
+  const work = JSON.parse(text) as Work;
+  if (!graphs.has(exported)) {
+    graphs.set(
+      exported,
+      lower(exported, params).then((graph) => addWriters(graph, work.destinations)),
+    );
+  }
+  const graph = await graphs.get(exported)!;
+  if (hashOf(graph) === work.graph) return flowCode(graph, work, placeOf);
+  throw jobInvalid(
+    "The job's module does not define the same dataset in every thread. What it defines may " +
+      "depend on params, but not on the time, on chance or on the machine.",
+  );
+}
+
+/** See `Work.graph`. */
+export function hashOf({ operators, sources }: WholeGraph): number {
+  const links = operators.map(({ kind, parents }) => `${kind} ${parents.map(({ id }) => id)}`);
+  const bytes = Buffer.from([...links, ...sources.map(({ records }) => records)].join());
+  return hashBytes(bytes, 0, bytes.length);
+}
+
+export function flowCode(graph: WholeGraph, work: Work, placeOf: PlaceOf): StepCode {
+  const taskOf = (spec: AnyTaskSpec, host: AttemptHost, warnings: Set<string>): FlowTask => {
+    const phase = spec.kind === "reduce" ? "reduce" : "map";
+    const context = new AttemptContext(
+      undefined,
+      {},
+      { phase, task: spec.task, attempt: spec.attempt },
+    );
+    const warn = (site: Site, message: string): void => {
+      warnings.add([placeOf(site), message].filter((text) => text !== "").join(": "));
+    };
+    return { ...host, graph, work, spec, context, warn };
+  };
+  return {
+    async map(spec, host) {
+      const warnings = new Set<string>();
+      const result = await runFlowMap(taskOf(spec, host, warnings), spec);
+      return { ...result, warnings: [...warnings, ...(result.warnings ?? [])] };
+    },
+    async reduce(spec, host) {
+      const warnings = new Set<string>();
+      const result = await runFlowReduce(taskOf(spec, host, warnings), spec);
+      return { ...result, warnings: [...warnings] };
+    },
+    sample: (spec, host) => runFlowSample(taskOf(spec, host, new Set()), spec),
+    formatOf: (split) => formatOf(graph, work, split),
+  };
+}

@@ -1,0 +1,169 @@
+/**
+ * Connects the operators of one task. A record that is pushed into an operator is pushed on into
+ * all that read it, until it is filtered out or reaches a sink. So a task is one loop, however many
+ * calls the user has written.
+ */
+
+import type { Operator } from "../graph/operators.ts";
+import type { TaskFiles } from "../task/task-files.ts";
+import { bestSink } from "./best.ts";
+import { Calls } from "./calls.ts";
+import { RecordCopier } from "./encoding/record-decoder.ts";
+import { type FlowTask, makerOf, type Push, type Sink } from "./flow-task.ts";
+import { broadcastJoin } from "./joins.ts";
+import { FieldWatch, narrowPush } from "./narrow.ts";
+import { outputSink, shapesSink } from "./outputs.ts";
+import type { RecordUnits } from "./record-units.ts";
+import { sideValues } from "./sides.ts";
+import type { WorkLink } from "./work.ts";
+
+export interface FlowParts {
+  readonly task: FlowTask;
+  readonly links: readonly WorkLink[];
+  readonly units: RecordUnits;
+  /** Undefined for a sample, which writes nothing. */
+  readonly files: TaskFiles | undefined;
+  /** The sink that sends the records of an operator's parent `port` through the shuffle. */
+  readonly shuffleSink?: (operator: Operator, port: number) => Sink;
+}
+
+/** What has to be done after the last record. */
+type Ending = Pick<Sink, "finish" | "discard">;
+
+export class Flow {
+  readonly #parts: FlowParts;
+  /** Each comes before those that push into it. */
+  readonly #endings: Ending[] = [];
+  #hasBranches = false;
+
+  constructor(parts: FlowParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Connects all that reads an operator, and returns the function that takes its records. The runs
+   * of a stored operator are not written again.
+   */
+  async from(operator: Operator, isStored = false): Promise<Push> {
+    const { task, links, files } = this.#parts;
+    const pushes: Push[] = [];
+    const output = isStored ? -1 : task.work.outputs.findIndex(({ id }) => id === operator.id);
+    if (output !== -1 && files !== undefined) {
+      const open = () => files.open(output, task.work.outputs[output]!.location);
+      pushes.push(this.#entryOf(await outputSink(task, operator, open)));
+    }
+    for (const [from, to, port] of links) {
+      if (from === operator.id) pushes.push(await this.#into(task.graph.operators[to]!, port));
+    }
+    if (pushes.length === 1) return pushes[0]!;
+    this.#hasBranches = true;
+    if (task.spec.reportsNondeterminism === true) return withCopies(pushes, operator);
+    return (record) => {
+      for (const push of pushes) push(record);
+    };
+  }
+
+  async #into(operator: Operator, port: number): Promise<Push> {
+    const push = await this.#operatorPush(operator, port);
+    const { fields } = operator.reads[port]!;
+    if (fields.length === 0) return push;
+    const watch = new FieldWatch(fields, operator.calls[0]?.site ?? operator.site);
+    this.#endings.push({ finish: () => watch.finish(this.#parts.task) });
+    return watch.before(push);
+  }
+
+  async #operatorPush(operator: Operator, port: number): Promise<Push> {
+    const { task, units, shuffleSink } = this.#parts;
+    if (task.work.shuffles.includes(operator.id))
+      return this.#entryOf(shuffleSink!(operator, port));
+    const next = await this.from(operator);
+    switch (operator.kind) {
+      case "map":
+      case "flatMap":
+      case "filter": {
+        const sides = await sideValues(task, operator.sides);
+        return narrowPush(operator, { count: task.context.count, ...sides }, next);
+      }
+      case "calls":
+        return this.#entryOf(
+          new Calls(task, operator, await sideValues(task, operator.sides), units, next),
+        );
+      case "join": {
+        const { push, finish } = await broadcastJoin(task, operator, port, next);
+        this.#endings.push({ finish });
+        return push;
+      }
+      case "limit":
+        return this.#entryOf(this.#limitSink(operator.count, operator, next));
+      case "best":
+        return this.#entryOf(bestSink(operator, next));
+      case "shapes":
+        return this.#entryOf(shapesSink(task, operator, next));
+      default:
+        return next;
+    }
+  }
+
+  #limitSink(count: number, operator: Operator, next: Push): Sink {
+    const copier = new RecordCopier();
+    const { task, units } = this.#parts;
+    let left = count;
+    return {
+      check: (record) => void copier.check(record, makerOf(operator)),
+      push: (record) => {
+        if (left-- > 0) next(record);
+        if (left <= 0 && !this.#hasBranches && task.spec.kind === "map") units.isDone = true;
+      },
+    };
+  }
+
+  #entryOf(sink: Sink): Push {
+    this.#endings.push(sink);
+    return this.#parts.units.entryOf(sink);
+  }
+
+  /** Whether the loop may have to wait for calls, or may end before its input does. */
+  get mayPause(): boolean {
+    const { links, task } = this.#parts;
+    return links.some(([, to]) => ["calls", "limit"].includes(task.graph.operators[to]!.kind));
+  }
+
+  /** Begins the calls that records are waiting for. */
+  async beginCalls(): Promise<void> {
+    for (const ending of [...this.#endings].reverse())
+      if (ending instanceof Calls) await ending.begin();
+    this.#parts.units.mustWait = false;
+  }
+
+  /** Passes on what operators still hold, and completes the files. */
+  async finish(): Promise<void> {
+    for (const ending of [...this.#endings].reverse()) {
+      // No record is to blame for what fails from here on, unless a call names it.
+      this.#parts.task.progress.skipRecord();
+      await ending.finish?.();
+    }
+  }
+
+  discard(): void {
+    for (const ending of this.#endings) ending.discard?.();
+  }
+}
+
+/**
+ * For an audit: gives each branch a record of its own. If a function changes a record that another
+ * branch reads, the result then differs from that of the task's first run.
+ */
+function withCopies(pushes: readonly Push[], operator: Operator): Push {
+  const copier = new RecordCopier();
+  const copyOf = (record: unknown): unknown => {
+    try {
+      return copier.copy(record, operator.site);
+    } catch {
+      // Within a task, a record may be any value.
+      return record;
+    }
+  };
+  return (record) => {
+    for (const push of pushes) push(copyOf(record));
+  };
+}

@@ -1,0 +1,45 @@
+/** What each kind of shuffle defines: how records go in, and what comes out of a group. */
+
+import { MIB } from "../../../base/limits.ts";
+import type { FlowTask, Sink } from "../flow-task.ts";
+import type { ShuffleGroups } from "./shuffle-groups.ts";
+import type { ChannelWriter } from "./shuffle-writer.ts";
+
+/** The reduce's side of a channel. */
+export interface ChannelReducer {
+  /** The results of the current group. They are read before the next group begins. */
+  reduce(groups: ShuffleGroups): Iterable<unknown>;
+  /** Set if `reduce` calls a function of the user's. It may then throw, and the group is skipped. */
+  readonly callsUser?: boolean;
+  /** The key of the latest group, for people. */
+  key?(): unknown;
+  /** The results that are left after the last group. */
+  finish?(): Iterable<unknown>;
+  /** Removes its files. */
+  close?(): void;
+}
+
+/** A sink that writes one record for each row. `write` returns false if the row is left out. */
+export function sendingSink(
+  writer: ChannelWriter,
+  write: (row: unknown, isCheck: boolean) => boolean,
+): Sink {
+  return {
+    check(row) {
+      writer.begin();
+      if (write(row, true)) writer.checkSize();
+    },
+    push(row) {
+      writer.begin();
+      if (write(row, false)) writer.send();
+    },
+  };
+}
+
+/**
+ * The memory for the table of one channel in a map task. A larger table would combine little more,
+ * and would miss the processor's caches more often.
+ */
+export function tableBytesOf({ spec, work }: FlowTask): number {
+  return Math.min(spec.memoryBytes / 4, 64 * MIB) / work.shuffles.length;
+}

@@ -1,0 +1,179 @@
+/**
+ * The shuffle of a join of two large sides. For each key, the records of the right side come first,
+ * and are kept: in memory, and on disk if they are many. Each record of the left side is then
+ * paired with them. So either side may have any number of records for one key.
+ */
+
+import { join } from "node:path";
+import { ByteWriter } from "../../../base/bytes/bytes.ts";
+import type { Region } from "../../../files/commit/region.ts";
+import { getterOf } from "../../graph/graph-builder.ts";
+import type { OperatorOf } from "../../graph/operators.ts";
+import { RunReader } from "../../shuffle/run-file/run-reader.ts";
+import { RunWriter } from "../../shuffle/run-file/run-writer.ts";
+import { writeOrderedKey } from "../encoding/keys.ts";
+import { type FlowTask, makerOf, type Sink } from "../flow-task.ts";
+import { KeyTypes, typesOfKey } from "../joins.ts";
+import { type ChannelReducer, sendingSink, tableBytesOf } from "./channel.ts";
+import type { ShuffleGroups } from "./shuffle-groups.ts";
+import type { ChannelWriter } from "./shuffle-writer.ts";
+import { SentKeys } from "./sort-channel.ts";
+
+/** The order within a group. */
+const [RIGHT, LEFT] = [0, 1];
+
+function isFilter({ how }: OperatorOf<"join">): boolean {
+  return how === "semiJoin" || how === "antiJoin";
+}
+
+/** The value is one byte with the types of the key, which is 0 if it is missing, and the record. */
+export function joinSink(
+  task: FlowTask,
+  operator: OperatorOf<"join">,
+  port: number,
+  writer: ChannelWriter,
+): Sink {
+  const { how, site } = operator;
+  const { values, record } = operator.picked[port]!;
+  const maker = makerOf(operator.parents[port]!);
+  const keepsAlone =
+    how === "fullJoin" || (port === 0 && (how === "leftJoin" || how === "antiJoin"));
+  const sent = port === 1 && isFilter(operator) ? new SentKeys(task) : undefined;
+  return sendingSink(writer, (row, isCheck) => {
+    const key = values[0]!(row);
+    const isWhole = writeOrderedKey(writer.key, key, site);
+    if (!isCheck) task.context.task.JOIN_INPUT_RECORDS++;
+    if (!isWhole && !keepsAlone) return false;
+    writer.endGroup();
+    if (!isCheck && sent?.isNew(writer.key) === false) return false;
+    writer.key.writeByte(port === 0 ? LEFT : RIGHT);
+    writer.value.writeByte(isWhole ? typesOfKey(key) : 0);
+    writer.encoder.write(writer.value, record(row), maker);
+    return true;
+  });
+}
+
+export function joinReducer(task: FlowTask, operator: OperatorOf<"join">): ChannelReducer {
+  const { how, keys } = operator;
+  const types = new KeyTypes();
+  const kept = new KeptValues(
+    join(task.spec.directory, `${task.spec.fileName}.join-${operator.id}`),
+    tableBytesOf(task),
+  );
+  /** A record of the latest group, to show its key. */
+  let shown: { port: number; record: unknown } | undefined;
+  const read = (groups: ShuffleGroups, port: number): unknown => {
+    groups.value.position++;
+    const record = groups.read();
+    shown ??= { port, record };
+    return record;
+  };
+
+  function* results(groups: ShuffleGroups): Generator<unknown> {
+    kept.clear();
+    shown = undefined;
+    let isPaired = false;
+    while (groups.next()) {
+      const { source, value } = groups;
+      const port = source.recordKeyBytes[groups.orderStart] === LEFT ? 0 : 1;
+      const keyTypes = value.bytes[value.position]!;
+      types.sides[port] |= keyTypes;
+      if (port === 1) {
+        if (keyTypes === 0) yield [undefined, read(groups, 1)];
+        else if (kept.count === 0 || !isFilter(operator))
+          kept.add(source.valueBytes, source.valueStart, source.valueEnd);
+        continue;
+      }
+      isPaired = kept.count > 0;
+      types.hasMatched ||= isPaired;
+      if (isFilter(operator)) {
+        if (isPaired === (how === "semiJoin")) yield read(groups, 0);
+      } else if (isPaired) {
+        const left = read(groups, 0);
+        for (kept.rewind(); kept.next(groups); ) yield [left, read(groups, 1)];
+      } else if (how !== "join") {
+        yield [read(groups, 0), undefined];
+      }
+    }
+    if (how !== "fullJoin" || isPaired) return;
+    for (kept.rewind(); kept.next(groups); ) yield [undefined, read(groups, 1)];
+  }
+
+  return {
+    reduce: results,
+    key() {
+      const by = keys[shown?.port ?? 0]!;
+      return shown && (typeof by === "string" ? getterOf(by) : by)(shown.record);
+    },
+    finish() {
+      types.finish(task, operator);
+      return [];
+    },
+    close: () => kept.clear(),
+  };
+}
+
+/** Encoded values that are read several times. Those beyond the memory go to a file. */
+class KeptValues {
+  count = 0;
+  readonly #path: string;
+  readonly #bytesMax: number;
+  /** Each value after its length, in four bytes. */
+  readonly #memory = new ByteWriter();
+  #position = 0;
+  #file: RunWriter | undefined;
+  #region: Region | undefined;
+  #reader: RunReader | undefined;
+
+  constructor(path: string, bytesMax: number) {
+    this.#path = path;
+    this.#bytesMax = bytesMax;
+  }
+
+  add(bytes: Buffer, start: number, end: number): void {
+    const memory = this.#memory;
+    this.count++;
+    if (memory.position > this.#bytesMax) {
+      this.#file ??= new RunWriter(this.#path);
+      this.#file.write(bytes, start, start, bytes, start, end);
+      return;
+    }
+    memory.reserve(4);
+    memory.position = memory.bytes.writeUInt32LE(end - start, memory.position);
+    memory.writeBytes(bytes, start, end);
+  }
+
+  /** Goes to the first value. None can be added afterwards. */
+  rewind(): void {
+    this.#position = 0;
+    if (this.#file === undefined) return;
+    if (this.#region === undefined) {
+      this.#region = this.#file.endRegion();
+      this.#file.finish();
+    }
+    this.#reader ??= new RunReader(this.#path, this.#region);
+    this.#reader.reset(this.#region);
+  }
+
+  /** Makes the next value the current one of `groups`; false after the last. */
+  next(groups: ShuffleGroups): boolean {
+    const { bytes, position } = this.#memory;
+    const reader = this.#reader;
+    if (this.#position < position) {
+      const start = this.#position + 4;
+      this.#position = start + bytes.readUInt32LE(this.#position);
+      groups.moveTo(bytes, start, this.#position);
+    } else if (reader?.next() === true) {
+      groups.moveTo(reader.valueBytes, reader.valueStart, reader.valueEnd);
+    } else return false;
+    return true;
+  }
+
+  clear(): void {
+    this.count = 0;
+    this.#memory.position = 0;
+    this.#reader?.close();
+    this.#file?.discard();
+    this.#reader = this.#file = this.#region = undefined;
+  }
+}

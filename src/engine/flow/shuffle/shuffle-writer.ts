@@ -1,0 +1,186 @@
+/**
+ * The map's end of a dataset's shuffle. A step may have several shuffles, each with a *channel*:
+ *
+ *     key     [channel][key of the group][order within the group][length of the first two]
+ *     value   [map task][what the channel writes]
+ *
+ * The channel and the group decide the partition. Each map task also sends the shapes of its
+ * records to each partition that gets some, with a key that sorts before all others.
+ */
+
+import { createHash } from "node:crypto";
+import { writeInt } from "../../../api/codec/int.ts";
+import type { Site } from "../../../api/dataset/nodes.ts";
+import { errorAt } from "../../../api/defined-in.ts";
+import { ByteWriter } from "../../../base/bytes/bytes.ts";
+import { hashBytes } from "../../../base/bytes/hash.ts";
+import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../../../base/limits.ts";
+import type { Operator } from "../../graph/operators.ts";
+import { MapOutputCollector } from "../../shuffle/collect/map-output-collector.ts";
+import { recordBytesMaxFor, recordTooLarge } from "../../shuffle/collect/record-limit.ts";
+import type { MapOutput } from "../../shuffle/map-output.ts";
+import { type PartitionOf, rangePartitionOf } from "../../shuffle/partition-of.ts";
+import { keyTooLarge, valueTooLarge } from "../../task/emit/emitted-size.ts";
+import type { MapTaskSpec } from "../../task/task-spec.ts";
+import { NO_KEY_BYTE, writeKey } from "../encoding/keys.ts";
+import { RecordEncoder, writeNumber } from "../encoding/record-encoder.ts";
+
+/** A longer key is replaced by its hash. So a document can be a key, and one byte holds its length. */
+const PLAIN_KEY_BYTES_MAX = 250;
+/** The key of the shapes: no channel, and a group of one byte. */
+const SHAPES_KEY = Buffer.from([0, 1]);
+
+/** Builds the records of one channel. A channel calls its methods in the order of the bytes. */
+export class ChannelWriter {
+  readonly key: ByteWriter = new ByteWriter();
+  readonly value: ByteWriter = new ByteWriter();
+  readonly encoder: RecordEncoder;
+  readonly #shuffle: ShuffleOutput;
+  readonly #site: Site;
+  readonly #channelEnd: number;
+  readonly #taskEnd: number;
+  readonly #byRange: PartitionOf | undefined;
+  #groupEnd: number;
+
+  constructor(shuffle: ShuffleOutput, channel: number, operator: Operator) {
+    this.#shuffle = shuffle;
+    this.#site = operator.site;
+    this.encoder = shuffle.encoder;
+    writeInt(this.key, channel);
+    writeNumber(this.value, shuffle.spec.task);
+    this.#channelEnd = this.key.position;
+    this.#groupEnd = this.#channelEnd;
+    this.#taskEnd = this.value.position;
+    const isRange = operator.kind === "sort" && operator.count === undefined;
+    this.#byRange = isRange ? rangePartitionOf(shuffle.spec.boundaries ?? []) : undefined;
+  }
+
+  /** Begins a record. The key of its group is written next. */
+  begin(): void {
+    this.key.position = this.#channelEnd;
+    this.value.position = this.#taskEnd;
+  }
+
+  /** Ends the key of the group. If this is never called, the channel is one group. */
+  endGroup(): void {
+    this.#shorten(this.#channelEnd);
+    this.#groupEnd = this.key.position;
+  }
+
+  /** Appends a value of which only equality matters, after the key of the group. */
+  writeUnorderedKey(value: unknown, site: Site): void {
+    const start = this.key.position;
+    writeKey(this.key, value, site);
+    this.#shorten(start);
+  }
+
+  /** Replaces what was written from `start` on by its SHA-256, if it is long. */
+  #shorten(start: number): void {
+    const { key } = this;
+    if (key.position - start <= PLAIN_KEY_BYTES_MAX) return;
+    const digest = createHash("sha256").update(key.bytes.subarray(start, key.position)).digest();
+    key.position = start;
+    key.writeByte(NO_KEY_BYTE);
+    key.writeBytes(digest, 0, digest.length);
+  }
+
+  /** Begins another record of the same group. */
+  beginInGroup(): void {
+    this.key.position = this.#groupEnd;
+    this.value.position = this.#taskEnd;
+  }
+
+  /** Begins a record of a group whose key was kept: bytes[start, end), with the channel. */
+  beginWith(bytes: Uint8Array, start: number, end: number): void {
+    this.key.position = 0;
+    this.key.writeBytes(bytes, start, end);
+    this.#groupEnd = end - start;
+    this.value.position = this.#taskEnd;
+  }
+
+  /** Throws if the record is too large for the shuffle. */
+  checkSize(): void {
+    const [keyBytes, valueBytes] = [this.key.position + 1, this.value.position];
+    const { recordBytesMax, spec } = this.#shuffle;
+    if (keyBytes > KEY_BYTES_MAX) throw errorAt(this.#site, keyTooLarge(keyBytes));
+    if (valueBytes > VALUE_BYTES_MAX) throw errorAt(this.#site, valueTooLarge(valueBytes));
+    if (keyBytes + valueBytes <= recordBytesMax) return;
+    throw errorAt(this.#site, recordTooLarge(keyBytes + valueBytes, spec.memoryBytes));
+  }
+
+  send(): void {
+    const { key, value } = this;
+    const { partitions } = this.#shuffle.spec;
+    const groupEnd = this.#groupEnd;
+    this.checkSize();
+    key.writeByte(groupEnd);
+    let partition = 0;
+    if (this.#byRange !== undefined) partition = this.#byRange(key.bytes, 0, key.position);
+    else if (partitions > 1 && groupEnd > this.#channelEnd) {
+      partition = (hashBytes(key.bytes, 0, groupEnd) >>> 0) % partitions;
+    }
+    this.#shuffle.collect(partition, key, value);
+  }
+}
+
+/** Takes the records of all channels. */
+export interface ShuffleOutput {
+  readonly spec: Pick<MapTaskSpec, "task" | "partitions" | "boundaries" | "memoryBytes">;
+  readonly encoder: RecordEncoder;
+  readonly recordBytesMax: number;
+  collect(partition: number, key: ByteWriter, value: ByteWriter): void;
+}
+
+/** Collects the records of a map attempt, and writes its map output. */
+export class ShuffleWriter implements ShuffleOutput {
+  readonly spec: MapTaskSpec;
+  readonly encoder: RecordEncoder = new RecordEncoder();
+  readonly recordBytesMax: number;
+  readonly collector: MapOutputCollector;
+  /** The records so far, without those of the shapes. */
+  records = 0;
+  readonly #isUsed: Uint8Array;
+  /** The collector asks for a record's partition while it takes the record. */
+  #partition = 0;
+
+  constructor(spec: MapTaskSpec, onSpill: (spills: number) => void) {
+    const { partitions, memoryBytes, directory, fileName } = spec;
+    this.spec = spec;
+    this.recordBytesMax = recordBytesMaxFor(memoryBytes);
+    this.#isUsed = new Uint8Array(partitions);
+    const partitionOf = partitions > 1 ? () => this.#partition : undefined;
+    this.collector = new MapOutputCollector({
+      partitions,
+      memoryBytes,
+      directory,
+      fileName,
+      partitionOf,
+      onSpill,
+    });
+  }
+
+  /** The records that were written to disk, counted each time, without those of the shapes. */
+  get spilledRecords(): number {
+    const shapes = this.#isUsed.reduce((sum, isUsed) => sum + isUsed, 0);
+    return Math.max(0, this.collector.spilledRecords - shapes);
+  }
+
+  collect(partition: number, key: ByteWriter, value: ByteWriter): void {
+    this.#partition = partition;
+    this.#isUsed[partition] = 1;
+    this.records++;
+    this.collector.collect(key.bytes, 0, key.position, value.bytes, 0, value.position);
+  }
+
+  finish(): MapOutput {
+    const value = new ByteWriter();
+    writeNumber(value, this.spec.task);
+    value.writeText(JSON.stringify(this.encoder.shapes));
+    for (const [partition, isUsed] of this.#isUsed.entries()) {
+      this.#partition = partition;
+      if (isUsed)
+        this.collector.collect(SHAPES_KEY, 0, SHAPES_KEY.length, value.bytes, 0, value.position);
+    }
+    return this.collector.finish();
+  }
+}

@@ -1,0 +1,189 @@
+/**
+ * What a slot has whole: small datasets, the small sides of joins, and resources. Each is made when
+ * a task first needs it, and is kept for the later tasks of the thread.
+ */
+
+import type { SideNode } from "../../api/dataset/nodes.ts";
+import { errorAt } from "../../api/defined-in.ts";
+import { ByteReader } from "../../base/bytes/bytes.ts";
+import { SheafError } from "../../base/error.ts";
+import { MIB } from "../../base/limits.ts";
+import { counted } from "../../base/wording/numbers.ts";
+import { show } from "../../base/wording/show.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
+import type { RunRegion } from "../../files/commit/region.ts";
+import { getterOf } from "../graph/graph-builder.ts";
+import type { NamedSide, Operator } from "../graph/operators.ts";
+import { RunReader } from "../shuffle/run-file/run-reader.ts";
+import { FinalSharedFailure, SharedFailure } from "../task/record-failure.ts";
+import { storedCodecs } from "./encoding/stored-records.ts";
+import type { FlowTask } from "./flow-task.ts";
+
+/** Sides that the running step does not use are kept while they take at most this together. */
+const IDLE_BYTES_MAX = 64 * MIB;
+/** Each counts as at least this, so that those of a thousand rounds are not all kept. */
+const SIDE_BYTES_MIN = MIB;
+/** As objects, records take about twice their encoded size, and this much more for each. */
+const OBJECT_BYTES = 80;
+
+interface Loaded {
+  /** The `SideNode` or the join that it was made for. */
+  readonly user: object;
+  /** Its first run. Another round has other runs. */
+  readonly path: string | undefined;
+  readonly bytes: number;
+  readonly value: unknown;
+}
+
+/** The one that was used last comes last. */
+let loaded: Loaded[] = [];
+const resources = new Map<SideNode, Promise<unknown>>();
+
+/** The values of a function's sides, by name. */
+export async function sideValues(
+  task: FlowTask,
+  sides: readonly NamedSide[],
+): Promise<Record<string, unknown>> {
+  const values: [string, unknown][] = [];
+  for (const { name, node, stored } of sides) {
+    const load = () => loadRecords(task, node, stored!);
+    const value =
+      node.kind === "resource" ? openResource(node) : keptSide(task, node, stored!, load);
+    values.push([name, await value]);
+  }
+  return Object.fromEntries(values);
+}
+
+/** What `load` makes of a stored operator for `user`, unless this thread has it already. */
+export async function keptSide<V>(
+  task: FlowTask,
+  user: object,
+  stored: Operator,
+  load: () => Promise<V>,
+): Promise<V> {
+  const runs = runsOf(task, stored);
+  const path = runs[0]?.path;
+  let side = loaded.find((each) => each.user === user && each.path === path);
+  loaded = loaded.filter((each) => each.user !== user);
+  if (side === undefined) {
+    forgetIdle(task);
+    side = { user, path, bytes: Math.max(SIDE_BYTES_MIN, objectBytes(runs)), value: await load() };
+  }
+  loaded.push(side);
+  return side.value as V;
+}
+
+function forgetIdle({ work }: FlowTask): void {
+  const used = new Set(work.sides.map(({ runs }) => runs[0]?.path));
+  let idleBytes = 0;
+  const isKept = ({ path, bytes }: Loaded): boolean => {
+    if (!used.has(path)) idleBytes += bytes;
+    return used.has(path) || idleBytes <= IDLE_BYTES_MAX;
+  };
+  loaded = loaded.reverse().filter(isKept).reverse();
+}
+
+function runsOf({ work }: FlowTask, { id }: Operator): readonly RunRegion[] {
+  return work.sides.find((side) => side.id === id)!.runs;
+}
+
+function objectBytes(runs: readonly RunRegion[]): number {
+  return runs.reduce((sum, run) => sum + 2 * run.lengthBytes + OBJECT_BYTES * run.records, 0);
+}
+
+/** Calls `take` with each record of a stored operator, in order. No record of the task is to blame. */
+export async function readSide(
+  task: FlowTask,
+  stored: Operator,
+  take: (record: unknown) => void,
+): Promise<void> {
+  const { key, value } = storedCodecs();
+  const bytes = new ByteReader();
+  for (const run of runsOf(task, stored)) {
+    const here = (await task.fetchRun?.(run)) ?? run;
+    const reader = new RunReader(here.path, here);
+    try {
+      while (reader.next()) {
+        bytes.reset(reader.keyBytes, reader.keyStart, reader.keyEnd);
+        key.readLast(bytes);
+        bytes.reset(reader.valueBytes, reader.valueStart, reader.valueEnd);
+        take(value.readLast(bytes));
+        task.progress.showAlive();
+      }
+    } finally {
+      reader.close();
+    }
+  }
+}
+
+/** The records are frozen, because later tasks would see what a function has changed. */
+async function loadRecords(task: FlowTask, node: SideNode, stored: Operator): Promise<unknown> {
+  const runs = runsOf(task, stored);
+  const { memoryBytes } = task.spec;
+  if (objectBytes(runs) > memoryBytes) {
+    const records = runs.reduce((sum, run) => sum + run.records, 0);
+    const message =
+      `Cannot give each slot this dataset whole: its ${counted(records, "record")} would take about ` +
+      `${sizeInWords(objectBytes(runs))}, and a slot has ${sizeInWords(memoryBytes)}. Use join() or ` +
+      "leftJoin(), which take tables of any size. Or select() fewer fields, or raise --memory.";
+    throw new FinalSharedFailure(errorAt(node.site, new SheafError("RECORD_TOO_LARGE", message)));
+  }
+  const records: unknown[] = [];
+  await readSide(task, stored, (record) => {
+    records.push(ArrayBuffer.isView(record) ? record : Object.freeze(record));
+  });
+  return node.kind === "map" ? mapOf(node, records) : Object.freeze(records);
+}
+
+/** @throws SheafError `VALUE_INVALID` if two records have one key. */
+export function recordsByKey(
+  { by, site }: SideNode & { readonly kind: "map" },
+  records: readonly unknown[],
+): Map<unknown, unknown> {
+  const keyOf = typeof by === "string" ? getterOf(by) : by;
+  const map = new Map<unknown, unknown>();
+  for (const record of records) {
+    const key = keyOf(record);
+    const isObject = typeof key === "object" && key !== null;
+    if (isObject || map.has(key)) {
+      const message = isObject
+        ? `asMap() cannot take the key ${show(key)}: a Map finds only texts, numbers and bigints.`
+        : `asMap() has two records with the key ${show(key)}: ${show(map.get(key))} and ` +
+          `${show(record)}. To keep the first, add distinct(). To get both, use join().`;
+      throw errorAt(site, new SheafError("VALUE_INVALID", message));
+    }
+    map.set(key, record);
+  }
+  return map;
+}
+
+function mapOf(node: SideNode & { readonly kind: "map" }, records: readonly unknown[]): unknown {
+  try {
+    return recordsByKey(node, records);
+  } catch (error) {
+    throw new FinalSharedFailure(error);
+  }
+}
+
+async function openResource(node: SideNode & { readonly kind: "resource" }): Promise<unknown> {
+  try {
+    if (!resources.has(node)) resources.set(node, Promise.resolve(node.open()));
+    return await resources.get(node);
+  } catch (error) {
+    // The next attempt tries again.
+    resources.delete(node);
+    throw new SharedFailure(error);
+  }
+}
+
+/** Closes the resources that this thread has opened, the last one first, and forgets its sides. */
+export async function closeResources(): Promise<void> {
+  const opened = [...resources].reverse();
+  resources.clear();
+  loaded = [];
+  const closing = opened.map(async ([node, value]) => {
+    if (node.kind === "resource") await node.close?.(await value);
+  });
+  const failed = (await Promise.allSettled(closing)).find(({ status }) => status === "rejected");
+  if (failed?.status === "rejected") throw failed.reason;
+}

@@ -1,0 +1,33 @@
+/**
+ * What a slot must know to run a step of a graph, as plain data: `StepPlan.work` is its JSON. The
+ * slot builds the same graph as the planner, so operators are named by their ids.
+ */
+
+import type { RunRegion } from "../../files/commit/region.ts";
+import type { Destination } from "../../formats/records/destination.ts";
+
+/** Records flow from the first operator to the second, as its parent with the index `port`. */
+export type WorkLink = readonly [from: number, to: number, port: number];
+
+export interface WorkInput {
+  /** A source, or a stored operator. */
+  readonly root: number;
+  readonly isStored: boolean;
+  readonly links: readonly WorkLink[];
+}
+
+export interface Work {
+  /** The kinds of all operators, as a hash. It shows whether the slot has the same graph. */
+  readonly graph: number;
+  readonly destinations: readonly Destination[];
+  /** By `Split.input`. */
+  readonly inputs: readonly WorkInput[];
+  /** The operators that get their records through the shuffle. Each has the *channel* of its index. */
+  readonly shuffles: readonly number[];
+  /** The links in the reduce tasks. */
+  readonly reduced: readonly WorkLink[];
+  /** By `TaskFile.output`: an operator that writes parts or is stored, and where its files go. */
+  readonly outputs: readonly { readonly id: number; readonly location: string }[];
+  /** The stored operators that each slot has whole. */
+  readonly sides: readonly { readonly id: number; readonly runs: readonly RunRegion[] }[];
+}

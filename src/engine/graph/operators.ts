@@ -1,0 +1,185 @@
+/**
+ * The graph of a dataset, as the planner and the tasks see it. `lower.ts` makes it from the user's
+ * calls, the same in every thread, so an operator's `id` means the same everywhere.
+ *
+ * This folder is pure: it reads no file and no clock. `plan-graph.ts` cuts the graph into steps.
+ */
+
+import type { CallSettings } from "../../api/calls.ts";
+import type {
+  JoinKind,
+  MeasureNode,
+  Picker,
+  SideNode,
+  Site,
+  UserFunction,
+  Written,
+} from "../../api/dataset/nodes.ts";
+import type { InputFormat } from "../../api/input.ts";
+import type { KnownField } from "../../formats/records/destination.ts";
+
+/** A call of a dataset's method. */
+export interface Call {
+  readonly method: string;
+  readonly site: Site;
+}
+
+export type Getter = (row: unknown) => unknown;
+
+/**
+ * How an operator gets its keys and its values. If the user has named fields, a row is the record
+ * itself. If there are functions, an operator before it has called them, and a row is an array of
+ * their results. So a shuffle runs no function of the user's to find a key, and an error in such a
+ * function is reported with the record from which it came.
+ */
+export interface Picked {
+  readonly values: readonly Getter[];
+  /** The record of a row, if the operator has asked for it. */
+  readonly record: Getter;
+}
+
+/** A side in the scope of a function. A dataset's records are those of `stored`. */
+export interface NamedSide {
+  readonly name: string;
+  readonly node: SideNode;
+  readonly stored: Operator | undefined;
+}
+
+/** The first values of `Picked` are those of the key: its fields, or one object of a function. */
+export interface Grouping {
+  readonly names: readonly string[] | undefined;
+  readonly site: Site;
+}
+
+/** Works on one record at a time, in the task that has the record. */
+type Narrow =
+  | {
+      readonly kind: "map" | "flatMap" | "filter";
+      readonly f: UserFunction;
+      readonly sides: readonly NamedSide[];
+      /** For a filter that gets only the value of this field. */
+      readonly field?: string | undefined;
+    }
+  | {
+      readonly kind: "calls";
+      readonly f: UserFunction;
+      readonly sides: readonly NamedSide[];
+      readonly batchRecords: number | undefined;
+      readonly settings: CallSettings;
+    }
+  /** Passes on the first records of each task. */
+  | { readonly kind: "limit"; readonly count: number }
+  /** Passes on those records of each task that sort first. */
+  | ({ readonly kind: "best"; readonly count: number } & Sorting)
+  /** Gives one record for each task: the shapes that it has seen, for an output's schema. */
+  | { readonly kind: "shapes"; readonly output: number }
+  /** Writes parts of an output, and gives no record. If it needs shapes, `needs` has them. */
+  | { readonly kind: "write"; readonly output: number };
+
+export interface Sorting {
+  readonly picked: Picked;
+  /** For each of the last values of `picked`: whether it is in descending order. */
+  readonly descending: readonly boolean[];
+}
+
+/** Needs a shuffle. A join needs none if one side is small. */
+type Wide =
+  /** After the key, `picked` has a value for each measure. */
+  | {
+      readonly kind: "aggregate";
+      readonly grouping: Grouping | undefined;
+      readonly picked: Picked;
+      readonly measures: readonly MeasureNode[];
+    }
+  | ({
+      readonly kind: "groups";
+      readonly grouping: Grouping;
+      /** A function of each group, or how many of its records are passed on. */
+      readonly each: UserFunction | number;
+      readonly sides: readonly NamedSide[];
+    } & Sorting)
+  | { readonly kind: "distinct"; readonly picked: Picked }
+  /** With a `count`, only that many records are passed on, by one reduce task. */
+  | ({ readonly kind: "sort"; readonly count: number | undefined } & Sorting)
+  | {
+      readonly kind: "join";
+      readonly how: JoinKind;
+      readonly picked: readonly [Picked, Picked];
+      /** The keys as the user wrote them, to show the key of a record. */
+      readonly keys: readonly [Picker, Picker];
+    };
+
+export type OperatorFields =
+  | Narrow
+  | Wide
+  | { readonly kind: "source"; readonly source: number }
+  | { readonly kind: "concat" }
+  /** In a round of a `repeat`, the stored result of the round before. */
+  | { readonly kind: "before" }
+  /** It needs its start, and all that its rounds read and that no round changes. */
+  | {
+      readonly kind: "repeat";
+      readonly start: Operator;
+      readonly before: Operator;
+      readonly after: Operator;
+      readonly condition: Operator | undefined;
+      readonly times: number;
+    };
+
+/** What an operator reads of the records of a parent. */
+export interface Reading {
+  /** The fields that it gets by name. */
+  readonly fields: readonly string[];
+  /** Of the other fields: all, none, or those that its own readers want, as it passes them on. */
+  readonly others: "all" | "none" | "passed";
+}
+
+export type Operator = OperatorFields & {
+  /** Greater than the ids of all operators that it depends on. */
+  readonly id: number;
+  /** The operators whose records flow into it. */
+  readonly parents: readonly Operator[];
+  /** One for each parent. */
+  readonly reads: readonly Reading[];
+  /** The operators whose records must all be stored before it begins. */
+  readonly needs: readonly Operator[];
+  /** The calls that it stands for; none if the planner has added it. */
+  readonly calls: readonly Call[];
+  /** The line to show if one of its records is refused. */
+  readonly site: Site;
+};
+
+export type OperatorOf<Kind extends Operator["kind"]> = Operator & { readonly kind: Kind };
+
+/** An input of the run: a call of `from`. */
+export interface Source {
+  readonly format: InputFormat<unknown, unknown>;
+  readonly name: string | undefined;
+  readonly paths: readonly string[];
+  readonly withKeys: boolean;
+  /** Set for records that the program has: how many. */
+  readonly records?: number;
+}
+
+/** An output of the run, as the program states it. */
+export interface GraphOutput {
+  readonly name: string;
+  readonly how: Written | undefined;
+  readonly fields: readonly KnownField[] | undefined;
+  readonly of: Operator;
+  readonly call: Call;
+}
+
+export interface Graph {
+  /** By their ids. */
+  readonly operators: readonly Operator[];
+  readonly sources: readonly Source[];
+  readonly outputs: readonly GraphOutput[];
+}
+
+const WIDE: ReadonlySet<Operator["kind"]> = new Set(["aggregate", "groups", "distinct", "sort"]);
+
+/** Whether an operator always needs a shuffle. */
+export function isWide({ kind }: Operator): boolean {
+  return WIDE.has(kind);
+}

@@ -1,0 +1,49 @@
+/** Makes a dataset ready to run: its graph, its inputs, and how its outputs are written. */
+
+import type { RawParams } from "../../../api/params.ts";
+import { SheafError } from "../../../base/error.ts";
+import type { LoadedJob } from "../../bundle/load-bundle.ts";
+import { describeUserError, formatUserError } from "../../bundle/user-error.ts";
+import { addWriters, type WholeGraph } from "../../graph/add-writers.ts";
+import { lower } from "../../graph/lower.ts";
+import type { Graph } from "../../graph/operators.ts";
+import { jobFailure } from "../job-function.ts";
+import type { BoundProgram, NamedOutput, Program } from "../program.ts";
+import { planOutputs } from "./dataset-outputs.ts";
+import { GraphRun } from "./graph-run.ts";
+
+export interface DatasetProgram extends Program {
+  writingTo(output: NamedOutput): Promise<BoundProgram & { readonly graph: WholeGraph }>;
+}
+
+/** Throws `USAGE` for wrong params, `JOB_INVALID` and `USER_CODE`. */
+export async function datasetProgram(
+  { exported, bundle }: LoadedJob,
+  params: RawParams,
+): Promise<DatasetProgram> {
+  let stated: Graph;
+  try {
+    stated = await lower(exported, params);
+  } catch (error) {
+    if (!(error instanceof SheafError)) throw jobFailure(bundle, "withParams", error);
+    if (error.code === "USAGE") throw error;
+    throw new SheafError(error.code, formatUserError(describeUserError(error, bundle)), {
+      cause: error,
+    });
+  }
+  return {
+    bundle,
+    inputs: stated.sources,
+    async writingTo(output) {
+      const outputs = planOutputs(stated.outputs, output);
+      const graph = addWriters(stated, outputs.destinations);
+      const { join, compression } = outputs;
+      return {
+        graph,
+        join,
+        compression,
+        run: (run, runner) => new GraphRun(graph, outputs, run, runner).runAll(),
+      };
+    },
+  };
+}

@@ -1,0 +1,122 @@
+/** Describes the steps of a graph for people, and tells in advance which steps there will be. */
+
+import { sizeOf } from "../../../api/input.ts";
+import type { StepCall, StepDescription, StepInput } from "../../../api/results/report.ts";
+import type { JobBundle } from "../../bundle/job-bundle.ts";
+import { userLineOf } from "../../bundle/user-line.ts";
+import type { WholeGraph } from "../../graph/add-writers.ts";
+import type { Call, Operator } from "../../graph/operators.ts";
+import { type LabelledStep, planGraph } from "../../graph/plan-graph.ts";
+import type { GraphInput } from "./graph-inputs.ts";
+import type { Stored } from "./step-tasks.ts";
+
+const CALLS_MAX = 100;
+/** The guess for a record's size, where only bytes are known. */
+const RECORD_BYTES = 100;
+
+/** What the steps of a run have in common. */
+export interface DescribedGraph {
+  readonly bundle: JobBundle;
+  readonly graph: WholeGraph;
+  readonly inputs: readonly GraphInput[];
+}
+
+/** What each input of a step reads. */
+export function rootsOf(
+  { inputs }: LabelledStep,
+  stored: ReadonlyMap<Operator, Stored>,
+  sources: readonly GraphInput[],
+): (GraphInput | Stored)[] {
+  return inputs.map(
+    ({ root }) => stored.get(root) ?? sources.find(({ operator }) => operator === root)!,
+  );
+}
+
+export function describeStep(
+  { bundle, graph, inputs }: DescribedGraph,
+  step: LabelledStep,
+  stored: ReadonlyMap<Operator, Stored>,
+): Omit<StepDescription, "steps"> {
+  const { operators, shuffles, broadcasts, sides, outputs, round } = step;
+  const callOf = (operator: Operator, { method, site }: Call): StepCall => ({
+    method,
+    ...userLineOf(site, bundle),
+    ...(operator.kind === "join" && { join: broadcasts.has(operator) ? "broadcast" : "shuffle" }),
+  });
+  const callsOf = (all: readonly Operator[]) =>
+    all.flatMap((each) => each.calls.map((call) => callOf(each, call)));
+  const calls = callsOf(operators);
+  const last = operators.at(-1)!;
+  const unnamed = callOf(last, {
+    method: last.kind === "write" ? "write" : "store",
+    site: last.site,
+  });
+  const ofStep = (kind: "step" | "side", { label, records, bytes }: Stored): StepInput => ({
+    kind,
+    ...label,
+    records,
+    bytes,
+  });
+  const read = rootsOf(step, stored, inputs).map((root) =>
+    "files" in root ? ofFiles(root) : ofStep("step", root),
+  );
+  return {
+    name: callsOf(shuffles)[0] ?? calls.at(-1) ?? unnamed,
+    calls: calls.slice(0, CALLS_MAX),
+    inputs: [...read, ...sides.map((side) => ofStep("side", stored.get(side)!))],
+    outputs: outputs.flatMap((each) =>
+      each.kind === "write" ? graph.outputs[each.output]!.name : [],
+    ),
+    ...(round && { round }),
+  };
+}
+
+function ofFiles({ name, format, files, fields, paths, records }: GraphInput): StepInput {
+  const { offsetUnit } = format;
+  const others = files.length > 1 ? ", ..." : "";
+  const first =
+    format.pieces === undefined && files[0] !== undefined ? files[0].name + others : paths[0];
+  const columns = fields ?? (format.columns && Object.keys(format.columns));
+  return {
+    kind: "files",
+    name: name ?? first ?? (records === undefined ? "the input" : "the program's records"),
+    format: format.name,
+    files: format.pieces === undefined ? files.length : 0,
+    bytes: sizeOf(files),
+    ...(columns && { columns }),
+    ...(offsetUnit && { offsetUnit }),
+  };
+}
+
+/**
+ * The steps that a run would have if each result were as large as its input, with one round of each
+ * `repeat`. Each comes with the number of its wave.
+ */
+export function* expectedSteps({ graph, inputs }: Omit<DescribedGraph, "bundle">): Generator<{
+  readonly step: LabelledStep;
+  readonly stored: ReadonlyMap<Operator, Stored>;
+  readonly wave: number;
+}> {
+  const waves = planGraph<Stored>(
+    graph,
+    inputs.map(({ weightBytes }) => weightBytes),
+    1,
+  );
+  for (let wave = 0, next = waves.next(); next.done !== true; wave++) {
+    const { steps, stored, guess } = next.value;
+    const outputs = new Map<Operator, Stored>();
+    for (const step of steps) {
+      yield { step, stored, wave };
+      for (const output of step.outputs) {
+        const bytes = guess(output);
+        outputs.set(output, {
+          label: step.label,
+          runs: [],
+          bytes,
+          records: Math.ceil(bytes / RECORD_BYTES),
+        });
+      }
+    }
+    next = waves.next(outputs);
+  }
+}

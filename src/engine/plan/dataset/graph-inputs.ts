@@ -1,0 +1,84 @@
+/** The files that each input of a graph reads: all, but for folders that a filter rules out. */
+
+import { asStored, type InputFile, mayBeCut, sizeOf } from "../../../api/input.ts";
+import { MIB } from "../../../base/limits.ts";
+import type { ReadSource, WholeGraph } from "../../graph/add-writers.ts";
+import type { Operator } from "../../graph/operators.ts";
+
+export interface GraphInput extends ReadSource {
+  readonly files: readonly InputFile[];
+  /** How many files a filter has ruled out. */
+  readonly ruledOut: number;
+  /** About how many bytes its records have. The planner's choices follow from it. */
+  readonly weightBytes: number;
+}
+
+/** Guesses for what has no size before it is read. */
+const RECORD_BYTES = 100;
+const PIECE_BYTES = 4 * MIB;
+const COMPRESSION_FACTOR = 4;
+
+/** `listed` has the files of each source. */
+export async function graphInputs(
+  graph: WholeGraph,
+  listed: readonly (readonly InputFile[])[],
+): Promise<GraphInput[]> {
+  const inputs: GraphInput[] = [];
+  for (const [index, source] of graph.sources.entries()) {
+    const { format, records } = source;
+    const all = format.takesStored ? listed[index]!.map(asStored) : listed[index]!;
+    const files = await withoutRuledOut(graph, source, all);
+    let weightBytes =
+      sizeOf(files) + (COMPRESSION_FACTOR - 1) * sizeOf(files.filter((file) => !mayBeCut(file)));
+    if (format.pieces !== undefined)
+      weightBytes = records === undefined ? files.length * PIECE_BYTES : records * RECORD_BYTES;
+    inputs.push({ ...source, files, ruledOut: all.length - files.length, weightBytes });
+  }
+  return inputs;
+}
+
+async function withoutRuledOut(
+  { operators }: WholeGraph,
+  { format, withKeys, operator: source }: ReadSource,
+  files: readonly InputFile[],
+): Promise<readonly InputFile[]> {
+  const { folderValue } = format;
+  if (folderValue === undefined || withKeys) return files;
+  const readersOf = (operator: Operator) =>
+    operators.filter(({ parents }) => parents.includes(operator));
+  const isWhole = (operator: Operator) =>
+    operators.some(
+      (each) =>
+        each.needs.includes(operator) || (each.kind === "repeat" && each.after === operator),
+    );
+
+  /** Whether every branch begins with filters, of which one drops all records of the file. */
+  async function isRuledOut(file: InputFile, operator: Operator): Promise<boolean> {
+    if (isWhole(operator)) return false;
+    for (const reader of readersOf(operator)) {
+      if (reader.kind !== "filter") return false;
+      const isByName = reader.field !== undefined && reader.sides.length === 0;
+      const known = isByName ? await folderValue!(file, reader.field!) : undefined;
+      if (known !== undefined && isRefused(reader.f, known.value)) continue;
+      if (!(await isRuledOut(file, reader))) return false;
+    }
+    return true;
+  }
+
+  const kept: InputFile[] = [];
+  for (const file of files) if (!(await isRuledOut(file, source))) kept.push(file);
+  return kept;
+}
+
+/** A function that throws or counts gets its records, so that its task reports what it does. */
+function isRefused(f: (value: unknown, scope: object) => unknown, value: unknown): boolean {
+  let hasCounted = false;
+  const count = (): void => {
+    hasCounted = true;
+  };
+  try {
+    return f(value, { count }) === false && !hasCounted;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,169 @@
+/**
+ * Runs the waves that the planner yields. It turns each step into tasks, tells the planner what the
+ * steps have stored, and removes what no step will read again.
+ */
+
+import { type InputFormat, sizeOf } from "../../../api/input.ts";
+import { countersOfRuns, sumCounters } from "../../../api/results/counters.ts";
+import { taskFilePath } from "../../../files/commit/step-runs.ts";
+import { userLineOf } from "../../bundle/user-line.ts";
+import { flowCode, hashOf } from "../../flow/flow-code.ts";
+import type { Work, WorkLink } from "../../flow/work.ts";
+import type { WholeGraph } from "../../graph/add-writers.ts";
+import type { Operator } from "../../graph/operators.ts";
+import { type LabelledStep, planGraph, type Wave } from "../../graph/plan-graph.ts";
+import type { Link } from "../../graph/remaining.ts";
+import { unlessCancelled } from "../cancellation.ts";
+import { placesOf } from "../input/input-places.ts";
+import type { PlannedStep, ReadyRun, StepRunner } from "../run-steps.ts";
+import { commitOutputs, type OutputsPlan, type WrittenFile } from "./dataset-outputs.ts";
+import { describeStep, expectedSteps, rootsOf } from "./describe-step.ts";
+import { type GraphInput, graphInputs } from "./graph-inputs.ts";
+import { type Stored, taskCountOf, tasksOf } from "./step-tasks.ts";
+
+type Locate = InputFormat<unknown, unknown>["locate"];
+
+export class GraphRun {
+  readonly #graph: WholeGraph;
+  readonly #outputs: OutputsPlan;
+  readonly #run: ReadyRun;
+  readonly #runner: StepRunner;
+  readonly #hash: number;
+  #inputs: readonly GraphInput[] = [];
+  #steps = 0;
+  /** For each output of the run. */
+  readonly #parts: WrittenFile[][];
+  /** The folders of runs that are not removed yet, with what is stored in each. */
+  readonly #folders = new Map<string, Stored[]>();
+
+  constructor(graph: WholeGraph, outputs: OutputsPlan, run: ReadyRun, runner: StepRunner) {
+    this.#graph = graph;
+    this.#outputs = outputs;
+    this.#run = run;
+    this.#runner = runner;
+    this.#hash = hashOf(graph);
+    this.#parts = graph.writers.map(() => []);
+  }
+
+  async runAll(): Promise<void> {
+    const graph = this.#graph;
+    const { files, options, committer, signal } = this.#run;
+    const inputs = await unlessCancelled(graphInputs(graph, files), signal);
+    const weights = inputs.map(({ weightBytes }) => weightBytes);
+    this.#inputs = inputs;
+    this.#steps = [...expectedSteps({ graph, inputs })].length;
+    await this.#runner.start({
+      inputs: inputs.filter(({ records }) => records === undefined),
+      partitions: options.partitions ?? taskCountOf(Math.max(...weights)),
+      steps: this.#steps,
+      namesSteps: true,
+      warnings: [],
+    });
+    const waves = planGraph<Stored>(graph, weights);
+    for (let next = waves.next(); next.done !== true; )
+      next = waves.next(await this.#runWave(next.value));
+    await commitOutputs(committer, this.#outputs, this.#parts);
+  }
+
+  async #runWave({ steps, stored, kept }: Wave<Stored>): Promise<Map<Operator, Stored>> {
+    for (const [location, all] of this.#folders) {
+      if (all.some((each) => kept.has(each))) continue;
+      this.#folders.delete(location);
+      await this.#run.stepRuns.remove(location);
+    }
+    this.#steps = Math.max(this.#steps, ...steps.map(({ label }) => label.step + 1));
+    const works = steps.map((step) => this.#workOf(step, stored));
+    const plans = await Promise.all(
+      steps.map((step, index) => this.#planOf(step, stored, works[index]!)),
+    );
+    const outcomes = await this.#runner.run(plans);
+    // Every call of `count` counts, in every round.
+    const counters = sumCounters([this.#runner.counters, ...outcomes.map((each) => each.counters)]);
+    this.#runner.counters = countersOfRuns([{ step: 0, counters }]);
+    const results = new Map<Operator, Stored>();
+    for (const [index, { label, outputs }] of steps.entries()) {
+      for (const [output, operator] of outputs.entries()) {
+        const { location } = works[index]!.outputs[output]!;
+        const files = (outcomes[index]!.files ?? [])
+          .filter((file) => file.output === output)
+          .map((file) => ({ ...file, path: taskFilePath(location, file.name) }));
+        const result = storedOf(label, files);
+        results.set(operator, result);
+        if (operator.kind === "write") this.#parts[operator.output] = files;
+        else this.#folders.set(location, [...(this.#folders.get(location) ?? []), result]);
+      }
+    }
+    return results;
+  }
+
+  #workOf(step: LabelledStep, stored: ReadonlyMap<Operator, Stored>): Work {
+    const { stepRuns, committer } = this.#run;
+    const { label } = step;
+    const linksOf = (links: readonly Link[]) =>
+      links.map(({ from, to, port }): WorkLink => [from.id, to.id, port]);
+    // Parts stay until the end, in the output's own store. No runs have the iteration 0.
+    const locationOf = ({ kind }: Operator): string =>
+      kind === "write" ? committer.stepRuns.open({ ...label, iteration: 0 }) : stepRuns.open(label);
+    return {
+      graph: this.#hash,
+      destinations: this.#outputs.destinations,
+      inputs: step.inputs.map(({ root, links }) => ({
+        root: root.id,
+        isStored: stored.has(root),
+        links: linksOf(links),
+      })),
+      shuffles: step.shuffles.map(({ id }) => id),
+      reduced: linksOf(step.reduced),
+      outputs: step.outputs.map((output) => ({ id: output.id, location: locationOf(output) })),
+      sides: step.sides.map((side) => ({ id: side.id, runs: stored.get(side)!.runs })),
+    };
+  }
+
+  async #planOf(
+    step: LabelledStep,
+    stored: ReadonlyMap<Operator, Stored>,
+    work: Work,
+  ): Promise<PlannedStep> {
+    const { bundle, options } = this.#run;
+    const [graph, inputs] = [this.#graph, this.#inputs];
+    const roots = rootsOf(step, stored, inputs);
+    const tasks = tasksOf(step, roots, options);
+    const locate = await this.#locateOf(roots.filter((root) => "files" in root));
+    return {
+      label: step.label,
+      code: flowCode(graph, work, (site) => userLineOf(site, bundle).place),
+      work: JSON.stringify(work),
+      ...tasks,
+      runs: undefined,
+      places: () => placesOf(bundle, { ...(locate && { locate }) }, tasks.splits),
+      inputBytes: sizeOf(tasks.splits),
+      previous: {},
+      output: { kind: "files" },
+      description: { ...describeStep({ bundle, graph, inputs }, step, stored), steps: this.#steps },
+    };
+  }
+
+  /** Finds the hosts near a piece of any of these inputs. */
+  async #locateOf(inputs: readonly GraphInput[]): Promise<Locate> {
+    const byPath = new Map<string, Locate>();
+    for (const { format, files } of inputs) {
+      const { locate } = await this.#runner.located(format, files);
+      for (const { path } of locate === undefined ? [] : files) byPath.set(path, locate);
+    }
+    return byPath.size === 0 ? undefined : (piece) => byPath.get(piece.path)?.(piece) ?? [];
+  }
+}
+
+function storedOf(label: Stored["label"], files: readonly WrittenFile[]): Stored {
+  const runs = files
+    .filter(({ records }) => records > 0)
+    .map(({ path, bytes, records, blockBytesMax }) => ({
+      path,
+      offset: 0,
+      lengthBytes: bytes,
+      records,
+      blockBytesMax,
+    }));
+  const records = runs.reduce((sum, run) => sum + run.records, 0);
+  return { label, runs, records, bytes: runs.reduce((sum, run) => sum + run.lengthBytes, 0) };
+}

@@ -1,0 +1,200 @@
+/**
+ * Divides a step of a graph into tasks.
+ *
+ * What always holds: where the borders between tasks show in a result, they follow from the size of
+ * the data, `-R` and `--map-tasks` alone. They show in the parts and runs that tasks write, and in
+ * the batches of `mapBatches`. Map tasks that only feed a shuffle are cut to suit the slots.
+ */
+
+import { type InputFile, type Segment, type Split, sizeOf } from "../../../api/input.ts";
+import type { StepLabel } from "../../../api/results/report.ts";
+import { KIB, MIB, SPLIT_BYTES_DEFAULT } from "../../../base/limits.ts";
+import type { RunRegion } from "../../../files/commit/region.ts";
+import type { StoredSize } from "../../graph/join-choice.ts";
+import type { GraphStep } from "../../graph/next-steps.ts";
+import type { Operator } from "../../graph/operators.ts";
+import type { SampleWindow } from "../../task/task-spec.ts";
+import { planSplits } from "../input/plan-splits.ts";
+import { fileWindows, pieceWindows } from "../input/sample-windows.ts";
+import { firstAdder } from "../input/step-input.ts";
+import type { ResolvedOptions } from "../options.ts";
+import type { GraphInput } from "./graph-inputs.ts";
+
+/** The records of an operator that a step has stored. */
+export interface Stored extends StoredSize {
+  readonly label: StepLabel;
+  /** In the order of the records. None is empty. */
+  readonly runs: readonly RunRegion[];
+}
+
+export interface StepTasks {
+  readonly splits: readonly Split[];
+  readonly windows: readonly SampleWindow[];
+  readonly partitions: number;
+  readonly mayDivide: boolean;
+}
+
+/** Up to this many tasks are made to keep slots busy. More are made only for more data. */
+const BUSY_TASKS = 16;
+const TASKS_MAX = 1024;
+/** The least input of such a task: less is not worth its start, unless a model gets the records. */
+const TASK_BYTES_MIN = 2 * MIB;
+const BATCHES_TASK_BYTES_MIN = 32 * KIB;
+/** Sorting is fastest if a task's records fit the processor's caches (`file-splits.ts`). */
+const SORTED_SPLIT_BYTES = 32 * MIB;
+/** The sample of a sort takes at most this many records of a split, and this many in all. */
+const WINDOW_RECORDS = 1000;
+const SAMPLE_RECORDS = 50_000;
+
+/** How many tasks run these operators on this much data. */
+export function taskCountOf(bytes: number, operators: readonly Operator[] = []): number {
+  const calls = operators.filter((operator) => operator.kind === "calls");
+  const forData = Math.min(TASKS_MAX, Math.max(1, Math.ceil(bytes / SPLIT_BYTES_DEFAULT)));
+  // The limits on calls to a server hold for each task, so more tasks would multiply them.
+  if (
+    calls.some(
+      (each) => each.batchRecords === undefined || Number.isFinite(each.settings.perSecond),
+    )
+  )
+    return forData;
+  const leastBytes = calls.length > 0 ? BATCHES_TASK_BYTES_MIN : TASK_BYTES_MIN;
+  return Math.max(forData, Math.min(BUSY_TASKS, Math.ceil(bytes / leastBytes)));
+}
+
+/** `roots` has what each input of the step reads. */
+export function tasksOf(
+  step: GraphStep,
+  roots: readonly (GraphInput | Stored)[],
+  options: ResolvedOptions,
+): StepTasks {
+  const { shuffles, reduced, outputs } = step;
+  const mapped = step.inputs.map(({ root, links }) => [root, ...links.map(({ to }) => to)]);
+  const showsBorders = (operator: Operator): boolean =>
+    operator.kind === "calls" ||
+    operator.kind === "limit" ||
+    (outputs.includes(operator) && !shuffles.includes(operator));
+  const mayDivide = !mapped.flat().some(showsBorders);
+  const weights = roots.map((root) => ("files" in root ? root.weightBytes : root.bytes));
+  const splits: Split[] = [];
+  for (const [input, root] of roots.entries()) {
+    const operators = mapped[input]!;
+    const writesParts = operators.some(({ kind }) => kind === "write");
+    // Each record that the program lists may stand for much work, as a path or an address does.
+    const bytes =
+      "files" in root && root.records !== undefined
+        ? Math.min(root.records, BUSY_TASKS) * TASK_BYTES_MIN
+        : 0;
+    const usual = taskCountOf(Math.max(bytes, weights[input]!), operators);
+    const count = Math.max(
+      (writesParts ? options.partitions : undefined) ?? usual,
+      options.mapTasks ?? 1,
+    );
+    const own =
+      "files" in root
+        ? splitsOfInput(root, count, mayDivide ? freeSize(step, options) : undefined)
+        : splitsOfRuns(root, count);
+    // An output and a measure of no records are written too.
+    for (const split of own.length > 0 ? own : [{ segments: [], sizeBytes: 0 }])
+      splits.push({ ...split, index: splits.length, input });
+  }
+  if (shuffles.length === 0) return { splits, windows: [], partitions: 0, mayDivide };
+  const bytes = weights.reduce((sum, each) => sum + each, 0);
+  const usual = taskCountOf(
+    bytes,
+    reduced.map(({ to }) => to),
+  );
+  const partitions = shuffles.every(isOneGroup) ? 1 : (options.partitions ?? usual);
+  const isRange =
+    partitions > 1 && shuffles.some((each) => each.kind === "sort" && each.count === undefined);
+  return { splits, windows: isRange ? windowsOf(roots[0]!, splits) : [], partitions, mayDivide };
+}
+
+function isOneGroup(operator: Operator): boolean {
+  return operator.kind === "sort"
+    ? operator.count !== undefined
+    : operator.kind === "aggregate" && operator.grouping === undefined;
+}
+
+type FreeSize = Omit<Parameters<typeof planSplits>[1], "splittable"> & {
+  readonly mapTasks: number;
+};
+
+function freeSize(
+  { shuffles }: GraphStep,
+  { splitBytes, slots, mapTasks = 1, memoryBytes }: ResolvedOptions,
+): FreeSize {
+  // Each task that folds sends every frequent key, so few tasks are best.
+  const folds = shuffles.every((each) => each.kind === "aggregate" || isOneGroup(each));
+  const sized = folds
+    ? { splitsPerSlot: 2 }
+    : { usualBytes: Math.min(SORTED_SPLIT_BYTES, memoryBytes / 2) };
+  return { splitBytes, slots, mapTasks, ...sized };
+}
+
+function splitsOfInput(
+  { format, files, records }: GraphInput,
+  count: number,
+  free: FreeSize | undefined,
+): Split[] {
+  const { splittable, pieces } = format;
+  if (pieces !== undefined) {
+    const segments = files.map((file) => ({ file, start: 0, end: 0 }));
+    return packed(segments, records === undefined ? files.length : count, () => 1);
+  }
+  const cut = (tasks: number) =>
+    planSplits(files, {
+      splittable,
+      slots: 1,
+      splitBytes: Math.max(1, Math.ceil(sizeOf(files) / tasks)),
+    });
+  let splits = free === undefined ? cut(count) : planSplits(files, { splittable, ...free });
+  if (free !== undefined && splits.length < free.mapTasks) splits = cut(free.mapTasks);
+  return splits.map(firstAdder(format, files));
+}
+
+function splitsOfRuns({ label, runs }: Stored, count: number): Split[] {
+  const round = label.iteration > 1 ? `, round ${label.iteration}` : "";
+  const segments = runs.map(({ path, lengthBytes: sizeBytes, records, blockBytesMax }, index) => {
+    const name = `part ${index} of the result of step ${label.step + 1}${round}`;
+    const file: InputFile = { path, name, index, sizeBytes, modifiedMs: 0, compression: "none" };
+    return { file, start: 0, end: sizeBytes, run: { records, blockBytesMax } };
+  });
+  return packed(segments, count, ({ end }) => end);
+}
+
+/** Puts neighbours together, into at most `count` splits of about the same weight. */
+function packed(
+  segments: readonly Segment[],
+  count: number,
+  weightOf: (segment: Segment) => number,
+): Split[] {
+  const total = segments.reduce((sum, segment) => sum + weightOf(segment), 0);
+  const groups = new Map<number, Segment[]>();
+  let before = 0;
+  for (const segment of segments) {
+    const place = Math.floor(((before + weightOf(segment) / 2) * count) / total);
+    if (!groups.has(place)) groups.set(place, []);
+    groups.get(place)!.push(segment);
+    before += weightOf(segment);
+  }
+  return [...groups.values()].map((own, index) => {
+    return { index, segments: own, sizeBytes: own.reduce((sum, { end }) => sum + end, 0) };
+  });
+}
+
+function windowsOf(root: GraphInput | Stored, splits: readonly Split[]): SampleWindow[] {
+  if ("files" in root) {
+    const { format, files } = root;
+    const withFirst = firstAdder(format, files);
+    const windows =
+      format.pieces === undefined ? fileWindows(files, format.splittable) : pieceWindows(splits);
+    return windows.map(({ split, stride }) => ({ split: withFirst(split), stride }));
+  }
+  const counts = splits.map(({ segments }) =>
+    segments.reduce((sum, { run }) => sum + run!.records, 0),
+  );
+  const stride = Math.ceil(
+    Math.max(1, Math.max(...counts) / WINDOW_RECORDS, root.records / SAMPLE_RECORDS),
+  );
+  return splits.map((split) => ({ split, stride }));
+}

@@ -1,0 +1,26 @@
+/** Finds the code of a task's step in the job that this thread has loaded. */
+
+import { type RawParams, validateParams } from "../../api/params.ts";
+import { assert } from "../../base/assert.ts";
+import type { LoadedJob } from "../bundle/load-bundle.ts";
+import { userLineOf } from "../bundle/user-line.ts";
+import { codeOfJob, type StepCode } from "../task/step-code.ts";
+import type { TaskSpec } from "../task/task-spec.ts";
+
+export async function loadedStep(
+  { exported, steps, bundle }: LoadedJob,
+  params: RawParams,
+  { step, work }: Pick<TaskSpec, "step" | "work">,
+): Promise<StepCode> {
+  if (work !== undefined) {
+    const { codeOfWork } = await import("../flow/flow-code.ts");
+    return await codeOfWork(exported, params, work, (site) => userLineOf(site, bundle).place);
+  }
+  const definition = steps[step]?.job.definition;
+  assert(definition !== undefined, "the step of a task exists in its job");
+  // A step without a schema gets no params, because others of its pipeline may have one.
+  return codeOfJob({
+    definition,
+    params: await validateParams(definition.params, definition.params ? params : {}),
+  });
+}

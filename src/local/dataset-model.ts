@@ -1,0 +1,234 @@
+/**
+ * The meaning of datasets, on arrays in memory: slow, and short enough to be read. `sheaf/testing`
+ * runs it, and property tests compare the engine with it. It shares no planner, shuffle or key
+ * encoding with the engine. Where no order is promised, its order is not the engine's.
+ */
+
+import { nodeOf } from "../api/dataset/arguments.ts";
+import type { DatasetNode, GroupKey, SideNode, Sides, Site } from "../api/dataset/nodes.ts";
+import { type RawParams, validateParams } from "../api/params.ts";
+import { checkBatch } from "../engine/flow/calls.ts";
+import { RecordCopier } from "../engine/flow/encoding/record-decoder.ts";
+import { iterableOf, settled } from "../engine/flow/narrow.ts";
+import { checkGroupKey } from "../engine/flow/shuffle/group-channel.ts";
+import { recordsByKey } from "../engine/flow/sides.ts";
+import { AttemptContext } from "../engine/task/attempt-context.ts";
+import { grouped, identityOf, isMissing, measured, picker, sorted } from "./model-values.ts";
+
+type NodeOf<Kind> = Extract<DatasetNode, { readonly kind: Kind }>;
+type Results = Map<DatasetNode | SideNode, unknown>;
+
+export class DatasetModel {
+  readonly context: AttemptContext = new AttemptContext(
+    undefined,
+    {},
+    { phase: "map", task: 0, attempt: 0 },
+  );
+  readonly #read: (source: NodeOf<"files">) => unknown[];
+  readonly #params: RawParams;
+  readonly #copier = new RecordCopier();
+  readonly #built = new Map<DatasetNode, unknown>();
+  /** What is computed. What depends on a round is forgotten after it. */
+  readonly #results: Results = new Map();
+  /** For each result, the `before` nodes that it depends on. */
+  readonly #rounds = new Map<DatasetNode | SideNode, Set<DatasetNode>>();
+  #reading = new Set<DatasetNode>();
+
+  constructor(read: (source: NodeOf<"files">) => unknown[], params: RawParams) {
+    this.#read = read;
+    this.#params = params;
+  }
+
+  /** What the function of a `withParams` returns. */
+  async built(node: NodeOf<"params">): Promise<unknown> {
+    if (!this.#built.has(node))
+      this.#built.set(node, node.build(await validateParams(node.schema, this.#params)));
+    return this.#built.get(node);
+  }
+
+  /** Closes the resources. */
+  async close(): Promise<void> {
+    for (const [node, value] of [...this.#results].reverse())
+      if (node.kind === "resource") await node.close?.(value);
+  }
+
+  records(node: DatasetNode): Promise<unknown[]> {
+    return this.#once(node, () => this.#compute(node));
+  }
+
+  /** The records as they are after a shuffle or in an output: checked, and each a copy. */
+  async shuffled(node: DatasetNode, site: Site = node.site): Promise<unknown[]> {
+    return (await this.records(node)).map((record) => this.#copier.copy(record, site));
+  }
+
+  async #once<V>(node: DatasetNode | SideNode, compute: () => Promise<V>): Promise<V> {
+    const outer = this.#reading;
+    if (!this.#results.has(node)) {
+      this.#reading = new Set();
+      this.#results.set(node, await compute());
+      this.#rounds.set(node, this.#reading);
+      this.#reading = outer;
+    }
+    for (const before of this.#rounds.get(node)!) outer.add(before);
+    return this.#results.get(node) as V;
+  }
+
+  async #scope(sides: Sides): Promise<object> {
+    const values: [string, unknown][] = [];
+    for (const [name, side] of sides) {
+      const value = await this.#once(side, async () => {
+        if (side.kind === "resource") return await side.open();
+        const records = (await this.shuffled(side.of)).map((each) =>
+          ArrayBuffer.isView(each) ? each : Object.freeze(each),
+        );
+        return side.kind === "map" ? recordsByKey(side, records) : Object.freeze(records);
+      });
+      values.push([name, value]);
+    }
+    return { count: this.context.count, ...Object.fromEntries(values) };
+  }
+
+  async #compute(node: DatasetNode): Promise<unknown[]> {
+    switch (node.kind) {
+      case "files":
+        return this.#read(node);
+      case "records":
+        return [...node.records];
+      case "params":
+        return await this.records(nodeOf("withParams()", await this.built(node)));
+      case "before":
+        throw new Error("A dataset of a round of repeat() is used outside of its rounds.");
+      case "map":
+      case "flatMap":
+      case "filter":
+      case "calls":
+        return await this.#called(
+          node,
+          await this.records(node.parent),
+          await this.#scope(node.sides),
+        );
+      case "select":
+        return (await this.records(node.parent)).map((record) => fieldsOf(node.names, record));
+      case "concat": {
+        let all: unknown[] = [];
+        for (const parent of node.parents) all = all.concat(await this.records(parent));
+        return all;
+      }
+      case "take":
+        return (await this.shuffled(node.parent)).slice(0, node.count);
+      case "distinct": {
+        const groups = grouped(
+          await this.shuffled(node.parent),
+          node.by === undefined ? (record) => record : picker(node.by),
+        );
+        return [...groups.values()].map(([first]) => first);
+      }
+      case "sort":
+        return sorted(await this.shuffled(node.parent), node.orders);
+      case "aggregate": {
+        const records = sorted(await this.records(node.parent), node.orders);
+        const groups =
+          node.key === undefined ? [[{}, records] as const] : groupsOf(records, node.key);
+        return groups.map(([key, group]) => {
+          const results = node.measures.map((measure) => [measure.name, measured(measure, group)]);
+          return this.#copier.copy({ ...key, ...Object.fromEntries(results) }, node.site);
+        });
+      }
+      case "groups": {
+        const { each, site } = node;
+        const groups = groupsOf(sorted(await this.shuffled(node.parent), node.orders), node.key);
+        const scope = await this.#scope(node.sides);
+        return groups.flatMap(([key, group]) =>
+          typeof each === "number"
+            ? group.slice(0, each)
+            : [...iterableOf(each(key, group.values(), scope), site)],
+        );
+      }
+      case "join":
+        return joined(node, await this.records(node.left), await this.records(node.right));
+      case "repeat":
+        return await this.#repeated(node);
+    }
+  }
+
+  async #called(
+    node: NodeOf<"map" | "flatMap" | "filter" | "calls">,
+    records: unknown[],
+    scope: object,
+  ): Promise<unknown[]> {
+    const { f, site } = node;
+    if (node.kind === "filter") {
+      const get = node.field === undefined ? (record: unknown) => record : picker(node.field);
+      return records.filter((record) => settled(f(get(record), scope), "filter", site));
+    }
+    if (node.kind === "map") return records.map((record) => settled(f(record, scope), "map", site));
+    if (node.kind !== "calls")
+      return records.flatMap((record) => [...iterableOf(f(record, scope), site)]);
+    const results: unknown[] = [];
+    const { batchRecords: size } = node;
+    for (let at = 0; at < records.length; at += size ?? 1) {
+      const batch = records.slice(at, at + (size ?? 1));
+      const called = size === undefined ? [await f(batch[0], scope)] : await f([...batch], scope);
+      for (const result of checkBatch(called, batch.length, site)) results.push(result);
+    }
+    return results;
+  }
+
+  async #repeated({
+    parent,
+    before,
+    after,
+    condition,
+    times,
+  }: NodeOf<"repeat">): Promise<unknown[]> {
+    let records = await this.shuffled(parent);
+    for (let round = 0, goesOn = true; round < times && goesOn; round++) {
+      this.#results.set(before, records);
+      this.#rounds.set(before, new Set([before]));
+      records = await this.shuffled(after);
+      goesOn = condition === undefined || (await this.records(condition)).length > 0;
+      for (const [node, rounds] of this.#rounds) if (rounds.has(before)) this.#results.delete(node);
+    }
+    this.#reading.delete(before);
+    return records;
+  }
+}
+
+function fieldsOf(names: readonly string[], record: unknown): object {
+  return Object.fromEntries(names.map((name) => [name, picker(name)(record)]));
+}
+
+/** Each group with the key of its first record. */
+function groupsOf(
+  records: readonly unknown[],
+  { by, site }: GroupKey,
+): (readonly [object, unknown[]])[] {
+  const keyOf = (record: unknown) =>
+    typeof by === "function" ? checkGroupKey(by(record), site) : fieldsOf(by, record);
+  return [...grouped(records, keyOf).values()].map((group) => [keyOf(group[0]), group]);
+}
+
+function joined(
+  { how, key, otherKey }: NodeOf<"join">,
+  left: readonly unknown[],
+  right: readonly unknown[],
+): unknown[] {
+  const isWhole = (record: unknown) => ![picker(otherKey)(record)].flat().some(isMissing);
+  const index = grouped(right.filter(isWhole), picker(otherKey));
+  const keys = left.map((record) => identityOf(picker(key)(record)));
+  const results = left.flatMap((record, at): unknown[] => {
+    const matches = index.get(keys[at]!) ?? [];
+    if (how === "semiJoin" || how === "antiJoin")
+      return matches.length > 0 === (how === "semiJoin") ? [record] : [];
+    return (matches.length > 0 || how === "join" ? matches : [undefined]).map((match) => [
+      record,
+      match,
+    ]);
+  });
+  if (how !== "fullJoin") return results;
+  const seen = new Set(keys);
+  const alone = right.filter(
+    (record) => !isWhole(record) || !seen.has(identityOf(picker(otherKey)(record))),
+  );
+  return [...results, ...alone.map((record) => [undefined, record])];
+}

@@ -1,0 +1,121 @@
+/**
+ * Runs a step of a dataset in this thread, for `--inline`: one task after the other, each once.
+ * Breakpoints work, and the first error ends the run.
+ */
+
+import { mkdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { type Counters, sumCounters } from "../api/results/counters.ts";
+import { SheafError } from "../base/error.ts";
+import { throwIfCancelled } from "../engine/plan/cancellation.ts";
+import type { StepOutcome, StepPlan } from "../engine/plan/executor.ts";
+import { signalsDelivered } from "../engine/plan/interruptible.ts";
+import { describeFailure, describeRecord } from "../engine/plan/report/failure-message.ts";
+import { shownWarnings } from "../engine/plan/report/input-warnings.ts";
+import type { MapOutput } from "../engine/shuffle/map-output.ts";
+import { failureOf } from "../engine/slot/failure-of.ts";
+import { ProgressCells } from "../engine/task/progress.ts";
+import {
+  type Attempted,
+  type MapResult,
+  type ReduceResult,
+  type StepFacts,
+  type TaskWork,
+  taskSpec,
+} from "../engine/task/task-spec.ts";
+import type { TaskFile } from "../files/commit/part/written.ts";
+import type { StartedRun } from "./remote-engine.ts";
+
+export type InlineRun = Pick<StartedRun, "bundle" | "run" | "warn"> & {
+  readonly settings: StepFacts["settings"];
+  readonly signal: AbortSignal | undefined;
+  /** Called before each task. */
+  readonly onTask: (phase: "map" | "reduce", task: number) => void;
+};
+
+let hasRun = false;
+
+/** Closes the resources that steps have opened in this thread. */
+export async function closeInlineResources(): Promise<void> {
+  if (!hasRun) return;
+  const { closeResources } = await import("../engine/flow/sides.ts");
+  await closeResources().catch(() => undefined);
+}
+
+export async function runInline(plan: StepPlan, inline: InlineRun): Promise<StepOutcome> {
+  const { label, code, work, splits, windows, partitions, previous } = plan;
+  const directory = join(plan.workDirectory, `step-${label.step}`);
+  const counters: Counters[] = [];
+  const files: TaskFile[] = [];
+  const warnings = new Set<string>();
+  let facts: StepFacts = {
+    step: label.step,
+    work,
+    previous,
+    partitions,
+    boundaries: undefined,
+    run: inline.run,
+    settings: inline.settings,
+  };
+  const specOf = <Work extends TaskWork>(task: number, what: Work) =>
+    taskSpec(
+      facts,
+      { task, attempt: 0, directory, fileName: `${what.kind}-${task}`, skip: [], skipsLeft: 0 },
+      what,
+    );
+  const host = () => ({ progress: new ProgressCells() });
+
+  async function attempt<Result extends Attempted<MapResult> | Attempted<ReduceResult>>(
+    phase: "map" | "reduce",
+    task: number,
+    run: () => Promise<Result>,
+  ): Promise<Result> {
+    await signalsDelivered();
+    throwIfCancelled(inline.signal);
+    inline.onTask(phase, task);
+    const result = await run().catch((thrown: unknown) => {
+      const failure = failureOf(thrown, inline.bundle);
+      const split = phase === "map" ? splits[task] : undefined;
+      const unit = split && code.formatOf(split).offsetUnit;
+      const where = failure.record ? `\n\n${describeRecord(failure.record, split, unit)}` : "";
+      throw new SheafError(
+        failure.code,
+        `The job's ${phase} failed:\n\n${describeFailure(failure)}${where}`,
+        { cause: thrown },
+      );
+    });
+    counters.push(result.counters);
+    for (const file of result.files ?? []) files.push(file);
+    for (const warning of shownWarnings(result.warnings, warnings)) inline.warn(warning);
+    return result;
+  }
+
+  hasRun = true;
+  mkdirSync(directory, { recursive: true });
+  if (windows.length > 0)
+    facts = {
+      ...facts,
+      boundaries: await code.sample(specOf(0, { kind: "sample", windows }), host()),
+    };
+  const outputs: MapOutput[] = [];
+  for (const [task, split] of splits.entries()) {
+    outputs.push(
+      (await attempt("map", task, () => code.map(specOf(task, { kind: "map", split }), host())))
+        .output,
+    );
+  }
+  for (let task = 0; task < partitions; task++) {
+    const regions = outputs.map(({ path, regions: all }) => ({ path, ...all[task]! }));
+    const reduce = {
+      kind: "reduce",
+      regions,
+      passThrough: false,
+      output: "files",
+      outputPath: "",
+      upload: undefined,
+    } as const;
+    await attempt("reduce", task, () => code.reduce(specOf(task, reduce), host()));
+  }
+  rmSync(directory, { recursive: true, force: true });
+  return { runs: [], files, counters: sumCounters(counters), skipped: plan.skipped };
+}

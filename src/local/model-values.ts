@@ -1,0 +1,127 @@
+/** How the model of datasets compares values, and what its measures give. */
+
+import { ExactSum } from "../api/aggregates/exact-sum.ts";
+import type { MeasureNode, Picker, SortOrder } from "../api/dataset/nodes.ts";
+import { compareUtf8 } from "../base/bytes/compare-utf8.ts";
+import { isNumber } from "../engine/flow/shuffle/folds.ts";
+
+export function picker(by: Picker): (record: unknown) => unknown {
+  return typeof by === "string"
+    ? (record) => (record as Record<string, unknown> | undefined)?.[by]
+    : (record) => by(record);
+}
+
+export function isMissing(value: unknown): value is null | undefined {
+  return value === null || value === undefined;
+}
+
+/** Values of different types sort in this order. */
+function rankOf(value: unknown): number {
+  if (typeof value === "number" || typeof value === "bigint") return Number.isNaN(value) ? 1 : 0;
+  if (typeof value === "string") return 2;
+  if (typeof value === "boolean") return 3;
+  return value instanceof Date ? 4 : isMissing(value) ? 6 : 5;
+}
+
+function compare(a: unknown, b: unknown): number {
+  if (rankOf(a) !== rankOf(b) || isMissing(a)) return rankOf(a) - rankOf(b);
+  if (typeof a === "string") return compareUtf8(a, b as string);
+  if (a instanceof Date) return compare(a.getTime(), (b as Date).getTime());
+  if (Array.isArray(a) && Array.isArray(b)) {
+    return (
+      a
+        .slice(0, b.length)
+        .map((part, index) => compare(part, b[index]))
+        .find(Boolean) ?? a.length - b.length
+    );
+  }
+  const [x, y] = [a as number, b as number];
+  return (
+    Number(x > y) - Number(x < y) || Number(typeof a === "bigint") - Number(typeof b === "bigint")
+  );
+}
+
+/** Stable, with missing values last in both directions. */
+export function sorted(records: readonly unknown[], orders: readonly SortOrder[]): unknown[] {
+  const rows = records.map((record) => ({
+    record,
+    keys: orders.map(({ by }) => picker(by)(record)),
+  }));
+  rows.sort((a, b) => {
+    for (const [index, { isDescending }] of orders.entries()) {
+      const [x, y] = [a.keys[index], b.keys[index]];
+      const order = compare(x, y) * (isDescending && !isMissing(x) && !isMissing(y) ? -1 : 1);
+      if (order !== 0) return order;
+    }
+    return 0;
+  });
+  return rows.map(({ record }) => record);
+}
+
+/** A text that is the same for equal keys. */
+export function identityOf(key: unknown): string {
+  if (isMissing(key)) return "missing";
+  if (typeof key === "string") return JSON.stringify(key);
+  if (typeof key !== "object") return `${typeof key} ${String(key)}`;
+  if (key instanceof Date) return `date ${key.getTime()}`;
+  if (Symbol.iterator in key) return `[${[...(key as Iterable<unknown>)].map(identityOf)}]`;
+  const fields = Object.entries(key).filter(([, value]) => !isMissing(value));
+  return `{${fields.map(([name, value]) => `${identityOf(name)}:${identityOf(value)}`).sort()}}`;
+}
+
+export function grouped(
+  records: readonly unknown[],
+  keyOf: (record: unknown) => unknown,
+): Map<string, unknown[]> {
+  const groups = new Map<string, unknown[]>();
+  for (const record of records) {
+    const key = identityOf(keyOf(record));
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key)!.push(record);
+  }
+  return groups;
+}
+
+function exactSum(numbers: readonly number[]): number {
+  const sum = new ExactSum();
+  for (const number of numbers) sum.add(number);
+  return sum.total;
+}
+
+export function measured(measure: MeasureNode, records: readonly unknown[]): unknown {
+  const all = records.map(picker(measure.by ?? (() => true)));
+  const present = all.filter((value) => !isMissing(value));
+  const numbers = () => present.filter((value) => isNumber(value, measure));
+  const mean = () => (present.length > 0 ? exactSum(numbers()) / present.length : undefined);
+  switch (measure.kind) {
+    case "count":
+      return all.filter(Boolean).length;
+    case "countDistinct":
+      return new Set(present.map(identityOf)).size;
+    case "sum":
+      return exactSum(numbers());
+    case "average":
+      return mean();
+    case "standardDeviation": {
+      const middle = mean()!;
+      const squares = exactSum(numbers().map((number) => (number - middle) ** 2));
+      return present.length < 2 ? undefined : Math.sqrt(squares / (present.length - 1));
+    }
+    case "quantile": {
+      const values = numbers().sort(compare);
+      const at = measure.share! * (values.length - 1);
+      const [low, high] = [values[Math.floor(at)], values[Math.ceil(at)]];
+      return low === undefined || low === high ? high : low + (high! - low) * (at % 1);
+    }
+    case "min":
+      return present.sort(compare)[0];
+    case "max":
+      return present.sort(compare).at(-1);
+    case "first":
+      return all[0];
+    case "last":
+      return all.at(-1);
+    case "list":
+      return all;
+  }
+}

@@ -192,7 +192,12 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
   } finally {
     uncaught.close();
     // Tasks must not write to files that are being removed.
-    await Promise.all([pool.close(), remote?.close(), inline && closeInlineResources()]);
+    const [unclosed] = await Promise.all([
+      pool.close(),
+      remote?.close(),
+      inline && closeInlineResources(),
+    ]);
+    for (const message of unclosed) onEvent({ type: "warning", message });
     await Promise.all(cleanUp());
     process.off("exit", cleanUp);
   }

@@ -5,12 +5,14 @@
 
 import type { SideNode } from "../../api/dataset/nodes.ts";
 import { errorAt } from "../../api/defined-in.ts";
+import { whileFetching } from "../../base/attempt-use.ts";
 import { ByteReader } from "../../base/bytes/bytes.ts";
 import { SheafError } from "../../base/error.ts";
 import { MIB } from "../../base/limits.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { show } from "../../base/wording/show.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
+import { downloadOnce } from "../../files/commit/download-once.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
 import { getterOf } from "../graph/graph-builder.ts";
 import type { NamedSide, Operator } from "../graph/operators.ts";
@@ -48,7 +50,7 @@ export async function sideValues(
   for (const { name, node, stored } of sides) {
     const load = () => loadRecords(task, node, stored!);
     const value =
-      node.kind === "resource" ? openResource(node) : keptSide(task, node, stored!, load);
+      node.kind === "resource" ? openResource(task, node) : keptSide(task, node, stored!, load);
     values.push([name, await value]);
   }
   return Object.fromEntries(values);
@@ -100,7 +102,8 @@ export async function readSide(
   const { key, value } = storedCodecs();
   const bytes = new ByteReader();
   for (const run of runsOf(task, stored)) {
-    const here = (await task.fetchRun?.(run)) ?? run;
+    const onAlive = (): void => task.progress.showAlive();
+    const here = await whileFetching(downloadOnce(run, task.spec.directory, onAlive));
     const reader = new RunReader(here.path, here);
     try {
       while (reader.next()) {
@@ -165,7 +168,11 @@ function mapOf(node: SideNode & { readonly kind: "map" }, records: readonly unkn
   }
 }
 
-async function openResource(node: SideNode & { readonly kind: "resource" }): Promise<unknown> {
+async function openResource(
+  task: FlowTask,
+  node: SideNode & { readonly kind: "resource" },
+): Promise<unknown> {
+  task.onResource?.(closeResources);
   try {
     if (!resources.has(node)) resources.set(node, Promise.resolve(node.open()));
     return await resources.get(node);

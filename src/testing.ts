@@ -3,6 +3,8 @@
  * executor, which defines what a job means, without files, threads or temporary folders.
  */
 
+import type { DatasetOf } from "./api/dataset/dataset.ts";
+import type { Output } from "./api/dataset/write.ts";
 import type { Position, RecordReader } from "./api/input.ts";
 import type { Job } from "./api/job.ts";
 import { type RawParams, validateParams } from "./api/params.ts";
@@ -144,7 +146,7 @@ export async function testJob<K1, V1, K, V, P>(
  * ```
  */
 export async function testDataset<T = unknown>(
-  dataset: { readonly kind: "dataset" | "output"; readonly types?: { readonly record: T } },
+  dataset: DatasetOf<T> | Output,
   options: DatasetTestOptions = {},
 ): Promise<DatasetTestResult<T>> {
   const { runModel } = await import("./local/test-dataset.ts");

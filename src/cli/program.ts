@@ -10,6 +10,7 @@ import { certs } from "./commands/certs.ts";
 import { cluster } from "./commands/cluster.ts";
 import type { CommandDefinition } from "./commands/command.ts";
 import { doctor } from "./commands/doctor.ts";
+import { explain } from "./commands/explain.ts";
 import { init } from "./commands/init.ts";
 import { jobs } from "./commands/jobs.ts";
 import { logs } from "./commands/logs.ts";
@@ -28,6 +29,7 @@ export const COMMANDS: readonly CommandDefinition[] = [
   run,
   replay,
   peek,
+  explain,
   ui,
   init,
   bundle,

@@ -3,6 +3,7 @@
  * fast, the implementation of `run()` is loaded only at the first call.
  */
 
+import type { DatasetOf } from "../api/dataset/dataset.ts";
 import { noteRun } from "../api/program-copy.ts";
 import type { JobResult } from "../api/results/report.ts";
 import type { FileUrl } from "../base/platform-types.ts";
@@ -47,10 +48,7 @@ type JobOf<K, V> = {
  */
 export function run(job: JobSource, options: RunOptions): Promise<JobResult>;
 /** Runs a dataset without an output. Its records can then be read, with their types. */
-export function run<T>(
-  dataset: { readonly kind: "dataset"; readonly types?: { readonly record: T } },
-  options?: RecordsOptions,
-): Promise<DatasetRecords<T>>;
+export function run<T>(dataset: DatasetOf<T>, options?: RecordsOptions): Promise<DatasetRecords<T>>;
 export function run<K = unknown, V = unknown>(
   job: JobOf<K, V> | string | FileUrl,
   options: RecordsOptions,

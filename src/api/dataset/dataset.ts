@@ -28,6 +28,12 @@ export interface AnyDataset {
   readonly kind: "dataset";
 }
 
+/** A dataset whose records are of type T, or of a narrower one. */
+export interface DatasetOf<T> extends AnyDataset {
+  /** Never set; only for type inference. @internal */
+  readonly types?: { readonly record: T };
+}
+
 /** Records in groups, as `groupBy` returns them. K has the fields of the key. */
 export interface Groups<K, T, Used> {
   /** One record for each group: the fields of its key, then the measures. */
@@ -68,9 +74,7 @@ export interface Groups<K, T, Used> {
  *   .sortBy({ descending: "revenue" });
  * ```
  */
-export interface Dataset<T, Used = unknown> extends AnyDataset {
-  /** Never set; only for type inference. @internal */
-  readonly types?: { readonly record: T };
+export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   /** What `f` returns for each record. */
   map<U>(f: (record: T, scope: Scope<Used>) => U): Dataset<U, Used>;
   /** All that `f` returns or yields for each record. */
@@ -105,7 +109,7 @@ export interface Dataset<T, Used = unknown> extends AnyDataset {
   /** Gives these values to the functions that follow, for as long as `Used` stays in the type. */
   using<S extends Record<string, Side<unknown>>>(sides: S): Dataset<T, Used & Values<S>>;
   /** These records, and then those of the others. */
-  concat(...others: Dataset<T>[]): Dataset<T>;
+  concat(...others: DatasetOf<T>[]): Dataset<T>;
   /** The first records. After `sortBy`, each task keeps only that many, and sorts no others. */
   take(count: number): Dataset<T>;
 
@@ -158,7 +162,7 @@ export interface Dataset<T, Used = unknown> extends AnyDataset {
    * once.
    */
   repeat(
-    round: (before: Dataset<T>) => Dataset<T>,
+    round: (before: Dataset<T>) => DatasetOf<T>,
     options: {
       readonly times: number;
       readonly while?: (after: Dataset<T>, before: Dataset<T>) => AnyDataset;

@@ -13,7 +13,7 @@ import { isCausedByRecord, RecordFailure, SharedFailure } from "../task/record-f
 import type { Push, Sink } from "./flow-task.ts";
 
 /** The most results of one record that are held. */
-const HELD_RECORDS_MAX = 2_000_000;
+export const HELD_RECORDS_MAX = 2_000_000;
 
 /** A record of the task's input, from which a later record comes. */
 export interface Origin extends RecordOrigin {
@@ -113,5 +113,3 @@ export function tooManyHeld(): SheafError {
       "back while it may still be skipped. Run without --skip-bad-records.",
   );
 }
-
-export { HELD_RECORDS_MAX };

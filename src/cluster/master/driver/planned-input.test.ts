@@ -27,7 +27,7 @@ test("the next leader's driver gets each file as in the plan", () => {
   );
   const files = Array.from({ length: 2500 }, (_, index) => ({ ...fc.sample(file, 1)[0]!, index }));
   expect(unpackInput(packInput({ files: [files], isFoundAgain: false }).toString())?.files).toEqual(
-    files,
+    [files],
   );
 });
 

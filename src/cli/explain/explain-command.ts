@@ -1,0 +1,124 @@
+/** `sheaf explain`: loads a job, plans it with the sizes of its inputs, and prints the steps. */
+
+import type { StepCall, StepInput } from "../../api/results/report.ts";
+import { usage } from "../../base/error.ts";
+import { BROADCAST_BYTES_MAX } from "../../base/limits.ts";
+import { spellOneLine } from "../../base/wording/controls.ts";
+import { counted } from "../../base/wording/numbers.ts";
+import { sizeInWords } from "../../base/wording/size.ts";
+import {
+  type ExplainedStep,
+  type Explanation,
+  explain,
+} from "../../engine/plan/dataset/explain.ts";
+import { withPaths } from "../../engine/plan/input/given-inputs.ts";
+import { resolveJob } from "../../engine/plan/resolve-job.ts";
+import { typedInput } from "../../files/find/typed-input.ts";
+import type { Dependencies } from "../dependencies.ts";
+import { paint, type Theme, themeFor } from "../display/theme.ts";
+import { EXIT_DONE } from "../exit-code.ts";
+import { type RunFlags, readEnvironment, readRunCall } from "../flags/run-flags.ts";
+
+/** Runs the command and returns the exit code. Throws `USAGE` for a wrong call. */
+export async function explainCommand(
+  job: string | undefined,
+  operands: readonly string[],
+  flags: RunFlags,
+  { cwd, env, stdout }: Dependencies,
+): Promise<number> {
+  if (job === undefined || job === "")
+    throw usage("No job was given. Usage: sheaf explain JOB [INPUT...] [options]");
+  const { options } = readRunCall(job, operands, {
+    ...flags,
+    json: false,
+    output: flags.output ?? "output/",
+  });
+  Object.assign(env, readEnvironment(flags.env, env));
+  const loaded = await resolveJob(job, cwd, () => undefined);
+  const { output, oneFile, params = {} } = options;
+  const inputs = withPaths(options.inputs, (input) => typedInput(input));
+  const explanation = await explain(loaded, { inputs, output, oneFile, params, cwd });
+  const lines =
+    flags.json === true
+      ? [JSON.stringify(explanation)]
+      : linesOf(explanation, flags.output, themeFor(stdout, env));
+  stdout.write(`${lines.join("\n")}\n`);
+  return EXIT_DONE;
+}
+
+function linesOf(
+  { steps, hasSizes, ruledOut }: Explanation,
+  output: string | undefined,
+  theme: Theme,
+): string[] {
+  const placeWidth = Math.max(
+    0,
+    ...steps.flatMap(({ calls }) => calls.map(({ place }) => place.length)),
+  );
+  const row = (word: string, text: string) =>
+    `  ${paint(theme, "faint", word.padEnd(6))} ${spellOneLine(text)}`;
+  const lines = steps.flatMap((step) => [
+    paint(theme, "strong", `Step ${step.step + 1}`) + headOf(step, steps),
+    ...step.inputs.map((input) =>
+      row(input.kind === "side" ? "has" : "reads", inputInWords(input)),
+    ),
+    ...linesOfCalls(step.calls).map(({ place, text }, index) =>
+      row(index === 0 ? "runs" : "", `${place.padEnd(placeWidth)}  ${text}`),
+    ),
+    ...step.outputs.map((name) =>
+      row("writes", name === "" ? (output ?? "the output") : `the output ${name}`),
+    ),
+    "",
+  ]);
+  if (ruledOut > 0)
+    lines.push(
+      `A filter rules out the folders of ${counted(ruledOut, "file")}, which are not read.`,
+    );
+  if (steps.some(({ calls }) => calls.some(({ join }) => join !== undefined))) {
+    const basis = hasSizes ? "the sizes of the inputs" : "small inputs, because not all were named";
+    lines.push(
+      `The kinds of the joins are those expected for ${basis}.`,
+      `A run broadcasts a side if it turns out to have at most ${sizeInWords(BROADCAST_BYTES_MAX)}.`,
+    );
+  }
+  return lines.at(-1) === "" ? lines.slice(0, -1) : lines;
+}
+
+function headOf(step: ExplainedStep, all: readonly ExplainedStep[]): string {
+  const others = all
+    .filter((each) => each !== step && each.wave === step.wave)
+    .map((each) => each.step + 1);
+  const facts = [
+    step.hasShuffle ? "map, shuffle, reduce" : "map",
+    step.round && `in each of up to ${counted(step.round.times, "round")}`,
+    others.length > 0 &&
+      `together with ${others.length === 1 ? "step" : "steps"} ${others.join(", ")}`,
+  ];
+  return `: ${facts.filter(Boolean).join("; ")}`;
+}
+
+function inputInWords(input: StepInput): string {
+  if (input.kind !== "files")
+    return `the result of step ${input.step + 1}${input.kind === "side" ? ", whole in every slot" : ""}`;
+  const { name, format, files, bytes, columns } = input;
+  const size = files === 0 ? "" : `, ${counted(files, "file")}, ${sizeInWords(bytes)}`;
+  const read =
+    columns === undefined
+      ? ""
+      : columns.length === 0
+        ? "; no column"
+        : `; columns ${columns.join(", ")}`;
+  return `${name}: ${format}${size}${read}`;
+}
+
+/** Each line of the program once, with the kind of each join on it. */
+function linesOfCalls(calls: readonly StepCall[]): { place: string; text: string }[] {
+  const lines = new Map<string, { place: string; text: string }>();
+  for (const [index, { method, place, code, join }] of calls.entries()) {
+    if (method === "from") continue;
+    const key = place || String(index);
+    const text = lines.get(key)?.text ?? (code || `${method}()`);
+    lines.set(key, { place, text: join === undefined ? text : `${text}  [${join} join]` });
+  }
+  return [...lines.values()];
+}

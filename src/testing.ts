@@ -4,7 +4,7 @@
  */
 
 import type { DatasetOf } from "./api/dataset/dataset.ts";
-import type { Output } from "./api/dataset/write.ts";
+import type { Output } from "./api/dataset/write-options.ts";
 import type { Position, RecordReader } from "./api/input.ts";
 import type { Job } from "./api/job.ts";
 import { type RawParams, validateParams } from "./api/params.ts";

@@ -113,10 +113,10 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   /** The first records. After `sortBy`, each task keeps only that many, and sorts no others. */
   take(count: number): Dataset<T>;
 
-  /** Groups the records by some of their fields. `null` and `undefined` are one key. */
-  groupBy<Names extends FieldOf<T, KeyPart>>(...names: Names[]): Groups<Pick<T, Names>, T, Used>;
   /** Groups the records by the fields of the object that `key` returns. */
   groupBy<K extends Record<string, KeyPart>>(key: (record: T) => K): Groups<K, T, Used>;
+  /** Groups the records by some of their fields. `null` and `undefined` are one key. */
+  groupBy<Names extends FieldOf<T, KeyPart>>(...names: Names[]): Groups<Pick<T, Names>, T, Used>;
   /** One record of measures, also of an empty dataset. */
   aggregate<M extends Record<string, Measure<unknown>>>(
     measures: (of: Measures<T, undefined>) => M,

@@ -68,6 +68,7 @@ function linesOf(
     ...step.outputs.map((name) =>
       row("writes", name === "" ? (output ?? "the output") : `the output ${name}`),
     ),
+    ...readersOf(step, steps).map((readers) => row("stores", `its result, for ${readers}`)),
     "",
   ]);
   if (ruledOut > 0)
@@ -85,16 +86,28 @@ function linesOf(
 }
 
 function headOf(step: ExplainedStep, all: readonly ExplainedStep[]): string {
-  const others = all
-    .filter((each) => each !== step && each.wave === step.wave)
-    .map((each) => each.step + 1);
+  const others = all.filter((each) => each !== step && each.wave === step.wave);
   const facts = [
     step.hasShuffle ? "map, shuffle, reduce" : "map",
     step.round && `in each of up to ${counted(step.round.times, "round")}`,
-    others.length > 0 &&
-      `together with ${others.length === 1 ? "step" : "steps"} ${others.join(", ")}`,
+    others.length > 0 && `together with ${stepsInWords(others)}`,
   ];
   return `: ${facts.filter(Boolean).join("; ")}`;
+}
+
+/** The steps that read what a step has stored, in words; none if there are no such steps. */
+function readersOf({ step, round }: ExplainedStep, all: readonly ExplainedStep[]): string[] {
+  const readers = all.filter(({ inputs }) =>
+    inputs.some((input) => input.kind !== "files" && input.step === step),
+  );
+  const isLastOfRound = round !== undefined && readers.some((each) => each.round === undefined);
+  return readers.length === 0
+    ? []
+    : [(isLastOfRound ? "the next round and " : "") + stepsInWords(readers)];
+}
+
+function stepsInWords(steps: readonly ExplainedStep[]): string {
+  return `${steps.length === 1 ? "step" : "steps"} ${steps.map(({ step }) => step + 1).join(", ")}`;
 }
 
 function inputInWords(input: StepInput): string {

@@ -192,6 +192,7 @@ class Lowering implements Lowerer {
     condition &&= this.builder.map({ from: condition, reads: READS_ALL }, () => true, { site });
     const invariants = invariantsOf(before, condition ? [after, condition] : [after]);
     this.#forgetRound(before);
+    if (times === 0) return start;
     const origin = { site, calls: [callOf(node)], needs: [start, ...invariants] };
     return this.builder.add({ kind: "repeat", start, before, after, condition, times }, [], origin);
   }

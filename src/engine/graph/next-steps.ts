@@ -135,8 +135,9 @@ function stepOf(
   // What follows a reduce is stored for the next shuffle in any case.
   const isEarly = outputs.some((operator) => {
     const isReduced = shuffles.includes(heads.get(operator)!);
-    const isAvoidable = ({ to }: Link) => !isReduced || !remaining.isShuffle(to);
-    return !toStore.has(operator) && waitingReaders(operator).some(isAvoidable);
+    const waiting = waitingReaders(operator);
+    if (toStore.has(operator) || waiting.length === 0) return false;
+    return !isReduced || !waiting.some(({ to }) => remaining.isShuffle(to));
   });
   const fed = inputs.flatMap(({ root, links }) => [root, ...links.map(({ to }) => to)]);
   const all = new Set([...members, ...fed.filter((operator) => !stored.has(operator))]);

@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { kill } from "./support/cluster-processes.ts";
+import { GatedGraph } from "./support/gated-graph.ts";
 import { GatedJob } from "./support/gated-job.ts";
 import { ReusableCluster } from "./support/reusable-cluster.ts";
 
@@ -28,3 +29,20 @@ test.each([
     expect(ended.stderr).toContain(`Lost the leader ${leader.address}`);
   },
 );
+
+test("a dataset loses no ended step if the leader and the workers are killed in a round", async () => {
+  const cluster = await kept.get(3, { masters: 3, pingTimeout: "10s" });
+  const graph = new GatedGraph(kept.folder);
+  const begun = cluster.begin(graph.file, ...graph.flags);
+  await graph.reached();
+  const workers = [...cluster.workers];
+  await Promise.all([(await cluster.leader()).command, ...workers].map(kill));
+  const lost = graph.notes("opened") - graph.notes("closed");
+  graph.open();
+  await Promise.all(workers.map((worker) => cluster.restartWorker(worker)));
+  const { parts, ended } = await cluster.output(begun);
+  expect([1, 2, 3, 4].map((round) => graph.notes(`round ${round}`))).toEqual([1, 1, 2, 1]);
+  expect(ended.stderr).not.toContain("still running");
+  await expect.poll(() => graph.notes("opened") - graph.notes("closed")).toBe(lost);
+  expect(parts).toEqual(await graph.expected());
+});

@@ -8,6 +8,7 @@ import { sheaf } from "../integration/support/command.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
 import { QUICK_FAULTS, seededFaults } from "../support/s3/fault-proxy.ts";
 import { kill } from "./support/cluster-processes.ts";
+import { GatedGraph } from "./support/gated-graph.ts";
 import { GatedJob } from "./support/gated-job.ts";
 import { gatedSteps } from "./support/gated-steps.ts";
 import { S3Cluster } from "./support/s3-cluster.ts";
@@ -63,6 +64,18 @@ test("a pipeline transfers its runs despite faults of the network, and removes t
   expect(s3.bucket.proxy.faultCounts.size).toBeGreaterThan(0);
   s3.bucket.proxy.calm();
   expect(await foundAt(s3.bucket, s3.out)).toEqual(await expected(gated));
+});
+
+test("a dataset passes its runs and sides through the bucket, and removes them", async () => {
+  await s3.start();
+  const graph = new GatedGraph(s3.folder);
+  graph.open();
+  const { code, stderr } = await s3.run(graph.file, ...graph.flags).ended();
+  expect(code, stderr).toBe(0);
+  await graph.closed();
+  const { parts, uploads } = await foundAt(s3.bucket, s3.out);
+  expect([parts, uploads, await between()]).toEqual([await graph.expected(), [], []]);
+  await graph.closed();
 });
 
 test.each([

@@ -13,6 +13,7 @@ import {
   exampleParts,
 } from "../cluster/support/cluster-examples.ts";
 import { ClusterFolder } from "../cluster/support/cluster-folder.ts";
+import { GatedGraph } from "../cluster/support/gated-graph.ts";
 import { foundAt, whole } from "../cluster/support/s3-output.ts";
 import { Command, SHEAF_PROGRAM } from "../integration/support/command.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
@@ -300,6 +301,21 @@ onSpark("a failure of Spark's machines", () => {
     await expect.poll(() => isRunning(Number(folder.read("pid")))).toBe(false);
     expect(existsSync(run.output)).toBe(false);
     if (signal === "SIGINT") expect([code, folder.leftovers(run.output)]).toEqual([130, []]);
+  });
+});
+
+onSpark("a dataset on Spark", () => {
+  test("has the bytes of a local run, runs branches at once, and closes its resources", async () => {
+    const graph = new GatedGraph(folder);
+    graph.open();
+    const { parts, events } = await spark
+      .run(folder, [graph.file, "in", ...graph.flags])
+      .succeeded();
+    await graph.closed();
+    const types = events.map(({ type }) => type).filter((type) => type !== "progress");
+    expect(types.slice(0, 3)).toEqual(["job-started", "step-started", "step-started"]);
+    expect(types).not.toContain("warning");
+    expect(parts).toEqual(await graph.expected());
   });
 });
 

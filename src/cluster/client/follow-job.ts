@@ -12,6 +12,10 @@ import { isErrorCode } from "../rpc/wire/failure.ts";
 import type { Cluster } from "./cluster.ts";
 import { type FollowOptions, resumedStream } from "./resumed-stream.ts";
 
+const OLDER_MASTER =
+  "The leading master runs an older version of Sheaf than the machine that submitted the job. " +
+  "Upgrade the masters, and then the workers.";
+
 /**
  * Called with each event, and how long ago it happened: a display that starts late gets the earlier
  * events first. The time is the difference of two machines' clocks, so it is never taken as less
@@ -42,7 +46,10 @@ function outcomeOf({ result, error }: JobEnded): JobResult {
     code: "BUG",
     message: "The job ended without an error message.",
   };
-  if (isErrorCode(code)) throw new SheafError(code, message);
+  // The client that submitted the job has loaded it.
+  const isOlder = message.startsWith("Cannot load") && message.includes('"sheaf" exports no');
+  if (isErrorCode(code))
+    throw new SheafError(code, isOlder ? `${OLDER_MASTER}\n\n${message}` : message);
   const bug = new Error(message);
   // The error was thrown on another machine, so a stack trace of this process would mislead.
   bug.stack = "";

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import fc from "fast-check";
-import type { RunOptions } from "sheaf";
+import { type RunOptions, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
 import randomGraph, { type Graph, KINDS, type Row, resultsOf } from "./jobs/random-graph.ts";
@@ -70,11 +70,13 @@ test("the engine gives what the model gives, with the bytes of a run in one thre
         const lines = (all: readonly Row[]) =>
           all.map((each) => `${JSON.stringify(each)}\n`).join("");
         using folder = new RunFolder({ "a.ndjson": lines(a), "b.ndjson": lines(b) });
-        const run = async (options: Partial<RunOptions>) => {
+        const runWith = async (options: Partial<RunOptions>) => {
           const inputs = { a: folder.at("a.ndjson"), b: folder.at("b.ndjson") };
-          const { result } = await folder.run({
-            job: JOB,
+          const [output, workDirectory] = [folder.freshOutput(), folder.at("work")];
+          const result = await run(JOB, {
             inputs,
+            output,
+            workDirectory,
             params: { graph },
             ...border,
             ...options,
@@ -84,8 +86,8 @@ test("the engine gives what the model gives, with the bytes of a run in one thre
           );
           return { parts, counters: result.counters.user, skipped: result.skippedRecords };
         };
-        const found = await run(way);
-        expect(await run({ inline: true })).toEqual(found);
+        const found = await runWith(way);
+        expect(await runWith({ inline: true })).toEqual(found);
         const model = await testDataset(randomGraph, { inputs: { a, b }, params: { graph } });
         for (const [name, { isOrdered }] of Object.entries(resultsOf(graph))) {
           const own = found.parts.filter(([part]) => part.startsWith(`${name}/`));

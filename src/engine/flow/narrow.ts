@@ -5,8 +5,8 @@
 
 import type { Site } from "../../api/dataset/nodes.ts";
 import { show } from "../../base/wording/show.ts";
+import { nearest } from "../../base/wording/suggest.ts";
 import { getterOf } from "../graph/graph-builder.ts";
-import { fieldAdvice } from "../graph/known-fields.ts";
 import type { OperatorOf } from "../graph/operators.ts";
 import { type FlowTask, type Push, refusedAt } from "./flow-task.ts";
 
@@ -92,11 +92,18 @@ export class FieldWatch {
       const advice =
         sample === undefined || Array.isArray(sample)
           ? "The records are no objects with fields: give a function instead of a name."
-          : fieldAdvice(name, Object.keys(sample));
+          : spellingAdvice(nearest(name, Object.keys(sample)));
       task.warn(
         this.#site,
         `No record of a task has a field ${show(name)}, so it counts as missing. ${advice}`,
       );
     }
   }
+}
+
+/** The record may lack the columns that no operator names, so its fields are not listed. */
+function spellingAdvice(meant: string | undefined): string {
+  return meant === undefined
+    ? "sheaf peek shows the fields of a file."
+    : `Did you mean ${show(meant)}?`;
 }

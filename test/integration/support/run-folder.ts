@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join } from "node:path";
 import { type JobEvent, type JobResult, type RunOptions, run, SheafError } from "sheaf";
 import { SLOT_MEMORY_BYTES_MIN } from "../../../src/base/limits.ts";
 
@@ -70,7 +70,7 @@ export class RunFolder {
   async run(changes: Changes = {}): Promise<RunResult> {
     const events: JobEvent[] = [];
     const { job = "job.ts", ...options } = changes;
-    const result = await run(resolve(this.path, job), this.#options(options, events));
+    const result = await run(this.at(job), this.#options(options, events));
     const parts = result.parts.map(({ name }) => readFileSync(join(result.output, name)));
     return {
       result,

@@ -173,7 +173,7 @@ function adviceFor(
     return `To skip a whole file when its record fails, ${SKIP_FILES}`;
   }
   // This advice also holds if the record was not found: its ordinal is enough to skip it.
-  const one = phase === "map" ? "record" : "key";
+  const one = phase === "map" || code.job === undefined ? "record" : "key";
   const unshownRecord =
     shown === undefined ? `It failed at one ${one}, which cannot be shown. ` : "";
   return `${unshownRecord}To skip such ${one}s, pass --skip-bad-records N: they are kept in _bad/ of the output.`;

@@ -1,0 +1,110 @@
+import { describe, expect, expectTypeOf, test } from "vitest";
+import { csv } from "../../formats/csv/csv.ts";
+import { testDataset } from "../../testing.ts";
+import { from, resource } from "./from.ts";
+import { outputs } from "./write.ts";
+
+const orders = from(
+  csv({ columns: { id: "int", customer: "string", amount: "number", note: "string?" } }),
+);
+const customers = from(csv({ columns: { id: "int", name: "string" } }), { name: "customers" });
+const input = [
+  { id: 1, customer: "a", amount: 2, note: undefined },
+  { id: 2, customer: "a", amount: 3, note: "late" },
+];
+
+describe("the types of datasets", () => {
+  test("carry the fields through every call", async () => {
+    const totals = orders
+      .leftJoin(customers, "id", "id")
+      .groupBy(([, customer]) => ({ name: customer?.name }))
+      .aggregate((of) => ({
+        mean: of.average(([order]) => order.amount),
+        note: of.max(([order]) => order.note),
+      }))
+      .sortBy("name");
+    const { output } = await testDataset(totals, {
+      input,
+      inputs: { customers: [{ id: 2, name: "B" }] },
+    });
+    expectTypeOf(output).toEqualTypeOf<
+      { name: string | undefined; mean: number; note: string | undefined }[]
+    >();
+    expect(output).toEqual([
+      { name: "B", mean: 3, note: "late" },
+      { name: undefined, mean: 2, note: undefined },
+    ]);
+  });
+
+  test("refuse mistakes, and so does a run where it can know", async () => {
+    // @ts-expect-error There is no such field.
+    await expect(testDataset(orders.groupBy("costumer").count())).rejects.toThrow(
+      "Did you mean 'customer'?",
+    );
+    // @ts-expect-error A text has no sum.
+    const sums = orders.aggregate((of) => ({ total: of.sum("customer") }));
+    await expect(testDataset(sums, { input })).rejects.toThrow(
+      "of.sum() takes numbers, and got 'a'",
+    );
+    // @ts-expect-error The field is gone after the aggregate.
+    await expect(testDataset(orders.groupBy("customer").count().sortBy("amount"))).rejects.toThrow(
+      "There is no field 'amount'.",
+    );
+    // @ts-expect-error A text never equals a number.
+    orders.join(customers, "customer", "id");
+    // @ts-expect-error A left join may find nobody.
+    orders.leftJoin(customers, "id", "id").map(([, customer]) => customer.name);
+    // @ts-expect-error `using` has not named it.
+    orders.map((order, { names }) => names.get(order.id));
+    // @ts-expect-error A round must give what it gets.
+    orders.repeat((before) => before.select("id"), { times: 2 });
+  });
+});
+
+describe("the methods of datasets", () => {
+  const untyped = orders as unknown as Record<string, (...given: unknown[]) => unknown>;
+  test.each([
+    ["join", [customers, "id"], "takes a key for each side"],
+    ["join", [[1], "id", "id"], "such as from([...])"],
+    ["concat", [orders.groupBy("id")], "groupBy() alone is none yet"],
+    ["using", [{ customers }], "Add .asArray() or .asMap() to 'customers'"],
+    ["aggregate", [(of: { count(): unknown }) => of.count()], "an object of measures"],
+    ["aggregate", [() => ({ half: 0.5 })], "add a map() after it"],
+    ["sortBy", [{ ascending: "id" }], "{ descending: "],
+    ["take", [-1], "0 or more"],
+    ["repeat", [() => undefined, { times: 1 }], "a function that returns a dataset"],
+  ])("%s says what it takes", (method, given, message) => {
+    expect(() => untyped[method]!(...given)).toThrow(message);
+  });
+});
+
+describe("testDataset", () => {
+  test("gives each output and the counters, and closes resources", async () => {
+    const closed: number[] = [];
+    const limit = resource(
+      async () => 2,
+      (value) => closed.push(value),
+    );
+    const large = orders.using({ limit }).filter(({ amount }, { limit, count }) => {
+      count("seen");
+      return amount > limit;
+    });
+    const result = await testDataset(
+      outputs({ ids: large.select("id"), all: large.write({ format: "csv" }) }),
+      { input },
+    );
+    expect(result).toEqual({
+      output: [],
+      outputs: { ids: [{ id: 2 }], all: [input[1]] },
+      counters: { seen: 2 },
+    });
+    expect(closed).toEqual([2]);
+  });
+
+  test("names the inputs that it needs", async () => {
+    await expect(testDataset(customers)).rejects.toThrow("add inputs: { customers: [...] }");
+    await expect(testDataset(customers, { inputs: { customer: [] } })).rejects.toThrow(
+      'Did you mean "customers"?',
+    );
+  });
+});

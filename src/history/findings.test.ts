@@ -249,14 +249,18 @@ describe("findingsOf a dataset", () => {
   it("names a join that multiplies records and its keys, however quick it was", () => {
     const joined = (JOIN_INPUT_RECORDS: number, JOIN_OUTPUT_RECORDS: number): string[] => {
       const counters = { MAP_INPUT_RECORDS: 4000, JOIN_INPUT_RECORDS, JOIN_OUTPUT_RECORDS };
-      const run = runRecord([stepRecord([], { ...described(2), keys, counters })]);
+      const { description, ...step } = described(2);
+      const calls = Array(JOIN_INPUT_RECORDS > 4000 ? 2 : 1).fill(description.name);
+      const run = runRecord([
+        stepRecord([], { ...step, description: { ...description, calls }, keys, counters }),
+      ]);
       return told({ ...run, endedMs: run.submittedMs + 500 });
     };
     const [words] = joined(4000, 2_000_000);
     expect(words).toContain("The join at rank.ts:6 made 2,000,000 records of 4,000, 500 times");
     expect(words).toContain("every pair of them: 0 has 3,900 records.");
     // A second join of the step passes all these records on.
-    expect(joined(2_004_000, 4_000_000)).toEqual([words]);
+    expect(joined(2_004_000, 4_000_000)).toEqual([words!.replace("join at", "joins at")]);
     expect(joined(4000, 12_000)).toEqual([]);
   });
 });

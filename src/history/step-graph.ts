@@ -4,9 +4,15 @@
  */
 
 import type { Counters } from "../api/results/counters.ts";
-import type { Part, StepCall, StepInput, StepLabel, StepStarted } from "../api/results/report.ts";
+import type {
+  Part,
+  StepCall,
+  StepDescription,
+  StepInput,
+  StepLabel,
+} from "../api/results/report.ts";
 
-export type DescribedStep = StepLabel & Pick<StepStarted, "description">;
+export type DescribedStep = StepLabel & { readonly description?: StepDescription | undefined };
 
 export interface Amount {
   readonly records: number;

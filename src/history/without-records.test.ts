@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { datasetStep } from "../../test/support/pages/sample-dataset.ts";
 import { runRecord, stepRecord } from "../../test/support/run-records.ts";
 import type { Failure } from "../api/results/failure.ts";
+import { failureInWords } from "../api/results/failure.ts";
 import { auditWarning } from "./audit-warning.ts";
 import type { RunRecord } from "./run-record.ts";
 import { withoutRecords } from "./without-records.ts";
@@ -67,4 +69,18 @@ it("the warning of an audit keeps its cause, and loses the key", () => {
   expect(withoutRecords({ ...runRecord([]), warnings: [warning] }).warnings).toEqual([
     "The map task 3 gave another result when it ran again. The job calls Date.now().",
   ]);
+});
+
+it("leaves out the values that a dataset's step has refused, which need not be in its record", () => {
+  const message =
+    "asMap() has two records with the key 7: { name: 'Ann' } and { name: 'Bo' }. Use join().";
+  const failure = { ...failureInWords("failed", "VALUE_INVALID", message) };
+  const step = stepRecord([], {
+    description: datasetStep(0, []).description!,
+    failures: [{ failure, attempts: [], count: 1 }],
+  });
+  const error = { code: "VALUE_INVALID", message: `The map task 0 failed.\n\n${message}` };
+  const run = withoutRecords(runRecord([step], { state: "failed", error }));
+  expect(run.error?.message).toContain("with the key … …. Use join().");
+  expect(JSON.stringify(run)).not.toContain("Ann");
 });

@@ -21,6 +21,9 @@ const CONSOLE = "Its last lines on the console:";
 /** `> 5 |` marks the line of the source that failed. */
 const CODE_FRAME = /^> *\d+ \|/m;
 
+/** A value as `show` writes it. It may have been cut, or hold brackets, so this takes too much. */
+const VALUE = /[{['"`].*[}\]'"`…]|\d[\w.:+-]*/gs;
+
 export function withoutRecords(run: RunRecord): RunRecord {
   const record = withoutRecordsAndFindings(run);
   return { ...record, findings: findingsOf(record) };
@@ -29,10 +32,13 @@ export function withoutRecords(run: RunRecord): RunRecord {
 /** Findings may name keys. The file of a run stores no findings, so it needs no new ones. */
 export function withoutRecordsAndFindings(run: RunRecord): RunRecord {
   const { error } = run;
+  const refusals = run.steps.flatMap(refusalsOf);
   return {
     ...run,
     steps: run.steps.map(stepWithoutRecords),
-    ...(error !== undefined && { error: { ...error, message: textWithoutRecord(error.message) } }),
+    ...(error !== undefined && {
+      error: { ...error, message: textWithoutRecord(withoutValues(error.message, refusals)) },
+    }),
     warnings: run.warnings.map(withoutDifference),
     isWithoutRecords: true,
     findings: [],
@@ -44,11 +50,27 @@ function stepWithoutRecords(step: StepRecord): StepRecord {
   return {
     ...step,
     keys: keys.map(({ records, partition }): HotKey => ({ records, partition })),
-    failures: failures.map((group) => ({ ...group, failure: failureWithoutRecord(group.failure) })),
+    failures: failures.map(({ failure, ...group }) => {
+      const message = withoutValues(failure.message, refusalsOf(step));
+      return { ...group, failure: failureWithoutRecord({ ...failure, message }) };
+    }),
     ...(slowestRecord !== undefined && {
       slowestRecord: { ...slowestRecord, record: placeOf(slowestRecord.record) },
     }),
   };
+}
+
+/** Sheaf's messages about values of a dataset, which show them, and not only those of the record. */
+function refusalsOf({ description, failures }: StepRecord): string[] {
+  const refused = failures.filter(({ failure }) => description && failure.code === "VALUE_INVALID");
+  return refused.map(({ failure }) => failure.message);
+}
+
+function withoutValues(text: string, refusals: readonly string[]): string {
+  return refusals.reduce(
+    (shown, refusal) => shown.replaceAll(refusal, () => refusal.replace(VALUE, LEFT_OUT)),
+    text,
+  );
 }
 
 function failureWithoutRecord(failure: Failure): Failure {

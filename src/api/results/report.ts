@@ -46,7 +46,7 @@ export interface JobStarted {
   /** How many pieces the input has, if it is a `source()`. */
   readonly pieces?: number;
   readonly inputBytes: number;
-  /** R: the number of reduce tasks, and of parts. */
+  /** R: the number of reduce tasks, and of parts. 0 if each step of a dataset chooses its own. */
   readonly partitions: number;
   readonly slots: number;
   /** How many steps the pipeline has; 1 for a job. For a dataset, how many are expected. */

@@ -85,8 +85,8 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
     sums.MAP_INPUT_RECORDS = Math.max(0, loop.read.records - start);
     sums.MAP_INPUT_BYTES = loop.read.bytes;
     sums.MAP_SKIPPED_RECORDS = loop.guard.bad.list.length;
-    sums.MAP_OUTPUT_RECORDS += shuffle?.records ?? 0;
-    sums.MAP_OUTPUT_BYTES += shuffle?.collector.outputBytes ?? 0;
+    sums.MAP_OUTPUT_RECORDS = shuffle?.records ?? 0;
+    sums.MAP_OUTPUT_BYTES = shuffle?.collector.outputBytes ?? 0;
     sums.MAP_OUTPUT_MATERIALIZED_BYTES = shuffle?.collector.materializedBytes ?? 0;
     sums.SPILLED_RECORDS = shuffle?.spilledRecords ?? 0;
     return context.counters();
@@ -103,8 +103,7 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
     if (hasEndedSplit) for (const name of LINE_COUNTERS) context.task[name] = lines[name];
     const output = shuffle?.finish() ?? { path: "", regions: [] };
     const written = await files.finish(() => progress.showAlive());
-    context.task.MAP_OUTPUT_RECORDS = sumOf(written, "records");
-    context.task.MAP_OUTPUT_BYTES = sumOf(written, "bytes");
+    countFiles(context.task, written);
     const warnings = hasEndedSplit ? reader.warnings : undefined;
     const spills = shuffle?.collector.spills ?? 0;
     return {
@@ -177,8 +176,7 @@ export async function runFlowReduce(
     });
     await loop.run(reader, flow, (push, record) => (push as Push)(record));
     const written = await files.finish(() => progress.showAlive());
-    sums.REDUCE_OUTPUT_RECORDS = sumOf(written, "records");
-    sums.REDUCE_OUTPUT_BYTES = sumOf(written, "bytes");
+    countFiles(sums, written);
     const facts = {
       files: written,
       keys: reader.largest,
@@ -198,8 +196,12 @@ export async function runFlowReduce(
   }
 }
 
-function sumOf(files: readonly TaskFile[], name: "records" | "bytes"): number {
-  return files.reduce((sum, file) => sum + file[name], 0);
+/** What a step writes counts alike in either phase. `MAP_OUTPUT_RECORDS` is what it shuffles. */
+function countFiles(sums: FlowTask["context"]["task"], files: readonly TaskFile[]): void {
+  for (const { records, bytes } of files) {
+    sums.REDUCE_OUTPUT_RECORDS += records;
+    sums.REDUCE_OUTPUT_BYTES += bytes;
+  }
 }
 
 function skipsOf({

@@ -19,7 +19,7 @@ export function findFailure(run: RunRecord): Finding | undefined {
   const { failure } = last;
   return {
     ...common,
-    sentences: [headline(last, run), frequency(last), adviceFor(failure)].filter(
+    sentences: [headline(last, run), frequency(last, run), adviceFor(failure)].filter(
       (words) => words.length > 0,
     ),
   };
@@ -57,10 +57,10 @@ function headline({ failure, attempts }: FailureGroup, { steps }: RunRecord): Ri
   return [who, { strong: " threw at " }, { code: line }, { strong: "." }];
 }
 
-function frequency({ failure, attempts, count }: FailureGroup): RichText {
+function frequency({ failure, attempts, count }: FailureGroup, { steps }: RunRecord): RichText {
   if (failure.record === undefined) return [];
   const tasks = new Set(attempts.map(({ phase, task }) => `${phase} ${task}`)).size;
-  const what = attempts.at(-1)!.phase === "map" ? "record" : "key";
+  const what = attempts.at(-1)!.phase === "map" || steps[0]?.description ? "record" : "key";
   return tasks === 1
     ? [`One ${what} causes it, in ${counted(count, "attempt")} of one task.`]
     : [`It failed ${counted(count, "time")}, in ${counted(tasks, "task")}.`];

@@ -43,15 +43,15 @@ function findIn(
 }
 
 /**
- * The planner of a dataset gives a small step few tasks on purpose, and one task must see all
- * records of a global aggregate or of a `take`.
+ * The planner of a dataset gives few tasks to a small step on purpose, and to one that calls a
+ * server. One task must see all records of a global aggregate or of a `take`.
  */
 function isAsPlanned({ step }: StepFacts, phase: "map" | "reduce", phaseMs: number): boolean {
-  if (phaseMs < PLANNED_MS_MAX) return true;
+  const methods = step.description!.calls.map(({ method }) => method);
+  if (phaseMs < PLANNED_MS_MAX || methods.includes("mapAsync")) return true;
   if (phase === "map" || step.reduces > 1) return false;
-  const { calls, name } = step.description!;
-  const isGrouped = calls.some(({ method }) => method === "groupBy");
-  return name.method === "take" || (name.method === "aggregate" && !isGrouped);
+  const { method } = step.description!.name;
+  return method === "sortBy" ? methods.includes("take") : /^(aggregate|count|take)$/.test(method);
 }
 
 function tasksInWords(tasks: number): RichText {
@@ -83,6 +83,20 @@ export function splitBytesForAll(facts: StepFacts): number | undefined {
 }
 
 function adviceForMaps(facts: StepFacts): RichText {
+  if (facts.step.description !== undefined) {
+    const flag = `--map-tasks ${facts.slots}`;
+    return readsFiles(facts)
+      ? [
+          "With ",
+          { code: flag },
+          " there is work for all of them, if the files can be cut: gzip files cannot.",
+        ]
+      : [
+          "With ",
+          { code: `${flag} -R ${facts.slots}` },
+          " the step before it leaves work for all of them.",
+        ];
+  }
   if (!readsFiles(facts)) {
     const flag = { code: `-R ${facts.slots}` };
     return [

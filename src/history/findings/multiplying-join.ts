@@ -23,12 +23,12 @@ export function findMultiplyingJoin(step: StepRecord): Finding | undefined {
   // What one join of a step passes to the next is in both counters. Unless a call makes more
   // records of one, all that the joins got beyond the step's input is of that kind.
   const mayAdd = description.calls.some(({ method }) => /^(flatMap|mapBatches)$/.test(method));
-  const passed = mayAdd ? 0 : Math.max(0, input - MAP_INPUT_RECORDS);
+  const joins = description.calls.filter(({ join }) => join !== undefined);
+  const passed = mayAdd || joins.length < 2 ? 0 : Math.max(0, input - MAP_INPUT_RECORDS);
   const sides = description.inputs.map((it) => (it.kind === "side" ? it.records : 0));
   const got = sides.reduce((sum, records) => sum + records, input - passed);
   const gave = output - passed;
   if (gave < RECORDS_MIN || gave < RATIO_MIN * got) return undefined;
-  const joins = description.calls.filter(({ join }) => join !== undefined);
   const places = [...new Set(joins.map(({ place }) => place).filter((place) => place !== ""))];
   return {
     rule: "multiplying-join",

@@ -27,7 +27,9 @@ export function findSpills(facts: StepFacts): Finding | undefined {
   const spills = maps.reduce((sum, map) => sum + map.spills, 0);
   if (spills === 0) return undefined;
   const { counters } = step;
-  const shuffled = counters.COMBINE_OUTPUT_RECORDS || counters.MAP_OUTPUT_RECORDS;
+  const shuffled =
+    (step.description === undefined && counters.COMBINE_OUTPUT_RECORDS) ||
+    counters.MAP_OUTPUT_RECORDS;
   const rewritten = Math.max(0, counters.SPILLED_RECORDS - shuffled);
   const rewrittenBytes =
     (rewritten / Math.max(1, shuffled)) * counters.MAP_OUTPUT_MATERIALIZED_BYTES;
@@ -37,14 +39,19 @@ export function findSpills(facts: StepFacts): Finding | undefined {
   // The default size of splits depends on the memory. With more memory they would grow, and maps
   // would spill again, so the advice also sets `--split-size`.
   const splitBytes = counters.MAP_INPUT_BYTES / maps.length;
-  const mayGrow = readsFiles(facts) && splitBytes >= SPLIT_SHARE_MIN * run.memoryBytes;
+  const mayGrow =
+    step.description === undefined &&
+    readsFiles(facts) &&
+    splitBytes >= SPLIT_SHARE_MIN * run.memoryBytes;
   // If slots were idle, the rule `few-tasks` advises a size too, and both must agree.
   const forAll = splitBytesForAll(facts);
   const advised = forAll === undefined ? `${Math.ceil(splitBytes / MIB)}MB` : size(forAll);
   const split = mayGrow ? ` --split-size ${advised}` : "";
-  const smaller = readsFiles(facts)
-    ? ["With a smaller ", { code: "--split-size" }]
-    : ["With a larger ", { code: "-R" }];
+  const smaller = step.description
+    ? ["With ", { code: `--map-tasks ${maps.length * (most + 1)}` }]
+    : readsFiles(facts)
+      ? ["With a smaller ", { code: "--split-size" }]
+      : ["With a larger ", { code: "-R" }];
   return {
     rule: "spills",
     costMs: ((rewrittenBytes / REWRITE_BYTES_PER_S) * 1000) / Math.max(1, slots),

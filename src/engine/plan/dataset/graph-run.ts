@@ -19,7 +19,7 @@ import type { PlannedStep, ReadyRun, StepRunner } from "../run-steps.ts";
 import { commitOutputs, type OutputsPlan, type WrittenFile } from "./dataset-outputs.ts";
 import { describeStep, expectedSteps, rootsOf } from "./describe-step.ts";
 import { type GraphInput, graphInputs } from "./graph-inputs.ts";
-import { type Stored, taskCountOf, tasksOf } from "./step-tasks.ts";
+import { type Stored, tasksOf } from "./step-tasks.ts";
 
 type Locate = InputFormat<unknown, unknown>["locate"];
 
@@ -54,7 +54,7 @@ export class GraphRun {
     this.#steps = [...expectedSteps({ graph, inputs })].length;
     await this.#runner.start({
       inputs: inputs.filter(({ records }) => records === undefined),
-      partitions: options.partitions ?? taskCountOf(Math.max(...weights)),
+      partitions: options.partitions ?? 0,
       steps: this.#steps,
       namesSteps: true,
       warnings: [],

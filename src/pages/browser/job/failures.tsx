@@ -32,6 +32,8 @@ export function FailureDetails({
 }): JSX.Element {
   const { failure, attempts, count } = group;
   const last = attempts.at(-1);
+  // A reduce task of a dataset names the record that its shuffle gave.
+  const isKey = last?.phase === "reduce" && run.steps[0]?.description === undefined;
   const hasRecord = failure.record !== undefined;
   return (
     <div class="fault">
@@ -43,7 +45,7 @@ export function FailureDetails({
       <div>
         <Facts
           all={[
-            ...(hasRecord ? recordFacts(failure.record, last?.phase === "reduce") : []),
+            ...(hasRecord ? recordFacts(failure.record, isKey) : []),
             ["Task", isLast && last !== undefined && <TaskLink name={last} />],
             ["Failed", isLast && counted(count, "time")],
           ]}

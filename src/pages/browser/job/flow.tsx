@@ -64,7 +64,8 @@ export function Flow({
 
 function stagesOf(step: StepView["step"], spills: number): Stage[] {
   const { state, counters: c, failures, description, reduces } = step;
-  const hasCombined = c.COMBINE_OUTPUT_RECORDS > 0;
+  // What the maps of a dataset put out is combined already.
+  const hasCombined = c.COMBINE_OUTPUT_RECORDS > 0 && description === undefined;
   const afterCombine = hasCombined ? c.COMBINE_OUTPUT_RECORDS : c.MAP_OUTPUT_RECORDS;
   // Only completed tasks are counted, but a reduce that has failed had got its records.
   const hasReduceFailed =

@@ -6,12 +6,24 @@
 const WARNING =
   /^(The .+? gave another result when it ran again): .*(\. (The job calls|Look for) .*)$/s;
 
-/** `calls` names the calls of the job that may be the cause; it is empty if none is known. */
-export function auditWarning(task: string, difference: string, calls: string): string {
+/**
+ * `calls` names the calls of the job that may be the cause; it is empty if none is known.
+ * `hasBranches` is set if several calls of a dataset get the same record in this task.
+ */
+export function auditWarning(
+  task: string,
+  difference: string,
+  calls: string,
+  hasBranches = false,
+): string {
+  const changed = hasBranches
+    ? "a function that changes a record which another branch uses too (return a new record " +
+      "instead), and for "
+    : "";
   const cause =
     calls === ""
-      ? "Look for what may differ between two runs: the order of a Set or of answers, or a variable " +
-        "that keeps something between calls."
+      ? `Look for ${changed}what may differ between two runs: the order of a Set or of answers, or a ` +
+        "variable that keeps something between calls."
       : `The job calls ${calls}.`;
   return `The ${task} gave another result when it ran again: ${difference}. ${cause}`;
 }

@@ -6,6 +6,7 @@
 import type { Failure } from "../api/results/failure.ts";
 import type { StepLabel } from "../api/results/report.ts";
 import { type FailedAttempt, type RunRecord, ranHere } from "./run-record.ts";
+import type { DescribedStep } from "./step-graph.ts";
 
 /**
  * `sheaf replay r-0123456789abcdef map/1204`. `step` is needed only if tasks of several steps have
@@ -26,14 +27,19 @@ const INPUT_FILE = /^(?:[/\\]|[a-z][a-z0-9]*:)/i;
 /**
  * Whether `sheaf replay` may run the failure again. For a job on a cluster or on Spark, only
  * records from input files can be replayed: the cluster removes the input of reduce tasks and of
- * later steps when the job ends.
+ * later steps when the job ends, and it does not keep the plan of a dataset's step.
  */
 export function canReplay(
-  run: Pick<RunRecord, "isLocal" | "on" | "inputs">,
+  run: Pick<RunRecord, "isLocal" | "on" | "inputs"> & { readonly steps?: readonly DescribedStep[] },
   { phase }: Pick<FailedAttempt, "phase">,
   { kind, record }: Failure,
 ): boolean {
   // The data from standard input is removed after the run.
   if (kind !== "failed" || run.inputs.includes("-")) return false;
-  return ranHere(run) || (phase === "map" && INPUT_FILE.test(record?.file ?? ""));
+  if (ranHere(run)) return true;
+  return (
+    run.steps?.[0]?.description === undefined &&
+    phase === "map" &&
+    INPUT_FILE.test(record?.file ?? "")
+  );
 }

@@ -122,7 +122,7 @@ export class LocalStep implements ScheduledStep {
   /** Runs some tasks again. Call it when the step is done. */
   audit(share: number): Promise<AuditResult> {
     const { pool } = this.#options;
-    const files = { runs: this.#runs, directory: this.#directory };
+    const files = { runs: this.#runs, files: this.#files, directory: this.#directory };
     const step = { plan: this.#plan, job: this.#job, specs: this.#specs, pool, ...files };
     return auditStep(step, share);
   }

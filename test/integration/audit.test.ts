@@ -2,9 +2,10 @@
  * `audit`: some tasks of a run run again, and the run warns of those that give other results.
  */
 
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { withoutDifference } from "../../src/history/audit-warning.ts";
 import { sampleOf } from "../../src/local/audit/audit-step.ts";
 import { sheaf } from "./support/command.ts";
 import { randomInput, randomJob, settings } from "./support/random-job.ts";
@@ -178,4 +179,47 @@ test("sampleOf takes the share of the tasks, at least one, and each once", () =>
     }),
     { seed: 1 },
   );
+});
+
+describe("an audit of a dataset", () => {
+  async function auditOf(program: string): Promise<{ warnings: string[]; delivered: string }> {
+    const job = `import { appendFileSync } from "node:fs";
+import { from, outputs, sinkOutput, text } from "sheaf";
+const rows = from(text()).map((line) => ({ word: line.split(" ")[0], n: 1 }));
+${program}`;
+    using folder = new RunFolder({ "job.ts": job, "in/a.txt": "a\nb\na\n", delivered: "" });
+    writeFileSync(
+      folder.at("job.ts"),
+      job.replace("DELIVERED", JSON.stringify(folder.at("delivered"))),
+    );
+    const result = await folder.run({ audit: 1, partitions: 1 });
+    expect(warningsOf(result).map(withoutDifference).join()).not.toContain("word:");
+    return {
+      warnings: auditWarnings(result),
+      delivered: readFileSync(folder.at("delivered"), "utf8"),
+    };
+  }
+
+  test("names the line of a step that depends on chance, and gives a sink nothing twice", async () => {
+    const { warnings, delivered } = await auditOf(`export default rows.groupBy("word").count()
+  .map(({ word }) => ({ word, x: Math.random() }))
+  .write(sinkOutput({ async write(batches) {
+    for await (const batch of batches) appendFileSync(DELIVERED, "x".repeat(batch.length));
+  } }));`);
+    expect(warnings).toEqual([
+      expect.stringMatching(
+        /^The reduce task 0 of job.ts:4 groupBy .*: it gave \{ word: 'a'.* Math.random\(\) at job.ts:5\.$/,
+      ),
+    ]);
+    expect(delivered).toBe("xx");
+  });
+
+  test("finds a function that changes a record which another branch uses", async () => {
+    const { warnings } = await auditOf(`export default outputs({
+  a: rows.map((row) => ({ n: row.n++ })).write({ format: "ndjson" }),
+  b: rows.map((row) => ({ ...row })).write({ format: "ndjson" }),
+});`);
+    expect(warnings).toEqual([expect.stringContaining("a record which another branch uses too")]);
+    expect(warnings[0]).toContain("it gave { word: 'a', n: 2 }, and then { word: 'a', n: 1 }.");
+  });
 });

@@ -6,9 +6,9 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { TestBucket } from "../support/s3/bucket.ts";
-import { Command, type Ended } from "./support/command.ts";
 import { DEBUGGER } from "./support/debugger.ts";
-import { jobFile, RunFolder } from "./support/run-folder.ts";
+import { KeptFolder } from "./support/kept-folder.ts";
+import { jobFile } from "./support/run-folder.ts";
 
 const PRICES = jobFile({
   definition: `  input: text(),
@@ -21,24 +21,6 @@ const PRICES = jobFile({
   reduce: sum,`,
 });
 const LINES = "apple 3\npear 4\nbroken\nplum 5\nlost\n";
-
-/** A folder whose runs are kept in it. */
-class KeptFolder extends RunFolder {
-  async sheaf(words: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<Ended> {
-    const history = { SHEAF_HISTORY: this.at("history") };
-    const all = { ...process.env, ...history, ...env };
-    return await new Command(this.path, words, false, all).ended();
-  }
-
-  /** Runs a job that fails, and gives the words of the command that its error names. */
-  async failure(...flags: readonly string[]): Promise<string[]> {
-    const { code, stderr } = await this.sheaf(["run", "job.ts", "in", "-o", "out", "-q", ...flags]);
-    expect(code).toBe(1);
-    const command = /in a debugger if you like: sheaf (replay .+)$/m.exec(stderr)?.[1];
-    expect(stderr).toContain(`${command}`);
-    return command!.split(" ");
-  }
-}
 
 describe("sheaf replay", () => {
   test("runs the record that failed, with what it emits and prints, and writes nothing", async () => {

@@ -89,7 +89,8 @@ export async function replayCommand(
     return EXIT_FAILED;
   }
   const calls = counted(emitted, "call");
-  note(`\nNothing failed this time: ${task.spec.kind} has returned, after ${calls} of emit.`);
+  const end = `: ${task.spec.kind} has returned, after ${calls} of emit`;
+  note(`\nNothing failed this time${task.spec.work === undefined ? end : ""}.`);
   const canRunMore = one !== undefined && !task.isOneRecord && one.excerpt === undefined;
   if (canRunMore && task.error !== undefined && flags.newCode !== true) {
     note(

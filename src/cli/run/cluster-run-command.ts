@@ -63,12 +63,14 @@ export async function clusterRunCommand(
         async start({ signal, onEvent, note, aroundLoad, beforeOutput }) {
           const pages = await openPages(flags, dependencies, { note, signal });
           let lastFailure: AttemptEnded | undefined;
+          let isDataset = false;
           try {
             return await runOnCluster(cluster, path, {
               ...options,
               signal,
               onEvent(event, agoMs) {
-                if (event.type === "attempt-failed") lastFailure = event;
+                if (event.type === "step-started") isDataset = event.description !== undefined;
+                if (event.type === "attempt-failed" && !isDataset) lastFailure = event;
                 onEvent(event, agoMs);
               },
               aroundLoad,

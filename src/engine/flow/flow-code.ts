@@ -10,7 +10,7 @@ import { AttemptContext } from "../task/attempt-context.ts";
 import type { AttemptHost, StepCode } from "../task/step-code.ts";
 import type { AnyTaskSpec } from "../task/task-spec.ts";
 import { formatOf, runFlowMap, runFlowReduce, runFlowSample } from "./flow-attempts.ts";
-import type { FlowTask } from "./flow-task.ts";
+import type { FlowTask, FlowWatcher } from "./flow-task.ts";
 import type { Work } from "./work.ts";
 
 /** Returns `job.ts:14` for a line of the program; empty if that is not known. */
@@ -25,6 +25,7 @@ export async function codeOfWork(
   params: RawParams,
   text: string,
   placeOf: PlaceOf,
+  watcher?: FlowWatcher,
 ): Promise<StepCode> {
   const work = JSON.parse(text) as Work;
   if (!graphs.has(exported)) {
@@ -34,7 +35,7 @@ export async function codeOfWork(
     );
   }
   const graph = await graphs.get(exported)!;
-  if (hashOf(graph) === work.graph) return flowCode(graph, work, placeOf);
+  if (hashOf(graph) === work.graph) return flowCode(graph, work, placeOf, watcher);
   throw jobInvalid(
     "The job's module does not define the same dataset in every thread. What it defines may " +
       "depend on params, but not on the time, on chance or on the machine.",
@@ -48,7 +49,12 @@ export function hashOf({ operators, sources }: WholeGraph): number {
   return hashBytes(bytes, 0, bytes.length);
 }
 
-export function flowCode(graph: WholeGraph, work: Work, placeOf: PlaceOf): StepCode {
+export function flowCode(
+  graph: WholeGraph,
+  work: Work,
+  placeOf: PlaceOf,
+  watcher?: FlowWatcher,
+): StepCode {
   const taskOf = (spec: AnyTaskSpec, host: AttemptHost, warnings: Set<string>): FlowTask => {
     const phase = spec.kind === "reduce" ? "reduce" : "map";
     const context = new AttemptContext(
@@ -59,7 +65,7 @@ export function flowCode(graph: WholeGraph, work: Work, placeOf: PlaceOf): StepC
     const warn = (site: Site, message: string): void => {
       warnings.add([placeOf(site), message].filter((text) => text !== "").join(": "));
     };
-    return { ...host, graph, work, spec, context, warn };
+    return { ...host, graph, work, spec, context, warn, watcher };
   };
   return {
     async map(spec, host) {

@@ -47,15 +47,16 @@ export class FlowLoop {
     return this.#loop ?? { records: 0, bytes: 0 };
   }
 
-  /** Calls `take` with each record from the one with the ordinal `start` on, and finishes the flow. */
+  /** Calls `entry` with each record from the one with the ordinal `start` on, and finishes the flow. */
   async run(
     reader: Reader,
     flow: Flow,
-    take: (key: unknown, value: unknown) => void,
+    entry: (key: unknown, value: unknown) => void,
     start = 0,
   ): Promise<void> {
     const { units, guard } = this;
-    const { context, progress } = this.#task;
+    const { context, progress, watcher } = this.#task;
+    const take = watcher?.before(entry, () => units.origin()) ?? entry;
     this.#reader = reader;
     this.#loop = new MapLoop({
       split: this.#split,

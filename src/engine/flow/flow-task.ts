@@ -8,6 +8,7 @@
 
 import type { Site } from "../../api/dataset/nodes.ts";
 import { errorAt } from "../../api/defined-in.ts";
+import type { RecordOrigin } from "../../api/results/failure.ts";
 import { SheafError } from "../../base/error.ts";
 import type { WholeGraph } from "../graph/add-writers.ts";
 import type { Operator } from "../graph/operators.ts";
@@ -23,6 +24,17 @@ export interface FlowTask extends AttemptHost {
   readonly context: AttemptContext;
   /** Adds a warning about a line of the program to the attempt's result. */
   readonly warn: (site: Site, message: string) => void;
+  readonly watcher?: FlowWatcher | undefined;
+}
+
+type Take = (key: unknown, value: unknown) => void;
+
+/** Follows records through the operators, for `sheaf replay`. */
+export interface FlowWatcher {
+  /** Wraps the function that takes the task's input. */
+  readonly before: (take: Take, current: () => RecordOrigin) => Take;
+  /** Wraps the function that takes what an operator gives. */
+  readonly after: (operator: Operator, next: Push) => Push;
 }
 
 /** Takes a record. It returns when the record has gone as far as it can. */

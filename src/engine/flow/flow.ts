@@ -76,7 +76,8 @@ export class Flow {
     const { task, units, shuffleSink } = this.#parts;
     if (task.work.shuffles.includes(operator.id))
       return this.#entryOf(shuffleSink!(operator, port));
-    const next = await this.from(operator);
+    const readers = await this.from(operator);
+    const next = task.watcher?.after(operator, readers) ?? readers;
     switch (operator.kind) {
       case "map":
       case "flatMap":

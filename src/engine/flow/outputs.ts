@@ -25,6 +25,7 @@ export async function outputSink(
     operator.kind === "write" ? task.work.destinations[operator.output] : undefined;
   if (
     destination === undefined ||
+    task.work.writesRuns === true ||
     destination.format === "sink" ||
     destination.format === "records"
   ) {
@@ -68,7 +69,7 @@ function atLineOf(operator: Operator, push: Push): Push {
 /** Writes encoded records: a run, a part for a program, or the file from which a sink is fed. */
 async function encodedSink(task: FlowTask, operator: Operator, file: OpenFile): Promise<Sink> {
   const { spec, graph, work, progress } = task;
-  const isPart = operator.kind === "write";
+  const isPart = operator.kind === "write" && work.writesRuns !== true;
   const how = isPart ? graph.outputs[operator.output]!.how : undefined;
   const destination = isPart ? work.destinations[operator.output] : undefined;
   const { key, value: result } = storedCodecs();

@@ -5,7 +5,7 @@
 
 import type { Split } from "../../api/input.ts";
 import type { Counters } from "../../api/results/counters.ts";
-import type { StepLabel } from "../../api/results/report.ts";
+import type { StepDescription, StepLabel } from "../../api/results/report.ts";
 import type { OutputCommitter } from "../../files/commit/output-committer.ts";
 import type { TaskFile } from "../../files/commit/part/written.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
@@ -17,6 +17,8 @@ import type { InputPlaces } from "./input/input-places.ts";
 /** The plan of one step, which is one MapReduce. */
 export interface StepPlan {
   readonly label: StepLabel;
+  /** For people; set for a step of a dataset. */
+  readonly description?: StepDescription | undefined;
   /** What the tasks run, as this thread has loaded it. */
   readonly code: StepCode;
   /**

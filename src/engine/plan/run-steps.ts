@@ -6,7 +6,7 @@
 import { type InputFile, type InputFormat, sizeOf } from "../../api/input.ts";
 import { type Counters, sumCounters } from "../../api/results/counters.ts";
 import { buildManifest } from "../../api/results/manifest.ts";
-import type { JobEvent, JobResult, StepDescription, StepLabel } from "../../api/results/report.ts";
+import type { JobEvent, JobResult, StepLabel } from "../../api/results/report.ts";
 import { SheafError } from "../../base/error.ts";
 import { packageFacts } from "../../base/package-facts.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
@@ -58,9 +58,7 @@ export interface RunStart {
 }
 
 /** A step as a program plans it. */
-export type PlannedStep = Omit<StepPlan, "skippedMax" | "skipped" | "files" | "workDirectory"> & {
-  readonly description?: StepDescription;
-};
+export type PlannedStep = Omit<StepPlan, "skippedMax" | "skipped" | "files" | "workDirectory">;
 
 /** Runs all steps and commits the output. */
 export async function runSteps(run: ReadyRun): Promise<JobResult> {
@@ -135,9 +133,7 @@ export class StepRunner {
       files: this.#files!,
       workDirectory,
     };
-    const running = steps.map(({ description, ...step }) =>
-      this.#execute({ ...step, ...shared }, description),
-    );
+    const running = steps.map((step) => this.#execute({ ...step, ...shared }));
     const results = await Promise.allSettled(running);
     const errors = results.flatMap((result) =>
       result.status === "rejected" ? [result.reason] : [],
@@ -160,10 +156,10 @@ export class StepRunner {
     );
   }
 
-  async #execute(plan: StepPlan, description: StepDescription | undefined): Promise<StepOutcome> {
+  async #execute(plan: StepPlan): Promise<StepOutcome> {
     const { executor, onEvent } = this.#run;
     const startMs = performance.now();
-    const { label, splits, partitions, inputBytes } = plan;
+    const { label, splits, partitions, inputBytes, description } = plan;
     onEvent({
       type: "step-started",
       ...label,

@@ -52,6 +52,8 @@ export interface ReplayableTask {
    * path.
    */
   readonly content: Uint8Array | undefined;
+  /** For a task of a dataset, the runs of the sides in `spec.work`, one after the other. */
+  readonly sides?: Uint8Array;
   /** Whether `content` holds only the first of `records`, because together they were too large. */
   readonly isOneRecord: boolean;
   /** The number of values in `content`, if the group was too large to keep all of them. */

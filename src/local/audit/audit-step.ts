@@ -15,11 +15,13 @@ import type { JobState, Phase } from "../../engine/scheduler/state.ts";
 import type { MapOutput } from "../../engine/shuffle/map-output.ts";
 import type { NondeterministicCall } from "../../engine/slot/nondeterminism-watch.ts";
 import type { AnyTaskResult, AnyTaskSpec, ReduceTaskSpec } from "../../engine/task/task-spec.ts";
+import type { TaskFile } from "../../files/commit/part/written.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
 import { auditWarning } from "../../history/audit-warning.ts";
+import { stepName } from "../../history/step-graph.ts";
 import type { SlotPool } from "../slot-pool.ts";
 import type { TaskSpecs } from "../task-specs.ts";
-import { firstDifference } from "./first-difference.ts";
+import { byKeys, firstDifference } from "./first-difference.ts";
 
 /** At most this many differences get a warning each. The rest are only counted. */
 const DIFFERENCES_SHOWN_MAX = 5;
@@ -32,6 +34,8 @@ export interface DoneStep {
   readonly pool: SlotPool;
   /** The output run of each partition; empty for the last step. */
   readonly runs: readonly RunRegion[];
+  /** The files of the winning attempts, by task. */
+  readonly files: Readonly<Record<Phase, readonly (readonly TaskFile[])[]>>;
   readonly directory: string;
 }
 
@@ -118,18 +122,38 @@ class StepAuditor {
   /** Runs the task again, and describes the difference. Returns undefined if there is none. */
   async audit(task: AuditedTask): Promise<string | undefined> {
     const spec = this.#specOf(task);
+    if (spec.work !== undefined) return await this.#auditDataset(task, spec);
     const again = await this.#repeat(spec);
     const { result } = again;
     try {
       const difference =
-        result === undefined
-          ? `it failed the second time: ${again.error}`
-          : await this.#differenceIn(task, result);
-      return difference && inWords(task, difference, again.nondeterministicCalls);
+        result === undefined ? again.error : await this.#differenceIn(task, result);
+      return (
+        difference && auditWarning(nameOf(task), difference, inWords(again.nondeterministicCalls))
+      );
     } finally {
       if (result?.kind === "map") rmSync(result.output.path, { force: true });
       if (spec.kind === "reduce") rmSync(spec.outputPath, { force: true });
     }
+  }
+
+  async #auditDataset(audited: AuditedTask, spec: AnyTaskSpec): Promise<string | undefined> {
+    const { datasetDifference, hasBranches } = await import("./dataset-audit.ts");
+    const { job, files, plan } = this.#step;
+    const { phase, task } = audited;
+    let calls = "";
+    const difference = await datasetDifference({
+      spec,
+      files: files[phase][task] ?? [],
+      regions: phase === "map" ? (job.map.tasks[task]!.result as MapOutput) : undefined,
+      repeat: async (again) => {
+        const { result, error, nondeterministicCalls } = await this.#repeat(again);
+        calls ||= inWords(nondeterministicCalls);
+        return result === undefined || result.kind === "sample" ? error : result;
+      },
+    });
+    const name = `${nameOf(audited)} of ${stepName({ ...plan.label, description: plan.description })}`;
+    return difference && auditWarning(name, difference, calls, hasBranches(spec));
   }
 
   async #differenceIn(task: AuditedTask, result: AnyTaskResult): Promise<string | undefined> {
@@ -139,7 +163,11 @@ class StepAuditor {
       const { path, regions } = job.map.tasks[task.task]!.result as MapOutput;
       for (const [partition, region] of regions.entries()) {
         const second = { path: result.output.path, ...result.output.regions[partition]! };
-        const difference = await firstDifference({ path, ...region }, second, { key, value });
+        const difference = await firstDifference(
+          { path, ...region },
+          second,
+          byKeys({ key, value }),
+        );
         if (difference !== undefined) return difference;
       }
       return undefined;
@@ -147,7 +175,11 @@ class StepAuditor {
     assert(result.kind === "reduce", "only map and reduce tasks are audited");
     const written = result.written!;
     if (written.kind === "step") {
-      return await firstDifference(runs[task.task]!, written.run, { key, value: resultCodec });
+      return await firstDifference(
+        runs[task.task]!,
+        written.run,
+        byKeys({ key, value: resultCodec }),
+      );
     }
     assert(plan.output.kind === "part", "the last step writes parts");
     const { bytes, crc32 } = plan.output.committer.parts[task.task]!;
@@ -169,7 +201,7 @@ class StepAuditor {
         if (result?.kind !== "reduce" || result.written?.kind !== "step") return undefined;
         runs.push(result.written.run);
       }
-      return await firstDifference(runs[0]!, runs[1]!, { key, value });
+      return await firstDifference(runs[0]!, runs[1]!, byKeys({ key, value }));
     } finally {
       for (const { path } of runs) rmSync(path, { force: true });
     }
@@ -185,7 +217,11 @@ class StepAuditor {
       };
     }
     const [error = ""] = answer.failure.message.split("\n", 1);
-    return { result: undefined, error, nondeterministicCalls: [] };
+    return {
+      result: undefined,
+      error: `it failed the second time: ${error}`,
+      nondeterministicCalls: [],
+    };
   }
 
   /** Returns the spec of the task's winning attempt, but with new output files. */
@@ -206,11 +242,10 @@ class StepAuditor {
   }
 }
 
-function inWords(
-  { phase, task }: AuditedTask,
-  difference: string,
-  nondeterministicCalls: readonly NondeterministicCall[],
-): string {
-  const calls = nondeterministicCalls.map(({ name, place }) => `${name} at ${place}`).join(", ");
-  return auditWarning(`${phase} task ${task}`, difference, calls);
+function nameOf({ phase, task }: AuditedTask): string {
+  return `${phase} task ${task}`;
+}
+
+function inWords(calls: readonly NondeterministicCall[]): string {
+  return calls.map(({ name, place }) => `${name} at ${place}`).join(", ");
 }

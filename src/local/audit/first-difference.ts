@@ -23,13 +23,23 @@ export interface RecordCodecs {
 }
 
 /**
+ * Is called with each pair of records in turn, of which one is missing after the end of its run. It
+ * describes their difference, if they have one.
+ */
+export type RecordDifference = (
+  a: RunReader | undefined,
+  b: RunReader | undefined,
+  isSame: boolean,
+) => string | undefined;
+
+/**
  * Describes the difference in a clause for a message. Returns undefined if both runs have the same
  * records.
  */
 export async function firstDifference(
   first: RunRegion,
   second: RunRegion,
-  codecs: RecordCodecs,
+  differenceOf: RecordDifference,
 ): Promise<string | undefined> {
   if (await haveSameBytes(first, second)) return undefined;
   if (first.records === 0 || second.records === 0) {
@@ -40,7 +50,11 @@ export async function firstDifference(
     for (let seen = 0; ; seen++) {
       const [hasA, hasB] = [a.next(), b.next()];
       if (!hasA && !hasB) return undefined;
-      const difference = differenceOf(hasA ? a : undefined, hasB ? b : undefined, codecs);
+      const difference = differenceOf(
+        hasA ? a : undefined,
+        hasB ? b : undefined,
+        hasA && hasB && areSame(a, b),
+      );
       if (difference !== undefined) return difference;
       if (seen % TURN_RECORDS === 0) await setImmediate();
     }
@@ -74,31 +88,35 @@ async function haveSameBytes(first: RunRegion, second: RunRegion): Promise<boole
   }
 }
 
-function differenceOf(
-  a: RunReader | undefined,
-  b: RunReader | undefined,
-  { key, value }: RecordCodecs,
-): string | undefined {
-  const keyIn = (run: RunReader): string => read(key, run.keyBytes, run.keyStart, run.keyEnd);
-  const valueIn = (run: RunReader): string =>
-    read(value, run.valueBytes, run.valueStart, run.valueEnd);
-  const order = a === undefined ? 1 : b === undefined ? -1 : compareKeys(a, b);
-  // Keys come in increasing order, so the smaller key is missing from the other run.
-  if (order < 0) return `the key ${keyIn(a!)} had a value (${valueIn(a!)}) only the first time`;
-  if (order > 0) return `the key ${keyIn(b!)} had a value (${valueIn(b!)}) only the second time`;
-  const isSame =
-    a!.valueBytes.compare(b!.valueBytes, b!.valueStart, b!.valueEnd, a!.valueStart, a!.valueEnd) ===
-    0;
-  return isSame ? undefined : `the key ${keyIn(a!)} had ${valueIn(a!)}, and then ${valueIn(b!)}`;
+/** Compares the records of sorted runs. */
+export function byKeys({ key, value }: RecordCodecs): RecordDifference {
+  const keyIn = (run: RunReader): string => shownField(key, run, "key");
+  const valueIn = (run: RunReader): string => shownField(value, run, "value");
+  return (a, b, isSame) => {
+    if (isSame) return undefined;
+    const order = a === undefined ? 1 : b === undefined ? -1 : compareKeys(a, b);
+    // Keys come in increasing order, so the smaller key is missing from the other run.
+    if (order < 0) return `the key ${keyIn(a!)} had a value (${valueIn(a!)}) only the first time`;
+    if (order > 0) return `the key ${keyIn(b!)} had a value (${valueIn(b!)}) only the second time`;
+    return `the key ${keyIn(a!)} had ${valueIn(a!)}, and then ${valueIn(b!)}`;
+  };
+}
+
+function areSame(a: RunReader, b: RunReader): boolean {
+  if (compareKeys(a, b) !== 0) return false;
+  return (
+    a.valueBytes.compare(b.valueBytes, b.valueStart, b.valueEnd, a.valueStart, a.valueEnd) === 0
+  );
 }
 
 function compareKeys(a: RunReader, b: RunReader): number {
   return a.keyBytes.compare(b.keyBytes, b.keyStart, b.keyEnd, a.keyStart, a.keyEnd);
 }
 
-function read(codec: AnyCodec, bytes: Buffer, start: number, end: number): string {
+export function shownField(codec: AnyCodec, run: RunReader, field: "key" | "value"): string {
+  const reader = new ByteReader(run[`${field}Bytes`], run[`${field}Start`], run[`${field}End`]);
   try {
-    return show(codec.readLast(new ByteReader(bytes, start, end)), SHOWN_CHARS_MAX);
+    return show(codec.readLast(reader), SHOWN_CHARS_MAX);
   } catch {
     return "that cannot be read";
   }

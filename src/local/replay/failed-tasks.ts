@@ -21,6 +21,7 @@ import {
 } from "../../history/replay/replayable-run.ts";
 import { replayCommandLine } from "../../history/replay-command.ts";
 import { type CopiedRegions, copyRecord, copyRegions, regionsOf } from "./kept-regions.ts";
+import { copySides } from "./kept-sides.ts";
 
 /** If more tasks fail, the earliest ones are dropped. */
 const TASKS_MAX = 100;
@@ -28,6 +29,8 @@ const TASKS_MAX = 100;
 const RECORDS_MAX = 1000;
 /** At most this many bytes of intermediate files are copied in a run. */
 const CONTENT_BYTES_MAX = 16 * 1024 * 1024;
+/** The same for the sides of datasets, which the tasks of a step share. */
+const SIDES_BYTES_MAX = 64 * 1024 * 1024;
 /** The time limit for finding the failed record in large intermediate files. */
 const SEARCH_MS_MAX = 5000;
 
@@ -57,7 +60,8 @@ type KeptJob = Pick<SlotJob, "bundle" | "definitionIndex" | "params">;
 /** A task, and the definition of its step. */
 interface NotedTask {
   readonly task: Omit<ReplayableTask, "content" | "isOneRecord">;
-  readonly definition: ErasedDefinition;
+  /** Undefined for a dataset. */
+  readonly definition: ErasedDefinition | undefined;
   /** Undefined until the end of its step, when its intermediate files are copied. */
   kept: ReplayableTask | undefined;
 }
@@ -70,6 +74,9 @@ export class FailedTasks {
   /** By step, phase and index, in the order in which they failed. */
   readonly #tasks = new Map<string, NotedTask>();
   #roomBytes = CONTENT_BYTES_MAX;
+  /** By the `work` of their step. */
+  readonly #sides = new Map<string, Uint8Array>();
+  #sidesRoomBytes = SIDES_BYTES_MAX;
 
   /** `id` identifies the run, and `output` is an absolute path or a URL. */
   constructor(options: FailedTasksOptions, id: string, output: string, job: KeptJob) {
@@ -97,12 +104,12 @@ export class FailedTasks {
     error: string | undefined,
     records: readonly ReplayableRecord[],
   ): void {
-    if (spec.kind === "sample" || code.job === undefined) return;
+    if (spec.kind === "sample") return;
     const offsetUnit = spec.kind === "map" ? code.formatOf(spec.split).offsetUnit : undefined;
     const name = `${label.step}.${label.iteration}/${spec.kind}/${spec.task}`;
     this.#tasks.delete(name);
     const task = { label, spec, offsetUnit, error, records };
-    this.#tasks.set(name, { task, definition: code.job.definition, kept: undefined });
+    this.#tasks.set(name, { task, definition: code.job?.definition, kept: undefined });
     if (this.#tasks.size > TASKS_MAX) this.#tasks.delete(this.#tasks.keys().next().value!);
   }
 
@@ -153,8 +160,21 @@ export class FailedTasks {
     }
   }
 
-  #copied(task: NotedTask["task"]): ReplayableTask | undefined {
+  /** Adds the sides that a dataset's task needs. Undefined if there is no room for them. */
+  #withSides(task: NotedTask["task"]): NotedTask["task"] | undefined {
+    const { work } = task.spec;
+    if (work === undefined) return task;
+    const sides = this.#sides.get(work) ?? copySides(work, this.#sidesRoomBytes);
+    if (sides === undefined) return undefined;
+    if (!this.#sides.has(work)) this.#sidesRoomBytes -= sides.length;
+    this.#sides.set(work, sides);
+    return { ...task, sides };
+  }
+
+  #copied(noted: NotedTask["task"]): ReplayableTask | undefined {
     try {
+      const task = this.#withSides(noted);
+      if (task === undefined) return undefined;
       if (regionsOf(task.spec).length === 0) {
         return { ...task, content: undefined, isOneRecord: false };
       }
@@ -171,7 +191,8 @@ export class FailedTasks {
     const signal = AbortSignal.timeout(SEARCH_MS_MAX);
     try {
       const copied = await copyRecord(definition, task.spec, ordinal, this.#roomBytes, signal);
-      return copied && this.#withContent(task, copied, true);
+      const withSides = this.#withSides(task);
+      return copied && withSides && this.#withContent(withSides, copied, true);
     } catch {
       return undefined;
     }

@@ -40,7 +40,15 @@ function regionOf({ file, start, end, run }: Segment): RunRegion[] {
 
 /** Copies all regions that a task reads. Returns undefined if they exceed `bytesMax`. */
 export function copyRegions(spec: KeptSpec, bytesMax: number): CopiedRegions | undefined {
-  const regions = regionsOf(spec);
+  const copied = copyRuns(regionsOf(spec), bytesMax);
+  return copied && { spec: withRegions(spec, copied.copies), content: copied.content };
+}
+
+/** The bytes of regions, one after the other, and the regions within them. */
+export function copyRuns(
+  regions: readonly RunRegion[],
+  bytesMax: number,
+): { content: Uint8Array; copies: RunRegion[] } | undefined {
   const bytes = regions.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0);
   if (bytes > bytesMax) return undefined;
   const content = Buffer.allocUnsafeSlow(bytes);
@@ -51,7 +59,7 @@ export function copyRegions(spec: KeptSpec, bytesMax: number): CopiedRegions | u
     offset += region.lengthBytes;
     return copy;
   });
-  return { spec: withRegions(spec, copies), content };
+  return { content, copies };
 }
 
 function copyBytes({ path, offset, lengthBytes }: RunRegion, target: Buffer, start: number): void {
@@ -70,15 +78,16 @@ function copyBytes({ path, offset, lengthBytes }: RunRegion, target: Buffer, sta
 /**
  * Copies one record of a map task, or one group of a reduce task. If a group is too large, only its
  * first values are copied, up to `bytesMax` and until `signal` is aborted. Undefined if there is
- * nothing to copy.
+ * nothing to copy. `job` is undefined for a dataset, whose groups are not copied.
  */
 export async function copyRecord(
-  job: ErasedDefinition,
+  job: ErasedDefinition | undefined,
   spec: KeptSpec,
   ordinal: number,
   bytesMax: number,
   signal?: AbortSignal,
 ): Promise<CopiedRegions | undefined> {
+  if (job === undefined && spec.kind === "reduce") return undefined;
   const path = join(spec.directory, `${spec.fileName}.record`);
   const writer = new RunWriter(path);
   let bytes = 0;
@@ -95,9 +104,9 @@ export async function copyRecord(
     const regions = regionsOf(spec);
     const isWhole =
       spec.kind === "reduce"
-        ? await visitGroup(job, regions, ordinal, take, signal)
-        : visitRecord(regions, ordinal, take);
-    if (count === 0) return undefined;
+        ? await visitGroup(job!, regions, ordinal, take, signal)
+        : visitRecord(regions, ordinal, take, job === undefined);
+    if (count === 0 || (spec.kind === "map" && !isWhole)) return undefined;
     const region = writer.endRegion();
     writer.finish();
     return {
@@ -112,11 +121,13 @@ export async function copyRecord(
 
 /**
  * Reads the sorted runs of a split up to the record with this ordinal, and calls `visit` for it.
+ * If keys `holdShapes`, the records before it that have a key are needed to decode it, and are visited too.
  */
 function visitRecord(
   regions: readonly RunRegion[],
   ordinal: number,
   visit: (record: RecordSource) => boolean,
+  holdShapes: boolean,
 ): boolean {
   let before = 0;
   for (const region of regions) {
@@ -126,7 +137,10 @@ function visitRecord(
     }
     const reader = new RunReader(region.path, region);
     try {
-      while (reader.next()) if (before++ === ordinal) return visit(reader);
+      while (reader.next()) {
+        if (before++ === ordinal) return visit(reader);
+        if (holdShapes && reader.keyEnd > reader.keyStart && !visit(reader)) return false;
+      }
     } finally {
       reader.close();
     }

@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { validateParams } from "../../api/params.ts";
 import type { Failure } from "../../api/results/failure.ts";
 import { assert } from "../../base/assert.ts";
+import { SheafError } from "../../base/error.ts";
 import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
 import { type LoadedJob, loadBundle } from "../../engine/bundle/load-bundle.ts";
 import { unlessCancelled } from "../../engine/plan/cancellation.ts";
@@ -29,7 +30,8 @@ import type {
   ReplayableTask,
 } from "../../history/replay/replayable-run.ts";
 import { refuseChangedInput } from "./changed-input.ts";
-import { copyRecord, placeRegions } from "./kept-regions.ts";
+import { copyRecord, placeRegions, regionsOf } from "./kept-regions.ts";
+import { placeSides } from "./kept-sides.ts";
 import { replayMapTask, replayRecord } from "./replay-map.ts";
 import { replayReduceTask } from "./replay-reduce.ts";
 import { ReplayWatcher } from "./replay-watcher.ts";
@@ -57,7 +59,7 @@ export interface ReplayDisplay {
 export interface ReplayResult {
   /** Undefined if the task succeeded this time. */
   readonly failure: Failure | undefined;
-  /** How often `emit` was called. */
+  /** How often `emit` was called, or a call of a dataset gave a record. */
   readonly emitted: number;
 }
 
@@ -79,7 +81,8 @@ export async function replayTask(replay: Replay, display: ReplayDisplay): Promis
       removeWorkDirectory(folder);
       return display.exit(exitFailure(code, bundle));
     };
-    const { definitionIndex } = replay.run;
+    // A dataset is compared call by call instead, which gives a better message.
+    const definitionIndex = task.spec.work === undefined ? replay.run.definitionIndex : undefined;
     const loaded = await unlessCancelled(loadBundle(bundle, { definitionIndex }), uncaught.signal);
     uncaught.running();
     const running = runAgain(replay, loaded, folder.path, display);
@@ -94,22 +97,22 @@ export async function replayTask(replay: Replay, display: ReplayDisplay): Promis
 }
 
 async function runAgain(
-  { run, task, record, bundle }: Replay,
+  replay: Replay,
   loaded: LoadedJob,
   directory: string,
   { print, warn }: ReplayDisplay,
 ): Promise<ReplayResult> {
-  const step = loaded.steps[task.label.step];
-  assert(step !== undefined, "the step of a task exists in its job");
-  const job = step.job.definition;
-  const params = await validateParams(job.params, job.params === undefined ? {} : run.params);
-  const environment = { job, params, progress: new ProgressCells() };
-  const { offsetUnit = job.input(params).offsetUnit } = task;
-  const watcher = new ReplayWatcher({ ...task, offsetUnit }, record, print);
+  const { task, bundle } = replay;
+  const { watcher, call } = await (task.spec.work === undefined ? jobCall : datasetCall)(
+    replay,
+    loaded,
+    directory,
+    print,
+  );
   const leftRunning = new LeftRunning();
   let failure: Failure | undefined;
   try {
-    await callJob(task, record, { ...environment, directory }, watcher);
+    await call();
     const kinds = await leftRunning.settle();
     if (kinds.length > 0) warn(leftRunningWarning(task.spec.kind, kinds));
   } catch (thrown) {
@@ -119,6 +122,46 @@ async function runAgain(
   watcher.end();
   return { failure, emitted: watcher.emitted };
 }
+
+type Prepare = (
+  replay: Replay,
+  loaded: LoadedJob,
+  directory: string,
+  print: ReplayDisplay["print"],
+) => Promise<{ readonly watcher: ReplayWatcher; readonly call: () => Promise<void> }>;
+
+const jobCall: Prepare = async ({ run, task, record }, loaded, directory, print) => {
+  const step = loaded.steps[task.label.step];
+  if (step === undefined) {
+    const why =
+      record?.excerpt === undefined
+        ? "the job no longer has its step. Run the job again"
+        : "a cluster does not keep the steps of a dataset. Run it on this machine, with the " +
+          "file of the record as its input, to replay the failure";
+    throw new SheafError("NOT_FOUND", `Cannot replay the task: ${why}.`);
+  }
+  const job = step.job.definition;
+  const params = await validateParams(job.params, job.params === undefined ? {} : run.params);
+  const environment = { job, params, progress: new ProgressCells(), directory };
+  const { offsetUnit = job.input(params).offsetUnit } = task;
+  const watcher = new ReplayWatcher({ ...task, offsetUnit }, record, print);
+  return { watcher, call: () => callJob(task, record, environment, watcher) };
+};
+
+const datasetCall: Prepare = async ({ run, task, record }, loaded, directory, print) => {
+  const { datasetReplay } = await import("./replay-dataset.ts");
+  const { content, sides, isOneRecord } = task;
+  const kept = content === undefined ? task.spec : placeRegions({ ...task, content }, directory);
+  const spec = { ...kept, work: placeSides(kept.work!, sides!, directory) };
+  // A record that was copied alone is the last of its copy.
+  const ordinal = isOneRecord ? regionsOf(spec)[0]!.records - 1 : record?.ordinal;
+  const watcher = new ReplayWatcher(task, record, print);
+  const call = await datasetReplay(
+    { loaded, params: run.params, spec, ordinal, directory },
+    watcher,
+  );
+  return { watcher, call };
+};
 
 /** Runs one record, or the whole task, with files in `directory`. */
 async function callJob(

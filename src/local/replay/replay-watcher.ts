@@ -61,9 +61,18 @@ export class ReplayWatcher {
   }
 
   emits(...values: readonly unknown[]): void {
+    this.#note(() => `emit(${values.map(shown).join(", ")})`);
+  }
+
+  /** A call of a dataset, such as `revenue.ts:14 map`, has given a record. */
+  gives(call: string, record: unknown): void {
+    this.#note(() => `${call} gives ${shown(record)}`);
+  }
+
+  #note(lineOf: () => string): void {
     this.emitted++;
     if (++this.#count > EMITS_SHOWN_MAX) return;
-    const line = `emit(${values.map(shown).join(", ")})`;
+    const line = lineOf();
     if (this.isAlone) this.#print(line);
     else this.#lines.push(line);
   }
@@ -79,7 +88,9 @@ export class ReplayWatcher {
 
   end(): void {
     const more = this.#count - EMITS_SHOWN_MAX;
-    if (this.#isShown && more > 0) this.#print(`... and ${counted(more, "more call")} of emit`);
+    const isJob = this.#task.spec.work === undefined;
+    const words = isJob ? `${counted(more, "more call")} of emit` : counted(more, "more record");
+    if (this.#isShown && more > 0) this.#print(`... and ${words}`);
   }
 }
 

@@ -24,7 +24,7 @@ export interface ReducedChannel {
 
 const LARGEST_KEYS = 10;
 /** The value of a record that stands for a group. */
-const GROUP = Symbol("group");
+export const GROUP = Symbol("group");
 
 export class ResultsReader implements RecordReader<Push, unknown> {
   key: Push = () => undefined;

@@ -91,7 +91,7 @@ describe("the inputs of a dataset", () => {
       'orders\n.semiJoin(names, "customer", "id")\n.groupBy("customer").count()',
     );
     const text = sheaf(folder, "explain", "job.ts", "in", "--slots", "1");
-    expect(text).toContain("reads  names: csv(), 1 file, 14 B; columns id\n");
+    expect(text).toContain("reads  names: csv(), 1 file, 14 bytes; columns id\n");
     expect(text).toMatch(
       /Step 2: map, shuffle, reduce\n {2}reads {2}orders.csv: .*; columns customer\n/,
     );

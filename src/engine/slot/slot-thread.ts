@@ -106,7 +106,7 @@ async function close(): Promise<string | undefined> {
     return undefined;
   } catch (thrown) {
     const { message, stack } = failureOf(thrown, bundle);
-    return `${message}\n${stack}`.trim();
+    return `${message} ${stack.trim().split("\n", 1)[0]}`.trim();
   }
 }
 

@@ -27,6 +27,7 @@ export interface StartedRun {
 
 export interface RemoteRun extends StartedRun {
   readonly inputBytes: number;
+  readonly isDataset: boolean;
   /** The inputs and the output, as the user wrote them. */
   readonly locations: readonly string[];
 }

@@ -172,6 +172,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
               ...running,
               locations,
               inputBytes: sizeOf(files.flat()),
+              isDataset: loaded.steps.length === 0,
             })),
             stepRuns: committer.stepRuns,
             runId: id,

@@ -69,7 +69,6 @@ export class SparkEngine implements RemoteEngine {
   #run: SparkRun | undefined;
   /** The running steps, by `labelKey`. */
   readonly #steps = new Map<string, SparkStep>();
-  #isDataset = false;
   /** Cancels the other steps when one has failed. */
   readonly #failed = new AbortController();
 
@@ -86,7 +85,8 @@ export class SparkEngine implements RemoteEngine {
 
   async start(run: RemoteRun): ReturnType<RemoteEngine["start"]> {
     const { bundle, options, inputBytes, signal, warn } = run;
-    const warning = fewPartitionsWarning(options, inputBytes);
+    // A dataset chooses the partitions of each step by its input.
+    const warning = run.isDataset ? undefined : fewPartitionsWarning(options, inputBytes);
     if (warning !== undefined) warn(warning);
     const stores = await storeEnvironment(run.locations, process.env);
     const starting = this.#starting ?? this.#startSpark(inputBytes < SHORT_RUN_BYTES_MAX);
@@ -119,7 +119,6 @@ export class SparkEngine implements RemoteEngine {
   async runStep(plan: StepPlan): Promise<StepOutcome> {
     const run = this.#run!;
     const key = labelKey(plan.label);
-    this.#isDataset ||= plan.work !== undefined;
     try {
       const step = new SparkStep(run, plan);
       this.#steps.set(key, step);
@@ -139,9 +138,9 @@ export class SparkEngine implements RemoteEngine {
   async close(): Promise<void> {
     const driver = this.#driver;
     this.#driver = undefined;
-    if (this.#isDataset) {
+    if (this.#run?.isDataset === true) {
       // A task that still runs must not start again in a runner that has closed its thread.
-      if (this.#failed.signal.aborted) this.#run?.link.end();
+      if (this.#failed.signal.aborted) this.#run.link.end();
       await this.#status.endJob();
     }
     this.#status.close();

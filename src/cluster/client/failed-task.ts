@@ -46,6 +46,13 @@ export async function fetchFailedTask(
   );
   const record = failure?.failure.record;
   if (failed === undefined) throw notKept(job, whyNot(report));
+  if (failed.isDataset) {
+    throw notKept(
+      job,
+      "the masters do not keep the steps of a dataset. Run it on this machine, with the input " +
+        "file that the error names, and replay that run",
+    );
+  }
   if (failure === undefined) throw notKept(job, "this task has not failed");
   const isInput = failure.phase === "map" && failure.step === 0 && (record?.file ?? "") !== "";
   if (record === undefined || !isInput) {

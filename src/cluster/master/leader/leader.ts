@@ -19,6 +19,7 @@ import type { WorkerMessage } from "../../rpc/wire/from-worker.ts";
 import type { Submission } from "../../rpc/wire/job.ts";
 import type { ClusterEffect, FinishedRun } from "../state/cluster-effect.ts";
 import { type ClusterState, incarnationOf, stepJobId } from "../state/cluster-state.ts";
+import { isDataset } from "../state/job-events.ts";
 import { Assigner } from "./attempts/assigner.ts";
 import { AttemptEnds } from "./attempts/attempt-ends.ts";
 import { AttemptLogs } from "./attempts/attempt-logs.ts";
@@ -330,11 +331,11 @@ export class Leader {
     this.#regions.announceOne(job, winner.task);
   }
 
-  #finished({ job: { id, events } }: FinishedRun): void {
+  #finished({ job }: FinishedRun): void {
+    const { id } = job;
     if (!this.#active.has(id)) return;
     this.#drivers.jobEnded(id);
-    const isDataset = events.some(({ event }) => "description" in event);
-    this.#roster.forgetAllOf(id, isDataset);
+    this.#roster.forgetAllOf(id, isDataset(job));
     this.#context.planSoon();
   }
 

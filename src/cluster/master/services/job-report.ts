@@ -12,7 +12,7 @@ import type { JobReport, JobSummary } from "../../rpc/wire/job.ts";
 import { progressTogether } from "../leader/jobs/running-step.ts";
 import type { Leader } from "../leader/leader.ts";
 import type { ClusterJob } from "../state/cluster-state.ts";
-import { lastSequence } from "../state/job-events.ts";
+import { isDataset, lastSequence } from "../state/job-events.ts";
 
 const FAILURES_SHOWN_MAX = 100;
 /**
@@ -77,11 +77,18 @@ export function reportOf(leader: Leader, job: ClusterJob): JobReport {
 }
 
 /** The data that a client needs to replay a failed task; undefined if the state has dropped it. */
-function failedJob({ standing, spec }: ClusterJob): JobReport["failed"] {
+function failedJob(job: ClusterJob): JobReport["failed"] {
+  const { standing, spec } = job;
   const { bundle, inputs, params } = spec;
   // Params are never empty bytes, unless they were removed when the job ended.
   if (standing !== "failed" || params.length === 0) return undefined;
-  return { bundle, inputs, params, settings: fromStored(spec) };
+  return {
+    bundle,
+    inputs,
+    params,
+    settings: fromStored(spec),
+    ...(isDataset(job) && { isDataset: true }),
+  };
 }
 
 /** The latest failures that fit into one answer, the latest first. */

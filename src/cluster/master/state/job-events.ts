@@ -20,6 +20,13 @@ export function lastSequence({ events }: Pick<ClusterJob, "events">): number {
   return events.at(-1)?.sequence ?? 0;
 }
 
+/** Whether the job is a dataset that has begun a step. */
+export function isDataset({ events }: Pick<ClusterJob, "events">): boolean {
+  return events.some(
+    ({ event }) => event.type === "step-started" && event.description !== undefined,
+  );
+}
+
 /** The index of the first event with this sequence number or a later one. */
 export function indexFrom({ events }: Pick<ClusterJob, "events">, sequence: number): number {
   return events.findLastIndex((event) => event.sequence < sequence) + 1;

@@ -96,6 +96,7 @@ export interface JobReport {
 /** The fields of a failed job that the masters keep for `sheaf replay`. */
 export type FailedJob = Pick<JobSpec, "bundle" | "inputs" | "params"> & {
   readonly settings: Settings;
+  readonly isDataset?: true;
 };
 
 export interface RunningAttempt {
@@ -228,6 +229,7 @@ export function reportToWire(report: JobReport): wire.GetJobResponse {
       inputs: [...report.failed.inputs],
       paramsMsgpack: report.failed.params,
       settings: settingsToWire(report.failed.settings),
+      isDataset: report.failed.isDataset === true,
     },
   };
 }
@@ -249,6 +251,7 @@ export function reportFromWire(report: wire.GetJobResponse): JobReport {
       inputs: inputsFromWire("failed.inputs", report.failed.inputs),
       params: paramsFromWire("failed.params_msgpack", report.failed.paramsMsgpack),
       settings: settingsFromWire("failed", report.failed.settings),
+      ...(report.failed.isDataset && { isDataset: true }),
     },
   };
 }

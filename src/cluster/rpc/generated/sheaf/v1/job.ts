@@ -308,6 +308,8 @@ export interface FailedJob {
   paramsMsgpack: Uint8Array;
   /** The settings, as in JobSpec. */
   settings: Map<string, string>;
+  /** Whether it is a dataset. Its tasks cannot run again, because the plans of its steps are gone. */
+  isDataset: boolean;
 }
 
 export interface FailedJob_SettingsEntry {
@@ -1695,7 +1697,13 @@ export const GetJobResponse: MessageFns<GetJobResponse> = {
 };
 
 function createBaseFailedJob(): FailedJob {
-  return { bundleSha256: new Uint8Array(0), inputs: [], paramsMsgpack: new Uint8Array(0), settings: new Map() };
+  return {
+    bundleSha256: new Uint8Array(0),
+    inputs: [],
+    paramsMsgpack: new Uint8Array(0),
+    settings: new Map(),
+    isDataset: false,
+  };
 }
 
 export const FailedJob: MessageFns<FailedJob> = {
@@ -1712,6 +1720,9 @@ export const FailedJob: MessageFns<FailedJob> = {
     message.settings.forEach((value, key) => {
       FailedJob_SettingsEntry.encode({ key: key as any, value }, writer.uint32(34).fork()).join();
     });
+    if (message.isDataset !== false) {
+      writer.uint32(40).bool(message.isDataset);
+    }
     return writer;
   },
 
@@ -1761,6 +1772,14 @@ export const FailedJob: MessageFns<FailedJob> = {
             if (entry4.value !== undefined) {
               message.settings.set(entry4.key, entry4.value);
             }
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.isDataset = reader.bool();
             continue;
           }
         }

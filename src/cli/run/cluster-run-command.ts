@@ -63,7 +63,6 @@ export async function clusterRunCommand(
         async start({ signal, onEvent, note, aroundLoad, beforeOutput }) {
           const pages = await openPages(flags, dependencies, { note, signal });
           let lastFailure: AttemptEnded | undefined;
-          const isDataset = false;
           let isDataset = false;
           try {
             return await runOnCluster(cluster, path, {

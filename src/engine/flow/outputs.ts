@@ -33,7 +33,8 @@ export async function outputSink(
   }
   const shapes: unknown[] = [];
   for (const need of operator.needs) await readSide(task, need, (summary) => shapes.push(summary));
-  const writer = await openRecordWriter({ destination, shapes, openPart: open });
+  const tasks = task.spec.kind === "reduce" ? task.work.partitions : undefined;
+  const writer = await openRecordWriter({ destination, shapes, tasks, openPart: open });
   return {
     check: atLineOf(operator, (record) => writer.check(record)),
     push: atLineOf(operator, (record) => writer.write(record)),

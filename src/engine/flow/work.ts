@@ -28,6 +28,8 @@ export interface Work {
   readonly reduced: readonly WorkLink[];
   /** By `TaskFile.output`: an operator that writes parts or is stored, and where its files go. */
   readonly outputs: readonly { readonly id: number; readonly location: string }[];
+  /** R, if the step has reduce tasks. */
+  readonly partitions?: number;
   /** Set by an audit: the records of parts are written as runs, which it can read. */
   readonly writesRuns?: boolean;
   /** The stored operators that each slot has whole. */

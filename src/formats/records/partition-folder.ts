@@ -4,6 +4,9 @@
  * What always holds: each name has a "=" and no separator of paths, so it stays inside the output.
  */
 
+import { jobInvalid } from "../../base/error.ts";
+import { show } from "../../base/wording/show.ts";
+import { nearest } from "../../base/wording/suggest.ts";
 import type { Row } from "../rows/make-row.ts";
 import { HIVE_NULL } from "../rows/partition-values.ts";
 import { isNested, kindOf, unwritable } from "./record-values.ts";
@@ -33,7 +36,7 @@ export class PartitionFolders {
     let index = 0;
     while (index < fields.length && isSame(row[fields[index]!], this.#values?.[index])) index++;
     if (index === fields.length && this.#values !== undefined) return this.#folder;
-    const values = fields.map((field) => (Object.hasOwn(row, field) ? row[field] : undefined));
+    const values = fields.map((field) => fieldOf(row, field));
     const folder = values.map((value, at) => folderName(fields[at]!, value)).join("/");
     if (Buffer.byteLength(folder) > PATH_BYTES_MAX) {
       throw tooLong(
@@ -46,6 +49,17 @@ export class PartitionFolders {
     this.#folder = folder;
     return folder;
   }
+}
+
+/** A record may lack a field, but a field that is misspelt must not pass for a missing one. */
+function fieldOf(row: Row, field: string): unknown {
+  if (Object.hasOwn(row, field)) return row[field];
+  const meant = nearest(field, Object.keys(row));
+  if (meant === undefined) return undefined;
+  throw jobInvalid(
+    `write() cannot take ${show(field)} in partitionBy: a record has no such field. Did you mean ` +
+      `${show(meant)}? If not, give each record the field, if only as undefined.`,
+  );
 }
 
 function isSame(a: unknown, b: unknown): boolean {

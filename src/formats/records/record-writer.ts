@@ -24,6 +24,8 @@ export interface RecordWriterOptions {
   readonly destination: Destination;
   /** If the destination needs shapes: the `summary()` of each task's `Shapes`, in order. */
   readonly shapes: readonly unknown[];
+  /** Among how many tasks a hash has divided the folders of `partitionBy`; 1 by default. */
+  readonly tasks?: number | undefined;
   /** Names a new file. */
   readonly openPart: () => OpenPart;
 }
@@ -123,8 +125,10 @@ class PartsWriter implements RecordWriter {
 
   #open(folder: string, { frame, open }: RecordEncoder<unknown>): CurrentPart {
     this.#complete();
-    if (++this.#files > OUTPUT_FILES_MAX) throw tooManyFiles();
-    const { destination, openPart } = this.#options;
+    const { destination, openPart, tasks = 1 } = this.#options;
+    // A task with far more than its share stops the run, before all tasks have filled the disk.
+    const share = (1.25 * OUTPUT_FILES_MAX) / tasks + 100;
+    if (++this.#files > Math.min(OUTPUT_FILES_MAX, share)) throw tooManyFiles();
     const compression = destination.style?.gzip === true ? "gzip" : "none";
     const size = hasSizedHead(destination)
       ? frameBytes(frame?.head, compression).length

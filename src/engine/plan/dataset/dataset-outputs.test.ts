@@ -226,6 +226,22 @@ describe("the parts of a dataset", () => {
     expect(await write(folder, "out", [[], []], how)).toEqual(["part-00000.parquet"]);
   });
 
+  test("are refused as soon as a task has more than its share of 100,000 files", async () => {
+    using folder = new InputFolder();
+    const [destination] = plan("out", { format: "ndjson", partitionBy: ["key"] }).destinations;
+    const openPart = () => ({ path: folder.at("part"), complete() {} });
+    const writer = await openRecordWriter({
+      destination: destination!,
+      shapes: [],
+      tasks: 10_000,
+      openPart,
+    });
+    expect(() => writer.write({ keys: 1 })).toThrow("Did you mean 'keys'?");
+    expect(() => {
+      for (let key = 0; key < 200; key++) writer.write({ key });
+    }).toThrow("more than 100,000 files");
+  });
+
   test("keep their manifest inside if the folder beside holds something else", async () => {
     using folder = new InputFolder();
     mkdirSync(folder.at(".out.sheaf/notes"), { recursive: true });

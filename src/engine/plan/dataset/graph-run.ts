@@ -132,7 +132,7 @@ export class GraphRun {
     return {
       label: step.label,
       code: flowCode(graph, work, (site) => userLineOf(site, bundle).place),
-      work: JSON.stringify(work),
+      work: JSON.stringify({ ...work, partitions: tasks.partitions }),
       ...tasks,
       runs: undefined,
       places: () => placesOf(bundle, { ...(locate && { locate }) }, tasks.splits),

@@ -82,7 +82,7 @@ export function parquetEncoder(columns: readonly Column[]): RecordEncoder<unknow
   const schema = [{ name: "root", num_children: columns.length }, ...columns.flatMap(elementsOf)];
   const size = { bytes: 0 };
   const names = columns.map(({ name }) => name);
-  const stores = columns.map(({ name, type }) => storeOf(type, name, size));
+  const stores = columns.map(({ name, type }) => storeOf(type, name, size, false));
   const valuesOf = rowValues(names);
   return {
     encode(record) {
@@ -137,7 +137,7 @@ function elementsOf({ name, type }: Column): SchemaElement[] {
 type Store = (value: unknown) => unknown;
 
 /** Returns the function that copies a value into the form that the library takes, and counts it. */
-function storeOf(type: ColumnType, field: string, size: { bytes: number }): Store {
+function storeOf(type: ColumnType, field: string, size: { bytes: number }, isInner = true): Store {
   const [words, store] = convertOf(type, field, size);
   return (value) => {
     size.bytes += VALUE_BYTES;
@@ -145,7 +145,9 @@ function storeOf(type: ColumnType, field: string, size: { bytes: number }): Stor
     const stored = store(value, field);
     if (typeof stored === "string" || stored instanceof Uint8Array) size.bytes += stored.length;
     if (stored !== undefined) return stored;
-    const way = statement(field, typeof value === "object" ? "json" : "string");
+    const isFraction = typeof value === "number" && type.kind.startsWith("int");
+    const other = isFraction ? "float" : typeof value === "object" ? "json" : "string";
+    const way = statement(field, isInner ? "json" : other);
     const advice = `Convert it with map(), or state another type: ${way}.`;
     throw unwritable(value, field, `its column in Parquet holds ${words}. ${advice}`);
   };

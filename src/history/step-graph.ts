@@ -1,6 +1,6 @@
 /**
  * What the history, the terminal and the pages all say about the steps of a run: their names, and
- * how much the run has read from its inputs and written to each output. Browsers run this code, too.
+ * what the run has read from its inputs and written to each output. Browsers run this code, too.
  */
 
 import type { Counters } from "../api/results/counters.ts";

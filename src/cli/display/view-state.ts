@@ -149,7 +149,7 @@ function takeProgress(view: ViewState, event: Progress, nowMs: number): void {
   step.lastEventMs = nowMs;
 }
 
-/** The steps that the displays show, in their order. If there are many, those that work are chosen. */
+/** The steps that the displays show, in their order. Of many, those that work are chosen. */
 export function shownSteps({ current }: ViewState): StepView[] {
   const rank = ({ hasEnded, map }: StepView): number =>
     hasEnded ? 2 : map.startedMs === undefined ? 1 : 0;

@@ -58,7 +58,7 @@ export async function fetchFailedTask(
   if (record === undefined || !isInput) {
     throw notKept(
       job,
-      "only records of its input can run again here, and it failed at something else. Run the job " +
+      "only records of its input can run again here, and only if it is no dataset. Run the job " +
         "on this machine, with a part of the input, to replay any failure",
     );
   }

@@ -1,10 +1,10 @@
 /**
- * Audits a task of a dataset: it runs again with files in a folder of its own, and its regions, runs
- * and parts are compared with those of the first time. Each branch then gets its own copy of a
+ * Audits a task of a dataset: it runs again with files in a folder of its own, and its regions,
+ * runs and parts are compared with those of the first time. Each branch then gets its own copy of a
  * record, so a function that changes a record which another branch reads shows as a difference.
  *
- * Parts cannot be read back, and a sink leaves no file. To compare their records, the task runs once
- * without those copies and once with them, and writes runs instead.
+ * Parts cannot be read back, and a sink leaves no file. To compare their records, the task runs
+ * once without those copies and once with them, and writes runs instead.
  */
 
 import { mkdtempSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Draws the node of one row of the graph, and the pieces of the edges that pass through the row. */
+/** Draws the node of one row of the graph, and the pieces of the edges within that row. */
 
 import type { JSX } from "preact";
 import type { Piece, Rails } from "./rails.ts";
@@ -53,7 +53,7 @@ function pathOf({ shape, isBack }: Piece, lane: number, node: number): string {
   const y = NODE_Y;
   if (shape === "through") return `M${lane} 0V${BELOW}`;
   if (shape === "loop")
-    return `M${node} ${y}C${node} ${y + 22} ${lane + 14} ${y + 22} ${lane + 4} ${y + 4}Q${lane + 2} ${y} ${node} ${y}`;
+    return `M${node} ${y}c0 20 ${lane - node + 6} 20 ${lane - node + 6} 6q0 -6 -8 -6H${node}`;
   // Edges come in from above, so they never hide one that leads back and comes from the side.
   if (!isBack)
     return shape === "in"

@@ -263,4 +263,14 @@ describe("findingsOf a dataset", () => {
     expect(joined(2_004_000, 4_000_000)).toEqual([words!.replace("join at", "joins at")]);
     expect(joined(4000, 12_000)).toEqual([]);
   });
+
+  it("names a placeholder among the good keys of a large join", () => {
+    const joined = (records: number, JOIN_OUTPUT_RECORDS: number) => {
+      const counters = { MAP_INPUT_RECORDS: 3e6, JOIN_INPUT_RECORDS: 3e6, JOIN_OUTPUT_RECORDS };
+      const step = stepRecord([], { ...described(2), keys: [{ records, partition: 0 }], counters });
+      return findingsOf(runRecord([step])).map(({ rule }) => rule);
+    };
+    expect(joined(7500, 15e6)).toEqual(["multiplying-join"]);
+    expect([...joined(20, 15e6), ...joined(2e6, 2.9e6)]).toEqual([]);
+  });
 });

@@ -45,7 +45,7 @@ export class RunRecorder implements AttemptRecorder {
   #files = 0;
   /** The number of records that the ended steps have skipped. */
   #skipped = 0;
-  /** The user counters of the last run of each step; at the end, those of the result. */
+  /** By step: the counters of its last iteration, or of all its rounds. */
   readonly #userCounters = new Map<number, Counters["user"]>();
   readonly #input = new InputTally();
   #output: Amount = { records: 0, bytes: 0 };
@@ -184,7 +184,9 @@ export class RunRecorder implements AttemptRecorder {
     this.#running.delete(labelKey(label));
     this.#steps[this.#steps.lastIndexOf(step)] = record;
     if (this.#steps.length > STEPS_MAX) this.#forgetStep();
-    if (counters !== undefined) this.#userCounters.set(label.step, counters.user);
+    if (counters === undefined) return;
+    const earlier = (record.description && this.#userCounters.get(label.step)) ?? {};
+    this.#userCounters.set(label.step, shownCounters([earlier, counters.user]));
   }
 
   /** The first run of each step shows how the steps are connected, so it is forgotten last. */

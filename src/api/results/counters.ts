@@ -61,7 +61,8 @@ export const TASK_COUNTERS = [
  * - `REDUCE_INPUT_GROUPS`, `REDUCE_INPUT_RECORDS`: calls of `reduce`, and the values that they
  *   received
  * - `REDUCE_SKIPPED_GROUPS`: bad groups that were skipped
- * - `REDUCE_OUTPUT_RECORDS`, `REDUCE_OUTPUT_BYTES`: the records and bytes of the output's parts
+ * - `REDUCE_OUTPUT_RECORDS`, `REDUCE_OUTPUT_BYTES`: the records and bytes of the output's parts;
+ *   of a dataset's step, all that it writes in either phase, also for later steps
  * - `CSV_TITLE_LINES`, `CSV_COMMENT_LINES`, `CSV_TOTAL_LINES`, `CSV_OTHER_LINES`: the lines that
  *   `csv()` passed over: those above a table, comments, rows of totals, and the others, such as
  *   repeated headers, units and footers

@@ -65,15 +65,9 @@ test("the plain display prints a line every two seconds, however many rounds the
     [
       "rank.ts: 3 files, 98 KB, 2 slots, 6 steps
     ",
-      "step 3 of 6, round 31 of 100, rank.ts:6 leftJoin: map done: 4 tasks in 26 ms, 2,000,000 records, 100 MB
-    ",
       "step 3 of 6, round 31 of 100, rank.ts:6 leftJoin: reduce done: 2 tasks in 26 ms, 120,000 records, 10 MB
     ",
-      "step 4 of 6, round 61 of 100, rank.ts:7 aggregate: map done: 4 tasks in 21 ms, 2,000,000 records, 100 MB
-    ",
       "step 4 of 6, round 61 of 100, rank.ts:7 aggregate: reduce done: 2 tasks in 21 ms, 120,000 records, 10 MB
-    ",
-      "step 5 of 6, round 91 of 100, rank.ts:8 groupBy: map done: 4 tasks in 25 ms, 2,000,000 records, 100 MB
     ",
       "step 5 of 6, round 91 of 100, rank.ts:8 groupBy: reduce done: 2 tasks in 25 ms, 120,000 records, 10 MB
     ",

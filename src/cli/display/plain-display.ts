@@ -76,7 +76,8 @@ export class PlainDisplay implements Display {
     const ended = PHASES.filter((name) => !before[name] && step[name].endedMs !== undefined);
     for (const name of ended) {
       const isLong = thenMs - step[name].startedMs! >= LINE_INTERVAL_MS;
-      if (due || isOnly || isLong) this.#line(endLine(name, step[name], thenMs), nowMs, step);
+      const isDue = due && (step.description === undefined || name === ended.at(-1));
+      if (isDue || isOnly || isLong) this.#line(endLine(name, step[name], thenMs), nowMs, step);
     }
     if (!due || ended.length > 0) return;
     for (const each of shownSteps(view)) {

@@ -195,6 +195,8 @@ export function describeSlowRecord(view: ViewState, step: StepView): string | un
 /** The input and the slots: `12 files, 500 MB, 2 slots`. */
 export function describeInput(view: ViewState): string {
   const { files, pieces, inputBytes, slots } = view;
+  // A dataset may have its records in its program.
+  if (files === 0 && pieces === undefined) return counted(slots, "slot");
   const input =
     pieces === undefined
       ? [counted(files, "file"), sizeInWords(inputBytes)]

@@ -13,6 +13,7 @@ import { timesInWords } from "./step-facts.ts";
 /** A join of one to many gives at most as many records as both its sides have. */
 const RATIO_MIN = 20;
 const RECORDS_MIN = 100_000;
+const SURPLUS_MIN = 1_000_000;
 const KEYS_SHOWN_MAX = 3;
 
 export function findMultiplyingJoin(step: StepRecord): Finding | undefined {
@@ -28,7 +29,8 @@ export function findMultiplyingJoin(step: StepRecord): Finding | undefined {
   const sides = description.inputs.map((it) => (it.kind === "side" ? it.records : 0));
   const got = sides.reduce((sum, records) => sum + records, input - passed);
   const gave = output - passed;
-  if (gave < RECORDS_MIN || gave < RATIO_MIN * got) return undefined;
+  const isManifold = gave >= RECORDS_MIN && gave >= RATIO_MIN * got;
+  if (!isManifold && !isOfFewKeys(step, got, gave)) return undefined;
   const places = [...new Set(joins.map(({ place }) => place).filter((place) => place !== ""))];
   return {
     rule: "multiplying-join",
@@ -54,11 +56,23 @@ export function findMultiplyingJoin(step: StepRecord): Finding | undefined {
   };
 }
 
+/** A placeholder among many good keys: the largest keys may have made most of the surplus. */
+function isOfFewKeys({ keys }: StepRecord, got: number, gave: number): boolean {
+  const surplus = gave - got;
+  // A key gives the most pairs if each side has half of its records.
+  const pairsMax = keys.reduce((sum, { records }) => sum + (records / 2) ** 2, 0);
+  return surplus >= Math.max(SURPLUS_MIN, got) && pairsMax >= surplus / 2;
+}
+
 function hotKeys({ keys }: StepRecord): RichText {
-  const named = keys.filter(({ key }) => key !== undefined).slice(0, KEYS_SHOWN_MAX);
+  // A key with a tenth of the records gives a hundredth of the pairs.
+  const least = (keys[0]?.records ?? 0) / 10;
+  const named = keys
+    .filter(({ key, records }) => key !== undefined && records >= least)
+    .slice(0, KEYS_SHOWN_MAX);
   return named.flatMap(({ key, records }, index) => [
     index === 0 ? ": " : ", ",
     key === "" ? "the empty key" : { code: key! },
-    index === 0 ? ` has ${counted(records, "record")}` : ` ${withCommas(records)}`,
+    ` has ${counted(records, "record")}`,
   ]);
 }

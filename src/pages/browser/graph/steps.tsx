@@ -49,7 +49,9 @@ export function Steps({
               node={row.kind === "step" ? row.runs.at(-1)!.state : row.kind}
             />
             {row.kind === "input" && <Input row={row} />}
-            {row.kind === "step" && <Step {...{ row, shown, topMs }} />}
+            {row.kind === "step" && (
+              <Step {...{ row, shown, topMs }} isLive={run.state === "running"} />
+            )}
             {row.kind === "output" && <Output row={row} />}
             <span class="away">{readsInWords(row, rows)}</span>
           </li>
@@ -117,10 +119,12 @@ function Step({
   row,
   shown,
   topMs,
+  isLive,
 }: {
   readonly row: Row<"step">;
   readonly shown: SentStep;
   readonly topMs: number;
+  readonly isLive: boolean;
 }): JSX.Element {
   const { runs } = row;
   const last = runs.at(-1)!;
@@ -128,7 +132,7 @@ function Step({
   const round = shown.description?.round?.number;
   const inRound = round && runs.findLast(({ description }) => description?.round?.number === round);
   const run = runs.includes(shown) ? shown : inRound || last;
-  const rounds = last.description?.round?.number ?? last.iteration;
+  const rounds = last.description?.round?.[isLive ? "times" : "number"] ?? last.iteration;
   const { name, description, counters: c, state } = run;
   const joins = description?.calls.flatMap(({ join }) => (join ? `${join} join` : [])) ?? [];
   const notes = [

@@ -205,15 +205,15 @@ export function storeSuite(target: StoreUnderTest): void {
     }
   });
 
-  test("joins adopted parts into one file", async () => {
-    const job = await written([], { join: joinFramed(undefined, "none") });
+  test("joins adopted parts into one file, without the frame of each", async () => {
+    const job = await written([], { join: joinFramed({ head: "[", tail: "]" }, "none") });
     const parts = await taskParts(job, work, [
-      ["", "a"],
-      ["", "b"],
+      ["", "[a]"],
+      ["", "[b]"],
     ]);
     await job.adoptParts(parts.map((part) => ({ ...part, ending: "" })));
     await job.commitJob(manifestOf(job));
-    expect([await textAt("out"), await names(`${top}/.out.sheaf`)]).toEqual(["ab", ["_SUCCESS"]]);
+    expect([await textAt("out"), await names(`${top}/.out.sheaf`)]).toEqual(["[ab]", ["_SUCCESS"]]);
   });
 }
 

@@ -49,7 +49,7 @@ export function joinOf(format: OutputFormat<unknown, unknown>): JoinParts {
   return (parts) =>
     format.join!(
       parts.map(({ path, records, bytes }) => {
-        return { records, bytes, read: (start, end) => readPart(path, start, end) };
+        return { records, bytes, read: (start, end) => readPart({ path, bytes }, start, end) };
       }),
     );
 }

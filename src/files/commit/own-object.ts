@@ -15,9 +15,15 @@ import { outputError } from "./output-error.ts";
 import type { RunRegion } from "./region.ts";
 import { runWriteError } from "./run-error.ts";
 
-function openOwn(url: string, start: number, end: number, openRemote: OpenSource): ByteSource {
+function openOwn(
+  url: string,
+  start: number,
+  end: number,
+  openRemote: OpenSource,
+  sizeBytes = end,
+): ByteSource {
   // Each attempt writes under its own name, so the object has only one version.
-  const version = { sizeBytes: end, modifiedMs: 0, etag: "" };
+  const version = { sizeBytes, modifiedMs: 0, etag: "" };
   return openRemote(
     { path: url, name: url, index: 0, compression: "none", ...version },
     start,
@@ -25,15 +31,16 @@ function openOwn(url: string, start: number, end: number, openRemote: OpenSource
   );
 }
 
-/** Reads the bytes [start, end) of a file. Throws if it ends before `end`. */
+/** Reads the bytes [start, end) of a file of `sizeBytes`. Throws if it ends before `end`. */
 export async function* readOwn(
   path: string,
   start: number,
   end: number,
   openRemote?: OpenSource,
+  sizeBytes = end,
 ): AsyncGenerator<Uint8Array> {
   const block = Buffer.allocUnsafeSlow(Math.max(1, Math.min(INPUT_BLOCK_BYTES, end - start)));
-  const remote = openRemote && openOwn(path, start, end, openRemote);
+  const remote = openRemote && openOwn(path, start, end, openRemote, sizeBytes);
   const file = remote === undefined ? await open(path) : undefined;
   try {
     for (let at = start; at < end; ) {

@@ -36,7 +36,7 @@ function joinOf(destination: Destination, columns: number): JoinParts {
     return async function* (parts) {
       const { joinParquet } = await import("../parquet/write/join-parquet.ts");
       yield* joinParquet(
-        parts.map((part) => ({ ...part, read: (start, end) => readPart(part.path, start, end) })),
+        parts.map((part) => ({ ...part, read: (start, end) => readPart(part, start, end) })),
       );
     };
   }
@@ -45,11 +45,11 @@ function joinOf(destination: Destination, columns: number): JoinParts {
   }
   return async function* (parts) {
     let digits = "";
-    for await (const block of readPart(parts[0]!.path, 0, SIZE_DIGITS))
+    for await (const block of readPart(parts[0]!, 0, SIZE_DIGITS))
       digits += Buffer.from(block).toString();
     for (const [index, { path, bytes, records }] of parts.entries()) {
       if (index > 0 && records === 0) continue;
-      yield* readPart(path, SIZE_DIGITS + (index === 0 ? 0 : Number(digits)), bytes);
+      yield* readPart({ path, bytes }, SIZE_DIGITS + (index === 0 ? 0 : Number(digits)), bytes);
     }
   };
 }

@@ -53,7 +53,7 @@ export async function* joinTable(
   for (const { path, bytes, records } of parts) {
     if (rows.length >= ROWS_MAX || records === 0) continue;
     const blocks: Buffer[] = [];
-    for await (const block of readPart(path, 0, bytes)) blocks.push(Buffer.from(block));
+    for await (const block of readPart({ path, bytes }, 0, bytes)) blocks.push(Buffer.from(block));
     const lines = Buffer.concat(blocks).toString().trimEnd().split("\n");
     rows.push(...lines.slice(0, ROWS_MAX - rows.length).map((line) => JSON.parse(line)));
   }

@@ -8,7 +8,7 @@ import { openStored } from "../../read/open-source.ts";
 import { isRemoteUrl } from "../../stores/remote-stores.ts";
 import { readOwn } from "../own-object.ts";
 import { frameBytes, storedMember } from "../part/file-frame.ts";
-import type { JoinParts } from "./output-file.ts";
+import type { JoinParts, StoredPart } from "./output-file.ts";
 
 /**
  * Concatenates the records of all parts. Each part has the same head and tail (`frame`), and the
@@ -23,7 +23,7 @@ export function joinFramed(frame: FileFrame | undefined, compression: "none" | "
     const filled = parts.filter(({ records }) => records > 0);
     for (const [index, part] of filled.entries()) {
       if (index > 0) yield between;
-      yield* readPart(part.path, head.length, part.bytes - tail.length);
+      yield* readPart(part, head.length, part.bytes - tail.length);
     }
     yield tail;
     // An empty file is not a valid gzip file.
@@ -33,6 +33,10 @@ export function joinFramed(frame: FileFrame | undefined, compression: "none" | "
 }
 
 /** Reads the bytes [start, end) of a part in any store. Throws if it ends before `end`. */
-export function readPart(path: string, start: number, end: number): AsyncGenerator<Uint8Array> {
-  return readOwn(path, start, end, isRemoteUrl(path) ? openStored : undefined);
+export function readPart(
+  { path, bytes }: Pick<StoredPart, "path" | "bytes">,
+  start: number,
+  end: number,
+): AsyncGenerator<Uint8Array> {
+  return readOwn(path, start, end, isRemoteUrl(path) ? openStored : undefined, bytes);
 }

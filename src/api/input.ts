@@ -79,7 +79,10 @@ export interface InputFile {
   readonly etag?: string;
   /** For an archive: the pattern of its files that are input, as in `export.zip/*.csv`. */
   readonly members?: string;
-  /** Set if the size says nothing about the content, as below `/proc` (`files/read/unsized-file.ts`). */
+  /**
+   * Set if the size says nothing about the content, as below `/proc`
+   * (`files/read/unsized-file.ts`).
+   */
   readonly isUnsized?: boolean;
 }
 
@@ -291,8 +294,8 @@ export interface InputFormat<K, V> {
    */
   readonly columns?: Readonly<Record<string, string>> | undefined;
   /**
-   * Returns a format that gives the same records, but may leave out all other fields than these, and
-   * then does not decode them. @internal
+   * Returns a format that gives the same records, but may leave out all other fields than these,
+   * and then does not decode them. @internal
    */
   readonly only?: (fields: readonly string[]) => InputFormat<K, V>;
   /**

@@ -194,8 +194,8 @@ function newMemory(pages: number): WebAssemblyMemory {
   return new webAssembly.Memory({ initial: pages, maximum: pages, shared: true });
 }
 
-/** Tests set SHEAF_KERNELS=off to run everything in JavaScript. */
-function isSwitchedOff(): boolean {
+/** Tests set SHEAF_KERNELS=off to run everything on the plain path, in JavaScript. */
+export function isSwitchedOff(): boolean {
   return process.env.SHEAF_KERNELS === "off";
 }
 

@@ -34,8 +34,9 @@ export interface JobRecords<K, V> extends JobResult {
 /** The result of a dataset's run without an output. */
 export interface DatasetRecords<T> extends JobResult {
   /**
-   * The records, in the order of the dataset. They can be read once, and one at a time, so they need
-   * not fit in memory. Their files are removed after they were read, or when the process exits.
+   * The records, in the order of the dataset. They can be read once, and one at a time, so they
+   * need not fit in memory. Their files are removed after they were read, or when the process
+   * exits.
    */
   records(): AsyncIterableIterator<T>;
 }

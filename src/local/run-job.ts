@@ -19,7 +19,7 @@ import { bindInputs, unnamedOf } from "../engine/plan/input/given-inputs.ts";
 import { listInputs } from "../engine/plan/input/job-input.ts";
 import { planInput, planInputs } from "../engine/plan/input/plan-input.ts";
 import type { ResolvedOptions, RunOptions } from "../engine/plan/options.ts";
-import { programOf } from "../engine/plan/program.ts";
+import { programOf } from "../engine/plan/program-of.ts";
 import { type AroundLoad, type JobSource, resolveJob } from "../engine/plan/resolve-job.ts";
 import { runSteps } from "../engine/plan/run-steps.ts";
 import { UncaughtErrors } from "../engine/plan/uncaught-errors.ts";

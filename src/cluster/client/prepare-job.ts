@@ -13,7 +13,7 @@ import { type PackedBundle, packBundle } from "../../engine/bundle/packed-bundle
 import { throwIfCancelled, unlessCancelled } from "../../engine/plan/cancellation.ts";
 import { allPathsOf, bindInputs } from "../../engine/plan/input/given-inputs.ts";
 import { type RunOptions, resolveOptions } from "../../engine/plan/options.ts";
-import { programOf } from "../../engine/plan/program.ts";
+import { programOf } from "../../engine/plan/program-of.ts";
 import { type AroundLoad, resolveJob } from "../../engine/plan/resolve-job.ts";
 import { UncaughtErrors } from "../../engine/plan/uncaught-errors.ts";
 import { STANDARD_STREAM } from "../../files/commit/one-file/standard-output.ts";

@@ -115,7 +115,9 @@ export class Calls implements Sink {
     while (this.#begun[0]?.end !== undefined) await this.#handOn(this.#begun.shift()!);
   }
 
-  /** Calls the function until it succeeds, or until another call would not help. It never rejects. */
+  /**
+   * Calls the function until it succeeds, or until another call would not help. It never rejects.
+   */
   async #run(call: Call): Promise<void> {
     this.#running++;
     try {

@@ -52,15 +52,19 @@ function sourceOf({ sources }: WholeGraph, { inputs }: Work, { input = 0 }: Spli
   return isStored ? undefined : sources.find(({ operator }) => operator.id === root);
 }
 
-/** Connects the operators of a split's input. Returns the function that takes a reader's records. */
+/**
+ * Connects the operators of a split's input. Returns the function that takes a reader's records.
+ */
 async function entryOf({ graph, work }: FlowTask, split: Split, flow: Flow) {
   const { root, isStored } = work.inputs[split.input ?? 0]!;
   const push = await flow.from(graph.operators[root]!, isStored);
   const source = sourceOf(graph, work, split);
-  if (source === undefined || source.records !== undefined)
-    return (_: unknown, value: unknown) => push(value);
+  // A format with columns makes a new row each time, and so does a decoder.
+  const isNew =
+    source === undefined || source.records !== undefined || source.format.only !== undefined;
+  if (isNew && source?.withKeys !== true) return (_: unknown, value: unknown) => push(value);
   // A reader may use one object for all its keys, and one buffer for all its values.
-  if (!source.withKeys) return (_: unknown, value: unknown) => push(keepRecord(value));
+  if (!source!.withKeys) return (_: unknown, value: unknown) => push(keepRecord(value));
   return (key: unknown, value: unknown) =>
     push([typeof key === "object" ? { ...key } : key, keepRecord(value)]);
 }

@@ -19,7 +19,9 @@ export type PlaceOf = (site: Site) => string;
 /** The graph of each dataset that this thread has loaded. All steps of a run have the same. */
 const graphs = new WeakMap<object, Promise<WholeGraph>>();
 
-/** The code of a step in a slot. `exported` is the dataset or the output that the module exports. */
+/**
+ * The code of a step in a slot. `exported` is the dataset or the output that the module exports.
+ */
 export async function codeOfWork(
   exported: object,
   params: RawParams,

@@ -47,7 +47,9 @@ export class FlowLoop {
     return this.#loop ?? { records: 0, bytes: 0 };
   }
 
-  /** Calls `entry` with each record from the one with the ordinal `start` on, and finishes the flow. */
+  /**
+   * Calls `entry` with each record from the one with the ordinal `start` on, and finishes the flow.
+   */
   async run(
     reader: Reader,
     flow: Flow,

@@ -11,7 +11,7 @@ import { errorAt } from "../../api/defined-in.ts";
 import type { RecordOrigin } from "../../api/results/failure.ts";
 import { SheafError } from "../../base/error.ts";
 import type { WholeGraph } from "../graph/add-writers.ts";
-import type { Operator } from "../graph/operators.ts";
+import type { Getter, Operator } from "../graph/operators.ts";
 import type { AttemptContext } from "../task/attempt-context.ts";
 import type { AttemptHost } from "../task/step-code.ts";
 import type { AnyTaskSpec } from "../task/task-spec.ts";
@@ -45,6 +45,8 @@ export interface Sink {
   /** Throws what `push` would throw because of the record, and changes nothing. */
   check(record: unknown): void;
   push: Push;
+  /** A `push` for records instead of rows, which calls these to get a row's values itself. */
+  fused?(getters: readonly Getter[]): Push | undefined;
   /** Called after the last record. */
   finish?(): void | Promise<void>;
   /** Closes its files after a failure. */

@@ -78,6 +78,11 @@ export class Flow {
       return this.#entryOf(shuffleSink!(operator, port));
     const readers = await this.from(operator);
     const next = task.watcher?.after(operator, readers) ?? readers;
+    // No row is made for a sink that can pick its values from the record.
+    const last = this.#endings.at(-1) as Partial<Sink> | undefined;
+    const getters = operator.kind === "map" && last?.push === next ? operator.getters : undefined;
+    const fused = getters && last!.fused?.(getters);
+    if (fused !== undefined) return fused;
     switch (operator.kind) {
       case "map":
       case "flatMap":

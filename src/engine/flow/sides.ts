@@ -93,7 +93,9 @@ function objectBytes(runs: readonly RunRegion[]): number {
   return runs.reduce((sum, run) => sum + 2 * run.lengthBytes + OBJECT_BYTES * run.records, 0);
 }
 
-/** Calls `take` with each record of a stored operator, in order. No record of the task is to blame. */
+/**
+ * Calls `take` with each record of a stored operator, in order. No record of the task is to blame.
+ */
 export async function readSide(
   task: FlowTask,
   stored: Operator,

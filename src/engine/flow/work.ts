@@ -22,7 +22,9 @@ export interface Work {
   readonly destinations: readonly Destination[];
   /** By `Split.input`. */
   readonly inputs: readonly WorkInput[];
-  /** The operators that get their records through the shuffle. Each has the *channel* of its index. */
+  /**
+   * The operators that get their records through the shuffle. Each has the *channel* of its index.
+   */
   readonly shuffles: readonly number[];
   /** The links in the reduce tasks. */
   readonly reduced: readonly WorkLink[];

@@ -61,7 +61,9 @@ export class GraphBuilder {
     }
     const all = record === "none" ? pickers : [...pickers, SAME];
     const reads = { fields, others: hasFunction ? "all" : record } as const;
-    const rows = this.map({ from, reads }, rowMakerOf(all), { site });
+    const getters = all.map((by) => (typeof by === "string" ? getterOf(by) : (by ?? NOTHING)));
+    const f = rowMakerOf(getters, this.operators.length);
+    const rows = this.add({ kind: "map", f, sides: [], getters }, [{ from, reads }], { site });
     const values = pickers.map((_, index) => getterOf(index));
     const picked = { values, record: record === "none" ? NOTHING : getterOf(pickers.length) };
     return { edge: { from: rows, reads: READS_ALL }, picked };
@@ -83,10 +85,10 @@ export function getterOf(name: string | number): Getter {
   return generated ?? ((row) => (row as Record<string, unknown> | undefined)?.[name]);
 }
 
-function rowMakerOf(pickers: readonly (Picker | undefined)[]): Getter {
-  const getters = pickers.map((by) => (typeof by === "string" ? getterOf(by) : (by ?? NOTHING)));
+/** The id gives each operator a function of its own, in which V8 sees one callee at each call. */
+function rowMakerOf(getters: readonly Getter[], id: number): Getter {
   const names = getters.map((_, index) => `get${index}`);
-  const code = `return (record) => [${names.map((name) => `${name}(record)`).join(", ")}];`;
+  const code = `return function row${id}(record) { return [${names.map((name) => `${name}(record)`)}]; };`;
   const make = compiled<(...all: UserFunction[]) => Getter>(names, code);
   return make?.(...getters) ?? ((record) => getters.map((get) => get(record)));
 }

@@ -1,7 +1,7 @@
 /**
- * Turns the calls that need a shuffle into operators. A call becomes what it needs in each task, and
- * what it needs after the shuffle: `sortBy().take(10)` keeps the best ten in each task, and sorts
- * only these.
+ * Turns the calls that need a shuffle into operators. A call becomes what it needs in each task,
+ * and what it needs after the shuffle: `sortBy().take(10)` keeps the best ten in each task, and
+ * sorts only these.
  */
 
 import type {

@@ -30,7 +30,8 @@ export interface GraphStep {
 
 /**
  * All steps that could run now. They have no operator in common. An operator runs in the tasks of
- * its *head*: a stored operator, a source or a `concat` in a map task, or a shuffle in a reduce task.
+ * its *head*: a stored operator, a source or a `concat` in a map task, or a shuffle in a reduce
+ * task.
  */
 export function nextSteps(remaining: Remaining): GraphStep[] {
   const heads = headsOf(remaining);
@@ -56,7 +57,9 @@ export function nextSteps(remaining: Remaining): GraphStep[] {
   return [...groups.values()].map((operators) => stepOf(remaining, operators, heads));
 }
 
-/** The head of each operator that can run now, but for those in the inputs of a concat or a sort. */
+/**
+ * The head of each operator that can run now, but for those in the inputs of a concat or a sort.
+ */
 function headsOf(remaining: Remaining): Map<Operator, Operator> {
   const { stored } = remaining;
   const heads = new Map<Operator, Operator>();

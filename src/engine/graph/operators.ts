@@ -59,6 +59,8 @@ type Narrow =
       readonly sides: readonly NamedSide[];
       /** For a filter that gets only the value of this field. */
       readonly field?: string | undefined;
+      /** For a map that makes the rows of the next operator: what gets each value of a row. */
+      readonly getters?: readonly Getter[];
     }
   | {
       readonly kind: "calls";

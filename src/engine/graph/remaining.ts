@@ -99,8 +99,8 @@ export class Remaining {
   }
 
   /**
-   * The inputs of an operator that owns its inputs, in the order of its records. Undefined if one of
-   * them has yet to be stored, or needs something that has.
+   * The inputs of an operator that owns its inputs, in the order of its records. Undefined if one
+   * of them has yet to be stored, or needs something that has.
    */
   feedsOf(operator: Operator): Feed[] | undefined {
     if (this.needsOf(operator).some((need) => !this.stored.has(need))) return undefined;

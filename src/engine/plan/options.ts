@@ -47,8 +47,8 @@ export interface RunOptions {
    * are those of the environment. They may also be on HDFS: `hdfs://namenode/path`, `hdfs:///path`.
    * A job with a `source()` needs none.
    *
-   * The named inputs of a dataset are an object: `{ orders: "orders.csv", customers: ["a/", "b/"] }`.
-   * It may also stand in the list, beside the inputs without a name.
+   * The named inputs of a dataset are an object: `{ orders: "orders.csv", customers: ["a/", "b/"]
+   * }`. It may also stand in the list, beside the inputs without a name.
    */
   readonly inputs?: GivenInputs;
   /**

@@ -3,21 +3,10 @@
  * each says what it reads and writes, and hands its steps to the same `StepRunner`.
  */
 
-import type { InputFormat } from "../../api/input.ts";
-import type { RawParams } from "../../api/params.ts";
 import type { JoinParts } from "../../files/commit/one-file/output-file.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
-import type { LoadedJob } from "../bundle/load-bundle.ts";
-import { pipelineProgram } from "./pipeline-program.ts";
-import type { ReadyRun, StepRunner } from "./run-steps.ts";
-
-/** An input that a program reads. A pipeline has one, without a name. */
-export interface ProgramInput {
-  readonly format: InputFormat<unknown, unknown>;
-  readonly name: string | undefined;
-  /** What is read if the run names nothing. */
-  readonly paths: readonly string[];
-}
+import type { ProgramInput } from "./input/given-inputs.ts";
+import type { Steps } from "./run-steps.ts";
 
 /** The output as the run names it. */
 export interface NamedOutput {
@@ -30,14 +19,12 @@ export interface NamedOutput {
 }
 
 /** A program whose output is decided. */
-export interface BoundProgram {
+export interface BoundProgram extends Steps {
   /** Set if the output is one file. */
   readonly join: JoinParts | undefined;
   readonly compression: "none" | "gzip";
   /** The ending of all parts, if the committer names them. */
   readonly ending?: string | undefined;
-  /** Runs all steps. Afterwards the committer has the parts. */
-  run(run: ReadyRun, runner: StepRunner): Promise<void>;
 }
 
 export interface Program {
@@ -45,11 +32,4 @@ export interface Program {
   readonly inputs: readonly ProgramInput[];
   /** @throws SheafError `USAGE` if the output does not fit the program. */
   writingTo(output: NamedOutput): Promise<BoundProgram>;
-}
-
-/** Checks the params, and calls what depends on them. Throws `USAGE`, `JOB_INVALID` and `USER_CODE`. */
-export async function programOf(loaded: LoadedJob, params: RawParams): Promise<Program> {
-  if (loaded.steps.length > 0) return await pipelineProgram(loaded, params);
-  const { datasetProgram } = await import("./dataset/dataset-program.ts");
-  return await datasetProgram(loaded, params);
 }

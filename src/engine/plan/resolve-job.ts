@@ -75,7 +75,9 @@ function isAnother(job: LoadedJob["exported"], loaded: LoadedJob): boolean {
   return given.slice(0, found.length).some((call, index) => call !== found[index]);
 }
 
-/** Frameworks such as Next.js have a class of their own for URLs, so any object with `href` is one. */
+/**
+ * Frameworks such as Next.js have a class of their own for URLs, so any object with `href` is one.
+ */
 function pathOf(source: JobSource, cwd: string): string {
   const name: unknown = typeof source === "string" ? source : (source as FileUrl | null)?.href;
   if (typeof name === "string" && name.startsWith("file:")) return fileURLToPath(name);

@@ -19,12 +19,17 @@ import { throwIfCancelled, unlessCancelled } from "./cancellation.ts";
 import type { Executor, StepOutcome, StepPlan } from "./executor.ts";
 import { inspectInput } from "./inspect-input.ts";
 import type { ResolvedOptions } from "./options.ts";
-import type { BoundProgram } from "./program.ts";
+
+/** The steps of a program. */
+export interface Steps {
+  /** Hands all steps to the runner. Afterwards the committer has the parts. */
+  run(run: ReadyRun, runner: StepRunner): Promise<void>;
+}
 
 /** Everything that a run needs to start. */
 export interface ReadyRun {
   readonly bundle: JobBundle;
-  readonly program: BoundProgram;
+  readonly program: Steps;
   /** The files of each of the program's inputs, as `listInputs` gives them. */
   readonly files: readonly (readonly InputFile[])[];
   /** The files that were left out when the inputs were listed. */

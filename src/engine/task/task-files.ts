@@ -57,7 +57,9 @@ export class TaskFiles {
     return { path, complete };
   }
 
-  /** Uploads what belongs in a remote store. Returns the files, in the order of their completion. */
+  /**
+   * Uploads what belongs in a remote store. Returns the files, in the order of their completion.
+   */
   async finish(onAlive: () => void): Promise<TaskFile[]> {
     for (const { file, path, place } of this.#complete) {
       const upload = { outputPath: path, upload: uploadTargetAt(place) };

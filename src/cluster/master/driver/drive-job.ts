@@ -28,7 +28,8 @@ import {
   type RunOptions,
   resolveOptions,
 } from "../../../engine/plan/options.ts";
-import { type BoundProgram, type Program, programOf } from "../../../engine/plan/program.ts";
+import type { BoundProgram, Program } from "../../../engine/plan/program.ts";
+import { programOf } from "../../../engine/plan/program-of.ts";
 import { runSteps } from "../../../engine/plan/run-steps.ts";
 import {
   clearWorkDirectories,

@@ -48,7 +48,9 @@ export class KeyTable {
   }
 
   clear(): void {
-    this.#slots.fill(0);
+    // A table that is used for fewer keys than before would be cleared in vain.
+    if (this.#slots.length > 16 * this.count) this.#slots = new Int32Array(2 * SLOTS_INITIAL);
+    else this.#slots.fill(0);
     this.keys.position = 0;
     this.count = 0;
   }

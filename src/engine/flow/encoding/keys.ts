@@ -2,7 +2,7 @@
  * Encodes the keys of datasets, so that equal keys have equal bytes, and the bytes sort as the keys
  * do. No key is the beginning of another, so several can follow each other. Keys are never decoded.
  *
- *     numbers and bigints, by value < NaN < texts, by UTF-8 < false < true < dates < lists < missing
+ *     numbers and bigints < NaN < texts, by UTF-8 < false < true < dates < lists < missing
  *
  * 0 and -0 are one key, and so are `null` and `undefined`. 1 and 1n are two.
  */
@@ -144,7 +144,9 @@ function writeLarge(writer: ByteWriter, near: number, difference: number, kind: 
   writer.writeByte(kind);
 }
 
-/** As few bytes as it needs, the most significant first. Those of a negative number are inverted. */
+/**
+ * As few bytes as it needs, the most significant first. Those of a negative number are inverted.
+ */
 function writeWhole(writer: ByteWriter, value: number): void {
   const isNegative = value < 0;
   const magnitude = isNegative ? -1 - value : value;

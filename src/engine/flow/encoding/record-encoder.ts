@@ -23,8 +23,8 @@ import {
 export type Shape = readonly string[];
 
 /**
- * Objects that serve as dictionaries have ever new shapes. Once the names take this many characters,
- * such objects carry their names.
+ * Objects that serve as dictionaries have ever new shapes. Once the names take this many
+ * characters, such objects carry their names.
  */
 const NAMES_CHARS_MAX = 32 * 1024;
 /** Each name counts as this many more characters, which keeps the numbers of shapes small. */

@@ -28,11 +28,12 @@ import type { ShuffleGroups } from "./shuffle-groups.ts";
 import type { ChannelWriter } from "./shuffle-writer.ts";
 import { SentKeys } from "./sort-channel.ts";
 
-const STATES = 0;
+export const STATES = 0;
 /** About the size of a measure's state for one group. */
 const STATE_BYTES = 32;
 /** The size of the table is looked at after this many records. */
 const CHECK_EVERY_RECORDS = 16;
+const SHRUNK_TABLE_BYTES = 256 * 1024;
 const SENDS_VALUES: ReadonlySet<MeasureNode["kind"]> = new Set([
   "countDistinct",
   "quantile",
@@ -40,8 +41,15 @@ const SENDS_VALUES: ReadonlySet<MeasureNode["kind"]> = new Set([
 ]);
 
 /** How many of the picked values are those of the key. */
-function keyLengthOf({ grouping }: OperatorOf<"aggregate">): number {
+export function keyLengthOf({ grouping }: OperatorOf<"aggregate">): number {
   return grouping === undefined ? 0 : (grouping.names?.length ?? 1);
+}
+
+/**
+ * Whether a full table has so many groups for its records that it is not worth its cache misses.
+ */
+export function combinesLittle(groups: number, records: number): boolean {
+  return groups > records * 0.8;
 }
 
 export class AggregateSink implements Sink {
@@ -58,6 +66,7 @@ export class AggregateSink implements Sink {
   readonly #keys = new ByteWriter();
   #keyEnds = new Int32Array(16);
   #records = 0;
+  #bytesMax: number;
 
   constructor(task: FlowTask, operator: OperatorOf<"aggregate">, writer: ChannelWriter) {
     this.#task = task;
@@ -69,6 +78,12 @@ export class AggregateSink implements Sink {
       SENDS_VALUES.has(kind) ? [index] : [],
     );
     this.#sent = new SentKeys(task);
+    this.#bytesMax = tableBytesOf(task);
+  }
+
+  /** From now on the table stays within the processor's caches, and combines only neighbours. */
+  shrink(): void {
+    this.#bytesMax = SHRUNK_TABLE_BYTES;
   }
 
   check(row: unknown): void {
@@ -90,8 +105,9 @@ export class AggregateSink implements Sink {
       const isDistinct = this.#operator.measures[index]!.kind === "countDistinct";
       if (!isDistinct || this.#sent.isNew(writer.key)) writer.send();
     }
-    if (++this.#records % CHECK_EVERY_RECORDS === 0 && this.#sizeBytes() > tableBytesOf(this.#task))
-      this.finish();
+    if (++this.#records % CHECK_EVERY_RECORDS !== 0 || this.#sizeBytes() <= this.#bytesMax) return;
+    if (combinesLittle(this.#table.count, this.#records)) this.shrink();
+    this.finish();
   };
 
   #valueOf(measure: number, row: unknown): unknown {

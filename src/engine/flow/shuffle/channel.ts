@@ -9,7 +9,9 @@ import type { ChannelWriter } from "./shuffle-writer.ts";
 export interface ChannelReducer {
   /** The results of the current group. They are read before the next group begins. */
   reduce(groups: ShuffleGroups): Iterable<unknown>;
-  /** Set if `reduce` calls a function of the user's. It may then throw, and the group is skipped. */
+  /**
+   * Set if `reduce` calls a function of the user's. It may then throw, and the group is skipped.
+   */
   readonly callsUser?: boolean;
   /** The key of the latest group, for people. */
   key?(): unknown;

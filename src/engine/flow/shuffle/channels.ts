@@ -2,8 +2,9 @@
 
 import { AssertionError } from "../../../base/assert.ts";
 import type { Operator } from "../../graph/operators.ts";
+import { aggregateSink } from "../batches/batched-aggregate.ts";
 import type { FlowTask, Sink } from "../flow-task.ts";
-import { AggregateSink, aggregateReducer } from "./aggregate-channel.ts";
+import { aggregateReducer } from "./aggregate-channel.ts";
 import type { ChannelReducer } from "./channel.ts";
 import { groupReducer, groupSink } from "./group-channel.ts";
 import { joinReducer, joinSink } from "./join-channel.ts";
@@ -19,7 +20,7 @@ export function channelSink(
   const writer = new ChannelWriter(shuffle, task.work.shuffles.indexOf(operator.id), operator);
   switch (operator.kind) {
     case "aggregate":
-      return new AggregateSink(task, operator, writer);
+      return aggregateSink(task, operator, writer);
     case "groups":
       return groupSink(operator, writer);
     case "distinct":

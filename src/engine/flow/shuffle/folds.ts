@@ -1,12 +1,11 @@
 /**
  * The measures that fold their values into a small state. A fold has the states of many groups side
- * by side, by the groups' numbers. A map task adds values and sends states; a reduce task merges the
- * states of one group at a time.
+ * by side, by the groups' numbers. A map task adds values and sends states; a reduce task merges
+ * the states of one group at a time.
  *
  * What always holds: a result does not depend on how the values were divided among states.
  */
 
-import { ADDEND_MAX, ExactSum } from "../../../api/aggregates/exact-sum.ts";
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
 import { ByteWriter, compareBytes } from "../../../base/bytes/bytes.ts";
 import { show } from "../../../base/wording/show.ts";
@@ -17,6 +16,7 @@ import { type RecordEncoder, writeNumber } from "../encoding/record-encoder.ts";
 import { refusedAt } from "../flow-task.ts";
 import { settled } from "../narrow.ts";
 import type { ShuffleGroups } from "./shuffle-groups.ts";
+import { Sums } from "./sums.ts";
 
 export interface Fold {
   /** About how much memory its states take beyond some numbers for each group. */
@@ -100,90 +100,6 @@ class Count implements Fold {
   }
 }
 
-/**
- * Exact sums. Two doubles hold nearly every sum: the rounded one, and what rounding has lost (Knuth's
- * two-sum). What they cannot hold goes to an `ExactSum`.
- */
-class Sums {
-  #pairs = new Float64Array(32);
-  readonly rests = new Map<number, ExactSum>();
-
-  start(group: number): void {
-    if (group === 0 && this.rests.size > 0) this.rests.clear();
-    this.#pairs = grown(this.#pairs, 2 * group + 2);
-    this.#pairs[2 * group] = 0;
-    this.#pairs[2 * group + 1] = 0;
-  }
-
-  add(group: number, value: number): void {
-    if (!(Math.abs(value) <= ADDEND_MAX)) return this.#addRest(group, value);
-    const pairs = this.#pairs;
-    const high = pairs[2 * group]!;
-    const sum = high + value;
-    const lost = lostIn(sum, high, value);
-    pairs[2 * group] = sum;
-    if (lost === 0) return;
-    const low = pairs[2 * group + 1]!;
-    const lowSum = low + lost;
-    const rest = lostIn(lowSum, low, lost);
-    pairs[2 * group + 1] = lowSum;
-    if (rest !== 0) this.#addRest(group, rest);
-  }
-
-  #addRest(group: number, value: number): void {
-    if (!this.rests.has(group)) this.rests.set(group, new ExactSum());
-    this.rests.get(group)!.add(value);
-  }
-
-  /** A few numbers that add up to the sum exactly. */
-  partsOf(group: number): number[] {
-    const [high, low] = [this.#pairs[2 * group]!, this.#pairs[2 * group + 1]!];
-    const parts = low === 0 ? [high] : [high, low];
-    if (this.rests.size > 0) this.rests.get(group)?.eachPart((part) => parts.push(part));
-    return parts;
-  }
-
-  write(group: number, writer: ByteWriter): void {
-    const parts = this.partsOf(group);
-    writeNumber(writer, parts.length);
-    for (const part of parts) writeNumber(writer, part);
-  }
-
-  merge({ value }: ShuffleGroups): void {
-    for (let left = readNumber(value); left > 0; left--) this.add(0, readNumber(value));
-  }
-
-  /** The sum of group 0, rounded once. */
-  get total(): number {
-    if (this.rests.size === 0) return this.#pairs[0]! + this.#pairs[1]!;
-    const sum = new ExactSum();
-    for (const part of this.partsOf(0)) sum.add(part);
-    return sum.total;
-  }
-
-  /** Adds a product without rounding it (Dekker, 1971). */
-  addProduct(group: number, a: number, b: number): void {
-    const product = a * b;
-    this.add(group, product);
-    const [aHigh, bHigh] = [upperHalf(a), upperHalf(b)];
-    const [aLow, bLow] = [a - aHigh, b - bHigh];
-    const lost = aLow * bLow - (product - aHigh * bHigh - aLow * bHigh - aHigh * bLow);
-    if (lost !== 0) this.add(group, lost);
-  }
-}
-
-/** What rounding has lost in `sum`, which is `a + b`. */
-function lostIn(sum: number, a: number, b: number): number {
-  const taken = sum - a;
-  return a - (sum - taken) + (b - taken);
-}
-
-/** The upper 26 bits of a number. */
-function upperHalf(value: number): number {
-  const scaled = value * (2 ** 27 + 1);
-  return scaled - (scaled - value);
-}
-
 /** The count of the values, their sum, and for a standard deviation the sum of their squares. */
 class Moments implements Fold {
   readonly #measure: MeasureNode;
@@ -207,27 +123,27 @@ class Moments implements Fold {
   start(group: number): void {
     this.#counts = grown(this.#counts, group + 1);
     this.#counts[group] = 0;
-    this.#sums.start(group);
-    this.#squares?.start(group);
+    this.#sums.start(2 * group);
+    this.#squares?.start(2 * group);
   }
 
   add(group: number, value: unknown): void {
     if (!isNumber(value, this.#measure)) return;
     this.#counts[group]!++;
-    this.#sums.add(group, value);
-    this.#squares?.addProduct(group, value, value);
+    this.#sums.add(2 * group, value);
+    this.#squares?.addProduct(2 * group, value, value);
   }
 
   write(group: number, writer: ByteWriter): void {
     writeNumber(writer, this.#counts[group]!);
-    this.#sums.write(group, writer);
-    this.#squares?.write(group, writer);
+    this.#sums.write(2 * group, writer);
+    this.#squares?.write(2 * group, writer);
   }
 
   merge(groups: ShuffleGroups): void {
     this.#counts[0]! += readNumber(groups.value);
-    this.#sums.merge(groups);
-    this.#squares?.merge(groups);
+    this.#sums.merge(groups.value);
+    this.#squares?.merge(groups.value);
   }
 
   result(): number | undefined {
@@ -235,7 +151,8 @@ class Moments implements Fold {
     if (this.#measure.kind === "sum") return this.#sums.total;
     if (this.#squares === undefined) return count === 0 ? undefined : this.#sums.total / count;
     if (count < 2) return undefined;
-    // The count times the squares, minus the square of the sum. It is exact, so nothing cancels out.
+    // The count times the squares, minus the square of the sum. It is exact, so nothing cancels
+    // out.
     const spread = new Sums();
     const parts = this.#sums.partsOf(0);
     for (const square of this.#squares.partsOf(0)) spread.addProduct(0, count, square);

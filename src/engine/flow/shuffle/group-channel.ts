@@ -1,4 +1,6 @@
-/** The shuffle of `groupBy` before `flatMap` and `take`: the paper's reduce, with a secondary sort. */
+/**
+ * The shuffle of `groupBy` before `flatMap` and `take`: the paper's reduce, with a secondary sort.
+ */
 
 import { errorAt } from "../../../api/defined-in.ts";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
@@ -37,7 +39,9 @@ export function checkGroupKey(key: unknown, site: object): object {
   );
 }
 
-/** The value is the object that the key's function has returned, if there is one, and the record. */
+/**
+ * The value is the object that the key's function has returned, if there is one, and the record.
+ */
 export function groupSink(operator: OperatorOf<"groups">, writer: ChannelWriter): Sink {
   const { grouping, picked } = operator;
   const maker = makerOf(operator.parents[0]!);

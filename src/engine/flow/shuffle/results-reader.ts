@@ -1,7 +1,7 @@
 /**
- * Gives the results of a reduce task's shuffles as the records of a reader. So the operators after a
- * shuffle run in the same loop as those before one, and a bad result is named and skipped like a bad
- * input record. The key of a record is the function that takes it.
+ * Gives the results of a reduce task's shuffles as the records of a reader. So the operators after
+ * a shuffle run in the same loop as those before one, and a bad result is named and skipped like a
+ * bad input record. The key of a record is the function that takes it.
  */
 
 import type { RecordReader } from "../../../api/input.ts";
@@ -39,7 +39,9 @@ export class ResultsReader implements RecordReader<Push, unknown> {
   readonly #bytesRead: () => number;
   #channel: ReducedChannel | undefined;
   #results: Iterator<unknown> | undefined;
-  /** Why the current group's function has failed. Its records are gone, so it cannot be tried again. */
+  /**
+   * Why the current group's function has failed. Its records are gone, so it cannot be tried again.
+   */
   #failure: { readonly error: unknown } | undefined;
   /** How many channels have finished; undefined while there are groups. */
   #finished: number | undefined;

@@ -1,4 +1,6 @@
-/** The reduce's end of a dataset's shuffle: reads what `shuffle-writer.ts` has sent, group by group. */
+/**
+ * The reduce's end of a dataset's shuffle: reads what `shuffle-writer.ts` has sent, group by group.
+ */
 
 import { readInt } from "../../../api/codec/int.ts";
 import { ByteReader } from "../../../base/bytes/bytes.ts";

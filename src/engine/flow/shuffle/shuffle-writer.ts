@@ -25,7 +25,9 @@ import type { MapTaskSpec } from "../../task/task-spec.ts";
 import { NO_KEY_BYTE, writeKey } from "../encoding/keys.ts";
 import { RecordEncoder, writeNumber } from "../encoding/record-encoder.ts";
 
-/** A longer key is replaced by its hash. So a document can be a key, and one byte holds its length. */
+/**
+ * A longer key is replaced by its hash. So a document can be a key, and one byte holds its length.
+ */
 const PLAIN_KEY_BYTES_MAX = 250;
 /** The key of the shapes: no channel, and a group of one byte. */
 const SHAPES_KEY = Buffer.from([0, 1]);

@@ -14,6 +14,7 @@ import type { StoredSize } from "../../graph/join-choice.ts";
 import type { GraphStep } from "../../graph/next-steps.ts";
 import type { Operator } from "../../graph/operators.ts";
 import type { SampleWindow } from "../../task/task-spec.ts";
+import { splitsByCost } from "../input/file-splits.ts";
 import { planSplits } from "../input/plan-splits.ts";
 import { fileWindows, pieceWindows } from "../input/sample-windows.ts";
 import { firstAdder } from "../input/step-input.ts";
@@ -40,8 +41,6 @@ const TASKS_MAX = 1024;
 /** The least input of such a task: less is not worth its start, unless a model gets the records. */
 const TASK_BYTES_MIN = 2 * MIB;
 const BATCHES_TASK_BYTES_MIN = 32 * KIB;
-/** Sorting is fastest if a task's records fit the processor's caches (`file-splits.ts`). */
-const SORTED_SPLIT_BYTES = 32 * MIB;
 /** The sample of a sort takes at most this many records of a split, and this many in all. */
 const WINDOW_RECORDS = 1000;
 const SAMPLE_RECORDS = 50_000;
@@ -91,7 +90,7 @@ export function tasksOf(
     );
     const own =
       "files" in root
-        ? splitsOfInput(root, count, mayDivide ? freeSize(step, options) : undefined)
+        ? splitsOfInput(root, count, mayDivide ? { step, options } : undefined)
         : splitsOfRuns(root, count);
     // An output and a measure of no records are written too.
     for (const split of own.length > 0 ? own : [{ segments: [], sizeBytes: 0 }])
@@ -115,41 +114,29 @@ function isOneGroup(operator: Operator): boolean {
     : operator.kind === "aggregate" && operator.grouping === undefined;
 }
 
-type FreeSize = Omit<Parameters<typeof planSplits>[1], "splittable"> & {
-  readonly mapTasks: number;
-};
-
-function freeSize(
-  { shuffles }: GraphStep,
-  { splitBytes, slots, mapTasks = 1, memoryBytes }: ResolvedOptions,
-): FreeSize {
-  // Each task that folds sends every frequent key, so few tasks are best.
-  const folds = shuffles.every((each) => each.kind === "aggregate" || isOneGroup(each));
-  const sized = folds
-    ? { splitsPerSlot: 2 }
-    : { usualBytes: Math.min(SORTED_SPLIT_BYTES, memoryBytes / 2) };
-  return { splitBytes, slots, mapTasks, ...sized };
-}
-
+/** `free` is set if the splits may suit the slots. Otherwise there are about `count`. */
 function splitsOfInput(
   { format, files, records }: GraphInput,
   count: number,
-  free: FreeSize | undefined,
+  free: { readonly step: GraphStep; readonly options: ResolvedOptions } | undefined,
 ): Split[] {
   const { splittable, pieces } = format;
   if (pieces !== undefined) {
     const segments = files.map((file) => ({ file, start: 0, end: 0 }));
     return packed(segments, records === undefined ? files.length : count, () => 1);
   }
-  const cut = (tasks: number) =>
-    planSplits(files, {
-      splittable,
-      slots: 1,
-      splitBytes: Math.max(1, Math.ceil(sizeOf(files) / tasks)),
-    });
-  let splits = free === undefined ? cut(count) : planSplits(files, { splittable, ...free });
-  if (free !== undefined && splits.length < free.mapTasks) splits = cut(free.mapTasks);
+  const isFolded = free?.step.shuffles.every(folds) === true;
+  const splitBytes = Math.max(1, Math.ceil(sizeOf(files) / count));
+  const splits = free
+    ? splitsByCost(format, files, { isFolded }, free.options)
+    : planSplits(files, { splittable, slots: 1, splitBytes });
   return splits.map(firstAdder(format, files));
+}
+
+/** Whether a map task sends little for each group, so that few large tasks are best. */
+function folds(operator: Operator): boolean {
+  if (operator.kind !== "aggregate") return isOneGroup(operator);
+  return operator.measures.every(({ kind }) => kind !== "list" && kind !== "quantile");
 }
 
 function splitsOfRuns({ label, runs }: Stored, count: number): Split[] {

@@ -1,7 +1,6 @@
 /** Cuts the files of a step into splits. The cost of processing their records decides the size. */
 
 import type { InputFile, Split } from "../../../api/input.ts";
-import type { ErasedDefinition } from "../../../api/job.ts";
 import { MERGE_FAN_IN_MAX, SPLIT_BYTES_DEFAULT, SPLIT_BYTES_MIN } from "../../../base/limits.ts";
 import { foldsNumbers } from "../../task/combine.ts";
 import type { ResolvedOptions } from "../options.ts";
@@ -46,22 +45,40 @@ const BYTES_SHARE_MAX = 0.9;
 /** If each slot gets more splits than this, no slot is idle for long. */
 const WAVES_MAX = 4;
 
-/** The splits of the files that a step reads, in input order. */
+/** What decides the size of a step's splits. */
+export interface RecordCost {
+  /** Whether the records are folded into few, as by `sum`. */
+  readonly isFolded: boolean;
+  /** Whether the map waits for several records at a time, or for one. */
+  readonly hasCalls?: boolean;
+  readonly isAsync?: boolean;
+}
+
+/** The splits of the files that a job reads, in input order. */
 export function splitsOfFiles(
   { step, format }: ReadyStep,
   files: readonly InputFile[],
+  options: ResolvedOptions,
+): Split[] {
+  if (format.pieces !== undefined) return splitsOfPieces(files);
+  const { definition } = step.job;
+  const waits = { hasCalls: definition.calls !== undefined, isAsync: isAsync(definition.map) };
+  return splitsByCost(format, files, { isFolded: foldsNumbers(definition), ...waits }, options);
+}
+
+/** Cuts files into splits that suit the slots and their memory. */
+export function splitsByCost(
+  { splittable, picks = false }: ReadyStep["format"],
+  files: readonly InputFile[],
+  cost: RecordCost,
   { splitBytes, mapTasks = 1, slots, memoryBytes, allowsLargeSplits = false }: ResolvedOptions,
 ): Split[] {
-  const { splittable, picks = false } = format;
-  if (format.pieces !== undefined) return splitsOfPieces(files);
-  const isFolded = foldsNumbers(step.job.definition);
-  const hasCalls = step.job.definition.calls !== undefined;
+  const { isFolded, hasCalls = false } = cost;
   const usualBytes =
     hasCalls || picks || isFolded ? SPLIT_BYTES_DEFAULT : sortedSplitBytes(files, memoryBytes);
-  const leastBytes = leastSplitBytes(step.job.definition);
-  const plan: PlanOptions = { splittable, splitBytes, usualBytes, slots, ...leastBytes };
+  const plan: PlanOptions = { splittable, splitBytes, usualBytes, slots, ...leastSplitBytes(cost) };
   let splits = isFolded ? planFolded(files, plan) : planSplits(files, plan);
-  const waits = hasCalls || isAsync(step.job.definition.map);
+  const waits = hasCalls || cost.isAsync === true;
   if (isFolded && allowsLargeSplits && !waits && splits.length > slots) {
     const larger = planFolded(files, { ...plan, usualBytes: LARGE_FOLDED_SPLIT_BYTES });
     if (!finishesSooner(splits, larger, slots)) splits = larger;
@@ -76,9 +93,9 @@ export function splitsOfFiles(
  * called for several records at a time, few tasks are enough. The job's limits on calls apply to
  * each task separately, so more tasks would multiply them.
  */
-function leastSplitBytes({ map, calls }: ErasedDefinition): Pick<PlanOptions, "leastBytes"> {
-  if (calls !== undefined) return { leastBytes: SPLIT_BYTES_DEFAULT };
-  return isAsync(map) ? { leastBytes: SPLIT_BYTES_MIN } : {};
+function leastSplitBytes(cost: RecordCost): Pick<PlanOptions, "leastBytes"> {
+  if (cost.hasCalls) return { leastBytes: SPLIT_BYTES_DEFAULT };
+  return cost.isAsync ? { leastBytes: SPLIT_BYTES_MIN } : {};
 }
 
 function isAsync(map: unknown): boolean {

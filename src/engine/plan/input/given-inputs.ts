@@ -1,9 +1,20 @@
-/** The inputs that a run is given, with names and without, and which input of the program gets which. */
+/**
+ * The inputs that a run is given, with names and without, and which input of the program gets
+ * which.
+ */
 
+import type { InputFormat } from "../../../api/input.ts";
 import { usage } from "../../../base/error.ts";
 import { show } from "../../../base/wording/show.ts";
 import { nearest } from "../../../base/wording/suggest.ts";
-import type { ProgramInput } from "../program.ts";
+
+/** An input that a program reads. A pipeline has one, without a name. */
+export interface ProgramInput {
+  readonly format: InputFormat<unknown, unknown>;
+  readonly name: string | undefined;
+  /** What is read if the run names nothing. */
+  readonly paths: readonly string[];
+}
 
 /** The paths of a dataset's inputs, by the names that `from` has given them. */
 export type NamedInputs = Readonly<Record<string, string | readonly string[]>>;
@@ -103,8 +114,8 @@ function unknownName(name: string, names: readonly string[], flags: string): Err
 }
 
 /**
- * The inputs that read the paths without a name. An input with a path of its own keeps it if another
- * one has none, as a small table beside the main input does.
+ * The inputs that read the paths without a name. An input with a path of its own keeps it if
+ * another one has none, as a small table beside the main input does.
  */
 function takersOf(
   inputs: readonly ProgramInput[],

@@ -18,8 +18,8 @@ export async function planInput(
 }
 
 /**
- * The files of several inputs. Inputs with the same patterns get the same files. `begun` is a listing
- * that was started earlier.
+ * The files of several inputs. Inputs with the same patterns get the same files. `begun` is a
+ * listing that was started earlier.
  */
 export async function planInputs(
   inputs: readonly (readonly string[])[],

@@ -49,7 +49,7 @@ export async function describeJobFailure(
   }
   const advice = adviceFor(jobFailure, record, plan);
   if (advice !== undefined) paragraphs.push(advice);
-  if (replay !== undefined) paragraphs.push(replayAdvice(jobFailure, replay));
+  if (replay !== undefined) paragraphs.push(replayAdvice(jobFailure, plan, replay));
   const code = jobFailure.reason === "skipped" ? "TOO_MANY_BAD_RECORDS" : failure.code;
   return new SheafError(code, paragraphs.join("\n\n"), {
     data: {
@@ -179,8 +179,8 @@ function adviceFor(
   return `${unshownRecord}To skip such ${one}s, pass --skip-bad-records N: they are kept in _bad/ of the output.`;
 }
 
-function replayAdvice({ phase, failure }: JobFailure, command: string): string {
-  const one = phase === "map" ? "record" : "key";
+function replayAdvice({ phase, failure }: JobFailure, { code }: StepPlan, command: string): string {
+  const one = phase === "map" || code.job === undefined ? "record" : "key";
   const what = failure.record === undefined ? "this task" : `this ${one} alone`;
   return `To run ${what} again, in a debugger if you like: ${command}`;
 }

@@ -33,7 +33,7 @@ test("the advice also appears for a key that cannot be shown, and says what it i
     reason: "attempts",
     failure: { ...failure, record },
   } as JobFailure;
-  const plan = { code: {} } as StepPlan;
+  const plan = { code: { job: {} } } as StepPlan;
   const { message } = await describeJobFailure(jobFailure, plan, {});
   expect(message).toMatch(
     /died\.\n\nIt failed at one key, which cannot be shown\. To skip such keys, pass/,

@@ -7,7 +7,8 @@ describe("the options of a run in a program without type checks", () => {
   test.each<[object, string]>([
     [
       { inputs: "logs/" },
-      "inputs is 'logs/'; it must be an array of strings, such as [\"logs/*.txt\"].",
+      "inputs is 'logs/'; it must be an array of strings, such as [\"logs/*.txt\"], or " +
+        'paths by name, such as { orders: "a.csv" }.',
     ],
     [{ inputs: ["a", 3] }, "inputs is [ 'a', 3 ]; it must be an array of strings"],
     [{ output: undefined }, "output is undefined; it must be a string."],

@@ -21,6 +21,7 @@ import {
 import { countOf } from "./pages/data-page.ts";
 import type { StoredValues } from "./pages/decode-values.ts";
 import { asciiTexts, safeIntegers } from "./pages/plain-values.ts";
+import { quotients } from "./values/numbers.ts";
 import { textOf } from "./values/texts.ts";
 import { type Convert, UnfitValue } from "./values/unfit-value.ts";
 import { textType } from "./values/value-types.ts";
@@ -111,10 +112,13 @@ export class FlatColumn implements GroupColumn {
 
   /** The values as numbers, if the job gets them as numbers, and none of them loses a digit. */
   #numbersOf(stored: StoredValues): ArrayLike<number> | undefined {
-    if (!this.#pages.leaf.type!.keepNumbers?.includes(this.#convert)) return undefined;
-    if (stored instanceof BigInt64Array)
-      return safeIntegers(stored, this.#room.take(stored.length));
-    return ArrayBuffer.isView(stored) ? (stored as Float64Array) : undefined;
+    const { keepNumbers, divisor } = this.#pages.leaf.type!;
+    if (!keepNumbers?.includes(this.#convert) || !ArrayBuffer.isView(stored)) return undefined;
+    const numbers =
+      stored instanceof BigInt64Array
+        ? safeIntegers(stored, this.#room.take(stored.length))
+        : (stored as Float64Array);
+    return numbers && divisor ? quotients(numbers, divisor) : numbers;
   }
 }
 

@@ -8,6 +8,7 @@ import type { Site } from "../../../api/dataset/nodes.ts";
 import { assert } from "../../../base/assert.ts";
 import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import { compiled } from "../../../base/compiled.ts";
+import { FineDate } from "../../../base/fine-date.ts";
 import { literal } from "../../../formats/rows/make-row.ts";
 import { RecordEncoder, type Shape } from "./record-encoder.ts";
 import { BYTE_ARRAYS, SHAPES, SMALL_NUMBERS, TAG } from "./record-format.ts";
@@ -64,6 +65,8 @@ export class RecordDecoder {
         return BigInt(this.read(reader) as string);
       case TAG.date:
         return new Date(readNumber(reader));
+      case TAG.fineDate:
+        return new FineDate(readNumber(reader), readNumber(reader));
       case TAG.array:
         return this.#readValues(reader);
       case TAG.set:

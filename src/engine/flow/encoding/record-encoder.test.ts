@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
+import { FineDate } from "../../../base/fine-date.ts";
 import { RecordCopier, RecordDecoder } from "./record-decoder.ts";
 import { RecordEncoder } from "./record-encoder.ts";
 
@@ -43,6 +44,11 @@ describe("RecordEncoder", () => {
       bytes: [Buffer.from("a"), new Float32Array([0.5])],
     };
     expect(copy(record)).toStrictEqual(record);
+  });
+
+  test("keeps the digits of a time after its millisecond", () => {
+    const json = JSON.stringify(copy([new FineDate(-1, 123_000), new FineDate(0, 1)]));
+    expect(json).toBe('["1969-12-31T23:59:59.999123Z","1970-01-01T00:00:00.000000001Z"]');
   });
 
   test("bounds its shapes if objects serve as dictionaries", () => {

@@ -8,6 +8,7 @@
 import { writeWtf8 } from "../../../api/codec/wtf8.ts";
 import type { Site } from "../../../api/dataset/nodes.ts";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
+import { FineDate } from "../../../base/fine-date.ts";
 import { RECORD_DEPTH_MAX } from "../../../base/limits.ts";
 import {
   BYTE_ARRAYS,
@@ -87,6 +88,11 @@ export class RecordEncoder {
     if (prototype === Date.prototype) {
       writer.writeByte(TAG.date);
       return writeNumber(writer, (value as Date).getTime());
+    }
+    if (value instanceof FineDate) {
+      writer.writeByte(TAG.fineDate);
+      writeNumber(writer, value.getTime());
+      return writeNumber(writer, value.nanos);
     }
     if (prototype === Map.prototype || prototype === Set.prototype) {
       const isMap = value instanceof Map;

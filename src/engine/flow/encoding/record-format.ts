@@ -13,6 +13,7 @@
 import type { Site } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
 import { SheafError } from "../../../base/error.ts";
+import { FineDate } from "../../../base/fine-date.ts";
 import { RECORD_DEPTH_MAX } from "../../../base/limits.ts";
 import { cut } from "../../../base/wording/cut.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
@@ -46,6 +47,8 @@ export const TAG = {
   end: 17,
   /** An object follows, which had no prototype. */
   bare: 18,
+  /** A `FineDate`: its time and its nanoseconds follow as numbers. */
+  fineDate: 19,
 } as const;
 
 export const SMALL_NUMBERS = 0x40;
@@ -113,7 +116,7 @@ function findUnfit(
 /** The values in an object, each with the way to it; undefined if the object is no record. */
 function innerValuesOf(value: object): [step: string, value: unknown][] | undefined {
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === Date.prototype) return [];
+  if (prototype === Date.prototype || value instanceof FineDate) return [];
   if (BYTE_ARRAYS.some((kind) => kind.prototype === prototype)) return [];
   if (prototype === Map.prototype) {
     return [...(value as Map<unknown, unknown>)].flatMap(([key, each]): [string, unknown][] => [

@@ -43,6 +43,19 @@ export function decimalText(stored: number | bigint | Buffer, scale: number): st
   return `${unscaled < 0 ? "-" : ""}${digits.slice(0, point)}${fraction}`;
 }
 
+/**
+ * The decimals of these digits; undefined if one has too many. A division of two exact numbers is
+ * rounded as the decimal's text is.
+ */
+export function quotients(unscaled: ArrayLike<number>, divisor: number): Float64Array | undefined {
+  const numbers = new Float64Array(unscaled.length);
+  for (let i = 0; i < numbers.length; i++) {
+    if (Math.abs(unscaled[i]!) >= 10 ** EXACT_DIGITS) return undefined;
+    numbers[i] = unscaled[i]! / divisor;
+  }
+  return numbers;
+}
+
 export function decimalBigint(text: string): bigint | UnfitValue {
   return isWhole(text) ? BigInt(text.replace(/\..*/, "")) : NOT_WHOLE;
 }

@@ -3,12 +3,14 @@
  * A Date has only milliseconds and 275,000 years, so it is the text that keeps every value.
  */
 
+import { FineDate, finerDigits } from "../../../base/fine-date.ts";
 import { UnfitValue } from "./unfit-value.ts";
 
 export const TICKS_PER_MS = { MILLIS: 1n, MICROS: 1000n, NANOS: 1_000_000n } as const;
 export const DAY_MS = 86_400_000n;
+export const DATE_DAYS_MAX = 100_000_000;
 
-const DATE_MS_MAX = 100_000_000n * DAY_MS;
+const DATE_MS_MAX = BigInt(DATE_DAYS_MAX) * DAY_MS;
 /** The calendar repeats itself after 400 years. */
 const CYCLE_MS = 146_097n * DAY_MS;
 /** The Julian day of 1970-01-01. */
@@ -44,7 +46,7 @@ export function timeText(ticks: bigint, clock: Clock): string {
     const year = BigInt(date.getUTCFullYear()) + 400n * cycles;
     text = text.replace(/^\d+/, `${year < 0n ? "" : "+"}${year}`);
   }
-  text = `${text.slice(0, -1)}${finerDigits(ticks - ms * clock.perMs, clock)}Z`;
+  text = `${text.slice(0, -1)}${finerDigits(nanosOf(ticks, ms, clock))}Z`;
   return text.replace("T00:00:00.000Z", "");
 }
 
@@ -53,31 +55,15 @@ export function timeOfDayText(ticks: bigint, clock: Clock): string {
   const ms = floorOf(ticks, clock.perMs);
   const hours = String(ms / 3_600_000n).padStart(2, "0");
   const rest = new Date(Number(ms % 3_600_000n)).toISOString().slice(13, -1);
-  return hours + rest + finerDigits(ticks - ms * clock.perMs, clock);
+  return hours + rest + finerDigits(nanosOf(ticks, ms, clock));
 }
 
 /** The value of a time whose type the job does not name: a Date, or the text if there is none. */
 export function usualTime(ticks: bigint, clock: Clock): Date | string {
   const date = dateOf(ticks, clock);
   if (date instanceof UnfitValue) return timeText(ticks, clock);
-  return ticks % clock.perMs === 0n ? date : new FineDate(date.getTime(), ticks, clock);
-}
-
-/** A Date whose JSON also has the digits after the millisecond, until it is set to another time. */
-class FineDate extends Date {
-  readonly #ticks: bigint;
-  readonly #clock: Clock;
-
-  constructor(ms: number, ticks: bigint, clock: Clock) {
-    super(ms);
-    this.#ticks = ticks;
-    this.#clock = clock;
-  }
-
-  override toJSON(): string {
-    const isSame = this.getTime() === Number(floorOf(this.#ticks, this.#clock.perMs));
-    return isSame ? timeText(this.#ticks, this.#clock) : super.toJSON();
-  }
+  if (ticks % clock.perMs === 0n) return date;
+  return new FineDate(date.getTime(), nanosOf(ticks, BigInt(date.getTime()), clock));
 }
 
 /** The nanoseconds of an INT96, which has those of its day and then the Julian day. */
@@ -96,10 +82,7 @@ function floorOf(ticks: bigint, perMs: bigint): bigint {
   return (ticks < 0n ? ticks - perMs + 1n : ticks) / perMs;
 }
 
-/** No digits, or three or six, for the ticks after a millisecond. */
-function finerDigits(ticks: bigint, { perMs }: Clock): string {
-  if (ticks === 0n) return "";
-  return String((ticks * TICKS_PER_MS.NANOS) / perMs)
-    .padStart(6, "0")
-    .replace(/000$/, "");
+/** The nanoseconds after the millisecond `ms`, in which the time lies. */
+function nanosOf(ticks: bigint, ms: bigint, { perMs }: Clock): number {
+  return Number(((ticks - ms * perMs) * TICKS_PER_MS.NANOS) / perMs);
 }

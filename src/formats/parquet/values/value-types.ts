@@ -21,6 +21,7 @@ import {
 import { bytesOf, jsonOf, textOf, uuidOf } from "./texts.ts";
 import {
   type Clock,
+  DATE_DAYS_MAX,
   DAY_MS,
   dateOf,
   int96Ticks,
@@ -42,6 +43,8 @@ export interface ValueType {
   readonly nested?: Convert;
   /** The conversions that return a stored number as it is, if a JavaScript number holds it. */
   readonly keepNumbers?: readonly Convert[];
+  /** For decimals: these conversions divide the stored number by this, if it has few digits. */
+  readonly divisor?: number;
 }
 
 const same = (stored: unknown): unknown => stored;
@@ -134,6 +137,8 @@ const geometryType = structureType("geometries", ({ buffer, byteOffset, length }
   wkbToGeojson({ view: new DataView(buffer, byteOffset, length), offset: 0 }),
 );
 
+/** Up to 10 to this power, a JavaScript number is exact. */
+const EXACT_POWER_MAX = 22;
 const INT32_MAX = 2n ** 31n - 1n;
 const INT64_MAX = 2n ** 63n - 1n;
 
@@ -166,10 +171,7 @@ export function valueTypeOf(element: SchemaElement, writer = ""): ValueType {
     case "DECIMAL":
       return decimalType((logical?.type === "DECIMAL" ? logical.scale : element.scale) ?? 0);
     case "DATE":
-      return after(
-        (days: number) => BigInt(days) * DAY_MS,
-        timeType({ perMs: 1n, infinity: INT32_MAX * DAY_MS }),
-      );
+      return dayType();
     case "TIMESTAMP":
     case "TIMESTAMP_MILLIS":
     case "TIMESTAMP_MICROS": {
@@ -222,11 +224,27 @@ function unitOf(converted: string | undefined): keyof typeof TICKS_PER_MS {
 function decimalType(scale: number): ValueType {
   const fractions = { number: decimalNumber, float: Number, string: same };
   const wholes = { int: decimalInt, bigint: decimalBigint };
-  return after((stored: Buffer) => decimalText(stored, scale), {
+  const type = after((stored: Buffer) => decimalText(stored, scale), {
     words: scale === 0 ? "whole numbers" : "numbers",
     kinds: scale === 0 ? { ...wholes, ...fractions } : { ...fractions, ...wholes },
     usual: usualDecimal,
   });
+  if (scale < 0 || scale > EXACT_POWER_MAX) return type;
+  const keepNumbers = [type.usual, type.kinds.number!, type.kinds.float!];
+  return { ...type, keepNumbers, divisor: Number(`1e${scale}`) };
+}
+
+/** A day that a Date can be needs no bigint. */
+function dayType(): ValueType {
+  const type = after(
+    (days: number) => BigInt(days) * DAY_MS,
+    timeType({ perMs: 1n, infinity: INT32_MAX * DAY_MS }),
+  );
+  const dayMs = Number(DAY_MS);
+  const quick = (convert: Convert) => (days: number) =>
+    Math.abs(days) <= DATE_DAYS_MAX ? new Date(days * dayMs) : convert(days as never);
+  const kinds = { ...type.kinds, date: quick(type.kinds.date!) };
+  return { ...type, kinds, usual: quick(type.usual) };
 }
 
 function timeType(clock: Clock): ValueType {

@@ -4,6 +4,7 @@
  */
 
 import type { SchemaElement } from "hyparquet";
+import { FineDate } from "../../../base/fine-date.ts";
 import { show } from "../../../base/wording/show.ts";
 import type { Column, ColumnType } from "../../records/column-types.ts";
 import type { RecordEncoder } from "../../records/record-encoder.ts";
@@ -59,20 +60,30 @@ const LEAVES: Readonly<Record<Exclude<ColumnType["kind"], "list" | "map" | "obje
   },
   boolean: { element: { type: "BOOLEAN" }, words: "true or false", store: STORAGE.boolean.store },
   date: {
-    element: { type: "INT64", converted_type: "TIMESTAMP_MILLIS" },
-    words: "valid Dates",
-    store: STORAGE.date.store,
+    element: { type: "INT64", converted_type: "TIMESTAMP_MICROS" },
+    words: "valid Dates, with microseconds at most",
+    store: microsOf,
   },
   day: {
     element: { type: "INT32", converted_type: "DATE" },
     words: "Dates at midnight in UTC",
     store: (value) =>
-      value instanceof Date && value.getTime() % DAY_MS === 0
+      value instanceof Date && value.getTime() % DAY_MS === 0 && nanosOf(value) === 0
         ? value.getTime() / DAY_MS
         : undefined,
   },
   bytes: { element: { type: "BYTE_ARRAY" }, words: "Uint8Arrays", store: STORAGE.bytes.store },
 };
+
+function nanosOf(date: Date): number {
+  return date instanceof FineDate ? date.nanos : 0;
+}
+
+function microsOf(value: unknown): bigint | undefined {
+  if (!(value instanceof Date) || Number.isNaN(value.getTime())) return undefined;
+  const micros = nanosOf(value) / 1000;
+  return Number.isInteger(micros) ? BigInt(value.getTime()) * 1000n + BigInt(micros) : undefined;
+}
 
 function isNumeric(value: unknown): value is number | bigint {
   return typeof value === "number" || typeof value === "bigint";

@@ -52,6 +52,9 @@ export async function prepareJob(job: string, options: ClusterJobOptions): Promi
   const resolved = resolveOptions(options);
   const { cwd, params } = resolved;
   await checkUrls(allPathsOf(options.inputs), options.output);
+  // What is too large already is refused before the job is loaded, which may take long.
+  inputsOf(allPathsOf(options.inputs), cwd);
+  refuseLargeEnvironment(options.environment ?? {});
   const uncaught = new UncaughtErrors();
   const { signal } = options;
   try {
@@ -69,8 +72,7 @@ export async function prepareJob(job: string, options: ClusterJobOptions): Promi
       ...options.environment,
     });
     const environment = { ...stores, ...options.environment };
-    const variables = Object.entries(environment).flat();
-    refuseTooLarge("environment", bytesOf(variables), limits.ENVIRONMENT_BYTES_MAX);
+    refuseLargeEnvironment(environment);
     const program = await stated.writingTo(options);
     const isFile = program.join !== undefined;
     const bundle = packBundle(loaded.bundle);
@@ -125,6 +127,11 @@ function inputsOf(names: readonly string[], cwd: string): string[] {
     `Cannot send the job's inputs to a cluster: ${much}, and ${most} the most. Name a folder or a ` +
       "glob instead.",
   );
+}
+
+function refuseLargeEnvironment(environment: Readonly<Record<string, string>>): void {
+  const variables = Object.entries(environment).flat();
+  refuseTooLarge("environment", bytesOf(variables), limits.ENVIRONMENT_BYTES_MAX);
 }
 
 function bytesOf(texts: readonly string[]): number {

@@ -4,6 +4,7 @@
  */
 
 import type { JobResult } from "../api/results/report.ts";
+import type { JobModule } from "../engine/bundle/module-text.ts";
 import type { RunOptions } from "../engine/plan/options.ts";
 import type { RecordedRun } from "../history/store/recorded-run.ts";
 import type { RunHooks } from "../local/run-job.ts";
@@ -41,7 +42,11 @@ export interface Signals {
 export type Every = (intervalMs: number, callback: () => void) => () => void;
 
 /** The engine's `run`, as the command line calls it. */
-export type RunFunction = (job: string, options: RunOptions, hooks: RunHooks) => Promise<JobResult>;
+export type RunFunction = (
+  job: JobModule,
+  options: RunOptions,
+  hooks: RunHooks,
+) => Promise<JobResult>;
 
 export interface Dependencies {
   /** The arguments after `sheaf`. */

@@ -12,6 +12,7 @@ import { type InputFile, sizeOf } from "../api/input.ts";
 import type { JobEvent, JobResult } from "../api/results/report.ts";
 import { ALL_SLOTS_BYTES } from "../base/limits.ts";
 import { settingOf, settingsIn } from "../base/settings.ts";
+import type { ModuleText } from "../engine/bundle/module-text.ts";
 import { throwIfCancelled, unlessCancelled } from "../engine/plan/cancellation.ts";
 import { checkOutput } from "../engine/plan/check-output.ts";
 import type { Executor } from "../engine/plan/executor.ts";
@@ -63,7 +64,7 @@ export interface RunHooks {
 
 /** The arguments of `run()`, and the slots for the job. */
 export interface RunRequest extends RunHooks {
-  readonly source: JobSource;
+  readonly source: JobSource | ModuleText;
   readonly options: RunOptions;
   /** The same options, checked and with defaults. */
   readonly resolved: ResolvedOptions;

@@ -6,6 +6,7 @@
 
 import type { JobEvent, JobResult } from "../api/results/report.ts";
 import { messageOf, SheafError } from "../base/error.ts";
+import type { ModuleText } from "../engine/bundle/module-text.ts";
 import { throwIfCancelled } from "../engine/plan/cancellation.ts";
 import { allPathsOf, withPaths } from "../engine/plan/input/given-inputs.ts";
 import { checkShapes } from "../engine/plan/option-shapes.ts";
@@ -26,7 +27,7 @@ export { RecordedRun } from "../history/store/recorded-run.ts";
  * parts hold encoded records for `run-for-records.ts`, and the job's output format is not used.
  */
 export async function run(
-  job: JobSource,
+  job: JobSource | ModuleText,
   options: RunOptions,
   hooks: RunHooks = {},
   writes: "parts" | "records" = "parts",
@@ -49,7 +50,7 @@ export async function run(
 }
 
 async function runOnSlots(
-  source: JobSource,
+  source: JobSource | ModuleText,
   options: RunOptions,
   onEvent: (event: JobEvent) => void,
   hooks: RunHooks,

@@ -5,6 +5,7 @@
 
 import { usage } from "../../base/error.ts";
 import * as limits from "../../base/limits.ts";
+import { type JobModule, pathOrName } from "../../engine/bundle/module-text.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
 import { readCount, readDuration, readSize } from "./flag-values.ts";
 import { givenSettings, type SettingFlag } from "./setting-flags.ts";
@@ -55,7 +56,7 @@ export function toRunFlags(typed: TypedRunFlags): RunFlags {
 
 /** The arguments for the engine's `run`. */
 export interface RunCall {
-  readonly job: string;
+  readonly job: JobModule;
   readonly options: RunOptions;
 }
 
@@ -63,7 +64,7 @@ export const RUN_USAGE = "sheaf run JOB INPUT... -o DIR [options]";
 
 /** Checks all arguments of `sheaf run`. Throws `USAGE`. */
 export function readRunCall(
-  job: string | undefined,
+  job: JobModule | undefined,
   inputs: readonly string[],
   flags: RunFlags,
 ): RunCall {
@@ -71,7 +72,7 @@ export function readRunCall(
   // A job with a source() needs no inputs; whether it has one is known when it is loaded.
   const named = readNamedInputs(flags.input ?? []);
   if (inputs.length + named.length === 0 && flags.output === undefined)
-    throw usage(`No input was given for ${job}. Usage: ${RUN_USAGE}`);
+    throw usage(`No input was given for ${pathOrName(job)}. Usage: ${RUN_USAGE}`);
   if ([...inputs, ...named.flatMap(Object.values)].filter((input) => input === "-").length > 1) {
     throw usage('"-" was given twice, and standard input can be read only once.');
   }

@@ -13,6 +13,7 @@ import { clusterRuns } from "../../cluster/client/cluster-runs.ts";
 import { type ClusterJobOptions, prepareJob } from "../../cluster/client/prepare-job.ts";
 import { runOnCluster } from "../../cluster/client/run-on-cluster.ts";
 import { submitJob } from "../../cluster/client/submit-job.ts";
+import { type JobModule, pathOrName } from "../../engine/bundle/module-text.ts";
 import { allPathsOf } from "../../engine/plan/input/given-inputs.ts";
 import { canReplay, replayCommandLine } from "../../history/replay-command.ts";
 import { typedCommand } from "../../history/typed-command.ts";
@@ -39,7 +40,7 @@ export type ClusterRunFlags = RunFlags & {
 
 /** Runs the command and returns the exit code. Throws `USAGE` for a wrong call. */
 export async function clusterRunCommand(
-  job: string | undefined,
+  job: JobModule | undefined,
   inputs: readonly string[],
   flags: ClusterRunFlags,
   dependencies: Dependencies,
@@ -54,7 +55,7 @@ export async function clusterRunCommand(
     let submitted: JobId | undefined;
     const exitCode = await showRun(
       {
-        name: basename(path),
+        name: basename(pathOrName(path)),
         flags,
         atInterrupt: "cancel",
         facts: async ({ elapsedMs }) => ({
@@ -103,11 +104,11 @@ export async function clusterRunCommand(
 }
 
 function readClusterRunCall(
-  job: string | undefined,
+  job: JobModule | undefined,
   inputs: readonly string[],
   flags: ClusterRunFlags,
   cwd: string,
-): { readonly path: string; readonly options: ClusterJobOptions } {
+): { readonly path: JobModule; readonly options: ClusterJobOptions } {
   const { job: path, options } = readRunCall(job, inputs, flags);
   if (allPathsOf(options.inputs).includes("-")) {
     throw usage(
@@ -130,7 +131,7 @@ function readClusterRunCall(
 
 async function detach(
   cluster: Cluster,
-  path: string,
+  path: JobModule,
   options: ClusterJobOptions,
   flags: RunFlags,
   dependencies: Dependencies,

@@ -7,6 +7,7 @@ import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import { type SheafError, usage } from "../../base/error.ts";
 import { mayHaveLostBytes } from "../../base/paths/path-bytes.ts";
+import { type JobModule, pathOrName } from "../../engine/bundle/module-text.ts";
 import { allPathsOf } from "../../engine/plan/input/given-inputs.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
 import { compileInPlace } from "../../engine/slot/v8-settings.ts";
@@ -30,7 +31,7 @@ import { showRun } from "./show-run.ts";
 
 /** Runs the command and returns the exit code. Throws `USAGE` for a wrong call. */
 export async function runCommand(
-  job: string | undefined,
+  job: JobModule | undefined,
   operands: readonly string[],
   typedFlags: TypedRunFlags,
   dependencies: Dependencies,
@@ -53,6 +54,7 @@ export async function runCommand(
   }
   refuseClusterFlags(flags);
   const call = readRunCall(job, inputs, flags);
+  const path = pathOrName(call.job);
   const onSpark = spark && { ...call, spark, flags, environment };
   if (onSpark?.spark.isClusterMode === true) {
     const { submitToCluster } = await import("../spark/cluster-mode.ts");
@@ -77,7 +79,7 @@ export async function runCommand(
   let recorded: RecordedRun | undefined;
   const exitCode = await showRun(
     {
-      name: basename(call.job),
+      name: basename(path),
       flags,
       preparing: spark && "listing the input and starting Spark",
       atInterrupt: "cancel",
@@ -90,7 +92,8 @@ export async function runCommand(
         const { signal, onEvent, aroundLoad, beforeOutput } = hooks;
         const run = await dependencies.loadRun();
         const Recorded = await dependencies.loadRecordedRun?.();
-        recorded = Recorded && new Recorded({ ...call, words, cwd, on: spark && "spark" }, place);
+        const on = spark && "spark";
+        recorded = Recorded && new Recorded({ ...call, job: path, words, cwd, on }, place);
         const recorder = recorded?.recorder;
         const pages = await openPages(flags, dependencies, hooks);
         if (recorder !== undefined) pages?.show(recorder.id);

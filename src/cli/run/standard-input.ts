@@ -12,6 +12,7 @@ import { pathToFileURL } from "node:url";
 import type { JobResult } from "../../api/results/report.ts";
 import { messageOf, SheafError, systemCodeOf, usage } from "../../base/error.ts";
 import { findJobFile } from "../../engine/bundle/job-file.ts";
+import type { JobModule } from "../../engine/bundle/module-text.ts";
 import { throwIfCancelled } from "../../engine/plan/cancellation.ts";
 import { withPaths } from "../../engine/plan/input/given-inputs.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
@@ -26,7 +27,7 @@ const NOTE_MS = 2000;
 
 /** The arguments of `runOnStandardInput`. */
 export interface StandardInputRun {
-  readonly job: string;
+  readonly job: JobModule;
   readonly inputs: RunOptions["inputs"];
   readonly workDirectory: string | undefined;
   readonly hooks: Pick<DisplayHooks, "signal" | "onEvent" | "note">;
@@ -41,7 +42,8 @@ export async function runOnStandardInput(
 ): Promise<JobResult> {
   const { signal, note } = hooks;
   // Standard input may take hours, and cannot be read again after a mistyped name.
-  if (dependencies.stdin().isTTY !== true) await findJobFile(job, dependencies.cwd);
+  if (typeof job === "string" && dependencies.stdin().isTTY !== true)
+    await findJobFile(job, dependencies.cwd);
   const copying = {
     workDirectory,
     signal,

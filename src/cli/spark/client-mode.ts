@@ -7,6 +7,7 @@ import { basename, resolve } from "node:path";
 import { usage } from "../../base/error.ts";
 import { settingOf } from "../../base/settings.ts";
 import { cut } from "../../base/wording/cut.ts";
+import { pathOrName } from "../../engine/bundle/module-text.ts";
 import { unpackBundle } from "../../engine/bundle/packed-bundle.ts";
 import { connectToDriver, DRIVER_VARIABLE, startDriver } from "../../spark/client/spark-driver.ts";
 import { SparkEngine } from "../../spark/spark-engine.ts";
@@ -52,6 +53,7 @@ export function openSpark(
   { note }: Pick<DisplayHooks, "note">,
   { env, cwd, every }: Dependencies,
 ): SparkEngine {
+  const path = pathOrName(job);
   const driverPath = env[DRIVER_VARIABLE];
   if (driverPath !== undefined && spark.submit.length > 0) {
     throw usage(
@@ -74,13 +76,13 @@ export function openSpark(
       note(`Spark is still starting. Its last line was: ${cut(lastLine, LINE_CHARS_MAX)}`),
     );
     // The user's own options come last, so that they override ours.
-    const words = ["--name", `sheaf ${basename(job)}`, "--deploy-mode", "client", ...spark.submit];
+    const words = ["--name", `sheaf ${basename(path)}`, "--deploy-mode", "client", ...spark.submit];
     const logPath = flags.sparkLog === undefined ? undefined : resolve(cwd, flags.sparkLog);
     return startDriver(words, { env: isShort ? withQuickJvm(env) : env, cwd, logPath, onLine });
   };
   const engine = new SparkEngine({
     openDriver: driverPath === undefined ? start : () => connectToDriver(driverPath),
-    bundle: env[PACKED_VARIABLE] === undefined ? undefined : unpackBundle(readFileSync(job)),
+    bundle: env[PACKED_VARIABLE] === undefined ? undefined : unpackBundle(readFileSync(path)),
     environment,
     memoryBytes: settingOf(options, "memoryBytes"),
     onStarted({ application, url }) {

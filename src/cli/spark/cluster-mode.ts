@@ -10,6 +10,7 @@ import { SheafError } from "../../base/error.ts";
 import { spellControls } from "../../base/wording/controls.ts";
 import { absoluteInput } from "../../cluster/client/cluster-paths.ts";
 import { prepareJob } from "../../cluster/client/prepare-job.ts";
+import { pathOrName } from "../../engine/bundle/module-text.ts";
 import { unpackBundle } from "../../engine/bundle/packed-bundle.ts";
 import { namedOf, unnamedOf, withPaths } from "../../engine/plan/input/given-inputs.ts";
 import { makeWorkDirectory, removeWorkDirectory } from "../../engine/plan/work-directory.ts";
@@ -46,7 +47,7 @@ export async function submitToCluster(
   const forget = dependencies.atExit(() => removeWorkDirectory(folder));
   const interrupts = new Interrupts(dependencies);
   try {
-    const name = basename(job);
+    const name = basename(pathOrName(job));
     const files = await writeArchive(folder.path, {
       jobs: new Map([[name, unpackBundle(bundle.bytes)]]),
       // The variables travel in the archive, so no secret appears in `ps` or on YARN's pages.

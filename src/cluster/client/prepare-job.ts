@@ -9,6 +9,7 @@ import { type NameWith, type Settings, settingOf, toStored } from "../../base/se
 import { withCommas } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
+import type { JobModule } from "../../engine/bundle/module-text.ts";
 import { type PackedBundle, packBundle } from "../../engine/bundle/packed-bundle.ts";
 import { throwIfCancelled, unlessCancelled } from "../../engine/plan/cancellation.ts";
 import { allPathsOf, bindInputs } from "../../engine/plan/input/given-inputs.ts";
@@ -48,7 +49,7 @@ export interface PreparedJob {
 }
 
 /** Throws `USAGE`, `JOB_INVALID`, `USER_CODE`, `CANCELLED` as `run()` does. */
-export async function prepareJob(job: string, options: ClusterJobOptions): Promise<PreparedJob> {
+export async function prepareJob(job: JobModule, options: ClusterJobOptions): Promise<PreparedJob> {
   const resolved = resolveOptions(options);
   const { cwd, params } = resolved;
   await checkUrls(allPathsOf(options.inputs), options.output);

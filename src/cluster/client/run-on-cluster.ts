@@ -5,6 +5,7 @@
 
 import type { JobResult } from "../../api/results/report.ts";
 import type { JobId } from "../../base/ids.ts";
+import type { JobModule } from "../../engine/bundle/module-text.ts";
 import { STANDARD_STREAM } from "../../files/commit/one-file/standard-output.ts";
 import type { Cluster } from "./cluster.ts";
 import { type OnClusterEvent, watchToEnd } from "./follow-job.ts";
@@ -31,7 +32,7 @@ export interface ClusterRunOptions extends ClusterJobOptions {
  */
 export async function runOnCluster(
   cluster: Cluster,
-  path: string,
+  path: JobModule,
   options: ClusterRunOptions,
 ): Promise<JobResult> {
   const { signal, onEvent, onChange } = options;

@@ -54,6 +54,8 @@ export interface BundleOptions {
   readonly leavesMachine?: boolean;
   /** The text to bundle in the place of the job file's own. */
   readonly source?: string | undefined;
+  /** Set if there is only `source`, and no file. */
+  readonly isInMemory?: boolean;
 }
 
 /**
@@ -65,9 +67,9 @@ export interface BundleOptions {
 export async function bundleJob(
   entryPath: string,
   cwd = process.cwd(),
-  { leavesMachine = false, source }: BundleOptions = {},
+  { leavesMachine = false, source, isInMemory = false }: BundleOptions = {},
 ): Promise<JobBundle> {
-  const entry = await findJobFile(entryPath, cwd);
+  const entry = isInMemory ? resolve(cwd, entryPath) : await findJobFile(entryPath, cwd);
   const names = { entry, entryName: jobName(resolve(cwd, entryPath)), cwd };
   const cache = source === undefined ? new BundleCache(entry) : undefined;
   const cached = cache?.read();

@@ -76,6 +76,10 @@ export function sourcePlugin(entry: string, source: string): Plugin {
   return {
     name: "sheaf-source",
     setup(build) {
+      // The file need not exist.
+      build.onResolve({ filter: /.*/ }, ({ kind }) =>
+        kind === "entry-point" ? { path: entry } : undefined,
+      );
       build.onLoad({ filter: /.*/, namespace: "file" }, ({ path }) => {
         if (path !== entry) return undefined;
         return { contents: withAddressImport(source, path), loader: loaderOf(path) };

@@ -12,6 +12,7 @@ import { show } from "../../base/wording/show.ts";
 import { type BundleOptions, bundleJob } from "../bundle/bundle-job.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { type LoadedJob, loadBundle, loadRuntimeAhead } from "../bundle/load-bundle.ts";
+import type { ModuleText } from "../bundle/module-text.ts";
 import { userFrames } from "../bundle/stack-frames.ts";
 import { moduleOf, notDefault, notFirst } from "./own-job.ts";
 
@@ -32,16 +33,22 @@ export type AroundLoad = (load: () => Promise<LoadedJob>) => Promise<LoadedJob>;
  * module runs. `options.bundle` is a bundle that was made earlier. Throws `JOB_INVALID`.
  */
 export async function resolveJob(
-  source: JobSource,
+  source: JobSource | ModuleText,
   cwd: string,
   beforeLoad: (bundle: JobBundle) => void,
   aroundLoad: AroundLoad = (load) => load(),
   options?: BundleOptions & { readonly bundle?: JobBundle | undefined },
 ): Promise<LoadedJob> {
   const job = typeof source === "object" && "kind" in source ? source : undefined;
-  const module = job ? await moduleOf(job, cwd) : { entry: pathOf(source, cwd) };
-  const { entry } = module;
-  const bundling = options?.bundle ?? bundleJob(entry, cwd, { ...options, source: module.source });
+  const isInMemory = typeof source === "object" && "text" in source;
+  const module = job
+    ? await moduleOf(job, cwd)
+    : isInMemory
+      ? { entry: source.name, source: source.text }
+      : { entry: pathOf(source, cwd) };
+  const bundling =
+    options?.bundle ??
+    bundleJob(module.entry, cwd, { ...options, source: module.source, isInMemory });
   loadRuntimeAhead();
   const bundle = await bundling;
   // A file that only defines the job may be a program, which must not run again for nothing.

@@ -10,7 +10,7 @@ import { packageFacts } from "../base/package-facts.ts";
 import { type Dependencies, processDependencies } from "./dependencies.ts";
 import { themeFor } from "./display/theme.ts";
 import { EXIT_DONE, EXIT_FAILED, EXIT_USAGE, endsBySignal, exitCodeOf } from "./exit-code.ts";
-import { createProgram } from "./program.ts";
+import { COMMANDS, createProgram } from "./program.ts";
 import { bugText, expectedErrorText, isExpected } from "./report-error.ts";
 
 /** How long an interrupted command waits for its output to be written. */
@@ -20,21 +20,23 @@ const DRAIN_MS_MAX = 500;
  * Runs the command in `words`, the arguments after the paths of node and the script. Returns the
  * exit code.
  */
-export async function main(words: readonly string[], dependencies: Dependencies): Promise<number> {
+export async function main(typed: readonly string[], dependencies: Dependencies): Promise<number> {
   let exitCode = EXIT_DONE;
-  const program = createProgram({
-    version: packageFacts().version,
-    dependencies,
-    onEnd: (code) => {
-      exitCode = code;
-    },
-  });
   try {
+    const respell = COMMANDS.find(({ name }) => name === typed[0])?.respell;
+    const words = respell ? [typed[0]!, ...(await respell(typed.slice(1)))] : typed;
+    const program = createProgram({
+      version: packageFacts().version,
+      dependencies: respell ? { ...dependencies, words } : dependencies,
+      onEnd: (code) => {
+        exitCode = code;
+      },
+    });
     await program.parseAsync(words, { from: "user" });
     return exitCode;
   } catch (thrown) {
-    const commands = program.commands.map((command) => command.name());
-    return reportThrown(thrown, { words, commands }, dependencies);
+    const commands = COMMANDS.map(({ name }) => name);
+    return reportThrown(thrown, { words: typed, commands }, dependencies);
   }
 }
 

@@ -19,6 +19,7 @@ import { peek } from "./commands/peek.ts";
 import { replay } from "./commands/replay.ts";
 import { run } from "./commands/run.ts";
 import { status } from "./commands/status.ts";
+import { stream } from "./commands/stream.ts";
 import { ui } from "./commands/ui.ts";
 import { worker } from "./commands/worker.ts";
 import type { Dependencies } from "./dependencies.ts";
@@ -27,6 +28,7 @@ import { paint, themeFor } from "./display/theme.ts";
 /** All commands, in the order of the help. */
 export const COMMANDS: readonly CommandDefinition[] = [
   run,
+  stream,
   replay,
   peek,
   explain,

@@ -12,7 +12,7 @@ const SOURCE = join(import.meta.dirname, "../../src");
 /** From the bottom to the top. A file of a layer may import its own layer and those before it. */
 const LAYERS = [
   ...["base", "kernels", "api", "files", "formats"],
-  ...["shuffle", "task", "graph", "flow", "bundle", "slot", "scheduler", "plan"].map(
+  ...["shuffle", "task", "graph", "flow", "stream", "bundle", "slot", "scheduler", "plan"].map(
     (name) => `engine/${name}`,
   ),
   ...["history", "local", "spark"],

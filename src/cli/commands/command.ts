@@ -28,6 +28,8 @@ export interface CommandDefinition<Flags extends object = object> {
   readonly subcommands?: readonly CommandDefinition[];
   /** Whether this subcommand runs when the user names no subcommand. */
   readonly isDefault?: boolean;
+  /** Rewrites the words after the name of the command, before they are parsed. */
+  respell?(words: readonly string[]): Promise<string[]>;
   /**
    * Runs the command and returns the exit code. It loads its implementation with `import()`,
    * because every start of `sheaf` loads all definitions. Throws `USAGE` for wrong arguments.

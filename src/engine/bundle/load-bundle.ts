@@ -22,10 +22,10 @@ import { describeUserError, formatUserError } from "./user-error.ts";
 /** A job that is ready to run; a single job is a pipeline of one step. */
 export interface LoadedJob {
   /** The default export of the module, or the job that the module runs itself. */
-  readonly exported: { readonly kind: "job" | "pipeline" | "dataset" | "output" };
+  readonly exported: { readonly kind: "job" | "pipeline" | "dataset" | "output" | "stream" };
   /** Whether the module is a program that runs the job itself. */
   readonly isRunByModule: boolean;
-  /** None for a dataset. */
+  /** None for a dataset, and for the job of `sheaf stream`. */
   readonly steps: readonly PipelineStep[];
   readonly bundle: JobBundle;
 }
@@ -218,7 +218,8 @@ function asDefinition(value: unknown): Definition | undefined {
     const exported = value as Pick<LoadedJob, "steps"> & { readonly kind: "pipeline" };
     return { exported, steps: exported.steps };
   }
-  if ((value.kind === "dataset" || value.kind === "output") && "node" in value) {
+  const isDataset = (value.kind === "dataset" || value.kind === "output") && "node" in value;
+  if (isDataset || (value.kind === "stream" && "mapper" in value)) {
     return { exported: value as LoadedJob["exported"], steps: [] };
   }
   return undefined;

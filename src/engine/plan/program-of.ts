@@ -1,7 +1,8 @@
-/** Picks the front for a loaded job. The code of datasets is loaded only for a dataset. */
+/** Picks the front for a loaded job. The code of datasets and of scripts is loaded when needed. */
 
 import type { RawParams } from "../../api/params.ts";
 import type { LoadedJob } from "../bundle/load-bundle.ts";
+import type { StreamJob } from "../stream/stream-job.ts";
 import { pipelineProgram } from "./pipeline-program.ts";
 import type { Program } from "./program.ts";
 
@@ -10,6 +11,10 @@ import type { Program } from "./program.ts";
  */
 export async function programOf(loaded: LoadedJob, params: RawParams): Promise<Program> {
   if (loaded.steps.length > 0) return await pipelineProgram(loaded, params);
+  if (loaded.exported.kind === "stream") {
+    const { streamProgram } = await import("./stream-program.ts");
+    return streamProgram(loaded.exported as StreamJob, loaded.bundle);
+  }
   const { datasetProgram } = await import("./dataset/dataset-program.ts");
   return await datasetProgram(loaded, params);
 }

@@ -4,6 +4,7 @@ import { type RawParams, validateParams } from "../../api/params.ts";
 import { assert } from "../../base/assert.ts";
 import type { LoadedJob } from "../bundle/load-bundle.ts";
 import { userLineOf } from "../bundle/user-line.ts";
+import type { StreamJob } from "../stream/stream-job.ts";
 import { codeOfJob, type StepCode } from "../task/step-code.ts";
 import type { TaskSpec } from "../task/task-spec.ts";
 
@@ -12,6 +13,10 @@ export async function loadedStep(
   params: RawParams,
   { step, work }: Pick<TaskSpec, "step" | "work">,
 ): Promise<StepCode> {
+  if (exported.kind === "stream") {
+    const { streamCode } = await import("../stream/stream-code.ts");
+    return streamCode(exported as StreamJob, JSON.parse(work!), bundle.cwd);
+  }
   if (work !== undefined) {
     const { codeOfWork } = await import("../flow/flow-code.ts");
     return await codeOfWork(exported, params, work, (site) => userLineOf(site, bundle).place);

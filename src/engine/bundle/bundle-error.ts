@@ -131,6 +131,21 @@ export function isAboutRequire({ id }: Message): boolean {
 }
 
 /**
+ * Leaves out warnings about packages that would only be noise. Each package gets one, and on this
+ * machine none about a `require`, because that finds its modules here.
+ */
+export function warningsToShow(warnings: readonly Message[], leavesMachine: boolean): Message[] {
+  const warned = new Set<string>();
+  return warnings.filter((warning) => {
+    const owner = packageOf(warning.location?.file ?? "");
+    if (owner === undefined || !Object.hasOwn(WARNINGS, warning.id)) return true;
+    if (warned.has(owner) || (!leavesMachine && isAboutRequire(warning))) return false;
+    warned.add(owner);
+    return true;
+  });
+}
+
+/**
  * Returns the warnings about `import()` or `require()` of a computed path in the job's own files.
  * They are errors if the job will run on other machines, because only this machine has the modules.
  * The same calls in packages stay warnings, because they often load plug-ins that are never used.

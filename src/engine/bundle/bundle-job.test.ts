@@ -295,6 +295,18 @@ test("bundleJob: for a cluster, a computed import of the user's own is an error"
   expect(await result(bundled)).toBe(1);
 });
 
+test("bundleJob: a package gets one warning, and on this machine none about its require", async () => {
+  const folder = await root.folder({
+    "job.ts": returning("load.length", 'import { load } from "model";'),
+    "node_modules/model/package.json": '{ "type": "module" }',
+    "node_modules/model/index.js": "export const load = (a, b) => [require(a), require(b)];",
+  });
+  const warningsOf = async (leavesMachine: boolean) =>
+    (await bundleJob("job.ts", folder.path, { leavesMachine })).warnings;
+  expect(await warningsOf(false)).toEqual([]);
+  expect(await warningsOf(true)).toHaveLength(1);
+});
+
 test("bundleJob: packages that load files at run time find them in their own folder", async () => {
   const before = ["loose", "asks", "resolves", "above"].map((it) => `import ${it} from "${it}";`);
   const files = {

@@ -21,6 +21,7 @@ import {
   LOG_OVERRIDES,
   machineOnlyImports,
   optionalPackages,
+  warningsToShow,
   warningText,
 } from "./bundle-error.ts";
 import {
@@ -102,7 +103,9 @@ export async function bundleJob(
     ...bundled,
     ...names,
     nativeAddons: [...nativeAddons].sort(),
-    warnings: output.warnings.map((warning) => warningText(warning, dirname(entry), cwd)),
+    warnings: warningsToShow(output.warnings, leavesMachine).map((warning) =>
+      warningText(warning, dirname(entry), cwd),
+    ),
   };
 }
 

@@ -42,6 +42,9 @@ export function findSlowRecord({ run, step }: StepFacts): Finding | undefined {
             ` the ${what} is then left out.`,
           ]
         : [`Look at what ${doer} with it.`],
+      step.description && record === undefined
+        ? ["The time may also be that of one batch, or of opening a ", { code: "resource()" }, "."]
+        : [],
     ].filter((words) => words.length > 0),
   };
 }

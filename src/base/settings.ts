@@ -53,7 +53,7 @@ const TABLE = {
     flag: "-o, --output <DIR>",
     help:
       "the folder for the result, s3://BUCKET/PREFIX or hdfs:///PATH; it must be empty or missing. " +
-      "For formats of tables and documents, a name such as report.csv is one file; - is standard " +
+      "For datasets, tables and documents, a name such as report.csv is one file; - is standard " +
       "output",
   },
   partitions: {
@@ -61,7 +61,7 @@ const TABLE = {
     min: 1,
     max: limits.PARTITIONS_MAX,
     flag: "-R, --partitions <N>",
-    help: "number of reduce tasks and of output parts (default: by the size of the input, up to 32)",
+    help: "number of reduce tasks and of output parts (default: by the size of the input; up to 32, for datasets up to 1,024)",
     travels: true,
   },
   slots: {

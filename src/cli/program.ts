@@ -73,7 +73,7 @@ export function createProgram({
   configure(program, dependencies);
   program
     .description(
-      "MapReduce for TypeScript: write map and reduce with real types, run them on your files.",
+      "MapReduce for TypeScript: write it like arrays or as map and reduce, run it on your files.",
     )
     .usage("COMMAND [options]")
     .version(version, "-V, --version", "print the version")

@@ -3,6 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { gzipSync } from "node:zlib";
 import { parquetWriteBuffer } from "hyparquet-writer";
+import { run } from "sheaf";
 import { describe, expect, test } from "vitest";
 import { Command, SHEAF_PROGRAM } from "./support/command.ts";
 import { jobFile, RunFolder } from "./support/run-folder.ts";
@@ -14,14 +15,14 @@ Müller;15.03.2024;1.234,50;ja
 Weiß;16.03.2024;99,00;nein
 Österle;17.04.2024;5,10;ja
 `;
-const CALL = `  input: csv({
+const CALL = `  export default from(csv({
     columns: {
       Kunde: "string",
       Datum: "date",
       "Betrag (EUR)": "number",
       Bezahlt: "boolean",
     },
-  }),`;
+  })`;
 
 async function peek(folder: RunFolder, ...words: string[]): Promise<string> {
   const { code, stdout, stderr } = await new Command(folder.path, ["peek", ...words]).ended();
@@ -30,7 +31,23 @@ async function peek(folder: RunFolder, ...words: string[]): Promise<string> {
   return stdout;
 }
 
+/** Runs the program that `peek` has printed. */
+async function recordsOf(folder: RunFolder, shown: string): Promise<unknown[]> {
+  folder.write("job.ts", shown.slice(shown.indexOf("  import {")));
+  const result = await run("job.ts", { cwd: folder.path, inputs: [], inline: true });
+  const records: unknown[] = [];
+  for await (const record of result.records()) records.push(record);
+  return records;
+}
+
 describe("sheaf peek", () => {
+  test("prints a program that runs as it is, whatever the name of the file", async () => {
+    using folder = new RunFolder({ "in/sales [1].csv": REPORT });
+    const records = await recordsOf(folder, await peek(folder, "in"));
+    expect(records).toHaveLength(3);
+    expect(records[0]).toMatchObject({ Kunde: "Müller", "Betrag (EUR)": 1234.5, Bezahlt: true });
+  });
+
   test("shows the separator, the columns and the number format of a table, and a job that reads it", async () => {
     using folder = new RunFolder({
       "sales.csv": REPORT,
@@ -52,20 +69,10 @@ describe("sheaf peek", () => {
     const { status, stdout } = piped(REPORT);
     expect(status).toBe(0);
     expect(stdout).toContain('standard input  141 bytes, ";" between fields, header in line 3');
-    expect(stdout).toContain(CALL);
+    expect(stdout).toContain(`${CALL});`);
     const broken = piped(gzipSync(REPORT).subarray(0, 15));
     expect(broken.stdout).toMatch(/^ {2}Cannot .* standard input/m);
     expect(broken.stdout).not.toContain("sheaf-work-");
-  });
-
-  test("shows the records that the suggested job reads", async () => {
-    using folder = new RunFolder({ "in/sales.csv": REPORT });
-    const definition = `${CALL}
-  intermediate: { key: string(), value: float() },
-  map(_position, row, emit) { if (row.Bezahlt) emit(row.Kunde, row["Betrag (EUR)"]); },
-  reduce: sum,`;
-    folder.write("job.ts", jobFile({ before: 'import { csv } from "sheaf";', definition }));
-    expect((await folder.run({ partitions: 1 })).text).toBe("Müller\t1234.5\nÖsterle\t5.1\n");
   });
 
   test("recognizes JSON, Parquet, web archives, pages, text and bytes, also compressed", async () => {
@@ -90,7 +97,9 @@ describe("sheaf peek", () => {
       ["g.bin", 'files({ as: "bytes" })'],
     ];
     for (const [name, call] of calls) {
-      expect(await peek(folder, name!)).toContain(`\n  input: ${call},\n`);
+      const shown = await peek(folder, name!);
+      expect(shown).toContain(`\n  export default from(${call}, { path: "${name}" })`);
+      expect(await recordsOf(folder, shown), name).not.toEqual([]);
     }
   });
 

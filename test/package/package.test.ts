@@ -258,7 +258,7 @@ describe("sheaf init", () => {
         const { status, output } = project.run(words, "app");
         expect(status, `${words.join(" ")}:\n${output}`).toBe(0);
       }
-      expect(project.read("app/out/part-00000")).toContain("sheaf\t2\n");
+      expect(project.read("app/out/counts.csv")).toContain("sheaf,2\n");
     },
     INSTALL_TIMEOUT_MS,
   );

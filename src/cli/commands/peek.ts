@@ -9,7 +9,7 @@ export const peek: CommandDefinition<PeekFlags> = {
   summary: "show what is in files, and the line of TypeScript that reads them",
   description:
     "Shows what a job would get from files: format, columns and their kinds, and the first records; " +
-    "and the line of TypeScript that reads them.",
+    "and the dataset that reads them, which runs as it is. Its format is also the `input` of defineJob.",
   usage: "FILE... [options]",
   arguments: [
     [

@@ -41,11 +41,11 @@ export const run: CommandDefinition<TypedRunFlags> = {
     "(--on spark).",
   usage: "JOB INPUT... -o DIR [options]",
   arguments: [
-    ["[JOB]", "a module whose default export is a job, in TypeScript or JavaScript"],
+    ["[JOB]", "a module whose default export is a dataset or a job, in TypeScript or JavaScript"],
     [
       "[INPUT...]",
       "files, folders (with all below them, except names that begin with . or _) and globs in " +
-        "quotes, on disk or as s3://BUCKET/KEY or hdfs:///PATH; - for standard input; none for a job whose source() lists its input",
+        "quotes, on disk or as s3://BUCKET/KEY or hdfs:///PATH; - for standard input; none if the job names its input itself, or with --input",
     ],
   ],
   options: [
@@ -68,6 +68,13 @@ export const run: CommandDefinition<TypedRunFlags> = {
   ],
   examples: `
 Examples:
+  Run a dataset on a table. The name of the output chooses its format; - shows the records:
+    $ sheaf run sales.ts sales.csv -o revenue.parquet
+    $ sheaf run sales.ts sales.csv -o -
+
+  Give a dataset its named inputs (\`sheaf explain\` takes the same words, and prints the steps):
+    $ sheaf run join.ts --input sales=sales.csv --input "customers=crm/*.csv" -o revenue.csv
+
   Count the words of every text file below a folder:
     $ sheaf run word-count.ts texts/ -o counts
 
@@ -113,7 +120,8 @@ Examples:
   Run on a cluster of Spark (see docs/how-to/spark.md):
     $ sheaf run word-count.ts s3://logs/ -o s3://results/counts --on spark -- --master yarn
 
-What map and reduce write to the console is kept in DIR/_logs/; with --inline it appears here.
+What your functions write to the console is kept in _logs/ of the output; with --inline it appears
+here.
 For a month, this machine remembers how its runs went, without their records and keys. Only the
 values of a key at which reduce failed are kept, for \`sheaf replay\`. With SHEAF_HISTORY=records it
 keeps excerpts of all, and with SHEAF_HISTORY=off nothing.

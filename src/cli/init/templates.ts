@@ -47,7 +47,7 @@ function packageJson({ name, sheaf, versions }: TemplateFacts): string {
     private: true,
     type: "module",
     scripts: {
-      start: "sheaf run job.ts input.txt -o out --overwrite",
+      start: "sheaf run job.ts input.txt -o out/counts.csv --overwrite",
       test: "vitest run",
       check: "tsc",
     },
@@ -57,34 +57,28 @@ function packageJson({ name, sheaf, versions }: TemplateFacts): string {
   return `${JSON.stringify(content, undefined, 2)}\n`;
 }
 
-const JOB = `// Counts words. "npm start" runs this job on input.txt and writes the counts to out/.
-import { defineJob, int, string, sum, text, words } from "sheaf";
+const JOB = `// Counts words. "npm start" runs this job on input.txt and writes out/counts.csv.
+import { from, text, words } from "sheaf";
 
-export default defineJob({
-  // The input format: each line of a text file is a record.
-  input: text(),
-  // The types of the keys and values that map emits.
-  intermediate: { key: string(), value: int() },
-  map(_position, line, emit) {
-    emit.all(words(line.toLowerCase()), 1);
-  },
-  // Adds up the counts of each map task before they are sent to the reduce tasks.
-  combine: sum,
-  reduce: sum,
-});
+// With text(), each line is a record. "npx sheaf peek FILE" prints the from() for a file of yours.
+export default from(text())
+  .flatMap((line) => words(line.toLowerCase()))
+  .groupBy((word) => ({ word }))
+  .count()
+  .sortBy({ descending: "count" }, "word");
 `;
 
-const JOB_TEST = `import { testJob } from "sheaf/testing";
+const JOB_TEST = `import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
 import wordCount from "./job.ts";
 
 test("word count: a word counts once for each time it occurs, in either case", async () => {
-  const { output } = await testJob(wordCount, { input: ["To be, or", "not to be"] });
+  const { output } = await testDataset(wordCount, { input: ["To be, or", "not to be"] });
   expect(output).toEqual([
-    ["be", 2],
-    ["not", 1],
-    ["or", 1],
-    ["to", 2],
+    { word: "be", count: 2 },
+    { word: "to", count: 2 },
+    { word: "not", count: 1 },
+    { word: "or", count: 1 },
   ]);
 });
 `;
@@ -95,19 +89,19 @@ many hands tie it, and each sheaf holds the grain of many rows.
 Cut and tie, map and reduce: many hands, one harvest.
 `;
 
-const README = `# A MapReduce job
+const README = `# A job for Sheaf
 
 This job counts words. Change it into your own.
 
     npm install       installs Sheaf, vitest and TypeScript
-    npm start         runs job.ts on input.txt and writes the counts to out/part-00000
+    npm start         runs job.ts on input.txt and writes the counts to out/counts.csv
     npm test          runs job.test.ts
     npm run check     checks the types
 
 Next steps:
 
-- Run it on your own files: \`npx sheaf run job.ts FILES... -o counts\`.
-- Change \`map\` and \`reduce\` in job.ts; then change the expected result in job.test.ts.
+- Run it on your own files: \`npx sheaf run job.ts FILES... -o counts.csv\`.
+- Change the calls in job.ts; then change the expected result in job.test.ts.
 - \`npx sheaf run --help\` lists every option, with examples.
 `;
 

@@ -65,7 +65,8 @@ async function peekWarc(peeked: PeekedFile): Promise<Findings | undefined> {
   const columns = ["type", "url", "contentType"].map((name) => ({ name, kind: "string" }));
   const isCrawl = shown.some(({ type }) => type === "response");
   const call = isCrawl ? 'warc({ types: ["response"] })' : "warc()";
-  return { format: "warc", facts: [], columns, records: shown, call };
+  const after = '.select("type", "url", "contentType")';
+  return { format: "warc", facts: [], columns, records: shown, call, after };
 }
 
 async function peekJson(peeked: PeekedFile): Promise<Findings | undefined> {

@@ -3,6 +3,8 @@
  * first records, and the line of TypeScript that reads them.
  */
 
+import { isAbsolute, relative, sep } from "node:path";
+import { pathToFileURL } from "node:url";
 import type { InputFile } from "../../api/input.ts";
 import { jsonText } from "../../api/json/json-text.ts";
 import { messageOf, usage } from "../../base/error.ts";
@@ -48,28 +50,42 @@ export async function peekCommand(
   };
   return await withStandardInput(copying, dependencies, async ({ url, shown }) => {
     const inputs = patterns.map((pattern) => (pattern === "-" ? url : pattern));
-    return await showFiles(inputs, count, dependencies, shown);
+    return await showFiles(inputs, count, dependencies, { url, shown });
   });
 }
 
-/** `shown` rewrites messages, to replace the path of the temporary copy of standard input. */
+/** The temporary copy of standard input. `shown` replaces its path in a message. */
+interface InputCopy {
+  readonly url: string;
+  readonly shown: (text: string) => string;
+}
+
 async function showFiles(
   patterns: readonly string[],
   count: number,
   { cwd, stdout, env }: Dependencies,
-  shown: (text: string) => string = (text) => text,
+  copy?: InputCopy,
 ): Promise<number> {
   const planned = await withFingerprints(await findInputFiles(patterns, cwd));
   const files = planned.filter(({ sizeBytes, isUnsized }) => sizeBytes > 0 || isUnsized);
   for (const [index, file] of files.slice(0, FILES_MAX).entries()) {
-    const { lines, text } = await shownFile(file, count);
+    const { lines, text } = await shownFile(file, count, pathOf(file, cwd, copy));
     writeLines(stdout, env, index === 0 ? lines : [[], ...lines]);
-    stdout.write(shown(text));
+    stdout.write(copy?.shown(text) ?? text);
   }
   const more = files.length - FILES_MAX;
   if (files.length === 0) stdout.write("All files are empty.\n");
   if (more > 0) stdout.write(`and ${counted(more, "more file")}\n`);
   return EXIT_DONE;
+}
+
+/** The `path` with which `from()` finds the file. Standard input has none. */
+function pathOf({ path }: InputFile, cwd: string, copy?: InputCopy): string | undefined {
+  if (!isAbsolute(path)) return path;
+  if (pathToFileURL(path).href === copy?.url) return undefined;
+  const below = relative(cwd, path).replaceAll(sep, "/");
+  // A name such as "-" or "~" would mean something else.
+  return below.startsWith("../") ? path : below.replace(/^[-~]/, "./$&");
 }
 
 /** The output for one file. `lines` may be cut at the terminal's width; `text` is never cut. */
@@ -78,7 +94,7 @@ interface ShownFile {
   readonly text: string;
 }
 
-async function shownFile(file: InputFile, count: number): Promise<ShownFile> {
+async function shownFile(file: InputFile, count: number, path?: string): Promise<ShownFile> {
   const title = [span(spellOneLine(file.name), "strong"), span(`  ${sizeInWords(file.sizeBytes)}`)];
   let peeked: PeekedFile;
   let findings: Findings;
@@ -88,14 +104,16 @@ async function shownFile(file: InputFile, count: number): Promise<ShownFile> {
   } catch (error) {
     return { lines: [title], text: indented(messageOf(error)) };
   }
-  const { format, facts, call, question } = findings;
+  const { format, facts, call, after = "", question } = findings;
   const found = [...(peeked.name === file.name ? [] : [peeked.name]), ...facts];
   const summary = span(spellOneLine(found.map((fact) => `, ${fact}`).join("")));
+  const options = path === undefined ? "" : `, { path: ${JSON.stringify(path)} }`;
+  const dataset = `from(${call}${options})${after}`;
+  const names = ["from", format].sort().join(", ");
+  const program = `import { ${names} } from "sheaf";\nexport default ${dataset};`;
   return {
     lines: [[...title, summary], ...shownRecords(findings, count)],
-    text:
-      (question === undefined ? "" : `\n${indented(question)}`) +
-      `\n${indented(`import { ${format} } from "sheaf";\ninput: ${call},`)}`,
+    text: `${question === undefined ? "" : `\n${indented(question)}`}\n${indented(program)}`,
   };
 }
 

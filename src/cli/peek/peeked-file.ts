@@ -27,6 +27,8 @@ export interface Findings {
   readonly records: readonly unknown[];
   /** The TypeScript that reads the file: `csv({ columns: { id: "int" } })`. */
   readonly call: string;
+  /** What follows `from()`, if the records are no plain data: `.select("url")`. */
+  readonly after?: string;
   /** A message that asks for an option, if the file is ambiguous. */
   readonly question?: string | undefined;
 }

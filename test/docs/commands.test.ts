@@ -68,9 +68,13 @@ function isNotRun(page: Page, line: string): boolean {
   return NOT_RUN.some(([path, words]) => page.path === path && command === words);
 }
 
-/** Durations and ids of runs differ in each run, and the number of slots is that of the cores. */
+/**
+ * Durations and ids of runs differ in each run, and the number of slots is that of the cores. Only
+ * a slow step of a dataset is named.
+ */
 function withoutChance(text: string): string {
   return text
+    .replace(/^step \d+ of \d+, .*: (map|reduce) (done|\d+%).*\n|; the longest: .*/gm, "")
     .replace(/\b\d+(\.\d+)? (ms|s|min)\b/g, "<duration>")
     .replace(/\b\d+ slots?\b/g, "<slots>")
     .replace(/\br-[0-9a-f]{16}\b/g, "<run>")

@@ -57,6 +57,7 @@ const READERS: Readonly<Record<string, CommandDefinition["run"]>> = {
     return 0;
   },
   bundle: async () => 0,
+  explain: async () => 0,
   init: async () => 0,
   peek: async () => 0,
   replay: async () => 0,

@@ -14,7 +14,7 @@ import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import { transform } from "esbuild";
 import { parquetWriteBuffer } from "hyparquet-writer";
-import { run } from "sheaf";
+import { type RunOptions, run } from "sheaf";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { publicExamples } from "./support/examples.ts";
 import { fileNameOf, isWrong, ROOT, writtenPages } from "./support/pages.ts";
@@ -88,6 +88,7 @@ const SAMPLES: Readonly<Record<string, string | Uint8Array>> = {
   Context: "one.example\t120\na line that does not parse\n",
   count: '{"country":"NO"}\n{"country":"IT"}\n',
   csv: "Customer;Date;Amount\nAnna;31.01.2024;1.234,50\n",
+  Dataset: "id,country,customer,amount\n1,NO,1,2.5\n",
   date: "2004-12-06 first line\n2004-12-07 second line\n",
   fixedRecords: `${"0123456789".repeat(10)}${"abcdefghij".repeat(10)}`,
   float: "north,-1.5\nsouth,25\n",
@@ -121,6 +122,13 @@ const SAMPLES: Readonly<Record<string, string | Uint8Array>> = {
 };
 const ANY_LINES = "to be\tor not\nto be,that is the question 12\n";
 
+/** The options of the jobs that need others than one input. */
+const OPTIONS: Readonly<Record<string, (input: string) => Partial<RunOptions>>> = {
+  Dataset: (input) => ({ inputs: { orders: input, customers: input } }),
+  source: () => ({ inputs: [] }),
+  withParams: () => ({ params: { word: "be" } }),
+};
+
 const isJob = ({ code }: { code: string }) => /^export default /m.test(code);
 
 describe("the examples of the docstrings run", () => {
@@ -130,9 +138,9 @@ describe("the examples of the docstrings run", () => {
     project.write(`${folder}/input.txt`, SAMPLES[example.name] ?? ANY_LINES);
     const job = pathToFileURL(join(project.path, folder, "job.ts"));
     const output = join(project.path, folder, "out");
-    // A job with a source() has no other input.
-    const inputs = example.name === "source" ? [] : [join(project.path, folder, "input.txt")];
-    const result = await run(job, { inputs, output, inline: true });
+    const input = join(project.path, folder, "input.txt");
+    const options = OPTIONS[example.name]?.(input);
+    const result = await run(job, { inputs: [input], ...options, output, inline: true });
     expect(readdirSync(output)).toContain("_SUCCESS");
     expect(result.counters.task.MAP_INPUT_RECORDS).toBeGreaterThan(0);
   });

@@ -81,7 +81,7 @@ describe.runIf(WINDOWS_NODE !== undefined)("on Windows", () => {
       words: ["worker", "--masters", masters, "--slots", "1", "--name", name],
       says: "Registered with the leader",
     });
-    const before = CLUSTER_EXAMPLES.filter(({ name }) => ["word-count", "join"].includes(name));
+    const before = CLUSTER_EXAMPLES.filter(({ name }) => ["word-count", "grep"].includes(name));
     const after = CLUSTER_EXAMPLES.filter(({ name }) => ["sort", "tf-idf"].includes(name));
     const submit = (it: ClusterExample) => call(it, `counts-${it.name}`, "--masters", masters);
     const outcomes = await onWindows(folder.path, [

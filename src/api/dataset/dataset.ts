@@ -53,9 +53,10 @@ export interface Groups<K, T, Used> {
 /**
  * Records of type T, in an order. Nothing is read or computed until a run needs it.
  *
- * A record is made of texts, numbers, bigints, booleans, dates, bytes, `null` and `undefined`,
- * arrays, plain objects, maps and sets. It needs no codec. A function may not change a record that
- * it is given if another branch reads the same dataset.
+ * A record needs no codec. Where it is shuffled, stored or written, it must be made of texts,
+ * numbers, bigints, booleans, dates, bytes, `null` and `undefined`, arrays, plain objects, maps and
+ * sets. A function may not change a record that it is given if another branch reads the same
+ * dataset.
  *
  * Methods that work on one record at a time keep the order. Of the others, only `sortBy` promises a
  * certain order; the rest have the same one in each run, on each machine.
@@ -169,7 +170,7 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
     },
   ): Dataset<T>;
 
-  /** All records, for `using`. They must fit in the memory of a slot. */
+  /** All records, for `using`. They are frozen, and must fit in the memory of a slot. */
   asArray(): Side<readonly T[]>;
   /** All records by their keys, for `using`. Two records with one key are an error. */
   asMap<const B extends By<T, string | number | bigint>>(

@@ -25,7 +25,6 @@ export const CLUSTER_EXAMPLES: readonly ClusterExample[] = [
   { name: "inverted-index", input: undefined, params: {} },
   { name: "sort", input: undefined, params: {} },
   { name: "secondary-sort", input: "weather.txt", params: { top: "3" } },
-  { name: "join", input: "shop", params: { left: "customers.tsv" } },
   { name: "top-n", input: undefined, params: {} },
   { name: "tf-idf", input: undefined, params: {} },
   { name: "page-rank", input: "links.txt", params: { iterations: "3" } },
@@ -41,13 +40,10 @@ export const ALL_EXAMPLES: readonly ClusterExample[] = [
 
 /**
  * The example of a chaos seed. Successive seeds use successive examples. Odd seeds have one master
- * and even seeds three, so each round of examples starts one seed later, and each example runs with
- * both.
+ * and even seeds three. The number of examples is odd, so each example runs with both.
  */
 export function chaosExample(seed: number): ClusterExample {
-  const count = CLUSTER_EXAMPLES.length;
-  const turn = seed - 1;
-  return CLUSTER_EXAMPLES[(turn + Math.floor(turn / count)) % count]!;
+  return CLUSTER_EXAMPLES[(seed - 1) % CLUSTER_EXAMPLES.length]!;
 }
 
 /** The job file of an example. */

@@ -49,6 +49,15 @@ const SQLITE_TYPES = `declare module "node:sqlite" {
 }
 `;
 
+/** The same for a package of models, which is too large to install for its types. */
+const TRANSFORMERS_TYPES = `declare module "@huggingface/transformers" {
+  export function pipeline(task: string, model: string, options: { dtype: string }): Promise<{
+    (texts: string[], options: { pooling: string; normalize: boolean }): Promise<{ tolist(): any[] }>;
+    dispose(): Promise<void>;
+  }>;
+}
+`;
+
 const COMPILER_OPTIONS = {
   target: "es2023",
   lib: ["es2023"],
@@ -81,6 +90,7 @@ export class SnippetProject {
     this.path = realpathSync(mkdtempSync(join(tmpdir(), "sheaf-docs-")));
     this.write("package.json", '{ "name": "snippets", "private": true, "type": "module" }\n');
     this.write("sqlite.d.ts", SQLITE_TYPES);
+    this.write("transformers.d.ts", TRANSFORMERS_TYPES);
     this.#link(ROOT, "node_modules/sheaf");
     for (const name of PACKAGES) {
       this.#link(join(ROOT, "node_modules", name), `node_modules/${name}`);

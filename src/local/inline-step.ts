@@ -1,5 +1,5 @@
 /**
- * Runs a step of a dataset in this thread, for `--inline`: one task after the other, each once.
+ * Runs a step that has `work` in this thread, for `--inline`: one task after the other, each once.
  * Breakpoints work, and the first error ends the run.
  */
 
@@ -22,6 +22,7 @@ import {
   type StepFacts,
   type TaskWork,
   taskSpec,
+  WRITES_FILES,
 } from "../engine/task/task-spec.ts";
 import type { TaskFile } from "../files/commit/part/written.ts";
 import type { StartedRun } from "./remote-engine.ts";
@@ -106,15 +107,16 @@ export async function runInline(plan: StepPlan, inline: InlineRun): Promise<Step
   }
   for (let task = 0; task < partitions; task++) {
     const regions = outputs.map(({ path, regions: all }) => ({ path, ...all[task]! }));
-    const reduce = {
-      kind: "reduce",
-      regions,
-      passThrough: false,
-      output: "files",
-      outputPath: "",
-      upload: undefined,
-    } as const;
-    await attempt("reduce", task, () => code.reduce(specOf(task, reduce), host()));
+    const committer = plan.output.kind === "part" ? plan.output.committer : undefined;
+    const output = committer && {
+      output: "part" as const,
+      outputPath: committer.partPath(task, 0),
+      upload: committer.uploadTarget(task, 0),
+    };
+    const reduce = { kind: "reduce" as const, regions, passThrough: false };
+    const spec = specOf(task, { ...reduce, ...(output ?? WRITES_FILES) });
+    const { written } = await attempt("reduce", task, () => code.reduce(spec, host()));
+    if (written?.kind === "part") committer?.commitTask(task, 0, written.part);
   }
   rmSync(directory, { recursive: true, force: true });
   return { runs: [], files, counters: sumCounters(counters), skipped: plan.skipped };

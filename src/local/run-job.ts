@@ -151,7 +151,9 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
     const { params } = resolved;
     const job = { bundle, params, definitionIndex: definitionIndex(loaded.exported) };
     pool.load({ ...job, taskTimeoutMs: settingOf(resolved, "taskTimeoutMs") });
-    const failedTasks = request.failedTasks && new FailedTasks(request.failedTasks, id, path, job);
+    // A script is tried again by hand: `sheaf replay` calls the functions of a job.
+    const kept = loaded.exported.kind === "stream" ? undefined : request.failedTasks;
+    const failedTasks = kept && new FailedTasks(kept, id, path, job);
     if (inline) uncaught.running();
     const run = { bundle, options: resolved, workDirectory, signal, onEvent };
     const warnings = new Set<string>();

@@ -69,6 +69,7 @@ class Script {
   #unendedBytes = 0;
   #isOutputOpen = true;
   #inputBytes = 0;
+  #hadErrors = false;
   #hasEnded = false;
   #hasLeftInput = false;
   #pauseMs = 0;
@@ -113,7 +114,9 @@ class Script {
     const { timeoutMs, onAlive } = this.#options;
     const hasMoved = this.#readOutput() || hasWritten;
     // A script that writes nothing but errors would never end. So these are no progress.
-    const isBusy = hasMoved || this.#readErrors();
+    const mayHaveErrors = this.#hadErrors || this.#pauseMs > 0;
+    this.#hadErrors = !hasMoved && mayHaveErrors && this.#readErrors();
+    const isBusy = hasMoved || this.#hadErrors;
     const nowMs = performance.now();
     if (hasMoved) this.#progressMs = nowMs;
     // The timeout is checked here and not by the slot, which would lose the script's last lines.

@@ -8,14 +8,12 @@
 import { join } from "node:path";
 import { assert } from "../../base/assert.ts";
 import { whileWriting } from "../../base/attempt-use.ts";
-import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { messageOf, SheafError } from "../../base/error.ts";
 import { settingOf } from "../../base/settings.ts";
 import { cut } from "../../base/wording/cut.ts";
 import { uploadPart } from "../../files/commit/run-transfer.ts";
 import type { MapOutput } from "../shuffle/map-output.ts";
 import { type MergedRuns, mergeRuns } from "../shuffle/merge/merge-runs.ts";
-import type { RecordSource } from "../shuffle/record-source.ts";
 import { RunReader } from "../shuffle/run-file/run-reader.ts";
 import { AttemptContext } from "../task/attempt-context.ts";
 import { openReader } from "../task/read/open-reader.ts";
@@ -30,13 +28,12 @@ import type {
   ReduceTaskSpec,
 } from "../task/task-spec.ts";
 import { LINE_BLOCKS } from "./lines.ts";
+import { RecordLines } from "./record-lines.ts";
 import { runScript } from "./script.ts";
 import { runnable, scriptEnvironment, scriptFolder } from "./script-setting.ts";
 import type { StreamJob, StreamWork } from "./stream-job.ts";
-import { PartLines, RecordLines, ShuffledLines } from "./stream-records.ts";
+import { PartLines, ShuffledLines } from "./stream-records.ts";
 
-/** What a pipe holds. */
-const BATCH_BYTES = 60 * 1024;
 const COMMAND_CHARS_MAX = 200;
 
 type Write = (lines: Uint8Array) => Promise<void>;
@@ -117,7 +114,11 @@ class StreamAttempt {
     const feed = async (write: Write): Promise<void> => {
       for (const region of mapped.output.regions.filter(({ records }) => records > 0)) {
         const reader = new RunReader(mapped.output.path, region);
-        await this.#feed(reader, lines, write).finally(() => reader.close());
+        try {
+          for (const block of lines.of(reader)) await write(block);
+        } finally {
+          reader.close();
+        }
       }
     };
     const combined = await this.#collect(spec, (take) => this.#run("combiner", feed, take));
@@ -175,10 +176,14 @@ class StreamAttempt {
     let merged: MergedRuns | undefined;
     try {
       merged = mergeRuns(regions, { memoryBytes, directory, fileName, area: memory.forMerge });
-      const { records, bytesRead, passes, spilledRecords } = merged;
-      const output = new PartLines(spec.outputPath, job, job.reduceKey);
+      const { bytesRead, passes, spilledRecords } = merged;
+      // Without a reducer, the lines are those of the output already.
+      const key = job.reducer ? job.reduceKey : { separator: job.outputSeparator, fields: 1 };
+      const output = new PartLines(spec.outputPath, job, key);
       this.#discards.push(() => output.part.discard());
-      await progress.follow(bytesRead, () => this.#reduceAll(records, output));
+      const lines = new RecordLines(job, job.reducer ? job.inputSeparator : job.outputSeparator);
+      const blocks = lines.ofMerge(merged, memory.forPart);
+      await progress.follow(bytesRead, () => this.#reduceAll(blocks, lines, output));
       const part = await whileWriting(
         uploadPart(output.finish(), spec, () => progress.showAlive()),
       );
@@ -195,32 +200,20 @@ class StreamAttempt {
     }
   }
 
-  async #reduceAll(source: RecordSource, output: PartLines): Promise<void> {
-    const { job } = this.#step;
-    const lines = new RecordLines(job, job.reducer ? job.inputSeparator : job.outputSeparator);
-    if (job.reducer === undefined) {
-      const { part } = output;
-      while (lines.fill(source, part.writer, part.blockBytes)) {
-        part.flushIfLarge();
+  async #reduceAll(blocks: Iterable<Buffer>, lines: RecordLines, output: PartLines): Promise<void> {
+    const sums = this.#sums;
+    const feed = async (write: (block: Buffer) => unknown): Promise<void> => {
+      for (const block of blocks) {
+        sums.REDUCE_INPUT_RECORDS = lines.records;
+        sums.REDUCE_INPUT_GROUPS = lines.groups;
         this.#showRecords(lines.groups);
+        await write(block);
       }
-      output.records = lines.records;
-    } else if (this.#sums.REDUCE_SHUFFLE_BYTES > 0) {
-      // Hadoop drops what a reducer without input writes.
-      const feed = (write: Write) => this.#feed(source, lines, write);
-      await this.#run("reducer", feed, (bytes) => output.add(bytes));
-    }
-    this.#sums.REDUCE_INPUT_RECORDS = lines.records;
-    this.#sums.REDUCE_INPUT_GROUPS = lines.groups;
-  }
-
-  async #feed(source: RecordSource, lines: RecordLines, write: Write): Promise<void> {
-    const batch = new ByteWriter(2 * BATCH_BYTES);
-    for (let hasMore = true; hasMore; batch.position = 0) {
-      hasMore = lines.fill(source, batch, BATCH_BYTES);
-      if (this.#spec.kind === "reduce") this.#showRecords(lines.groups);
-      await write(batch.written());
-    }
+    };
+    const take = (block: Buffer) => output.add(block);
+    if (this.#step.job.reducer === undefined) await feed(take);
+    // Hadoop drops what a reducer without input writes.
+    else if (sums.REDUCE_SHUFFLE_BYTES > 0) await this.#run("reducer", feed, take);
   }
 
   #run(

@@ -1,5 +1,5 @@
 /**
- * Turns the lines of scripts into records of the shuffle or of a part, and records into lines.
+ * Turns the lines that scripts write into records of the shuffle, or into a part.
  * In the shuffle, a record is the key and the value of a line. If the job has an order, it is:
  *
  *     key     [the order's bytes][key]
@@ -9,14 +9,14 @@
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { PartWriter } from "../../files/commit/part/part-writer.ts";
 import type { WrittenPart } from "../../files/commit/part/written.ts";
+import { STREAM_SCRATCH } from "../../kernels/scratch.ts";
 import { MapOutputCollector } from "../shuffle/collect/map-output-collector.ts";
-import type { RecordSource } from "../shuffle/record-source.ts";
 import type { MapTaskSpec } from "../task/task-spec.ts";
 import { KeyFields } from "./key-fields.ts";
-import { KeyedLines, LF } from "./lines.ts";
+import { KeyedLines } from "./lines.ts";
 import type { LineKey, StreamJob } from "./stream-job.ts";
 
-const LENGTH_BYTES = 4;
+export const LENGTH_BYTES = 4;
 
 /** Collects lines as a map output. */
 export class ShuffledLines {
@@ -38,10 +38,18 @@ export class ShuffledLines {
     this.#record = job.order.length > 0 ? new ByteWriter() : undefined;
   }
 
-  add(bytes: Buffer): void {
+  add(block: Buffer): void {
     const [lines, record, partitions] = [this.#lines, this.#record, this.#partitions];
-    for (lines.enter(bytes); lines.next(); ) {
-      const { start, keyEnd, valueStart, end } = lines;
+    // From the slot's memory, a kernel copies the records.
+    const fits = block.length <= STREAM_SCRATCH.bytes;
+    const bytes = fits ? this.collector.memory.scratch : block;
+    const offset = fits ? STREAM_SCRATCH.offset : 0;
+    if (fits) bytes.set(block, offset);
+    for (lines.enter(block); lines.next(); ) {
+      const start = offset + lines.start;
+      const keyEnd = offset + lines.keyEnd;
+      const valueStart = offset + lines.valueStart;
+      const end = offset + lines.end;
       if (partitions > 1)
         this.#partition = this.#fields.partitionOf(bytes, start, keyEnd, partitions);
       if (record === undefined) {
@@ -58,40 +66,6 @@ export class ShuffledLines {
       record.writeBytes(bytes, valueStart, end);
       this.collector.collect(record.bytes, 0, middle, record.bytes, middle, record.position);
     }
-  }
-}
-
-/** Reads sorted records as lines. The separator follows each key, also before an empty value. */
-export class RecordLines {
-  records = 0;
-  /** The number of different keys, as far as the source tells them apart. */
-  groups = 0;
-  readonly #separator: Buffer;
-  readonly #hasOrder: boolean;
-
-  constructor({ order }: StreamJob, separator: string) {
-    this.#separator = Buffer.from(separator);
-    this.#hasOrder = order.length > 0;
-  }
-
-  /** Appends lines until the writer has `bytesMax`. Returns false at the end of the source. */
-  fill(source: RecordSource, writer: ByteWriter, bytesMax: number): boolean {
-    while (writer.position < bytesMax) {
-      if (!source.next()) return false;
-      this.records++;
-      if (!source.sameKey) this.groups++;
-      let { keyStart, valueStart } = source;
-      if (this.#hasOrder) {
-        keyStart += source.valueBytes.readUInt32LE(valueStart);
-        valueStart += LENGTH_BYTES;
-      }
-      writer.writeBytes(source.keyBytes, keyStart, source.keyEnd);
-      writeShort(writer, this.#separator);
-      if (valueStart < source.valueEnd)
-        writer.writeBytes(source.valueBytes, valueStart, source.valueEnd);
-      writer.writeByte(LF);
-    }
-    return true;
   }
 }
 
@@ -137,6 +111,6 @@ export class PartLines {
   }
 }
 
-function writeShort(writer: ByteWriter, bytes: Buffer): void {
+export function writeShort(writer: ByteWriter, bytes: Buffer): void {
   for (let at = 0; at < bytes.length; at++) writer.writeByte(bytes[at]!);
 }

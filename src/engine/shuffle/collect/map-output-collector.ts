@@ -54,7 +54,7 @@ export class MapOutputCollector {
   /** A user's partitioner is called even if there is only one partition, to check its result. */
   readonly #partitionOf: PartitionOf | undefined;
   readonly #recordBytesMax: number;
-  readonly #memory: SlotMemory;
+  readonly memory: SlotMemory;
   /** Set if the job combines numbers. */
   readonly #numberOption: NumberCombineOption | undefined;
   readonly #places: TablePlaces | undefined;
@@ -97,7 +97,7 @@ export class MapOutputCollector {
     const byHash = partitions > 1 ? hashPartitionOf(partitions) : undefined;
     this.#partitionOf = options.partitionOf ?? byHash;
     this.#recordBytesMax = recordBytesMaxFor(memoryBytes);
-    this.#memory = borrowSlotMemory(arenaBytesFor(memoryBytes));
+    this.memory = borrowSlotMemory(arenaBytesFor(memoryBytes));
     this.#numberOption = combine?.kind === "number" ? combine : undefined;
     this.#places = tablePlaces();
     if (combine?.kind === "number") {
@@ -106,9 +106,9 @@ export class MapOutputCollector {
       this.takesAnyOrder = fold === "sum" && takesAnyText;
       const fieldFold = typeof fold === "string" && takesAnyText ? fold : undefined;
       this.#keys = writeKey && new TextKeys(this, writeKey, fieldFold);
-      this.#table = new NumberTable(this.#memory, combine.fold);
+      this.#table = new NumberTable(this.memory, combine.fold);
     } else {
-      this.#buffer = new RecordBuffer(this.#memory, partitions, this.#partitionOf);
+      this.#buffer = new RecordBuffer(this.memory, partitions, this.#partitionOf);
     }
     this.#filler = new RunFiller(combine);
     this.#merges = new MergePasses({ directory, fileName, memoryBytes, filler: this.#filler });
@@ -269,11 +269,11 @@ export class MapOutputCollector {
     this.#isOpen = false;
     // If the table was never sorted, the kernels still point to it.
     this.#places?.detach();
-    returnSlotMemory(this.#memory);
+    returnSlotMemory(this.memory);
   }
 
   #openRun(path: string): RunWriter {
-    this.#run = new RunWriter(path, RUN_BLOCK_BYTES, this.#memory);
+    this.#run = new RunWriter(path, RUN_BLOCK_BYTES, this.memory);
     return this.#run;
   }
 
@@ -301,7 +301,7 @@ export class MapOutputCollector {
       this.#buffer.clear();
     } else {
       this.#table = undefined;
-      this.#buffer = new RecordBuffer(this.#memory, this.#partitions, this.#partitionOf);
+      this.#buffer = new RecordBuffer(this.memory, this.#partitions, this.#partitionOf);
     }
   }
 

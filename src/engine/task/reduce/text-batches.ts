@@ -15,10 +15,10 @@ import { PLACE_WORDS, type RecordBatches } from "../../shuffle/record-batches.ts
 
 const PLACE_BYTES = 4 * PLACE_WORDS;
 /** How the kernel formats a key or a value. */
-const FORMS = { none: 0, bytes: 1, string: 2, int: 3 } as const;
+export const FORMS = { none: 0, bytes: 1, string: 2, int: 3 } as const;
 const NO_BYTE = -1;
 
-interface FieldsKernel {
+export interface FieldsKernel {
   readonly written: { readonly value: number };
   format(key: number, value: number, between: number, behind: number): void;
   write(from: number, to: number, out: number, blockEnd: number, roomEnd: number): number;

@@ -133,6 +133,10 @@ export const RECORD_EXCERPT_CHARS_MAX = 200;
 
 /** The bundled code of a job; its source map may be twice as large. */
 export const JOB_CODE_BYTES_MAX = 64 * MIB;
+/** The files that travel with a job, together. Masters and workers hold them in memory at times. */
+export const SHIPPED_BYTES_MAX = 128 * MIB;
+/** The number of these files and of their folders. */
+export const SHIPPED_FILES_MAX = 10_000;
 /** Time that a job's module may take to load, top-level awaits included. */
 export const JOB_LOAD_TIMEOUT_MS = 30_000;
 /** The name of a job, as displays show it. */

@@ -19,7 +19,7 @@ export interface PackageFacts {
  * Raise this number when a worker can run jobs that it could not run before, or gives another
  * result for one. A cluster then keeps jobs away from workers that are not upgraded yet.
  */
-export const WORKER_REVISION = 2;
+export const WORKER_REVISION = 3;
 
 let facts: PackageFacts | undefined;
 

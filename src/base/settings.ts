@@ -24,8 +24,9 @@ type Travel =
   | ((Values | { readonly kind: "folder" }) & { readonly notOnCluster: string })
   /** It is a part of the job or of the call, which has code of its own. */
   | {
-      readonly kind: "inputs" | "output" | "params" | "variables" | "signal" | "function" | "text";
-    };
+      readonly kind: "inputs" | "output" | "params" | "variables" | "files";
+    }
+  | { readonly kind: "signal" | "function" | "text" };
 
 /** A row of the table. */
 export type Setting = Travel & {
@@ -104,6 +105,13 @@ const TABLE = {
     kind: "params",
     flag: "--param <NAME=VALUE>",
     help: "set a param of the job; can be given several times",
+  },
+  files: {
+    kind: "files",
+    flag: "--file <PATH[#NAME]>",
+    help:
+      "send a file or a folder with the job, which opens it by its relative path or by NAME; can be " +
+      "given several times",
   },
   environment: {
     kind: "variables",

@@ -19,6 +19,7 @@ import type { Executor } from "../engine/plan/executor.ts";
 import { bindInputs, unnamedOf } from "../engine/plan/input/given-inputs.ts";
 import { listInputs } from "../engine/plan/input/job-input.ts";
 import { planInput, planInputs } from "../engine/plan/input/plan-input.ts";
+import { JobFiles } from "../engine/plan/job-files.ts";
 import type { ResolvedOptions, RunOptions } from "../engine/plan/options.ts";
 import { programOf } from "../engine/plan/program-of.ts";
 import { type AroundLoad, type JobSource, resolveJob } from "../engine/plan/resolve-job.ts";
@@ -82,6 +83,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
   const uncaught = new UncaughtErrors();
   const signal = anyOf(uncaught.signal, options.signal);
   const workParent = resolve(cwd, options.workDirectory ?? tmpdir());
+  const jobFiles = new JobFiles(options.files, workParent);
   const cleanups: (() => void | Promise<void>)[] = [];
   // The process may exit at any time after the first file is made. Then the synchronous part of the
   // cleanup runs, and the next run with this output does the rest.
@@ -97,7 +99,11 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
     // The inputs without a name are listed while the job is loaded.
     const patterns = unnamedOf(options.inputs);
     const begun = { patterns, files: planInput(patterns, cwd, leftOut) };
-    const bundling = remote && { leavesMachine: true, bundle: remote.bundle };
+    const bundling = {
+      leavesMachine: remote !== undefined,
+      bundle: remote?.bundle,
+      files: jobFiles,
+    };
     const planning = Promise.all([
       resolveJob(source, cwd, (bundle) => uncaught.watch(bundle), aroundLoad, bundling),
       begun.files.then(prepareSlots),
@@ -203,6 +209,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
     ]);
     for (const message of unclosed) onEvent({ type: "warning", message });
     await Promise.all(cleanUp());
+    jobFiles.close();
     process.off("exit", cleanUp);
   }
 }

@@ -7,8 +7,12 @@
  * job's code is doing. Only the resources of a dataset get some seconds to close.
  */
 
+import { randomUUID } from "node:crypto";
+import { rm } from "node:fs/promises";
 import { Socket } from "node:net";
+import { join } from "node:path";
 import { assert } from "../base/assert.ts";
+import { receiveBundle } from "../engine/bundle/shipped/shipment-folder.ts";
 import { makeWorkDirectory, removeWorkDirectory } from "../engine/plan/work-directory.ts";
 import { compileInPlace } from "../engine/slot/v8-settings.ts";
 import { decode, type SparkJobSetup, type SparkStepSetup } from "./messages.ts";
@@ -32,16 +36,21 @@ python.once("error", exit);
 void serve();
 
 async function serve(): Promise<void> {
-  for await (const frame of readFrames(python)) take(frame);
+  for await (const frame of readFrames(python)) await take(frame);
   exit();
 }
 
-function take({ tag, body }: Frame): void {
+async function take({ tag, body }: Frame): Promise<void> {
   switch (tag) {
-    case TAG.job:
+    case TAG.job: {
       void job?.close();
-      job = new RunnerJob(decode<SparkJobSetup>(body.toString()));
+      const { bundle, ...setup } = decode<SparkJobSetup>(body.toString());
+      const files = join(folder.path, "job");
+      await rm(files, { recursive: true, force: true });
+      // Node keeps modules by their paths, so the files of each job get a new one.
+      job = new RunnerJob(setup, await receiveBundle(bundle, join(files, randomUUID())));
       return;
+    }
     case TAG.step:
       step = decode<SparkStepSetup>(body.toString());
       return;

@@ -3,6 +3,7 @@
  */
 
 import { Option } from "commander";
+import { SETTING_FLAGS } from "../flags/setting-flags.ts";
 import type { BundleFlags } from "../spark/bundle-command.ts";
 import type { CommandDefinition } from "./command.ts";
 
@@ -17,6 +18,7 @@ export const bundle: CommandDefinition<BundleFlags> = {
   options: [
     new Option("--for <ENGINE>", "what will run the jobs: spark"),
     new Option("-o, --output <DIR>", "the folder for the two files; older ones are replaced"),
+    SETTING_FLAGS.find(({ name }) => name === "files")!.option,
     new Option(
       "--node <FILE>",
       "the Node for the cluster's machines (default: this one, on Linux)",

@@ -6,7 +6,7 @@ import { SETTING_FLAGS } from "../flags/setting-flags.ts";
 import type { CommandDefinition } from "./command.ts";
 
 /** The flags of `sheaf run` that change which steps there are. */
-const PLANNED: readonly string[] = ["inputs", "output", "oneFile", "params"];
+const PLANNED: readonly string[] = ["inputs", "output", "oneFile", "params", "files"];
 
 export const explain: CommandDefinition<RunFlags> = {
   name: "explain",

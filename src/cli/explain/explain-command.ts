@@ -12,6 +12,7 @@ import {
   explain,
 } from "../../engine/plan/dataset/explain.ts";
 import { withPaths } from "../../engine/plan/input/given-inputs.ts";
+import { JobFiles } from "../../engine/plan/job-files.ts";
 import { resolveJob } from "../../engine/plan/resolve-job.ts";
 import { typedInput } from "../../files/find/typed-input.ts";
 import type { Dependencies } from "../dependencies.ts";
@@ -34,7 +35,9 @@ export async function explainCommand(
     output: flags.output ?? "output/",
   });
   Object.assign(env, readEnvironment(flags.env, env));
-  const loaded = await resolveJob(job, cwd, () => undefined);
+  // The copies are removed when the process exits.
+  const files = new JobFiles(options.files);
+  const loaded = await resolveJob(job, cwd, () => undefined, undefined, { files });
   const { output, oneFile, params = {} } = options;
   const inputs = withPaths(options.inputs, (input) => typedInput(input));
   const explanation = await explain(loaded, { inputs, output, oneFile, params, cwd });

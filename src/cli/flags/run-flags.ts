@@ -126,6 +126,8 @@ function readValue(row: SettingFlag, words: readonly string[]): unknown {
     }
     case "switch":
       return !negate;
+    case "files":
+      return words;
     case "params":
       return readParams(words);
     default:

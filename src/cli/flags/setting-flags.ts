@@ -30,7 +30,7 @@ function optionOf({ kind, flag, help, default: value }: NamedSetting): Option {
   const inWords = kind === "size" ? sizeInWords : kind === "duration" ? durationInWords : String;
   const text = help?.replace("{default}", () => inWords(Number(value)));
   const option = new Option(flag!, text);
-  if (kind !== "inputs" && kind !== "params" && kind !== "variables") return option;
+  if (!["inputs", "params", "variables", "files"].includes(kind)) return option;
   return option.argParser((word, words: readonly string[] = []) => [...words, word]);
 }
 

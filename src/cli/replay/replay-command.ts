@@ -14,6 +14,7 @@ import { bundleJob } from "../../engine/bundle/bundle-job.ts";
 import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
 import { displayPath } from "../../engine/bundle/job-name.ts";
 import { unpackBundle } from "../../engine/bundle/packed-bundle.ts";
+import { givenFilesOf } from "../../engine/bundle/shipped/shipment.ts";
 import { sourcesOf } from "../../engine/bundle/source-map.ts";
 import { describeFailure } from "../../engine/plan/report/failure-message.ts";
 import { HISTORY_VARIABLE, historyPlace } from "../../history/history-folder.ts";
@@ -68,7 +69,11 @@ export async function replayCommand(
   }
   // The job may open files by relative paths.
   if (existsSync(original.cwd)) process.chdir(original.cwd);
-  const bundle = flags.newCode === true ? await bundleJob(original.entry, original.cwd) : original;
+  const files = givenFilesOf(original.shipment);
+  const bundle =
+    flags.newCode === true ? await bundleJob(original.entry, original.cwd, { files }) : original;
+  if (files.length > 0 && bundle.shipment?.contents === undefined)
+    note("The files of --file are read as they are now.");
   if (flags.newCode !== true) warnOfChanges(original, note);
   note("");
   const one = flags.wholeTask === true && !task.isOneRecord ? undefined : record;

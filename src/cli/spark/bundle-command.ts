@@ -7,6 +7,7 @@ import { makeFolders } from "../../base/paths/make-folders.ts";
 import { spellControls } from "../../base/wording/controls.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
+import { JobFiles } from "../../engine/plan/job-files.ts";
 import { resolveJob } from "../../engine/plan/resolve-job.ts";
 import { outputError } from "../../files/commit/output-error.ts";
 import { canSendOwnNode, writeArchive } from "../../spark/client/archive.ts";
@@ -17,6 +18,7 @@ import { shellWord } from "../shell-word.ts";
 const USAGE = "Usage: sheaf bundle JOB... --for spark -o DIR";
 
 export interface BundleFlags {
+  readonly file?: readonly string[];
   readonly for?: string;
   readonly output?: string;
   /** False for `--no-node`. */
@@ -36,11 +38,16 @@ export async function bundleCommand(
     throw usage(`No folder was given: add -o DIR. ${USAGE}`);
   const node = nodeOf(flags, cwd);
   const jobs = new Map<string, JobBundle>();
+  // The copies are removed when the process exits.
+  const files = new JobFiles(flags.file);
   for (const path of paths) {
     const name = basename(path);
     if (jobs.has(name))
       throw usage(`Two jobs are called ${name}. Rename one, or bundle them separately.`);
-    const { bundle } = await resolveJob(path, cwd, () => {}, undefined, { leavesMachine: true });
+    const { bundle } = await resolveJob(path, cwd, () => {}, undefined, {
+      leavesMachine: true,
+      files,
+    });
     for (const message of bundle.warnings) stderr.write(`warning: ${spellControls(message)}\n`);
     jobs.set(name, bundle);
   }

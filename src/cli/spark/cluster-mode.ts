@@ -101,10 +101,10 @@ function submitOptions(name: string, submit: readonly string[], { archive }: Spa
   return [...defaults, ...submit, "--py-files", pyFiles];
 }
 
-/** The flags of all settings but -o and --env, for the client inside Spark's driver. */
+/** The flags of all settings but -o, --env and --file, for the client inside Spark's driver. */
 function passedFlags(flags: RunFlags): string[] {
   return givenSettings(flags).flatMap(({ kind, option: { long }, words }) => {
-    if (kind === "inputs" || kind === "output" || kind === "variables") return [];
+    if (["inputs", "output", "variables", "files"].includes(kind)) return [];
     return kind === "switch" ? [long!] : words.map((word) => `${long}=${word}`);
   });
 }

@@ -13,6 +13,7 @@ import type { JobModule } from "../../engine/bundle/module-text.ts";
 import { type PackedBundle, packBundle } from "../../engine/bundle/packed-bundle.ts";
 import { throwIfCancelled, unlessCancelled } from "../../engine/plan/cancellation.ts";
 import { allPathsOf, bindInputs } from "../../engine/plan/input/given-inputs.ts";
+import { JobFiles } from "../../engine/plan/job-files.ts";
 import { type RunOptions, resolveOptions } from "../../engine/plan/options.ts";
 import { programOf } from "../../engine/plan/program-of.ts";
 import { type AroundLoad, resolveJob } from "../../engine/plan/resolve-job.ts";
@@ -58,12 +59,16 @@ export async function prepareJob(job: JobModule, options: ClusterJobOptions): Pr
   refuseLargeEnvironment(options.environment ?? {});
   const uncaught = new UncaughtErrors();
   const { signal } = options;
+  const files = new JobFiles(options.files);
   try {
     const anySignal =
       signal === undefined ? uncaught.signal : AbortSignal.any([uncaught.signal, signal]);
     throwIfCancelled(anySignal);
     const beforeLoad = (bundle: JobBundle): void => uncaught.watch(bundle);
-    const resolving = resolveJob(job, cwd, beforeLoad, options.aroundLoad, { leavesMachine: true });
+    const resolving = resolveJob(job, cwd, beforeLoad, options.aroundLoad, {
+      leavesMachine: true,
+      files,
+    });
     const loaded = await unlessCancelled(resolving, anySignal);
     const stated = await unlessCancelled(programOf(loaded, params), anySignal);
     const bound = bindInputs(stated.inputs, options.inputs);
@@ -101,6 +106,7 @@ export async function prepareJob(job: JobModule, options: ClusterJobOptions): Pr
     throw uncaught.error ?? error;
   } finally {
     uncaught.close();
+    files.close();
   }
 }
 

@@ -30,7 +30,6 @@ function prepared(): PreparedJob {
     entry: "/home/me/job.ts",
     entryName: "job",
     cwd: "/home/me",
-    nativeAddons: [],
     warnings: [],
   });
   const spec: JobSpec = {

@@ -7,6 +7,7 @@
 import { setMaxListeners } from "node:events";
 import { rm } from "node:fs/promises";
 import { hostname } from "node:os";
+import { join } from "node:path";
 import { type Cancel, type Clock, REAL_CLOCK } from "../../base/clock.ts";
 import { SheafError } from "../../base/error.ts";
 import type { Incarnation, WorkerName } from "../../base/ids.ts";
@@ -119,6 +120,7 @@ export class Worker {
     setMaxListeners(0, signal);
     this.#bundles = new BundleStore({
       leader: (until) => this.#link.leader(until),
+      folder: join(processFolder.path, "bundles"),
       clock,
       signal,
     });

@@ -287,11 +287,7 @@ test("bundleJob: for a cluster, a computed import of the user's own is an error"
   const own = files["jobs/job.ts"].replace("import(é)", 'import("node:fs")');
   const other = await root.folder({ ...files, "jobs/job.ts": own });
   const bundled = await bundleJob("jobs/job.ts", other.path, { leavesMachine: true });
-  expect(bundled.warnings).toEqual([
-    expect.stringMatching(
-      /^node_modules\/plugin\/index.js:1:\d+: The bundle lacks the module of this require\(\)/,
-    ),
-  ]);
+  expect(bundled.warnings).toEqual([expect.stringMatching(/files travel with the job: plugin\.$/)]);
   expect(await result(bundled)).toBe(1);
 });
 
@@ -331,20 +327,6 @@ test("bundleJob: packages that load files at run time find them in their own fol
   const bundled = await bundle(files);
   expect(await result(bundled)).toEqual(["loose", "asks", ["resolves", "a.js"], "above"]);
   expect(bundled.warnings).toEqual([]);
-  const folder = await root.folder(files);
-  const travelling = await bundleJob("job.ts", folder.path, { leavesMachine: true });
-  expect(travelling.code).not.toContain(folder.file("node_modules"));
-  expect(travelling.warnings.toSorted()).toEqual([
-    expect.stringMatching(
-      /^node_modules\/asks\/index.js:1:26: The bundle lacks the module of this require\(\)/,
-    ),
-    expect.stringMatching(
-      /^node_modules\/caller\/index.js:3:20: The bundle lacks the modules that are loaded through this require/,
-    ),
-    expect.stringMatching(
-      /^node_modules\/loose\/index.js:1:14: The bundle lacks the modules that are loaded through this require/,
-    ),
-  ]);
 });
 
 test.each(["job.ts", "jobs/job.ts"])(
@@ -388,21 +370,6 @@ test("bundleJob: a native addon works on this machine", async () => {
   const packages = fileURLToPath(new URL("../../../node_modules/", import.meta.url));
   await symlink(packages, project.file("node_modules"));
   expect(await result(await bundleJob("job.ts", project.path))).toBe("function");
-});
-
-test("bundleJob: on a cluster a native addon throws when it is used, and is named", async () => {
-  const project = await root.folder({
-    "job.ts": returning("fast", 'import fast from "with-fallback";'),
-    "node_modules/with-fallback/index.js":
-      'try { module.exports = require("@fast/linux"); } catch (error) { module.exports = error.message; }',
-    "node_modules/@fast/linux/package.json": '{ "main": "build/fast.node" }',
-    "node_modules/@fast/linux/build/fast.node": "\0binary",
-  });
-  const bundled = await bundleJob("job.ts", project.path, { leavesMachine: true });
-  expect(bundled.nativeAddons).toEqual(["@fast/linux"]);
-  expect(await result(bundled)).toBe(
-    "@fast/linux is a native addon, which cannot travel to a cluster.",
-  );
 });
 
 test("bundleJob: the error names a missing file, and one with a similar name", async () => {

@@ -27,7 +27,6 @@ import {
 import {
   ADDRESS_DEFINES,
   addressPlugin,
-  noAddonPlugin,
   runtimePlugin,
   sourcePlugin,
   usesAddresses,
@@ -37,6 +36,7 @@ import { COMMON_JS, installedFiles, installedPlugin } from "./installed-packages
 import type { JobBundle } from "./job-bundle.ts";
 import { findJobFile } from "./job-file.ts";
 import { displayPath, jobName } from "./job-name.ts";
+import type { Shipping } from "./shipped/shipping.ts";
 import { type TsconfigPluginMaker, tsconfigPluginFor } from "./tsconfig/needs-tsconfig.ts";
 
 export type { JobBundle } from "./job-bundle.ts";
@@ -46,6 +46,9 @@ const USES_REQUIRE = /^var __require = /m;
 /** A source in the map that is not a path, such as `sheaf-address:...` or `webpack://...`. */
 const HAS_SCHEME = /^[a-z][a-z0-9+.-]+:/i;
 
+/** Bundled code that may open files. */
+const MAY_OPEN_FILES = /\b__sheaf_|"(?:node:)?fs\b/;
+
 /** Where a bundle will run. */
 export interface BundleOptions {
   /**
@@ -53,6 +56,8 @@ export interface BundleOptions {
    * job's own files load. False by default.
    */
   readonly leavesMachine?: boolean;
+  /** The paths of `--file`. */
+  readonly files?: readonly string[] | undefined;
   /** The text to bundle in the place of the job file's own. */
   readonly source?: string | undefined;
   /** Set if there is only `source`, and no file. */
@@ -68,25 +73,29 @@ export interface BundleOptions {
 export async function bundleJob(
   entryPath: string,
   cwd = process.cwd(),
-  { leavesMachine = false, source, isInMemory = false }: BundleOptions = {},
+  { leavesMachine = false, files = [], source, isInMemory = false }: BundleOptions = {},
 ): Promise<JobBundle> {
   const entry = isInMemory ? resolve(cwd, entryPath) : await findJobFile(entryPath, cwd);
   const names = { entry, entryName: jobName(resolve(cwd, entryPath)), cwd };
-  const cache = source === undefined ? new BundleCache(entry) : undefined;
+  const hasFiles = !Array.isArray(files) || files.length > 0;
+  const cache = source === undefined && !hasFiles ? new BundleCache(entry) : undefined;
   const cached = cache?.read();
-  if (cached !== undefined) return { ...cached, ...names, nativeAddons: [], warnings: [] };
-  const nativeAddons = new Set<string>();
+  if (cached !== undefined && !(leavesMachine && MAY_OPEN_FILES.test(cached.code))) {
+    return { ...cached, ...names, warnings: [] };
+  }
+  const shipping =
+    leavesMachine || hasFiles
+      ? new (await import("./shipped/shipping.ts")).Shipping(files, cwd, leavesMachine)
+      : undefined;
   const given = source === undefined ? [] : [sourcePlugin(entry, source), addressPlugin];
-  const output = await (leavesMachine
-    ? build(entry, cwd, [...given, noAddonPlugin((name) => nativeAddons.add(name))])
-    : build(entry, cwd, [...given, installedPlugin(/\.node$/)], installedFiles));
+  const output = await build(entry, cwd, given, shipping);
   const unsendable = leavesMachine ? machineOnlyImports(output.warnings) : [];
   if (unsendable.length > 0) throw compileFailure(unsendable, entry, cwd);
-  const { code, map } = withRequire(
-    output.code,
-    absoluteSources(output.map, dirname(entry)),
-    entry,
-  );
+  const sources = absoluteSources(output.map, dirname(entry));
+  const shipped = shipping?.finish(output.code, sources);
+  const firstLine = (shipped?.firstLine ?? "") + requireLine(output.code, entry);
+  const code = (firstLine && `${firstLine}\n`) + (shipped?.code ?? output.code);
+  const map = { ...sources, mappings: (firstLine && ";") + sources.mappings };
   const bytes = Buffer.byteLength(code);
   if (bytes > JOB_CODE_BYTES_MAX) {
     throw jobInvalid(
@@ -97,16 +106,15 @@ export async function bundleJob(
   }
   const hash = createHash("sha256").update(code).digest("hex");
   const bundled = { code, map: JSON.stringify(map), hash };
+  const warnings = warningsToShow(output.warnings, leavesMachine).map((warning) =>
+    warningText(warning, dirname(entry), cwd),
+  );
+  warnings.push(...(shipped?.warnings ?? []));
+  if (shipped?.shipment) return { ...bundled, ...names, warnings, shipment: shipped.shipment };
   // The plugin for a tsconfig reads files that are not inputs of the bundle.
-  if (output.warnings.length === 0 && !output.ownTsconfig) cache?.write(bundled, output.metafile);
-  return {
-    ...bundled,
-    ...names,
-    nativeAddons: [...nativeAddons].sort(),
-    warnings: warningsToShow(output.warnings, leavesMachine).map((warning) =>
-      warningText(warning, dirname(entry), cwd),
-    ),
-  };
+  if (warnings.length + output.warnings.length === 0 && !output.ownTsconfig)
+    cache?.write(bundled, output.metafile);
+  return { ...bundled, ...names, warnings };
 }
 
 interface BuildOutput {
@@ -132,10 +140,11 @@ async function build(
   entry: string,
   cwd: string,
   ownPlugins: readonly Plugin[],
-  findInstalled: typeof installedFiles = () => new Set(),
+  shipping: Shipping | undefined,
 ): Promise<BuildOutput> {
   const folder = dirname(entry);
-  const plugins = [runtimePlugin, ...ownPlugins];
+  const addons = installedPlugin(/\.node$/, shipping?.loadOf);
+  const plugins = [runtimePlugin, addons, ...(shipping?.plugins ?? [])];
   const options = {
     entryPoints: [entry],
     // Paths in comments and messages are relative to this folder, so the code does not depend on
@@ -161,21 +170,19 @@ async function build(
     define: ADDRESS_DEFINES,
     logLevel: "silent",
     logOverride: LOG_OVERRIDES,
-    plugins,
+    plugins: [...plugins, ...ownPlugins],
   } satisfies BuildOptions;
   const output = await withOwnTsconfig(options, entry, cwd);
-  const installed = findInstalled(output, folder);
+  const installed = shipping?.installedFiles(output, folder) ?? installedFiles(output, folder);
   const hasAddresses = usesAddresses(output.code);
-  const morePlugins = [
-    ...(installed.size > 0 ? [installedPlugin(COMMON_JS, installed)] : []),
-    ...(hasAddresses ? [addressPlugin] : []),
-  ];
-  if (morePlugins.length === 0) return output;
+  if (installed.size === 0 && !hasAddresses) return output;
   const { ownTsconfig } = output;
   const allPlugins = [
     ...plugins,
+    ...(installed.size > 0 ? [installedPlugin(COMMON_JS, shipping?.loadOf, installed)] : []),
+    ...ownPlugins,
     ...(ownTsconfig ? [ownTsconfig(hasAddresses)] : []),
-    ...morePlugins,
+    ...(hasAddresses ? [addressPlugin] : []),
   ];
   return await runEsbuild({ ...options, plugins: allPlugins }, entry, cwd, ownTsconfig);
 }
@@ -271,15 +278,11 @@ function absoluteSources(map: SourceMapJson, folder: string): SourceMapJson {
  * Defines `require` on a line before the code, because CommonJS dependencies need it for built-in
  * modules.
  */
-function withRequire(
-  code: string,
-  map: SourceMapJson,
-  entry: string,
-): { code: string; map: SourceMapJson } {
-  if (!USES_REQUIRE.test(code)) return { code, map };
+function requireLine(code: string, entry: string): string {
+  if (!USES_REQUIRE.test(code)) return "";
   const address = JSON.stringify(pathToFileURL(entry).href);
-  const line =
+  return (
     'import { createRequire as __sheaf_createRequire } from "node:module"; ' +
-    `const require = __sheaf_createRequire(${address});\n`;
-  return { code: line + code, map: { ...map, mappings: `;${map.mappings}` } };
+    `const require = __sheaf_createRequire(${address});`
+  );
 }

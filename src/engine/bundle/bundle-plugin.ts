@@ -1,7 +1,6 @@
 /**
  * The esbuild plugins for bundling a job. They make imports of `sheaf` refer to the running Sheaf.
- * They let each file keep its own *address* (`import.meta.url`, `__dirname`, ...). And they replace
- * native addons, because addons cannot be sent to other machines.
+ * They let each file keep its own *address* (`import.meta.url`, `__dirname`, ...).
  */
 
 import { readFile } from "node:fs/promises";
@@ -83,23 +82,6 @@ export function sourcePlugin(entry: string, source: string): Plugin {
       build.onLoad({ filter: /.*/, namespace: "file" }, ({ path }) => {
         if (path !== entry) return undefined;
         return { contents: withAddressImport(source, path), loader: loaderOf(path) };
-      });
-    },
-  };
-}
-
-/** Replaces native addons by a module that throws, and reports the packages that have them. */
-export function noAddonPlugin(onAddon: (packageName: string) => void): Plugin {
-  return {
-    name: "sheaf-native-addon",
-    setup(build) {
-      build.onLoad({ filter: /\.node$/, namespace: "file" }, ({ path }) => {
-        const owner = packageOf(path) ?? path;
-        onAddon(owner);
-        const message = `${owner} is a native addon, which cannot travel to a cluster.`;
-        return {
-          contents: `module.exports = (() => { throw new Error(${JSON.stringify(message)}); })();`,
-        };
       });
     },
   };

@@ -2,8 +2,8 @@
  * Finds CommonJS packages that work only from their installed folder, because at run time they load
  * files relative to it (with a `require` of a computed path, or with `require.resolve`). In a
  * bundle, they would search beside the job's file, and find no file or the wrong file. So a bundle
- * that runs only on this machine loads such packages, and native addons, from their folders. A job
- * that runs on other machines cannot use them.
+ * loads such packages, and native addons, from their folders. If the job runs on other machines,
+ * these folders travel with it (`shipped/needed-files.ts`).
  */
 
 import { resolve } from "node:path";
@@ -61,20 +61,28 @@ export function installedFiles(bundled: BundledFiles, folder: string): ReadonlyS
   return new Set(files.map(({ path }) => resolve(folder, path)));
 }
 
+/** esbuild does not follow `createRequire`, so it does not bundle the file. */
+function loadHere(path: string): string {
+  const file = JSON.stringify(path);
+  return `require("node:module").createRequire(${file})(${file})`;
+}
+
 /**
  * Keeps files out of the bundle, and loads them from their folders at run time. It applies to each
- * file that matches `filter` and, if `files` is given, is in that set.
+ * file that matches `filter` and, if `files` is given, is in that set. `loadOf` gives the expression
+ * that loads a file.
  */
-export function installedPlugin(filter: RegExp, files?: ReadonlySet<string>): Plugin {
+export function installedPlugin(
+  filter: RegExp,
+  loadOf: (file: string) => string = loadHere,
+  files?: ReadonlySet<string>,
+): Plugin {
   return {
     name: "sheaf-installed",
     setup(build) {
       build.onLoad({ filter, namespace: "file" }, ({ path }) => {
         if (files?.has(path) === false) return undefined;
-        const file = JSON.stringify(path);
-        // esbuild does not follow `createRequire`, so it does not bundle the file.
-        const contents = `module.exports = require("node:module").createRequire(${file})(${file});`;
-        return { contents, loader: "js" };
+        return { contents: `module.exports = ${loadOf(path)};`, loader: "js" };
       });
     },
   };

@@ -2,11 +2,12 @@
  * A bundled job: one ES module with its source map, as plain data that can be sent to any thread or
  * machine. Its code imports only built-in modules of Node, and placeholders (*tokens*) for the
  * modules of Sheaf. The loader replaces the tokens by URLs of the running Sheaf's modules. A bundle
- * for a local run may also load packages from their installed folders (`installed-packages.ts`).
+ * may also load packages from their folders (`installed-packages.ts`), and have files (`shipped/`).
  */
 
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import type { Shipment } from "./shipped/shipment.ts";
 
 /** Created by `bundleJob`, and used by `loadBundle` and `describeUserError`. */
 export interface JobBundle {
@@ -22,11 +23,10 @@ export interface JobBundle {
   readonly entryName: string;
   /** The folder in which the command ran. Messages show paths relative to it, on any machine. */
   readonly cwd: string;
-  /**
-   * Packages whose native addon is not in the bundle. Using one throws, so that a package can fall
-   * back to another implementation.
-   */
-  readonly nativeAddons: readonly string[];
+  /** The files that travel with it, if there are any. */
+  readonly shipment?: Shipment;
+  /** Set on a machine that has received it from its submitter. */
+  readonly hasTravelled?: boolean;
   /** Warnings about code that may not work when the job runs, each a sentence. */
   readonly warnings: readonly string[];
 }

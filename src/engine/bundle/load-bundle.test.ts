@@ -191,32 +191,6 @@ test("loadBundle: a module that throws while loading shows the user's line", asy
   `);
 });
 
-test("loadBundle: a module that fails without its native addon is told why", async () => {
-  const source = jobSource({ before: 'import fast from "fast";\nfast();' });
-  const packages = {
-    "node_modules/fast/index.js":
-      'try { require("./fast.node"); } catch (cause) { throw new Error("No binding", { cause }); }',
-    "node_modules/fast/fast.node": "",
-  };
-  const message = await refusal(source, packages, { leavesMachine: true });
-  expect(message).toMatchInlineSnapshot(`
-    "Cannot load the job job.ts: it threw while loading.
-
-    Error: No binding
-      caused by Error: fast is a native addon, which cannot travel to a cluster.
-        at node_modules/fast/index.js:1:55
-        at job.ts:2:18
-
-      1 | import { defineJob, text, string, int, sum } from "sheaf";
-    > 2 | import fast from "fast";
-        |                  ^
-      3 | fast();
-      4 | export default defineJob({
-
-    Native addons cannot travel to a cluster, and this job uses: fast."
-  `);
-});
-
 test("loadBundle: an import that Sheaf lacks is shown, with the nearest name", async () => {
   const message = await refusal(
     jobSource({ before: 'import {\n  sum as total,\n  pipline,\n} from "sheaf";\npipline();' }),

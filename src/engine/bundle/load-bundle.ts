@@ -14,6 +14,7 @@ import { type Evaluated, type Exports, evaluateCopy } from "../../api/program-co
 import { importModule } from "../../base/cache/code-cache.ts";
 import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { JOB_LOAD_TIMEOUT_MS } from "../../base/limits.ts";
+import { setShippedFolder } from "../../base/shipped-folder.ts";
 import { type JobBundle, MODULE_ADDRESS, type RuntimeModules, scriptUrl } from "./job-bundle.ts";
 import { displayPath } from "./job-name.ts";
 import { missingExport } from "./missing-export.ts";
@@ -75,7 +76,7 @@ export async function loadBundle(bundle: JobBundle, options: LoadOptions = {}): 
   const runtime = options.runtime ?? runningSheaf();
   const inlineMap = options.inlineSourceMap ?? inspectorUrl() !== undefined;
   const evaluated = await inTurn(bundle.hash, async (isAgain) => {
-    const code = withRuntime(bundle.code, runtime);
+    const code = withRuntime(await withFiles(bundle), runtime);
     // Node would give the variables of the earlier run.
     const again = isAgain ? (await import("./program/as-function.ts")).asFunction(code) : undefined;
     const address = moduleAddress(again ?? code, bundle, inlineMap);
@@ -110,6 +111,15 @@ function inTurn<T>(hash: string, load: (isAgain: boolean) => Promise<T>): Promis
   const forget = (): void => undefined;
   loads.set(hash, loaded.then(forget, forget));
   return loaded;
+}
+
+/** The bundle's code, connected with its files on this machine. */
+async function withFiles({ code, shipment, cwd }: JobBundle): Promise<string> {
+  if (shipment !== undefined) {
+    return (await import("./shipped/job-paths.ts")).withPaths(code, shipment, cwd);
+  }
+  setShippedFolder(undefined);
+  return code;
 }
 
 function withRuntime(code: string, runtime: RuntimeModules): string {
@@ -176,14 +186,9 @@ async function inTime(
 /** The error for a module that threw while loading, with its message and its source line. */
 function loadingFailure(error: unknown, bundle: JobBundle): SheafError {
   const text = formatUserError(describeUserError(error, bundle));
-  const addons = bundle.nativeAddons.join(", ");
-  const advice =
-    addons === ""
-      ? ""
-      : `\n\nNative addons cannot travel to a cluster, and this job uses: ${addons}.`;
   const isSheafError = error instanceof Error && error.name === "SheafError";
-  if (isSheafError) return invalid(bundle, `${text}${advice}`, error);
-  return invalid(bundle, `it threw while loading.\n\n${text}${advice}`, error);
+  if (isSheafError) return invalid(bundle, text, error);
+  return invalid(bundle, `it threw while loading.\n\n${text}`, error);
 }
 
 type Definition = Pick<LoadedJob, "exported" | "steps">;

@@ -58,7 +58,8 @@ describe("unpackBundle refuses", () => {
 
   test("a bundle that lacks a field, has one of another type, or another format", async () => {
     const { bytes } = packBundle(await bundleJob("job.ts", folder.path));
-    const fields = JSON.parse(Buffer.from(bytes).toString()) as Record<string, unknown>;
+    const { nativeAddons, ...fields } = JSON.parse(Buffer.from(bytes).toString());
+    expect(nativeAddons, "for earlier versions").toEqual([]);
     for (const name of Object.keys(fields)) {
       for (const wrong of [undefined, 2, null, [1]]) {
         const text = JSON.stringify({ ...fields, [name]: wrong });

@@ -9,6 +9,7 @@ import { show } from "../../base/wording/show.ts";
 import { codeFrame } from "./code-frame.ts";
 import { type JobBundle, MODULE_ADDRESS } from "./job-bundle.ts";
 import { displayPath } from "./job-name.ts";
+import { fileAdvice } from "./shipped/shipment.ts";
 import { type SourceLocation, sourcesOf } from "./source-map.ts";
 import { mayOriginateIn, type UserFrame, userFrames } from "./stack-frames.ts";
 
@@ -109,7 +110,9 @@ function describe(
   );
   const lacksModule = chain.some((value) => MISSING_MODULE.has(textAt(value, "code")));
   const misusesBigint = BIGINT_MISUSE.test(words) && bundle.code.includes("ndjson");
-  const advice = lacksModule ? MISSING_MODULE_WORDS : misusesBigint ? BIGINT_WORDS : undefined;
+  const lacksFile = chain.find((value) => textAt(value, "code") === "ENOENT");
+  const other = misusesBigint ? BIGINT_WORDS : fileAdvice(textAt(lacksFile, "path"), bundle);
+  const advice = lacksModule ? MISSING_MODULE_WORDS : other;
   return {
     message: advice === undefined ? words : `${words}\n${advice}`,
     stack: frames

@@ -99,6 +99,12 @@ export interface RunOptions {
   /** The job's params, before its schema has checked them. */
   readonly params?: RawParams;
   /**
+   * Files and folders that travel with the job, up to 128 MB and 10,000 files. The job's current
+   * folder is then a temporary one with their copies, on every machine. A path below `cwd` keeps
+   * its relative path there, any other gets its last part, and `"PATH#NAME"` gets that name.
+   */
+  readonly files?: readonly string[];
+  /**
    * How many bad records may be skipped; 0 by default. They are kept in `_bad/` of the output: up
    * to 2 MB of each task in full, and excerpts of the others. A compressed file that is cut or
    * damaged counts as one bad record, and none of its records is used. To detect this, compressed

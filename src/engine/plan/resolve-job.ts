@@ -6,7 +6,7 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stackOf } from "../../api/defined-in.ts";
-import { jobInvalid } from "../../base/error.ts";
+import { jobInvalid, usage } from "../../base/error.ts";
 import type { FileUrl } from "../../base/platform-types.ts";
 import { show } from "../../base/wording/show.ts";
 import { type BundleOptions, bundleJob } from "../bundle/bundle-job.ts";
@@ -14,6 +14,7 @@ import type { JobBundle } from "../bundle/job-bundle.ts";
 import { type LoadedJob, loadBundle, loadRuntimeAhead } from "../bundle/load-bundle.ts";
 import type { ModuleText } from "../bundle/module-text.ts";
 import { userFrames } from "../bundle/stack-frames.ts";
+import type { JobFiles } from "./job-files.ts";
 import { moduleOf, notDefault, notFirst } from "./own-job.ts";
 
 /** The job argument of `run()`. */
@@ -37,7 +38,10 @@ export async function resolveJob(
   cwd: string,
   beforeLoad: (bundle: JobBundle) => void,
   aroundLoad: AroundLoad = (load) => load(),
-  options?: BundleOptions & { readonly bundle?: JobBundle | undefined },
+  options?: Omit<BundleOptions, "files"> & {
+    readonly bundle?: JobBundle | undefined;
+    readonly files?: JobFiles;
+  },
 ): Promise<LoadedJob> {
   const job = typeof source === "object" && "kind" in source ? source : undefined;
   const isInMemory = typeof source === "object" && "text" in source;
@@ -46,11 +50,20 @@ export async function resolveJob(
     : isInMemory
       ? { entry: source.name, source: source.text }
       : { entry: pathOf(source, cwd) };
+  if (options?.bundle !== undefined && options.files?.given !== undefined) {
+    throw usage("This job is bundled already. Give --file to sheaf bundle instead.");
+  }
   const bundling =
     options?.bundle ??
-    bundleJob(module.entry, cwd, { ...options, source: module.source, isInMemory });
+    bundleJob(module.entry, cwd, {
+      ...options,
+      files: options?.files?.given,
+      source: module.source,
+      isInMemory,
+    });
   loadRuntimeAhead();
-  const bundle = await bundling;
+  const made = await bundling;
+  const bundle = (await options?.files?.place(made)) ?? made;
   // A file that only defines the job may be a program, which must not run again for nothing.
   if (job && module.source === undefined && !EXPORTS_DEFAULT.test(bundle.code)) {
     throw notDefault(bundle.entry);

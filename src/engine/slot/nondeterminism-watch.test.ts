@@ -10,7 +10,6 @@ const BUNDLE: JobBundle = {
   entry: "/job.ts",
   entryName: "job",
   cwd: "/",
-  nativeAddons: [],
   warnings: [],
 };
 

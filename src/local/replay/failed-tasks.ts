@@ -147,7 +147,7 @@ export class FailedTasks {
         id: this.#id,
         savedMs: Date.now(),
         output: this.#output,
-        bundle: packBundle(bundle).bytes,
+        bundle: packBundle(bundle, { withContents: false }).bytes,
         definitionIndex,
         params,
         variables,

@@ -6,12 +6,14 @@
  */
 
 import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { validateParams } from "../../api/params.ts";
 import type { Failure } from "../../api/results/failure.ts";
 import { assert } from "../../base/assert.ts";
 import { SheafError } from "../../base/error.ts";
 import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
 import { type LoadedJob, loadBundle } from "../../engine/bundle/load-bundle.ts";
+import { withFilesIn } from "../../engine/bundle/shipped/shipment-folder.ts";
 import { unlessCancelled } from "../../engine/plan/cancellation.ts";
 import { leftRunningWarning } from "../../engine/plan/report/failure-message.ts";
 import { UncaughtErrors } from "../../engine/plan/uncaught-errors.ts";
@@ -83,7 +85,8 @@ export async function replayTask(replay: Replay, display: ReplayDisplay): Promis
     };
     // A dataset is compared call by call instead, which gives a better message.
     const definitionIndex = task.spec.work === undefined ? replay.run.definitionIndex : undefined;
-    const loaded = await unlessCancelled(loadBundle(bundle, { definitionIndex }), uncaught.signal);
+    const placed = await withFilesIn(bundle, join(folder.path, "job"));
+    const loaded = await unlessCancelled(loadBundle(placed, { definitionIndex }), uncaught.signal);
     uncaught.running();
     const running = runAgain(replay, loaded, folder.path, display);
     return await unlessCancelled(running, uncaught.signal);

@@ -7,7 +7,7 @@ import { randomUUID } from "node:crypto";
 import { connect, type TLSSocket } from "node:tls";
 import { unpackParams } from "../../api/packed-params.ts";
 import { settingOf } from "../../base/settings.ts";
-import { unpackBundle } from "../../engine/bundle/packed-bundle.ts";
+import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
 import { jobEnvironment } from "../../engine/slot/job-environment.ts";
 import { Slot } from "../../engine/slot/slot.ts";
 import { heapMiBFor } from "../../engine/slot/v8-settings.ts";
@@ -25,19 +25,19 @@ const UNSENT_BYTES_MAX = 8 * 1024 * 1024;
 
 export class RunnerJob {
   readonly id = randomUUID();
-  readonly setup: SparkJobSetup;
+  readonly setup: Omit<SparkJobSetup, "bundle">;
   readonly slot: Slot;
   readonly #status: TLSSocket | undefined;
   #closed: Promise<void> | undefined;
 
-  constructor(setup: SparkJobSetup) {
+  constructor(setup: Omit<SparkJobSetup, "bundle">, bundle: JobBundle) {
     const { settings, executorSlots, status } = setup;
     this.setup = setup;
     this.slot = new Slot({
       heapMiB: heapMiBFor(executorSlots, settingOf(settings, "memoryBytes")),
     });
     this.slot.load({
-      bundle: unpackBundle(setup.bundle),
+      bundle,
       params: unpackParams(setup.params),
       taskTimeoutMs: settingOf(settings, "taskTimeoutMs"),
       environment: jobEnvironment(setup.environment, { ...setup.defaults, ...process.env }),

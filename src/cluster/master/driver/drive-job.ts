@@ -18,7 +18,7 @@ import type { JobEnded, JobResult } from "../../../api/results/report.ts";
 import { messageOf, SheafError } from "../../../base/error.ts";
 import { fromStored, settingOf } from "../../../base/settings.ts";
 import { loadBundle } from "../../../engine/bundle/load-bundle.ts";
-import { unpackBundle } from "../../../engine/bundle/packed-bundle.ts";
+import { receiveBundle } from "../../../engine/bundle/shipped/shipment-folder.ts";
 import { throwIfCancelled, unlessCancelled } from "../../../engine/plan/cancellation.ts";
 import { checkOutput } from "../../../engine/plan/check-output.ts";
 import { listInputs } from "../../../engine/plan/input/job-input.ts";
@@ -128,7 +128,7 @@ async function load(
   throwIfCancelled(signal);
   refuseForeignPaths([...data.spec.inputs, data.spec.output]);
   const loading = Promise.all([
-    loadBundle(unpackBundle(data.bundle)),
+    receiveBundle(data.bundle, data.filesFolder!).then((bundle) => loadBundle(bundle)),
     data.isResumed ? undefined : planInputs(patternsOf(data), cwd, leftOut),
   ]);
   const [loaded, listing] = await unlessCancelled(loading, signal);

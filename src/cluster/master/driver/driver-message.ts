@@ -22,6 +22,8 @@ import type { KeptOutcome } from "../state/cluster-command.ts";
 export interface DriverData {
   readonly spec: JobSpec;
   readonly bundle: Uint8Array;
+  /** Where the driver puts the job's files. It is removed when the driver's thread ends. */
+  readonly filesFolder?: string;
   readonly outputId: string;
   readonly slots: number;
   readonly submittedMs: number;

@@ -4,6 +4,10 @@
  * thread ready.
  */
 
+import { randomUUID } from "node:crypto";
+import { rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import type { Worker } from "node:worker_threads";
 import { type Clock, REAL_CLOCK } from "../../../base/clock.ts";
 import { systemCodeOf } from "../../../base/error.ts";
@@ -24,11 +28,18 @@ export interface ThreadEvents {
 /** The threads of all drivers of a process. */
 export class DriverThreads {
   readonly #memory: DriverMemory;
+  readonly #filesParent: string;
   readonly #warm: WarmThreads<DriverThread>;
   /** How many threads drive a job now. */
   #driving = 0;
 
-  constructor(memory: DriverMemory, clock: Pick<Clock, "after"> = REAL_CLOCK) {
+  /** The files of jobs go below `filesParent`. */
+  constructor(
+    memory: DriverMemory,
+    clock: Pick<Clock, "after"> = REAL_CLOCK,
+    filesParent = tmpdir(),
+  ) {
+    this.#filesParent = filesParent;
     this.#memory = memory;
     this.#warm = new WarmThreads(1, () => new DriverThread(memory), clock);
   }
@@ -39,7 +50,9 @@ export class DriverThreads {
     const thread = ready.hasEnded ? new DriverThread(this.#memory) : ready;
     this.#warm.busy();
     this.#driving++;
-    thread.drive(data, on, () => {
+    const filesFolder = join(this.#filesParent, `job-${randomUUID()}`);
+    thread.drive({ ...data, filesFolder }, on, () => {
+      rm(filesFolder, { recursive: true, force: true }).catch(() => {});
       if (--this.#driving === 0) this.#warm.idle();
     });
     return thread;

@@ -4,7 +4,8 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
+import { join, resolve } from "node:path";
 import { messageOf } from "../../../base/error.ts";
 import type { MemberId } from "../../../base/ids.ts";
 import type { S3Location } from "../../../files/stores/s3/s3-url.ts";
@@ -47,6 +48,8 @@ export interface GroupOptions {
 
 /** All clusters have the same name. The folder is identified by its member number. */
 const CLUSTER = "sheaf";
+/** The files of the jobs that are being driven. A temporary folder may forbid native addons. */
+const FILES_FOLDER = "job-files";
 
 export class Group {
   readonly bundles: BundleFolder;
@@ -55,7 +58,7 @@ export class Group {
   readonly #options: GroupOptions;
   readonly #data: DataFolder;
   readonly #driverMemory = new DriverMemory();
-  readonly #driverThreads = new DriverThreads(this.#driverMemory);
+  readonly #driverThreads: DriverThreads;
   #self: GroupMember | undefined;
   #transport: GrpcTransport | undefined;
 
@@ -72,6 +75,7 @@ export class Group {
       identity: { cluster: CLUSTER, member },
       membership: { voters: joins ? [] : voters, learners: [] },
     });
+    await rm(join(folder, FILES_FOLDER), { recursive: true, force: true }).catch(() => {});
     const group = new Group(options, data, bundles);
     try {
       await group.#begin();
@@ -86,6 +90,11 @@ export class Group {
     const { folder, member, tls, token } = options;
     this.#options = options;
     this.#data = data;
+    this.#driverThreads = new DriverThreads(
+      this.#driverMemory,
+      undefined,
+      resolve(folder, FILES_FOLDER),
+    );
     this.bundles = bundles;
     const others = {
       ...{ member, tls, token },

@@ -14,7 +14,6 @@ const BUNDLE: JobBundle = {
   entry: "/job.ts",
   entryName: "job.ts",
   cwd: "/",
-  nativeAddons: [],
   warnings: [],
 };
 

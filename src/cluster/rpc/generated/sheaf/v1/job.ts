@@ -78,7 +78,8 @@ export interface PutBundleRequest {
 /**
  * The hash and size that a bundle must have. The bytes of a bundle are a JSON object: format (1),
  * entryName, entry, cwd, nativeAddons, warnings, map (the source map, as text) and code (the
- * module, as text).
+ * module, as text). A bundle with files has the format 2 and lists them in the field shipment. A zero
+ * byte and their contents follow its JSON.
  */
 export interface BundleHeader {
   /** SHA-256 of its bytes, 32 bytes. */

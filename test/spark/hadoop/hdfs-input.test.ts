@@ -105,7 +105,8 @@ test("CSV, NDJSON and Parquet have the same records", async () => {
     const [here, there] = await Promise.all(
       [`rows.${format}`, `hdfs:///rows.${format}`].map((path) => sheaf(folder.path, "peek", path)),
     );
-    expect(there!.stdout.replace(/^.*rows\./, "")).toBe(here!.stdout.replace(/^.*rows\./, ""));
+    const withoutPath = (text: string) => text.replace(/^.*rows\.|path: ".*rows\./g, "");
+    expect(withoutPath(there!.stdout)).toBe(withoutPath(here!.stdout));
   }
 });
 

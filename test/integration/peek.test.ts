@@ -42,8 +42,9 @@ async function recordsOf(folder: RunFolder, shown: string): Promise<unknown[]> {
 
 describe("sheaf peek", () => {
   test("prints a program that runs as it is, whatever the name of the file", async () => {
-    using folder = new RunFolder({ "in/sales [1].csv": REPORT });
-    const records = await recordsOf(folder, await peek(folder, "in"));
+    using folder = new RunFolder({ "in/sales [1].csv": REPORT, "in/a.txt": "other\n" });
+    const shown = await peek(folder, "in");
+    const records = await recordsOf(folder, shown.slice(shown.indexOf("sales [1].csv")));
     expect(records).toHaveLength(3);
     expect(records[0]).toMatchObject({ Kunde: "Müller", "Betrag (EUR)": 1234.5, Bezahlt: true });
   });

@@ -69,7 +69,10 @@ async function showFiles(
   const planned = await withFingerprints(await findInputFiles(patterns, cwd));
   const files = planned.filter(({ sizeBytes, isUnsized }) => sizeBytes > 0 || isUnsized);
   for (const [index, file] of files.slice(0, FILES_MAX).entries()) {
-    const { lines, text } = await shownFile(file, count, pathOf(file, cwd, copy));
+    // What was typed may also choose among the files of an archive.
+    const isOnly = patterns.length === 1 && files.length === 1 && copy === undefined;
+    const path = isOnly ? patterns[0] : pathOf(file, cwd, copy);
+    const { lines, text } = await shownFile(file, count, path);
     writeLines(stdout, env, index === 0 ? lines : [[], ...lines]);
     stdout.write(copy?.shown(text) ?? text);
   }

@@ -37,8 +37,9 @@ export const FOLD_SCRATCH: Scratch = area(64);
 export const SEARCH_SCRATCH: Scratch = area(256);
 export const CSV_SCRATCH: Scratch = area(1024);
 export const JSON_SCRATCH: Scratch = area(1024);
-/** The lines that a script has written. */
-export const STREAM_SCRATCH: Scratch = area(128);
+/** The lines that a script has written, and two 32-bit numbers for each. */
+export const LINES_SCRATCH: Scratch = area(128);
+export const LINE_ENDS_SCRATCH: Scratch = area(8 * 128);
 
 /** The size of the whole scratch area, a multiple of 64 KiB. */
 export const SCRATCH_BYTES: number = end;

@@ -6,7 +6,7 @@
 import { type InputFile, type Split, sizeOf } from "../../api/input.ts";
 import { countersOfRuns } from "../../api/results/counters.ts";
 import { usage } from "../../base/error.ts";
-import { MERGE_FAN_IN_MAX, SPLIT_BYTES_DEFAULT } from "../../base/limits.ts";
+import { SPLIT_BYTES_DEFAULT } from "../../base/limits.ts";
 import { taskFilePath } from "../../files/commit/step-runs.ts";
 import { textOutput } from "../../formats/text/text-output.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
@@ -20,8 +20,9 @@ import { endingOf, isOneFile, joinOf } from "./output-plan.ts";
 import type { Program } from "./program.ts";
 import type { ReadyRun, StepRunner } from "./run-steps.ts";
 
-/** Splits are larger only if there would be more than can be merged at once. */
-const SPLIT_BYTES_USUAL = 16 * 1024 * 1024;
+/** The size of splits grows with the input, from this size, if there would be more than these. */
+const SPLIT_BYTES_LEAST = 16 * 1024 * 1024;
+const SPLITS_USUAL = 16;
 
 export function streamProgram(job: StreamJob, bundle: JobBundle): Program {
   return {
@@ -91,8 +92,8 @@ async function runStep(
 /** An empty file has a split, too: a script may write lines without reading any. */
 function splitsOf(files: readonly InputFile[], options: ResolvedOptions): Split[] {
   const inputBytes = sizeOf(files);
-  const mergedAtOnce = Math.ceil(inputBytes / MERGE_FAN_IN_MAX);
-  const usualBytes = Math.min(SPLIT_BYTES_DEFAULT, Math.max(SPLIT_BYTES_USUAL, mergedAtOnce));
+  const evenBytes = Math.ceil(inputBytes / SPLITS_USUAL);
+  const usualBytes = Math.min(SPLIT_BYTES_DEFAULT, Math.max(SPLIT_BYTES_LEAST, evenBytes));
   const forTasks = Math.max(1, Math.ceil(inputBytes / (options.mapTasks ?? 1)));
   const splitBytes = Math.min(options.splitBytes ?? usualBytes, forTasks);
   return files

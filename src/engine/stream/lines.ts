@@ -9,7 +9,6 @@ import { RECORD_BYTES_LIMIT } from "../../base/limits.ts";
 import { recordTooLarge } from "../../files/input-error.ts";
 import { READING } from "../../files/read/open-source.ts";
 import { LineBlocks } from "../../formats/text/lines/line-blocks.ts";
-import type { LineKey } from "./stream-job.ts";
 
 export const LF = 0x0a;
 export const CR = 0x0d;
@@ -25,52 +24,6 @@ export function withLineFeeds(lines: Buffer): Buffer {
 /** The UTF-8 bytes of an option, as a text of this folder. */
 export function asLatin1(option: string): string {
   return Buffer.from(option).toString("latin1");
-}
-
-/** Walks through a block, and finds the key and the value of each line. */
-export class KeyedLines {
-  start = 0;
-  /** `end` if the line has too few separators. */
-  keyEnd = 0;
-  valueStart = 0;
-  /** The index of the LF. */
-  end = -1;
-  #text = "";
-  /** The next separator. It is remembered, so that lines without one are searched once. */
-  #found = -1;
-  readonly #separator: string;
-  readonly #fields: number;
-
-  constructor({ separator, fields }: LineKey) {
-    this.#separator = asLatin1(separator);
-    this.#fields = fields;
-  }
-
-  enter(lines: Buffer): void {
-    this.#text = lines.toString("latin1");
-    this.end = -1;
-    this.#found = -1;
-  }
-
-  next(): boolean {
-    const text = this.#text;
-    const start = this.end + 1;
-    if (start === text.length) return false;
-    const end = text.indexOf("\n", start);
-    let from = start;
-    let found = this.#found;
-    for (let left = this.#fields; left > 0 && from <= end; left--) {
-      if (found < from) found = text.indexOf(this.#separator, from);
-      if (found === -1) found = text.length;
-      from = found + this.#separator.length;
-    }
-    this.#found = found;
-    this.start = start;
-    this.end = end;
-    this.keyEnd = from <= end ? found : end;
-    this.valueStart = Math.min(from, end);
-    return true;
-  }
 }
 
 /** The input of a mapper. A record is a block of lines, which is valid until the next `fill`. */

@@ -27,6 +27,7 @@ import type {
   ReduceResult,
   ReduceTaskSpec,
 } from "../task/task-spec.ts";
+import { countLines } from "./keyed-lines.ts";
 import { LINE_BLOCKS } from "./lines.ts";
 import { RecordLines } from "./record-lines.ts";
 import { runScript } from "./script.ts";
@@ -179,7 +180,7 @@ class StreamAttempt {
       const { bytesRead, passes, spilledRecords } = merged;
       // Without a reducer, the lines are those of the output already.
       const key = job.reducer ? job.reduceKey : { separator: job.outputSeparator, fields: 1 };
-      const output = new PartLines(spec.outputPath, job, key);
+      const output = new PartLines(spec.outputPath, job, key, memory.forPart.memory);
       this.#discards.push(() => output.part.discard());
       const lines = new RecordLines(job, job.reducer ? job.inputSeparator : job.outputSeparator);
       const blocks = lines.ofMerge(merged, memory.forPart);
@@ -268,16 +269,4 @@ class StreamAttempt {
       `${messageOf(error)}\nThe task's input: ${file.path}${bytes}`,
     );
   }
-}
-
-/** Strings of this size are cheap to make and to collect. */
-const COUNTED_BYTES = 64 * 1024;
-
-function countLines(lines: Buffer): number {
-  let count = 0;
-  for (let start = 0; start < lines.length; start += COUNTED_BYTES) {
-    const text = lines.toString("latin1", start, start + COUNTED_BYTES);
-    for (let at = text.indexOf("\n"); at !== -1; at = text.indexOf("\n", at + 1)) count++;
-  }
-  return count;
 }

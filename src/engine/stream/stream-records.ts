@@ -9,11 +9,11 @@
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { PartWriter } from "../../files/commit/part/part-writer.ts";
 import type { WrittenPart } from "../../files/commit/part/written.ts";
-import { STREAM_SCRATCH } from "../../kernels/scratch.ts";
+import type { SlotMemory } from "../../kernels/slot-memory.ts";
 import { MapOutputCollector } from "../shuffle/collect/map-output-collector.ts";
 import type { MapTaskSpec } from "../task/task-spec.ts";
 import { KeyFields } from "./key-fields.ts";
-import { KeyedLines } from "./lines.ts";
+import { KeyedLines } from "./keyed-lines.ts";
 import type { LineKey, StreamJob } from "./stream-job.ts";
 
 export const LENGTH_BYTES = 4;
@@ -32,7 +32,7 @@ export class ShuffledLines {
   constructor(job: StreamJob, spec: MapTaskSpec, onSpill: (spills: number) => void) {
     const partitionOf = spec.partitions > 1 ? () => this.#partition : undefined;
     this.collector = new MapOutputCollector({ ...spec, partitionOf, onSpill });
-    this.#lines = new KeyedLines(job.mapKey);
+    this.#lines = new KeyedLines(job.mapKey, this.collector.memory);
     this.#fields = new KeyFields(job);
     this.#partitions = spec.partitions;
     this.#record = job.order.length > 0 ? new ByteWriter() : undefined;
@@ -40,16 +40,12 @@ export class ShuffledLines {
 
   add(block: Buffer): void {
     const [lines, record, partitions] = [this.#lines, this.#record, this.#partitions];
-    // From the slot's memory, a kernel copies the records.
-    const fits = block.length <= STREAM_SCRATCH.bytes;
-    const bytes = fits ? this.collector.memory.scratch : block;
-    const offset = fits ? STREAM_SCRATCH.offset : 0;
-    if (fits) bytes.set(block, offset);
-    for (lines.enter(block); lines.next(); ) {
-      const start = offset + lines.start;
-      const keyEnd = offset + lines.keyEnd;
-      const valueStart = offset + lines.valueStart;
-      const end = offset + lines.end;
+    lines.find(block);
+    const { bytes, ends, separatorBytes } = lines;
+    for (let at = 0, start = lines.start; at < ends.length; start = ends[at + 1]! + 1, at += 2) {
+      const keyEnd = ends[at]!;
+      const end = ends[at + 1]!;
+      const valueStart = Math.min(end, keyEnd + separatorBytes);
       if (partitions > 1)
         this.#partition = this.#fields.partitionOf(bytes, start, keyEnd, partitions);
       if (record === undefined) {
@@ -77,25 +73,28 @@ export class PartLines {
   readonly #separator: Buffer;
   readonly #keepsSeparator: boolean;
 
-  constructor(path: string, { compression, outputSeparator }: StreamJob, key: LineKey) {
-    this.part = new PartWriter(path, compression);
-    this.#lines = new KeyedLines(key);
-    this.#separator = Buffer.from(outputSeparator);
-    this.#keepsSeparator = outputSeparator === key.separator;
+  constructor(path: string, job: StreamJob, key: LineKey, memory?: SlotMemory) {
+    this.part = new PartWriter(path, job.compression);
+    this.#lines = new KeyedLines(key, memory);
+    this.#separator = Buffer.from(job.outputSeparator);
+    this.#keepsSeparator = job.outputSeparator === key.separator;
   }
 
-  add(bytes: Buffer): void {
-    const [lines, { part }] = [this.#lines, this];
+  add(block: Buffer): void {
+    const { part } = this;
     const { writer } = part;
+    this.#lines.find(block);
+    const { bytes, start, ends, separatorBytes } = this.#lines;
+    this.records += ends.length / 2;
     // Lines that stay as they are get copied together.
-    let from = 0;
-    for (lines.enter(bytes); lines.next(); ) {
-      this.records++;
-      const { keyEnd, end } = lines;
+    let from = start;
+    for (let at = 0; at < ends.length; at += 2) {
+      const keyEnd = ends[at]!;
+      const end = ends[at + 1]!;
       if (keyEnd === end || !this.#keepsSeparator) {
         writer.writeBytes(bytes, from, keyEnd);
         writeShort(writer, this.#separator);
-        from = lines.valueStart;
+        from = Math.min(end, keyEnd + separatorBytes);
       }
       // The bytes of gzip depend on where blocks end, and that must not depend on the pipe.
       if (writer.position + end + 1 - from < part.blockBytes) continue;
@@ -103,7 +102,7 @@ export class PartLines {
       from = end + 1;
       part.flushIfLarge();
     }
-    writer.writeBytes(bytes, from, bytes.length);
+    writer.writeBytes(bytes, from, start + block.length);
   }
 
   finish(): WrittenPart {

@@ -1,0 +1,86 @@
+/**
+ * Finds the lines of a block, with their keys and values. A kernel does it for the usual key, which
+ * ends at the first of one byte. It needs the block in the slot's memory, and from there other
+ * kernels can copy the records, too.
+ */
+
+import { code } from "../../kernels/generated/keyed-lines.ts";
+import { LINE_ENDS_SCRATCH, LINES_SCRATCH } from "../../kernels/scratch.ts";
+import { memoryOf, type SlotMemory } from "../../kernels/slot-memory.ts";
+import { asLatin1, LF } from "./lines.ts";
+import type { LineKey } from "./stream-job.ts";
+
+interface LinesKernel {
+  findEnds(from: number, to: number, separator: number, ends: number): number;
+  countLines(from: number, to: number): number;
+}
+
+export function countLines(lines: Buffer): number {
+  const kernel = memoryOf(lines)?.kernel<LinesKernel>(code);
+  if (kernel) return kernel.countLines(lines.byteOffset, lines.byteOffset + lines.length);
+  let count = 0;
+  for (let at = lines.indexOf(LF); at !== -1; at = lines.indexOf(LF, at + 1)) count++;
+  return count;
+}
+
+export class KeyedLines {
+  /** The block, or the memory that has a copy of it. All positions are indexes in it. */
+  bytes: Buffer = Buffer.alloc(0);
+  /** Where the first line starts. */
+  start = 0;
+  /**
+   * For each line, the end of its key and the index of its LF. The two are equal if it has too few
+   * separators.
+   */
+  ends: Int32Array = new Int32Array(0);
+  readonly separatorBytes: number;
+  readonly #separator: string;
+  readonly #fields: number;
+  readonly #memory: SlotMemory | undefined;
+
+  constructor({ separator, fields }: LineKey, memory: SlotMemory | undefined) {
+    this.#separator = asLatin1(separator);
+    this.separatorBytes = this.#separator.length;
+    this.#fields = fields;
+    this.#memory = fields === 1 && this.separatorBytes === 1 ? memory : undefined;
+  }
+
+  /** Each line of the block ends with LF. */
+  find(block: Buffer): void {
+    const memory = block.length <= LINES_SCRATCH.bytes ? this.#memory : undefined;
+    const kernel = memory?.kernel<LinesKernel>(code);
+    this.bytes = kernel ? memory!.scratch : block;
+    this.start = kernel ? LINES_SCRATCH.offset : 0;
+    if (kernel === undefined) {
+      this.ends = Int32Array.from(this.#endsIn(block.toString("latin1")));
+      return;
+    }
+    const [{ start }, { offset }] = [this, LINE_ENDS_SCRATCH];
+    this.bytes.set(block, start);
+    const count = kernel.findEnds(
+      start,
+      start + block.length,
+      this.#separator.charCodeAt(0),
+      offset,
+    );
+    this.ends = new Int32Array(this.bytes.buffer, offset, 2 * count);
+  }
+
+  #endsIn(text: string): number[] {
+    const ends: number[] = [];
+    // The next separator is remembered, so that lines without one are searched once.
+    let found = -1;
+    for (let start = 0; start < text.length; ) {
+      const end = text.indexOf("\n", start);
+      let from = start;
+      for (let left = this.#fields; left > 0 && from <= end; left--) {
+        if (found < from) found = text.indexOf(this.#separator, from);
+        if (found === -1) found = text.length;
+        from = found + this.separatorBytes;
+      }
+      ends.push(from <= end ? found : end, end);
+      start = end + 1;
+    }
+    return ends;
+  }
+}

@@ -24,7 +24,7 @@ const TODAYS_NAMES = new Map(
   }).map(([today, old]) => [old, today]),
 );
 
-export const FILES_PROPERTY = "mapreduce.job.cache.files";
+const FILES_PROPERTY = "mapreduce.job.cache.files";
 
 const OF_HADOOP = /^(mapred|mapreduce|stream|yarn|dfs|fs|io|hadoop|map|reduce|num\.key)\./;
 /** Names, queues, memory, buffers, and the compression of intermediate data. */

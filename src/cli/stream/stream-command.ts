@@ -3,12 +3,14 @@
  * it as `sheaf run` does. A flag wins over a property with the same meaning.
  */
 
+import { basename, resolve } from "node:path";
 import { usage } from "../../base/error.ts";
 import { TASK_TIMEOUT_MS_MAX } from "../../base/limits.ts";
 import type { StreamJob } from "../../engine/stream/stream-job.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { readCount } from "../flags/flag-values.ts";
 import { runCommand } from "../run/run-command.ts";
+import { localPath } from "./hadoop-words.ts";
 import { readKeyRanges } from "./key-ranges.ts";
 import { Properties } from "./properties.ts";
 import type { StreamFlags } from "./stream-flags.ts";
@@ -35,8 +37,18 @@ export async function streamCommand(
   const isMapOnly = count === "0" || flags.reducer === "NONE";
   const job = jobOf(flags, properties, isMapOnly);
   const text = `export default JSON.parse(${JSON.stringify(JSON.stringify(job))});\n`;
-  const runFlags = { ...others, ...(!isMapOnly && count !== undefined && { partitions: count }) };
+  const file = [...(flags.file ?? []), ...new Set(properties.files.map(withLink))];
+  const runFlags = {
+    ...others,
+    ...(!isMapOnly && count !== undefined && { partitions: count }),
+    ...(file.length > 0 && { file }),
+  };
   return await runCommand({ name: "stream", text }, inputs, runFlags, dependencies);
+}
+
+/** Hadoop gives a file the last part of its path as its name, unless it has `#NAME`. */
+function withLink(file: string): string {
+  return file.includes("#") ? localPath(file) : `${localPath(file)}#${basename(resolve(file))}`;
 }
 
 /** The flags of `sheaf run` that properties stand for. */

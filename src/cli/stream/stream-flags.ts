@@ -11,6 +11,7 @@ export interface StreamFlags extends TypedRunFlags {
   readonly partitionFields?: string;
   readonly order?: string;
   readonly define?: readonly string[];
+  readonly file?: readonly string[];
   readonly partitions?: string;
   readonly mapTasks?: string;
   readonly splitSize?: string;

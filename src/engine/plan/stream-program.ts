@@ -10,6 +10,7 @@ import { SPLIT_BYTES_DEFAULT } from "../../base/limits.ts";
 import { taskFilePath } from "../../files/commit/step-runs.ts";
 import { textOutput } from "../../formats/text/text-output.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
+import { currentFolderOf } from "../bundle/shipped/shipment.ts";
 import { LINE_BLOCKS } from "../stream/lines.ts";
 import { streamCode } from "../stream/stream-code.ts";
 import type { StreamJob } from "../stream/stream-job.ts";
@@ -68,7 +69,7 @@ async function runStep(
   const [outcome] = await runner.run([
     {
       label,
-      code: streamCode(job, work, bundle.cwd),
+      code: streamCode(job, work, currentFolderOf(bundle)),
       work: JSON.stringify(work),
       splits,
       mayDivide: false,

@@ -3,6 +3,7 @@
 import { type RawParams, validateParams } from "../../api/params.ts";
 import { assert } from "../../base/assert.ts";
 import type { LoadedJob } from "../bundle/load-bundle.ts";
+import { currentFolderOf } from "../bundle/shipped/shipment.ts";
 import { userLineOf } from "../bundle/user-line.ts";
 import type { StreamJob } from "../stream/stream-job.ts";
 import { codeOfJob, type StepCode } from "../task/step-code.ts";
@@ -15,7 +16,7 @@ export async function loadedStep(
 ): Promise<StepCode> {
   if (exported.kind === "stream") {
     const { streamCode } = await import("../stream/stream-code.ts");
-    return streamCode(exported as StreamJob, JSON.parse(work!), bundle.cwd);
+    return streamCode(exported as StreamJob, JSON.parse(work!), currentFolderOf(bundle));
   }
   if (work !== undefined) {
     const { codeOfWork } = await import("../flow/flow-code.ts");

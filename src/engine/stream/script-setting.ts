@@ -1,14 +1,6 @@
-/** What a script finds when it starts: its folder, its program, and Hadoop's variables. */
+/** What a script finds when it starts: its program, and Hadoop's variables. */
 
-import {
-  accessSync,
-  closeSync,
-  constants,
-  existsSync,
-  openSync,
-  readSync,
-  statSync,
-} from "node:fs";
+import { accessSync, closeSync, constants, openSync, readSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { MapTaskSpec, ReduceTaskSpec } from "../task/task-spec.ts";
@@ -62,11 +54,6 @@ export function scriptEnvironment(job: StreamJob, work: StreamWork, spec: Spec):
 
 function urlOf(path: string): string {
   return isRemoteUrl(path) || path.startsWith("file:") ? path : `file:${path}`;
-}
-
-/** The folder in which scripts run. `typedIn` is that of the command, which a worker may lack. */
-export function scriptFolder(typedIn: string, spec: Spec): string {
-  return existsSync(typedIn) ? typedIn : spec.directory;
 }
 
 /**

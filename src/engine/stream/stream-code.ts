@@ -5,6 +5,7 @@
  * What always holds: either an attempt returns all its files, or it throws and leaves none.
  */
 
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "../../base/assert.ts";
 import { whileWriting } from "../../base/attempt-use.ts";
@@ -31,7 +32,7 @@ import { countLines } from "./keyed-lines.ts";
 import { LINE_BLOCKS } from "./lines.ts";
 import { RecordLines } from "./record-lines.ts";
 import { runScript } from "./script.ts";
-import { runnable, scriptEnvironment, scriptFolder } from "./script-setting.ts";
+import { runnable, scriptEnvironment } from "./script-setting.ts";
 import type { StreamJob, StreamWork } from "./stream-job.ts";
 import { PartLines, ShuffledLines } from "./stream-records.ts";
 
@@ -39,7 +40,7 @@ const COMMAND_CHARS_MAX = 200;
 
 type Write = (lines: Uint8Array) => Promise<void>;
 
-/** `cwd` is the folder in which the command was typed. */
+/** Scripts run in `cwd`, or in the folder of the attempt on a machine that lacks it. */
 export function streamCode(job: StreamJob, work: StreamWork, cwd: string): StepCode {
   return {
     map: (spec, host) => new StreamAttempt({ job, work, cwd }, spec, host).map(spec),
@@ -224,7 +225,7 @@ class StreamAttempt {
   ): Promise<void> {
     const { job, work } = this.#step;
     const spec = this.#spec;
-    const cwd = scriptFolder(this.#step.cwd, spec);
+    const cwd = existsSync(this.#step.cwd) ? this.#step.cwd : spec.directory;
     const options = {
       name: `The ${role} (${cut(job[role]!, COMMAND_CHARS_MAX)})`,
       command: runnable(job[role]!, cwd),

@@ -58,6 +58,12 @@ export function hasGivenFiles({ entries }: Shipment): boolean {
   return entries[0]?.name === GIVEN;
 }
 
+/** The folder of the files of `--file` on this machine; without any, that of the command. */
+export function currentFolderOf({ shipment, cwd }: { shipment?: Shipment; cwd: string }): string {
+  const folder = shipment && hasGivenFiles(shipment) ? shipment.folder : undefined;
+  return folder === undefined ? cwd : join(folder, GIVEN);
+}
+
 /** The words of `--file` that give these files again. */
 export function givenFilesOf(shipment: Shipment | undefined): string[] {
   return (shipment?.paths ?? []).flatMap(({ source, name = "" }) => {

@@ -5,6 +5,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { sheaf } from "../integration/support/command.ts";
+import { jobSource } from "../support/job-folder.ts";
 import {
   ALL_EXAMPLES,
   exampleFlags,
@@ -32,6 +33,22 @@ describe("a cluster of three workers", () => {
     const flags = ["--quiet", ...exampleFlags(example)];
     const { parts } = await cluster.output(cluster.beginOn(input, exampleJob(example), ...flags));
     expect(parts).toEqual(await exampleParts(example, folder));
+  });
+
+  test("gives a job the files of --file, also after an earlier run has changed its copy", async () => {
+    folder.write("word.txt", "sent");
+    folder.write("one.txt", "line\n");
+    const map = `map(_position, _line, emit) {
+      emit(fs.readFileSync("name.txt", "utf8"), 1);
+      fs.writeFileSync("name.txt", "else");
+    }`;
+    folder.write("files.ts", jobSource({ before: 'import fs from "node:fs";', map }));
+    // There are more runs than workers, so one of them gets the job again.
+    for (let run = 0; run < 4; run++) {
+      const flags = ["--quiet", "--no-backups", "--file", "word.txt#name.txt"];
+      const begun = cluster.beginOn(folder.at("one.txt"), "files.ts", ...flags);
+      expect((await cluster.output(begun)).parts.join("")).toBe("sent\t1\n");
+    }
   });
 });
 

@@ -68,6 +68,13 @@ async function sequential(job: Parameters<typeof numbersJob>[0] = {}) {
 }
 
 onSpark("a job on Spark", () => {
+  test("finds the files of --file", async () => {
+    folder.write("step.txt", "2");
+    const inMap = 'count("steps", Number(require("node:fs").readFileSync("name.txt", "utf8")));';
+    const { result } = await runNumbers({ inMap }, "--file", "step.txt#name.txt").succeeded();
+    expect(result!.counters.user).toMatchObject({ steps: 8000 });
+  });
+
   test("has the events, counters, console and history of any run", async () => {
     const inMap = 'if (number === 3999) console.log("last", process.env.WHO, attempt.task);';
     const run = runNumbers({ inMap }, "--env", "WHO=me");

@@ -18,6 +18,9 @@ const FOLDER_MODE = 0o700;
 /** How long a bundle is kept after the last job that needed it. The same job is often run again. */
 const UNUSED_MS = 24 * 3_600_000;
 
+/** Bundles with files may be large, so unused ones are kept only up to this size together. */
+const UNUSED_BYTES_MAX = 1024 ** 3;
+
 /** The name of this folder in the master's data folder. */
 export const BUNDLES_FOLDER = "bundles";
 
@@ -89,7 +92,7 @@ export class BundleFolder {
     this.#hashes.add(hash);
   }
 
-  /** Removes the bundles that no job has needed for a day. */
+  /** Removes the bundles that no job has needed for a day, and the oldest if they take much room. */
   async removeUnused(inUse: ReadonlySet<string>, nowMs: number): Promise<void> {
     for (const hash of [...this.#hashes]) {
       const sinceMs = this.#unusedMs.get(hash) ?? nowMs;
@@ -97,6 +100,17 @@ export class BundleFolder {
       else if (nowMs - sinceMs <= UNUSED_MS) this.#unusedMs.set(hash, sinceMs);
       else await this.#remove(hash);
     }
+    let unusedBytes = 0;
+    for (const [hash, sinceMs] of [...this.#unusedMs].reverse()) {
+      unusedBytes += await this.#sizeOf(hash).catch(() => 0);
+      // The job of a new bundle may be about to arrive.
+      if (unusedBytes > UNUSED_BYTES_MAX && sinceMs < nowMs) await this.#remove(hash);
+    }
+  }
+
+  async #sizeOf(hash: string): Promise<number> {
+    const file = await this.#disk.open(PREFIX + hash, "read");
+    return await file.size().finally(() => file.close());
   }
 
   async #isIntact(hash: string): Promise<boolean> {

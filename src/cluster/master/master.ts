@@ -21,7 +21,9 @@ export interface MasterOptions extends GroupOptions {
 /** How often the master looks for missing bundles of its jobs, and fetches them. */
 const FETCH_MISSING_MS = 1000;
 /** How often the master removes bundles that no job needs. */
-const REMOVE_UNUSED_MS = 3_600_000;
+const REMOVE_BUNDLES_MS = 300_000;
+/** How often it removes old records of runs. */
+const CLEAN_HISTORY_MS = 3_600_000;
 /** How often the master looks for records of runs that only other masters have. */
 const FETCH_HISTORY_MS = 10_000;
 /** How often the master tries again to copy records to S3. */
@@ -51,10 +53,10 @@ export class Master {
     this.#group = group;
     this.#timers = [
       setInterval(() => group.fetchMissingBundles(), FETCH_MISSING_MS),
-      setInterval(() => group.removeUnusedBundles(), REMOVE_UNUSED_MS),
+      setInterval(() => group.removeUnusedBundles(), REMOVE_BUNDLES_MS),
       setInterval(() => void group.history.fetchMissing(), FETCH_HISTORY_MS),
       setInterval(() => group.history.copyMissing(), COPY_HISTORY_MS),
-      setInterval(() => group.history.clean(), REMOVE_UNUSED_MS),
+      setInterval(() => group.history.clean(), CLEAN_HISTORY_MS),
     ];
     group.history.copyMissing();
   }

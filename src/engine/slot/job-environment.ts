@@ -7,7 +7,16 @@
 
 import { isStoreVariable } from "../../files/stores/remote-stores.ts";
 
-const NAMES = ["HOME", "LANG", "NODE_EXTRA_CA_CERTS", "PATH", "SHEAF_KERNELS", "TMPDIR", "TZ"];
+const NAMES = [
+  "HOME",
+  "LANG",
+  "NODE_EXTRA_CA_CERTS",
+  "NODE_PATH",
+  "PATH",
+  "SHEAF_KERNELS",
+  "TMPDIR",
+  "TZ",
+];
 /** Node needs these variables to find folders on Windows, and spells them this way. */
 const WINDOWS_NAMES = ["SystemRoot", "TEMP", "TMP", "USERPROFILE"];
 

@@ -16,6 +16,7 @@ import {
   compileFailure,
   esbuildFailure,
   isAboutMetadata,
+  isAboutRequire,
   isBuildFailure,
   isTypeofRequire,
   LOG_OVERRIDES,
@@ -106,7 +107,11 @@ export async function bundleJob(
   }
   const hash = createHash("sha256").update(code).digest("hex");
   const bundled = { code, map: JSON.stringify(map), hash };
-  const warnings = warningsToShow(output.warnings, leavesMachine).map((warning) =>
+  const open = output.warnings.filter((warning) => {
+    const file = resolve(dirname(entry), warning.location?.file ?? "");
+    return !(isAboutRequire(warning) && shipping?.hasPackageOf(file));
+  });
+  const warnings = warningsToShow(open, leavesMachine).map((warning) =>
     warningText(warning, dirname(entry), cwd),
   );
   warnings.push(...(shipped?.warnings ?? []));

@@ -139,6 +139,21 @@ test("packages find their addons, their files and their linked dependencies", as
   expect(bundle.warnings).toEqual([expect.stringMatching(/: loader, modern, native, wasm\.$/)]);
 });
 
+test("a job finds what it names with createRequire and import.meta.resolve", async () => {
+  const folder = await project(
+    `[require("a"), createRequire(import.meta.url)("./b.json"), read(require.resolve("c/c.wasm")),
+      read(new URL(import.meta.resolve("d/d.wasm")))]`,
+    'import { createRequire } from "module"; const require = createRequire(import.meta.url);',
+    {
+      "node_modules/a/index.js": 'module.exports = "a";',
+      "b.json": '"b"',
+      "node_modules/c/c.wasm": "c",
+      "node_modules/d/d.wasm": "d",
+    },
+  );
+  expect(await result(await sent(folder))).toEqual(["a", "b", "c", "d"]);
+});
+
 test.each([
   [0, "does not load on this"],
   [SHIPPED_BYTES_MAX, "is too large to travel"],

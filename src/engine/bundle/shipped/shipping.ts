@@ -1,17 +1,18 @@
 /**
  * The part of bundling that makes files travel. It lists them, and changes the bundle's code so
  * that it asks `JobPaths` (`job-paths.ts`) where they are on the machine that runs it. No change
- * moves a line or a column of the user's code.
+ * moves a line of the user's code.
  */
 
 import { resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import type { Plugin } from "esbuild";
 import { packageOf } from "../bundle-plugin.ts";
 import { type BundledFiles, installedFiles } from "../installed-packages.ts";
 import { type FileList, listGiven } from "./file-list.ts";
+import { replaceLoads } from "./literal-loads.ts";
 import { NeededFiles } from "./needed-files.ts";
-import { PATHS_TOKEN, type Shipment, thisSystem, withSlashes } from "./shipment.ts";
+import { isWithin, PATHS_TOKEN, type Shipment, thisSystem, withSlashes } from "./shipment.ts";
 
 /** The variable of the bundle that holds its `JobPaths`. */
 const PATHS = "__sheaf_paths";
@@ -66,12 +67,18 @@ export class Shipping {
     return loaded;
   }
 
+  /** Whether a file of a package is in a folder that other machines have too. */
+  hasPackageOf(file: string): boolean {
+    const source = withSlashes(file);
+    return this.#list.paths.some((path) => path.package && isWithin(source, path.source));
+  }
+
   /** The final code, and a line that must come before it. */
   finish(
     bundled: string,
     { sources, sourcesContent }: BundledFiles["map"],
   ): { code: string; firstLine: string; shipment: Shipment | undefined; warnings: string[] } {
-    this.#findNeeded(
+    const found = this.#findNeeded(
       bundled,
       new Map(sources.map((file, at) => [file, sourcesContent?.[at] ?? ""])),
     );
@@ -80,7 +87,7 @@ export class Shipping {
     if (paths.length === 0 && !bundled.includes(`${PATHS}.load(`)) {
       return { code: bundled, firstLine: "", shipment: undefined, warnings };
     }
-    const code = bundled
+    const code = found
       .replace(NEW_URL, (_, name: string) => `new ${URL_OF_COPY.padEnd(name.length)}`)
       .replace(ADDRESS, (all, variable: string, kind: string, text: string) => {
         if (this.#needed === undefined || packageOf(`${JSON.parse(text)}/`) === undefined)
@@ -92,9 +99,10 @@ export class Shipping {
     return { code, firstLine, shipment: { entries, paths, system: thisSystem() }, warnings };
   }
 
-  #findNeeded(code: string, texts: ReadonlyMap<string, string>): void {
+  /** Adds what the code names to the list. Returns the code, with its loads changed. */
+  #findNeeded(code: string, texts: ReadonlyMap<string, string>): string {
     const needed = this.#needed;
-    if (needed === undefined) return;
+    if (needed === undefined) return code;
     const loaders = [...texts].filter(([, text]) => LOADS_MODULES.test(text));
     const loading = new Set(loaders.map(([file]) => packageOf(file)));
     const addresses = new Map<string, string>();
@@ -109,8 +117,14 @@ export class Shipping {
       const literal = LITERAL.exec(path!)?.[2];
       if (literal !== undefined) needed.addUrl(literal, addresses.get(base!) ?? "");
     }
-    if (this.#hasGiven) return;
-    for (const [file, text] of texts) if (!packageOf(file)) needed.checkReads(file, text);
+    for (const [file, text] of this.#hasGiven ? [] : texts) {
+      if (packageOf(file) === undefined) needed.checkReads(file, text);
+    }
+    return replaceLoads(code, addresses, (file, wanted) => {
+      if (!needed.addPackage(file, true)) return undefined;
+      if (wanted === "url") return `${PATHS}.url(${JSON.stringify(pathToFileURL(file))}).href`;
+      return `${PATHS}.${wanted}(${JSON.stringify(withSlashes(file))})`;
+    });
   }
 }
 

@@ -30,12 +30,16 @@ const INPUT_FILE = /^(?:[/\\]|[a-z][a-z0-9]*:)/i;
  * later steps when the job ends, and it does not keep the plan of a dataset's step.
  */
 export function canReplay(
-  run: Pick<RunRecord, "isLocal" | "on" | "inputs"> & { readonly steps?: readonly DescribedStep[] },
+  run: Pick<RunRecord, "isLocal" | "on" | "inputs"> & {
+    readonly steps?: readonly DescribedStep[];
+    readonly command?: readonly string[];
+  },
   { phase }: Pick<FailedAttempt, "phase">,
   { kind, record }: Failure,
 ): boolean {
   // The data from standard input is removed after the run.
   if (kind !== "failed" || run.inputs.includes("-")) return false;
+  if (run.command?.[1] === "stream") return false;
   if (ranHere(run)) return true;
   return (
     run.steps?.[0]?.description === undefined &&

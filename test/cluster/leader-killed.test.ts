@@ -1,6 +1,8 @@
 /** Three real masters and their workers: a job survives the death of the leader. */
 
+import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
+import { Command } from "../integration/support/command.ts";
 import { kill } from "./support/cluster-processes.ts";
 import { GatedGraph } from "./support/gated-graph.ts";
 import { GatedJob } from "./support/gated-job.ts";
@@ -45,4 +47,30 @@ test("a dataset loses no ended step if the leader and the workers are killed in 
   expect(ended.stderr).not.toContain("still running");
   await expect.poll(() => graph.notes("opened") - graph.notes("closed")).toBe(lost);
   expect(parts).toEqual(await graph.expected());
+});
+
+test("scripts go on if the leader and the workers are killed, and none of them stays", async () => {
+  const cluster = await kept.get(3, { masters: 3, pingTimeout: "10s" });
+  const { folder } = kept;
+  const [begun, gate, output] = ["begun", "gate", "streamed"].map((name) => folder.at(name));
+  const waits = `echo $$ >>"${begun}"; until [ -e "${gate}" ]; do sleep 0.1; done; cat`;
+  folder.write("map.sh", `#!/bin/sh\n${waits}\n`);
+  folder.write("letters", "b\na\nb\n");
+  const scripts = ["-file", "map.sh", "-mapper", "map.sh", "-reducer", "uniq -c"];
+  const words = ["stream", "letters", ...scripts, "-o", output!, "--masters", cluster.address];
+  const command = new Command(folder.path, words);
+  await expect
+    .poll(() => folder.has("begun") && folder.read("begun"), { timeout: 60_000 })
+    .toMatch(/\n/);
+  const script = ["-o", "stat=", "-p", folder.read("begun").split("\n")[0]!];
+  const workers = [...cluster.workers];
+  await Promise.all([(await cluster.leader()).command, ...workers].map(kill));
+  await expect
+    .poll(() => String(spawnSync("ps", script).stdout), { timeout: 30_000 })
+    .toMatch(/^\s*(Z|$)/);
+  folder.write("gate", "");
+  await Promise.all(workers.map((worker) => cluster.restartWorker(worker)));
+  const { code, stderr } = await command.ended();
+  expect(code, stderr).toBe(0);
+  expect(folder.read("streamed/part-00000")).toMatch(/^ +1 a\t\n +2 b\t\n$/);
 });

@@ -61,6 +61,7 @@ const READERS: Readonly<Record<string, CommandDefinition["run"]>> = {
   init: async () => 0,
   peek: async () => 0,
   replay: async () => 0,
+  stream: async () => 0,
   certs: async () => 0,
   doctor: async () => 0,
 };
@@ -92,5 +93,6 @@ test.each(CALLS)("sheaf %s", async (call, env) => {
   const words = call.match(/'[^']*'|"[^"]*"|\S+/g)!.map((word) => word.replace(/^['"]|['"]$/g, ""));
   const commands = COMMANDS.map(onlyReading);
   const program = createProgram({ commands, version: "", dependencies: process });
-  await program.parseAsync(words, { from: "user" });
+  const respelt = await COMMANDS.find(({ name }) => name === words[0])?.respell?.(words.slice(1));
+  await program.parseAsync(respelt ? [words[0]!, ...respelt] : words, { from: "user" });
 });

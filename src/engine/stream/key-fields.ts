@@ -74,11 +74,21 @@ export class KeyFields {
   }
 }
 
-/** Java's hash of bytes, which are signed there. */
+/** Java's hash of bytes, which are signed there. Four at a time need not wait for each other. */
 function hash(bytes: Buffer, start: number, end: number, seed: number): number {
   let sum = seed;
-  for (let at = start; at < end; at++) sum = (Math.imul(sum, 31) + ((bytes[at]! << 24) >> 24)) | 0;
+  let at = start;
+  for (; at + 4 <= end; at += 4) {
+    const high = signed(bytes[at]!) * 31 ** 3 + signed(bytes[at + 1]!) * 31 ** 2;
+    sum =
+      (Math.imul(sum, 31 ** 4) + high + signed(bytes[at + 2]!) * 31 + signed(bytes[at + 3]!)) | 0;
+  }
+  for (; at < end; at++) sum = (Math.imul(sum, 31) + signed(bytes[at]!)) | 0;
   return sum;
+}
+
+function signed(byte: number): number {
+  return (byte << 24) >> 24;
 }
 
 /** The text, with 0 1 for a zero byte, and 0 0 at its end. */

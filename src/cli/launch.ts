@@ -13,14 +13,15 @@ import { compileInPlace, heapMiBFor } from "../engine/slot/v8-settings.ts";
 import { isDetached } from "./detached.ts";
 
 /** With these flags, a run needs no slot thread, or needs different thread options. */
-const NO_THREAD_AHEAD = /^(--memory|--inline|--env|--masters|--on|--help|-h)\b/;
+const NO_THREAD_AHEAD = /^(--memory|--inline|--env|--masters|--on|--print-job|--help|-h)\b/;
 const HELP = /^(--help|-h)$/;
 const WORDS_TRIED = 16;
 
 /** Runs the command in `process.argv`, and then ends the process. */
 export async function launch(): Promise<void> {
   const words = process.argv.slice(2);
-  const hasThreads = words[0] === "run" && !words.some((word) => NO_THREAD_AHEAD.test(word));
+  const hasThreads =
+    /^(run|eval)$/.test(words[0] ?? "") && !words.some((word) => NO_THREAD_AHEAD.test(word));
   const [, chosen] = / --slots[ =](\d+)/.exec(words.join(" ")) ?? [];
   const sizes = slotSizes({ slots: chosen === undefined ? undefined : Number(chosen) });
   if (isDetached()) process.on("SIGHUP", () => {});

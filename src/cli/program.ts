@@ -10,6 +10,7 @@ import { certs } from "./commands/certs.ts";
 import { cluster } from "./commands/cluster.ts";
 import type { CommandDefinition } from "./commands/command.ts";
 import { doctor } from "./commands/doctor.ts";
+import { evaluate } from "./commands/eval.ts";
 import { explain } from "./commands/explain.ts";
 import { init } from "./commands/init.ts";
 import { jobs } from "./commands/jobs.ts";
@@ -28,6 +29,7 @@ import { paint, themeFor } from "./display/theme.ts";
 /** All commands, in the order of the help. */
 export const COMMANDS: readonly CommandDefinition[] = [
   run,
+  evaluate,
   stream,
   replay,
   peek,

@@ -134,3 +134,12 @@ Sizes: 64MB, 1.5GB, 512KB; a KB is 1024 bytes. Durations: 500ms, 30s, 5m, 1h.
     return await runCommand(job, inputs, flags, dependencies);
   },
 };
+
+/** The options of `sheaf run`, for a command whose help lists only those in `listed`. */
+export function unlistedRunOptions(listed: readonly string[]): Option[] {
+  return run.options!.map((option) =>
+    listed.includes(option.long!)
+      ? option
+      : Object.assign(new Option(option.flags), option).hideHelp(),
+  );
+}

@@ -90,7 +90,7 @@ export function readRunCall(
 }
 
 /** Reads the words of `--input NAME=PATH`. */
-function readNamedInputs(words: readonly string[]): Record<string, string>[] {
+export function readNamedInputs(words: readonly string[]): Record<string, string>[] {
   return words.map((word) => {
     const [, name, path] = /^([^=/\\]+)=(.+)$/s.exec(word) ?? [];
     if (name !== undefined && path !== undefined) return { [name]: path };

@@ -5,6 +5,8 @@
  */
 
 import type { InputFormat } from "../../api/input.ts";
+import { isEmptyWord, isNumberOrDate, NO, YES } from "../../formats/csv/cells/cell-values.ts";
+import { amountIn } from "../../formats/csv/cells/currencies.ts";
 import { type PeekedColumn, type PeekedFile, triedRecords } from "./peeked-file.ts";
 
 /** Rows that are read to find out the kinds. */
@@ -51,6 +53,30 @@ export async function findKinds(
     const tried = await triedRecords(() => read(name, "number?"), peeked, ROWS_TRIED);
     return tried instanceof Error && isAmbiguous(tried);
   }
+}
+
+/**
+ * The kind of a column of CSV whose cells leave no doubt. Each trial of `findKinds` detects the
+ * file's layout again, which a table of many columns would have to wait for.
+ */
+export function plainKind(cells: readonly string[]): string | undefined {
+  if (cells.some(isClearText)) return "string";
+  const present = cells.filter((cell) => cell !== "");
+  const mark = present.length < cells.length ? "?" : "";
+  const are = (form: RegExp) => present.length > 0 && present.every((cell) => form.test(cell));
+  if (are(/^-?(0|[1-9]\d{0,14})$/)) return `int${mark}`;
+  if (are(/^\d{4}-\d\d-\d\d([T ]\d\d:\d\d:\d\d(\.\d{3})?Z?)?$/)) return `date${mark}`;
+  // Three digits after a point may be thousands.
+  const hasFraction = present.some((cell) => /\.(?!\d{3}$)\d*[1-9]/.test(cell));
+  return hasFraction && are(/^-?(0|[1-9]\d*)(\.\d+)?$/) ? `number${mark}` : undefined;
+}
+
+function isClearText(cell: string): boolean {
+  const word = cell.trim().toLowerCase();
+  if (!/^\p{L}/u.test(word) || word.startsWith("inf")) return false;
+  // An amount may begin with a currency, and a date with its month.
+  if (/\d/.test(word) && (isNumberOrDate(cell) || amountIn(cell) !== undefined)) return false;
+  return !isEmptyWord(word) && !YES.has(word) && !NO.has(word);
 }
 
 /** Whether the cell has the right kind, but can be parsed in two ways. */

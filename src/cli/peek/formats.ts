@@ -11,7 +11,7 @@ import { parquet } from "../../formats/parquet/parquet.ts";
 import { text } from "../../formats/text/text.ts";
 import { warc } from "../../formats/warc/warc.ts";
 import { files } from "../../formats/whole-files/files.ts";
-import { columnsCall, findKinds, propertyName, ROWS_TRIED } from "./column-kinds.ts";
+import { columnsCall, findKinds, plainKind, propertyName, ROWS_TRIED } from "./column-kinds.ts";
 import {
   type Findings,
   firstRecords,
@@ -129,14 +129,30 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
   }
   const isOneColumn = facts.includes("one column");
   if (!isTableName(name) && (isOneColumn || records.length < 2)) return undefined;
+  // The lines of a web server's log have equally many spaces, but the time in brackets is no cell.
+  const isSpaced = facts.includes('" " between fields') && facts.includes("no header");
+  const isLog = isSpaced && /^.* \[|^\[/.test(head.toString("latin1", 0, 4096));
+  if (!isTableName(name) && isLog) return undefined;
   const names = Object.keys((records[0] as object | undefined) ?? {});
   // Without a header, a job names the columns in their order.
   const hasNames = !facts.includes("no header");
   const kinds = ["int", "number", "date", "boolean", "string"];
-  const { columns, question } = await findKinds(peeked, names, kinds, (column, kind) => {
-    const place = hasNames ? column : Number(column);
-    return csv({ columns: { [column]: { column: place, type: kind as "string" } } });
+  const reading = (wanted: readonly PeekedColumn[]) => {
+    const columns = wanted.map(({ name, kind }) => {
+      return [name, { column: hasNames ? name : Number(name), type: kind as "string" }] as const;
+    });
+    return csv({ columns: Object.fromEntries(columns) });
+  };
+  let plain = names.flatMap((name) => {
+    const kind = plainKind((records as Record<string, string>[]).map((row) => row[name] ?? ""));
+    return kind === undefined ? [] : { name, kind };
   });
+  if ((await triedRecords(() => reading(plain), peeked, ROWS_TRIED)) instanceof Error) plain = [];
+  const others = names.filter((name) => !plain.some((column) => column.name === name));
+  const tried = await findKinds(peeked, others, kinds, (name, kind) => reading([{ name, kind }]));
+  const found = [...plain, ...tried.columns];
+  const columns = names.map((name) => found.find((column) => column.name === name)!);
+  const { question } = tried;
   const named = hasNames
     ? columns
     : columns.map((each) => ({ ...each, name: `column${each.name}` }));

@@ -87,7 +87,7 @@ export function checkFieldNames(
 }
 
 /** Names the field that was probably meant, or else the fields that there are. */
-function fieldAdvice(wrong: string, names: readonly string[]): string {
+export function fieldAdvice(wrong: string, names: readonly string[]): string {
   const meant = nearest(wrong, names);
   if (meant !== undefined) return `Did you mean ${show(meant)}?`;
   const shown = names.slice(0, NAMES_SHOWN_MAX).map((name) => show(name, 50));

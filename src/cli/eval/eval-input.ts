@@ -1,0 +1,57 @@
+/** An input of `sheaf eval`: the call that reads it, and the fields of its records. */
+
+import { usage } from "../../base/error.ts";
+import { columnsCall, ROWS_TRIED } from "../peek/column-kinds.ts";
+import { filesToPeek, peekFile } from "../peek/peek-file.ts";
+import type { Shape } from "./expression-names.ts";
+
+export interface EvalInput {
+  /** The function that reads it, such as `csv`. */
+  readonly format: string;
+  readonly call: string;
+  readonly record: Shape;
+  /** What only the user can decide, with an option of the format. */
+  readonly question: string | undefined;
+}
+
+/** The first file decides, as the files of one input have one format. */
+export async function evalInput(paths: readonly string[], cwd: string): Promise<EvalInput> {
+  const files = await filesToPeek(paths, cwd);
+  if (files[0] === undefined) {
+    throw usage(`Cannot tell the format of ${paths.join(", ")}: there are only empty files.`);
+  }
+  const { name, format, call, columns, records, question } = await peekFile(files[0]);
+  const isWhole = files.length === 1 && name === files[0].name && records.length < ROWS_TRIED;
+  if (format === "ndjson") {
+    return { format, call, question, record: shapeOf(records, isWhole ? undefined : name) };
+  }
+  if (columns === undefined || columns.length === 0 || !call.includes("columns:")) {
+    return { format, call, question, record: undefined };
+  }
+  // A file without a header has numbers as names, which its call replaces.
+  const hasHeader = call === columnsCall(format, columns);
+  // A value may be missing in a record that was not looked at. An empty text of CSV is a text.
+  const open = columns.map(({ name, kind }) => {
+    const stays = isWhole || kind.endsWith("?") || (format === "csv" && kind === "string");
+    return { name: hasHeader ? name : `column${name}`, kind: stays ? kind : `${kind}?` };
+  });
+  const fields = new Map(open.map(({ name }) => [name, undefined]));
+  return { format, call: columnsCall(format, open), question, record: { fields } };
+}
+
+/** The fields that these values have, if those that are present are all objects. */
+function shapeOf(values: readonly unknown[], sampleOf: string | undefined, depth = 0): Shape {
+  const present = values.filter((value) => value !== null);
+  const areObjects = present.every((value) => typeof value === "object" && !Array.isArray(value));
+  if (present.length === 0 || !areObjects || depth > DEPTH_MAX) return undefined;
+  const fields = new Map<string, unknown[]>();
+  for (const [name, value] of present.flatMap((each) => Object.entries(each as object))) {
+    fields.get(name)?.push(value) ?? fields.set(name, [value]);
+  }
+  const shapes = [...fields].map(
+    ([name, all]) => [name, shapeOf(all, sampleOf, depth + 1)] as const,
+  );
+  return { fields: new Map(shapes), sampleOf };
+}
+
+const DEPTH_MAX = 5;

@@ -1,0 +1,226 @@
+/**
+ * Finds the names in an expression that stand for nothing: variables that it does not declare, and
+ * fields that its records do not have. A job file has the type checker for this; a line has none.
+ *
+ * What always holds: a field is reported only if the calls before it show all fields of its record.
+ */
+
+import type { CallExpression, Function as FunctionNode, Node } from "@babel/types";
+import { childrenOf, declaredBy, isFunction } from "../../engine/bundle/program/syntax.ts";
+
+/** What is known about a value. Undefined if nothing is. */
+export type Shape = RecordShape | { readonly items: readonly Shape[] } | DatasetShape | undefined;
+
+export interface RecordShape {
+  readonly fields: Map<string, Shape>;
+  /** The file from whose first records the fields are known, if later ones may have others. */
+  readonly sampleOf?: string | undefined;
+}
+
+/** A dataset, its groups, or the measures of its records. */
+interface DatasetShape {
+  readonly record: Shape;
+  readonly key?: Shape;
+  readonly isMeasures?: true;
+}
+
+type Scope = Map<string, Shape>;
+
+export interface UnknownNames {
+  readonly variables: Set<string>;
+  /** All that are called on a dataset, known or not. */
+  readonly methods: Set<string>;
+  readonly fields: { readonly name: string; readonly of: RecordShape }[];
+}
+
+/** `inputs` has the shape of each input's records. */
+export function unknownNames(expression: Node, inputs: ReadonlyMap<string, Shape>): UnknownNames {
+  const finder = new Finder();
+  finder.shapeOf(expression, new Map([...inputs].map(([name, record]) => [name, { record }])));
+  return finder;
+}
+
+const KEEPS_RECORDS = ["filter", "take", "distinct", "sortBy", "using", "semiJoin", "antiJoin"];
+/** Their functions get no single record, and their texts are no fields. */
+const OTHER_ARGUMENTS = ["mapBatches", "repeat", "using", "write"];
+
+class Finder implements UnknownNames {
+  readonly variables = new Set<string>();
+  readonly methods = new Set<string>();
+  readonly fields: UnknownNames["fields"] = [];
+
+  shapeOf(node: Node, scope: Scope): Shape {
+    if (isFunction(node)) return void this.#call(node, undefined, scope);
+    switch (node.type) {
+      case "Identifier":
+        if (!scope.has(node.name)) this.variables.add(node.name);
+        return scope.get(node.name);
+      case "TSNonNullExpression":
+        return this.shapeOf(node.expression, scope);
+      case "MemberExpression":
+      case "OptionalMemberExpression":
+        return this.#field(this.shapeOf(node.object, scope), this.#name(node, scope));
+      case "AssignmentExpression": {
+        this.shapeOf(node.right, scope);
+        const { left } = node;
+        if (left.type === "Identifier") scope.set(left.name, undefined);
+        if (left.type !== "MemberExpression") return undefined;
+        const [object, name] = [this.shapeOf(left.object, scope), this.#name(left, scope)];
+        if (object && "fields" in object && name !== undefined) object.fields.set(name, undefined);
+        return undefined;
+      }
+      case "ArrayExpression": {
+        const items = node.elements.map((each) => (each ? this.shapeOf(each, scope) : undefined));
+        return node.elements.some((each) => each?.type === "SpreadElement") ? undefined : { items };
+      }
+      case "ObjectExpression":
+        return this.#object(node.properties, scope);
+      case "CallExpression":
+        return this.#method(node, scope);
+      case "VariableDeclarator":
+        return void this.#bind(
+          node.id,
+          node.init ? this.shapeOf(node.init, scope) : undefined,
+          scope,
+        );
+      case "CatchClause": {
+        const inner = new Map(scope);
+        if (node.param) this.#bind(node.param, undefined, inner);
+        return this.shapeOf(node.body, inner);
+      }
+      default: {
+        const inner = new Map(scope);
+        const children = childrenOf(node);
+        for (const name of children.flatMap(declaredBy)) inner.set(name, undefined);
+        for (const child of children) this.shapeOf(child, inner);
+        return undefined;
+      }
+    }
+  }
+
+  /** The name of a member or a property, if it is written out. */
+  #name(node: { computed: boolean } & ({ key: Node } | { property: Node }), scope: Scope) {
+    const name = "key" in node ? node.key : node.property;
+    if (name.type === "StringLiteral" || name.type === "NumericLiteral") return String(name.value);
+    if (name.type === "Identifier" && !node.computed) return name.name;
+    return void this.shapeOf(name, scope);
+  }
+
+  #field(shape: Shape, name: string | undefined): Shape {
+    if (shape === undefined || name === undefined || "record" in shape) return undefined;
+    if ("items" in shape) return shape.items[Number(name)];
+    if (!shape.fields.has(name) && !(name in {})) this.fields.push({ name, of: shape });
+    return shape.fields.get(name);
+  }
+
+  #object(properties: (Node & { type: "ObjectExpression" })["properties"], scope: Scope): Shape {
+    const fields = new Map<string, Shape>();
+    let sampleOf: string | undefined;
+    let areAllKnown = true;
+    for (const property of properties) {
+      if (property.type === "SpreadElement") {
+        const spread = this.shapeOf(property.argument, scope);
+        if (spread === undefined || !("fields" in spread)) areAllKnown = false;
+        else {
+          for (const [name, shape] of spread.fields) fields.set(name, shape);
+          sampleOf ??= spread.sampleOf;
+        }
+        continue;
+      }
+      const name = this.#name(property, scope);
+      const shape = this.shapeOf("value" in property ? property.value : property, scope);
+      if (name === undefined) areAllKnown = false;
+      else fields.set(name, shape);
+    }
+    return areAllKnown ? { fields, sampleOf } : undefined;
+  }
+
+  #bind(pattern: Node, shape: Shape, scope: Scope): void {
+    if (pattern.type === "Identifier") scope.set(pattern.name, shape);
+    else if (pattern.type === "RestElement") this.#bind(pattern.argument, undefined, scope);
+    else if (pattern.type === "AssignmentPattern") {
+      this.shapeOf(pattern.right, scope);
+      this.#bind(pattern.left, shape, scope);
+    } else if (pattern.type === "ArrayPattern") {
+      const items = shape && "items" in shape ? shape.items : [];
+      for (const [index, each] of pattern.elements.entries()) {
+        if (each) this.#bind(each, items[index], scope);
+      }
+    } else if (pattern.type === "ObjectPattern") {
+      for (const each of pattern.properties) {
+        if (each.type === "RestElement") this.#bind(each, undefined, scope);
+        else this.#bind(each.value, this.#field(shape, this.#name(each, scope)), scope);
+      }
+    }
+  }
+
+  /** The shape of a function's result, if its first argument has this shape. */
+  #call(f: FunctionNode, argument: Shape, scope: Scope): Shape {
+    const inner = new Map(scope);
+    if ("id" in f && f.id) inner.set(f.id.name, undefined);
+    for (const [index, param] of f.params.entries()) {
+      this.#bind(param, index === 0 ? argument : undefined, inner);
+    }
+    return this.shapeOf(f.body, inner);
+  }
+
+  /** The shape of what an argument picks from a record: a name, a function, or `{ descending }`. */
+  #pick(by: Node | undefined, record: Shape, scope: Scope): Shape {
+    if (by === undefined) return undefined;
+    if (by.type === "StringLiteral") return this.#field(record, by.value);
+    if (isFunction(by)) return this.#call(by, record, scope);
+    const [order] = by.type === "ObjectExpression" ? by.properties : [];
+    if (order?.type === "ObjectProperty" && this.#name(order, scope) === "descending") {
+      return this.#pick(order.value, record, scope);
+    }
+    return void this.shapeOf(by, scope);
+  }
+
+  #method({ callee, arguments: given }: CallExpression, scope: Scope): Shape {
+    const isMember = callee.type === "MemberExpression";
+    const object = this.shapeOf(isMember ? callee.object : callee, scope);
+    const method = isMember ? this.#name(callee, scope) : undefined;
+    if (method === undefined || object === undefined || !("record" in object)) {
+      for (const each of given) this.shapeOf(each, scope);
+      return undefined;
+    }
+    const { record, key, isMeasures } = object;
+    if (key === undefined && !isMeasures) this.methods.add(method);
+    const [first, second, third] = given;
+    if (/join$/i.test(method) && first !== undefined) {
+      const other = this.shapeOf(first, scope);
+      const right = other && "record" in other ? other.record : undefined;
+      this.#pick(second, record, scope);
+      this.#pick(third ?? second, right, scope);
+      return KEEPS_RECORDS.includes(method) ? object : { record: { items: [record, right] } };
+    }
+    if (method === "aggregate" && first !== undefined && isFunction(first)) {
+      return {
+        record: merged(key ?? NO_KEY, this.#call(first, { record, isMeasures: true }, scope)),
+      };
+    }
+    const isOther = OTHER_ARGUMENTS.includes(method) || (method === "flatMap" && "key" in object);
+    const picked = given.map((each, index) => {
+      const getsValue = method === "filter" && index > 0;
+      return this.#pick(each, isOther || getsValue ? undefined : record, scope);
+    });
+    const named = (): Shape =>
+      given.every((each) => each.type === "StringLiteral")
+        ? { fields: new Map(given.map(({ value }, index) => [value, picked[index]])) }
+        : undefined;
+    if (method === "map" || method === "mapAsync") return { record: picked[0] };
+    if (method === "select") return { record: named() };
+    if (method === "groupBy") return { record, key: named() ?? picked[0] ?? { items: [] } };
+    if (method === "count" && key) return { record: merged(key, COUNT) };
+    if (method === "take") return { record };
+    return KEEPS_RECORDS.includes(method) ? object : undefined;
+  }
+}
+
+const NO_KEY: Shape = { fields: new Map() };
+const COUNT: Shape = { fields: new Map([["count", undefined]]) };
+
+function merged(a: Shape, b: Shape): Shape {
+  const areKnown = a && b && "fields" in a && "fields" in b;
+  return areKnown ? { fields: new Map([...a.fields, ...b.fields]) } : undefined;
+}

@@ -1,0 +1,37 @@
+/** Finds the format of input files, for `sheaf peek` and `sheaf eval`. */
+
+import type { InputFile } from "../../api/input.ts";
+import { storedHead } from "../../engine/plan/inspect-input.ts";
+import { findInputFiles } from "../../files/find/find-input-files.ts";
+import { withFingerprints } from "../../files/read/fingerprint.ts";
+import { openHead } from "../../files/read/open-head.ts";
+import { FORMATS, isParquet } from "./formats.ts";
+import type { Findings, PeekedFile } from "./peeked-file.ts";
+
+/** The files that the patterns name, without the empty ones. */
+export async function filesToPeek(patterns: readonly string[], cwd: string): Promise<InputFile[]> {
+  const files = await withFingerprints(await findInputFiles(patterns, cwd));
+  return files.filter(({ sizeBytes, isUnsized }) => sizeBytes > 0 || isUnsized);
+}
+
+/** `name` is that of the file or, for an archive, of its first file. */
+export async function peekFile(file: InputFile): Promise<Findings & { readonly name: string }> {
+  const peeked = await open(file);
+  for (const peek of FORMATS) {
+    const findings = await peek(peeked);
+    if (findings !== undefined) return { ...findings, name: peeked.name };
+  }
+  throw new Error("The last format takes any file.");
+}
+
+/** A Parquet file is read as it is stored, although its content may look like a broken archive. */
+async function open(file: InputFile): Promise<PeekedFile> {
+  try {
+    const { file: found, head } = await openHead(file);
+    return { file, name: found.name, head };
+  } catch (error) {
+    const head = await storedHead(file);
+    if (isParquet(head)) return { file, name: file.name, head };
+    throw error;
+  }
+}

@@ -221,6 +221,7 @@ export type {
 export { type ErrorCode, type ErrorData, SheafError } from "./base/error.ts";
 export type { GivenInputs, NamedInputs } from "./engine/plan/input/given-inputs.ts";
 export type { RunOptions } from "./engine/plan/options.ts";
+export type { ClusterOptions, SparkOptions } from "./engine/plan/remote-options.ts";
 export type { JobSource } from "./engine/plan/resolve-job.ts";
 export type { DatasetRecords, JobRecords, RecordsOptions } from "./local/run-for-records.ts";
-export { run } from "./local/run-lazily.ts";
+export { run } from "./run.ts";

@@ -23,7 +23,7 @@ import { SlotPool } from "./slot-pool.ts";
 export { RecordedRun } from "../history/store/recorded-run.ts";
 
 /**
- * The public `run()` in `run-lazily.ts` calls this function. With `writes` set to "records", the
+ * The public `run()` in `src/run.ts` calls this function. With `writes` set to "records", the
  * parts hold encoded records for `run-for-records.ts`, and the job's output format is not used.
  */
 export async function run(

@@ -30,7 +30,7 @@ const LAYERS = [
 /** Generated code, which only `rpc` imports. */
 const GENERATED = "cluster/rpc/generated/";
 /** Files above all layers except the command line. */
-const PUBLIC = ["index.ts", "testing.ts"];
+const PUBLIC = ["index.ts", "run.ts", "testing.ts"];
 /** Layers that take events and return effects: no clock, no randomness, no I/O. */
 const PURE = ["engine/graph", "engine/scheduler", "cluster/consensus/raft"];
 

@@ -3,18 +3,15 @@
  * and how long to look for a leader.
  */
 
-import { resolve } from "node:path";
 import { usage } from "../../base/error.ts";
 import { type JobId, jobId } from "../../base/ids.ts";
+import { readIdentity, readMasterList } from "../../cluster/client/client-settings.ts";
 import { Cluster } from "../../cluster/client/cluster.ts";
 import { DEFAULT_TIMEOUTS } from "../../cluster/client/leader-timeouts.ts";
-import { readCertificateFolder } from "../../cluster/rpc/certificates/certificate-folder.ts";
-import { readToken } from "../../cluster/rpc/security/token.ts";
 import { isId } from "../../cluster/rpc/wire/checks.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { shellWord } from "../shell-word.ts";
 import { readDuration } from "./flag-values.ts";
-import { readMasterList } from "./master-list.ts";
 
 /** The flags as commander returns them. */
 export interface ClusterFlags {
@@ -27,8 +24,6 @@ export interface ClusterFlags {
 
 /** The environment variable that replaces `--masters`. */
 export const MASTERS_VARIABLE = "SHEAF_MASTERS";
-/** The environment variable that replaces `--certs`. */
-export const CERTS_VARIABLE = "SHEAF_CERTS";
 
 const WAIT_MS_MIN = 100;
 const WAIT_MS_MAX = 24 * 3600 * 1000;
@@ -62,14 +57,6 @@ function readMasters({ masters }: ClusterFlags, env: Environment) {
   const addresses = readMasterList(what, words);
   if (addresses.length > 0) return addresses;
   throw usage(`No masters were given: add --masters HOST:PORT,... or set ${MASTERS_VARIABLE}.`);
-}
-
-/** The certificate and the token of the client. */
-function readIdentity(flags: ClusterFlags, env: Environment, cwd: string) {
-  const { tokenFile, certs = env[CERTS_VARIABLE] } = flags;
-  const token = readToken(tokenFile === undefined ? undefined : resolve(cwd, tokenFile), env);
-  if (certs === undefined || certs === "") return { tls: undefined, token };
-  return readCertificateFolder(resolve(cwd, certs), "client", token);
 }
 
 /**

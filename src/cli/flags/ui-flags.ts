@@ -3,6 +3,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { usage } from "../../base/error.ts";
+import { CERTS_VARIABLE } from "../../cluster/client/client-settings.ts";
 import {
   AUTHORITY_FILE,
   METRICS_TOKEN_FILE,
@@ -18,7 +19,7 @@ import {
 import { readTlsIdentity, type TlsIdentity } from "../../cluster/rpc/security/tls-identity.ts";
 import { readToken, type Token } from "../../cluster/rpc/security/token.ts";
 import type { Dependencies } from "../dependencies.ts";
-import { CERTS_VARIABLE, type ClusterFlags } from "./cluster-flags.ts";
+import type { ClusterFlags } from "./cluster-flags.ts";
 
 /** The flags as commander returns them. */
 export interface UiFlags extends ClusterFlags {

@@ -8,6 +8,7 @@ import { usage } from "../../base/error.ts";
 import { workerName } from "../../base/ids.ts";
 import * as limits from "../../base/limits.ts";
 import { slotSizes } from "../../base/machine.ts";
+import { readMasterList } from "../../cluster/client/client-settings.ts";
 import { readCertificateFolder } from "../../cluster/rpc/certificates/certificate-folder.ts";
 import { ID_CHARS_MAX } from "../../cluster/rpc/limits.ts";
 import {
@@ -19,7 +20,6 @@ import {
 import { isId } from "../../cluster/rpc/wire/checks.ts";
 import type { WorkerOptions } from "../../cluster/worker/worker.ts";
 import { readCount, readDuration, readSize } from "./flag-values.ts";
-import { readMasterList } from "./master-list.ts";
 
 /** The flags as commander returns them. */
 export interface WorkerFlags {

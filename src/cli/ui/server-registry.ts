@@ -15,11 +15,11 @@ import { systemCodeOf } from "../../base/error.ts";
 import { lockState, type ProcessLock, takeLock } from "../../base/lock/process-lock.ts";
 import { makeFolders } from "../../base/paths/make-folders.ts";
 import { stateFolder } from "../../base/paths/user-folders.ts";
+import { readMasterList } from "../../cluster/client/client-settings.ts";
 import { addressText } from "../../cluster/rpc/security/address.ts";
 import { historyPlace } from "../../history/history-folder.ts";
 import type { ServerName } from "../../pages/server/access/one-time-token.ts";
 import type { Dependencies } from "../dependencies.ts";
-import { readMasterList } from "../flags/master-list.ts";
 
 const KEY_BYTES = 32;
 const SECRET_MODE = 0o600;

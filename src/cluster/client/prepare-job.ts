@@ -9,14 +9,14 @@ import { type NameWith, type Settings, settingOf, toStored } from "../../base/se
 import { withCommas } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
-import type { JobModule } from "../../engine/bundle/module-text.ts";
+import type { ModuleText } from "../../engine/bundle/module-text.ts";
 import { type PackedBundle, packBundle } from "../../engine/bundle/packed-bundle.ts";
 import { throwIfCancelled, unlessCancelled } from "../../engine/plan/cancellation.ts";
 import { allPathsOf, bindInputs } from "../../engine/plan/input/given-inputs.ts";
 import { JobFiles } from "../../engine/plan/job-files.ts";
 import { type RunOptions, resolveOptions } from "../../engine/plan/options.ts";
 import { programOf } from "../../engine/plan/program-of.ts";
-import { type AroundLoad, resolveJob } from "../../engine/plan/resolve-job.ts";
+import { type AroundLoad, type JobSource, resolveJob } from "../../engine/plan/resolve-job.ts";
 import { UncaughtErrors } from "../../engine/plan/uncaught-errors.ts";
 import { STANDARD_STREAM } from "../../files/commit/one-file/standard-output.ts";
 import { typedInput } from "../../files/find/typed-input.ts";
@@ -50,7 +50,10 @@ export interface PreparedJob {
 }
 
 /** Throws `USAGE`, `JOB_INVALID`, `USER_CODE`, `CANCELLED` as `run()` does. */
-export async function prepareJob(job: JobModule, options: ClusterJobOptions): Promise<PreparedJob> {
+export async function prepareJob(
+  job: JobSource | ModuleText,
+  options: ClusterJobOptions,
+): Promise<PreparedJob> {
   const resolved = resolveOptions(options);
   const { cwd, params } = resolved;
   await checkUrls(allPathsOf(options.inputs), options.output);

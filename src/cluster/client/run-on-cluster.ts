@@ -5,7 +5,8 @@
 
 import type { JobResult } from "../../api/results/report.ts";
 import type { JobId } from "../../base/ids.ts";
-import type { JobModule } from "../../engine/bundle/module-text.ts";
+import type { ModuleText } from "../../engine/bundle/module-text.ts";
+import type { JobSource } from "../../engine/plan/resolve-job.ts";
 import { STANDARD_STREAM } from "../../files/commit/one-file/standard-output.ts";
 import type { Cluster } from "./cluster.ts";
 import { type OnClusterEvent, watchToEnd } from "./follow-job.ts";
@@ -32,7 +33,7 @@ export interface ClusterRunOptions extends ClusterJobOptions {
  */
 export async function runOnCluster(
   cluster: Cluster,
-  path: JobModule,
+  path: JobSource | ModuleText,
   options: ClusterRunOptions,
 ): Promise<JobResult> {
   const { signal, onEvent, onChange } = options;

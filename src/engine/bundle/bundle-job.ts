@@ -35,7 +35,7 @@ import {
 } from "./bundle-plugin.ts";
 import { COMMON_JS, installedFiles, installedPlugin } from "./installed-packages.ts";
 import type { JobBundle } from "./job-bundle.ts";
-import { findJobFile } from "./job-file.ts";
+import { findJobFile, namedExportModule } from "./job-file.ts";
 import { displayPath, jobName } from "./job-name.ts";
 import type { Shipping } from "./shipped/shipping.ts";
 import { type TsconfigPluginMaker, tsconfigPluginFor } from "./tsconfig/needs-tsconfig.ts";
@@ -74,9 +74,12 @@ export interface BundleOptions {
 export async function bundleJob(
   entryPath: string,
   cwd = process.cwd(),
-  { leavesMachine = false, files = [], source, isInMemory = false }: BundleOptions = {},
+  { leavesMachine = false, files = [], source: text, isInMemory = false }: BundleOptions = {},
 ): Promise<JobBundle> {
-  const entry = isInMemory ? resolve(cwd, entryPath) : await findJobFile(entryPath, cwd);
+  const { entry, source } = (await namedExportModule(entryPath, cwd)) ?? {
+    entry: isInMemory ? resolve(cwd, entryPath) : await findJobFile(entryPath, cwd),
+    source: text,
+  };
   const names = { entry, entryName: jobName(resolve(cwd, entryPath)), cwd };
   const hasFiles = !Array.isArray(files) || files.length > 0;
   const cache = source === undefined && !hasFiles ? new BundleCache(entry) : undefined;

@@ -11,9 +11,23 @@ import { displayPath } from "./job-name.ts";
 
 const JOB_FILE = /\.[cm]?[jt]s$/;
 
+const NAMED_EXPORT = /(?<=\.[cm]?[jt]s)#([\p{ID_Start}$_][\p{ID_Continue}$]*)$/u;
+
+/**
+ * For `jobs.ts#name`, the module whose default export is that export of the file. It has no file,
+ * and its path is the job's, so whatever bundles that path again gets the same job.
+ */
+export async function namedExportModule(entryPath: string, cwd: string) {
+  const name = NAMED_EXPORT.exec(entryPath)?.[1];
+  if (name === undefined) return undefined;
+  const file = await findJobFile(entryPath, cwd);
+  const source = `export { ${name} as default } from ${JSON.stringify(`./${basename(file)}`)};\n`;
+  return { entry: `${file}#${name}`, source };
+}
+
 /** The absolute path of the job file, with symbolic links resolved as esbuild resolves imports. */
 export async function findJobFile(entryPath: string, cwd: string): Promise<string> {
-  const path = resolve(cwd, entryPath);
+  const path = resolve(cwd, entryPath.replace(NAMED_EXPORT, ""));
   const shown = displayPath(path, cwd);
   let isFolder: boolean;
   try {

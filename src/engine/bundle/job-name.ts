@@ -10,10 +10,10 @@ import { pathsLike } from "../../base/paths/slashes.ts";
 /** File names that say nothing about the job. The name of the folder is used instead. */
 const GENERIC_NAMES = new Set(["index", "main", "job"]);
 
-/** Derives a job's name from its absolute path: `sort` for `/a/sort.ts` and `/a/sort/job.ts`. */
+/** A job's name from its path: `sort` for `/a/sort.ts`, `/a/sort/job.ts` and `/a/jobs.ts#sort`. */
 export function jobName(path: string): string {
   const stem = basename(path)
-    .replace(/\.[cm]?[jt]s$/, "")
+    .replace(/^.*\.[cm]?[jt]s#(?=[^.]+$)|\.[cm]?[jt]s$/, "")
     .replace(/(?<=.)\.job$/, "");
   const folder = basename(dirname(path));
   const name = GENERIC_NAMES.has(stem) && folder !== "" ? folder : stem;

@@ -199,11 +199,13 @@ function definitionIn(exports: Exports, bundle: JobBundle): Definition {
   const definition = asDefinition(exported);
   if (definition !== undefined) return definition;
   if (exported !== undefined) throw invalid(bundle, whyNotAJob(exported));
-  const job = Object.keys(exports).find((name) => asDefinition(exports[name]) !== undefined);
+  const jobs = Object.keys(exports).filter((name) => asDefinition(exports[name]) !== undefined);
+  const file = displayPath(bundle.entry, bundle.cwd);
   const advice =
-    job === undefined
+    jobs.length === 0
       ? "it has no default export. Write: export default defineJob({ ... });"
-      : `it exports "${job}", but not by default. Add: export default ${job};`;
+      : `it exports "${jobs.join('", "')}", but not by default. Name the job as ${file}#${jobs[0]}, ` +
+        `or add: export default ${jobs[0]};`;
   throw invalid(bundle, advice);
 }
 

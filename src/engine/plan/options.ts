@@ -191,7 +191,8 @@ export function resolveOptions(options: RunOptions): ResolvedOptions {
   };
 }
 
-function checkBounds(row: NamedSetting, given: unknown): void {
+/** @throws SheafError `USAGE`. */
+export function checkBounds(row: NamedSetting, given: unknown): void {
   if (given === undefined) return;
   const value = given as number;
   const wrong = (bounds: string) => usage(`${row.name} is ${value}; it must be ${bounds}.`);

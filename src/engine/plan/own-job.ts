@@ -30,7 +30,8 @@ export async function moduleOf(job: object, cwd: string): Promise<JobModule> {
   // Bundling reports a file that cannot be read.
   if (text === undefined) return { entry };
   // Most files only export their job, and need no parser.
-  if (!/\brun\b/.test(text) && /\b(export default|module\.exports)\b/.test(text)) return { entry };
+  const mayBeOther = /\brun\b|\bexport (const\b|\{)/.test(text);
+  if (!mayBeOther && /\b(export default|module\.exports)\b/.test(text)) return { entry };
   const { jobPart } = await import("../bundle/program/job-part.ts");
   const name = displayPath(entry, cwd);
   const refusal = (why: string, place?: Place): SheafError => {
@@ -46,6 +47,7 @@ export async function moduleOf(job: object, cwd: string): Promise<JobModule> {
     throw refusal(`Sheaf cannot parse this file: ${error.message}.`);
   }
   if (part === undefined) return { entry };
+  if ("exported" in part) return { entry: `${entry}#${part.exported}` };
   if ("repeats" in part) {
     const why =
       "each thread loads the code that the job depends on, and would repeat what line " +

@@ -100,7 +100,9 @@ function isAnother(job: LoadedJob["exported"], loaded: LoadedJob): boolean {
  */
 function pathOf(source: JobSource, cwd: string): string {
   const name: unknown = typeof source === "string" ? source : (source as FileUrl | null)?.href;
-  if (typeof name === "string" && name.startsWith("file:")) return fileURLToPath(name);
+  if (typeof name === "string" && name.startsWith("file:")) {
+    return fileURLToPath(name) + decodeURIComponent(new URL(name).hash);
+  }
   if (typeof source === "string") return resolve(cwd, source);
   throw jobInvalid(
     typeof name === "string"

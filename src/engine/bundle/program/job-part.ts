@@ -29,7 +29,9 @@ export type JobPart =
       readonly laterChange: Place | undefined;
     }
   /** A call that the threads would repeat. */
-  | { readonly repeats: Place };
+  | { readonly repeats: Place }
+  /** The file is no program, and exports the job by this name, beside a default export. */
+  | { readonly exported: string };
 
 /**
  * `calls` are the places in the file that were on the stack when the job was defined. Returns
@@ -46,7 +48,8 @@ export function jobPart(
   const file = new ProgramFile(body);
   const found = constantJob(file, body, calls);
   if (file.runs.length === 0 && (found === undefined || body.some(exportsDefault(file)))) {
-    return undefined;
+    const exported = found && body.flatMap((each) => exportsOf(each, found.name))[0];
+    return exported === undefined || exported === "default" ? undefined : { exported };
   }
   const part = new Part(file, found);
   const end = body.findIndex((each) => awaitsRun(file, each, found?.run));
@@ -114,6 +117,17 @@ function constantJob(
         (line > start.line || (line === start.line && column > start.column)) &&
         (line < end.line || (line === end.line && column <= end.column)),
     ),
+  );
+}
+
+/** The names by which a statement exports a constant. */
+function exportsOf(statement: Statement, name: string): string[] {
+  if (statement.type !== "ExportNamedDeclaration" || statement.source) return [];
+  if (declaredBy(statement).includes(name)) return [name];
+  return statement.specifiers.flatMap((each) =>
+    "local" in each && each.local.name === name && "name" in each.exported
+      ? each.exported.name
+      : [],
   );
 }
 

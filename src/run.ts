@@ -3,13 +3,14 @@
  * fast, the implementation of `run()` is loaded only at the first call.
  */
 
-import type { DatasetOf } from "../api/dataset/dataset.ts";
-import { noteRun } from "../api/program-copy.ts";
-import type { JobResult } from "../api/results/report.ts";
-import type { FileUrl } from "../base/platform-types.ts";
-import type { RunOptions } from "../engine/plan/options.ts";
-import type { JobSource } from "../engine/plan/resolve-job.ts";
-import type { DatasetRecords, JobRecords, RecordsOptions } from "./run-for-records.ts";
+import type { DatasetOf } from "./api/dataset/dataset.ts";
+import { noteRun } from "./api/program-copy.ts";
+import type { JobResult } from "./api/results/report.ts";
+import type { FileUrl } from "./base/platform-types.ts";
+import type { RunOptions } from "./engine/plan/options.ts";
+import type { ClusterOptions, SparkOptions } from "./engine/plan/remote-options.ts";
+import type { JobSource } from "./engine/plan/resolve-job.ts";
+import type { DatasetRecords, JobRecords, RecordsOptions } from "./local/run-for-records.ts";
 
 /** A job or pipeline whose results have keys of type K and values of type V. */
 type JobOf<K, V> = {
@@ -18,7 +19,8 @@ type JobOf<K, V> = {
 };
 
 /**
- * Runs a job on this machine and resolves when its output is committed. The job's functions run in
+ * Runs a job and resolves when its output is committed: on this machine, on a cluster (`masters`),
+ * or on Spark (`on`), with the same events and the same result. The job's functions run in
  * other threads, which load its file by themselves, as `sheaf run` does: TypeScript needs no build.
  *
  * A program may also define jobs in its own file and run them. Each thread then loads the part of
@@ -31,7 +33,8 @@ type JobOf<K, V> = {
  * the types of the job. For a job that is named by its path, name the types:
  * `run<string, number>("./word-count.ts", ...)`.
  *
- * @param job A module's path or URL, its default export, or a job that the program itself defines.
+ * @param job A module's path or URL (`jobs.ts#name` for a named export), one of its exports, or a
+ *   job that the program itself defines.
  * @param options What it reads, where it writes, and how.
  * @throws SheafError with a code for each way to fail (see `ErrorCode`); a failed or cancelled run
  *   leaves no output and no temporary files.
@@ -46,7 +49,10 @@ type JobOf<K, V> = {
  * for await (const [word, count] of counts.records()) if (count > 1) console.log(word, count);
  * ```
  */
-export function run(job: JobSource, options: RunOptions): Promise<JobResult>;
+export function run(
+  job: JobSource,
+  options: RunOptions | ClusterOptions | SparkOptions,
+): Promise<JobResult>;
 /** Runs a dataset without an output. Its records can then be read, with their types. */
 export function run<T>(dataset: DatasetOf<T>, options?: RecordsOptions): Promise<DatasetRecords<T>>;
 export function run<K = unknown, V = unknown>(
@@ -55,16 +61,25 @@ export function run<K = unknown, V = unknown>(
 ): Promise<JobRecords<K, V>>;
 export async function run(
   job: JobSource,
-  options?: RunOptions | RecordsOptions,
+  options?: RunOptions | ClusterOptions | SparkOptions | RecordsOptions,
 ): Promise<JobResult> {
   // A slot thread loads the program only to get its job, so the program must not continue after
   // this call.
   if (typeof job === "object" && noteRun(job)) return new Promise(() => {});
+  const { masters, on } = (options ?? {}) as { masters?: unknown; on?: unknown };
+  if (on !== undefined) {
+    const { runOnSpark } = await import("./spark/run-from-program.ts");
+    return runOnSpark(job, options as SparkOptions);
+  }
+  if (masters !== undefined) {
+    const { runOnMasters } = await import("./cluster/client/run-from-program.ts");
+    return runOnMasters(job, options as ClusterOptions);
+  }
   const isDataset = (job as { kind?: unknown } | null)?.kind === "dataset";
   if (options?.output === undefined && (isDataset || options?.inputs !== undefined)) {
-    const { runForRecords } = await import("./run-for-records.ts");
+    const { runForRecords } = await import("./local/run-for-records.ts");
     return runForRecords(job, (options ?? {}) as RecordsOptions);
   }
-  const local = await import("./run.ts");
+  const local = await import("./local/run.ts");
   return local.run(job, options as RunOptions);
 }

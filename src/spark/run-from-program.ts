@@ -1,0 +1,48 @@
+/** Implements `run()` with `on: "spark"`. */
+
+import { basename, resolve } from "node:path";
+import type { JobResult } from "../api/results/report.ts";
+import { usage } from "../base/error.ts";
+import { settingOf } from "../base/settings.ts";
+import { checkRemoteOptions, type SparkOptions } from "../engine/plan/remote-options.ts";
+import type { JobSource } from "../engine/plan/resolve-job.ts";
+import { run } from "../local/run.ts";
+import { sparkStart } from "./client/spark-start.ts";
+import { SparkEngine } from "./spark-engine.ts";
+
+export async function runOnSpark(job: JobSource, given: SparkOptions): Promise<JobResult> {
+  const options = checkRemoteOptions(given, "Spark");
+  const { submit = [], sparkLog, environment = {}, cwd = process.cwd() } = given;
+  if (/(--deploy-mode[ =]|spark\.submit\.deployMode=)cluster\b/.test(submit.join(" "))) {
+    throw usage(
+      "run() plans the job in this process, so Spark's driver must run here, too. For the deploy " +
+        "mode cluster, use the command: sheaf run --on spark",
+    );
+  }
+  const { start, stopWaiting } = sparkStart({
+    name: typeof job === "string" ? basename(job) : "run()",
+    submit,
+    logPath: sparkLog === undefined ? undefined : resolve(cwd, sparkLog),
+    env: process.env,
+    cwd,
+    onWait: (message) => options.onEvent?.({ type: "warning", message }),
+    every(intervalMs, callback) {
+      const timer = setInterval(callback, intervalMs);
+      return () => clearInterval(timer);
+    },
+  });
+  const memoryBytes = settingOf(options, "memoryBytes");
+  const remote = new SparkEngine({
+    openDriver: start,
+    bundle: undefined,
+    environment,
+    memoryBytes,
+    onStarted: stopWaiting,
+  });
+  try {
+    return await run(job, options, { remote });
+  } finally {
+    stopWaiting();
+    await remote.close();
+  }
+}

@@ -7,6 +7,7 @@ import { settingOf } from "../base/settings.ts";
 import { checkRemoteOptions, type SparkOptions } from "../engine/plan/remote-options.ts";
 import type { JobSource } from "../engine/plan/resolve-job.ts";
 import { run } from "../local/run.ts";
+import { connectToDriver, DRIVER_VARIABLE } from "./client/spark-driver.ts";
 import { sparkStart } from "./client/spark-start.ts";
 import { SparkEngine } from "./spark-engine.ts";
 
@@ -31,9 +32,10 @@ export async function runOnSpark(job: JobSource, given: SparkOptions): Promise<J
       return () => clearInterval(timer);
     },
   });
+  const driverPath = process.env[DRIVER_VARIABLE];
   const memoryBytes = settingOf(options, "memoryBytes");
   const remote = new SparkEngine({
-    openDriver: start,
+    openDriver: driverPath === undefined ? start : () => connectToDriver(driverPath),
     bundle: undefined,
     environment,
     memoryBytes,

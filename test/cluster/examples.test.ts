@@ -5,6 +5,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { sheaf } from "../integration/support/command.ts";
+import { runFromProgram } from "../integration/support/program.ts";
 import { jobSource } from "../support/job-folder.ts";
 import {
   ALL_EXAMPLES,
@@ -49,6 +50,19 @@ describe("a cluster of three workers", () => {
       const begun = cluster.beginOn(folder.at("one.txt"), "files.ts", ...flags);
       expect((await cluster.output(begun)).parts.join("")).toBe("sent\t1\n");
     }
+  });
+
+  test("gives a program the events and the result of a run on its own machine", async () => {
+    const options = { inputs: ["in"], partitions: 2 };
+    const here = await runFromProgram(folder, "word-count.ts", { ...options, output: "here" });
+    const remote = { ...options, masters: [cluster.address], priority: 1, output: "there" };
+    const there = await runFromProgram(folder, "word-count.ts", remote);
+    expect(there.events).toEqual(here.events);
+    expect(there.result.parts).toEqual(here.result.parts);
+    const missing = await runFromProgram(folder, "none.ts", remote);
+    expect([missing.events, missing.error.code]).toEqual([["job-ended"], "JOB_INVALID"]);
+    const { error } = await runFromProgram(folder, "word-count.ts", { ...remote, slots: 2 });
+    expect(error.message).toBe("The option slots works only for a run on this machine.");
   });
 });
 

@@ -16,6 +16,7 @@ import { ClusterFolder } from "../cluster/support/cluster-folder.ts";
 import { GatedGraph } from "../cluster/support/gated-graph.ts";
 import { foundAt, whole } from "../cluster/support/s3-output.ts";
 import { Command, SHEAF_PROGRAM } from "../integration/support/command.ts";
+import { runFromProgram } from "../integration/support/program.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
 import { TestBucket } from "../support/s3/bucket.ts";
 import { whyNoSpark } from "./support/pyspark.ts";
@@ -73,6 +74,16 @@ onSpark("a job on Spark", () => {
     const inMap = 'count("steps", Number(require("node:fs").readFileSync("name.txt", "utf8")));';
     const { result } = await runNumbers({ inMap }, "--file", "step.txt#name.txt").succeeded();
     expect(result!.counters.user).toMatchObject({ steps: 8000 });
+  });
+
+  test("gives a program the events and the result of a run on its own machine", async () => {
+    const options = { inputs: ["in"], partitions: 2 };
+    const here = await runFromProgram(folder, "word-count.ts", { ...options, output: "here" });
+    const remote = { ...options, on: "spark", output: "there" };
+    const env = spark.environment();
+    const there = await runFromProgram(folder, "word-count.ts", remote, { env });
+    expect(there.events).toEqual(here.events);
+    expect(there.result.parts).toEqual(here.result.parts);
   });
 
   test("has the events, counters, console and history of any run", async () => {

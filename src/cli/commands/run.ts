@@ -41,7 +41,11 @@ export const run: CommandDefinition<TypedRunFlags> = {
     "(--on spark).",
   usage: "JOB INPUT... -o DIR [options]",
   arguments: [
-    ["[JOB]", "a module whose default export is a dataset or a job, in TypeScript or JavaScript"],
+    [
+      "[JOB]",
+      "a module whose default export is a dataset or a job, in TypeScript or JavaScript; " +
+        "FILE#NAME for a named export",
+    ],
     [
       "[INPUT...]",
       "files, folders (with all below them, except names that begin with . or _) and globs in " +

@@ -83,6 +83,9 @@ class Finder implements UnknownNames {
           node.init ? this.shapeOf(node.init, scope) : undefined,
           scope,
         );
+      case "VariableDeclaration":
+        for (const each of node.declarations) this.shapeOf(each, scope);
+        return undefined;
       case "CatchClause": {
         const inner = new Map(scope);
         if (node.param) this.#bind(node.param, undefined, inner);

@@ -11,17 +11,13 @@ import { messageOf, usage } from "../../base/error.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
-import { storedHead } from "../../engine/plan/inspect-input.ts";
-import { findInputFiles } from "../../files/find/find-input-files.ts";
-import { withFingerprints } from "../../files/read/fingerprint.ts";
-import { openHead } from "../../files/read/open-head.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { type Line, span } from "../display/line.ts";
 import { tableLines, writeLines } from "../display/table.ts";
 import { EXIT_DONE } from "../exit-code.ts";
 import { readCount } from "../flags/flag-values.ts";
-import { FORMATS, isParquet } from "./formats.ts";
-import type { Findings, PeekedFile } from "./peeked-file.ts";
+import { filesToPeek, peekFile } from "./peek-file.ts";
+import type { Findings } from "./peeked-file.ts";
 
 export interface PeekFlags {
   readonly records?: string;
@@ -66,8 +62,7 @@ async function showFiles(
   { cwd, stdout, env }: Dependencies,
   copy?: InputCopy,
 ): Promise<number> {
-  const planned = await withFingerprints(await findInputFiles(patterns, cwd));
-  const files = planned.filter(({ sizeBytes, isUnsized }) => sizeBytes > 0 || isUnsized);
+  const files = await filesToPeek(patterns, cwd);
   for (const [index, file] of files.slice(0, FILES_MAX).entries()) {
     // What was typed may also choose among the files of an archive.
     const isOnly = patterns.length === 1 && files.length === 1 && copy === undefined;
@@ -99,16 +94,14 @@ interface ShownFile {
 
 async function shownFile(file: InputFile, count: number, path?: string): Promise<ShownFile> {
   const title = [span(spellOneLine(file.name), "strong"), span(`  ${sizeInWords(file.sizeBytes)}`)];
-  let peeked: PeekedFile;
-  let findings: Findings;
+  let findings: Findings & { readonly name: string };
   try {
-    peeked = await open(file);
-    findings = await findingsOf(peeked);
+    findings = await peekFile(file);
   } catch (error) {
     return { lines: [title], text: indented(messageOf(error)) };
   }
-  const { format, facts, call, after = "", question } = findings;
-  const found = [...(peeked.name === file.name ? [] : [peeked.name]), ...facts];
+  const { name, format, facts, call, after = "", question } = findings;
+  const found = [...(name === file.name ? [] : [name]), ...facts];
   const summary = span(spellOneLine(found.map((fact) => `, ${fact}`).join("")));
   const options = path === undefined ? "" : `, { path: ${JSON.stringify(path)} }`;
   const dataset = `from(${call}${options})${after}`;
@@ -123,26 +116,6 @@ async function shownFile(file: InputFile, count: number, path?: string): Promise
 function indented(text: string): string {
   const lines = text.split("\n").map((line) => `  ${spellOneLine(line)}\n`);
   return lines.join("");
-}
-
-/** A Parquet file is read as it is stored, although its content may look like a broken archive. */
-async function open(file: InputFile): Promise<PeekedFile> {
-  try {
-    const { file: found, head } = await openHead(file);
-    return { file, name: found.name, head };
-  } catch (error) {
-    const head = await storedHead(file);
-    if (isParquet(head)) return { file, name: file.name, head };
-    throw error;
-  }
-}
-
-async function findingsOf(peeked: PeekedFile): Promise<Findings> {
-  for (const peek of FORMATS) {
-    const findings = await peek(peeked);
-    if (findings !== undefined) return findings;
-  }
-  throw new Error("The last format takes any file.");
 }
 
 function shownRecords({ columns, records }: Findings, count: number): Line[] {

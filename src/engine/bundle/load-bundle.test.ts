@@ -138,7 +138,8 @@ test("loadBundle: a module without a default export says what to write", async (
 test("loadBundle: a job that is exported by name is named", async () => {
   const source = jobSource({}).replace("export default", "export const wordCount =");
   expect(await refusal(source)).toBe(
-    'Cannot load the job job.ts: it exports "wordCount", but not by default. Add: export default wordCount;',
+    'Cannot load the job job.ts: it exports "wordCount", but not by default. Name the job as ' +
+      "job.ts#wordCount, or add: export default wordCount;",
   );
 });
 

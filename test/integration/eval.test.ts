@@ -1,0 +1,60 @@
+/** `sheaf eval`, and jobs that are named exports. */
+
+import { describe, expect, test } from "vitest";
+import { sheaf } from "./support/command.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+/** The amount is missing only after the records that decide the kinds. */
+const ORDERS = `customer,amount\n${"1,2.5\n2,10\n".repeat(150)}2,\n`;
+const FILES = {
+  "orders.csv": ORDERS,
+  "it's.ndjson": '{"id":1,"address":{"country":"NO"}}\n{"id":2,"address":{"country":"DE"}}\n',
+  "access.log": '::1 - - [17/May/2015:10:05:03 +0000] "GET / HTTP/1.1" 200 5\n'.repeat(3),
+};
+const JOIN = `rows.join(people, "customer", "id")
+  .groupBy(([, { address }]) => ({ country: address.country }))
+  .aggregate((of) => ({ sum: of.sum(([order]) => order.amount) }))
+  .sortBy("country")`;
+const INPUTS = ["orders.csv", "--input", "people=it's.ndjson"];
+
+describe("sheaf eval", () => {
+  test("answers from inputs of two formats, and prints a job that does the same", async () => {
+    using folder = new RunFolder(FILES);
+    const stdout = "country,sum\nDE,1500\nNO,375\n";
+    expect(await sheaf(folder.path, "eval", JOIN, ...INPUTS)).toMatchObject({ code: 0, stdout });
+    const printed = await sheaf(folder.path, "eval", JOIN, ...INPUTS, "--print-job");
+    folder.write("job.ts", printed.stdout);
+    expect(await sheaf(folder.path, "run", "job.ts", "-o", "-")).toMatchObject({ code: 0, stdout });
+  });
+
+  test("reads a web server's log as lines, and imports what the line needs", async () => {
+    using folder = new RunFolder(FILES);
+    const line =
+      "rows.flatMap((line) => words(line)).groupBy((word) => ({ word })).count().take(1)";
+    const { stdout } = await sheaf(folder.path, "eval", line, "access.log", "-R", "1");
+    expect(stdout).toBe("word,count\nGET,3\n");
+  });
+
+  test.each([
+    [JOIN.replace("address.country", "address.county"), "Did you mean 'country'?"],
+    ["rows.count()", "A dataset has no method 'count'. Write aggregate("],
+    ["rows.groupBy(customer).count()", 'customer is a field. Write "customer" in quotes'],
+    ["order.take(1)", "The expression has no variable 'order', only rows, people."],
+    ["rows.take(1", "The expression has a mistake at its end"],
+  ])("refuses %s", async (line, message) => {
+    using folder = new RunFolder(FILES);
+    const { code, stderr } = await sheaf(folder.path, "eval", line, ...INPUTS);
+    expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+  });
+});
+
+test("a job may be a named export", async () => {
+  const jobs = `import { from } from "sheaf";
+export const one = from([{ n: 1 }]);
+export const two = from([{ n: 2 }]);`;
+  using folder = new RunFolder({ "jobs.ts": jobs });
+  const run = (job: string) => sheaf(folder.path, "run", job, "-o", "-");
+  expect((await run("jobs.ts#two")).stdout).toBe("n\n2\n");
+  expect((await run("jobs.ts#three")).stderr).toContain('"three"');
+  expect((await run("jobs.ts")).stderr).toContain("Name the job as jobs.ts#one");
+});

@@ -1,0 +1,50 @@
+/** Bun and Deno give the bytes that Node gives. They come as npm packages, as other Nodes do. */
+
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, test } from "vitest";
+import { install } from "../support/other-nodes.ts";
+import { Command, SHEAF_PROGRAM, sheaf } from "./support/command.ts";
+import { runFromProgram } from "./support/program.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+const CACHE = join(import.meta.dirname, "../../node_modules/.cache/runtimes");
+const PACKAGES = ["@oven/bun-linux-x64@1.5.0", "@deno/linux-x64-glibc@2.9.6"];
+const RUNTIMES = {
+  Bun: [join(CACHE, "node_modules/@oven/bun-linux-x64/bin/bun")],
+  // In a checkout, Deno needs this flag to take bin/sheaf as CommonJS; in node_modules it does not.
+  Deno: [join(CACHE, "node_modules/@deno/linux-x64-glibc/deno"), "run", "-A", "--unstable-detect-cjs"],
+};
+const WORD_COUNT = join(import.meta.dirname, "../../examples/word-count.ts");
+const ROWS = Array.from({ length: 5000 }, (_, n) => `wörd ${"abcdefg"[n % 7]},${n / 8 + 0.1}\n`);
+const SUMS = `import { csv, from } from "sheaf";
+export default from(csv({ columns: { name: "string", amount: "number" } }))
+  .groupBy("name")
+  .aggregate((of) => ({ sum: of.sum("amount"), median: of.quantile("amount", 0.5) }))
+  .sortBy({ descending: "sum" });`;
+
+describe.skipIf(`${process.platform} ${process.arch}` !== "linux x64")("other runtimes", () => {
+  beforeAll(() => {
+    if (!Object.values(RUNTIMES).every(([path]) => existsSync(path!))) install(PACKAGES, CACHE);
+  }, 300_000);
+
+  test.each(Object.entries(RUNTIMES))("%s gives the same bytes", async (_name, runtime) => {
+    using folder = new RunFolder({ "a.csv": `name,amount\n${ROWS.join("")}`, "sums.ts": SUMS });
+    const env = { ...process.env, DENO_DIR: folder.at("deno"), DENO_NO_UPDATE_CHECK: "1" };
+    const words = ["run", "sums.ts", "a.csv", "-q", "-o"];
+    await sheaf(folder.path, ...words, "node.parquet");
+    const program = [...runtime, SHEAF_PROGRAM[1]];
+    const command = new Command(folder.path, [...words, "other.parquet"], false, env, program);
+    expect(await command.ended()).toMatchObject({ code: 0, stderr: "" });
+    expect(readFileSync(folder.at("other.parquet"))).toEqual(
+      readFileSync(folder.at("node.parquet")),
+    );
+
+    const options = { inputs: ["a.csv"], partitions: 1, splitBytes: 16_384 };
+    await runFromProgram(folder, WORD_COUNT, { ...options, output: "node" });
+    await runFromProgram(folder, WORD_COUNT, { ...options, output: "other" }, { env, runtime });
+    const partOf = (output: string) => readFileSync(folder.at(`${output}/part-00000`), "utf8");
+    expect(partOf("other")).toBe(partOf("node"));
+    expect(partOf("node")).toContain("wörd\t5000\n");
+  });
+});

@@ -57,6 +57,7 @@ const READERS: Readonly<Record<string, CommandDefinition["run"]>> = {
     return 0;
   },
   bundle: async () => 0,
+  eval: async () => 0,
   explain: async () => 0,
   init: async () => 0,
   peek: async () => 0,
@@ -82,7 +83,7 @@ const CALLS = commandLinePage()
     const env = Object.fromEntries(variables.map(([, name, value]) => [name, value]));
     return [...example.matchAll(/^ +\$ .*?\bsheaf ((?:.*\\\n)*.*)$/gm)].map(([, call = ""]) => {
       // The words end at a pipe, a bracket or an explanation.
-      const [words = ""] = call.replace(/\\\n +/g, "").split(/ \||\)| {3}/, 1);
+      const [words = ""] = /^(?:'[^']*'|(?! [|>]|\)| {3}).)*/.exec(call.replace(/\\\n +/g, ""))!;
       return [words, env] as const;
     });
   })

@@ -7,7 +7,7 @@ import { main } from "./main.ts";
 
 /** Runs a command. The simulated engine records its options, and succeeds. */
 async function call(words: readonly string[], process = new FakeProcess()) {
-  const asked: { job: string; options: RunOptions }[] = [];
+  const asked: { job: unknown; options: RunOptions }[] = [];
   process.run = async (job, options) => {
     asked.push({ job, options });
     return jobResult();

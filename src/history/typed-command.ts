@@ -2,9 +2,9 @@
  * The command of a run as the history keeps it, one item for each argument.
  */
 
-/** Matches a setting of Spark whose name suggests a secret or an environment variable. */
+/** Matches a setting of Spark or Hadoop whose name suggests a secret or an environment variable. */
 const SECRET_SETTING =
-  /^((?:--conf=)?spark\.[^=]*(?:secret|password|token|key|credential|env\.)[^=]*)=.*$/is;
+  /^((?:--conf=|-D)?(?:spark|fs)\.[^=]*(?:secret|password|token|key|credential|env\.)[^=]*)=.*$/is;
 
 /** `words` are the arguments after `sheaf`. */
 export function typedCommand(words: readonly string[]): string[] {

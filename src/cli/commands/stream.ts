@@ -8,7 +8,7 @@ import type { CommandDefinition } from "./command.ts";
 import { run } from "./run.ts";
 
 /** The flags of `sheaf run` that mean nothing for scripts. */
-const ONLY_FOR_JOBS = ["--input", "--param", "--skip-bad-records"];
+const ONLY_FOR_JOBS = ["--input", "--param", "--skip-bad-records", "--audit"];
 
 const SCRIPT_OPTIONS = [
   new Option("--mapper <CMD>", "the shell command that reads the lines of a split"),

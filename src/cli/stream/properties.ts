@@ -28,8 +28,11 @@ const FILES_PROPERTY = "mapreduce.job.cache.files";
 
 const OF_HADOOP = /^(mapred|mapreduce|stream|yarn|dfs|fs|io|hadoop|map|reduce|num\.key)\./;
 /** Names, queues, memory, buffers, and the compression of intermediate data. */
-const HARMLESS =
-  /^yarn\.|\.(job\.name|queue\.?name|priority|memory\.mb|java\.opts|cpu\.vcores)$|io\.sort\.|speculative|slowstart|map\.output\.compress|compress\.map\.output|\.compress(ion)?\.type$|^mapred\.create\.symlink$/;
+const HARMLESS = [
+  /^yarn\.|\.(job\.name|queue\.?name|priority|memory\.mb|java\.opts|cpu\.vcores)$/,
+  /io\.sort\.|speculative|slowstart|^mapred\.create\.symlink$/,
+  /map\.output\.compress|compress\.map\.output|\.compress(ion)?\.type$/,
+];
 /** Without these, the result would certainly be another one. */
 const DECISIVE = /^(stream|textinputformat)\.|\.class$|\.fieldsel\.|\.cache\.archives$/;
 
@@ -85,7 +88,9 @@ export class Properties {
           "it. docs/how-to/streaming.md lists those that are.",
       );
     }
-    const ignored = rest.filter((name) => OF_HADOOP.test(name) && !HARMLESS.test(name));
+    const ignored = rest.filter(
+      (name) => OF_HADOOP.test(name) && !HARMLESS.some((each) => each.test(name)),
+    );
     return ignored.map((name) => `-D ${name} has no effect here; scripts get it as a variable.`);
   }
 }

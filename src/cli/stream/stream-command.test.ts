@@ -36,5 +36,5 @@ test.each([
   const process = new FakeProcess();
   const call = `stream -input in -output out -mapper cat ${words}`.split(" ");
   expect(await main(call, process)).toBe(2);
-  expect(process.stderr.text).toContain(message);
+  expect(process.errorText).toContain(message);
 });

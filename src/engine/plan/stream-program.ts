@@ -7,7 +7,9 @@ import { type InputFile, type Split, sizeOf } from "../../api/input.ts";
 import { countersOfRuns } from "../../api/results/counters.ts";
 import { usage } from "../../base/error.ts";
 import { SPLIT_BYTES_DEFAULT } from "../../base/limits.ts";
+import { withCommas } from "../../base/wording/numbers.ts";
 import { taskFilePath } from "../../files/commit/step-runs.ts";
+import { OUTPUT_FILES_MAX } from "../../formats/records/destination.ts";
 import { textOutput } from "../../formats/text/text-output.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { currentFolderOf } from "../bundle/shipped/shipment.ts";
@@ -55,6 +57,12 @@ async function runStep(
   // A reducer may expect all keys, so the default is Hadoop's.
   const partitions = job.isMapOnly ? 0 : (options.partitions ?? 1);
   const splits = splitsOf(files, options);
+  if (job.isMapOnly && splits.length > OUTPUT_FILES_MAX) {
+    throw usage(
+      `Cannot write a part for each of ${withCommas(splits.length)} map tasks: an output may have ` +
+        `${withCommas(OUTPUT_FILES_MAX)}. Give the job a reducer, such as cat.`,
+    );
+  }
   await runner.start({
     inputs: [{ format: LINE_BLOCKS, files }],
     partitions: partitions || splits.length,

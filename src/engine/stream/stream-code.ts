@@ -17,6 +17,7 @@ import type { MapOutput } from "../shuffle/map-output.ts";
 import { type MergedRuns, mergeRuns } from "../shuffle/merge/merge-runs.ts";
 import { RunReader } from "../shuffle/run-file/run-reader.ts";
 import { AttemptContext } from "../task/attempt-context.ts";
+import { EndOfShare } from "../task/progress.ts";
 import { openReader } from "../task/read/open-reader.ts";
 import { ReduceMemory } from "../task/reduce/reduce-memory.ts";
 import type { AttemptHost, StepCode } from "../task/step-code.ts";
@@ -224,6 +225,10 @@ class StreamAttempt {
     onLines: (lines: Buffer) => void,
   ): Promise<void> {
     const { job, work } = this.#step;
+    const { progress, onResource } = this.#host;
+    // A slot first stops the attempt of a thread with resources. So the script's supervisor is
+    // waited for, and does not stay as a zombie.
+    onResource?.(() => Promise.resolve());
     const spec = this.#spec;
     const cwd = existsSync(this.#step.cwd) ? this.#step.cwd : spec.directory;
     const options = {
@@ -235,7 +240,10 @@ class StreamAttempt {
       job,
       timeoutMs: settingOf(spec.settings, "taskTimeoutMs"),
       onLines,
-      onAlive: () => this.#host.progress.showAlive(),
+      onAlive() {
+        progress.showAlive();
+        if (progress.isBeyondEnd(1)) throw new EndOfShare(1);
+      },
       count: this.#context.count,
       warn: (message: string) => void this.#warnings.push(message),
     };

@@ -106,6 +106,9 @@ function adviceForMaps(facts: StepFacts): RichText {
     ];
   }
   const splitBytes = splitBytesForAll(facts);
+  if (splitBytes === undefined && facts.run.command[1] === "stream") {
+    return ["If single lines take long, ", { code: `--map-tasks ${facts.slots}` }, " helps."];
+  }
   if (splitBytes === undefined) {
     return [
       "If single records take long, ",

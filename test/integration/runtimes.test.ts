@@ -13,7 +13,12 @@ const PACKAGES = ["@oven/bun-linux-x64@1.5.0", "@deno/linux-x64-glibc@2.9.6"];
 const RUNTIMES = {
   Bun: [join(CACHE, "node_modules/@oven/bun-linux-x64/bin/bun")],
   // In a checkout, Deno needs this flag to take bin/sheaf as CommonJS; in node_modules it does not.
-  Deno: [join(CACHE, "node_modules/@deno/linux-x64-glibc/deno"), "run", "-A", "--unstable-detect-cjs"],
+  Deno: [
+    join(CACHE, "node_modules/@deno/linux-x64-glibc/deno"),
+    "run",
+    "-A",
+    "--unstable-detect-cjs",
+  ],
 };
 const WORD_COUNT = join(import.meta.dirname, "../../examples/word-count.ts");
 const ROWS = Array.from({ length: 5000 }, (_, n) => `wörd ${"abcdefg"[n % 7]},${n / 8 + 0.1}\n`);

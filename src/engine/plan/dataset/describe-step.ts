@@ -60,10 +60,12 @@ export function describeStep(
   const read = rootsOf(step, stored, inputs).map((root) =>
     "files" in root ? ofFiles(root) : ofStep("step", root),
   );
+  // The columns that a writer gets are no dataset of the user's.
+  const usersSides = sides.filter(({ kind }) => kind !== "shapes");
   return {
     name: callsOf(shuffles)[0] ?? calls.at(-1) ?? unnamed,
     calls: calls.slice(0, CALLS_MAX),
-    inputs: [...read, ...sides.map((side) => ofStep("side", stored.get(side)!))],
+    inputs: [...read, ...usersSides.map((side) => ofStep("side", stored.get(side)!))],
     outputs: outputs.flatMap((each) =>
       each.kind === "write" ? graph.outputs[each.output]!.name : [],
     ),

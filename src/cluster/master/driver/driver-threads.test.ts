@@ -49,7 +49,8 @@ function drive(name: string) {
   const data = { spec: { name } } as unknown as DriverData;
   const deaths: string[] = [];
   const thread = threads.drive(data, { onMessage: () => {}, onDeath: (how) => deaths.push(how) });
-  return { thread, deaths, told: { type: "drive", data } };
+  const told = { type: "drive", data: { ...data, filesFolder: expect.any(String) } };
+  return { thread, deaths, told };
 }
 
 test("the next job uses the thread that is ready", async () => {

@@ -23,6 +23,8 @@ const SUBMISSIONS_MAX = 3;
 const BUNDLE_MS = 15_000;
 /** The least upload speed to expect: 1 MB per second. */
 const BUNDLE_BYTES_PER_MS = 1024;
+/** The submission of a larger bundle gets more time. */
+const LARGE_BUNDLE_BYTES = 1024 * 1024;
 
 /**
  * Submits the job, and resolves to its id. After the job itself has been sent, the signal has no
@@ -39,8 +41,11 @@ export async function submitJob(
     await provideBundle(cluster, bundle, signal);
     throwIfCancelled(signal);
     try {
-      const { job } = await cluster.jobs((jobs, options) =>
-        jobs.submitJob({ submission, spec }, options),
+      // The leader copies the bundle to other masters before it answers.
+      const answerMs = cluster.timeouts.answerMs + bundle.bytes.length / BUNDLE_BYTES_PER_MS;
+      const { job } = await cluster.jobs(
+        (jobs, options) => jobs.submitJob({ submission, spec }, options),
+        bundle.bytes.length > LARGE_BUNDLE_BYTES ? { answerMs } : {},
       );
       return job;
     } catch (thrown) {

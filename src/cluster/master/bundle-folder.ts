@@ -4,11 +4,13 @@
  * counts as missing: another master, or the client, uploads it again.
  */
 
+import { createHash } from "node:crypto";
 import { messageOf, SheafError } from "../../base/error.ts";
 import { bundleHash } from "../../engine/bundle/packed-bundle.ts";
-import { type Disk, removeFiles, replaceFile } from "../consensus/log/disk/disk.ts";
+import { createAnew, type Disk, removeFiles } from "../consensus/log/disk/disk.ts";
 import { FolderDisk } from "../consensus/log/disk/folder-disk.ts";
 import { isNoSpace } from "../consensus/log/storage-error.ts";
+import { BUNDLE_BYTES_MAX, CHUNK_BYTES_MAX } from "../rpc/limits.ts";
 
 const PREFIX = "bundle-";
 const NOTHING = new Uint8Array(0);
@@ -28,9 +30,12 @@ export class BundleFolder {
   readonly #disk: Disk;
   /** The hashes of the bundles in the folder. */
   readonly #hashes: Set<string>;
-  readonly #writes = new Map<string, Promise<void>>();
+  /** The numbers of the files that are being written. */
+  readonly #uploads = new Set<number>();
   /** For each unused bundle, the time at which this process first found it unused. */
   readonly #unusedMs = new Map<string, number>();
+  /** Whole bundles are read one at a time, because a new leader needs those of all jobs at once. */
+  #lastRead = Promise.resolve();
 
   private constructor(disk: Disk, names: readonly string[]) {
     this.#disk = disk;
@@ -66,30 +71,75 @@ export class BundleFolder {
   /** Reads a bundle. Throws `NOT_FOUND`, also for a file that is damaged or cannot be read. */
   async read(hash: string): Promise<Uint8Array> {
     this.require(hash);
-    const bytes = await this.#bytesOf(hash).catch(() => NOTHING);
+    const reading = this.#lastRead.then(() => this.#bytesOf(hash)).catch(() => NOTHING);
+    this.#lastRead = reading.then(() => undefined);
+    const bytes = await reading;
     if (bundleHash(bytes) === hash) return bytes;
     await this.#remove(hash);
     throw notFound(hash);
   }
 
   /**
-   * Resolves when the bundle is durable. Throws `MESSAGE_INVALID` if the bytes do not match the
-   * hash, `NO_SPACE` and `DATA_FAILED`.
+   * Reads a bundle in chunks, so that many machines can fetch a large one at once. Throws
+   * `NOT_FOUND` like `read`, before the first chunk.
    */
-  async add(hash: string, bytes: Uint8Array): Promise<void> {
-    const found = bundleHash(bytes);
-    if (found !== hash) {
-      throw new SheafError("MESSAGE_INVALID", `The bundle has the hash ${found}, not ${hash}.`);
+  async *chunks(hash: string): AsyncGenerator<Uint8Array> {
+    this.require(hash);
+    if (await this.#isIntact(hash)) return yield* this.#chunksOf(hash);
+    await this.#remove(hash);
+    throw notFound(hash);
+  }
+
+  /**
+   * Resolves when the bundle is durable. Throws `MESSAGE_INVALID` if the bytes do not match the
+   * hash, `LIMIT_REACHED`, `NO_SPACE` and `DATA_FAILED`.
+   */
+  async add(hash: string, bytes: Uint8Array | AsyncIterable<Uint8Array>): Promise<void> {
+    let number = 0;
+    while (this.#uploads.has(number)) number++;
+    this.#uploads.add(number);
+    // Numbers are used again, so a later upload replaces what a crash has left.
+    const name = `upload-${number}.new`;
+    try {
+      const found = await this.#write(name, bytes instanceof Uint8Array ? [bytes] : bytes);
+      if (found !== hash) {
+        throw new SheafError("MESSAGE_INVALID", `The bundle has the hash ${found}, not ${hash}.`);
+      }
+      if (this.has(hash)) return await this.#keep(() => this.#disk.unlink(name));
+      await this.#keep(() => this.#disk.rename(name, PREFIX + hash));
+      await this.#keep(() => this.#disk.syncFolder());
+      this.#hashes.add(hash);
+    } catch (error) {
+      await this.#disk.unlink(name).catch(() => {});
+      throw error;
+    } finally {
+      this.#uploads.delete(number);
     }
-    if (this.has(hash)) return;
-    const known = this.#writes.get(hash);
-    if (known !== undefined) return await known;
-    const write = withDiskError(this.#disk, "keep a bundle", () =>
-      replaceFile(this.#disk, PREFIX + hash, (file) => file.write(bytes, 0)),
-    );
-    this.#writes.set(hash, write);
-    await write.finally(() => this.#writes.delete(hash));
-    this.#hashes.add(hash);
+  }
+
+  /** Writes the chunks durably as they arrive, and returns their hash. */
+  async #write(name: string, chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>) {
+    const file = await this.#keep(() => createAnew(this.#disk, name));
+    const found = createHash("sha256");
+    let at = 0;
+    try {
+      for await (const chunk of chunks) {
+        if (at + chunk.length > BUNDLE_BYTES_MAX) {
+          throw new SheafError("LIMIT_REACHED", "The bundle is too large.");
+        }
+        found.update(chunk);
+        await this.#keep(() => file.write(chunk, at));
+        at += chunk.length;
+      }
+      await this.#keep(() => file.sync());
+    } finally {
+      await this.#keep(() => file.close());
+    }
+    return found.digest("hex");
+  }
+
+  #keep<T>(call: () => Promise<T>): Promise<T> {
+    return withDiskError(this.#disk, "keep a bundle", call);
   }
 
   /** Removes the bundles that no job has needed for a day, and the oldest if they take much room. */
@@ -102,19 +152,41 @@ export class BundleFolder {
     }
     let unusedBytes = 0;
     for (const [hash, sinceMs] of [...this.#unusedMs].reverse()) {
-      unusedBytes += await this.#sizeOf(hash).catch(() => 0);
+      unusedBytes += await this.sizeOf(hash).catch(() => 0);
       // The job of a new bundle may be about to arrive.
       if (unusedBytes > UNUSED_BYTES_MAX && sinceMs < nowMs) await this.#remove(hash);
     }
   }
 
-  async #sizeOf(hash: string): Promise<number> {
+  async sizeOf(hash: string): Promise<number> {
     const file = await this.#disk.open(PREFIX + hash, "read");
     return await file.size().finally(() => file.close());
   }
 
   async #isIntact(hash: string): Promise<boolean> {
-    return bundleHash(await this.#bytesOf(hash).catch(() => NOTHING)) === hash;
+    const found = createHash("sha256");
+    try {
+      for await (const chunk of this.#chunksOf(hash)) found.update(chunk);
+    } catch {
+      return false;
+    }
+    return found.digest("hex") === hash;
+  }
+
+  async *#chunksOf(hash: string): AsyncGenerator<Uint8Array> {
+    const file = await withDiskError(this.#disk, "read a bundle", () =>
+      this.#disk.open(PREFIX + hash, "read"),
+    );
+    try {
+      const sizeBytes = await file.size();
+      for (let at = 0; at < sizeBytes; at += CHUNK_BYTES_MAX) {
+        const chunk = new Uint8Array(Math.min(CHUNK_BYTES_MAX, sizeBytes - at));
+        await withDiskError(this.#disk, "read a bundle", () => file.read(chunk, at));
+        yield chunk;
+      }
+    } finally {
+      await file.close();
+    }
   }
 
   async #bytesOf(hash: string): Promise<Uint8Array> {

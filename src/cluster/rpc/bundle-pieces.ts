@@ -16,9 +16,18 @@ export function* bundleChunks(bytes: Uint8Array): Generator<Uint8Array> {
 /**
  * The messages that upload a bundle to a master: a header with its hash and size, then its chunks.
  */
-export async function* bundlePieces(bytes: Uint8Array, hash: string): AsyncGenerator<BundlePiece> {
-  yield { kind: "header", hash, sizeBytes: bytes.length };
-  for (const data of bundleChunks(bytes)) yield { kind: "data", data };
+export async function* piecesOfChunks(
+  chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  hash: string,
+  sizeBytes: number,
+): AsyncGenerator<BundlePiece> {
+  yield { kind: "header", hash, sizeBytes };
+  for await (const data of chunks) yield { kind: "data", data };
+}
+
+/** The same for a bundle in memory. */
+export function bundlePieces(bytes: Uint8Array, hash: string): AsyncGenerator<BundlePiece> {
+  return piecesOfChunks(bundleChunks(bytes), hash, bytes.length);
 }
 
 /** Concatenates the chunks. Throws `LIMIT_REACHED` as soon as they exceed the size limit. */

@@ -50,6 +50,8 @@ export class BundleStore {
   /** Bundles by hash. Among the unused bundles, the least recently used one is the first. */
   readonly #entries = new Map<string, Entry>();
   #folders = 0;
+  /** Bundles are fetched one at a time, because each is in memory until it is written. */
+  #lastWrite: Promise<unknown> = Promise.resolve();
 
   constructor(options: BundleStoreOptions) {
     this.#options = options;
@@ -89,8 +91,14 @@ export class BundleStore {
     // A thread of the same run may still know the folder, so it keeps its path.
     const folder =
       kept?.bundle.shipment?.folder ?? join(this.#options.folder, `${++this.#folders}`);
+    const writing = this.#lastWrite.then(() => this.#write(hash, folder));
+    this.#lastWrite = writing.catch(() => {});
+    return await writing;
+  }
+
+  async #write(hash: string, folder: string): Promise<Kept> {
     const bytes = await this.#fetch(hash);
-    if (kept !== undefined) await remove(folder);
+    await remove(folder);
     try {
       const bundle = await receiveBundle(bytes, folder);
       return { bundle, stamp: await stampOf(bundle) };

@@ -128,7 +128,10 @@ async function load(
   throwIfCancelled(signal);
   refuseForeignPaths([...data.spec.inputs, data.spec.output]);
   const loading = Promise.all([
-    receiveBundle(data.bundle, data.filesFolder!).then((bundle) => loadBundle(bundle)),
+    receiveBundle(data.bundle, data.filesFolder!).then((bundle) => {
+      data.bundle = new Uint8Array(0);
+      return loadBundle(bundle);
+    }),
     data.isResumed ? undefined : planInputs(patternsOf(data), cwd, leftOut),
   ]);
   const [loaded, listing] = await unlessCancelled(loading, signal);

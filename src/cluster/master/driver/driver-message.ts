@@ -21,7 +21,8 @@ import type { KeptOutcome } from "../state/cluster-command.ts";
 /** What a driver starts with. */
 export interface DriverData {
   readonly spec: JobSpec;
-  readonly bundle: Uint8Array;
+  /** The driver empties this when it has written the files, which may be large. */
+  bundle: Uint8Array;
   /** Where the driver puts the job's files. It is removed when the driver's thread ends. */
   readonly filesFolder?: string;
   readonly outputId: string;

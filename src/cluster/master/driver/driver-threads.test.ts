@@ -46,7 +46,7 @@ beforeEach(() => {
 });
 
 function drive(name: string) {
-  const data = { spec: { name } } as unknown as DriverData;
+  const data = { spec: { name }, bundle: new Uint8Array(0) } as unknown as DriverData;
   const deaths: string[] = [];
   const thread = threads.drive(data, { onMessage: () => {}, onDeath: (how) => deaths.push(how) });
   const told = { type: "drive", data: { ...data, filesFolder: expect.any(String) } };

@@ -19,6 +19,9 @@ import type { DriverData, FromDriver, ToDriver } from "./driver-message.ts";
 
 const THREAD_URL = new URL("../cluster/master/driver/cached-driver-thread.cjs", import.meta.url);
 
+/** A larger bundle is moved to its thread. */
+const COPIED_BYTES_MAX = 1024 * 1024;
+
 /** What a driver's thread reports. All events after `onDeath` are ignored. */
 export interface ThreadEvents {
   readonly onMessage: (message: FromDriver) => void;
@@ -95,7 +98,9 @@ export class DriverThread {
       forget();
       ended();
     });
-    this.send({ type: "drive", data });
+    const { buffer, length } = data.bundle;
+    const moved = length > COPIED_BYTES_MAX ? [buffer as ArrayBuffer] : [];
+    this.#worker.postMessage({ type: "drive", data } satisfies ToDriver, moved);
   }
 
   send(message: ToDriver): void {

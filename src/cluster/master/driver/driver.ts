@@ -26,7 +26,8 @@ export class Driver {
   #timer: NodeJS.Timeout | undefined;
 
   constructor(data: DriverData, threads: DriverThreads, onMessage: (message: FromDriver) => void) {
-    this.#data = data;
+    // The cleanup needs no bundle, which may be large.
+    this.#data = { ...data, bundle: new Uint8Array(0) };
     this.#threads = threads;
     this.#onMessage = onMessage;
     this.#start(data, {

@@ -10,7 +10,7 @@ import type { RpcServer } from "../../rpc/server/rpc-server.ts";
 import { jobService } from "../../rpc/services/job-service.ts";
 import { workerService } from "../../rpc/services/worker-service.ts";
 import { BundleFolder } from "../bundle-folder.ts";
-import { sendBundle, takeBundle } from "../services/bundle-transfer.ts";
+import { takeBundle } from "../services/bundle-transfer.ts";
 import { GroupBundles } from "./group-bundles.ts";
 
 const BUNDLE = Buffer.from("export default {};");
@@ -45,7 +45,7 @@ function serve(folder: BundleFolder): Promise<RpcServer> {
         return undefined;
       },
     }),
-    partialService(workerService, { getBundle: (hash) => sendBundle(folder, hash) }),
+    partialService(workerService, { getBundle: (hash) => folder.chunks(hash) }),
   ]);
 }
 

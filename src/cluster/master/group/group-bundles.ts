@@ -8,7 +8,7 @@ import { pause, REAL_RETRY_CLOCK } from "../../../base/backoff.ts";
 import { messageOf, SheafError } from "../../../base/error.ts";
 import type { MemberId } from "../../../base/ids.ts";
 import { tally } from "../../consensus/raft/election/quorum.ts";
-import { bundlePieces, joinChunks } from "../../rpc/bundle-pieces.ts";
+import { piecesOfChunks } from "../../rpc/bundle-pieces.ts";
 import { stub } from "../../rpc/client/stub.ts";
 import { jobService } from "../../rpc/services/job-service.ts";
 import { workerService } from "../../rpc/services/worker-service.ts";
@@ -32,6 +32,7 @@ export class GroupBundles {
   readonly #options: GroupBundlesOptions;
   readonly #others: OtherMasters;
   readonly #closing = new AbortController();
+  readonly #sending = new Map<string, Promise<void>>();
   #isFetchingMissing = false;
 
   constructor(options: GroupBundlesOptions) {
@@ -63,7 +64,7 @@ export class GroupBundles {
           reasons.push(`master ${other}: ${messageOf(thrown)}`);
           return false;
         };
-        void this.#send(other, hash)
+        void this.#sendOnce(other, hash)
           .then(() => true, failed)
           .then((hasBundle) => {
             has.set(other, hasBundle);
@@ -135,7 +136,7 @@ export class GroupBundles {
     for (const other of this.#others.members) {
       signal.throwIfAborted();
       try {
-        await this.#options.bundles.add(hash, await this.#fetch(other, hash, signal));
+        await this.#fetch(other, hash, signal);
         return true;
       } catch (thrown) {
         signal.throwIfAborted();
@@ -147,23 +148,33 @@ export class GroupBundles {
     return mayExist;
   }
 
+  /** A client repeats its request while a large bundle is still being sent. */
+  #sendOnce(other: MemberId, hash: string): Promise<void> {
+    const key = `${other} ${hash}`;
+    const sending =
+      this.#sending.get(key) ?? this.#send(other, hash).finally(() => this.#sending.delete(key));
+    this.#sending.set(key, sending);
+    return sending;
+  }
+
   async #send(other: MemberId, hash: string): Promise<void> {
     const channel = this.#others.channel(other);
     try {
       const jobs = stub(jobService, channel);
       if (await jobs.hasBundle(hash, { deadlineMs: ASK_MS })) return;
-      const pieces = bundlePieces(await this.#options.bundles.read(hash), hash);
+      const { bundles } = this.#options;
+      const pieces = piecesOfChunks(bundles.chunks(hash), hash, await bundles.sizeOf(hash));
       await jobs.putBundle(pieces, { deadlineMs: TRANSFER_MS });
     } finally {
       channel.close();
     }
   }
 
-  async #fetch(other: MemberId, hash: string, signal: AbortSignal): Promise<Uint8Array> {
+  async #fetch(other: MemberId, hash: string, signal: AbortSignal): Promise<void> {
     const channel = this.#others.channel(other);
     try {
       const options = { signal, deadlineMs: TRANSFER_MS };
-      return await joinChunks(stub(workerService, channel).getBundle(hash, options));
+      await this.#options.bundles.add(hash, stub(workerService, channel).getBundle(hash, options));
     } finally {
       channel.close();
     }

@@ -1,17 +1,10 @@
 /**
- * Receives bundles from clients and sends them to workers, in chunks.
+ * Receives bundles from clients and from other masters, in chunks.
  */
 
 import { SheafError } from "../../../base/error.ts";
-import { bundleChunks } from "../../rpc/bundle-pieces.ts";
-import { BUNDLE_BYTES_MAX } from "../../rpc/limits.ts";
 import type { BundlePiece } from "../../rpc/wire/bundle.ts";
 import type { BundleFolder } from "../bundle-folder.ts";
-
-/** Throws `NOT_FOUND`. */
-export async function* sendBundle(bundles: BundleFolder, hash: string): AsyncGenerator<Uint8Array> {
-  yield* bundleChunks(await bundles.read(hash));
-}
 
 /**
  * Resolves when the bundle is durable. Throws `MESSAGE_INVALID`, `LIMIT_REACHED` and `NO_SPACE`.
@@ -20,20 +13,19 @@ export async function takeBundle(
   bundles: BundleFolder,
   pieces: AsyncIterable<BundlePiece>,
 ): Promise<void> {
-  let hash: string | undefined;
-  let size = 0;
-  const chunks: Uint8Array[] = [];
-  for await (const piece of pieces) {
-    if (piece.kind === "header") {
-      if (hash !== undefined) throw new SheafError("MESSAGE_INVALID", "A bundle has one header.");
-      hash = piece.hash;
-      continue;
-    }
-    size += piece.data.length;
-    if (size > BUNDLE_BYTES_MAX) throw new SheafError("LIMIT_REACHED", "The bundle is too large.");
-    chunks.push(piece.data);
+  const iterator = pieces[Symbol.asyncIterator]();
+  const rest = { [Symbol.asyncIterator]: () => iterator };
+  for await (const first of rest) {
+    if (first.kind !== "header") break;
+    return await bundles.add(first.hash, chunksOf(rest));
   }
-  if (hash === undefined)
-    throw new SheafError("MESSAGE_INVALID", "A bundle begins with its header.");
-  await bundles.add(hash, Buffer.concat(chunks));
+  throw new SheafError("MESSAGE_INVALID", "A bundle begins with its header.");
+}
+
+async function* chunksOf(pieces: AsyncIterable<BundlePiece>): AsyncGenerator<Uint8Array> {
+  for await (const piece of pieces) {
+    if (piece.kind === "header")
+      throw new SheafError("MESSAGE_INVALID", "A bundle has one header.");
+    yield piece.data;
+  }
 }

@@ -8,7 +8,7 @@ import { historyService } from "../../rpc/services/history-service.ts";
 import { jobService } from "../../rpc/services/job-service.ts";
 import { workerService } from "../../rpc/services/worker-service.ts";
 import { replaceMember } from "../group/replace-member.ts";
-import { sendBundle, takeBundle } from "./bundle-transfer.ts";
+import { takeBundle } from "./bundle-transfer.ts";
 import { clusterStatusOf, type ReportedMaster } from "./cluster-report.ts";
 import { JobCalls } from "./job-calls.ts";
 import { readLogs, watchJob } from "./job-streams.ts";
@@ -30,7 +30,7 @@ export function masterServices(master: ReportedMaster): Service[] {
   return [
     service(workerService, {
       session: (requests) => serveWorkerStream(currentLeader, requests),
-      getBundle: (hash) => sendBundle(bundles, hash),
+      getBundle: (hash) => bundles.chunks(hash),
     }),
     service(jobService, {
       hasBundle: async (hash) => bundles.has(hash),

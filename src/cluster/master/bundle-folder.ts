@@ -142,7 +142,7 @@ export class BundleFolder {
     return withDiskError(this.#disk, "keep a bundle", call);
   }
 
-  /** Removes the bundles that no job has needed for a day, and the oldest if they take much room. */
+  /** Removes the bundles that no job has needed for a day, and the oldest beyond a size. */
   async removeUnused(inUse: ReadonlySet<string>, nowMs: number): Promise<void> {
     for (const hash of [...this.#hashes]) {
       const sinceMs = this.#unusedMs.get(hash) ?? nowMs;

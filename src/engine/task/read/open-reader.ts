@@ -32,6 +32,8 @@ class StepReader implements RecordReader<unknown, unknown> {
   readonly position = { path: "", fileIndex: 0, offset: 0 };
   readonly #source: StepSource;
   readonly #split: Split;
+  #value: unknown;
+  #hasValue = false;
   readonly #fetchRun: FetchRun | undefined;
   readonly #reader = new ByteReader();
   #segment = -1;
@@ -54,14 +56,18 @@ class StepReader implements RecordReader<unknown, unknown> {
     this.position.offset++;
     this.#reader.reset(run.keyBytes, run.keyStart, run.keyEnd);
     this.key = this.#source.key.readLast(this.#reader);
+    this.#hasValue = false;
     return true;
   }
 
   /** Decoded when it is asked for, because a sample passes over most records. */
   get value(): unknown {
+    if (this.#hasValue) return this.#value;
     const run = this.#run!;
     this.#reader.reset(run.valueBytes, run.valueStart, run.valueEnd);
-    return this.#source.value.readLast(this.#reader);
+    this.#value = this.#source.value.readLast(this.#reader);
+    this.#hasValue = true;
+    return this.#value;
   }
 
   fill(): boolean | Promise<boolean> {

@@ -65,7 +65,13 @@ const CHUNKS = {
 const JOINED = new RegExp(
   `^(${[
     ...["hyparquet", "hyparquet-writer", "hysnappy", "fzstd"],
-    ...["@grpc/grpc-js", "@js-sdsl/ordered-map", "@bufbuild/protobuf", "commander", "msgpackr"],
+    ...[
+      "@grpc/(grpc-js|proto-loader)",
+      "@js-sdsl/ordered-map",
+      "@bufbuild/protobuf",
+      "commander",
+      "msgpackr",
+    ],
     ...["@exodus/bytes", "chardet", "encoding-sniffer"],
     ...[
       "@babel/parser",
@@ -154,7 +160,7 @@ async function writeCode() {
       // Unused code of ES modules is left out.
       resolve: { mainFields: ["module", "main"] },
       preserveEntrySignatures: "allow-extension",
-      plugins: [chunksPlugin(chunks), copiedPackagesPlugin, commonJsPlugin],
+      plugins: [chunksPlugin(chunks), copiedPackagesPlugin, commonJsPlugin, noProtoLoaderPlugin()],
     });
     // The code is not minified, because stack traces would lose the names of functions.
     const { output } = await code.write({
@@ -206,6 +212,19 @@ function refuseStrangers(output) {
         "join it (JOINED in scripts/build.mjs), or add it to the dependencies.",
     );
   }
+}
+
+/**
+ * gRPC loads this package for services of its own, which Sheaf never starts. Users do not have it,
+ * so a bundler that follows `run()` into gRPC would fail at it.
+ */
+function noProtoLoaderPlugin() {
+  const id = "\0no-proto-loader";
+  return {
+    name: "no-proto-loader",
+    resolveId: (name) => (name === "@grpc/proto-loader" ? id : null),
+    load: (name) => (name === id ? "module.exports = {};" : null),
+  };
 }
 
 /** Finds the chunk of each module after all modules are read. */

@@ -4,6 +4,7 @@ import type { JobEvent, JobResult } from "../../api/results/report.ts";
 import { messageOf, SheafError, usage } from "../../base/error.ts";
 import { type ClusterOptions, checkRemoteOptions } from "../../engine/plan/remote-options.ts";
 import type { JobSource } from "../../engine/plan/resolve-job.ts";
+import { refuseBundledSheaf } from "../../local/bundled-sheaf.ts";
 import { readIdentity, readMasterList } from "./client-settings.ts";
 import { Cluster } from "./cluster.ts";
 import { DEFAULT_TIMEOUTS } from "./leader-timeouts.ts";
@@ -11,6 +12,7 @@ import { runOnCluster } from "./run-on-cluster.ts";
 
 export async function runOnMasters(job: JobSource, options: ClusterOptions): Promise<JobResult> {
   checkRemoteOptions(options, "cluster");
+  refuseBundledSheaf();
   const cwd = options.cwd ?? process.cwd();
   const addresses = readMasterList("masters", [options.masters].flat().join());
   if (addresses.length === 0) throw usage('masters is empty. Name one at least, as "HOST:PORT".');

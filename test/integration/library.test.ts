@@ -86,7 +86,7 @@ describe("run()", () => {
 
   // With source maps, stack traces name other places.
   test.each([[[]], [["--enable-source-maps"]]])(
-    "does not run another job instead of one that is not the default export (node %j)",
+    "runs each named export, and never another job in its place (node %j)",
     (flags) => {
       using folder = new RunFolder({ "in/text.txt": "a word" });
       const program = join(import.meta.dirname, "jobs/run-each.mjs");
@@ -98,15 +98,16 @@ describe("run()", () => {
         );
       expect(JSON.parse(said)).toEqual({
         "lent.default": "word\t1\n",
-        "lent.longer": refused("lent"),
+        "lent.longer": " word\t1\n",
         "several.default": "rd\t1\n",
-        "several.once": refused("several"),
-        "several.shortened": refused("several"),
-        "several.shorter": refused("several"),
-        "several.started": refused("several"),
-        "several.twice": refused("several"),
+        "several.once": "a word\t1\n",
+        "several.picked": refused("several"),
+        "several.shortened": " word\t1\n",
+        "several.shorter": expect.stringContaining("reads the output of another one"),
+        "several.started": "a word\t1\n",
+        "several.twice": "a worda word\t1\n",
         "twins.default": "a word\t2\n",
-        "twins.first": refused("twins"),
+        "twins.first": "a word\t1\n",
       });
     },
   );

@@ -14,6 +14,8 @@ function repeatLines(times) {
 
 export const once = repeatLines(1);
 export const twice = repeatLines(2);
+/** Its declaration does not show which name gets the job. */
+export const [picked] = [repeatLines(3)];
 
 /** Removes the first letter. */
 export const shorter = defineJob({

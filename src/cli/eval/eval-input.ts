@@ -5,6 +5,9 @@ import { columnsCall, ROWS_TRIED } from "../peek/column-kinds.ts";
 import { filesToPeek, peekFile } from "../peek/peek-file.ts";
 import type { Shape } from "./expression-names.ts";
 
+/** The names of fields that are nested deeper than this are not checked. */
+const DEPTH_MAX = 5;
+
 export interface EvalInput {
   /** The function that reads it, such as `csv`. */
   readonly format: string;
@@ -31,12 +34,12 @@ export async function evalInput(paths: readonly string[], cwd: string): Promise<
   // A file without a header has numbers as names, which its call replaces.
   const hasHeader = call === columnsCall(format, columns);
   // A value may be missing in a record that was not looked at. An empty text of CSV is a text.
-  const open = columns.map(({ name, kind }) => {
+  const widened = columns.map(({ name, kind }) => {
     const stays = isWhole || kind.endsWith("?") || (format === "csv" && kind === "string");
     return { name: hasHeader ? name : `column${name}`, kind: stays ? kind : `${kind}?` };
   });
-  const fields = new Map(open.map(({ name }) => [name, undefined]));
-  return { format, call: columnsCall(format, open), question, record: { fields } };
+  const fields = new Map(widened.map(({ name }) => [name, undefined]));
+  return { format, call: columnsCall(format, widened), question, record: { fields } };
 }
 
 /** The fields that these values have, if those that are present are all objects. */
@@ -46,12 +49,11 @@ function shapeOf(values: readonly unknown[], sampleOf: string | undefined, depth
   if (present.length === 0 || !areObjects || depth > DEPTH_MAX) return undefined;
   const fields = new Map<string, unknown[]>();
   for (const [name, value] of present.flatMap((each) => Object.entries(each as object))) {
-    fields.get(name)?.push(value) ?? fields.set(name, [value]);
+    if (!fields.has(name)) fields.set(name, []);
+    fields.get(name)!.push(value);
   }
   const shapes = [...fields].map(
     ([name, all]) => [name, shapeOf(all, sampleOf, depth + 1)] as const,
   );
   return { fields: new Map(shapes), sampleOf };
 }
-
-const DEPTH_MAX = 5;

@@ -15,6 +15,7 @@
  *   `warc/` if each record has a header, and `parquet/` if the reader has to seek.
  */
 
+import type { BatchReader } from "./batch.ts";
 import type { AnyCodec } from "./codec/codec.ts";
 import type { LineCounts } from "./results/counters.ts";
 
@@ -241,6 +242,8 @@ export interface RecordReader<K, V> {
    * until the next call of `fill`, which may change it. @internal
    */
   readonly inner?: RecordReader<K, V> | undefined;
+  /** Set if the records can also be read as batches of columns. @internal */
+  readonly batches?: BatchReader | undefined;
   /** A few sentences about input that the job has not got, for the run to show. @internal */
   readonly warnings?: readonly string[];
   close(): void;

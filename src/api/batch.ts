@@ -1,0 +1,80 @@
+/**
+ * Some thousand records as columns. A reader may give its records in this form, so that kernels can
+ * work on a whole column, and no object, string or date is made unless a function looks at it.
+ *
+ * What always holds: the rows of a batch are exactly the records that `next` would give. A batch
+ * and its arrays are valid until the reader is called again. They may be in the slot's memory.
+ */
+
+/** The most rows that the columns of a batch have. */
+export const BATCH_ROWS_MAX = 4096;
+
+/** Numbers, or the milliseconds of plain dates. NaN stands for `undefined`, and never for NaN. */
+export interface NumberColumn {
+  readonly kind: "number" | "date";
+  readonly values: Float64Array;
+  /** False if no value is missing. */
+  readonly mayLack: boolean;
+}
+
+/** No value is missing. */
+export interface BigintColumn {
+  readonly kind: "bigint";
+  readonly values: BigInt64Array;
+}
+
+export interface TextColumn {
+  readonly kind: "text";
+  /** Each text in it is valid UTF-8. Batches that have the same object have the same bytes in it. */
+  readonly bytes: Uint8Array;
+  /** Two numbers for each text: where it begins in `bytes`, and its length; -1 for `undefined`. */
+  readonly places: Int32Array;
+  /**
+   * Set if `bytes` and `places` are a dictionary: for each row, the index of its text. Otherwise
+   * each row has its own place.
+   */
+  readonly codes?: Int32Array | undefined;
+  at(row: number): string | undefined;
+}
+
+/** Any other values. Each call gives objects that no other row has. */
+export interface ValueColumn {
+  readonly kind: "values";
+  at(row: number): unknown;
+}
+
+export type Column = NumberColumn | BigintColumn | TextColumn | ValueColumn;
+
+export interface Batch {
+  /** The fields of each record. It is the same array for as long as they stay the same. */
+  readonly names: readonly string[];
+  readonly columns: readonly Column[];
+  /** The rows of the columns that are records, in ascending order. A reader's follow each other. */
+  readonly rows: Int32Array;
+}
+
+/** What a `RecordReader` can do if it gives batches. */
+export interface BatchReader {
+  /**
+   * Moves past the next records in memory, at most `rowsMax`, and returns them. Undefined if there
+   * is none, or if the next one may be bad: then the caller calls `next` once, and may ask again.
+   */
+  nextBatch(rowsMax: number): Batch | undefined;
+  /** Makes a row of the latest batch the current record, for a message. It does not move on. */
+  showRow(row: number): void;
+}
+
+const ALL_ROWS = Int32Array.from({ length: BATCH_ROWS_MAX }, (_, row) => row);
+
+/** The rows [start, end). */
+export function rowRange(start: number, end: number): Int32Array {
+  return ALL_ROWS.subarray(start, end);
+}
+
+/** The value of a row, as a record has it. */
+export function valueAt(column: Column, row: number): unknown {
+  if (column.kind === "text" || column.kind === "values") return column.at(row);
+  const value = column.values[row]!;
+  if (Number.isNaN(value)) return undefined;
+  return column.kind === "date" ? new Date(value as number) : value;
+}

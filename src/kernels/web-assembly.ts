@@ -2,6 +2,7 @@
 
 interface Memory {
   readonly buffer: SharedArrayBuffer;
+  grow(pages: number): void;
 }
 
 interface WebAssemblyApi {
@@ -9,7 +10,7 @@ interface WebAssemblyApi {
   readonly Module: new (bytes: Uint8Array) => object;
   readonly Instance: new (
     module: object,
-    imports: { env: { memory: Memory; abort(): void } },
+    imports: { env: { memory: Memory; abort?(): void } },
   ) => { readonly exports: object };
 }
 

@@ -44,7 +44,12 @@ async function load(): Promise<ZstdExports> {
       super._init(result);
     }
   }
-  await new Decoder().init();
+  // The package would decode its code with `fetch`, for which Node loads its whole HTTP client.
+  const { fetch } = globalThis;
+  Reflect.set(globalThis, "fetch", undefined);
+  const loaded = new Decoder().init();
+  Reflect.set(globalThis, "fetch", fetch);
+  await loaded;
   return exports as ZstdExports;
 }
 

@@ -1,45 +1,42 @@
-/** A Parquet column is read in pieces. A piece has the values of some rows of a row group. */
+/**
+ * A Parquet column is read in pieces. A piece has the values of some rows of a row group, as a
+ * column of a batch. Records are made from the same pieces.
+ */
 
+import {
+  BATCH_ROWS_MAX,
+  type BigintColumn,
+  type NumberColumn,
+  type ValueColumn,
+} from "../../api/batch.ts";
+import { TextPiece, Texts } from "./text-piece.ts";
 import { UnfitValue } from "./values/unfit-value.ts";
 
-/**
- * The values of a column in the rows [start, end) of a group. It is a class so that all pieces have
- * the same shape for V8, because each row reads them.
- */
-export class ColumnPiece {
-  readonly start: number;
-  readonly end: number;
-  /** One value per row, or the dictionary for `indices`. A missing value is undefined. */
-  readonly values: ArrayLike<unknown>;
-  /** For each row, the index of its value. */
-  readonly indices: Int32Array | undefined;
-  /** Whether all values are present and valid for the job. If not, the reader checks each one. */
-  readonly areAllValid: boolean;
+export type Piece = NumberColumn | BigintColumn | TextPiece | ValuePiece;
 
-  constructor(
-    [start, end]: readonly [number, number],
-    values: ArrayLike<unknown>,
-    indices: Int32Array | undefined,
-    areAllValid: boolean,
-  ) {
-    this.start = start;
-    this.end = end;
-    this.values = values;
-    this.indices = indices;
-    this.areAllValid = areAllValid;
-  }
-}
-
-/** How many rows are converted at once, at most. */
-export const PIECE_ROWS = 2048;
-
-/** A column of a row group. */
+/** A column of a row group. Its rows are taken in order, without gaps. */
 export interface GroupColumn {
   /**
-   * The piece with this row. After the first call, `row` is the end of the piece before. No row
-   * from `rowsEnd` on is needed.
+   * Reads as far as this row, and returns the end of the rows that are then in memory. No row from
+   * `rowsEnd` on is needed.
    */
-  pieceWith(row: number, rowsEnd: number): Promise<ColumnPiece>;
+  load(row: number, rowsEnd: number): number | Promise<number>;
+  /** The rows [row, end), which are in memory. They are valid until the next call of any method. */
+  take(row: number, end: number): Piece;
+}
+
+/** Values that were converted one by one. A missing one is undefined. */
+export class ValuePiece implements ValueColumn {
+  readonly kind = "values";
+  readonly values: readonly unknown[];
+
+  constructor(values: readonly unknown[]) {
+    this.values = values;
+  }
+
+  at(row: number): unknown {
+    return this.values[row];
+  }
 }
 
 /** Whether a row with this value is a bad record. */
@@ -47,37 +44,42 @@ export function isFault(value: unknown, isOptional: boolean): boolean {
   return value === undefined ? !isOptional : value instanceof UnfitValue;
 }
 
-/** The piece with one value for each row from `start` on. */
-export function pieceOf(start: number, values: unknown[], isOptional: boolean): ColumnPiece {
-  const areAllValid = !values.some((value) => isFault(value, isOptional));
-  return new ColumnPiece([start, start + values.length], values, undefined, areAllValid);
+/** Sets `faults` to 1 for each row that is a bad record because of this piece. */
+export function markFaults(piece: Piece, isOptional: boolean, faults: Uint8Array): void {
+  if (piece.kind === "values") {
+    for (let row = 0; row < faults.length; row++) {
+      if (isFault(piece.values[row], isOptional)) faults[row] = 1;
+    }
+  } else if (piece.kind !== "bigint" && piece.mayLack && !isOptional) {
+    for (let row = 0; row < faults.length; row++) {
+      if (piece.kind === "text" ? piece.lacks(row) : Number.isNaN(piece.values[row]))
+        faults[row] = 1;
+    }
+  }
 }
 
 /** A column that the file does not store: all rows have one value, or none. */
 export function constantColumn(value: unknown): GroupColumn {
-  // Each row gets an object of its own, which `map` may change.
-  const copy = (): unknown => {
-    if (value instanceof Date) return new Date(value);
-    return value instanceof Buffer ? Buffer.from(value) : value;
-  };
-  const shared = typeof value === "object" ? undefined : new Array(PIECE_ROWS).fill(value);
-  return {
-    pieceWith: async (row) => {
-      const values = shared ?? Array.from({ length: PIECE_ROWS }, copy);
-      return new ColumnPiece([row, row + PIECE_ROWS], values, undefined, true);
-    },
-  };
+  const pieceOf = constantPieces(value);
+  return { load: (_row, rowsEnd) => rowsEnd, take: (row, end) => pieceOf(end - row) };
 }
 
-/**
- * Memory for the numbers of a column's current page. All pages of the column use it in turn,
- * because allocating memory costs more than decoding a page.
- */
-export class PageRoom {
-  #numbers = new Int32Array(0);
-
-  take(count: number): Int32Array {
-    if (this.#numbers.length < count) this.#numbers = new Int32Array(count);
-    return this.#numbers.subarray(0, count);
+function constantPieces(value: unknown): (rows: number) => Piece {
+  if ((typeof value === "number" || value instanceof Date) && !Number.isNaN(Number(value))) {
+    const kind = value instanceof Date ? "date" : "number";
+    const values = new Float64Array(BATCH_ROWS_MAX).fill(Number(value));
+    return (rows) => ({ kind, values: values.subarray(0, rows), mayLack: false });
   }
+  const bytes = typeof value === "string" ? Buffer.from(value) : undefined;
+  if (bytes !== undefined && bytes.toString() === value) {
+    const texts = new Texts(bytes, Int32Array.of(0, bytes.length), false);
+    const codes = new Int32Array(BATCH_ROWS_MAX);
+    return (rows) => new TextPiece(texts, codes.subarray(0, rows), false);
+  }
+  // Each row gets an object of its own, which `map` may change.
+  if (value instanceof Buffer) {
+    return (length) => new ValuePiece(Array.from({ length }, () => Buffer.from(value)));
+  }
+  const piece = new ValuePiece(new Array(BATCH_ROWS_MAX).fill(value));
+  return () => piece;
 }

@@ -1,16 +1,11 @@
 /**
- * Reads a column that is not nested, page by page. A page of numbers, or of indices into the
- * dictionary, is a piece as it is. The values of other pages are converted some rows at a time.
+ * Reads a column that is not nested, page by page. Numbers, dates and texts become pieces without
+ * an object for any value. Other values, pieces with an unusual one, and numbers without kernels
+ * are converted one by one.
  */
 
-import {
-  ColumnPiece,
-  type GroupColumn,
-  isFault,
-  type PageRoom,
-  PIECE_ROWS,
-  pieceOf,
-} from "./column-piece.ts";
+import { kernelOf } from "../../kernels/page-memory.ts";
+import { type GroupColumn, type Piece, ValuePiece } from "./column-piece.ts";
 import {
   type ChunkPages,
   columnEndsEarly,
@@ -19,9 +14,12 @@ import {
   type RowsPage,
 } from "./pages/chunk-pages.ts";
 import { countOf } from "./pages/data-page.ts";
-import type { StoredValues } from "./pages/decode-values.ts";
-import { asciiTexts, safeIntegers } from "./pages/plain-values.ts";
-import { quotients } from "./values/numbers.ts";
+import { ByteArrays, FixedValues, type StoredValues } from "./pages/decode-values.ts";
+import type { Rooms } from "./pages/rooms.ts";
+import { spread, spreadCodes, spreadPlaces } from "./pages/spread-values.ts";
+import type { ParquetKind } from "./parquet-kinds.ts";
+import { TextPiece, textsOf } from "./text-piece.ts";
+import { type NumberRule, numberRuleOf } from "./values/number-rules.ts";
 import { textOf } from "./values/texts.ts";
 import { type Convert, UnfitValue } from "./values/unfit-value.ts";
 import { textType } from "./values/value-types.ts";
@@ -29,106 +27,184 @@ import { textType } from "./values/value-types.ts";
 /** How a job reads a column. */
 export interface Conversion {
   readonly convert: Convert;
-  readonly isOptional: boolean;
+  readonly kind: ParquetKind | undefined;
 }
 
+/** A dictionary has one more entry than the file stores, which stands for null. */
 interface ColumnDictionary {
-  readonly size: number;
-  /** The converted values, if rows may share them: `map` could change an object. */
-  readonly shared: unknown[] | undefined;
-  readonly areAllValid: boolean;
-  valueAt(index: number): unknown;
+  readonly stored: StoredValues;
+  pieceOf(codes: Int32Array, mayLack: boolean): Piece;
 }
+
+/** How many rows `beginsWithUnfit` looks at. */
+const SAMPLE_ROWS = 2048;
 
 export class FlatColumn implements GroupColumn {
   readonly #pages: ChunkPages;
   readonly #convert: (stored: unknown) => unknown;
-  readonly #isOptional: boolean;
-  readonly #room: PageRoom;
+  readonly #rooms: Rooms;
+  readonly #rule: NumberRule | undefined;
+  readonly #isText: boolean;
+  readonly #isBigint: boolean;
   #dictionary: ColumnDictionary | undefined;
   #page: RowsPage | undefined;
-  /** Converts a value of the page. Nulls have no index. */
-  #valueAt: (index: number) => unknown = () => undefined;
+  /** The page has either indices into the dictionary, or values. Nulls have neither. */
+  #indices: Int32Array | undefined;
+  #stored: StoredValues = [];
   #nextValue = 0;
 
-  constructor(pages: ChunkPages, { convert, isOptional }: Conversion, room: PageRoom) {
+  constructor(pages: ChunkPages, { convert, kind }: Conversion, rooms: Rooms) {
+    const { element, type } = pages.leaf;
     this.#pages = pages;
     this.#convert = convert as (stored: unknown) => unknown;
-    this.#isOptional = isOptional;
-    this.#room = room;
+    this.#rooms = rooms;
+    this.#rule = numberRuleOf(pages.leaf, kind);
+    this.#isText = convert === textOf || convert === textType.usual;
+    this.#isBigint =
+      kind === "bigint" && element.type === "INT64" && type!.meaning?.name === "signed";
   }
 
-  async pieceWith(row: number): Promise<ColumnPiece> {
-    const whole = row < (this.#page?.endRow ?? 0) ? undefined : await this.#openPage(row);
-    if (whole !== undefined) return whole;
-    const { definitions, firstRow, endRow } = this.#page!;
-    const values = new Array<unknown>(Math.min(PIECE_ROWS, endRow - row));
-    for (let i = 0; i < values.length; i++) {
-      const hasValue = definitions === undefined || definitions[row - firstRow + i] === 1;
-      values[i] = hasValue ? this.#valueAt(this.#nextValue++) : undefined;
-    }
-    return pieceOf(row, values, this.#isOptional);
+  load(row: number): number | Promise<number> {
+    const endRow = this.#page?.endRow ?? 0;
+    return row < endRow ? endRow : this.#openPage(row);
   }
 
-  /** Moves to the page with this row. Returns it as a piece, if its values need no conversion. */
-  async #openPage(row: number): Promise<ColumnPiece | undefined> {
+  take(row: number, end: number): Piece {
+    const { definitions, firstRow } = this.#page!;
+    const rows = end - row;
+    const all = definitions?.subarray(row - firstRow, end - firstRow);
+    const from = this.#nextValue;
+    const count = countOf(all, 1, rows);
+    this.#nextValue += count;
+    const levels = count === rows ? undefined : all;
+    if (this.#indices === undefined) return this.#plainPiece(from, count, levels);
+    const { stored, pieceOf } = this.#dictionary!;
+    const indices = this.#indices.subarray(from, from + count);
+    if (levels === undefined) return pieceOf(indices, false);
+    const codes = this.#rooms.codes.int32s(rows);
+    spreadCodes(indices, levels, stored.length, codes);
+    return pieceOf(codes, true);
+  }
+
+  /** Whether one of the first values is unfit, or one in the dictionary of a page without nulls. */
+  async beginsWithUnfit(): Promise<boolean> {
+    const end = Math.min(SAMPLE_ROWS, await this.load(0));
+    const isWhole = this.#indices !== undefined && this.#page!.definitions === undefined;
+    const { stored, pieceOf } = isWhole ? this.#dictionary! : {};
+    const piece = stored
+      ? pieceOf!(
+          new Int32Array(stored.length).map((_, code) => code),
+          false,
+        )
+      : this.take(0, end);
+    return piece.kind === "values" && piece.values.some((value) => value instanceof UnfitValue);
+  }
+
+  async #openPage(row: number): Promise<number> {
     const page = await this.#pages.next(row);
     if (page === undefined) throw columnEndsEarly();
     this.#page = page;
     this.#nextValue = countOf(page.definitions, 1, row - page.firstRow);
-    const rows = [page.firstRow, page.endRow] as const;
-    const isFull = page.definitions === undefined;
+    const room = this.#rooms.indices;
     if (hasIndices(page)) {
-      this.#dictionary ??= await this.#readDictionary();
-      const { size, shared, areAllValid, valueAt } = this.#dictionary;
-      const indices = indicesOf(page, size, this.#room.take(page.valueCount));
-      this.#valueAt = (index) => valueAt(indices[index]!);
-      return isFull && shared ? new ColumnPiece(rows, shared, indices, areAllValid) : undefined;
+      this.#dictionary ??= this.#dictionaryOf(this.#pages.valuesOf(await this.#pages.dictionary()));
+      this.#indices = indicesOf(page, this.#dictionary.stored.length, room.int32s(page.valueCount));
+    } else {
+      this.#indices = undefined;
+      this.#stored = this.#pages.valuesOf(page, room);
     }
-    const stored = this.#pages.valuesOf(page);
-    const numbers = this.#numbersOf(stored);
-    this.#valueAt = numbers ? (i) => numbers[i] : (i) => this.#convert(stored.at(i));
-    return isFull && numbers ? new ColumnPiece(rows, numbers, undefined, true) : undefined;
+    return page.endRow;
   }
 
-  async #readDictionary(): Promise<ColumnDictionary> {
-    const page = await this.#pages.dictionary();
-    const { element } = this.#pages.leaf;
-    const isText = this.#convert === textOf || this.#convert === textType.usual;
-    const size = page.count;
-    const sharing = (shared: unknown[], areAllValid: boolean): ColumnDictionary => {
-      return { size, shared, areAllValid, valueAt: (index) => shared[index] };
+  /** The piece with `count` values of the page. `levels` is set if there are nulls between them. */
+  #plainPiece(from: number, count: number, levels: Int32Array | undefined): Piece {
+    const stored = this.#stored;
+    const room = this.#rooms.values;
+    const rows = levels?.length ?? count;
+    const mayLack = levels !== undefined;
+    if (stored instanceof FixedValues && this.#rule !== undefined) {
+      const values = room.float64s(rows);
+      if (this.#fill(stored, from, count, values)) {
+        if (mayLack) spread(values, count, levels);
+        return { kind: this.#rule.kind, values, mayLack };
+      }
+    } else if (stored instanceof FixedValues && this.#isBigint && !mayLack) {
+      return bigintsOf(room.copyOf(stored.bytes.subarray(8 * from, 8 * (from + rows))));
+    } else if (stored instanceof ByteArrays && this.#isText) {
+      const texts = textsOf(stored, from, from + count, room.int32s(2 * rows));
+      if (texts !== undefined) {
+        if (mayLack) spreadPlaces(texts.places, count, levels);
+        return new TextPiece(texts, undefined, mayLack);
+      }
+    }
+    const values = new Array<unknown>(rows);
+    for (let row = 0, index = from; row < rows; row++) {
+      values[row] = levels?.[row] === 0 ? undefined : this.#convert(stored.at(index++));
+    }
+    return new ValuePiece(values);
+  }
+
+  /** Converts values to the first of these numbers; false if that cannot be done at once. */
+  #fill({ bytes, width }: FixedValues, from: number, count: number, to: Float64Array): boolean {
+    const kernel = kernelOf(bytes, to);
+    const at = bytes.byteOffset + from * width;
+    return kernel !== undefined && this.#rule!.fill(kernel, at, to.byteOffset, count) !== 0;
+  }
+
+  #dictionaryOf(stored: StoredValues): ColumnDictionary {
+    const { entries, values: room } = this.#rooms;
+    const size = stored.length;
+    const oneByOne = this.#converterOf(stored);
+    const dictionary = (pieceOf: ColumnDictionary["pieceOf"]) => ({ stored, pieceOf });
+    const gather = (from: ArrayBufferView, codes: Int32Array): Float64Array | undefined => {
+      const to = room.float64s(codes.length);
+      const kernel = kernelOf(from, codes) && kernelOf(codes, to);
+      kernel?.gather(from.byteOffset, codes.byteOffset, to.byteOffset, codes.length);
+      return kernel && to;
     };
-    const texts = isText && element.type === "BYTE_ARRAY" && asciiTexts(page.bytes, size);
-    if (texts) return sharing(texts, true);
-    const stored = this.#pages.valuesOf(page);
-    const numbers = this.#numbersOf(stored);
-    if (numbers !== undefined) return sharing(Array.from(numbers), true);
-    const valueAt = (index: number): unknown => this.#convert(stored.at(index));
-    const values = primitivesOf(size, valueAt);
-    if (values === undefined) return { size, shared: undefined, areAllValid: false, valueAt };
-    return sharing(values, !values.some((value) => isFault(value, this.#isOptional)));
+    if (stored instanceof FixedValues && this.#rule !== undefined) {
+      const { kind } = this.#rule;
+      const numbers = entries.float64s(size + 1);
+      if (!this.#fill(stored, 0, size, numbers)) return dictionary(oneByOne);
+      numbers[size] = Number.NaN;
+      return dictionary((codes, mayLack) => {
+        const values = gather(numbers, codes);
+        return values === undefined ? oneByOne(codes) : { kind, values, mayLack };
+      });
+    }
+    if (stored instanceof FixedValues && this.#isBigint) {
+      return dictionary((codes, mayLack) => {
+        const values = mayLack ? undefined : gather(stored.bytes, codes);
+        return values === undefined ? oneByOne(codes) : bigintsOf(values);
+      });
+    }
+    if (!(stored instanceof ByteArrays && this.#isText)) return dictionary(oneByOne);
+    const places = entries.int32s(2 * size + 2);
+    places.set([0, -1], 2 * size);
+    const texts = textsOf(stored, 0, size, places);
+    return dictionary(texts ? (codes, mayLack) => new TextPiece(texts, codes, mayLack) : oneByOne);
   }
 
-  /** The values as numbers, if the job gets them as numbers, and none of them loses a digit. */
-  #numbersOf(stored: StoredValues): ArrayLike<number> | undefined {
-    const { keepNumbers, divisor } = this.#pages.leaf.type!;
-    if (!keepNumbers?.includes(this.#convert) || !ArrayBuffer.isView(stored)) return undefined;
-    const numbers =
-      stored instanceof BigInt64Array
-        ? safeIntegers(stored, this.#room.take(stored.length))
-        : (stored as Float64Array);
-    return numbers && divisor ? quotients(numbers, divisor) : numbers;
+  /** Rows share the converted values of a dictionary, except objects, which `map` could change. */
+  #converterOf(stored: StoredValues): (codes: Int32Array) => Piece {
+    let shared: unknown[] | undefined;
+    return (codes) => {
+      shared ??= new Array(stored.length + 1);
+      const values = new Array<unknown>(codes.length);
+      for (let row = 0; row < codes.length; row++) {
+        const code = codes[row]!;
+        let value = shared[code];
+        if (value === undefined && code < stored.length) {
+          value = this.#convert(stored.at(code));
+          if (typeof value !== "object") shared[code] = value;
+        }
+        values[row] = value;
+      }
+      return new ValuePiece(values);
+    };
   }
 }
 
-/** All values; undefined if one is an object. */
-function primitivesOf(count: number, valueAt: (index: number) => unknown): unknown[] | undefined {
-  const values: unknown[] = [];
-  while (values.length < count) {
-    const value = valueAt(values.length);
-    if (typeof value === "object" && !(value instanceof UnfitValue)) return undefined;
-    values.push(value);
-  }
-  return values;
+function bigintsOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Piece {
+  return { kind: "bigint", values: new BigInt64Array(buffer, byteOffset, byteLength / 8) };
 }

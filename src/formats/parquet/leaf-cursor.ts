@@ -82,7 +82,12 @@ export class LeafCursor {
     for (let begun = page.firstRow; this.repetition !== 0 || begun++ < row; ) this.skip();
   }
 
-  async #add(page: RowsPage): Promise<void> {
+  async #add(read: RowsPage): Promise<void> {
+    // The next page may be read into the same rooms while this one is still needed.
+    const { valueBytes, definitions } = read;
+    const copy =
+      valueBytes.length === 0 ? Buffer.alloc(0) : Buffer.alloc(valueBytes.length, valueBytes);
+    const page = { ...read, valueBytes: copy, definitions: definitions?.slice() };
     this.#loaded.push({ page, valueAt: await this.#valuesOf(page) });
     this.#completeEnd = Math.max(0, page.endRow - (this.#pages.leaf.repetition === 0 ? 0 : 1));
     this.#readLevels();

@@ -5,13 +5,15 @@
  */
 
 import { rowMaker } from "../rows/make-row.ts";
-import { type ColumnPiece, type GroupColumn, PIECE_ROWS, pieceOf } from "./column-piece.ts";
+import { type GroupColumn, type Piece, ValuePiece } from "./column-piece.ts";
 import { LeafCursor, levelsDisagree } from "./leaf-cursor.ts";
 import type { ChunkPages } from "./pages/chunk-pages.ts";
 import type { SchemaNode } from "./parquet-schema.ts";
 import { textOf } from "./values/texts.ts";
 import { type StoredVariant, variantOf } from "./values/variant.ts";
 
+/** How many rows are assembled at once, at most. */
+const PIECE_ROWS = 2048;
 /** A piece ends after this many entries of all leaves, so that long lists take bounded memory. */
 const PIECE_ENTRIES = 32 * 1024;
 
@@ -22,24 +24,36 @@ export class NestedColumn implements GroupColumn {
   readonly #node: SchemaNode;
   readonly #cursors: readonly LeafCursor[];
   readonly #read: Read;
-  readonly #isOptional: boolean;
+  /** The values of the rows from `#start` on. */
+  #values: unknown[] = [];
+  #start = 0;
 
   /** `leaves` has the pages of each leaf of the column. */
-  constructor(node: SchemaNode, leaves: readonly ChunkPages[], isOptional: boolean) {
+  constructor(node: SchemaNode, leaves: readonly ChunkPages[]) {
     this.#node = node;
     this.#cursors = leaves.map((pages) => new LeafCursor(pages));
     this.#read = this.#field(node);
-    this.#isOptional = isOptional;
   }
 
-  async pieceWith(row: number, rowsEnd: number): Promise<ColumnPiece> {
+  load(row: number, rowsEnd: number): number | Promise<number> {
+    const end = this.#start + this.#values.length;
+    return row < end ? end : this.#assemble(row, rowsEnd);
+  }
+
+  take(row: number, end: number): Piece {
+    return new ValuePiece(this.#values.slice(row - this.#start, end - this.#start));
+  }
+
+  async #assemble(row: number, rowsEnd: number): Promise<number> {
     const ends = await Promise.all(this.#cursors.map((cursor) => cursor.load(row)));
     const end = ends.reduce((a, b) => Math.min(a, b), Math.min(rowsEnd, row + PIECE_ROWS));
     const values: unknown[] = [];
     const passedMax = this.#passedAtRow() + PIECE_ENTRIES;
     do values.push(this.#read());
     while (this.#passedAtRow() < passedMax && row + values.length < end);
-    return pieceOf(row, values, this.#isOptional);
+    this.#values = values;
+    this.#start = row;
+    return row + values.length;
   }
 
   /** The entries that all leaves have passed. Throws unless each is at the beginning of a row. */

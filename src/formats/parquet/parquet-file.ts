@@ -3,22 +3,22 @@
  * row group. `parquet-footer.ts` reads its footer, and `pages/` its pages.
  */
 
-import type { ColumnChunk, ColumnMetaData, FileMetaData } from "hyparquet";
 import { contentKey, type InputFile, isRemote } from "../../api/input.ts";
 import { messageOf, SheafError } from "../../base/error.ts";
 import type { Reading } from "../../files/read/byte-source.ts";
-import { constantColumn, type GroupColumn, PageRoom } from "./column-piece.ts";
+import { constantColumn, type GroupColumn } from "./column-piece.ts";
 import { FlatColumn } from "./flat-column.ts";
 import { NestedColumn } from "./nested-column.ts";
-import { type Chunk, ChunkPages, type FileBytes, keepPagesOf } from "./pages/chunk-pages.ts";
+import { type Chunk, ChunkPages, type FileBytes } from "./pages/chunk-pages.ts";
 import { UnknownEncoding } from "./pages/decode-values.ts";
 import { hasCodec } from "./pages/decompress-page.ts";
+import { FileRooms } from "./pages/rooms.ts";
 import { DAMAGED, ENCRYPTED, readFooter, storedBytesOf, unreadable } from "./parquet-footer.ts";
 import type { ParquetKind } from "./parquet-kinds.ts";
+import type { Metadata, StoredChunk } from "./parquet-metadata.ts";
 import { columnsOf, leavesOf, type SchemaNode, type StoredColumn } from "./parquet-schema.ts";
 import { textOf } from "./values/texts.ts";
 import type { Convert } from "./values/unfit-value.ts";
-import { UnfitValue } from "./values/unfit-value.ts";
 import { bytesType, unmarkedType } from "./values/value-types.ts";
 
 /** A field of the rows of one file. */
@@ -44,7 +44,7 @@ interface RowGroup {
   readonly start: number;
   readonly end: number;
   /** One for each leaf of the schema. */
-  readonly chunks: readonly ColumnChunk[];
+  readonly chunks: readonly StoredChunk[];
 }
 
 /** This thread caches the most recently used files, because a footer may be megabytes long. */
@@ -65,7 +65,7 @@ export class ParquetFile {
   readonly rows: number;
   readonly #file: InputFile;
   readonly #bytes: FileBytes;
-  readonly #chunks = new Map<ColumnChunk, Chunk>();
+  readonly #chunks = new Map<StoredChunk, Chunk>();
   readonly #unmarked = new Map<StoredColumn, Convert>();
 
   /** Opens a file, or returns the one that this thread has open. */
@@ -85,7 +85,7 @@ export class ParquetFile {
     }
   }
 
-  private constructor(file: InputFile, metadata: FileMetaData, bytes: FileBytes) {
+  private constructor(file: InputFile, metadata: Metadata, bytes: FileBytes) {
     this.#file = file;
     this.#bytes = bytes;
     this.columns = columnsOf(metadata);
@@ -104,10 +104,9 @@ export class ParquetFile {
 
   /** Whether the statistics say that a column has only nulls. Its type then means nothing. */
   hasNoValues({ node, isNested }: StoredColumn): boolean {
-    return this.groups.every(({ chunks, rows }) => {
-      const nulls = chunks[node.firstLeaf]!.meta_data?.statistics?.null_count;
-      return !isNested && Number(nulls) === rows;
-    });
+    return this.groups.every(
+      ({ chunks, rows }) => !isNested && chunks[node.firstLeaf]!.data?.nulls === rows,
+    );
   }
 
   /**
@@ -118,46 +117,51 @@ export class ParquetFile {
     const [group] = this.groups;
     if (column.type !== unmarkedType || group === undefined) return column.type.usual;
     if (!this.#unmarked.has(column)) {
-      const pages = new ChunkPages(this.#bytes, this.#chunkOf(group, column.node), 0, 0);
-      const texts = new FlatColumn(pages, { convert: textOf, isOptional: true }, new PageRoom());
-      const { values } = await texts.pieceWith(0).catch((error) => {
+      const all = this.borrowRooms();
+      const rooms = all.at(0);
+      const chunk = this.#chunkOf(group, column.node);
+      const pages = new ChunkPages(this.#bytes, chunk, 0, 0, rooms);
+      const texts = new FlatColumn(pages, { convert: textOf, kind: "string" }, rooms);
+      const hasBytes = await texts.beginsWithUnfit().catch((error) => {
         throw this.failure(error);
       });
-      const hasBytes = (values as unknown[]).some((value) => value instanceof UnfitValue);
+      all.giveBack();
       this.#unmarked.set(column, hasBytes ? bytesType.usual : unmarkedType.usual);
     }
     return this.#unmarked.get(column)!;
   }
 
-  /**
-   * Opens the fields for the rows [first, end) of a group, counted within the group. `rooms` has
-   * one page buffer per field.
-   */
+  /** Opens the fields for the rows [first, end) of a group, counted within the group. */
   openGroup(
     group: RowGroup,
     [first, end]: readonly [number, number],
     fields: readonly ParquetField[],
-    rooms: readonly PageRoom[],
+    rooms: FileRooms,
   ): GroupColumn[] {
     const leaves = fields.map(({ column }) => (column === undefined ? [] : leavesOf(column.node)));
-    keepPagesOf(leaves.flat().map((leaf) => this.#chunkOf(group, leaf)));
     const aheadBytesMax = Math.min(
       AHEAD_BYTES[isRemote(this.#file) ? "remote" : "local"],
       ALL_AHEAD_BYTES / leaves.flat().length,
     );
+    let opened = 0;
     const pagesOf = (leaf: SchemaNode): ChunkPages => {
       const chunk = this.#chunkOf(group, leaf);
       const ownBytes = ((chunk.end - chunk.start) * (end - first)) / group.rows;
       const aheadBytes = Math.ceil(Math.min(aheadBytesMax, ownBytes));
-      return new ChunkPages(this.#bytes, chunk, first, aheadBytes);
+      return new ChunkPages(this.#bytes, chunk, first, aheadBytes, rooms.at(opened++));
     };
     return fields.map((field, index) => {
       if (field.column === undefined) return constantColumn(field.value);
+      const { node, isNested } = field.column;
+      const own = rooms.at(opened);
       const pages = leaves[index]!.map(pagesOf);
-      return field.column.isNested
-        ? new NestedColumn(field.column.node, pages, field.isOptional)
-        : new FlatColumn(pages[0]!, field, rooms[index]!);
+      return isNested ? new NestedColumn(node, pages) : new FlatColumn(pages[0]!, field, own);
     });
+  }
+
+  /** The memory in which a reader decodes pages. It gives it back when it is done. */
+  borrowRooms(): FileRooms {
+    return FileRooms.borrow(this);
   }
 
   /** The error for pages that cannot be decoded. */
@@ -182,24 +186,16 @@ export class ParquetFile {
     const stored = chunks[leaf.firstLeaf]!;
     const known = this.#chunks.get(stored);
     if (known !== undefined) return known;
-    const { meta_data: data, crypto_metadata, file_path } = stored;
+    const { data, isEncrypted, isElsewhere } = stored;
     const refused = (why: string, advice: string) =>
       unreadable(this.#file, `its column "${leaf.element.name}" ${why}`, advice);
-    if (data === undefined || crypto_metadata) throw refused("is encrypted", ENCRYPTED);
-    if (file_path) throw refused("is stored in other files", "Give the job those files.");
-    if (!hasCodec(data.codec)) {
-      throw refused(`is compressed with ${data.codec ?? "an unknown codec"}`, WRITE_AGAIN);
+    if (data === undefined || isEncrypted) throw refused("is encrypted", ENCRYPTED);
+    if (isElsewhere) throw refused("is stored in other files", "Give the job those files.");
+    const { codec, start, end, entries } = data;
+    if (codec === undefined || !hasCodec(codec)) {
+      throw refused(`is compressed with ${codec ?? "an unknown codec"}`, WRITE_AGAIN);
     }
-    const [start, end] = bytesOf(data);
-    const entries = Number(data.num_values);
-    const chunk = {
-      leaf,
-      codec: data.codec,
-      start,
-      end,
-      entries,
-      lastPage: { offset: start, row: 0 },
-    };
+    const chunk = { leaf, codec, start, end, entries, lastPage: { offset: start, row: 0 } };
     this.#chunks.set(stored, chunk);
     return chunk;
   }
@@ -215,26 +211,22 @@ export class ParquetFile {
 }
 
 /** The row groups that have rows. */
-function groupsOf({ row_groups }: FileMetaData, leaves: number): RowGroup[] {
+function groupsOf({ groups }: Metadata, leaves: number): RowGroup[] {
   let firstRow = 0;
   let next = 0;
-  return row_groups.flatMap(({ columns: chunks, num_rows }) => {
-    if (num_rows === 0n) return [];
-    if (num_rows < 0n || chunks.length !== leaves)
+  return groups.flatMap(({ chunks, rows }) => {
+    if (rows === 0) return [];
+    if (rows < 0 || chunks.length !== leaves)
       throw new Error("a row group does not fit the schema");
-    const ranges = chunks.flatMap(({ meta_data }) => (meta_data ? [bytesOf(meta_data)] : []));
-    const start = ranges.reduce((least, [from]) => Math.min(least, from), Number.MAX_SAFE_INTEGER);
-    const end = ranges.reduce((most, [, to]) => Math.max(most, to), 0);
-    const group = { firstRow, rows: Number(num_rows), start: Math.max(next, start), end, chunks };
-    firstRow += group.rows;
+    let start = Number.MAX_SAFE_INTEGER;
+    let end = 0;
+    for (const { data } of chunks) {
+      start = Math.min(start, data?.start ?? start);
+      end = Math.max(end, data?.end ?? end);
+    }
+    const group = { firstRow, rows, start: Math.max(next, start), end, chunks };
+    firstRow += rows;
     next = end;
     return [group];
   });
-}
-
-/** The bytes of a column in a row group. */
-function bytesOf(column: ColumnMetaData): [start: number, end: number] {
-  // If there is no dictionary, some writers give it the offset 0.
-  const start = Number(column.dictionary_page_offset || column.data_page_offset);
-  return [start, start + Number(column.total_compressed_size)];
 }

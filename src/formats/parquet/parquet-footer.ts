@@ -3,19 +3,17 @@
  * sources as those of other formats, so a file may be on S3 or HDFS too.
  */
 
-import { type FileMetaData, parquetMetadata } from "hyparquet";
 import type { InputFile } from "../../api/input.ts";
 import { messageOf, SheafError } from "../../base/error.ts";
 import { UnreadableContent } from "../../files/input-error.ts";
 import type { Reading } from "../../files/read/byte-source.ts";
 import { contentKindOf, KIND_BYTES } from "../../files/read/content-kind.ts";
 import type { FileBytes } from "./pages/chunk-pages.ts";
+import { type Metadata, metadataOf, TAIL_BYTES } from "./parquet-metadata.ts";
 
 export const DAMAGED = "It may be cut or damaged: write or fetch it again.";
 export const ENCRYPTED = "Write it without encryption.";
 
-/** The length of the footer, and `PAR1`. */
-const TAIL_BYTES = 8;
 /** Most footers are within this many bytes of the end, so one read gets them. */
 const FOOTER_BYTES = 64 * 1024;
 
@@ -45,7 +43,7 @@ export function storedBytesOf(file: InputFile, { open }: Reading): FileBytes {
 export async function readFooter<T>(
   file: InputFile,
   bytes: FileBytes,
-  use: (metadata: FileMetaData) => T,
+  use: (metadata: Metadata) => T,
 ): Promise<T> {
   const read = async (start: number, length: number): Promise<Buffer> => {
     const target = Buffer.allocUnsafe(Math.min(length, file.sizeBytes));
@@ -62,8 +60,7 @@ export async function readFooter<T>(
     tail = await read(file.sizeBytes - length, length);
   }
   try {
-    // Columns that only GeoParquet's notes mark as geometries are returned as they are stored.
-    return use(parquetMetadata(tail, { geoparquet: false }));
+    return use(metadataOf(tail));
   } catch (error) {
     throw error instanceof SheafError ? error : unreadable(file, messageOf(error), DAMAGED, error);
   }

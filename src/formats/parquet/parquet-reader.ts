@@ -1,5 +1,9 @@
-/** Reads a split of Parquet files, and assembles the column values into rows. */
+/**
+ * Reads a split of Parquet files. It holds the next rows as one piece of each column, and gives
+ * them as batches or as records.
+ */
 
+import { BATCH_ROWS_MAX, type Batch, type BatchReader, rowRange } from "../../api/batch.ts";
 import type { Position, RecordReader, Segment, Split } from "../../api/input.ts";
 import { jsonText } from "../../api/json/json-text.ts";
 import { MovingPosition } from "../../api/moving-position.ts";
@@ -8,7 +12,8 @@ import { SheafError } from "../../base/error.ts";
 import { excerptOf } from "../../files/encodings/decode-text.ts";
 import type { Reading } from "../../files/read/byte-source.ts";
 import { type MakeRowOfColumns, type Row, rowOfColumnsMaker } from "../rows/make-row.ts";
-import { type ColumnPiece, type GroupColumn, isFault, PageRoom } from "./column-piece.ts";
+import { type GroupColumn, isFault, markFaults, type Piece } from "./column-piece.ts";
+import type { FileRooms } from "./pages/rooms.ts";
 import { fieldsOf, type WantedField } from "./parquet-fields.ts";
 import type { ParquetField, ParquetFile } from "./parquet-file.ts";
 import { UnfitValue } from "./values/unfit-value.ts";
@@ -18,14 +23,14 @@ interface OpenFile {
   readonly segment: Segment;
   readonly parquet: ParquetFile;
   readonly fields: readonly ParquetField[];
-  /** One page buffer per field. */
-  readonly rooms: readonly PageRoom[];
+  readonly rooms: FileRooms;
   /** The rows of the segment. */
   readonly first: number;
   readonly end: number;
 }
 
-export class ParquetReader implements RecordReader<Position, Row> {
+export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
+  readonly batches: BatchReader = this;
   readonly key = new MovingPosition();
   readonly position = this.key;
   value: Row = {};
@@ -43,17 +48,21 @@ export class ParquetReader implements RecordReader<Position, Row> {
   /** The next rows of the segment in this group: [#row, #rowsEnd). */
   #row = 0;
   #rowsEnd = 0;
-  /** The values of the rows up to `#pieceEnd`, by field. */
-  #pieces: ColumnPiece[] = [];
+  #names: readonly string[] = [];
+  /** The values of the rows [#pieceStart, #pieceEnd), by field. */
+  #pieces: readonly Piece[] = [];
+  #pieceStart = 0;
   #pieceEnd = 0;
-  /** Builds a row from `#pieces`. It is regenerated when `#indexPattern` changes. */
-  #makeRow: MakeRowOfColumns = () => ({});
-  /** Which of the pieces have dictionary indices, as a string. */
-  #indexPattern: string | undefined;
-  /** The first dictionary-encoded string column, which probably holds the job's keys. */
-  #texts: ColumnPiece | undefined;
-  /** Whether a row of the piece may have a missing or unconvertible value. */
-  #hasFaults = false;
+  /** 1 for each row of the pieces that is a bad record. */
+  readonly #faults = new Uint8Array(BATCH_ROWS_MAX);
+  /** The next row that is a bad record, or `#pieceEnd`. */
+  #goodEnd = 0;
+  /** Builds a row from `#pieces`. It is made when a row is needed, for their kinds. */
+  #makeRow: MakeRowOfColumns | undefined;
+  /** The codes of the first column of texts with a dictionary, which probably has the job's keys. */
+  #codes: Int32Array | undefined;
+  /** Whether a read may still write into the rooms. */
+  #isLoading = false;
 
   /** Reads all columns if `wanted` is undefined. With `only`, rows get no other fields. */
   constructor(
@@ -79,17 +88,30 @@ export class ParquetReader implements RecordReader<Position, Row> {
     const row = this.#row;
     if (row >= this.#pieceEnd) return false;
     this.#row = row + 1;
-    this.key.at = row;
-    const inGroup = row - this.#groupStart;
-    this.value = this.#makeRow(this.#pieces, inGroup);
-    if (this.#hasFaults) this.#check();
-    const texts = this.#texts;
-    if (texts !== undefined) knownField.number = texts.indices![inGroup - texts.start]!;
+    this.showRow(row - this.#pieceStart);
+    if (row === this.#goodEnd) this.#refuse();
+    if (this.#codes !== undefined) knownField.number = this.#codes[row - this.#pieceStart]!;
     return true;
   }
 
+  nextBatch(rowsMax: number): Batch | undefined {
+    const row = this.#row;
+    const end = Math.min(this.#goodEnd, row + rowsMax);
+    if (row >= end) return undefined;
+    this.#row = end;
+    this.key.at = end - 1;
+    const rows = rowRange(row - this.#pieceStart, end - this.#pieceStart);
+    return { names: this.#names, columns: this.#pieces, rows };
+  }
+
+  showRow(row: number): void {
+    this.key.at = this.#pieceStart + row;
+    this.value = (this.#makeRow ?? this.#prepareRows())(this.#pieces, row);
+  }
+
   fill(): boolean | Promise<boolean> {
-    return this.#row < this.#rowsEnd ? this.#readPiece() : this.#openMore();
+    if (this.#row < this.#pieceEnd) return true;
+    return this.#row < this.#rowsEnd ? this.#readPieces() : this.#openMore();
   }
 
   excerpt(charsMax: number): string {
@@ -103,63 +125,102 @@ export class ParquetReader implements RecordReader<Position, Row> {
 
   close(): void {
     this.#next = this.#segments.length;
-    this.#open = undefined;
-    this.#columns = [];
+    this.#closeFile();
     this.#row = this.#rowsEnd;
     this.#pieceEnd = this.#row;
+    this.#goodEnd = this.#row;
+  }
+
+  #closeFile(): void {
+    if (!this.#isLoading) this.#open?.rooms.giveBack();
+    this.#open = undefined;
+    this.#columns = [];
     this.#pieces = [];
-    this.#texts = undefined;
+    this.#codes = undefined;
   }
 
-  /** Replaces the pieces that have ended. Rows can then be read until the next one ends. */
-  async #readPiece(): Promise<boolean> {
-    const { fields, parquet } = this.#open!;
+  /** Takes the next piece of each column. They end where the first page ends. */
+  #readPieces(): boolean | Promise<boolean> {
+    const { parquet } = this.#open!;
     const first = this.#row - this.#groupStart;
-    let end = this.#rowsEnd - this.#groupStart;
-    try {
-      this.#pieces = await Promise.all(
-        this.#columns.map(async (column, index) => {
-          const piece = this.#pieces[index];
-          return piece !== undefined && first < piece.end ? piece : column.pieceWith(first, end);
-        }),
-      );
-    } catch (error) {
-      throw parquet.failure(error);
-    }
-    if (this.#open === undefined) return false;
-    for (const piece of this.#pieces) end = Math.min(end, piece.end);
-    this.#pieceEnd = this.#groupStart + end;
-    this.#hasFaults = this.#pieces.some(({ areAllValid }) => !areAllValid);
-    this.#texts = this.#pieces.find(
-      ({ indices, values }) => indices !== undefined && typeof values[0] === "string",
-    );
-    if (this.#texts !== undefined) noteFieldTexts(this.#texts.values as unknown[]);
-    const haveIndices = this.#pieces.map(({ indices }) => indices !== undefined);
-    const indexPattern = haveIndices.join();
-    if (indexPattern !== this.#indexPattern) {
-      this.#indexPattern = indexPattern;
-      this.#makeRow = rowOfColumnsMaker(
-        fields.map(({ name }) => name),
-        haveIndices,
-      );
-    }
-    return true;
+    const rowsEnd = this.#rowsEnd - this.#groupStart;
+    const ends = this.#columns.map((column) => column.load(first, rowsEnd));
+    const take = (all: readonly number[]): boolean => {
+      this.#isLoading = false;
+      if (this.#open === undefined) return false;
+      const most = Math.min(rowsEnd, first + BATCH_ROWS_MAX);
+      const end = all.reduce((least, each) => Math.min(least, each), most);
+      try {
+        this.#setPieces(
+          this.#columns.map((column) => column.take(first, end)),
+          end - first,
+        );
+      } catch (error) {
+        throw parquet.failure(error);
+      }
+      return true;
+    };
+    if (ends.every((end) => typeof end === "number")) return take(ends);
+    this.#isLoading = true;
+    return Promise.all(ends).then(take, (error) => Promise.reject(parquet.failure(error)));
   }
 
-  /** Throws if a value of the current row is missing or unconvertible. */
-  #check(): void {
+  #setPieces(pieces: readonly Piece[], rows: number): void {
+    const { fields } = this.#open!;
+    const faults = this.#faults.fill(0).subarray(0, rows);
+    fields.forEach(({ column, isOptional }, index) => {
+      if (column !== undefined) markFaults(pieces[index]!, isOptional, faults);
+    });
+    const before = this.#pieces;
+    this.#pieces = pieces;
+    this.#pieceStart = this.#row;
+    this.#pieceEnd = this.#row + rows;
+    this.#findFault();
+    if (pieces.some(({ kind }, index) => kind !== before[index]?.kind)) this.#makeRow = undefined;
+    if (this.#makeRow !== undefined) this.#noteTexts();
+  }
+
+  #prepareRows(): MakeRowOfColumns {
+    const areWhole = this.#open!.fields.map(
+      ({ kind, column }) => kind === "int" || column?.type.words === "whole numbers",
+    );
+    const kinds = this.#pieces.map(({ kind }) => kind);
+    this.#makeRow = rowOfColumnsMaker(this.#names, kinds, areWhole);
+    this.#noteTexts();
+    return this.#makeRow;
+  }
+
+  #noteTexts(): void {
+    this.#codes = undefined;
+    for (const [index, piece] of this.#pieces.entries()) {
+      const isStored = this.#open!.fields[index]!.column !== undefined;
+      if (!isStored || piece.kind !== "text" || piece.codes === undefined) continue;
+      this.#codes = piece.codes;
+      noteFieldTexts(piece.texts.strings);
+      return;
+    }
+  }
+
+  #findFault(): void {
+    const fault = this.#faults.indexOf(1, this.#row - this.#pieceStart);
+    this.#goodEnd = fault === -1 ? this.#pieceEnd : this.#pieceStart + fault;
+  }
+
+  /** Throws for the current row, in which a value is missing or unfit. */
+  #refuse(): never {
+    this.#findFault();
     const refused = this.#open!.fields.findLast((field) =>
       isFault(this.value[field.name], field.isOptional),
     );
-    if (refused !== undefined) throw this.#refused(refused, this.value);
+    throw this.#refused(refused!, this.value);
   }
 
   async #openMore(): Promise<boolean> {
     while (this.#open !== undefined || (await this.#openNext())) {
-      if (this.#openGroup()) return await this.#readPiece();
+      if (this.#openGroup()) return await this.#readPieces();
       const { segment } = this.#open!;
       this.#finishedBytes += segment.end - segment.start;
-      this.#open = undefined;
+      this.#closeFile();
     }
     return false;
   }
@@ -176,11 +237,14 @@ export class ParquetReader implements RecordReader<Position, Row> {
     const all = parquet.rows === 0 ? [] : await fieldsOf(file, parquet, this.#wanted);
     const fields = all.filter(({ name }) => this.#only?.includes(name) ?? true);
     const rows = parquet.rowsOf(start, end);
-    this.#open = { segment, parquet, fields, rooms: fields.map(() => new PageRoom()), ...rows };
-    this.#indexPattern = undefined;
+    this.#open = { segment, parquet, fields, rooms: parquet.borrowRooms(), ...rows };
+    const names = fields.map(({ name }) => name);
+    if (jsonText(names) !== jsonText(this.#names)) this.#names = names;
+    this.#makeRow = undefined;
     this.#row = rows.first;
     this.#rowsEnd = rows.first;
     this.#pieceEnd = rows.first;
+    this.#goodEnd = rows.first;
     this.key.moveToBlock(file, 0);
     return true;
   }
@@ -199,7 +263,6 @@ export class ParquetReader implements RecordReader<Position, Row> {
       fields,
       rooms,
     );
-    this.#pieces = [];
     this.#groupStart = firstRow;
     this.#rowsEnd = groupEnd;
     return true;

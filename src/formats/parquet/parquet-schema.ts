@@ -29,7 +29,7 @@ export interface StoredColumn {
   readonly isNested: boolean;
 }
 
-export function columnsOf(metadata: FileMetaData): StoredColumn[] {
+export function columnsOf(metadata: Pick<FileMetaData, "schema" | "created_by">): StoredColumn[] {
   let leaves = 0;
   const nodeOf = (tree: SchemaTree, above: Pick<SchemaNode, "repetition" | "definition">) => {
     const { element } = tree;

@@ -5,6 +5,7 @@
  * character.
  */
 
+import { type Column, valueAt } from "../../api/batch.ts";
 import { compiled } from "../../base/compiled.ts";
 
 export type Row = Record<string, unknown>;
@@ -29,40 +30,32 @@ export function rowValues(names: readonly string[]): (row: Row) => unknown[] {
   return get ?? ((row) => names.map((name) => (Object.hasOwn(row, name) ? row[name] : undefined)));
 }
 
-/**
- * The values of a column for a range of rows. With `indices`, each row has an index into `values`;
- * without, `values` has one value per row.
- */
-export interface DecodedColumn {
-  /** The number of the first row. */
-  readonly start: number;
-  readonly values: ArrayLike<unknown>;
-  readonly indices: ArrayLike<number> | undefined;
-}
+/** Makes a row of a batch. */
+export type MakeRowOfColumns = (columns: readonly Column[], row: number) => Row;
 
-/** Makes the row with this number from its columns. */
-export type MakeRowOfColumns = (columns: readonly DecodedColumn[], row: number) => Row;
-
-/** `haveIndices` says which columns have indices. */
+/** The function takes columns of these kinds. `areWhole` says which hold only whole numbers. */
 export function rowOfColumnsMaker(
   names: readonly string[],
-  haveIndices: readonly boolean[],
+  kinds: readonly Column["kind"][],
+  areWhole: readonly boolean[],
 ): MakeRowOfColumns {
-  const lines = names.map((_, column) => `const c${column} = columns[${column}];`);
-  const values = haveIndices.map((hasIndices, column) => {
-    const at = `row - c${column}.start`;
-    return `c${column}.values[${hasIndices ? `c${column}.indices[${at}]` : at}]`;
+  const lines = kinds.map((kind, index) => {
+    const isCalled = kind === "text" || kind === "values";
+    return `const v${index} = columns[${index}].${isCalled ? "at(row)" : "values[row]"};`;
+  });
+  const values = kinds.map((kind, index) => {
+    const v = `v${index}`;
+    if (kind === "date") return `${v} === ${v} ? new Date(${v}) : undefined`;
+    if (kind !== "number") return v;
+    // After `| 0`, V8 stores an integer without a heap object.
+    const small = areWhole[index] ? `(${v} | 0) === ${v} ? ${v} | 0 : ` : "";
+    return `${small}${v} === ${v} ? ${v} : undefined`;
   });
   const code = `${lines.join(" ")} return ${literal(names, values)};`;
-  return compiled<MakeRowOfColumns>(["columns", "row"], code) ?? makePlainly;
-
-  function makePlainly(columns: readonly DecodedColumn[], row: number): Row {
-    const cells = columns.map(({ start, values: all, indices }, column) => {
-      const at = row - start;
-      return [names[column]!, all[indices === undefined ? at : indices[at]!]];
-    });
-    return Object.fromEntries(cells);
-  }
+  return (
+    compiled<MakeRowOfColumns>(["columns", "row"], code) ??
+    ((columns, row) => Object.fromEntries(columns.map((all, i) => [names[i], valueAt(all, row)])))
+  );
 }
 
 /** The JavaScript source that computes one value of a row. */

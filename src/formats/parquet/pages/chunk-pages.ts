@@ -6,13 +6,16 @@
  */
 
 import { crc32 } from "node:zlib";
-import type { CompressionCodec, PageHeader } from "hyparquet";
-import { parquetHeader } from "hyparquet/src/column.js";
+import type { CompressionCodec } from "hyparquet";
+import type { Room } from "../../../kernels/page-memory.ts";
 import type { SchemaNode } from "../parquet-schema.ts";
 import { countOf, type DataPage, dataPageOf } from "./data-page.ts";
 import { decodeRuns } from "./decode-runs.ts";
 import { decodeValues, type StoredValues } from "./decode-values.ts";
-import { decompressPage } from "./decompress-page.ts";
+import { decompressPage, loadCodec } from "./decompress-page.ts";
+import { type PageHeader, readPageHeader } from "./page-header.ts";
+import type { Rooms } from "./rooms.ts";
+import { ThriftCursor } from "./thrift-cursor.ts";
 
 /** The stored bytes of a file. */
 export interface FileBytes {
@@ -60,31 +63,24 @@ interface FoundPage {
 /** Most headers fit into the first size. Those with statistics of long values need more. */
 const HEADER_BYTES = [512, 16 * 1024, 1024 * 1024, 16 * 1024 * 1024];
 
-/**
- * DuckDB writes pages of up to 100 MB, which several splits share. So this thread keeps the last
- * large page of each chunk, until it opens another row group.
- */
-const largePages = new Map<Chunk, { readonly start: number; readonly page: DataPage }>();
-const LARGE_PAGE_BYTES = 4 * 1024 * 1024;
-
-/** Frees the pages that are kept for other chunks than these. */
-export function keepPagesOf(chunks: readonly Chunk[]): void {
-  for (const chunk of largePages.keys()) if (!chunks.includes(chunk)) largePages.delete(chunk);
-}
-
 export class ChunkPages {
   readonly leaf: SchemaNode;
   readonly #chunk: Chunk;
   readonly #file: FileBytes;
   readonly #aheadBytes: number;
+  readonly #rooms: Rooms;
   #next: PageStart;
   #dictionary: Dictionary | undefined;
-  /** The bytes that were read last. They are never overwritten, because pages refer to them. */
+  /** The bytes that were read last. */
   #window: Buffer = Buffer.alloc(0);
   #windowStart = 0;
 
-  /** Will read from the row `first` on, `aheadBytes` at a time. */
-  constructor(file: FileBytes, chunk: Chunk, first: number, aheadBytes: number) {
+  /**
+   * Will read from the row `first` on, `aheadBytes` at a time. A page is in the rooms, and so it is
+   * valid only until the next one is read.
+   */
+  constructor(file: FileBytes, chunk: Chunk, first: number, aheadBytes: number, rooms: Rooms) {
+    this.#rooms = rooms;
     this.leaf = chunk.leaf;
     this.#chunk = chunk;
     this.#file = file;
@@ -99,15 +95,15 @@ export class ChunkPages {
    */
   async next(row = -1): Promise<RowsPage | undefined> {
     const chunk = this.#chunk;
+    if (this.#window.length === 0) await loadCodec(chunk.codec);
     while (this.#next.offset < chunk.end) {
       const at = this.#next;
       const isWanted = at.row >= row;
       const found = await this.#find(at.offset, isWanted ? this.#aheadBytes : 0);
       const { header } = found;
-      const data = header.data_page_header ?? header.data_page_header_v2;
-      const entries = header.type?.startsWith("DATA_PAGE") ? (data?.num_values ?? 0) : 0;
+      const entries = header.data?.entries ?? 0;
       if (!(entries >= 0 && entries <= chunk.entries)) throw new Error("a page has too many rows");
-      if (header.type === "DICTIONARY_PAGE" && isWanted) await this.dictionary();
+      if (header.dictionarySize !== undefined && isWanted) await this.dictionary();
       const isSkipped = entries === 0 || (chunk.leaf.repetition === 0 && at.row + entries <= row);
       const page = isSkipped ? undefined : await this.#dataPage(found);
       const endRow = at.row + countOf(page?.repetitions, 0, entries);
@@ -122,28 +118,28 @@ export class ChunkPages {
   async dictionary(): Promise<Dictionary> {
     if (this.#dictionary !== undefined) return this.#dictionary;
     const found = await this.#find(this.#chunk.start, 0);
-    const { dictionary_page_header, uncompressed_page_size: size } = found.header;
-    const count = dictionary_page_header?.num_values ?? -1;
+    const { dictionarySize: count = -1, sizeBytes: size } = found.header;
     if (count < 0) throw new Error("a column lacks its dictionary");
-    const bytes = decompressPage(await this.#bytesOf(found, 0), size, this.#chunk.codec);
+    const stored = await this.#bytesOf(found, 0);
+    const bytes = decompressPage(stored, size, this.#chunk.codec, this.#rooms.dictionary);
     this.#dictionary = { count, bytes };
     return this.#dictionary;
   }
 
   /** The values of a dictionary, or of a page that does not refer to one. */
-  valuesOf(page: DataPage | Dictionary): StoredValues {
+  valuesOf(page: DataPage | Dictionary, room?: Room): StoredValues {
     return "count" in page
       ? decodeValues(page.bytes, page.count, "PLAIN", this.leaf.element)
-      : decodeValues(page.valueBytes, page.valueCount, page.encoding, this.leaf.element);
+      : decodeValues(page.valueBytes, page.valueCount, page.encoding, this.leaf.element, room);
   }
 
   async #dataPage(found: FoundPage): Promise<DataPage> {
-    const chunk = this.#chunk;
+    const [chunk, rooms] = [this.#chunk, this.#rooms];
     const { header, start } = found;
-    if (largePages.get(chunk)?.start === start) return largePages.get(chunk)!.page;
-    largePages.delete(chunk);
-    const page = dataPageOf(header, await this.#bytesOf(found), chunk.codec, chunk.leaf);
-    if (header.uncompressed_page_size >= LARGE_PAGE_BYTES) largePages.set(chunk, { start, page });
+    if (rooms.held?.chunk === chunk && rooms.held.start === start) return rooms.held.page;
+    rooms.held = undefined;
+    const page = dataPageOf(header, await this.#bytesOf(found), chunk.codec, chunk.leaf, rooms);
+    rooms.held = { chunk, start, page };
     return page;
   }
 
@@ -151,13 +147,12 @@ export class ChunkPages {
     let failure: unknown;
     for (const length of HEADER_BYTES) {
       const end = Math.min(offset + length, this.#file.sizeBytes);
-      const { buffer, byteOffset } = await this.#bytes(offset, end, aheadBytes);
-      const reader = { view: new DataView(buffer, byteOffset, end - offset), offset: 0 };
+      const thrift = new ThriftCursor(await this.#bytes(offset, end, aheadBytes));
       try {
-        const header = parquetHeader(reader);
-        const start = offset + reader.offset;
-        if (header.compressed_page_size >= 0 && header.uncompressed_page_size >= 0) {
-          return { header, start, end: start + header.compressed_page_size };
+        const header = readPageHeader(thrift);
+        const start = offset + thrift.at;
+        if (header.storedBytes >= 0 && header.sizeBytes >= 0) {
+          return { header, start, end: start + header.storedBytes };
         }
         break;
       } catch (error) {
@@ -182,15 +177,12 @@ export class ChunkPages {
     }
     // The header of the next page comes with the same read.
     const wantedEnd = Math.min(Math.max(end, start + aheadBytes), Math.max(end, this.#chunk.end));
-    const window = Buffer.allocUnsafeSlow(
-      Math.min(wantedEnd + HEADER_BYTES[0]!, sizeBytes) - start,
-    );
+    const length = Math.min(wantedEnd + HEADER_BYTES[0]!, sizeBytes) - start;
+    const window = this.#rooms.stored.bytes(length);
     const kept = from >= 0 && from < this.#window.length ? this.#window.copy(window, 0, from) : 0;
     await this.#file.read(window.subarray(kept), start + kept);
-    // Of a large page, only the bytes after it are of further use.
-    const usedBytes = end - start >= LARGE_PAGE_BYTES ? end - start : 0;
-    this.#window = usedBytes === 0 ? window : Buffer.from(window.subarray(usedBytes));
-    this.#windowStart = start + usedBytes;
+    this.#window = window;
+    this.#windowStart = start;
     return window.subarray(0, end - start);
   }
 }

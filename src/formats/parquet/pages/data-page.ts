@@ -5,10 +5,12 @@
  * repeated fields above it are there; only an entry with the highest level has a value.
  */
 
-import type { CompressionCodec, Encoding, PageHeader } from "hyparquet";
+import type { CompressionCodec, Encoding } from "hyparquet";
+import type { Room } from "../../../kernels/page-memory.ts";
 import type { SchemaNode } from "../parquet-schema.ts";
 import { decodeRuns, endsEarly } from "./decode-runs.ts";
 import { decompressPage } from "./decompress-page.ts";
+import type { PageHeader } from "./page-header.ts";
 
 export interface DataPage {
   readonly entries: number;
@@ -24,16 +26,17 @@ export interface DataPage {
 /** The length that stands before the levels in a page of version 1. */
 const LENGTH_BYTES = 4;
 
+/** The page is in the rooms, and does not refer to `stored`. */
 export function dataPageOf(
   header: PageHeader,
   stored: Buffer,
   codec: CompressionCodec,
   leaf: SchemaNode,
+  rooms: { readonly page: Room; readonly levels: Room },
 ): DataPage {
-  const { data_page_header: v1, data_page_header_v2: v2, uncompressed_page_size: size } = header;
-  const { num_values: entries, encoding } = (v1 ?? v2)!;
-  // Version 2 compresses only the values.
-  let bytes = v1 === undefined ? stored : decompressPage(stored, size, codec);
+  const { entries, encoding, compressed, ...given } = header.data!;
+  const size = header.sizeBytes;
+  let bytes = compressed === "all" ? decompressPage(stored, size, codec, rooms.page) : stored;
   const take = (length: number): Buffer => {
     if (length < 0 || length > bytes.length) throw endsEarly();
     const taken = bytes.subarray(0, length);
@@ -41,28 +44,26 @@ export function dataPageOf(
     return taken;
   };
   /** Undefined if all levels are `usual`. */
-  const levels = (most: number, usual: number, given: Encoding | number | undefined) => {
-    if (most === 0) return void take(typeof given === "number" ? given : 0);
+  const levels = (
+    most: number,
+    usual: number,
+    form: Encoding | number | undefined,
+    room?: Room,
+  ) => {
+    if (most === 0) return void take(typeof form === "number" ? form : 0);
     const bits = 32 - Math.clz32(most);
-    if (given === "BIT_PACKED") return packed(take(Math.ceil((entries * bits) / 8)), bits, entries);
-    const runs = take(typeof given === "number" ? given : take(LENGTH_BYTES).readUInt32LE());
+    if (form === "BIT_PACKED") return packed(take(Math.ceil((entries * bits) / 8)), bits, entries);
+    const runs = take(typeof form === "number" ? form : take(LENGTH_BYTES).readUInt32LE());
     return isOneRun(runs, usual, entries)
       ? undefined
-      : decodeRuns(runs, bits, most, new Int32Array(entries));
+      : decodeRuns(runs, bits, most, room?.int32s(entries) ?? new Int32Array(entries));
   };
   const { repetition, definition } = leaf;
-  const repetitions = levels(
-    repetition,
-    0,
-    v1?.repetition_level_encoding ?? v2?.repetition_levels_byte_length,
-  );
-  const definitions = levels(
-    definition,
-    definition,
-    v1?.definition_level_encoding ?? v2?.definition_levels_byte_length,
-  );
-  if (v1 === undefined && v2!.is_compressed !== false) {
-    bytes = decompressPage(bytes, size - (stored.length - bytes.length), codec);
+  const repetitions = levels(repetition, 0, given.repetitions);
+  const definitions = levels(definition, definition, given.definitions, rooms.levels);
+  if (compressed === "nothing") bytes = rooms.page.copyOf(bytes);
+  if (compressed === "values") {
+    bytes = decompressPage(bytes, size - (stored.length - bytes.length), codec, rooms.page);
   }
   const valueCount = countOf(definitions, definition, entries);
   return {

@@ -1,7 +1,11 @@
 import fc from "fast-check";
 import { readRleBitPackedHybrid } from "hyparquet/src/encoding.js";
 import { expect, test } from "vitest";
+import { PageMemory, Room } from "../../../kernels/page-memory.ts";
 import { decodeRuns } from "./decode-runs.ts";
+
+const memory = new PageMemory();
+const [input, output] = [new Room(memory), new Room(memory)];
 
 /** Runs of one index, and groups of eight packed ones. */
 interface Run {
@@ -48,6 +52,10 @@ test("indices are decoded as hyparquet decodes them, whatever their width and ru
       expect([
         ...decodeRuns(bytes.subarray(1), bits, 2 ** bits - 1, new Int32Array(expected.length)),
       ]).toEqual(expected);
+      const [runs, numbers] = [input.copyOf(bytes.subarray(1)), output.int32s(expected.length)];
+      const most = Math.max(...expected);
+      expect([...decodeRuns(runs, bits, most, numbers)]).toEqual(expected);
+      expect(() => decodeRuns(runs, bits, most - 1, numbers)).toThrow("not in the dictionary");
       // It misreads packed indices of 25 bits or more.
       if (bits >= 25) return;
       const theirs = new Array<number>(expected.length);

@@ -4,6 +4,8 @@
  * https://parquet.apache.org/docs/file-format/data-pages/encodings/
  */
 
+import { kernelOf } from "../../../kernels/page-memory.ts";
+
 /** The widest number that fits in a four-byte read at any bit offset. */
 const NARROW_BITS_MAX = 25;
 
@@ -22,6 +24,12 @@ export function decodeRuns(
   if (most < 0) throw outOfRange();
   // A width of 0 means that the dictionary has one value.
   if (bits === 0) return numbers.fill(0);
+  const kernel = bits > NARROW_BITS_MAX ? undefined : kernelOf(bytes, numbers);
+  const start = bytes.byteOffset;
+  // If the page is damaged, the code below says how.
+  if (kernel?.decodeRuns(start, start + bytes.length, bits, most, numbers.byteOffset, count)) {
+    return numbers;
+  }
   // Numbers are read four bytes at a time, except near the end.
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const safeEnd = bits > NARROW_BITS_MAX ? -1 : bytes.length - 4;

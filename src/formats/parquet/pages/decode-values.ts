@@ -7,6 +7,7 @@
 import type { Encoding, SchemaElement } from "hyparquet";
 import { deltaBinaryUnpack } from "hyparquet/src/delta.js";
 import { readVarInt, readZigZagBigInt } from "hyparquet/src/thrift.js";
+import type { Room } from "../../../kernels/page-memory.ts";
 import { decodeRuns, endsEarly } from "./decode-runs.ts";
 
 /** Numbers, bigints or Buffers. A boolean is 0 or 1. */
@@ -17,12 +18,60 @@ export interface StoredValues {
 
 type Layout = Pick<SchemaElement, "type" | "type_length">;
 
-const ARRAYS = {
-  INT32: Int32Array,
-  INT64: BigInt64Array,
-  FLOAT: Float32Array,
-  DOUBLE: Float64Array,
-};
+/** Values of one width, as the encoding PLAIN stores them. */
+export class FixedValues implements StoredValues {
+  readonly length: number;
+  readonly bytes: Buffer;
+  readonly view: DataView;
+  readonly #type: Layout["type"];
+  readonly width: number;
+
+  constructor({ buffer, byteOffset, byteLength }: ArrayBufferView, count: number, layout: Layout) {
+    this.length = count;
+    this.bytes = Buffer.from(buffer, byteOffset, byteLength);
+    this.view = new DataView(buffer, byteOffset, byteLength);
+    this.#type = layout.type;
+    this.width = widthOf(layout);
+    if (count * this.width > byteLength) throw endsEarly();
+  }
+
+  at(index: number): unknown {
+    const at = index * this.width;
+    switch (this.#type) {
+      case "INT32":
+        return this.view.getInt32(at, true);
+      case "INT64":
+        return this.view.getBigInt64(at, true);
+      case "FLOAT":
+        return this.view.getFloat32(at, true);
+      case "DOUBLE":
+        return this.view.getFloat64(at, true);
+      default:
+        return this.bytes.subarray(at, at + this.width);
+    }
+  }
+}
+
+/** Byte arrays that follow each other, each after `gap` bytes. */
+export class ByteArrays implements StoredValues {
+  readonly length: number;
+  readonly bytes: Buffer;
+  /** Where the gap of each begins, and where the last one ends. */
+  readonly bounds: Int32Array;
+  readonly gap: number;
+
+  constructor(bytes: Buffer, bounds: Int32Array, gap: number) {
+    this.length = bounds.length - 1;
+    this.bytes = bytes;
+    this.bounds = bounds;
+    this.gap = gap;
+  }
+
+  at(index: number): Buffer {
+    return this.bytes.subarray(this.bounds[index]! + this.gap, this.bounds[index + 1]);
+  }
+}
+
 const WIDTHS: Readonly<Record<string, number>> = {
   INT32: 4,
   INT64: 8,
@@ -33,31 +82,38 @@ const WIDTHS: Readonly<Record<string, number>> = {
 /** The length that stands before each byte array, and before runs of booleans. */
 const LENGTH_BYTES = 4;
 
+/** `room` takes what is decoded, so that kernels can work on it. */
 export function decodeValues(
   bytes: Buffer,
   count: number,
   encoding: Encoding,
   layout: Layout,
+  room?: Room,
 ): StoredValues {
-  if (count === 0) return [];
+  if (count === 0) return plain(bytes, 0, layout);
   const reader = { view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length), offset: 0 };
   const deltas = <T extends Int32Array | BigInt64Array>(numbers: T): T => {
     deltaBinaryUnpack(reader, count, numbers);
     return numbers;
   };
+  const inRoom = <T extends ArrayBufferView>(values: T) => room?.copyOf(values) ?? values;
   switch (encoding) {
     case "PLAIN":
-      return plain(bytes, count, layout);
+      return plain(bytes, count, layout, room);
     case "RLE":
       return decodeRuns(bytes.subarray(LENGTH_BYTES), 1, 1, new Int32Array(count));
     case "BYTE_STREAM_SPLIT":
-      return plain(joinStreams(bytes, count, widthOf(layout)), count, layout);
-    case "DELTA_BINARY_PACKED":
-      if (layout.type === "INT64") return deltas(new BigInt64Array(count));
-      return withFirstValue(deltas(new Int32Array(count)), reader.view);
+      return plain(inRoom(joinStreams(bytes, count, widthOf(layout))), count, layout);
+    case "DELTA_BINARY_PACKED": {
+      const numbers =
+        layout.type === "INT64"
+          ? deltas(new BigInt64Array(count))
+          : withFirstValue(deltas(new Int32Array(count)), reader.view);
+      return new FixedValues(inRoom(numbers), count, layout);
+    }
     case "DELTA_LENGTH_BYTE_ARRAY": {
       const lengths = deltas(new Int32Array(count));
-      return byteArrays(bytes.subarray(reader.offset), count, 0, (index) => lengths[index]!);
+      return byteArrays(bytes.subarray(reader.offset), count, (index) => lengths[index]!);
     }
     case "DELTA_BYTE_ARRAY": {
       const prefixes = deltas(new Int32Array(count));
@@ -76,19 +132,27 @@ function widthOf({ type, type_length = 0 }: Layout): number {
   return WIDTHS[type!] ?? type_length;
 }
 
-function plain(bytes: Buffer, count: number, layout: Layout): StoredValues {
-  const { type } = layout;
-  if (type === "BYTE_ARRAY") {
-    return byteArrays(bytes, count, LENGTH_BYTES, (_index, at) => bytes.readUInt32LE(at));
+function plain(bytes: Buffer, count: number, layout: Layout, room?: Room): StoredValues {
+  if (layout.type === "BYTE_ARRAY") return afterLengths(bytes, count, room);
+  if (layout.type !== "BOOLEAN") return new FixedValues(bytes, count, layout);
+  if (count > 8 * bytes.length) throw endsEarly();
+  return { length: count, at: (i) => (bytes[i >>> 3]! >> (i & 7)) & 1 };
+}
+
+/** Byte arrays, each of which follows its length. */
+function afterLengths(bytes: Buffer, count: number, room: Room | undefined): ByteArrays {
+  const end = bytes.length;
+  if (count * LENGTH_BYTES > end) throw endsEarly();
+  const view = new DataView(bytes.buffer, bytes.byteOffset, end);
+  const bounds = room?.int32s(count + 1) ?? new Int32Array(count + 1);
+  bounds[0] = 0;
+  for (let index = 0, at = 0; index < count; index++) {
+    const length = at + LENGTH_BYTES > end ? -1 : view.getInt32(at, true);
+    at += LENGTH_BYTES + length;
+    if (length < 0 || at > end) throw endsEarly();
+    bounds[index + 1] = at;
   }
-  const width = type === "BOOLEAN" ? 1 / 8 : widthOf(layout);
-  if (count * width > bytes.length) throw endsEarly();
-  if (type === "BOOLEAN") return { length: count, at: (i) => (bytes[i >>> 3]! >> (i & 7)) & 1 };
-  if (type === "INT96" || type === "FIXED_LEN_BYTE_ARRAY") {
-    return { length: count, at: (i) => bytes.subarray(i * width, (i + 1) * width) };
-  }
-  const { buffer, byteOffset } = bytes.byteOffset % width === 0 ? bytes : new Uint8Array(bytes);
-  return new ARRAYS[type!](buffer as ArrayBuffer, byteOffset, count);
+  return new ByteArrays(bytes, bounds, LENGTH_BYTES);
 }
 
 /**
@@ -103,27 +167,22 @@ function withFirstValue(numbers: Int32Array, view: DataView): Int32Array {
   return error === 0 ? numbers : numbers.map((number) => number + error);
 }
 
-/** Byte arrays that follow each other, each after `gap` bytes. */
-function byteArrays(
-  bytes: Buffer,
-  count: number,
-  gap: number,
-  lengthOf: (index: number, at: number) => number,
-): StoredValues {
-  const bounds = new Uint32Array(count + 1);
+/** Byte arrays that follow each other without gaps. */
+function byteArrays(bytes: Buffer, count: number, lengthOf: (index: number) => number): ByteArrays {
+  const bounds = new Int32Array(count + 1);
   for (let index = 0, at = 0; index < count; index++) {
-    const length = at + gap > bytes.length ? -1 : lengthOf(index, at);
-    at += gap + length;
+    const length = lengthOf(index);
+    at += length;
     if (length < 0 || at > bytes.length) throw endsEarly();
     bounds[index + 1] = at;
   }
-  return { length: count, at: (i) => bytes.subarray(bounds[i]! + gap, bounds[i + 1]) };
+  return new ByteArrays(bytes, bounds, 0);
 }
 
 /** Each value is a prefix of the value before it, and then a suffix of its own. */
 function withPrefixes(bytes: Buffer, prefixes: Int32Array, lengths: Int32Array): StoredValues {
   const count = lengths.length;
-  const suffixes = byteArrays(bytes, count, 0, (index) => lengths[index]!);
+  const suffixes = byteArrays(bytes, count, (index) => lengths[index]!);
   const lengthOf = (index: number): number => (prefixes[index] ?? 0) + (lengths[index] ?? 0);
   const joined = Buffer.allocUnsafe(lengths.reduce((sum, _, index) => sum + lengthOf(index), 0));
   for (let index = 0, at = 0; index < count; at += lengthOf(index++)) {
@@ -131,9 +190,9 @@ function withPrefixes(bytes: Buffer, prefixes: Int32Array, lengths: Int32Array):
     const before = lengthOf(index - 1);
     if (prefix < 0 || prefix > before) throw new Error("a prefix is longer than its value");
     joined.copyWithin(at, at - before, at - before + prefix);
-    joined.set(suffixes.at(index) as Buffer, at + prefix);
+    joined.set(suffixes.at(index), at + prefix);
   }
-  return byteArrays(joined, count, 0, lengthOf);
+  return byteArrays(joined, count, lengthOf);
 }
 
 /** The page has the first byte of all values, then their second byte, and so on. */

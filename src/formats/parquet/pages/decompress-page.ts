@@ -4,57 +4,82 @@
  */
 
 import * as zlib from "node:zlib";
-import { decompress as decompressZstd } from "fzstd";
+import { decompress as plainZstd } from "fzstd";
 import type { CompressionCodec } from "hyparquet";
 import { snappyUncompress } from "hyparquet/src/snappy.js";
-import { snappyUncompressor } from "hysnappy";
 import { Lz4Blocks } from "../../../files/unpack/lz4.ts";
+import { kernelOf, type Room } from "../../../kernels/page-memory.ts";
 
 type Decompress = (bytes: Buffer, size: number) => Uint8Array;
 
 const CODECS: Readonly<Partial<Record<CompressionCodec, Decompress>>> = {
   UNCOMPRESSED: (bytes) => bytes,
   SNAPPY: snappy,
-  GZIP: (bytes, size) => zlib.gunzipSync(bytes, { maxOutputLength: size }),
-  BROTLI: (bytes, size) => zlib.brotliDecompressSync(bytes, { maxOutputLength: size }),
-  ZSTD: (bytes) => decompressZstd(bytes),
+  GZIP: (bytes, size) => zlib.gunzipSync(bytes, limitsOf(size)),
+  BROTLI: (bytes, size) => zlib.brotliDecompressSync(bytes, limitsOf(size)),
+  ZSTD: (bytes, size) => zstd!(bytes, size),
   LZ4: (bytes, size) => hadoopLz4(bytes) ?? lz4(bytes, size),
   LZ4_RAW: lz4,
 };
+
+let zstd: Decompress | undefined;
+
+/** Must have ended before a page of this codec is decompressed. */
+export async function loadCodec(codec: CompressionCodec): Promise<void> {
+  if (codec === "ZSTD") zstd ??= await loadZstd();
+}
+
+async function loadZstd(): Promise<Decompress> {
+  // Node has it from version 22.15 on.
+  const native = Reflect.get(zlib, "zstdDecompressSync") as typeof zlib.gunzipSync | undefined;
+  if (native !== undefined) {
+    return (bytes, size) => {
+      const page = native(bytes, limitsOf(size));
+      // Some versions of Node stop after the first of several frames.
+      return page.length === size ? page : plainZstd(bytes);
+    };
+  }
+  try {
+    const unzstd = await (await import("../../../files/unpack/zstd-wasm.ts")).loadUnzstd();
+    return (bytes, size) => unzstd(bytes, size).bytes;
+  } catch {
+    return (bytes) => plainZstd(bytes);
+  }
+}
 
 /** Whether pages of this codec can be read. */
 export function hasCodec(codec: CompressionCodec): boolean {
   return codec in CODECS;
 }
 
-/** `size` is the number of bytes that the page's header promises. */
-export function decompressPage(bytes: Buffer, size: number, codec: CompressionCodec): Buffer {
+/**
+ * `size` is the number of bytes that the page's header promises. The result is in `room`.
+ */
+export function decompressPage(
+  bytes: Buffer,
+  size: number,
+  codec: CompressionCodec,
+  room: Room,
+): Buffer {
   // A page of nulls has no values, and some writers then store nothing to decompress.
-  if (size === 0) return bytes.subarray(0, 0);
+  if (size === 0) return room.bytes(0);
+  if (codec === "SNAPPY") {
+    const page = room.bytes(size);
+    const [at, to] = [bytes.byteOffset, page.byteOffset];
+    // If the page is damaged, the library says how.
+    if (kernelOf(bytes, page)?.uncompress(at, at + bytes.length, to, to + size)) return page;
+  }
   const page = CODECS[codec]!(bytes, size);
   if (page.length !== size) throw new Error(`a page has ${page.length} bytes instead of ${size}`);
-  return Buffer.from(page.buffer, page.byteOffset, size);
+  return room.copyOf(page);
 }
 
-/** The memory of WebAssembly never shrinks, so a larger page gets an instance of its own. */
-const SHARED_PAGE_BYTES_MAX = 8 * 1024 * 1024;
-let sharedSnappy: Decompress | undefined;
+/** With a chunk that is larger than the page, Node decompresses it in one call. */
+function limitsOf(size: number): { maxOutputLength: number; chunkSize: number } {
+  return { maxOutputLength: size, chunkSize: size + zlib.constants.Z_MIN_CHUNK };
+}
 
 function snappy(bytes: Buffer, size: number): Uint8Array {
-  if (size > SHARED_PAGE_BYTES_MAX) return newSnappy()(bytes, size);
-  sharedSnappy ??= newSnappy();
-  return sharedSnappy(bytes, size);
-}
-
-function newSnappy(): Decompress {
-  try {
-    return snappyUncompressor();
-  } catch {
-    return plainSnappy;
-  }
-}
-
-function plainSnappy(bytes: Buffer, size: number): Uint8Array {
   const page = new Uint8Array(size);
   snappyUncompress(bytes, page);
   return page;

@@ -3,7 +3,7 @@
 import { UnfitValue } from "./unfit-value.ts";
 
 /** A JavaScript number keeps any decimal with this many significant digits. */
-const EXACT_DIGITS = 15;
+export const EXACT_DIGITS = 15;
 
 const TOO_LONG = "has more digits than a JavaScript number";
 const MANY_DIGITS = new UnfitValue(
@@ -41,19 +41,6 @@ export function decimalText(stored: number | bigint | Buffer, scale: number): st
   const point = digits.length - scale;
   const fraction = scale === 0 ? "" : `.${digits.slice(point)}`;
   return `${unscaled < 0 ? "-" : ""}${digits.slice(0, point)}${fraction}`;
-}
-
-/**
- * The decimals of these digits; undefined if one has too many. A division of two exact numbers is
- * rounded as the decimal's text is.
- */
-export function quotients(unscaled: ArrayLike<number>, divisor: number): Float64Array | undefined {
-  const numbers = new Float64Array(unscaled.length);
-  for (let i = 0; i < numbers.length; i++) {
-    if (Math.abs(unscaled[i]!) >= 10 ** EXACT_DIGITS) return undefined;
-    numbers[i] = unscaled[i]! / divisor;
-  }
-  return numbers;
 }
 
 export function decimalBigint(text: string): bigint | UnfitValue {

@@ -41,11 +41,15 @@ export interface ValueType {
   readonly usual: Convert;
   /** The conversion within a list, a map or a structure, if it is another. */
   readonly nested?: Convert;
-  /** The conversions that return a stored number as it is, if a JavaScript number holds it. */
-  readonly keepNumbers?: readonly Convert[];
-  /** For decimals: these conversions divide the stored number by this, if it has few digits. */
-  readonly divisor?: number;
+  /** Set if `number-rules.ts` can convert many values at once. */
+  readonly meaning?: Meaning;
 }
+
+/** What a stored number stands for. */
+type Meaning =
+  | { readonly name: "signed" | "unsigned" | "float" | "day" }
+  | { readonly name: "decimal"; readonly scale: number }
+  | { readonly name: "time"; readonly perMs: number };
 
 const same = (stored: unknown): unknown => stored;
 const usualText = either(textOf, bytesOf);
@@ -83,7 +87,7 @@ const integerType: ValueType = {
   kinds: { int: safeNumber, bigint: BigInt, number: safeNumber, float: Number, string: String },
   usual: usualInteger,
   nested: same,
-  keepNumbers: [safeNumber, Number, usualInteger],
+  meaning: { name: "signed" },
 };
 
 const floatType: ValueType = {
@@ -99,7 +103,7 @@ const floatType: ValueType = {
     string: String,
   },
   usual: same,
-  keepNumbers: [same],
+  meaning: { name: "float" },
 };
 
 const booleanType: ValueType = {
@@ -137,8 +141,6 @@ const geometryType = structureType("geometries", ({ buffer, byteOffset, length }
   wkbToGeojson({ view: new DataView(buffer, byteOffset, length), offset: 0 }),
 );
 
-/** Up to 10 to this power, a JavaScript number is exact. */
-const EXACT_POWER_MAX = 22;
 const INT32_MAX = 2n ** 31n - 1n;
 const INT64_MAX = 2n ** 63n - 1n;
 
@@ -192,7 +194,7 @@ export function valueTypeOf(element: SchemaElement, writer = ""): ValueType {
       if (isSigned) return storedTypeOf(type!);
       const unsigned = (n: number | bigint) =>
         typeof n === "number" ? n >>> 0 : BigInt.asUintN(64, n);
-      return after(unsigned, integerType);
+      return { ...after(unsigned, integerType), meaning: { name: "unsigned" } };
     }
   }
 }
@@ -205,8 +207,10 @@ function storedTypeOf(type: NonNullable<SchemaElement["type"]>): ValueType {
     case "INT32":
     case "INT64":
       return integerType;
-    case "INT96":
-      return after(int96Ticks, timeType({ perMs: TICKS_PER_MS.NANOS, infinity: undefined }));
+    case "INT96": {
+      const nanos = timeType({ perMs: TICKS_PER_MS.NANOS, infinity: undefined });
+      return { ...nanos, ...after(int96Ticks, nanos) };
+    }
     case "FLOAT":
     case "DOUBLE":
       return floatType;
@@ -229,9 +233,7 @@ function decimalType(scale: number): ValueType {
     kinds: scale === 0 ? { ...wholes, ...fractions } : { ...fractions, ...wholes },
     usual: usualDecimal,
   });
-  if (scale < 0 || scale > EXACT_POWER_MAX) return type;
-  const keepNumbers = [type.usual, type.kinds.number!, type.kinds.float!];
-  return { ...type, keepNumbers, divisor: Number(`1e${scale}`) };
+  return { ...type, meaning: { name: "decimal", scale } };
 }
 
 /** A day that a Date can be needs no bigint. */
@@ -244,7 +246,7 @@ function dayType(): ValueType {
   const quick = (convert: Convert) => (days: number) =>
     Math.abs(days) <= DATE_DAYS_MAX ? new Date(days * dayMs) : convert(days as never);
   const kinds = { ...type.kinds, date: quick(type.kinds.date!) };
-  return { ...type, kinds, usual: quick(type.usual) };
+  return { ...type, kinds, usual: quick(type.usual), meaning: { name: "day" } };
 }
 
 function timeType(clock: Clock): ValueType {
@@ -255,6 +257,7 @@ function timeType(clock: Clock): ValueType {
       string: (ticks: bigint) => timeText(ticks, clock),
     },
     usual: (ticks: bigint) => usualTime(ticks, clock),
+    meaning: { name: "time", perMs: Number(clock.perMs) },
   };
 }
 

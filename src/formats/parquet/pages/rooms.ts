@@ -1,0 +1,71 @@
+/**
+ * The memory in which the columns of a file are decoded. All pages of a column use the same rooms
+ * in turn, and then those of the thread's next split, because new memory costs more than decoding.
+ */
+
+import { PageMemory, Room } from "../../../kernels/page-memory.ts";
+import { isSwitchedOff } from "../../../kernels/slot-memory.ts";
+import type { DataPage } from "./data-page.ts";
+
+/** The rooms of a leaf. */
+export class Rooms {
+  /** Bytes of the file. */
+  readonly stored: Room;
+  /** The current page: its bytes, its definition levels, and its indices or decoded values. */
+  readonly page: Room;
+  readonly levels: Room;
+  readonly indices: Room;
+  /** The dictionary: its bytes, and its numbers or the places of its texts. */
+  readonly dictionary: Room;
+  readonly entries: Room;
+  /** The current piece. */
+  readonly codes: Room;
+  readonly values: Room;
+  /** The page that the rooms hold. DuckDB writes pages of up to 100 MB, which splits share. */
+  held: { readonly chunk: object; readonly start: number; readonly page: DataPage } | undefined;
+
+  constructor(memory: PageMemory) {
+    this.stored = new Room(memory);
+    this.page = new Room(memory);
+    this.levels = new Room(memory);
+    this.indices = new Room(memory);
+    this.dictionary = new Room(memory);
+    this.entries = new Room(memory);
+    this.codes = new Room(memory);
+    this.values = new Room(memory);
+  }
+}
+
+/** The rooms that no reader uses. */
+let spare: FileRooms | undefined;
+
+/** The rooms of one reader. */
+export class FileRooms {
+  readonly #memory = new PageMemory();
+  readonly #rooms: Rooms[] = [];
+  #file: object | undefined;
+
+  /** For the same file as before, the rooms still hold their pages. */
+  static borrow(file: object): FileRooms {
+    const rooms =
+      spare && spare.#memory.isSwitchedOff === isSwitchedOff() ? spare : new FileRooms();
+    spare = undefined;
+    if (rooms.#file !== file) {
+      rooms.#file = file;
+      rooms.#rooms.length = 0;
+      rooms.#memory.clear();
+    }
+    return rooms;
+  }
+
+  /** The rooms of the reader's leaf with this index. */
+  at(index: number): Rooms {
+    this.#rooms[index] ??= new Rooms(this.#memory);
+    return this.#rooms[index];
+  }
+
+  /** Nothing may read or write the rooms any more. */
+  giveBack(): void {
+    spare = this;
+  }
+}

@@ -1,0 +1,33 @@
+/**
+ * Moves values, which a page stores without their nulls, to their rows.
+ * `levels` has 1 for each row with a value, and 0 for a null.
+ */
+
+/** Moves the first `count` numbers to their rows. A null becomes NaN. */
+export function spread(numbers: Float64Array, count: number, levels: Int32Array): void {
+  for (let row = levels.length - 1, next = count; row >= 0; row--) {
+    numbers[row] = levels[row] === 0 ? Number.NaN : numbers[--next]!;
+  }
+}
+
+/** Moves the first `count` places of texts to their rows. A null gets the length -1. */
+export function spreadPlaces(places: Int32Array, count: number, levels: Int32Array): void {
+  for (let row = levels.length - 1, next = count; row >= 0; row--) {
+    const isNull = levels[row] === 0;
+    if (!isNull) next--;
+    places[2 * row] = isNull ? 0 : places[2 * next]!;
+    places[2 * row + 1] = isNull ? -1 : places[2 * next + 1]!;
+  }
+}
+
+/** Copies indices to their rows. A null gets the code `none`. */
+export function spreadCodes(
+  indices: Int32Array,
+  levels: Int32Array,
+  none: number,
+  codes: Int32Array,
+): void {
+  for (let row = 0, next = 0; row < levels.length; row++) {
+    codes[row] = levels[row] === 0 ? none : indices[next++]!;
+  }
+}

@@ -1,0 +1,111 @@
+/**
+ * Reads Thrift's compact protocol, in which Parquet has its footer and the headers of its pages:
+ * https://github.com/apache/thrift/blob/master/doc/specs/thrift-compact-protocol.md
+ * It makes no object for what its caller skips, which is most of a footer.
+ */
+
+const [TRUE, FALSE, BYTE, I64, DOUBLE, BINARY, LIST, SET, STRUCT] = [1, 2, 3, 6, 7, 8, 9, 10, 12];
+/** A list of this many elements or more has its size in a varint. */
+const LONG_LIST = 15;
+const DEPTH_MAX = 64;
+
+export class ThriftCursor {
+  at: number;
+  readonly #bytes: Uint8Array;
+  /** The type of the current field. */
+  #type = STRUCT;
+
+  constructor(bytes: Uint8Array, at = 0) {
+    this.#bytes = bytes;
+    this.at = at;
+  }
+
+  /**
+   * Moves to the field after the one with the id `last`, which is 0 at the beginning of a
+   * structure. Returns its id, or 0 at the end. The caller must then read or skip its value.
+   */
+  field(last: number): number {
+    const byte = this.#byte();
+    this.#type = byte & 0x0f;
+    if (this.#type === 0) return 0;
+    return byte >> 4 === 0 ? this.#zigzag() : last + (byte >> 4);
+  }
+
+  /** An integer of any width. Beyond 2^53 it is rounded. */
+  int(): number {
+    if (this.#type <= BYTE || this.#type > I64) throw wrongType();
+    return this.#zigzag();
+  }
+
+  boolean(): boolean {
+    return this.#type === TRUE;
+  }
+
+  /** Begins a list, and returns its size. */
+  list(): number {
+    if (this.#type !== LIST && this.#type !== SET) throw wrongType();
+    const byte = this.#byte();
+    this.#type = byte & 0x0f;
+    return byte >> 4 === LONG_LIST ? this.#varint() : byte >> 4;
+  }
+
+  /** The integers and booleans of a structure, by their ids. */
+  numbers(): (number | undefined)[] {
+    const numbers: number[] = [];
+    for (let id = this.field(0); id !== 0; id = this.field(id)) {
+      if (this.#type > I64 || this.#type === BYTE) this.skip();
+      else numbers[id] = this.#type < BYTE ? Number(this.boolean()) : this.int();
+    }
+    return numbers;
+  }
+
+  skip(depth = 0): void {
+    const type = this.#type;
+    if (depth > DEPTH_MAX) throw wrongType();
+    if (type === STRUCT) {
+      while (this.field(1) !== 0) this.skip(depth + 1);
+    } else if (type === LIST || type === SET) {
+      const size = this.list();
+      // In a list, a boolean takes a byte.
+      const inner = this.#type <= FALSE ? BYTE : this.#type;
+      for (let index = 0; index < size; index++) {
+        this.#type = inner;
+        this.skip(depth + 1);
+      }
+    } else if (type === BINARY) this.#pass(this.#varint());
+    else if (type === DOUBLE || type === BYTE) this.#pass(type === BYTE ? 1 : 8);
+    else if (type > FALSE) this.int();
+  }
+
+  #zigzag(): number {
+    const folded = this.#varint();
+    return folded % 2 === 0 ? folded / 2 : -(folded + 1) / 2;
+  }
+
+  #varint(): number {
+    let number = 0;
+    for (let weight = 1; ; weight *= 0x80) {
+      const byte = this.#byte();
+      number += (byte & 0x7f) * weight;
+      if (byte < 0x80) return number;
+    }
+  }
+
+  #byte(): number {
+    if (this.at >= this.#bytes.length) throw endsEarly();
+    return this.#bytes[this.at++]!;
+  }
+
+  #pass(count: number): void {
+    this.at += count;
+    if (!(this.at <= this.#bytes.length)) throw endsEarly();
+  }
+}
+
+function endsEarly(): Error {
+  return new Error("its metadata ends too early");
+}
+
+function wrongType(): Error {
+  return new Error("its metadata has a value of a wrong type");
+}

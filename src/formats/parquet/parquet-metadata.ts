@@ -1,0 +1,106 @@
+/**
+ * Parses the footer of a Parquet file. Each thread does so once. The library parses the schema, and
+ * this file takes the few facts that a reader needs from the row groups, which may be megabytes.
+ * The ids of the fields are those of `parquet.thrift`.
+ */
+
+import { type CompressionCodec, type FileMetaData, parquetMetadata } from "hyparquet";
+import { CompressionCodecs } from "hyparquet/src/constants.js";
+import { ThriftCursor } from "./pages/thrift-cursor.ts";
+
+export interface Metadata extends Pick<FileMetaData, "schema" | "created_by"> {
+  readonly groups: readonly StoredGroup[];
+}
+
+export interface StoredGroup {
+  rows: number;
+  readonly chunks: StoredChunk[];
+}
+
+/** A leaf column in a row group. */
+export interface StoredChunk {
+  isElsewhere: boolean;
+  isEncrypted: boolean;
+  /** Undefined if these facts are encrypted. */
+  data: ChunkData | undefined;
+}
+
+interface ChunkData {
+  readonly codec: CompressionCodec | undefined;
+  /** Its bytes in the file. */
+  readonly start: number;
+  readonly end: number;
+  readonly entries: number;
+  readonly nulls: number | undefined;
+}
+
+/** The length of the footer, and `PAR1`. */
+export const TAIL_BYTES = 8;
+const EMPTY_LIST = Buffer.of(0x0c);
+
+/** `tail` is the end of a file. */
+export function metadataOf(tail: Buffer): Metadata {
+  const end = tail.length - TAIL_BYTES;
+  const start = end - tail.readUInt32LE(end);
+  if (start < 0) throw new Error("its footer is longer than the file");
+  const thrift = new ThriftCursor(tail.subarray(0, end), start);
+  let id = thrift.field(0);
+  for (; id !== 4; id = thrift.field(id)) {
+    if (id === 0) throw new Error("its footer has no row groups");
+    thrift.skip();
+  }
+  const before = tail.subarray(start, thrift.at);
+  const groups: StoredGroup[] = [];
+  for (let left = thrift.list(); left > 0; left--) groups.push(groupOf(thrift));
+  const rest = Buffer.concat([before, EMPTY_LIST, tail.subarray(thrift.at)]);
+  rest.writeUInt32LE(rest.length - TAIL_BYTES, rest.length - TAIL_BYTES);
+  // Columns that only GeoParquet's notes mark as geometries are returned as they are stored.
+  return { ...parquetMetadata(rest, { geoparquet: false }), groups };
+}
+
+function groupOf(thrift: ThriftCursor): StoredGroup {
+  const group: StoredGroup = { rows: -1, chunks: [] };
+  for (let id = thrift.field(0); id !== 0; id = thrift.field(id)) {
+    if (id === 1)
+      for (let left = thrift.list(); left > 0; left--) group.chunks.push(chunkOf(thrift));
+    else if (id === 3) group.rows = thrift.int();
+    else thrift.skip();
+  }
+  return group;
+}
+
+function chunkOf(thrift: ThriftCursor): StoredChunk {
+  const chunk: StoredChunk = { isElsewhere: false, isEncrypted: false, data: undefined };
+  for (let id = thrift.field(0); id !== 0; id = thrift.field(id)) {
+    const { at } = thrift;
+    if (id === 3) chunk.data = dataOf(thrift);
+    else thrift.skip();
+    // An empty path takes one byte.
+    if (id === 1) chunk.isElsewhere = thrift.at > at + 1;
+    if (id === 8) chunk.isEncrypted = true;
+  }
+  return chunk;
+}
+
+function dataOf(thrift: ThriftCursor): ChunkData {
+  let codec = -1;
+  let entries = Number.NaN;
+  let sizeBytes = Number.NaN;
+  let firstPage = Number.NaN;
+  let dictionary = 0;
+  let nulls: number | undefined;
+  for (let id = thrift.field(0); id !== 0; id = thrift.field(id)) {
+    if (id === 4) codec = thrift.int();
+    else if (id === 5) entries = thrift.int();
+    else if (id === 7) sizeBytes = thrift.int();
+    else if (id === 9) firstPage = thrift.int();
+    else if (id === 11) dictionary = thrift.int();
+    else if (id === 12) nulls = thrift.numbers()[3];
+    else thrift.skip();
+  }
+  // If there is no dictionary, some writers give it the offset 0.
+  const start = dictionary || firstPage;
+  if (Number.isNaN(start + sizeBytes + entries))
+    throw new Error("its footer lacks a column's place");
+  return { codec: CompressionCodecs[codec], start, end: start + sizeBytes, entries, nulls };
+}

@@ -1,0 +1,77 @@
+/**
+ * Chooses the kernels that convert many stored numbers, decimals or times at once to doubles.
+ *
+ * What always holds: the result is that of the conversion in `value-types.ts`. If a value needs
+ * more than a double, or is unfit, the rule refuses all, and they are converted one by one.
+ */
+
+import type { ParquetKernel } from "../../../kernels/page-memory.ts";
+import type { ParquetKind } from "../parquet-kinds.ts";
+import type { SchemaNode } from "../parquet-schema.ts";
+import { EXACT_DIGITS } from "./numbers.ts";
+import { DATE_DAYS_MAX, DAY_MS } from "./times.ts";
+
+/** Converts `count` values from the address `at` to the address `to`; 0 if it refuses one. */
+type Fill = (kernel: ParquetKernel, at: number, to: number, count: number) => number;
+
+export interface NumberRule {
+  readonly kind: "number" | "date";
+  readonly fill: Fill;
+}
+
+/** Up to 10 to this power, a JavaScript number is exact. */
+const EXACT_POWER_MAX = 22;
+
+/** The rule for a leaf that a job reads as `kind`; undefined if there is none. */
+export function numberRuleOf(
+  leaf: SchemaNode,
+  kind: ParquetKind | undefined,
+): NumberRule | undefined {
+  const name = leaf.type!.meaning?.name;
+  const isDate = name === "day" || name === "time";
+  const kinds = isDate ? ["date"] : ["number", "float", "int"];
+  const fill = kind === undefined || kinds.includes(kind) ? fillOf(leaf, kind) : undefined;
+  return fill && { kind: isDate ? "date" : "number", fill };
+}
+
+function fillOf(leaf: SchemaNode, kind: ParquetKind | undefined): Fill | undefined {
+  const { meaning } = leaf.type!;
+  const { type, type_length: width = 0 } = leaf.element;
+  const wholes = (isSigned: boolean): Fill | undefined => {
+    if (type === "INT32") return (kernel, ...range) => kernel.fromInt32(...range, isSigned);
+    if (type === "INT64") return (kernel, ...range) => kernel.fromInt64(...range, isSigned);
+    return undefined;
+  };
+  switch (meaning?.name) {
+    case undefined:
+      return undefined;
+    case "signed":
+    case "unsigned":
+      return wholes(meaning.name === "signed");
+    case "float":
+      return (kernel, ...range) =>
+        kernel.fromFloat(...range, type === "FLOAT" ? 4 : 8, kind === "int");
+    case "decimal": {
+      const { scale } = meaning;
+      if (scale < 0 || scale > EXACT_POWER_MAX || (kind === "int" && scale > 0)) return undefined;
+      const bytes: Fill = (kernel, ...range) => kernel.fromBigEndian(...range, width);
+      const digits = type === "FIXED_LEN_BYTE_ARRAY" && width > 0 ? bytes : wholes(true);
+      // A division of two exact numbers is rounded as the decimal's text is.
+      return digits && scaled(digits, 10 ** EXACT_DIGITS - 1, 1, Number(`1e${scale}`));
+    }
+    case "day":
+      return type === "INT32" ? scaled(wholes(true)!, DATE_DAYS_MAX, Number(DAY_MS), 1) : undefined;
+    case "time": {
+      // The kind "date" gives the millisecond in which a time lies.
+      const mayRound = kind === "date";
+      if (type === "INT96") return (kernel, ...range) => kernel.fromInt96(...range, mayRound);
+      if (type !== "INT64") return undefined;
+      return (kernel, ...range) => kernel.fromTicks(...range, meaning.perMs, mayRound);
+    }
+  }
+}
+
+function scaled(fill: Fill, most: number, factor: number, divisor: number): Fill {
+  return (kernel, at, to, count) =>
+    fill(kernel, at, to, count) && kernel.scale(to, count, most, factor, divisor);
+}

@@ -1,0 +1,17 @@
+/**
+ * The kernels for the pages of Parquet files. They have a memory of their own, in which the caller
+ * places everything (`../page-memory.ts`). They may write up to 128 bytes after their output.
+ */
+
+export {
+  fromBigEndian,
+  fromFloat,
+  fromInt32,
+  fromInt64,
+  fromInt96,
+  fromTicks,
+  gather,
+  scale,
+} from "./parquet/numbers";
+export { decodeRuns } from "./parquet/runs";
+export { uncompress } from "./parquet/snappy";

@@ -1,0 +1,112 @@
+/**
+ * Converts `count` stored values at `at` to doubles at `to`. Each function returns false if a value
+ * has no exact double, or is unusual in another way. JavaScript then converts them one by one.
+ */
+
+const SAFE_MAX: i64 = 0x1f_ffff_ffff_ffff;
+const DAY_MS: i64 = 86_400_000;
+const DATE_DAYS_MAX: i64 = 100_000_000;
+/** The Julian day of 1970-01-01. */
+const EPOCH_DAY: i64 = 2_440_588;
+const NANOS_PER_MS: u64 = 1_000_000;
+
+function isWithin(number: i64, most: i64): bool {
+  return <u64>(number + most) <= <u64>(2 * most);
+}
+
+export function fromInt32(at: usize, to: usize, count: u32, isSigned: bool): bool {
+  for (const stop = to + 8 * count; to < stop; to += 16, at += 8) {
+    const two = v128.load64_zero(at);
+    v128.store(to, isSigned ? f64x2.convert_low_i32x4_s(two) : f64x2.convert_low_i32x4_u(two));
+  }
+  return true;
+}
+
+export function fromInt64(at: usize, to: usize, count: u32, isSigned: bool): bool {
+  const least: i64 = isSigned ? -SAFE_MAX : 0;
+  for (const stop = to + 8 * count; to < stop; to += 8, at += 8) {
+    const number = load<i64>(at);
+    if (<u64>(number - least) > <u64>(SAFE_MAX - least)) return false;
+    store<f64>(to, <f64>number);
+  }
+  return true;
+}
+
+/** Signed integers of `width` bytes, as decimals have them. */
+export function fromBigEndian(at: usize, to: usize, count: u32, width: u32): bool {
+  const upperBytes = max<u32>(width, 8) - 8;
+  const shift: i64 = 64 - 8 * (width - upperBytes);
+  for (const stop = to + 8 * count; to < stop; to += 8, at += width) {
+    const number = bswap<i64>(load<i64>(at + upperBytes)) >> shift;
+    if (!isWithin(number, SAFE_MAX)) return false;
+    for (let i: u32 = 0; i < upperBytes; i++)
+      if (load<i8>(at + i) !== <i8>(number >> 63)) return false;
+    store<f64>(to, <f64>number);
+  }
+  return true;
+}
+
+/** Floats of 4 or 8 bytes. NaN is refused, because it stands for a null in a batch. */
+export function fromFloat(at: usize, to: usize, count: u32, width: u32, areWhole: bool): bool {
+  for (const stop = to + 8 * count; to < stop; to += 8, at += width) {
+    const number = width === 4 ? <f64>load<f32>(at) : load<f64>(at);
+    if (Number.isNaN(number) || (areWhole && !Number.isSafeInteger(number))) return false;
+    // An integer has no -0.
+    store<f64>(to, areWhole && number === 0 ? 0 : number);
+  }
+  return true;
+}
+
+/** The milliseconds of times. Unless `mayRound` is set, they must have no finer digits. */
+export function fromTicks(at: usize, to: usize, count: u32, perMs: u32, mayRound: bool): bool {
+  // The greatest number of ticks may stand for infinity.
+  const most = min<i64>(DATE_DAYS_MAX * DAY_MS, i64.MAX_VALUE / perMs - 1) * perMs;
+  for (const stop = to + 8 * count; to < stop; to += 8, at += 8) {
+    const ticks = load<i64>(at);
+    if (!isWithin(ticks, most)) return false;
+    // A division by a constant is several times as fast.
+    const ms = perMs === 1 ? ticks : perMs === 1000 ? ticks / 1000 : ticks / 1_000_000;
+    const rest = ticks - ms * perMs;
+    if (!mayRound && rest !== 0) return false;
+    store<f64>(to, <f64>(ms + (rest >> 63)));
+  }
+  return true;
+}
+
+/** The same for times that have the nanoseconds of their day, and then the Julian day. */
+export function fromInt96(at: usize, to: usize, count: u32, mayRound: bool): bool {
+  for (const stop = to + 8 * count; to < stop; to += 8, at += 12) {
+    const nanos = load<u64>(at);
+    const days = <i64>load<i32>(at, 8) - EPOCH_DAY;
+    const ms = <i64>(nanos / NANOS_PER_MS);
+    if (ms >= DAY_MS || !isWithin(days, DATE_DAYS_MAX - 1)) return false;
+    if (!mayRound && <u64>ms * NANOS_PER_MS !== nanos) return false;
+    store<f64>(to, <f64>(days * DAY_MS + ms));
+  }
+  return true;
+}
+
+/** Multiplies and divides doubles in place. False if one was further from zero than `most`. */
+export function scale(at: usize, count: u32, most: f64, factor: f64, divisor: f64): bool {
+  let isBeyond = i32x4.splat(0);
+  const stop = at + 8 * count;
+  store<f64>(stop, 0);
+  for (; at < stop; at += 16) {
+    const two = v128.load(at);
+    isBeyond = v128.or(isBeyond, f64x2.gt(f64x2.abs(two), f64x2.splat(most)));
+    v128.store(at, f64x2.div(f64x2.mul(two, f64x2.splat(factor)), f64x2.splat(divisor)));
+  }
+  return !v128.any_true(isBeyond);
+}
+
+/** Looks up eight bytes for each code. The caller has checked the codes. */
+export function gather(entries: usize, codes: usize, to: usize, count: u32): void {
+  const stop = to + 8 * count;
+  for (; to + 32 <= stop; to += 32, codes += 16) {
+    store<u64>(to, load<u64>(entries + 8 * load<u32>(codes)));
+    store<u64>(to, load<u64>(entries + 8 * load<u32>(codes, 4)), 8);
+    store<u64>(to, load<u64>(entries + 8 * load<u32>(codes, 8)), 16);
+    store<u64>(to, load<u64>(entries + 8 * load<u32>(codes, 12)), 24);
+  }
+  for (; to < stop; to += 8, codes += 4) store<u64>(to, load<u64>(entries + 8 * load<u32>(codes)));
+}

@@ -1,5 +1,6 @@
 /** What a format defines to write the records of a dataset; `record-writer.ts` does the rest. */
 
+import type { Batch } from "../../api/batch.ts";
 import type { FileFrame } from "../../api/output.ts";
 import type { ByteWriter } from "../../base/bytes/bytes.ts";
 
@@ -14,5 +15,10 @@ export interface RecordEncoder<Encoded> {
 
 export interface PartEncoder<Encoded> {
   append(part: ByteWriter, encoded: Encoded): void;
+  /**
+   * Appends the bytes that the records of a batch would give. False if it has appended nothing,
+   * which it must do if a record may be refused.
+   */
+  appendBatch?(part: ByteWriter, batch: Batch): boolean;
   finish?(part: ByteWriter): void;
 }

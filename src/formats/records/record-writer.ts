@@ -3,6 +3,7 @@
  * One part is open at a time, so the memory does not grow with the number of partitions.
  */
 
+import type { Batch } from "../../api/batch.ts";
 import { assert } from "../../base/assert.ts";
 import { frameBytes } from "../../files/commit/part/file-frame.ts";
 import { PartWriter } from "../../files/commit/part/part-writer.ts";
@@ -34,6 +35,8 @@ export interface RecordWriter {
   /** Throws `VALUE_INVALID` if `write` would, and writes nothing. */
   check(record: unknown): void;
   write(record: unknown): void;
+  /** Writes all records of a batch. False if it took none: the caller then gives them to `write`. */
+  writeBatch(batch: Batch): boolean;
   /** Completes the parts. */
   finish(): void;
   /** Closes the files after a failure. It never throws. */
@@ -112,6 +115,16 @@ class PartsWriter implements RecordWriter {
     part.encoder.append(part.writer.writer, encoded);
     part.writer.flushIfLarge();
     part.records++;
+  }
+
+  writeBatch(batch: Batch): boolean {
+    if (this.#folders !== undefined) return false;
+    if (batch.rows.length === 0) return true;
+    const part = this.#part ?? this.#open("", this.#encoder);
+    if (part.encoder.appendBatch?.(part.writer.writer, batch) !== true) return false;
+    part.writer.flushIfLarge();
+    part.records += batch.rows.length;
+    return true;
   }
 
   finish(): void {

@@ -17,6 +17,7 @@ import { defineConfig } from "vitest/config";
 import { parseCLI } from "vitest/node";
 import { setAuthoritiesAside } from "./test/support/authorities.ts";
 import { nodeBinaries, poolOn } from "./test/support/other-nodes.ts";
+import { TIMEOUTS } from "./test/support/timeouts.ts";
 
 /** The quick tier has every layer, needs only npm's packages, and takes at most three minutes. */
 const QUICK = [
@@ -54,13 +55,18 @@ const NEEDS_PROCESS = new RegExp(
 
 /** Tests of what kernels do, which run a second time without kernels. */
 const KERNELS = new RegExp(
-  "^src/(kernels|engine/(shuffle|task|stream)|files/commit/part|api/words|formats/(csv|json))/|" +
+  "^src/(kernels|engine/(shuffle|task(?!/read/archive)|stream)|files/commit/part|api/words|formats/(csv|json))/|" +
     "^test/integration/(combiner-results|dataset-equality|equality|secondary-sort)",
 );
 
 setAuthoritiesAside();
-// Tests start thousands of threads, which share this cache, also in tests with another home folder.
-process.env.SHEAF_CACHE ??= join(tmpdir(), `sheaf-tests-cache-${process.getuid?.() ?? ""}`);
+/**
+ * Tests start thousands of threads, which share a cache, also in tests with another home folder.
+ * Each version of Node has its own, because the code of all would soon fill one.
+ */
+const cacheOf = (version: string): string =>
+  process.env.SHEAF_CACHE ??
+  join(tmpdir(), `sheaf-tests-cache-${process.getuid?.() ?? ""}-${version}`);
 
 const find = (patterns: readonly string[], ignore: readonly string[]): string[] =>
   globSync(patterns, { cwd: import.meta.dirname, ignore }).filter((it) => it.endsWith(".test.ts"));
@@ -102,6 +108,7 @@ function projectsOf(kind: string, some: readonly string[], settings: Record<stri
         env: {
           PATH: [dirname(binary), process.env.PATH].join(delimiter),
           SHEAF_HISTORY: "off",
+          SHEAF_CACHE: cacheOf(version),
           ...settings,
         },
         // Later versions read TypeScript by themselves, `using` included, which is faster.
@@ -120,13 +127,10 @@ export default defineConfig({
     maxWorkers: 4,
     // Each project would transform what all of them import.
     experimental: { fsModuleCache: true },
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
+    ...TIMEOUTS,
     setupFiles: ["equal-bytes.ts", "fixed-seed.ts"].map((name) =>
       join(import.meta.dirname, "test/support", name),
     ),
-    // A second, as it is otherwise, is soon over on a busy machine.
-    expect: { poll: { timeout: 30_000 } },
     projects: [
       ...KINDS.flatMap((kind) =>
         projectsOf(

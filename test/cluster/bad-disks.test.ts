@@ -57,7 +57,7 @@ describe("a region on a disk", () => {
     const gated = new GatedJob(folder, "damaged", "map", 0);
     const begun = cluster.begin(gated.file, "--quiet", "--slowstart", "1");
     await gated.reached(1);
-    await expect.poll(mapsLeft, { timeout: 20_000 }).toBe(1);
+    await expect.poll(mapsLeft).toBe(1);
     const outputs = mapOutputs();
     expect(outputs.length).toBeGreaterThan(2);
     for (const path of outputs) damage(path);

@@ -66,47 +66,43 @@ if (!HAS_OWN_MOUNTS) console.warn("All masters see the same inodes: this process
 
 const seeds = Array.from({ length: SEEDS }, (_, i) => FIRST_SEED + i);
 
-test.each(seeds)(
-  "seed %d",
-  async (seed) => {
-    using folder = new ClusterFolder({ "slow.ts": SLOW });
-    const nodes = chaosNodes(seed);
-    const example = chaosExample(seed);
-    const [input, job] = [exampleInput(example, folder), exampleJob(example)];
-    await using cluster = await ClusterProcesses.start(folder, nodes.workers, {
-      masters: nodes.masters,
-      hasNetwork: TELLS_OWNERS,
-      ownCopies: [...new Set([folder.at("in"), input])],
-    });
-    const schedule = chaosSchedule(seed, nodes);
-    onTestFailed(() =>
-      console.error([...schedule.map(describeScheduledFault), cluster.said()].join("\n")),
-    );
-    /** Aborts when there are no more faults, or when something has failed. */
-    const over = new AbortController();
-    const slow: ClusterOutput[] = [];
-    const flags = [...FLAGS, ...exampleFlags(example)];
-    const examples: ClusterOutput[] = [];
-    let begun: BegunJob | undefined;
-    const faults = new ChaosFaults(cluster, {
-      isDue: () => begun !== undefined && isUnderWay(begun),
-      over: over.signal,
-    });
-    const runs = [
-      faults.run(schedule),
-      untilOver(over.signal, async () => {
-        slow.push(await cluster.output(cluster.begin("slow.ts", ...FLAGS, "--split-size", "1KB")));
-      }),
-      untilOver(over.signal, async () => {
-        begun = cluster.beginOn(input, job, "--json", ...flags);
-        examples.push(await cluster.output(begun));
-      }),
-    ];
-    await Promise.all(runs.map((run) => run.finally(() => over.abort())));
-    const expected = await folder.expected();
-    for (const { parts } of slow) expect(parts).toEqual(expected);
-    const expectedParts = await exampleParts(example, folder);
-    for (const { parts } of examples) expect(parts, example.name).toEqual(expectedParts);
-  },
-  240_000,
-);
+test.each(seeds)("seed %d", async (seed) => {
+  using folder = new ClusterFolder({ "slow.ts": SLOW });
+  const nodes = chaosNodes(seed);
+  const example = chaosExample(seed);
+  const [input, job] = [exampleInput(example, folder), exampleJob(example)];
+  await using cluster = await ClusterProcesses.start(folder, nodes.workers, {
+    masters: nodes.masters,
+    hasNetwork: TELLS_OWNERS,
+    ownCopies: [...new Set([folder.at("in"), input])],
+  });
+  const schedule = chaosSchedule(seed, nodes);
+  onTestFailed(() =>
+    console.error([...schedule.map(describeScheduledFault), cluster.said()].join("\n")),
+  );
+  /** Aborts when there are no more faults, or when something has failed. */
+  const over = new AbortController();
+  const slow: ClusterOutput[] = [];
+  const flags = [...FLAGS, ...exampleFlags(example)];
+  const examples: ClusterOutput[] = [];
+  let begun: BegunJob | undefined;
+  const faults = new ChaosFaults(cluster, {
+    isDue: () => begun !== undefined && isUnderWay(begun),
+    over: over.signal,
+  });
+  const runs = [
+    faults.run(schedule),
+    untilOver(over.signal, async () => {
+      slow.push(await cluster.output(cluster.begin("slow.ts", ...FLAGS, "--split-size", "1KB")));
+    }),
+    untilOver(over.signal, async () => {
+      begun = cluster.beginOn(input, job, "--json", ...flags);
+      examples.push(await cluster.output(begun));
+    }),
+  ];
+  await Promise.all(runs.map((run) => run.finally(() => over.abort())));
+  const expected = await folder.expected();
+  for (const { parts } of slow) expect(parts).toEqual(expected);
+  const expectedParts = await exampleParts(example, folder);
+  for (const { parts } of examples) expect(parts, example.name).toEqual(expectedParts);
+});

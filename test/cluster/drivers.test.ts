@@ -59,7 +59,7 @@ test("a driver that hangs is ended when its job is cancelled", async () => {
     `writeFileSync(${JSON.stringify(reached)}, ""); ` +
     "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);";
   const begun = cluster.begin(between("hangs.ts", hangs));
-  await expect.poll(() => existsSync(reached), { timeout: 60_000 }).toBe(true);
+  await expect.poll(() => existsSync(reached)).toBe(true);
   begun.command.process.kill("SIGINT");
   expect((await begun.command.ended()).code).toBe(130);
   expect(cluster.left(begun.output)).toEqual([]);

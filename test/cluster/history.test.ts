@@ -78,7 +78,7 @@ async function allKeep(ids: readonly string[]): Promise<void> {
   for (const { id } of cluster.masters) {
     const names = () => readdirSync(folder.at(`master-${id}/history/runs`));
     const has = () => ids.every((run) => names().some((name) => name.includes(`.${run}.`)));
-    await expect.poll(has, { timeout: 60_000, message: cluster.said() }).toBe(true);
+    await expect.poll(has, { message: cluster.said() }).toBe(true);
   }
 }
 

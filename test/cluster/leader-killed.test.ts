@@ -59,15 +59,11 @@ test("scripts go on if the leader and the workers are killed, and none of them s
   const scripts = ["-file", "map.sh", "-mapper", "map.sh", "-reducer", "uniq -c"];
   const words = ["stream", "letters", ...scripts, "-o", output!, "--masters", cluster.address];
   const command = new Command(folder.path, words);
-  await expect
-    .poll(() => folder.has("begun") && folder.read("begun"), { timeout: 60_000 })
-    .toMatch(/\n/);
+  await expect.poll(() => folder.has("begun") && folder.read("begun")).toMatch(/\n/);
   const script = ["-o", "stat=", "-p", folder.read("begun").split("\n")[0]!];
   const workers = [...cluster.workers];
   await Promise.all([(await cluster.leader()).command, ...workers].map(kill));
-  await expect
-    .poll(() => String(spawnSync("ps", script).stdout), { timeout: 30_000 })
-    .toMatch(/^\s*(Z|$)/);
+  await expect.poll(() => String(spawnSync("ps", script).stdout)).toMatch(/^\s*(Z|$)/);
   folder.write("gate", "");
   await Promise.all(workers.map((worker) => cluster.restartWorker(worker)));
   const { code, stderr } = await command.ended();

@@ -399,7 +399,7 @@ test("a hundred thousand tiny splits are mapped, each by one attempt", async () 
   for (const type of ["assign-task", "succeed-attempt"]) {
     expect(bench.logged.filter((command) => command.type === type)).toHaveLength(MAPS + 2);
   }
-}, 240_000);
+});
 
 describe("a worker of an older version", () => {
   test("gets no tasks while a newer one is there", async () => {

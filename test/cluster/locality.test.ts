@@ -55,9 +55,7 @@ test("maps run near their input first, and elsewhere while the worker there is b
     return first.map((line) => line.split(" ")[1]!);
   };
   const elsewhere = 2 * SPLITS - 1;
-  await expect
-    .poll(() => onHost("h2").length, { timeout: 30_000, interval: 20 })
-    .toBeGreaterThanOrEqual(elsewhere);
+  await expect.poll(() => onHost("h2").length, { interval: 20 }).toBeGreaterThanOrEqual(elsewhere);
   expect(onHost("h1")).toEqual(["a.txt"]);
   const own = Array(SPLITS).fill("b.txt");
   expect(onHost("h2").slice(0, elsewhere)).toEqual([...own, ...Array(SPLITS - 1).fill("a.txt")]);

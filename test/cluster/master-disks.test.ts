@@ -6,7 +6,7 @@
 
 import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { jobFile } from "../integration/support/run-folder.ts";
 import { canMount } from "../support/output-folder.ts";
 import { ClusterFolder } from "./support/cluster-folder.ts";
@@ -14,8 +14,6 @@ import { ClusterProcesses, kill, type MasterProcess } from "./support/cluster-pr
 import { GatedJob } from "./support/gated-job.ts";
 
 const DISK_BYTES = 16 * 1024 * 1024;
-// Each test starts eight processes, which may take most of a minute on a busy machine.
-vi.setConfig({ testTimeout: 180_000 });
 
 let folder: ClusterFolder;
 beforeEach(() => {

@@ -11,6 +11,7 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { NEW_FOLDER } from "../../src/files/stores/disk/output-publish.ts";
 import { sheaf } from "../integration/support/command.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
+import { WAIT_MS_MAX } from "../support/timeouts.ts";
 import type { ClusterFolder } from "./support/cluster-folder.ts";
 import { type BegunJob, type ClusterProcesses, kill } from "./support/cluster-processes.ts";
 import { GatedJob } from "./support/gated-job.ts";
@@ -112,9 +113,9 @@ describe("a master that is killed and restarted", () => {
       return JSON.parse(stdout).summary.reduce.running;
     };
     await gated.reached(6);
-    await expect.poll(reduces, { timeout: 20_000 }).toBe(1);
+    await expect.poll(reduces).toBe(1);
     await restartMaster();
-    await expect.poll(reduces, { timeout: 20_000 }).toBe(1);
+    await expect.poll(reduces).toBe(1);
     gated.open();
     await expectWhole(gated, begun);
   });
@@ -195,7 +196,7 @@ async function beginLastReduce() {
 
 /** Resolves as soon as the file exists. */
 async function appears(path: string): Promise<void> {
-  const deadlineMs = performance.now() + 30_000;
+  const deadlineMs = performance.now() + WAIT_MS_MAX;
   while (!existsSync(path)) {
     if (performance.now() > deadlineMs) throw new Error(`There is no ${path}.`);
     await new Promise((resolve) => setImmediate(resolve));

@@ -62,7 +62,7 @@ describe("a cluster with a long ping timeout", () => {
     expect(files()).not.toEqual([]);
     end(gated, command);
     expect((await command.ended()).code).toBe(code);
-    await expect.poll(files, { timeout: 30_000 }).toEqual([]);
+    await expect.poll(files).toEqual([]);
   });
 
   test("is notified when a worker is shut down, and retries its tasks at once", async () => {
@@ -115,7 +115,7 @@ test("shares the slots equally among jobs, and prefers one with a higher priorit
   const other = begin("other");
   const urgent = begin("urgent", "--priority", "1");
   const planned = async () => (await cluster.jobs()).filter(({ map }) => map.tasks > 4).length;
-  await expect.poll(planned, { timeout: 30_000 }).toBe(3);
+  await expect.poll(planned).toBe(3);
   await cluster.addWorker({ flags: ["--slots", "4"] });
   await urgent.gated.reached(4);
   expect([one.gated.marks(), other.gated.marks()]).toEqual([[], []]);

@@ -58,7 +58,7 @@ describe("between a worker and its master", () => {
     expect(again.map(({ pid }) => pid)).toEqual([cluster.workers[0]!.process.pid]);
     proxy.heal();
     await behind.shows("registers again");
-    await expect.poll(async () => (await second()).state, { timeout: 20_000 }).toBe("live");
+    await expect.poll(async () => (await second()).state).toBe("live");
   });
 
   test("no task is lost if only the master believes that a connection is open", async () => {
@@ -74,9 +74,7 @@ describe("between a worker and its master", () => {
   });
 });
 
-test("maps run again elsewhere if their worker answers pings, but sends no regions", {
-  timeout: 180_000,
-}, async () => {
+test("maps run again elsewhere if their worker answers pings, but sends no regions", async () => {
   await using proxy = await TcpProxy.start();
   const hole = await cluster.addWorker({
     flags: ["--advertise", proxy.address, "--fetch-timeout", "300ms"],

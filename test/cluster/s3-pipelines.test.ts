@@ -110,9 +110,7 @@ test("if a worker is killed while it uploads a run, another one does it", async 
   s3.bucket.proxy.plan = ({ method, url }) =>
     method === "PUT" && isRun(url) ? "no answer" : undefined;
   const running = s3.run(gated.file);
-  await expect
-    .poll(() => s3.bucket.proxy.faultCounts.get("no answer"), { timeout: 20_000 })
-    .toBeTruthy();
+  await expect.poll(() => s3.bucket.proxy.faultCounts.get("no answer")).toBeTruthy();
   const [mark] = gated.marks().filter(({ phase, task }) => phase === "reduce" && task === 1);
   await kill(s3.processes.workers.find(({ process }) => process.pid === mark!.pid)!);
   s3.bucket.proxy.calm();
@@ -136,9 +134,7 @@ test.each([false, true])(
     const cancelling = sheaf(s3.folder.path, ...words);
     if (isKilled) {
       // The leader has started to remove the intermediate data, and its requests fail.
-      await expect
-        .poll(() => s3.bucket.proxy.faultCounts.size, { timeout: 20_000 })
-        .toBeGreaterThan(0);
+      await expect.poll(() => s3.bucket.proxy.faultCounts.size).toBeGreaterThan(0);
       const [master] = s3.processes.masters;
       await kill(master!.command);
       s3.bucket.proxy.calm();

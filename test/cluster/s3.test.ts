@@ -66,9 +66,7 @@ test("a worker that is killed during an upload leaves nothing, and another one r
   bucket.proxy.plan = ({ method, url }) =>
     method === "PUT" && isPiece(url) ? "no answer" : undefined;
   const running = run(gated.file);
-  await expect
-    .poll(() => bucket.proxy.faultCounts.get("no answer"), { timeout: 20_000 })
-    .toBeTruthy();
+  await expect.poll(() => bucket.proxy.faultCounts.get("no answer")).toBeTruthy();
   const [mark] = gated.marks().filter(isLast);
   const victim = cluster.workers.find(({ process }) => process.pid === mark!.pid)!;
   victim.process.kill("SIGKILL");

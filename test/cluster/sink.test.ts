@@ -68,7 +68,7 @@ test("each part is committed once, even if the worker or the master dies", async
     return lines.map((line) => JSON.parse(line) as Call);
   };
   const begun = cluster.begin("sink.ts");
-  await expect.poll(() => calls().length, { timeout: 60_000 }).toBe(2);
+  await expect.poll(() => calls().length).toBe(2);
   const victim = cluster.workers.find(({ process }) => process.pid === calls()[0]!.pid)!;
   victim.process.kill("SIGKILL");
   await victim.ended();
@@ -77,7 +77,7 @@ test("each part is committed once, even if the worker or the master dies", async
   await master!.command.ended();
   await cluster.restart(master!);
   await cluster.addWorker();
-  await expect.poll(() => calls().length, { timeout: 60_000 }).toBeGreaterThan(2);
+  await expect.poll(() => calls().length).toBeGreaterThan(2);
   writeFileSync(join(place, "gate"), "");
   const { ended } = await cluster.output(begun);
   const [, submitted] = /Submitted as (j-[0-9a-f]+)/.exec(ended.stderr)!;

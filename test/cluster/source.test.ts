@@ -75,7 +75,7 @@ const cell = new Int32Array(new SharedArrayBuffer(4));`,
   const output = folder.freshOutput();
   const words = ["run", "job.ts", "-o", output, "--masters", cluster.address];
   const command = new Command(folder.path, words);
-  await expect.poll(() => folder.has("begun"), { timeout: 30_000, interval: 20 }).toBe(true);
+  await expect.poll(() => folder.has("begun"), { interval: 20 }).toBe(true);
   const [master] = cluster.masters;
   await kill(master!.command);
   await cluster.restart(master!);

@@ -1,10 +1,12 @@
 /** The tests that need a Docker engine: `npm run test:cluster`. */
 
 import { defineConfig } from "vitest/config";
+import { TIMEOUTS } from "../support/timeouts.ts";
 import { SECOND_TRY } from "./support/second-try.ts";
 
 export default defineConfig({
   test: {
+    ...TIMEOUTS,
     include: ["test/docker/**/*.test.ts"],
     globalSetup: "test/docker/support/say-engine.ts",
     // Both files run at the same time, even on two cores, because they mostly wait for containers.

@@ -48,7 +48,7 @@ describe("an audit", () => {
     expect(warningsOf(await audited(definition))).toEqual([]);
   });
 
-  test("finds nothing in random jobs, which are deterministic", { timeout: 180_000 }, async () => {
+  test("finds nothing in random jobs, which are deterministic", async () => {
     let audits = 0;
     await fc.assert(
       fc.asyncProperty(randomJob, randomInput, settings, async ({ source }, input, setting) => {

@@ -405,9 +405,7 @@ describe("more bad records than may be skipped", () => {
   });
 });
 
-test("bad records and groups of any kind do not affect the others", {
-  timeout: 120_000,
-}, async () => {
+test("bad records and groups of any kind do not affect the others", async () => {
   const source = jobFile({
     definition: `  input: text(),
   intermediate: { key: string(), value: int() },

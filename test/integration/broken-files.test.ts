@@ -134,7 +134,7 @@ describe("a broken file", () => {
       }),
       { numRuns: 8 },
     );
-  }, 120_000);
+  });
 
   test("may be too long for a format of whole files", async () => {
     const source = jobFile({

@@ -69,37 +69,32 @@ const reply = (path: string, response: ServerResponse): void => {
 };
 
 describe("calls that wait", () => {
-  const slow = { timeout: 120_000 };
-  test(
-    "are repeated for one record, with the same output as one call after the other",
-    slow,
-    async () => {
-      let isQuick = false;
-      const refused = new Set(Array.from({ length: 10 }, (_, i) => `/${i * 90 + 5}`));
-      await using server = await Asked.serve((path, response) => {
-        if (refused.delete(path)) {
-          response.writeHead(503, { "retry-after": "0" }).end();
-        } else if (isQuick) response.end(`for ${path}`);
-        else reply(path, response);
-      });
-      using folder = new RunFolder({
-        "job.ts": jobAsking(server.url, "{ concurrency: 16 }"),
-        "in/paths.txt": LINES,
-      });
-      const usual = { splitBytes: undefined as never, slots: 2 };
-      const ran = await folder.run(usual);
-      expect(server.paths).toHaveLength(RECORDS + 10);
-      expect(server.atOnceMax).toBeGreaterThan(8);
-      expect(server.atOnceMax).toBeLessThanOrEqual(16);
-      expect(ran.result.counters.user).toEqual({ asked: RECORDS });
-      expect(ran.events.filter(({ type }) => type === "warning")).toEqual([]);
-      // One call after the other, without the waits that only change the order of the answers.
-      isQuick = true;
-      const { parts } = await folder.run({ inline: true });
-      expect(ran.parts).toEqual(parts);
-      expect((await folder.run({ splitBytes: 1500 })).parts).toEqual(parts);
-    },
-  );
+  test("are repeated for one record, with the same output as one call after the other", async () => {
+    let isQuick = false;
+    const refused = new Set(Array.from({ length: 10 }, (_, i) => `/${i * 90 + 5}`));
+    await using server = await Asked.serve((path, response) => {
+      if (refused.delete(path)) {
+        response.writeHead(503, { "retry-after": "0" }).end();
+      } else if (isQuick) response.end(`for ${path}`);
+      else reply(path, response);
+    });
+    using folder = new RunFolder({
+      "job.ts": jobAsking(server.url, "{ concurrency: 16 }"),
+      "in/paths.txt": LINES,
+    });
+    const usual = { splitBytes: undefined as never, slots: 2 };
+    const ran = await folder.run(usual);
+    expect(server.paths).toHaveLength(RECORDS + 10);
+    expect(server.atOnceMax).toBeGreaterThan(8);
+    expect(server.atOnceMax).toBeLessThanOrEqual(16);
+    expect(ran.result.counters.user).toEqual({ asked: RECORDS });
+    expect(ran.events.filter(({ type }) => type === "warning")).toEqual([]);
+    // One call after the other, without the waits that only change the order of the answers.
+    isQuick = true;
+    const { parts } = await folder.run({ inline: true });
+    expect(ran.parts).toEqual(parts);
+    expect((await folder.run({ splitBytes: 1500 })).parts).toEqual(parts);
+  });
 
   test("fail the job after the last retry, without another attempt, and name the record", async () => {
     await using server = await Asked.serve((path, response) => {

@@ -31,7 +31,7 @@ const TEXT = Array.from({ length: 100 }, (_, i) => `line ${i}\n`).join("");
  * Long enough for a machine that is busy with other tests, and far shorter than Sheaf's own
  * timeouts.
  */
-const PROMPT_MS = 5000;
+const PROMPT_MS = 10_000;
 
 /** Runs until `when` says so, and returns how the run ended. */
 async function cancelWhen(

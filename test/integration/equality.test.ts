@@ -50,7 +50,7 @@ async function expectEqual(source: string, input: string, splitBytes = 1024): Pr
 const LINES = Array.from({ length: 600 }, (_, i) => `${i % 37} ${(i * 7919) % 600}\n`).join("");
 
 describe("threads have the same output as the sequential executor", () => {
-  test("for any job, input, slots and splits", { timeout: 180_000 }, async () => {
+  test("for any job, input, slots and splits", async () => {
     let tried = 0;
     await fc.assert(
       fc.asyncProperty(

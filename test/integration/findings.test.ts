@@ -9,14 +9,15 @@ import { sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
 import { STRINGS_TO_INTS, textJob } from "./support/text-job.ts";
 
-/** `reduce` computes for two milliseconds for each value. */
+/** `reduce` takes two milliseconds for each value. */
 const JOB = textJob(`  intermediate: { key: string(), value: json() },
   partition: (key, partitions) => Number(key.slice(1)) % partitions,
   map(_position, line, emit) { emit(line, 1); },
   reduce(_key, values, emit) {
+    const cell = new Int32Array(new SharedArrayBuffer(4));
     let count = 0;
     for (const value of values) {
-      for (const end = performance.now() + 2; performance.now() < end; );
+      Atomics.wait(cell, 0, 0, 2);
       count += value;
     }
     emit(count);

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { makeCertificateFolder } from "../../src/cluster/rpc/certificates/certificate-folder.ts";
 import { parseHostName } from "../../src/cluster/rpc/certificates/host-name.ts";
 import { freePorts } from "../cluster/support/cluster-processes.ts";
+import { WAIT_MS_MAX } from "../support/timeouts.ts";
 import { RunFolder } from "./support/run-folder.ts";
 import { addUp, SUMS, WEB_FILES, WEB_JOBS } from "./support/web-jobs.ts";
 
@@ -57,7 +58,7 @@ describe.skipIf(NGINX === undefined)("nginx", () => {
     const closed = once(nginx, "close");
     stop = () => (nginx.kill() ? closed : Promise.resolve());
     // It writes this file when it listens.
-    await vi.waitUntil(() => folder.has("nginx.pid"), 30_000);
+    await vi.waitUntil(() => folder.has("nginx.pid"), WAIT_MS_MAX);
   });
   afterAll(async () => {
     await stop();

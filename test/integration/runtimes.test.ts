@@ -31,7 +31,7 @@ export default from(csv({ columns: { name: "string", amount: "number" } }))
 describe.skipIf(`${process.platform} ${process.arch}` !== "linux x64")("other runtimes", () => {
   beforeAll(() => {
     if (!Object.values(RUNTIMES).every(([path]) => existsSync(path!))) install(PACKAGES, CACHE);
-  }, 300_000);
+  });
 
   test.each(Object.entries(RUNTIMES))("%s gives the same bytes", async (_name, runtime) => {
     using folder = new RunFolder({ "a.csv": `name,amount\n${ROWS.join("")}`, "sums.ts": SUMS });

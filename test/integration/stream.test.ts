@@ -117,9 +117,9 @@ test.each(["SIGINT", "SIGKILL"] as const)("stream: leaves no script after %s", a
   const mapper = "sleep 600 & echo $! >new; mv new pid; wait";
   const words = ["stream", "in", "--mapper", mapper, "-o", "out", "--work-dir", "work"];
   const command = new Command(folder.path, words);
-  await expect.poll(() => folder.has("pid"), { timeout: 30_000 }).toBe(true);
+  await expect.poll(() => folder.has("pid")).toBe(true);
   expect(isAlive(folder)).toBe(true);
   command.process.kill(signal);
   await command.ended();
-  await expect.poll(() => isAlive(folder), { timeout: 30_000 }).toBe(false);
+  await expect.poll(() => isAlive(folder)).toBe(false);
 });

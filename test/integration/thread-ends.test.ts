@@ -8,9 +8,6 @@ import { ENDS_THREAD_AT_HEAP_LIMIT, FILL_HEAP } from "./support/node-version.ts"
 import { jobFile, RunFolder } from "./support/run-folder.ts";
 import { failedAttempts, failJob, STRINGS_TO_INTS, textJob, WORDS } from "./support/text-job.ts";
 
-/** On a busy machine the map is slow enough to be divided, and each of its tasks fills a heap. */
-const FILL_TIMEOUT_MS = 240_000;
-
 describe("the job's code ends its thread", () => {
   test("process.exit: the message has the line, the record and the console output", async () => {
     const failed = await failJob(`${STRINGS_TO_INTS}
@@ -59,13 +56,11 @@ describe("the job's code ends its thread", () => {
       "",
     ],
     ["the values of a key", "", "list.push(new Array(1000).fill(0.5));"],
-  ])(
-    "%s, in a heap too small for it: the thread ends, and the job goes on",
-    async (...how) => {
-      const [, inMap, inReduce] = how;
-      const job = jobFile({
-        before: "const kept = new Map(); const list = [];",
-        definition: `  input: text(),
+  ])("%s, in a heap too small for it: the thread ends, and the job goes on", async (...how) => {
+    const [, inMap, inReduce] = how;
+    const job = jobFile({
+      before: "const kept = new Map(); const list = [];",
+      definition: `  input: text(),
   intermediate: { key: string(), value: int() },
   map(_position, line, emit, { attempt }) {
     if (attempt.attempt === 0) { ${inMap} }
@@ -76,20 +71,18 @@ describe("the job's code ends its thread", () => {
     for (const _value of values) { count++; if (attempt.attempt === 0) { ${inReduce} } }
     emit(count);
   },`,
-      });
-      using folder = new RunFolder({ "job.ts": job, "in/text.txt": "line\n".repeat(200_000) });
-      // Runs in a process of its own, which an error here would end. The buffers leave each slot the
-      // smallest heap, 256 MB. Many slots would do that too, but each could get a part of the map.
-      const slots = String(Math.ceil(totalmem() / 16e9));
-      const call = ["run", "job.ts", "in", "-o", "out", "--slots", slots, "--memory", "16GB"];
-      const { code, stderr } = await new Command(folder.path, call).ended();
-      const phase = inMap === "" ? "reduce" : "map";
-      expect(stderr).toContain(`${phase} 0, attempt 0 failed: The thread ran out of memory`);
-      expect(folder.read("out/part-00000")).toBe("line\t200000\n");
-      expect(code).toBe(0);
-    },
-    FILL_TIMEOUT_MS,
-  );
+    });
+    using folder = new RunFolder({ "job.ts": job, "in/text.txt": "line\n".repeat(200_000) });
+    // Runs in a process of its own, which an error here would end. The buffers leave each slot the
+    // smallest heap, 256 MB. Many slots would do that too, but each could get a part of the map.
+    const slots = String(Math.ceil(totalmem() / 16e9));
+    const call = ["run", "job.ts", "in", "-o", "out", "--slots", slots, "--memory", "16GB"];
+    const { code, stderr } = await new Command(folder.path, call).ended();
+    const phase = inMap === "" ? "reduce" : "map";
+    expect(stderr).toContain(`${phase} 0, attempt 0 failed: The thread ran out of memory`);
+    expect(folder.read("out/part-00000")).toBe("line\t200000\n");
+    expect(code).toBe(0);
+  });
 
   test("an endless loop, and a promise that never settles", async () => {
     for (const wait of ["for (;;);", "await new Promise(() => {});"]) {

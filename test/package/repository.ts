@@ -29,6 +29,9 @@ export function makeRepository(folder: string, without: readonly string[] = []):
   const git = (...words: string[]): void => gitIn(ROOT, words);
   mkdirSync(folder);
   git("init", "--quiet");
+  // Each installation clones it several times.
+  git("config", "core.compression", "0");
+  git("config", "pack.window", "0");
   git("add", "--all");
   if (without.length > 0) {
     const manifest = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));

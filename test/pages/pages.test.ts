@@ -83,7 +83,7 @@ const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.mi
 
 /** What hinders people who see, hear or move otherwise: all that axe finds, or some of it. */
 async function accessibilityFaults(page: Page, rules?: readonly string[]): Promise<string[]> {
-  await page.evaluate(AXE);
+  if (await page.evaluate("window.axe === undefined")) await page.evaluate(AXE);
   const options = JSON.stringify(rules === undefined ? {} : { runOnly: rules });
   return await page.evaluate(`(async () => {
     const { violations } = await axe.run(${options});
@@ -289,7 +289,7 @@ describe.skipIf(NO_BROWSER !== undefined)("the pages", () => {
     expect(browser.errors).toEqual([]);
   });
 
-  it("hinder nobody, on light and dark screens, wide and narrow", async () => {
+  describe("hinder nobody, on light and dark screens, wide and narrow:", () => {
     const runs = [
       slowForOneKey(),
       failedInUserCode(),
@@ -297,27 +297,30 @@ describe.skipIf(NO_BROWSER !== undefined)("the pages", () => {
       datasetRun(100),
       ...runsWithoutSteps(),
     ];
-    const source = new RunsInMemory(...runs);
-    let cluster: ClusterView = SAMPLE_CLUSTER;
-    source.cluster = () => Promise.resolve(cluster);
-    const page = await open(source);
-    const see = async (path: string): Promise<void> => {
-      await page.goto(new URL(`/${path}`, page.url()).href);
+    const [slow, failed, running, dataset, empty] = runs.map(({ id }) => `runs/${id}`);
+
+    it.each<[string, string, ClusterView?]>([
+      ["the runs", ""],
+      ["a cluster", "cluster"],
+      ["a cluster without a leader", "cluster", SAMPLE_LEADERLESS],
+      ["a task among all tasks", `${slow}?task=reduce/17&tasks=all`],
+      ["a run that failed", failed!],
+      ["a run in progress", running!],
+      ["a dataset", dataset!],
+      ["a run without steps", empty!],
+    ])("%s", async (_name, path, cluster = SAMPLE_CLUSTER) => {
+      const source = new RunsInMemory(...runs);
+      source.cluster = () => Promise.resolve(cluster);
+      const page = await open(source, path);
       await page.locator("h1").waitFor();
-      expect(await accessibilityFaults(page), path).toEqual([]);
+      expect(await accessibilityFaults(page)).toEqual([]);
       await page.emulateMedia({ colorScheme: "dark" });
-      expect(await accessibilityFaults(page, ["color-contrast"]), path).toEqual([]);
+      expect(await accessibilityFaults(page, ["color-contrast"])).toEqual([]);
       await page.emulateMedia({ colorScheme: "light" });
       await page.setViewportSize({ width: 390, height: 800 });
       const isWide = "document.documentElement.scrollWidth > innerWidth";
-      expect(await page.evaluate(isWide), `${path} is wider than a phone`).toBe(false);
-      await page.setViewportSize({ width: 1280, height: 900 });
-    };
-    const [slow, ...others] = runs.slice(0, 5).map(({ id }) => `runs/${id}`);
-    for (const path of ["", "cluster", `${slow}?task=reduce/17&tasks=all`, ...others])
-      await see(path);
-    cluster = SAMPLE_LEADERLESS;
-    await see("cluster");
+      expect(await page.evaluate(isWide), "it is wider than a phone").toBe(false);
+    });
   });
 
   describe("of a report", () => {

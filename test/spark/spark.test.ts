@@ -25,9 +25,8 @@ import { TestApplication } from "./support/test-application.ts";
 
 const NO_SPARK = whyNoSpark();
 if (NO_SPARK !== undefined) console.warn(`The tests on Spark are skipped. ${NO_SPARK}`);
-/** A test may have to wait for the JVM of an executor. */
 const onSpark = (name: string, tests: () => void) =>
-  describe(name, { skip: NO_SPARK !== undefined, timeout: 180_000 }, tests);
+  describe(name, { skip: NO_SPARK !== undefined }, tests);
 
 const NUMBERS = Array.from({ length: 4000 }, (_, number) => `${number}\n`).join("");
 

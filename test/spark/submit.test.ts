@@ -86,16 +86,14 @@ describe.skipIf(whyNoSpark() !== undefined)("with Spark", () => {
       }),
     );
     const run = new SparkRun(folder, ["job.ts", "in", "--", ...LOCAL], sparkEnvironment());
-    await expect
-      .poll(() => folder.has("pid") && folder.read("pid"), { timeout: 100_000 })
-      .toBeTruthy();
+    await expect.poll(() => folder.has("pid") && folder.read("pid")).toBeTruthy();
     const jvm = execFileSync("pgrep", ["-P", String(run.command.process.pid), "java"]);
     process.kill(Number(jvm), "SIGKILL");
     const { code, stderr } = await run.ended();
     expect([code, stderr]).toEqual([3, expect.stringContaining("Spark's driver has ended")]);
     expect(folder.leftovers(run.output)).toEqual([]);
     await expect.poll(() => isRunning(Number(folder.read("pid")))).toBe(false);
-  }, 120_000);
+  });
 
   test("spark-submit runs a job of sheaf bundle without its source, and without notes", async () => {
     const expected = await folder.expected();
@@ -110,5 +108,5 @@ describe.skipIf(whyNoSpark() !== undefined)("with Spark", () => {
     expect(code, stdout).toBe(0);
     expect(stdout).toContain("✓ word-count.ts done");
     expect(partsIn(folder.at("out"))).toEqual(expected);
-  }, 120_000);
+  });
 });

@@ -116,7 +116,7 @@ describe("followJob", () => {
       ),
       { numRuns: 60 },
     );
-  }, 60_000);
+  });
 
   test("reports the lost leader, the reason, and the new leader", async () => {
     masters.nextFault = once("depose");

@@ -65,7 +65,7 @@ describe("readLogs", () => {
       ),
       { numRuns: 40 },
     );
-  }, 60_000);
+  });
 
   test("continues until the job ends", async () => {
     const job = masters.add("followed");

@@ -175,7 +175,6 @@ describe.each(Object.keys(PACKINGS))("%s", (packing) => {
         { numRuns: 25, seed: 7 },
       );
     },
-    120_000,
   );
 
   test.skipIf(pack === undefined)("is INPUT_CORRUPT if it is truncated or damaged", async () => {

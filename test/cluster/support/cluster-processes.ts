@@ -11,13 +11,12 @@ import { join } from "node:path";
 import { parseAddress } from "../../../src/cluster/rpc/security/address.ts";
 import { Command, type Ended, SHEAF_PROGRAM } from "../../integration/support/command.ts";
 import type { RunFolder } from "../../integration/support/run-folder.ts";
+import { WAIT_MS_MAX } from "../../support/timeouts.ts";
 import { ClusterNetwork } from "./cluster-network.ts";
 import { HAS_OWN_MOUNTS, withOwnCopies } from "./own-mounts.ts";
 
 const PINGS = ["--ping-interval", "100ms"];
 const PING_TIMEOUT = "1s";
-/** Longer than an election takes on two busy cores. */
-const ELECTION_MS = 30_000;
 const LOOK_MS = 20;
 /** What a master logs when it becomes the leader. */
 const LEADS = "This master leads";
@@ -145,7 +144,7 @@ export class ClusterProcesses {
 
   /** Resolves to the leader, as soon as there is one. */
   async leader(): Promise<MasterProcess> {
-    for (let waitedMs = 0; waitedMs < ELECTION_MS; waitedMs += LOOK_MS) {
+    for (let waitedMs = 0; waitedMs < WAIT_MS_MAX; waitedMs += LOOK_MS) {
       const leader = this.masters.find(({ command }) => leads(command));
       if (leader !== undefined) return leader;
       await new Promise((resolve) => setTimeout(resolve, LOOK_MS));

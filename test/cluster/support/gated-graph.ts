@@ -58,7 +58,7 @@ export default from(text())
   }
 
   async reached(): Promise<void> {
-    await expect.poll(() => this.notes("round 3"), { timeout: 30_000 }).toBeGreaterThan(0);
+    await expect.poll(() => this.notes("round 3")).toBeGreaterThan(0);
   }
 
   open(): void {

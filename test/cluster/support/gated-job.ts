@@ -106,9 +106,7 @@ function pass(context) {
     fits: (mark: StartedAttempt) => boolean = () => true,
   ): Promise<StartedAttempt[]> {
     const found = () => this.marks().filter((mark) => mark.phase === this.#where && fits(mark));
-    await expect
-      .poll(() => found().length, { timeout: 30_000, interval: 20 })
-      .toBeGreaterThanOrEqual(count);
+    await expect.poll(() => found().length, { interval: 20 }).toBeGreaterThanOrEqual(count);
     return found();
   }
 }

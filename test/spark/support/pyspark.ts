@@ -4,7 +4,7 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import process from "node:process";
@@ -13,16 +13,24 @@ import { childEnvironment } from "../../support/child-environment.ts";
 const VERSION = process.env.SHEAF_TEST_PYSPARK || "3.5.10";
 const CACHE = process.env.XDG_CACHE_HOME || join(homedir(), ".cache");
 const FOLDER = join(CACHE, "sheaf-tests", `pyspark-${VERSION}`);
+const SMALL_JOB = join(import.meta.dirname, "small-job.py");
 const INSTALL_TIMEOUT_MS = 10 * 60_000;
 
 export const SPARK_HOME = join(FOLDER, "pyspark");
 export const SPARK_SUBMIT = join(SPARK_HOME, "bin", "spark-submit");
 
-/** Makes a folder that serves as SPARK_HOME, because `local-cluster` writes into that. */
+/**
+ * Makes a folder that serves as SPARK_HOME, because `local-cluster` writes into that. It has
+ * PySpark as a folder in the place of its archive, from which each new executor would compile it.
+ */
 export function linkSparkHome(folder: string): string {
-  mkdirSync(folder);
-  for (const name of ["bin", "jars", "python"])
-    symlinkSync(join(SPARK_HOME, name), join(folder, name));
+  mkdirSync(join(folder, "python/lib"), { recursive: true });
+  const archives = readdirSync(join(SPARK_HOME, "python/lib")).map((name) => `python/lib/${name}`);
+  for (const name of ["bin", "jars", "python/pyspark", ...archives])
+    symlinkSync(
+      name.endsWith("/pyspark.zip") ? FOLDER : join(SPARK_HOME, name),
+      join(folder, name),
+    );
   return folder;
 }
 
@@ -35,6 +43,31 @@ export const QUICK_SPARK = settings({
   "spark.driver.extraJavaOptions": QUICK_JAVA,
   "spark.executor.extraJavaOptions": QUICK_JAVA,
 });
+
+/**
+ * Options after `QUICK_SPARK` for an application that starts many JVMs. They load Spark's classes
+ * from an archive, which a small job makes once. A JVM that cannot use it starts without.
+ */
+export function sharedClasses(): string[] {
+  const archive = join(FOLDER, "classes.jsa");
+  if (!existsSync(archive)) {
+    const fresh = `${archive}.${process.pid}`;
+    const java = ["--driver-java-options", `${QUICK_JAVA} -XX:ArchiveClassesAtExit=${fresh}`];
+    const words = ["--master", "local", ...QUICK_SPARK, ...java, SMALL_JOB];
+    spawnSync(SPARK_SUBMIT, words, {
+      env: sparkEnvironment(),
+      stdio: "ignore",
+      timeout: INSTALL_TIMEOUT_MS,
+    });
+    if (!existsSync(fresh)) return [];
+    renameSync(fresh, archive);
+  }
+  const java = `${QUICK_JAVA} -XX:SharedArchiveFile=${archive}`;
+  return settings({
+    "spark.driver.extraJavaOptions": java,
+    "spark.executor.extraJavaOptions": java,
+  });
+}
 
 /** Why the tests that need Spark are skipped; undefined if they run. */
 export function whyNoSpark(): string | undefined {
@@ -73,6 +106,7 @@ export function sparkEnvironment(more: Readonly<Record<string, string>> = {}): N
     SPARK_HOME,
     SPARK_LOCAL_IP: "127.0.0.1",
     SPARK_LOCAL_HOSTNAME: "127.0.0.1",
+    PYTHONDONTWRITEBYTECODE: "",
     AWS_EC2_METADATA_DISABLED: "true",
     ...more,
   });

@@ -11,6 +11,7 @@ import {
   QUICK_SPARK,
   SPARK_SUBMIT,
   settings,
+  sharedClasses,
   sparkEnvironment,
 } from "./pyspark.ts";
 import { SparkRun } from "./spark-run.ts";
@@ -39,7 +40,7 @@ export class TestApplication {
     if (bundled.code !== 0) throw new Error(bundled.stderr);
     const server = createServer().listen(this.files.at("test"));
     const words = [
-      ...["--master", "local-cluster[2,1,1024]", ...QUICK_SPARK],
+      ...["--master", "local-cluster[2,1,1024]", ...QUICK_SPARK, ...sharedClasses()],
       ...settings({
         "spark.deploy.maxExecutorRetries": -1,
         "spark.shuffle.io.maxRetries": 0,

@@ -1,19 +1,21 @@
 /**
  * The Chromium of this machine, for tests that use the pages as a person would. `.ci/run` installs
- * Debian's package `chromium`; `SHEAF_TEST_BROWSER` names another one.
+ * Debian's package `chromium-headless-shell`; `SHEAF_TEST_BROWSER` names another one.
  */
 
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
+import { WAIT_MS_MAX } from "../timeouts.ts";
 
-const NAMES = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
+/** The first draws pages as the others do, but no window around each, which takes a second. */
+const NAMES = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
 
 const PROGRAM = process.env.SHEAF_TEST_BROWSER ?? findProgram();
 
 /** Why tests that need a browser are skipped; undefined if they run. */
 export const NO_BROWSER =
-  PROGRAM === undefined ? "Chromium is not installed: apt-get install chromium" : undefined;
+  PROGRAM === undefined ? "Chromium is not installed: apt-get install chromium-headless-shell" : undefined;
 
 /**
  * With these flags, the browser sends no requests of its own, for updates or lists of unsafe sites.
@@ -50,6 +52,7 @@ export class TestBrowser {
       timezoneId: "Europe/Berlin",
       acceptDownloads: true,
     });
+    context.setDefaultTimeout(WAIT_MS_MAX);
     this.#contexts.push(context);
     const page = await context.newPage();
     page.on("pageerror", ({ message }) => this.errors.push(message));
@@ -71,6 +74,6 @@ export class TestBrowser {
 
 function findProgram(): string | undefined {
   const folders = (process.env.PATH ?? "").split(delimiter);
-  const paths = folders.flatMap((folder) => NAMES.map((name) => join(folder, name)));
+  const paths = NAMES.flatMap((name) => folders.map((folder) => join(folder, name)));
   return paths.find((path) => existsSync(path));
 }

@@ -20,7 +20,6 @@ import type { Channel } from "./channel.ts";
 import { stub } from "./stub.ts";
 
 const JOB = jobId("job-1");
-const PATIENCE = { timeout: 30_000 };
 
 const nodes = new RpcNodes();
 const certificates = new ClusterCertificates();
@@ -53,7 +52,7 @@ test.each(["without TLS", "with TLS"])(
     wire.stopListening();
     await listen(address, has ? certificates.good("master") : undefined);
     // The first attempt may take longer than this short time.
-    await expect.poll(() => ask(channel).catch(String), PATIENCE).toBe("cancelled");
+    await expect.poll(() => ask(channel).catch(String)).toBe("cancelled");
   },
 );
 

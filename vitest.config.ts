@@ -99,7 +99,7 @@ function projectsOf(kind: string, some: readonly string[], settings: Record<stri
     return {
       extends: true as const,
       test: {
-        name: `${kind}, on Node ${version}`,
+        name: `${kind}${"SHEAF_KERNELS" in settings ? " without kernels" : ""}, on Node ${version}`,
         include: paths.filter((_, index) => nodes[index % nodes.length] === version),
         isolate: kind === "alone",
         pool: poolOn(binary),
@@ -131,18 +131,13 @@ export default defineConfig({
     setupFiles: ["equal-bytes.ts", "fixed-seed.ts"].map((name) =>
       join(import.meta.dirname, "test/support", name),
     ),
-    projects: [
-      ...KINDS.flatMap((kind) =>
-        projectsOf(
-          kind,
-          files.filter((path) => kindOf(path) === kind),
-        ),
-      ),
-      ...projectsOf(
-        "without kernels",
-        tier === "quick" ? [] : all.filter((path) => KERNELS.test(path)),
-        { SHEAF_KERNELS: "off" },
-      ),
-    ],
+    projects: KINDS.flatMap((kind) => {
+      const ofKind = (paths: readonly string[]) => paths.filter((path) => kindOf(path) === kind);
+      const again = tier === "quick" ? [] : all.filter((path) => KERNELS.test(path));
+      return [
+        ...projectsOf(kind, ofKind(files)),
+        ...projectsOf(kind, ofKind(again), { SHEAF_KERNELS: "off" }),
+      ];
+    }),
   },
 });

@@ -9,13 +9,21 @@ import { type Browser, type BrowserContext, chromium, type Page } from "playwrig
 import { WAIT_MS_MAX } from "../timeouts.ts";
 
 /** The first draws pages as the others do, but no window around each, which takes a second. */
-const NAMES = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
+const NAMES = [
+  "chromium-headless-shell",
+  "chromium",
+  "chromium-browser",
+  "google-chrome",
+  "google-chrome-stable",
+];
 
 const PROGRAM = process.env.SHEAF_TEST_BROWSER ?? findProgram();
 
 /** Why tests that need a browser are skipped; undefined if they run. */
 export const NO_BROWSER =
-  PROGRAM === undefined ? "Chromium is not installed: apt-get install chromium-headless-shell" : undefined;
+  PROGRAM === undefined
+    ? "Chromium is not installed: apt-get install chromium-headless-shell"
+    : undefined;
 
 /**
  * With these flags, the browser sends no requests of its own, for updates or lists of unsafe sites.

@@ -92,7 +92,7 @@ export async function bundleJob(
       ? new (await import("./shipped/shipping.ts")).Shipping(files, cwd, leavesMachine)
       : undefined;
   const given = source === undefined ? [] : [sourcePlugin(entry, source), addressPlugin];
-  const output = await build(entry, cwd, given, shipping);
+  const output = await withQuickCode(await build(entry, cwd, given, shipping));
   const unsendable = leavesMachine ? machineOnlyImports(output.warnings) : [];
   if (unsendable.length > 0) throw compileFailure(unsendable, entry, cwd);
   const sources = absoluteSources(output.map, dirname(entry));
@@ -135,6 +135,22 @@ interface BuildOutput {
    * that.
    */
   readonly ownTsconfig: TsconfigPluginMaker | undefined;
+}
+
+/** A bundle that makes a dataset, and may have code that `quick-code.ts` rewrites. */
+const MAKES_DATASET = /^import \{[^}]*\bfrom\b[^}]*\} from "sheaf-runtime:index"/m;
+const MAY_BE_SLOW = /\{\s*\.\.\.| [<>]=? [^\d"-]/;
+/** Parsing a larger bundle would delay the start by more than a quarter of a second. */
+const REWRITTEN_CHARS_MAX = 512 * 1024;
+
+async function withQuickCode(output: BuildOutput): Promise<BuildOutput> {
+  const { code, map } = output;
+  if (code.length > REWRITTEN_CHARS_MAX || !MAKES_DATASET.test(code) || !MAY_BE_SLOW.test(code))
+    return output;
+  const { quickCode } = await import("./quick-code.ts");
+  const isOwn = (source: number) => !map.sources[source]!.includes("node_modules");
+  const quick = quickCode({ code, mappings: map.mappings }, isOwn);
+  return { ...output, code: quick.code, map: { ...map, mappings: quick.mappings } };
 }
 
 /** The fields of a source map that are used here. */

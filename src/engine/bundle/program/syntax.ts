@@ -5,6 +5,7 @@
 
 import { type ParserPlugin, parse } from "@babel/parser";
 import type { Function as FunctionNode, Node, Program } from "@babel/types";
+import { childrenOf } from "../../../base/syntax.ts";
 
 /** @throws SyntaxError of the parser. */
 export function parseProgram(source: string, path: string): Program {
@@ -19,19 +20,7 @@ export function parseProgram(source: string, path: string): Program {
   return parse(source, { sourceType: "unambiguous", plugins, ...lenient }).program;
 }
 
-/** Fields that hold types or comments, and so no code that runs. */
-const NO_CODE = /^(typeAnnotation|returnType|implements)$|[tT]ype(Parameters|Arguments)$|Comments$/;
-
-/** The nodes right below a node, without types. */
-export function childrenOf(node: Node): Node[] {
-  return Object.entries(node).flatMap(([field, value]: [string, unknown]) =>
-    NO_CODE.test(field) ? [] : [value].flat().filter(isNode),
-  );
-}
-
-function isNode(value: unknown): value is Node {
-  return typeof (value as Partial<Node> | null | undefined)?.type === "string";
-}
+export { childrenOf };
 
 export function isFunction(node: Node): node is FunctionNode {
   return /^(Function(Declaration|Expression)|ArrowFunctionExpression)$|Method$/.test(node.type);

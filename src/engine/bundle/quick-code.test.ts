@@ -1,0 +1,64 @@
+import { SourceMap } from "node:module";
+import { transformSync } from "esbuild";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { quickCode } from "./quick-code.ts";
+
+function rewritten(source: string) {
+  const { code, map } = transformSync(source, { sourcemap: true });
+  const payload = JSON.parse(map);
+  const quick = quickCode({ code, mappings: payload.mappings }, () => true);
+  const maps = [payload, { ...payload, mappings: quick.mappings }].map((it) => new SourceMap(it));
+  return { before: code, after: quick.code, maps };
+}
+
+const SOURCE = `const f = (a, b, log) => [
+  a < b, (log("left"), a) >= (log("right"), b), (a || b) <= (b > a ? a : b), a > (a.setTime?.(5), b),
+  { ...a, x: b <= a }, { ...a, ...b },
+];`;
+
+test("gives the same results and calls the same functions, for any operands", () => {
+  const { before, after } = rewritten(SOURCE);
+  expect(after.match(/__sheafLeft\(.*, /g)?.length).toBeGreaterThan(4);
+  expect(after).toContain("...null, ...a");
+  const kinds = (log: (text: string, result: unknown) => unknown, n: number) => [
+    ...[n, String(n), BigInt(n), null, undefined, Symbol(), new Date(n), new Date(Number.NaN)],
+    Object.assign(new Date(n), { valueOf: () => log("own", -n) }),
+    new (class extends Date {
+      override [Symbol.toPrimitive] = () => log("primitive", "1") as never;
+    })(n),
+    Object.create(Date.prototype),
+    { valueOf: () => log("object", n) },
+  ];
+  const operand = fc.tuple(fc.nat(11), fc.nat(9));
+  const [plain, quick] = [before, after].map((code) => new Function(`${code}; return f;`)());
+  fc.assert(
+    fc.property(operand, operand, (...operands) => {
+      const [expected, found] = [plain, quick].map((f) => {
+        const calls: string[] = [];
+        const log = (text: string, result: unknown) => calls.push(text) && result;
+        try {
+          const results = f(...operands.map(([kind, n]) => kinds(log, n)[kind]), log);
+          return { calls, results: JSON.stringify(results) };
+        } catch (error) {
+          return { calls, error: (error as Error).name };
+        }
+      });
+      expect(found).toEqual(expected);
+    }),
+    { numRuns: 400 },
+  );
+});
+
+test("each name keeps its place in the user's file", () => {
+  const { before, after, maps } = rewritten(SOURCE);
+  const [expected, found] = [before, after.split("\nfunction")[0]!].map((code, which) =>
+    code.split("\n").flatMap((text, line) =>
+      Array.from(text.matchAll(/\b(a|b|log)\b/g), ({ index }) => {
+        const entry = maps[which]!.findEntry(line, index);
+        return "originalLine" in entry && [entry.originalLine, entry.originalColumn];
+      }),
+    ),
+  );
+  expect(found).toEqual(expected);
+});

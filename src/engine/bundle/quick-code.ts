@@ -1,0 +1,123 @@
+/**
+ * Rewrites two things that people write in the functions of datasets, and that V8 runs slowly:
+ *
+ *     { ...row, x }    { ...null, ...row, x }                   1,200 ns on Node 20, and then 170
+ *     day <= last      __sheafLeft(day, last) <= __sheafRight()   147 ns for dates, and then 5
+ *
+ * What always holds: the code means exactly the same, and the source map gives the same places.
+ * Only the user's own files are changed, and no line is added before the last.
+ */
+
+import type { Node } from "@babel/types";
+import { decode, encode, type SourceMapLine } from "@jridgewell/sourcemap-codec";
+import { LEFT_OPERAND, RIGHT_OPERAND } from "../../base/operands.ts";
+import { childrenOf, isFunction, parseProgram } from "./program/syntax.ts";
+
+/**
+ * An operand that is a plain date becomes its time, which is what the operator would make of it.
+ * The right one stays as it is if converting the left one can run other code.
+ */
+const OPERANDS = `
+function ${LEFT_OPERAND}(left, right) {
+  const isPlain = (value) => value instanceof Date && value.valueOf === Date.prototype.valueOf &&
+    value[Symbol.toPrimitive] === Date.prototype[Symbol.toPrimitive];
+  const first = typeof left === "object" && isPlain(left) ? left.valueOf() : left;
+  const isSettled = typeof first !== "object" && typeof first !== "function";
+  ${LEFT_OPERAND}.right = typeof right === "object" && isSettled && isPlain(right) ? right.valueOf() : right;
+  return first;
+}
+function ${RIGHT_OPERAND}() {
+  return ${LEFT_OPERAND}.right;
+}
+`;
+const ORDERS = new Set(["<", "<=", ">", ">="]);
+/** Expressions that never give an object. */
+const PRIMITIVE =
+  /^((Numeric|String|BigInt|Boolean|Template)Literal|(Unary|Binary|Update)Expression)$/;
+
+/** Puts a text in the place of [start, end), which is within one line. */
+type Edit = readonly [start: number, end: number, text: string];
+
+export interface MappedCode {
+  readonly code: string;
+  readonly mappings: string;
+}
+
+/** `isOwn` tells whether the source with this index is the user's. */
+export function quickCode(given: MappedCode, isOwn: (source: number) => boolean): MappedCode {
+  const { code } = given;
+  const lines = decode(given.mappings);
+  const edits: Edit[] = [];
+  const visit = (node: Node, isInFunction: boolean): void => {
+    const source = isInFunction ? lines[node.loc!.start.line - 1]?.[0]?.[1] : undefined;
+    if (source !== undefined && isOwn(source)) edits.push(...editsOf(node, code));
+    for (const child of childrenOf(node)) {
+      // The test of a loop compares numbers.
+      if (node.type !== "ForStatement" || child !== node.test)
+        visit(child, isInFunction || isFunction(node));
+    }
+  };
+  try {
+    visit(parseProgram(code, "bundle.mjs"), false);
+  } catch {
+    // Node may know syntax that the parser does not, and nests deeper.
+    return given;
+  }
+  if (edits.length === 0) return given;
+  const edited = applied(
+    code,
+    lines,
+    edits.sort((a, b) => a[0] - b[0]),
+  );
+  return {
+    code: edited + (edited.includes(LEFT_OPERAND) ? OPERANDS : ""),
+    mappings: encode(lines),
+  };
+}
+
+function editsOf(node: Node, code: string): Edit[] {
+  if (node.type === "ObjectExpression") {
+    const [first, second] = node.properties;
+    return first?.type === "SpreadElement" && second
+      ? [[first.start!, first.start!, "...null, "]]
+      : [];
+  }
+  if (node.type !== "BinaryExpression" || !ORDERS.has(node.operator)) return [];
+  const { left, right, operator } = node;
+  if (isPrimitive(left) || isPrimitive(right)) return [];
+  // Parentheses may stand between the operands and the operator.
+  const between = code.slice(left.end!, right.start!);
+  if (!/^\)* [<>]=? \(*$/.test(between)) return [];
+  const at = left.end! + between.indexOf(" ");
+  return [
+    [node.start!, node.start!, `${LEFT_OPERAND}(`],
+    [at, at + 1 + operator.length, ","],
+    [node.end!, node.end!, `) ${operator} ${RIGHT_OPERAND}()`],
+  ];
+}
+
+function isPrimitive(node: Node): boolean {
+  const member = node.type === "CallExpression" ? node.callee : node;
+  const name =
+    member.type === "MemberExpression" && "name" in member.property && member.property.name;
+  return PRIMITIVE.test(node.type) || name === "length" || name === "getTime";
+}
+
+/** Returns the edited code, and moves the columns of the source map along. */
+function applied(code: string, lines: readonly SourceMapLine[], edits: readonly Edit[]): string {
+  const pieces: string[] = [];
+  let [done, line, lineStart, shift] = [0, 0, 0, 0];
+  for (const [start, end, text] of edits) {
+    const before = code.slice(done, start);
+    for (const { index, 0: lineEnd } of before.matchAll(/\r\n?|[\n\u2028\u2029]/g))
+      [line, lineStart, shift] = [line + 1, done + index + lineEnd.length, 0];
+    const added = text.length - (end - start);
+    for (const segment of lines[line] ?? []) {
+      const column = segment[0] - shift + lineStart;
+      if (column > start || (column === start && text.startsWith(")"))) segment[0] += added;
+    }
+    pieces.push(before, text);
+    [done, shift] = [end, shift + added];
+  }
+  return pieces.join("") + code.slice(done);
+}

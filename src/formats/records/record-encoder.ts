@@ -7,7 +7,7 @@ import type { ByteWriter } from "../../base/bytes/bytes.ts";
 /** A format. It takes two steps for a record, so that one that is refused leaves nothing behind. */
 export interface RecordEncoder<Encoded> {
   readonly frame?: FileFrame | undefined;
-  /** Throws `VALUE_INVALID`. The result shares nothing with the record. */
+  /** Throws `VALUE_INVALID`. The result shares nothing with the record, and lasts until the next. */
   encode(record: unknown): Encoded;
   /** Begins a part. */
   open(): PartEncoder<Encoded>;

@@ -2,7 +2,9 @@
 
 import { type CsvStyle, csvDialect } from "../../api/csv-style.ts";
 import type { FileFrame } from "../../api/output.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { cellSpeller } from "../csv/write/csv-cell.ts";
+import { writePlainNumber, writePlainText } from "../csv/write/plain-cells.ts";
 import { JSON_FRAME } from "../json/json-output.ts";
 import { rowValues } from "../rows/make-row.ts";
 import type { Cell } from "../rows/table.ts";
@@ -10,11 +12,13 @@ import type { RecordEncoder } from "./record-encoder.ts";
 import { dateText, recordJson, rowJson } from "./record-json.ts";
 import { isNested, kindOf, rowOf, unwritable } from "./record-values.ts";
 
+const NATIVE_WRITE_CHARS_MIN = 24;
+
 function lineEncoder(
   encode: (record: unknown) => string,
   frame?: FileFrame,
 ): RecordEncoder<string> {
-  return { frame, encode, open: () => ({ append: (part, line) => part.writeText(line) }) };
+  return { frame, encode, open: () => ({ append: writeLongText }) };
 }
 
 /** The fields in `without` are in the names of folders. */
@@ -31,7 +35,7 @@ export function jsonEncoder(without: readonly string[]): RecordEncoder<string> {
       let lineStart = "\n";
       return {
         append(part, text) {
-          part.writeText(lineStart + text);
+          writeLongText(part, lineStart + text);
           lineStart = ",\n";
         },
       };
@@ -73,27 +77,46 @@ export function plainText(value: unknown, field: string): string {
   return isNested(kind) ? recordJson(value, field) : String(value);
 }
 
-export function csvEncoder(names: readonly string[], style: CsvStyle): RecordEncoder<string> {
+export function csvEncoder(names: readonly string[], style: CsvStyle): RecordEncoder<ByteWriter> {
   const dialect = csvDialect("write()", style);
   const { separator, lineEnd, decimalComma, spreadsheet } = dialect;
   const spell = cellSpeller(dialect);
   const isAlone = names.length === 1;
   const areNumbersPlain = !decimalComma && spreadsheet === false && !".+-".includes(separator);
   const areDatesPlain = spreadsheet === false && !".+-:".includes(separator);
+  const separatorUnit = separator.charCodeAt(0);
   const valuesOf = rowValues(names);
-  const lineOf = (values: readonly unknown[]): string => {
-    let line = "";
+  const line = new ByteWriter();
+  const lineOf = (values: readonly unknown[]): ByteWriter => {
+    line.position = 0;
     for (let index = 0; index < values.length; index++) {
       const value = values[index];
-      if (index > 0) line += separator;
-      if (typeof value === "number" && areNumbersPlain) line += String(value);
-      else if (value instanceof Date && areDatesPlain) line += plainText(value, names[index]!);
-      else line += spell(typeof value === "string" ? value : cellOf(value, names[index]!), isAlone);
+      if (index > 0 && separatorUnit < 0x80) line.writeByte(separatorUnit);
+      else if (index > 0) line.writeText(separator);
+      if (typeof value === "string") {
+        if (spreadsheet !== false || !writePlainText(line, value, separatorUnit))
+          writeLongText(line, spell(value, isAlone));
+      } else if (typeof value === "number" && areNumbersPlain) writePlainNumber(line, value);
+      else if (value instanceof Date && areDatesPlain)
+        line.writeText(plainText(value, names[index]!));
+      else line.writeText(spell(cellOf(value, names[index]!), isAlone));
     }
-    return line + lineEnd;
+    line.writeText(lineEnd);
+    return line;
   };
-  const header = dialect.header && names.length > 0 ? lineOf(names) : "";
-  return lineEncoder((record) => lineOf(valuesOf(rowOf(record))), { head: dialect.mark + header });
+  const header = dialect.header && names.length > 0 ? lineOf(names).written().toString() : "";
+  return {
+    frame: { head: dialect.mark + header },
+    encode: (record) => lineOf(valuesOf(rowOf(record))),
+    open: () => ({ append: (part) => part.writeBytes(line.bytes, 0, line.position) }),
+  };
+}
+
+/** As `writeText`, whose loop is slow for all but short texts. */
+function writeLongText(writer: ByteWriter, text: string): void {
+  if (text.length < NATIVE_WRITE_CHARS_MIN) return writer.writeText(text);
+  writer.reserve(3 * text.length);
+  writer.position += writer.bytes.write(text, writer.position, 3 * text.length);
 }
 
 function cellOf(value: unknown, field: string): Cell {

@@ -25,13 +25,13 @@ export interface BigintColumn {
 
 export interface TextColumn {
   readonly kind: "text";
-  /** Each text in it is valid UTF-8. Batches that have the same object have the same bytes in it. */
+  /** Each text in it is valid UTF-8. */
   readonly bytes: Uint8Array;
   /** Two numbers for each text: where it begins in `bytes`, and its length; -1 for `undefined`. */
   readonly places: Int32Array;
   /**
    * Set if `bytes` and `places` are a dictionary: for each row, the index of its text. Otherwise
-   * each row has its own place.
+   * each row has its own place. A dictionary never changes, and is known by its `places`.
    */
   readonly codes?: Int32Array | undefined;
   at(row: number): string | undefined;

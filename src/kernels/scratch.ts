@@ -36,6 +36,13 @@ export const MERGE_SCRATCH: Scratch = area(512);
 export const FOLD_SCRATCH: Scratch = area(64);
 export const SEARCH_SCRATCH: Scratch = area(256);
 export const CSV_SCRATCH: Scratch = area(1024);
+/** The columns of a batch of CSV. */
+export const CSV_COLUMNS_SCRATCH: Scratch = area(512);
+/** The bytes of a batch's rows, and lists with a number for each row. */
+export const ROWS_SCRATCH: Scratch = area(1024);
+/** Columns that a reader has outside of this memory; dictionaries come last. */
+export const COLUMNS_SCRATCH: Scratch = area(2048);
+export const DICTIONARIES_SCRATCH: Scratch = area(8192);
 export const JSON_SCRATCH: Scratch = area(1024);
 /** The lines that a script has written, and two 32-bit numbers for each. */
 export const LINES_SCRATCH: Scratch = area(128);

@@ -2,9 +2,10 @@
  * The memory of a slot (a thread that runs task attempts). It is one buffer, which JavaScript and
  * the WebAssembly kernels both use:
  *
- *     [scratch | block of input | arena: collected records, a table, or runs | room for merging]
+ *     [scratch | block of input | arena: records, a table, or runs | room for merging | groups]
  *
- * The arena and the room for merging together have the size of `--memory`. The whole buffer is
+ * The arena and the room for merging together have the size of `--memory`. The tables of a
+ * dataset's groups take a quarter of that more, and 64 MiB at most. The whole buffer is
  * allocated at once, but the system provides pages only when they are written. So a small job uses
  * little memory, and nothing has to be moved in order to grow.
  *
@@ -30,6 +31,8 @@ const PAGE_BYTES = 2 ** 16;
 const ARENA_SHARES = 7;
 /** The minimum size, so that attempts with different small budgets can reuse the same memory. */
 const PAGES_MIN = 1024;
+/** A larger table would combine little more, and would miss the processor's caches more often. */
+const GROUPS_BYTES_MAX = 64 * 2 ** 20;
 /** The alignment of the arena's size. */
 const ALIGNMENT_BYTES = 16;
 /** Kernels load up to 64 bytes at once, so they may read past the end of their data. */
@@ -95,6 +98,14 @@ export class SlotMemory {
   get mergeRoom(): MemoryArea {
     const start = ARENA_OFFSET + this.lengthBytes;
     return { memory: this, start, end: start + this.#mergeBytes };
+  }
+
+  /** The room for the tables of groups, which only kernels use. It may be empty. */
+  get groupsRoom(): MemoryArea {
+    const start = Math.ceil((this.mergeRoom.end + READ_BEYOND_BYTES) / PAGE_BYTES) * PAGE_BYTES;
+    const wanted = Math.min(GROUPS_BYTES_MAX, (this.lengthBytes + this.#mergeBytes) / 4);
+    const pages = Math.floor(Math.min(wanted, MEMORY_BYTES_CAP - start - PAGE_BYTES) / PAGE_BYTES);
+    return { memory: this, start, end: start + Math.max(0, pages) * PAGE_BYTES };
   }
 
   get #mergeBytes(): number {
@@ -164,14 +175,15 @@ export class SlotMemory {
     const pages = Math.ceil((this.mergeRoom.end + READ_BEYOND_BYTES) / PAGE_BYTES);
     if (!isSwitchedOff()) {
       const former = this.#former;
+      const all = Math.min(this.groupsRoom.end + PAGE_BYTES, MEMORY_BYTES_CAP) / PAGE_BYTES;
       this.#former = undefined;
-      if (former instanceof SlotMemory && former.#fits(pages)) {
+      if (former instanceof SlotMemory && former.#fits(all)) {
         this.#memory = former.#memory!;
         this.#instances = former.#instances;
         return this.#memory.buffer;
       }
       try {
-        this.#memory = newMemory(Math.max(pages, PAGES_MIN));
+        this.#memory = newMemory(Math.max(all, PAGES_MIN));
         return this.#memory.buffer;
       } catch {
         // There is not enough address space.

@@ -23,6 +23,11 @@ function rankOf(value: unknown): number {
   return value instanceof Date ? 4 : isMissing(value) ? 6 : 5;
 }
 
+/** As `compare`, but -0 is less than 0. */
+function compareSigned(a: unknown, b: unknown): number {
+  return a === 0 && b === 0 ? Math.sign(1 / a) - Math.sign(1 / b) : compare(a, b);
+}
+
 function compare(a: unknown, b: unknown): number {
   if (rankOf(a) !== rankOf(b) || isMissing(a)) return rankOf(a) - rankOf(b);
   if (typeof a === "string") return compareUtf8(a, b as string);
@@ -114,9 +119,9 @@ export function measured(measure: MeasureNode, records: readonly unknown[]): unk
       return low === undefined || low === high ? high : low + (high! - low) * (at % 1);
     }
     case "min":
-      return present.sort(compare)[0];
+      return present.sort(compareSigned)[0];
     case "max":
-      return present.sort(compare).at(-1);
+      return present.sort(compareSigned).at(-1);
     case "first":
       return all[0];
     case "last":

@@ -11,7 +11,9 @@ import type { InputFormat, RecordReader, Split } from "../../api/input.ts";
 import { keepRecord } from "../../api/keep-record.ts";
 import { type Counters, LINE_COUNTERS, zeroTaskCounters } from "../../api/results/counters.ts";
 import type { TaskFile } from "../../files/commit/part/written.ts";
+import { borrowSlotMemory, returnSlotMemory } from "../../kernels/slot-memory.ts";
 import type { WholeGraph } from "../graph/add-writers.ts";
+import { arenaBytesFor } from "../shuffle/merge/merge-plan.ts";
 import { type MergedRuns, mergeRuns } from "../shuffle/merge/merge-runs.ts";
 import { openReader } from "../task/read/open-reader.ts";
 import { ReduceMemory } from "../task/reduce/reduce-memory.ts";
@@ -62,7 +64,10 @@ async function entryOf({ graph, work }: FlowTask, split: Split, flow: Flow) {
   // A format with columns makes a new row each time, and so does a decoder.
   const isNew =
     source === undefined || source.records !== undefined || source.format.only !== undefined;
-  if (isNew && source?.withKeys !== true) return (_: unknown, value: unknown) => push(value);
+  if (isNew && source?.withKeys !== true) {
+    const takeBatch = flow.batchesInto(push, graph.operators[root]!);
+    return Object.assign((_: unknown, value: unknown) => push(value), { takeBatch });
+  }
   // A reader may use one object for all its keys, and one buffer for all its values.
   if (!source!.withKeys) return (_: unknown, value: unknown) => push(keepRecord(value));
   return (key: unknown, value: unknown) =>
@@ -75,6 +80,8 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
   const [files, loop, lines] = [new TaskFiles(spec), new FlowLoop(task, spec), zeroTaskCounters()];
   const shuffle =
     spec.partitions > 0 ? new ShuffleWriter(spec, (count) => progress.setSpills(count)) : undefined;
+  // Kernels work in the slot's memory, which otherwise only the shuffle borrows.
+  const memory = shuffle ? undefined : borrowSlotMemory(arenaBytesFor(spec.memoryBytes));
   const { links } = work.inputs[split.input ?? 0]!;
   const flow = new Flow({
     task,
@@ -128,6 +135,7 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
     throw error;
   } finally {
     reader?.close();
+    if (memory !== undefined) returnSlotMemory(memory);
   }
 }
 
@@ -222,7 +230,7 @@ export async function runFlowSample(task: FlowTask, spec: SampleTaskSpec): Promi
     spec: { ...spec, boundaries: undefined },
     encoder: new RecordEncoder(),
     recordBytesMax: Number.POSITIVE_INFINITY,
-    collect: (_partition, key) => sample.collect(key.bytes, 0, key.position),
+    collect: (_partition, key, start, end) => sample.collect(key, start, end),
   };
   const current = () => ({ ordinal: 0, file: "", offset: 0, excerpt: "" });
   const units = new RecordUnits(context, { guard: undefined, current });

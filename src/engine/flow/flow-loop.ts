@@ -9,7 +9,7 @@ import { MapLoop } from "../task/map/map-loop.ts";
 import { maySkipRecords, RecordGuard } from "../task/map/record-guard.ts";
 import { originOf } from "../task/record-failure.ts";
 import type { MapTaskSpec, ReduceTaskSpec } from "../task/task-spec.ts";
-import type { Flow } from "./flow.ts";
+import type { Flow, TakeBatch } from "./flow.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { RecordUnits } from "./record-units.ts";
 
@@ -53,7 +53,7 @@ export class FlowLoop {
   async run(
     reader: Reader,
     flow: Flow,
-    entry: (key: unknown, value: unknown) => void,
+    entry: ((key: unknown, value: unknown) => void) & { takeBatch?: TakeBatch | undefined },
     start = 0,
   ): Promise<void> {
     const { units, guard } = this;
@@ -65,6 +65,7 @@ export class FlowLoop {
       start,
       reader: flow.mayPause ? pausing(reader, units, flow) : reader,
       map: units.isGuarded ? (key, value) => units.run(() => take(key, value), undefined) : take,
+      mapBatch: entry.takeBatch,
       emitThrough: () => withAll(NOTHING),
       context,
       progress,

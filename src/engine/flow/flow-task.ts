@@ -6,6 +6,7 @@
  * shuffle, and `encoding/` the bytes of records and keys.
  */
 
+import type { Batch } from "../../api/batch.ts";
 import type { Site } from "../../api/dataset/nodes.ts";
 import { errorAt } from "../../api/defined-in.ts";
 import type { RecordOrigin } from "../../api/results/failure.ts";
@@ -47,6 +48,11 @@ export interface Sink {
   push: Push;
   /** A `push` for records instead of rows, which calls these to get a row's values itself. */
   fused?(getters: readonly Getter[]): Push | undefined;
+  /**
+   * Takes the records of a batch, whose row 0 has the ordinal `base`. If `fused` exists, they are
+   * those that it takes. False if it has taken none, and must get them one by one.
+   */
+  takeBatch?(batch: Batch, base: number): boolean;
   /** Called after the last record. */
   finish?(): void | Promise<void>;
   /** Closes its files after a failure. */

@@ -2,16 +2,22 @@
  * Connects the operators of one task. A record that is pushed into an operator is pushed on into
  * all that read it, until it is filtered out or reaches a sink. So a task is one loop, however many
  * calls the user has written.
+ *
+ * A batch of columns goes on as a batch for as long as the operators can take one, and from there
+ * on as records.
  */
 
+import type { Batch } from "../../api/batch.ts";
+import { isSwitchedOff } from "../../kernels/slot-memory.ts";
 import type { Operator } from "../graph/operators.ts";
 import type { TaskFiles } from "../task/task-files.ts";
+import { recordsLoop } from "./batches/batch-loops.ts";
 import { bestSink } from "./best.ts";
 import { Calls } from "./calls.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
 import { type FlowTask, makerOf, type Push, type Sink } from "./flow-task.ts";
 import { broadcastJoin } from "./joins.ts";
-import { FieldWatch, narrowPush } from "./narrow.ts";
+import { FieldWatch, narrowBatches, narrowPush } from "./narrow.ts";
 import { outputSink, shapesSink } from "./outputs.ts";
 import type { RecordUnits } from "./record-units.ts";
 import { sideValues } from "./sides.ts";
@@ -30,10 +36,15 @@ export interface FlowParts {
 /** What has to be done after the last record. */
 type Ending = Pick<Sink, "finish" | "discard">;
 
+/** Takes the records of a batch, whose row 0 has the ordinal `base`. */
+export type TakeBatch = (batch: Batch, base: number) => void;
+
 export class Flow {
   readonly #parts: FlowParts;
   /** Each comes before those that push into it. */
   readonly #endings: Ending[] = [];
+  /** By the function that takes an operator's records: what may take a batch in its place. */
+  readonly #takers = new Map<Push, NonNullable<Sink["takeBatch"]>>();
   #hasBranches = false;
 
   constructor(parts: FlowParts) {
@@ -63,13 +74,42 @@ export class Flow {
     };
   }
 
+  /** The way of an operator's batches into `push`. Undefined if the task needs single records. */
+  batchesInto(push: Push, operator: Operator): TakeBatch | undefined {
+    const { task, units } = this.#parts;
+    if (units.isGuarded || this.mayPause || task.watcher || isSwitchedOff()) return undefined;
+    const take = this.#takers.get(push);
+    const asRecords = recordsLoop(task.progress, operator.id, push);
+    return (batch, base) => {
+      if (batch.rows.length > 0 && take?.(batch, base) !== true) asRecords(batch, base);
+    };
+  }
+
+  /** Notes that `push` can take a batch, of which `change` makes the batch for `next`. */
+  #passing(
+    push: Push,
+    [operator, next]: readonly [Operator, Push],
+    change: (batch: Batch, base: number) => Batch | undefined,
+  ): Push {
+    const takeNext = this.batchesInto(next, operator);
+    this.#takers.set(push, (batch, base) => {
+      const changed = change(batch, base);
+      if (changed !== undefined) takeNext!(changed, base);
+      return changed !== undefined;
+    });
+    return push;
+  }
+
   async #into(operator: Operator, port: number): Promise<Push> {
     const push = await this.#operatorPush(operator, port);
     const { fields } = operator.reads[port]!;
     if (fields.length === 0) return push;
     const watch = new FieldWatch(fields, operator.calls[0]?.site ?? operator.site);
     this.#endings.push({ finish: () => watch.finish(this.#parts.task) });
-    return watch.before(push);
+    const [watched, take] = [watch.before(push), this.#takers.get(push)];
+    if (take !== undefined)
+      this.#takers.set(watched, (batch, base) => watch.seesAll(batch.names) && take(batch, base));
+    return watched;
   }
 
   async #operatorPush(operator: Operator, port: number): Promise<Push> {
@@ -82,13 +122,20 @@ export class Flow {
     const last = this.#endings.at(-1) as Partial<Sink> | undefined;
     const getters = operator.kind === "map" && last?.push === next ? operator.getters : undefined;
     const fused = getters && last!.fused?.(getters);
-    if (fused !== undefined) return fused;
+    if (fused !== undefined) {
+      const take = this.#takers.get(next);
+      if (take !== undefined) this.#takers.set(fused, take);
+      return fused;
+    }
     switch (operator.kind) {
       case "map":
       case "flatMap":
       case "filter": {
         const sides = await sideValues(task, operator.sides);
-        return narrowPush(operator, { count: task.context.count, ...sides }, next);
+        const scope = { count: task.context.count, ...sides };
+        const push = narrowPush(operator, scope, next);
+        const change = narrowBatches(task, operator, scope);
+        return change === undefined ? push : this.#passing(push, [operator, next], change);
       }
       case "calls":
         return this.#entryOf(
@@ -125,7 +172,9 @@ export class Flow {
 
   #entryOf(sink: Sink): Push {
     this.#endings.push(sink);
-    return this.#parts.units.entryOf(sink);
+    const push = this.#parts.units.entryOf(sink);
+    if (sink.takeBatch !== undefined) this.#takers.set(push, sink.takeBatch.bind(sink));
+    return push;
   }
 
   /** Whether the loop may have to wait for calls, or may end before its input does. */

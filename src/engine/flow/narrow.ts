@@ -3,11 +3,14 @@
  * closure, which calls that of the next operator.
  */
 
+import type { Batch } from "../../api/batch.ts";
 import type { Site } from "../../api/dataset/nodes.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
 import { getterOf } from "../graph/graph-builder.ts";
 import type { OperatorOf } from "../graph/operators.ts";
+import { filterLoop } from "./batches/batch-loops.ts";
+import { columnNamed } from "./batches/batched-sends.ts";
 import { type FlowTask, type Push, refusedAt } from "./flow-task.ts";
 
 export function narrowPush(
@@ -29,6 +32,25 @@ export function narrowPush(
     const verdict = f(get === undefined ? record : get(record), scope);
     if (verdict === true || (verdict !== false && settled(verdict, "filter", site))) next(record);
   };
+}
+
+/**
+ * What an operator makes of a batch, if it keeps columns as they are: a filter drops rows, and
+ * `select` drops columns. The function returns undefined where records must be made.
+ */
+export function narrowBatches(
+  { graph, progress }: FlowTask,
+  { kind, f, field, selects, id, site }: OperatorOf<"map" | "flatMap" | "filter">,
+  scope: object,
+): ((batch: Batch, base: number) => Batch | undefined) | undefined {
+  if (selects !== undefined) {
+    const names = [...new Set(selects)];
+    return (batch) => ({ ...batch, names, columns: names.map((name) => columnNamed(batch, name)) });
+  }
+  const uses = field === undefined ? graph.uses.get(f) : new Map([[field, "kept" as const]]);
+  if (kind !== "filter" || uses === undefined) return undefined;
+  const isTrue = (verdict: unknown) => settled(verdict, "filter", site);
+  return filterLoop(progress, id, { f, field, scope, isTrue }, uses);
 }
 
 /** Refuses a promise, which would count as a record, or as true. */
@@ -75,6 +97,12 @@ export class FieldWatch {
       if (this.#unseen.length > 0) this.#look(record);
       next(record);
     };
+  }
+
+  /** Whether the records of a batch have all the fields. */
+  seesAll(names: readonly string[]): boolean {
+    if (this.#unseen.every((name) => names.includes(name))) this.#unseen = [];
+    return this.#unseen.length === 0;
   }
 
   #look(record: unknown): void {

@@ -41,7 +41,7 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
     return builder.add({ kind: "write", output }, [{ from, reads: READS_ALL }], origin);
   });
   const { operators } = builder;
-  const used = usedFields(operators);
+  const used = usedFields(operators, graph.uses);
   const sources = operators.flatMap((operator): ReadSource[] => {
     if (operator.kind !== "source") return [];
     const source = graph.sources[operator.source]!;
@@ -50,21 +50,25 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
     if (fields === undefined) return [{ ...source, operator, fields }];
     return [{ ...source, operator, fields: [...fields], format: format.only!([...fields]) }];
   });
-  return { operators, sources, outputs: graph.outputs, writers };
+  return { ...graph, operators, sources, writers };
 }
 
 /** For each operator, the fields of its records that later ones use; undefined for all. */
-function usedFields(operators: readonly Operator[]): (Set<string> | undefined)[] {
+function usedFields(
+  operators: readonly Operator[],
+  uses: Graph["uses"],
+): (Set<string> | undefined)[] {
   const used: (Set<string> | undefined)[] = operators.map(() => new Set());
   for (const operator of [...operators].reverse()) {
     const stored =
       operator.kind === "repeat" ? [...operator.needs, operator.after] : operator.needs;
     for (const { id } of stored) used[id] = undefined;
     for (const [index, { id }] of operator.parents.entries()) {
-      const { fields, others } = operator.reads[index]!;
+      const { fields, others, functions = [] } = operator.reads[index]!;
       const more = others === "none" ? [] : others === "passed" ? used[operator.id] : undefined;
-      if (more === undefined) used[id] = undefined;
-      for (const name of [...fields, ...(more ?? [])]) used[id]?.add(name);
+      if (more === undefined || !functions.every((f) => uses.has(f))) used[id] = undefined;
+      const inFunctions = functions.flatMap((f) => [...(uses.get(f)?.keys() ?? [])]);
+      for (const name of [...fields, ...inFunctions, ...(more ?? [])]) used[id]?.add(name);
     }
   }
   return used;

@@ -5,6 +5,7 @@ import { compiled } from "../../base/compiled.ts";
 import type { Call, Getter, Operator, OperatorFields, Picked, Reading } from "./operators.ts";
 
 export const READS_ALL: Reading = { fields: [], others: "all" };
+export const READS_NONE: Reading = { fields: [], others: "none" };
 export const PASSES: Reading = { fields: [], others: "passed" };
 
 /** The records of a parent, and what is read of them. */
@@ -51,19 +52,21 @@ export class GraphBuilder {
     { record, site, isNarrowed = false }: PickOptions,
   ): { readonly edge: Edge; readonly picked: Picked } {
     const fields = pickers.filter((picker) => typeof picker === "string");
-    const hasFunction = pickers.some((picker) => typeof picker === "function");
-    if (!hasFunction && !isNarrowed) {
+    const functions = pickers.filter((picker) => typeof picker === "function");
+    if (functions.length === 0 && !isNarrowed) {
       const values = pickers.map((name) => (typeof name === "string" ? getterOf(name) : NOTHING));
       return {
         edge: { from, reads: { fields, others: record } },
-        picked: { values, record: SAME },
+        picked: { values, record: SAME, fields },
       };
     }
     const all = record === "none" ? pickers : [...pickers, SAME];
-    const reads = { fields, others: hasFunction ? "all" : record } as const;
+    const reads = { fields, others: record, functions };
     const getters = all.map((by) => (typeof by === "string" ? getterOf(by) : (by ?? NOTHING)));
     const f = rowMakerOf(getters, this.operators.length);
-    const rows = this.add({ kind: "map", f, sides: [], getters }, [{ from, reads }], { site });
+    const rows = this.add({ kind: "map", f, sides: [], getters, pickers }, [{ from, reads }], {
+      site,
+    });
     const values = pickers.map((_, index) => getterOf(index));
     const picked = { values, record: record === "none" ? NOTHING : getterOf(pickers.length) };
     return { edge: { from: rows, reads: READS_ALL }, picked };

@@ -12,11 +12,18 @@ import { type RawParams, validateParams } from "../../api/params.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { rowMaker } from "../../formats/rows/make-row.ts";
 import { source } from "../../formats/source/source.ts";
-import { type Edge, GraphBuilder, getterOf, PASSES, READS_ALL } from "./graph-builder.ts";
+import {
+  type Edge,
+  GraphBuilder,
+  getterOf,
+  PASSES,
+  READS_ALL,
+  READS_NONE,
+} from "./graph-builder.ts";
 import { checkFieldNames, type KnownFields, knownFieldsOf } from "./known-fields.ts";
 import { invariantsOf } from "./loop-invariants.ts";
 import { callOf, type Lowerer, lowerWide, type NodeOf } from "./lower-wide.ts";
-import type { Graph, GraphOutput, NamedSide, Operator, Source } from "./operators.ts";
+import type { FieldUses, Graph, GraphOutput, NamedSide, Operator, Source } from "./operators.ts";
 
 /** Records that the program has are divided into at most this many pieces. */
 const PIECES_MAX = 1024;
@@ -32,7 +39,27 @@ export async function lower(exported: object, params: RawParams): Promise<Graph>
   await lowering.output(outputNodeOf("run()", exported), undefined);
   if (!lowering.hasParams) await validateParams(undefined, params);
   const { builder, sources, outputs } = lowering;
-  return { operators: builder.operators, sources, outputs };
+  const { operators } = builder;
+  return { operators, sources, outputs, uses: await usesOf(operators, sources) };
+}
+
+/** Looks into the functions that may get the records of an input with columns. */
+async function usesOf(operators: readonly Operator[], sources: readonly Source[]) {
+  const hasColumns = new Set<Operator>();
+  const uses = new Map<object, FieldUses>();
+  for (const operator of operators) {
+    if (operator.kind === "source" && sources[operator.source]!.format.only !== undefined)
+      hasColumns.add(operator);
+    for (const [port, { others, functions = [] }] of operator.reads.entries()) {
+      if (!hasColumns.has(operator.parents[port]!)) continue;
+      if (others === "passed" || "selects" in operator) hasColumns.add(operator);
+      for (const f of functions) {
+        const found = (await import("./field-uses.ts")).fieldUsesOf(f);
+        if (found !== undefined) uses.set(f, found);
+      }
+    }
+  }
+  return uses;
 }
 
 class Lowering implements Lowerer {
@@ -72,6 +99,8 @@ class Lowering implements Lowerer {
       name: name ?? "",
       how,
       fields,
+      findNames: async () =>
+        (await import("./made-fields.ts")).madeFieldsOf(dataset, (each) => this.fields.get(each)),
       of,
       call: { method: "write", site: node.site },
     });
@@ -138,8 +167,13 @@ class Lowering implements Lowerer {
         const field = node.kind === "filter" ? node.field : undefined;
         const from = await this.withFields(node.parent, [field], site);
         const { sides, needs } = await this.sides(node.sides);
-        const reads = field === undefined ? READS_ALL : { ...PASSES, fields: [field] };
         const { f } = node;
+        const reads =
+          field !== undefined
+            ? { ...PASSES, fields: [field] }
+            : node.kind === "calls"
+              ? READS_ALL
+              : { ...(node.kind === "filter" ? PASSES : READS_NONE), functions: [f] };
         const fields =
           node.kind === "calls"
             ? { kind: node.kind, f, sides, batchRecords: node.batchRecords, settings: node.calls }
@@ -150,7 +184,12 @@ class Lowering implements Lowerer {
         const from = await this.withFields(node.parent, node.names, site);
         const [make, getters] = [rowMaker(node.names), node.names.map(getterOf)];
         const select = (record: unknown) => make(getters.map((get) => get(record)));
-        return builder.map({ from, reads: { fields: node.names, others: "none" } }, select, origin);
+        const edge = { from, reads: { ...READS_NONE, fields: node.names } };
+        return builder.add(
+          { kind: "map", f: select, sides: [], selects: node.names },
+          [edge],
+          origin,
+        );
       }
       case "concat": {
         const edges: Edge[] = [];

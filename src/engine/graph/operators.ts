@@ -36,7 +36,16 @@ export interface Picked {
   readonly values: readonly Getter[];
   /** The record of a row, if the operator has asked for it. */
   readonly record: Getter;
+  /** If a row is the record itself: the field of each value. */
+  readonly fields?: readonly string[];
 }
+
+/**
+ * What a function does with the value of a field: it takes it only as a number, as `<` and `-` do;
+ * it neither changes it nor hands it on; or anything.
+ */
+export type FieldUse = "number" | "looked at" | "kept";
+export type FieldUses = ReadonlyMap<string, FieldUse>;
 
 /** A side in the scope of a function. A dataset's records are those of `stored`. */
 export interface NamedSide {
@@ -61,6 +70,10 @@ type Narrow =
       readonly field?: string | undefined;
       /** For a map that makes the rows of the next operator: what gets each value of a row. */
       readonly getters?: readonly Getter[];
+      /** For such a map: the names and functions that the user gave. */
+      readonly pickers?: readonly (Picker | undefined)[];
+      /** For `select`: the fields that it keeps. */
+      readonly selects?: readonly string[];
     }
   | {
       readonly kind: "calls";
@@ -134,6 +147,8 @@ export interface Reading {
   readonly fields: readonly string[];
   /** Of the other fields: all, none, or those that its own readers want, as it passes them on. */
   readonly others: "all" | "none" | "passed";
+  /** The user's functions that get the records. They read what `Graph.uses` says, or else all. */
+  readonly functions?: readonly object[];
 }
 
 export type Operator = OperatorFields & {
@@ -168,6 +183,8 @@ export interface GraphOutput {
   readonly name: string;
   readonly how: Written | undefined;
   readonly fields: readonly KnownField[] | undefined;
+  /** Looks into the program's functions for the names of the fields, which takes some time. */
+  readonly findNames: () => Promise<readonly string[] | undefined>;
   readonly of: Operator;
   readonly call: Call;
 }
@@ -177,6 +194,8 @@ export interface Graph {
   readonly operators: readonly Operator[];
   readonly sources: readonly Source[];
   readonly outputs: readonly GraphOutput[];
+  /** The fields that functions use, where that is known and an input has columns. */
+  readonly uses: ReadonlyMap<object, FieldUses>;
 }
 
 const WIDE: ReadonlySet<Operator["kind"]> = new Set(["aggregate", "groups", "distinct", "sort"]);

@@ -159,6 +159,7 @@ describe("addWriters", () => {
       ["key", "note"],
       ["id"],
     ]);
-    expect(await fieldsOf(big.filter((row) => row.id > 0).select("key"))).toEqual([undefined]);
+    expect(await fieldsOf(big.filter((row) => row.id > 0).select("key"))).toEqual([["id", "key"]]);
+    expect(await fieldsOf(big.filter((row) => "id" in row).select("key"))).toEqual([undefined]);
   });
 });

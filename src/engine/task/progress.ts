@@ -68,10 +68,21 @@ export class ProgressCells {
   }
 
   /** Called before the user's function gets this record (or group). Throws `EndOfShare`. */
-  begin(ordinal: number): void {
+  begin(ordinal: number, records = 1): void {
     if (ordinal >= this.#cells[CHECK_AT]!) this.#answer(ordinal);
     this.#cells[ORDINAL] = ordinal;
-    this.#cells[RECORDS] = ordinal + 1;
+    this.#cells[RECORDS] = ordinal + records;
+  }
+
+  /** How many records from this one on belong to the attempt. */
+  recordsFrom(ordinal: number): number {
+    return (this.#cells[END]! || Number.POSITIVE_INFINITY) - ordinal;
+  }
+
+  /** Called before the user's function gets a record of a batch that `begin` has begun. */
+  blame(ordinal: number): void {
+    this.#cells[ORDINAL] = ordinal;
+    this.showAlive();
   }
 
   /**

@@ -3,6 +3,7 @@
  * value by the schema, if there is one.
  */
 
+import type { Batch, BatchReader } from "../../api/batch.ts";
 import type { Position, RecordReader, Split } from "../../api/input.ts";
 import { jsonFault } from "../../api/json/json-fault.ts";
 import type { Schema } from "../../api/params.ts";
@@ -54,11 +55,14 @@ export class JsonReader implements RecordReader<Position, unknown> {
   value: unknown;
   readonly key: Position;
   readonly position: Position;
+  readonly batches: BatchReader | undefined;
   readonly #lines: TextReader;
   readonly #settings: JsonSettings;
   readonly #known: KnownLines | undefined;
   /** The index of the next line among those that the kernel (`#known`) has read. */
   #line = 0;
+  /** That of the latest batch's first row. */
+  #batchLine = 0;
   /** Whether the current lines may have integers that a number would round; found on first use. */
   #mayRound: boolean | undefined;
   /** An error at the end of a file. `next` throws it after the last record of the file. */
@@ -76,6 +80,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     this.#folders = columns && new FolderValues(columns);
     this.#known = columns && new KnownLines(columns, text.lineBytesMax, this.#inFolder);
     this.#lines = new TextReader(split, text, files);
+    this.batches = columns && this;
     this.#lines.taker = this.#known;
     this.#settings = settings;
     this.key = this.#lines.key;
@@ -106,6 +111,19 @@ export class JsonReader implements RecordReader<Position, unknown> {
       if (this.#read(this.#lines.decodeTaken())) return true;
     }
     return this.#nextDecoded();
+  }
+
+  nextBatch(rowsMax: number): Batch | undefined {
+    const batch = this.#joined ? undefined : this.#known!.batchFrom(this.#line, rowsMax);
+    if (batch === undefined) return undefined;
+    this.#batchLine = this.#line;
+    this.#line += batch.rows.length;
+    this.showRow(batch.rows.length - 1);
+    return batch;
+  }
+
+  showRow(row: number): void {
+    this.#lines.moveToTaken(this.#known!.startOf(this.#batchLine + row));
   }
 
   #nextDecoded(): boolean {

@@ -8,6 +8,13 @@
  */
 
 import { isUtf8 } from "node:buffer";
+import {
+  BATCH_ROWS_MAX,
+  type Batch,
+  type Column,
+  rowRange,
+  type TextColumn,
+} from "../../api/batch.ts";
 import { knownField, noteFieldTexts } from "../../api/words/known-field.ts";
 import { code } from "../../kernels/generated/json.ts";
 import { KnownTexts } from "../../kernels/known-texts.ts";
@@ -30,6 +37,13 @@ const TRUE = 4;
 const NUMBER = 5;
 const TEXT = 6;
 const ESCAPED = 7;
+
+const CELLS_OF: Readonly<Record<NdjsonKind, readonly number[]>> = {
+  ...{ int: [NUMBER], number: [NUMBER], float: [NUMBER], bigint: [], boolean: [FALSE, TRUE] },
+  ...{ string: [TEXT, ESCAPED], json: [NUMBER, TEXT, ESCAPED, FALSE, TRUE] },
+};
+/** Shorter batches between the lines that are parsed cost more than they save. */
+const BATCH_ROWS_MIN = 8;
 
 const NAME_BYTES = 32;
 /** Added to the length of a name that may be spelled in other ways. */
@@ -97,6 +111,11 @@ export class KnownLines {
   /** The index of the first property that is a text; -1 if there is none. */
   readonly #textColumn: number;
   readonly #inFolder: InFolder | undefined;
+  readonly #fields: readonly string[];
+  /** For each property, a bit for each kind of cell that needs no parsing. */
+  readonly #accepted: readonly number[];
+  /** The memory of each column of a batch. */
+  readonly #rooms: ArrayBuffer[] = [];
   #scratch: Scratch | undefined;
 
   constructor(columns: JsonColumns, lineBytesMax: number, inFolder?: InFolder) {
@@ -105,6 +124,13 @@ export class KnownLines {
     this.#lineBytesMax = lineBytesMax;
     this.#names = encodedNames(columns);
     this.#values = columns.wanted.map(() => undefined);
+    this.#fields = columns.wanted.map(({ name }) => name);
+    this.#accepted = columns.wanted.map(({ kind, isOptional }) =>
+      [...CELLS_OF[kind], ...(isOptional ? [ABSENT, NULL] : [])].reduce(
+        (bits, it) => bits | (1 << it),
+        0,
+      ),
+    );
     this.#width = Math.max(1, columns.wanted.length);
     this.#makeKnown = columns.wanted.length === 0 ? undefined : knownMaker(columns);
     this.#textColumn = columns.wanted.findIndex(({ kind }) => kind === "string");
@@ -141,6 +167,54 @@ export class KnownLines {
     const text = (first + this.#textColumn) * 4;
     if (this.#textColumn !== -1 && words[text] === TEXT) knownField.number = words[text + 3]!;
     return this.#makeKnown?.(words, numbers, strings, first) ?? this.#cellByCell(first);
+  }
+
+  /** The lines from `first` on as a batch, up to one that has to be parsed. Its rows begin at 0. */
+  batchFrom(first: number, rowsMax: number): Batch | undefined {
+    const limit = Math.min(this.count, first + rowsMax);
+    let end = first;
+    while (end < limit && this.#isKnown(end)) end++;
+    if (end === first || (end < limit && end - first < BATCH_ROWS_MIN)) return undefined;
+    const columns = this.#fields.map((_, index) => this.#columnOf(index, first, end - first));
+    return { names: this.#fields, columns, rows: rowRange(0, end - first) };
+  }
+
+  #isKnown(line: number): boolean {
+    const { words, numbers } = this.#scratch!;
+    const accepted = this.#accepted;
+    for (let index = 0, cell = line * this.#width; index < accepted.length; index++, cell++) {
+      const kind = words[cell * 4]!;
+      if (((accepted[index]! >> kind) & 1) === 0) return false;
+      if (kind === ABSENT && this.#inFolder?.(index) !== undefined) return false;
+      const mustBeWhole = kind === NUMBER && this.#columns.wanted[index]!.kind === "int";
+      if (mustBeWhole && !Number.isSafeInteger(numbers[cell * 2 + 1])) return false;
+    }
+    return words[line * this.#width * 4] !== UNSURE;
+  }
+
+  #columnOf(index: number, first: number, rows: number): Column {
+    const { words, numbers, bytes } = this.#scratch!;
+    const { kind } = this.#columns.wanted[index]!;
+    const [start, width] = [first * this.#width + index, this.#width];
+    const at = (row: number) => this.#valueIn(start + row * width, kind);
+    this.#rooms[index] ??= new ArrayBuffer(8 * BATCH_ROWS_MAX);
+    if (kind === "string") {
+      const places = new Int32Array(this.#rooms[index]);
+      for (let row = 0, word = 4 * start; row < rows; row++, word += 4 * width) {
+        if (words[word] === ESCAPED) return { kind: "values", at };
+        places[2 * row] = words[word + 1]! + 1;
+        places[2 * row + 1] = words[word] === TEXT ? words[word + 2]! - places[2 * row]! - 1 : -1;
+      }
+      return { kind: "text", bytes, places, at: at as TextColumn["at"] };
+    }
+    if (kind !== "int" && kind !== "number" && kind !== "float") return { kind: "values", at };
+    const values = new Float64Array(this.#rooms[index]);
+    let mayLack = false;
+    for (let row = 0, cell = start; row < rows; row++, cell += width) {
+      values[row] = words[cell * 4] === NUMBER ? numbers[cell * 2 + 1]! : Number.NaN;
+      mayLack ||= words[cell * 4] !== NUMBER;
+    }
+    return { kind: "number", values, mayLack };
   }
 
   #cellByCell(first: number): object | undefined {

@@ -12,6 +12,7 @@
  */
 
 import { copyBytes } from "./_copy-bytes";
+import { hashOf } from "./_hash";
 
 const ENTRY_BYTES: usize = 16;
 const LENGTHS_BYTES: usize = 8;
@@ -64,15 +65,6 @@ export function enterRecords(
     at = key + length + load<u32>(at, 4);
   }
   return entry;
-}
-
-/** The hash of a key, as in src/base/bytes/hash.ts. */
-function hashOf(key: usize, length: u32): u32 {
-  let hash: u32 = 0x811c9dc5;
-  for (let at = key, end = key + length; at < end; at++) hash = (hash ^ load<u8>(at)) * 0x01000193;
-  hash = (hash ^ (hash >> 16)) * 0x85ebca6b;
-  hash = (hash ^ (hash >> 13)) * 0xc2b2ae35;
-  return hash ^ (hash >> 16);
 }
 
 /** The window of a key after its first `depth` bytes. */

@@ -1,34 +1,36 @@
 /**
- * The fast path of `aggregate` in a map task, for measures of numbers. A generated function puts
- * each record's key and values into a batch. A full batch is looked up in the table, and folded
- * column by column. The states go through the shuffle as those of the plain path do.
+ * The fast path of `aggregate` in a map task, for measures of numbers. It folds batches of columns.
+ * Of single records, a generated function first collects the keys and values.
  *
- * What always holds: the states of a group are sent in the order of its records. A record that no
- * batch can hold goes to the plain path: alone if no batch ever holds its group, and otherwise with
- * all records after it.
+ * What always holds: the states of a group are sent in the order of its records. So from the first
+ * record on that the table cannot take, all go to the plain path.
  */
 
+import { type Batch, type Column, rowRange, valueAt } from "../../../api/batch.ts";
+import { assert } from "../../../base/assert.ts";
+import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { compiled } from "../../../base/compiled.ts";
-import { rowMaker } from "../../../formats/rows/make-row.ts";
-import { isSwitchedOff } from "../../../kernels/slot-memory.ts";
 import type { Getter, OperatorOf } from "../../graph/operators.ts";
-import { writeKey } from "../encoding/keys.ts";
 import type { FlowTask, Push, Sink } from "../flow-task.ts";
-import {
-  AggregateSink,
-  combinesLittle,
-  keyLengthOf,
-  STATES,
-} from "../shuffle/aggregate-channel.ts";
-import { tableBytesOf } from "../shuffle/channel.ts";
+import { AggregateSink, keyLengthOf } from "../shuffle/aggregate-channel.ts";
+import { checkGroupKey } from "../shuffle/group-channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
-import { Sums } from "../shuffle/sums.ts";
-import { COLUMN_FOLDS, type ColumnFold } from "./column-folds.ts";
-import { GroupTable } from "./group-table.ts";
-import { BATCH_ROWS, KEY_VALUES_MAX, KeyBatch, NEVER, UNLIKE } from "./key-batch.ts";
+import { allUses, columnsLoop } from "./batch-loops.ts";
+import { BatchedSends, columnNamed, partsOf, presentRows } from "./batched-sends.ts";
+import { GroupStates } from "./group-states.ts";
+import {
+  FORM,
+  LIST,
+  ROW_BYTES_MAX,
+  RowBytes,
+  SLICE_ROWS,
+  SLOTS,
+  SLOTS_BYTES,
+} from "./row-bytes.ts";
 
-/** About the size of an `ExactSum`. */
-const REST_BYTES = 200;
+/** A longer value of `countDistinct` may have to be replaced by its hash. */
+const DISTINCT_STRIDE_MAX = 250;
+const HELD_BYTES_MAX = SLOTS_BYTES - ROW_BYTES_MAX;
 
 export function aggregateSink(
   task: FlowTask,
@@ -36,145 +38,214 @@ export function aggregateSink(
   writer: ChannelWriter,
 ): Sink {
   const plain = new AggregateSink(task, operator, writer);
-  const isNumeric = operator.measures.every(({ kind }) => kind in COLUMN_FOLDS);
-  const fits = isNumeric && keyLengthOf(operator) <= KEY_VALUES_MAX && !isSwitchedOff();
-  return fits ? new BatchedAggregate(task, operator, writer, plain) : plain;
+  const rows = compiled([], "") === undefined ? undefined : RowBytes.current();
+  const shares = 1 + operator.measures.filter(({ kind }) => kind === "countDistinct").length;
+  const states = rows && GroupStates.of(task, operator, writer, rows, shares);
+  if (rows === undefined || states === undefined) return plain;
+  return new BatchedAggregate({ task, operator, writer, plain, rows, states, shares });
+}
+
+interface Parts {
+  readonly task: FlowTask;
+  readonly operator: OperatorOf<"aggregate">;
+  readonly writer: ChannelWriter;
+  readonly plain: AggregateSink;
+  readonly rows: RowBytes;
+  readonly states: GroupStates;
+  readonly shares: number;
 }
 
 class BatchedAggregate implements Sink {
   readonly push: Push;
-  readonly #task: FlowTask;
-  readonly #operator: OperatorOf<"aggregate">;
-  readonly #writer: ChannelWriter;
-  readonly #plain: AggregateSink;
-  readonly #keys = new KeyBatch();
-  readonly #folds: readonly { fold: ColumnFold; offset: number; column: Float64Array }[];
-  readonly #table: GroupTable;
-  readonly #sums = new Sums();
-  /** The generated function reads `isOver`. */
-  readonly #state = { isOver: false };
-  #records = 0;
+  readonly #parts: Parts;
+  /** The records that were collected. The generated function uses all of it. */
+  readonly #held = {
+    count: 0,
+    isOver: false,
+    keys: new ByteWriter(),
+    ends: new Int32Array(SLICE_ROWS),
+  };
+  /** For each measure that has values, those of these records. */
+  readonly #numbers: readonly (Float64Array | undefined)[];
+  /** For each measure whose values go through the shuffle. */
+  readonly #sends: readonly (BatchedSends | undefined)[];
+  readonly #computed: ReturnType<typeof columnsLoop> | undefined;
 
-  constructor(
-    task: FlowTask,
-    operator: OperatorOf<"aggregate">,
-    writer: ChannelWriter,
-    plain: AggregateSink,
-  ) {
-    this.#task = task;
-    this.#operator = operator;
-    this.#writer = writer;
-    this.#plain = plain;
-    const initial: number[] = [];
-    this.#folds = operator.measures.map(({ kind }) => {
-      const fold = COLUMN_FOLDS[kind]!;
-      const offset = initial.push(...fold.initial) - fold.initial.length;
-      return { fold, offset, column: new Float64Array(BATCH_ROWS).fill(1) };
+  constructor(parts: Parts) {
+    const { task, operator, writer, shares } = parts;
+    const { measures, id } = operator;
+    this.#parts = parts;
+    this.#numbers = measures.map(({ kind, by }) =>
+      by === undefined || kind === "countDistinct" ? undefined : new Float64Array(SLICE_ROWS),
+    );
+    let share = 0;
+    this.#sends = measures.map(({ kind }) => {
+      if (kind !== "countDistinct")
+        return kind === "quantile" ? BatchedSends.of(task, writer) : undefined;
+      return BatchedSends.of(task, writer, { kind: "repeated", share: [++share, shares] });
     });
-    this.#table = new GroupTable(initial);
-    this.push = this.#generated(operator.picked.values, false) ?? plain.push;
+    const functions = measures.flatMap(({ by }) =>
+      typeof by === "function" ? [by as Getter] : [],
+    );
+    const uses = allUses(functions.map((f) => task.graph.uses.get(f)));
+    this.#computed =
+      functions.length === 0 ? () => [] : uses && columnsLoop(task.progress, id, functions, uses);
+    this.push = this.#generated(operator.picked.values, false);
   }
 
   check(row: unknown): void {
-    this.#plain.check(row);
+    this.#parts.plain.check(row);
   }
 
-  fused(getters: readonly Getter[]): Push | undefined {
+  fused(getters: readonly Getter[]): Push {
     return this.#generated(getters, true);
   }
 
   /** With `isFused`, the function takes records, and the plain path gets their values as a row. */
-  #generated(getters: readonly Getter[], isFused: boolean): Push | undefined {
-    const { id, grouping, measures } = this.#operator;
-    const keyLength = keyLengthOf(this.#operator);
-    const indices = getters.map((_, index) => index);
-    const refuse = (why: string) =>
-      `return refuse(${why}, ${isFused ? `[${indices.map((i) => `v${i}`)}]` : "row"});`;
-    const put = grouping?.names === undefined ? "putFields" : "put";
-    const lines = indices.map((i) => {
-      const measure = measures[i - keyLength];
-      if (measure === undefined) return `if ((at = keys.${put}(v${i}, at)) < 0) ${refuse("at")}`;
-      if (measure.by === undefined) return "";
-      const cell = `c${i - keyLength}[keys.rows]`;
+  #generated(getters: readonly Getter[], isFused: boolean): Push {
+    const { operator, plain, writer } = this.#parts;
+    const { id, grouping, measures, site } = operator;
+    const keyLength = keyLengthOf(operator);
+    const values = getters.map((_, index) => `v${index}`);
+    const row = isFused ? `[${values}]` : "row";
+    const cells = measures.map(({ kind }, index) => {
+      const [cell, value] = [`c${index}[held.count]`, values[keyLength + index]];
+      if (this.#numbers[index] === undefined) return "";
       const taken =
-        measure.kind === "count"
-          ? `if (typeof v${i} === "boolean") ${cell} = v${i} ? 1 : 0;`
-          : `if (typeof v${i} === "number" && v${i} === v${i}) ${cell} = v${i};
-             else if (v${i} === undefined || v${i} === null) ${cell} = NaN;`;
-      return `${taken} else ${refuse(String(UNLIKE))}`;
+        kind === "count"
+          ? `if (typeof ${value} === "boolean") ${cell} = ${value} ? 1 : NaN;`
+          : `if (typeof ${value} === "number" && ${value} === ${value}) ${cell} = ${value};`;
+      return `${taken} else if (${value} == null) ${cell} = NaN; else return refuse(${row});`;
+    });
+    const keys = values.slice(0, keyLength).map((value) => {
+      const key = grouping!.names === undefined ? `checkGroupKey(${value}, keySite)` : value;
+      return `encoder.write(held.keys, ${key}, keySite);`;
     });
     // The id gives each operator a function of its own, in which V8 sees one callee at each call.
     const code = `return function aggregate${id}(row) {
-      ${indices.map((i) => `const v${i} = get${i}(row);`).join(" ")}
-      if (state.isOver) ${refuse(String(NEVER))}
-      let at = keys.starts[keys.rows];
-      ${lines.join("\n")}
-      if (keys.endRow(at)) foldBatch();
+      ${values.map((value, i) => `const ${value} = get${i}(row);`).join(" ")}
+      if (held.isOver) return plain.push(${row});
+      ${cells.join("\n")}
+      const start = held.keys.position;
+      ${keys.join(" ")}
+      if (held.keys.position - start > ${ROW_BYTES_MAX}) return refuse(${row});
+      ${this.#sends.some(Boolean) ? `plain.sendValues(${row});` : ""}
+      held.ends[held.count++] = held.keys.position;
+      if (held.count === ${SLICE_ROWS} || held.keys.position > ${HELD_BYTES_MAX}) foldHeld();
     };`;
     const given = {
-      keys: this.#keys,
-      state: this.#state,
-      foldBatch: () => this.#foldBatch(),
-      refuse: (why: number, row: unknown) => this.#refuse(why, row),
+      ...{ held: this.#held, plain, encoder: writer.encoder, checkGroupKey },
+      keySite: grouping?.site ?? site,
+      foldHeld: () => this.#foldHeld(),
+      refuse: (refused: unknown) => {
+        this.#send();
+        this.#held.isOver = true;
+        plain.push(refused);
+      },
       ...Object.fromEntries(getters.map((get, i) => [`get${i}`, get])),
-      ...Object.fromEntries(this.#folds.map(({ column }, i) => [`c${i}`, column])),
+      ...Object.fromEntries(this.#numbers.map((numbers, i) => [`c${i}`, numbers])),
     };
-    return compiled<(...values: unknown[]) => Push>(
-      Object.keys(given),
-      code,
-    )?.(...Object.values(given));
+    return compiled<(...all: unknown[]) => Push>(Object.keys(given), code)!(
+      ...Object.values(given),
+    );
   }
 
-  #refuse(why: number, row: unknown): void {
-    if (why === UNLIKE) {
-      this.#foldBatch();
-      this.#send();
-      this.#state.isOver = true;
+  #foldHeld(): void {
+    const { rows, states, operator } = this.#parts;
+    const held = this.#held;
+    const { count, keys, ends } = held;
+    if (count === 0) return;
+    states.makeRoom();
+    rows.enter(rowRange(0, count));
+    keys.bytes.copy(rows.bytes, SLOTS, 0, ends[count - 1]);
+    for (let row = 0; row < count; row++) {
+      rows.words[LIST.starts / 4 + row] = SLOTS + (row === 0 ? 0 : ends[row - 1]!);
+      rows.words[LIST.ends / 4 + row] = SLOTS + ends[row]!;
     }
-    this.#plain.push(row);
+    const columns = this.#numbers.map((numbers, index) => {
+      if (numbers !== undefined) return rows.placeRows(numbers);
+      return operator.measures[index]!.kind === "count" ? 0 : undefined;
+    });
+    states.fold(rows.rows, count, columns);
+    held.count = keys.position = 0;
   }
 
-  #foldBatch(): void {
-    const [table, sums, { rows }] = [this.#table, this.#sums, this.#keys];
-    table.lookUp(this.#keys);
-    sums.pairs = table.states;
-    const batch = { rows, entries: table.entries, sums };
-    for (const { fold, offset, column } of this.#folds) fold.fold(batch, offset, column);
-    this.#keys.rows = 0;
-    this.#records += rows;
-    const isFull = table.sizeBytes + REST_BYTES * sums.rests.size > tableBytesOf(this.#task);
-    if (!isFull) return;
-    if (combinesLittle(table.count, this.#records)) {
-      this.#state.isOver = true;
-      this.#plain.shrink();
+  takeBatch(batch: Batch, base: number): boolean {
+    const { operator, task } = this.#parts;
+    const { grouping, measures } = operator;
+    const names = grouping === undefined ? [] : grouping.names;
+    if (names === undefined || this.#held.isOver) return false;
+    const keys = names.map((name) => columnNamed(batch, name));
+    const computed = keys.some(({ kind }) => kind === "values")
+      ? undefined
+      : this.#computed?.(batch, base);
+    if (computed === undefined) return false;
+    const wasCalled = computed.length > 0;
+    const columns = measures.map(({ by }) =>
+      typeof by === "string" ? columnNamed(batch, by) : by && computed.shift(),
+    );
+    if (this.#fold(batch, names, columns)) return true;
+    if (!wasCalled) return false;
+    // The functions have been called, so their results go on as the rows that they would be.
+    for (const row of batch.rows) {
+      task.progress.blame(base + row);
+      this.push([...keys, ...columns].map((column) => column && valueAt(column, row)));
     }
-    this.#send();
+    return true;
+  }
+
+  #fold(batch: Batch, names: readonly string[], columns: readonly (Column | undefined)[]): boolean {
+    const { rows, states, operator } = this.#parts;
+    this.#foldHeld();
+    rows.enter(batch.rows);
+    const keys = rows.plan(partsOf(batch, names, FORM.value));
+    const addresses: (number | undefined)[] = [];
+    const sends: (() => void)[] = [];
+    for (const [index, { kind }] of operator.measures.entries()) {
+      const column = columns[index];
+      const numbers = kind === "count" && column ? truthsOf(column, batch.rows) : column;
+      const address = numbers?.kind === "number" ? rows.placeRows(numbers.values) : undefined;
+      if (column !== undefined && kind !== "countDistinct" && address === undefined) return false;
+      addresses.push(kind === "countDistinct" ? undefined : (address ?? 0));
+      if (this.#sends[index] === undefined) continue;
+      const order = [Uint8Array.of(index + 1), { column: column!, form: FORM.key }];
+      const value = kind === "quantile" ? [{ column: column!, form: FORM.value }] : [];
+      const parts = { group: partsOf(batch, names, FORM.key), order, value };
+      // What fits now fits when only some of the rows are entered.
+      const isShort = (rows.plan(order)?.stride ?? ROW_BYTES_MAX) <= DISTINCT_STRIDE_MAX;
+      if (!isShort || this.#sends[index].plan(parts) === undefined) return false;
+      sends.push(() =>
+        assert(this.#sends[index]!.send(presentRows(column!, batch.rows), parts), "it fits"),
+      );
+    }
+    if (keys === undefined) return false;
+    rows.slices(keys.rowsMax, (first, count) => {
+      states.makeRoom();
+      keys.write(first, count);
+      states.fold(first, count, addresses);
+    });
+    for (const send of sends) send();
+    return true;
   }
 
   #send(): void {
-    const [writer, sums, counters] = [this.#writer, this.#sums, this.#task.context.task];
-    const { site } = this.#operator;
-    const { names } = this.#keys;
-    const makeKey = names && rowMaker(names);
-    counters.COMBINE_INPUT_RECORDS += this.#records;
-    counters.COMBINE_OUTPUT_RECORDS += this.#table.count;
-    this.#table.drain((entry, values) => {
-      const key = makeKey === undefined ? values : [makeKey(values)];
-      writer.begin();
-      for (const value of key) writeKey(writer.key, value, site);
-      writer.endGroup();
-      writer.key.writeByte(STATES);
-      for (const value of key) writer.encoder.write(writer.value, value, site);
-      for (const { fold, offset } of this.#folds) fold.write(sums, entry + offset, writer.value);
-      writer.send();
-    });
-    sums.rests.clear();
-    this.#records = 0;
+    this.#foldHeld();
+    this.#parts.states.send();
   }
 
   finish(): void {
-    this.#foldBatch();
     this.#send();
-    this.#plain.finish();
+    this.#parts.plain.finish();
   }
+}
+
+/** A column with a number for the rows that `count` counts; undefined if one may be a promise. */
+function truthsOf(column: Column, rows: Int32Array): Column | undefined {
+  const values = new Float64Array((rows.at(-1) ?? 0) + 1);
+  for (let i = 0; i < rows.length; i++) {
+    const value = valueAt(column, rows[i]!);
+    if (value instanceof Promise) return undefined;
+    values[rows[i]!] = value ? 1 : Number.NaN;
+  }
+  return { kind: "number", values, mayLack: true };
 }

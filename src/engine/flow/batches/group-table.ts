@@ -1,146 +1,141 @@
 /**
- * A hash table that finds the groups of a whole batch of keys. A group's states and its key are
- * side by side, so a look-up misses the processor's caches twice at most:
+ * The table of groups of one channel (`kernels/assembly/groups.ts`). It has a share of the slot's
+ * room for groups. Entries grow from its beginning, and slots from its end:
  *
- *     slots     [hash][entry]...                                       linear probing
- *     entries   [states, as doubles][number of words][the key's words][padding to 8 bytes]...
- *
- * Each stage runs over all keys before the next begins. The loads of a stage do not depend on each
- * other, so the processor has many in flight.
+ *     [the table's numbers][states of a new group][entries ...            ... slots]
  */
 
-import { mixHash } from "../../../base/bytes/hash.ts";
-import { BATCH_ROWS, type KeyBatch, valuesOf } from "./key-batch.ts";
+import { code } from "../../../kernels/generated/groups.ts";
+import type { FlowTask } from "../flow-task.ts";
+import { LIST, type RowBytes, SLICE_ROWS, SLOTS_BYTES } from "./row-bytes.ts";
 
-const SLOTS_INITIAL = 2 * BATCH_ROWS;
-/** No entry begins at 0, which marks a free slot. */
-const FIRST_ENTRY = 1;
+interface Functions {
+  lookUp(...numbers: number[]): number;
+  fillSlots(table: number, first: number): void;
+}
+
+const [END, SLOTS, SHIFT, COUNT, STATES_BYTES] = [0, 1, 2, 3, 4];
+const NUMBERS_BYTES = 32;
+const SLOT_BYTES = 8;
+export const ENTRY_HEAD_BYTES = 8;
+const SLOT_BITS_MIN = 12;
+/** With at most so many groups for each slot, nearly every key is in one of two slots. */
+const LOAD_MAX = 0.4;
+/** A table that combines little is kept at this size, within the processor's caches. */
+const SHRUNK_BYTES = 256 * 1024;
+/** Whether a table combines is first judged after so many keys. */
+const TRIAL_KEYS = 300_000;
 
 export class GroupTable {
-  /** The number of groups. */
-  count = 0;
-  /** The entries. An entry is named by the index of its first state. */
-  states: Float64Array = new Float64Array(1024);
-  /** After `lookUp`: the entry of each row. */
-  readonly entries: Int32Array = new Int32Array(BATCH_ROWS);
-  readonly #initial: readonly number[];
-  readonly #hashes = new Int32Array(BATCH_ROWS);
-  #words = new Int32Array(this.states.buffer);
-  #slots = new Int32Array(2 * SLOTS_INITIAL);
-  #end = FIRST_ENTRY;
+  /** The address of the first entry. */
+  readonly first: number;
+  readonly statesBytes: number;
+  /** How many keys were looked up since the table was empty. */
+  keys = 0;
+  /** Whether it was full, and nearly every key had a group of its own. */
+  combinesLittle = false;
+  readonly #bytes: Buffer;
+  readonly #functions: Functions;
+  readonly #numbers: Int32Array;
+  readonly #start: number;
+  readonly #limit: number;
 
-  /** `initial` has the states of a new group. */
-  constructor(initial: readonly number[]) {
-    this.#initial = initial;
+  private constructor(rows: RowBytes, start: number, end: number, initial: readonly number[]) {
+    const { memory } = rows;
+    this.#bytes = rows.bytes;
+    this.#functions = memory.kernel<Functions>(code)!;
+    this.#numbers = new Int32Array(memory.buffer, start, NUMBERS_BYTES / 4);
+    this.#start = start;
+    // The slot after the last one is read too, and stays free.
+    this.#limit = end - SLOT_BYTES;
+    this.statesBytes = 8 * initial.length;
+    this.first = start + NUMBERS_BYTES + this.statesBytes;
+    new Float64Array(memory.buffer, start + NUMBERS_BYTES, initial.length).set(initial);
+    this.#numbers[STATES_BYTES] = this.statesBytes;
+    this.clear(SLOT_BITS_MIN);
   }
 
-  get sizeBytes(): number {
-    return 8 * this.#end + 24 * this.count;
+  /**
+   * One of `shares` equal tables of a channel, whose new groups have these states. Undefined if the
+   * memory is too small for a slice of rows.
+   */
+  static of(
+    { work }: FlowTask,
+    rows: RowBytes,
+    [channel, share, shares]: readonly [number, number, number],
+    initial: readonly number[],
+  ): GroupTable | undefined {
+    const { start, end } = rows.memory.groupsRoom;
+    const bytes = Math.floor((end - start) / work.shuffles.length / shares / 64) * 64;
+    if (bytes < 2 * sliceBytes(8 * initial.length)) return undefined;
+    const own = start + channel * Math.floor((end - start) / work.shuffles.length / 64) * 64;
+    return new GroupTable(rows, own + share * bytes, own + (share + 1) * bytes, initial);
   }
 
-  /** Finds or adds the group of each key. It may replace `states`. */
-  lookUp({ rows, words, starts }: KeyBatch): void {
-    this.#reserve(rows, starts[rows]!);
-    const { entries } = this;
-    const [hashes, slots, known] = [this.#hashes, this.#slots, this.#words];
-    const [mask, width] = [slots.length - 2, this.#initial.length];
-    for (let row = 0, at = 0; row < rows; row++) {
-      let hash = 0;
-      for (const end = starts[row + 1]!; at < end; at++)
-        hash = Math.imul((hash ^ words[at]!) + (hash >>> 15), 0x9e3779b1);
-      hashes[row] = mixHash(hash);
-    }
-    for (let row = 0; row < rows; row++) {
-      const slot = hashes[row]! & mask;
-      entries[row] = slots[slots[slot] === hashes[row] ? slot + 1 : ((slot + 2) & mask) + 1]!;
-    }
-    // The length is the first word of each key that is compared.
-    for (let row = 0; row < rows; row++) {
-      if (known[2 * (entries[row]! + width)] !== starts[row + 1]! - starts[row]!) entries[row] = 0;
-    }
-    for (let row = 0; row < rows; row++) {
-      const entry = entries[row]!;
-      const start = starts[row]!;
-      const end = starts[row + 1]!;
-      if (entry !== 0 && isSame(known, 2 * (entry + width) + 1, words, start, end)) continue;
-      entries[row] = this.#probe(hashes[row]!, words, start, end);
-    }
+  get count(): number {
+    return this.#numbers[COUNT]!;
   }
 
-  #probe(hash: number, words: Int32Array, start: number, end: number): number {
-    const slots = this.#slots;
-    const known = this.#words;
-    const mask = slots.length - 2;
-    const initial = this.#initial;
-    let slot = hash & mask;
-    for (; slots[slot + 1] !== 0; slot = (slot + 2) & mask) {
-      const key = 2 * (slots[slot + 1]! + initial.length);
-      if (
-        slots[slot] === hash &&
-        known[key] === end - start &&
-        isSame(known, key + 1, words, start, end)
-      )
-        return slots[slot + 1]!;
-    }
-    const entry = this.#end;
-    for (let i = 0; i < initial.length; i++) this.states[entry + i] = initial[i]!;
-    let at = 2 * (entry + initial.length);
-    known[at++] = end - start;
-    for (let i = start; i < end; i++) known[at++] = words[i]!;
-    this.#end = (at + 1) >> 1;
-    this.count++;
-    slots[slot] = hash;
-    slots[slot + 1] = entry;
-    return entry;
+  /** The address after the last entry. */
+  get end(): number {
+    return this.#numbers[END]!;
   }
 
-  /** Makes room for so many new groups, whose keys have so many words together. */
-  #reserve(groups: number, words: number): void {
-    const needed = this.#end + groups * (this.#initial.length + 1) + words;
-    if (needed > this.states.length) {
-      const old = this.#words.subarray(0, 2 * this.#end);
-      this.states = new Float64Array(Math.max(needed, 2 * this.states.length));
-      // Copied as words, because a key's words may look like a NaN, whose bits need not be kept.
-      this.#words = new Int32Array(this.states.buffer);
-      this.#words.set(old);
-    }
-    if (4 * (this.count + groups) <= this.#slots.length) return;
-    const old = this.#slots;
-    const slots = new Int32Array(2 * old.length);
-    const mask = slots.length - 2;
-    for (let from = 0; from < old.length; from += 2) {
-      if (old[from + 1] === 0) continue;
-      let slot = old[from]! & mask;
-      while (slots[slot + 1] !== 0) slot = (slot + 2) & mask;
-      slots[slot] = old[from]!;
-      slots[slot + 1] = old[from + 1]!;
-    }
-    this.#slots = slots;
+  /** Whether it must be emptied before the next `lookUp`. */
+  isFull(): boolean {
+    const { count, keys, end } = this;
+    if (this.combinesLittle) return end - this.first > SHRUNK_BYTES;
+    const slotsBytes = SLOT_BYTES << this.#bitsFor(count + SLICE_ROWS);
+    const isFull = end + sliceBytes(this.statesBytes) + slotsBytes > this.#limit;
+    // Among n equally likely keys, 300,000 are 98 % distinct if n is 7 million, which never fit.
+    this.combinesLittle = count > keys * (isFull ? 0.8 : 0.98) && (isFull || keys > TRIAL_KEYS);
+    return isFull || this.combinesLittle;
   }
 
-  /** Calls `take` for each group, in the order of their first records, and empties the table. */
-  drain(take: (entry: number, key: unknown[]) => void): void {
-    const words = this.#words;
-    const bytes = Buffer.from(words.buffer);
-    for (let entry = FIRST_ENTRY; entry < this.#end; ) {
-      const start = 2 * (entry + this.#initial.length) + 1;
-      const end = start + words[start - 1]!;
-      take(entry, valuesOf(words, bytes, start, end));
-      entry = (end + 1) >> 1;
+  /**
+   * Finds or adds the groups of the keys that `LIST.starts` and `LIST.ends` give, and writes their
+   * addresses to `LIST.entries`. Returns how many are new; their indices are in `LIST.chosen`.
+   */
+  lookUp(count: number): number {
+    const bits = this.#bitsFor(this.count + count);
+    if (bits > 32 - this.#numbers[SHIFT]!) {
+      this.#freeSlots(bits);
+      this.#functions.fillSlots(this.#start, this.first);
     }
-    this.#slots.fill(0);
-    this.#end = FIRST_ENTRY;
-    this.count = 0;
+    this.keys += count;
+    const { starts, ends, hashes, entries, chosen } = LIST;
+    const initial = this.#start + NUMBERS_BYTES;
+    return this.#functions.lookUp(
+      this.#start,
+      count,
+      starts,
+      ends,
+      hashes,
+      entries,
+      initial,
+      chosen,
+    );
+  }
+
+  #bitsFor(groups: number): number {
+    return Math.max(32 - this.#numbers[SHIFT]!, 32 - Math.clz32(groups / LOAD_MAX));
+  }
+
+  #freeSlots(bits: number): void {
+    this.#numbers[SHIFT] = 32 - bits;
+    this.#numbers[SLOTS] = this.#limit - (SLOT_BYTES << bits);
+    this.#bytes.fill(0, this.#numbers[SLOTS], this.#limit + SLOT_BYTES);
+  }
+
+  clear(bits: number = 32 - Math.clz32(Math.min(this.count, SHRUNK_BYTES / 16) / LOAD_MAX)): void {
+    this.#numbers[END] = this.first;
+    this.#numbers[COUNT] = 0;
+    this.keys = 0;
+    this.#freeSlots(Math.max(SLOT_BITS_MIN, bits));
   }
 }
 
-function isSame(
-  known: Int32Array,
-  at: number,
-  words: Int32Array,
-  start: number,
-  end: number,
-): boolean {
-  for (let i = start; i < end; i++) if (known[at + i - start] !== words[i]) return false;
-  return true;
+/** The most that one slice of rows adds to the entries. */
+function sliceBytes(statesBytes: number): number {
+  return SLOTS_BYTES + SLICE_ROWS * (ENTRY_HEAD_BYTES + statesBytes + 8) + 64;
 }

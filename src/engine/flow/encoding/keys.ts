@@ -240,3 +240,13 @@ function keyShapeOf(names: readonly string[]): KeyShape {
   for (const name of sorted) writeText(writer, name);
   return { names, sorted, ranks: names.map((name) => rankOf.get(name)!), bytes: writer.written() };
 }
+
+/** How an object with these fields, none of them missing, is written: its values stand between. */
+export function objectKeyOf(names: readonly string[]): {
+  readonly before: Uint8Array;
+  readonly sorted: readonly string[];
+  readonly after: Uint8Array;
+} {
+  const { sorted, bytes } = keyShapeOf(names);
+  return { before: Uint8Array.of(FIRST.object), sorted, after: Uint8Array.of(FIRST.end, ...bytes) };
+}

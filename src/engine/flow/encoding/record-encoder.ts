@@ -132,6 +132,14 @@ export class RecordEncoder {
     for (const name in value) writeText(writer, name);
   }
 
+  /** The number of the shape of an object with these fields; -1 if there is no room for it. */
+  numberOfNames(fields: readonly string[]): number {
+    let names: Names | undefined = this.#root;
+    for (const name in Object.fromEntries(fields.map((field) => [field, 0])))
+      names &&= this.#childOf(names, name);
+    return names === undefined ? -1 : names.number >= 0 ? names.number : this.#numberOf(names);
+  }
+
   /** Undefined if there is no room for another name. */
   #childOf(names: Names, name: string): Names | undefined {
     let child = names.children?.get(name);

@@ -45,13 +45,6 @@ export function keyLengthOf({ grouping }: OperatorOf<"aggregate">): number {
   return grouping === undefined ? 0 : (grouping.names?.length ?? 1);
 }
 
-/**
- * Whether a full table has so many groups for its records that it is not worth its cache misses.
- */
-export function combinesLittle(groups: number, records: number): boolean {
-  return groups > records * 0.8;
-}
-
 export class AggregateSink implements Sink {
   readonly #task: FlowTask;
   readonly #operator: OperatorOf<"aggregate">;
@@ -81,11 +74,6 @@ export class AggregateSink implements Sink {
     this.#bytesMax = tableBytesOf(task);
   }
 
-  /** From now on the table stays within the processor's caches, and combines only neighbours. */
-  shrink(): void {
-    this.#bytesMax = SHRUNK_TABLE_BYTES;
-  }
-
   check(row: unknown): void {
     this.#beginGroup(row);
     for (const [index, fold] of this.#folds.entries()) fold.check(this.#valueOf(index, row));
@@ -100,15 +88,26 @@ export class AggregateSink implements Sink {
     const group = this.#table.add(writer.key.bytes, writer.key.position);
     if (group === count) this.#startGroup(group, row);
     for (let i = 0; i < folds.length; i++) folds[i]!.add(group, this.#valueOf(i, row));
+    this.#sendValues(row);
+    if (++this.#records % CHECK_EVERY_RECORDS !== 0 || this.#sizeBytes() <= this.#bytesMax) return;
+    // With so many groups it is not worth its cache misses, and combines only neighbours.
+    if (this.#table.count > this.#records * 0.8) this.#bytesMax = SHRUNK_TABLE_BYTES;
+    this.finish();
+  };
+
+  /** Sends those values of a row that go through the shuffle, and folds nothing. */
+  sendValues(row: unknown): void {
+    this.#beginGroup(row);
+    this.#sendValues(row);
+  }
+
+  #sendValues(row: unknown): void {
     for (const index of this.#sending) {
       if (!this.#writeValue(index, row)) continue;
       const isDistinct = this.#operator.measures[index]!.kind === "countDistinct";
-      if (!isDistinct || this.#sent.isNew(writer.key)) writer.send();
+      if (!isDistinct || this.#sent.isNew(this.#writer.key)) this.#writer.send();
     }
-    if (++this.#records % CHECK_EVERY_RECORDS !== 0 || this.#sizeBytes() <= this.#bytesMax) return;
-    if (combinesLittle(this.#table.count, this.#records)) this.shrink();
-    this.finish();
-  };
+  }
 
   #valueOf(measure: number, row: unknown): unknown {
     return this.#operator.picked.values[this.#keyLength + measure]!(row);

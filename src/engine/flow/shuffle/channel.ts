@@ -1,5 +1,6 @@
 /** What each kind of shuffle defines: how records go in, and what comes out of a group. */
 
+import type { Batch } from "../../../api/batch.ts";
 import { MIB } from "../../../base/limits.ts";
 import type { FlowTask, Sink } from "../flow-task.ts";
 import type { ShuffleGroups } from "./shuffle-groups.ts";
@@ -25,8 +26,10 @@ export interface ChannelReducer {
 export function sendingSink(
   writer: ChannelWriter,
   write: (row: unknown, isCheck: boolean) => boolean,
+  takeBatch: (batch: Batch) => boolean | undefined,
 ): Sink {
   return {
+    takeBatch: (batch) => takeBatch(batch) === true,
     check(row) {
       writer.begin();
       if (write(row, true)) writer.checkSize();

@@ -22,11 +22,11 @@ export function channelSink(
     case "aggregate":
       return aggregateSink(task, operator, writer);
     case "groups":
-      return groupSink(operator, writer);
+      return groupSink(task, operator, writer);
     case "distinct":
       return distinctSink(task, operator, writer);
     case "sort":
-      return sortSink(operator, writer);
+      return sortSink(task, operator, writer);
     case "join":
       return joinSink(task, operator, port, writer);
     default:

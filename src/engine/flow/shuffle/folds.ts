@@ -208,9 +208,10 @@ class Chosen implements Fold {
     return old === NONE || (kind === "min" ? order < 0 : order >= 0);
   }
 
-  /** In the order of `sortBy`. */
+  /** In the order of `sortBy`, but -0 is less than 0, as for `Math.min`. */
   #compare(a: unknown, b: unknown): number {
-    if (typeof a === "number" && typeof b === "number" && !Number.isNaN(a - b)) return a - b;
+    if (typeof a === "number" && typeof b === "number" && !Number.isNaN(a - b))
+      return a === 0 && b === 0 ? Math.sign(1 / a) - Math.sign(1 / b) : a - b;
     const [first, second] = keys;
     first.position = second.position = 0;
     writeOrderedKey(first, a, this.#measure.site);

@@ -8,6 +8,8 @@ import { SheafError } from "../../../base/error.ts";
 import { show } from "../../../base/wording/show.ts";
 import { rowMaker } from "../../../formats/rows/make-row.ts";
 import type { Grouping, OperatorOf, Picked } from "../../graph/operators.ts";
+import { BatchedSends, partsOf, recordParts } from "../batches/batched-sends.ts";
+import { FORM } from "../batches/row-bytes.ts";
 import { writeKey } from "../encoding/keys.ts";
 import { isPlainObject } from "../encoding/record-format.ts";
 import { type FlowTask, makerOf, refusedAt, type Sink } from "../flow-task.ts";
@@ -16,7 +18,7 @@ import { sideValues } from "../sides.ts";
 import { type ChannelReducer, sendingSink } from "./channel.ts";
 import type { ShuffleGroups } from "./shuffle-groups.ts";
 import type { ChannelWriter } from "./shuffle-writer.ts";
-import { writeOrders } from "./sort-channel.ts";
+import { orderParts, writeOrders } from "./sort-channel.ts";
 
 /** Appends the key of a row's group. */
 export function writeGroupKey(
@@ -42,18 +44,31 @@ export function checkGroupKey(key: unknown, site: object): object {
 /**
  * The value is the object that the key's function has returned, if there is one, and the record.
  */
-export function groupSink(operator: OperatorOf<"groups">, writer: ChannelWriter): Sink {
-  const { grouping, picked } = operator;
+export function groupSink(
+  task: FlowTask,
+  operator: OperatorOf<"groups">,
+  writer: ChannelWriter,
+): Sink {
+  const { grouping, picked, each } = operator;
   const maker = makerOf(operator.parents[0]!);
   const { key, value, encoder } = writer;
-  return sendingSink(writer, (row) => {
+  const count = typeof each === "number" ? each : Number.POSITIVE_INFINITY;
+  const sends = picked.fields && BatchedSends.of(task, writer, { kind: "beaten", count });
+  const write = (row: unknown): boolean => {
     writeGroupKey(key, grouping, picked, row);
     writer.endGroup();
     writeOrders(key, operator, row);
     if (grouping.names === undefined) encoder.write(value, picked.values[0]!(row), grouping.site);
     encoder.write(value, picked.record(row), maker);
     return true;
-  });
+  };
+  return sendingSink(writer, write, (batch) =>
+    sends?.send(batch.rows, {
+      group: partsOf(batch, grouping.names!, FORM.key),
+      order: orderParts(batch, operator),
+      value: recordParts(batch, encoder),
+    }),
+  );
 }
 
 export async function groupReducer(

@@ -5,12 +5,15 @@
  */
 
 import { join } from "node:path";
+import { valueAt } from "../../../api/batch.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import type { Region } from "../../../files/commit/region.ts";
 import { getterOf } from "../../graph/graph-builder.ts";
 import type { OperatorOf } from "../../graph/operators.ts";
 import { RunReader } from "../../shuffle/run-file/run-reader.ts";
 import { RunWriter } from "../../shuffle/run-file/run-writer.ts";
+import { BatchedSends, columnNamed, presentRows, recordParts } from "../batches/batched-sends.ts";
+import { FORM } from "../batches/row-bytes.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
 import { type FlowTask, makerOf, type Sink } from "../flow-task.ts";
 import { KeyTypes, typesOfKey } from "../joins.ts";
@@ -34,12 +37,13 @@ export function joinSink(
   writer: ChannelWriter,
 ): Sink {
   const { how, site } = operator;
-  const { values, record } = operator.picked[port]!;
+  const { values, record, fields } = operator.picked[port]!;
   const maker = makerOf(operator.parents[port]!);
   const keepsAlone =
     how === "fullJoin" || (port === 0 && (how === "leftJoin" || how === "antiJoin"));
   const sent = port === 1 && isFilter(operator) ? new SentKeys(task) : undefined;
-  return sendingSink(writer, (row, isCheck) => {
+  const sends = fields && BatchedSends.of(task, writer);
+  const write = (row: unknown, isCheck: boolean): boolean => {
     const key = values[0]!(row);
     const isWhole = writeOrderedKey(writer.key, key, site);
     if (!isCheck) task.context.task.JOIN_INPUT_RECORDS++;
@@ -50,6 +54,20 @@ export function joinSink(
     writer.value.writeByte(isWhole ? typesOfKey(key) : 0);
     writer.encoder.write(writer.value, record(row), maker);
     return true;
+  };
+  return sendingSink(writer, write, (batch) => {
+    if (sends === undefined) return false;
+    const column = columnNamed(batch, fields![0]!);
+    const rows = presentRows(column, batch.rows);
+    if (column.kind === "values" || (keepsAlone && rows.length < batch.rows.length)) return false;
+    const types = Uint8Array.of(rows.length === 0 ? 0 : typesOfKey(valueAt(column, rows[0]!)));
+    const isSent = sends.send(rows, {
+      group: [{ column, form: FORM.key }],
+      order: [Uint8Array.of(port === 0 ? LEFT : RIGHT)],
+      value: [types, ...recordParts(batch, writer.encoder)],
+    });
+    if (isSent) task.context.task.JOIN_INPUT_RECORDS += batch.rows.length;
+    return isSent;
   });
 }
 

@@ -22,6 +22,7 @@ import type { MapOutput } from "../../shuffle/map-output.ts";
 import { type PartitionOf, rangePartitionOf } from "../../shuffle/partition-of.ts";
 import { keyTooLarge, valueTooLarge } from "../../task/emit/emitted-size.ts";
 import type { MapTaskSpec } from "../../task/task-spec.ts";
+import { LIST, type RowBytes } from "../batches/row-bytes.ts";
 import { NO_KEY_BYTE, writeKey } from "../encoding/keys.ts";
 import { RecordEncoder, writeNumber } from "../encoding/record-encoder.ts";
 
@@ -37,6 +38,10 @@ export class ChannelWriter {
   readonly key: ByteWriter = new ByteWriter();
   readonly value: ByteWriter = new ByteWriter();
   readonly encoder: RecordEncoder;
+  readonly channel: number;
+  /** The bytes with which each key begins, and each value. */
+  readonly keyHead: Uint8Array;
+  readonly valueHead: Uint8Array;
   readonly #shuffle: ShuffleOutput;
   readonly #site: Site;
   readonly #channelEnd: number;
@@ -50,6 +55,9 @@ export class ChannelWriter {
     this.encoder = shuffle.encoder;
     writeInt(this.key, channel);
     writeNumber(this.value, shuffle.spec.task);
+    this.channel = channel;
+    this.keyHead = Uint8Array.from(this.key.written());
+    this.valueHead = Uint8Array.from(this.value.written());
     this.#channelEnd = this.key.position;
     this.#groupEnd = this.#channelEnd;
     this.#taskEnd = this.value.position;
@@ -121,7 +129,41 @@ export class ChannelWriter {
     else if (partitions > 1 && groupEnd > this.#channelEnd) {
       partition = (hashBytes(key.bytes, 0, groupEnd) >>> 0) % partitions;
     }
-    this.#shuffle.collect(partition, key, value);
+    this.#shuffle.collect(partition, key.bytes, 0, key.position, value.bytes, 0, value.position);
+  }
+
+  /** Sends records that kernels have written, whose borders are in the lists of `rows`. */
+  sendRows({ words, functions, memory }: RowBytes, count: number): void {
+    const shuffle = this.#shuffle;
+    const bytes = memory.scratch;
+    const hasGroups = words[LIST.groupEnds / 4]! - words[LIST.starts / 4]! > this.#channelEnd;
+    const partitions = hasGroups ? shuffle.spec.partitions : 1;
+    functions.endRecords(
+      count,
+      LIST.starts,
+      LIST.groupEnds,
+      LIST.keyEnds,
+      partitions,
+      LIST.partitions,
+    );
+    for (let row = 0; row < count; row++) {
+      const start = words[(LIST.starts >> 2) + row]!;
+      const groupEnd = words[(LIST.groupEnds >> 2) + row]!;
+      const keyEnd = words[(LIST.keyEnds >> 2) + row]!;
+      const end = words[(LIST.ends >> 2) + row]!;
+      if (groupEnd - start - this.#channelEnd <= PLAIN_KEY_BYTES_MAX) {
+        const partition =
+          this.#byRange?.(bytes, start, keyEnd) ?? words[(LIST.partitions >> 2) + row]!;
+        shuffle.collect(partition, bytes, start, keyEnd, bytes, keyEnd, end);
+        continue;
+      }
+      this.key.position = this.value.position = 0;
+      this.key.writeBytes(bytes, start, groupEnd);
+      this.endGroup();
+      this.key.writeBytes(bytes, groupEnd, keyEnd - 1);
+      this.value.writeBytes(bytes, keyEnd, end);
+      this.send();
+    }
   }
 }
 
@@ -130,7 +172,15 @@ export interface ShuffleOutput {
   readonly spec: Pick<MapTaskSpec, "task" | "partitions" | "boundaries" | "memoryBytes">;
   readonly encoder: RecordEncoder;
   readonly recordBytesMax: number;
-  collect(partition: number, key: ByteWriter, value: ByteWriter): void;
+  collect(
+    partition: number,
+    key: Buffer,
+    keyStart: number,
+    keyEnd: number,
+    value: Buffer,
+    valueStart: number,
+    valueEnd: number,
+  ): void;
 }
 
 /** Collects the records of a map attempt, and writes its map output. */
@@ -167,11 +217,19 @@ export class ShuffleWriter implements ShuffleOutput {
     return Math.max(0, this.collector.spilledRecords - shapes);
   }
 
-  collect(partition: number, key: ByteWriter, value: ByteWriter): void {
+  collect(
+    partition: number,
+    key: Buffer,
+    keyStart: number,
+    keyEnd: number,
+    value: Buffer,
+    valueStart: number,
+    valueEnd: number,
+  ): void {
     this.#partition = partition;
     this.#isUsed[partition] = 1;
     this.records++;
-    this.collector.collect(key.bytes, 0, key.position, value.bytes, 0, value.position);
+    this.collector.collect(key, keyStart, keyEnd, value, valueStart, valueEnd);
   }
 
   finish(): MapOutput {

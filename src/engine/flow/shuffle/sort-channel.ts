@@ -1,9 +1,18 @@
 /** The shuffles of `sortBy`, `take` and `distinct`. */
 
+import type { Batch } from "../../../api/batch.ts";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import type { Operator, OperatorOf, Sorting } from "../../graph/operators.ts";
+import {
+  BatchedSends,
+  columnNamed,
+  partsOf,
+  presentRows,
+  recordParts,
+} from "../batches/batched-sends.ts";
+import { FORM, type RowPart } from "../batches/row-bytes.ts";
 import { KeyTable } from "../encoding/key-table.ts";
-import { writeKey, writeSortKey } from "../encoding/keys.ts";
+import { objectKeyOf, writeKey, writeSortKey } from "../encoding/keys.ts";
 import { type FlowTask, makerOf, type Sink } from "../flow-task.ts";
 import { type ChannelReducer, sendingSink, tableBytesOf } from "./channel.ts";
 import type { ChannelWriter } from "./shuffle-writer.ts";
@@ -17,13 +26,34 @@ export function writeOrders(key: ByteWriter, operator: Sorting & Operator, row: 
   }
 }
 
+/** As `writeOrders`, for a batch. */
+export function orderParts(batch: Batch, { picked, descending }: Sorting): RowPart[] {
+  return picked.fields!.slice(picked.values.length - descending.length).map((name, index) => {
+    return {
+      column: columnNamed(batch, name),
+      form: descending[index] ? FORM.descending : FORM.key,
+    };
+  });
+}
+
 /** The shuffle keeps the order of equal keys, so the sort is stable. */
-export function sortSink(operator: OperatorOf<"sort">, writer: ChannelWriter): Sink {
+export function sortSink(
+  task: FlowTask,
+  operator: OperatorOf<"sort">,
+  writer: ChannelWriter,
+): Sink {
   const maker = makerOf(operator);
-  return sendingSink(writer, (row) => {
+  const sends = operator.picked.fields && BatchedSends.of(task, writer);
+  const write = (row: unknown): boolean => {
     writeOrders(writer.key, operator, row);
     writer.encoder.write(writer.value, operator.picked.record(row), maker);
     return true;
+  };
+  return sendingSink(writer, write, (batch) => {
+    const value = sends && recordParts(batch, writer.encoder);
+    return (
+      value && sends.send(batch.rows, { group: [], order: orderParts(batch, operator), value })
+    );
   });
 }
 
@@ -63,11 +93,29 @@ export function distinctSink(
   const [sent, maker] = [new SentKeys(task), makerOf(operator)];
   const keyOf = picked.values[0]!;
   const keySite = keyOf === picked.record ? maker : site;
-  return sendingSink(writer, (row, isCheck) => {
+  const sends = picked.fields && BatchedSends.of(task, writer, { kind: "repeated", share: [0, 1] });
+  const write = (row: unknown, isCheck: boolean): boolean => {
     writeKey(writer.key, keyOf(row), keySite);
     writer.endGroup();
     if (!isCheck && !sent.isNew(writer.key)) return false;
     writer.encoder.write(writer.value, picked.record(row), maker);
     return true;
+  };
+  return sendingSink(writer, write, (batch) => {
+    if (sends === undefined) return false;
+    const group =
+      keyOf === picked.record ? recordKeyParts(batch) : partsOf(batch, picked.fields!, FORM.key);
+    return (
+      group &&
+      sends.send(batch.rows, { group, order: [], value: recordParts(batch, writer.encoder) })
+    );
   });
+}
+
+/** The parts of a whole record as a key; undefined if a field is missing, which changes the key. */
+function recordKeyParts(batch: Batch): RowPart[] | undefined {
+  const { names, columns, rows } = batch;
+  if (columns.some((column) => presentRows(column, rows).length < rows.length)) return undefined;
+  const { sorted, before, after } = objectKeyOf(names);
+  return [before, ...partsOf(batch, sorted, FORM.key), after];
 }

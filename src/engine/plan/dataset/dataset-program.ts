@@ -6,7 +6,7 @@ import type { LoadedJob } from "../../bundle/load-bundle.ts";
 import { describeUserError, formatUserError } from "../../bundle/user-error.ts";
 import { addWriters, type WholeGraph } from "../../graph/add-writers.ts";
 import { lower } from "../../graph/lower.ts";
-import type { Graph } from "../../graph/operators.ts";
+import type { Graph, GraphOutput } from "../../graph/operators.ts";
 import { jobFailure } from "../job-function.ts";
 import type { BoundProgram, NamedOutput, Program } from "../program.ts";
 import { planOutputs } from "./dataset-outputs.ts";
@@ -35,7 +35,7 @@ export async function datasetProgram(
     bundle,
     inputs: stated.sources,
     async writingTo(output) {
-      const outputs = planOutputs(stated.outputs, output);
+      const outputs = planOutputs(await withNames(stated.outputs, output), output);
       const graph = addWriters(stated, outputs.destinations);
       const { join, compression } = outputs;
       return {
@@ -46,4 +46,15 @@ export async function datasetProgram(
       };
     },
   };
+}
+
+/** The outputs, with the names of their fields where these spare a CSV the search for them. */
+function withNames(outputs: readonly GraphOutput[], output: NamedOutput): Promise<GraphOutput[]> {
+  const { destinations } = planOutputs(outputs, output);
+  const named = outputs.map(async (each, index) => {
+    const { format, needsShapes } = destinations[index]!;
+    const names = needsShapes && /^[ct]sv$/.test(format) ? await each.findNames() : undefined;
+    return names ? { ...each, fields: names.map((name) => ({ name, type: undefined })) } : each;
+  });
+  return Promise.all(named);
 }

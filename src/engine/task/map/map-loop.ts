@@ -7,6 +7,7 @@
  * What always holds: an error that a record caused is thrown together with that record.
  */
 
+import { BATCH_ROWS_MAX, type Batch, type BatchReader } from "../../../api/batch.ts";
 import type { Emit, MapFunction } from "../../../api/functions.ts";
 import type { RecordReader, Split } from "../../../api/input.ts";
 import type { RecordOrigin } from "../../../api/results/failure.ts";
@@ -26,11 +27,16 @@ export interface MapLoopParts {
   readonly start: number;
   readonly reader: RecordReader<unknown, unknown>;
   readonly map: MapFunction<unknown, unknown, unknown, unknown, unknown>;
+  /** Takes batches instead of `map`, where the reader has them. Row 0 has the ordinal `base`. */
+  readonly mapBatch?: ((batch: Batch, base: number) => void) | undefined;
   readonly emitThrough: EmitFactory;
   readonly context: AttemptContext;
   readonly progress: ProgressCells;
   readonly guard: RecordGuard;
 }
+
+/** A batch that takes longer is followed by a smaller one, so that slow records can be shared. */
+const BATCH_MS_MAX = 20;
 
 export class MapLoop {
   /**
@@ -44,6 +50,7 @@ export class MapLoop {
   readonly #done: DoneBytes;
   /** The bytes before the first record to map; undefined until that record is reached. */
   #bytesBefore: number | undefined;
+  #batchRows = 1;
 
   constructor(parts: MapLoopParts) {
     this.#parts = parts;
@@ -150,9 +157,18 @@ export class MapLoop {
     const reader = this.#parts.reader.inner ?? this.#parts.reader;
     const gate = this.#gate;
     const emit = this.#emit;
+    const batches = this.#parts.mapBatch && reader.batches;
     let records = this.records;
     try {
       for (;;) {
+        if (batches !== undefined) {
+          this.records = records;
+          try {
+            this.#mapBatches(batches);
+          } finally {
+            records = this.records;
+          }
+        }
         // The record is counted before it is read, because a record that cannot be decoded counts
         // too.
         records++;
@@ -169,6 +185,33 @@ export class MapLoop {
       }
     } finally {
       this.records = records;
+    }
+  }
+
+  /** Maps batches for as long as the reader has some. */
+  #mapBatches(reader: BatchReader): void {
+    const { mapBatch, progress } = this.#parts;
+    for (;;) {
+      const first = this.records;
+      const rowsMax = Math.min(this.#batchRows, progress.recordsFrom(first));
+      const batch = rowsMax > 0 ? reader.nextBatch(rowsMax) : undefined;
+      if (batch === undefined) return;
+      const { length } = batch.rows;
+      const base = first - batch.rows[0]!;
+      const began = performance.now();
+      progress.begin(first, length);
+      try {
+        mapBatch!(batch, base);
+      } catch (error) {
+        const { ordinal } = progress.read();
+        reader.showRow(ordinal - base);
+        this.records = ordinal + 1;
+        throw error;
+      }
+      this.records = first + length;
+      const isSlow = performance.now() - began > BATCH_MS_MAX;
+      const rows = isSlow ? Math.ceil(length / 2) : Math.max(this.#batchRows, 2 * length);
+      this.#batchRows = Math.min(BATCH_ROWS_MAX, rows);
     }
   }
 

@@ -14,6 +14,7 @@ const LETTER_Z = 0x5a;
 /** A number with at most this many digits is exact, and so is its division by a power of ten. */
 const DIGITS_MAX = 15;
 const POWERS = Array.from({ length: DIGITS_MAX + 1 }, (_, exponent) => 10 ** exponent);
+const MONTH_DAYS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 const DAY_MS = 86_400_000;
 
 /** Parses the number in bytes[start, end). `decimal` is the decimal sign; -1 allows none. */
@@ -53,8 +54,9 @@ export function plainTime(bytes: Uint8Array, start: number, end: number): number
   const year = twoDigits(bytes, start) * 100 + twoDigits(bytes, start + 2);
   const month = twoDigits(bytes, start + 5);
   const day = twoDigits(bytes, start + 8);
-  // `cell-values.ts` reads days after the 28th, because it knows how long months are.
-  if (!(year > 0 && month >= 1 && month <= 12 && day >= 1 && day <= 28)) return Number.NaN;
+  // `cell-values.ts` reads the 29th of February, because it knows the leap years.
+  if (!(year > 0 && month >= 1 && month <= 12 && day >= 1 && day <= MONTH_DAYS[month - 1]!))
+    return Number.NaN;
   const midnight = daysBefore(year, month, day) * DAY_MS;
   if (length === 10) return midnight;
   const isTime =

@@ -3,6 +3,7 @@
  * KiB. `RowFinder` finds the rows of a piece, and `next` makes an object of each.
  */
 
+import { type Batch, type BatchReader, rowRange } from "../../../api/batch.ts";
 import type { InputFile, Position, RecordReader, Segment, Split } from "../../../api/input.ts";
 import { MovingPosition } from "../../../api/moving-position.ts";
 import { type LineCounts, zeroTaskCounters } from "../../../api/results/counters.ts";
@@ -36,6 +37,8 @@ export class CsvReader implements RecordReader<Position, unknown> {
   value: unknown;
   readonly key = new MovingPosition();
   readonly position = this.key;
+  readonly batches: BatchReader = this;
+  #wantsBatches = false;
   /** Converts the rows of the open file to values. */
   #rows: FileRows | undefined;
   /** The rows of the piece. */
@@ -116,6 +119,26 @@ export class CsvReader implements RecordReader<Position, unknown> {
     if (failure === undefined) return false;
     this.#failure = undefined;
     throw failure;
+  }
+
+  nextBatch(rowsMax: number): Batch | undefined {
+    this.#wantsBatches = true;
+    const piece = this.#rows?.piece;
+    const first = this.#index;
+    const limit = Math.min(this.#found.count, first + rowsMax);
+    if (piece === undefined || first >= limit || piece.isLeft[first] === 1) return undefined;
+    const left = piece.isLeft.subarray(first, limit).indexOf(1);
+    this.#index = left === -1 ? limit : first + left;
+    this.showRow(this.#index - 1);
+    this.#next = this.#end;
+    return { names: piece.names, columns: piece.columns, rows: rowRange(first, this.#index) };
+  }
+
+  showRow(row: number): void {
+    const { table, stride, start } = this.#found;
+    this.#start = row === 0 ? start : table[(row - 1) * stride + NEXT]!;
+    this.#end = table[row * stride + NEXT]!;
+    this.key.at = this.#start;
   }
 
   fill(): boolean | Promise<boolean> {
@@ -217,7 +240,7 @@ export class CsvReader implements RecordReader<Position, unknown> {
     if (found.count === 0) return false;
     const last = (found.count - 1) * found.stride + NEXT;
     found.table[last] = Math.min(found.table[last]!, end);
-    rows.enter(buffer, start, found.table[last], found);
+    rows.enter(buffer, start, found.table[last], found, this.#wantsBatches);
     return true;
   }
 

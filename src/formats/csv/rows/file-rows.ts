@@ -7,10 +7,11 @@ import type { LineCounts } from "../../../api/results/counters.ts";
 import { CellTexts } from "../cells/cell-text.ts";
 import { BACKSLASH, BLANK, CR, LF } from "../csv-grammar.ts";
 import type { CsvLayout, CsvSettings } from "../layout/csv-layout.ts";
-import type { TextColumn } from "../layout/find-columns.ts";
+import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
 import { lineCells } from "../layout/head-rows.ts";
 import type { LineFilter } from "../lines/line-filter.ts";
 import { hasEscapes, isFull } from "../lines/line-forms.ts";
+import { CsvColumns } from "./csv-columns.ts";
 import { BROKEN, FIELD_ENDS, FIELDS, LINE } from "./find-rows.ts";
 import { RowDecoder } from "./row-decoder.ts";
 import {
@@ -34,6 +35,10 @@ export class FileRows {
   readonly layout: CsvLayout;
   /** How many fields of a row `findRows` must locate: up to the last column that the job reads. */
   readonly columns: number;
+  /** The rows of the piece as columns, if batches were asked for and are possible. */
+  piece: CsvColumns | undefined;
+  #batched: CsvColumns | undefined;
+  readonly #read: readonly (FoundColumn | TextColumn)[];
   readonly #width: number;
   readonly #filter: LineFilter;
   readonly #counts: LineCounts;
@@ -52,6 +57,7 @@ export class FileRows {
     const read = only === undefined ? all : all.filter(({ name }) => only.includes(name));
     this.layout = layout;
     this.columns = read.reduce((last, { field }) => Math.max(last, field), 0) + 1;
+    this.#read = read;
     this.#width = names.length;
     this.#filter = layout.otherLines.filter;
     this.#counts = counts;
@@ -61,14 +67,19 @@ export class FileRows {
     this.#check = schema?.check;
   }
 
-  /** Starts a new batch: the rows in bytes[start, end), which `found` has located. */
-  enter(bytes: Buffer, start: number, end: number, found: RowFinder): void {
+  /** Starts on a piece: the rows in bytes[start, end), which `found` has located. */
+  enter(bytes: Buffer, start: number, end: number, found: RowFinder, asColumns: boolean): void {
     const { mayHaveEscapes, swallowsRows } = this.layout;
     this.#texts.enter(bytes, start, end);
-    this.#decoder.enter(found);
     this.#hasBackslashes = mayHaveEscapes && bytes.subarray(start, end).includes(BACKSLASH);
     this.#isInDoubt =
       this.#hasBackslashes || (swallowsRows !== undefined && found.lines > found.count);
+    this.piece = undefined;
+    if (asColumns && found.kernel !== undefined && !this.#isInDoubt && this.#check === undefined) {
+      this.#batched ??= CsvColumns.of(this.#read, this.layout, this.#decoder);
+      if (this.#batched?.read(found, end)) this.piece = this.#batched;
+    }
+    this.#decoder.enter(this.piece === undefined ? found : undefined);
   }
 
   /**

@@ -66,7 +66,9 @@ export class KnownCells {
   }
 
   /** Starts a new batch: lets the kernel read the cells of the rows in `found`. */
-  enter(found: RowFinder): void {
+  enter(found: RowFinder | undefined): void {
+    this.#isRead = false;
+    if (found === undefined) return;
     const { kernel, count, stride } = found;
     const { length } = this.#columns;
     this.#isRead = kernel !== undefined && length <= stride;

@@ -55,8 +55,8 @@ export class RowDecoder {
     this.#decimal = spelling.decimal?.charCodeAt(0) ?? -1;
   }
 
-  /** Starts a new batch: the rows that `found` has located. */
-  enter(found: RowFinder): void {
+  /** Starts on the rows that `found` has located. Without it, only few of them will be decoded. */
+  enter(found: RowFinder | undefined): void {
     this.#known.enter(found);
   }
 
@@ -89,7 +89,7 @@ export class RowDecoder {
           value = folder.value instanceof Date ? new Date(folder.value) : folder.value;
         } else if (field !== -1) {
           const from = field === 0 ? start : table[ends + field - 1]! + 1;
-          value = this.#cell(column, bytes, from, table[ends + field]!);
+          value = this.cell(column, bytes, from, table[ends + field]!);
           if (isWhole) this.#known.keep(row, index, value);
         }
       }
@@ -98,8 +98,8 @@ export class RowDecoder {
     return this.#makeRow(values);
   }
 
-  /** The value of the cell in bytes[from, end). */
-  #cell(column: FoundColumn | TextColumn, bytes: Uint8Array, from: number, end: number): unknown {
+  /** The value of the cell in bytes[from, end). A bad one sets `fault`. */
+  cell(column: FoundColumn | TextColumn, bytes: Uint8Array, from: number, end: number): unknown {
     const hasQuotes = isQuoted(bytes, from, end, this.#grammar);
     switch (column.kind) {
       case "text":

@@ -1,0 +1,145 @@
+/**
+ * Sends the rows of a batch through a channel of the shuffle, as its sink would send each record.
+ * Kernels write the bytes. A table may first drop the rows that cannot matter: those whose key was
+ * sent before, or those that are not among the first of their group.
+ */
+
+import type { Batch, Column } from "../../../api/batch.ts";
+import { code } from "../../../kernels/generated/measures.ts";
+import type { RecordEncoder } from "../encoding/record-encoder.ts";
+import { SHAPES } from "../encoding/record-format.ts";
+import type { FlowTask } from "../flow-task.ts";
+import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
+import { ENTRY_HEAD_BYTES, GroupTable } from "./group-table.ts";
+import { FORM, type Form, LIST, RowBytes, type RowPart } from "./row-bytes.ts";
+
+/** The parts of a record of the shuffle (`shuffle-writer.ts`). */
+export interface SentParts {
+  readonly group: readonly RowPart[];
+  readonly order: readonly RowPart[];
+  readonly value: readonly RowPart[];
+}
+
+/** Which rows are dropped. */
+export type Dropping =
+  | { readonly kind: "repeated"; readonly share: readonly [index: number, of: number] }
+  /** All but `count` of a group, by the first order if that is a number. */
+  | { readonly kind: "beaten"; readonly count: number };
+
+/** With more, keeping the best of each group costs more than sending all. */
+const BEST_MAX = 16;
+const GROUP_LENGTH = Uint8Array.of(0);
+
+export class BatchedSends {
+  readonly #rows: RowBytes;
+  readonly #writer: ChannelWriter;
+  readonly #dropping: Dropping | undefined;
+  readonly #openTable: () => GroupTable | undefined;
+  #table: GroupTable | undefined;
+
+  private constructor(task: FlowTask, rows: RowBytes, writer: ChannelWriter, dropping?: Dropping) {
+    const kept = dropping?.kind === "beaten" ? dropping.count : 0;
+    const share = dropping?.kind === "repeated" ? dropping.share : ([0, 1] as const);
+    this.#rows = rows;
+    this.#writer = writer;
+    this.#dropping =
+      dropping?.kind === "beaten" && !(kept >= 1 && kept <= BEST_MAX) ? undefined : dropping;
+    this.#openTable = () =>
+      GroupTable.of(task, rows, [writer.channel, ...share], new Array(kept).fill(Number.NaN));
+  }
+
+  static of(task: FlowTask, writer: ChannelWriter, dropping?: Dropping): BatchedSends | undefined {
+    const rows = RowBytes.current();
+    return rows && new BatchedSends(task, rows, writer, dropping);
+  }
+
+  /** False if the rows must be sent as records. */
+  send(rows: Int32Array, parts: SentParts): boolean {
+    this.#rows.enter(rows);
+    const send = this.plan(parts);
+    send?.();
+    return send !== undefined;
+  }
+
+  /** As `send`, for the rows that were entered, but it sends nothing before its result is called. */
+  plan({ group, order, value }: SentParts): (() => void) | undefined {
+    const [rows, writer, dropping] = [this.#rows, this.#writer, this.#dropping];
+    const whole = rows.plan([
+      ...[writer.keyHead, ...group, LIST.groupEnds, ...order, GROUP_LENGTH, LIST.keyEnds],
+      ...[writer.valueHead, ...value],
+    ]);
+    if (whole === undefined) return undefined;
+    const by = dropping?.kind === "beaten" ? numbersOf(order[0], rows) : undefined;
+    if (dropping?.kind === "repeated" || by !== undefined) this.#table ??= this.#openTable();
+    const table = this.#table;
+    const drops =
+      table?.combinesLittle === false && (dropping?.kind === "repeated" || by !== undefined);
+    const keys = drops ? rows.plan(by === undefined ? [...group, ...order] : group) : undefined;
+    return () =>
+      rows.slices(whole.rowsMax, (first, all) => {
+        let [chosen, count] = [first, all];
+        if (keys !== undefined) {
+          if (table!.isFull()) table!.clear();
+          keys.write(first, all);
+          count = table!.lookUp(all);
+          chosen = LIST.chosen;
+          if (by !== undefined) count = this.#best(first, all, by);
+          const { words } = rows;
+          for (let at = chosen >> 2, i = 0; by === undefined && i < count; i++, at++)
+            words[at] = words[(first >> 2) + words[at]!]!;
+        }
+        whole.write(chosen, count);
+        writer.sendRows(rows, count);
+      });
+  }
+
+  #best(first: number, count: number, [values, sign]: readonly [number, number]): number {
+    const { best } = this.#rows.memory.kernel<{ best(...numbers: number[]): number }>(code)!;
+    const kept = this.#table!.statesBytes / 8;
+    return best(count, LIST.entries, ENTRY_HEAD_BYTES, first, values, sign, kept, LIST.chosen);
+  }
+}
+
+/** The address of an order's numbers, and the factor that makes the first ones the greatest. */
+function numbersOf(
+  part: RowPart | undefined,
+  rows: RowBytes,
+): readonly [number, number] | undefined {
+  if (typeof part !== "object" || !("column" in part) || part.column.kind !== "number") return;
+  const values = rows.placeRows(part.column.values);
+  return values === undefined ? undefined : [values, part.form === FORM.descending ? 1 : -1];
+}
+
+const NO_COLUMN: Column = { kind: "values", at: () => undefined };
+
+export function columnNamed({ names, columns }: Batch, name: string): Column {
+  return columns[names.indexOf(name)] ?? NO_COLUMN;
+}
+
+/** The columns of these fields in one form. */
+export function partsOf(batch: Batch, names: readonly string[], form: Form): RowPart[] {
+  return names.map((name) => ({ column: columnNamed(batch, name), form }));
+}
+
+/** The parts of a whole record, as this encoder would write it. */
+export function recordParts({ names, columns }: Batch, encoder: RecordEncoder): RowPart[] {
+  const shape = encoder.numberOfNames(names);
+  if (shape === -1) return [{ column: NO_COLUMN, form: FORM.value }];
+  // An object has the names that are integers first.
+  const fields = encoder.shapes[shape]!.map((name) => columns[names.indexOf(name)]!);
+  return [
+    Uint8Array.of(SHAPES | (shape >> 8), shape),
+    ...fields.map((column) => ({ column, form: FORM.value })),
+  ];
+}
+
+/** The rows that have a value in this column. */
+export function presentRows(column: Column, rows: Int32Array): Int32Array {
+  if (column.kind === "bigint" || column.kind === "values") return rows;
+  if (column.kind !== "text")
+    return column.mayLack ? rows.filter((row) => !Number.isNaN(column.values[row])) : rows;
+  const { places, codes } = column;
+  const has = (row: number) => places[2 * (codes === undefined ? row : codes[row]!) + 1]! >= 0;
+  for (let i = 0; i < rows.length; i++) if (!has(rows[i]!)) return rows.filter(has);
+  return rows;
+}

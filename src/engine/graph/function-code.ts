@@ -1,0 +1,89 @@
+/**
+ * The syntax of a user's function, for what the planner wants to know about it. The parser is
+ * large, so whatever imports this file is loaded only when it is needed.
+ */
+
+import { parseExpression } from "@babel/parser";
+import type {
+  ArrowFunctionExpression,
+  CallExpression,
+  FunctionExpression,
+  Identifier,
+  Node,
+  OptionalCallExpression,
+} from "@babel/types";
+import { childrenOf } from "../../base/syntax.ts";
+
+/** They reach a variable without its name. */
+const HIDING = new Set(["arguments", "eval"]);
+const WRITING = new Set(["UpdateExpression", "ArrayPattern", "RestElement"]);
+
+export type Parents = ReadonlyMap<Node, Node>;
+
+export interface FunctionCode {
+  readonly root: ArrowFunctionExpression | FunctionExpression;
+  /** Every node in the function, and the node that holds it. */
+  readonly parents: Parents;
+  /** All other places with the name of a variable, also those that mean another of that name. */
+  readonly mentionsOf: (declared: Identifier) => Node[];
+}
+
+/** Undefined if the code is not known, or may reach its parameters without their names. */
+export function codeOf(f: object): FunctionCode | undefined {
+  const root = parsed(Function.prototype.toString.call(f));
+  if (root?.type !== "ArrowFunctionExpression" && root?.type !== "FunctionExpression") return;
+  const parents = new Map<Node, Node>([[root, root]]);
+  for (const node of parents.keys()) for (const child of childrenOf(node)) parents.set(child, node);
+  const variables = [...parents.keys()].flatMap((node) =>
+    node.type === "Identifier" && !isPropertyName(node, parents.get(node)!) ? [node] : [],
+  );
+  if (variables.some(({ name }) => HIDING.has(name))) return undefined;
+  const mentionsOf = ({ name, start }: Identifier) =>
+    variables.filter((node) => node.name === name && node.start !== start);
+  return { root, parents, mentionsOf };
+}
+
+/** Undefined for a method or a native function. */
+function parsed(text: string): Node | undefined {
+  try {
+    return parseExpression(text, { sourceType: "module" });
+  } catch {
+    return undefined;
+  }
+}
+
+function isMember(node: Node) {
+  return node.type === "MemberExpression" || node.type === "OptionalMemberExpression";
+}
+
+export function isCall(node: Node): node is CallExpression | OptionalCallExpression {
+  return node.type === "CallExpression" || node.type === "OptionalCallExpression";
+}
+
+function isPropertyName(node: Node, parent: Node): boolean {
+  if (isMember(parent)) return parent.property === node && !parent.computed;
+  return parent.type === "ObjectProperty" && parent.value !== node && !parent.computed;
+}
+
+export function nameOf(key: Node, isComputed: boolean): string | undefined {
+  if (key.type === "StringLiteral") return key.value;
+  return key.type === "Identifier" && !isComputed ? key.name : undefined;
+}
+
+/** `name` if the node is `object.name`. */
+export function memberName(node: Node, object: Node): string | undefined {
+  return isMember(node) && node.object === object
+    ? nameOf(node.property, node.computed)
+    : undefined;
+}
+
+/** False if the field is written or deleted, or is called as a method, which gets the record. */
+export function isOnlyRead(member: Node, parents: Parents): boolean {
+  const parent = parents.get(member)!;
+  if (isCall(parent)) return parent.callee !== member;
+  if (parent.type === "UnaryExpression") return parent.operator !== "delete";
+  if (parent.type === "ObjectProperty") return parents.get(parent)!.type !== "ObjectPattern";
+  if (/^(Assignment|ForIn|ForOf)/.test(parent.type))
+    return !("left" in parent && parent.left === member);
+  return !WRITING.has(parent.type) && parent.type !== "TaggedTemplateExpression";
+}

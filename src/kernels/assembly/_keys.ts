@@ -1,0 +1,82 @@
+/**
+ * Writes the keys of datasets, whose bytes sort as the keys do. `engine/flow/encoding/keys.ts`
+ * defines the format. Each function returns the address after the key, and may overwrite 16 more.
+ */
+
+import { writeInt } from "./_int";
+
+const LOWEST = 0x10;
+const ZERO = 0x18;
+const HIGHEST = 0x20;
+const NAN = 0x21;
+const TEXT = 0x30;
+export const KEY_FALSE = 0x40;
+export const KEY_DATE = 0x50;
+export const KEY_MISSING = 0xff;
+
+const USUAL_MAX: f64 = 1125899906842624;
+const WHOLE = 0;
+const BIGINT = 1;
+const FRACTION = 2;
+
+export function writeNumberKey(at: usize, value: f64): usize {
+  if (abs(value) < USUAL_MAX) {
+    const whole = floor(value);
+    const isWhole = whole === value;
+    const end = inline.always(writeWhole(at, ((whole as i64) << 2) + (isWhole ? WHOLE : FRACTION)));
+    return isWhole ? end : writeDouble(end, value);
+  }
+  if (!Number.isNaN(value)) return writeLarge(at, value, 0, WHOLE);
+  store<u8>(at, NAN);
+  return at + 1;
+}
+
+export function writeBigintKey(at: usize, value: i64): usize {
+  const near = value as f64;
+  if (abs(near) < USUAL_MAX) return writeWhole(at, (value << 2) + BIGINT);
+  // The nearest double may be 2^63, which only an unsigned integer holds.
+  return writeLarge(at, near, value - (near > 0 ? (near as u64 as i64) : (near as i64)), BIGINT);
+}
+
+function writeLarge(at: usize, near: f64, difference: i64, kind: i32): usize {
+  store<u8>(at, near < 0 ? LOWEST : HIGHEST);
+  const end = writeInt(writeDouble(at + 1, near), difference);
+  store<u8>(end, kind);
+  return end + 1;
+}
+
+function writeWhole(at: usize, value: i64): usize {
+  const sign = value >> 63;
+  const size = 8 - (clz((value ^ sign) | 1) >> 3);
+  store<u8>(at, ZERO + (((size ^ sign) - sign) as i32));
+  store<u64>(at, bswap<u64>(value << ((8 - size) << 3)), 1);
+  return at + 1 + (size as usize);
+}
+
+/** As the `float()` codec. */
+function writeDouble(at: usize, value: f64): usize {
+  const bits = reinterpret<i64>(value);
+  store<u64>(at, bswap<u64>(bits ^ ((bits >> 63) | i64.MIN_VALUE)));
+  return at + 8;
+}
+
+/** A text takes at most twice its length, and two bytes. */
+export function writeTextKey(at: usize, from: usize, length: usize): usize {
+  store<u8>(at, TEXT);
+  let plain: usize = 0;
+  while (plain < length) {
+    const bytes = v128.load(from + plain);
+    v128.store(at + plain, bytes, 1);
+    const low = i8x16.bitmask(i8x16.eq(i8x16.shr_u(bytes, 1), i8x16.splat(0)));
+    plain += ctz(low | 0x10000) as usize;
+    if (low !== 0) break;
+  }
+  let end = at + 1 + min(plain, length);
+  for (let i = plain; i < length; i++) {
+    const byte = load<u8>(from + i);
+    if (byte <= 1) store<u8>(end++, 1);
+    store<u8>(end++, byte <= 1 ? byte + 1 : byte);
+  }
+  store<u8>(end, 0);
+  return end + 1;
+}

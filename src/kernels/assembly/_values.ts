@@ -1,0 +1,60 @@
+/**
+ * Writes the values of a dataset's records. `engine/flow/encoding/record-format.ts` defines the
+ * format. Each function returns the address after the value, and may overwrite 16 more bytes.
+ */
+
+import { copyBytes } from "./_copy-bytes";
+
+export const UNDEFINED = 0;
+export const NULL = 1;
+export const FALSE = 2;
+export const TRUE = 3;
+export const UINT16 = 4;
+export const INT32 = 5;
+export const DOUBLE = 6;
+export const SHORT_TEXT = 7;
+export const TEXT = 8;
+export const INT64 = 9;
+export const DATE = 11;
+export const SMALL_NUMBERS = 0x40;
+export const SHAPES = 0x80;
+
+const SHORT_TEXT_UNITS_MAX: usize = 85;
+/** Added to a double below 2^51, it leaves the nearest integer in the low bits. */
+const SHIFTER: f64 = 6755399441055744;
+
+export function writeNumber(at: usize, value: f64): usize {
+  const whole = reinterpret<i64>(value + SHIFTER) as i32;
+  if (reinterpret<i64>(whole as f64) !== reinterpret<i64>(value)) {
+    store<u8>(at, DOUBLE);
+    store<f64>(at, value, 1);
+    return at + 9;
+  }
+  // Without branches, because the size of the next number is hard to predict.
+  const isLarge = ((whole as u32) >= 0x40) as i32;
+  const isHuge = ((whole as u32) > 0xffff) as i32;
+  store<u8>(at, select<i32>(UINT16 + isHuge, SMALL_NUMBERS + whole, isLarge));
+  store<i32>(at, whole, 1);
+  return at + 1 + (((isLarge + isHuge) << 1) as usize);
+}
+
+export function writeText(at: usize, from: usize, length: usize): usize {
+  if (length > SHORT_TEXT_UNITS_MAX && isLong(from, length)) {
+    store<u8>(at, TEXT);
+    store<u32>(at, length as u32, 1);
+    return copyBytes(from, length, at + 5);
+  }
+  store<u16>(at, SHORT_TEXT | ((length as i32) << 8));
+  for (let i: usize = 0; i < length; i += 16) v128.store(at + i, v128.load(from + i), 2);
+  return at + 2 + length;
+}
+
+/** JavaScript's encoder counts the units of UTF-16. */
+function isLong(from: usize, length: usize): bool {
+  let units: usize = 0;
+  for (let at = from; at < from + length && units <= SHORT_TEXT_UNITS_MAX; at++) {
+    const byte = load<u8>(at);
+    units += (((byte & 0xc0) !== 0x80) as usize) + ((byte >= 0xf0) as usize);
+  }
+  return units > SHORT_TEXT_UNITS_MAX;
+}

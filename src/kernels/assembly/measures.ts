@@ -1,0 +1,280 @@
+/**
+ * Folds a column of numbers into the states of its rows' groups (`groups.ts`), and writes states as
+ * records of the shuffle (`aggregate-channel.ts`). NaN stands for a missing value.
+ *
+ *     count      [count]
+ *     sum        [count][the rounded sum][what rounding has lost]        Knuth's two-sum
+ *     squares    five doubles, each with what the one before has lost
+ *     min, max   [the value, or NaN]
+ *     rests      [address of a sum, as f64][a value that its doubles cannot hold]...
+ */
+
+import { copyBytes } from "./_copy-bytes";
+import {
+  KEY_DATE,
+  KEY_FALSE,
+  KEY_MISSING,
+  writeBigintKey,
+  writeNumberKey,
+  writeTextKey,
+} from "./_keys";
+import {
+  DATE,
+  DOUBLE,
+  FALSE,
+  INT32,
+  INT64,
+  NULL,
+  SHAPES,
+  SHORT_TEXT,
+  SMALL_NUMBERS,
+  TEXT,
+  TRUE,
+  UINT16,
+  writeNumber,
+} from "./_values";
+
+/** As in `exact-sum.ts`. */
+const ADDEND_MAX: f64 = 1e292;
+const SQUARES_BYTES: usize = 40;
+/** 2^27 + 1, which splits a double into halves (Dekker, 1971). */
+const SPLITTER: f64 = 134217729;
+
+function valueAt(values: usize, rows: usize): f64 {
+  return load<f64>(values + (load<u32>(rows) << 3));
+}
+
+/** Counts the rows that have a value; all rows if `values` is 0. */
+export function count(size: usize, entries: usize, offset: u32, rows: usize, values: usize): void {
+  for (let i: usize = 0; i < size << 2; i += 4) {
+    const at = load<u32>(entries + i) + offset;
+    if (values === 0 || !Number.isNaN(valueAt(values, rows + i))) store<f64>(at, load<f64>(at) + 1);
+  }
+}
+
+export function least(size: usize, entries: usize, offset: u32, rows: usize, values: usize): void {
+  for (let i: usize = 0; i < size << 2; i += 4) {
+    const at = load<u32>(entries + i) + offset;
+    const value = valueAt(values, rows + i);
+    const old = load<f64>(at);
+    if (value > old || Number.isNaN(value)) continue;
+    store<f64>(at, Number.isNaN(old) ? value : min(value, old));
+  }
+}
+
+export function most(size: usize, entries: usize, offset: u32, rows: usize, values: usize): void {
+  for (let i: usize = 0; i < size << 2; i += 4) {
+    const at = load<u32>(entries + i) + offset;
+    const value = valueAt(values, rows + i);
+    const old = load<f64>(at);
+    if (value < old || Number.isNaN(value)) continue;
+    store<f64>(at, Number.isNaN(old) ? value : max(value, old));
+  }
+}
+
+/** Adds to the double at `at`. Returns what rounding has lost. */
+function addTo(at: usize, value: f64): f64 {
+  const old = load<f64>(at);
+  const total = old + value;
+  const taken = total - old;
+  store<f64>(at, total);
+  return old - (total - taken) + (value - taken);
+}
+
+function addRest(rests: usize, at: usize, value: f64): usize {
+  store<f64>(rests, at as f64);
+  store<f64>(rests, value, 8);
+  return rests + 16;
+}
+
+/** Returns the end of the rests. */
+export function sum(
+  size: usize,
+  entries: usize,
+  offset: u32,
+  rows: usize,
+  values: usize,
+  rests: usize,
+): usize {
+  for (let i: usize = 0; i < size << 2; i += 4) {
+    const at = load<u32>(entries + i) + offset;
+    let rest = valueAt(values, rows + i);
+    if (abs(rest) <= ADDEND_MAX) rest = inline.always(addTo(at + 16, addTo(at + 8, rest)));
+    else if (Number.isNaN(rest)) continue;
+    store<f64>(at, load<f64>(at) + 1);
+    if (rest !== 0) rests = addRest(rests, at + 8, rest);
+  }
+  return rests;
+}
+
+/** Adds the square of each value without rounding it. Returns the end of the rests. */
+export function squares(
+  size: usize,
+  entries: usize,
+  offset: u32,
+  rows: usize,
+  values: usize,
+  rests: usize,
+): usize {
+  for (let i: usize = 0; i < size << 2; i += 4) {
+    const at = load<u32>(entries + i) + offset;
+    const value = valueAt(values, rows + i);
+    if (Number.isNaN(value)) continue;
+    const square = value * value;
+    const scaled = value * SPLITTER;
+    const high = scaled - (scaled - value);
+    const low = value - high;
+    const lost = low * low - (square - high * high - low * high - high * low);
+    rests = inline.always(addSquare(at, at, square, rests));
+    rests = inline.always(addSquare(at, at + 8, lost, rests));
+  }
+  return rests;
+}
+
+function addSquare(state: usize, first: usize, value: f64, rests: usize): usize {
+  let rest = value;
+  if (abs(rest) <= ADDEND_MAX)
+    for (let at = first; at < state + SQUARES_BYTES && rest !== 0; at += 8) rest = addTo(at, rest);
+  return rest === 0 ? rests : addRest(rests, state, rest);
+}
+
+/**
+ * Keeps the `kept` greatest of `sign` times the values in each group's states, which begin as NaN.
+ * Lists the rows that may be among them in `chosen`, and returns how many these are.
+ */
+export function best(
+  size: usize,
+  entries: usize,
+  offset: u32,
+  rows: usize,
+  values: usize,
+  sign: f64,
+  kept: u32,
+  chosen: usize,
+): u32 {
+  let found: u32 = 0;
+  for (let i: usize = 0; i < size << 2; i += 4) {
+    const first = load<u32>(entries + i) + offset;
+    const given = sign * valueAt(values, rows + i);
+    const value = Number.isNaN(given) ? -Infinity : given;
+    let at = first + ((kept - 1) << 3);
+    if (value < load<f64>(at)) continue;
+    for (; at > first && !(value <= load<f64>(at - 8)); at -= 8) store<f64>(at, load<f64>(at - 8));
+    store<f64>(at, value);
+    store<u32>(chosen + (found++ << 2), load<u32>(rows + i));
+  }
+  return found;
+}
+
+/** The address after the value that `readNumber` has read. */
+let after: usize = 0;
+
+function readNumber(at: usize): f64 {
+  const tag = load<u8>(at) as i32;
+  if (tag === DOUBLE) {
+    after = at + 9;
+    return load<f64>(at, 1);
+  }
+  const bits = load<i32>(at, 1);
+  const isSmall = tag >= SMALL_NUMBERS;
+  after = at + select<usize>(1, select<usize>(5, 3, tag === INT32), isSmall);
+  return select(tag - SMALL_NUMBERS, select(bits, bits & 0xffff, tag === INT32), isSmall) as f64;
+}
+
+/** Writes the values in [from, to) as a key. Returns its end; 0 if a value has other values. */
+export function writeKey(from: usize, to: usize, start: usize): usize {
+  let end = start;
+  for (after = from; after < to; ) {
+    const tag = load<u8>(after) as i32;
+    if (tag === SHORT_TEXT || tag === TEXT) {
+      const text = after + (tag === TEXT ? 5 : 2);
+      const length = tag === TEXT ? load<u32>(after, 1) : (load<u8>(after, 1) as u32);
+      after = text + length;
+      end = writeTextKey(end, text, length);
+    } else if (tag >= SMALL_NUMBERS ? tag < SHAPES : tag >= UINT16 && tag <= DOUBLE) {
+      end = writeNumberKey(end, readNumber(after));
+    } else if (tag === DATE) {
+      store<u8>(end, KEY_DATE);
+      end = writeNumberKey(end + 1, readNumber(after + 1));
+    } else if (tag === INT64) {
+      end = writeBigintKey(end, load<i64>(after, 1));
+      after += 9;
+    } else if (tag <= TRUE) {
+      store<u8>(end++, tag <= NULL ? KEY_MISSING : KEY_FALSE + tag - FALSE);
+      after++;
+    } else {
+      return 0;
+    }
+  }
+  return end;
+}
+
+/** The steps of a plan. A number above these stands for a sum of so many doubles. */
+const LAST_STEP = 0;
+const CHOSEN_STEP = -1;
+const COUNT_STEP = 1;
+
+/** Writes the states at `states` as `plan`, a list of i32, says. Returns their end. */
+export function writeStates(states: usize, plan: usize, start: usize): usize {
+  let end = start;
+  for (let step = load<i32>(plan); step !== LAST_STEP; plan += 4, step = load<i32>(plan)) {
+    if (step === COUNT_STEP || step === CHOSEN_STEP) {
+      const value = load<f64>(states);
+      if (step === CHOSEN_STEP) store<u8>(end++, !Number.isNaN(value) as i32);
+      if (!Number.isNaN(value)) end = writeNumber(end, value);
+      states += 8;
+      continue;
+    }
+    const parts = end++;
+    store<u8>(parts, SMALL_NUMBERS);
+    for (const stop = states + (step << 3); states < stop; states += 8) {
+      if (load<f64>(states) === 0) continue;
+      end = writeNumber(end, load<f64>(states));
+      store<u8>(parts, load<u8>(parts) + 1);
+    }
+  }
+  return end;
+}
+
+/** The entry at which `writeRecords` has stopped. */
+export let stopped: usize = 0;
+
+/**
+ * Writes the entries in [first, last) as records, from `out` on, and stops before one that
+ * `writeKey` cannot write or that may pass `limit`. `heads` has the bytes that begin each key and,
+ * 16 bytes later, each value. `borders` has four lists of `rowsMax` u32: where each record begins,
+ * and where its group, its key and its value end. Returns how many it has written.
+ */
+export function writeRecords(
+  first: usize,
+  last: usize,
+  statesBytes: usize,
+  plan: usize,
+  heads: usize,
+  keyHeadBytes: usize,
+  valueHeadBytes: usize,
+  out: usize,
+  limit: usize,
+  borders: usize,
+  rowsMax: usize,
+): usize {
+  let written: usize = 0;
+  for (stopped = first; stopped < last && written < rowsMax; written++) {
+    const key = stopped + 8 + statesBytes;
+    const length = load<u32>(stopped, 4) as usize;
+    if (out + 4 * length + 2 * statesBytes + 64 > limit) break;
+    const groupEnd = writeKey(key, key + length, copyBytes(heads, keyHeadBytes, out));
+    if (groupEnd === 0) break;
+    // The byte that marks states, and room for the length of the group.
+    store<u16>(groupEnd, 0);
+    const border = borders + (written << 2);
+    store<u32>(border, out);
+    store<u32>(border + 4 * rowsMax, groupEnd);
+    store<u32>(border + 8 * rowsMax, groupEnd + 2);
+    out = copyBytes(key, length, copyBytes(heads + 16, valueHeadBytes, groupEnd + 2));
+    out = writeStates(stopped + 8, plan, out);
+    store<u32>(border + 12 * rowsMax, out);
+    stopped = (key + length + 7) & ~7;
+  }
+  return written;
+}

@@ -1,0 +1,159 @@
+/** Batches of columns give the bytes and the errors of the plain path, which has no kernels. */
+
+import { execFile } from "node:child_process";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { RunFolder } from "./support/run-folder.ts";
+
+const SHEAF = join(import.meta.dirname, "../../bin/sheaf");
+const JOB = join(import.meta.dirname, "jobs/column-programs.ts");
+const TABLES = Number(process.env.SHEAF_TEST_TABLES ?? 1);
+
+/** Runs a job on both paths. Gives what each has printed and written. */
+function bothWays(folder: RunFolder, job: string, table: string, ...flags: string[]) {
+  const runs = ["on", "off"].map(async (kernels) => {
+    const output = `${table}.${kernels}`;
+    const words = [SHEAF, "run", job, "-o", `${output}/`, "--overwrite", "--slots", "1", "-q"];
+    const KEYS = /parquet/.test(table)
+      ? "text,day,big"
+      : /ndjson/.test(table)
+        ? "text"
+        : "text,amount,day";
+    const env = { ...process.env, SHEAF_KERNELS: kernels, TABLE: table, KEYS, NO_COLOR: "1" };
+    const printed = await new Promise<string>((resolve) =>
+      execFile(process.execPath, [...words, ...flags], { cwd: folder.path, env }, (_, __, text) =>
+        resolve(text.replaceAll(output, "out")),
+      ),
+    );
+    const names = folder.has(output) ? readdirSync(folder.at(output), { recursive: true }) : [];
+    const parts = (names as string[]).filter((name) => name.includes("part-")).sort();
+    return { printed, parts: parts.map((name) => [name, folder.read(join(output, name))]) };
+  });
+  return Promise.all(runs);
+}
+
+const quoted = (text: string) => `"${text.replaceAll('"', '""')}"`;
+const mostly = <V>(usual: fc.Arbitrary<V>, odd: fc.Arbitrary<V>) =>
+  fc.oneof({ arbitrary: usual, weight: 12 }, { arbitrary: odd, weight: 1 });
+const number = fc.oneof(
+  fc.integer({ min: -70_000, max: 70_000 }).map(String),
+  fc.integer().map((n) => (n / 1000).toFixed(Math.abs(n) % 7)),
+);
+const cells = fc.tuple(
+  fc.constantFrom("a", "N", "No", "é", "b c", '"x,y"', '"a"'),
+  mostly(
+    fc.stringMatching(/^[a-c]{1,3}$/),
+    fc.oneof(
+      fc.constantFrom("", "NULL", "\\N", '""', "=1", " a", "a ", "a\u0001b"),
+      fc
+        .constantFrom("x", "é", "😀", "\u0001")
+        .chain((sign) => fc.constantFrom(15, 16, 43, 85, 86, 300).map((n) => sign.repeat(n))),
+      fc.string({ unit: fc.constantFrom('"', ",", "\n", "ü", "z") }).map(quoted),
+    ),
+  ),
+  mostly(
+    fc.integer({ min: -2, max: 70 }).map(String),
+    fc.constantFrom("", '"5"', "+7", "9007199254740991"),
+  ),
+  mostly(
+    number,
+    fc.constantFrom(
+      "",
+      "NA",
+      "-0",
+      "0",
+      "1e300",
+      "-1e300",
+      "1e-300",
+      '"1.5"',
+      "0.1234567890123456",
+      " 2",
+    ),
+  ),
+  mostly(
+    fc
+      .integer({ min: 0, max: 400 })
+      .map((n) => new Date(Date.UTC(2023, 8, n)).toISOString().slice(0, 10)),
+    fc.constantFrom("", '"2024-03-01"', "2024-02-29T10:11:12.345Z", "1969-12-31 23:00:00"),
+  ),
+  fc.oneof(fc.bigInt(-3n, 3n), fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n)).map(String),
+  fc.constantFrom("true", "false"),
+);
+const HEADER = "id,few,text,small,amount,day,big,flag,7";
+const lines = fc
+  .array(fc.tuple(cells, fc.nat(400)), { minLength: 1500, maxLength: 1500 })
+  .map((rows) =>
+    rows.map(
+      ([row, chance], id) => `${["\n", `${HEADER}\n`][chance] ?? ""}${id},${row},${chance % 3}`,
+    ),
+  );
+
+test("random tables give the same bytes, from CSV, Parquet and NDJSON", async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.noBias(lines), fc.constantFrom("\n", "\r\n"), async (all, lineEnd) => {
+      using folder = new RunFolder({ "table.csv": [HEADER, ...all].join(lineEnd) });
+      const [fast, plain] = await bothWays(folder, JOB, "table.csv", "-R", "2");
+      expect(plain!.parts.length, plain!.printed).toBeGreaterThan(40);
+      expect(fast).toEqual(plain);
+      for (const format of ["parquet", "ndjson"]) {
+        const names = readdirSync(folder.at(`table.csv.on/${format}`));
+        const table = `table.csv.on/${format}/${names.find((name) => name.startsWith("part-"))}`;
+        const [batched, single] = await bothWays(folder, JOB, table);
+        expect(single!.parts.length, single!.printed).toBeGreaterThan(20);
+        expect(batched).toEqual(single);
+      }
+    }),
+    { numRuns: TABLES, endOnFailure: true },
+  );
+}, 1_200_000);
+
+const ROWS = Array.from(
+  { length: 200_000 },
+  (_, id) => `${id},k${(id * 7919) % 150_000},${id / 8}\n`,
+);
+const START = `import { csv, from, outputs } from "sheaf";
+  const columns = { id: "int", key: "string", v: "number" };
+  const table = () => from(csv({ columns }), { path: "table.csv" });`;
+
+test("tables that are full, or that combine little, give the same bytes", async () => {
+  using folder = new RunFolder({
+    "table.csv": `id,key,v\n${ROWS.join("")}`,
+    "job.js": `${START} export default outputs({
+      sums: table().groupBy("key").aggregate((of) => ({ v: of.sum("v"), n: of.countDistinct("id") })),
+      best: table().groupBy("key").sortBy({ descending: "v" }).take(1),
+    });`,
+  });
+  const [fast, plain] = await bothWays(folder, "job.js", "table.csv", "--memory", "16MB");
+  expect(
+    plain!.parts
+      .map(([, text]) => text)
+      .join("")
+      .split("\n"),
+  ).toHaveLength(300_001);
+  expect(fast).toEqual(plain);
+});
+
+test.each([
+  [
+    "a filter that throws",
+    `.filter((r) => r.id !== 5000 || r.key.nothing()).groupBy("key").count()`,
+  ],
+  [
+    "a measure of a text",
+    `.aggregate((of) => ({ v: of.sum((r) => (r.id === 5000 ? r.key : r.v)) }))`,
+  ],
+  ["a map after a filter", `.filter((r) => r.id > 7).map((r) => (r.id === 5000 ? r.key.no() : r))`],
+  ["a bad cell", `.groupBy("key").aggregate((of) => ({ v: of.sum("v") }))`],
+])("%s is shown with its record", async (name, calls) => {
+  const rows = ROWS.slice(0, 6000).with(5000, `5000,the-one,${name === "a bad cell" ? "x" : 1}\n`);
+  using folder = new RunFolder({
+    "table.csv": `id,key,v\n${rows.join("")}`,
+    "job.js": `${START} export default table()${calls};`,
+  });
+  const [fast, plain] = await bothWays(folder, "job.js", "table.csv", "--max-attempts", "1");
+  expect(fast!.printed).toMatch(/5000,the-one|line 5002/);
+  expect(fast).toEqual(plain);
+});

@@ -1,0 +1,103 @@
+/** Many short programs on a table with columns. Each has a `from` of its own, so it gets batches. */
+
+import process from "node:process";
+import { inspect } from "node:util";
+import { csv, type Dataset, from, ndjson, outputs, parquet } from "sheaf";
+
+const columns = {
+  id: "int",
+  few: "string",
+  text: "string?",
+  small: "int?",
+  amount: "number?",
+  day: "date?",
+  big: "bigint?",
+  flag: "boolean",
+  7: "int",
+} as const;
+const NONE = { column: "none", type: "int?" } as const;
+const path = process.env.TABLE ?? "table.csv";
+const formats = {
+  csv: csv({ columns }),
+  parquet: parquet({ columns }),
+  // JSON has no dates, and its lines with a bigint are parsed.
+  ndjson: ndjson({ columns: { ...columns, day: NONE, big: NONE } }),
+};
+const format = formats[/parquet|ndjson/.exec(path)?.[0] as "csv"] ?? formats.csv;
+const table = () => from(format, { path });
+const DAY = new Date("2024-03-01");
+/** Shows what JSON would hide, such as -0 and the order of fields. */
+const shown = (record: unknown) => inspect(record, { breakLength: Number.POSITIVE_INFINITY });
+
+/** The keys in `KEYS`, because each takes a second. */
+const keys = (process.env.KEYS ?? "text").split(",") as (keyof typeof columns & string)[];
+const byEachKey = keys.flatMap((key) => [
+  table()
+    .groupBy(key)
+    .aggregate((of) => ({
+      rows: of.count(),
+      sum: of.sum("amount"),
+      mean: of.average("small"),
+      spread: of.standardDeviation("amount"),
+      least: of.min("amount"),
+      most: of.max("amount"),
+    })),
+  table()
+    .groupBy("few")
+    .aggregate((of) => ({ kinds: of.countDistinct(key), middle: of.quantile("amount", 0.5) })),
+  table().select("id", key).sortBy({ descending: key }),
+  table().distinct(key),
+  table().select("id", key, "amount").groupBy(key).sortBy({ descending: "amount" }).take(2),
+  table().select("id", key).fullJoin(table().distinct(key), key, key),
+  table().join(table().distinct(key).take(9), key, key),
+  table().antiJoin(table().take(9), key, key),
+]);
+
+const others = [
+  table(),
+  table().select("text", "few", "7").distinct(),
+  table().select("few", "id").distinct(),
+  table().groupBy("few", "text", "day").count(),
+  table().groupBy("text").sortBy("small", "id").take(1),
+  table()
+    .filter((row) => row.day !== undefined && row.day >= DAY && row.day.getUTCDate() !== 3)
+    .filter(({ few, small }, { count }) => {
+      count("seen");
+      return few !== "N" && small;
+    })
+    .filter("text", (text) => text?.length !== 1)
+    .groupBy("few")
+    .aggregate((of) => ({
+      flags: of.count((row) => row.flag),
+      late: of.count((row) => row.day! > DAY),
+      net: of.sum((row) => row.amount && row.amount * (1 - row.id / 7)),
+      gaps: of.average((row) => (row.id % 97 === 0 ? null : row.small)),
+    })),
+  table().aggregate((of) => ({ last: of.max("day"), text: of.min((row) => row.text) })),
+  table().aggregate((of) => ({ odd: of.max((row) => (row.id === 900 ? Number.NaN : row.id)) })),
+  table()
+    .groupBy((row) => ({ year: row.day?.getUTCFullYear(), few: row.few }))
+    .aggregate((of) => ({ sum: of.sum("amount") })),
+  // These functions change their records, which later ones must see, and no other row.
+  table()
+    .filter((row) => row.day?.setUTCFullYear(2000 + (row.id % 3)))
+    .groupBy("day")
+    .count(),
+  table()
+    .filter((row) => ++(row as { id: number }).id % 2)
+    .aggregate((of) => ({ ids: of.sum("id") })),
+  table().map((row) => ({ ...row, late: row.day! <= DAY })),
+];
+
+export default outputs({
+  ...Object.fromEntries(
+    [...byEachKey, ...others].map((each, i) => [`p${i}`, (each as Dataset<unknown>).map(shown)]),
+  ),
+  csv: table().write({ format: "csv" }),
+  made: table()
+    .filter((row) => row.id % 2)
+    .map((row) => ({ ...row, 1: row.amount! / 3 }))
+    .write({ format: "tsv" }),
+  parquet: table().write({ format: "parquet" }),
+  ndjson: table().write({ format: "ndjson" }),
+});

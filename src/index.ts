@@ -33,6 +33,7 @@ export {
 
 // Inputs
 
+export { type Dependencies, dependsOn } from "./api/depends-on.ts";
 export type { InputFormat, InputPiece, Position } from "./api/input.ts";
 export { located } from "./api/located.ts";
 export {

@@ -160,6 +160,8 @@ export interface Split {
   readonly first?: InputFile | undefined;
   /** If the step has several inputs, each with its own map: the index of the split's input. */
   readonly input?: number | undefined;
+  /** In a run with a cache, the key of the split's map task, if it has one. */
+  readonly cacheKey?: string | undefined;
 }
 
 /**
@@ -276,6 +278,13 @@ export interface InputFormat<K, V> {
    * run was given. @internal
    */
   readonly pieces?: (files: readonly InputFile[]) => unknown;
+  /** For a `source()` with `version`: the version of a piece. @internal */
+  readonly versionOf?: (piece: InputFile) => Promise<string>;
+  /**
+   * Whether bytes that are added to a file change no record that ends a megabyte before them, and
+   * no split's share of such records. @internal
+   */
+  readonly mayGrow?: boolean;
   /** Opens a split, in a slot. The reader adds the lines it passes over to `counts`. @internal */
   open(split: Split, counts?: LineCounts): RecordReader<K, V>;
   /**

@@ -19,7 +19,10 @@ type Values =
 /** Where a setting goes if the job runs on a cluster. */
 type Travel =
   /** To the masters and to every attempt. A peer whose version does not know it ignores it. */
-  | (Values & { readonly travels: true; readonly storedAs?: string })
+  | ((Values | { readonly kind: "folder" }) & {
+      readonly travels: true;
+      readonly storedAs?: string;
+    })
   /** Nowhere. `notOnCluster` says what to do instead. */
   | ((Values | { readonly kind: "folder" }) & { readonly notOnCluster: string })
   /** It is a part of the job or of the call, which has code of its own. */
@@ -185,6 +188,29 @@ const TABLE = {
     notOnCluster: "Run the job here, on a part of its input: leave out --masters.",
     notOnSpark: "Run the job here, on a part of its input: leave out --on.",
   },
+  cache: {
+    kind: "folder",
+    flag: "--cache <DIR>",
+    help:
+      "keep the results of tasks in this folder, s3://BUCKET/PREFIX or hdfs:///PATH, and take those " +
+      "of earlier runs that still hold",
+    travels: true,
+  },
+  cacheBytes: {
+    kind: "size",
+    min: limits.MIB,
+    max: ANY,
+    default: 10 * 1024 * limits.MIB,
+    flag: "--cache-size <SIZE>",
+    help: "the limit of --cache; what was not used for longest is removed (default: {default})",
+    travels: true,
+  },
+  recompute: {
+    kind: "switch",
+    flag: "--recompute",
+    help: "take nothing from --cache, and replace its results",
+    travels: true,
+  },
   workDirectory: {
     kind: "folder",
     flag: "--work-dir <DIR>",
@@ -225,7 +251,11 @@ const TABLE = {
 } as const satisfies Record<string, Setting>;
 
 type Table = typeof TABLE;
-type ValueOf<Name extends keyof Table> = Table[Name]["kind"] extends "switch" ? boolean : number;
+type ValueOf<Name extends keyof Table> = Table[Name]["kind"] extends "switch"
+  ? boolean
+  : Table[Name]["kind"] extends "folder"
+    ? string
+    : number;
 
 /** The names of the rows that have these properties. */
 export type NameWith<Has> = {

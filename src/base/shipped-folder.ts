@@ -18,3 +18,9 @@ export function shippedFolder(): string | undefined {
 export function setShippedFolder(folder: string | undefined): void {
   current.folder = folder;
 }
+
+/**
+ * The objects that a job with such files gets in the place of Node's modules, each with the name of
+ * what it stands for. The key of a cache has that name, because their folder differs in each run.
+ */
+export const standIns: WeakMap<object, string> = oneInProcess("stand-ins", () => new WeakMap());

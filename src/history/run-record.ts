@@ -57,6 +57,8 @@ export interface StepRecord extends StepLabel {
   readonly name: string;
   /** Present if the step is one of a dataset. Then its name is the line that the user wrote. */
   readonly description?: StepDescription;
+  /** See `StepStarted.cacheReason`. */
+  readonly cacheReason?: string;
   readonly state: "running" | "succeeded" | "failed" | "cancelled";
   /** When the step started, counted from the submission of the run. */
   readonly startMs: number;

@@ -172,7 +172,7 @@ export class StepRecorder {
 
   read(): StepRecord {
     if (this.#ended !== undefined) return this.#ended;
-    const { step, iteration, description } = this.#started;
+    const { step, iteration, description, cacheReason } = this.#started;
     const elapsedMs = Math.round(this.#nowMs() - this.#beganMs);
     const running = [...this.#running.values()].map((attempt) =>
       rowOf(attempt, { outcome: "running" }, elapsedMs),
@@ -182,6 +182,7 @@ export class StepRecorder {
       iteration,
       ...this.#facts,
       ...(description !== undefined && { description }),
+      ...(cacheReason !== undefined && { cacheReason }),
       state: "running",
       elapsedMs,
       maps: this.phase("map").tasks,

@@ -10,6 +10,7 @@ import { resolve } from "node:path";
 import { definitionIndex } from "../api/defined-in.ts";
 import { type InputFile, sizeOf } from "../api/input.ts";
 import type { JobEvent, JobResult } from "../api/results/report.ts";
+import { usage } from "../base/error.ts";
 import { ALL_SLOTS_BYTES } from "../base/limits.ts";
 import { settingOf, settingsIn } from "../base/settings.ts";
 import type { ModuleText } from "../engine/bundle/module-text.ts";
@@ -59,6 +60,8 @@ export interface RunHooks {
   readonly failedTasks?: FailedTasksOptions | undefined;
   /** Called after each step of a run with `audit`. */
   readonly onAudit?: (result: AuditResult) => void;
+  /** The names of `--env`. */
+  readonly variables?: readonly string[] | undefined;
   /** Runs the tasks instead of the slots of this machine. */
   readonly remote?: RemoteEngine | undefined;
 }
@@ -112,6 +115,8 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
     const { bundle } = loaded;
     for (const message of bundle.warnings) onEvent({ type: "warning", message });
     const stated = await unlessCancelled(programOf(loaded, resolved.params), signal);
+    if (resolved.cache !== undefined && loaded.exported.kind === "stream")
+      throw usage("Sheaf cannot see what a script depends on, so it cannot use a cache.");
     const bound = bindInputs(stated.inputs, options.inputs);
     const inputs = bound.flat();
     const found = await unlessCancelled(planInputs(bound, cwd, leftOut, begun), signal);
@@ -168,7 +173,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       warnings.add(message);
     };
     const running = { run: id, warn, recorder, failedTasks };
-    const locations = [...inputs, path];
+    const locations = [...inputs, path, ...(resolved.cache === undefined ? [] : [resolved.cache])];
     const where =
       remote === undefined
         ? {
@@ -193,6 +198,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       leftOut,
       committer,
       startMs,
+      variables: request.variables,
       ...where,
     });
     failedTasks?.save();

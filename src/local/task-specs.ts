@@ -47,7 +47,10 @@ export class TaskSpecs {
   /** The spec of an attempt that the scheduler has assigned. */
   of({ phase, task, attempt }: AttemptOfTask): AnyTaskSpec {
     const skip = skipListOf(phaseOf(this.#sources.job, phase), taskIndex(task));
-    const work = phase === "map" ? this.#map(task) : this.#reduce(task, attempt);
+    const work =
+      phase === "map"
+        ? this.#map(task)
+        : reduceWork(this.#sources.plan, task, attempt, this.regionsOf(task));
     return this.#spec(work, task, attempt, skip);
   }
 
@@ -64,23 +67,6 @@ export class TaskSpecs {
   #map(task: number): TaskWork {
     const { split, ...share } = this.#sources.shares.of(task);
     return { kind: "map", split, share };
-  }
-
-  #reduce(task: number, attempt: number): TaskWork {
-    const { output, runs } = this.#sources.plan;
-    const regions = this.regionsOf(task);
-    const common = { kind: "reduce", regions, passThrough: runs !== undefined } as const;
-    if (output.kind === "files") return { ...common, ...WRITES_FILES };
-    const isPart = output.kind === "part";
-    return {
-      ...common,
-      output: output.kind,
-      asRecords: isPart && output.asRecords,
-      outputPath: isPart
-        ? output.committer.partPath(task, attempt)
-        : stepRunPath(output.location, task, attempt),
-      upload: isPart ? output.committer.uploadTarget(task, attempt) : undefined,
-    };
   }
 
   /**
@@ -103,9 +89,39 @@ export class TaskSpecs {
     const fileName = `${work.kind}-${task}-${attempt}`;
     const skipsLeft = Math.max(0, job.limits.skippedMax - job.skipped);
     return taskSpec(
-      { step: label.step, work: plan.work, settings, previous, partitions, boundaries, run },
+      {
+        step: label.step,
+        work: plan.work,
+        cache: plan.cache,
+        settings,
+        previous,
+        partitions,
+        boundaries,
+        run,
+      },
       { task, attempt, directory, fileName, skip, skipsLeft },
       work,
     );
   }
+}
+
+/** What a reduce attempt reads, and where it writes. */
+export function reduceWork(
+  { output, runs }: StepPlan,
+  task: number,
+  attempt: number,
+  regions: readonly RunRegion[],
+): TaskWork {
+  const common = { kind: "reduce", regions, passThrough: runs !== undefined } as const;
+  if (output.kind === "files") return { ...common, ...WRITES_FILES };
+  const isPart = output.kind === "part";
+  return {
+    ...common,
+    output: output.kind,
+    asRecords: isPart && output.asRecords,
+    outputPath: isPart
+      ? output.committer.partPath(task, attempt)
+      : stepRunPath(output.location, task, attempt),
+    upload: isPart ? output.committer.uploadTarget(task, attempt) : undefined,
+  };
 }

@@ -42,6 +42,13 @@ export class ThreadExecutor implements Executor {
     try {
       const directory = join(workDirectory, `step-${this.#stepsRun++}`);
       makeFolder(directory);
+      // An audit runs tasks again, and compares their files.
+      if (stepPlan.cache !== undefined && this.#options.audit === undefined) {
+        const { cachedStep } = await import("./cached-step.ts");
+        const outcome = await cachedStep(stepPlan, directory, this.#options);
+        if (this.#hasStopped || signal?.aborted) throw cancelled();
+        if (outcome !== undefined) return outcome;
+      }
       run = new LocalStep(this.#options, this.#scheduler, stepPlan, directory);
       this.#running.add(run);
       // All steps share this listener: the same function is added only once.

@@ -59,6 +59,8 @@ export interface SparkStepSetup {
   readonly label: StepLabel;
   /** See `StepPlan.work`. */
   readonly work: string | undefined;
+  /** See `StepPlan.cache`. */
+  readonly cache?: string | undefined;
   readonly partitions: number;
   readonly previous: Readonly<Record<string, number>>;
   readonly skippedMax: number;

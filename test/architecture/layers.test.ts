@@ -12,9 +12,18 @@ const SOURCE = join(import.meta.dirname, "../../src");
 /** From the bottom to the top. A file of a layer may import its own layer and those before it. */
 const LAYERS = [
   ...["base", "kernels", "api", "files", "formats"],
-  ...["shuffle", "task", "graph", "flow", "stream", "bundle", "slot", "scheduler", "plan"].map(
-    (name) => `engine/${name}`,
-  ),
+  ...[
+    "shuffle",
+    "task",
+    "graph",
+    "flow",
+    "stream",
+    "bundle",
+    "cache",
+    "slot",
+    "scheduler",
+    "plan",
+  ].map((name) => `engine/${name}`),
   ...["history", "local", "spark"],
   ...[
     "consensus/raft",

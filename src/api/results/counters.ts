@@ -41,6 +41,9 @@ export const TASK_COUNTERS = [
   ...LINE_COUNTERS,
   "JOIN_INPUT_RECORDS",
   "JOIN_OUTPUT_RECORDS",
+  "CACHED_MAP_TASKS",
+  "CACHED_REDUCE_TASKS",
+  "CACHED_CALLS",
 ] as const;
 
 /**
@@ -70,6 +73,8 @@ export const TASK_COUNTERS = [
  * - `CSV_BACKSLASH_ROWS`: rows whose backslashes `csv()` kept although they look like escapes
  * - `JOIN_INPUT_RECORDS`, `JOIN_OUTPUT_RECORDS`: the records that the joins of a dataset got,
  *   without those of a side that is sent to every slot, and the records that they gave
+ * - `CACHED_MAP_TASKS`, `CACHED_REDUCE_TASKS`, `CACHED_CALLS`: the tasks and the slow calls whose
+ *   results came from the cache. The other counters of such a task are those of its first run
  */
 export type TaskCounter = (typeof TASK_COUNTERS)[number];
 

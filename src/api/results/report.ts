@@ -88,6 +88,11 @@ export interface StepStarted extends StepLabel {
   readonly inputBytes: number;
   /** Present if the step is one of a dataset. Several such steps may run at the same time. */
   readonly description?: StepDescription;
+  /**
+   * Present in a run with a cache: why the tasks run that the cache does not have, such as
+   * `line 14 of job.ts changed`. The counters of the step say how many it has.
+   */
+  readonly cacheReason?: string;
 }
 
 /** A step of a dataset, for people: what it reads, which lines it runs, and what it writes. */

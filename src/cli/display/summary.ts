@@ -27,6 +27,8 @@ export interface SummaryFacts {
   readonly cwd: string;
   /** Set if the run is one of a dataset. */
   readonly graph?: GraphSummary | undefined;
+  /** What the cache has done. */
+  readonly cached?: readonly Line[];
   /** Attempts that failed. */
   readonly failures: number;
   /** Whether the job's code wrote to the console, which is stored in `_logs/` of the output. */
@@ -90,9 +92,9 @@ function folderHint({ output, folder }: JobResult, shown: string): Line[] {
   ];
 }
 
-/** Lines about an empty output, what was left out, the audit and retries; none for most runs. */
+/** Lines about the cache, an empty output, what was left out, the audit and retries, if any. */
 export function incidentLines(result: JobResult, facts: SummaryFacts): Line[] {
-  const lines: Line[] = [];
+  const lines: Line[] = [...(facts.cached ?? [])];
   if (result.parts.every(({ records }) => records === 0)) {
     lines.push([
       span("  empty    ", "warning"),

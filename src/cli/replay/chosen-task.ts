@@ -132,19 +132,26 @@ function chooseBad(
   const written = lineOf(target.replace(/:\d+$/, ""), line, cwd);
   for (const run of runs.all()) {
     if (run.output !== output && folderBeside(run.output) !== output) continue;
-    const tasks = run.tasks.filter(
+    const ofPhase = run.tasks.filter(
       ({ spec, label, error }) =>
         error === undefined &&
         spec.kind === phase &&
-        (spec.task === Number(task) ||
-          (spec.kind === "map" && spec.split.index === Number(task))) &&
         label.step === Number(step) &&
         (iteration === undefined || label.iteration === Number(iteration)),
     );
+    const tasks = ofPhase.filter(
+      ({ spec }) =>
+        spec.task === Number(task) || (spec.kind === "map" && spec.split.index === Number(task)),
+    );
+    const isSame = ({ record }: { record: ReplayableRecord }): boolean =>
+      record.file === written?.file && record.offset === written.offset;
     const found = linesOf(tasks)[line - 1];
-    if (found === undefined) continue;
-    const isSame = found.record.file === written?.file && found.record.offset === written?.offset;
-    if (written === undefined || isSame) return { run, ...found };
+    if (found !== undefined && (written === undefined || isSame(found))) return { run, ...found };
+    // With a cache, `_bad/` names the tasks of a run without one.
+    const moved = linesOf(ofPhase.filter(({ spec }) => spec.kind === "map" && spec.cache)).find(
+      isSame,
+    );
+    if (moved !== undefined) return { run, ...moved };
   }
   throw notFound(
     `Nothing is kept of the run that wrote ${target}. The latest runs are kept for 30 days, on the ` +

@@ -11,6 +11,7 @@ import { cancelled } from "../../engine/plan/cancellation.ts";
 import type { AroundLoad } from "../../engine/plan/resolve-job.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { Dependencies } from "../dependencies.ts";
+import { CacheSummary } from "../display/cache-summary.ts";
 import { type Display, QUIET_DISPLAY } from "../display/display.ts";
 import { divertWrites } from "../display/divert-writes.ts";
 import { GraphSummary } from "../display/graph-summary.ts";
@@ -77,6 +78,7 @@ interface ReportedSoFar {
   ended: boolean;
   failures: number;
   readonly graph: GraphSummary;
+  readonly cache: CacheSummary;
 }
 
 /** Waits for the end of the run and returns the exit code. */
@@ -95,6 +97,7 @@ export async function showRun(run: ShownRun, dependencies: Dependencies): Promis
     ended: false,
     failures: 0,
     graph: new GraphSummary(),
+    cache: new CacheSummary(),
   };
   const interrupts = new Interrupts(dependencies, {
     cancel: () => {
@@ -151,6 +154,7 @@ function divertStdout({ stdout, stderr }: Dependencies): () => void {
 
 function record(reported: ReportedSoFar, event: JobEvent): void {
   reported.graph.event(event);
+  reported.cache.event(event);
   if (event.type === "job-started") reported.started = true;
   if (event.type === "job-ended") reported.ended = true;
   if (event.type === "attempt-failed") reported.failures++;
@@ -188,7 +192,8 @@ async function printSummary(
   const hasPrinted = !isRemoteUrl(folder) && existsSync(join(folder, "_logs"));
   const { failures } = reported;
   const graph = reported.graph.isDataset ? reported.graph : undefined;
-  const facts = { job, cwd, failures, graph, hasPrinted, ...(await more?.(result)) };
+  const cached = reported.cache.lines();
+  const facts = { job, cwd, failures, graph, cached, hasPrinted, ...(await more?.(result)) };
   const isStream = result.output === "-";
   const lines = isStream ? incidentLines(result, facts) : summaryLines(result, facts, theme);
   for (const line of lines) stderr.write(`${paintLine(line, theme)}\n`);

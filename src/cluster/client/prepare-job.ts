@@ -76,7 +76,7 @@ export async function prepareJob(
     const stated = await unlessCancelled(programOf(loaded, params), anySignal);
     const bound = bindInputs(stated.inputs, options.inputs);
     const inputs = inputsOf(bound.flat(), cwd);
-    const stores = await storeEnvironment([...inputs, options.output], {
+    const stores = await storeEnvironment([...inputs, options.output, resolved.cache ?? ""], {
       ...process.env,
       ...options.environment,
     });
@@ -89,7 +89,7 @@ export async function prepareJob(
     const packedParams = packParams(params);
     refuseTooLarge("params", packedParams.length, limits.PARAMS_BYTES_MAX);
     const spec: JobSpec = {
-      ...toStored({ ...options, oneFile: isFile || undefined }),
+      ...toStored({ ...options, cache: resolved.cache, oneFile: isFile || undefined }),
       name: loaded.bundle.entryName,
       bundle: bundle.hash,
       inputs,

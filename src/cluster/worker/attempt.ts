@@ -200,14 +200,14 @@ export class Attempt {
     const { setup, boundaries } = this.job;
     const { skip, skipsLeft } = this.#assignment;
     const { folder, memoryBytes: slotBytes } = this.#context;
-    const { step, work, previous, partitions } = setup;
+    const { step, work, cache, previous, partitions } = setup;
     const { task, attempt } = this.ref;
     const memoryBytes = Math.min(slotBytes, setup.settings.memoryBytes ?? slotBytes);
     const settings = { ...setup.settings, memoryBytes };
     const run = setup.job.replace(STEP_OF_JOB, "");
     const [directory, fileName] = [folder.job(setup.job), attemptFileName(this.ref)];
     return taskSpec(
-      { step, work, settings, previous, partitions, boundaries, run },
+      { step, work, cache, settings, previous, partitions, boundaries, run },
       { task, attempt, directory, fileName, skip, skipsLeft },
       await this.#work(meter),
     );

@@ -11,6 +11,7 @@ import type { Site } from "../../api/dataset/nodes.ts";
 import { show } from "../../base/wording/show.ts";
 import type { OperatorOf } from "../graph/operators.ts";
 import type { AttemptContext } from "../task/attempt-context.ts";
+import type { CallJournal, JournalCall } from "../task/call-journal.ts";
 import { callAgain } from "../task/map/retry-wait.ts";
 import { FinalFailure, isCausedByRecord } from "../task/record-failure.ts";
 import { type FlowTask, type Push, refusedAt, type Sink } from "./flow-task.ts";
@@ -40,6 +41,7 @@ export class Calls implements Sink {
   readonly #sides: object;
   readonly #units: RecordUnits;
   readonly #next: Push;
+  readonly #journal: CallJournal | undefined;
   #batch: Waiting[] = [];
   /** Calls that have not begun, and those that have, each in the order of their records. */
   #queued: Call[] = [];
@@ -62,6 +64,7 @@ export class Calls implements Sink {
     this.#sides = sides;
     this.#units = units;
     this.#next = next;
+    this.#journal = task.journalOf?.(String(operator.id));
   }
 
   check(): void {}
@@ -121,11 +124,18 @@ export class Calls implements Sink {
   async #run(call: Call): Promise<void> {
     this.#running++;
     try {
-      await callAgain(
-        this.#operator.settings.retries,
-        () => this.#callOnce(call),
-        (ms) => this.#pause(ms),
-      );
+      const records = call.records.map(({ record }) => record);
+      const known = this.#journal && (await this.#journal(call.records[0]!.origin, records));
+      if (known?.earlier === undefined) {
+        await callAgain(
+          this.#operator.settings.retries,
+          () => this.#callOnce(call, known),
+          (ms) => this.#pause(ms),
+        );
+      } else {
+        const { value, counts } = known.earlier;
+        call.end = { results: value as unknown[], context: this.#task.context.forRecord(counts) };
+      }
     } catch (error) {
       call.end = { error };
     }
@@ -133,7 +143,7 @@ export class Calls implements Sink {
     this.#wake();
   }
 
-  async #callOnce(call: Call): Promise<void> {
+  async #callOnce(call: Call, known: JournalCall | undefined): Promise<void> {
     const { f, batchRecords, settings, site } = this.#operator;
     const nowMs = performance.now();
     const atMs = Math.max(nowMs, this.#nextCallMs);
@@ -146,6 +156,7 @@ export class Calls implements Sink {
     const results =
       batchRecords === undefined ? [await f(records[0], scope)] : await f(records, scope);
     call.end = { results: checkBatch(results, call.records.length, site), context };
+    known?.note({ value: results, counts: context.counters().user });
   }
 
   async #pause(ms: number): Promise<void> {

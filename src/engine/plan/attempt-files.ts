@@ -8,14 +8,23 @@ import type { StepLabel } from "../../api/results/report.ts";
 import type { OutputCommitter } from "../../files/commit/output-committer.ts";
 import type { AttemptSideFiles, SideFileLabel } from "../../files/commit/side-files.ts";
 
+type Hold = (attempt: AttemptLabel, files: AttemptSideFiles) => AttemptSideFiles;
+
 /** Stores the side files of attempts in the output that a committer prepares. */
 export class AttemptFiles {
   readonly #committer: OutputCommitter;
   readonly #isPipeline: boolean;
+  readonly #hold: Hold | undefined;
 
-  constructor(committer: OutputCommitter, isPipeline: boolean) {
+  constructor(committer: OutputCommitter, isPipeline: boolean, hold?: Hold) {
+    this.#hold = hold;
     this.#committer = committer;
     this.#isPipeline = isPipeline;
+  }
+
+  /** The same files, but `keep` writes only what `hold` returns. */
+  holding(hold: Hold): AttemptFiles {
+    return new AttemptFiles(this.#committer, this.#isPipeline, hold);
   }
 
   /**
@@ -23,7 +32,8 @@ export class AttemptFiles {
    * none.
    */
   keep(step: StepLabel, attempt: AttemptLabel, files: AttemptSideFiles): void {
-    this.#committer.sideFiles.write(this.#labelOf(step, attempt), files);
+    const written = this.#hold?.(attempt, files) ?? files;
+    this.#committer.sideFiles.write(this.#labelOf(step, attempt), written);
     this.commit(step, attempt);
   }
 

@@ -9,6 +9,7 @@ import type { StepDescription, StepLabel } from "../../api/results/report.ts";
 import type { OutputCommitter } from "../../files/commit/output-committer.ts";
 import type { TaskFile } from "../../files/commit/part/written.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
+import type { WholeGraph } from "../graph/add-writers.ts";
 import type { StepCode } from "../task/step-code.ts";
 import type { SampleWindow } from "../task/task-spec.ts";
 import type { AttemptFiles } from "./attempt-files.ts";
@@ -26,6 +27,10 @@ export interface StepPlan {
    * and where it writes. Executors hand this text to every attempt, and do not read it.
    */
   readonly work?: string | undefined;
+  /** The graph whose operators `work` names. */
+  readonly graph?: WholeGraph | undefined;
+  /** Set in a run with a cache. Executors hand this text to every attempt, as they do `work`. */
+  readonly cache?: string | undefined;
   readonly splits: readonly Split[];
   /** Whether a slow map task may pass some of its records to a new task. */
   readonly mayDivide: boolean;
@@ -44,7 +49,7 @@ export interface StepPlan {
    * block locations. Only an executor with several machines should call this, because it calls the
    * job's own function.
    */
-  readonly places: () => InputPlaces;
+  readonly places: (splits: readonly Split[]) => InputPlaces;
   readonly inputBytes: number;
   /** The user counters of the step before. */
   readonly previous: Readonly<Record<string, number>>;

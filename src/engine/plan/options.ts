@@ -3,6 +3,7 @@
  * `base/settings.ts`, and so do the flags that set the same options.
  */
 
+import { resolve } from "node:path";
 import type { RawParams } from "../../api/params.ts";
 import type { JobEvent } from "../../api/results/report.ts";
 import { usage } from "../../base/error.ts";
@@ -19,6 +20,7 @@ import {
 import { withCommas } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import { refuseOtherStore } from "../../files/stores/other-stores.ts";
+import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { GivenInputs } from "./input/given-inputs.ts";
 
 /**
@@ -136,6 +138,17 @@ export interface RunOptions {
    * then no reduce task runs again.
    */
   readonly audit?: number;
+  /**
+   * A folder, `s3://bucket/prefix` or `hdfs://namenode/path` that keeps the results of tasks. A
+   * later run takes those whose input, code and params are still the same. Sheaf cannot see what a
+   * function reads by itself, such as a file, a server or the clock: name it with `dependsOn()`.
+   * With other machines, all must see this place.
+   */
+  readonly cache?: string;
+  /** The limit of `cache` in bytes; 10 GB by default. The entries used longest ago are removed. */
+  readonly cacheBytes?: number;
+  /** Takes nothing from `cache`, and replaces its results. */
+  readonly recompute?: boolean;
   /** Where intermediate files go; the system's temporary folder by default. */
   readonly workDirectory?: string;
   /** Cancels the run: it cleans up and rejects with `CANCELLED`. */
@@ -182,13 +195,31 @@ export function resolveOptions(options: RunOptions): ResolvedOptions {
         "skip bad records. Leave out one of the two.",
     );
   }
+  const cwd = options.cwd ?? process.cwd();
   return {
-    ...settingsIn(options),
+    ...settingsIn({ ...options, cache: cacheOf(options, cwd) }),
     ...slotSizes(options),
     params: options.params ?? {},
     skipBadRecords: settingOf(options, "skipBadRecords"),
-    cwd: options.cwd ?? process.cwd(),
+    cwd,
   };
+}
+
+/** The absolute path or the URL of the cache. */
+function cacheOf({ cache, cacheBytes, inline }: RunOptions, cwd: string): string | undefined {
+  if (cache === undefined) {
+    if (cacheBytes === undefined) return undefined;
+    throw usage("The size of the cache is given, but no cache. Name its folder too: --cache DIR");
+  }
+  if (cache === "") throw usage("The cache has no name. Name its folder.");
+  if (inline === true) {
+    throw usage(
+      "A run in this thread (inline) calls every function, for a debugger: it cannot use a cache. " +
+        "Leave out one of the two.",
+    );
+  }
+  refuseOtherStore(cache);
+  return isRemoteUrl(cache) ? cache : resolve(cwd, cache);
 }
 
 /** @throws SheafError `USAGE`. */

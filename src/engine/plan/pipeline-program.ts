@@ -136,7 +136,7 @@ class PipelineRun {
         windows: runs === undefined ? input.windows : [],
         partitions: this.#partitions,
         runs,
-        places: () => (format === undefined ? NO_PLACES : placesOf(bundle, format, input.splits)),
+        places: (splits) => (format === undefined ? NO_PLACES : placesOf(bundle, format, splits)),
         inputBytes: input.sizeBytes,
         previous: runner.ended.at(-1)?.counters.user ?? {},
         output: final

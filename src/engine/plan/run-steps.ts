@@ -14,6 +14,7 @@ import type { OutputCommitter, StepRuns } from "../../files/commit/output-commit
 import type { LeftOutNames } from "../../files/find/left-out-names.ts";
 import { locateFiles } from "../../files/stores/remote-stores.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
+import type { KeyedStep, RunCache } from "../cache/plan/run-cache.ts";
 import { AttemptFiles } from "./attempt-files.ts";
 import { throwIfCancelled, unlessCancelled } from "./cancellation.ts";
 import type { Executor, StepOutcome, StepPlan } from "./executor.ts";
@@ -46,6 +47,10 @@ export interface ReadyRun {
   readonly startMs: number;
   /** Identifies the run in its manifest, so that another master can recognise it. */
   readonly runId?: string;
+  /** The names of the environment variables that the run has set for the job. */
+  readonly variables?: readonly string[] | undefined;
+  /** Set if another process may take over the run, and must then plan the same tasks. */
+  readonly mayMove?: boolean;
 }
 
 /** What a run tells before its first step. */
@@ -68,7 +73,11 @@ export type PlannedStep = Omit<StepPlan, "skippedMax" | "skipped" | "files" | "w
 /** Runs all steps and commits the output. */
 export async function runSteps(run: ReadyRun): Promise<JobResult> {
   const runner = new StepRunner(run);
-  await run.program.run(run, runner);
+  try {
+    await run.program.run(run, runner);
+  } finally {
+    await runner.cache?.close();
+  }
   return await runner.commit();
 }
 
@@ -77,6 +86,8 @@ export class StepRunner {
   readonly ended: (StepLabel & { counters: Counters })[] = [];
   /** The counters of the run, as the program adds them up. */
   counters: Counters = sumCounters([]);
+  /** Opened by `start`, if the run has one. */
+  cache: RunCache | undefined;
   readonly #run: ReadyRun;
   #files: AttemptFiles | undefined;
   #skipped = 0;
@@ -114,6 +125,10 @@ export class StepRunner {
       ...(offsetUnit !== undefined && { offsetUnit }),
     });
     for (const message of [...leftOut.warnings, ...warnings]) onEvent({ type: "warning", message });
+    if (options.cache === undefined) return;
+    const { RunCache } = await import("../cache/plan/run-cache.ts");
+    const opening = RunCache.open(this.#run, (message) => onEvent({ type: "warning", message }));
+    this.cache = await unlessCancelled(opening, signal);
   }
 
   /** Adds the locations of the files to a format, unless the job has its own `located()`. */
@@ -138,7 +153,10 @@ export class StepRunner {
       files: this.#files!,
       workDirectory,
     };
-    const running = steps.map((step) => this.#execute({ ...step, ...shared }));
+    const keyed: KeyedStep[] = [];
+    if (this.cache !== undefined)
+      for (const step of steps) keyed.push(await unlessCancelled(this.cache.keyed(step), signal));
+    const running = steps.map((step, index) => this.#execute({ ...step, ...shared }, keyed[index]));
     const results = await Promise.allSettled(running);
     const errors = results.flatMap((result) =>
       result.status === "rejected" ? [result.reason] : [],
@@ -161,8 +179,10 @@ export class StepRunner {
     );
   }
 
-  async #execute(plan: StepPlan): Promise<StepOutcome> {
+  async #execute(usual: StepPlan, keyed: KeyedStep | undefined): Promise<StepOutcome> {
     const { executor, onEvent } = this.#run;
+    const files = keyed?.bad === undefined ? usual.files : usual.files.holding(keyed.bad.hold);
+    const plan = { ...usual, ...keyed?.plan, files };
     const startMs = performance.now();
     const { label, splits, partitions, inputBytes, description } = plan;
     onEvent({
@@ -172,8 +192,12 @@ export class StepRunner {
       reduceTasks: partitions,
       inputBytes,
       ...(description && { description }),
+      ...(keyed && { cacheReason: keyed.reason }),
     });
     const outcome = await executor.runStep(plan);
+    for (const [task, bad] of keyed?.bad?.byTask() ?? [])
+      usual.files.keep(label, { phase: "map", task, attempt: 0 }, { bad, log: "" });
+    await keyed?.ended(outcome, outcome.skipped > plan.skipped);
     const elapsedMs = Math.round(performance.now() - startMs);
     onEvent({ type: "step-ended", ...label, counters: outcome.counters, elapsedMs });
     return outcome;

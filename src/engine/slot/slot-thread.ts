@@ -20,8 +20,15 @@ import { AttemptLog, tailOf } from "../task/attempt-log.ts";
 import { LateEmit } from "../task/emit/emit-gate.ts";
 import { ProgressCells } from "../task/progress.ts";
 import { isFatal, rootCauseOf } from "../task/record-failure.ts";
-import type { AttemptHost } from "../task/step-code.ts";
-import type { AnyTaskResult, AnyTaskSpec } from "../task/task-spec.ts";
+import type { AttemptHost, StepCode } from "../task/step-code.ts";
+import type {
+  AnyTaskResult,
+  AnyTaskSpec,
+  MapResult,
+  MapTaskSpec,
+  ReduceResult,
+  ReduceTaskSpec,
+} from "../task/task-spec.ts";
 import { exitFailure, failureOf } from "./failure-of.ts";
 import { GarbageMeter } from "./garbage-meter.ts";
 import { HeapLimit, outOfMemoryWords } from "./heap-limit.ts";
@@ -246,6 +253,18 @@ async function attempt(
     log.take();
     return { kind: "sample", boundaries };
   }
+  // An audit calls the functions, to compare their results with those from the cache.
+  if (spec.cache === undefined || spec.reportsNondeterminism)
+    return await compute(code, spec, host);
+  const { cachedAttempt } = await import("../cache/attempt/cached-attempt.ts");
+  return await cachedAttempt(spec, { host, job: code.job, compute: compute.bind(undefined, code) });
+}
+
+async function compute(
+  code: StepCode,
+  spec: MapTaskSpec | ReduceTaskSpec,
+  host: AttemptHost,
+): Promise<MapResult | ReduceResult> {
   const { lastFailure, ...result } =
     spec.kind === "map" ? await code.map(spec, host) : await code.reduce(spec, host);
   const text = log.take();

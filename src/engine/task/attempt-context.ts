@@ -43,10 +43,12 @@ export class AttemptContext implements Context {
 
   /**
    * A new context for one record, so that its counts can be dropped if the record fails. Used if
-   * several records are mapped at a time.
+   * several records are mapped at a time. `counts` are those of a call in an earlier run.
    */
-  forRecord(): AttemptContext {
-    return new AttemptContext(this.params, this.previous, this.attempt);
+  forRecord(counts?: Counters["user"]): AttemptContext {
+    const context = new AttemptContext(this.params, this.previous, this.attempt);
+    if (counts !== undefined) context.#user = new Map(Object.entries(counts));
+    return context;
   }
 
   /** Adds the counts from a context that `forRecord` made. */

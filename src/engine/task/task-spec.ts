@@ -19,6 +19,8 @@ export interface TaskSpec {
   readonly step: number;
   /** See `StepPlan.work`. */
   readonly work?: string | undefined;
+  /** See `StepPlan.cache`. */
+  readonly cache?: string | undefined;
   /** Identifies the run of the job. It is the same for all attempts. */
   readonly run: string;
   readonly task: number;
@@ -108,7 +110,7 @@ export type AnyTaskSpec = MapTaskSpec | ReduceTaskSpec | SampleTaskSpec;
 /** What all attempts of a step have in common. */
 export type StepFacts = Pick<
   MapTaskSpec,
-  "step" | "work" | "previous" | "partitions" | "boundaries"
+  "step" | "work" | "cache" | "previous" | "partitions" | "boundaries"
 > & { readonly run: string; readonly settings: Settings };
 
 /** What differs between the attempts of a task. */
@@ -128,9 +130,9 @@ export function taskSpec<Work extends TaskWork>(
   attempt: AttemptFacts,
   work: Work,
 ): Extract<AnyTaskSpec, Pick<Work, "kind">> {
-  const { step, settings, previous, partitions, boundaries, run } = facts;
+  const { step, cache, settings, previous, partitions, boundaries, run } = facts;
   const memoryBytes = settingOf(settings, "memoryBytes");
-  const common = { step, work: facts.work, run, settings, memoryBytes, previous };
+  const common = { step, work: facts.work, cache, run, settings, memoryBytes, previous };
   const ofKind = { map: { partitions, boundaries }, sample: { partitions }, reduce: {} };
   // V8 takes a hundred times as long for each property that follows a spread.
   const spec: TaskSpec = Object.assign(common, attempt, work as TaskWork, ofKind[work.kind]);

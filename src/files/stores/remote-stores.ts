@@ -42,6 +42,11 @@ async function remoteStoresOf(paths: readonly string[]): Promise<Store[]> {
   return await Promise.all(used.map(async ([, , load]) => (await load()).store));
 }
 
+/** Whether the `etag` of a remote file changes with its content. */
+export async function tellsVersion(file: InputFile): Promise<boolean> {
+  return (await remoteStoreOf(file.path))?.tellsVersion?.(file) ?? true;
+}
+
 /** How a store is written. @throws SheafError `USAGE` if it can only be read. */
 export function writerOf({ writer }: Store, output: string): StoreWriter {
   if (writer !== undefined) return writer;

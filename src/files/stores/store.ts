@@ -29,6 +29,8 @@ export interface Store {
   readonly writer?: StoreWriter;
   /** Refuses a URL before it is stored or shown. @throws SheafError `USAGE`. */
   check?(url: string): void;
+  /** Whether a file's `etag` changes with its content. Without this method, it always does. */
+  tellsVersion?(file: InputFile): boolean;
   /** The one name of a folder that has several. */
   realFolder?(folder: string): string | Promise<string>;
   /** What a client sends with a job, so that workers reach the same store. It holds no secret. */

@@ -33,6 +33,11 @@ export interface SourcePieces<P> {
    * any piece.
    */
   readonly locate?: (piece: P) => readonly string[];
+  /**
+   * A text that changes whenever the records of a piece do, such as the time of a table's last
+   * change. A run with a cache keeps a piece only if it has a version.
+   */
+  readonly version?: (piece: P) => string | Promise<string>;
 }
 
 /** A source that gives its records one by one. */
@@ -91,13 +96,14 @@ export function source<P, V>(options: BatchSourceOptions<P, V>): InputFormat<Sou
 export function source(
   options: SourceOptions<unknown, unknown> | BatchSourceOptions<unknown, unknown>,
 ): InputFormat<SourcePosition<unknown>, unknown> {
-  checkNames("source()", options, ["pieces", "read", "readBatches", "locate"]);
-  const { pieces, locate } = options;
+  checkNames("source()", options, ["pieces", "read", "readBatches", "locate", "version"]);
+  const { pieces, locate, version } = options;
   const isBatched = "readBatches" in options && options.readBatches !== undefined;
   const read = isBatched ? options.readBatches : (options as SourceOptions<unknown, unknown>).read;
   mustBeFunction("pieces", pieces);
   mustBeFunction(isBatched ? "readBatches" : "read", read);
   if (locate !== undefined) mustBeFunction("locate", locate);
+  if (version !== undefined) mustBeFunction("version", version);
   if (isBatched && "read" in options) {
     throw jobInvalid("source() takes read or readBatches, not both.");
   }
@@ -108,6 +114,13 @@ export function source(
     pieces,
     ...(locate !== undefined && {
       locate: ({ path }) => locate(pieceOf({ path })),
+    }),
+    ...(version !== undefined && {
+      async versionOf(file) {
+        const text: unknown = await version(pieceOf(file));
+        if (typeof text === "string") return text;
+        throw jobInvalid(`it returned ${show(text)}, and must return a text`);
+      },
     }),
     open: (split) => new SourceReader(split, read, isBatched),
   };

@@ -155,6 +155,7 @@ export function text(
     return {
       ...format,
       name: 'text({ as: "bytes" })',
+      mayGrow: true,
       open: (split) =>
         ends === undefined
           ? new LineViewReader(split, settings, READING)
@@ -174,6 +175,7 @@ export function text(
     ...format,
     ...inspectEncoding(settings.encoding),
     name: "text()",
+    mayGrow: true,
     open: (split) =>
       ends === undefined
         ? new TextReader(split, settings, READING)

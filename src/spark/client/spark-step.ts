@@ -82,14 +82,14 @@ export class SparkStep {
   #skipped: number;
 
   constructor(run: SparkRun, plan: StepPlan) {
-    const { label, work, partitions, previous, skippedMax, skipped, runs } = plan;
+    const { label, work, cache, partitions, previous, skippedMax, skipped, runs } = plan;
     this.#run = run;
     this.#plan = plan;
     this.#attempts = new StepAttempts({ ...run, plan });
     this.#progress = new SparkStepProgress(plan, this.#attempts);
     const zeros = () => new Array<number>(partitions).fill(0);
     this.#partitions = { records: zeros(), bytes: zeros() };
-    const facts = { label, work, partitions, previous, skippedMax, skipped, runs };
+    const facts = { label, work, cache, partitions, previous, skippedMax, skipped, runs };
     this.#setup = { ...facts, boundaries: undefined, output: stepOutputOf(plan) };
     this.#skipped = skipped;
   }
@@ -155,7 +155,7 @@ export class SparkStep {
       input: { kind: "map", split: forOtherMachines(split) } as const,
       hosts: [] as string[],
     }));
-    for (const { label, tasks: near } of this.#plan.places().byLabel) {
+    for (const { label, tasks: near } of this.#plan.places(this.#plan.splits).byLabel) {
       // Spark finds the rack of a host by itself.
       if (label.startsWith("/")) continue;
       for (const task of near) tasks[task]!.hosts.push(label);

@@ -243,12 +243,21 @@ export class RunningTask {
   }
 
   #spec(work: TaskWork, skip = this.#failures.skip): AnyTaskSpec {
-    const { label, previous, partitions, boundaries } = this.#step;
+    const { label, cache, previous, partitions, boundaries } = this.#step;
     const { settings, run } = this.#job.setup;
     const { task, attempt } = this.#ref;
     const { skipsLeft } = this.#failures;
     return taskSpec(
-      { step: label.step, work: this.#step.work, settings, previous, partitions, boundaries, run },
+      {
+        step: label.step,
+        work: this.#step.work,
+        cache,
+        settings,
+        previous,
+        partitions,
+        boundaries,
+        run,
+      },
       {
         task,
         attempt,

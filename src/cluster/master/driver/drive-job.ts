@@ -107,6 +107,8 @@ async function drive(driving: DriveOptions): Promise<JobResult> {
       onEvent: (event) => send({ type: "event", event }),
       startMs,
       runId: outputId,
+      variables: Object.keys(data.spec.environment),
+      mayMove: true,
     });
   } catch (error) {
     // The driver of a deposed leader may have published the output just before it ended.

@@ -45,7 +45,7 @@ export class DriverExecutor implements Executor {
     try {
       if (this.#hasStopped) throw cancelled();
       refuseLargeWork(plan);
-      const { byLabel, endsAt } = plan.places();
+      const { byLabel, endsAt } = plan.places(plan.splits);
       if (endsAt !== undefined) this.#warn(placesLeftOutWarning(endsAt, plan.splits.length));
       this.#send({ type: "plan", plan: this.#planned(plan, byLabel) });
       return await new Promise<StepOutcome>((resolve, reject) => {
@@ -69,6 +69,7 @@ export class DriverExecutor implements Executor {
     return {
       label,
       work: plan.work,
+      cache: plan.cache,
       splits,
       windows,
       partitions,

@@ -41,6 +41,7 @@ type PlanData = Pick<
   StepPlan,
   | "label"
   | "work"
+  | "cache"
   | "splits"
   | "windows"
   | "partitions"

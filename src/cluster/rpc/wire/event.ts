@@ -68,9 +68,16 @@ function bodyToWire(event: JobEvent, worker: WorkerName | undefined): Wire {
     case "job-started":
       return { $case: "jobStarted", value: jobStartedToWire(event) };
     case "step-started": {
-      const { mapTasks, reduceTasks, inputBytes } = event;
+      const { mapTasks, reduceTasks, inputBytes, cacheReason } = event;
       const description = event.description && descriptionToWire(event.description);
-      const value = { label: stepToWire(event), mapTasks, reduceTasks, inputBytes, description };
+      const value = {
+        label: stepToWire(event),
+        mapTasks,
+        reduceTasks,
+        inputBytes,
+        description,
+        cacheReason,
+      };
       return { $case: "stepStarted", value };
     }
     case "progress":
@@ -112,7 +119,7 @@ function bodyFromWire(field: string, wire: Wire): JobEvent {
     case "jobStarted":
       return jobStartedFromWire(field, wire.value);
     case "stepStarted": {
-      const { label, mapTasks, reduceTasks, inputBytes, description } = wire.value;
+      const { label, mapTasks, reduceTasks, inputBytes, description, cacheReason } = wire.value;
       return {
         type: "step-started",
         ...stepFromWire(`${field}.label`, label),
@@ -121,6 +128,9 @@ function bodyFromWire(field: string, wire: Wire): JobEvent {
         inputBytes: count(`${field}.input_bytes`, inputBytes),
         ...(description && {
           description: descriptionFromWire(`${field}.description`, description),
+        }),
+        ...(cacheReason !== undefined && {
+          cacheReason: text(`${field}.cache_reason`, cacheReason),
         }),
       };
     }

@@ -5,6 +5,7 @@
 
 import type { Compression, InputFile, Segment, Split } from "../../../api/input.ts";
 import { INPUT_FILES_MAX, SPLITS_MAX } from "../../../base/limits.ts";
+import { isDigest } from "../../../engine/cache/digest.ts";
 import {
   Compression as WireCompression,
   type InputFile as WireFile,
@@ -21,7 +22,8 @@ const COMPRESSIONS = {
   zstd: WireCompression.ZSTD,
 } as const satisfies Partial<Record<Compression, WireCompression>>;
 
-export function splitToWire({ index, segments, sizeBytes, first, input }: Split): WireSplit {
+export function splitToWire(split: Split): WireSplit {
+  const { index, segments, sizeBytes, first, input, cacheKey } = split;
   const fileIndexes = new Map<InputFile, number>();
   const wireSegments = segments.map(({ file, start, end, run }): WireSegment => {
     const fileIndex = fileIndexes.get(file) ?? fileIndexes.size;
@@ -36,11 +38,16 @@ export function splitToWire({ index, segments, sizeBytes, first, input }: Split)
     sizeBytes,
     first: first && fileToWire(first),
     input,
+    cacheKey,
   };
 }
 
 export function splitFromWire(field: string, wire: WireSplit | undefined): Split {
   const { index, files: wireFiles, segments, sizeBytes, first, input } = present(field, wire);
+  const { cacheKey } = wire!;
+  // The key becomes the name of a folder.
+  if (cacheKey !== undefined && !isDigest(cacheKey))
+    throw invalid(`${field}.cache_key`, "is no key");
   const files = list(`${field}.files`, wireFiles, SPLIT_SEGMENTS_MAX, fileFromWire);
   return {
     index: count(`${field}.index`, index, SPLITS_MAX - 1),
@@ -50,6 +57,7 @@ export function splitFromWire(field: string, wire: WireSplit | undefined): Split
     sizeBytes: count(`${field}.size_bytes`, sizeBytes),
     ...(first !== undefined && { first: fileFromWire(`${field}.first`, first) }),
     ...(input !== undefined && { input }),
+    ...(cacheKey !== undefined && { cacheKey }),
   };
 }
 

@@ -7,7 +7,8 @@ const read = (map: Record<string, string>, fields = {}) =>
 
 describe("the settings in a message", () => {
   test.each(TRAVELLING)("$name arrives, and is kept in a master's log", (row) => {
-    const settings = { [row.name]: row.kind === "switch" ? false : "max" in row ? row.max : 0.25 };
+    const other = row.kind === "folder" ? "/cache" : "max" in row ? row.max : 0.25;
+    const settings = { [row.name]: row.kind === "switch" ? false : other };
     expect(settingsFromWire("job", settingsToWire(settings))).toEqual(settings);
     expect(fromStored(toStored(settings))).toEqual(settings);
   });

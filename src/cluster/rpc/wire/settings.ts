@@ -4,6 +4,7 @@
  */
 
 import { type Settings, TRAVELLING } from "../../../base/settings.ts";
+import { PATH_CHARS_MAX } from "../limits.ts";
 import * as check from "./checks.ts";
 
 export function settingsToWire(settings: Settings): Map<string, string> {
@@ -20,7 +21,7 @@ export function settingsFromWire(
   map: ReadonlyMap<string, string>,
   fields: object = {},
 ): Settings {
-  const settings: Record<string, number | boolean> = {};
+  const settings: Record<string, number | boolean | string> = {};
   for (const row of TRAVELLING) {
     const own = (fields as Record<string, number | boolean | undefined>)[row.storedAs];
     const text = own === undefined ? map.get(row.name) : String(own);
@@ -33,6 +34,7 @@ export function settingsFromWire(
 }
 
 function valueFromWire(field: string, text: string, row: (typeof TRAVELLING)[number]) {
+  if (row.kind === "folder") return check.path(field, text, PATH_CHARS_MAX);
   if (row.kind === "switch") {
     if (text === "true" || text === "false") return text === "true";
     throw check.invalid(field, 'is neither "true" nor "false"');

@@ -41,6 +41,8 @@ export interface JobSetup {
   readonly step: number;
   /** See `StepPlan.work`. */
   readonly work?: string | undefined;
+  /** See `StepPlan.cache`. */
+  readonly cache?: string | undefined;
   /** `RawParams` as MessagePack. The job's schema validates them. */
   readonly params: Uint8Array;
   readonly environment: Readonly<Record<string, string>>;
@@ -91,6 +93,7 @@ export function setupToWire(setup: JobSetup): WireSetup {
     bundleSha256: check.sha256Bytes(setup.bundle),
     step: setup.step,
     work: setup.work,
+    cache: setup.cache,
     paramsMsgpack: setup.params,
     environment: new Map(Object.entries(setup.environment)),
     partitions: setup.partitions,
@@ -111,6 +114,9 @@ export function setupFromWire(wire: WireSetup): JobSetup {
     job: jobFromWire("job_setup.job_id", wire.jobId),
     bundle: check.sha256("job_setup.bundle_sha256", wire.bundleSha256),
     step: check.count("job_setup.step", wire.step, limits.STEP_RUNS_MAX),
+    ...(wire.cache !== undefined && {
+      cache: check.text("job_setup.cache", wire.cache, limits.WORK_BYTES_MAX),
+    }),
     ...(wire.work !== undefined && {
       work: check.text("job_setup.work", wire.work, limits.WORK_BYTES_MAX),
     }),

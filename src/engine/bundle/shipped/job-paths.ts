@@ -11,7 +11,7 @@ import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { jobInvalid, messageOf, type SheafError } from "../../../base/error.ts";
 import { oneInProcess } from "../../../base/one-in-process.ts";
-import { setShippedFolder } from "../../../base/shipped-folder.ts";
+import { setShippedFolder, standIns } from "../../../base/shipped-folder.ts";
 import { inFolder } from "./current-folder.ts";
 import {
   GIVEN,
@@ -31,6 +31,7 @@ import {
  */
 export function withPaths(code: string, shipment: Shipment, cwd: string): string {
   const paths = new JobPaths(shipment, cwd);
+  standIns.set(paths, "paths").set(paths.url, "URL");
   setShippedFolder(hasGivenFiles(shipment) ? paths.cwd() : undefined);
   const waiting = oneInProcess("job paths", () => ({ next: 0, byId: new Map<number, JobPaths>() }));
   const id = waiting.next++;
@@ -61,7 +62,9 @@ class JobPaths {
     const copyOf = (path: string): string | undefined => {
       return this.#find(withSlashes(resolve(this.#submitterCwd, path)))?.here;
     };
-    return inFolder(name, this.cwd(), copyOf);
+    const module = inFolder(name, this.cwd(), copyOf) as object;
+    standIns.set(module, name);
+    return module;
   }
 
   /** The place of a path of the submitter. */

@@ -90,7 +90,11 @@ export function tasksOf(
     );
     const own =
       "files" in root
-        ? splitsOfInput(root, count, mayDivide ? { step, options } : undefined)
+        ? splitsOfInput(
+            root,
+            { count, isGiven: count !== usual },
+            mayDivide ? { step, options } : undefined,
+          )
         : splitsOfRuns(root, count);
     // An output and a measure of no records are written too.
     for (const split of own.length > 0 ? own : [{ segments: [], sizeBytes: 0 }])
@@ -117,7 +121,7 @@ function isOneGroup(operator: Operator): boolean {
 /** `free` is set if the splits may suit the slots. Otherwise there are about `count`. */
 function splitsOfInput(
   { format, files, records }: GraphInput,
-  count: number,
+  { count, isGiven }: { readonly count: number; readonly isGiven: boolean },
   free: { readonly step: GraphStep; readonly options: ResolvedOptions } | undefined,
 ): Split[] {
   const { splittable, pieces } = format;
@@ -126,7 +130,11 @@ function splitsOfInput(
     return packed(segments, records === undefined ? files.length : count, () => 1);
   }
   const isFolded = free?.step.shuffles.every(folds) === true;
-  const splitBytes = Math.max(1, Math.ceil(sizeOf(files) / count));
+  const evenBytes = Math.max(1, Math.ceil(sizeOf(files) / count));
+  // With few sizes, the splits of the other files mostly stay when one is added, as a cache needs.
+  const splitBytes = isGiven
+    ? evenBytes
+    : Math.ceil(2 ** (Math.ceil(2 * Math.log2(evenBytes)) / 2));
   const splits = free
     ? splitsByCost(format, files, { isFolded }, free.options)
     : planSplits(files, { splittable, slots: 1, splitBytes });

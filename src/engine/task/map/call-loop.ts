@@ -15,6 +15,7 @@ import { keepRecord } from "../../../api/keep-record.ts";
 import type { RecordOrigin } from "../../../api/results/failure.ts";
 import type { PartitionOf } from "../../shuffle/partition-of.ts";
 import type { AttemptContext } from "../attempt-context.ts";
+import type { CallJournal } from "../call-journal.ts";
 import { EmitGate } from "../emit/emit-gate.ts";
 import { type EmitFactory, emitFactory } from "../emit/emitter.ts";
 import type { RecordSink } from "../emit/record-sink.ts";
@@ -27,7 +28,7 @@ import {
 } from "../record-failure.ts";
 import type { MapTaskSpec } from "../task-spec.ts";
 import { DoneBytes } from "./done-bytes.ts";
-import { HeldRecords } from "./held-records.ts";
+import { HeldRecords, type HeldState } from "./held-records.ts";
 import type { MapLoopParts } from "./map-loop.ts";
 import { callAgain } from "./retry-wait.ts";
 
@@ -68,6 +69,7 @@ export interface CallLoopParts extends Omit<MapLoopParts, "map" | "emitThrough" 
   readonly calls: CallSettings;
   readonly spec: MapTaskSpec;
   readonly sink: RecordSink;
+  readonly journal?: CallJournal | undefined;
   readonly partitionOf: PartitionOf | undefined;
 }
 
@@ -185,7 +187,7 @@ export class CallLoop {
 
   /** Calls map until it succeeds, or until another call would not help. It never rejects. */
   async #call(call: Call, key: unknown, value: unknown): Promise<void> {
-    const { job, calls, progress, context } = this.#parts;
+    const { job, calls, progress, context, journal } = this.#parts;
     const callOnce = async (): Promise<void> => {
       await this.#waitForRate(call);
       call.buffer.held.clear();
@@ -197,7 +199,14 @@ export class CallLoop {
       await call.gate.during(() => job.map(key, value, emit, own));
     };
     try {
-      await callAgain(calls.retries, callOnce, (ms) => this.#pause(call, ms));
+      const known = journal && (await journal(call.origin, [key, value]));
+      if (known?.earlier === undefined) {
+        await callAgain(calls.retries, callOnce, (ms) => this.#pause(call, ms));
+        known?.note({ value: call.buffer.held.state, counts: call.context!.counters().user });
+      } else {
+        call.buffer.held.state = known.earlier.value as HeldState;
+        call.context = context.forRecord(known.earlier.counts);
+      }
       this.#end(call, "done");
     } catch (error) {
       this.#end(call, "failed", error);

@@ -24,6 +24,8 @@ export interface HeldRecordsOptions {
   readonly advice: string;
 }
 
+export type HeldState = readonly [bytes: Buffer, held: readonly number[]];
+
 export class HeldRecords implements RecordSink {
   readonly #options: HeldRecordsOptions;
   readonly #recordBytesMax: number;
@@ -85,6 +87,17 @@ export class HeldRecords implements RecordSink {
     }
     this.#bytes.writeBytes(bytes, start, end);
     return at;
+  }
+
+  /** The records as plain data, which is valid until they change. */
+  get state(): HeldState {
+    return [Buffer.from(this.#bytes.written()), this.#held];
+  }
+
+  set state([bytes, held]: HeldState) {
+    this.clear();
+    this.#bytes.writeBytes(bytes, 0, bytes.length);
+    for (const number of held) this.#held.push(number);
   }
 
   /** Passes all buffered records on to `sink`. */

@@ -10,6 +10,7 @@ import { type Counters, LINE_COUNTERS, zeroTaskCounters } from "../../../api/res
 import type { FetchRun } from "../../../files/commit/run-transfer.ts";
 import { MapOutputCollector } from "../../shuffle/collect/map-output-collector.ts";
 import { AttemptContext } from "../attempt-context.ts";
+import type { CallJournal } from "../call-journal.ts";
 import { combineOption, foldsNumbers } from "../combine.ts";
 import { emitFactory } from "../emit/emitter.ts";
 import { partitionFunction } from "../partition.ts";
@@ -31,6 +32,8 @@ export interface AttemptEnvironment {
   readonly progress: ProgressCells;
   /** Downloads runs of the step before, if they are on S3. */
   readonly fetchRun?: FetchRun;
+  /** In a run with a cache: the journal of `map`, or of the operator with this id. */
+  readonly journalOf?: (name: string) => CallJournal | undefined;
   /** Receives the attempt's counters if it fails. */
   readonly onFailure?: (counters: Counters) => void;
 }
@@ -91,7 +94,15 @@ export async function runMapAttempt(
             map: job.map,
             emitThrough: emitFactory(job, guard.isActive ? guard : collector),
           })
-        : new CallLoop({ ...parts, job, calls: job.calls, spec, sink: collector, partitionOf });
+        : new CallLoop({
+            ...parts,
+            job,
+            calls: job.calls,
+            spec,
+            sink: collector,
+            partitionOf,
+            journal: environment.journalOf?.("map"),
+          });
     await loop.run();
     // If attempts share a split, each reads it from its start. The last counts its lines.
     const hasEndedSplit = loop.records >= start && !progress.isBeyondEnd(loop.records);

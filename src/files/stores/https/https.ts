@@ -31,6 +31,8 @@ export const store: Store = {
     if (versionOf(file).hasRanges) return new ObjectSource(file, start, end, fetchRange);
     return start === 0 ? new WholeSource(file) : new ObjectSource(file, start, end, fetchFromCopy);
   },
+  // `Last-Modified` has only whole seconds.
+  tellsVersion: (file) => (versionOf(file).etag ?? versionOf(file).crc32) !== undefined,
   check: checkWebUrl,
   environment: webEnvironment,
 };

@@ -31,6 +31,9 @@ const MEANINGS: Readonly<Record<TaskCounter, string>> = {
   CSV_BACKSLASH_ROWS: "read with backslashes that look like escapes",
   JOIN_INPUT_RECORDS: "what joins got, without a side that every slot has",
   JOIN_OUTPUT_RECORDS: "and gave",
+  CACHED_MAP_TASKS: "map tasks from the cache",
+  CACHED_REDUCE_TASKS: "reduce tasks from the cache",
+  CACHED_CALLS: "slow calls from the cache",
 };
 
 export function CounterTable({

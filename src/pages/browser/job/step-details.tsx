@@ -4,6 +4,7 @@
 
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
+import { cacheInWords } from "../../../history/cache-words.ts";
 import { ranHere } from "../../../history/run-record.ts";
 import type { SentRun } from "../../api.ts";
 import { changeQuery, useQuery } from "../address.ts";
@@ -47,9 +48,13 @@ export function StepDetails({
       <Steps run={run} shown={step} />
       <StepCalls step={step} of={of} />
       <Flow view={view} of={of} />
-      {hasAttempts ? (
-        <Slots view={view} beganMs={beganMs} />
-      ) : (
+      {step.cacheReason !== undefined && step.state === "succeeded" && (
+        <Section name="cache" title={`Cache${of}`}>
+          <p>{cacheInWords(step).replace(/^./, (first) => first.toUpperCase())}.</p>
+        </Section>
+      )}
+      {hasAttempts && <Slots view={view} beganMs={beganMs} />}
+      {!hasAttempts && step.cacheReason === undefined && (
         <p class="empty">No attempt of this step is known.</p>
       )}
       {hasPartitions && <Partitions records={step.partitions.records} />}

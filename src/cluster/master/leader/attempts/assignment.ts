@@ -18,6 +18,7 @@ export function setupOf(job: JobId, spec: JobSpec, step: PlannedStep): JobSetup 
     bundle: spec.bundle,
     step: step.label.step,
     work: step.work,
+    cache: step.cache,
     params: spec.params,
     environment: spec.environment,
     partitions: step.partitions,

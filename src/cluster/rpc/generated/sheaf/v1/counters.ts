@@ -78,6 +78,12 @@ export interface TaskCounters {
   joinInputRecords: number;
   /** Records that they gave. */
   joinOutputRecords: number;
+  /** Map tasks whose results came from the cache. */
+  cachedMapTasks: number;
+  /** Reduce tasks whose results came from the cache. */
+  cachedReduceTasks: number;
+  /** Slow calls whose results came from the cache. */
+  cachedCalls: number;
 }
 
 function createBaseCounters(): Counters {
@@ -223,6 +229,9 @@ function createBaseTaskCounters(): TaskCounters {
     csvBackslashRows: 0,
     joinInputRecords: 0,
     joinOutputRecords: 0,
+    cachedMapTasks: 0,
+    cachedReduceTasks: 0,
+    cachedCalls: 0,
   };
 }
 
@@ -299,6 +308,15 @@ export const TaskCounters: MessageFns<TaskCounters> = {
     }
     if (message.joinOutputRecords !== 0) {
       writer.uint32(192).uint64(message.joinOutputRecords);
+    }
+    if (message.cachedMapTasks !== 0) {
+      writer.uint32(200).uint64(message.cachedMapTasks);
+    }
+    if (message.cachedReduceTasks !== 0) {
+      writer.uint32(208).uint64(message.cachedReduceTasks);
+    }
+    if (message.cachedCalls !== 0) {
+      writer.uint32(216).uint64(message.cachedCalls);
     }
     return writer;
   },
@@ -506,6 +524,30 @@ export const TaskCounters: MessageFns<TaskCounters> = {
             }
 
             message.joinOutputRecords = longToNumber(reader.uint64());
+            continue;
+          }
+          case 25: {
+            if (tag !== 200) {
+              break;
+            }
+
+            message.cachedMapTasks = longToNumber(reader.uint64());
+            continue;
+          }
+          case 26: {
+            if (tag !== 208) {
+              break;
+            }
+
+            message.cachedReduceTasks = longToNumber(reader.uint64());
+            continue;
+          }
+          case 27: {
+            if (tag !== 216) {
+              break;
+            }
+
+            message.cachedCalls = longToNumber(reader.uint64());
             continue;
           }
         }

@@ -119,7 +119,11 @@ export interface StepStarted {
   /** The size of its input. */
   inputBytes: number;
   /** Set if it is a step of a dataset. Several such steps may run at the same time. */
-  description?: StepDescription | undefined;
+  description?:
+    | StepDescription
+    | undefined;
+  /** In a run with a cache: why the tasks run that the cache does not have. */
+  cacheReason?: string | undefined;
 }
 
 /** A step of a dataset, for people. */
@@ -846,7 +850,14 @@ export const StepLabel: MessageFns<StepLabel> = {
 };
 
 function createBaseStepStarted(): StepStarted {
-  return { label: undefined, mapTasks: 0, reduceTasks: 0, inputBytes: 0, description: undefined };
+  return {
+    label: undefined,
+    mapTasks: 0,
+    reduceTasks: 0,
+    inputBytes: 0,
+    description: undefined,
+    cacheReason: undefined,
+  };
 }
 
 export const StepStarted: MessageFns<StepStarted> = {
@@ -865,6 +876,9 @@ export const StepStarted: MessageFns<StepStarted> = {
     }
     if (message.description !== undefined) {
       StepDescription.encode(message.description, writer.uint32(42).fork()).join();
+    }
+    if (message.cacheReason !== undefined) {
+      writer.uint32(50).string(message.cacheReason);
     }
     return writer;
   },
@@ -920,6 +934,14 @@ export const StepStarted: MessageFns<StepStarted> = {
             }
 
             message.description = StepDescription.decode(reader, reader.uint32());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.cacheReason = reader.string();
             continue;
           }
         }

@@ -128,7 +128,11 @@ export interface Split {
     | InputFile
     | undefined;
   /** If the step has several inputs: the index of the one that it belongs to. */
-  input?: number | undefined;
+  input?:
+    | number
+    | undefined;
+  /** In a run with a cache: the key of its map task, as 40 hexadecimal digits. */
+  cacheKey?: string | undefined;
 }
 
 function createBaseInputFile(): InputFile {
@@ -436,7 +440,7 @@ export const StepRun: MessageFns<StepRun> = {
 };
 
 function createBaseSplit(): Split {
-  return { index: 0, files: [], segments: [], sizeBytes: 0, first: undefined, input: undefined };
+  return { index: 0, files: [], segments: [], sizeBytes: 0, first: undefined, input: undefined, cacheKey: undefined };
 }
 
 export const Split: MessageFns<Split> = {
@@ -458,6 +462,9 @@ export const Split: MessageFns<Split> = {
     }
     if (message.input !== undefined) {
       writer.uint32(48).uint32(message.input);
+    }
+    if (message.cacheKey !== undefined) {
+      writer.uint32(58).string(message.cacheKey);
     }
     return writer;
   },
@@ -521,6 +528,14 @@ export const Split: MessageFns<Split> = {
             }
 
             message.input = reader.uint32();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.cacheKey = reader.string();
             continue;
           }
         }

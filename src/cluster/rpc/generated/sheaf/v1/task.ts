@@ -85,7 +85,14 @@ export interface JobSetup {
    * For a step of a dataset: what its tasks compute, read and write; at most 4 MiB. Only the job's
    * thread reads this text.
    */
-  work?: string | undefined;
+  work?:
+    | string
+    | undefined;
+  /**
+   * In a run with a cache: where it is, and the keys that the tasks share; at most 4 MiB. Only the
+   * job's thread reads this text.
+   */
+  cache?: string | undefined;
 }
 
 export interface JobSetup_EnvironmentEntry {
@@ -324,6 +331,7 @@ function createBaseJobSetup(): JobSetup {
     memoryBytesMax: 0,
     settings: new Map(),
     work: undefined,
+    cache: undefined,
   };
 }
 
@@ -370,6 +378,9 @@ export const JobSetup: MessageFns<JobSetup> = {
     });
     if (message.work !== undefined) {
       writer.uint32(114).string(message.work);
+    }
+    if (message.cache !== undefined) {
+      writer.uint32(122).string(message.cache);
     }
     return writer;
   },
@@ -506,6 +517,14 @@ export const JobSetup: MessageFns<JobSetup> = {
             }
 
             message.work = reader.string();
+            continue;
+          }
+          case 15: {
+            if (tag !== 122) {
+              break;
+            }
+
+            message.cache = reader.string();
             continue;
           }
         }

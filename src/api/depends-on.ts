@@ -1,0 +1,53 @@
+/** Lets a job tell the cache what a function depends on, where Sheaf cannot see that. */
+
+import { jobInvalid } from "../base/error.ts";
+import { oneInProcess } from "../base/one-in-process.ts";
+import { show } from "../base/wording/show.ts";
+import { checkNames } from "./format-options.ts";
+
+/** What `dependsOn()` names. */
+export interface Dependencies {
+  /** Files and folders that the function opens. A relative path begins at the run's folder. */
+  readonly files?: readonly string[];
+  /** Any value that changes when the function's results may, such as a day or a model's name. */
+  readonly version?: unknown;
+}
+
+const named = oneInProcess("what functions depend on", () => new WeakMap<object, Dependencies[]>());
+
+/**
+ * Names what a function depends on besides its code and its arguments, and returns the function.
+ * If one of these changes, a run with a cache computes the steps again that can reach the function.
+ * Without a cache it has no effect.
+ *
+ * @throws SheafError `JOB_INVALID` for wrong arguments.
+ * @example
+ * ```ts
+ * import { readFileSync } from "node:fs";
+ * import { dependsOn, from, resource, text } from "sheaf";
+ *
+ * const readBots = dependsOn({ files: ["bots.txt"] }, () => {
+ *   return new Set(readFileSync("bots.txt", "utf8").split("\n"));
+ * });
+ *
+ * export default from(text())
+ *   .using({ bots: resource(readBots) })
+ *   .filter((line, { bots }) => !bots.has(line));
+ * ```
+ */
+export function dependsOn<F extends (...values: never[]) => unknown>(on: Dependencies, f: F): F {
+  if (typeof on !== "object" || on === null || typeof f !== "function") {
+    throw jobInvalid('dependsOn() takes options and a function: dependsOn({ files: ["a"] }, f).');
+  }
+  checkNames("dependsOn()", on, ["files", "version"]);
+  const { files = [] } = on;
+  if (!Array.isArray(files) || files.some((path) => typeof path !== "string")) {
+    throw jobInvalid(`"files" of dependsOn() takes a list of paths, not ${show(files)}.`);
+  }
+  named.set(f, [...dependenciesOf(f), on]);
+  return f;
+}
+
+export function dependenciesOf(f: object): readonly Dependencies[] {
+  return named.get(f) ?? [];
+}

@@ -1,0 +1,108 @@
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { buildRuntime, JobFolder, jobSource } from "../../../../test/support/job-folder.ts";
+import { bundleJob } from "../../bundle/bundle-job.ts";
+import type { RuntimeModules } from "../../bundle/job-bundle.ts";
+import { loadBundle } from "../../bundle/load-bundle.ts";
+import { CodeKeys } from "./code-keys.ts";
+import { readsMoreThan } from "./function-text.ts";
+
+let folder: JobFolder;
+let runtime: RuntimeModules;
+beforeAll(async () => {
+  folder = await JobFolder.create();
+  runtime = await buildRuntime(folder);
+});
+afterAll(() => folder.remove());
+
+/** The key of a map that calls `f`. In `before`, N stands for `n`, and OTHER for `other`. */
+async function keyOf(before: string, n: number, other = 0): Promise<string> {
+  const text = `${before}\nconst later = () => OTHER; later.name;`;
+  const source = jobSource({
+    before: text.replace(/\bN\b/g, String(n)).replace("OTHER", String(other)),
+    map: "map() { f(); }",
+  });
+  const bundle = await bundleJob("job.ts", folder.path, { source, isInMemory: true });
+  const { steps } = await loadBundle(bundle, { runtime });
+  const keys = new CodeKeys(bundle, {}, []);
+  try {
+    return keys.of(steps[0]!.job.definition.map).digest;
+  } finally {
+    keys.close();
+  }
+}
+
+test.each([
+  "const f = () => N;",
+  "const k = N; const g = () => k; const f = () => g();",
+  "const f = ((k) => () => k)(N);",
+  "let k = 0; const f = () => k; k = N;",
+  "const o = { a: [{}] }; o.a[0].b = N; const f = () => o;",
+  "const m = new Map([[1, new Set([N])]]); const f = () => m;",
+  "const r = /N/u; const f = () => r;",
+  "const d = [new Date(N), 1n]; const f = () => d;",
+  "const b = Buffer.from([N]); const f = () => b;",
+  "const f = function (k) { return k; }.bind(null, N);",
+  "const o = { get k() { return N; } }; const f = () => o.k;",
+  "class A { #k; constructor(k) { this.#k = k; } k() { return this.#k; } } const a = new A(N); const f = () => a.k();",
+  "const k = N; class A { #m() { return k; } m() { return this.#m(); } } class B extends A {} const f = () => new B().m();",
+  "function A() {} A.prototype.k = N; const a = new A(); const f = () => a.k;",
+  "const o = Object.create({ k: N }); const f = () => o.k;",
+  "const p = new Proxy({}, { get: () => N }); const f = () => p.k;",
+  "const p = Promise.resolve(N); const f = () => p;",
+  "const f = new Function('k', 'return () => k')(N);",
+  "const f = () => ({ [k]: 1 }); const k = N;",
+  "const k = N; const f = async function* (a = { k }) {};",
+])("an edit of what a function reaches changes its key, and no other does: %s", async (code) => {
+  const key = await keyOf(code, 1);
+  expect(await keyOf(code, 2)).not.toBe(key);
+  expect(await keyOf(code, 1, 1)).toBe(key);
+});
+
+test.each([
+  "const c = new Intl.Collator('en', { numeric: N > 1 }); const f = () => c;",
+  "const c = new Intl.Collator('en', { numeric: N > 1 }).compare; const f = () => c;",
+  "const w = new WeakMap([[Object, N]]); const f = () => w;",
+  "function make() { return () => this.k; } const f = make.call({ k: N });",
+  "function make() { return () => arguments[0]; } const f = make(N);",
+  "const k = N; const f = () => eval('k');",
+  "const numbers = [N].values(); const f = () => numbers;",
+  "import { isMainThread } from 'node:worker_threads'; const k = isMainThread ? 0 : N; const f = () => k;",
+  "const f = () => import(String(1)); f.name + N;",
+])("where the reach is unclear, any edit but of a comment changes the key: %s", async (code) => {
+  const key = await keyOf(`${code} ({ /* a */ b: f }).b;`, 1);
+  expect(await keyOf(`${code} ({ b: f }).b;`, 1)).toBe(key);
+  expect(await keyOf(`${code} ({ b: f }).b;`, 1, 1)).not.toBe(key);
+});
+
+test("what a module adds to the global objects counts", async () => {
+  const added = [
+    "Object.defineProperty(String.prototype, 'ofTest', { value: () => N, configurable: true }); const f = () => 0;",
+    "const all = globalThis; all.ofTest = N; const f = () => ofTest;",
+  ];
+  try {
+    for (const code of added) expect(await keyOf(code, 1)).not.toBe(await keyOf(code, 2));
+  } finally {
+    for (const holder of [String.prototype, globalThis]) Reflect.deleteProperty(holder, "ofTest");
+  }
+});
+
+test("a comment within a function is no edit", async () => {
+  const key = await keyOf("const f = () => g({ a: 1 }, 2); const g = (a) => a;", 1);
+  const commented = "const f = () => /* x */ g({ // y\n a: 1 }, /* z */ 2); const g = (a) => a;";
+  expect(await keyOf(commented, 1)).toBe(key);
+});
+
+test.each([
+  ["(_, line) => line", false],
+  ["map({ path, offset }, line) { f(path); }", false],
+  ["(at) => at.path + other.at", false],
+  ["(at) => at.fileIndex", true],
+  ["(at) => f({ at })", true],
+  ["(at) => at[path]", true],
+  ["({ path, ...others }) => others", true],
+  ["(...all) => all", true],
+  ["function () { return arguments[0]; }", true],
+  ["function () { [native code] }", true],
+])("readsMoreThan: %s", (source, expected) => {
+  expect(readsMoreThan(source, ["path", "offset"])).toBe(expected);
+});

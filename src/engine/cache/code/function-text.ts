@@ -1,0 +1,112 @@
+/**
+ * Reads the source of a function: what it does, without its comments and its layout, and the names
+ * that it uses. In doubt, a name counts as used.
+ */
+
+import { type ParserOptions, parse } from "@babel/parser";
+import type { Function as FunctionNode, Node } from "@babel/types";
+import { childrenOf, isFunction } from "../../bundle/program/syntax.ts";
+import { digestOf } from "../digest.ts";
+
+export interface FunctionText {
+  readonly digest: string;
+  /** The names that may be variables around the function. */
+  readonly names: ReadonlySet<string>;
+  /** Whether it may use values that these names do not lead to. */
+  readonly seesMore: boolean;
+}
+
+/** A method is no program by itself, and neither `super` nor `this.#name` is valid outside it. */
+const LENIENT: ParserOptions = { sourceType: "module", errorRecovery: true, attachComment: false };
+const LAYOUT = new Set(["start", "end", "loc", "extra", "errors"]);
+/** Larger sources take too long to parse. */
+const PARSED_CHARS_MAX = 1_000_000;
+const INDIRECT = ["eval", "Function", "globalThis", "global"];
+/** What an arrow function takes from the function around it. */
+const INHERITED = /^(ThisExpression|Super|MetaProperty)$/;
+
+export function wordsOf(source: string): Set<string> {
+  return new Set(source.match(/[\p{ID_Continue}$]+/gu));
+}
+
+export function functionText(source: string): FunctionText {
+  const node = functionIn(source);
+  if (node === undefined) return { ...plainText(source), seesMore: true };
+  const names = new Set<string>();
+  let inherits = false;
+  const visit = (each: Node, hasOwnThis: boolean): void => {
+    if (each.type === "Identifier") names.add(each.name);
+    const isArguments = each.type === "Identifier" && each.name === "arguments";
+    inherits ||= !hasOwnThis && (isArguments || INHERITED.test(each.type));
+    const isOwner = /^(Class|Function|ObjectMethod)/.test(each.type);
+    for (const child of childrenOf(each))
+      if (!isLabel(child, each)) visit(child, hasOwnThis || isOwner);
+  };
+  visit(node, false);
+  const seesMore = inherits || INDIRECT.some((name) => names.has(name));
+  return { digest: treeDigest(node), names, seesMore };
+}
+
+/** For code that no user edits. */
+export function plainText(source: string): FunctionText {
+  const names = wordsOf(source.replace(/(?<!\.)\.[\w$]+/g, ""));
+  const isArrow = /^(async\s*)?(\([^)]*\)|[\w$]+)\s*=>/.test(source);
+  return { digest: digestOf(source), names, seesMore: isArrow && names.has("this") };
+}
+
+/** The digest of a whole module, without its comments. */
+export function moduleDigest(code: string): string {
+  const program = parsed(code);
+  return program === undefined ? digestOf(code) : treeDigest(program);
+}
+
+/** Whether a function may read more of its first argument than these fields. */
+export function readsMoreThan(source: string, fields: readonly string[]): boolean {
+  const node = functionIn(source);
+  if (node === undefined || !isFunction(node) || /\b(arguments|eval)\b/.test(source)) return true;
+  const isListed = (key: Node, isComputed: boolean): boolean =>
+    !isComputed && key.type === "Identifier" && fields.includes(key.name);
+  const [first] = (node as FunctionNode).params;
+  if (first === undefined) return source.includes("[native code]");
+  if (first.type === "ObjectPattern") {
+    return !first.properties.every((it) => "key" in it && isListed(it.key, it.computed));
+  }
+  if (first.type !== "Identifier") return true;
+  const escapes = (each: Node): boolean => {
+    if (each.type === "Identifier") return each !== first && each.name === first.name;
+    const isOfName = each.type === "MemberExpression" && each.object.type === "Identifier";
+    if (isOfName && isListed(each.property, each.computed)) return false;
+    return childrenOf(each).some((child) => !isLabel(child, each) && escapes(child));
+  };
+  return escapes(node);
+}
+
+/** Whether a node is the name of a property. */
+function isLabel(node: Node, parent: Node): boolean {
+  const { computed, key, property } = parent as { computed?: boolean; key?: Node; property?: Node };
+  return computed !== true && (node === key || node === property);
+}
+
+function functionIn(source: string): Node | undefined {
+  const only = (text: string): Node | undefined => {
+    const [statement] = parsed(text)?.body ?? [];
+    return statement?.type === "ExpressionStatement" ? statement.expression : undefined;
+  };
+  // `async(x) {}` and `function(x) {}` may be methods, but the second reads the same as a function.
+  const expression = only(`(${source}\n)`);
+  if (expression !== undefined) return expression;
+  const object = only(`({${source}\n})`);
+  return object?.type === "ObjectExpression" ? object.properties[0] : undefined;
+}
+
+function parsed(text: string) {
+  try {
+    return text.length > PARSED_CHARS_MAX ? undefined : parse(text, LENIENT).program;
+  } catch {
+    return undefined;
+  }
+}
+
+function treeDigest(node: Node): string {
+  return digestOf(JSON.stringify(node, (name, value) => (LAYOUT.has(name) ? undefined : value)));
+}

@@ -1,0 +1,130 @@
+/**
+ * Asks V8 for what JavaScript hides: the variables that a function has captured, the script that it
+ * comes from, and the private fields of an object. It uses the inspector within this thread, which
+ * opens no port.
+ */
+
+import { Session } from "node:inspector";
+import { sep } from "node:path";
+import { fileURLToPath } from "node:url";
+import { packageFacts } from "../../../base/package-facts.ts";
+import { type JobBundle, scriptMark } from "../../bundle/job-bundle.ts";
+
+/** Whose code a function is. A package outside the bundle is "other". */
+export type Author = "job" | "sheaf" | "node" | "generated" | "other" | "native";
+
+export interface Hidden {
+  readonly author: Author;
+  /** Where a function's parameters begin in its script, from 0. */
+  readonly line: number;
+  /** The variables around a function, the innermost first, without the global ones. */
+  readonly scopes: readonly Readonly<Record<string, unknown>>[];
+  /** Private fields, and slots such as `[[BoundArgs]]`, by name. */
+  readonly fields: readonly (readonly [string, unknown])[];
+}
+
+interface RemoteValue {
+  readonly objectId?: string;
+  readonly value?: unknown;
+  readonly unserializableValue?: string;
+}
+
+type Properties = Partial<
+  Record<"internalProperties" | "privateProperties", { name: string; value?: RemoteValue }[]>
+>;
+
+const BOX = "__sheaf_box";
+const IGNORED = /^\[\[(Prototype|PrivateMethods|Entries|IsGenerator|\w+Location)\]\]$/;
+
+export class Internals {
+  readonly #bundle: JobBundle;
+  readonly #session = new Session();
+  /** Passes values between this code and the inspector. */
+  readonly #box: { value?: unknown } = {};
+  readonly #boxId: string;
+  readonly #urls = new Map<string, string>();
+  readonly #known = new WeakMap<object, Hidden>();
+
+  /** Throws if this runtime has no inspector. */
+  constructor(bundle: JobBundle) {
+    this.#bundle = bundle;
+    this.#session.connect();
+    this.#session.on("Debugger.scriptParsed", ({ params }) => {
+      this.#urls.set(params.scriptId, params.url);
+    });
+    Object.defineProperty(globalThis, BOX, { value: this.#box, configurable: true });
+    const { result } = this.#ask<{ result: RemoteValue }>("Runtime.evaluate", { expression: BOX });
+    Reflect.deleteProperty(globalThis, BOX);
+    this.#boxId = result.objectId!;
+  }
+
+  /** Variables have the values that they had at the first call for this object. */
+  of(object: object): Hidden {
+    if (!this.#known.has(object)) this.#known.set(object, this.#inspect(object));
+    return this.#known.get(object)!;
+  }
+
+  close(): void {
+    this.#session.disconnect();
+  }
+
+  #inspect(object: object): Hidden {
+    this.#box.value = object;
+    const { objectId } = this.#inBox("function () { return this.value; }");
+    const found = this.#ask<Properties>("Runtime.getProperties", { objectId, ownProperties: true });
+    const all = [...(found.internalProperties ?? []), ...(found.privateProperties ?? [])];
+    const place = all.find(({ name }) => name === "[[FunctionLocation]]")?.value?.value as
+      | { scriptId: string; lineNumber: number }
+      | undefined;
+    const fields = new Map(
+      all.flatMap(({ name, value }) =>
+        value && !IGNORED.test(name) ? [[name, this.#real(value)]] : [],
+      ),
+    );
+    const listed = (fields.get("[[Scopes]]") ?? []) as ArrayLike<{ object: object }>;
+    fields.delete("[[Scopes]]");
+    const scopes = Array.from(listed, (scope) => scope.object as Record<string, unknown>);
+    return {
+      author: place === undefined ? "native" : this.#authorOf(place.scriptId),
+      line: place?.lineNumber ?? 0,
+      scopes: scopes.filter((scope) => scope !== globalThis),
+      fields: [...fields],
+    };
+  }
+
+  #authorOf(script: string): Author {
+    if (!this.#urls.has(script)) {
+      // A debugger that is enabled is told all scripts.
+      this.#ask("Debugger.enable", { maxScriptsCacheSize: 0 });
+      this.#ask("Debugger.disable", {});
+    }
+    const url = this.#urls.get(script);
+    if (url === undefined) return "other";
+    if (url === "") return "generated";
+    if (url.startsWith("node:")) return "node";
+    if (url.endsWith(scriptMark(this.#bundle))) return "job";
+    const path = url.startsWith("file:") ? fileURLToPath(url) : url;
+    const isIn = (folder: string) => path.startsWith([packageFacts().root, folder, ""].join(sep));
+    return isIn("dist") || isIn("src") ? "sheaf" : "other";
+  }
+
+  #real({ objectId, value, unserializableValue }: RemoteValue): unknown {
+    if (objectId === undefined) return unserializableValue ? [unserializableValue] : value;
+    this.#inBox("function (value) { this.value = value; }", [{ objectId }]);
+    return this.#box.value;
+  }
+
+  #inBox(functionDeclaration: string, values: readonly RemoteValue[] = []): RemoteValue {
+    const call = { objectId: this.#boxId, functionDeclaration, arguments: values };
+    return this.#ask<{ result: RemoteValue }>("Runtime.callFunctionOn", call).result;
+  }
+
+  /** Within a thread, the inspector answers before `post` returns. */
+  #ask<Answer>(method: string, params: object): Answer {
+    const answers: (Error | object | undefined)[] = [];
+    this.#session.post(method, params, (error, answer) => answers.push(error ?? answer));
+    const [answer = new Error(`The inspector has not answered ${method}.`)] = answers;
+    if (answer instanceof Error) throw answer;
+    return answer as Answer;
+  }
+}

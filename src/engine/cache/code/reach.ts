@@ -1,0 +1,239 @@
+/**
+ * Finds all that some functions can reach, as it is in this thread: their source, the values of the
+ * variables that they name, and so on through objects and further functions. So a constant counts
+ * by its value, also if it comes from a param or from a file that the module has read.
+ *
+ * What always holds: if anything on the way cannot be seen whole, the reach is marked as unclear.
+ */
+
+import { createHash } from "node:crypto";
+import { types } from "node:util";
+import { definitionIndex } from "../../../api/defined-in.ts";
+import { type Dependencies, dependenciesOf } from "../../../api/depends-on.ts";
+import { standIns } from "../../../base/shipped-folder.ts";
+import { digestOf } from "../digest.ts";
+import { type FunctionText, functionText, plainText, wordsOf } from "./function-text.ts";
+import type { Author, Hidden, Internals } from "./internals.ts";
+
+/** V8 takes about a millisecond to show what one function has captured. */
+const INSPECTIONS_MAX = 1000;
+const VALUES_MAX = 20_000_000;
+const FUNCTION_FIELDS = new Set<PropertyKey>(["name", "length", "arguments", "caller"]);
+/** Functions that run in tasks can do nothing with these. */
+const DEFINITIONS = /^(job|pipeline|dataset|output)$/;
+/** Objects with these prototypes have no state that `#object` does not read. */
+const TRANSPARENT = new Set<unknown>([
+  ...[Object, Array, Map, Set, Date, RegExp, Function, Buffer, ArrayBuffer, DataView, Promise]
+    .concat([Error, Object.getPrototypeOf(Uint8Array)])
+    .map(({ prototype }) => prototype),
+  ...[async () => undefined, function* () {}, async function* () {}].map(Object.getPrototypeOf),
+  Object.getPrototypeOf(function* () {}).prototype,
+  Object.getPrototypeOf(async function* () {}).prototype,
+]);
+
+/** Thrown for more data than can be compared in reasonable time. */
+export class TooMuchData extends Error {}
+
+export class Reach {
+  /** Whether there may be code or data that the digest does not cover. */
+  isUnclear = false;
+  /** The words in the job's functions, and the texts that name environment variables. */
+  readonly words: Set<string> = new Set();
+  /** The functions of the job, each with its first line in the bundle. */
+  readonly functions: { readonly source: string; readonly line: number }[] = [];
+  /** The variables that they name, each with its value. */
+  readonly variables: Map<string, unknown> = new Map();
+  /** What `dependsOn()` has named. */
+  readonly dependencies: Dependencies[] = [];
+  readonly digest: string;
+  readonly #internals: Internals;
+  readonly #folder: string | undefined;
+  readonly #hash = createHash("sha256");
+  #text = "";
+  /** Objects are numbered when they are met, and described in this order. */
+  readonly #numbers = new Map<object, number>();
+  readonly #inspected = new Set<object>();
+  readonly #variableNames = new Set(Object.keys(process.env));
+  #values = 0;
+
+  /** `folder` has the copies of the job's files, and another name in each run. @throws TooMuchData. */
+  constructor(root: unknown, internals: Internals, folder: string | undefined) {
+    this.#folder = folder;
+    this.#internals = internals;
+    this.#value(root);
+    for (const object of this.#numbers.keys()) {
+      this.#text += "\n";
+      try {
+        this.#describe(object);
+      } catch (error) {
+        if (error instanceof TooMuchData) throw error;
+        this.isUnclear = true;
+      }
+    }
+    this.#flush();
+    this.digest = digestOf(this.#hash.digest("hex"));
+  }
+
+  #value(value: unknown): void {
+    if (++this.#values > VALUES_MAX) throw new TooMuchData();
+    if (typeof value === "string") {
+      if (this.#variableNames.has(value)) this.words.add(value);
+      const text = this.#folder === undefined ? value : value.replaceAll(this.#folder, "\0");
+      this.#text += `"${text.length} ${text}`;
+    } else if (typeof value === "function" || (typeof value === "object" && value !== null)) {
+      if (!this.#numbers.has(value)) this.#numbers.set(value, this.#numbers.size);
+      this.#text += `@${this.#numbers.get(value)},`;
+    } else this.#text += `${typeof value} ${Object.is(value, -0) ? "-0" : String(value)},`;
+    if (this.#text.length > 65_536) this.#flush();
+  }
+
+  #flush(): void {
+    this.#hash.update(this.#text, "utf16le");
+    this.#text = "";
+  }
+
+  #describe(object: object): void {
+    const dependencies = dependenciesOf(object);
+    this.dependencies.push(...dependencies);
+    for (const { version } of dependencies) this.#value(version);
+    if (object === process.env) this.words.add("env");
+    const ambient = [process, process.env, console, globalThis].indexOf(object as never);
+    this.isUnclear ||= object === globalThis;
+    if (ambient !== -1 || standIns.has(object)) this.#value(standIns.get(object) ?? ambient);
+    else if (types.isProxy(object)) this.#hiddenFields(this.#hidden(object));
+    else if (typeof object === "function") this.#function(object);
+    else if (!isDefinition(object)) this.#object(object);
+  }
+
+  #function(f: object): void {
+    const source = Function.prototype.toString.call(f);
+    const hidden = this.#hidden(f);
+    const { author, line } = hidden;
+    const isOfEngine = author === "sheaf" || author === "node";
+    const text = author === "job" ? textOf(source) : plainText(source);
+    this.#value(text.digest);
+    this.#hiddenFields(hidden);
+    // A native function without a name, such as `collator.compare` or one of WebAssembly, has a state.
+    const isBound = hidden.fields.length > 0;
+    if (source.endsWith("[native code] }"))
+      this.isUnclear ||= !isBound && /^function \d*\(/.test(source);
+    else this.isUnclear ||= author === "other" || (text.seesMore && author !== "node");
+    if (author === "job") this.functions.push({ source, line });
+    if (!isOfEngine) for (const word of wordsOf(source)) this.words.add(word);
+    // The modules of Sheaf and of Node count by their versions.
+    const scopes = isOfEngine || author === "other" ? hidden.scopes.slice(0, -1) : hidden.scopes;
+    for (const name of text.names) {
+      const scope = scopes.find((each) => Object.hasOwn(each, name));
+      const global = isOfEngine ? undefined : Object.getOwnPropertyDescriptor(globalThis, name);
+      if (scope === undefined && global?.enumerable !== true) continue;
+      const value = scope === undefined ? global!.value : scope[name];
+      if (author === "job") this.variables.set(name, value);
+      this.#value(name);
+      this.#value(value);
+    }
+    if (author === "node" || author === "native") return;
+    this.#properties(
+      f,
+      (name) => FUNCTION_FIELDS.has(name) || (isOfEngine && name === "prototype"),
+    );
+    const parent: unknown = Object.getPrototypeOf(f);
+    if (!TRANSPARENT.has(parent)) this.#value(parent);
+  }
+
+  #object(object: object): void {
+    this.#prototypes(object);
+    if (ArrayBuffer.isView(object) || types.isAnyArrayBuffer(object)) {
+      const { buffer, byteOffset, byteLength } = ArrayBuffer.isView(object)
+        ? object
+        : new Uint8Array(object);
+      this.#value(`${Object.prototype.toString.call(object)} ${byteLength}`);
+      this.#flush();
+      this.#hash.update(new Uint8Array(buffer, byteOffset, byteLength));
+      return;
+    }
+    if (types.isMap(object))
+      for (const entry of Map.prototype.entries.call(object)) this.#all(entry);
+    else if (types.isSet(object)) this.#all(Set.prototype.values.call(object));
+    else if (types.isDate(object)) this.#value(Date.prototype.getTime.call(object));
+    else if (types.isRegExp(object)) this.#all([object.source, object.flags]);
+    else if (types.isPromise(object)) {
+      const hidden = this.#hidden(object);
+      this.isUnclear ||= !hidden.fields.some(([, value]) => value === "fulfilled");
+      // Its own properties are those of Node's hooks.
+      return this.#hiddenFields(hidden);
+    }
+    if (Array.isArray(object) && Object.keys(object).length === object.length) this.#all(object);
+    else this.#properties(object, () => false);
+  }
+
+  /** Adds the class of an object, and the private fields that it may have. */
+  #prototypes(object: object): void {
+    this.isUnclear ||= types.isGeneratorObject(object);
+    const first: object | null = Object.getPrototypeOf(object);
+    let [hasPrivate, isOwn] = [false, false];
+    for (let at = first; at !== null && !TRANSPARENT.has(at); at = Object.getPrototypeOf(at)) {
+      const maker: unknown = Object.getOwnPropertyDescriptor(at, "constructor")?.value;
+      const author = typeof maker === "function" ? this.#hidden(maker).author : authorOf(at);
+      const isOpaque = (author === "native" || author === "node") && !types.isTypedArray(object);
+      this.isUnclear ||= isOpaque || author === "other";
+      hasPrivate ||= typeof maker === "function" && String(maker).includes("#");
+      isOwn ||= author === "job" || author === "generated";
+    }
+    // The methods of other classes count by the version of their package.
+    this.#value(isOwn ? first : (first?.constructor?.name ?? null));
+    if (hasPrivate) this.#hiddenFields(this.#hidden(object));
+  }
+
+  #properties(object: object, isLeftOut: (name: PropertyKey) => boolean): void {
+    for (const name of Reflect.ownKeys(object)) {
+      if (isLeftOut(name)) continue;
+      const { value, get, set } = Object.getOwnPropertyDescriptor(object, name)!;
+      this.#value(name);
+      if (get === undefined && set === undefined) this.#value(value);
+      else this.#all([get, set]);
+    }
+  }
+
+  #hiddenFields({ fields }: Hidden): void {
+    for (const field of fields) this.#all(field);
+  }
+
+  #all(values: Iterable<unknown>): void {
+    this.#text += "[";
+    for (const value of values) this.#value(value);
+    this.#text += "]";
+  }
+
+  #hidden(object: object): Hidden {
+    if (this.#inspected.add(object).size > INSPECTIONS_MAX) {
+      this.#inspected.delete(object);
+      throw new RangeError("There are too many functions.");
+    }
+    return this.#internals.of(object);
+  }
+}
+
+/** Of a prototype without a class, such as that of an iterator or of `Object.create`. */
+function authorOf(prototype: object): Author {
+  const isNative = ({ value }: PropertyDescriptor) =>
+    typeof value === "function" && Function.prototype.toString.call(value).endsWith("code] }");
+  return Object.values(Object.getOwnPropertyDescriptors(prototype)).some(isNative)
+    ? "native"
+    : "job";
+}
+
+function isDefinition(object: object): boolean {
+  const kind: unknown = Object.getOwnPropertyDescriptor(object, "kind")?.value;
+  return (
+    typeof kind === "string" && DEFINITIONS.test(kind) && definitionIndex(object) !== undefined
+  );
+}
+
+/** The keys of a run have many functions in common. */
+const texts = new Map<string, FunctionText>();
+
+function textOf(source: string): FunctionText {
+  if (texts.size > INSPECTIONS_MAX) texts.clear();
+  if (!texts.has(source)) texts.set(source, functionText(source));
+  return texts.get(source)!;
+}

@@ -1,0 +1,124 @@
+/**
+ * What the functions of a job depend on outside of its bundle: the versions of Sheaf, Node and
+ * installed packages, shipped and named files, and the environment.
+ */
+
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { createRequire, isBuiltin } from "node:module";
+import { dirname, join, resolve, sep } from "node:path";
+import { MIB } from "../../../base/limits.ts";
+import { packageFacts } from "../../../base/package-facts.ts";
+import type { JobBundle } from "../../bundle/job-bundle.ts";
+import { digestOf } from "../digest.ts";
+import { blocksOf } from "../store/entries.ts";
+
+/** A larger file, such as a model, counts by its size, its times and its inode. */
+const CONTENT_BYTES_MAX = 64 * MIB;
+const FOLDER_DEPTH_MAX = 32;
+const LOADS = /(?<!function |[^.]\.)\b(?:__require|import)\((?:"([^"]*)"\))?/g;
+/** Package managers write these files at each installation. */
+const INSTALL_NOTES = [".package-lock.json", ".modules.yaml", ".yarn-state.yml", ".yarn-integrity"];
+
+/** The builds of one version differ in the time of their files. */
+export function versions(): string {
+  const { size, mtimeMs } = statSync(new URL(import.meta.url));
+  return digestOf(packageFacts().version, size, mtimeMs, process.versions, process.arch);
+}
+
+/** The time zone, and the variables that the run has named. */
+export function environment(names: readonly string[]): string {
+  const offsets = [1970, 2000, 2025].flatMap((year) =>
+    [0, 6].map((month) => new Date(year, month).toString().replace(/ \(.*/, "")),
+  );
+  return digestOf(offsets, ["TZ", ...names.toSorted()].map(variable));
+}
+
+/** What code with these words may read of its process. */
+export function processFacts(words: ReadonlySet<string>): string {
+  // The shell sets `_`, and many functions name a parameter so.
+  const read = Object.keys(process.env).filter((name) => words.has(name) && name !== "_");
+  const usesLocale = [...words].some((word) => /^(Intl$|localeCompare$|toLocale)/.test(word));
+  return digestOf(
+    words.has("env") && read.sort().map(variable),
+    usesLocale && Intl.Collator().resolvedOptions().locale,
+    words.has("argv") && process.argv.slice(2),
+    words.has("cwd") && process.cwd(),
+  );
+}
+
+function variable(name: string): [string, string | undefined] {
+  return [name, process.env[name]];
+}
+
+/** The files that travel with the job. */
+export function shippedFiles({ shipment }: JobBundle): string {
+  const contents = shipment?.entries.map(({ kind, name, source }) => {
+    if (kind === "folder" || kind === "link") return [name, kind === "link" && source];
+    return [name, contentOf(shipment.folder === undefined ? source : join(shipment.folder, name))];
+  });
+  const packages = shipment?.paths.map((path) => path.package && [path.package, path.identity]);
+  return digestOf(contents, packages);
+}
+
+/** Whether the job loads code that is not in its bundle. */
+export function loadsOutside({ code, shipment }: JobBundle): boolean {
+  if (shipment?.paths.some((path) => path.package !== undefined)) return true;
+  const isOutside = ([, name]: RegExpMatchArray) => name === undefined || !isBuiltin(name);
+  return (
+    /(?<!__sheaf_)\bcreateRequire\d*\(/.test(code) || [...code.matchAll(LOADS)].some(isOutside)
+  );
+}
+
+/** All that such a job may load: the packages around its file, and what it has loaded so far. */
+export function installedPackages({ entry, code }: JobBundle): string {
+  const named = [...code.matchAll(/createRequire\(("(?:[^"\\]|\\.)*")\)/g)].map(
+    ([, text]) => JSON.parse(text!) as string,
+  );
+  const own = join(packageFacts().root, "dist", sep);
+  const loaded = Object.keys(createRequire(import.meta.url).cache).filter(
+    (path) => !path.startsWith(own) && !path.includes(`${sep}node_modules${sep}`),
+  );
+  const folders = new Set([entry, ...named].flatMap(packageFoldersAbove));
+  const manifests = [...folders].flatMap((folder) => [
+    ...INSTALL_NOTES.map((name) => join(folder, name)),
+    ...readdirSync(folder)
+      .flatMap((name) => (name.startsWith("@") ? below(folder, name) : name))
+      .map((name) => join(folder, name, "package.json")),
+  ]);
+  const paths = [...named, ...loaded, ...manifests].filter(existsSync).sort();
+  return digestOf(paths.map((path) => [path, identityOf(path)]));
+}
+
+function packageFoldersAbove(path: string): string[] {
+  const folder = dirname(path);
+  if (folder === path) return [];
+  return [join(folder, "node_modules")].filter(existsSync).concat(packageFoldersAbove(folder));
+}
+
+function below(folder: string, name: string): string[] {
+  return readdirSync(join(folder, name)).map((each) => join(name, each));
+}
+
+/** A file or a folder that `dependsOn()` names. Throws if it cannot be read. */
+export function namedFile(path: string, { cwd }: JobBundle): string {
+  return contentOf(resolve(cwd, path));
+}
+
+function contentOf(path: string, depth = 0): string {
+  const stats = statSync(path);
+  if (stats.isDirectory() && depth < FOLDER_DEPTH_MAX) {
+    const names = readdirSync(path).sort();
+    return digestOf(names.map((name) => [name, contentOf(join(path, name), depth + 1)]));
+  }
+  if (!stats.isFile()) throw new Error(`${path} is no plain file`);
+  if (stats.size > CONTENT_BYTES_MAX) return identityOf(path);
+  const hash = createHash("sha256");
+  for (const block of blocksOf(path)) hash.update(block);
+  return hash.digest("hex");
+}
+
+function identityOf(path: string): string {
+  const { size, mtimeMs, ctimeMs, ino } = statSync(path);
+  return digestOf(size, mtimeMs, ctimeMs, ino);
+}

@@ -1,0 +1,184 @@
+/**
+ * The cache as the planner of a run sees it. It gives each step its keys before the step runs, and
+ * notes what the step has stored, for the keys of later steps.
+ *
+ * What always holds: the plan of a step has the same partitions and results as without the cache.
+ */
+
+import { createHash } from "node:crypto";
+import type { Split } from "../../../api/input.ts";
+import type { RawParams } from "../../../api/params.ts";
+import { messageOf } from "../../../base/error.ts";
+import { type Settings, settingOf } from "../../../base/settings.ts";
+import { cut } from "../../../base/wording/cut.ts";
+import type { TaskFile } from "../../../files/commit/part/written.ts";
+import type { RunRegion } from "../../../files/commit/region.ts";
+import { taskFilePath } from "../../../files/commit/step-runs.ts";
+import type { JobBundle } from "../../bundle/job-bundle.ts";
+import type { Work } from "../../flow/work.ts";
+import { CodeKeys, NoKey } from "../code/code-keys.ts";
+import { digestOf } from "../digest.ts";
+import { blocksOf, Entries } from "../store/entries.ts";
+import type { Ticket } from "../ticket.ts";
+import { type LastRun, lastRunOf, whatChanged } from "./changes.ts";
+import { FileVersions } from "./file-versions.ts";
+import { type Keying, StepKeys } from "./step-keys.ts";
+import type { CachedStep } from "./step-parts.ts";
+import { UsualBadRecords } from "./usual-bad-records.ts";
+
+/** A run of many steps brings the cache back to its limit this often, and at its end. */
+const TRIM_INTERVAL_MS = 10_000;
+const REASON_CHARS_MAX = 300;
+
+/** What a run tells its cache. */
+export interface CachedRun {
+  readonly bundle: JobBundle;
+  readonly options: Settings & {
+    readonly slots: number;
+    readonly memoryBytes: number;
+    readonly params: RawParams;
+  };
+  /** The names of the environment variables that the run has set for the job. */
+  readonly variables?: readonly string[] | undefined;
+  /** Set if another process may take over the run, and must then plan the same tasks. */
+  readonly mayMove?: boolean;
+  /** Set if the run is only explained, and nothing is written. */
+  readonly isReadOnly?: boolean;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** A step with its keys. */
+export interface KeyedStep {
+  /** What changes in its `StepPlan`. */
+  readonly plan: { splits: readonly Split[]; cache: string; mayDivide: boolean };
+  /** Why the tasks run that are not in the cache: the words after "because". */
+  readonly reason: string;
+  /** Set if the splits are not the usual ones. */
+  readonly bad: UsualBadRecords | undefined;
+  /** Call it when the step has ended. `hasSkipped` says whether it has skipped records. */
+  ended(
+    stored: {
+      readonly runs: readonly RunRegion[];
+      readonly files?: readonly TaskFile[] | undefined;
+    },
+    hasSkipped: boolean,
+  ): Promise<void>;
+}
+
+export class RunCache {
+  readonly #run: CachedRun;
+  readonly #keying: Keying;
+  /** What each stored run holds, by its path. */
+  readonly #runs = new Map<string, string>();
+  #trimmedMs = performance.now();
+
+  private constructor(run: CachedRun, entries: Entries) {
+    const { bundle, options, variables = [], mayMove = false, isReadOnly = false, signal } = run;
+    this.#run = run;
+    this.#keying = {
+      code: new CodeKeys(bundle, options.params, variables),
+      versions: new FileVersions(signal),
+      entries,
+      keyOfRun: (path) => this.#keyOfRun(path),
+      slots: options.slots,
+      memoryBytes: options.memoryBytes,
+      hasGivenSplits: (options.splitBytes ?? options.mapTasks) !== undefined,
+      maySkip: settingOf(options, "skipBadRecords") > 0,
+      remembersCuts: !mayMove,
+      isReadOnly,
+    };
+  }
+
+  /** Undefined, with a warning, if the cache cannot be used. */
+  static async open(
+    run: CachedRun,
+    warn: (message: string) => void,
+  ): Promise<RunCache | undefined> {
+    const location = run.options.cache!;
+    try {
+      const entries = await Entries.at(location);
+      if (run.isReadOnly !== true) await entries.place.open();
+      return new RunCache(run, entries);
+    } catch (error) {
+      const why = messageOf(error).replace(/\.$/, "");
+      warn(`Cannot use the cache ${location}: ${why}. The run goes on without it.`);
+      return undefined;
+    }
+  }
+
+  async keyed(step: CachedStep): Promise<KeyedStep> {
+    const { options } = this.#run;
+    const keys = await StepKeys.of(step, this.#keying);
+    const ticket: Ticket = {
+      location: options.cache!,
+      limitBytes: settingOf(options, "cacheBytes"),
+      recompute: options.recompute === true,
+      mapTasks: keys.splits.length,
+      reduceTasks: step.partitions,
+      inputBytes: step.inputBytes,
+      reduces: keys.reduces,
+      maySkip: this.#keying.maySkip,
+      calls: keys.calls,
+    };
+    const changed = await this.#compare(step, keys);
+    return {
+      // The parts of a divided task would have no keys.
+      plan: {
+        splits: keys.splits,
+        cache: JSON.stringify(ticket),
+        mayDivide: step.mayDivide && keys.whole === undefined,
+      },
+      reason: cut(
+        ticket.recompute ? "--recompute was given" : (keys.refusal ?? changed),
+        REASON_CHARS_MAX,
+      ),
+      bad: keys.hasOtherSplits ? new UsualBadRecords(step.splits, keys.splits) : undefined,
+      ended: async ({ runs, files = [] }, hasSkipped) => {
+        if (performance.now() - this.#trimmedMs > TRIM_INTERVAL_MS) await this.#trim();
+        if (keys.whole === undefined || hasSkipped) return;
+        const { outputs = [] } = JSON.parse(step.work ?? "{}") as Partial<Work>;
+        const paths = files.map(({ output, name }) =>
+          taskFilePath(outputs[output]!.location, name),
+        );
+        for (const [index, path] of [...runs.map((run) => run.path), ...paths].entries())
+          this.#runs.set(path, digestOf(keys.whole, index));
+      },
+    };
+  }
+
+  /** It never rejects. */
+  async close(): Promise<void> {
+    this.#keying.code.close();
+    if (!this.#keying.isReadOnly) await this.#trim();
+  }
+
+  async #trim(): Promise<void> {
+    const limitBytes = settingOf(this.#run.options, "cacheBytes");
+    await this.#keying.entries.trim(limitBytes).catch(() => undefined);
+    this.#trimmedMs = performance.now();
+  }
+
+  async #compare({ label, partitions }: CachedStep, keys: StepKeys): Promise<string> {
+    const { entries, isReadOnly } = this.#keying;
+    const { entry, entryName } = this.#run.bundle;
+    const key = digestOf("last run", entry, entryName, label.step, label.iteration);
+    const last = (await entries.read<LastRun>(key))?.value;
+    const now = lastRunOf(keys, partitions);
+    if (!isReadOnly && last?.whole !== now.whole)
+      await entries.write(key, now).catch(() => undefined);
+    return whatChanged(keys, now, last);
+  }
+
+  /** If the step that wrote a run has no key, the content of the run decides. */
+  #keyOfRun(path: string): string {
+    if (this.#runs.has(path)) return this.#runs.get(path)!;
+    const hash = createHash("sha256");
+    try {
+      for (const block of blocksOf(path)) hash.update(block);
+    } catch {
+      throw new NoKey("a step before it is not cached");
+    }
+    this.#runs.set(path, hash.digest("hex"));
+    return this.#runs.get(path)!;
+  }
+}

@@ -1,0 +1,201 @@
+/**
+ * Gives each task of a step its key.
+ *
+ *     map      its code, and for each segment the file's name, its version and the offsets
+ *     reduce   its code, R, and the keys of all map tasks
+ *
+ * The result of an earlier step is known by the key of the task that wrote it. So the key of a
+ * task covers all that came before it.
+ */
+
+import { type InputFile, type Segment, type Split, sizeOf } from "../../../api/input.ts";
+import { messageOf } from "../../../base/error.ts";
+import { MIB } from "../../../base/limits.ts";
+import type { RunRegion } from "../../../files/commit/region.ts";
+import type { KeptTask } from "../attempt/kept-task.ts";
+import { type CodeKey, type CodeKeys, type Ingredient, NoKey } from "../code/code-keys.ts";
+import { digestOf } from "../digest.ts";
+import type { Entries } from "../store/entries.ts";
+import type { FileVersions } from "./file-versions.ts";
+import { type Piece, stableSplits } from "./stable-splits.ts";
+import { type CachedStep, type MapPart, partsOf } from "./step-parts.ts";
+
+/** What all steps of a run share. */
+export interface Keying {
+  readonly code: CodeKeys;
+  readonly versions: FileVersions;
+  readonly entries: Entries;
+  /** What the run at this path holds. @throws NoKey. */
+  readonly keyOfRun: (path: string) => string;
+  readonly slots: number;
+  readonly memoryBytes: number;
+  readonly hasGivenSplits: boolean;
+  /** Whether bad records may be skipped. */
+  readonly maySkip: boolean;
+  readonly remembersCuts: boolean;
+  readonly isReadOnly: boolean;
+}
+
+export class StepKeys {
+  /** A split has its `cacheKey` if its task may be taken from the cache. */
+  readonly splits: Split[] = [];
+  /** See `Ticket`. */
+  reduces: string | undefined;
+  readonly calls: Record<string, string> = {};
+  /** Stands for all results of the step; undefined if it has a task without a key. */
+  whole: string | undefined;
+  /** Why some tasks always run. */
+  refusal: string | undefined;
+  /** Whether the job's own combiner has kept the usual splits. */
+  mayRound = false;
+  hasOtherSplits = false;
+  readonly codes: CodeKey[] = [];
+  /** The version of each input file, by its name. */
+  readonly files: Map<string, string> = new Map();
+  readonly #step: CachedStep;
+  readonly #keying: Keying;
+
+  private constructor(step: CachedStep, keying: Keying) {
+    this.#step = step;
+    this.#keying = keying;
+  }
+
+  static async of(step: CachedStep, keying: Keying): Promise<StepKeys> {
+    const keys = new StepKeys(step, keying);
+    try {
+      await keys.#find();
+    } catch (error) {
+      if (!(error instanceof NoKey)) throw error;
+      keys.refusal = error.message;
+      keys.hasOtherSplits = false;
+      keys.splits.length = 0;
+      for (const split of step.splits) keys.splits.push(split);
+    }
+    return keys;
+  }
+
+  get ingredients(): Ingredient[] {
+    return this.codes.flatMap(({ ingredients }) => ingredients);
+  }
+
+  async #find(): Promise<void> {
+    const [step, { code, keyOfRun }] = [this.#step, this.#keying];
+    const keyOfRegion = ({ path }: RunRegion): string => keyOfRun(path);
+    const parts = partsOf(step, keyOfRegion);
+    for (const [name, root] of parts.calls)
+      this.calls[name] = digestOf("calls", code.of(root).digest);
+    this.mayRound = parts.mayRound !== undefined && code.of(parts.mayRound).hasOwnCode;
+    const keys: string[] = [];
+    for (const [input, part] of parts.maps.entries()) {
+      const usual = step.splits.filter((split) => (split.input ?? 0) === input);
+      for (const { key, ...split } of await this.#keyed(part, usual)) {
+        keys.push(key);
+        this.splits.push({
+          ...split,
+          index: this.splits.length,
+          ...(!part.hasSink && { cacheKey: key }),
+        });
+      }
+    }
+    const reduce = step.partitions === 0 ? undefined : this.#codeOf(parts.reduce.root);
+    this.whole = digestOf("reduce", reduce, step.partitions, keys, step.runs?.map(keyOfRegion));
+    if (!parts.reduce.hasSink) this.reduces = this.whole;
+    if ([parts.reduce, ...parts.maps].some(({ hasSink }) => hasSink))
+      this.refusal = "a sink always gets its records";
+  }
+
+  #codeOf(root: unknown): string {
+    const key = this.#keying.code.of(root);
+    this.codes.push(key);
+    return key.digest;
+  }
+
+  async #keyed(part: MapPart, usual: readonly Split[]): Promise<(Split & { key: string })[]> {
+    const { versions, memoryBytes } = this.#keying;
+    // A spill combines values too.
+    const code = digestOf(this.#codeOf(part.root), this.mayRound && memoryBytes);
+    const { first, input } = usual[0] ?? {};
+    const layout = first && (await this.#layoutOf(first, usual));
+    const keyOf = (pieces: readonly Piece[]): string =>
+      digestOf(
+        "map",
+        code,
+        layout,
+        pieces.map((piece) => factsOf(piece, part.seesIndex)),
+      );
+    const all = (await this.#stable(part, usual, digestOf(code, layout), keyOf)) ?? [];
+    for (const { segments } of all.length === 0 ? usual : []) {
+      const pieces: Piece[] = [];
+      for (const segment of segments)
+        pieces.push({ ...segment, version: await this.#versionOf(segment, part) });
+      all.push(pieces);
+    }
+    const splits = [];
+    for (const pieces of all) {
+      for (const { file, version } of part.format ? pieces : [])
+        this.files.set(file.name, part.format!.pieces ? version : await versions.of(file));
+      const segments = pieces.map(({ version: _version, ...segment }) => segment);
+      const sizeBytes = segments.reduce((sum, { start, end }) => sum + end - start, 0);
+      const others = { ...(first && { first }), ...(input !== undefined && { input }) };
+      splits.push({ index: 0, segments, sizeBytes, ...others, key: keyOf(pieces) });
+    }
+    return splits;
+  }
+
+  /** The other files may take their columns from the first. An only file is keyed as any other. */
+  async #layoutOf(first: InputFile, usual: readonly Split[]): Promise<unknown> {
+    const files = filesOf(usual);
+    const planned = files.find(({ path }) => path === first.path) ?? first;
+    return [first.path, files.length > 1 && (await this.#keying.versions.of(planned))];
+  }
+
+  /** Undefined if the step keeps its usual splits. */
+  async #stable(
+    { format }: MapPart,
+    usual: readonly Split[],
+    code: string,
+    keyOf: (pieces: readonly Piece[]) => string,
+  ): Promise<Piece[][] | undefined> {
+    const { versions, entries, slots, hasGivenSplits, remembersCuts, isReadOnly } = this.#keying;
+    if (!this.#step.mayDivide || this.mayRound) return undefined;
+    if (format === undefined || format.pieces !== undefined) return undefined;
+    // `UsualBadRecords` needs offsets in bytes, and a new leader would not have what it holds.
+    if (this.#keying.maySkip && (format.offsetUnit !== undefined || !remembersCuts))
+      return undefined;
+    this.hasOtherSplits = true;
+    const files = filesOf(usual);
+    const usualBytes = usual.reduce((most, { sizeBytes }) => Math.max(most, sizeBytes), 1);
+    // Small pieces of a small input are there for a function that waits.
+    const isGiven =
+      hasGivenSplits || (!remembersCuts && usualBytes < MIB && sizeOf(files) > usualBytes);
+    const hadRecords = async (piece: Piece): Promise<boolean> => {
+      const entry = await entries.read<KeptTask>(keyOf([piece]));
+      return (entry?.value.result.counters.task.MAP_INPUT_RECORDS ?? 0) > 0;
+    };
+    const memory = remembersCuts ? { entries, code, isReadOnly, hadRecords } : undefined;
+    return await stableSplits(files, { format, versions, usualBytes, isGiven, slots, memory });
+  }
+
+  async #versionOf({ file, run }: Segment, { format, isListed }: MapPart): Promise<string> {
+    if (run !== undefined) return this.#keying.keyOfRun(file.path);
+    if (format?.pieces === undefined) return await this.#keying.versions.of(file);
+    if (isListed) return "";
+    if (format.versionOf === undefined) throw new NoKey("its source() has no version");
+    try {
+      return await format.versionOf(file);
+    } catch (error) {
+      throw new NoKey(`"version" of its source() has failed: ${messageOf(error)}`);
+    }
+  }
+}
+
+function filesOf(splits: readonly Split[]): InputFile[] {
+  return [...new Set(splits.flatMap(({ segments }) => segments.map(({ file }) => file)))];
+}
+
+/** A run has another path in each run of the job. */
+function factsOf({ file, start, end, run, version }: Piece, seesIndex: boolean): unknown {
+  const { path, name, index, compression, isPlain, members } = file;
+  const place = run === undefined ? [path, compression, isPlain, members] : [];
+  return [...place, name, seesIndex && index, version, start, end];
+}

@@ -1,0 +1,176 @@
+/**
+ * Lists what the tasks of a step run: for a job its functions and codecs, and for a dataset its
+ * operators. Each list is the root from which `code/reach.ts` starts.
+ *
+ * What always holds: a field counts unless this file leaves it out, so a new one cannot be missed.
+ */
+
+import type { InputFormat, Split } from "../../../api/input.ts";
+import type { StepLabel } from "../../../api/results/report.ts";
+import type { RunRegion } from "../../../files/commit/region.ts";
+import type { Work, WorkLink } from "../../flow/work.ts";
+import type { WholeGraph } from "../../graph/add-writers.ts";
+import type { Operator } from "../../graph/operators.ts";
+import type { StepCode, StepJob } from "../../task/step-code.ts";
+import { readsMoreThan } from "../code/function-text.ts";
+
+/** What the cache needs of a `StepPlan`. */
+export interface CachedStep {
+  readonly label: StepLabel;
+  readonly code: StepCode;
+  readonly work?: string | undefined;
+  readonly graph?: WholeGraph | undefined;
+  readonly splits: readonly Split[];
+  readonly mayDivide: boolean;
+  readonly partitions: number;
+  readonly runs: readonly RunRegion[] | undefined;
+  readonly inputBytes: number;
+  readonly previous: Readonly<Record<string, number>>;
+  readonly output: { readonly kind: string; readonly asRecords?: boolean };
+}
+
+/** The code of the tasks of one phase, or of one input. */
+export interface Part {
+  readonly root: unknown;
+  /** Whether they hand records to a sink of the user's. */
+  readonly hasSink: boolean;
+}
+
+export interface MapPart extends Part {
+  /** Undefined if the input is the result of a step. */
+  readonly format: InputFormat<unknown, unknown> | undefined;
+  /** Whether the functions may see which place a file has in the input. */
+  readonly seesIndex: boolean;
+  /** Whether the pieces of the format are records of the program, which `root` has. */
+  readonly isListed: boolean;
+}
+
+export interface StepParts {
+  /** By `Split.input`. */
+  readonly maps: readonly MapPart[];
+  readonly reduce: Part;
+  /** The functions that make slow calls, by their names in `Ticket.calls`. */
+  readonly calls: ReadonlyMap<string, unknown>;
+  /** The job's combiner, if its values may be fractions, whose sums depend on the splits. */
+  readonly mayRound: unknown;
+}
+
+/** `keyOf` tells what a stored run holds. */
+export function partsOf(step: CachedStep, keyOf: (run: RunRegion) => string): StepParts {
+  const { job } = step.code;
+  if (job !== undefined) return partsOfJob(job, step);
+  return new DatasetParts(step.graph!, JSON.parse(step.work!) as Work, keyOf).all();
+}
+
+/** The names of codecs that hold no fractions. */
+const EXACT = /^(tuple|array|optional|int|bigint|string|boolean|date|bytes|nothing|[(), ])*$/;
+
+function partsOfJob({ definition, params }: StepJob, step: CachedStep): StepParts {
+  const { params: _schema, input, map, calls, reduce, result, output, ...others } = definition;
+  const { computed: _computed, ...shared } = others;
+  const both = { ...shared, params, previous: step.previous };
+  const format = input(params);
+  const seesIndex = readsMoreThan(String(map), ["path", "offset", "piece"]);
+  const isPart = step.output.kind === "part";
+  const isFormatted = isPart && step.output.asRecords !== true;
+  const written = isFormatted ? output?.(params) : undefined;
+  const { key, value, start, combine } = definition;
+  return {
+    maps: [
+      {
+        root: { ...both, input, map, hasCalls: calls !== undefined },
+        hasSink: false,
+        format: format.step === undefined ? format : undefined,
+        seesIndex,
+        isListed: false,
+      },
+    ],
+    reduce: {
+      root: { ...both, reduce, result, isPart, isFormatted, written },
+      hasSink: written?.sink !== undefined,
+    },
+    calls: new Map(
+      calls && [["map", { map, key, value, start, combine, params, previous: both.previous }]],
+    ),
+    mayRound: EXACT.test(value.name) ? undefined : combine,
+  };
+}
+
+class DatasetParts {
+  readonly #graph: WholeGraph;
+  readonly #work: Work;
+  readonly #keyOf: (run: RunRegion) => string;
+
+  constructor(graph: WholeGraph, work: Work, keyOf: (run: RunRegion) => string) {
+    this.#graph = graph;
+    this.#work = work;
+    this.#keyOf = keyOf;
+  }
+
+  all(): StepParts {
+    const { inputs, shuffles, reduced } = this.#work;
+    const { operators, sources } = this.#graph;
+    const maps = inputs.map(({ root, isStored, links }): MapPart => {
+      const source = isStored ? undefined : sources.find(({ operator }) => operator.id === root);
+      const { format, withKeys = false, records } = source ?? {};
+      const part = this.#part([root], links, isStored ? "stored" : "read");
+      const isListed = records !== undefined;
+      return {
+        ...part,
+        root: [format, withKeys, part.root],
+        format,
+        seesIndex: withKeys,
+        isListed,
+      };
+    });
+    const linked = [...inputs.flatMap(({ links }) => links), ...reduced];
+    const calls = linked.map(([, to]) => operators[to]!).filter(({ kind }) => kind === "calls");
+    return {
+      maps,
+      reduce: this.#part(shuffles, reduced, "reduced"),
+      calls: new Map(calls.map((operator) => [String(operator.id), this.#fieldsOf(operator)])),
+      mayRound: undefined,
+    };
+  }
+
+  /** Operators are named by their places in this part, because an edit may change their ids. */
+  #part(heads: readonly number[], links: readonly WorkLink[], how: "stored" | "read" | "reduced") {
+    const { shuffles, outputs, destinations } = this.#work;
+    const ids = [...new Set([...heads, ...links.map(([, to]) => to)])];
+    const operators = ids.map((id) => this.#graph.operators[id]!);
+    const described = operators.map((operator, place) => {
+      const { id } = operator;
+      if (how === "stored" && place === 0) return "stored";
+      const channel = shuffles.indexOf(id);
+      const output = outputs.findIndex((each) => each.id === id);
+      if (how === "reduced" || channel === -1) return [this.#fieldsOf(operator), channel, output];
+      // The function of each group, and its sides, belong to the reduce tasks.
+      const isCalled = operator.kind === "groups" && typeof operator.each === "function";
+      const sent = isCalled ? { ...operator, each: 0, sides: [], needs: [] } : operator;
+      return [this.#fieldsOf(sent), channel, isCalled];
+    });
+    const placed = links.map(([from, to, port]) => [ids.indexOf(from), ids.indexOf(to), port]);
+    const hasSink = operators.some(
+      (each) => each.kind === "write" && destinations[each.output]!.format === "sink",
+    );
+    return { root: [described, placed, shuffles.length], hasSink };
+  }
+
+  #fieldsOf(operator: Operator): unknown {
+    const { id: _id, parents, needs, calls: _calls, site: _site, ...fields } = operator;
+    const { sides, destinations } = this.#work;
+    const isBroadcast = operator.kind === "join" && !this.#work.shuffles.includes(operator.id);
+    const whole = (isBroadcast ? [...parents, ...needs] : needs).map(({ id }) =>
+      sides.find((side) => side.id === id)?.runs.map(this.#keyOf),
+    );
+    return {
+      ...fields,
+      whole,
+      // A source is known by its format, and calls give the same at any speed.
+      source: undefined,
+      settings: undefined,
+      sides: "sides" in fields && fields.sides.map(({ name, node }) => [name, { ...node, of: 0 }]),
+      output: "output" in fields && destinations[fields.output],
+    };
+  }
+}

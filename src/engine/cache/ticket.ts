@@ -1,0 +1,30 @@
+/**
+ * What the tasks of a step must know about the cache, as plain data: `StepPlan.cache` is its JSON.
+ * The key of a map task travels in its split.
+ */
+
+import { digestOf } from "./digest.ts";
+
+export interface Ticket {
+  /** The folder or the URL of the cache. */
+  readonly location: string;
+  readonly limitBytes: number;
+  /** Whether results are only written, and none is taken. */
+  readonly recompute: boolean;
+  readonly mapTasks: number;
+  readonly reduceTasks: number;
+  readonly inputBytes: number;
+  /** What the keys of all reduce tasks have in common; undefined if they always run. */
+  readonly reduces: string | undefined;
+  /**
+   * Set if records may be skipped. A record may fail in one run and not in the next, so the keys of
+   * the maps do not tell what a reduce task gets, and its key includes its input.
+   */
+  readonly maySkip: boolean;
+  /** The key of each function that makes slow calls: by the id of its operator, or `map`. */
+  readonly calls: Readonly<Record<string, string>>;
+}
+
+export function reduceKeyOf(reduces: string, task: number): string {
+  return digestOf(reduces, task);
+}

@@ -12,6 +12,7 @@ import { type WebAssemblyMemory, webAssembly } from "./web-assembly.ts";
 
 /** The functions take addresses, which are the `byteOffset`s of views. A truth is 0 or 1. */
 export interface ParquetKernel {
+  compress(start: number, size: number, to: number, table: number): number;
   uncompress(at: number, end: number, start: number, limit: number): number;
   decodeRuns(
     at: number,
@@ -21,6 +22,8 @@ export interface ParquetKernel {
     to: number,
     count: number,
   ): number;
+  readonly codeNumbers: CodeValues;
+  readonly codeTexts: CodeValues;
   gather(entries: number, codes: number, to: number, count: number): void;
   fromInt32(at: number, to: number, count: number, isSigned: boolean): number;
   fromInt64(at: number, to: number, count: number, isSigned: boolean): number;
@@ -30,6 +33,16 @@ export interface ParquetKernel {
   fromInt96(at: number, to: number, count: number, mayRound: boolean): number;
   scale(at: number, count: number, most: number, factor: number, divisor: number): number;
 }
+
+type CodeValues = (
+  at: number,
+  count: number,
+  codes: number,
+  entries: number,
+  most: number,
+  table: number,
+  bits: number,
+) => number;
 
 const PAGE_BYTES = 64 * 1024;
 const PAGES_MAX = 2 ** 15 - 1;
@@ -66,11 +79,6 @@ export class PageMemory {
     } catch {
       isRefused = true;
     }
-  }
-
-  /** Whether the memory has kernels. */
-  get hasKernel(): boolean {
-    return this.#kernel !== undefined;
   }
 
   /** Aligned bytes that hold anything. */

@@ -3,6 +3,7 @@
  * places everything (`../page-memory.ts`). They may write up to 128 bytes after their output.
  */
 
+export { codeNumbers, codeTexts } from "./parquet/dictionary";
 export {
   fromBigEndian,
   fromFloat,
@@ -14,4 +15,4 @@ export {
   scale,
 } from "./parquet/numbers";
 export { decodeRuns } from "./parquet/runs";
-export { uncompress } from "./parquet/snappy";
+export { compress, uncompress } from "./parquet/snappy";

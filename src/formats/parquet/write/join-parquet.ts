@@ -13,9 +13,13 @@ const MAGIC_BYTES = 4;
 const TAIL_BYTES = 8;
 /**
  * The least and the greatest value of a column must keep their bytes, because readers skip row
- * groups by them. By default hyparquet decodes them as UTF-8, also if they are no text.
+ * groups by them. By default hyparquet decodes them as UTF-8, also if they are no text, and
+ * it cuts times to milliseconds.
  */
-const KEEP_BYTES = { stringFromBytes: (bytes: Uint8Array) => bytes };
+const KEEP_BYTES = {
+  stringFromBytes: (bytes: Uint8Array) => bytes,
+  timestampFromMicroseconds: (micros: bigint) => micros,
+};
 
 export async function* joinParquet(parts: readonly PartFile[]): AsyncGenerator<Uint8Array> {
   const writer = new ByteWriter();

@@ -5,17 +5,22 @@
  */
 
 import type { SchemaElement } from "hyparquet";
-import { ByteWriter as ParquetBytes, ParquetWriter, schemaFromColumnData } from "hyparquet-writer";
+import {
+  type ColumnSource,
+  ByteWriter as ParquetBytes,
+  ParquetWriter,
+  schemaFromColumnData,
+} from "hyparquet-writer";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { type ParquetOutputKind, STORAGE, storedCell } from "./column-kinds.ts";
 
 /** The maximum number of rows in a row group. */
-const GROUP_ROWS_MAX = 100_000;
+export const GROUP_ROWS_MAX = 100_000;
 /**
- * The approximate maximum size of a row group. The records are measured as they are encoded between
- * map and reduce.
+ * The approximate maximum size of a row group. The records of a job are measured as they are
+ * encoded between map and reduce.
  */
-const GROUP_BYTES_MAX = 16 * 1024 * 1024;
+export const GROUP_BYTES_MAX = 16 * 1024 * 1024;
 
 /** The name and the type of a column. */
 export interface ParquetOutputColumn {
@@ -51,7 +56,7 @@ export class ParquetPart {
 }
 
 /** Collects rows whose values are as the library takes them. */
-export class RowGroups {
+class RowGroups {
   readonly #names: readonly string[];
   readonly #bytes = new ParquetBytes();
   readonly #writer: ParquetWriter;
@@ -72,22 +77,15 @@ export class RowGroups {
     if (isFull) this.#writeGroup(part);
   }
 
-  /** Writes the last row group and the metadata, which gets this schema. */
-  finish(part: ByteWriter, schema = this.#writer.schema): void {
+  /** Writes the last row group and the metadata. */
+  finish(part: ByteWriter): void {
     if (this.#cells[0]!.length > 0) this.#writeGroup(part);
-    this.#writer.schema = schema;
     void this.#writer.finish();
     this.#flush(part);
   }
 
   #writeGroup(part: ByteWriter): void {
-    const columnData = this.#names.map((name, index) => {
-      const data = this.#cells[index]!;
-      const column = { name, data, offsetIndex: false };
-      // The library's dictionary takes 0 and -0 for the same value.
-      const hasMinusZero = data.some((cell) => Object.is(cell, -0));
-      return hasMinusZero ? { ...column, encoding: "PLAIN" as const } : column;
-    });
+    const columnData = this.#names.map((name, index) => librarySource(name, this.#cells[index]!));
     void this.#writer.write({ columnData, rowGroupSize: GROUP_ROWS_MAX });
     this.#cells = this.#names.map(() => []);
     this.#groupBytes = 0;
@@ -100,6 +98,13 @@ export class RowGroups {
     part.writeBytes(bytes, 0, bytes.length);
     this.#bytes.index = 0;
   }
+}
+
+/** A column of a row group, as the library takes it. */
+export function librarySource(name: string, data: unknown[]): ColumnSource {
+  const column = { name, data, offsetIndex: false };
+  // The library's dictionary takes 0 and -0 for the same value.
+  return data.some((cell) => Object.is(cell, -0)) ? { ...column, encoding: "PLAIN" } : column;
 }
 
 export function schemaOf(columns: readonly ParquetOutputColumn[]) {

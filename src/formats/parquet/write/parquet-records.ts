@@ -13,8 +13,9 @@ import { kindOf, rowOf, unwritable } from "../../records/record-values.ts";
 import { statement } from "../../records/shapes.ts";
 import { plainText } from "../../records/text-encoders.ts";
 import { type Row, rowMaker, rowValues } from "../../rows/make-row.ts";
+import { feedOf } from "./column-feeds.ts";
 import { STORAGE } from "./column-kinds.ts";
-import { RowGroups } from "./parquet-part.ts";
+import { RecordGroups } from "./record-groups.ts";
 
 const DAY_MS = 86_400_000;
 /** About what a value takes on the heap, besides its characters or bytes. */
@@ -90,33 +91,52 @@ function isNumeric(value: unknown): value is number | bigint {
 }
 
 export function parquetEncoder(columns: readonly Column[]): RecordEncoder<unknown[]> {
-  const schema = [{ name: "root", num_children: columns.length }, ...columns.flatMap(elementsOf)];
+  const elements = columns.map(elementsOf);
+  // Only nested values are counted here. The cells of the others know their size.
   const size = { bytes: 0 };
-  const names = columns.map(({ name }) => name);
-  const stores = columns.map(({ name, type }) => storeOf(type, name, size, false));
-  const valuesOf = rowValues(names);
+  const stores = columns.map(({ name, type }, index) =>
+    storeOf(type, name, elements[index]!.length > 1 ? size : { bytes: 0 }, false),
+  );
+  const kinds = columns.map(({ type }) => type.kind);
+  const valuesOf = rowValues(columns.map(({ name }) => name));
   return {
     encode(record) {
       const values = valuesOf(rowOf(record));
       size.bytes = 0;
-      for (let index = 0; index < stores.length; index++)
-        values[index] = stores[index]!(values[index]);
+      for (let index = 0; index < stores.length; index++) {
+        const value = values[index];
+        if (!isStoredAsItIs(value, kinds[index]!)) values[index] = stores[index]!(value);
+      }
       return values;
     },
     open() {
-      // The library would encode the text of a JSON column once more.
-      const asText = schema.map((element) =>
-        "converted_type" in element && element.converted_type === "JSON"
-          ? { ...element, ...TEXT }
-          : element,
-      );
-      const groups = new RowGroups(names, asText);
+      const groups = new RecordGroups(elements);
+      const fed = columns.map(({ name, type }, index) => {
+        return { name, type, cells: groups.cells[index]!, store: stores[index]! };
+      });
+      let sources = new Map<string, number>();
+      let sourceNames: readonly string[] = [];
       return {
         append: (part, values) => groups.add(part, values, size.bytes),
-        finish: (part) => groups.finish(part, schema),
+        appendBatch(part, { names, columns: given, rows }) {
+          if (names !== sourceNames) sources = new Map(names.map((name, index) => [name, index]));
+          sourceNames = names;
+          const feeds = fed.map((each) => feedOf(each, given[sources.get(each.name) ?? -1], rows));
+          if (!feeds.every((feed) => feed !== undefined)) return false;
+          groups.addRows(part, feeds, rows);
+          return true;
+        },
+        finish: (part) => groups.finish(part),
       };
     },
   };
+}
+
+/** Whether the cells of a flat column take this value without a conversion. */
+function isStoredAsItIs(value: unknown, kind: ColumnType["kind"]): boolean {
+  if (typeof value === "string") return kind === "string";
+  if (typeof value !== "number") return false;
+  return kind === "float" || (kind === "int" && Number.isSafeInteger(value));
 }
 
 function elementsOf({ name, type }: Column): SchemaElement[] {

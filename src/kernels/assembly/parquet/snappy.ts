@@ -66,3 +66,58 @@ function repeat(from: usize, length: u32, to: usize): void {
     for (let i: u32 = 0; i < length; i++) store<u8>(to + i, load<u8>(from + i));
   }
 }
+
+const HASH_BITS: u32 = 14;
+/** No copy begins this close to the end of a block. */
+const END_BYTES: u32 = 16;
+
+/**
+ * Appends the elements for a block of at most 64 KiB at `to`, and returns their end. `table` has
+ * 32 KiB, for the last offset at which each hash of four bytes was seen. `write/snappy.ts` of the
+ * format has the same steps in JavaScript.
+ */
+export function compress(start: usize, size: u32, to: usize, table: usize): usize {
+  memory.fill(table, 0, 2 << HASH_BITS);
+  let pending: u32 = 0;
+  // The longer no copy is found, the more bytes are passed over.
+  for (let at: u32 = 1, misses: u32 = 32; at + END_BYTES < size; ) {
+    const word = load<u32>(start + at);
+    const slot = table + 2 * ((word * 0x1e35a7bd) >> (32 - HASH_BITS));
+    const seen: u32 = load<u16>(slot);
+    store<u16>(slot, at);
+    if (load<u32>(start + seen) !== word) {
+      at += misses++ >> 5;
+      continue;
+    }
+    to = writeLiteral(start + pending, at - pending, to);
+    const length = min(commonBytes(start + seen, start + at), size - at);
+    const distance = at - seen;
+    const isNear = length < 12 && distance < 2048;
+    const near = 1 | ((length - 4) << 2) | ((distance >> 8) << 5);
+    store<u32>(to, select<u32>(near, 2 | ((length - 1) << 2), isNear) | (distance << 8));
+    to += isNear ? 2 : 3;
+    at += length;
+    pending = at;
+    misses = 32;
+  }
+  return writeLiteral(start + pending, size - pending, to);
+}
+
+/** How many bytes are equal, up to 64. */
+function commonBytes(a: usize, b: usize): u32 {
+  for (let i: u32 = 0; i < 64; i += 16) {
+    const different = i8x16.bitmask(i8x16.ne(v128.load(a + i), v128.load(b + i)));
+    if (different !== 0) return i + ctz(different);
+  }
+  return 64;
+}
+
+function writeLiteral(from: usize, length: u32, to: usize): usize {
+  if (length === 0) return to;
+  if (length > SHORT_LITERAL_MAX) {
+    store<u32>(to, (61 << 2) | ((length - 1) << 8));
+    return copyBytes(from, length, to + 3);
+  }
+  store<u8>(to, (length - 1) << 2);
+  return copyBytes(from, length, to + 1);
+}

@@ -1,0 +1,253 @@
+/**
+ * Encodes the cells of a flat column as a chunk: a dictionary if the values repeat, and one data
+ * page of version 1.
+ *
+ * What always holds: the bytes follow from the values alone, with and without kernels.
+ */
+
+import type { ColumnChunk, PageHeader, SchemaElement } from "hyparquet";
+import { ByteWriter as ParquetBytes } from "hyparquet-writer";
+import { writePageHeader } from "hyparquet-writer/src/datapage.js";
+import type { ByteWriter } from "../../../base/bytes/bytes.ts";
+import { kernelOf, type PageMemory, Room } from "../../../kernels/page-memory.ts";
+import { CELL_BYTES, LENGTH_BYTES, type NumberCells, TextCells } from "./cells.ts";
+import { type Bounds, floatBounds, textBounds, wholeBounds } from "./chunk-statistics.ts";
+import { compressPage, writeVarint } from "./snappy.ts";
+
+/** A column with more distinct values, or with fewer than two rows for each, has no dictionary. */
+const ENTRIES_MAX = 2 ** 15;
+/** The most bytes of a length, a width and the header of a run. */
+const RUN_HEAD_BYTES = 16;
+
+interface Dictionary {
+  readonly size: number;
+  readonly entries: Buffer;
+  readonly codes: Int32Array;
+}
+
+export class ChunkWriter {
+  readonly #table: Room;
+  readonly #entries: Room;
+  readonly #codes: Room;
+  readonly #levels: Room;
+  readonly #values: Room;
+  readonly #compressed: Room;
+  readonly #header = new ParquetBytes();
+
+  constructor(memory: PageMemory) {
+    this.#table = new Room(memory);
+    this.#entries = new Room(memory);
+    this.#codes = new Room(memory);
+    this.#levels = new Room(memory);
+    this.#values = new Room(memory);
+    this.#compressed = new Room(memory);
+  }
+
+  /** Appends the chunk to `part`. It begins at the byte `offset` of its file. */
+  write(
+    part: ByteWriter,
+    offset: number,
+    element: SchemaElement,
+    cells: NumberCells | TextCells,
+  ): ColumnChunk {
+    const type = element.type!;
+    const start = part.position;
+    const dictionary = type === "BOOLEAN" ? undefined : this.#dictionaryOf(cells);
+    const distinct = dictionary?.entries ?? cells.values;
+    const [min_value, max_value] = boundsOf(distinct, type) ?? [];
+    const plain = this.#plain(distinct, type);
+    let sizeBytes = 0;
+    if (dictionary !== undefined) {
+      const dictionary_page_header = { num_values: dictionary.size, encoding: "PLAIN" } as const;
+      sizeBytes += this.#writePage(part, [plain], {
+        type: "DICTIONARY_PAGE",
+        dictionary_page_header,
+      });
+    }
+    const dataOffset = offset + part.position - start;
+    const encoding = dictionary === undefined ? "PLAIN" : "RLE_DICTIONARY";
+    const values = dictionary === undefined ? plain : this.#indicesOf(dictionary);
+    sizeBytes += this.#writePage(part, [this.#levelsOf(cells), values], {
+      type: "DATA_PAGE",
+      data_page_header: {
+        num_values: cells.rows,
+        encoding,
+        definition_level_encoding: "RLE",
+        repetition_level_encoding: "RLE",
+      },
+    });
+    const null_count = BigInt(cells.rows - cells.count);
+    return {
+      file_offset: BigInt(offset),
+      meta_data: {
+        type,
+        encodings: dictionary === undefined ? ["PLAIN", "RLE"] : ["PLAIN", "RLE", encoding],
+        path_in_schema: [element.name],
+        codec: "SNAPPY",
+        num_values: BigInt(cells.rows),
+        total_compressed_size: BigInt(part.position - start),
+        total_uncompressed_size: BigInt(sizeBytes),
+        data_page_offset: BigInt(dataOffset),
+        ...(dictionary !== undefined && { dictionary_page_offset: BigInt(offset) }),
+        statistics:
+          min_value === undefined
+            ? { null_count }
+            : { null_count, min_value, max_value: max_value! },
+      },
+    };
+  }
+
+  #dictionaryOf(cells: NumberCells | TextCells): Dictionary | undefined {
+    const { values, count } = cells;
+    const most = Math.min(ENTRIES_MAX, count >> 1);
+    if (most === 0) return undefined;
+    const areTexts = cells instanceof TextCells;
+    const [room, codes] = [this.#entries.bytes(values.length), this.#codes.int32s(count)];
+    // At least half of the slots stay empty.
+    const bits = 33 - Math.clz32(most - 1 || 1);
+    const table = this.#table.int32s((areTexts ? 2 : 1) << bits);
+    const kernel = kernelOf(values, room) && kernelOf(codes, table);
+    const code = areTexts ? kernel?.codeTexts : kernel?.codeNumbers;
+    table.fill(0);
+    const size =
+      code?.(
+        values.byteOffset,
+        count,
+        codes.byteOffset,
+        room.byteOffset,
+        most,
+        table.byteOffset,
+        bits,
+      ) ?? codePlainly(values, areTexts, codes, room, most);
+    if (size < 0) return undefined;
+    let end = areTexts ? 0 : CELL_BYTES * size;
+    for (let left = areTexts ? size : 0; left > 0; left--)
+      end += LENGTH_BYTES + room.readInt32LE(end);
+    return { size, entries: room.subarray(0, end), codes };
+  }
+
+  /** The values in the width of their type. */
+  #plain(values: Buffer, type: SchemaElement["type"]): Buffer {
+    if (type !== "INT32" && type !== "FLOAT" && type !== "BOOLEAN") return values;
+    const count = values.length / CELL_BYTES;
+    const bytes = this.#values.bytes(4 * count + 4);
+    if (type === "FLOAT") {
+      const doubles = new Float64Array(values.buffer, values.byteOffset, count);
+      new Float32Array(bytes.buffer, bytes.byteOffset, count).set(doubles);
+      return bytes.subarray(0, 4 * count);
+    }
+    const halves = new Int32Array(values.buffer, values.byteOffset, 2 * count);
+    const lows =
+      type === "INT32"
+        ? new Int32Array(bytes.buffer, bytes.byteOffset, count)
+        : this.#codes.int32s(count);
+    for (let i = 0; i < count; i++) lows[i] = halves[2 * i]!;
+    return bytes.subarray(0, type === "INT32" ? 4 * count : pack(lows, 1, bytes, 0));
+  }
+
+  #indicesOf({ size, codes }: Dictionary): Buffer {
+    const bits = 32 - Math.clz32(size - 1 || 1);
+    const bytes = this.#values.bytes(RUN_HEAD_BYTES + 2 * (codes.length + 8));
+    bytes[0] = bits;
+    return bytes.subarray(0, writePackedRun(codes, bits, bytes, 1));
+  }
+
+  #levelsOf({ levels, rows, count }: NumberCells | TextCells): Buffer {
+    const bytes = this.#levels.bytes(RUN_HEAD_BYTES + (rows >> 3));
+    let end: number;
+    if (count === rows || count === 0) {
+      end = bytes.writeUInt8(levels[0]!, writeVarint(bytes, LENGTH_BYTES, 2 * rows));
+    } else {
+      end = writePackedRun(levels.subarray(0, rows), 1, bytes, LENGTH_BYTES);
+    }
+    bytes.writeInt32LE(end - LENGTH_BYTES);
+    return bytes.subarray(0, end);
+  }
+
+  /** Returns the size that the page and its header would have without compression. */
+  #writePage(
+    part: ByteWriter,
+    pieces: readonly Buffer[],
+    facts: Omit<PageHeader, "compressed_page_size" | "uncompressed_page_size">,
+  ): number {
+    const size = pieces.reduce((sum, { length }) => sum + length, 0);
+    const page = compressPage(pieces, this.#compressed);
+    const header = this.#header;
+    header.index = 0;
+    writePageHeader(header, {
+      ...facts,
+      uncompressed_page_size: size,
+      compressed_page_size: page.length,
+    });
+    part.writeBytes(header.getBytes(), 0, header.index);
+    part.reserve(page.length);
+    // Unlike `set`, `fill` copies shared memory at full speed.
+    part.bytes.fill(page, part.position, part.position + page.length);
+    part.position += page.length;
+    return header.index + size;
+  }
+}
+
+function boundsOf(
+  values: Buffer,
+  type: SchemaElement["type"],
+): Bounds<number | bigint | Uint8Array> {
+  if (type === "BYTE_ARRAY") return textBounds(values);
+  if (type === "DOUBLE" || type === "FLOAT") return floatBounds(values);
+  const bounds = wholeBounds(values);
+  return type === "INT64" ? bounds : bounds && [Number(bounds[0]), Number(bounds[1])];
+}
+
+/** Does what the kernels in `assembly/parquet/dictionary.ts` do. */
+function codePlainly(
+  values: Buffer,
+  areTexts: boolean,
+  codes: Int32Array,
+  entries: Buffer,
+  most: number,
+): number {
+  const known = new Map<string, number>();
+  for (let index = 0, at = 0, to = 0; index < codes.length; index++) {
+    const end = at + (areTexts ? LENGTH_BYTES + values.readInt32LE(at) : CELL_BYTES);
+    const key = values.toString("latin1", at, end);
+    if (!known.has(key)) {
+      if (known.size === most) return -1;
+      known.set(key, known.size);
+      to += entries.write(key, to, "latin1");
+    }
+    codes[index] = known.get(key)!;
+    at = end;
+  }
+  return known.size;
+}
+
+/** One run of packed numbers, in whole groups of eight. Returns its end. */
+function writePackedRun(
+  numbers: Int32Array | Buffer,
+  bits: number,
+  to: Buffer,
+  at: number,
+): number {
+  const groups = Math.ceil(numbers.length / 8);
+  const start = writeVarint(to, at, 2 * groups + 1);
+  const end = start + groups * bits;
+  to.fill(0, pack(numbers, bits, to, start), end);
+  return end;
+}
+
+/** Packs numbers of at most 16 bits, from the lowest bit on. Returns the end. */
+function pack(numbers: Int32Array | Buffer, bits: number, to: Buffer, start: number): number {
+  const view = new DataView(to.buffer, to.byteOffset, to.length);
+  let at = start;
+  let held = 0;
+  let heldBits = 0;
+  for (let i = 0; i < numbers.length; i++) {
+    held |= numbers[i]! << heldBits;
+    heldBits += bits;
+    view.setInt32(at, held, true);
+    at += heldBits >> 3;
+    held >>>= heldBits & 24;
+    heldBits &= 7;
+  }
+  return heldBits === 0 ? at : at + 1;
+}

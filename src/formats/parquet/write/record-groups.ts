@@ -1,0 +1,170 @@
+/**
+ * Collects the rows of one part of a dataset until they make a row group, and writes it. Flat
+ * columns are encoded here, and nested ones by the library.
+ *
+ * What always holds: a group ends after the same row, whether rows come alone or in batches.
+ */
+
+import type { ColumnChunk, RowGroup, SchemaElement } from "hyparquet";
+import { ByteWriter as ParquetBytes, ParquetWriter } from "hyparquet-writer";
+import type { ByteWriter } from "../../../base/bytes/bytes.ts";
+import { PageMemory } from "../../../kernels/page-memory.ts";
+import { isSwitchedOff } from "../../../kernels/slot-memory.ts";
+import { CELL_BYTES, NumberCells, TextCells } from "./cells.ts";
+import { ChunkWriter } from "./chunk-writer.ts";
+import { GROUP_BYTES_MAX, GROUP_ROWS_MAX, librarySource } from "./parquet-part.ts";
+
+/** The values of a nested column, as the library takes them. */
+class NestedCells {
+  values: unknown[] = [];
+
+  add(value: unknown): number {
+    this.values.push(value);
+    return 0;
+  }
+
+  clear(): void {
+    this.values = [];
+  }
+}
+
+export type ColumnCells = NumberCells | TextCells | NestedCells;
+
+/** Adds rows of a batch to the cells of a column. */
+export interface ColumnFeed {
+  /** The bytes of their texts. */
+  bytesOf?(rows: Int32Array): number;
+  add(rows: Int32Array, bytes: number): void;
+}
+
+const MAGIC = Buffer.from("PAR1");
+
+/** The memories that no part uses. A task may write several outputs at once. */
+const spare: PageMemory[] = [];
+
+export class RecordGroups {
+  readonly cells: readonly ColumnCells[];
+  /** The elements of each column's schema. */
+  readonly #columns: readonly (readonly SchemaElement[])[];
+  readonly #memory: PageMemory;
+  readonly #chunks: ChunkWriter;
+  readonly #groups: RowGroup[] = [];
+  /** What a row counts, besides its texts and nested values. */
+  readonly #rowBytes: number;
+  #rows = 0;
+  #bytes = 0;
+  /** The size of the file so far. */
+  #offset = 0;
+
+  constructor(columns: readonly (readonly SchemaElement[])[]) {
+    const last = spare.pop();
+    const memory = last?.isSwitchedOff === isSwitchedOff() ? last : new PageMemory();
+    memory.clear();
+    this.#columns = columns;
+    this.#memory = memory;
+    this.#chunks = new ChunkWriter(memory);
+    this.#rowBytes = CELL_BYTES * columns.length;
+    const rowsMax = Math.min(GROUP_ROWS_MAX, Math.ceil(GROUP_BYTES_MAX / this.#rowBytes));
+    this.cells = columns.map(([element]) => {
+      const { type } = element!;
+      if (type === undefined) return new NestedCells();
+      if (type === "BYTE_ARRAY") return new TextCells(memory, rowsMax);
+      return new NumberCells(memory, rowsMax, type !== "DOUBLE" && type !== "FLOAT");
+    });
+  }
+
+  /** Adds a row of stored values, of which the nested ones have about `nestedBytes`. */
+  add(part: ByteWriter, row: readonly unknown[], nestedBytes: number): void {
+    const { cells } = this;
+    let bytes = this.#rowBytes + nestedBytes;
+    for (let index = 0; index < cells.length; index++) bytes += cells[index]!.add(row[index]);
+    this.#count(part, 1, bytes);
+  }
+
+  /** Adds rows of a batch. If the group ends among them, it adds each half alone. */
+  addRows(part: ByteWriter, feeds: readonly ColumnFeed[], rows: Int32Array): void {
+    const sizes = feeds.map((feed) => feed.bytesOf?.(rows) ?? 0);
+    const bytes = sizes.reduce((sum, size) => sum + size, rows.length * this.#rowBytes);
+    const rowsLeft = GROUP_ROWS_MAX - this.#rows;
+    if (rows.length > 1 && (rows.length > rowsLeft || this.#bytes + bytes >= GROUP_BYTES_MAX)) {
+      const half = rows.length > rowsLeft ? rowsLeft : rows.length >> 1;
+      this.addRows(part, feeds, rows.subarray(0, half));
+      this.addRows(part, feeds, rows.subarray(half));
+      return;
+    }
+    for (const [index, feed] of feeds.entries()) feed.add(rows, sizes[index]!);
+    this.#count(part, rows.length, bytes);
+  }
+
+  /** Writes the last row group and the footer. */
+  finish(part: ByteWriter): void {
+    if (this.#rows > 0) this.#writeGroup(part);
+    spare.push(this.#memory);
+    const writer = new ParquetBytes();
+    const schema = [{ name: "root", num_children: this.cells.length }, ...this.#columns.flat()];
+    const file = new ParquetWriter({ writer, schema, createdBy: "sheaf" });
+    file.row_groups = this.#groups;
+    file.num_rows = this.#groups.reduce((sum, { num_rows }) => sum + num_rows, 0n);
+    void file.finish();
+    // The library has begun a file of its own.
+    part.writeBytes(writer.getBytes(), this.#offset === 0 ? 0 : MAGIC.length, writer.index);
+  }
+
+  #count(part: ByteWriter, rows: number, bytes: number): void {
+    this.#rows += rows;
+    this.#bytes += bytes;
+    if (this.#rows >= GROUP_ROWS_MAX || this.#bytes >= GROUP_BYTES_MAX) this.#writeGroup(part);
+  }
+
+  #writeGroup(part: ByteWriter): void {
+    if (this.#offset === 0) {
+      part.writeBytes(MAGIC, 0, MAGIC.length);
+      this.#offset = MAGIC.length;
+    }
+    const start = part.position;
+    const columns = this.cells.flatMap((cells, index) => {
+      const elements = this.#columns[index]!;
+      const offset = this.#offset + part.position - start;
+      return cells instanceof NestedCells
+        ? writeNested(part, offset, elements, cells.values)
+        : this.#chunks.write(part, offset, elements[0]!, cells);
+    });
+    this.#groups.push({
+      columns,
+      num_rows: BigInt(this.#rows),
+      total_byte_size: columns.reduce(
+        (sum, { meta_data }) => sum + meta_data!.total_uncompressed_size,
+        0n,
+      ),
+      total_compressed_size: BigInt(part.position - start),
+    });
+    for (const cells of this.cells) cells.clear();
+    this.#offset += part.position - start;
+    this.#rows = 0;
+    this.#bytes = 0;
+  }
+}
+
+/** Appends the chunks of a nested column, which begin at the byte `offset` of the file. */
+function writeNested(
+  part: ByteWriter,
+  offset: number,
+  elements: readonly SchemaElement[],
+  values: unknown[],
+): ColumnChunk[] {
+  // The library would encode the text of a JSON column once more.
+  const asText = elements.map((element) =>
+    element.converted_type === "JSON" ? { ...element, converted_type: "UTF8" as const } : element,
+  );
+  const writer = new ParquetBytes();
+  const file = new ParquetWriter({
+    writer,
+    schema: [{ name: "root", num_children: 1 }, ...asText],
+  });
+  writer.index = 0;
+  writer.offset = offset;
+  const columnData = [librarySource(elements[0]!.name, values)];
+  void file.write({ columnData, rowGroupSize: GROUP_ROWS_MAX });
+  part.writeBytes(writer.getBytes(), 0, writer.index);
+  return file.row_groups[0]!.columns;
+}

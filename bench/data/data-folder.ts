@@ -3,7 +3,7 @@
  * contains. A file gets its name only when it is complete.
  */
 
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { Random } from "./random.ts";
 import { writeDistinctKeys, writeRecords, writeValues } from "./records.ts";
@@ -101,6 +101,16 @@ export class DataFolder {
   accessLog(sizeBytes: number): string {
     return this.#once(`access-${sizeBytes}.log`, (file) => {
       writeAccessLog(file, sizeBytes, new Random(SEED + 6));
+    });
+  }
+
+  /** A folder with 31 equal logs, from `00.log` to `30.log`. */
+  dailyLogs(dayBytes: number): string {
+    const log = this.accessLog(dayBytes);
+    return this.#once(`days-${dayBytes}`, (folder) => {
+      mkdirSync(folder);
+      for (let day = 0; day <= 30; day++)
+        copyFileSync(log, path.join(folder, `${String(day).padStart(2, "0")}.log`));
     });
   }
 

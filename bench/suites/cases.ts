@@ -1,5 +1,6 @@
 /** All suites, in the order in which they run. */
 
+import { cachedFold, cachedSort, cachedSteps } from "./cache.ts";
 import { clusterFailover } from "./cluster-failover.ts";
 import { clusterRuns } from "./cluster-runs.ts";
 import { containers } from "./containers.ts";
@@ -27,6 +28,7 @@ export const CASES: Readonly<Record<string, readonly SuiteMaker[]>> = {
   parquet: [parquetSum],
   log: [logByRegex],
   startup: [startup],
+  cache: [cachedFold, cachedSort, cachedSteps],
   memory: [manyKeys, oneKey],
   "on-spark": [sparkSteps, sparkWordCount],
   "spark-memory": [sparkMemory],

@@ -5,6 +5,7 @@
 
 import { Command } from "commander";
 import { bundle } from "./commands/bundle.ts";
+import { cache } from "./commands/cache.ts";
 import { cancel } from "./commands/cancel.ts";
 import { certs } from "./commands/certs.ts";
 import { cluster } from "./commands/cluster.ts";
@@ -34,6 +35,7 @@ export const COMMANDS: readonly CommandDefinition[] = [
   replay,
   peek,
   explain,
+  cache,
   ui,
   init,
   bundle,

@@ -98,6 +98,9 @@ Examples:
   Set a param of the job:
     $ sheaf run grep.ts logs/ -o errors --param 'pattern=ERROR|FATAL'
 
+  Compute only what has changed since the last run, or go on after a failure:
+    $ sheaf run word-count.ts texts/ -o counts --overwrite --cache .cache
+
   Use less memory and fewer threads:
     $ sheaf run sort.ts big.txt -o sorted --slots 2 --memory 64MB
 

@@ -1,6 +1,6 @@
 /** `sheaf explain`: loads a job, plans it with the sizes of its inputs, and prints the steps. */
 
-import type { StepCall, StepInput } from "../../api/results/report.ts";
+import type { StepCall, StepInput, StepLabel } from "../../api/results/report.ts";
 import { usage } from "../../base/error.ts";
 import { BROADCAST_BYTES_MAX } from "../../base/limits.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
@@ -15,6 +15,7 @@ import { withPaths } from "../../engine/plan/input/given-inputs.ts";
 import { JobFiles } from "../../engine/plan/job-files.ts";
 import { resolveJob } from "../../engine/plan/resolve-job.ts";
 import { typedInput } from "../../files/find/typed-input.ts";
+import { type CacheUse, cacheInWords } from "../../history/cache-words.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { paint, type Theme, themeFor } from "../display/theme.ts";
 import { EXIT_DONE } from "../exit-code.ts";
@@ -34,23 +35,37 @@ export async function explainCommand(
     json: false,
     output: flags.output ?? "output/",
   });
-  Object.assign(env, readEnvironment(flags.env, env));
+  const environment = readEnvironment(flags.env, env);
+  Object.assign(env, environment);
   // The copies are removed when the process exits.
   const files = new JobFiles(options.files);
   const loaded = await resolveJob(job, cwd, () => undefined, undefined, { files });
   const { output, oneFile, params = {} } = options;
   const inputs = withPaths(options.inputs, (input) => typedInput(input));
   const explanation = await explain(loaded, { inputs, output, oneFile, params, cwd });
+  const cache =
+    options.cache === undefined
+      ? undefined
+      : await (await import("../../local/explain-cache.ts")).explainCache(
+          loaded,
+          { ...options, inputs, cwd },
+          Object.keys(environment),
+        );
   const lines =
     flags.json === true
-      ? [JSON.stringify(explanation)]
-      : linesOf(explanation, flags.output, themeFor(stdout, env));
+      ? [JSON.stringify({ ...explanation, cache })]
+      : linesOf({ ...explanation, cache }, flags.output, themeFor(stdout, env));
   stdout.write(`${lines.join("\n")}\n`);
   return EXIT_DONE;
 }
 
 function linesOf(
-  { steps, hasSizes, ruledOut }: Explanation,
+  {
+    steps,
+    hasSizes,
+    ruledOut,
+    cache,
+  }: Explanation & { readonly cache: readonly Use[] | undefined },
   output: string | undefined,
   theme: Theme,
 ): string[] {
@@ -72,6 +87,7 @@ function linesOf(
       row("writes", name === "" ? (output ?? "the output") : `the output ${name}`),
     ),
     ...readersOf(step, steps).map((readers) => row("stores", `its result, for ${readers}`)),
+    ...(cache === undefined ? [] : [row("cache", useInWords(step, cache))]),
     "",
   ]);
   if (ruledOut > 0)
@@ -86,6 +102,15 @@ function linesOf(
     );
   }
   return lines.at(-1) === "" ? lines.slice(0, -1) : lines;
+}
+
+type Use = StepLabel & CacheUse;
+
+/** Of a step with rounds, the last round that is known. */
+function useInWords({ step }: ExplainedStep, uses: readonly Use[]): string {
+  const use = uses.findLast((each) => each.step === step);
+  if (use === undefined) return "not known before the earlier steps have run";
+  return (use.iteration > 1 ? `round ${use.iteration}: ` : "") + cacheInWords(use);
 }
 
 function headOf(step: ExplainedStep, all: readonly ExplainedStep[]): string {

@@ -51,6 +51,8 @@ export interface ReadyRun {
   readonly variables?: readonly string[] | undefined;
   /** Set if another process may take over the run, and must then plan the same tasks. */
   readonly mayMove?: boolean;
+  /** Set if the run is only explained, so that it writes nothing into its cache. */
+  readonly isReadOnly?: boolean;
 }
 
 /** What a run tells before its first step. */

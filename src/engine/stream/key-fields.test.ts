@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { KeyFields } from "./key-fields.ts";
+import { KeyedLines } from "./keyed-lines.ts";
 import type { KeyRange, StreamJob } from "./stream-job.ts";
 
 const field = (number: number, more: Partial<KeyRange> = {}): KeyRange => ({
@@ -48,8 +49,11 @@ test("writeOrder: keeps all digits, takes other text as 0, and puts a missing fi
 });
 
 test("partitionOf: hashes as Java does, with signed bytes", () => {
-  const partitionOf = (job: Partial<StreamJob>, key: string) =>
-    fieldsOf(job).partitionOf(Buffer.from(key), 0, Buffer.byteLength(key), 100_000);
+  const partitionOf = (job: Partial<StreamJob>, key: string) => {
+    const lines = new KeyedLines({ separator: ":", fields: 1 }, undefined);
+    lines.find(Buffer.from(`${key}\n`));
+    return fieldsOf(job).partitionOf(lines, 0, Buffer.byteLength(key), 100_000);
+  };
   expect(partitionOf({}, "é")).toBe((((31 - 61) * 31 - 87) & 0x7fffffff) % 100_000);
   const signed = new Int8Array(Buffer.from("größer als elf"));
   const sum = signed.reduce((before, byte) => (Math.imul(before, 31) + byte) | 0, 1);

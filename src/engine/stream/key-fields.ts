@@ -5,6 +5,7 @@
  */
 
 import type { ByteWriter } from "../../base/bytes/bytes.ts";
+import type { KeyedLines } from "./keyed-lines.ts";
 import { asLatin1 } from "./lines.ts";
 import type { KeyRange, StreamJob } from "./stream-job.ts";
 
@@ -21,14 +22,14 @@ export class KeyFields {
     this.#separator = asLatin1(job.fieldSeparator);
   }
 
-  partitionOf(bytes: Buffer, start: number, end: number, partitions: number): number {
+  partitionOf(lines: KeyedLines, start: number, end: number, partitions: number): number {
     const { partitionBy } = this.#job;
-    if (partitionBy.length === 0) return (hash(bytes, start, end, 1) & 0x7fffffff) % partitions;
-    const key = bytes.toString("latin1", start, end);
+    if (partitionBy.length === 0) return (lines.hash(start, end, 1) & 0x7fffffff) % partitions;
+    const key = lines.bytes.toString("latin1", start, end);
     let sum = 0;
     for (const range of partitionBy) {
       const from = this.#startOf(key, range);
-      if (from !== -1) sum = hash(bytes, start + from, start + this.#endOf(key, range), sum);
+      if (from !== -1) sum = lines.hash(start + from, start + this.#endOf(key, range), sum);
     }
     return (sum & 0x7fffffff) % partitions;
   }
@@ -72,23 +73,6 @@ export class KeyFields {
     }
     return at;
   }
-}
-
-/** Java's hash of bytes, which are signed there. Four at a time need not wait for each other. */
-function hash(bytes: Buffer, start: number, end: number, seed: number): number {
-  let sum = seed;
-  let at = start;
-  for (; at + 4 <= end; at += 4) {
-    const high = signed(bytes[at]!) * 31 ** 3 + signed(bytes[at + 1]!) * 31 ** 2;
-    sum =
-      (Math.imul(sum, 31 ** 4) + high + signed(bytes[at + 2]!) * 31 + signed(bytes[at + 3]!)) | 0;
-  }
-  for (; at < end; at++) sum = (Math.imul(sum, 31) + signed(bytes[at]!)) | 0;
-  return sum;
-}
-
-function signed(byte: number): number {
-  return (byte << 24) >> 24;
 }
 
 /** The text, with 0 1 for a zero byte, and 0 0 at its end. */

@@ -27,3 +27,19 @@ test("KeyedLines: finds the keys that split() finds, with the kernel and without
     { numRuns: 500 },
   );
 });
+
+test("KeyedLines.hash: is the same with the kernel and without", () => {
+  const memory = borrowSlotMemory(1024 * 1024);
+  onTestFinished(() => returnSlotMemory(memory));
+  fc.assert(
+    fc.property(fc.uint8Array({ maxLength: 100, size: "max" }), fc.integer(), (bytes, seed) => {
+      const [one, other] = [memory, undefined].map((where) => {
+        const lines = new KeyedLines({ separator: "\t", fields: 1 }, where);
+        lines.find(Buffer.from([...bytes, 0x0a]));
+        return lines.hash(lines.start, lines.start + bytes.length, seed);
+      });
+      expect(one).toBe(other);
+    }),
+    { numRuns: 500 },
+  );
+});

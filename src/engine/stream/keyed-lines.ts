@@ -13,6 +13,7 @@ import type { LineKey } from "./stream-job.ts";
 interface LinesKernel {
   findEnds(from: number, to: number, separator: number, ends: number): number;
   countLines(from: number, to: number): number;
+  hash(from: number, to: number, seed: number): number;
 }
 
 export function countLines(lines: Buffer): number {
@@ -37,6 +38,8 @@ export class KeyedLines {
   readonly #separator: string;
   readonly #fields: number;
   readonly #memory: SlotMemory | undefined;
+  /** Set if `bytes` is the slot's memory. */
+  #kernel: LinesKernel | undefined;
 
   constructor({ separator, fields }: LineKey, memory: SlotMemory | undefined) {
     this.#separator = asLatin1(separator);
@@ -49,6 +52,7 @@ export class KeyedLines {
   find(block: Buffer): void {
     const memory = block.length <= LINES_SCRATCH.bytes ? this.#memory : undefined;
     const kernel = memory?.kernel<LinesKernel>(code);
+    this.#kernel = kernel;
     this.bytes = kernel ? memory!.scratch : block;
     this.start = kernel ? LINES_SCRATCH.offset : 0;
     if (kernel === undefined) {
@@ -64,6 +68,16 @@ export class KeyedLines {
       offset,
     );
     this.ends = new Int32Array(this.bytes.buffer, offset, 2 * count);
+  }
+
+  /** Java's hash of bytes[start, end), which are signed there. */
+  hash(start: number, end: number, seed: number): number {
+    if (this.#kernel !== undefined) return this.#kernel.hash(start, end, seed);
+    const { bytes } = this;
+    let sum = seed;
+    for (let at = start; at < end; at++)
+      sum = (Math.imul(sum, 31) + ((bytes[at]! << 24) >> 24)) | 0;
+    return sum;
   }
 
   #endsIn(text: string): number[] {

@@ -47,7 +47,7 @@ export class ShuffledLines {
       const end = ends[at + 1]!;
       const valueStart = Math.min(end, keyEnd + separatorBytes);
       if (partitions > 1)
-        this.#partition = this.#fields.partitionOf(bytes, start, keyEnd, partitions);
+        this.#partition = this.#fields.partitionOf(lines, start, keyEnd, partitions);
       if (record === undefined) {
         this.collector.collect(bytes, start, keyEnd, bytes, valueStart, end);
         continue;
@@ -84,25 +84,26 @@ export class PartLines {
     const { part } = this;
     const { writer } = part;
     this.#lines.find(block);
-    const { bytes, start, ends, separatorBytes } = this.#lines;
+    // Bytes are copied from the block, because a copy out of shared memory is many times slower.
+    const { start, ends, separatorBytes } = this.#lines;
     this.records += ends.length / 2;
     // Lines that stay as they are get copied together.
-    let from = start;
+    let from = 0;
     for (let at = 0; at < ends.length; at += 2) {
-      const keyEnd = ends[at]!;
-      const end = ends[at + 1]!;
+      const keyEnd = ends[at]! - start;
+      const end = ends[at + 1]! - start;
       if (keyEnd === end || !this.#keepsSeparator) {
-        writer.writeBytes(bytes, from, keyEnd);
+        writer.writeBytes(block, from, keyEnd);
         writeShort(writer, this.#separator);
         from = Math.min(end, keyEnd + separatorBytes);
       }
       // The bytes of gzip depend on where blocks end, and that must not depend on the pipe.
       if (writer.position + end + 1 - from < part.blockBytes) continue;
-      writer.writeBytes(bytes, from, end + 1);
+      writer.writeBytes(block, from, end + 1);
       from = end + 1;
       part.flushIfLarge();
     }
-    writer.writeBytes(bytes, from, start + block.length);
+    writer.writeBytes(block, from, block.length);
   }
 
   finish(): WrittenPart {

@@ -1,5 +1,5 @@
 /**
- * Finds the lines of a block, and the first separator in each, for `sheaf stream`.
+ * Finds the lines of a block, and the first separator in each, and hashes keys, for `sheaf stream`.
  *
  *     ends   for each line: [its first separator, or else its LF][its LF]     two u32 addresses
  */
@@ -39,4 +39,24 @@ export function countLines(from: usize, to: usize): i32 {
   }
   for (; at < to; at++) if (load<u8>(at) === LF) count++;
   return count;
+}
+
+/** Java's hash of the signed bytes in [from, to): `sum * 31 + byte` for each, from `seed` on. */
+export function hash(from: usize, to: usize, seed: i32): i32 {
+  // Each lane sums up two of every 16 bytes. Its power of 31 is applied at the end.
+  const pairs = i16x8(31, 1, 31, 1, 31, 1, 31, 1);
+  const step = i32x4.splat(31 ** 16);
+  let first = i32x4.splat(0);
+  let second = i32x4(0, 0, 0, seed);
+  let at = from;
+  for (; at + 16 <= to; at += 16) {
+    first = i32x4.add(i32x4.mul(first, step), i32x4.dot_i16x8_s(v128.load8x8_s(at), pairs));
+    second = i32x4.add(i32x4.mul(second, step), i32x4.dot_i16x8_s(v128.load8x8_s(at, 8), pairs));
+  }
+  const both = i32x4.add(i32x4.mul(first, i32x4.splat(31 ** 8)), second);
+  const lanes = i32x4.mul(both, i32x4(31 ** 6, 31 ** 4, 31 ** 2, 1));
+  let sum = i32x4.extract_lane(lanes, 0) + i32x4.extract_lane(lanes, 1);
+  sum += i32x4.extract_lane(lanes, 2) + i32x4.extract_lane(lanes, 3);
+  for (; at < to; at++) sum = sum * 31 + (load<i8>(at) as i32);
+  return sum;
 }

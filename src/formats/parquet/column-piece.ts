@@ -44,16 +44,13 @@ export function isFault(value: unknown, isOptional: boolean): boolean {
   return value === undefined ? !isOptional : value instanceof UnfitValue;
 }
 
-/** Sets `faults` to 1 for each row that is a bad record because of this piece. */
-export function markFaults(piece: Piece, isOptional: boolean, faults: Uint8Array): void {
+/** Adds each row that is a bad record because of this piece. */
+export function findFaults(piece: Piece, isOptional: boolean, rows: number, faults: Set<number>): void {
   if (piece.kind === "values") {
-    for (let row = 0; row < faults.length; row++) {
-      if (isFault(piece.values[row], isOptional)) faults[row] = 1;
-    }
+    for (let row = 0; row < rows; row++) if (isFault(piece.values[row], isOptional)) faults.add(row);
   } else if (piece.kind !== "bigint" && piece.mayLack && !isOptional) {
-    for (let row = 0; row < faults.length; row++) {
-      if (piece.kind === "text" ? piece.lacks(row) : Number.isNaN(piece.values[row]))
-        faults[row] = 1;
+    for (let row = 0; row < rows; row++) {
+      if (piece.kind === "text" ? piece.lacks(row) : Number.isNaN(piece.values[row])) faults.add(row);
     }
   }
 }

@@ -12,7 +12,7 @@ import { SheafError } from "../../base/error.ts";
 import { excerptOf } from "../../files/encodings/decode-text.ts";
 import type { Reading } from "../../files/read/byte-source.ts";
 import { type MakeRowOfColumns, type Row, rowOfColumnsMaker } from "../rows/make-row.ts";
-import { type GroupColumn, isFault, markFaults, type Piece } from "./column-piece.ts";
+import { type GroupColumn, isFault, findFaults, type Piece } from "./column-piece.ts";
 import type { FileRooms } from "./pages/rooms.ts";
 import { fieldsOf, type WantedField } from "./parquet-fields.ts";
 import type { ParquetField, ParquetFile } from "./parquet-file.ts";
@@ -53,8 +53,8 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
   #pieces: readonly Piece[] = [];
   #pieceStart = 0;
   #pieceEnd = 0;
-  /** 1 for each row of the pieces that is a bad record. */
-  readonly #faults = new Uint8Array(BATCH_ROWS_MAX);
+  /** The next rows of the pieces that are bad records, the last one first. */
+  #faults: number[] = [];
   /** The next row that is a bad record, or `#pieceEnd`. */
   #goodEnd = 0;
   /** Builds a row from `#pieces`. It is made when a row is needed, for their kinds. */
@@ -167,10 +167,11 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
 
   #setPieces(pieces: readonly Piece[], rows: number): void {
     const { fields } = this.#open!;
-    const faults = this.#faults.fill(0).subarray(0, rows);
+    const faults = new Set<number>();
     fields.forEach(({ column, isOptional }, index) => {
-      if (column !== undefined) markFaults(pieces[index]!, isOptional, faults);
+      if (column !== undefined) findFaults(pieces[index]!, isOptional, rows, faults);
     });
+    this.#faults = [...faults].sort((a, b) => b - a);
     const before = this.#pieces;
     this.#pieces = pieces;
     this.#pieceStart = this.#row;
@@ -202,8 +203,8 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
   }
 
   #findFault(): void {
-    const fault = this.#faults.indexOf(1, this.#row - this.#pieceStart);
-    this.#goodEnd = fault === -1 ? this.#pieceEnd : this.#pieceStart + fault;
+    const fault = this.#faults.pop();
+    this.#goodEnd = fault === undefined ? this.#pieceEnd : this.#pieceStart + fault;
   }
 
   /** Throws for the current row, in which a value is missing or unfit. */

@@ -12,7 +12,6 @@ import { type WebAssemblyMemory, webAssembly } from "./web-assembly.ts";
 
 /** The functions take addresses, which are the `byteOffset`s of views. A truth is 0 or 1. */
 export interface ParquetKernel {
-  compress(start: number, size: number, to: number, table: number): number;
   uncompress(at: number, end: number, start: number, limit: number): number;
   decodeRuns(
     at: number,
@@ -22,8 +21,6 @@ export interface ParquetKernel {
     to: number,
     count: number,
   ): number;
-  readonly codeNumbers: CodeValues;
-  readonly codeTexts: CodeValues;
   gather(entries: number, codes: number, to: number, count: number): void;
   fromInt32(at: number, to: number, count: number, isSigned: boolean): number;
   fromInt64(at: number, to: number, count: number, isSigned: boolean): number;
@@ -32,6 +29,34 @@ export interface ParquetKernel {
   fromTicks(at: number, to: number, count: number, perMs: number, mayRound: boolean): number;
   fromInt96(at: number, to: number, count: number, mayRound: boolean): number;
   scale(at: number, count: number, most: number, factor: number, divisor: number): number;
+
+  areWhole(values: number, rows: number, count: number, most: number): number;
+  addNumbers(
+    values: number,
+    rows: number,
+    count: number,
+    levels: number,
+    to: number,
+    factor: number,
+  ): number;
+  measureTexts(places: number, codes: number, rows: number, count: number): number;
+  spanOfTexts(places: number, rows: number, count: number, range: number): number;
+  addTexts(
+    bytes: number,
+    places: number,
+    codes: number,
+    rows: number,
+    count: number,
+    levels: number,
+    to: number,
+  ): number;
+  readonly codeNumbers: CodeValues;
+  readonly codeTexts: CodeValues;
+  wholeBounds(at: number, end: number, found: number): number;
+  floatBounds(at: number, end: number, found: number): number;
+  textBounds(at: number, end: number, found: number): number;
+  pack(numbers: number, count: number, bits: number, to: number): number;
+  compress(start: number, size: number, to: number, table: number): number;
 }
 
 type CodeValues = (
@@ -67,7 +92,8 @@ export class PageMemory {
   readonly isSwitchedOff = isSwitchedOff();
   readonly #memory: WebAssemblyMemory | undefined;
   readonly #kernel: ParquetKernel | undefined;
-  #end = 0;
+  /** Nothing is at the address 0, which stands for "none". */
+  #end = MARGIN_BYTES;
 
   constructor() {
     if (this.isSwitchedOff || isRefused) return;
@@ -97,7 +123,7 @@ export class PageMemory {
 
   /** Takes back all bytes. */
   clear(): void {
-    this.#end = 0;
+    this.#end = MARGIN_BYTES;
   }
 }
 

@@ -45,12 +45,19 @@ export function isFault(value: unknown, isOptional: boolean): boolean {
 }
 
 /** Adds each row that is a bad record because of this piece. */
-export function findFaults(piece: Piece, isOptional: boolean, rows: number, faults: Set<number>): void {
+export function findFaults(
+  piece: Piece,
+  isOptional: boolean,
+  rows: number,
+  faults: Set<number>,
+): void {
   if (piece.kind === "values") {
-    for (let row = 0; row < rows; row++) if (isFault(piece.values[row], isOptional)) faults.add(row);
+    for (let row = 0; row < rows; row++)
+      if (isFault(piece.values[row], isOptional)) faults.add(row);
   } else if (piece.kind !== "bigint" && piece.mayLack && !isOptional) {
     for (let row = 0; row < rows; row++) {
-      if (piece.kind === "text" ? piece.lacks(row) : Number.isNaN(piece.values[row])) faults.add(row);
+      if (piece.kind === "text" ? piece.lacks(row) : Number.isNaN(piece.values[row]))
+        faults.add(row);
     }
   }
 }

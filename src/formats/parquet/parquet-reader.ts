@@ -12,7 +12,7 @@ import { SheafError } from "../../base/error.ts";
 import { excerptOf } from "../../files/encodings/decode-text.ts";
 import type { Reading } from "../../files/read/byte-source.ts";
 import { type MakeRowOfColumns, type Row, rowOfColumnsMaker } from "../rows/make-row.ts";
-import { type GroupColumn, isFault, findFaults, type Piece } from "./column-piece.ts";
+import { findFaults, type GroupColumn, isFault, type Piece } from "./column-piece.ts";
 import type { FileRooms } from "./pages/rooms.ts";
 import { fieldsOf, type WantedField } from "./parquet-fields.ts";
 import type { ParquetField, ParquetFile } from "./parquet-file.ts";

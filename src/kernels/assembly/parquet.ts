@@ -3,6 +3,8 @@
  * places everything (`../page-memory.ts`). They may write up to 128 bytes after their output.
  */
 
+export { floatBounds, textBounds, wholeBounds } from "./parquet/bounds";
+export { addNumbers, addTexts, areWhole, measureTexts, pack, spanOfTexts } from "./parquet/cells";
 export { codeNumbers, codeTexts } from "./parquet/dictionary";
 export {
   fromBigEndian,

@@ -37,7 +37,7 @@ export class Rooms {
 }
 
 /** The rooms that no reader uses. */
-let spare: FileRooms | undefined;
+const spare: FileRooms[] = [];
 
 /** The rooms of one reader. */
 export class FileRooms {
@@ -47,9 +47,8 @@ export class FileRooms {
 
   /** For the same file as before, the rooms still hold their pages. */
   static borrow(file: object): FileRooms {
-    const rooms =
-      spare && spare.#memory.isSwitchedOff === isSwitchedOff() ? spare : new FileRooms();
-    spare = undefined;
+    const last = spare.pop();
+    const rooms = last && last.#memory.isSwitchedOff === isSwitchedOff() ? last : new FileRooms();
     if (rooms.#file !== file) {
       rooms.#file = file;
       rooms.#rooms.length = 0;
@@ -66,6 +65,6 @@ export class FileRooms {
 
   /** Nothing may read or write the rooms any more. */
   giveBack(): void {
-    spare = this;
+    spare.push(this);
   }
 }

@@ -6,17 +6,15 @@
  *     texts     [length (4 bytes) | bytes]...
  */
 
-import type { BigintColumn, NumberColumn, TextColumn } from "../../../api/batch.ts";
 import { viewOf } from "../../../base/bytes/byte-views.ts";
-import type { PageMemory } from "../../../kernels/page-memory.ts";
+import type { PageMemory, ParquetKernel } from "../../../kernels/page-memory.ts";
 
 export const CELL_BYTES = 8;
 export const LENGTH_BYTES = 4;
 const WORD = 2 ** 32;
 /** The upper half of the one NaN that is written. Processors make different ones. */
 const NAN_WORD = 0x7ff80000;
-/** From this length on, Node copies or encodes a text faster than a loop. */
-const LONG_TEXT = 128;
+/** From this length on, Node encodes a string faster than a loop. */
 const LONG_STRING = 32;
 
 abstract class Cells {
@@ -69,29 +67,18 @@ export class NumberCells extends Cells {
     return 0;
   }
 
-  /** For whole cells, each number times `factor` must be a safe integer. */
-  addNumbers({ values }: NumberColumn, rows: Int32Array, factor: number): void {
-    const { levels, areWhole, rows: first } = this;
-    const view = this.#view;
-    let { count } = this;
-    levels.fill(1, first, first + rows.length);
-    for (let i = 0; i < rows.length; i++) {
-      const value = values[rows[i]!]!;
-      if (Number.isNaN(value)) levels[first + i] = 0;
-      else if (areWhole) setWhole(view, CELL_BYTES * count++, value * factor);
-      else view.setFloat64(CELL_BYTES * count++, value, true);
-    }
+  /** Adds rows of the doubles at an address. They become integers times `factor`, unless it is 0. */
+  addNumbers(kernel: ParquetKernel, values: number, rows: Int32Array, factor: number): void {
+    const start = this.#bytes.byteOffset;
+    const [levels, to] = [this.levels.byteOffset + this.rows, start + CELL_BYTES * this.count];
+    const end = kernel.addNumbers(values, rows.byteOffset, rows.length, levels, to, factor);
     this.rows += rows.length;
-    this.count = count;
+    this.count = (end - start) / CELL_BYTES;
   }
 
-  addBigints({ values }: BigintColumn, rows: Int32Array): void {
-    const halves = new Int32Array(values.buffer, values.byteOffset, 2 * values.length);
-    const view = this.#view;
-    for (let i = 0, at = CELL_BYTES * this.count; i < rows.length; i++, at += CELL_BYTES) {
-      view.setInt32(at, halves[2 * rows[i]!]!, true);
-      view.setInt32(at + 4, halves[2 * rows[i]! + 1]!, true);
-    }
+  addBigints(kernel: ParquetKernel, values: number, rows: Int32Array): void {
+    const to = this.#bytes.byteOffset + CELL_BYTES * this.count;
+    kernel.gather(values, rows.byteOffset, to, rows.length);
     this.levels.fill(1, this.rows, this.rows + rows.length);
     this.rows += rows.length;
     this.count += rows.length;
@@ -138,39 +125,23 @@ export class TextCells extends Cells {
     return length;
   }
 
-  /** `textBytes` is at least the number of bytes of these texts. */
-  addTexts({ bytes, places, codes }: TextColumn, rows: Int32Array, textBytes: number): void {
-    this.#reserve(this.#end + LENGTH_BYTES * (rows.length + 1) + textBytes);
-    const { levels, rows: first } = this;
-    const from = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-    const to = this.#view;
-    // A short text is copied in words, of which the last may reach beyond it.
-    const wordsEnd = bytes.length - 3;
-    let end = this.#end;
-    let nulls = 0;
-    levels.fill(1, first, first + rows.length);
-    for (let i = 0; i < rows.length; i++) {
-      const index = codes === undefined ? rows[i]! : codes[rows[i]!]!;
-      const start = places[2 * index]!;
-      const length = places[2 * index + 1]!;
-      if (length < 0) {
-        levels[first + i] = 0;
-        nulls++;
-        continue;
-      }
-      to.setInt32(end, length, true);
-      end += LENGTH_BYTES;
-      if (length < LONG_TEXT && start + length <= wordsEnd) {
-        for (let j = 0; j < length; j += 4)
-          to.setInt32(end + j, from.getInt32(start + j, true), true);
-      } else if (length > 0) {
-        this.#bytes.fill(bytes.subarray(start, start + length), end, end + length);
-      }
-      end += length;
-    }
-    this.#end = end;
+  /** Makes room for so many more texts with so many bytes. */
+  reserve(count: number, textBytes: number): void {
+    this.#reserve(this.#end + LENGTH_BYTES * count + textBytes);
+  }
+
+  /** Adds rows of the texts at these addresses. They have `textBytes` bytes, and their room. */
+  addTexts(
+    kernel: ParquetKernel,
+    texts: readonly [bytes: number, places: number, codes: number],
+    rows: Int32Array,
+    textBytes: number,
+  ): void {
+    const [levels, to] = [this.levels.byteOffset + this.rows, this.#bytes.byteOffset + this.#end];
+    const added = kernel.addTexts(...texts, rows.byteOffset, rows.length, levels, to);
+    this.#end += LENGTH_BYTES * added + textBytes;
     this.rows += rows.length;
-    this.count += rows.length - nulls;
+    this.count += added;
   }
 
   override clear(): void {
@@ -200,14 +171,4 @@ export class TextCells extends Cells {
     this.#bytes = grown;
     this.#view = viewOf(grown);
   }
-}
-
-/** The number of bytes of these texts. */
-export function textBytesOf({ places, codes }: TextColumn, rows: Int32Array): number {
-  let sum = 0;
-  for (let i = 0; i < rows.length; i++) {
-    const length = places[2 * (codes === undefined ? rows[i]! : codes[rows[i]!]!) + 1]!;
-    if (length > 0) sum += length;
-  }
-  return sum;
 }

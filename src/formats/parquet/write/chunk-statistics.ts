@@ -3,67 +3,61 @@
  * have the layout of `cells.ts`.
  */
 
-import { compareBytes } from "../../../base/bytes/bytes.ts";
+import type { SchemaElement } from "hyparquet";
+import { kernelOf, type Room } from "../../../kernels/page-memory.ts";
 import { CELL_BYTES, LENGTH_BYTES } from "./cells.ts";
 
-/** Undefined if the chunk states none. */
-export type Bounds<T> = readonly [least: T, greatest: T] | undefined;
+type Bound = number | bigint | Uint8Array;
 
 /** Longer bounds would make the footer large. */
 const BOUND_BYTES_MAX = 4096;
 
-export function wholeBounds({ buffer, byteOffset, length }: Buffer): Bounds<bigint> {
-  if (length === 0) return undefined;
-  const halves = new Int32Array(buffer, byteOffset, length / 4);
-  const isLess = (a: number, b: number): boolean =>
-    halves[a + 1] === halves[b + 1]
-      ? halves[a]! >>> 0 < halves[b]! >>> 0
-      : halves[a + 1]! < halves[b + 1]!;
-  let least = 0;
-  let greatest = 0;
-  for (let at = 2; at < halves.length; at += 2) {
-    if (isLess(at, least)) least = at;
-    if (isLess(greatest, at)) greatest = at;
+/** Undefined if the chunk states none. Readers take NaN for the greatest number, and would skip it. */
+export function boundsOf(
+  values: Buffer,
+  type: SchemaElement["type"],
+  room: Room,
+): { min_value: Bound; max_value: Bound } | undefined {
+  if (values.length === 0) return undefined;
+  const form =
+    type === "BYTE_ARRAY" ? "text" : type === "DOUBLE" || type === "FLOAT" ? "float" : "whole";
+  const cellAt = (at: number): Bound => {
+    if (form === "float") return values.readDoubleLE(at);
+    if (form === "whole") return values.readBigInt64LE(at);
+    return values.subarray(at + LENGTH_BYTES, at + LENGTH_BYTES + values.readInt32LE(at));
+  };
+  const found = room.int32s(2);
+  const start = values.byteOffset;
+  const areFound = kernelOf(values, found)?.[`${form}Bounds`](
+    start,
+    start + values.length,
+    found.byteOffset,
+  );
+  if (areFound === 0) return undefined;
+  const bounds = areFound
+    ? Array.from(found, (at) => cellAt(at - start))
+    : findPlainly(values.length, cellAt);
+  if (bounds === undefined) return undefined;
+  const [least, greatest] = bounds as [Bound, Bound];
+  if (least instanceof Uint8Array && greatest instanceof Uint8Array) {
+    if (Math.max(least.length, greatest.length) > BOUND_BYTES_MAX) return undefined;
+    return { min_value: new Uint8Array(least), max_value: new Uint8Array(greatest) };
   }
-  const wholes = new BigInt64Array(buffer, byteOffset, length / CELL_BYTES);
-  return [wholes[least / 2]!, wholes[greatest / 2]!];
+  if (type === "INT64") return { min_value: least, max_value: greatest };
+  // The format asks for these signs of zero.
+  return { min_value: Number(least) || -0, max_value: Number(greatest) || 0 };
 }
 
-export function floatBounds({ buffer, byteOffset, length }: Buffer): Bounds<number> {
-  if (length === 0) return undefined;
-  const numbers = new Float64Array(buffer, byteOffset, length / CELL_BYTES);
-  let least = Number.POSITIVE_INFINITY;
-  let greatest = Number.NEGATIVE_INFINITY;
-  for (let i = 0; i < numbers.length; i++) {
-    const number = numbers[i]!;
-    // Readers take NaN for the greatest number, and would skip it.
-    if (Number.isNaN(number)) return undefined;
-    if (number < least) least = number;
-    if (number > greatest) greatest = number;
-  }
-  // The format asks for these signs.
-  return [least === 0 ? -0 : least, greatest === 0 ? 0 : greatest];
-}
-
-export function textBounds(texts: Buffer): Bounds<Uint8Array> {
-  if (texts.length === 0) return undefined;
-  const view = new DataView(texts.buffer, texts.byteOffset, texts.length);
-  let least = LENGTH_BYTES;
-  let leastEnd = least + view.getInt32(0, true);
+function findPlainly(end: number, cellAt: (at: number) => Bound): Bound[] | undefined {
+  const isLess = (a: Bound, b: Bound) => (a instanceof Buffer ? a.compare(b as Buffer) < 0 : a < b);
+  let least = cellAt(0);
   let greatest = least;
-  let greatestEnd = leastEnd;
-  for (let end = leastEnd; end < texts.length; ) {
-    const start = end + LENGTH_BYTES;
-    end = start + view.getInt32(end, true);
-    if (compareBytes(texts, start, end, texts, least, leastEnd) < 0) {
-      least = start;
-      leastEnd = end;
-    } else if (compareBytes(texts, start, end, texts, greatest, greatestEnd) > 0) {
-      greatest = start;
-      greatestEnd = end;
-    }
+  for (let at = 0; at < end; ) {
+    const value = cellAt(at);
+    if (Number.isNaN(value)) return undefined;
+    if (isLess(value, least)) least = value;
+    if (isLess(greatest, value)) greatest = value;
+    at += value instanceof Uint8Array ? LENGTH_BYTES + value.length : CELL_BYTES;
   }
-  if (Math.max(leastEnd - least, greatestEnd - greatest) > BOUND_BYTES_MAX) return undefined;
-  const copy = (start: number, end: number) => new Uint8Array(texts.subarray(start, end));
-  return [copy(least, leastEnd), copy(greatest, greatestEnd)];
+  return [least, greatest];
 }

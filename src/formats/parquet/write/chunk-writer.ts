@@ -8,10 +8,11 @@
 import type { ColumnChunk, PageHeader, SchemaElement } from "hyparquet";
 import { ByteWriter as ParquetBytes } from "hyparquet-writer";
 import { writePageHeader } from "hyparquet-writer/src/datapage.js";
+import { viewOf } from "../../../base/bytes/byte-views.ts";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { kernelOf, type PageMemory, Room } from "../../../kernels/page-memory.ts";
 import { CELL_BYTES, LENGTH_BYTES, type NumberCells, TextCells } from "./cells.ts";
-import { type Bounds, floatBounds, textBounds, wholeBounds } from "./chunk-statistics.ts";
+import { boundsOf } from "./chunk-statistics.ts";
 import { compressPage, writeVarint } from "./snappy.ts";
 
 /** A column with more distinct values, or with fewer than two rows for each, has no dictionary. */
@@ -54,7 +55,7 @@ export class ChunkWriter {
     const start = part.position;
     const dictionary = type === "BOOLEAN" ? undefined : this.#dictionaryOf(cells);
     const distinct = dictionary?.entries ?? cells.values;
-    const [min_value, max_value] = boundsOf(distinct, type) ?? [];
+    const bounds = boundsOf(distinct, type, this.#table);
     const plain = this.#plain(distinct, type);
     let sizeBytes = 0;
     if (dictionary !== undefined) {
@@ -89,10 +90,7 @@ export class ChunkWriter {
         total_uncompressed_size: BigInt(sizeBytes),
         data_page_offset: BigInt(dataOffset),
         ...(dictionary !== undefined && { dictionary_page_offset: BigInt(offset) }),
-        statistics:
-          min_value === undefined
-            ? { null_count }
-            : { null_count, min_value, max_value: max_value! },
+        statistics: { null_count, ...bounds },
       },
     };
   }
@@ -121,8 +119,9 @@ export class ChunkWriter {
       ) ?? codePlainly(values, areTexts, codes, room, most);
     if (size < 0) return undefined;
     let end = areTexts ? 0 : CELL_BYTES * size;
+    const view = viewOf(room);
     for (let left = areTexts ? size : 0; left > 0; left--)
-      end += LENGTH_BYTES + room.readInt32LE(end);
+      end += LENGTH_BYTES + view.getInt32(end, true);
     return { size, entries: room.subarray(0, end), codes };
   }
 
@@ -188,16 +187,6 @@ export class ChunkWriter {
   }
 }
 
-function boundsOf(
-  values: Buffer,
-  type: SchemaElement["type"],
-): Bounds<number | bigint | Uint8Array> {
-  if (type === "BYTE_ARRAY") return textBounds(values);
-  if (type === "DOUBLE" || type === "FLOAT") return floatBounds(values);
-  const bounds = wholeBounds(values);
-  return type === "INT64" ? bounds : bounds && [Number(bounds[0]), Number(bounds[1])];
-}
-
 /** Does what the kernels in `assembly/parquet/dictionary.ts` do. */
 function codePlainly(
   values: Buffer,
@@ -237,7 +226,10 @@ function writePackedRun(
 
 /** Packs numbers of at most 16 bits, from the lowest bit on. Returns the end. */
 function pack(numbers: Int32Array | Buffer, bits: number, to: Buffer, start: number): number {
-  const view = new DataView(to.buffer, to.byteOffset, to.length);
+  const kernel = numbers instanceof Int32Array ? kernelOf(numbers, to) : undefined;
+  const base = to.byteOffset;
+  if (kernel) return kernel.pack(numbers.byteOffset, numbers.length, bits, base + start) - base;
+  const view = new DataView(to.buffer, base, to.length);
   let at = start;
   let held = 0;
   let heldBits = 0;

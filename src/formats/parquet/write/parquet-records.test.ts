@@ -60,14 +60,17 @@ function columnOf(values: readonly unknown[], hasCodes: boolean): Column {
   const at = (row: number) => values[row] as string;
   if (!are((v) => typeof v === "string")) return { kind: "values", at };
   const texts = (hasCodes ? [...new Set(values)] : values) as (string | undefined)[];
-  let end = 0;
+  // A reader's texts may have other bytes between them.
+  const gap = "-".repeat(values.length % 3 === 0 ? 300 : values.length % 2);
+  let end = -gap.length;
   const places = texts.flatMap((text) => {
+    end += gap.length;
     const start = end;
     end += Buffer.byteLength(text ?? "");
     return [start, text === undefined ? -1 : end - start];
   });
   const codes = hasCodes ? Int32Array.from(values, (v) => texts.indexOf(v as string)) : undefined;
-  const bytes = Buffer.from(texts.join(""));
+  const bytes = Buffer.from(texts.join(gap));
   return { kind: "text", bytes, places: Int32Array.from(places), codes, at };
 }
 

@@ -4,8 +4,10 @@
  */
 
 import type { SchemaElement } from "hyparquet";
+import { compiled } from "../../../base/compiled.ts";
 import { FineDate } from "../../../base/fine-date.ts";
 import { show } from "../../../base/wording/show.ts";
+import { Room } from "../../../kernels/page-memory.ts";
 import type { Column, ColumnType } from "../../records/column-types.ts";
 import type { RecordEncoder } from "../../records/record-encoder.ts";
 import { recordJson } from "../../records/record-json.ts";
@@ -13,9 +15,9 @@ import { kindOf, rowOf, unwritable } from "../../records/record-values.ts";
 import { statement } from "../../records/shapes.ts";
 import { plainText } from "../../records/text-encoders.ts";
 import { type Row, rowMaker, rowValues } from "../../rows/make-row.ts";
-import { feedOf } from "./column-feeds.ts";
+import { ColumnFeed } from "./column-feed.ts";
 import { STORAGE } from "./column-kinds.ts";
-import { RecordGroups } from "./record-groups.ts";
+import { type ColumnCells, type Feeding, RecordGroups } from "./record-groups.ts";
 
 const DAY_MS = 86_400_000;
 /** About what a value takes on the heap, besides its characters or bytes. */
@@ -94,36 +96,42 @@ export function parquetEncoder(columns: readonly Column[]): RecordEncoder<unknow
   const elements = columns.map(elementsOf);
   // Only nested values are counted here. The cells of the others know their size.
   const size = { bytes: 0 };
-  const stores = columns.map(({ name, type }, index) =>
-    storeOf(type, name, elements[index]!.length > 1 ? size : { bytes: 0 }, false),
-  );
-  const kinds = columns.map(({ type }) => type.kind);
+  const stores = columns.map(({ name, type }, index) => {
+    const isNested = elements[index]!.length > 1;
+    return quickly(type, storeOf(type, name, isNested ? size : { bytes: 0 }, false));
+  });
+  const storeAll = storerOf(stores);
   const valuesOf = rowValues(columns.map(({ name }) => name));
   return {
     encode(record) {
-      const values = valuesOf(rowOf(record));
       size.bytes = 0;
-      for (let index = 0; index < stores.length; index++) {
-        const value = values[index];
-        if (!isStoredAsItIs(value, kinds[index]!)) values[index] = stores[index]!(value);
-      }
-      return values;
+      return storeAll(valuesOf(rowOf(record)));
     },
     open() {
       const groups = new RecordGroups(elements);
-      const fed = columns.map(({ name, type }, index) => {
-        return { name, type, cells: groups.cells[index]!, store: stores[index]! };
-      });
+      const { memory, cells } = groups;
+      const addAll = adderOf(cells);
+      const feeds = columns.map(
+        ({ type }, i) => new ColumnFeed(memory, type, cells[i]!, stores[i]!),
+      );
+      const room = new Room(memory);
       let sources = new Map<string, number>();
       let sourceNames: readonly string[] = [];
       return {
-        append: (part, values) => groups.add(part, values, size.bytes),
-        appendBatch(part, { names, columns: given, rows }) {
+        append: (part, values) => groups.count(part, 1, addAll(values) + size.bytes),
+        appendBatch(part, batch) {
+          const { names } = batch;
           if (names !== sourceNames) sources = new Map(names.map((name, index) => [name, index]));
           sourceNames = names;
-          const feeds = fed.map((each) => feedOf(each, given[sources.get(each.name) ?? -1], rows));
-          if (!feeds.every((feed) => feed !== undefined)) return false;
-          groups.addRows(part, feeds, rows);
+          const rows = room.int32s(batch.rows.length);
+          rows.set(batch.rows);
+          const feedings: Feeding[] = [];
+          for (const [index, { name }] of columns.entries()) {
+            const feeding = feeds[index]!.prepare(batch.columns[sources.get(name) ?? -1], rows);
+            if (feeding === undefined) return false;
+            feedings.push(feeding);
+          }
+          groups.addRows(part, feedings, rows);
           return true;
         },
         finish: (part) => groups.finish(part),
@@ -132,11 +140,37 @@ export function parquetEncoder(columns: readonly Column[]): RecordEncoder<unknow
   };
 }
 
-/** Whether the cells of a flat column take this value without a conversion. */
-function isStoredAsItIs(value: unknown, kind: ColumnType["kind"]): boolean {
-  if (typeof value === "string") return kind === "string";
-  if (typeof value !== "number") return false;
-  return kind === "float" || (kind === "int" && Number.isSafeInteger(value));
+/** The cells of a flat column take the usual values with little or no conversion. */
+function quickly({ kind }: ColumnType, store: Store): Store {
+  if (kind === "string") return (value) => (typeof value === "string" ? value : store(value));
+  if (kind === "float") return (value) => (typeof value === "number" ? value : store(value));
+  if (kind === "int") return (value) => (Number.isSafeInteger(value) ? value : store(value));
+  if (kind !== "date") return store;
+  return (value) => {
+    const isPlain = value instanceof Date && !(value instanceof FineDate);
+    const micros = isPlain ? value.getTime() * 1000 : undefined;
+    return Number.isSafeInteger(micros) ? micros : store(value);
+  };
+}
+
+/** Converts a row's values. In generated code each column has its own call, which V8 inlines. */
+function storerOf(stores: readonly Store[]): (values: unknown[]) => unknown[] {
+  const calls = stores.map((_, index) => `stores[${index}](values[${index}])`);
+  const make = compiled<(all: typeof stores) => (values: unknown[]) => unknown[]>(
+    ["stores"],
+    `return (values) => [${calls.join(", ")}];`,
+  );
+  return make?.(stores) ?? ((values) => stores.map((store, index) => store(values[index])));
+}
+
+/** Adds a row's stored values to their cells, and returns the bytes of its texts. */
+function adderOf(cells: readonly ColumnCells[]): (values: unknown[]) => number {
+  const calls = cells.map((_, index) => `bytes += cells[${index}].add(values[${index}]);`);
+  const make = compiled<(all: typeof cells) => (values: unknown[]) => number>(
+    ["cells"],
+    `return (values) => { let bytes = 0; ${calls.join(" ")} return bytes; };`,
+  );
+  return make?.(cells) ?? ((values) => cells.reduce((sum, own, i) => sum + own.add(values[i]), 0));
 }
 
 function elementsOf({ name, type }: Column): SchemaElement[] {

@@ -31,7 +31,7 @@ class NestedCells {
 export type ColumnCells = NumberCells | TextCells | NestedCells;
 
 /** Adds rows of a batch to the cells of a column. */
-export interface ColumnFeed {
+export interface Feeding {
   /** The bytes of their texts. */
   bytesOf?(rows: Int32Array): number;
   add(rows: Int32Array, bytes: number): void;
@@ -43,10 +43,10 @@ const MAGIC = Buffer.from("PAR1");
 const spare: PageMemory[] = [];
 
 export class RecordGroups {
+  readonly memory: PageMemory;
   readonly cells: readonly ColumnCells[];
   /** The elements of each column's schema. */
   readonly #columns: readonly (readonly SchemaElement[])[];
-  readonly #memory: PageMemory;
   readonly #chunks: ChunkWriter;
   readonly #groups: RowGroup[] = [];
   /** What a row counts, besides its texts and nested values. */
@@ -61,7 +61,7 @@ export class RecordGroups {
     const memory = last?.isSwitchedOff === isSwitchedOff() ? last : new PageMemory();
     memory.clear();
     this.#columns = columns;
-    this.#memory = memory;
+    this.memory = memory;
     this.#chunks = new ChunkWriter(memory);
     this.#rowBytes = CELL_BYTES * columns.length;
     const rowsMax = Math.min(GROUP_ROWS_MAX, Math.ceil(GROUP_BYTES_MAX / this.#rowBytes));
@@ -73,33 +73,26 @@ export class RecordGroups {
     });
   }
 
-  /** Adds a row of stored values, of which the nested ones have about `nestedBytes`. */
-  add(part: ByteWriter, row: readonly unknown[], nestedBytes: number): void {
-    const { cells } = this;
-    let bytes = this.#rowBytes + nestedBytes;
-    for (let index = 0; index < cells.length; index++) bytes += cells[index]!.add(row[index]);
-    this.#count(part, 1, bytes);
-  }
-
   /** Adds rows of a batch. If the group ends among them, it adds each half alone. */
-  addRows(part: ByteWriter, feeds: readonly ColumnFeed[], rows: Int32Array): void {
+  addRows(part: ByteWriter, feeds: readonly Feeding[], rows: Int32Array): void {
     const sizes = feeds.map((feed) => feed.bytesOf?.(rows) ?? 0);
-    const bytes = sizes.reduce((sum, size) => sum + size, rows.length * this.#rowBytes);
+    const bytes = sizes.reduce((sum, size) => sum + size, 0);
+    const bytesLeft = GROUP_BYTES_MAX - this.#bytes - rows.length * this.#rowBytes;
     const rowsLeft = GROUP_ROWS_MAX - this.#rows;
-    if (rows.length > 1 && (rows.length > rowsLeft || this.#bytes + bytes >= GROUP_BYTES_MAX)) {
+    if (rows.length > 1 && (rows.length > rowsLeft || bytes >= bytesLeft)) {
       const half = rows.length > rowsLeft ? rowsLeft : rows.length >> 1;
       this.addRows(part, feeds, rows.subarray(0, half));
       this.addRows(part, feeds, rows.subarray(half));
       return;
     }
     for (const [index, feed] of feeds.entries()) feed.add(rows, sizes[index]!);
-    this.#count(part, rows.length, bytes);
+    this.count(part, rows.length, bytes);
   }
 
   /** Writes the last row group and the footer. */
   finish(part: ByteWriter): void {
     if (this.#rows > 0) this.#writeGroup(part);
-    spare.push(this.#memory);
+    spare.push(this.memory);
     const writer = new ParquetBytes();
     const schema = [{ name: "root", num_children: this.cells.length }, ...this.#columns.flat()];
     const file = new ParquetWriter({ writer, schema, createdBy: "sheaf" });
@@ -110,9 +103,10 @@ export class RecordGroups {
     part.writeBytes(writer.getBytes(), this.#offset === 0 ? 0 : MAGIC.length, writer.index);
   }
 
-  #count(part: ByteWriter, rows: number, bytes: number): void {
+  /** Must follow when rows were added to all cells. Their texts and nested values have `bytes`. */
+  count(part: ByteWriter, rows: number, bytes: number): void {
     this.#rows += rows;
-    this.#bytes += bytes;
+    this.#bytes += bytes + rows * this.#rowBytes;
     if (this.#rows >= GROUP_ROWS_MAX || this.#bytes >= GROUP_BYTES_MAX) this.#writeGroup(part);
   }
 

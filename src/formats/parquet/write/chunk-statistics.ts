@@ -12,7 +12,7 @@ type Bound = number | bigint | Uint8Array;
 /** Longer bounds would make the footer large. */
 const BOUND_BYTES_MAX = 4096;
 
-/** Undefined if the chunk states none. Readers take NaN for the greatest number, and would skip it. */
+/** Undefined if the chunk states none. Readers would skip a NaN, which they sort last. */
 export function boundsOf(
   values: Buffer,
   type: SchemaElement["type"],

@@ -31,7 +31,7 @@ export function addNumbers(
 ): usize {
   for (let i: u32 = 0; i < count; i++) {
     const value = load<f64>(values + 8 * load<u32>(rows + 4 * i));
-    const level = <u32>!Number.isNaN(value);
+    const level = u32(!Number.isNaN(value));
     store<i64>(to, factor === 0 ? reinterpret<i64>(value) : <i64>value * factor);
     store<u8>(levels + i, level);
     to += 8 * level;
@@ -82,7 +82,7 @@ export function addTexts(
   for (let i: u32 = 0; i < count; i++) {
     const place = placeOf(places, codes, load<u32>(rows + 4 * i));
     const length = load<i32>(place, 4);
-    store<u8>(levels + i, <u32>(length >= 0));
+    store<u8>(levels + i, u32(length >= 0));
     if (length < 0) continue;
     store<u32>(to, length);
     // An empty text may have any place.

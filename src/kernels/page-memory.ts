@@ -1,5 +1,5 @@
 /**
- * The memory in which pages of Parquet are read or written, and its kernels (`assembly/parquet.ts`).
+ * The memory in which Parquet is read or written, and its kernels (`assembly/parquet.ts`).
  * It is not the slot's memory, because a page may be larger, and the main thread reads pages too.
  * It grows, and is shared only so that its views stay valid when it does.
  *

@@ -1,6 +1,6 @@
 /**
- * Holds the batches and the kernels to the plain path: `next()` without kernels, which converts each
- * number alone.
+ * Holds the batches and the kernels to the plain path: `next()` without kernels, which converts
+ * each number alone.
  */
 
 import { deepStrictEqual } from "node:assert";

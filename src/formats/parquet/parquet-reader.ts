@@ -59,7 +59,7 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
   #goodEnd = 0;
   /** Builds a row from `#pieces`. It is made when a row is needed, for their kinds. */
   #makeRow: MakeRowOfColumns | undefined;
-  /** The codes of the first column of texts with a dictionary, which probably has the job's keys. */
+  /** The codes of the first column with a dictionary of texts, which may be the job's keys. */
   #codes: Int32Array | undefined;
   /** Whether a read may still write into the rooms. */
   #isLoading = false;

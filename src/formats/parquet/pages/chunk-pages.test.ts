@@ -65,6 +65,11 @@ test("ChunkPages takes no values from beyond a page, and calls no unknown codec 
   );
 });
 
+test("ChunkPages takes no rows from a page whose type says that it has none", async () => {
+  const bytes = parquetOfPages([REQUIRED], 1, [[dataPage(1, [], int32s(1), { field_1: 1 })]]);
+  await expect(valuesOfV(parquet(), bytes)).rejects.toThrow("a column ends before its rows");
+});
+
 test.each([
   ["a flat column", 16_000],
   ["a list", 16_000],

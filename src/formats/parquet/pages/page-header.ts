@@ -1,7 +1,7 @@
 /** Reads the header of a page. The ids of the fields are those of `parquet.thrift`. */
 
 import type { Encoding } from "hyparquet";
-import { Encodings } from "hyparquet/src/constants.js";
+import { Encodings, PageTypes } from "hyparquet/src/constants.js";
 import type { ThriftCursor } from "./thrift-cursor.ts";
 
 export interface PageHeader {
@@ -31,8 +31,10 @@ export function readPageHeader(thrift: ThriftCursor): PageHeader {
     dictionarySize: undefined,
     data: undefined,
   };
+  let type: string | undefined;
   for (let id = thrift.field(0); id !== 0; id = thrift.field(id)) {
-    if (id === 2) header.sizeBytes = thrift.int();
+    if (id === 1) type = PageTypes[thrift.int()];
+    else if (id === 2) header.sizeBytes = thrift.int();
     else if (id === 3) header.storedBytes = thrift.int();
     else if (id === 4) header.crc = thrift.int();
     else if (id === 5) header.data = firstVersion(thrift.numbers());
@@ -40,6 +42,7 @@ export function readPageHeader(thrift: ThriftCursor): PageHeader {
     else if (id === 8) header.data = secondVersion(thrift.numbers());
     else thrift.skip();
   }
+  if (!type?.startsWith("DATA_PAGE")) header.data = undefined;
   return header;
 }
 

@@ -67,7 +67,7 @@ export class NumberCells extends Cells {
     return 0;
   }
 
-  /** Adds rows of the doubles at an address. They become integers times `factor`, unless it is 0. */
+  /** Adds rows of the doubles at an address. A `factor` other than 0 makes integers of them. */
   addNumbers(kernel: ParquetKernel, values: number, rows: Int32Array, factor: number): void {
     const start = this.#bytes.byteOffset;
     const [levels, to] = [this.levels.byteOffset + this.rows, start + CELL_BYTES * this.count];

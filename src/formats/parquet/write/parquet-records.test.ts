@@ -7,8 +7,10 @@ import { snappyUncompress } from "hyparquet/src/snappy.js";
 import { afterEach, expect, test, vi } from "vitest";
 import { BATCH_ROWS_MAX, type Column } from "../../../api/batch.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
+import { FineDate } from "../../../base/fine-date.ts";
 import { PageMemory, Room } from "../../../kernels/page-memory.ts";
 import type { ColumnType } from "../../records/column-types.ts";
+import { joinParquet } from "./join-parquet.ts";
 import { parquetEncoder } from "./parquet-records.ts";
 import { compressPage } from "./snappy.ts";
 
@@ -204,4 +206,20 @@ test("compressPage gives the same bytes with and without its kernel, and they de
       expect(back.equals(bytes)).toBe(true);
     }),
   );
+});
+
+test("joined parts keep the microseconds of their bounds", async () => {
+  const bytes = write([{ type: { kind: "date" }, values: [new FineDate(5, 7000)] }], 1, "on");
+  const part = {
+    bytes: bytes.length,
+    records: 1,
+    async *read(start: number, end: number) {
+      yield bytes.subarray(start, end);
+    },
+  };
+  const pieces: Uint8Array[] = [];
+  for await (const piece of joinParquet([part])) pieces.push(piece);
+  const parsers = { timestampFromMicroseconds: (micros: bigint) => micros };
+  const { row_groups } = parquetMetadata(Buffer.concat(pieces), { parsers });
+  expect(row_groups[0]!.columns[0]!.meta_data!.statistics!.max_value).toBe(5007n);
 });

@@ -1,6 +1,6 @@
 /**
  * Appends rows of a batch to the cells of a column that is written, and encodes the cells. `rows`
- * has `count` indexes into the batch's column. Each row gets a byte in `levels`: 1 if it has a value.
+ * has `count` indexes into the batch's column. Each row gets a byte in `levels`, 0 for a null.
  *
  *     numbers   [8 bytes: an integer, or a double]...
  *     texts     [length (4 bytes) | bytes]...

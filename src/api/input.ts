@@ -281,10 +281,15 @@ export interface InputFormat<K, V> {
   /** For a `source()` with `version`: the version of a piece. @internal */
   readonly versionOf?: (piece: InputFile) => Promise<string>;
   /**
-   * Whether bytes that are added to a file change no record that ends a megabyte before them, and
-   * no split's share of such records. @internal
+   * Set if bytes that are added to a file change no record that ends a megabyte before them. Says
+   * whether the splits that began at `cuts` still begin with the same records. @internal
    */
-  readonly mayGrow?: boolean;
+  readonly mayGrow?: (
+    file: InputFile,
+    before: { readonly oldBytes: number; readonly cuts: readonly number[] },
+  ) => boolean | Promise<boolean>;
+  /** With `needsFirst`: all that the readers of other files take from the first. @internal */
+  readonly takenFromFirst?: (first: InputFile) => Promise<unknown>;
   /** Opens a split, in a slot. The reader adds the lines it passes over to `counts`. @internal */
   open(split: Split, counts?: LineCounts): RecordReader<K, V>;
   /**

@@ -12,6 +12,10 @@ import { shownDifferences } from "./audit/audit-step.ts";
 import { LocalScheduler } from "./local-scheduler.ts";
 import { LocalStep, type ThreadExecutorOptions } from "./local-step.ts";
 
+const STALE =
+  "The first result of such a task may come from the cache, and the output has that result. If its " +
+  "functions read a file or a server, name that with dependsOn(), or run again with --recompute.";
+
 export class ThreadExecutor implements Executor {
   readonly isLocal = true;
   readonly #options: ThreadExecutorOptions;
@@ -79,6 +83,7 @@ export class ThreadExecutor implements Executor {
     if (audit === undefined) return;
     const result = await unlessCancelled(run.audit(audit), signal);
     for (const message of shownDifferences(result)) warn(message);
+    if (result.differences.length > 0 && this.#options.settings.cache !== undefined) warn(STALE);
     onAudit?.(result);
   }
 }

@@ -206,7 +206,10 @@ export function resolveOptions(options: RunOptions): ResolvedOptions {
 }
 
 /** The absolute path or the URL of the cache. */
-function cacheOf({ cache, cacheBytes, inline }: RunOptions, cwd: string): string | undefined {
+function cacheOf(
+  { cache, cacheBytes, inline, output }: RunOptions,
+  cwd: string,
+): string | undefined {
   if (cache === undefined) {
     if (cacheBytes === undefined) return undefined;
     throw usage("The size of the cache is given, but no cache. Name its folder too: --cache DIR");
@@ -219,7 +222,15 @@ function cacheOf({ cache, cacheBytes, inline }: RunOptions, cwd: string): string
     );
   }
   refuseOtherStore(cache);
-  return isRemoteUrl(cache) ? cache : resolve(cwd, cache);
+  const [location, above] = [cache, output].map((path) =>
+    isRemoteUrl(path) ? path : resolve(cwd, path),
+  );
+  const asFolder = (path = "") => `${path.replaceAll("\\", "/").replace(/\/+$/, "")}/`;
+  if (!asFolder(location).startsWith(asFolder(above))) return location;
+  throw usage(
+    `Cannot keep the cache in ${cache}: the output ${output} is there or above it, and each run ` +
+      "replaces the output. Name another folder.",
+  );
 }
 
 /** @throws SheafError `USAGE`. */

@@ -18,8 +18,9 @@ import { csvSettings } from "./csv-options.ts";
 import type { CsvColumnTypes, CsvOptions, CsvValue } from "./csv-types.ts";
 import type { CsvSettings } from "./layout/csv-layout.ts";
 import { describeCsv } from "./layout/describe-csv.ts";
-import { folderValueOf } from "./layout/first-file.ts";
+import { folderValueOf, readFirst } from "./layout/first-file.ts";
 import { CsvReader } from "./rows/csv-reader.ts";
+import { hasSameCuts } from "./rows/same-cuts.ts";
 import { rowSchema } from "./rows/schema-rows.ts";
 
 /**
@@ -121,6 +122,8 @@ function csvFormat(settings: CsvSettings): InputFormat<Position, unknown> {
     }),
     splittable: true,
     needsFirst: true,
+    takenFromFirst: async (first) => (await readFirst(first, settings))?.layout,
+    mayGrow: (file, before) => hasSameCuts(file, before, settings),
     open: (split, counts) => new CsvReader(split, settings, READING, counts),
     inspect: (file, head, readHead) => {
       const read = (bytes: number) =>

@@ -137,7 +137,7 @@ export function ndjson(
   const finder = layout === "lines" ? undefined : new LayoutFinder(layout, READING, lineBytesMax);
   const formatOf = (read: JsonColumns | undefined): InputFormat<Position, unknown> => ({
     name: schema === undefined ? "ndjson()" : "ndjson(schema)",
-    mayGrow: true,
+    mayGrow: () => true,
     ...(columns && {
       columns: typesOf(columns.wanted),
       only: (fields) => formatOf(new JsonColumns(options.columns, fields)),

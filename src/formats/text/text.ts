@@ -155,7 +155,7 @@ export function text(
     return {
       ...format,
       name: 'text({ as: "bytes" })',
-      mayGrow: true,
+      mayGrow: () => true,
       open: (split) =>
         ends === undefined
           ? new LineViewReader(split, settings, READING)
@@ -175,7 +175,7 @@ export function text(
     ...format,
     ...inspectEncoding(settings.encoding),
     name: "text()",
-    mayGrow: true,
+    mayGrow: () => true,
     open: (split) =>
       ends === undefined
         ? new TextReader(split, settings, READING)

@@ -5,7 +5,6 @@
 
 import type { Compression, InputFile, Segment, Split } from "../../../api/input.ts";
 import { INPUT_FILES_MAX, SPLITS_MAX } from "../../../base/limits.ts";
-import { isDigest } from "../../../engine/cache/digest.ts";
 import {
   Compression as WireCompression,
   type InputFile as WireFile,
@@ -46,7 +45,7 @@ export function splitFromWire(field: string, wire: WireSplit | undefined): Split
   const { index, files: wireFiles, segments, sizeBytes, first, input } = present(field, wire);
   const { cacheKey } = wire!;
   // The key becomes the name of a folder.
-  if (cacheKey !== undefined && !isDigest(cacheKey))
+  if (cacheKey !== undefined && !/^[0-9a-f]{40}$/.test(cacheKey))
     throw invalid(`${field}.cache_key`, "is no key");
   const files = list(`${field}.files`, wireFiles, SPLIT_SEGMENTS_MAX, fileFromWire);
   return {

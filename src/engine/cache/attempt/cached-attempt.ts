@@ -127,7 +127,9 @@ class CachedAttempt {
       const output = await repartition(result.output, spec, this.#slot.job, onAlive);
       return { ...result, output };
     } catch {
-      // If the job's partitioner fails, the attempt names the record.
+      // If the job's partitioner fails, the attempt names the record. It must not write through a
+      // link into the cache.
+      for (const { path } of filesOf(result, spec)) rmSync(path, { force: true });
       return undefined;
     } finally {
       rmSync(mapOutput, { force: true });

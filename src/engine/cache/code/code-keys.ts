@@ -79,6 +79,7 @@ export class CodeKeys {
     ];
     const versions = reach.dependencies.map(({ version }) => shown(version));
     const ingredients = [
+      ...this.#common,
       ...this.#linesOf(reach),
       ...[...reach.variables].map(([name, value]) => named(`the value of ${name}`, shown(value))),
       ...versions.map((version) => named("a version of dependsOn()", version)),

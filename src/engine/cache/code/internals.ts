@@ -7,8 +7,10 @@
 import { Session } from "node:inspector";
 import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
+import { dependenciesOf } from "../../../api/depends-on.ts";
 import { packageFacts } from "../../../base/package-facts.ts";
 import { type JobBundle, scriptMark } from "../../bundle/job-bundle.ts";
+import { getterOf } from "../../graph/graph-builder.ts";
 
 /** Whose code a function is. A package outside the bundle is "other". */
 export type Author = "job" | "sheaf" | "node" | "generated" | "other" | "native";
@@ -29,10 +31,20 @@ interface RemoteValue {
   readonly unserializableValue?: string;
 }
 
-type Properties = Partial<
-  Record<"internalProperties" | "privateProperties", { name: string; value?: RemoteValue }[]>
->;
+interface Property {
+  readonly name: string;
+  readonly value?: RemoteValue;
+}
 
+type Properties = Partial<Record<"internalProperties" | "privateProperties", Property[]>>;
+
+interface Place {
+  readonly scriptId: string;
+  readonly lineNumber: number;
+}
+
+/** The line at which the code of `new Function` begins. */
+const GENERATED_LINE = 2;
 const BOX = "__sheaf_box";
 const IGNORED = /^\[\[(Prototype|PrivateMethods|Entries|IsGenerator|\w+Location)\]\]$/;
 
@@ -43,6 +55,7 @@ export class Internals {
   readonly #box: { value?: unknown } = {};
   readonly #boxId: string;
   readonly #urls = new Map<string, string>();
+  readonly #ownScripts = new Set<string>();
   readonly #known = new WeakMap<object, Hidden>();
 
   /** Throws if this runtime has no inspector. */
@@ -56,6 +69,8 @@ export class Internals {
     const { result } = this.#ask<{ result: RemoteValue }>("Runtime.evaluate", { expression: BOX });
     Reflect.deleteProperty(globalThis, BOX);
     this.#boxId = result.objectId!;
+    for (const own of [dependenciesOf, getterOf])
+      this.#ownScripts.add(placeIn(this.#propertiesOf(own))!.scriptId);
   }
 
   /** Variables have the values that they had at the first call for this object. */
@@ -68,14 +83,16 @@ export class Internals {
     this.#session.disconnect();
   }
 
-  #inspect(object: object): Hidden {
+  #propertiesOf(object: object): Property[] {
     this.#box.value = object;
     const { objectId } = this.#inBox("function () { return this.value; }");
     const found = this.#ask<Properties>("Runtime.getProperties", { objectId, ownProperties: true });
-    const all = [...(found.internalProperties ?? []), ...(found.privateProperties ?? [])];
-    const place = all.find(({ name }) => name === "[[FunctionLocation]]")?.value?.value as
-      | { scriptId: string; lineNumber: number }
-      | undefined;
+    return [...(found.internalProperties ?? []), ...(found.privateProperties ?? [])];
+  }
+
+  #inspect(object: object): Hidden {
+    const all = this.#propertiesOf(object);
+    const place = placeIn(all);
     const fields = new Map(
       all.flatMap(({ name, value }) =>
         value && !IGNORED.test(name) ? [[name, this.#real(value)]] : [],
@@ -85,14 +102,18 @@ export class Internals {
     fields.delete("[[Scopes]]");
     const scopes = Array.from(listed, (scope) => scope.object as Record<string, unknown>);
     return {
-      author: place === undefined ? "native" : this.#authorOf(place.scriptId),
+      author: place === undefined ? "native" : this.#authorOf(object, place),
       line: place?.lineNumber ?? 0,
       scopes: scopes.filter((scope) => scope !== globalThis),
       fields: [...fields],
     };
   }
 
-  #authorOf(script: string): Author {
+  #authorOf(f: object, { scriptId: script, lineNumber }: Place): Author {
+    // To list the scripts takes 50 ms. These guesses err only towards reading more of a function.
+    if (this.#ownScripts.has(script)) return "sheaf";
+    if (this.#bundle.code.includes(Function.prototype.toString.call(f))) return "job";
+    if (lineNumber <= GENERATED_LINE) return "generated";
     if (!this.#urls.has(script)) {
       // A debugger that is enabled is told all scripts.
       this.#ask("Debugger.enable", { maxScriptsCacheSize: 0 });
@@ -127,4 +148,9 @@ export class Internals {
     if (answer instanceof Error) throw answer;
     return answer as Answer;
   }
+}
+
+function placeIn(properties: readonly Property[]): Place | undefined {
+  const found = properties.find(({ name }) => name === "[[FunctionLocation]]");
+  return found?.value?.value as Place | undefined;
 }

@@ -128,7 +128,7 @@ class Cutter {
 
   /** The pieces of an earlier version that this one has, too. */
   async #whatHolds(file: InputFile, version: string, before: Cuts | undefined): Promise<Cuts> {
-    const { versions, memory } = this.#cutting;
+    const { format, versions, memory } = this.#cutting;
     const tail = before && piecesOf(file, before).at(-1)!;
     if (before?.content === undefined || tail!.end > file.sizeBytes || file.etag !== undefined)
       return { version, content: undefined, pieces: [] };
@@ -137,7 +137,9 @@ class Cutter {
     if (tail!.end === file.sizeBytes) return { ...before, version };
     // If a record has begun in the tail, no other piece has read up to the end of the file.
     const pieces = (await memory!.hadRecords(tail!)) ? before.pieces.slice(0, -1) : [];
-    return { version, content, pieces };
+    const cuts = { oldBytes: tail!.end, cuts: pieces.map(({ end }) => end) };
+    const holds = await (async () => await format.mayGrow!(file, cuts))().catch(() => false);
+    return { version, content, pieces: holds ? pieces : [] };
   }
 
   async #completed(file: InputFile, cuts: Cuts, pieceBytes: number, isWatched: boolean) {
@@ -161,7 +163,9 @@ class Cutter {
 
   #mayGrow({ etag, sizeBytes }: InputFile): boolean {
     return (
-      this.#cutting.format.mayGrow === true && etag === undefined && sizeBytes >= 2 * TAIL_BYTES
+      this.#cutting.format.mayGrow !== undefined &&
+      etag === undefined &&
+      sizeBytes >= 2 * TAIL_BYTES
     );
   }
 

@@ -115,15 +115,14 @@ export class StepKeys {
     // A spill combines values too.
     const code = digestOf(this.#codeOf(part.root), this.mayRound && memoryBytes);
     const { first, input } = usual[0] ?? {};
-    const layout = first && (await this.#layoutOf(first, usual));
+    const layout = first && (await this.#layoutOf(first, part));
+    const described = (piece: Piece) => [
+      factsOf(piece, part.seesIndex),
+      piece.file.path === first?.path && piece.file.isPlain ? "first" : layout,
+    ];
     const keyOf = (pieces: readonly Piece[]): string =>
-      digestOf(
-        "map",
-        code,
-        layout,
-        pieces.map((piece) => factsOf(piece, part.seesIndex)),
-      );
-    const all = (await this.#stable(part, usual, digestOf(code, layout), keyOf)) ?? [];
+      digestOf("map", code, pieces.map(described));
+    const all = (await this.#stable(part, usual, code, keyOf)) ?? [];
     for (const { segments } of all.length === 0 ? usual : []) {
       const pieces: Piece[] = [];
       for (const segment of segments)
@@ -142,11 +141,12 @@ export class StepKeys {
     return splits;
   }
 
-  /** The other files may take their columns from the first. An only file is keyed as any other. */
-  async #layoutOf(first: InputFile, usual: readonly Split[]): Promise<unknown> {
-    const files = filesOf(usual);
-    const planned = files.find(({ path }) => path === first.path) ?? first;
-    return [first.path, files.length > 1 && (await this.#keying.versions.of(planned))];
+  /** The other files may take their columns from the first. */
+  async #layoutOf(first: InputFile, { format }: MapPart): Promise<string> {
+    const taken = await format!.takenFromFirst!(first).catch(() => {
+      throw new NoKey(`${first.name} cannot be read`);
+    });
+    return this.#keying.code.of(taken).digest;
   }
 
   /** Undefined if the step keeps its usual splits. */

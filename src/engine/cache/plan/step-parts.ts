@@ -112,12 +112,12 @@ class DatasetParts {
     const { operators, sources } = this.#graph;
     const maps = inputs.map(({ root, isStored, links }): MapPart => {
       const source = isStored ? undefined : sources.find(({ operator }) => operator.id === root);
-      const { format, withKeys = false, records } = source ?? {};
+      const { format, fields, withKeys = false, records } = source ?? {};
       const part = this.#part([root], links, isStored ? "stored" : "read");
       const isListed = records !== undefined;
       return {
         ...part,
-        root: [format, withKeys, part.root],
+        root: [format, fields, withKeys, part.root],
         format,
         seesIndex: withKeys,
         isListed,

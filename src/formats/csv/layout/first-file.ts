@@ -44,7 +44,11 @@ export async function folderValueOf(
   return [...layout.columns, ...layout.folderColumns].find(({ name }) => name === field)?.folder;
 }
 
-async function readFirst(first: InputFile, settings: CsvSettings): Promise<FirstFile | undefined> {
+/** The layout of a file by itself. */
+export async function readFirst(
+  first: InputFile,
+  settings: CsvSettings,
+): Promise<FirstFile | undefined> {
   try {
     const { file, head: start } = await openHead(first);
     const read = async (bytes: number) =>

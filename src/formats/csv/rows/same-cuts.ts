@@ -1,0 +1,41 @@
+/**
+ * Whether the splits of a file that has grown begin at the same rows as before. The search for a
+ * split's first row may have come to the end of the file, and would now read on.
+ */
+
+import type { InputFile } from "../../../api/input.ts";
+import type { OpenSource } from "../../../files/read/byte-source.ts";
+import { READING } from "../../../files/read/open-source.ts";
+import type { CsvSettings } from "../layout/csv-layout.ts";
+import { readFirst } from "../layout/first-file.ts";
+import { findRowStart } from "./find-row-start.ts";
+
+export async function hasSameCuts(
+  file: InputFile,
+  { oldBytes, cuts }: { readonly oldBytes: number; readonly cuts: readonly number[] },
+  settings: CsvSettings,
+): Promise<boolean> {
+  const grammar = (await readFirst(file, settings))?.layout.grammar;
+  // The guesses about a file read up to one row's length of it.
+  if (grammar === undefined || oldBytes < grammar.rowBytesMax) return false;
+  const open: OpenSource = (...range) => {
+    const source = READING.open(...range);
+    let leftBytes = oldBytes - range[1];
+    return {
+      position: 0,
+      async read(target, start, end) {
+        const wanted = Math.min(end - start, leftBytes);
+        const count = wanted === 0 ? 0 : await source.read(target, start, start + wanted);
+        leftBytes -= count;
+        return count;
+      },
+      verify: () => source.verify(),
+      close: () => source.close(),
+    };
+  };
+  for (const cut of cuts) {
+    const before = await findRowStart(file, cut, grammar, { ...READING, open });
+    if (before !== (await findRowStart(file, cut, grammar, READING))) return false;
+  }
+  return true;
+}

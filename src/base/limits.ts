@@ -152,3 +152,6 @@ export const ENVIRONMENT_VARIABLES_MAX = 1000;
 export const ENVIRONMENT_VALUE_CHARS_MAX = 64 * KIB;
 /** The default time that a worker waits for the next byte of a region. */
 export const FETCH_TIMEOUT_MS_DEFAULT = 30_000;
+
+/** The size of a cache of results, unless the run gives another. */
+export const CACHE_BYTES_DEFAULT = 10 * 1024 * MIB;

@@ -200,7 +200,7 @@ const TABLE = {
     kind: "size",
     min: limits.MIB,
     max: ANY,
-    default: 10 * 1024 * limits.MIB,
+    default: limits.CACHE_BYTES_DEFAULT,
     flag: "--cache-size <SIZE>",
     help: "the limit of --cache; what was not used for longest is removed (default: {default})",
     travels: true,

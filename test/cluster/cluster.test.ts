@@ -47,6 +47,15 @@ describe("a cluster of three workers", () => {
     expect(cluster.left(begun.output)).toEqual([]);
   });
 
+  test("takes from a cache what still holds, also for another R", async () => {
+    const flags = ["--cache", folder.at("cache"), "--json"];
+    await cluster.output(cluster.begin("word-count.ts", ...flags));
+    const { parts, ended } = await cluster.output(cluster.begin("word-count.ts", ...flags, "-R3"));
+    expect(parts).toEqual(await folder.expected("word-count.ts", 3));
+    const [, maps] = /"mapTasks":(\d+).*"cacheReason":"the number of part/.exec(ended.stdout)!;
+    expect(ended.stdout).toContain(`"CACHED_MAP_TASKS":${maps},"CACHED_REDUCE_TASKS":0`);
+  });
+
   test("loads the job's module anew for each run", async () => {
     const before = `import { readFileSync } from "node:fs";
 const price = (globalThis.price ??= Number(readFileSync(${JSON.stringify(folder.at("price"))})));`;

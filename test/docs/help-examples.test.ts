@@ -57,6 +57,7 @@ const READERS: Readonly<Record<string, CommandDefinition["run"]>> = {
     return 0;
   },
   bundle: async () => 0,
+  cache: async () => 0,
   eval: async () => 0,
   explain: async () => 0,
   init: async () => 0,

@@ -1,127 +1,172 @@
-/** The caches of compiled code and of bundles save time, and never change what a run does. */
+/** What a run with a cache keeps and takes. `cache-equality.test.ts` shows that none is stale. */
 
-import { spawnSync } from "node:child_process";
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { appendFileSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
-import { childEnvironment } from "../support/child-environment.ts";
+import { expect, test } from "vitest";
+import { Command, sheaf } from "./support/command.ts";
+import { type Changes, RunFolder, type RunResult } from "./support/run-folder.ts";
 
-const ROOT = join(import.meta.dirname, "../..");
-/** With this, a run fails if it needs esbuild. */
-const NO_ESBUILD = { ESBUILD_BINARY_PATH: "/bin/false" };
+const CACHED = { cache: "cache", slots: 1, splitBytes: undefined as never } satisfies Changes;
+const FRESH = { inline: true, splitBytes: undefined as never } satisfies Changes;
+const IMPORTS = 'import * as fs from "node:fs";\nimport * as s from "sheaf";\n';
+const COUNT = `${IMPORTS}export default s.from(s.text())
+  .map((line) => ({ word: line.toUpperCase() }))
+  .groupBy("word").count()
+  .sortBy("count", "word");`;
 
-let folder: string;
-const at = (name: string) => join(folder, name);
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "sheaf-caches-"));
-  mkdirSync(at("jobs"));
-  writeFileSync(at("in.txt"), "line\n");
-});
-afterEach(() => rmSync(folder, { recursive: true }));
+const hits = ({ result }: RunResult) => result.counters.task.CACHED_MAP_TASKS;
+const warningsOf = ({ events }: RunResult) =>
+  events.flatMap((event) => (event.type === "warning" ? [event.message] : []));
 
-/** A job that writes the value of `key`. */
-function writeJob(key: string, before = ""): void {
-  const job = `import { defineJob, int, string, sum, text } from "sheaf"; ${before}
-    export default defineJob({
-      input: text(),
-      intermediate: { key: string(), value: int() },
-      map: (_position, _line, emit) => emit(${key}, 1),
-      reduce: sum,
-    });`;
-  writeFileSync(at("jobs/job.ts"), job);
+function filesOfCache(folder: RunFolder): string[] {
+  const all = readdirSync(folder.at("cache"), { recursive: true, withFileTypes: true });
+  return all.filter((it) => it.isFile()).map(({ parentPath, name }) => join(parentPath, name));
 }
 
-/** The key that the job wrote, or its messages if it failed. */
-function run(variables: Record<string, string> = {}, root = ROOT): string {
-  const words = [join(root, "bin/sheaf"), "run", "jobs/job.ts", "in.txt", "-o", "-", "-q"];
-  const env = childEnvironment({ SHEAF_CACHE: at("cache"), ...variables });
-  const ended = spawnSync(process.execPath, words, { cwd: folder, env, encoding: "utf8" });
-  return ended.status === 0 ? ended.stdout.replace("\t1\n", "") : ended.stderr;
-}
-
-const cacheFiles = () =>
-  readdirSync(at("cache")).map((name) => `${name} ${statSync(at(`cache/${name}`)).ino}`);
-
-test("a second run finds everything in the cache, and does not start esbuild", () => {
-  writeJob('"one"');
-  expect(run()).toBe("one");
-  const files = cacheFiles();
-  for (const stem of ["run-engine", "slot-engine", "job"]) {
-    expect(files).toContainEqual(expect.stringMatching(`^${stem}-`));
-  }
-  expect(run(NO_ESBUILD)).toBe("one");
-  expect(cacheFiles()).toEqual(files);
-  expect(run({ ...NO_ESBUILD, SHEAF_CACHE: "off" })).toContain("esbuild");
+test("the commands say what the cache has, and why a step runs", async () => {
+  using folder = new RunFolder({ "job.ts": COUNT, "in/a": "a\nb\n", "in/b": "b\n" });
+  const flags = ["job.ts", "in", "-o", "out", "--overwrite", "--slots", "1", "--cache", "cache"];
+  await sheaf(folder.path, "run", ...flags);
+  expect(statSync(folder.at("cache/_sheaf-cache-1")).mode & 0o777).toBe(0o700);
+  folder.write("in/c", "c\n");
+  const added = "map: 2 of 3 tasks from the cache; the rest computed, because c is new";
+  expect((await sheaf(folder.path, "explain", ...flags)).stdout).toContain(`cache  ${added}`);
+  expect((await sheaf(folder.path, "run", ...flags)).stderr).toContain(`step 1: ${added}`);
+  folder.write("job.ts", COUNT.replace("Upper", "Lower"));
+  const edited = await sheaf(folder.path, "explain", ...flags);
+  expect(edited.stdout).toContain("computed, because line 4 of job.ts changed");
+  folder.write("cache/mine", "");
+  const { stdout } = await sheaf(folder.path, "cache", "cache", "--clear");
+  expect(stdout).toMatch(/^cache: no entries\n {2}removed +\d+ KB\n$/);
+  expect(filesOfCache(folder)).toEqual([folder.at("cache/mine")]);
 });
 
-test("damaged files are replaced", () => {
-  writeJob('"one"');
-  run();
-  for (const name of readdirSync(at("cache"))) {
-    const bytes = readFileSync(at(`cache/${name}`));
-    writeFileSync(at(`cache/${name}`), bytes.fill(0xee, bytes.length >> 1));
+test("a damaged entry is a miss, and a cache that cannot be used costs no run", async () => {
+  using folder = new RunFolder({ "job.ts": COUNT, "in/a": "a\nb\n", "in/b": "b\n" });
+  const { parts } = await folder.run(CACHED);
+  for (const isHead of [false, true]) {
+    for (const path of filesOfCache(folder).filter((it) => it.endsWith("head") === isHead)) {
+      const bytes = readFileSync(path);
+      bytes[bytes.length - 1]! ^= 1;
+      writeFileSync(path, bytes);
+    }
+    const again = await folder.run(CACHED);
+    expect([again.parts, hits(again)]).toEqual([parts, 0]);
   }
-  expect(run()).toBe("one");
-  expect(run(NO_ESBUILD)).toBe("one");
+  const without = await folder.run({ ...CACHED, cache: "job.ts" });
+  expect(without.parts).toEqual(parts);
+  expect(warningsOf(without)).toEqual([expect.stringContaining("The run goes on without it")]);
+  const inOutput = folder.run({ cache: "out/cache", output: folder.at("out") });
+  await expect(inOutput).rejects.toThrow("each run replaces the output");
 });
 
-test("a job is bundled again when it changes, or a tsconfig above it, or the one that this extends", () => {
-  writeJob('"one"');
-  expect(run()).toBe("one");
-  writeJob('"two"');
-  expect(run()).toBe("two");
-  const options = (useDefineForClassFields: boolean) =>
-    JSON.stringify({ compilerOptions: { useDefineForClassFields } });
-  writeJob('String("field" in new Row())', "class Row { field?: number }");
-  expect(run()).toBe("true");
-  writeFileSync(at("tsconfig.json"), options(false));
-  expect(run()).toBe("false");
-  writeFileSync(at("tsconfig.json"), '{ "extends": "./base.json" }');
-  for (const value of [false, true]) {
-    writeFileSync(at("base.json"), options(value));
-    expect(run()).toBe(String(value));
-  }
+test("an audit finds a stale result, and recompute replaces it", async () => {
+  using folder = new RunFolder({ "in/a": "a\n", rate: "1" });
+  const read = `fs.readFileSync(${JSON.stringify(folder.at("rate"))}, "utf8")`;
+  folder.write("job.ts", `${IMPORTS}export default s.from(s.text()).map(() => ${read});`);
+  await folder.run(CACHED);
+  folder.write("rate", "2");
+  const audited = await folder.run({ ...CACHED, audit: 1 });
+  expect(warningsOf(audited).at(-1)).toContain("--recompute");
+  expect((await folder.run({ ...CACHED, recompute: true })).text).toBe('"2"\n');
+  const again = await folder.run(CACHED);
+  expect([again.text, hits(again)]).toEqual(['"2"\n', 2]);
 });
 
-test("a job sees the changes of the files that it imports", () => {
-  writeJob("key", 'import { key } from "./key.ts";');
-  for (const key of ["one", "two"]) {
-    writeFileSync(at("jobs/key.ts"), `export const key = "${key}";`);
-    expect(run()).toBe(key);
-  }
+test("a source is kept only with its version, and a sink always runs", async () => {
+  using folder = new RunFolder({ a: "1", b: "1", sunk: "" });
+  const source = (
+    version: string,
+  ) => `${IMPORTS}const at = (name) => ${JSON.stringify(folder.path)} + "/" + name;
+const read = (name) => fs.readFileSync(at(name), "utf8");
+export default s.from(s.source({ pieces: () => ["a", "b"], read: (name) => [+read(name)], ${version} }))
+  .aggregate((of) => ({ sum: of.sum((n) => n) }))
+  .write(s.sinkOutput({ async write(all) { for await (const [[, { sum }]] of all) fs.appendFileSync(at("sunk"), sum + " "); } }));`;
+  const run = async () => hits(await folder.run({ ...CACHED, inputs: [] }));
+  folder.write("job.ts", source(""));
+  expect([await run(), await run()]).toEqual([0, 0]);
+  folder.write("job.ts", source("version: read"));
+  await run();
+  folder.write("b", "5");
+  expect([await run(), await run()]).toEqual([1, 2]);
+  expect(folder.read("sunk")).toBe("2 2 2 6 6 ");
 });
 
-test("Sheaf's own code is compiled again in another place, or after a change of equal length", () => {
-  const copy = at("sheaf");
-  const filter = (path: string) => !/\.(map|ts)$/.test(path);
-  for (const name of ["bin", "dist", "package.json"]) {
-    cpSync(join(ROOT, name), join(copy, name), { recursive: true, filter });
-  }
-  symlinkSync(join(ROOT, "node_modules"), join(copy, "node_modules"));
-  // Two installations with the same code share the cache, but each stack names its own files.
-  writeJob("new Error().stack.match(/[^ (]+engine.cjs/)[0]");
-  expect(run()).toBe(join(ROOT, "dist/chunks/engine.cjs"));
-  expect(run({}, copy)).toBe(join(copy, "dist/chunks/engine.cjs"));
-  const engine = join(copy, "dist/chunks/engine.cjs");
-  const code = readFileSync(engine, "utf8");
-  writeFileSync(engine, code.replace('"use strict";', 'throw "mine";'));
-  expect(run({}, copy)).toContain("mine");
+test("a combiner that rounds keeps the splits of a run without the cache", async () => {
+  const job = `${IMPORTS}export default s.defineJob({
+  input: s.text(), intermediate: { key: s.int(), value: s.float() },
+  map: (_, line, emit) => emit(0, +line), combine: (a, b) => a + b, reduce: s.sum,
+});`;
+  using folder = new RunFolder({ "job.ts": job, "in/a": "1e16\n", "in/b": "1\n1\n" });
+  const fresh = await folder.run({ ...CACHED, cache: undefined as never });
+  expect((await folder.run(CACHED)).parts).toEqual(fresh.parts);
 });
 
-test("SHEAF_CACHE=off writes nothing", () => {
-  writeJob('"one"');
-  expect(run({ SHEAF_CACHE: "off", XDG_CACHE_HOME: at("cache") })).toBe("one");
-  expect(existsSync(at("cache"))).toBe(false);
+test.each([
+  ["s.text()", "line.length", ""],
+  ["s.csv()", "line.text.length", "text,more\n"],
+])(
+  "a grown log of %s costs its end, unless other bytes have changed",
+  async (format, value, head) => {
+    const job = `${IMPORTS}export default s.defineJob({
+  input: ${format}, intermediate: { key: s.int(), value: s.int() },
+  map: (_, line, emit) => emit(${value}, 1), reduce: s.sum,
+});`;
+    const line = `${"x".repeat(990)},"y"\n`;
+    // Its last line is not complete.
+    using folder = new RunFolder({ "job.ts": job, "in/log": `${head}${line.repeat(3000)}x,y` });
+    await folder.run(CACHED);
+    appendFileSync(folder.at("in/log"), `y\n${line}`);
+    const grown = await folder.run(CACHED);
+    expect([grown.parts, hits(grown)]).toEqual([(await folder.run(FRESH)).parts, 2]);
+    const text = folder.read("in/log");
+    const at = text.indexOf("xxxxx", 500_000);
+    folder.write("in/log", `${text.slice(0, at)}x,x\nx${text.slice(at + 5)}${line}`);
+    const changed = await folder.run(CACHED);
+    expect([changed.parts, hits(changed)]).toEqual([(await folder.run(FRESH)).parts, 0]);
+  },
+);
+
+/** Notes each call. Without the file `open`, the call for "c" does not return. */
+const CALL = `async function call(line, count) {
+  fs.appendFileSync("calls", line);
+  count("calls");
+  while (line === "c" && !fs.existsSync("open")) await new Promise((end) => setTimeout(end, 1000));
+  if (line === "e" && !fs.existsSync("mended")) throw new Error("No e.");
+  return line + line;
+}`;
+
+test("slow calls outlive kill -9, and more input", async () => {
+  const job = `${IMPORTS}${CALL}
+export default s.from(s.text()).mapAsync((line, { count }) => call(line, count), { concurrency: 1 });`;
+  using folder = new RunFolder({ "job.ts": job, "in/a": "a\nb\nc\n" });
+  const words = ["run", "job.ts", "in", "-o", "out.txt", "--slots", "1", "--cache", "cache"];
+  const killed = new Command(folder.path, words);
+  const hasJournal = () => filesOfCache(folder).some((path) => /\d-[0-9a-f]{16}$/.test(path));
+  await expect.poll(() => folder.has("cache") && hasJournal(), { timeout: 50_000 }).toBe(true);
+  killed.process.kill("SIGKILL");
+  await killed.ended();
+  folder.write("open", "");
+  folder.write("calls", "");
+  appendFileSync(folder.at("in/a"), "d\n");
+  const { stderr } = await sheaf(folder.path, ...words);
+  expect(folder.read("out.txt")).toBe("aa\nbb\ncc\ndd\n");
+  expect(folder.read("calls")).toMatch(/^b?cd$/);
+  expect(stderr).toMatch(/slow calls? from the cache.*calls +4/s);
+});
+
+test("a job makes only those calls again that have failed", async () => {
+  const job = `${IMPORTS}${CALL}
+export default s.defineJob({
+  input: s.text(), intermediate: { key: s.string(), value: s.int() }, calls: { retries: 0 },
+  map: async (_, line, emit, { count }) => emit(await call(line, count), 1), reduce: s.sum,
+});`;
+  using folder = new RunFolder({ "job.ts": job, "in/a": "a\nb\ne\n" });
+  const flags = ["--slots", "1", "--cache", "cache", "--skip-bad-records", "1"];
+  await sheaf(folder.path, "run", "job.ts", "in", "-o", "first", ...flags);
+  folder.write("mended", "");
+  folder.write("calls", "");
+  await sheaf(folder.path, "run", "job.ts", "in", "-o", "second", ...flags);
+  expect(folder.read("calls")).toBe("e");
+  expect(folder.read("second/part-00000")).toBe("aa\t1\nbb\t1\nee\t1\n");
 });

@@ -75,6 +75,14 @@ onSpark("a job on Spark", () => {
     expect(result!.counters.user).toMatchObject({ steps: 8000 });
   });
 
+  test("takes the map tasks from a cache after an edit of reduce", async () => {
+    await runNumbers({}, "--cache", "cache").succeeded();
+    const edited = { inReduce: "emit(0);" };
+    const { parts, result } = await runNumbers(edited, "--cache", "cache").succeeded();
+    expect(parts).toEqual((await sequential(edited)).parts);
+    expect(result!.counters.task.CACHED_MAP_TASKS).toBe(3);
+  });
+
   test("gives a program the events and the result of a run on its own machine", async () => {
     const options = { inputs: ["in"], partitions: 2 };
     const here = await runFromProgram(folder, "word-count.ts", { ...options, output: "here" });

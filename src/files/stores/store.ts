@@ -42,6 +42,8 @@ export interface Store {
 export interface StoreWriter {
   /** Copies a file of this machine to `path`, where it appears whole. */
   write(path: string, file: LocalBytes): Promise<void>;
+  /** Makes a folder that only its owner can enter. Missing if `write` needs no folder. */
+  makePrivateFolder?(url: string): Promise<void>;
   /** Removes a folder with its files, within a short time. It never throws. */
   remove(folder: string): void | Promise<void>;
   /** The store's way to publish a folder of parts. */

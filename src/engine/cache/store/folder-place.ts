@@ -18,7 +18,7 @@ const OWNER_ONLY = 0o700;
 const BLOCK_BYTES = 4096;
 /** The cache leaves this share of its disk free, and need not leave more than these bytes. */
 const FREE_SHARE = 0.05;
-const FREE_BYTES_MAX = 2 * 1024 ** 3;
+const FREE_BYTES_MAX = 2 * 1024 * 1024 * 1024;
 /** A new file gets its mode from the umask, which a thread cannot ask for. */
 const FILE_MODE = 0o666;
 

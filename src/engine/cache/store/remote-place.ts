@@ -1,6 +1,6 @@
 /**
- * A cache below a URL on S3 or HDFS. The store's own rights decide who can read it. These stores
- * cannot note a use, so the entries that were written first are removed first.
+ * A cache below a URL on S3 or HDFS. On S3, the bucket's rights decide who can read it. These
+ * stores cannot note a use, so the entries that were written first are removed first.
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -27,6 +27,7 @@ export class RemotePlace implements Place {
 
   async open(): Promise<void> {
     await this.#store.look(this.#urlOf(digestOf(), "head"));
+    await this.#writer.makePrivateFolder?.(this.#url);
   }
 
   async read(key: string, name: string): Promise<Buffer> {
@@ -56,6 +57,7 @@ export class RemotePlace implements Place {
   }
 
   async put(key: string, name: string, { path, bytes }: OutsideFile): Promise<void> {
+    await this.#writer.makePrivateFolder?.(`${this.#url}/${key}`);
     await this.#writer.write(this.#urlOf(key, name), { path, bytes, onAlive: this.#onAlive });
   }
 

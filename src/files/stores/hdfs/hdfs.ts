@@ -31,6 +31,12 @@ export const store: Store = {
   locate: locateBlocks,
   writer: {
     write: uploadHdfsRun,
+    async makePrivateFolder(url) {
+      const location = parseHdfsUrl(url);
+      const store = new HdfsStore(location, { role: "write" });
+      await store.makeFolder(location.path);
+      await store.setPermission(location.path, "700");
+    },
     remove: removeFolder,
     committer: (options) => new HdfsCommitter(options),
     outputFile: (url, options) => new HdfsOutputFile(url, options),

@@ -6,14 +6,18 @@
 import process from "node:process";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { CachedProject, EDITS, outcomeOf } from "./support/cached-project.ts";
+import { CachedProject, EDITS, type Edit, outcomeOf } from "./support/cached-project.ts";
 
 const SEQUENCES = Number(process.env.SHEAF_TEST_EDITS ?? 1);
 /** Each sequence has every edit, so it needs every part of the key. */
-const sequences = fc.record({
-  edits: fc.shuffledSubarray([...EDITS], { minLength: EDITS.length }),
-  seeds: fc.array(fc.nat(999), { minLength: EDITS.length, maxLength: EDITS.length }),
-});
+const sequencesOf = (all: readonly Edit[]) =>
+  fc.record({
+    edits: fc.shuffledSubarray([...all], { minLength: all.length }),
+    seeds: fc.array(fc.nat(999), { minLength: all.length, maxLength: all.length }),
+  });
+/** These reach the key of a job as they reach that of a dataset, so one run needs them once. */
+const ALIKE =
+  /^(constant|import|captured|variable|\w+ file|version|side|grow|replace|slots|comment)$/;
 
 test.each([
   ["pipeline", true],
@@ -28,6 +32,8 @@ test.each([
   "a %s (bad lines: %s) has the result of a fresh run after each edit",
   { timeout: 300_000 * SEQUENCES },
   async (program, hasBadLines) => {
+    const isShort = SEQUENCES === 1 && program === "pipeline";
+    const sequences = sequencesOf(EDITS.filter((edit) => !(isShort && ALIKE.test(edit))));
     const property = fc.asyncProperty(fc.noBias(sequences), async ({ edits, seeds }) => {
       using project = new CachedProject(program, hasBadLines);
       const { folder } = project;
@@ -40,7 +46,8 @@ test.each([
           const cancel = new AbortController();
           const type = seed % 2 === 0 ? "step-ended" : "progress";
           const onEvent = (event: { type: string }) => event.type === type && cancel.abort();
-          await folder.fail({ ...cached(), signal: cancel.signal, onEvent });
+          const cancelled = folder.run({ ...cached(), signal: cancel.signal, onEvent });
+          await expect(cancelled).rejects.toMatchObject({ code: "CANCELLED" });
         }
         const again = await folder.run(cached());
         const fresh = await folder.run({ ...project.options(), inline: !hasBadLines, slots: 1 });

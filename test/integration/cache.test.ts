@@ -92,6 +92,18 @@ export default s.from(s.source({ pieces: () => ["a", "b"], read: (name) => [+rea
   expect(folder.read("sunk")).toBe("2 2 2 6 6 ");
 });
 
+test("the columns that later steps read, and those of the first file, count", async () => {
+  const job = (field: string) =>
+    `${IMPORTS}export default s.from(s.csv({ columns: { a: "int", b: "int", c: "int" } }))
+      .sortBy("a").sortBy("a").map((row) => row.${field});`;
+  using folder = new RunFolder({ "job.ts": job("b"), "in/1": "a,b,c\n1,2,3\n", "in/2": "4,5,6\n" });
+  expect((await folder.run(CACHED)).text).toBe("2\n5\n");
+  folder.write("job.ts", job("c"));
+  expect((await folder.run(CACHED)).text).toBe("3\n6\n");
+  folder.write("in/1", "a,c,b\n1,2,3\n");
+  expect((await folder.run(CACHED)).text).toBe("2\n5\n");
+});
+
 test("a combiner that rounds keeps the splits of a run without the cache", async () => {
   const job = `${IMPORTS}export default s.defineJob({
   input: s.text(), intermediate: { key: s.int(), value: s.float() },
@@ -143,7 +155,7 @@ export default s.from(s.text()).mapAsync((line, { count }) => call(line, count),
   const words = ["run", "job.ts", "in", "-o", "out.txt", "--slots", "1", "--cache", "cache"];
   const killed = new Command(folder.path, words);
   const hasJournal = () => filesOfCache(folder).some((path) => /\d-[0-9a-f]{16}$/.test(path));
-  await expect.poll(() => folder.has("cache") && hasJournal(), { timeout: 50_000 }).toBe(true);
+  await expect.poll(() => folder.has("cache") && hasJournal()).toBe(true);
   killed.process.kill("SIGKILL");
   await killed.ended();
   folder.write("open", "");

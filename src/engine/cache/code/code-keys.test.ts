@@ -15,7 +15,12 @@ beforeAll(async () => {
 afterAll(() => folder.remove());
 
 /** The key of a map that calls `f`. In `before`, N stands for `n`, and OTHER for `other`. */
-async function keyOf(before: string, n: number, other = 0): Promise<string> {
+async function keyOf(
+  before: string,
+  n: number,
+  other = 0,
+  variables: string[] = [],
+): Promise<string> {
   const text = `${before}\nconst later = () => OTHER; later.name;`;
   const source = jobSource({
     before: text.replace(/\bN\b/g, String(n)).replace("OTHER", String(other)),
@@ -23,7 +28,7 @@ async function keyOf(before: string, n: number, other = 0): Promise<string> {
   });
   const bundle = await bundleJob("job.ts", folder.path, { source, isInMemory: true });
   const { steps } = await loadBundle(bundle, { runtime });
-  const keys = new CodeKeys(bundle, {}, []);
+  const keys = new CodeKeys(bundle, {}, variables);
   try {
     return keys.of(steps[0]!.job.definition.map).digest;
   } finally {
@@ -84,6 +89,20 @@ test("what a module adds to the global objects counts", async () => {
   } finally {
     for (const holder of [String.prototype, globalThis]) Reflect.deleteProperty(holder, "ofTest");
   }
+});
+
+test("a package outside the bundle counts, and so do the variables of --env", async () => {
+  await folder.write({
+    "node_modules/outside/package.json": "{}",
+    "node_modules/outside/index.js": "exports.f = (name) => require(name);",
+    "node_modules/outside/later.js": "1",
+  });
+  const code = 'import { f } from "outside";';
+  const key = await keyOf(code, 1);
+  expect(await keyOf(code, 1)).toBe(key);
+  await folder.write({ "node_modules/outside/later.js": "22" });
+  expect(await keyOf(code, 1)).not.toBe(key);
+  expect(await keyOf("const f = 1;", 1, 0, ["PATH"])).not.toBe(await keyOf("const f = 1;", 1));
 });
 
 test("a comment within a function is no edit", async () => {

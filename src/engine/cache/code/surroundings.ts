@@ -7,16 +7,17 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
 import { dirname, join, resolve, sep } from "node:path";
-import { MIB } from "../../../base/limits.ts";
 import { packageFacts } from "../../../base/package-facts.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { digestOf } from "../digest.ts";
 import { blocksOf } from "../store/entries.ts";
 
 /** A larger file, such as a model, counts by its size, its times and its inode. */
-const CONTENT_BYTES_MAX = 64 * MIB;
+const CONTENT_BYTES_MAX = 64 * 1024 * 1024;
 const FOLDER_DEPTH_MAX = 32;
 const LOADS = /(?<!function |[^.]\.)\b(?:__require|import)\((?:"([^"]*)"\))?/g;
+const PACKAGE_FOLDER = /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/;
+const CODE_FILE = /\.([cm]?js|json|node|wasm)$/;
 /** Package managers write these files at each installation. */
 const INSTALL_NOTES = [".package-lock.json", ".modules.yaml", ".yarn-state.yml", ".yarn-integrity"];
 
@@ -86,8 +87,18 @@ export function installedPackages({ entry, code }: JobBundle): string {
       .flatMap((name) => (name.startsWith("@") ? below(folder, name) : name))
       .map((name) => join(folder, name, "package.json")),
   ]);
-  const paths = [...named, ...loaded, ...manifests].filter(existsSync).sort();
+  const paths = [...new Set([...named, ...named.flatMap(filesOfPackage), ...loaded, ...manifests])]
+    .filter(existsSync)
+    .sort();
   return digestOf(paths.map((path) => [path, identityOf(path)]));
+}
+
+/** A package that the job names may be edited in place. Those that it needs count by version. */
+function filesOfPackage(path: string): string[] {
+  const folder = PACKAGE_FOLDER.exec(path)?.[0];
+  if (folder === undefined || !existsSync(folder)) return [];
+  const names = readdirSync(folder, { recursive: true, encoding: "utf8" });
+  return names.filter((name) => CODE_FILE.test(name)).map((name) => join(folder, name));
 }
 
 function packageFoldersAbove(path: string): string[] {

@@ -15,7 +15,7 @@ import type { FileVersions } from "./file-versions.ts";
 
 /** Of more files than this, small ones share a split, which has about `PACK_BYTES`. */
 const SINGLE_FILES_MAX = 512;
-const PACK_BYTES = 8 * MIB;
+const PACK_BYTES = 8 * 1024 * 1024;
 const OPENING_BYTES = 16 * KIB;
 /** To keep slots busy, a file is not cut into smaller pieces than these. */
 const PIECE_BYTES_MIN = 4 * MIB;

@@ -58,6 +58,9 @@ const CHUNKS = {
   pages: ["cli/ui/ui-command"],
 };
 
+/** The slots of a dataset need these, and would load all of `local` for them. */
+const ALSO_IN_ENGINE = ["base/paths/rename", "files/commit/one-file/join-parts"];
+
 /**
  * Packages that are joined with our code. To load a file takes about a millisecond, and gRPC has a
  * hundred files. All other packages are dependencies, or are copied (`copied-packages.mjs`).
@@ -241,9 +244,10 @@ function chunksPlugin(chunks) {
   return {
     name: "chunks",
     moduleParsed({ id, importedIds }) {
-      importsOf.set(id, importedIds);
+      importsOf.set(id, [...importedIds]);
     },
     buildEnd() {
+      importsOf.get(sourceOf("engine/slot/slot-thread")).push(...ALSO_IN_ENGINE.map(sourceOf));
       for (const [chunk, modules] of Object.entries(CHUNKS))
         for (const name of modules) assignImports(sourceOf(name), chunk);
     },

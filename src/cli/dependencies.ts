@@ -69,6 +69,8 @@ export interface Dependencies {
   readonly suspend: () => void;
   /** Loads the code that records a run. If it is absent, no run is recorded. */
   readonly loadRecordedRun?: (() => Promise<typeof RecordedRun>) | undefined;
+  /** Gets the error of a run. If it returns true, it deals with the error, which is not printed. */
+  readonly takesFailure?: (thrown: unknown) => boolean;
   /** Loads the engine. Only `sheaf run` needs it. */
   readonly loadRun: () => Promise<RunFunction>;
 }

@@ -36,6 +36,19 @@ describe("sheaf eval", () => {
   });
 
   test.each([
+    ["2.5", [], 'as "number"'],
+    ["K1A", [], 'as "string"'],
+    ["2.5", ["--skip-bad-records", "1"], ""],
+  ])("reads a late %s in a column of whole numbers %s", async (cell, flags, said) => {
+    const rows = "1,7\n".repeat(100_000);
+    using folder = new RunFolder({ "a.csv": `id,code\n${rows}2,${cell}\n` });
+    const line = 'rows.filter((row) => row.id === 2).select("code")';
+    const { stdout, stderr } = await sheaf(folder.path, "eval", line, "a.csv", ...flags);
+    expect([stdout, stderr]).toEqual([`code\n${cell}\n`, expect.stringContaining(said)]);
+    expect(stderr).not.toContain("error:");
+  });
+
+  test.each([
     [JOIN.replace("address.country", "address.county"), "Did you mean 'country'?"],
     ["rows.count()", "A dataset has no method 'count'. Write aggregate("],
     ["rows.groupBy(customer).count()", 'customer is a field. Write "customer" in quotes'],

@@ -9,6 +9,7 @@ import { jobInvalid, messageOf, usage } from "../../base/error.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
+import { startBundlerAhead } from "../../engine/bundle/bundle-job.ts";
 import { parseProgram } from "../../engine/bundle/program/syntax.ts";
 import { fieldAdvice } from "../../engine/graph/known-fields.ts";
 import { namedOf } from "../../engine/plan/input/given-inputs.ts";
@@ -18,7 +19,7 @@ import { readNamedInputs, type TypedRunFlags, toRunFlags } from "../flags/run-fl
 import { readSparkCall } from "../flags/spark-flags.ts";
 import { ROWS_TRIED } from "../peek/column-kinds.ts";
 import { runCommand } from "../run/run-command.ts";
-import { type EvalInput, evalInput } from "./eval-input.ts";
+import { type EvalInput, evalInput, mendGuess } from "./eval-input.ts";
 import { type Shape, type UnknownNames, unknownNames } from "./expression-names.ts";
 
 export type EvalFlags = TypedRunFlags & { readonly printJob?: true; readonly workDir?: string };
@@ -38,21 +39,19 @@ export async function evalCommand(
   if (expression === "") throw usage(`No expression was given. ${USAGE}`);
   const syntax = parseExpression(expression);
   const given = pathsByName(operands, flags, dependencies.words);
+  const isFinal = "skipBadRecords" in flags || flags.detach === true;
+  if (flags.printJob !== true) startBundlerAhead();
   const run = async (copy?: string): Promise<number> => {
     const readable = (path: string) => (path === "-" ? copy! : path);
     const inputs = new Map<string, EvalInput>();
     for (const [name, paths] of given) {
-      inputs.set(name, await evalInput(paths.map(readable), dependencies.cwd));
+      inputs.set(name, await evalInput(paths.map(readable), dependencies.cwd, isFinal));
     }
     const shapes = new Map([...inputs].map(([name, { record }]) => [name, record]));
     const unknown = unknownNames(syntax, shapes);
     checkCalls(unknown, [...shapes.values()]);
-    const text = jobText(
-      expression,
-      inputs,
-      given,
-      importsOf(unknown, expression, [...given.keys()]),
-    );
+    const imports = importsOf(unknown, expression, [...given.keys()]);
+    const text = () => jobText(expression, inputs, given, imports);
     const doubts = [...fieldDoubts(unknown), ...questionsOf(inputs)];
     const refusal = doubts.find(({ isRefused }) => isRefused);
     if (refusal !== undefined && flags.printJob !== true) throw jobInvalid(refusal.message);
@@ -60,17 +59,25 @@ export async function evalCommand(
       dependencies.stderr.write(`warning: ${spellOneLine(message)}\n`);
     }
     if (flags.printJob === true) {
-      dependencies.stdout.write(text);
+      dependencies.stdout.write(text());
       return EXIT_DONE;
     }
     const input = flags.input?.map((word) => word.replace(/^([^=]*=)-$/, (_, to) => to + copy));
     const runFlags = { output: "-", ...flags, ...(input && { input }) };
-    return await runCommand(
-      { name: JOB_NAME, text },
-      operands.map(readable),
-      runFlags,
-      dependencies,
-    );
+    for (;;) {
+      let note: string | undefined;
+      const takesFailure = (thrown: unknown): boolean => {
+        note = mendInputs(inputs, messageOf(thrown));
+        return note !== undefined;
+      };
+      const job = { name: JOB_NAME, text: text() };
+      const code = await runCommand(job, operands.map(readable), runFlags, {
+        ...dependencies,
+        takesFailure,
+      });
+      if (note === undefined) return code;
+      dependencies.stderr.write(`warning: ${spellOneLine(note)}\n`);
+    }
   };
   if (![...given.values()].flat().includes("-")) return await run();
   if (flags.masters !== undefined || flags.on !== undefined) {
@@ -83,6 +90,17 @@ export async function evalCommand(
     example: "cat orders.csv | sheaf eval 'rows.take(5)' -",
   };
   return await withStandardInput(copying, dependencies, ({ url }) => run(url));
+}
+
+/** Corrects the guess that a failure has refuted, and says how. */
+function mendInputs(inputs: Map<string, EvalInput>, failure: string): string | undefined {
+  for (const [name, input] of inputs) {
+    const mended = mendGuess(input, failure);
+    if (mended === undefined) continue;
+    inputs.set(name, mended.input);
+    return mended.note;
+  }
+  return undefined;
 }
 
 function parseExpression(expression: string): Node {

@@ -1,12 +1,15 @@
 /** An input of `sheaf eval`: the call that reads it, and the fields of its records. */
 
 import { usage } from "../../base/error.ts";
-import { columnsCall, ROWS_TRIED } from "../peek/column-kinds.ts";
+import { show } from "../../base/wording/show.ts";
+import { columnsCall, isAmbiguous, ROWS_TRIED } from "../peek/column-kinds.ts";
 import { filesToPeek, peekFile } from "../peek/peek-file.ts";
+import type { PeekedColumn } from "../peek/peeked-file.ts";
 import type { Shape } from "./expression-names.ts";
 
 /** The names of fields that are nested deeper than this are not checked. */
 const DEPTH_MAX = 5;
+const UNFIT_CELL = /^Cannot read the row (.*?) of (.*?): the column (.*)/m;
 
 export interface EvalInput {
   /** The function that reads it, such as `csv`. */
@@ -15,10 +18,19 @@ export interface EvalInput {
   readonly record: Shape;
   /** What only the user can decide, with an option of the format. */
   readonly question: string | undefined;
+  /** Set for CSV whose kinds are guessed from its first records. */
+  readonly guess?: { readonly paths: readonly string[]; readonly columns: readonly PeekedColumn[] };
 }
 
-/** The first file decides, as the files of one input have one format. */
-export async function evalInput(paths: readonly string[], cwd: string): Promise<EvalInput> {
+/**
+ * The first file decides, as the files of one input have one format. With `isFinal`, no failure
+ * will correct a guess, so a column of whole numbers may have fractions.
+ */
+export async function evalInput(
+  paths: readonly string[],
+  cwd: string,
+  isFinal: boolean,
+): Promise<EvalInput> {
   const files = await filesToPeek(paths, cwd);
   if (files[0] === undefined) {
     throw usage(`Cannot tell the format of ${paths.join(", ")}: there are only empty files.`);
@@ -34,12 +46,38 @@ export async function evalInput(paths: readonly string[], cwd: string): Promise<
   // A file without a header has numbers as names, which its call replaces.
   const hasHeader = call === columnsCall(format, columns);
   // A value may be missing in a record that was not looked at. An empty text of CSV is a text.
-  const widened = columns.map(({ name, kind }) => {
+  const isGuess = format === "csv" && !isWhole;
+  const widened = columns.map(({ name, kind: seen }) => {
+    const kind = isGuess && isFinal ? seen.replace("int", "number") : seen;
     const stays = isWhole || kind.endsWith("?") || (format === "csv" && kind === "string");
     return { name: hasHeader ? name : `column${name}`, kind: stays ? kind : `${kind}?` };
   });
   const fields = new Map(widened.map(({ name }) => [name, undefined]));
-  return { format, call: columnsCall(format, widened), question, record: { fields } };
+  const guess = isGuess && { guess: { paths: files.map(({ path }) => path), columns: widened } };
+  return { format, call: columnsCall(format, widened), question, record: { fields }, ...guess };
+}
+
+/**
+ * If a run has failed because a later cell is not of its column's guessed kind: the input with a
+ * kind that takes the cell, and a sentence that says so. A kind gets wider at most twice.
+ */
+export function mendGuess(input: EvalInput, failure: string) {
+  const { paths = [], columns = [] } = input.guess ?? {};
+  const [, where, path = "", rest = ""] = UNFIT_CELL.exec(failure) ?? [];
+  const column = columns.find(({ name }) => rest.startsWith(`"${name}" is `));
+  if (column === undefined || column.kind.startsWith("string")) return undefined;
+  if (!paths.includes(path) || isAmbiguous({ message: rest })) return undefined;
+  const isFraction = column.kind.startsWith("int") && rest.includes("no whole number");
+  const kind = isFraction ? "number" : "string";
+  const wider = columns.map((each) =>
+    each === column ? { ...each, kind: isFraction ? `${kind}?` : kind } : each,
+  );
+  return {
+    input: { ...input, call: columnsCall(input.format, wider), guess: { paths, columns: wider } },
+    note:
+      `The column ${show(column.name)} is no "${column.kind.replace("?", "")}" ${where} of ` +
+      `${path}. The run starts again, and reads it as "${kind}".`,
+  };
 }
 
 /** The fields that these values have, if those that are present are all objects. */

@@ -80,7 +80,7 @@ function isClearText(cell: string): boolean {
 }
 
 /** Whether the cell has the right kind, but can be parsed in two ways. */
-function isAmbiguous({ message }: Error): boolean {
+export function isAmbiguous({ message }: Pick<Error, "message">): boolean {
   return /\bSay (which|what)\b/.test(message);
 }
 

@@ -137,6 +137,7 @@ export async function showRun(run: ShownRun, dependencies: Dependencies): Promis
     // Programs that read the events always get a last one, even if nothing has started.
     if (!reported.ended && !hasLeft) display.event(endEvent(thrown));
     display.close();
+    if (interrupts.first === undefined && dependencies.takesFailure?.(thrown)) return EXIT_FAILED;
     const words = hasLeft ? LEFT : CANCELLED;
     return reportFailure(thrown, { reported, words, exitCode: interrupts.exitCode }, dependencies);
   } finally {

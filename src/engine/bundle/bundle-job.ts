@@ -246,9 +246,18 @@ const REGEXP_FEATURES = [
 ];
 
 /**
- * Runs esbuild. It is loaded only here, because the threads that run tasks never need it. It is
- * loaded with `require`, which takes 6 to 13 ms, where `import()` takes 31 to 67 ms (Node 20).
+ * It is loaded only here, because the threads that run tasks never need it. It is loaded with
+ * `require`, which takes 6 to 13 ms, where `import()` takes 31 to 67 ms (Node 20).
  */
+function loadEsbuild(): typeof import("esbuild") {
+  return createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
+}
+
+/** Starts esbuild's process for a job that is still being made. `bundleJob` reports a failure. */
+export function startBundlerAhead(): void {
+  (async () => await loadEsbuild().transform(""))().catch(() => undefined);
+}
+
 async function runEsbuild(
   options: BuildOptions,
   entry: string,
@@ -256,8 +265,7 @@ async function runEsbuild(
   ownTsconfig?: TsconfigPluginMaker,
 ): Promise<BuildOutput> {
   try {
-    const esbuild = createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
-    return { ...outputOf(await esbuild.build(options)), ownTsconfig };
+    return { ...outputOf(await loadEsbuild().build(options)), ownTsconfig };
   } catch (error) {
     if (!isBuildFailure(error)) throw esbuildFailure(error, entry, cwd);
     // An import that was not found may be an alias from a tsconfig that esbuild does not use.

@@ -68,6 +68,8 @@ let running: Promise<void> | undefined;
 let closeResources: (() => Promise<void>) | undefined;
 
 loadRuntimeAhead();
+// The job of this command is a dataset, and the thread has time while the main thread plans it.
+if (process.argv[2] === "eval") import("../flow/flow-code.ts").catch(() => undefined);
 log.capture();
 // The default of 10 frames may not reach the user's own code behind a deep dependency.
 Error.stackTraceLimit = 30;

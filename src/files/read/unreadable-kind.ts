@@ -14,6 +14,7 @@ export interface Unreadable {
 }
 
 const UNPACK = "Unpack it first";
+const AS_CSV = "convert it first with sheaf eval rows FILE -o rows.csv";
 
 /** The magic numbers are in hexadecimal. No text begins with them. */
 const FORMATS: readonly (readonly [magic: string, format: string, advice: string])[] = [
@@ -25,7 +26,7 @@ const FORMATS: readonly (readonly [magic: string, format: string, advice: string
   ["894c5a4f000d0a1a0a", "packed with lzop", "Decompress it first, with lzop -d"],
   ["255044462d", "a PDF document", "Convert it to text first, for example with pdftotext"],
   // A text could begin with "PAR1" or "Obj", so these two include the byte that follows.
-  ["5041523115", "a Parquet file", "Read it with parquet()"],
+  ["5041523115", "a Parquet file", `Read it with parquet() or, for sheaf stream, ${AS_CSV}`],
   ["4f626a01", "an Avro file", "Convert it to NDJSON first"],
   ["d0cf11e0a1b11ae1", "a document of an old Excel or Word", "Save it as CSV or text first"],
 ];

@@ -48,7 +48,7 @@ export function findSkew(facts: StepFacts): Finding | undefined {
         [
           "More partitions (",
           { code: "-R" },
-          step.description === undefined
+          step.description === undefined && facts.run.command[1] !== "stream"
             ? ") or another partitioner spread its keys."
             : ") spread its keys.",
         ],
@@ -76,15 +76,19 @@ function nameOf({ key, records }: HotKey): RichText {
   return key === "" ? ["The empty key"] : [{ code: key }];
 }
 
-export function adviceForHotKey({ step }: StepFacts): RichText {
+export function adviceForHotKey({ step, run }: StepFacts): RichText {
   if (step.description !== undefined) return adviceForDataset(step.description);
   if (step.counters.COMBINE_INPUT_RECORDS > 0) {
     return ["Make the key longer, for example by the hour, and combine the results afterwards."];
   }
+  const how =
+    run.command[1] === "stream"
+      ? [{ code: "--combiner CMD" }]
+      : [{ code: "combine" }, " to the job"];
   return [
     "If its values can be added up or combined, add ",
-    { code: "combine" },
-    " to the job: then each map sends one value of the key.",
+    ...how,
+    ": then each map sends one value of the key.",
   ];
 }
 

@@ -18,7 +18,7 @@ const named = oneInProcess("what functions depend on", () => new WeakMap<object,
 /**
  * Names what a function depends on besides its code and its arguments, and returns the function.
  * If one of these changes, a run with a cache computes the steps again that can reach the function.
- * Without a cache it has no effect.
+ * Wrap the helper that reads, wherever the steps call it. Without a cache it has no effect.
  *
  * @throws SheafError `JOB_INVALID` for wrong arguments.
  * @example

@@ -8,6 +8,7 @@ import { sumCounters } from "../api/results/counters.ts";
 import type { Settings } from "../base/settings.ts";
 import {
   filesOf,
+  fits,
   type KeptTask,
   type KeyedSpec,
   restoreTask,
@@ -22,6 +23,8 @@ import { type TaskWork, taskSpec } from "../engine/task/task-spec.ts";
 import { isRemoteUrl } from "../files/stores/remote-stores.ts";
 import type { ThreadExecutorOptions } from "./local-step.ts";
 import { reduceWork } from "./task-specs.ts";
+
+const NO_SKIPS = { skipsLeft: 0, memoryBytes: 0 };
 
 /** Undefined if the step has to run. Its tasks may still be taken from the cache, one by one. */
 export async function cachedStep(
@@ -43,7 +46,7 @@ export async function cachedStep(
   const found: Entry<KeptTask>[] = [];
   for (const key of keys.reverse()) {
     const entry = await entries.read<KeptTask>(key!);
-    if (entry === undefined || entry.value.result.skipped > 0) return undefined;
+    if (entry === undefined || !fits(entry.value, NO_SKIPS)) return undefined;
     found.push(entry);
   }
   const done: { spec: KeyedSpec; result: TaskResult }[] = [];

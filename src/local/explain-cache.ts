@@ -28,11 +28,11 @@ class WouldRun extends Error {}
 /** Names the places of runs, and makes none. */
 const NO_RUNS: StepRuns = { open: labelKey, remove: () => undefined };
 
-/** `variables` are the names of `--env`. Throws what a run would throw before its first task. */
+/** `environment` is that of `--env`. Throws what a run would throw before its first task. */
 export async function explainCache(
   loaded: LoadedJob,
   given: RunOptions,
-  variables: readonly string[],
+  environment: Readonly<Record<string, string>>,
 ): Promise<(StepLabel & CacheUse)[]> {
   const options = { ...resolveOptions(given), allowsLargeSplits: true };
   const stated = await programOf(loaded, options.params);
@@ -68,7 +68,7 @@ export async function explainCache(
       if (event.type === "step-started") reasons.set(labelKey(event), event.cacheReason);
     },
     startMs: 0,
-    variables,
+    environment,
     isReadOnly: true,
   };
   const runner = new StepRunner(run);

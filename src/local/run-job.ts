@@ -60,8 +60,8 @@ export interface RunHooks {
   readonly failedTasks?: FailedTasksOptions | undefined;
   /** Called after each step of a run with `audit`. */
   readonly onAudit?: (result: AuditResult) => void;
-  /** The names of `--env`. */
-  readonly variables?: readonly string[] | undefined;
+  /** The variables of `--env`, for the keys of the cache. */
+  readonly environment?: Readonly<Record<string, string>> | undefined;
   /** Runs the tasks instead of the slots of this machine. */
   readonly remote?: RemoteEngine | undefined;
 }
@@ -198,7 +198,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       leftOut,
       committer,
       startMs,
-      variables: request.variables,
+      environment: request.environment,
       ...where,
     });
     failedTasks?.save();

@@ -42,7 +42,7 @@ export async function runOnSpark(job: JobSource, given: SparkOptions): Promise<J
     onStarted: stopWaiting,
   });
   try {
-    return await run(job, options, { remote });
+    return await run(job, options, { remote, environment });
   } finally {
     stopWaiting();
     await remote.close();

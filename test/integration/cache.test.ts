@@ -177,6 +177,7 @@ export default s.defineJob({
   const flags = ["--slots", "1", "--cache", "cache", "--skip-bad-records", "1"];
   await sheaf(folder.path, "run", "job.ts", "in", "-o", "first", ...flags);
   folder.write("mended", "");
+  folder.write("in/a", "b\na\ne\n");
   folder.write("calls", "");
   await sheaf(folder.path, "run", "job.ts", "in", "-o", "second", ...flags);
   expect(folder.read("calls")).toBe("e");

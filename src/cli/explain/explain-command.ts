@@ -49,7 +49,7 @@ export async function explainCommand(
       : await (await import("../../local/explain-cache.ts")).explainCache(
           loaded,
           { ...options, inputs, cwd },
-          Object.keys(environment),
+          environment,
         );
   const lines =
     flags.json === true

@@ -105,7 +105,7 @@ export async function runCommand(
           await run(
             call.job,
             { ...options, ...changes },
-            { aroundLoad, beforeOutput, recorder, failedTasks, onAudit, remote, variables },
+            { aroundLoad, beforeOutput, recorder, failedTasks, onAudit, remote, environment },
           );
         try {
           if (!hasStandardInput) return await runOn({});

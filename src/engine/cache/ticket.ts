@@ -23,6 +23,8 @@ export interface Ticket {
   readonly maySkip: boolean;
   /** The key of each function that makes slow calls: by the id of its operator, or `map`. */
   readonly calls: Readonly<Record<string, string>>;
+  /** For the calls of a job: the fields of a record's key that `map` reads; undefined for all. */
+  readonly keyFields: readonly string[] | undefined;
 }
 
 export function reduceKeyOf(reduces: string, task: number): string {

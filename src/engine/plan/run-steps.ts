@@ -47,8 +47,8 @@ export interface ReadyRun {
   readonly startMs: number;
   /** Identifies the run in its manifest, so that another master can recognise it. */
   readonly runId?: string;
-  /** The names of the environment variables that the run has set for the job. */
-  readonly variables?: readonly string[] | undefined;
+  /** The environment variables that the run has set for the job. */
+  readonly environment?: Readonly<Record<string, string>> | undefined;
   /** Set if another process may take over the run, and must then plan the same tasks. */
   readonly mayMove?: boolean;
   /** Set if the run is only explained, so that it writes nothing into its cache. */

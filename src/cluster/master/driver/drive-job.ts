@@ -107,7 +107,7 @@ async function drive(driving: DriveOptions): Promise<JobResult> {
       onEvent: (event) => send({ type: "event", event }),
       startMs,
       runId: outputId,
-      variables: Object.keys(data.spec.environment),
+      environment: data.spec.environment,
       mayMove: true,
     });
   } catch (error) {

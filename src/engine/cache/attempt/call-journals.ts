@@ -59,7 +59,14 @@ export class CallJournals {
   readonly of = (name: string): CallJournal | undefined => {
     this.isUsed = true;
     const key = this.#ticket.calls[name];
-    return key === undefined ? undefined : (origin, argument) => this.#find(key, origin, argument);
+    if (key === undefined) return undefined;
+    const { keyFields } = this.#ticket;
+    if (keyFields === undefined) return (origin, argument) => this.#find(key, origin, argument);
+    // A record is then found again although it has moved.
+    return (origin, argument) => {
+      const [position, value] = argument as [Record<string, unknown> | undefined, unknown];
+      return this.#find(key, origin, [keyFields.map((field) => position?.[field]), value]);
+    };
   };
 
   /** Writes what is left. It never rejects. */

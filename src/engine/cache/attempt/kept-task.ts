@@ -6,6 +6,7 @@
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { packageFacts, WORKER_REVISION } from "../../../base/package-facts.ts";
 import { download } from "../../../files/commit/own-object.ts";
 import { taskFilePath } from "../../../files/commit/step-runs.ts";
 import { openStored } from "../../../files/read/open-source.ts";
@@ -27,6 +28,12 @@ export interface KeptTask {
   readonly layout: string;
   /** A record may be bad only because it does not fit this memory. */
   readonly memoryBytes: number;
+  /** The key has the planner's version. During an upgrade, a worker may have another. */
+  readonly version: string;
+}
+
+function ownVersion(): string {
+  return `${packageFacts().version} ${WORKER_REVISION}`;
 }
 
 /** What the bytes of a map output depend on, and its records do not. */
@@ -39,9 +46,10 @@ export function layoutOf(spec: KeyedSpec): string {
 
 /** Whether this attempt could have had that result. */
 export function fits(
-  { result, memoryBytes }: KeptTask,
+  { result, memoryBytes, version }: KeptTask,
   spec: Pick<KeyedSpec, "skipsLeft" | "memoryBytes">,
 ): boolean {
+  if (version !== ownVersion()) return false;
   if (result.skipped === 0) return true;
   return result.skipped <= spec.skipsLeft && memoryBytes === spec.memoryBytes;
 }
@@ -87,7 +95,8 @@ export async function keepTask(
       await download({ path: file.path, offset: 0, lengthBytes: file.bytes }, path, openStored);
       files[index] = { ...file, path };
     }
-    const kept: KeptTask = { result, layout: layoutOf(spec), memoryBytes: spec.memoryBytes };
+    const { memoryBytes } = spec;
+    const kept: KeptTask = { result, layout: layoutOf(spec), memoryBytes, version: ownVersion() };
     await entries.write(key, kept, files);
   } finally {
     for (const path of copies) rmSync(path, { force: true });

@@ -15,12 +15,7 @@ beforeAll(async () => {
 afterAll(() => folder.remove());
 
 /** The key of a map that calls `f`. In `before`, N stands for `n`, and OTHER for `other`. */
-async function keyOf(
-  before: string,
-  n: number,
-  other = 0,
-  variables: string[] = [],
-): Promise<string> {
+async function keyOf(before: string, n: number, other = 0, variables = {}): Promise<string> {
   const text = `${before}\nconst later = () => OTHER; later.name;`;
   const source = jobSource({
     before: text.replace(/\bN\b/g, String(n)).replace("OTHER", String(other)),
@@ -102,7 +97,9 @@ test("a package outside the bundle counts, and so do the variables of --env", as
   expect(await keyOf(code, 1)).toBe(key);
   await folder.write({ "node_modules/outside/later.js": "22" });
   expect(await keyOf(code, 1)).not.toBe(key);
-  expect(await keyOf("const f = 1;", 1, 0, ["PATH"])).not.toBe(await keyOf("const f = 1;", 1));
+  expect(await keyOf("const f = 1;", 1, 0, { A: "1" })).not.toBe(
+    await keyOf("const f = 1;", 1, 0, { A: "2" }),
+  );
 });
 
 test("a comment within a function is no edit", async () => {

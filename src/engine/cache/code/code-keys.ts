@@ -48,8 +48,8 @@ export class CodeKeys {
   readonly #internals: Internals;
   #whole: Ingredient[] | undefined;
 
-  /** `variables` are the names of `--env`. */
-  constructor(bundle: JobBundle, params: RawParams, variables: readonly string[]) {
+  /** `variables` are those of `--env`. */
+  constructor(bundle: JobBundle, params: RawParams, variables: Readonly<Record<string, string>>) {
     this.#bundle = bundle;
     this.#params = params;
     const loadsOutside = surroundings.loadsOutside(bundle);

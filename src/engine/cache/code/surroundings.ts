@@ -28,11 +28,11 @@ export function versions(): string {
 }
 
 /** The time zone, and the variables that the run has named. */
-export function environment(names: readonly string[]): string {
+export function environment(variables: Readonly<Record<string, string>>): string {
   const offsets = [1970, 2000, 2025].flatMap((year) =>
     [0, 6].map((month) => new Date(year, month).toString().replace(/ \(.*/, "")),
   );
-  return digestOf(offsets, ["TZ", ...names.toSorted()].map(variable));
+  return digestOf(offsets, variable("TZ"), Object.entries(variables).sort());
 }
 
 /** What code with these words may read of its process. */

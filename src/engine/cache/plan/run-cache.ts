@@ -38,8 +38,8 @@ export interface CachedRun {
     readonly memoryBytes: number;
     readonly params: RawParams;
   };
-  /** The names of the environment variables that the run has set for the job. */
-  readonly variables?: readonly string[] | undefined;
+  /** The environment variables that the run has set for the job. */
+  readonly environment?: Readonly<Record<string, string>> | undefined;
   /** Set if another process may take over the run, and must then plan the same tasks. */
   readonly mayMove?: boolean;
   /** Set if the run is only explained, and nothing is written. */
@@ -73,10 +73,10 @@ export class RunCache {
   #trimmedMs = performance.now();
 
   private constructor(run: CachedRun, entries: Entries) {
-    const { bundle, options, variables = [], mayMove = false, isReadOnly = false, signal } = run;
+    const { bundle, options, environment = {}, mayMove = false, isReadOnly = false, signal } = run;
     this.#run = run;
     this.#keying = {
-      code: new CodeKeys(bundle, options.params, variables),
+      code: new CodeKeys(bundle, options.params, environment),
       versions: new FileVersions(signal),
       entries,
       keyOfRun: (path) => this.#keyOfRun(path),
@@ -119,6 +119,7 @@ export class RunCache {
       reduces: keys.reduces,
       maySkip: this.#keying.maySkip,
       calls: keys.calls,
+      keyFields: keys.keyFields,
     };
     const changed = await this.#compare(step, keys);
     return {

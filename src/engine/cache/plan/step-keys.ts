@@ -42,6 +42,7 @@ export class StepKeys {
   /** See `Ticket`. */
   reduces: string | undefined;
   readonly calls: Record<string, string> = {};
+  keyFields: readonly string[] | undefined;
   /** Stands for all results of the step; undefined if it has a task without a key. */
   whole: string | undefined;
   /** Why some tasks always run. */
@@ -84,6 +85,7 @@ export class StepKeys {
     const parts = partsOf(step, keyOfRegion);
     for (const [name, root] of parts.calls)
       this.calls[name] = digestOf("calls", code.of(root).digest);
+    this.keyFields = parts.keyFields;
     this.mayRound = parts.mayRound !== undefined && code.of(parts.mayRound).hasOwnCode;
     const keys: string[] = [];
     for (const [input, part] of parts.maps.entries()) {

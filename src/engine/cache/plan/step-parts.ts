@@ -51,6 +51,8 @@ export interface StepParts {
   readonly reduce: Part;
   /** The functions that make slow calls, by their names in `Ticket.calls`. */
   readonly calls: ReadonlyMap<string, unknown>;
+  /** See `Ticket.keyFields`. */
+  readonly keyFields?: readonly string[] | undefined;
   /** The job's combiner, if its values may be fractions, whose sums depend on the splits. */
   readonly mayRound: unknown;
 }
@@ -62,6 +64,8 @@ export function partsOf(step: CachedStep, keyOf: (run: RunRegion) => string): St
   return new DatasetParts(step.graph!, JSON.parse(step.work!) as Work, keyOf).all();
 }
 
+/** Fields of a position that stay as they are when other files come or go. */
+const KEY_FIELDS = [[], ["path"], ["path", "offset", "piece"]];
 /** The names of codecs that hold no fractions. */
 const EXACT = /^(tuple|array|optional|int|bigint|string|boolean|date|bytes|nothing|[(), ])*$/;
 
@@ -70,7 +74,8 @@ function partsOfJob({ definition, params }: StepJob, step: CachedStep): StepPart
   const { computed: _computed, ...shared } = others;
   const both = { ...shared, params, previous: step.previous };
   const format = input(params);
-  const seesIndex = readsMoreThan(String(map), ["path", "offset", "piece"]);
+  const source = Function.prototype.toString.call(map);
+  const keyFields = KEY_FIELDS.find((fields) => !readsMoreThan(source, fields));
   const isPart = step.output.kind === "part";
   const isFormatted = isPart && step.output.asRecords !== true;
   const written = isFormatted ? output?.(params) : undefined;
@@ -81,7 +86,7 @@ function partsOfJob({ definition, params }: StepJob, step: CachedStep): StepPart
         root: { ...both, input, map, hasCalls: calls !== undefined },
         hasSink: false,
         format: format.step === undefined ? format : undefined,
-        seesIndex,
+        seesIndex: keyFields === undefined,
         isListed: false,
       },
     ],
@@ -92,6 +97,7 @@ function partsOfJob({ definition, params }: StepJob, step: CachedStep): StepPart
     calls: new Map(
       calls && [["map", { map, key, value, start, combine, params, previous: both.previous }]],
     ),
+    keyFields,
     mayRound: EXACT.test(value.name) ? undefined : combine,
   };
 }

@@ -2,6 +2,7 @@
 
 import { jobInvalid } from "../base/error.ts";
 import { oneInProcess } from "../base/one-in-process.ts";
+import { noteUsedPaths } from "../base/used-paths.ts";
 import { show } from "../base/wording/show.ts";
 import { checkNames } from "./format-options.ts";
 
@@ -44,6 +45,7 @@ export function dependsOn<F extends (...values: never[]) => unknown>(on: Depende
   if (!Array.isArray(files) || files.some((path) => typeof path !== "string")) {
     throw jobInvalid(`"files" of dependsOn() takes a list of paths, not ${show(files)}.`);
   }
+  noteUsedPaths("opened", () => files);
   named.set(f, [...dependenciesOf(f), on]);
   return f;
 }

@@ -13,7 +13,7 @@ import { compileInPlace, heapMiBFor } from "../engine/slot/v8-settings.ts";
 import { isDetached } from "./detached.ts";
 
 /** With these flags, a run needs no slot thread, or needs different thread options. */
-const NO_THREAD_AHEAD = /^(--memory|--inline|--env|--masters|--on|--print-job|--help|-h)\b/;
+const NO_THREAD_AHEAD = /^(--memory|--inline|--env|--masters|--on|--print-job|--watch|--help|-h)\b/;
 const HELP = /^(--help|-h)$/;
 const WORDS_TRIED = 16;
 

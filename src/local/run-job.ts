@@ -13,6 +13,7 @@ import type { JobEvent, JobResult } from "../api/results/report.ts";
 import { usage } from "../base/error.ts";
 import { ALL_SLOTS_BYTES } from "../base/limits.ts";
 import { settingOf, settingsIn } from "../base/settings.ts";
+import { noteUsedPaths } from "../base/used-paths.ts";
 import type { ModuleText } from "../engine/bundle/module-text.ts";
 import { throwIfCancelled, unlessCancelled } from "../engine/plan/cancellation.ts";
 import { checkOutput } from "../engine/plan/check-output.ts";
@@ -119,6 +120,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       throw usage("Sheaf cannot see what a script depends on, so it cannot use a cache.");
     const bound = bindInputs(stated.inputs, options.inputs);
     const inputs = bound.flat();
+    noteUsedPaths("input", () => inputs);
     const found = await unlessCancelled(planInputs(bound, cwd, leftOut, begun), signal);
     prepareSlots(found.flat());
     const files = await unlessCancelled(listInputs(stated, found), signal);

@@ -33,7 +33,16 @@ const SPARK_OPTIONS = [
   new Option("--spark-log <FILE>", "append what Spark prints to FILE"),
 ];
 
-export const run: CommandDefinition<TypedRunFlags> = {
+/** Only `sheaf run` has these. The second marks the process of one run of a watch. */
+const WATCH_OPTIONS = [
+  new Option(
+    "--watch",
+    "run again whenever the job, its imports, its files or its input change, until Ctrl-C",
+  ).conflicts(["masters", "on", "ui"]),
+  new Option("--watched").hideHelp(),
+];
+
+export const run: CommandDefinition<TypedRunFlags & { watch?: true; watched?: true }> = {
   name: "run",
   summary: "run a job on this machine, or on a cluster",
   description:
@@ -59,6 +68,7 @@ export const run: CommandDefinition<TypedRunFlags> = {
       "--show <N>",
       "print the first N lines of the result on standard output, up to 1,000",
     ).conflicts(["json", "detach"]),
+    ...WATCH_OPTIONS,
     new Option("--ui", "open the page of the run in the browser: see sheaf ui"),
     new Option(
       "--report <FILE>",
@@ -94,6 +104,9 @@ Examples:
   Write one file, or write to standard output for another program:
     $ sheaf run word-count.ts texts/ -o counts.txt --one-file
     $ sheaf run word-count.ts texts/ -o - | sort -k2nr | head
+
+  Run again after each edit, and see the first records:
+    $ sheaf run sales.ts sales.csv -o revenue.csv --watch
 
   Set a param of the job:
     $ sheaf run grep.ts logs/ -o errors --param 'pattern=ERROR|FATAL'
@@ -136,15 +149,28 @@ Exit codes: 0 done, 1 the job failed, 2 the call was wrong, 3 the cluster is out
 130 interrupted. The first Ctrl-C cancels the run and cleans up, the second one ends it at once.
 Sizes: 64MB, 1.5GB, 512KB; a KB is 1024 bytes. Durations: 500ms, 30s, 5m, 1h.
 `,
-  async run([job, ...inputs], flags, dependencies) {
+  async run([job, ...inputs], { watch, watched, ...flags }, dependencies) {
+    if (watch) {
+      const { watchCommand } = await import("../watch/watch-command.ts");
+      return await watchCommand(job, inputs, flags, dependencies);
+    }
+    if (watched) {
+      const { watchedRun } = await import("../watch/watched-run.ts");
+      return await watchedRun(job, inputs, flags, dependencies);
+    }
     const { runCommand } = await import("../run/run-command.ts");
     return await runCommand(job, inputs, flags, dependencies);
   },
 };
 
+/** The options of `sheaf run` that other commands take, too. */
+export const SHARED_RUN_OPTIONS: Option[] = run.options!.filter(
+  (it) => !WATCH_OPTIONS.includes(it),
+);
+
 /** The options of `sheaf run`, for a command whose help lists only those in `listed`. */
 export function unlistedRunOptions(listed: readonly string[]): Option[] {
-  return run.options!.map((option) =>
+  return SHARED_RUN_OPTIONS.map((option) =>
     listed.includes(option.long!)
       ? option
       : Object.assign(new Option(option.flags), option).hideHelp(),

@@ -5,7 +5,7 @@
 import { Option } from "commander";
 import type { StreamFlags } from "../stream/stream-flags.ts";
 import type { CommandDefinition } from "./command.ts";
-import { run } from "./run.ts";
+import { SHARED_RUN_OPTIONS } from "./run.ts";
 
 /** The flags of `sheaf run` that mean nothing for scripts. */
 const ONLY_FOR_JOBS = ["--input", "--param", "--skip-bad-records", "--audit"];
@@ -50,7 +50,7 @@ export const stream: CommandDefinition<StreamFlags> = {
   arguments: [["[INPUT...]", "files, folders and globs, as for sheaf run; - for standard input"]],
   options: [
     ...SCRIPT_OPTIONS,
-    ...run.options!.filter(({ long }) => !ONLY_FOR_JOBS.includes(long!)).map(forScripts),
+    ...SHARED_RUN_OPTIONS.filter(({ long }) => !ONLY_FOR_JOBS.includes(long!)).map(forScripts),
   ],
   examples: `
 Examples:

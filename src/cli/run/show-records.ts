@@ -1,16 +1,17 @@
 /** Prints the first records of a result on standard output, for `sheaf run --show`. */
 
+import { jsonText } from "../../api/json/json-text.ts";
 import type { JobResult } from "../../api/results/report.ts";
 import { spellFor } from "../../base/wording/controls.ts";
 import { findInputFiles } from "../../files/find/find-input-files.ts";
 import { text } from "../../formats/text/text.ts";
 import type { Dependencies } from "../dependencies.ts";
-import { triedRecords } from "../peek/peeked-file.ts";
+import { type Findings, triedRecords } from "../peek/peeked-file.ts";
 
 /** The longest line that is shown whole. */
 const LINE_CHARS_MAX = 10_000;
 
-/** Prints the first `count` lines of the parts, in their order. */
+/** Prints the first `count` lines of the parts, in their order. A record of Parquet becomes JSON. */
 export async function showRecords(
   { output, parts }: JobResult,
   count: number,
@@ -22,10 +23,15 @@ export async function showRecords(
   for (const file of files) {
     if (left === 0) return;
     const peeked = { file, name: file.name, head: Buffer.alloc(0) };
-    const lines = await triedRecords(() => text(), peeked, left);
+    let lines = await triedRecords(() => text(), peeked, left);
     if (lines instanceof Error) {
-      stderr.write(`The result is no text. To see its records: sheaf peek ${output}\n`);
-      return;
+      const { peekFile } = await import("../peek/peek-file.ts");
+      const { columns, records = [] } = await peekFile(file).catch(() => ({}) as Partial<Findings>);
+      if (columns === undefined) {
+        stderr.write(`The result is no text. To see its records: sheaf peek ${output}\n`);
+        return;
+      }
+      lines = records.slice(0, left).map((record) => jsonText(record));
     }
     for (const line of lines as string[])
       stdout.write(`${spellFor(stdout, line.slice(0, LINE_CHARS_MAX))}\n`);

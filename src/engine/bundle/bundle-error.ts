@@ -7,6 +7,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import type { Location, Message, Note } from "esbuild";
 import { jobInvalid, messageOf, SheafError } from "../../base/error.ts";
+import { noteUsedPaths } from "../../base/used-paths.ts";
 import { packageOf } from "./bundle-plugin.ts";
 import { codeFrame } from "./code-frame.ts";
 import { nearName } from "./job-file.ts";
@@ -47,6 +48,7 @@ export function optionalPackages(errors: readonly Message[]): string[] {
 /** The error for a job that does not compile, or that imports something that cannot be found. */
 export function compileFailure(errors: readonly Message[], entry: string, cwd: string): SheafError {
   const folder = dirname(entry);
+  noteUsedPaths("code", () => [folder, ...errors.flatMap((error) => placesToMend(error, folder))]);
   const shown = errors.slice(0, ERRORS_SHOWN_MAX).map((error) => describe(error, folder, cwd));
   const more = errors.length - shown.length;
   if (more > 0) shown.push(`... and ${more} more.`);
@@ -61,6 +63,15 @@ export function compileFailure(errors: readonly Message[], entry: string, cwd: s
       data: { file: place?.file ?? entry, line: place?.line, column: place?.column },
     },
   );
+}
+
+/** The folder of the file with the error, and where a missing import may appear. */
+function placesToMend({ text, location }: Message, folder: string): string[] {
+  const own = dirname(resolve(folder, location?.file ?? "none"));
+  const missing = UNRESOLVED.exec(text)?.[1];
+  return missing?.startsWith(".")
+    ? [own, resolve(own, missing), resolve(own, missing, "..")]
+    : [own];
 }
 
 /** The error if esbuild itself does not run: its binary is missing, or is for another system. */

@@ -10,6 +10,7 @@ import { pathToFileURL } from "node:url";
 import type { BuildOptions, BuildResult, Message, Metafile, Plugin } from "esbuild";
 import { jobInvalid } from "../../base/error.ts";
 import { JOB_CODE_BYTES_MAX } from "../../base/limits.ts";
+import { noteUsedPaths } from "../../base/used-paths.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import { BundleCache } from "./bundle-cache.ts";
 import {
@@ -85,6 +86,7 @@ export async function bundleJob(
   const cache = source === undefined && !hasFiles ? new BundleCache(entry) : undefined;
   const cached = cache?.read();
   if (cached !== undefined && !(leavesMachine && MAY_OPEN_FILES.test(cached.code))) {
+    noteUsedPaths("code", () => [entry]);
     return { ...cached, ...names, warnings: [] };
   }
   const shipping =
@@ -93,6 +95,9 @@ export async function bundleJob(
       : undefined;
   const given = source === undefined ? [] : [sourcePlugin(entry, source), addressPlugin];
   const output = await withQuickCode(await build(entry, cwd, given, shipping));
+  noteUsedPaths("code", () =>
+    Object.keys(output.metafile.inputs).map((path) => resolve(entry, "..", path)),
+  );
   const unsendable = leavesMachine ? machineOnlyImports(output.warnings) : [];
   if (unsendable.length > 0) throw compileFailure(unsendable, entry, cwd);
   const sources = absoluteSources(output.map, dirname(entry));

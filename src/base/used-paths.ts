@@ -1,0 +1,27 @@
+/**
+ * Tells `sheaf run --watch` which files a run depends on, as the run learns of them. Without a
+ * listener, nothing is kept.
+ */
+
+import { oneInProcess } from "./one-in-process.ts";
+
+/**
+ * - `code`: a source of the job, or a folder with files that may be such.
+ * - `input`: a file, a folder or a glob, as the job names it.
+ * - `opened`: a file or a folder that the job's code opens, and that is in the keys of a cache.
+ * - `beside`: a file beside a source, which that opens without a cache knowing.
+ */
+export type PathUse = "code" | "input" | "opened" | "beside";
+
+type Listener = (use: PathUse, paths: readonly string[]) => void;
+
+const current = oneInProcess<{ listener?: Listener }>("used paths", () => ({}));
+
+export function onUsedPaths(listener: Listener): void {
+  current.listener = listener;
+}
+
+/** A relative path begins at the run's folder. It need not exist. */
+export function noteUsedPaths(use: PathUse, paths: () => readonly string[]): void {
+  current.listener?.(use, paths());
+}

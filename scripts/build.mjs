@@ -38,6 +38,7 @@ const ENTRIES = [
   "cli/launch",
   "engine/slot/cached-slot-thread",
   "cluster/master/driver/cached-driver-thread",
+  "engine/bundle/shipped/load-process",
   "spark/task-runner",
 ];
 

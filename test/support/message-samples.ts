@@ -253,6 +253,7 @@ const workerMessage = fc.oneof(
     reason: fc.constantFrom("unreachable", "gone", "timeout", "length", "corrupt", "refused"),
     message: words,
   }),
+  fc.record({ type: fc.constant("packages-checked"), bundle: hex(32), problem: words }),
   fc.constant({ type: "leaving" }),
 ) as fc.Arbitrary<WorkerMessage>;
 
@@ -356,6 +357,7 @@ const masterMessage = fc.oneof(
     regions: list(fc.record({ mapTask: task, mapAttempt: attemptNumber })),
   }),
   fc.record({ type: fc.constant("recorded"), attempts: list(attempt) }),
+  fc.record({ type: fc.constant("check-packages"), bundle: hex(32) }),
   fc.record({ type: fc.constant("forget-job"), job }),
 ) as fc.Arbitrary<MasterMessage>;
 

@@ -8,6 +8,7 @@ import { randomBytes } from "node:crypto";
 import { unreachable } from "../../base/assert.ts";
 import type { Cancel, Clock } from "../../base/clock.ts";
 import { type Incarnation, incarnation, type JobId } from "../../base/ids.ts";
+import { missingPackage } from "../../engine/bundle/shipped/missing-package.ts";
 import { jobEnvironment } from "../../engine/slot/job-environment.ts";
 import { WarmThreads } from "../../engine/slot/warm-threads.ts";
 import { LIST_ITEMS_MAX } from "../rpc/limits.ts";
@@ -149,6 +150,8 @@ export class WorkerIncarnation {
         return this.#attempts.lose(message);
       case "recorded":
         return this.#attempts.ended.recorded(message.attempts);
+      case "check-packages":
+        return void this.#checkPackages(message.bundle).catch(this.#options.onBug);
       case "forget-job":
         return void this.#forgetJob(message.job).catch(this.#options.onBug);
       default:
@@ -169,6 +172,14 @@ export class WorkerIncarnation {
   async remove(): Promise<void> {
     await this.regionStore.close();
     await this.#folder.remove();
+  }
+
+  async #checkPackages(hash: string): Promise<void> {
+    const { bundles, send } = this.#options;
+    // If the bundle cannot be fetched, an attempt reports that.
+    const bundle = await bundles.take(hash).catch(() => undefined);
+    const problem = bundle && (await missingPackage(bundle).finally(() => bundles.giveBack(hash)));
+    send({ type: "packages-checked", bundle: hash, problem: problem ?? "" });
   }
 
   #setUpJob(setup: JobSetup): void {
@@ -235,6 +246,7 @@ function jobOf(message: LeaderMessage): JobId | undefined {
     case "kill":
       return message.attempt.job;
     case "recorded":
+    case "check-packages":
       return undefined;
     default:
       return message.job;

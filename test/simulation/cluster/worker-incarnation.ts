@@ -104,6 +104,8 @@ export class WorkerIncarnation {
         return;
       case "recorded":
         return this.#ended.recorded(message.attempts);
+      case "check-packages":
+        throw new Error("No simulated job has a native package.");
       case "forget-job":
         return this.#forget(message.job);
     }

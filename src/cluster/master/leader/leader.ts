@@ -94,7 +94,7 @@ export class Leader {
       logEvent: onEvent,
     };
     this.#ends = new AttemptEnds(this.#context, this.logs);
-    this.#drivers = new JobDrivers(this.#context, options, this.#shares);
+    this.#drivers = new JobDrivers(this.#context, options, this.#shares, () => this.#roster);
     this.#roster = new WorkerRoster(this.#context, {
       term,
       pingIntervalMs,
@@ -222,6 +222,8 @@ export class Leader {
       }
       case "fetch-failed":
         return this.#fetchFailures.failed(session, message);
+      case "packages-checked":
+        return this.#drivers.packages.answered(session, message.bundle, message.problem);
       case "leaving":
         return this.#roster.left(session);
     }
@@ -238,6 +240,7 @@ export class Leader {
 
   /** Does the leader's periodic work. To be called every `PLAN_INTERVAL_MS`. */
   tick(): void {
+    this.#drivers.packages.tick();
     if (this.#active.size > 0) this.#context.planSoon();
     for (const session of this.#roster.sessions.values()) session.sendRecorded();
     // A step notes its slowest record when its progress is read, also if no client follows the job.

@@ -28,7 +28,7 @@ import {
   taskFromWire,
   termFromWire,
 } from "./attempt.ts";
-import { choice, count, list, numberOf, present, text } from "./checks.ts";
+import { choice, count, list, numberOf, present, sha256, sha256Bytes, text } from "./checks.ts";
 import { messageCodec } from "./message-codec.ts";
 import {
   type RegionSize,
@@ -79,6 +79,8 @@ export type MasterMessage =
   | LostRegions
   /** The leader has recorded in the replicated log that these attempts have ended. */
   | { readonly type: "recorded"; readonly attempts: readonly AnyAttemptRef[] }
+  /** Asks whether the worker can load the native packages of the bundle with this hash. */
+  | { readonly type: "check-packages"; readonly bundle: string }
   | { readonly type: "forget-job"; readonly job: JobId };
 
 /** The leader has refused the worker. The stream ends. */
@@ -180,6 +182,8 @@ function messageToWire(message: MasterMessage): SessionResponse["message"] {
     }
     case "recorded":
       return { $case: "recorded", value: { attempts: message.attempts.map(attemptToWire) } };
+    case "check-packages":
+      return { $case: "checkPackages", value: { bundleSha256: sha256Bytes(message.bundle) } };
     case "forget-job":
       return { $case: "forgetJob", value: { jobId: message.job } };
     default:
@@ -239,6 +243,11 @@ function messageFromWire(wire: NonNullable<SessionResponse["message"]>): MasterM
       return {
         type: "recorded",
         attempts: list("recorded", wire.value.attempts, LIST_ITEMS_MAX, attemptFromWire),
+      };
+    case "checkPackages":
+      return {
+        type: "check-packages",
+        bundle: sha256("check_packages.bundle_sha256", wire.value.bundleSha256),
       };
     case "forgetJob":
       return { type: "forget-job", job: jobFromWire("forget_job.job_id", wire.value.jobId) };

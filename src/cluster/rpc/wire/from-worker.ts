@@ -29,7 +29,18 @@ import {
   termFromWire,
   workerFromWire,
 } from "./attempt.ts";
-import { address, choice, count, ifDefined, list, numberOf, present, text } from "./checks.ts";
+import {
+  address,
+  choice,
+  count,
+  ifDefined,
+  list,
+  numberOf,
+  present,
+  sha256,
+  sha256Bytes,
+  text,
+} from "./checks.ts";
 import { failureFromWire, failureToWire } from "./failure.ts";
 import { messageCodec } from "./message-codec.ts";
 import {
@@ -74,6 +85,8 @@ export type WorkerMessage =
     }
   | { readonly type: "attempt-killed"; readonly attempt: AnyAttemptRef }
   | FetchFailed
+  /** `problem` is empty unless the worker lacks a package of the bundle. */
+  | { readonly type: "packages-checked"; readonly bundle: string; readonly problem: string }
   /** The worker is shutting down. Its attempts and map outputs are lost with it. */
   | { readonly type: "leaving" };
 
@@ -192,6 +205,10 @@ function messageToWire(message: WorkerMessage): SessionRequest["message"] {
       return { $case: "attemptKilled", value: { attempt: attemptToWire(message.attempt) } };
     case "fetch-failed":
       return { $case: "fetchFailed", value: fetchFailedToWire(message) };
+    case "packages-checked": {
+      const value = { bundleSha256: sha256Bytes(message.bundle), problem: message.problem };
+      return { $case: "packagesChecked", value };
+    }
     case "leaving":
       return { $case: "leaving", value: {} };
     default:
@@ -245,6 +262,11 @@ function messageFromWire(wire: NonNullable<SessionRequest["message"]>): WorkerMe
     }
     case "fetchFailed":
       return fetchFailedFromWire(wire.value);
+    case "packagesChecked": {
+      const bundle = sha256("packages_checked.bundle_sha256", wire.value.bundleSha256);
+      const problem = text("packages_checked.problem", wire.value.problem, MESSAGE_CHARS_MAX);
+      return { type: "packages-checked", bundle, problem };
+    }
     case "leaving":
       return { type: "leaving" };
   }

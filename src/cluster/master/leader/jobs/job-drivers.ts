@@ -23,6 +23,8 @@ import { PendingDriver } from "../../driver/pending-driver.ts";
 import { type ClusterJob, isSameStep, stepJobId } from "../../state/cluster-state.ts";
 import type { ActiveJob, JobDriver, LeaderContext } from "../leader-context.ts";
 import type { RegionShares } from "../regions/region-shares.ts";
+import { PackageChecks } from "../workers/package-checks.ts";
+import type { WorkerRoster } from "../workers/worker-roster.ts";
 import { DriverQueue } from "./driver-queue.ts";
 import { isRecorded } from "./recorded-events.ts";
 import { RunningStep } from "./running-step.ts";
@@ -39,13 +41,20 @@ export interface JobDriversOptions {
 }
 
 export class JobDrivers {
+  readonly packages: PackageChecks;
   readonly #context: LeaderContext;
   readonly #options: JobDriversOptions;
   readonly #shares: RegionShares;
   readonly #queue: DriverQueue;
   readonly #closing = new AbortController();
 
-  constructor(context: LeaderContext, options: JobDriversOptions, shares: RegionShares) {
+  constructor(
+    context: LeaderContext,
+    options: JobDriversOptions,
+    shares: RegionShares,
+    roster: () => WorkerRoster,
+  ) {
+    this.packages = new PackageChecks(context.clock, roster);
     this.#queue = new DriverQueue(options.drivenJobsMax);
     this.#context = context;
     this.#options = options;
@@ -55,6 +64,7 @@ export class JobDrivers {
   /** Ends all drivers, because another master continues the jobs. */
   async close(): Promise<void> {
     this.#closing.abort();
+    this.packages.close();
     await Promise.all([...this.#context.active.values()].map(({ driver }) => driver.close()));
   }
 
@@ -69,7 +79,12 @@ export class JobDrivers {
     };
     const request = { isCancelled: job.isCancelled, hasRunningStep: job.running.length > 0 };
     const turn = this.#queue.waitForTurn(id, request);
-    const ready = turn.then(() => bundleOf(spec.bundle, this.#closing.signal)).then(startWith);
+    const ready = turn.then(async () => {
+      const bundle = await bundleOf(spec.bundle, this.#closing.signal);
+      const isNew = !isResumed && !job.isCancelled && !this.#closing.signal.aborted;
+      if (isNew) await this.packages.check(spec.bundle, bundle);
+      return startWith(bundle);
+    });
     ready.catch((thrown: unknown) => this.#failJob(id, thrown));
     const driver = new PendingDriver(ready);
     const isQueued = (): boolean => this.#queue.isWaiting(id);

@@ -83,6 +83,9 @@ export interface SessionRequest {
     | //
     /** The worker is shutting down. */
     { $case: "leaving"; value: Leaving }
+    | //
+    /** The answer to `check_packages`. */
+    { $case: "packagesChecked"; value: PackagesChecked }
     | undefined;
 }
 
@@ -130,6 +133,12 @@ export interface SessionResponse {
     | //
     /** A job has ended. The worker removes everything that it keeps for the job. */
     { $case: "forgetJob"; value: ForgetJob }
+    | //
+    /**
+     * Asks whether the worker can load the native packages of a job, before the job begins. Sent
+     * only to workers of revision 3 or later.
+     */
+    { $case: "checkPackages"; value: CheckPackages }
     | undefined;
 }
 
@@ -510,6 +519,20 @@ export interface ForgetJob {
   jobId: string;
 }
 
+/** Asks a worker to load a bundle. */
+export interface CheckPackages {
+  /** SHA-256 of its bytes, 32 bytes. */
+  bundleSha256: Uint8Array;
+}
+
+/** A worker has tried to load a bundle. */
+export interface PackagesChecked {
+  /** SHA-256 of its bytes, 32 bytes. */
+  bundleSha256: Uint8Array;
+  /** Names a package that the worker cannot use, and says what to do. Empty if it has found none. */
+  problem: string;
+}
+
 /** Asks for a bundle. */
 export interface GetBundleRequest {
   /** SHA-256 of its bytes, 32 bytes. */
@@ -558,6 +581,9 @@ export const SessionRequest: MessageFns<SessionRequest> = {
         break;
       case "leaving":
         Leaving.encode(message.message.value, writer.uint32(82).fork()).join();
+        break;
+      case "packagesChecked":
+        PackagesChecked.encode(message.message.value, writer.uint32(90).fork()).join();
         break;
     }
     return writer;
@@ -656,6 +682,14 @@ export const SessionRequest: MessageFns<SessionRequest> = {
             message.message = { $case: "leaving", value: Leaving.decode(reader, reader.uint32()) };
             continue;
           }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.message = { $case: "packagesChecked", value: PackagesChecked.decode(reader, reader.uint32()) };
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -714,6 +748,9 @@ export const SessionResponse: MessageFns<SessionResponse> = {
         break;
       case "forgetJob":
         ForgetJob.encode(message.message.value, writer.uint32(106).fork()).join();
+        break;
+      case "checkPackages":
+        CheckPackages.encode(message.message.value, writer.uint32(114).fork()).join();
         break;
     }
     return writer;
@@ -834,6 +871,14 @@ export const SessionResponse: MessageFns<SessionResponse> = {
             }
 
             message.message = { $case: "forgetJob", value: ForgetJob.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 14: {
+            if (tag !== 114) {
+              break;
+            }
+
+            message.message = { $case: "checkPackages", value: CheckPackages.decode(reader, reader.uint32()) };
             continue;
           }
         }
@@ -2424,6 +2469,109 @@ export const ForgetJob: MessageFns<ForgetJob> = {
             }
 
             message.jobId = reader.string();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseCheckPackages(): CheckPackages {
+  return { bundleSha256: new Uint8Array(0) };
+}
+
+export const CheckPackages: MessageFns<CheckPackages> = {
+  encode(message: CheckPackages, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.bundleSha256.length !== 0) {
+      writer.uint32(10).bytes(message.bundleSha256);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): CheckPackages {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseCheckPackages();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.bundleSha256 = reader.bytes();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBasePackagesChecked(): PackagesChecked {
+  return { bundleSha256: new Uint8Array(0), problem: "" };
+}
+
+export const PackagesChecked: MessageFns<PackagesChecked> = {
+  encode(message: PackagesChecked, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.bundleSha256.length !== 0) {
+      writer.uint32(10).bytes(message.bundleSha256);
+    }
+    if (message.problem !== "") {
+      writer.uint32(18).string(message.problem);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): PackagesChecked {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePackagesChecked();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.bundleSha256 = reader.bytes();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.problem = reader.string();
             continue;
           }
         }

@@ -24,16 +24,15 @@ const named = oneInProcess("what functions depend on", () => new WeakMap<object,
  * @throws SheafError `JOB_INVALID` for wrong arguments.
  * @example
  * ```ts
- * import { readFileSync } from "node:fs";
- * import { dependsOn, from, resource, text } from "sheaf";
+ * import { dependsOn, from, text } from "sheaf";
  *
- * const readBots = dependsOn({ files: ["bots.txt"] }, () => {
- *   return new Set(readFileSync("bots.txt", "utf8").split("\n"));
+ * // The function reads the clock, so its results hold for a day.
+ * const today = new Date().toISOString().slice(0, 10);
+ * const daysSince = dependsOn({ version: today }, (day: string) => {
+ *   return Math.floor((Date.now() - Date.parse(day)) / 86_400_000);
  * });
  *
- * export default from(text())
- *   .using({ bots: resource(readBots) })
- *   .filter((line, { bots }) => !bots.has(line));
+ * export default from(text()).map((day) => ({ day, days: daysSince(day) }));
  * ```
  */
 export function dependsOn<F extends (...values: never[]) => unknown>(on: Dependencies, f: F): F {

@@ -60,7 +60,11 @@ const CHUNKS = {
 };
 
 /** The slots of a dataset need these, and would load all of `local` for them. */
-const ALSO_IN_ENGINE = ["base/paths/rename", "files/commit/one-file/join-parts"];
+const ALSO_IN_ENGINE = [
+  "base/paths/rename",
+  "files/commit/one-file/join-parts",
+  "files/commit/step-runs",
+];
 
 /**
  * Packages that are joined with our code. To load a file takes about a millisecond, and gRPC has a

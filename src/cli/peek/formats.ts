@@ -147,7 +147,10 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
     const kind = plainKind((records as Record<string, string>[]).map((row) => row[name] ?? ""));
     return kind === undefined ? [] : { name, kind };
   });
-  if ((await triedRecords(() => reading(plain), peeked, ROWS_TRIED)) instanceof Error) plain = [];
+  // A date may not exist, and other cells may change how a fraction is read.
+  const isInDoubt = plain.some(({ kind }) => /^(date|number)/.test(kind));
+  if (isInDoubt && (await triedRecords(() => reading(plain), peeked, ROWS_TRIED)) instanceof Error)
+    plain = [];
   const others = names.filter((name) => !plain.some((column) => column.name === name));
   const tried = await findKinds(peeked, others, kinds, (name, kind) => reading([{ name, kind }]));
   const found = [...plain, ...tried.columns];

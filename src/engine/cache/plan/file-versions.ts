@@ -4,7 +4,8 @@
  * ETag. Where these cannot tell, the content decides.
  */
 
-import { createHash } from "node:crypto";
+import { createCipheriv } from "node:crypto";
+import { statSync } from "node:fs";
 import { setImmediate, setTimeout } from "node:timers/promises";
 import type { InputFile } from "../../../api/input.ts";
 import { systemPath } from "../../../base/paths/path-bytes.ts";
@@ -16,7 +17,9 @@ import { blocksOf } from "../store/entries.ts";
 /** The clock of a file system moves in ticks of at most this, unless it has only whole seconds. */
 const TICK_MS = 20;
 /** After this many blocks, the thread handles other events, such as Ctrl-C. */
-const BLOCKS_PER_TURN = 64;
+const BLOCKS_PER_TURN = 32;
+/** The tags only tell versions apart, so their key is no secret. */
+const GMAC_KEY = Buffer.from("versions of logs");
 
 export class FileVersions {
   readonly #signal: AbortSignal | undefined;
@@ -47,23 +50,32 @@ export class FileVersions {
     return digestOf(sizeBytes, modifiedMs, inode, inodeChangedMs);
   }
 
-  /** The digests of the file's bytes up to each of these offsets, which ascend. @throws NoKey. */
+  /**
+   * The digests of the file's bytes up to each of these offsets. They are tags of GMAC, which reads
+   * several times as fast as SHA-256; with that, to check a log took as long as to process it.
+   *
+   * @throws NoKey.
+   */
   async contents({ path, name }: InputFile, ends: readonly number[]): Promise<string[]> {
-    const hash = createHash("sha256");
-    const digests: string[] = [];
-    let blocks = 0;
+    const tags = ends.map(() => createCipheriv("aes-128-gcm", GMAC_KEY, GMAC_KEY.subarray(0, 12)));
+    let [offset, blocks] = [0, 0];
     try {
-      for (const [index, end] of ends.entries()) {
-        for (const block of blocksOf(systemPath(path), ends[index - 1] ?? 0, end)) {
-          hash.update(block);
-          if (++blocks % BLOCKS_PER_TURN === 0) await setImmediate(0, { signal: this.#signal });
-        }
-        digests.push(hash.copy().digest("hex"));
+      for (const block of blocksOf(systemPath(path), 0, Math.max(...ends))) {
+        for (const [index, tag] of tags.entries())
+          if (offset < ends[index]!) tag.setAAD(block.subarray(0, ends[index]! - offset));
+        offset += block.length;
+        if (++blocks % BLOCKS_PER_TURN === 0) await setImmediate(0, { signal: this.#signal });
       }
     } catch {
       // Its task reports why.
       throw new NoKey(`${name} cannot be read`);
     }
-    return digests;
+    return tags.map((tag) => Buffer.concat([tag.final(), tag.getAuthTag()]).toString("hex"));
   }
+}
+
+/** Whether a local file is still as it was planned. */
+export function isUntouched({ path, sizeBytes, inode, inodeChangedMs }: InputFile): boolean {
+  const now = statSync(systemPath(path), { throwIfNoEntry: false });
+  return now?.size === sizeBytes && now.ino === inode && now.ctimeMs === inodeChangedMs;
 }

@@ -70,6 +70,7 @@ export class RunCache {
   readonly #keying: Keying;
   /** What each stored run holds, by its path. */
   readonly #runs = new Map<string, string>();
+  readonly #closed = new AbortController();
   #trimmedMs = performance.now();
 
   private constructor(run: CachedRun, entries: Entries) {
@@ -77,7 +78,9 @@ export class RunCache {
     this.#run = run;
     this.#keying = {
       code: new CodeKeys(bundle, options.params, environment),
-      versions: new FileVersions(signal),
+      versions: new FileVersions(
+        AbortSignal.any([this.#closed.signal, ...(signal ? [signal] : [])]),
+      ),
       entries,
       keyOfRun: (path) => this.#keyOfRun(path),
       slots: options.slots,
@@ -135,6 +138,7 @@ export class RunCache {
       ),
       bad: keys.hasOtherSplits ? new UsualBadRecords(step.splits, keys.splits) : undefined,
       ended: async ({ runs, files = [] }, hasSkipped) => {
+        await Promise.allSettled(keys.afterStep.map((finish) => finish()));
         if (performance.now() - this.#trimmedMs > TRIM_INTERVAL_MS) await this.#trim();
         if (keys.whole === undefined || hasSkipped) return;
         const { outputs = [] } = JSON.parse(step.work ?? "{}") as Partial<Work>;
@@ -149,6 +153,7 @@ export class RunCache {
 
   /** It never rejects. */
   async close(): Promise<void> {
+    this.#closed.abort();
     this.#keying.code.close();
     if (!this.#keying.isReadOnly) await this.#trim();
   }

@@ -11,7 +11,7 @@ import { type InputFile, type InputFormat, mayBeCut, type Segment } from "../../
 import { KIB, MIB, SPLIT_BYTES_DEFAULT } from "../../../base/limits.ts";
 import { digestOf } from "../digest.ts";
 import type { Entries } from "../store/entries.ts";
-import type { FileVersions } from "./file-versions.ts";
+import { type FileVersions, isUntouched } from "./file-versions.ts";
 
 /** Of more files than this, small ones share a split, which has about `PACK_BYTES`. */
 const SINGLE_FILES_MAX = 512;
@@ -54,6 +54,8 @@ export interface CutMemory {
   /** The key of the code that reads the files. */
   readonly code: string;
   readonly isReadOnly: boolean;
+  /** Takes what is left to do when the step has succeeded. */
+  readonly afterStep: (() => Promise<void>)[];
   /** Whether the task of this piece is known to have had a record. */
   hadRecords(piece: Piece): Promise<boolean>;
 }
@@ -118,10 +120,9 @@ class Cutter {
       const isWatched = memory !== undefined && this.#mayGrow(file) && (hasPast || hasRoom);
       if (isWatched) watchedBytes += file.sizeBytes;
       const pieceBytes = isGiven ? usualBytes : memory ? suited : bytesOfOwnSize(file);
-      const whole = await this.#completed(file, cuts, pieceBytes, isWatched);
+      const whole = completed(file, cuts, pieceBytes, isWatched);
       all.set(file, piecesOf(file, whole));
-      if (memory?.isReadOnly === false)
-        await memory.entries.write(this.#keyOf(file), whole).catch(() => undefined);
+      if (memory?.isReadOnly === false) await this.#remember(file, whole, isWatched, hasPast);
     }
     return all;
   }
@@ -142,23 +143,22 @@ class Cutter {
     return { version, content, pieces: holds ? pieces : [] };
   }
 
-  async #completed(file: InputFile, cuts: Cuts, pieceBytes: number, isWatched: boolean) {
-    const { version } = cuts;
-    const { sizeBytes } = file;
-    const start = cuts.pieces.at(-1)?.end ?? 0;
-    if (start === sizeBytes && start > 0) return cuts;
-    const hasTail = isWatched && sizeBytes - start >= 2 * TAIL_BYTES;
-    const bytes = sizeBytes - start - (hasTail ? TAIL_BYTES : 0);
-    const count = Math.max(1, Math.ceil(bytes / pieceBytes - 0.1));
-    const ends = Array.from(
-      { length: count },
-      (_, at) => start + Math.ceil((bytes * (at + 1)) / count),
-    );
-    const pieces = [...ends, ...(hasTail ? [sizeBytes] : [])].map((end) => ({ end, version }));
-    const content = isWatched
-      ? (cuts.content ?? (await this.#cutting.versions.contents(file, [sizeBytes]))[0])
-      : undefined;
-    return { version, content, pieces: [...cuts.pieces, ...pieces] };
+  /**
+   * The digest must be that of the bytes which the tasks get. So it is taken before they begin, or
+   * else while they run, and then counts only if the file has not changed until their end.
+   */
+  async #remember(file: InputFile, cuts: Cuts, isWatched: boolean, hasPast: boolean) {
+    const { versions, memory } = this.#cutting;
+    const write = (content: string | undefined) =>
+      memory!.entries.write(this.#keyOf(file), { ...cuts, content }).catch(() => undefined);
+    if (!isWatched || cuts.content !== undefined) return await write(cuts.content);
+    const reading = versions.contents(file, [file.sizeBytes]).catch(() => []);
+    if (hasPast) return await write((await reading)[0]);
+    await write(undefined);
+    memory!.afterStep.push(async () => {
+      const [content] = await reading;
+      if (isUntouched(file)) await write(content);
+    });
   }
 
   #mayGrow({ etag, sizeBytes }: InputFile): boolean {
@@ -173,6 +173,29 @@ class Cutter {
     const { memory, isGiven, usualBytes } = this.#cutting;
     return digestOf("cuts", memory?.code, path, isGiven && Math.round(Math.log2(usualBytes)));
   }
+}
+
+/** Cuts what the earlier pieces leave of the file. */
+function completed(file: InputFile, cuts: Cuts, pieceBytes: number, isWatched: boolean): Cuts {
+  const { sizeBytes } = file;
+  const start = cuts.pieces.at(-1)?.end ?? 0;
+  if (start === sizeBytes && start > 0) return cuts;
+  const hasTail = isWatched && sizeBytes - start >= 2 * TAIL_BYTES;
+  const bytes = sizeBytes - start - (hasTail ? TAIL_BYTES : 0);
+  const count = Math.max(1, Math.ceil(bytes / pieceBytes - 0.1));
+  const ends = Array.from(
+    { length: count },
+    (_, at) => start + Math.ceil((bytes * (at + 1)) / count),
+  );
+  const pieces = [...ends, ...(hasTail ? [sizeBytes] : [])].map((end) => ({
+    end,
+    version: cuts.version,
+  }));
+  return {
+    ...cuts,
+    content: isWatched ? cuts.content : undefined,
+    pieces: [...cuts.pieces, ...pieces],
+  };
 }
 
 function piecesOf(file: InputFile, { pieces }: Cuts): Piece[] {

@@ -51,6 +51,8 @@ export class StepKeys {
   mayRound = false;
   hasOtherSplits = false;
   readonly codes: CodeKey[] = [];
+  /** See `CutMemory.afterStep`. */
+  readonly afterStep: (() => Promise<void>)[] = [];
   /** The version of each input file, by its name. */
   readonly files: Map<string, string> = new Map();
   readonly #step: CachedStep;
@@ -174,7 +176,9 @@ export class StepKeys {
       const entry = await entries.read<KeptTask>(keyOf([piece]));
       return (entry?.value.result.counters.task.MAP_INPUT_RECORDS ?? 0) > 0;
     };
-    const memory = remembersCuts ? { entries, code, isReadOnly, hadRecords } : undefined;
+    const memory = remembersCuts
+      ? { entries, code, isReadOnly, hadRecords, afterStep: this.afterStep }
+      : undefined;
     return await stableSplits(files, { format, versions, usualBytes, isGiven, slots, memory });
   }
 

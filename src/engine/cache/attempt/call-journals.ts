@@ -46,6 +46,7 @@ export class CallJournals {
   #unwritten = new Map<string, Outcomes>();
   #unwrittenBytes = 0;
   #writtenBytes = 0;
+  #writtenMs = performance.now();
   #timer: NodeJS.Timeout | undefined;
   #writing: Promise<void> = Promise.resolve();
   #isClosed = false;
@@ -141,7 +142,9 @@ export class CallJournals {
     if (bytes === undefined) return;
     this.#unwritten.set(stretch, (this.#unwritten.get(stretch) ?? new Map()).set(call, bytes));
     this.#unwrittenBytes += bytes.length + call.length;
-    if (this.#unwrittenBytes > UNWRITTEN_BYTES_MAX) this.#write();
+    // Calls that compute, and never wait, leave no turn to a timer.
+    const isDue = performance.now() - this.#writtenMs > WRITE_INTERVAL_MS;
+    if (isDue || this.#unwrittenBytes > UNWRITTEN_BYTES_MAX) this.#write();
     else this.#timer ??= setTimeout(() => this.#write(), WRITE_INTERVAL_MS);
   }
 
@@ -150,6 +153,7 @@ export class CallJournals {
     const [unwritten, bytes] = [this.#unwritten, this.#unwrittenBytes];
     [this.#timer, this.#unwritten, this.#unwrittenBytes] = [undefined, new Map(), 0];
     this.#writtenBytes += bytes;
+    this.#writtenMs = performance.now();
     if (bytes === 0) return;
     this.#writing = this.#writing.then(async () => {
       try {

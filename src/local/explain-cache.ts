@@ -22,6 +22,11 @@ import { LeftOutNames } from "../files/find/left-out-names.ts";
 import type { CacheUse } from "../history/cache-words.ts";
 import { labelKey } from "../history/step-graph.ts";
 
+export interface ExpectedUse extends StepLabel, CacheUse {
+  /** Set if the keys of its reduce tasks are known only when they have their input. */
+  readonly isOpen: boolean;
+}
+
 /** Ends the planning. */
 class WouldRun extends Error {}
 
@@ -33,19 +38,27 @@ export async function explainCache(
   loaded: LoadedJob,
   given: RunOptions,
   environment: Readonly<Record<string, string>>,
-): Promise<(StepLabel & CacheUse)[]> {
+): Promise<ExpectedUse[]> {
   const options = { ...resolveOptions(given), allowsLargeSplits: true };
   const stated = await programOf(loaded, options.params);
   const leftOut = new LeftOutNames();
   const found = await planInputs(bindInputs(stated.inputs, given.inputs), options.cwd, leftOut);
   const reasons = new Map<string, string | undefined>();
-  const uses: (StepLabel & CacheUse)[] = [];
+  const uses: ExpectedUse[] = [];
   const runStep = async (plan: StepPlan): Promise<StepOutcome> => {
     const { label, splits, partitions } = plan;
     const [maps, reduces] = await keptResults(plan, options.memoryBytes);
     const counters = { CACHED_MAP_TASKS: maps.length, CACHED_REDUCE_TASKS: reduces.length };
     const cacheReason = reasons.get(labelKey(label));
-    uses.push({ ...label, maps: splits.length, reduces: partitions, counters, cacheReason });
+    const isOpen = options.skipBadRecords > 0 && maps.length === splits.length && partitions > 0;
+    uses.push({
+      ...label,
+      maps: splits.length,
+      reduces: partitions,
+      counters,
+      cacheReason,
+      isOpen,
+    });
     if (maps.length < splits.length || reduces.length < partitions) throw new WouldRun();
     return outcomeOf([...maps, ...reduces], plan);
   };

@@ -1,6 +1,6 @@
 /** `sheaf explain`: loads a job, plans it with the sizes of its inputs, and prints the steps. */
 
-import type { StepCall, StepInput, StepLabel } from "../../api/results/report.ts";
+import type { StepCall, StepInput } from "../../api/results/report.ts";
 import { usage } from "../../base/error.ts";
 import { BROADCAST_BYTES_MAX } from "../../base/limits.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
@@ -15,7 +15,8 @@ import { withPaths } from "../../engine/plan/input/given-inputs.ts";
 import { JobFiles } from "../../engine/plan/job-files.ts";
 import { resolveJob } from "../../engine/plan/resolve-job.ts";
 import { typedInput } from "../../files/find/typed-input.ts";
-import { type CacheUse, cacheInWords } from "../../history/cache-words.ts";
+import { cacheInWords } from "../../history/cache-words.ts";
+import type { ExpectedUse } from "../../local/explain-cache.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { paint, type Theme, themeFor } from "../display/theme.ts";
 import { EXIT_DONE } from "../exit-code.ts";
@@ -65,7 +66,7 @@ function linesOf(
     hasSizes,
     ruledOut,
     cache,
-  }: Explanation & { readonly cache: readonly Use[] | undefined },
+  }: Explanation & { readonly cache: readonly ExpectedUse[] | undefined },
   output: string | undefined,
   theme: Theme,
 ): string[] {
@@ -104,12 +105,12 @@ function linesOf(
   return lines.at(-1) === "" ? lines.slice(0, -1) : lines;
 }
 
-type Use = StepLabel & CacheUse;
-
 /** Of a step with rounds, the last round that is known. */
-function useInWords({ step }: ExplainedStep, uses: readonly Use[]): string {
+function useInWords({ step }: ExplainedStep, uses: readonly ExpectedUse[]): string {
   const use = uses.findLast((each) => each.step === step);
   if (use === undefined) return "not known before the earlier steps have run";
+  if (use.isOpen)
+    return "all map tasks from the cache; if records may be skipped, only the run knows more";
   return (use.iteration > 1 ? `round ${use.iteration}: ` : "") + cacheInWords(use);
 }
 

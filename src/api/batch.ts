@@ -41,6 +41,8 @@ export interface TextColumn {
 export interface ValueColumn {
   readonly kind: "values";
   at(row: number): unknown;
+  /** Set if no value is an object. */
+  readonly isPrimitive?: boolean;
 }
 
 export type Column = NumberColumn | BigintColumn | TextColumn | ValueColumn;
@@ -51,6 +53,11 @@ export interface Batch {
   readonly columns: readonly Column[];
   /** The rows of the columns that are records, in ascending order. A reader's follow each other. */
   readonly rows: Int32Array;
+  /**
+   * Set if the records are not just these columns: they may have more fields, and lack those that
+   * are `undefined`. It makes the record of a row.
+   */
+  readonly recordAt?: ((row: number) => unknown) | undefined;
 }
 
 /** What a `RecordReader` can do if it gives batches. */

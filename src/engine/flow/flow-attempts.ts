@@ -64,7 +64,7 @@ async function entryOf({ graph, work }: FlowTask, split: Split, flow: Flow) {
   // A format with columns makes a new row each time, and so does a decoder.
   const isNew =
     source === undefined || source.records !== undefined || source.format.only !== undefined;
-  if (isNew && source?.withKeys !== true) {
+  if ((isNew || source.format.lookingAt !== undefined) && source?.withKeys !== true) {
     const takeBatch = flow.batchesInto(push, graph.operators[root]!);
     return Object.assign((_: unknown, value: unknown) => push(value), { takeBatch });
   }

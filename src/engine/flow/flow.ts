@@ -11,7 +11,7 @@ import type { Batch } from "../../api/batch.ts";
 import { isSwitchedOff } from "../../kernels/slot-memory.ts";
 import type { Operator } from "../graph/operators.ts";
 import type { TaskFiles } from "../task/task-files.ts";
-import { recordsLoop } from "./batches/batch-loops.ts";
+import { narrowLoop, recordsLoop } from "./batches/batch-loops.ts";
 import { bestSink } from "./best.ts";
 import { Calls } from "./calls.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
@@ -108,7 +108,7 @@ export class Flow {
     this.#endings.push({ finish: () => watch.finish(this.#parts.task) });
     const [watched, take] = [watch.before(push), this.#takers.get(push)];
     if (take !== undefined)
-      this.#takers.set(watched, (batch, base) => watch.seesAll(batch.names) && take(batch, base));
+      this.#takers.set(watched, (batch, base) => watch.seesAll(batch) && take(batch, base));
     return watched;
   }
 
@@ -135,16 +135,22 @@ export class Flow {
         const scope = { count: task.context.count, ...sides };
         const push = narrowPush(operator, scope, next);
         const change = narrowBatches(task, operator, scope);
-        return change === undefined ? push : this.#passing(push, [operator, next], change);
+        if (change !== undefined) return this.#passing(push, [operator, next], change);
+        const uses = task.graph.uses.get(operator.f);
+        if (uses !== undefined)
+          this.#takers.set(push, narrowLoop(task.progress, operator.id, push, uses));
+        return push;
       }
       case "calls":
         return this.#entryOf(
           new Calls(task, operator, await sideValues(task, operator.sides), units, next),
         );
       case "join": {
-        const { push, finish } = await broadcastJoin(task, operator, port, next);
+        const { push, finish, narrow } = await broadcastJoin(task, operator, port, next);
+        const isFilter = operator.how === "semiJoin" || operator.how === "antiJoin";
         this.#endings.push({ finish });
-        return push;
+        // Of an inner join, the rows with a match come again, as records.
+        return this.#passing(push, [operator, isFilter ? next : (record) => push(record)], narrow);
       }
       case "limit":
         return this.#entryOf(this.#limitSink(operator.count, operator, next));

@@ -3,14 +3,12 @@
  * table, and looks up the records of the other side in it.
  */
 
-import { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
+import { BATCH_ROWS_MAX, type Batch, valueAt } from "../../api/batch.ts";
 import type { OperatorOf } from "../graph/operators.ts";
 import { FinalSharedFailure, isCausedByRecord } from "../task/record-failure.ts";
-import { grown, KeyTable } from "./encoding/key-table.ts";
-import { writeOrderedKey } from "./encoding/keys.ts";
-import { RecordDecoder } from "./encoding/record-decoder.ts";
-import { RecordEncoder } from "./encoding/record-encoder.ts";
+import { columnNamed } from "./batches/batched-sends.ts";
 import type { FlowTask, Push } from "./flow-task.ts";
+import { JoinTable, NO_MATCH } from "./join-table.ts";
 import { keptSide, readSide } from "./sides.ts";
 
 const TYPES = ["texts", "numbers", "bigints", "booleans", "dates", "arrays"];
@@ -40,67 +38,29 @@ export class KeyTypes {
   }
 }
 
-/** The records of a side, encoded, in a list for each key. Each match gets objects of its own. */
-class JoinTable {
-  readonly keys = new KeyTable();
-  types = 0;
-  /** For each key: its first record, and its last. */
-  #ends = new Int32Array(256);
-  /** For each record: where its bytes begin, and the next record of its key, or -1. */
-  #records = new Int32Array(256);
-  #count = 0;
-  readonly #bytes = new ByteWriter();
-  readonly #reader = new ByteReader();
-  readonly #encoder = new RecordEncoder();
-  readonly #decoder = new RecordDecoder(this.#encoder.shapes);
-
-  add(key: ByteWriter, record: unknown, site: object): void {
-    const isNew = this.keys.count;
-    const number = this.keys.add(key.bytes, key.position);
-    const index = this.#count++;
-    this.#ends = grown(this.#ends, 2 * number + 2);
-    this.#records = grown(this.#records, 2 * index + 2);
-    if (number === isNew) this.#ends[2 * number] = index;
-    else this.#records[2 * this.#ends[2 * number + 1]! + 1] = index;
-    this.#ends[2 * number + 1] = index;
-    this.#records[2 * index] = this.#bytes.position;
-    this.#records[2 * index + 1] = -1;
-    this.#encoder.write(this.#bytes, record, site);
-  }
-
-  first(number: number): number {
-    return this.#ends[2 * number]!;
-  }
-
-  after(index: number): number {
-    return this.#records[2 * index + 1]!;
-  }
-
-  record(index: number): unknown {
-    this.#reader.reset(this.#bytes.bytes, this.#records[2 * index]!, this.#bytes.position);
-    return this.#decoder.read(this.#reader);
-  }
-}
-
 async function loadTable(
   task: FlowTask,
   join: OperatorOf<"join">,
   side: number,
 ): Promise<JoinTable> {
   const { values, record } = join.picked[side]!;
-  const [table, key] = [new JoinTable(), new ByteWriter()];
+  const table = new JoinTable(join.id);
   try {
     await readSide(task, join.parents[side]!, (row) => {
       const value = values[0]!(row);
-      key.position = 0;
-      if (!writeOrderedKey(key, value, join.site)) return;
-      table.types |= typesOfKey(value);
-      table.add(key, record(row), join.site);
+      if (table.add(value, record(row), join.site)) table.types |= typesOfKey(value);
     });
   } catch (error) {
     throw isCausedByRecord(error) ? new FinalSharedFailure(error) : error;
   }
   return table;
+}
+
+export interface BroadcastJoin {
+  readonly push: Push;
+  readonly finish: () => void;
+  /** Drops the rows that give no result. Undefined if all must come as records. */
+  readonly narrow: (batch: Batch) => Batch | undefined;
 }
 
 /** Joins the records of the parent `port` with the other side, which is stored. */
@@ -109,37 +69,52 @@ export async function broadcastJoin(
   join: OperatorOf<"join">,
   port: number,
   next: Push,
-): Promise<{ readonly push: Push; readonly finish: () => void }> {
+): Promise<BroadcastJoin> {
   const side = 1 - port;
   const table = await keptSide(task, join, join.parents[side]!, () => loadTable(task, join, side));
   const { how, site } = join;
-  const { values, record: recordOf } = join.picked[port]!;
+  const { values, record: recordOf, fields } = join.picked[port]!;
   const keyOf = values[0]!;
-  const [key, types, counters] = [new ByteWriter(), new KeyTypes(), task.context.task];
+  const [types, counters] = [new KeyTypes(), task.context.task];
   types.sides[side] = table.types;
   const give = (result: unknown): void => {
     counters.JOIN_OUTPUT_RECORDS++;
     next(result);
   };
+  const firstOf = (key: unknown): number => {
+    const first = table.firstOf(key, site);
+    if (first >= 0) types.hasMatched = true;
+    else if (first === NO_MATCH && !types.hasMatched) types.sides[port]! |= typesOfKey(key);
+    return first;
+  };
   const push: Push = (row) => {
-    const value = keyOf(row);
-    key.position = 0;
-    const isWhole = writeOrderedKey(key, value, site);
-    const number = isWhole ? table.keys.find(key.bytes, key.position) : -1;
+    const first = firstOf(keyOf(row));
     const record = recordOf(row);
     counters.JOIN_INPUT_RECORDS++;
-    if (number === -1) {
-      if (isWhole && !types.hasMatched) types.sides[port]! |= typesOfKey(value);
+    if (first < 0) {
       if (how === "antiJoin") give(record);
       else if (how === "leftJoin") give([record, undefined]);
       return;
     }
-    types.hasMatched = true;
     if (how === "semiJoin") give(record);
     if (how === "semiJoin" || how === "antiJoin") return;
-    for (let index = table.first(number); index !== -1; index = table.after(index)) {
+    for (let index = first; index !== -1; index = table.after(index)) {
       give(port === 0 ? [record, table.record(index)] : [table.record(index), record]);
     }
   };
-  return { push, finish: () => types.finish(task, join) };
+  const kept = new Int32Array(BATCH_ROWS_MAX);
+  const narrow = (batch: Batch): Batch | undefined => {
+    const column = fields && how !== "leftJoin" ? columnNamed(batch, fields[0]!) : undefined;
+    // An inner join looks up a match twice, which pays only for numbers.
+    if (!column || column.kind === "values" || (how === "join" && column.kind !== "number")) return;
+    const { rows } = batch;
+    let count = 0;
+    for (let i = 0; i < rows.length; i++)
+      if (firstOf(valueAt(column, rows[i]!)) >= 0 !== (how === "antiJoin"))
+        kept[count++] = rows[i]!;
+    counters.JOIN_INPUT_RECORDS += rows.length - (how === "join" ? count : 0);
+    if (how !== "join") counters.JOIN_OUTPUT_RECORDS += count;
+    return { ...batch, rows: kept.subarray(0, count) };
+  };
+  return { push, narrow, finish: () => types.finish(task, join) };
 }

@@ -45,7 +45,10 @@ export function narrowBatches(
 ): ((batch: Batch, base: number) => Batch | undefined) | undefined {
   if (selects !== undefined) {
     const names = [...new Set(selects)];
-    return (batch) => ({ ...batch, names, columns: names.map((name) => columnNamed(batch, name)) });
+    return (batch) =>
+      names.every((name) => batch.names.includes(name))
+        ? { names, columns: names.map((name) => columnNamed(batch, name)), rows: batch.rows }
+        : undefined;
   }
   const uses = field === undefined ? graph.uses.get(f) : new Map([[field, "kept" as const]]);
   if (kind !== "filter" || uses === undefined) return undefined;
@@ -99,9 +102,9 @@ export class FieldWatch {
     };
   }
 
-  /** Whether the records of a batch have all the fields. */
-  seesAll(names: readonly string[]): boolean {
-    if (this.#unseen.every((name) => names.includes(name))) this.#unseen = [];
+  /** Whether the fields have been seen, or the records of this batch have them all. */
+  seesAll({ names, recordAt }: Batch): boolean {
+    if (!recordAt && this.#unseen.every((name) => names.includes(name))) this.#unseen = [];
     return this.#unseen.length === 0;
   }
 

@@ -38,6 +38,7 @@ export async function outputSink(
   return {
     check: atLineOf(operator, (record) => writer.check(record)),
     push: atLineOf(operator, (record) => writer.write(record)),
+    takeBatch: (batch) => batch.recordAt === undefined && writer.writeBatch(batch),
     finish: () => writer.finish(),
     discard: () => writer.discard(),
   };

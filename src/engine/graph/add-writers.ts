@@ -47,7 +47,11 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
     const source = graph.sources[operator.source]!;
     const { format, withKeys } = source;
     const fields = withKeys || format.only === undefined ? undefined : used[operator.id];
-    if (fields === undefined) return [{ ...source, operator, fields }];
+    if (fields === undefined) {
+      const looked = withKeys || !format.lookingAt ? [] : fieldsLookedAt(operator, graph);
+      const looking = looked.length === 0 ? format : format.lookingAt!(looked);
+      return [{ ...source, operator, fields, format: looking }];
+    }
     return [{ ...source, operator, fields: [...fields], format: format.only!([...fields]) }];
   });
   return { ...graph, operators, sources, writers };
@@ -72,4 +76,22 @@ function usedFields(
     }
   }
   return used;
+}
+
+/** The fields that are used of an operator's records for as long as they need not be whole. */
+function fieldsLookedAt(first: Operator, { operators, uses }: Graph): string[] {
+  const names = new Set<string>();
+  for (let at: Operator | undefined = first; at !== undefined; ) {
+    const parent: Operator = at;
+    const [reader, other]: Operator[] = operators.filter(({ parents }) => parents.includes(parent));
+    if (reader === undefined || other !== undefined) break;
+    const { fields, others, functions = [] } = reader.reads[reader.parents.indexOf(parent)]!;
+    const isNarrow = others === "none" || reader.kind === "filter";
+    if (!isNarrow || !functions.every((f) => uses.has(f))) break;
+    for (const name of [...fields, ...functions.flatMap((f) => [...uses.get(f)!.keys()])])
+      names.add(name);
+    at = reader.kind === "filter" ? reader : undefined;
+  }
+  // A record that lacks such a field gives that of its prototype.
+  return [...names].filter((name) => !(name in Object.prototype));
 }

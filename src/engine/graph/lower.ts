@@ -48,8 +48,8 @@ async function usesOf(operators: readonly Operator[], sources: readonly Source[]
   const hasColumns = new Set<Operator>();
   const uses = new Map<object, FieldUses>();
   for (const operator of operators) {
-    if (operator.kind === "source" && sources[operator.source]!.format.only !== undefined)
-      hasColumns.add(operator);
+    const format = operator.kind === "source" ? sources[operator.source]!.format : undefined;
+    if (format?.only !== undefined || format?.lookingAt !== undefined) hasColumns.add(operator);
     for (const [port, { others, functions = [] }] of operator.reads.entries()) {
       if (!hasColumns.has(operator.parents[port]!)) continue;
       if (others === "passed" || "selects" in operator) hasColumns.add(operator);

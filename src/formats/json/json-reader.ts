@@ -35,6 +35,8 @@ export interface JsonSettings {
   readonly schema: Schema<unknown, unknown> | undefined;
   /** The properties that the job reads; undefined if it reads whole values. */
   readonly columns?: JsonColumns | undefined;
+  /** For whole values: the properties that batches have as columns. */
+  readonly lookedAt?: JsonColumns | undefined;
   readonly integers: (typeof BIG_INTEGERS)[number];
   /** Undefined if all files are NDJSON. */
   readonly finder: LayoutFinder | undefined;
@@ -63,6 +65,8 @@ export class JsonReader implements RecordReader<Position, unknown> {
   #line = 0;
   /** That of the latest batch's first row. */
   #batchLine = 0;
+  /** Grows with each line in a batch, and shrinks with each other one. */
+  #credit = 10_000;
   /** Whether the current lines may have integers that a number would round; found on first use. */
   #mayRound: boolean | undefined;
   /** An error at the end of a file. `next` throws it after the last record of the file. */
@@ -74,14 +78,16 @@ export class JsonReader implements RecordReader<Position, unknown> {
   readonly #folders: FolderValues | undefined;
 
   constructor(split: Split, settings: JsonSettings, reading: Reading) {
-    const { finder, text, columns } = settings;
+    const { finder, text, columns, lookedAt } = settings;
     const files =
       finder === undefined ? reading : jsonReading(reading, finder, split, this.#breaks);
     this.#folders = columns && new FolderValues(columns);
-    this.#known = columns && new KnownLines(columns, text.lineBytesMax, this.#inFolder);
+    this.#known = columns
+      ? new KnownLines(columns, text.lineBytesMax, this.#inFolder)
+      : lookedAt && new KnownLines(lookedAt, text.lineBytesMax, undefined, this.#recordAt);
     this.#lines = new TextReader(split, text, files);
-    this.batches = columns && this;
-    this.#lines.taker = this.#known;
+    this.batches = this.#known && this;
+    this.#lines.taker = columns && this.#known;
     this.#settings = settings;
     this.key = this.#lines.key;
     this.position = this.#lines.position;
@@ -93,6 +99,12 @@ export class JsonReader implements RecordReader<Position, unknown> {
 
   readonly #inFolder = (index: number) => this.#folders!.of(this.#lines.file!, index);
 
+  readonly #recordAt = (row: number): unknown => {
+    this.showRow(row);
+    this.#read(this.#lines.decodeTaken());
+    return this.value;
+  };
+
   get bytesRead(): number {
     return this.#lines.bytesRead;
   }
@@ -103,7 +115,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     while (known !== undefined && this.#line < known.count) {
       const line = this.#line++;
       this.#lines.moveToTaken(known.startOf(line));
-      const value = known.valueOf(line);
+      const value = this.#settings.columns && known.valueOf(line);
       if (value !== undefined) {
         this.value = value;
         return true;
@@ -115,6 +127,9 @@ export class JsonReader implements RecordReader<Position, unknown> {
 
   nextBatch(rowsMax: number): Batch | undefined {
     const batch = this.#joined ? undefined : this.#known!.batchFrom(this.#line, rowsMax);
+    this.#credit += batch === undefined ? -1 : batch.rows.length;
+    // Where most whole values have to be parsed, the kernel would only add its time.
+    if (this.#settings.lookedAt) this.#lines.taker = this.#credit > 0 ? this.#known : undefined;
     if (batch === undefined) return undefined;
     this.#batchLine = this.#line;
     this.#line += batch.rows.length;

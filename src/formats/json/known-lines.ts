@@ -111,6 +111,7 @@ export class KnownLines {
   /** The index of the first property that is a text; -1 if there is none. */
   readonly #textColumn: number;
   readonly #inFolder: InFolder | undefined;
+  readonly #recordAt: Batch["recordAt"];
   readonly #fields: readonly string[];
   /** For each property, a bit for each kind of cell that needs no parsing. */
   readonly #accepted: readonly number[];
@@ -118,7 +119,14 @@ export class KnownLines {
   readonly #rooms: ArrayBuffer[] = [];
   #scratch: Scratch | undefined;
 
-  constructor(columns: JsonColumns, lineBytesMax: number, inFolder?: InFolder) {
+  /** With `recordAt`, the columns are only some of the records' properties, as JSON has them. */
+  constructor(
+    columns: JsonColumns,
+    lineBytesMax: number,
+    inFolder?: InFolder,
+    recordAt?: Batch["recordAt"],
+  ) {
+    this.#recordAt = recordAt;
     this.#inFolder = inFolder;
     this.#columns = columns;
     this.#lineBytesMax = lineBytesMax;
@@ -176,7 +184,12 @@ export class KnownLines {
     while (end < limit && this.#isKnown(end)) end++;
     if (end === first || (end < limit && end - first < BATCH_ROWS_MIN)) return undefined;
     const columns = this.#fields.map((_, index) => this.#columnOf(index, first, end - first));
-    return { names: this.#fields, columns, rows: rowRange(0, end - first) };
+    return {
+      names: this.#fields,
+      columns,
+      rows: rowRange(0, end - first),
+      recordAt: this.#recordAt,
+    };
   }
 
   #isKnown(line: number): boolean {
@@ -196,25 +209,28 @@ export class KnownLines {
     const { words, numbers, bytes } = this.#scratch!;
     const { kind } = this.#columns.wanted[index]!;
     const [start, width] = [first * this.#width + index, this.#width];
-    const at = (row: number) => this.#valueIn(start + row * width, kind);
+    const isNull = this.#recordAt === undefined ? UNSURE : NULL;
+    const at = (row: number) => {
+      const cell = start + row * width;
+      return words[4 * cell] === isNull ? null : this.#valueIn(cell, kind);
+    };
+    let kinds = 0;
+    for (let row = 0; row < rows; row++) kinds |= 1 << words[4 * (start + row * width)]!;
+    const present = kinds & ~((1 << ABSENT) | (isNull === NULL ? 0 : 1 << NULL));
     this.#rooms[index] ??= new ArrayBuffer(8 * BATCH_ROWS_MAX);
-    if (kind === "string") {
+    if (present === 1 << TEXT) {
       const places = new Int32Array(this.#rooms[index]);
       for (let row = 0, word = 4 * start; row < rows; row++, word += 4 * width) {
-        if (words[word] === ESCAPED) return { kind: "values", at };
         places[2 * row] = words[word + 1]! + 1;
         places[2 * row + 1] = words[word] === TEXT ? words[word + 2]! - places[2 * row]! - 1 : -1;
       }
       return { kind: "text", bytes, places, at: at as TextColumn["at"] };
     }
-    if (kind !== "int" && kind !== "number" && kind !== "float") return { kind: "values", at };
+    if ((present & ~(1 << NUMBER)) !== 0) return { kind: "values", at, isPrimitive: true };
     const values = new Float64Array(this.#rooms[index]);
-    let mayLack = false;
-    for (let row = 0, cell = start; row < rows; row++, cell += width) {
+    for (let row = 0, cell = start; row < rows; row++, cell += width)
       values[row] = words[cell * 4] === NUMBER ? numbers[cell * 2 + 1]! : Number.NaN;
-      mayLack ||= words[cell * 4] !== NUMBER;
-    }
-    return { kind: "number", values, mayLack };
+    return { kind: "number", values, mayLack: kinds !== present };
   }
 
   #cellByCell(first: number): object | undefined {

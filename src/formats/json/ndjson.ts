@@ -135,7 +135,10 @@ export function ndjson(
     invalidAdvice: "JSON is UTF-8: convert the file first, for example with iconv.",
   };
   const finder = layout === "lines" ? undefined : new LayoutFinder(layout, READING, lineBytesMax);
-  const formatOf = (read: JsonColumns | undefined): InputFormat<Position, unknown> => ({
+  const formatOf = (
+    read: JsonColumns | undefined,
+    lookedAt?: JsonColumns,
+  ): InputFormat<Position, unknown> => ({
     name: schema === undefined ? "ndjson()" : "ndjson(schema)",
     mayGrow: () => true,
     ...(columns && {
@@ -143,6 +146,15 @@ export function ndjson(
       only: (fields) => formatOf(new JsonColumns(options.columns, fields)),
       folderValue: (file, field) => certainValue(file, () => folderValueOf(file, field, columns)),
     }),
+    // The kernel would not find the integer that is too big in a line that nobody parses.
+    ...(!columns &&
+      !schema &&
+      integers !== "error" && {
+        lookingAt: (fields) => {
+          const any = fields.map((column) => [column, { column, type: "json?" }]);
+          return formatOf(undefined, new JsonColumns(Object.fromEntries(any)));
+        },
+      }),
     splittable: finder?.mayBeLines ?? true,
     async inspect(file, bytes) {
       const head = Buffer.from(bytes);
@@ -151,7 +163,7 @@ export function ndjson(
       return all.length === 0 ? "" : `${file.name}: ${all.join("; ")}`;
     },
     open: (split) =>
-      new JsonReader(split, { schema, columns: read, integers, finder, text }, READING),
+      new JsonReader(split, { schema, lookedAt, columns: read, integers, finder, text }, READING),
   });
   return formatOf(columns);
 }

@@ -50,10 +50,28 @@ const byEachKey = keys.flatMap((key) => [
   table().select("id", key, "amount").groupBy(key).sortBy({ descending: "amount" }).take(2),
   table().select("id", key).fullJoin(table().distinct(key), key, key),
   table().join(table().distinct(key).take(9), key, key),
+  table().semiJoin(table().take(9), key, key).groupBy("few").count(),
   table().antiJoin(table().take(9), key, key),
 ]);
 
+/** Without columns, only the lines that pass are parsed. */
+const lines = () =>
+  from(ndjson<{ few: string; text?: string | null; small?: number | null }>(), { path });
+const ofLines = [
+  lines().filter((row) => row.few !== "a" && row.text !== null),
+  lines()
+    .filter("few", (few) => few < "c")
+    .groupBy("few", "text")
+    .aggregate((of) => ({ sum: of.sum("small") })),
+  lines().map(({ text, small }) => [text, small]),
+  lines().select("few", "small").distinct(),
+];
+
 const others = [
+  ...(format === formats.ndjson ? ofLines : []),
+  table()
+    .join(table().take(99), "small", "7")
+    .map(([, other]) => (other as { id: number }).id++),
   table(),
   table().select("text", "few", "7").distinct(),
   table().select("few", "id").distinct(),

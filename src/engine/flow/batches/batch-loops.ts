@@ -102,22 +102,47 @@ function loopOf(progress: ProgressCells, code: LoopCode, uses?: FieldUses): Loop
 
 /** Gives each row to `push` as a record. */
 export function recordsLoop(progress: ProgressCells, id: number, push: Push): Loop {
-  const plainly: Loop = ({ names, columns, rows }, base) => {
-    for (const row of rows) {
+  const generated = loopOf(progress, { id, given: { push }, body: "push(record);" });
+  return (batch, base) => {
+    const { names, columns, rows, recordAt } = batch;
+    if (generated !== undefined && recordAt === undefined) return generated(batch, base);
+    for (let i = 0; i < rows.length; i++) {
+      const row = rows[i]!;
       progress.blame(base + row);
-      push(Object.fromEntries(names.map((name, index) => [name, valueAt(columns[index]!, row)])));
+      push(
+        recordAt
+          ? recordAt(row)
+          : Object.fromEntries(names.map((name, index) => [name, valueAt(columns[index]!, row)])),
+      );
     }
     return 0;
   };
-  return loopOf(progress, { id, given: { push }, body: "push(record);" }) ?? plainly;
 }
 
-/** Whether functions with these uses cannot change a value of the batch. */
-function leavesAlone({ names, columns }: Batch, uses: FieldUses): boolean {
-  return columns.every(
-    ({ kind }, index) =>
-      (kind !== "date" && kind !== "values") || uses.get(names[index]!) !== "kept",
-  );
+/**
+ * Gives `push` records with only the fields that its function uses. The function that it returns
+ * gives false where whole records must be made.
+ */
+export function narrowLoop(
+  progress: ProgressCells,
+  id: number,
+  push: Push,
+  uses: FieldUses,
+): (batch: Batch, base: number) => boolean {
+  const loop = loopOf(progress, { id, given: { push }, body: "push(record);" }, uses);
+  return (batch, base) => hasAll(batch, uses) && loop?.(batch, base) !== undefined;
+}
+
+function hasAll({ names, recordAt }: Batch, uses: FieldUses): boolean {
+  return recordAt === undefined || [...uses.keys()].every((name) => names.includes(name));
+}
+
+/** Whether functions with these uses find their values in the batch, and cannot change them. */
+function leavesAlone(batch: Batch, uses: FieldUses): boolean {
+  const isSafe = (column: Column, index: number): boolean =>
+    uses.get(batch.names[index]!) !== "kept" ||
+    (column.kind === "values" ? column.isPrimitive === true : column.kind !== "date");
+  return hasAll(batch, uses) && batch.columns.every(isSafe);
 }
 
 /** What a filter's loop calls. `isTrue` judges a result that is no boolean. */
@@ -136,7 +161,8 @@ export function filterLoop(
   uses: FieldUses,
 ): (batch: Batch, base: number) => Batch | undefined {
   const passed = new Int32Array(BATCH_ROWS_MAX);
-  const body = `const verdict = f(record${field === undefined ? "" : `[${JSON.stringify(field)}]`}, scope);
+  const value = field === undefined ? "record" : `record[${JSON.stringify(field)}]`;
+  const body = `const verdict = f(${value}, scope);
     if (verdict === true || (verdict !== false && isTrue(verdict))) passed[kept++] = row;`;
   const loop = loopOf(progress, { id, given: { ...filter, passed }, body }, uses);
   return (batch, base) =>

@@ -61,7 +61,7 @@ export class BatchedSends {
     return send !== undefined;
   }
 
-  /** As `send`, for the rows that were entered, but it sends nothing before its result is called. */
+  /** As `send`, for the rows that were entered. It sends when its result is called. */
   plan({ group, order, value }: SentParts): (() => void) | undefined {
     const [rows, writer, dropping] = [this.#rows, this.#writer, this.#dropping];
     const whole = rows.plan([
@@ -122,8 +122,11 @@ export function partsOf(batch: Batch, names: readonly string[], form: Form): Row
 }
 
 /** The parts of a whole record, as this encoder would write it. */
-export function recordParts({ names, columns }: Batch, encoder: RecordEncoder): RowPart[] {
-  const shape = encoder.numberOfNames(names);
+export function recordParts(
+  { names, columns, recordAt }: Batch,
+  encoder: RecordEncoder,
+): RowPart[] {
+  const shape = recordAt === undefined ? encoder.numberOfNames(names) : -1;
   if (shape === -1) return [{ column: NO_COLUMN, form: FORM.value }];
   // An object has the names that are integers first.
   const fields = encoder.shapes[shape]!.map((name) => columns[names.indexOf(name)]!);

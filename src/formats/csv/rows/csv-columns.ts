@@ -211,7 +211,8 @@ export class CsvColumns {
       values.push(this.#cell(column, row));
       if (values[row] === BAD) this.isLeft[row] = 1;
     }
-    return { kind: "values", at: (row) => values[row] };
+    const isPrimitive = values.every((value) => typeof value !== "object");
+    return { kind: "values", at: (row) => values[row], isPrimitive };
   }
 
   #constant({ folder }: ReadColumn): Column {

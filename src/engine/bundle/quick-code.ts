@@ -5,7 +5,8 @@
  *     day <= last      __sheafLeft(day, last) <= __sheafRight()   147 ns for dates, and then 5
  *
  * What always holds: the code means exactly the same, and the source map gives the same places.
- * Only the user's own files are changed, and no line is added before the last.
+ * Only a program that replaces `Date.prototype.valueOf` itself could tell. Packages are not
+ * changed, and no line is added before the last.
  */
 
 import type { Node } from "@babel/types";
@@ -18,16 +19,20 @@ import { childrenOf, isFunction, parseProgram } from "./program/syntax.ts";
  * The right one stays as it is if converting the left one can run other code.
  */
 const OPERANDS = `
+function __sheafTime(value) {
+  const date = Date.prototype;
+  return typeof value === "object" && value instanceof Date && value.valueOf === date.valueOf &&
+    value.getTime === date.getTime && value[Symbol.toPrimitive] === date[Symbol.toPrimitive]
+    ? value.getTime() : value;
+}
 function ${LEFT_OPERAND}(left, right) {
-  const isPlain = (value) => value instanceof Date && value.valueOf === Date.prototype.valueOf &&
-    value[Symbol.toPrimitive] === Date.prototype[Symbol.toPrimitive];
-  const first = typeof left === "object" && isPlain(left) ? left.valueOf() : left;
-  const isSettled = typeof first !== "object" && typeof first !== "function";
-  ${LEFT_OPERAND}.right = typeof right === "object" && isSettled && isPlain(right) ? right.valueOf() : right;
+  const first = __sheafTime(left);
+  ${LEFT_OPERAND}.right = right;
+  ${LEFT_OPERAND}.isSettled = typeof first !== "object" && typeof first !== "function";
   return first;
 }
 function ${RIGHT_OPERAND}() {
-  return ${LEFT_OPERAND}.right;
+  return ${LEFT_OPERAND}.isSettled ? __sheafTime(${LEFT_OPERAND}.right) : ${LEFT_OPERAND}.right;
 }
 `;
 const ORDERS = new Set(["<", "<=", ">", ">="]);

@@ -86,11 +86,13 @@ export function iterableOf(results: unknown, site: Site): Iterable<unknown> {
  */
 export class FieldWatch {
   readonly #site: Site;
+  readonly #fields: readonly string[];
   #unseen: readonly string[];
   #sample: object | undefined;
   #hasRecords = false;
 
   constructor(fields: readonly string[], site: Site) {
+    this.#fields = fields;
     this.#unseen = fields;
     this.#site = site;
   }
@@ -102,9 +104,10 @@ export class FieldWatch {
     };
   }
 
-  /** Whether the fields have been seen, or the records of this batch have them all. */
+  /** Whether the batch has a column for each field, and a record has had each. */
   seesAll({ names, recordAt }: Batch): boolean {
-    if (!recordAt && this.#unseen.every((name) => names.includes(name))) this.#unseen = [];
+    if (!this.#fields.every((name) => names.includes(name))) return false;
+    if (recordAt === undefined) this.#unseen = [];
     return this.#unseen.length === 0;
   }
 

@@ -65,7 +65,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
   #line = 0;
   /** That of the latest batch's first row. */
   #batchLine = 0;
-  /** Grows with each line in a batch, and shrinks with each other one. */
+  /** Grows with each line that has columns, and shrinks with each other one. */
   #credit = 10_000;
   /** Whether the current lines may have integers that a number would round; found on first use. */
   #mayRound: boolean | undefined;
@@ -127,7 +127,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
 
   nextBatch(rowsMax: number): Batch | undefined {
     const batch = this.#joined ? undefined : this.#known!.batchFrom(this.#line, rowsMax);
-    this.#credit += batch === undefined ? -1 : batch.rows.length;
+    this.#credit += batch?.names.length ? batch.rows.length : -(batch?.rows.length ?? 1);
     // Where most whole values have to be parsed, the kernel would only add its time.
     if (this.#settings.lookedAt) this.#lines.taker = this.#credit > 0 ? this.#known : undefined;
     if (batch === undefined) return undefined;

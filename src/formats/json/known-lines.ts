@@ -37,6 +37,7 @@ const TRUE = 4;
 const NUMBER = 5;
 const TEXT = 6;
 const ESCAPED = 7;
+const OTHER = 8;
 
 const CELLS_OF: Readonly<Record<NdjsonKind, readonly number[]>> = {
   ...{ int: [NUMBER], number: [NUMBER], float: [NUMBER], bigint: [], boolean: [FALSE, TRUE] },
@@ -112,6 +113,8 @@ export class KnownLines {
   readonly #textColumn: number;
   readonly #inFolder: InFolder | undefined;
   readonly #recordAt: Batch["recordAt"];
+  /** The names of the latest batch. */
+  #given: readonly string[] = [];
   readonly #fields: readonly string[];
   /** For each property, a bit for each kind of cell that needs no parsing. */
   readonly #accepted: readonly number[];
@@ -134,10 +137,11 @@ export class KnownLines {
     this.#values = columns.wanted.map(() => undefined);
     this.#fields = columns.wanted.map(({ name }) => name);
     this.#accepted = columns.wanted.map(({ kind, isOptional }) =>
-      [...CELLS_OF[kind], ...(isOptional ? [ABSENT, NULL] : [])].reduce(
-        (bits, it) => bits | (1 << it),
-        0,
-      ),
+      [
+        ...CELLS_OF[kind],
+        ...(isOptional ? [ABSENT, NULL] : []),
+        ...(recordAt ? [OTHER] : []),
+      ].reduce((bits, it) => bits | (1 << it), 0),
     );
     this.#width = Math.max(1, columns.wanted.length);
     this.#makeKnown = columns.wanted.length === 0 ? undefined : knownMaker(columns);
@@ -183,9 +187,13 @@ export class KnownLines {
     let end = first;
     while (end < limit && this.#isKnown(end)) end++;
     if (end === first || (end < limit && end - first < BATCH_ROWS_MIN)) return undefined;
-    const columns = this.#fields.map((_, index) => this.#columnOf(index, first, end - first));
+    const all = this.#fields.map((_, index) => this.#columnOf(index, first, end - first));
+    const names = this.#fields.filter((_, index) => all[index] !== undefined);
+    if (names.length !== this.#given.length || names.some((name, i) => name !== this.#given[i]))
+      this.#given = names;
+    const columns = all.filter((column) => column !== undefined);
     return {
-      names: this.#fields,
+      names: this.#given,
       columns,
       rows: rowRange(0, end - first),
       recordAt: this.#recordAt,
@@ -205,7 +213,8 @@ export class KnownLines {
     return words[line * this.#width * 4] !== UNSURE;
   }
 
-  #columnOf(index: number, first: number, rows: number): Column {
+  /** Undefined if a value has to be parsed. */
+  #columnOf(index: number, first: number, rows: number): Column | undefined {
     const { words, numbers, bytes } = this.#scratch!;
     const { kind } = this.#columns.wanted[index]!;
     const [start, width] = [first * this.#width + index, this.#width];
@@ -216,6 +225,7 @@ export class KnownLines {
     };
     let kinds = 0;
     for (let row = 0; row < rows; row++) kinds |= 1 << words[4 * (start + row * width)]!;
+    if ((kinds & (1 << OTHER)) !== 0) return undefined;
     const present = kinds & ~((1 << ABSENT) | (isNull === NULL ? 0 : 1 << NULL));
     this.#rooms[index] ??= new ArrayBuffer(8 * BATCH_ROWS_MAX);
     if (present === 1 << TEXT) {

@@ -31,8 +31,8 @@ export function writeNumber(at: usize, value: f64): usize {
     return at + 9;
   }
   // Without branches, because the size of the next number is hard to predict.
-  const isLarge = ((whole as u32) >= 0x40) as i32;
-  const isHuge = ((whole as u32) > 0xffff) as i32;
+  const isLarge = i32((whole as u32) >= 0x40);
+  const isHuge = i32((whole as u32) > 0xffff);
   store<u8>(at, select<i32>(UINT16 + isHuge, SMALL_NUMBERS + whole, isLarge));
   store<i32>(at, whole, 1);
   return at + 1 + (((isLarge + isHuge) << 1) as usize);
@@ -54,7 +54,7 @@ function isLong(from: usize, length: usize): bool {
   let units: usize = 0;
   for (let at = from; at < from + length && units <= SHORT_TEXT_UNITS_MAX; at++) {
     const byte = load<u8>(at);
-    units += (((byte & 0xc0) !== 0x80) as usize) + ((byte >= 0xf0) as usize);
+    units += u32((byte & 0xc0) !== 0x80) + u32(byte >= 0xf0);
   }
   return units > SHORT_TEXT_UNITS_MAX;
 }

@@ -11,6 +11,8 @@ import { decimalIn } from "./_decimal";
 
 const MINUS = 0x2d;
 const ZERO = 0x30;
+/** As in `line-filter.ts`. */
+const BY_HASH: u32 = 1;
 const VECTORS = 0;
 const POWERS = 128;
 /** 16 bytes of 0, and 16 of 0xff. */
@@ -35,6 +37,34 @@ export function prepare(constants: usize): void {
     store<f64>(constants + point * 8, power, POWERS);
     if (point < 16) power *= 10;
   }
+}
+
+/**
+ * Lists the rows that have another width, or that `LineFilter.passes` does not rule out by their
+ * first four bytes. `filter` has its `tables`. `row` is the first row of the table of `csv.ts`.
+ */
+export function findDoubtful(
+  block: usize,
+  start: u32,
+  row: usize,
+  stride: usize,
+  count: u32,
+  width: i32,
+  quote: i32,
+  filter: usize,
+  odd: usize,
+): u32 {
+  let odds: u32 = 0;
+  for (let index: u32 = 0; index < count; index++, row += stride) {
+    const text = load<u32>(block + start + u32((load<u8>(block + start) as i32) === quote));
+    const way = load<u8>(filter + (text & 0xff)) as u32;
+    const prefix = ((text & 31) << 10) | ((text >> 3) & 0x3e0) | ((text >> 16) & 31);
+    const hasPrefix = ((load<u8>(filter + prefix, 256) as u32) >> ((text >> 24) & 7)) & 1;
+    store<u32>(odd + (odds << 2), index);
+    odds += u32(load<i32>(row, 4) !== width) | u32(way > BY_HASH) | (way & hasPrefix);
+    start = load<u32>(row);
+  }
+  return odds;
 }
 
 /** Where the cell of a row begins. The first field begins where the row before has ended. */
@@ -72,7 +102,7 @@ export function readNumbers(
       from++;
       end--;
     }
-    const sign = (load<u8>(from) === MINUS) as i32;
+    const sign = i32(load<u8>(from) === MINUS);
     const length = ((end - from) as i32) - sign;
     const window = v128.load(constants + (length & 15), WINDOW);
     let digits = v128.and(i8x16.sub(v128.load(end - 16), zeros), window);

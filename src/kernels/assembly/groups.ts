@@ -81,7 +81,7 @@ export function lookUp(
   for (let i: usize = 0; i < stop; i += 4) {
     const hash = load<u32>(hashes + i);
     const slot = slots + ((hash >> shift) << 3);
-    const second = load<u32>(slot, 12) & -((load<u32>(slot, 8) === hash) as u32);
+    const second = load<u32>(slot, 12) & -u32(load<u32>(slot, 8) === hash);
     store<u32>(entries + i, select<u32>(load<u32>(slot, 4), second, load<u32>(slot) === hash));
   }
   if (shift < SHIFT_OF_LARGE)

@@ -220,7 +220,7 @@ export function writeStates(states: usize, plan: usize, start: usize): usize {
   for (let step = load<i32>(plan); step !== LAST_STEP; plan += 4, step = load<i32>(plan)) {
     if (step === COUNT_STEP || step === CHOSEN_STEP) {
       const value = load<f64>(states);
-      if (step === CHOSEN_STEP) store<u8>(end++, !Number.isNaN(value) as i32);
+      if (step === CHOSEN_STEP) store<u8>(end++, i32(!Number.isNaN(value)));
       if (!Number.isNaN(value)) end = writeNumber(end, value);
       states += 8;
       continue;

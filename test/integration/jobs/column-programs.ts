@@ -13,7 +13,7 @@ const columns = {
   day: "date?",
   big: "bigint?",
   flag: "boolean",
-  7: "int",
+  "7": "int",
 } as const;
 const NONE = { column: "none", type: "int?" } as const;
 const path = process.env.TABLE ?? "table.csv";
@@ -56,13 +56,19 @@ const byEachKey = keys.flatMap((key) => [
 
 /** Without columns, only the lines that pass are parsed. */
 const lines = () =>
-  from(ndjson<{ few: string; text?: string | null; small?: number | null }>(), { path });
+  from(ndjson<{ few: string; text?: string | null; small?: number | null; big: bigint }>(), {
+    path,
+  });
 const ofLines = [
   lines().filter((row) => row.few !== "a" && row.text !== null),
   lines()
     .filter("few", (few) => few < "c")
     .groupBy("few", "text")
     .aggregate((of) => ({ sum: of.sum("small") })),
+  lines()
+    .filter((row) => row.few > "a")
+    .groupBy("big")
+    .count(),
   lines().map(({ text, small }) => [text, small]),
   lines().select("few", "small").distinct(),
 ];
@@ -81,7 +87,7 @@ const others = [
     .filter((row) => row.day !== undefined && row.day >= DAY && row.day.getUTCDate() !== 3)
     .filter(({ few, small }, { count }) => {
       count("seen");
-      return few !== "N" && small;
+      return (few !== "N" && small) as boolean;
     })
     .filter("text", (text) => text?.length !== 1)
     .groupBy("few")
@@ -98,11 +104,11 @@ const others = [
     .aggregate((of) => ({ sum: of.sum("amount") })),
   // These functions change their records, which later ones must see, and no other row.
   table()
-    .filter((row) => row.day?.setUTCFullYear(2000 + (row.id % 3)))
+    .filter((row) => row.day?.setUTCFullYear(2000 + (row.id % 3)) !== 0)
     .groupBy("day")
     .count(),
   table()
-    .filter((row) => ++(row as { id: number }).id % 2)
+    .filter((row) => ++(row as { id: number }).id % 2 === 0)
     .aggregate((of) => ({ ids: of.sum("id") })),
   table().map((row) => ({ ...row, late: row.day! <= DAY })),
 ];
@@ -113,7 +119,7 @@ export default outputs({
   ),
   csv: table().write({ format: "csv" }),
   made: table()
-    .filter((row) => row.id % 2)
+    .filter((row) => row.id % 2 === 0)
     .map((row) => ({ ...row, 1: row.amount! / 3 }))
     .write({ format: "tsv" }),
   parquet: table().write({ format: "parquet" }),

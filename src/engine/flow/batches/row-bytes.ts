@@ -124,7 +124,9 @@ export class RowBytes {
   }
 
   #copy({ buffer, byteOffset, byteLength }: ArrayBufferView, at: number): number {
-    this.bytes.set(new Uint8Array(buffer, byteOffset, byteLength), at);
+    // `set` copies to shared memory word by word, or even byte by byte.
+    if (byteLength > 0)
+      this.bytes.fill(new Uint8Array(buffer, byteOffset, byteLength), at, at + byteLength);
     return at;
   }
 

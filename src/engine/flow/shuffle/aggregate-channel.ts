@@ -180,26 +180,31 @@ export function aggregateReducer(
   const folds = measures.map(foldOf);
   const hasKeyObject = grouping !== undefined && grouping.names === undefined;
   const make = rowMaker([...(grouping?.names ?? []), ...measures.map(({ name }) => name)]);
-  let key: unknown[] | undefined;
+  const areSent = measures.map(({ kind }) => SENDS_VALUES.has(kind));
+  const cursor = new MeasureCursor();
+  /** The values of the latest result: its key, unless that is an object, and its measures. */
+  const values: unknown[] = [];
+  const first = hasKeyObject ? 0 : keyLength;
+  const key = hasKeyObject ? [] : values;
 
   /** Without `groups`, the result of no records. */
   const resultOf = (groups: ShuffleGroups | undefined): unknown => {
-    key = undefined;
-    for (const fold of folds) fold.start(0);
-    const cursor = new MeasureCursor(groups);
-    for (; cursor.isAt(STATES); cursor.move()) {
-      const values: unknown[] = [];
-      for (let i = 0; i < keyLength; i++) values.push(groups!.read());
-      key ??= values;
-      for (const fold of folds) fold.merge(groups!);
+    for (let i = 0; i < folds.length; i++) folds[i]!.start(0);
+    cursor.begin(groups);
+    for (let isFirst = true; cursor.isAt(STATES); cursor.move(), isFirst = false) {
+      for (let i = 0; i < keyLength; i++) {
+        const value = groups!.read();
+        if (isFirst) key[i] = value;
+      }
+      for (let i = 0; i < folds.length; i++) folds[i]!.merge(groups!);
     }
-    const values = hasKeyObject ? [] : [...(key ?? [])];
-    for (let i = 0; i < measures.length; i++) {
+    for (let i = 0; i < folds.length; i++) {
       const folded = folds[i]!.result();
-      const isSent = SENDS_VALUES.has(measures[i]!.kind);
-      values.push(isSent ? cursor.resultOf(measures[i]!, i + 1, folded as number) : folded);
+      values[first + i] = areSent[i]
+        ? cursor.resultOf(measures[i]!, i + 1, folded as number)
+        : folded;
     }
-    return hasKeyObject ? Object.assign({}, key![0], make(values)) : make(values);
+    return hasKeyObject ? Object.assign({}, key[0], make(values)) : make(values);
   };
 
   let hasGroup = false;
@@ -208,7 +213,7 @@ export function aggregateReducer(
       hasGroup = true;
       return [resultOf(groups)];
     },
-    key: () => (key?.length === 1 ? key[0] : key),
+    key: () => (keyLength === 1 ? key[0] : hasGroup ? key.slice(0, keyLength) : undefined),
     // The one group of a whole dataset belongs to the first partition, and exists without records.
     finish: () =>
       grouping === undefined && !hasGroup && task.spec.task === 0 ? [resultOf(undefined)] : [],
@@ -219,11 +224,11 @@ const previous = new ByteWriter();
 
 /** Goes through the records of a group, which come measure by measure. */
 class MeasureCursor {
-  readonly #groups: ShuffleGroups | undefined;
+  #groups: ShuffleGroups | undefined;
   /** What the current record belongs to; -1 after the last. */
   #part = -1;
 
-  constructor(groups: ShuffleGroups | undefined) {
+  begin(groups: ShuffleGroups | undefined): void {
     this.#groups = groups;
     this.move();
   }

@@ -19,9 +19,11 @@ const LOWER_CASE = 0x20;
 const HASHED_MAX = 16;
 
 export class LineFilter {
-  readonly #byFirstByte = new Uint8Array(256);
+  /** The two tables below, for a kernel. */
+  readonly tables: Uint8Array = new Uint8Array(256 + (1 << 15));
+  readonly #byFirstByte = this.tables.subarray(0, 256);
   /** For the `prefixAt` of each word and cell, has the bit of its fourth byte. */
-  readonly #prefixes = new Uint8Array(1 << 15);
+  readonly #prefixes = this.tables.subarray(256);
   readonly #words = new Set<number>();
   readonly #cells = new Set<number>();
   readonly #separator: number;

@@ -2,7 +2,7 @@
  * Reads the rows of a piece as columns, for batches. A kernel reads the usual cells, and the row
  * decoder the others. A row that is bad, or may be no data, is marked and left to the reader.
  *
- *     scratch   [constants][marks][odd rows][columns][texts that had to be decoded]
+ *     scratch   [constants][marks][odd rows][line filter][columns][texts that had to be decoded]
  */
 
 import { isAscii, isUtf8 } from "node:buffer";
@@ -20,6 +20,7 @@ import type { RowFinder } from "./row-finder.ts";
 
 interface Functions {
   prepare(constants: number): void;
+  findDoubtful(...numbers: number[]): number;
   readNumbers(...numbers: number[]): number;
   findTexts(...numbers: number[]): number;
 }
@@ -29,7 +30,8 @@ type ReadColumn = FoundColumn | TextColumn;
 const CONSTANTS = CSV_COLUMNS_SCRATCH.offset;
 const MARKS = CONSTANTS + 1024;
 const ODD = MARKS + 256;
-const COLUMNS = ODD + 4 * BATCH_ROWS_MAX;
+const FILTER = ODD + 4 * BATCH_ROWS_MAX;
+const COLUMNS = FILTER + 33 * 1024;
 const DECODED = COLUMNS + 8 * ROWS_NUMBERS;
 const DECODED_END = CONSTANTS + CSV_COLUMNS_SCRATCH.bytes;
 /** Up to which length a text that begins so may stand for something else: `NULL`, `\N`, `="1"`. */
@@ -70,6 +72,7 @@ export class CsvColumns {
     this.#odd = new Int32Array(memory.buffer, ODD, BATCH_ROWS_MAX);
     this.#functions = memory.kernel<Functions>(code)!;
     this.#functions.prepare(CONSTANTS);
+    this.#whole.set(layout.otherLines.filter.tables, FILTER);
     for (const [first, length] of Object.entries(DOUBTS))
       this.#whole[MARKS + first.charCodeAt(0)] = length;
   }
@@ -105,8 +108,9 @@ export class CsvColumns {
       const isNumber = column.kind === "int" || column.kind === "number" || column.kind === "float";
       return isNumber ? this.#numbers(column, address) : this.#values(column);
     });
+    const marks = Buffer.from(this.isLeft.buffer, 0, found.count);
     let left = 0;
-    for (let row = 0; row < found.count; row++) left += this.isLeft[row]!;
+    for (let row = marks.indexOf(1); row !== -1; row = marks.indexOf(1, row + 1)) left++;
     return left <= 1 + found.count / BATCH_ROWS_MIN;
   }
 
@@ -117,14 +121,17 @@ export class CsvColumns {
     const { filter } = this.#layout.otherLines;
     const width = this.#layout.names.length;
     isLeft.fill(0, 0, count);
-    for (let row = 0, base = 0, { start } = this.#found; row < count; row++, base += stride) {
+    const place = [block.byteOffset, this.#found.start, table.byteOffset, 4 * stride, count];
+    const { quote } = this.#layout.grammar;
+    const odd = this.#functions.findDoubtful(...place, width, quote, FILTER, ODD);
+    for (let i = 0; i < odd; i++) {
+      const row = this.#odd[i]!;
+      const base = row * stride;
       const end = table[base + NEXT]!;
       const fields = table[base + FIELDS]!;
-      if (fields !== width || filter.passes(block, start, end)) {
-        isLeft[row] = 1;
-        table.fill(end, base + FIELD_ENDS + Math.max(1, fields & ~BROKEN), base + stride);
-      }
-      start = end;
+      if (fields === width && !filter.passes(block, this.#startOf(row, 0), end)) continue;
+      isLeft[row] = 1;
+      table.fill(end, base + FIELD_ENDS + Math.max(1, fields & ~BROKEN), base + stride);
     }
   }
 

@@ -127,7 +127,7 @@ export class CsvReader implements RecordReader<Position, unknown> {
     const first = this.#index;
     const limit = Math.min(this.#found.count, first + rowsMax);
     if (piece === undefined || first >= limit || piece.isLeft[first] === 1) return undefined;
-    const left = piece.isLeft.subarray(first, limit).indexOf(1);
+    const left = Buffer.from(piece.isLeft.buffer, first, limit - first).indexOf(1);
     this.#index = left === -1 ? limit : first + left;
     this.showRow(this.#index - 1);
     this.#next = this.#end;

@@ -72,7 +72,7 @@ const ALSO_IN_ENGINE = [
  */
 const JOINED = new RegExp(
   `^(${[
-    ...["hyparquet", "hyparquet-writer", "hysnappy", "fzstd"],
+    ...["hyparquet", "hyparquet-writer", "fzstd"],
     ...[
       "@grpc/(grpc-js|proto-loader)",
       "@js-sdsl/ordered-map",

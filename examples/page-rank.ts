@@ -10,13 +10,23 @@
  * add up to 1. The job ends after `iterations`, or when no rank changes by more than `tolerance`.
  */
 
-import { type Context, defineJob, json, outputOf, pipeline, string, text, textOutput } from "sheaf";
+import {
+  array,
+  type Context,
+  defineJob,
+  float,
+  optional,
+  outputOf,
+  pipeline,
+  string,
+  text,
+  textOutput,
+  tuple,
+} from "sheaf";
 import * as v from "valibot";
 
-interface Page {
-  readonly rank: number;
-  readonly links: readonly string[];
-}
+/** A page's rank, and its links. */
+const RANKED = tuple(float(), array(string()));
 
 /** Params from the command line are texts. */
 const number = v.pipe(v.unknown(), v.toNumber());
@@ -25,7 +35,7 @@ const number = v.pipe(v.unknown(), v.toNumber());
 const UNITS = 2 ** 52;
 
 /** Counts the pages, and the rank of those without links, for the next iteration. */
-function countPage({ rank, links }: Page, count: Context["count"]): void {
+function countPage(rank: number, links: readonly string[], count: Context["count"]): void {
   count("pages");
   if (links.length === 0) count("dangling", Math.round(rank * UNITS));
 }
@@ -33,8 +43,8 @@ function countPage({ rank, links }: Page, count: Context["count"]): void {
 /** Collects the links of each page. */
 const graph = defineJob({
   input: text(),
-  intermediate: { key: string(), value: json<string[]>() },
-  result: json<Page>(),
+  intermediate: { key: string(), value: array(string()) },
+  result: RANKED,
   map(_position, line, emit) {
     const [page, ...links] = line.split(/\s+/).filter((word) => word !== "");
     if (page === undefined || page.startsWith("#")) return;
@@ -45,20 +55,20 @@ const graph = defineJob({
     const links = new Set<string>();
     for (const list of lists) for (const link of list) links.add(link);
     count("pages");
-    emit({ rank: 0, links: [...links] });
+    emit([0, [...links]]);
   },
 });
 
 /** Gives every page the same rank. */
 const start = defineJob({
   input: outputOf(graph),
-  intermediate: { key: string(), value: json<Page>() },
-  map(page, { links }, emit, { previous }) {
-    emit(page, { rank: 1 / previous.pages!, links });
+  intermediate: { key: string(), value: RANKED },
+  map(page, [, links], emit, { previous }) {
+    emit(page, [1 / previous.pages!, links]);
   },
   reduce(_page, pages, emit, { count }) {
     for (const page of pages) {
-      countPage(page, count);
+      countPage(...page, count);
       emit(page);
     }
   },
@@ -72,28 +82,28 @@ const rank = defineJob({
     tolerance: v.optional(v.pipe(number, v.minValue(0)), 1e-9),
   }),
   input: outputOf(start),
-  intermediate: { key: string(), value: json<Page | number>() },
-  result: json<Page>(),
-  map(page, { rank, links }, emit) {
-    emit(page, { rank, links });
-    for (const link of links) emit(link, rank / links.length);
+  // A page sends itself its rank and its links, and the others only a share.
+  intermediate: { key: string(), value: tuple(float(), optional(array(string()))) },
+  result: RANKED,
+  map(page, [rank, links], emit) {
+    emit(page, [rank, links]);
+    for (const link of links) emit(link, [rank / links.length, undefined]);
   },
   reduce(_page, values, emit, { params: { damping, tolerance }, previous, count }) {
     let given = 0;
-    let before: Page = { rank: 0, links: [] };
-    for (const value of values) {
-      if (typeof value === "number") given += value;
-      else before = value;
+    let before = { rank: 0, links: [] as readonly string[] };
+    for (const [rank, links] of values) {
+      if (links === undefined) given += rank;
+      else before = { rank, links };
     }
     const pages = previous.pages!;
     const dangling = (previous.dangling ?? 0) / UNITS;
     const rank = (1 - damping) / pages + damping * (given + dangling / pages);
-    const page = { rank, links: before.links };
-    countPage(page, count);
+    countPage(rank, before.links, count);
     count("moving", Math.abs(rank - before.rank) > tolerance ? 1 : 0);
-    emit(page);
+    emit([rank, before.links]);
   },
-  output: textOutput({ line: (page, { rank }) => `${page}\t${rank}` }),
+  output: textOutput({ line: (page, [rank]) => `${page}\t${rank}` }),
 });
 
 export default pipeline(graph)

@@ -26,6 +26,33 @@ const COUNT_BYTES = 4;
  */
 const EXACT_BYTES_MAX = 6;
 
+/** A magnitude of up to 64 bits, the most significant byte first. */
+const wide = new Uint8Array(8);
+const wideView = new DataView(wide.buffer);
+
+function writeWide(writer: ByteWriter, magnitude: bigint): void {
+  wideView.setBigUint64(0, magnitude);
+  let first = 0;
+  while (wide[first] === 0) first++;
+  writer.writeByte(ZERO + wide.length - first);
+  while (first < wide.length) writer.writeByte(wide[first++]!);
+}
+
+/** Converts through hexadecimal digits, because shifting byte by byte takes quadratic time. */
+function writeLong(writer: ByteWriter, magnitude: bigint): void {
+  const digits = magnitude.toString(16);
+  const hex = digits.length % 2 === 0 ? digits : `0${digits}`;
+  const count = hex.length / 2;
+  writer.reserve(1 + COUNT_BYTES + count);
+  if (count <= SHORT_BYTES_MAX) {
+    writer.bytes[writer.position++] = ZERO + count;
+  } else {
+    writer.bytes[writer.position++] = LONG;
+    writer.position = writer.bytes.writeUInt32BE(count, writer.position);
+  }
+  writer.position += writer.bytes.write(hex, writer.position, "hex");
+}
+
 class BigintCodec implements KeyCodec<bigint> {
   readonly name = NAME;
   readonly ordered = true;
@@ -37,19 +64,10 @@ class BigintCodec implements KeyCodec<bigint> {
       return;
     }
     const negative = value < 0n;
-    // Converted through hexadecimal digits, because shifting byte by byte takes quadratic time.
-    const digits = (negative ? -value : value).toString(16);
-    const hex = digits.length % 2 === 0 ? digits : `0${digits}`;
-    const count = hex.length / 2;
-    writer.reserve(1 + COUNT_BYTES + count);
+    const magnitude = negative ? -value : value;
     const start = writer.position;
-    if (count <= SHORT_BYTES_MAX) {
-      writer.bytes[writer.position++] = ZERO + count;
-    } else {
-      writer.bytes[writer.position++] = LONG;
-      writer.position = writer.bytes.writeUInt32BE(count, writer.position);
-    }
-    writer.position += writer.bytes.write(hex, writer.position, "hex");
+    if (BigInt.asUintN(64, magnitude) === magnitude) writeWide(writer, magnitude);
+    else writeLong(writer, magnitude);
     if (negative) invert(writer.bytes, start, writer.position);
   }
 
@@ -64,6 +82,11 @@ class BigintCodec implements KeyCodec<bigint> {
     const inversion = negative ? 0xff : 0;
     if (reader.bytes[first] === inversion) throw corrupt(NAME, "it begins with a zero");
     if (count <= EXACT_BYTES_MAX) return BigInt(readNumber(reader.bytes, first, end, inversion));
+    if (count <= wide.length) {
+      for (let i = 0; i < wide.length; i++)
+        wide[wide.length - 1 - i] = i < count ? reader.bytes[end - 1 - i]! ^ inversion : 0;
+      return negative ? -wideView.getBigUint64(0) : wideView.getBigUint64(0);
+    }
     const magnitude = Buffer.from(reader.bytes.subarray(first, end));
     if (negative) invert(magnitude, 0, count);
     const value = BigInt(`0x${magnitude.toString("hex")}`);

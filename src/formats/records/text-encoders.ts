@@ -1,30 +1,52 @@
 /** The formats of a dataset that are lines of text: CSV, NDJSON, JSON and text itself. */
 
+import type { Batch } from "../../api/batch.ts";
 import { type CsvStyle, csvDialect } from "../../api/csv-style.ts";
-import type { FileFrame } from "../../api/output.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { cellSpeller } from "../csv/write/csv-cell.ts";
 import { writePlainNumber, writePlainText } from "../csv/write/plain-cells.ts";
 import { JSON_FRAME } from "../json/json-output.ts";
 import { rowValues } from "../rows/make-row.ts";
 import type { Cell } from "../rows/table.ts";
+import { appendLines, type LineStyle, specialBytes } from "./batch-lines.ts";
 import type { RecordEncoder } from "./record-encoder.ts";
 import { dateText, recordJson, rowJson } from "./record-json.ts";
 import { isNested, kindOf, rowOf, unwritable } from "./record-values.ts";
 
 const NATIVE_WRITE_CHARS_MIN = 24;
 
-function lineEncoder(
-  encode: (record: unknown) => string,
-  frame?: FileFrame,
-): RecordEncoder<string> {
-  return { frame, encode, open: () => ({ append: writeLongText }) };
+function lineEncoder(encode: (record: unknown) => string): RecordEncoder<string> {
+  return { encode, open: () => ({ append: writeLongText }) };
 }
 
 /** The fields in `without` are in the names of folders. */
 export function ndjsonEncoder(without: readonly string[]): RecordEncoder<string> {
   const json = jsonWithout(without);
-  return lineEncoder((record) => `${json(record)}\n`);
+  let known: { readonly names: readonly string[]; readonly style: LineStyle } | undefined;
+  const appendBatch = (part: ByteWriter, batch: Batch): boolean => {
+    const { names } = batch;
+    if (known?.names !== names) known = { names, style: jsonStyle(names) };
+    return names.length > 0 && appendLines(part, batch, known.style);
+  };
+  return {
+    encode: (record) => `${json(record)}\n`,
+    open: () => ({ append: writeLongText, appendBatch }),
+  };
+}
+
+function jsonStyle(names: readonly string[]): LineStyle {
+  // An object has the names that are integers first.
+  const inOrder = Object.keys(Object.fromEntries(names.map((name) => [name, 0])));
+  return {
+    fields: inOrder.map((name, i) => [
+      name,
+      Buffer.from(`${i === 0 ? "{" : ","}${JSON.stringify(name)}:`),
+    ]),
+    end: Buffer.from("}\n"),
+    quote: 0x22,
+    special: specialBytes('"', "\\"),
+    write: (part, value, name) => writeLongText(part, recordJson(value, name)),
+  };
 }
 
 export function jsonEncoder(without: readonly string[]): RecordEncoder<string> {
@@ -87,28 +109,35 @@ export function csvEncoder(names: readonly string[], style: CsvStyle): RecordEnc
   const separatorUnit = separator.charCodeAt(0);
   const valuesOf = rowValues(names);
   const line = new ByteWriter();
+  const write = (to: ByteWriter, value: unknown, name: string): void => {
+    if (typeof value === "string") {
+      if (spreadsheet !== false || !writePlainText(to, value, separatorUnit))
+        writeLongText(to, spell(value, isAlone));
+    } else if (typeof value === "number" && areNumbersPlain) writePlainNumber(to, value);
+    else if (value instanceof Date && areDatesPlain) to.writeText(plainText(value, name));
+    else to.writeText(spell(cellOf(value, name), isAlone));
+  };
   const lineOf = (values: readonly unknown[]): ByteWriter => {
     line.position = 0;
     for (let index = 0; index < values.length; index++) {
-      const value = values[index];
       if (index > 0 && separatorUnit < 0x80) line.writeByte(separatorUnit);
       else if (index > 0) line.writeText(separator);
-      if (typeof value === "string") {
-        if (spreadsheet !== false || !writePlainText(line, value, separatorUnit))
-          writeLongText(line, spell(value, isAlone));
-      } else if (typeof value === "number" && areNumbersPlain) writePlainNumber(line, value);
-      else if (value instanceof Date && areDatesPlain)
-        line.writeText(plainText(value, names[index]!));
-      else line.writeText(spell(cellOf(value, names[index]!), isAlone));
+      write(line, values[index], names[index]!);
     }
     line.writeText(lineEnd);
     return line;
   };
+  const fields = names.map((name, i) => [name, Buffer.from(i === 0 ? "" : separator)] as const);
+  const special = specialBytes('"', separator);
+  const lines = { fields, end: Buffer.from(lineEnd), quote: 0, special, write };
   const header = dialect.header && names.length > 0 ? lineOf(names).written().toString() : "";
   return {
     frame: { head: dialect.mark + header },
     encode: (record) => lineOf(valuesOf(rowOf(record))),
-    open: () => ({ append: (part) => part.writeBytes(line.bytes, 0, line.position) }),
+    open: () => ({
+      append: (part) => part.writeBytes(line.bytes, 0, line.position),
+      appendBatch: (part, batch) => areNumbersPlain && appendLines(part, batch, lines),
+    }),
   };
 }
 

@@ -121,8 +121,9 @@ const START = `import { csv, from, outputs } from "sheaf";
 test("tables that are full, or that combine little, give the same bytes", async () => {
   using folder = new RunFolder({
     "table.csv": `id,key,v\n${ROWS.join("")}`,
-    "job.js": `${START} export default outputs({
+    "job.js": `${START} const one = table(); export default outputs({
       sums: table().groupBy("key").aggregate((of) => ({ v: of.sum("v"), n: of.countDistinct("id") })),
+      ...Object.fromEntries([1, 2, 3, 4, 5, 6].map((n) => [\`ids\${n}\`, one.groupBy("id").count().filter((row) => row.count > 1)])),
       best: table().groupBy("key").sortBy({ descending: "v" }).take(1),
     });`,
   });

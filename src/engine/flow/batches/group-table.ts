@@ -84,9 +84,9 @@ export class GroupTable {
   /** Whether it must be emptied before the next `lookUp`. */
   isFull(): boolean {
     const { count, keys, end } = this;
-    if (this.combinesLittle) return end - this.first > SHRUNK_BYTES;
     const slotsBytes = SLOT_BYTES << this.#bitsFor(count + SLICE_ROWS);
     const isFull = end + sliceBytes(this.statesBytes) + slotsBytes > this.#limit;
+    if (this.combinesLittle) return isFull || end - this.first > SHRUNK_BYTES;
     // Among n equally likely keys, 300,000 are 98 % distinct if n is 7 million, which never fit.
     this.combinesLittle = count > keys * (isFull ? 0.8 : 0.98) && (isFull || keys > TRIAL_KEYS);
     return isFull || this.combinesLittle;

@@ -50,15 +50,23 @@ function describe(command: Command): string {
     return [`\`${name}\``, argument.description] as const;
   });
   if (given.length > 0) blocks.push(table("Argument", given));
-  const options = command.options.filter((option) => !option.hidden).map(optionRow);
+  const options = command.options
+    .filter((option) => !option.hidden)
+    .map((it) => optionRow(it, command));
   if (options.length > 0) blocks.push(table("Option", options));
   const examples = textAfterHelp(command);
   if (examples !== "") blocks.push(`\`\`\`text\n${examples}\n\`\`\`\n`);
   return blocks.join("\n");
 }
 
-function optionRow(option: Option): readonly [string, string] {
-  return [`\`${option.flags}\``, option.description];
+/** An option that means what it means for `sheaf run` is described only there. */
+function optionRow({ flags, description }: Option, command: Command): readonly [string, string] {
+  let program = command;
+  while (program.parent !== null) program = program.parent;
+  const run = program.commands.find((each) => each.name() === "run");
+  const isSame = (it: Option) => !it.hidden && it.flags === flags && it.description === description;
+  const isOfRun = command !== run && run?.options.some(isSame);
+  return [`\`${flags}\``, isOfRun ? "as for [`run`](#sheaf-run)" : description];
 }
 
 function table(title: string, rows: readonly (readonly [string, string])[]): string {

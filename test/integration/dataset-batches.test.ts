@@ -147,6 +147,10 @@ test.each([
     `.aggregate((of) => ({ v: of.sum((r) => (r.id === 5000 ? r.key : r.v)) }))`,
   ],
   ["a map after a filter", `.filter((r) => r.id > 7).map((r) => (r.id === 5000 ? r.key.no() : r))`],
+  [
+    "a field that a filter adds",
+    `.filter((r) => r.id !== 5000 || (r.more = 1)).write({ format: "csv" })`,
+  ],
   ["a bad cell", `.groupBy("key").aggregate((of) => ({ v: of.sum("v") }))`],
 ])("%s is shown with its record", async (name, calls) => {
   const rows = ROWS.slice(0, 6000).with(5000, `5000,the-one,${name === "a bad cell" ? "x" : 1}\n`);

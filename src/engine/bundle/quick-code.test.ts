@@ -12,10 +12,10 @@ function rewritten(source: string) {
   return { before: code, after: quick.code, maps };
 }
 
-const SOURCE = `const f = (a, b, log) => [
+const SOURCE = `const f = { filter: (it) => it }.filter((a, b, log) => [
   a < b, (log("left"), a) >= (log("right"), b), (a || b) <= (b > a ? a : b), a > (a.setTime?.(5), b),
   { ...a, x: b <= a }, { ...a, ...b },
-];`;
+]);`;
 
 test("gives the same results and calls the same functions, for any operands", () => {
   const { before, after } = rewritten(SOURCE);
@@ -61,4 +61,12 @@ test("each name keeps its place in the user's file", () => {
     ),
   );
   expect(found).toEqual(expected);
+});
+
+test.each([
+  "rows.map((row) => page.evaluate((a, b) => a < b));",
+  "const Date = 1; rows.filter((row) => row.a < b);",
+])("leaves a comparison that could not reach its functions: %s", (source) => {
+  const { before, after } = rewritten(source);
+  expect(after).toBe(before);
 });

@@ -12,7 +12,7 @@
 import type { Node } from "@babel/types";
 import { decode, encode, type SourceMapLine } from "@jridgewell/sourcemap-codec";
 import { LEFT_OPERAND, RIGHT_OPERAND } from "../../base/operands.ts";
-import { childrenOf, isFunction, parseProgram } from "./program/syntax.ts";
+import { childrenOf, declaredBy, isFunction, parseProgram } from "./program/syntax.ts";
 
 /**
  * An operand that is a plain date becomes its time, which is what the operator would make of it.
@@ -35,6 +35,7 @@ function ${RIGHT_OPERAND}() {
   return ${LEFT_OPERAND}.isSettled ? __sheafTime(${LEFT_OPERAND}.right) : ${LEFT_OPERAND}.right;
 }
 `;
+const METHODS = /^(filter|map|flatMap|groupBy|sortBy|count|sum|average|min|max)$/;
 const ORDERS = new Set(["<", "<=", ">", ">="]);
 /** Expressions that never give an object. */
 const PRIMITIVE =
@@ -53,17 +54,27 @@ export function quickCode(given: MappedCode, isOwn: (source: number) => boolean)
   const { code } = given;
   const lines = decode(given.mappings);
   const edits: Edit[] = [];
-  const visit = (node: Node, isInFunction: boolean): void => {
-    const source = isInFunction ? lines[node.loc!.start.line - 1]?.[0]?.[1] : undefined;
-    if (source !== undefined && isOwn(source)) edits.push(...editsOf(node, code));
+  let mayCompare = true;
+  /** `place` says whether the nearest function around the node is an argument of a dataset's method. */
+  const visit = (node: Node, place: "top" | "argument" | "other", isArgument = false): void => {
+    const source = place === "top" ? undefined : lines[node.loc!.start.line - 1]?.[0]?.[1];
+    if (source !== undefined && isOwn(source)) {
+      edits.push(...spreadEdits(node));
+      // Another function may be sent elsewhere as text, where the added functions are unknown.
+      if (place === "argument" && mayCompare) edits.push(...comparisonEdits(node, code));
+    }
+    const inner = isFunction(node) ? (isArgument ? "argument" : "other") : place;
+    const takesFunctions =
+      node.type === "CallExpression" && METHODS.test(memberNameOf(node.callee));
     for (const child of childrenOf(node)) {
       // The test of a loop compares numbers.
-      if (node.type !== "ForStatement" || child !== node.test)
-        visit(child, isInFunction || isFunction(node));
+      if (node.type !== "ForStatement" || child !== node.test) visit(child, inner, takesFunctions);
     }
   };
   try {
-    visit(parseProgram(code, "bundle.mjs"), false);
+    const program = parseProgram(code, "bundle.mjs");
+    mayCompare = !program.body.flatMap(declaredBy).some((name) => /^(Date|Symbol)$/.test(name));
+    visit(program, "top");
   } catch {
     // Node may know syntax that the parser does not, and nests deeper.
     return given;
@@ -80,13 +91,14 @@ export function quickCode(given: MappedCode, isOwn: (source: number) => boolean)
   };
 }
 
-function editsOf(node: Node, code: string): Edit[] {
-  if (node.type === "ObjectExpression") {
-    const [first, second] = node.properties;
-    return first?.type === "SpreadElement" && second
-      ? [[first.start!, first.start!, "...null, "]]
-      : [];
-  }
+function spreadEdits(node: Node): Edit[] {
+  const [first, second] = node.type === "ObjectExpression" ? node.properties : [];
+  return first?.type === "SpreadElement" && second
+    ? [[first.start!, first.start!, "...null, "]]
+    : [];
+}
+
+function comparisonEdits(node: Node, code: string): Edit[] {
   if (node.type !== "BinaryExpression" || !ORDERS.has(node.operator)) return [];
   const { left, right, operator } = node;
   if (isPrimitive(left) || isPrimitive(right)) return [];
@@ -102,10 +114,14 @@ function editsOf(node: Node, code: string): Edit[] {
 }
 
 function isPrimitive(node: Node): boolean {
-  const member = node.type === "CallExpression" ? node.callee : node;
-  const name =
-    member.type === "MemberExpression" && "name" in member.property && member.property.name;
+  const name = memberNameOf(node.type === "CallExpression" ? node.callee : node);
   return PRIMITIVE.test(node.type) || name === "length" || name === "getTime";
+}
+
+function memberNameOf(node: Node): string {
+  return node.type === "MemberExpression" && node.property.type === "Identifier"
+    ? node.property.name
+    : "";
 }
 
 /** Returns the edited code, and moves the columns of the source map along. */

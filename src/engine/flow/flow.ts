@@ -137,7 +137,7 @@ export class Flow {
         const change = narrowBatches(task, operator, scope);
         if (change !== undefined) return this.#passing(push, [operator, next], change);
         const uses = task.graph.uses.get(operator.f);
-        if (uses !== undefined)
+        if (uses !== undefined && operator.kind !== "filter")
           this.#takers.set(push, narrowLoop(task.progress, operator.id, push, uses));
         return push;
       }

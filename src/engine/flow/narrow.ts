@@ -51,7 +51,7 @@ export function narrowBatches(
         : undefined;
   }
   const uses = field === undefined ? graph.uses.get(f) : new Map([[field, "kept" as const]]);
-  if (kind !== "filter" || uses === undefined) return undefined;
+  if (kind !== "filter" || uses === undefined || !graph.pure.has(f)) return undefined;
   const isTrue = (verdict: unknown) => settled(verdict, "filter", site);
   return filterLoop(progress, id, { f, field, scope, isTrue }, uses);
 }

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { fieldUsesOf } from "./field-uses.ts";
+import { isPure } from "./pure-function.ts";
 
 const usesOf = (code: string) => {
   const uses = fieldUsesOf(new Function(`return ${code}`)());
@@ -33,4 +34,17 @@ test.each([
   ...["(r) => \\u0072", "Boolean", "((r) => r.a).bind()", "({ f(r) { return r.a; } }).f"],
 ])("%s may use or change the whole record", (code) => {
   expect(usesOf(code)).toBeUndefined();
+});
+
+test.each([
+  ["(r) => names.has(r.a.toLowerCase()) && Math.abs(r.b) < new Date(0)", true],
+  ...[
+    "(r) => (m = r.a)",
+    "(r) => n++",
+    "(r) => seen.add(r.a)",
+    "(r) => f(r.a)",
+    "(r) => x[has]()",
+  ].map((code) => [code, false] as const),
+])("%s is pure: %s", (code, expected) => {
+  expect(isPure(new Function(`return ${code}`)())).toBe(expected);
 });

@@ -40,26 +40,28 @@ export async function lower(exported: object, params: RawParams): Promise<Graph>
   if (!lowering.hasParams) await validateParams(undefined, params);
   const { builder, sources, outputs } = lowering;
   const { operators } = builder;
-  return { operators, sources, outputs, uses: await usesOf(operators, sources) };
+  return { operators, sources, outputs, ...(await usesOf(operators, sources)) };
 }
 
 /** Looks into the functions that may get the records of an input with columns. */
 async function usesOf(operators: readonly Operator[], sources: readonly Source[]) {
   const hasColumns = new Set<Operator>();
-  const uses = new Map<object, FieldUses>();
+  const [uses, pure] = [new Map<object, FieldUses>(), new Set<object>()];
   for (const operator of operators) {
     const format = operator.kind === "source" ? sources[operator.source]!.format : undefined;
     if (format?.only !== undefined || format?.lookingAt !== undefined) hasColumns.add(operator);
     for (const [port, { others, functions = [] }] of operator.reads.entries()) {
       if (!hasColumns.has(operator.parents[port]!)) continue;
       if (others === "passed" || "selects" in operator) hasColumns.add(operator);
+      if (operator.kind === "filter" && (await import("./pure-function.ts")).isPure(operator.f))
+        pure.add(operator.f);
       for (const f of functions) {
         const found = (await import("./field-uses.ts")).fieldUsesOf(f);
         if (found !== undefined) uses.set(f, found);
       }
     }
   }
-  return uses;
+  return { uses, pure };
 }
 
 class Lowering implements Lowerer {

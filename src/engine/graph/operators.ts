@@ -196,6 +196,8 @@ export interface Graph {
   readonly outputs: readonly GraphOutput[];
   /** The fields that functions use, where that is known and an input has columns. */
   readonly uses: ReadonlyMap<object, FieldUses>;
+  /** Of the filters of such an input, the functions that have no effect. */
+  readonly pure: ReadonlySet<object>;
 }
 
 const WIDE: ReadonlySet<Operator["kind"]> = new Set(["aggregate", "groups", "distinct", "sort"]);

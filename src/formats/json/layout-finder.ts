@@ -23,12 +23,14 @@ const LAYOUTS_MAX = 8;
 /** Files that have a value on each line by convention, such as the parts of a job. */
 const LINE_NAMES = /(\.(ndjson|jsonl|ldjson)(\.\w+)?|(^|\/)part-[^/]*)$/i;
 
+/** It is no field, because `--cache` compares the fields of a format, and cannot see into this. */
+const documents = new WeakSet<InputFile>();
+
 export class LayoutFinder {
   readonly #options: LayoutOptions;
   readonly #reading: Reading;
   readonly #lineBytesMax: number;
   readonly #layouts = new Map<string, Promise<JsonLayout>>();
-  readonly #documents = new WeakSet<InputFile>();
 
   constructor(options: LayoutOptions, reading: Reading, lineBytesMax: number) {
     this.#options = options;
@@ -48,7 +50,7 @@ export class LayoutFinder {
 
   /** Whether a file that is being read turned out not to be NDJSON. */
   isDocument(file: InputFile): boolean {
-    return this.#documents.has(file);
+    return documents.has(file);
   }
 
   /** The layout of a file, for a reader whose segment begins inside the file. */
@@ -82,7 +84,7 @@ export class LayoutFinder {
    */
   find(file: InputFile, head: Buffer, after: AfterFirstLine): JsonLayout {
     const layout = this.#find(file, head, after);
-    if (layout !== "lines") this.#documents.add(file);
+    if (layout !== "lines") documents.add(file);
     return layout;
   }
 

@@ -11,7 +11,7 @@ import { type Destination, OUTPUT_FILES_MAX, tooManyFiles } from "./destination.
 import { hasSizedHead, SIZE_DIGITS } from "./join-records.ts";
 import { PartitionFolders } from "./partition-folder.ts";
 import type { PartEncoder, RecordEncoder } from "./record-encoder.ts";
-import { rowOf } from "./record-values.ts";
+import { rowOf, unwritable } from "./record-values.ts";
 import { AllShapes, nothingLeft } from "./shapes.ts";
 import { csvEncoder, jsonEncoder, ndjsonEncoder, textEncoder } from "./text-encoders.ts";
 
@@ -87,6 +87,8 @@ class PartsWriter implements RecordWriter {
   readonly #encoder: RecordEncoder<unknown>;
   readonly #emptyEncoder: RecordEncoder<unknown>;
   readonly #folders: PartitionFolders | undefined;
+  /** The columns, if they come from the program and not from the records. */
+  readonly #names: readonly string[] | undefined;
   #part: CurrentPart | undefined;
   #room: Buffer | undefined;
   #files = 0;
@@ -96,7 +98,9 @@ class PartsWriter implements RecordWriter {
     encoder: RecordEncoder<unknown>,
     emptyEncoder: RecordEncoder<unknown>,
   ) {
-    const { partitionBy } = options.destination;
+    const { partitionBy, format, fields, needsShapes } = options.destination;
+    const hasColumns = /^(csv|tsv|parquet|piped)$/.test(format) && !needsShapes;
+    this.#names = hasColumns ? fields?.map(({ name }) => name) : undefined;
     this.#options = options;
     this.#encoder = encoder;
     this.#emptyEncoder = emptyEncoder;
@@ -104,11 +108,26 @@ class PartsWriter implements RecordWriter {
   }
 
   check(record: unknown): void {
+    this.#checkFields(record);
     this.#folders?.of(rowOf(record));
     this.#encoder.encode(record);
   }
 
+  /** A function may have added a field to a record whose columns were fixed in the plan. */
+  #checkFields(record: unknown): void {
+    const names = this.#names;
+    if (names === undefined) return;
+    let index = 0;
+    for (const name in rowOf(record)) {
+      if (names[index++] === name || names.includes(name)) continue;
+      const why =
+        "the output has no such column, because a function has changed its record. Add the field with map().";
+      throw unwritable(rowOf(record)[name], name, why);
+    }
+  }
+
   write(record: unknown): void {
+    this.#checkFields(record);
     const folder = this.#folders === undefined ? "" : this.#folders.of(rowOf(record));
     const encoded = this.#encoder.encode(record);
     const part = this.#part?.folder === folder ? this.#part : this.#open(folder, this.#encoder);

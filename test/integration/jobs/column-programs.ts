@@ -25,6 +25,7 @@ const formats = {
 };
 const format = formats[/parquet|ndjson/.exec(path)?.[0] as "csv"] ?? formats.csv;
 const table = () => from(format, { path });
+const shared = new Date(0);
 const DAY = new Date("2024-03-01");
 /** Shows what JSON would hide, such as -0 and the order of fields. */
 const shown = (record: unknown) => inspect(record, { breakLength: Number.POSITIVE_INFINITY });
@@ -110,6 +111,10 @@ const others = [
   table()
     .filter((row) => ++(row as { id: number }).id % 2 === 0)
     .aggregate((of) => ({ ids: of.sum("id") })),
+  table()
+    .filter((row) => shared.setTime(row.id) >= 0)
+    .map(() => shared.getTime()),
+  table().aggregate((of) => ({ ids: of.countDistinct((row) => shared.setTime(row.id) && shared) })),
   table().map((row) => ({ ...row, late: row.day! <= DAY })),
 ];
 

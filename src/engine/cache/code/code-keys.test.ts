@@ -102,6 +102,22 @@ test("a package outside the bundle counts, and so do the variables of --env", as
   );
 });
 
+test.each([
+  'const f = () => process.env[["OF", "TEST"].join("_")];',
+  "const f = () => Object.entries(process.env);",
+  "const all = process.env; const f = (name) => all[name];",
+  "const own = process; const f = (name) => own.env[name];",
+])("any variable of the environment counts for %s", async (code) => {
+  try {
+    const [key, named] = [await keyOf(code, 1), await keyOf("const f = () => process.env.A;", 1)];
+    process.env.OF_TEST = "1";
+    expect(await keyOf(code, 1)).not.toBe(key);
+    expect(await keyOf("const f = () => process.env.A;", 1)).toBe(named);
+  } finally {
+    Reflect.deleteProperty(process.env, "OF_TEST");
+  }
+});
+
 test("a comment within a function is no edit", async () => {
   const key = await keyOf("const f = () => g({ a: 1 }, 2); const g = (a) => a;", 1);
   const commented = "const f = () => /* x */ g({ // y\n a: 1 }, /* z */ 2); const g = (a) => a;";

@@ -25,8 +25,13 @@ const INDIRECT = ["eval", "Function", "globalThis", "global"];
 /** What an arrow function takes from the function around it. */
 const INHERITED = /^(ThisExpression|Super|MetaProperty)$/;
 
+/** Counts as a word of code that uses `env` in another way than `env.NAME` or `env["NAME"]`. */
+export const ANY_VARIABLE = "env[]";
+const TAKES_ANY_VARIABLE = /\benv\b(?!\??\.[\w$]+\b(?!\()|(\?\.)?\["\w*"\])/;
+
 export function wordsOf(source: string): Set<string> {
-  return new Set(source.match(/[\p{ID_Continue}$]+/gu));
+  const words = new Set<string>(source.match(/[\p{ID_Continue}$]+/gu));
+  return TAKES_ANY_VARIABLE.test(source) ? words.add(ANY_VARIABLE) : words;
 }
 
 export function functionText(source: string): FunctionText {

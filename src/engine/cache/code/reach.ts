@@ -12,7 +12,13 @@ import { definitionIndex } from "../../../api/defined-in.ts";
 import { type Dependencies, dependenciesOf } from "../../../api/depends-on.ts";
 import { standIns } from "../../../base/shipped-folder.ts";
 import { digestOf } from "../digest.ts";
-import { type FunctionText, functionText, plainText, wordsOf } from "./function-text.ts";
+import {
+  ANY_VARIABLE,
+  type FunctionText,
+  functionText,
+  plainText,
+  wordsOf,
+} from "./function-text.ts";
 import type { Author, Hidden, Internals } from "./internals.ts";
 
 /** V8 takes about a millisecond to show what one function has captured. */
@@ -96,7 +102,8 @@ export class Reach {
     const dependencies = dependenciesOf(object);
     this.dependencies.push(...dependencies);
     for (const { version } of dependencies) this.#value(version);
-    if (object === process.env) this.words.add("env");
+    if (object === process.env) this.words.add("env").add(ANY_VARIABLE);
+    if (object === process.env || object === process) this.words.add("process");
     const ambient = [process, process.env, console, globalThis].indexOf(object as never);
     this.isUnclear ||= object === globalThis;
     if (ambient !== -1 || standIns.has(object)) this.#value(standIns.get(object) ?? ambient);

@@ -11,6 +11,7 @@ import { packageFacts } from "../../../base/package-facts.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { digestOf } from "../digest.ts";
 import { blocksOf } from "../store/entries.ts";
+import { ANY_VARIABLE } from "./function-text.ts";
 
 /** A larger file, such as a model, counts by its size, its times and its inode. */
 const CONTENT_BYTES_MAX = 64 * 1024 * 1024;
@@ -37,8 +38,11 @@ export function environment(variables: Readonly<Record<string, string>>): string
 
 /** What code with these words may read of its process. */
 export function processFacts(words: ReadonlySet<string>): string {
+  const readsAny = words.has("process") && words.has(ANY_VARIABLE);
   // The shell sets `_`, and many functions name a parameter so.
-  const read = Object.keys(process.env).filter((name) => words.has(name) && name !== "_");
+  const read = Object.keys(process.env).filter(
+    (name) => (readsAny || words.has(name)) && name !== "_",
+  );
   const usesLocale = [...words].some((word) => /^(Intl$|localeCompare$|toLocale)/.test(word));
   return digestOf(
     words.has("env") && read.sort().map(variable),

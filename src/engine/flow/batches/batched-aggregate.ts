@@ -87,7 +87,11 @@ class BatchedAggregate implements Sink {
     const functions = measures.flatMap(({ by }) =>
       typeof by === "function" ? [by as Getter] : [],
     );
-    const uses = allUses(functions.map((f) => task.graph.uses.get(f)));
+    // These may get an object, which the function could change before the batch ends.
+    const keepsValues = measures.some(
+      ({ kind, by }) => typeof by === "function" && /^(min|max|countDistinct)$/.test(kind),
+    );
+    const uses = keepsValues ? undefined : allUses(functions.map((f) => task.graph.uses.get(f)));
     this.#computed =
       functions.length === 0 ? () => [] : uses && columnsLoop(task.progress, id, functions, uses);
     this.push = this.#generated(operator.picked.values, false);

@@ -86,7 +86,8 @@ function partsOfJob({ definition, params }: StepJob, step: CachedStep): StepPart
         root: { ...both, input, map, hasCalls: calls !== undefined },
         hasSink: false,
         format: format.step === undefined ? format : undefined,
-        seesIndex: keyFields === undefined,
+        // The key of a whole file is only its path.
+        seesIndex: keyFields === undefined && format.wholeFiles !== true,
         isListed: false,
       },
     ],
@@ -125,7 +126,7 @@ class DatasetParts {
         ...part,
         root: [format, fields, withKeys, part.root],
         format,
-        seesIndex: withKeys,
+        seesIndex: withKeys && format?.wholeFiles !== true,
         isListed,
       };
     });

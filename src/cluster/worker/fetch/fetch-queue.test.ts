@@ -150,6 +150,19 @@ describe("a queue of fetches", () => {
     await refusal;
   });
 
+  test.each([30, 40, 60])(
+    "asks again although its clock runs on by %d ms at each look",
+    async (ms) => {
+      const network = new Network({ restMsMin: 100 });
+      void network.requester("a").fetch(wanted("w1", 0));
+      await turn();
+      let nowMs = 0;
+      network.clock.nowMs = () => (nowMs += ms);
+      await network.running[0]!.fail("refused", BUSY);
+      expect(network.running.length > 0 || network.clock.nextInMs !== undefined).toBe(true);
+    },
+  );
+
   test("pauses before it asks an unreachable worker again, and asks others meanwhile", async () => {
     const network = new Network({ streamsPerSourceMax: 1, restMsMin: 1000 });
     const requester = network.requester("a");

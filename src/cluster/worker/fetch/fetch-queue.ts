@@ -121,16 +121,18 @@ export class FetchQueue {
 
   /** Starts as many fetches as the limits allow. */
   #startFetches(): void {
+    // One time for all: a rest that ended between two readings would get no fetch and no wake-up.
+    const nowMs = this.#clock.nowMs();
     while (this.#streams < this.#limits.streamsMax) {
-      const batch = this.#next();
+      const batch = this.#next(nowMs);
       if (batch === undefined) break;
       void this.#run(batch);
     }
-    this.#scheduleWake();
+    this.#scheduleWake(nowMs);
   }
 
-  #next(): Batch | undefined {
-    const streamsLeft = (source: RegionSource) => this.#streamsLeft(source);
+  #next(nowMs: number): Batch | undefined {
+    const streamsLeft = (source: RegionSource) => this.#streamsLeft(source, nowMs);
     for (const requester of this.#requesters) {
       const batch = requester.take(streamsLeft, this.#limits);
       if (requester.isEmpty) this.#requesters.delete(requester);
@@ -142,11 +144,11 @@ export class FetchQueue {
   }
 
   /** How many more fetches may run from a source now. */
-  #streamsLeft({ incarnation }: RegionSource): number {
+  #streamsLeft({ incarnation }: RegionSource, nowMs: number): number {
     const { streamsPerSourceMax } = this.#limits;
     const source = this.#sources.get(incarnation);
     if (source === undefined) return streamsPerSourceMax;
-    return source.restUntilMs > this.#clock.nowMs() ? 0 : streamsPerSourceMax - source.streams;
+    return source.restUntilMs > nowMs ? 0 : streamsPerSourceMax - source.streams;
   }
 
   async #run(batch: Batch): Promise<void> {
@@ -198,11 +200,10 @@ export class FetchQueue {
   }
 
   /** Schedules the next start for the moment when the first waiting source may be asked again. */
-  #scheduleWake(): void {
+  #scheduleWake(nowMs: number): void {
     this.#cancelWake?.();
     this.#cancelWake = undefined;
     if (this.#requesters.size === 0 || this.#streams >= this.#limits.streamsMax) return;
-    const nowMs = this.#clock.nowMs();
     let firstMs = Number.POSITIVE_INFINITY;
     for (const [key, { streams, restUntilMs }] of this.#sources) {
       // A source without trouble for this long starts again with the shortest wait.

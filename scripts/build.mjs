@@ -252,7 +252,7 @@ function chunksPlugin(chunks) {
       importsOf.set(id, [...importedIds]);
     },
     buildEnd() {
-      importsOf.get(sourceOf("engine/slot/slot-thread")).push(...ALSO_IN_ENGINE.map(sourceOf));
+      importsOf.get(sourceOf("engine/slot/slot-thread"))?.push(...ALSO_IN_ENGINE.map(sourceOf));
       for (const [chunk, modules] of Object.entries(CHUNKS))
         for (const name of modules) assignImports(sourceOf(name), chunk);
     },

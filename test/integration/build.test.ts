@@ -54,6 +54,7 @@ for (const entry of [
   "cli/launch",
   "engine/slot/cached-slot-thread",
   "cluster/master/driver/cached-driver-thread",
+  "engine/bundle/shipped/load-process",
   "spark/task-runner",
 ]) {
   const path = `./${"../".repeat(entry.split("/").length - 1)}shared.ts`;
@@ -109,6 +110,10 @@ test("build: dist has declarations and code, no old files, and there are no left
     "cluster/master/driver/cached-driver-thread.cjs",
     "cluster/master/driver/cached-driver-thread.d.ts",
     "engine",
+    "engine/bundle",
+    "engine/bundle/shipped",
+    "engine/bundle/shipped/load-process.cjs",
+    "engine/bundle/shipped/load-process.d.ts",
     "engine/slot",
     "engine/slot/cached-slot-thread.cjs",
     "engine/slot/cached-slot-thread.d.ts",

@@ -42,7 +42,7 @@ const pages = namesIn("docs/how-to", ".md").filter((name) => name !== "README");
 /**
  * Pages whose commands need more than a checkout. Others test them: how-to-s3.test.ts, test/docker,
  * test/cluster, test/spark, databases.test.ts, and test/windows for `systems`. No test runs the
- * commands of `kubernetes`, and `cloud-stores`, `https` and `parquet` have none.
+ * commands of `kubernetes`, and `cloud-stores`, `https`, `parquet` and `watch` have none.
  */
 const followedElsewhere = [
   "api-calls",
@@ -59,6 +59,7 @@ const followedElsewhere = [
   "spark",
   "systems",
   "ui",
+  "watch",
 ];
 if (!isBuiltin("node:sqlite")) {
   followedElsewhere.push("sinks");

@@ -20,13 +20,13 @@ test("a failed seed is reported with a command that repeats it, and the few nece
     return new Command(process.cwd(), all, false, process.env, [process.execPath]).ended();
   };
   try {
-    const { code, stdout } = await simulate("--seed 1");
+    const { code, stdout } = await simulate("--seed 3");
     expect(code).toBe(1);
-    const [, problem] = /^FAILED npm run simulate -- --seed 1 # (.+)$/m.exec(stdout)!;
+    const [, problem] = /^FAILED npm run simulate -- --seed 3 # (.+)$/m.exec(stdout)!;
     expect(problem).toMatch(FOUND);
     const [, enough, all] = /^(\d+) of (\d+) faults are enough: /m.exec(stdout)!.map(Number);
     expect(enough).toBeLessThan(all! / 2);
-    const [, replay] = /^npm run simulate -- (--seed 1 --faults \S+)$/m.exec(stdout)!;
+    const [, replay] = /^npm run simulate -- (--seed 3 --faults \S+)$/m.exec(stdout)!;
     const again = await simulate(replay!);
     expect(again.code).toBe(1);
     expect(again.stdout).toMatch(FOUND);

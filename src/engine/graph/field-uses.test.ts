@@ -37,7 +37,7 @@ test.each([
 });
 
 test.each([
-  ["(r) => names.has(r.a.toLowerCase()) && Math.abs(r.b) < new Date(0)", true],
+  ["(r) => names.has(r.a.toLowerCase()) && Math.abs(r.b) < new Date(0)", true] as const,
   ...[
     "(r) => (m = r.a)",
     "(r) => n++",

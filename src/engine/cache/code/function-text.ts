@@ -25,7 +25,7 @@ const INDIRECT = ["eval", "Function", "globalThis", "global"];
 /** What an arrow function takes from the function around it. */
 const INHERITED = /^(ThisExpression|Super|MetaProperty)$/;
 
-/** Counts as a word of code that uses `env` in another way than `env.NAME` or `env["NAME"]`. */
+/** Counts as a word of code that uses `env` in another way than with a name written out. */
 export const ANY_VARIABLE = "env[]";
 const TAKES_ANY_VARIABLE = /\benv\b(?!\??\.[\w$]+\b(?!\()|(\?\.)?\["\w*"\])/;
 

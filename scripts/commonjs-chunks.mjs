@@ -28,11 +28,6 @@ export const commonJsPlugin = {
       .replace(EXPORT, (getter, key, name) =>
         constants.has(name) ? `exports.${key} = ${name};` : getter,
       )
-      // V8 decodes ASCII at once. One other character costs each thread 8 ms for a large chunk.
-      .replace(
-        /[\u0080-\uffff]/g,
-        (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, "0")}`,
-      )
       // Code from the cache cannot call `import()`.
       .replace(STATIC_IMPORT, (_, name) => `Promise.resolve().then(() => require(${name}))`)
       // A program that bundles Sheaf as an ES module has no `require`.
@@ -41,5 +36,12 @@ export const commonJsPlugin = {
       );
     // The exports are at the end, and all other lines stay where they are. So no source map is needed.
     return { code: replaced, map: null };
+  },
+  // V8 decodes ASCII at once. One other character costs each thread 8 ms for a large chunk. rolldown
+  // prints the code once more after `renderChunk`, and would write the characters again.
+  generateBundle(_, files) {
+    const escaped = (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, "0")}`;
+    for (const file of Object.values(files))
+      if (file.type === "chunk") file.code = file.code.replace(/[\u0080-\uffff]/g, escaped);
   },
 };

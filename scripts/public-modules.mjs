@@ -1,8 +1,8 @@
 /**
  * Writes the files by which programs load the public modules: an ES module for `import`, and a file
- * in dist/commonjs for `require`. Both load the same file of the build, so there is only one copy of
- * the code. The declarations are copied, because TypeScript treats a module as CommonJS only if its
- * declarations, and those that they import, are CommonJS too.
+ * in dist/commonjs for `require`. A third is for the bundles of jobs. All load the same file of the
+ * build, so there is only one copy of the code. The declarations are copied, because TypeScript treats
+ * a module as CommonJS only if its declarations, and those that they import, are CommonJS too.
  */
 
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -27,8 +27,14 @@ export function addPublicModules(dist, exportsOf) {
     copyFileSync(path, copy);
   }
   for (const [name, exported] of exportsOf) {
-    const module = `import code from "./${name}.cjs";\nexport const { ${exported.join(", ")} } = code;\n`;
-    writeFileSync(join(dist, `${name}.js`), module);
+    const all = `export const { ${exported.join(", ")} }`;
+    writeFileSync(join(dist, `${name}.js`), `import code from "./${name}.cjs";\n${all} = code;\n`);
+    // Bundlers follow only the `import`. But Node scans an imported file for its exports, which
+    // would cost each thread of a run 5 ms.
+    writeFileSync(
+      join(dist, `${name}-for-jobs.js`),
+      `import { createRequire } from "node:module";\n${all} = createRequire(import.meta.url)("./${name}.cjs");\n`,
+    );
     writeFileSync(join(folder, `${name}.js`), `module.exports = require("../${name}.cjs");\n`);
   }
   writeFileSync(join(folder, "package.json"), '{ "type": "commonjs" }\n');

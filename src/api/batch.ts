@@ -96,7 +96,8 @@ export interface BatchReader {
 /** Decodes the stored values that begin at these places, after their keys were read. */
 export type DecodeBatch = (bytes: NodeBuffer, starts: Int32Array) => Batch;
 
-const ALL_ROWS = Int32Array.from({ length: BATCH_ROWS_MAX }, (_, row) => row);
+const ALL_ROWS = new Int32Array(BATCH_ROWS_MAX);
+for (let row = 0; row < BATCH_ROWS_MAX; row++) ALL_ROWS[row] = row;
 
 /** The rows [start, end). */
 export function rowRange(start: number, end: number): Int32Array {

@@ -12,8 +12,11 @@ import { startThreadAhead } from "../engine/slot/start-thread.ts";
 import { compileInPlace, heapMiBFor, saveAllCode } from "../engine/slot/v8-settings.ts";
 import { isDetached } from "./detached.ts";
 
-/** With these flags, a run needs no slot thread, or needs different thread options. */
-const NO_THREAD_AHEAD = /^(--memory|--inline|--env|--masters|--on|--print-job|--watch|--help|-h)\b/;
+/**
+ * With these flags, a run needs no slot thread, or needs different thread options. With a cache, it
+ * plans for so long that a thread can start meanwhile.
+ */
+const NO_THREAD_AHEAD = /^(--(memory|inline|env|masters|on|print-job|watch|cache|help)|-h)\b/;
 const HELP = /^(--help|-h)$/;
 const WORDS_TRIED = 16;
 
@@ -31,8 +34,7 @@ export async function launch(): Promise<void> {
     if (code === 0) saveAllCode();
   });
   const { start } = await import("./main.ts");
-  const hasCache = words.some((word) => /^--cache(=|$)/.test(word));
-  if (hasThreads && !hasCache && sizes.slots > 1 && namesLargeFile(words)) startAhead(words, sizes);
+  if (hasThreads && sizes.slots > 1 && namesLargeFile(words)) startAhead(words, sizes);
   await start();
 }
 

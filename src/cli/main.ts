@@ -23,9 +23,11 @@ const DRAIN_MS_MAX = 500;
 export async function main(typed: readonly string[], dependencies: Dependencies): Promise<number> {
   let exitCode = EXIT_DONE;
   try {
-    const respell = COMMANDS.find(({ name }) => name === typed[0])?.respell;
+    const named = COMMANDS.find(({ name }) => name === typed[0]);
+    const respell = named?.respell;
     const words = respell ? [typed[0]!, ...(await respell(typed.slice(1)))] : typed;
     const program = createProgram({
+      commands: named ? [named] : COMMANDS,
       version: packageFacts().version,
       dependencies: respell ? { ...dependencies, words } : dependencies,
       onEnd: (code) => {

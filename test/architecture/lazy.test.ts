@@ -3,6 +3,7 @@
  * gRPC.
  */
 
+import { isAscii } from "node:buffer";
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -72,6 +73,15 @@ test("only the chunk that is never cached calls import(), which fails in cached 
     return calls;
   });
   expect(callers).toEqual(["launch.cjs"]);
+});
+
+test("the build has only ASCII, which V8 decodes at once", () => {
+  requireBuild();
+  const chunks = join(ROOT, "dist/chunks");
+  const others = readdirSync(chunks).filter(
+    (name) => name.endsWith(".cjs") && !isAscii(readFileSync(join(chunks, name))),
+  );
+  expect(others).toEqual([]);
 });
 
 /** The sources of a file of the build. A file that only re-exports others has no source map. */

@@ -54,7 +54,7 @@ export interface LoadOptions {
 function runningSheaf(): RuntimeModules {
   const url = import.meta.url;
   const addressOf = (name: string) =>
-    new URL(url.endsWith(".ts") ? `../../${name}.ts` : `../${name}.js`, url).href;
+    new URL(url.endsWith(".ts") ? `../../${name}.ts` : `../${name}-for-jobs.js`, url).href;
   return { index: addressOf("index"), testing: addressOf("testing") };
 }
 

@@ -68,6 +68,8 @@ let running: Promise<void> | undefined;
 let closeResources: (() => Promise<void>) | undefined;
 
 loadRuntimeAhead();
+// Node loads this global at its first use, which would be in the first task.
+performance.now();
 // The job of this command is a dataset.
 if (process.argv[2] === "eval") loadFlowAhead();
 if (process.argv.some((word) => /^--cache(=|$)/.test(word)))

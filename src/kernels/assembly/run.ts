@@ -8,6 +8,7 @@
 import { copyBytes } from "./parts/copy-bytes";
 
 const ENTRY_BYTES: usize = 16;
+const PLACE_BYTES: usize = 20;
 const BLOCK_HEADER_BYTES: usize = 8;
 /** The maximum size of a record's header: its key length and value length. */
 const LENGTHS_BYTES_MAX: usize = 10;
@@ -52,6 +53,36 @@ export function writeBlock(from: usize, to: usize, block: usize, payloadBytesMax
   }
   store<u32>(block, (out - payload) as u32);
   return entry;
+}
+
+/** The address after the last record that `writeMerged` has written. */
+export let mergedEnd: usize = 0;
+
+/**
+ * Appends the records at the places [from, to) of `merge.ts` to a payload that ends at `out`, as
+ * long as it stays below `limit`. Returns the next place.
+ */
+export function writeMerged(
+  from: usize,
+  to: usize,
+  payload: usize,
+  out: usize,
+  limit: usize,
+): usize {
+  let place = from;
+  for (; place < to; place += PLACE_BYTES) {
+    const key = load<u32>(place);
+    const keyLength = load<u32>(place, 4) - key;
+    const value = load<u32>(place, 8);
+    const valueLength = load<u32>(place, 12) - value;
+    if (out + LENGTHS_BYTES_MAX + keyLength + valueLength > limit) break;
+    const isSame = load<u32>(place, 16) !== 0 && out > payload;
+    out = writeVarint(writeVarint(out, isSame ? 0 : keyLength + 1), valueLength);
+    if (!isSame) out = copyBytes(key, keyLength, out);
+    out = copyBytes(value, valueLength, out);
+  }
+  mergedEnd = out;
+  return place;
 }
 
 /**

@@ -244,12 +244,40 @@ describe("a map output collector", () => {
     expect(collector.spilledRecords).toBeGreaterThan(4 * records.length);
   });
 
+  it("merges spills of many blocks into the bytes of a run that was never spilled", () => {
+    // Some records are larger than a block, and keys repeat across blocks and spills.
+    const size = fc.oneof(
+      { weight: 9, arbitrary: fc.nat(300) },
+      fc.integer({ min: 6e4, max: 7e4 }),
+    );
+    const kinds = fc.array(fc.tuple(fc.constantFrom("", "a", "k".repeat(200)), size), {
+      minLength: 20,
+    });
+    fc.assert(
+      fc.property(kinds, fc.integer({ min: 1, max: 3 }), (pairs, partitions) => {
+        const [spilled, whole] = [1 << 18, undefined].map((recordsBytesMax) => {
+          const collector = collectorOf({ partitions, memoryBytes: 1 << 26, recordsBytesMax });
+          for (let i = 0; i < 4000; i++) {
+            const [key, length] = pairs[i % pairs.length]!;
+            const value = "v".repeat(i % 97 < 3 ? length : length % 300);
+            collect(collector, encoded(key + (i % 5 === 0 ? i : ""), `${i}${value}`));
+          }
+          const { path, regions } = collector.finish();
+          return { regions, bytes: readFileSync(path), spills: collector.spills };
+        });
+        fc.pre(spilled!.spills > 0);
+        expect(spilled).toEqual({ ...whole, spills: spilled!.spills });
+      }),
+      { numRuns: 8 },
+    );
+  });
+
   it("removes runs as soon as they are merged", () => {
     let filesMax = 0;
     const combine: CombineOption = {
       kind: "group",
       combine: (...group) => {
-        filesMax = Math.max(filesMax, filesLeft().length);
+        filesMax = Math.max(filesMax, filesLeft().filter((name) => name !== fileName).length);
         JOIN.combine(...group);
       },
     };
@@ -257,7 +285,7 @@ describe("a map output collector", () => {
     for (let i = 0; i < 4000; i++) collect(collector, encoded(`key ${i}`, "v"));
     collector.finish();
     expect(collector.spills).toBeGreaterThan(10);
-    // All spills, the map output, and the merge that is being written.
+    // All spills, the last records, and the merge that is being written.
     expect(filesMax).toBe(collector.spills + 2);
   });
 

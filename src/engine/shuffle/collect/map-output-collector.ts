@@ -1,7 +1,7 @@
 /**
  * Collects the records that a map attempt emits, and writes them as a map output: a file with R
  * sorted regions. Records are kept in the slot's memory. When that is full, they are sorted,
- * combined and written as a spill. At the end, the spills and the records in memory are merged.
+ * combined and written as a spill. At the end, the rest is written too, and these runs are merged.
  *
  * What always holds: the memory stays within its budget. Without a spill, every record is written
  * once. After `finish`, only the output is on the disk, and after `discard`, nothing is.
@@ -230,15 +230,11 @@ export class MapOutputCollector {
       this.#close();
       return emptyMapOutput(this.#path, this.#partitions);
     }
+    const runs = this.#spilled.length === 0 ? [] : [...this.#spilled, this.#writeRun()];
+    const left = this.#merges.limitRuns(runs);
     const run = this.#openRun(this.#path);
-    if (this.#spilled.length === 0) {
-      this.#writeSorted(run);
-    } else {
-      this.#count();
-      const inMemory = this.#sorted();
-      const spilled = this.#merges.limitRuns(this.#spilled);
-      mergeInto(run, spilled, inMemory, this.#filler);
-    }
+    if (left.length === 0) this.#writeSorted(run);
+    else mergeInto(run, left, this.#filler);
     const output = run.finish();
     this.#run = undefined;
     this.#merges.discard();
@@ -283,6 +279,12 @@ export class MapOutputCollector {
 
   #spill(): void {
     assert(this.#isOpen, "nothing is collected after the end");
+    this.#spilled.push(this.#writeRun());
+    this.#options.onSpill?.(this.#spilled.length);
+  }
+
+  /** Moves the records in memory to a temporary run. */
+  #writeRun(): MapOutput {
     // Decided first, because writing the records resets `#amounts`.
     const keepsTable =
       this.#table !== undefined && this.#table.count <= this.#amounts * DISTINCT_SHARE_MAX;
@@ -290,11 +292,11 @@ export class MapOutputCollector {
     this.#merges.own(path);
     const run = this.#openRun(path);
     this.#writeSorted(run);
-    this.#spilled.push(run.finish());
+    const written = run.finish();
     this.#run = undefined;
     this.spilledRecords += run.records;
     this.#clear(keepsTable);
-    this.#options.onSpill?.(this.#spilled.length);
+    return written;
   }
 
   /** Clears the memory. If the table does not combine enough, it is replaced by a record buffer. */

@@ -18,11 +18,6 @@ import { BatchedMerge } from "./batched-merge.ts";
 import { mergeSources } from "./merge.ts";
 import { fanInFor, nextMerge } from "./merge-plan.ts";
 
-/** Sorted records in memory, by partition. */
-export interface PartitionedRecords {
-  source(partition: number): RecordSource;
-}
-
 /** Where intermediate runs are written, and the memory for merging. */
 export interface MergePassesOptions {
   readonly directory: string;
@@ -64,7 +59,7 @@ export class MergePasses {
       this.own(path);
       const run = new RunWriter(path);
       try {
-        mergeInto(run, group, undefined, filler);
+        mergeInto(run, group, filler);
         left.splice(step.from, step.count, run.finish());
       } catch (error) {
         run.discard();
@@ -86,23 +81,16 @@ export class MergePasses {
   }
 }
 
-/**
- * Merges runs into `into`, partition by partition. All runs have the same number of partitions. The
- * records in memory, if any, count as the last run.
- */
-export function mergeInto(
-  into: RunWriter,
-  runs: readonly MapOutput[],
-  inMemory: PartitionedRecords | undefined,
-  filler: RunFiller,
-): void {
+/** Merges runs into `into`, partition by partition. All have the same number of partitions. */
+export function mergeInto(into: RunWriter, runs: readonly MapOutput[], filler: RunFiller): void {
   const partitions = runs[0]!.regions.length;
   const sources = new RunSources(runs);
   try {
     for (let partition = 0; partition < partitions; partition++) {
       const merged = sources.of(partition);
-      if (inMemory !== undefined) merged.push(inMemory.source(partition));
-      filler.fill(mergeSources(merged), into);
+      if (merged instanceof BatchedMerge && into.hasKernel && !filler.combines)
+        into.writeMerged(merged);
+      else filler.fill(merged, into);
       into.endRegion();
     }
   } finally {
@@ -122,16 +110,13 @@ class RunSources {
     this.#runs = runs;
   }
 
-  /**
-   * The records of a partition: one source if the WebAssembly kernel merges the regions; otherwise
-   * a source for each non-empty region, in the order of the runs.
-   */
-  of(partition: number): RecordSource[] {
+  /** The records of a partition, merged by the kernel if their blocks fit its room. */
+  of(partition: number): RecordSource {
     const regions = this.#runs
       .map((run) => ({ path: run.path, ...run.regions[partition]! }))
       .filter(({ records }) => records > 0);
     const merged = this.#room && BatchedMerge.of(regions, this.#room, this.#files);
-    return merged === undefined ? this.#read(partition) : [merged];
+    return merged ?? mergeSources(this.#read(partition));
   }
 
   close(): void {

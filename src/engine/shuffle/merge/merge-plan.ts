@@ -5,10 +5,7 @@
 
 import { MERGE_FAN_IN_MAX } from "../../../base/limits.ts";
 
-/**
- * The share of a slot's memory that is used to read runs. The rest may still hold records that were
- * not spilled.
- */
+/** The share of a slot's memory that is used to read runs. */
 const MERGE_MEMORY_SHARE = 1 / 8;
 
 const FAN_IN_MIN = 2;

@@ -26,6 +26,10 @@ export class RunFiller {
     this.#combine = combine;
   }
 
+  get combines(): boolean {
+    return this.#combine !== undefined;
+  }
+
   /** Appends all records of `source` to the open region of `run`, combined. */
   fill(source: RecordSource, run: RunWriter): void {
     const combine = this.#combine;

@@ -19,6 +19,7 @@ import { code as runCode } from "../../../kernels/generated/run.ts";
 import { RUN_SCRATCH } from "../../../kernels/scratch.ts";
 import type { SlotMemory } from "../../../kernels/slot-memory.ts";
 import type { MapOutput } from "../map-output.ts";
+import { PLACE_WORDS, type RecordBatches } from "../record-batches.ts";
 import {
   BLOCK_HEADER_BYTES,
   RECORD_HEADER_BYTES_MAX,
@@ -33,6 +34,8 @@ const ENTRY_BYTES = 16;
 /** The WebAssembly kernel that writes blocks. `from`, `to` and `block` are addresses. */
 interface RunKernel {
   writeBlock(from: number, to: number, block: number, payloadBytesMax: number): number;
+  writeMerged(from: number, to: number, payload: number, out: number, limit: number): number;
+  readonly mergedEnd: { readonly value: number };
 }
 
 export class RunWriter {
@@ -154,6 +157,40 @@ export class RunWriter {
         entry = next;
       }
     }
+  }
+
+  /** Whether `writeEntries` and `writeMerged` may be called. */
+  get hasKernel(): boolean {
+    return this.#kernel !== undefined;
+  }
+
+  /** Appends all records of a merge in the slot's memory. Writes the same bytes as `write`. */
+  writeMerged(merge: RecordBatches): void {
+    const [kernel, base, { bytes, places }] = [this.#kernel!, this.#buffer.byteOffset, merge];
+    this.#sealBlock();
+    for (let count = merge.nextBatch(); count > 0; count = merge.nextBatch()) {
+      const end = merge.first + count * PLACE_WORDS;
+      for (let at = merge.first; at < end; ) {
+        const payload = base + this.#blockStart + BLOCK_HEADER_BYTES;
+        const [out, limit] = [base + this.#position, payload + this.#blockBytes];
+        const next = kernel.writeMerged(4 * at, 4 * end, payload, out, limit) / 4;
+        this.#regionRecords += (next - at) / PLACE_WORDS;
+        this.#position = kernel.mergedEnd.value - base;
+        const isTooLarge = next === at && out === payload;
+        if (next < end) this.#sealBlock();
+        if (isTooLarge)
+          this.#writeAlone(
+            bytes,
+            places[at]!,
+            places[at + 1]!,
+            bytes,
+            places[at + 2]!,
+            places[at + 3]!,
+          );
+        at = isTooLarge ? at + PLACE_WORDS : next;
+      }
+    }
+    this.#sealBlock();
   }
 
   /** Writes a record that is larger than a block, given the address of its sort entry. */

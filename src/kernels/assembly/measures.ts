@@ -132,8 +132,15 @@ export function squares(
     const high = scaled - (scaled - value);
     const low = value - high;
     const lost = low * low - (square - high * high - low * high - high * low);
-    rests = inline.always(addSquare(at, at, square, rests));
-    rests = inline.always(addSquare(at, at + 8, lost, rests));
+    if (square > ADDEND_MAX) {
+      rests = addSquare(at, at + 8, lost, addRest(rests, at, square));
+      continue;
+    }
+    // Three doubles nearly always hold the sum. A branch after each would be mispredicted.
+    const one = inline.always(addTo(at + 16, addTo(at + 8, addTo(at, square))));
+    const other = inline.always(addTo(at + 16, addTo(at + 8, lost)));
+    if (one !== 0) rests = addSquare(at, at + 24, one, rests);
+    if (other !== 0) rests = addSquare(at, at + 24, other, rests);
   }
   return rests;
 }

@@ -148,7 +148,7 @@ export class Quantile implements Fold {
     if (count === 0) return undefined;
     const at = this.#measure.share! * (count - 1);
     const low = this.#ranked(Math.floor(at));
-    const high = at % 1 === 0 ? low : this.#ranked(Math.ceil(at));
+    const high = at % 1 === 0 ? low : this.#after(Math.floor(at));
     return low === high ? high : low + (high - low) * (at % 1);
   }
 
@@ -156,6 +156,15 @@ export class Quantile implements Fold {
   #ranked(rank: number): number {
     if (rank >= this.#count + this.#keptCount) return Number.NaN;
     return this.#keptCount === 0 ? select(this.#values, this.#count, rank) : this.#byBits(rank);
+  }
+
+  /** The value after that of this rank, which was just selected. */
+  #after(rank: number): number {
+    if (this.#keptCount > 0 || rank + 1 >= this.#count) return this.#ranked(rank + 1);
+    const values = this.#values;
+    let least = values[rank + 1]!;
+    for (let i = rank + 2; i < this.#count; i++) if (values[i]! < least) least = values[i]!;
+    return least;
   }
 
   /** Finds the bits of the value from the highest on. They sort as the values, if flipped so. */
@@ -189,24 +198,44 @@ export class Quantile implements Fold {
   }
 }
 
-/** The value of this rank among the first `count`, which it reorders (Hoare's selection). */
+/**
+ * The value of this rank among the first `count`. It reorders them, so that no smaller one follows
+ * that rank (Hoare's selection).
+ */
 function select(values: Float64Array, count: number, rank: number): number {
-  let [low, high] = [0, count - 1];
-  for (let rounds = 0; high - low > 8 && rounds < 64; rounds++) {
-    const [a, b, c] = [values[low]!, values[(low + high) >> 1]!, values[high]!];
+  let [low, end] = [0, count];
+  for (let rounds = 0; end - low > 8 && rounds < 64; rounds++) {
+    const [a, b, c] = [values[low]!, values[(low + end) >> 1]!, values[end - 1]!];
     const pivot = Math.max(Math.min(a, b), Math.min(Math.max(a, b), c));
-    let [i, j] = [low, high];
-    while (i <= j) {
-      while (values[i]! < pivot) i++;
-      while (values[j]! > pivot) j--;
-      if (i > j) break;
-      const value = values[i]!;
-      values[i++] = values[j]!;
-      values[j--] = value;
+    const border = moveLessFirst(values, low, end, pivot);
+    if (rank < border) end = border;
+    else if (border > low) low = border;
+    else {
+      low = moveEqualFirst(values, low, end, pivot);
+      if (rank < low) return pivot;
     }
-    if (rank <= j) high = j;
-    else if (rank >= i) low = i;
-    else return pivot;
   }
-  return values.subarray(low, high + 1).sort()[rank - low]!;
+  return values.subarray(low, end).sort()[rank - low]!;
+}
+
+/** Returns where the others begin. It has no branch, which would be mispredicted half of the time. */
+function moveLessFirst(values: Float64Array, low: number, end: number, pivot: number): number {
+  let border = low;
+  for (let i = low; i < end; i++) {
+    const value = values[i]!;
+    values[i] = values[border]!;
+    values[border] = value;
+    border += +(value < pivot);
+  }
+  return border;
+}
+
+function moveEqualFirst(values: Float64Array, low: number, end: number, pivot: number): number {
+  let border = low;
+  for (let i = low; i < end; i++) {
+    if (values[i] !== pivot) continue;
+    values[i] = values[border]!;
+    values[border++] = pivot;
+  }
+  return border;
 }

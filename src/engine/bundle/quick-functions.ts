@@ -6,13 +6,14 @@ import { COMPARISONS, DECIMAL } from "../../base/quick-names.ts";
 
 /**
  * Each operand is a number or a plain date on the way that V8 inlines, so it boxes neither. Any
- * others are compared as they are.
+ * others are compared as they are. An object that only has the methods of a date throws the same
+ * error either way. With a variable for the prototype, V8 would check for both kinds of object.
  */
 const COMPARISONS_CODE = `
 function __sheafIsDate(value) {
-  const date = Date.prototype;
-  return typeof value === "object" && value instanceof Date && value.valueOf === date.valueOf &&
-    value.getTime === date.getTime && value[Symbol.toPrimitive] === date[Symbol.toPrimitive];
+  return typeof value === "object" && value !== null && value.valueOf === Date.prototype.valueOf &&
+    value.getTime === Date.prototype.getTime &&
+    value[Symbol.toPrimitive] === Date.prototype[Symbol.toPrimitive];
 }
 ${Array.from(
   COMPARISONS,

@@ -27,6 +27,8 @@ export type ProgressReading = Readonly<Record<Cell, number>>;
 /** Uses plain stores: a snapshot may be one record old, but no number in it is half written. */
 export class ProgressCells {
   readonly memory: SharedArrayBuffer;
+  /** Has the ordinal at the index 0. A hot loop may store it there, between calls of `blame`. */
+  readonly ordinal: Float64Array;
   readonly #cells: Float64Array;
   readonly #onAsked: () => void;
   #bytesNow: (() => number) | undefined;
@@ -38,6 +40,7 @@ export class ProgressCells {
   ) {
     this.memory = memory;
     this.#cells = new Float64Array(memory);
+    this.ordinal = this.#cells.subarray(ORDINAL);
     this.#onAsked = onAsked;
   }
 

@@ -13,7 +13,7 @@ import type { Push } from "../flow-task.ts";
 import { AskedDate, sharedDate } from "./asked-date.ts";
 import { hasObjects, innerOf, isWhole, withNested } from "./columns.ts";
 
-/** What a loop does with each `record`. It may use `row`, the names in `given`, and `kept`. */
+/** What a loop does with each `record`. It may use `row`, `kept`, `break` and the names in `given`. */
 export interface LoopCode {
   readonly id: number;
   readonly given: Readonly<Record<string, unknown>>;
@@ -75,39 +75,48 @@ class RecordCode {
   }
 }
 
+/**
+ * A loop takes so many rows in one call, and shows progress between calls. So V8 compiles it once,
+ * and not also for a call that is still running, or again after the watcher's first request.
+ */
+const CALL_ROWS = 512;
+const PARAMETERS = ["first", "end", "kept", "rows", "base", "ordinal", "sharedDate", "AskedDate"];
+
+type Run = (first: number, end: number, kept: number, ...given: unknown[]) => number;
+
 /** Node must allow generated code. */
 export function loopOf(progress: ProgressCells, code: LoopCode, use: FieldUse): Loop {
-  const given = Object.values(code.given);
+  const given = [progress.ordinal, sharedDate, AskedDate, ...Object.values(code.given)];
   const record = new RecordCode();
-  let known: { text: string; run: (...given: unknown[]) => number } | undefined;
+  let known: { text: string; run: Run } | undefined;
   return (batch, base) => {
-    const { cells } = record;
+    const [{ cells }, { rows }] = [record, batch];
     cells.length = 0;
     const text = record.ofFields(batch, use);
     if (known?.text !== text) {
-      const parameters = [
-        "rows",
-        "base",
-        "progress",
-        "sharedDate",
-        "AskedDate",
-        ...Object.keys(code.given),
-      ];
-      const run = compiled<(...given: unknown[]) => number>(
-        [...parameters, ...cells.map((_, i) => `c${i}`)],
+      const run = compiled<Run>(
+        [...PARAMETERS, ...Object.keys(code.given), ...cells.map((_, i) => `c${i}`)],
         `// ${code.id}
-        let kept = 0;
-        for (let i = 0; i < rows.length; i++) {
+        let i = first | 0;
+        end |= 0;
+        kept |= 0;
+        for (; i < end; i++) {
           const row = rows[i];
-          progress.blame(base + row);
+          ordinal[0] = base + row;
           const record = ${text};
           ${code.body}
         }
-        return kept;`,
+        return i < end ? ~kept : kept;`,
       )!;
       known = { text, run };
     }
-    return known.run(batch.rows, base, progress, sharedDate, AskedDate, ...given, ...cells);
+    const [{ run }, others] = [known, [rows, base, ...given, ...cells]];
+    let kept = 0;
+    for (let first = 0; first < rows.length && kept >= 0; first += CALL_ROWS) {
+      progress.blame(base + rows[first]!);
+      kept = run(first, Math.min(rows.length, first + CALL_ROWS), kept, ...others);
+    }
+    return kept < 0 ? ~kept : kept;
   };
 }
 

@@ -2,7 +2,7 @@
  * The table of groups of one channel (`assembly/groups.ts`). It has a share of the slot's
  * room for groups. Entries grow from its beginning, and slots from its end:
  *
- *     [the table's numbers][states of a new group][entries ...            ... slots]
+ *     [the table's numbers][states of a new group][entries ...            ... slots][codes]
  */
 
 import { code } from "./generated/groups.ts";
@@ -25,11 +25,18 @@ const LOAD_MAX = 0.4;
 const SHRUNK_BYTES = 256 * 1024;
 /** Whether a table combines is first judged after so many keys. */
 const TRIAL_KEYS = 300_000;
+/** The list of codes takes at most 1 MiB, and a sixteenth of the table's room. */
+const CODES_MAX = 2 ** 18;
 
 export class GroupTable {
   /** The address of the first entry. */
   readonly first: number;
   readonly statesBytes: number;
+  /** The address of a list with room for an entry's address for so many codes of keys. */
+  readonly codes: number;
+  readonly codesMax: number;
+  /** How often it was emptied. */
+  clears = 0;
   /** How many keys were looked up since the table was empty. */
   keys = 0;
   /** Whether it was full, and nearly every key had a group of its own. */
@@ -45,8 +52,10 @@ export class GroupTable {
     this.#functions = memory.kernel<Functions>(code)!;
     this.#numbers = new Int32Array(memory.buffer, start, NUMBERS_BYTES / 4);
     this.#start = start;
+    this.codesMax = Math.min(CODES_MAX, 2 * Math.floor((end - start) / 128));
+    this.codes = end - 4 * this.codesMax;
     // The slot after the last one is read too, and stays free.
-    this.#limit = end - SLOT_BYTES;
+    this.#limit = this.codes - SLOT_BYTES;
     this.statesBytes = 8 * initial.length;
     this.first = start + NUMBERS_BYTES + this.statesBytes;
     new Float64Array(memory.buffer, start + NUMBERS_BYTES, initial.length).set(initial);
@@ -129,6 +138,7 @@ export class GroupTable {
     this.#numbers[END] = this.first;
     this.#numbers[COUNT] = 0;
     this.keys = 0;
+    this.clears++;
     this.#freeSlots(Math.max(SLOT_BITS_MIN, bits));
   }
 }

@@ -7,7 +7,7 @@
 import { ROWS_SCRATCH } from "./scratch.ts";
 
 /** So many rows are written at once. Their slots stay in the processor's caches. */
-export const SLICE_ROWS = 1024;
+export const SLICE_ROWS = 2048;
 /** The addresses of lists with a number for each row of a slice. The first four are borders. */
 export const LIST: Readonly<Record<ListName, List>> = {
   ...{ starts: list(0), groupEnds: list(1), keyEnds: list(2), ends: list(3) },

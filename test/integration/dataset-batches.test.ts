@@ -141,6 +141,26 @@ test("tables that are full, or that combine little, give the same bytes", async 
   expect(fast).toEqual(plain);
 });
 
+test("keys of whole numbers give the same bytes when they grow, or turn out to be others", async () => {
+  using folder = new RunFolder({
+    "table.csv": `id,key,v\n${ROWS.slice(0, 40_000).join("")}`,
+    "job.js": `${START} const rows = table();
+      const late = { growing: 1, minus: -1, zero: -0, half: 0.5, none: undefined, far: 2 ** 32, huge: 2 ** 52 + 1 };
+      export default outputs(Object.fromEntries(Object.entries(late).flatMap(([name, odd]) => {
+        const groups = rows
+          .map((row) => ({ a: row.id % 3, b: row.id === 30_001 ? odd : row.id >> 9, v: row.v / 7 }))
+          .groupBy("a", "b");
+        return [
+          [name, groups.aggregate((of) => ({ spread: of.standardDeviation("v"), middle: of.quantile("v", 0.5) }))],
+          [name + "-best", groups.sortBy("v").take(2)],
+        ];
+      })));`,
+  });
+  const [fast, plain] = await bothWays(folder, "job.js", "table.csv", "-R", "1");
+  expect(plain!.parts, plain!.printed).toHaveLength(14);
+  expect(fast).toEqual(plain);
+});
+
 test.each([
   [
     "a filter that throws",

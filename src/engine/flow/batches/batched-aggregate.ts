@@ -215,16 +215,13 @@ class BatchedAggregate implements Sink {
       else if (foldTakes(kind, column)) others[index] = column;
       else return false;
     }
-    const keys = rows.plan(groups.flatMap((it) => valueParts(it, batch.rows, writer.encoder)));
+    const parts = groups.flatMap((it) => valueParts(it, batch.rows, writer.encoder));
+    const keys = rows.plan(parts);
     if (keys === undefined) return false;
-    const hasCodes = states.codes.enter(groups, batch.rows);
+    const find = states.codes.finder(parts, keys);
     rows.slices(keys.rowsMax, (first, count) => {
       states.makeRoom();
-      if (hasCodes) states.codes.lookUp(keys, first, count);
-      else {
-        keys.write(first, count);
-        states.table.lookUp(count);
-      }
+      find(first, count);
       states.fold(first, count, addresses, others);
     });
     for (const send of sends) send();

@@ -10,6 +10,7 @@ import { LIST } from "../../../kernels/row-lists.ts";
 import { BEST_MAX } from "../../graph/operators.ts";
 import type { FlowTask } from "../flow-task.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
+import { KeyCodes } from "./key-codes.ts";
 import { FORM, RowBytes, type RowPart } from "./row-bytes.ts";
 
 /** The parts of a record of the shuffle (`shuffle-writer.ts`). */
@@ -33,6 +34,7 @@ export class BatchedSends {
   readonly #dropping: Dropping | undefined;
   readonly #openTable: () => GroupTable | undefined;
   #table: GroupTable | undefined;
+  #codes: KeyCodes | undefined;
 
   private constructor(task: FlowTask, rows: RowBytes, writer: ChannelWriter, dropping?: Dropping) {
     const kept = dropping?.kind === "beaten" ? dropping.count : 0;
@@ -64,34 +66,48 @@ export class BatchedSends {
 
   /** As `send`, for the rows that were entered. It sends when its result is called. */
   plan({ group, order, value }: SentParts): (() => void) | undefined {
-    const [rows, writer, dropping] = [this.#rows, this.#writer, this.#dropping];
+    const [rows, writer] = [this.#rows, this.#writer];
     const whole = rows.plan([
       ...[writer.keyHead, ...group, LIST.groupEnds, ...order, GROUP_LENGTH, LIST.keyEnds],
       ...[writer.valueHead, ...value],
     ]);
     if (whole === undefined) return undefined;
-    const by = dropping?.kind === "beaten" ? numbersOf(order[0], rows) : undefined;
-    if (dropping?.kind === "repeated" || by !== undefined) this.#table ??= this.#openTable();
-    const table = this.#table;
-    const drops =
-      table?.combinesLittle === false && (dropping?.kind === "repeated" || by !== undefined);
-    const keys = drops ? rows.plan(by === undefined ? [...group, ...order] : group) : undefined;
+    const choose = this.#chooser(group, order);
     return () =>
       rows.slices(whole.rowsMax, (first, all) => {
-        let [chosen, count] = [first, all];
-        if (keys !== undefined) {
-          if (table!.isFull()) table!.clear();
-          keys.write(first, all);
-          count = table!.lookUp(all);
-          chosen = LIST.chosen;
-          if (by !== undefined) count = this.#best(first, all, by);
-          const { words } = rows;
-          for (let at = chosen >> 2, i = 0; by === undefined && i < count; i++, at++)
-            words[at] = words[(first >> 2) + words[at]!]!;
-        }
-        whole.write(chosen, count);
+        const count = choose?.(first, all) ?? all;
+        whole.write(choose ? LIST.chosen : first, count);
         writer.sendRows(rows, count);
       });
+  }
+
+  /** What lists the rows of a slice that may matter in `LIST.chosen`, and returns their number. */
+  #chooser(
+    group: readonly RowPart[],
+    order: readonly RowPart[],
+  ): ((first: number, count: number) => number) | undefined {
+    const [rows, kind] = [this.#rows, this.#dropping?.kind];
+    const by = kind === "beaten" ? numbersOf(order[0], rows) : undefined;
+    if (kind !== "repeated" && by === undefined) return undefined;
+    this.#table ??= this.#openTable();
+    const table = this.#table;
+    if (table === undefined || table.combinesLittle) return undefined;
+    const keys = rows.plan(by === undefined ? [...group, ...order] : group);
+    if (keys === undefined) return undefined;
+    this.#codes ??= new KeyCodes(table, rows);
+    const find = by && this.#codes.finder(group, keys);
+    return (first, all) => {
+      if (table.isFull()) table.clear();
+      if (find !== undefined) {
+        find(first, all);
+        return this.#best(first, all, by!);
+      }
+      keys.write(first, all);
+      const [count, { words }] = [table.lookUp(all), rows];
+      for (let at = LIST.chosen >> 2, i = 0; i < count; i++, at++)
+        words[at] = words[(first >> 2) + words[at]!]!;
+      return count;
+    };
   }
 
   #best(first: number, count: number, [values, sign]: readonly [number, number]): number {

@@ -92,7 +92,7 @@ export class GroupStates {
     [rows, table]: readonly [RowBytes, GroupTable],
   ) {
     this.table = table;
-    this.codes = new KeyCodes(table, rows.words);
+    this.codes = new KeyCodes(table, rows);
     this.#task = task;
     this.#operator = operator;
     this.#writer = writer;
@@ -251,7 +251,6 @@ export class GroupStates {
       entry = count > 0 ? this.#functions.stopped.value : this.#sendPlainly(entry);
     }
     table.clear();
-    this.codes.forget();
     this.#rests.clear();
     this.#shared?.keys.clear();
     this.#folded = 0;

@@ -4,115 +4,118 @@
  * entry for each. Only a number that is not in the list yet is looked up.
  */
 
-import { BATCH_ROWS_MAX, type Column } from "../../../api/batch.ts";
+import { code } from "../../../kernels/generated/codes.ts";
 import type { GroupTable } from "../../../kernels/group-table.ts";
-import { LIST } from "../../../kernels/row-lists.ts";
-import { fieldsOf } from "./columns.ts";
-import type { RowPlan } from "./row-bytes.ts";
+import { LIST, RESTS } from "../../../kernels/row-lists.ts";
+import type { RowBytes, RowPart, RowPlan } from "./row-bytes.ts";
 
-/** The list then takes 1 MiB. */
-const CODES_MAX = 2 ** 18;
-const ASKED = -1;
+type Kernel = (...numbers: number[]) => number;
+type Functions = Record<
+  "bitsOf" | "addNumbers" | "addIndices" | "findEntries" | "learnEntries" | "readAhead",
+  Kernel
+>;
+
+/** Entries of more bytes do not stay in the processor's caches. */
+const CACHED_BYTES = 128 * 1024;
+/** Writing and looking up keys leaves these lists alone. */
+const [CODES, MISSED_CODES, MISSED_ROWS] = [LIST.groupEnds, LIST.keyEnds, LIST.partitions];
+
+/** What a part of the keys has to be for the list to hold. */
+interface Known {
+  /** How many codes it has. */
+  readonly size: number;
+  /** A dictionary, or the bytes that all keys have. Undefined for numbers. */
+  readonly source: Int32Array | Uint8Array | undefined;
+}
 
 export class KeyCodes {
   readonly #table: GroupTable;
-  readonly #words: Int32Array;
-  /** For each row of the batch. */
-  readonly #codes = new Int32Array(BATCH_ROWS_MAX);
-  /** For each column: how many codes it has, and its dictionary. */
-  readonly #sizes: number[] = [];
-  readonly #dictionaries: (object | undefined)[] = [];
-  /** If the key is one object: its fields. */
-  #names: readonly string[] | undefined;
-  /** By code: the address of its entry, or 0. */
-  #entries = new Int32Array(0);
-  #isStale = true;
+  readonly #rows: RowBytes;
+  readonly #functions: Functions;
+  #known: readonly Known[] = [];
+  /** The table's `clears` when the list was begun; -1 if the list is not valid. */
+  #clears = -1;
   /** Set once a number was no code. Most later ones would be none either. */
   #isOff = false;
 
-  /** `words` is the slot's memory. */
-  constructor(table: GroupTable, words: Int32Array) {
+  constructor(table: GroupTable, rows: RowBytes) {
     this.#table = table;
-    this.#words = words;
+    this.#rows = rows;
+    this.#functions = rows.memory.kernel<Functions>(code)!;
   }
 
-  /** Called when the table has been emptied. */
-  forget(): void {
-    this.#isStale = true;
+  /**
+   * What looks up the keys of the rows at the address `first`, and writes `LIST.entries`. `keys` is
+   * the plan of these parts for the batch that was entered.
+   */
+  finder(parts: readonly RowPart[], keys: RowPlan): (first: number, count: number) => void {
+    if (this.#hasCodes(parts, keys)) return (first, count) => this.#find(keys, first, count);
+    return (first, count) => {
+      keys.write(first, count);
+      this.#table.lookUp(count);
+    };
   }
 
-  /** Computes the codes of a batch. False if its keys have none. */
-  enter(given: readonly Column[], rows: Int32Array): boolean {
+  #hasCodes(parts: readonly RowPart[], keys: RowPlan): boolean {
     if (this.#isOff || this.#table.combinesLittle) return false;
-    const fields = given.length === 1 ? fieldsOf(given[0]!) : undefined;
-    const keys = fields?.columns ?? given;
-    this.#isStale ||= fields?.names !== this.#names;
-    this.#names = fields?.names;
-    let all = 1;
-    this.#codes.fill(0, rows[0], rows.at(-1)! + 1);
-    for (const [index, column] of keys.entries()) {
-      const size = this.#sizeOf(column, index, rows);
-      const dictionary = column.kind === "text" ? column.places : undefined;
-      if (size * all > CODES_MAX) return false;
-      this.#isStale ||= size !== this.#sizes[index] || dictionary !== this.#dictionaries[index];
-      [this.#sizes[index], this.#dictionaries[index]] = [size, dictionary];
-      if (column.kind === "text") addCodes(this.#codes, column.codes!, rows, all);
-      else addNumbers(this.#codes, (column as Column & { kind: "number" }).values, rows, all);
-      all *= size;
+    const known: Known[] = [];
+    let [all, isSame] = [1, parts.length === this.#known.length];
+    for (let index = 0; index < parts.length; index++) {
+      const before = this.#known[index];
+      const now = this.#knownOf(parts[index]!, keys.columns[index]!, before);
+      if (now === undefined || all * now.size > this.#table.codesMax) return false;
+      all *= now.size;
+      isSame &&= now === before;
+      known.push(now);
     }
-    if (all !== this.#entries.length) this.#entries = new Int32Array(all);
+    this.#known = known;
+    if (!isSame) this.#clears = -1;
     return true;
   }
 
-  #sizeOf(column: Column, index: number, rows: Int32Array): number {
-    if (column.kind === "text" && column.codes !== undefined) return column.places.length / 2;
-    if (column.kind !== "number") return Number.POSITIVE_INFINITY;
-    const bits = bitsOf(column.values, rows);
-    this.#isOff = bits >>> 0 >= CODES_MAX;
-    const size = 2 ** (32 - Math.clz32(bits));
-    return this.#dictionaries[index] ? size : Math.max(size, this.#sizes[index] ?? 1);
-  }
-
-  /** As writing the keys of the rows at the address `first`, and the table's `lookUp`. */
-  lookUp(keys: RowPlan, first: number, count: number): void {
-    const [words, codes, entries] = [this.#words, this.#codes, this.#entries];
-    const [rows, missed, found] = [first >> 2, LIST.partitions >> 2, LIST.entries >> 2];
-    if (this.#isStale) entries.fill(0);
-    this.#isStale = false;
-    let misses = 0;
-    for (let i = 0; i < count; i++) {
-      const code = codes[words[rows + i]!]!;
-      const entry = entries[code]!;
-      words[found + i] = entry;
-      if (entry !== 0) continue;
-      entries[code] = ASKED;
-      words[missed + misses++] = words[rows + i]!;
+  /** `before` itself if that holds; undefined if the part has no codes. */
+  #knownOf(part: RowPart, address: number, before: Known | undefined): Known | undefined {
+    const source = before?.source;
+    if (typeof part === "number") return undefined;
+    if (part instanceof Uint8Array) {
+      const isSame = source instanceof Uint8Array && Buffer.compare(source, part) === 0;
+      return isSame ? before : { size: 1, source: part };
     }
-    this.#table.keys += count - misses;
-    if (misses === 0) return;
-    keys.write(LIST.partitions, misses);
-    this.#table.lookUp(misses);
-    for (let i = 0; i < misses; i++) entries[codes[words[missed + i]!]!] = words[found + i]!;
-    for (let i = 0; i < count; i++) words[found + i] = entries[codes[words[rows + i]!]!]!;
+    const { column } = part;
+    if (column.kind === "text" && column.codes !== undefined)
+      return source === column.places
+        ? before
+        : { size: column.places.length / 2, source: column.places };
+    if (column.kind !== "number") return undefined;
+    const bits = this.#functions.bitsOf(this.#rows.count, this.#rows.rows, address, RESTS);
+    this.#isOff = bits >>> 0 >= this.#table.codesMax;
+    const size = 2 ** (32 - Math.clz32(bits));
+    const holds = before !== undefined && source === undefined && size <= before.size;
+    return holds ? before : { size, source: undefined };
   }
-}
 
-/** All bits that these numbers have; -1 if one is no 32-bit integer. */
-function bitsOf(values: Float64Array, rows: Int32Array): number {
-  let bits = 0;
-  for (let i = 0; i < rows.length; i++) {
-    const value = values[rows[i]!]!;
-    if ((value | 0) !== value) return -1;
-    bits |= value;
+  #find(keys: RowPlan, first: number, count: number): void {
+    const [table, functions, { bytes }] = [this.#table, this.#functions, this.#rows];
+    let all = 1;
+    bytes.fill(0, CODES, CODES + 4 * count);
+    for (let index = 0; index < this.#known.length; index++) {
+      const { size, source } = this.#known[index]!;
+      const add = source === undefined ? functions.addNumbers : functions.addIndices;
+      if (size > 1) add(count, first, keys.columns[index]!, all, CODES, RESTS);
+      all *= size;
+    }
+    if (this.#clears !== table.clears) bytes.fill(0, table.codes, table.codes + 4 * all);
+    this.#clears = table.clears;
+    const lists = [count, first, CODES, table.codes, LIST.entries, MISSED_ROWS, MISSED_CODES];
+    const misses = functions.findEntries(...lists);
+    table.keys += count - misses;
+    if (misses > 0) {
+      keys.write(MISSED_ROWS, misses);
+      table.lookUp(misses);
+      functions.learnEntries(misses, MISSED_CODES, table.codes, LIST.entries);
+      functions.findEntries(...lists);
+    }
+    if (table.end - table.first > CACHED_BYTES)
+      functions.readAhead(count, LIST.entries, table.statesBytes);
   }
-  return bits;
-}
-
-function addCodes(codes: Int32Array, more: Int32Array, rows: Int32Array, factor: number): void {
-  for (let i = 0; i < rows.length; i++) codes[rows[i]!]! += Math.imul(more[rows[i]!]!, factor);
-}
-
-/** A twin of `addCodes`, so that V8 sees one kind of array in each. */
-function addNumbers(codes: Int32Array, more: Float64Array, rows: Int32Array, factor: number): void {
-  for (let i = 0; i < rows.length; i++) codes[rows[i]!]! += Math.imul(more[rows[i]!]!, factor);
 }

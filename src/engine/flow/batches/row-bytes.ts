@@ -43,6 +43,8 @@ export interface RowPlan {
   readonly stride: number;
   /** The most rows that `write` takes. */
   readonly rowsMax: number;
+  /** For each part, the address of its numbers, or of its dictionary's codes; otherwise 0. */
+  readonly columns: readonly number[];
   /** Writes the rows whose indices are at the address `rows`, and fills the lists of borders. */
   write(rows: number, count: number): void;
 }
@@ -62,7 +64,7 @@ export class RowBytes {
   #isCrowded = false;
   /** The address of the batch's `rows`, and their number. */
   rows = 0;
-  #count = 0;
+  count = 0;
   #given: Int32Array = new Int32Array(0);
 
   private constructor(memory: SlotMemory, functions: Functions) {
@@ -92,7 +94,7 @@ export class RowBytes {
     }
     if (this.#placed.size > 0) this.#placed.clear();
     this.#given = rows;
-    this.#count = rows.length;
+    this.count = rows.length;
     this.rows = this.place(rows)!;
   }
 
@@ -187,8 +189,10 @@ export class RowBytes {
   plan(parts: readonly RowPart[]): RowPlan | undefined {
     const { functions, bytes } = this;
     const steps: ((rows: number, count: number) => void)[] = [];
+    const columns: number[] = [];
     let stride = SPARE_BYTES;
     for (const part of parts) {
+      let address = 0;
       if (typeof part === "number") {
         steps.push((_, count) => bytes.copyWithin(part, LIST.ends, LIST.ends + 4 * count));
       } else if (part instanceof Uint8Array) {
@@ -199,7 +203,8 @@ export class RowBytes {
       } else if (part.column.kind === "text") {
         const place = this.placeTexts(part.column) as number[];
         if (place.includes(undefined!)) return undefined;
-        const longest = functions.longest(this.#count, this.rows, place[1]!, place[2]!);
+        address = place[2]!;
+        const longest = functions.longest(this.count, this.rows, place[1]!, place[2]!);
         stride += 5 + (part.form === FORM.value || part.form === FORM.raw ? longest : 2 * longest);
         steps.push((rows, count) =>
           functions.putTexts(count, LIST.ends, rows, ...place, part.form),
@@ -208,6 +213,7 @@ export class RowBytes {
         const { column, form } = part;
         const values = column.kind === "values" ? undefined : this.placeRows(column.values);
         if (values === undefined) return undefined;
+        address = values;
         const isDate = Number(column.kind === "date");
         stride += NUMBER_BYTES_MAX;
         steps.push((rows, count) =>
@@ -216,18 +222,20 @@ export class RowBytes {
             : functions.putNumbers(count, LIST.ends, rows, values, isDate, form),
         );
       }
+      columns.push(address);
     }
     if (stride > ROW_BYTES_MAX) return undefined;
     const write = (rows: number, count: number): void => {
       functions.begin(count, LIST.starts, LIST.ends, SLOTS, stride);
       for (const step of steps) step(rows, count);
     };
-    return { stride, rowsMax: Math.min(SLICE_ROWS, Math.floor(SLOTS_BYTES / stride)), write };
+    const rowsMax = Math.min(SLICE_ROWS, Math.floor(SLOTS_BYTES / stride));
+    return { stride, rowsMax, columns, write };
   }
 
   /** Calls `take` for each slice of the batch, with the address of its rows and their number. */
   slices(rowsMax: number, take: (rows: number, count: number) => void): void {
-    const [first, all] = [this.rows, this.#count];
+    const [first, all] = [this.rows, this.count];
     for (let done = 0; done < all; done += rowsMax)
       take(first + 4 * done, Math.min(rowsMax, all - done));
   }

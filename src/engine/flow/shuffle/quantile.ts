@@ -218,7 +218,7 @@ function select(values: Float64Array, count: number, rank: number): number {
   return values.subarray(low, end).sort()[rank - low]!;
 }
 
-/** Returns where the others begin. It has no branch, which would be mispredicted half of the time. */
+/** Returns where the others begin. A branch here would be mispredicted half of the time. */
 function moveLessFirst(values: Float64Array, low: number, end: number, pivot: number): number {
   let border = low;
   for (let i = low; i < end; i++) {

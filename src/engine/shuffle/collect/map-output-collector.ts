@@ -138,10 +138,7 @@ export class MapOutputCollector {
     return this.#buffer;
   }
 
-  /**
-   * Combines a number into its key's running total. The combiner must be of kind "number". Throws
-   * the same errors as `collect`.
-   */
+  /** Adds a number to its key's total, for a combiner of kind "number". Throws as `collect`. */
   collectNumber(bytes: Buffer, start: number, end: number, amount: number): void {
     this.#checkSize(end - start);
     if (this.#table?.add(bytes, start, end, amount) !== true) {

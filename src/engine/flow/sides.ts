@@ -19,7 +19,7 @@ import type { NamedSide, Operator } from "../graph/operators.ts";
 import { RunReader } from "../shuffle/run-file/run-reader.ts";
 import { FinalSharedFailure, SharedFailure } from "../task/record-failure.ts";
 import type { RecordDecoder } from "./encoding/record-decoder.ts";
-import { type StoredCodecs, storedCodecs } from "./encoding/stored-records.ts";
+import { storedCodecs } from "./encoding/stored-records.ts";
 import type { FlowTask } from "./flow-task.ts";
 
 /** Sides that the running step does not use are kept while they take at most this together. */
@@ -102,10 +102,24 @@ export async function readSide(
   stored: Operator,
   take: (record: unknown) => void,
 ): Promise<void> {
-  await readSideBytes(task, stored, (bytes, decoder) => take(decoder.read(bytes)));
+  await readSideBytes(task, stored, (bytes, starts, ends, decoder) => {
+    for (let i = 0; i < starts.length; i++) {
+      reader.reset(bytes, starts[i]!, ends[i]!);
+      take(decoder.read(reader));
+    }
+  });
 }
 
-type TakeBytes = (bytes: ByteReader, decoder: RecordDecoder) => void;
+/** Takes some records that follow each other in `bytes`, with a few other bytes between them. */
+type TakeBytes = (
+  bytes: Buffer,
+  starts: Int32Array,
+  ends: Int32Array,
+  decoder: RecordDecoder,
+) => void;
+
+const reader = new ByteReader();
+const [starts, ends] = [new Int32Array(1024), new Int32Array(1024)];
 
 /** As `readSide`, without decoding the records. */
 export async function readSideBytes(
@@ -113,31 +127,23 @@ export async function readSideBytes(
   stored: Operator,
   take: TakeBytes,
 ): Promise<void> {
-  const codecs = storedCodecs();
-  for (const run of runsOf(task, stored)) {
+  const { key, decoder } = storedCodecs();
+  for (const region of runsOf(task, stored)) {
     const onAlive = (): void => task.progress.showAlive();
-    const here = await whileFetching(downloadOnce(run, task.spec.directory, onAlive));
-    const reader = new RunReader(here.path, here);
+    const here = await whileFetching(downloadOnce(region, task.spec.directory, onAlive));
+    const run = new RunReader(here.path, here);
     try {
-      while (readBlock(reader, codecs, take)) onAlive();
+      while (run.next()) {
+        reader.reset(run.keyBytes, run.keyStart, run.keyEnd);
+        key.readLast(reader);
+        const count = run.valuesOfKey(starts, ends, 0, starts.length);
+        take(run.valueBytes, starts.subarray(0, count), ends, decoder());
+        onAlive();
+      }
     } finally {
-      reader.close();
+      run.close();
     }
   }
-}
-
-const bytes = new ByteReader();
-
-/** False after the last block. The loop stands alone, since V8 compiles all around it. */
-function readBlock(reader: RunReader, { key, decoder }: StoredCodecs, take: TakeBytes): boolean {
-  do {
-    if (!reader.next()) return false;
-    bytes.reset(reader.keyBytes, reader.keyStart, reader.keyEnd);
-    if (reader.keyEnd > reader.keyStart) key.readLast(bytes);
-    bytes.reset(reader.valueBytes, reader.valueStart, reader.valueEnd);
-    take(bytes, decoder());
-  } while (reader.staysValid);
-  return true;
 }
 
 /** The records are frozen, because later tasks would see what a function has changed. */

@@ -46,7 +46,7 @@ export class BroadcastJoin {
       const isSieve = task.work.shuffles.includes(join.id);
       const loaded = new JoinTable(join.picked[1 - port]!, join.site, isSieve);
       try {
-        await readSideBytes(task, side, (reader, decoder) => loaded.add(reader, decoder));
+        await readSideBytes(task, side, (...rows) => loaded.add(...rows));
         loaded.index();
       } catch (error) {
         throw isCausedByRecord(error) ? new FinalSharedFailure(error) : error;

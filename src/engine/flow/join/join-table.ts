@@ -33,7 +33,7 @@ export class JoinTable {
   readonly #site: Site;
   readonly #isSieve: boolean;
   readonly #bytes = new ByteWriter();
-  /** Where each row begins in `#bytes`, and where the last one ends. */
+  /** Where each row begins in `#bytes`. */
   #starts = new Int32Array(256);
   #count = 0;
   /** For each row, the next one with its key, or -1. */
@@ -57,17 +57,27 @@ export class JoinTable {
     this.#site = site;
   }
 
-  /** Adds the row that the reader is at. */
-  add(reader: ByteReader, decoder: RecordDecoder): void {
+  /** Adds rows that follow each other in `bytes`. */
+  add(bytes: Buffer, starts: Int32Array, ends: Int32Array, decoder: RecordDecoder): void {
     if (this.#run.decoder !== decoder) this.#run = { decoder, shapes: 0 };
     const [run, { shapes }] = [this.#run, decoder];
     while (run.shapes >= 0 && run.shapes < shapes.length)
       run.shapes =
         this.#encoder.numberOfNames(shapes[run.shapes]!) === run.shapes ? run.shapes + 1 : -1;
-    if (run.shapes >= 0) this.#bytes.writeBytes(reader.bytes, reader.position, reader.end);
-    else this.#encoder.write(this.#bytes, decoder.read(reader), this.#site);
-    this.#starts = grown(this.#starts, ++this.#count + 1);
-    this.#starts[this.#count] = this.#bytes.position;
+    this.#starts = grown(this.#starts, this.#count + starts.length);
+    const own = this.#starts.subarray(this.#count, this.#count + starts.length);
+    this.#count += starts.length;
+    if (run.shapes >= 0) {
+      const shift = this.#bytes.position - starts[0]!;
+      this.#bytes.writeBytes(bytes, starts[0]!, ends[starts.length - 1]!);
+      for (let i = 0; i < own.length; i++) own[i] = starts[i]! + shift;
+      return;
+    }
+    for (let i = 0; i < own.length; i++) {
+      own[i] = this.#bytes.position;
+      this.#reader.reset(bytes, starts[i]!, ends[i]!);
+      this.#encoder.write(this.#bytes, decoder.read(this.#reader), this.#site);
+    }
   }
 
   /** Enters the rows by their keys, from the last to the first, after all were added. */

@@ -63,12 +63,11 @@ class StepReader implements RecordReader<unknown, unknown>, BatchReader {
     return this.#source.batchOf!(this.#run!.valueBytes, this.#starts.subarray(0, count));
   }
 
-  /** The loop stands alone, or V8 would leave its optimised code after it, in each call. */
   #readBlock(rowsMax: number): number {
     let count = 0;
     while (count < rowsMax && (count === 0 || this.#run!.staysValid) && this.next()) {
-      this.#starts[count] = this.#valueStart;
-      this.#ends[count++] = this.#valueEnd;
+      count = this.#run!.valuesOfKey(this.#starts, this.#ends, count, rowsMax);
+      this.showRow(count - 1);
     }
     return count;
   }

@@ -161,6 +161,35 @@ test("keys of whole numbers give the same bytes when they grow, or turn out to b
   expect(fast).toEqual(plain);
 });
 
+test("the words of a flatMap give the same bytes, among other results and for any shuffle", async () => {
+  const word = fc.stringMatching(/^[a-cB]{1,3}(a{14,20})?$/);
+  const odd = fc.constantFrom("é", "#", "%", "!", "+", "x".repeat(5000), "a b ".repeat(900));
+  const line = fc.array(fc.oneof({ arbitrary: word, weight: 150 }, odd), { maxLength: 12 });
+  const text = fc.sample(line, 4000).map((all, n) => all.join([" ", ", ", "-1"][n % 3]));
+  using folder = new RunFolder({
+    "text.txt": text.join("\n"),
+    "job.js": `import { from, outputs, text, words } from "sheaf";
+      const all = (other = "b") => from(text(), { path: "text.txt" }).flatMap((line) => {
+        if (line.includes("#")) return [line, other];
+        const found = words(line.includes("%") ? line.toUpperCase() : line);
+        if (line.includes("!")) found.next();
+        return found;
+      });
+      export default outputs({
+        counts: all().groupBy((word) => ({ word })).count(),
+        twice: all(7).groupBy((word) => ({ one: word, other: word })).aggregate((of) => ({ n: of.count(), all: of.list((word) => word) })),
+        objects: all({ word: "a" }).distinct(),
+        changed: all().groupBy((word) => ({ word, size: word.length })).count(),
+        distinct: all().distinct(),
+        sorted: all().sortBy((word) => word),
+        joined: all().distinct().flatMap((word) => words(word)).fullJoin(all().take(3), (word) => word, (word) => word),
+      });`,
+  });
+  const [fast, plain] = await bothWays(folder, "job.js", "text.txt", "-R", "1");
+  expect(plain!.parts, plain!.printed).toHaveLength(7);
+  expect(fast).toEqual(plain);
+});
+
 test.each([
   [
     "a filter that throws",

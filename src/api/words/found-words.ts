@@ -132,6 +132,11 @@ export class FoundWords implements KnownWord {
     return this.finder.tableVersion;
   }
 
+  /** The length of the text, if it is a string. */
+  get textLength(): number | undefined {
+    return this.#text?.length;
+  }
+
   /** The end of the text in `bytes`. */
   get textEnd(): number {
     return this.#textEnd;

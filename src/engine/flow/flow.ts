@@ -162,9 +162,12 @@ export class Flow {
   async #narrowPush(operator: OperatorOf<"map" | "flatMap" | "filter">, next: Push): Promise<Push> {
     const [{ task }, ways] = [this.#parts, this.#ways];
     const scope = { count: task.context.count, ...(await sideValues(task, operator.sides)) };
-    const [last, plain] = [this.#endings.at(-1), narrowPush(operator, scope, next)];
-    const picks = operator.getters && last instanceof CollectingSink && last.push === next;
-    const push = picks ? last.picking(task.graph, operator, plain) : plain;
+    const last = this.#endings.at(-1);
+    const sink = last instanceof CollectingSink ? last : undefined;
+    const takeWords = sink?.entry === next ? sink.takeWords : undefined;
+    const plain = narrowPush(operator, scope, next, takeWords);
+    const picks = operator.getters && sink?.push === next;
+    const push = picks ? sink.picking(task.graph, operator, plain) : plain;
     const uses = usesOf(task.graph, operator);
     const asRecords = recordsLoop(task.progress, operator.id, push, uses);
     const mayPay = operator.kind === "filter" || ways.takerOf(next) !== undefined;

@@ -16,14 +16,21 @@ export function narrowPush(
   { id, kind, f, field, site, calls }: OperatorOf<"map" | "flatMap" | "filter">,
   scope: object,
   next: Push,
+  takeAll: TakeAll = () => false,
 ): Push {
   if (calls.length === 0) return ownCopy(id, planned)(f, next);
   const call = { f, scope, next, check: (result: unknown) => settled(result, kind, site) };
   if (kind === "map") return ownCopy(id, mapping)(call);
   if (kind === "flatMap")
-    return ownCopy(id, flattening)({ ...call, check: (results) => iterableOf(results, site) });
+    return ownCopy(id, flattening)(
+      { ...call, check: (results) => iterableOf(results, site) },
+      takeAll,
+    );
   return ownCopy(id, filtering)(call, field === undefined ? undefined : getterOf(field));
 }
+
+/** May take all results of a `flatMap` at once, in the place of `next`; false if it has not. */
+type TakeAll = (results: unknown) => boolean;
 
 /** `check` refuses a result that the method cannot take, and else returns it. */
 interface Call<Checked = unknown> {
@@ -41,11 +48,11 @@ function mapping({ f, scope, next, check }: Call): Push {
   return (record) => next(check(f(record, scope)));
 }
 
-function flattening({ f, scope, next, check }: Call<Iterable<unknown>>): Push {
+function flattening({ f, scope, next, check }: Call<Iterable<unknown>>, takeAll: TakeAll): Push {
   return (record) => {
     const results = f(record, scope);
     if (Array.isArray(results)) for (let i = 0; i < results.length; i++) next(results[i]);
-    else for (const result of check(results)) next(result);
+    else if (!takeAll(results)) for (const result of check(results)) next(result);
   };
 }
 

@@ -111,8 +111,17 @@ export function lookUpWords(
 ): i32 {
   const edges = work + EDGES;
   const end = findWords(from, to, byteClass, edges);
-  lookUp(state, edges, end, base, found, work);
+  if (load<u32>(state) !== 0) lookUp(state, edges, end, base, found, work);
+  else listMissing(edges, end, base, found);
   return ((end - edges) >> 3) as i32;
+}
+
+/** As `lookUp`, without a table. */
+function listMissing(edges: usize, end: usize, base: usize, found: usize): void {
+  for (let edge = edges, out = found; edge < end; edge += 8, out += 12) {
+    store<u64>(out, load<u64>(edge) - (base as u64) * 0x100000001);
+    store<u32>(out, 0, 8);
+  }
 }
 
 /** Looks up keys that are stored one after the other, from `text` on, with these lengths (u32). */

@@ -4,6 +4,7 @@
  */
 
 import { BATCH_ROWS_MAX, type Batch, type Column, rowRange } from "../../../api/batch.ts";
+import type { FoundWords } from "../../../api/words/found-words.ts";
 import { compiled } from "../../../base/compiled.ts";
 import type { Getter } from "../../graph/operators.ts";
 import { asBatch, columnOf, listOf, NO_COLUMN } from "../batches/columns.ts";
@@ -44,6 +45,8 @@ export class CollectedRows {
   slicedRows = 0;
   mayLack = false;
   readonly #cells: readonly Cells[];
+  readonly #texts: readonly JoinedTexts[];
+  readonly #onFull: () => void;
 
   /** `onFull` has to call `take`. The id gives the code feedback of its own in V8. */
   constructor(layout: Layout, id: number, onFull: () => void, picking: Picking | undefined) {
@@ -53,6 +56,8 @@ export class CollectedRows {
     const picked = picking && codeOf(layout, `return other([${values}]);`, areLiterals);
     this.layout = layout;
     this.#cells = checksOf(layout, "").leaves.map(([leaf]) => cellsOf(leaf));
+    this.#texts = this.#cells.filter((cells) => cells instanceof JoinedTexts);
+    this.#onFull = onFull;
     const make = compiled<(...given: unknown[]) => [CollectedRows["add"], Push]>(
       [
         ...["held", "onFull", "other", ...getters.map((_, index) => `get${index}`)],
@@ -66,8 +71,27 @@ export class CollectedRows {
     [this.add, this.pick] = make(this, onFull, other, ...getters, ...this.#cells);
   }
 
+  /**
+   * Adds a row for each word, without making its string. All leaves must be the word or nothing.
+   * False if it has taken none.
+   */
+  addWords(words: FoundWords): boolean {
+    const texts = this.#texts;
+    const length = words.textLength ?? Number.POSITIVE_INFINITY;
+    const isShort = texts.length > 0 && length * texts.length <= ROW_CHARS_MAX;
+    const first = isShort && this.count + length < BATCH_ROWS_MAX ? words.find() : -1;
+    if (first === -1) return false;
+    const row = this.count;
+    for (let i = 0; i < texts.length; i++) this.count = texts[i]!.addWords(row, words, first);
+    words.return();
+    this.chars += length * texts.length;
+    // It leaves room for the words of a longer text.
+    if (this.chars > BATCH_CHARS_MAX || this.count + 2 * length >= BATCH_ROWS_MAX) this.#onFull();
+    return true;
+  }
+
   encode(): void {
-    for (const cells of this.#cells) if (cells instanceof JoinedTexts) cells.encode(this.count);
+    for (const texts of this.#texts) texts.encode(this.count);
     this.slicedRows = 0;
   }
 

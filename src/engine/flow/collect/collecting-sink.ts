@@ -8,8 +8,10 @@
  */
 
 import { type Batch, valueAt } from "../../../api/batch.ts";
+import { FoundWords } from "../../../api/words/found-words.ts";
 import { ownCopy } from "../../../base/compiled.ts";
 import type { Graph, Operator, OperatorOf, Picked } from "../../graph/operators.ts";
+import type { Returned } from "../../graph/uses.ts";
 import { asColumn } from "../batches/columns.ts";
 import type { Push, Sink } from "../flow-task.ts";
 import { CollectedRows, type Picking } from "./collected-rows.ts";
@@ -31,6 +33,8 @@ export function takesBatches(sink: Sink): sink is BatchSink {
 
 export class CollectingSink implements Sink {
   readonly push: Push;
+  /** What takes the records of the operator before: `push`, or the result of `picking`. */
+  entry: Push;
   /** Undefined before the first layout, and after it has stopped. */
   rows: CollectedRows | undefined;
   readonly #sink: BatchSink;
@@ -39,6 +43,10 @@ export class CollectingSink implements Sink {
   readonly #fields: readonly string[];
   readonly #isNarrow: boolean;
   #picking: Picking | undefined;
+  /** The row that `entry` makes of a text; undefined if a function has to see the text. */
+  #textRow: unknown = "";
+  /** Whether `rows` has the layout of that row. */
+  #takesWords = false;
   #layouts = 0;
   #loss = 0;
 
@@ -54,6 +62,7 @@ export class CollectingSink implements Sink {
     this.#fields = [...new Set(fields)];
     this.#isNarrow = others === "none" && recordIndex === undefined;
     this.push = ownCopy(`${operator.id} ${port}`, pushInto)(this, sink.push);
+    this.entry = this.push;
   }
 
   /** Takes the place of `plain`, the push of the map that makes the rows. */
@@ -63,8 +72,17 @@ export class CollectingSink implements Sink {
       return returned?.kind === "object" && returned.parts.every(({ name }) => name !== undefined);
     });
     this.#picking = { getters: map.getters!, areLiterals, other: this.push };
-    return ownCopy(map.id, pickInto)(this, plain);
+    const copies = map.pickers!.every(
+      (by) => by === undefined || (typeof by === "function" && isCopy(returns.get(by))),
+    );
+    this.#textRow = copies ? map.getters!.map((get) => get("")) : undefined;
+    this.entry = ownCopy(map.id, pickInto)(this, plain);
+    return this.entry;
   }
+
+  /** Takes all that a `flatMap` has returned in the place of `entry`, if `words` has made it. */
+  readonly takeWords = (results: unknown): boolean =>
+    this.#takesWords && results instanceof FoundWords && this.rows?.addWords(results) === true;
 
   check(record: unknown): void {
     this.#sink.check(record);
@@ -83,13 +101,15 @@ export class CollectingSink implements Sink {
 
   #learn(record: unknown): void {
     const [fields, before] = [this.#fields, this.rows?.layout];
-    const layout = layoutOf(record, this.#isNarrow ? fields : undefined, before);
+    const only = this.#isNarrow ? fields : undefined;
+    const layout = layoutOf(record, only, before);
     // A field that is no column may still be one that the record inherits or hides.
     const names = typeof layout === "object" ? layout.names : [];
     if (layout === undefined || !fields.every((name) => names.includes(name))) return;
     const text = JSON.stringify(layout);
     if (text.length > LAYOUT_CHARS_MAX || text === JSON.stringify(before)) return;
     this.#layouts++;
+    this.#takesWords = text === JSON.stringify(layoutOf(this.#textRow, only, undefined));
     this.rows = new CollectedRows(layout, this.#id, () => this.#send(), this.#picking);
   }
 
@@ -116,6 +136,15 @@ export class CollectingSink implements Sink {
     this.#send();
     return this.#sink.finish?.();
   }
+}
+
+/** Whether a function only returns its record, perhaps in an object or a list. */
+function isCopy(returned: Returned | undefined): boolean {
+  if (!returned?.isAll) return false;
+  const { kind, parts } = returned;
+  return parts.every(
+    ({ name, path }) => path?.length === 0 && (kind !== "object" || name !== undefined),
+  );
 }
 
 function pickInto(sink: CollectingSink, plain: Push): Push {

@@ -5,9 +5,11 @@
 
 import { BATCH_ROWS_MAX, type Column } from "../../../api/batch.ts";
 import { isWellFormed, readWtf8, writeWtf8 } from "../../../api/codec/wtf8.ts";
+import type { FoundWords } from "../../../api/words/found-words.ts";
 import { type KnownText, lastWord } from "../../../api/words/known-text.ts";
 import { viewOf } from "../../../base/bytes/byte-views.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
+import { FOUND_FIELDS } from "../../../kernels/table-places.ts";
 
 const WORD_BYTES = 16;
 /** For fewer characters, a loop is faster than a native call. */
@@ -52,6 +54,28 @@ export class JoinedTexts {
     this.#places[2 * row + 1] = end - start;
     this.#encodedRows = row + 1;
     return true;
+  }
+
+  /** Adds the words from this index of their finder on, with one copy. Returns the next row. */
+  addWords(
+    firstRow: number,
+    { bytes, finder: { found }, textEnd }: FoundWords,
+    first: number,
+  ): number {
+    if (found[first]! >= textEnd) return firstRow;
+    if (this.#encodedRows < firstRow) this.encode(firstRow);
+    const writer = this.#writer;
+    const places = this.#places;
+    const shift = writer.position - found[first]!;
+    writer.writeBytes(bytes, found[first]!, textEnd);
+    if (writer.bytes.length !== this.#toBytes) this.#toBytes = 0;
+    let row = firstRow;
+    for (let at = first; found[at]! < textEnd; at += FOUND_FIELDS, row++) {
+      places[2 * row] = found[at]! + shift;
+      places[2 * row + 1] = found[at + 1]! - found[at]!;
+    }
+    this.#encodedRows = row;
+    return row;
   }
 
   #makeViews(source: Uint8Array): void {

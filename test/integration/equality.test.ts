@@ -5,47 +5,11 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { KEY_BYTES_MAX } from "../../src/base/limits.ts";
+import { expectEqual, stableCounters } from "./support/equal-runs.ts";
 import { randomInput, randomJob, settings } from "./support/random-job.ts";
-import { jobFile, RunFolder, type RunResult } from "./support/run-folder.ts";
+import { jobFile, RunFolder } from "./support/run-folder.ts";
 
 const RANDOM_JOBS = Number(process.env.SHEAF_RANDOM_JOBS ?? 8);
-
-/** Counters that do not depend on how the work was divided. */
-function stableCounters({ result }: RunResult, combines: boolean): unknown {
-  const { task, user } = result.counters;
-  const { MAP_INPUT_RECORDS, MAP_OUTPUT_RECORDS, REDUCE_INPUT_GROUPS, REDUCE_OUTPUT_RECORDS } =
-    task;
-  const reduceInput = combines ? "fewer" : task.REDUCE_INPUT_RECORDS;
-  return {
-    MAP_INPUT_RECORDS,
-    MAP_OUTPUT_RECORDS,
-    REDUCE_INPUT_GROUPS,
-    REDUCE_OUTPUT_RECORDS,
-    reduceInput,
-    user,
-  };
-}
-
-/**
- * Runs a job in this thread, and in other threads with two settings, and expects equal results.
- */
-async function expectEqual(source: string, input: string, splitBytes = 1024): Promise<RunResult> {
-  using folder = new RunFolder({ "job.ts": source, "in/text.txt": input });
-  const inline = await folder.run({ partitions: 3, inline: true });
-  for (const setting of [
-    { slots: 1, splitBytes: 1 << 20 },
-    { slots: 2, splitBytes },
-  ]) {
-    const threads = await folder.run({ partitions: 3, ...setting });
-    expect(threads.parts).toEqual(inline.parts);
-    expect(stableCounters(threads, true)).toEqual(stableCounters(inline, true));
-    expect(threads.result.steps.map(({ step, iteration }) => [step, iteration])).toEqual(
-      inline.result.steps.map(({ step, iteration }) => [step, iteration]),
-    );
-  }
-  return inline;
-}
 
 const LINES = Array.from({ length: 600 }, (_, i) => `${i % 37} ${(i * 7919) % 600}\n`).join("");
 
@@ -73,59 +37,6 @@ describe("threads have the same output as the sequential executor", () => {
       { numRuns: RANDOM_JOBS },
     );
     expect(tried).toBe(RANDOM_JOBS);
-  });
-
-  test.each([
-    ["words of lines", "text()", "emit.all(words(line), line.length)"],
-    ["words of bytes", 'text({ as: "bytes" })', "emit.all(words(line), line.length)"],
-    ["words that were begun", "text()", "const all = words(line); all.next(); emit.all(all, 1)"],
-    ["words of another text", "text()", "emit.all(words(line.toUpperCase()), 1)"],
-    ["words twice", "text()", "const all = words(line); emit.all(all, 1); emit.all(all, 1)"],
-    ["any keys", "text()", "emit.all(new Set(line), 2)"],
-    ["no words, whose value nobody asks for", "text()", 'emit.all(words("-"), NaN)'],
-    ["no words of a line", "text()", "emit.all(words(line), /\\p{L}/u.test(line) ? 1 : NaN)"],
-    [
-      "a word that is too long, and what is before it",
-      "text()",
-      "try { emit.all(words(line), 1) } catch {}",
-    ],
-    [
-      "a word of bytes that is too long, and what is before it",
-      'text({ as: "bytes" })',
-      "try { emit.all(words(line), 1) } catch {}",
-    ],
-  ])("emit.all of %s", async (name, input, map) => {
-    const lines = Array.from({ length: 400 }, (_, i) => {
-      const letters = String.fromCharCode(97 + (i % 26), 97 + (i % 7));
-      return `${letters.repeat((i % 6) + 1)} the-${letters}${i % 5 === 0 ? "é" : ""} a${"\r".repeat(i % 2)}\n`;
-    });
-    const tooLong = name.includes("too long") ? `the ${"z".repeat(KEY_BYTES_MAX + 1)} never\n` : "";
-    const long = `-\n${"x".repeat(3000)} ${"word ".repeat(1200)}\n${tooLong}`;
-    const digest = `reduce(_key, values, emit) {
-    let digest = 0;
-    for (const value of values) digest = (digest * 31 + value) % 1000003;
-    emit(digest);
-  },`;
-    const xor = `combine: (a, b) => a ^ b,
-  reduce(_key, values, emit) {
-    emit([...values].reduce((a, b) => a ^ b));
-  },`;
-    for (const fold of ["combine: sum, reduce: sum,", "combine: max, reduce: max,", xor, digest]) {
-      await expectEqual(
-        jobFile({
-          definition: `  input: ${input},
-  intermediate: { key: string(), value: int() },
-  map(_position, line, emit) {
-    ${map};
-  },
-  ${fold}
-`,
-        }),
-        lines.join("") + long,
-        // A thousand splits of a word are too many.
-        tooLong === "" ? 1024 : 1 << 16,
-      );
-    }
   });
 
   test.each([

@@ -15,7 +15,6 @@ import { WAIT_MS_MAX } from "../../support/timeouts.ts";
 import { ClusterNetwork } from "./cluster-network.ts";
 import { HAS_OWN_MOUNTS, withOwnCopies } from "./own-mounts.ts";
 
-const PINGS = ["--ping-interval", "100ms"];
 const PING_TIMEOUT = "1s";
 const LOOK_MS = 20;
 /** What a master logs when it becomes the leader. */
@@ -313,9 +312,11 @@ export class ClusterProcesses {
 
   #startMaster({ id, listen, group }: Omit<MasterProcess, "command">): Command {
     const { flags = [], masterFlags = [], pingTimeout = PING_TIMEOUT, environment } = this.#options;
+    // A ping takes 3 ms of CPU time, so only a short timeout gets many.
+    const pings = ["--ping-interval", pingTimeout === PING_TIMEOUT ? "100ms" : "500ms"];
     const words = [
       ...["master", "--data", this.folder.at(`master-${id}`), "--listen", listen],
-      ...[...PINGS, "--ping-timeout", pingTimeout, ...group, ...flags, ...masterFlags],
+      ...[...pings, "--ping-timeout", pingTimeout, ...group, ...flags, ...masterFlags],
     ];
     return new Command(this.folder.path, words, false, environment, this.#masterProgram());
   }

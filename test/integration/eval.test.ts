@@ -35,6 +35,16 @@ describe("sheaf eval", () => {
     expect(stdout).toBe("word,count\nGET,3\n");
   });
 
+  test("keeps codes that begin with a zero apart from numbers, and says so", async () => {
+    using folder = new RunFolder({
+      "a.csv": 'zip,excel,n,day\n01234,="007",0,2024-02-30\n1234,7,0.5,2024-02-01\n',
+    });
+    const line = 'rows.map((row) => [row.zip, row.excel, row.n + 1].join(" "))';
+    const { stdout, stderr } = await sheaf(folder.path, "eval", line, "a.csv");
+    expect(stdout).toContain("01234 007 1\n1234 7 1.5\n");
+    expect(stderr).toContain("'zip' is read as text, because '01234' begins with a zero.");
+  });
+
   test.each([
     ["2.5", [], 'as "number"'],
     ["K1A", [], 'as "string"'],

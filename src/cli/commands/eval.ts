@@ -33,7 +33,7 @@ Examples:
   $ sheaf eval 'rows.groupBy("country").count()' orders.csv --print-job > countries.ts
 
 Without -o, the result is a table on a terminal, and CSV in a pipe. The kinds of the columns are
-those of the first 200 records. If a later record has another kind, correct it in the job file.
+those of the first 200 records. If a later cell of CSV has another kind, the run starts again.
 Exit codes: those of \`sheaf run\`.
 `,
   async run([expression, ...inputs], flags, dependencies) {

@@ -54,7 +54,7 @@ export async function evalCommand(
     checkCalls(unknown, [...shapes.values()]);
     const imports = importsOf(unknown, expression, [...given.keys()]);
     const text = () => jobText(expression, inputs, given, imports);
-    const doubts = [...fieldDoubts(unknown), ...questionsOf(inputs)];
+    const doubts = [...fieldDoubts(unknown), ...questionsOf(inputs), ...notesOf(inputs)];
     const refusal = doubts.find(({ isRefused }) => isRefused);
     if (refusal !== undefined && flags.printJob !== true) throw jobInvalid(refusal.message);
     for (const message of new Set(doubts.map((doubt) => doubt.message))) {
@@ -205,6 +205,11 @@ function questionsOf(inputs: ReadonlyMap<string, EvalInput>): Doubt[] {
   return [...inputs.values()].flatMap(({ question }) =>
     question === undefined ? [] : { message: `${question} ${way}`, isRefused: true },
   );
+}
+
+function notesOf(inputs: ReadonlyMap<string, EvalInput>): Doubt[] {
+  const notes = [...inputs.values()].flatMap((input) => input.notes ?? []);
+  return notes.map((message) => ({ message, isRefused: false }));
 }
 
 function jobText(

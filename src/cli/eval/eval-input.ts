@@ -2,7 +2,7 @@
 
 import { usage } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
-import { columnsCall, isAmbiguous, ROWS_TRIED } from "../peek/column-kinds.ts";
+import { columnsCall, isAmbiguous, isCode, ROWS_TRIED } from "../peek/column-kinds.ts";
 import { filesToPeek, peekFile } from "../peek/peek-file.ts";
 import type { PeekedColumn } from "../peek/peeked-file.ts";
 import type { Shape } from "./expression-names.ts";
@@ -18,6 +18,8 @@ export interface EvalInput {
   readonly record: Shape;
   /** What only the user can decide, with an option of the format. */
   readonly question: string | undefined;
+  /** Decisions that the user may not expect. */
+  readonly notes?: readonly string[];
   /** Set for CSV whose kinds are guessed from its first records. */
   readonly guess?: { readonly paths: readonly string[]; readonly columns: readonly PeekedColumn[] };
 }
@@ -54,7 +56,22 @@ export async function evalInput(
   });
   const fields = new Map(widened.map(({ name }) => [name, undefined]));
   const guess = isGuess && { guess: { paths: files.map(({ path }) => path), columns: widened } };
-  return { format, call: columnsCall(format, widened), question, record: { fields }, ...guess };
+  const rows = format === "csv" ? (records as Record<string, string>[]) : [];
+  const notes = columns.flatMap(({ name }, index) =>
+    codeNote(
+      widened[index]!.name,
+      rows.map((row) => row[name] ?? ""),
+    ),
+  );
+  const typed = columnsCall(format, widened);
+  return { format, call: typed, question, notes, record: { fields }, ...guess };
+}
+
+/** Says why a column that has only numbers is read as text. */
+function codeNote(name: string, cells: readonly string[]): string[] {
+  const code = cells.find(isCode);
+  if (code === undefined || !cells.every((cell) => /^[-\s'\d.]*$/.test(cell))) return [];
+  return [`The column ${show(name)} is read as text, because ${show(code)} begins with a zero.`];
 }
 
 /**

@@ -60,7 +60,7 @@ export async function findKinds(
  * file's layout again, which a table of many columns would have to wait for.
  */
 export function plainKind(cells: readonly string[]): string | undefined {
-  if (cells.some(isClearText)) return "string";
+  if (cells.some((cell) => isClearText(cell) || isCode(cell))) return "string";
   const present = cells.filter((cell) => cell !== "");
   const mark = present.length < cells.length ? "?" : "";
   const are = (form: RegExp) => present.length > 0 && present.every((cell) => form.test(cell));
@@ -69,6 +69,11 @@ export function plainKind(cells: readonly string[]): string | undefined {
   // Three digits after a point may be thousands.
   const hasFraction = present.some((cell) => /\.(?!\d{3}$)\d*[1-9]/.test(cell));
   return hasFraction && are(/^-?(0|[1-9]\d*)(\.\d+)?$/) ? `number${mark}` : undefined;
+}
+
+/** As a number, a code such as 01067 would lose its zero, and might become equal to another. */
+export function isCode(cell: string): boolean {
+  return /^\s*'?0\d+\s*$/.test(cell);
 }
 
 function isClearText(cell: string): boolean {

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { authorities } from "../support/authorities.ts";
 import { childEnvironment } from "../support/child-environment.ts";
-import { makeRepository } from "./repository.ts";
+import { makeRepository, TOOLS } from "./repository.ts";
 import { type Ended, INSTALL_TIMEOUT_MS, pack, UserProject } from "./user-project.ts";
 
 const PNPM = "pnpm@12.30.1";
@@ -50,7 +50,8 @@ test(
 test(
   "pnpm names the setting that it needs for git, and then installs Sheaf",
   () => {
-    const address = makeRepository(join(project.path, "sheaf"));
+    // git.test.ts installs the tools, too.
+    const address = makeRepository(join(project.path, "sheaf"), TOOLS);
     project.write("git/package.json", '{ "name": "user", "private": true }\n');
     const refused = pnpm("git", "add", address);
     expect(refused.status).toBe(1);

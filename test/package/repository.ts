@@ -10,20 +10,17 @@ import { pathToFileURL } from "node:url";
 import { childEnvironment } from "../support/child-environment.ts";
 import { ROOT } from "./user-project.ts";
 
-/**
- * The large packages that only checks, tests and generators need: two thirds of all bytes. The
- * checkout has shown that they can be installed.
- */
-const TOOLS = [
+/** The large packages that only checks, tests and generators need: two thirds of all bytes. */
+export const TOOLS = [
   ...["@biomejs/biome", "@bufbuild/buf", "assemblyscript", "axe-core", "oxlint"],
   ...["oxlint-tsgolint", "playwright-core", "sql.js", "ts-proto", "vitest"],
 ];
 
 /**
  * Makes the repository in a folder, and returns its address for a package.json. Its own
- * package.json lacks `TOOLS`.
+ * package.json lacks the development dependencies in `without`.
  */
-export function makeRepository(folder: string): string {
+export function makeRepository(folder: string, without: readonly string[] = []): string {
   const gitIn = (tree: string, words: readonly string[]): void => {
     const env = childEnvironment({ GIT_DIR: join(folder, ".git"), GIT_WORK_TREE: tree });
     const { status, stderr, error } = spawnSync("git", words, { cwd: tree, encoding: "utf8", env });
@@ -36,10 +33,12 @@ export function makeRepository(folder: string): string {
   git("config", "core.compression", "0");
   git("config", "pack.window", "0");
   git("add", "--all");
-  const manifest = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
-  for (const name of TOOLS) delete manifest.devDependencies[name];
-  writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
-  gitIn(folder, ["add", "package.json"]);
+  if (without.length > 0) {
+    const manifest = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+    for (const name of without) delete manifest.devDependencies[name];
+    writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
+    gitIn(folder, ["add", "package.json"]);
+  }
   const author = ["-c", "user.name=Sheaf", "-c", "user.email=sheaf@localhost"];
   git(...author, "commit", "--quiet", "--no-gpg-sign", "--message", "The checkout");
   return `git+${pathToFileURL(folder).href}`;

@@ -118,8 +118,8 @@ type TakeBytes = (
   decoder: RecordDecoder,
 ) => void;
 
+const TAKEN_RECORDS_MAX = 1024;
 const reader = new ByteReader();
-const [starts, ends] = [new Int32Array(1024), new Int32Array(1024)];
 
 /** As `readSide`, without decoding the records. */
 export async function readSideBytes(
@@ -128,6 +128,7 @@ export async function readSideBytes(
   take: TakeBytes,
 ): Promise<void> {
   const { key, decoder } = storedCodecs();
+  const [starts, ends] = [new Int32Array(TAKEN_RECORDS_MAX), new Int32Array(TAKEN_RECORDS_MAX)];
   for (const region of runsOf(task, stored)) {
     const onAlive = (): void => task.progress.showAlive();
     const here = await whileFetching(downloadOnce(region, task.spec.directory, onAlive));

@@ -116,7 +116,7 @@ export function lookUpWords(
   return ((end - edges) >> 3) as i32;
 }
 
-/** As `lookUp`, without a table. */
+/** As `lookUp`, for the mask 0 of a detached table. One u64 holds a word's start and its end. */
 function listMissing(edges: usize, end: usize, base: usize, found: usize): void {
   for (let edge = edges, out = found; edge < end; edge += 8, out += 12) {
     store<u64>(out, load<u64>(edge) - (base as u64) * 0x100000001);

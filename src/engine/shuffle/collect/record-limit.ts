@@ -29,7 +29,7 @@ const SPILL_BYTES_MIN = 64 * 1024 * 1024;
 
 /**
  * The size at which records are spilled, if no result depends on it. A task with a table of groups
- * has a large split, and its table and folds need room too. So its memory stays the same for any
+ * has a large split, and its table and folds need room too. So its memory has one bound for any
  * input. In return, a task in which nothing combines takes longer, to merge its spills.
  */
 export function spillBytesFor(memoryBytes: number, hasGroups: boolean): number {

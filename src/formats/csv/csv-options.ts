@@ -34,6 +34,7 @@ const OPTIONS = [
   "skip",
   "encoding",
   "decimal",
+  "leadingZeros",
   "dates",
   "booleans",
   "empty",
@@ -93,7 +94,7 @@ function flagOf(name: string, value: boolean | undefined): boolean | undefined {
   throw refused(name, value, "it is true or false");
 }
 
-function spellingOf({ decimal, dates, booleans, empty }: CsvOptions): Spelling {
+function spellingOf({ decimal, leadingZeros, dates, booleans, empty }: CsvOptions): Spelling {
   const [yes, no] = booleans ?? [];
   const areWords = [yes, no].every((word) => typeof word === "string" && word.trim() !== "");
   if (booleans !== undefined && (!areWords || booleans.length !== 2)) {
@@ -107,6 +108,7 @@ function spellingOf({ decimal, dates, booleans, empty }: CsvOptions): Spelling {
   }
   return {
     decimal: decimal && oneOf(CALL, "decimal", decimal, [".", ","]),
+    refusesCodes: flagOf("leadingZeros", leadingZeros) === false,
     dates:
       dates && DATE_ORDERS[oneOf(CALL, "dates", dates, ["dd/mm/yyyy", "mm/dd/yyyy", "yy/mm/dd"])],
     yes: yes === undefined ? YES : new Set([yes.trim().toLowerCase()]),

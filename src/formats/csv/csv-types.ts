@@ -64,6 +64,8 @@ export interface CsvOptions {
   readonly encoding?: string;
   /** The character before a fraction. */
   readonly decimal?: "." | ",";
+  /** If false, a cell such as `01067` is a bad record unless its column is a `"string"`. */
+  readonly leadingZeros?: boolean;
   /** The order of the day and the month in dates such as 01/02/2024. */
   readonly dates?: "dd/mm/yyyy" | "mm/dd/yyyy" | "yy/mm/dd";
   /** The words for true and for false, in any case. */

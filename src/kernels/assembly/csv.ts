@@ -25,6 +25,7 @@ export { copyEnds, endRows, findEvenRows, prepare } from "./parts/even-rows";
 
 const CR: u8 = 0x0d;
 const MINUS: u8 = 0x2d;
+const TWO_ZEROS: u32 = 0x3030;
 
 /** For each set bit, writes `from` plus the bit's index. It may write up to three extra numbers. */
 function writePositions(bits: u64, from: i32, target: usize): void {
@@ -159,6 +160,41 @@ export function readNumbers(
     rowStart = load<i32>(row, NEXT);
     row += stride;
   }
+}
+
+/**
+ * True if a cell of a column begins with a zero and another digit, also within quotes. It is a loop
+ * of its own, so that a job that accepts such cells does not pay for it.
+ */
+export function hasLeadingZero(
+  block: usize,
+  start: i32,
+  table: usize,
+  count: i32,
+  rowNumbers: i32,
+  field: i32,
+  quote: i32,
+): bool {
+  if (count === 0) return false;
+  const stride = (rowNumbers as usize) << 2;
+  // A cell begins after the field before it, and the first one where the row before it ends.
+  let at = table + (field === 0 ? NEXT : FIELD_ENDS + (((field - 1) as usize) << 2));
+  const stop = at + stride * (field === 0 ? count - 1 : count);
+  if (field === 0 && beginsWithZero(block + start, quote)) return true;
+  // A row that lacks the field has any number in its place, which must not lead out of the block.
+  const last = load<u32>(table + stride * (count - 1), NEXT);
+  for (const cells = block + u32(field > 0); at < stop; at += stride) {
+    const offset = load<u32>(at);
+    if (offset < last && inline.always(beginsWithZero(cells + offset, quote))) return true;
+  }
+  return false;
+}
+
+function beginsWithZero(from: usize, quote: i32): bool {
+  let pair = load<u16>(from) as u32;
+  if ((pair & 0xff) === (quote as u32)) pair = load<u16>(from, 1);
+  // The first byte becomes the highest, so only "00" to "09" give a small number.
+  return rotr<u32>(pair ^ TWO_ZEROS, 8) <= 9;
 }
 
 function numberIn(from: usize, bytes: i32, decimal: i32): f64 {

@@ -24,6 +24,8 @@ export interface Spelling {
   readonly empty: ReadonlySet<string> | undefined;
   /** Whether the file quotes all texts, as R does. Then `NA` without quotes is an empty cell. */
   readonly quotesTexts: boolean;
+  /** Whether a code (`isCode`) is a bad cell in a column that is not of strings. */
+  readonly refusesCodes?: boolean;
   /** The currency of each money column, by column name. */
   readonly currencies?: ReadonlyMap<string, string>;
 }
@@ -78,6 +80,11 @@ export function isEmptyCell(
 export function isEmptyWord(text: string): boolean {
   const word = text.trim();
   return word === "" || EMPTY.has(word.toLowerCase());
+}
+
+/** As a number, a code such as 01067 would lose its zero, and might become equal to another. */
+export function isCode(text: string): boolean {
+  return /^\s*'?0\d+\s*$/.test(text);
 }
 
 /** Whether a text is a number or a date in any spelling. */

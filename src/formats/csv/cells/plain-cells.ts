@@ -44,6 +44,11 @@ export function plainNumber(
   return isNegative && value !== 0 ? -value : value;
 }
 
+/** Whether the cell at bytes[start] begins with a zero and another digit. */
+export function hasLeadingZero(bytes: Uint8Array, start: number): boolean {
+  return bytes[start] === ZERO && bytes[start + 1]! >= ZERO && bytes[start + 1]! <= NINE;
+}
+
 /**
  * Parses the date in bytes[start, end) to milliseconds since 1970. It accepts the forms
  * `2024-03-15`, `2024-03-15 12:34:56` and `2024-03-15T12:34:56.789Z`.

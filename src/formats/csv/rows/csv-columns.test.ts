@@ -104,3 +104,40 @@ test.each([
   returnSlotMemory(memory);
   if (process.env.SHEAF_KERNELS !== "off") expect(compared).toBeGreaterThan(150);
 });
+
+test.each(["int", "number?", "float", "bigint"])(
+  "leadingZeros: false refuses exactly the codes in a column of %s, on every path",
+  async (type) => {
+    const settings = csvSettings({ columns: { a: type, b: type }, leadingZeros: false });
+    const head = { bytes: Buffer.from("a;b\n1;1\n"), isWhole: true, converted: undefined };
+    const layout = await detectLayout(
+      { path: "a.csv", name: "a.csv" } as InputFile,
+      head,
+      settings,
+    );
+    const memory = borrowSlotMemory(2 ** 24);
+    const { block } = memory;
+    const number = fc.oneof(fc.constantFrom("0", "00", "09"), fc.stringMatching(/^[019]{1,12}$/));
+    const form = fc.constantFrom("#", '"#"', " #", '="#"');
+    const place = fc.record({ row: fc.constantFrom(0, 1, 39), field: fc.nat(1) });
+    fc.assert(
+      fc.property(number, form, place, fc.boolean(), (digits, written, place, asColumns) => {
+        const lines = Array.from({ length: 40 }, () => ["0", "10"]);
+        lines[place.row]![place.field] = written.replace("#", digits);
+        const end = block.write(lines.map((cells) => `${cells.join(";")}\n`).join(""));
+        const [rows, found] = [new FileRows(layout, settings, zeroTaskCounters()), new RowFinder()];
+        found.find(block, 0, end, end, layout.grammar, 2);
+        rows.enter(block, found, asColumns);
+        const { row } = place;
+        const [start = 0, next] = [row - 1, row].map((at) => found.table[at * found.stride + NEXT]);
+        const isInBatch = rows.piece?.firstLeft(row, row + 1) === row + 1;
+        const isCode = /^0\d/.test(digits);
+        expect(isInBatch || rows.read(block, start, next!, found, row)).toBe(!isCode);
+        // Other numbers keep the fast path.
+        if (asColumns && found.kernel !== undefined && !isCode) expect(isInBatch).toBe(true);
+      }),
+      { numRuns: 200 },
+    );
+    returnSlotMemory(memory);
+  },
+);

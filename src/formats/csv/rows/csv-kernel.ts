@@ -19,6 +19,7 @@ interface Functions {
   findEvenRows(...numbers: number[]): number;
   findRows(...numbers: number[]): void;
   readNumbers(...numbers: number[]): void;
+  hasLeadingZero(...numbers: number[]): number;
   findTexts(...numbers: number[]): void;
 }
 
@@ -152,6 +153,12 @@ export class CsvKernel {
   ): void {
     const place = [this.#block, start, TABLE, count, stride, field] as const;
     this.#functions.readNumbers(...place, decimal, CELLS + 8 * column, columns);
+  }
+
+  /** Whether `hasLeadingZero` holds for a cell of a field, after its quote if it has one. */
+  hasLeadingZero({ start, count, stride }: CellPlaces, field: number, quote: number): boolean {
+    const place = [this.#block, start, TABLE, count, stride, field] as const;
+    return this.#functions.hasLeadingZero(...place, quote) === 1;
   }
 
   /** As `readNumbers`, but writes the index in `texts` of each cell's text. */

@@ -5,6 +5,7 @@
 
 import type { LineCounts } from "../../../api/results/counters.ts";
 import { CellTexts } from "../cells/cell-text.ts";
+import { isNumberKind } from "../cells/cell-values.ts";
 import { BACKSLASH, BLANK, CR, LF } from "../csv-grammar.ts";
 import type { CsvLayout, CsvSettings } from "../layout/csv-layout.ts";
 import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
@@ -39,6 +40,8 @@ export class FileRows {
   piece: CsvColumns | undefined;
   #batched: CsvColumns | undefined;
   readonly #read: readonly (FoundColumn | TextColumn)[];
+  /** The fields of numbers in which a code such as 01067 is a bad cell. */
+  readonly #withoutCodes: readonly number[];
   readonly #width: number;
   readonly #filter: LineFilter;
   readonly #counts: LineCounts;
@@ -58,6 +61,8 @@ export class FileRows {
     this.layout = layout;
     this.columns = read.reduce((last, { field }) => Math.max(last, field), 0) + 1;
     this.#read = read;
+    const numbers = read.filter(({ kind, field }) => isNumberKind(kind) && field !== -1);
+    this.#withoutCodes = layout.spelling.refusesCodes ? numbers.map(({ field }) => field) : [];
     this.#width = names.length;
     this.#filter = layout.otherLines.filter;
     this.#counts = counts;
@@ -70,12 +75,18 @@ export class FileRows {
   /** Starts on a piece: the rows that `found` has located in these bytes. */
   enter(bytes: Buffer, found: RowFinder, asColumns: boolean): void {
     const { start, end } = found;
-    const { mayHaveEscapes, swallowsRows } = this.layout;
+    const { mayHaveEscapes, swallowsRows, grammar } = this.layout;
     this.#texts.enter(bytes, start, end);
     this.#hasBackslashes = mayHaveEscapes && bytes.subarray(start, end).includes(BACKSLASH);
     this.#isInDoubt =
       this.#hasBackslashes || (swallowsRows !== undefined && found.lines > found.count);
     this.piece = undefined;
+    // The kernels would read a code as a number, so its piece is decoded cell by cell.
+    for (const field of this.#withoutCodes) {
+      if (!found.kernel?.hasLeadingZero(found, field, grammar.quote)) continue;
+      this.#decoder.enter(undefined);
+      return;
+    }
     if (asColumns && found.kernel !== undefined && !this.#isInDoubt && this.#check === undefined) {
       this.#batched ??= CsvColumns.of(this.#read, this.layout, this.#decoder);
       if (this.#batched?.read(found, end)) this.piece = this.#batched;

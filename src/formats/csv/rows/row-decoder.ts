@@ -9,12 +9,13 @@ import type { CellTexts } from "../cells/cell-text.ts";
 import {
   BadCell,
   cellValue,
+  isCode,
   isEmptyCell,
   isNumberKind,
   type Spelling,
 } from "../cells/cell-values.ts";
 import { amountIn, withoutCurrency } from "../cells/currencies.ts";
-import { plainNumber, plainTime } from "../cells/plain-cells.ts";
+import { hasLeadingZero, plainNumber, plainTime } from "../cells/plain-cells.ts";
 import { type CsvGrammar, isQuoted } from "../csv-grammar.ts";
 import type { CsvLayout } from "../layout/csv-layout.ts";
 import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
@@ -41,6 +42,7 @@ export class RowDecoder {
   readonly #decimal: number;
   /** Whether the job leaves the `empty` option unset, which the fast paths require. */
   readonly #hasDefaultEmpty: boolean;
+  readonly #refusesCodes: boolean;
 
   constructor(columns: readonly (FoundColumn | TextColumn)[], texts: CellTexts, layout: CsvLayout) {
     const { spelling, grammar } = layout;
@@ -52,6 +54,7 @@ export class RowDecoder {
     this.#grammar = grammar;
     this.#spelling = spelling;
     this.#hasDefaultEmpty = spelling.empty === undefined;
+    this.#refusesCodes = spelling.refusesCodes === true;
     this.#decimal = spelling.decimal?.charCodeAt(0) ?? -1;
   }
 
@@ -115,6 +118,7 @@ export class RowDecoder {
       case "int":
       case "number":
       case "float": {
+        if (this.#refusesCodes && hasLeadingZero(bytes, from)) break;
         const decimal = column.kind === "int" ? -1 : this.#decimal;
         const isPlain = !hasQuotes && this.#hasDefaultEmpty;
         const number = isPlain ? plainNumber(bytes, from, end, decimal) : Number.NaN;
@@ -138,6 +142,10 @@ export class RowDecoder {
       if (isOptional) return undefined;
       const what = text === "" ? "empty" : `${show(text)}, which stands for an empty cell`;
       return this.#fail(name, `is ${what}`, `If it may be, write "${kind}?" and get undefined.`);
+    }
+    if (this.#refusesCodes && kind !== "string" && isCode(text)) {
+      const advice = 'Read the column as "string", or remove leadingZeros: false to drop the zero.';
+      return this.#fail(name, `is ${show(text)}, which begins with a zero`, advice);
     }
     const currency = this.#spelling.currencies?.get(name);
     const value = cellValue(withoutCurrency(text, currency), kind, this.#spelling);

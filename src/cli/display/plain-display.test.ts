@@ -54,6 +54,24 @@ reduce done: 2 tasks in 1.0 s, 120,000 records, 10 MB, 120k records/s, 10 MB/s, 
 `);
   });
 
+  test("says that maps run again after their output was lost, and that map is done once", () => {
+    const events = [
+      jobStarted(),
+      stepStarted(),
+      progress(mapPhase(100), reducePhase(1, 1)),
+      progress(mapPhase(50), reducePhase(1)),
+      progress(mapPhase(75), reducePhase(1)),
+      progress(mapPhase(100), reducePhase(1, 1)),
+      progress(mapPhase(100), reducePhase(2)),
+    ];
+    expect(written(events, 10).split("\n").slice(1, -1)).toEqual([
+      expect.stringMatching(/^map done: 4 tasks/),
+      "map output was lost: its tasks run again",
+      "the lost map tasks ran again",
+      expect.stringMatching(/^reduce done: 2 tasks/),
+    ]);
+  });
+
   test("tells backups from retries", () => {
     const phase = mapPhase(100, { retries: 3, backups: 1 });
     const lines = written([jobStarted(), stepStarted(), progress(phase, waiting)], 10);

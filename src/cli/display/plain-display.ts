@@ -1,6 +1,7 @@
 /**
  * Plain lines on stderr, for pipes, logs and terminals without control codes. It prints a line when
- * the job is planned, every two seconds, at the end of each phase, and for each failed attempt.
+ * the job is planned, every two seconds, at the end of each phase, for each failed attempt, and
+ * when completed maps run again.
  */
 
 import type { AttemptEnded, JobEvent } from "../../api/results/report.ts";
@@ -36,6 +37,8 @@ export class PlainDisplay implements Display {
   readonly #stderr: OutputStream;
   readonly #nowMs: () => number;
   readonly #view: ViewState;
+  /** The steps whose maps were done once, and then lost output. */
+  readonly #repeating = new WeakSet<StepView>();
   #lastLineMs: number;
 
   constructor(
@@ -70,6 +73,10 @@ export class PlainDisplay implements Display {
     if (event.type === "attempt-failed")
       for (const line of failureLines(view, event)) this.#line(line, nowMs, step);
     if (event.type !== "progress" || step === undefined) return;
+    if (before.map && step.map.endedMs === undefined) {
+      this.#repeating.add(step);
+      this.#line("map output was lost: its tasks run again", nowMs, step);
+    }
     const due = nowMs - this.#lastLineMs >= LINE_INTERVAL_MS;
     // A job of many short steps would print more lines than anybody can read.
     const isOnly = step.description === undefined && view.steps * step.iteration === 1;
@@ -77,7 +84,10 @@ export class PlainDisplay implements Display {
     for (const name of ended) {
       const isLong = thenMs - step[name].startedMs! >= LINE_INTERVAL_MS;
       const isDue = due && (step.description === undefined || name === ended.at(-1));
-      if (isDue || isOnly || isLong) this.#line(endLine(name, step[name], thenMs), nowMs, step);
+      if (name === "map" && this.#repeating.has(step))
+        this.#line("the lost map tasks ran again", nowMs, step);
+      else if (isDue || isOnly || isLong)
+        this.#line(endLine(name, step[name], thenMs), nowMs, step);
     }
     if (!due || ended.length > 0) return;
     for (const each of shownSteps(view)) {

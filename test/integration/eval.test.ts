@@ -48,7 +48,9 @@ describe("sheaf eval", () => {
   test.each([
     ["2.5", [], 'as "number"'],
     ["K1A", [], 'as "string"'],
-    ["2.5", ["--skip-bad-records", "1"], ""],
+    ["01234", [], "'code' begins with a zero in line 100002"],
+    ["1234567890123456789", [], 'as "string"'],
+    ["2.5", ["--skip-bad-records", "1"], "the run does not start again"],
   ])("reads a late %s in a column of whole numbers %s", async (cell, flags, said) => {
     const rows = "1,7\n".repeat(100_000);
     using folder = new RunFolder({ "a.csv": `id,code\n${rows}2,${cell}\n` });
@@ -56,6 +58,59 @@ describe("sheaf eval", () => {
     const { stdout, stderr } = await sheaf(folder.path, "eval", line, "a.csv", ...flags);
     expect([stdout, stderr]).toEqual([`code\n${cell}\n`, expect.stringContaining(said)]);
     expect(stderr).not.toContain("error:");
+  });
+
+  describe("with a late code that begins with a zero", () => {
+    const FILE = { "a.csv": `zip,n\n${"1234,0\n".repeat(20_000)},1\n01234,2\n` };
+    const LINE = 'rows.filter((row) => row.n !== 1).groupBy("zip").count()';
+
+    test("starts again with the column as text, whose cells may be empty", async () => {
+      using folder = new RunFolder(FILE);
+      const { stdout } = await sheaf(folder.path, "eval", LINE, "a.csv");
+      expect(stdout).toBe("zip,count\n01234,1\n1234,20000\n");
+    });
+
+    test("prints a job that stops at it", async () => {
+      using folder = new RunFolder(FILE);
+      folder.write(
+        "job.ts",
+        (await sheaf(folder.path, "eval", LINE, "a.csv", "--print-job")).stdout,
+      );
+      const { code, stderr } = await sheaf(folder.path, "run", "job.ts", "-o", "-");
+      expect([code, stderr]).toEqual([1, expect.stringContaining("'01234', which begins with")]);
+    });
+
+    test("names it as skipped with --skip-bad-records", async () => {
+      using folder = new RunFolder(FILE);
+      const { stdout, stderr } = await sheaf(
+        folder.path,
+        "eval",
+        LINE,
+        "a.csv",
+        "--skip-bad-records",
+        "1",
+      );
+      expect(stdout).toBe("zip,count\n1234,20000\n");
+      expect(stderr).toMatch(/'01234', which begins with a zero.*skipped +1 record/s);
+    });
+
+    test("finds it in the name of a folder", async () => {
+      const table = "a,b\n1,2\n";
+      using folder = new RunFolder({ "t/y=1/zip=12/a.csv": table, "t/y=2/zip=012/a.csv": table });
+      const { stdout, stderr } = await sheaf(folder.path, "eval", 'rows.select("zip")', "t");
+      expect([stdout, stderr]).toEqual(["zip\n12\n012\n", expect.stringContaining("'012' begins")]);
+    });
+  });
+
+  test.each([
+    [1, []],
+    [20_000, []],
+    [20_000, ["--skip-bad-records", "1"]],
+  ])("reads an empty cell after %i texts %s", async (count, flags) => {
+    using folder = new RunFolder({ "a.csv": `id,name\n${"1,Ann\n".repeat(count)}2,\n` });
+    const line = "rows.filter((row) => row.id === 2)";
+    const { stdout } = await sheaf(folder.path, "eval", line, "a.csv", ...flags);
+    expect(stdout).toBe("id,name\n2,\n");
   });
 
   test.each([

@@ -34,6 +34,7 @@ Examples:
 
 Without -o, the result is a table on a terminal, and CSV in a pipe. The kinds of the columns are
 those of the first 200 records. If a later cell of CSV has another kind, the run starts again.
+With --skip-bad-records it skips and counts that record instead, and with --detach the job fails.
 Exit codes: those of \`sheaf run\`.
 `,
   async run([expression, ...inputs], flags, dependencies) {

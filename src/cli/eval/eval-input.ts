@@ -2,7 +2,9 @@
 
 import { usage } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
-import { columnsCall, isAmbiguous, isCode, ROWS_TRIED } from "../peek/column-kinds.ts";
+import { isCode } from "../../formats/csv/cells/cell-values.ts";
+import { partitionTexts } from "../../formats/rows/partition-values.ts";
+import { columnsCall, isAmbiguous, ROWS_TRIED } from "../peek/column-kinds.ts";
 import { filesToPeek, peekFile } from "../peek/peek-file.ts";
 import type { PeekedColumn } from "../peek/peeked-file.ts";
 import type { Shape } from "./expression-names.ts";
@@ -10,6 +12,9 @@ import type { Shape } from "./expression-names.ts";
 /** The names of fields that are nested deeper than this are not checked. */
 const DEPTH_MAX = 5;
 const UNFIT_CELL = /^Cannot read the row (.*?) of (.*?): the column (.*)/m;
+const FINAL_GUESS =
+  `The kinds of the columns are those of the first ${ROWS_TRIED} records. A later cell of another ` +
+  "kind is a bad record: with --skip-bad-records or --detach, the run does not start again.";
 
 export interface EvalInput {
   /** The function that reads it, such as `csv`. */
@@ -26,7 +31,7 @@ export interface EvalInput {
 
 /**
  * The first file decides, as the files of one input have one format. With `isFinal`, no failure
- * will correct a guess, so a column of whole numbers may have fractions.
+ * will correct a guess, so a column of whole numbers may have fractions, and a text may be empty.
  */
 export async function evalInput(
   paths: readonly string[],
@@ -47,24 +52,33 @@ export async function evalInput(
   }
   // A file without a header has numbers as names, which its call replaces.
   const hasHeader = call === columnsCall(format, columns);
-  // A value may be missing in a record that was not looked at. An empty text of CSV is a text.
   const isGuess = format === "csv" && !isWhole;
+  const rows = (format === "csv" ? records : []) as Record<string, string>[];
+  // The names of folders give columns too, and those of all files are known already.
+  const folders = isGuess ? files.map(partitionTexts) : [];
+  const notes: string[] = [];
   const widened = columns.map(({ name, kind: seen }) => {
-    const kind = isGuess && isFinal ? seen.replace("int", "number") : seen;
-    const stays = isWhole || kind.endsWith("?") || (format === "csv" && kind === "string");
-    return { name: hasHeader ? name : `column${name}`, kind: stays ? kind : `${kind}?` };
+    const field = hasHeader ? name : `column${name}`;
+    const inFolders = folders.flatMap((texts) => texts.get(name) ?? []);
+    notes.push(...codeNote(field, [...rows.map((row) => row[name] ?? ""), ...inFolders]));
+    let kind = isGuess && isFinal ? seen.replace("int", "number") : seen;
+    if (inFolders.some(isCode) && !kind.startsWith("string")) kind = "string?";
+    // A value may be missing in a record that was not looked at. Texts of CSV stay required until
+    // one is missing, so that a file with other columns is refused.
+    const stays = isWhole || kind.endsWith("?") || (isGuess && !isFinal && kind === "string");
+    return { name: field, kind: stays ? kind : `${kind}?` };
   });
-  const fields = new Map(widened.map(({ name }) => [name, undefined]));
-  const guess = isGuess && { guess: { paths: files.map(({ path }) => path), columns: widened } };
-  const rows = format === "csv" ? (records as Record<string, string>[]) : [];
-  const notes = columns.flatMap(({ name }, index) =>
-    codeNote(
-      widened[index]!.name,
-      rows.map((row) => row[name] ?? ""),
-    ),
-  );
-  const typed = columnsCall(format, widened);
-  return { format, call: typed, question, notes, record: { fields }, ...guess };
+  const record = { fields: new Map(widened.map(({ name }) => [name, undefined])) };
+  if (!isGuess) return { format, call: columnsCall(format, widened), question, notes, record };
+  if (isFinal && widened.some(({ kind }) => kind !== "string?")) notes.push(FINAL_GUESS);
+  const guess = { paths: files.map(({ path }) => path), columns: widened };
+  return { format, call: guessedCall(widened), question, notes, record, guess };
+}
+
+/** A later code such as 01067 must contradict a column of numbers, as any other text does. */
+function guessedCall(columns: readonly PeekedColumn[]): string {
+  const areTexts = columns.every(({ kind }) => kind.startsWith("string"));
+  return columnsCall("csv", columns, areTexts ? "" : "leadingZeros: false");
 }
 
 /** Says why a column that has only numbers is read as text. */
@@ -82,18 +96,22 @@ export function mendGuess(input: EvalInput, failure: string) {
   const { paths = [], columns = [] } = input.guess ?? {};
   const [, where, path = "", rest = ""] = UNFIT_CELL.exec(failure) ?? [];
   const column = columns.find(({ name }) => rest.startsWith(`"${name}" is `));
-  if (column === undefined || column.kind.startsWith("string")) return undefined;
+  if (column === undefined || column.kind === "string?") return undefined;
   if (!paths.includes(path) || isAmbiguous({ message: rest })) return undefined;
   const isFraction = column.kind.startsWith("int") && rest.includes("no whole number");
   const kind = isFraction ? "number" : "string";
-  const wider = columns.map((each) =>
-    each === column ? { ...each, kind: isFraction ? `${kind}?` : kind } : each,
-  );
+  const wider = columns.map((each) => (each === column ? { ...each, kind: `${kind}?` } : each));
+  const [why, read] =
+    column.kind === "string"
+      ? ["is empty", "string?"]
+      : rest.includes("which begins with a zero")
+        ? ["begins with a zero", kind]
+        : [`is no "${column.kind.replace("?", "")}"`, kind];
   return {
-    input: { ...input, call: columnsCall(input.format, wider), guess: { paths, columns: wider } },
+    input: { ...input, call: guessedCall(wider), guess: { paths, columns: wider } },
     note:
-      `The column ${show(column.name)} is no "${column.kind.replace("?", "")}" ${where} of ` +
-      `${path}. The run starts again, and reads it as "${kind}".`,
+      `The column ${show(column.name)} ${why} ${where} of ${path}. ` +
+      `The run starts again, and reads it as "${read}".`,
   };
 }
 

@@ -5,7 +5,13 @@
  */
 
 import type { InputFormat } from "../../api/input.ts";
-import { isEmptyWord, isNumberOrDate, NO, YES } from "../../formats/csv/cells/cell-values.ts";
+import {
+  isCode,
+  isEmptyWord,
+  isNumberOrDate,
+  NO,
+  YES,
+} from "../../formats/csv/cells/cell-values.ts";
 import { amountIn } from "../../formats/csv/cells/currencies.ts";
 import { type PeekedColumn, type PeekedFile, triedRecords } from "./peeked-file.ts";
 
@@ -60,7 +66,10 @@ export async function findKinds(
  * file's layout again, which a table of many columns would have to wait for.
  */
 export function plainKind(cells: readonly string[]): string | undefined {
-  if (cells.some((cell) => isClearText(cell) || isCode(cell))) return "string";
+  if (cells.some((cell) => isClearText(cell) || isCode(cell))) {
+    // Whether these words are empty cells depends on quotes, which are not known here.
+    return cells.some((cell) => /^(|NULL|NA|\\N)$/.test(cell)) ? "string?" : "string";
+  }
   const present = cells.filter((cell) => cell !== "");
   const mark = present.length < cells.length ? "?" : "";
   const are = (form: RegExp) => present.length > 0 && present.every((cell) => form.test(cell));
@@ -69,11 +78,6 @@ export function plainKind(cells: readonly string[]): string | undefined {
   // Three digits after a point may be thousands.
   const hasFraction = present.some((cell) => /\.(?!\d{3}$)\d*[1-9]/.test(cell));
   return hasFraction && are(/^-?(0|[1-9]\d*)(\.\d+)?$/) ? `number${mark}` : undefined;
-}
-
-/** As a number, a code such as 01067 would lose its zero, and might become equal to another. */
-export function isCode(cell: string): boolean {
-  return /^\s*'?0\d+\s*$/.test(cell);
 }
 
 function isClearText(cell: string): boolean {
@@ -89,12 +93,16 @@ export function isAmbiguous({ message }: Pick<Error, "message">): boolean {
   return /\bSay (which|what)\b/.test(message);
 }
 
-/** The columns as an option of the format: `{ id: "int", "Total (EUR)": "number" }`. */
-export function columnsCall(format: string, columns: readonly PeekedColumn[]): string {
+/**
+ * The columns as an option of the format: `{ id: "int", "Total (EUR)": "number" }`. `option` is the
+ * text of another one.
+ */
+export function columnsCall(format: string, columns: readonly PeekedColumn[], option = ""): string {
   const fields = columns.map(({ name, kind }) => `${propertyName(name)}: "${kind}"`);
-  const line = `${format}({ columns: { ${fields.join(", ")} } })`;
+  const line = `${format}({ columns: { ${fields.join(", ")} }${option && `, ${option}`} })`;
   if (line.length <= 80) return line;
-  return `${format}({\n  columns: {\n${fields.map((field) => `    ${field},\n`).join("")}  },\n})`;
+  const lines = fields.map((field) => `    ${field},\n`).join("");
+  return `${format}({\n  columns: {\n${lines}  },\n${option && `  ${option},\n`}})`;
 }
 
 /** Formats a property name for an object literal, in quotes unless it is an identifier. */

@@ -150,7 +150,7 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
   // A date may not exist, and other cells may change how a fraction is read.
   const isInDoubt = plain.some(({ kind }) => /^(date|number)/.test(kind));
   if (isInDoubt && (await triedRecords(() => reading(plain), peeked, ROWS_TRIED)) instanceof Error)
-    plain = plain.filter(({ kind }) => kind === "string");
+    plain = plain.filter(({ kind }) => kind.startsWith("string"));
   const others = names.filter((name) => !plain.some((column) => column.name === name));
   const tried = await findKinds(peeked, others, kinds, (name, kind) => reading([{ name, kind }]));
   const found = [...plain, ...tried.columns];

@@ -150,6 +150,7 @@ function hasRowNumbers({ cells: [corner, ...names] }: HeadRow, rows: readonly He
  */
 export function firstFullRow(rows: readonly HeadRow[]): number {
   const width = usualWidth(rows);
+  if (rows[0]?.cells.length === width && rows[0].cells.every(isFull)) return 0;
   const usual = rows.filter(({ cells }) => cells.length === width);
   const used = usedWidth(rows);
   const filled = mostFrequent(usual.map(({ cells }) => cells.filter(isFull).length));
@@ -186,13 +187,11 @@ function isHeaderByContent(
   if (header === undefined) return true;
   // If files were joined, the header occurs again further below, perhaps in another order.
   const names = new Set(header.cells.map((cell) => cell.toLowerCase()));
+  const isName = (cell: string) => names.has(cell.toLowerCase());
   const others = rows
     .slice(first + 1, first + 1 + ROWS_MAX)
     .filter(
-      ({ cells }) =>
-        !cells.every((cell) => names.has(cell.toLowerCase())) ||
-        new Set(cells).size < names.size ||
-        hasValues(header),
+      ({ cells }) => !cells.every(isName) || new Set(cells).size < names.size || hasValues(header),
     );
   let hasTextAboveValues = false;
   let looksLikeData = false;
@@ -200,6 +199,12 @@ function isHeaderByContent(
   let hasNull = false;
   let hasLowerCaseName = false;
   for (const [index, name] of header.cells.entries()) {
+    const mayBeData = () =>
+      isNumberOrDate(name) ||
+      MARKS.some((mark) => mark.test(name)) ||
+      others.some(({ cells }) => cells[index] === name);
+    // Once there is text above values, only a cell that looks like data changes the answer.
+    if (hasTextAboveValues && !mayBeData()) continue;
     const values = others
       .map(({ cells }) => cells[index] ?? "")
       .filter((cell) => !isEmptyWord(cell));

@@ -23,6 +23,9 @@ import { unreadableCsv } from "../unreadable-csv.ts";
 import type { FoundColumn } from "./find-columns.ts";
 import type { HeadRow } from "./head-rows.ts";
 
+/** An empty cell, a whole number, or a fraction whose point cannot group thousands. */
+const CLEAR_POINT = /^(?:-?\d+(?:\.(?:\d\d?|\d{4,}))?)?$/;
+
 /** Detects how a file spells its values. The job's options take precedence. */
 export function detectSpelling(
   file: InputFile,
@@ -34,7 +37,8 @@ export function detectSpelling(
   // Whole numbers and dates of ISO 8601 show nothing.
   const isAll = ({ field }: FoundColumn, usual: RegExp): boolean =>
     rows.every(({ cells }) => usual.test(cells[field] ?? ""));
-  const inNumbers = columns.filter((each) => isNumberKind(each.kind) && !isAll(each, /^-?\d*$/));
+  const spelled = columns.filter((each) => isNumberKind(each.kind) && !isAll(each, /^-?\d*$/));
+  const inNumbers = spelled.filter((each) => options.empty || !isAll(each, CLEAR_POINT));
   const inDates = columns.filter((each) => each.kind === "date" && !isAll(each, /^(?:\d{4}-|$)/));
   const currencies = currenciesIn(rows, inNumbers);
   // Programs that write these grammars do not group digits with points. Spreadsheets do that in
@@ -47,7 +51,9 @@ export function detectSpelling(
   const dates = options.dates ? [] : cellsOf(rows, inDates, options);
   const signs = answersOf(numbers, decimalSignIn);
   const orders = answersOf(dates, dateOrderIn);
-  const likely = signs.shown.length > 0 ? signs.shown : likelySigns(signs.unclear, numbers, known);
+  const hasPoints = inNumbers.length < spelled.length && !options.decimal;
+  const shown = hasPoints ? [...new Set([...signs.shown, "." as const])] : signs.shown;
+  const likely = shown.length > 0 ? shown : likelySigns(signs.unclear, numbers, known);
   if (likely.length === 0) refuseUnclear(file, signs.unclear, known);
   if (orders.shown.length === 0) refuseUnclear(file, orders.unclear, known);
   return {

@@ -213,15 +213,20 @@ export function hasValuesIn(cells: readonly string[], columns: readonly boolean[
 
 /** The number of fields that most rows have. */
 export function usualWidth(rows: readonly HeadRow[]): number {
-  return mostFrequent(rows.map(({ cells }) => cells.length));
+  const first = rows[0]?.cells.length ?? 0;
+  const isEven = rows.every((row) => row.cells.length === first);
+  return isEven ? first : mostFrequent(rows.map(({ cells }) => cells.length));
 }
 
 /** The number of fields up to the last one that has a text in a row of the usual width. */
 export function usedWidth(rows: readonly HeadRow[]): number {
   const width = usualWidth(rows);
-  const used = ({ cells }: HeadRow) =>
-    cells.length === width ? 1 + cells.findLastIndex(isFull) : 0;
-  return rows.reduce((most, row) => Math.max(most, used(row)), 0);
+  let used = 0;
+  for (const { cells } of rows) {
+    if (cells.length === width) used = Math.max(used, 1 + cells.findLastIndex(isFull));
+    if (used === width) break;
+  }
+  return used;
 }
 
 /** The most frequent number, or the largest of several that are equally frequent; 0 for none. */

@@ -8,7 +8,7 @@
  */
 
 import { readFileSync, statSync } from "node:fs";
-import { createRequire } from "node:module";
+import { createRequire, Module } from "node:module";
 import { basename, dirname, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { cachedDataVersionTag } from "node:v8";
@@ -19,6 +19,8 @@ import { userCache } from "./user-cache.ts";
 /** The scripts that had to be compiled. Each key is the stem of a cache file's name. */
 const uncached = new Map<string, { name: string; script: Script }>();
 let cache: ReturnType<typeof userCache>;
+/** Node's table of loaded modules. */
+let modules: NodeJS.Dict<NodeJS.Module> = {};
 
 /**
  * From now on, this thread loads the files of Sheaf's build through the cache. Threads with
@@ -30,7 +32,8 @@ export function useCodeCache(role: string): void {
   if (cache === undefined) return;
   const build = dirname(dirname(fileURLToPath(import.meta.url))) + sep;
   // Node calls this handler for ".cjs" files, too.
-  const { extensions } = createRequire(build);
+  const { extensions, cache: loaded } = createRequire(build);
+  modules = loaded;
   const loadOther = extensions[".js"];
   const isOwn = (path: string): boolean =>
     path.startsWith(path.endsWith(".cjs") ? build : `${build}packages${sep}`);
@@ -89,7 +92,28 @@ function load(module: NodeJS.Module, path: string, role: string): void {
   const script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });
   if (cachedData === undefined) uncached.set(stem, { name, script });
   const define = script.runInThisContext() as (...of: unknown[]) => void;
-  define.call(module.exports, module.exports, createRequire(path), module, path, dirname(path));
+  const folder = path.slice(0, path.lastIndexOf(sep));
+  const require = path.endsWith(".cjs") ? requireIn(folder, role) : createRequire(path);
+  define.call(module.exports, module.exports, require, module, path, folder);
+}
+
+/** Finds a file of the same folder without Node's search, which takes half a millisecond each. */
+function requireIn(folder: string, role: string): (name: string) => unknown {
+  return (name) => {
+    if (!/^\.\/[\w-]+\.cjs$/.test(name)) return createRequire(folder + sep)(name);
+    const path = folder + sep + name.slice(2);
+    if (modules[path] !== undefined) return modules[path].exports;
+    const module = Object.assign(new Module(path), { filename: path });
+    modules[path] = module;
+    try {
+      load(module, path, role);
+    } catch (error) {
+      delete modules[path];
+      throw error;
+    }
+    module.loaded = true;
+    return module.exports;
+  };
 }
 
 function nameFor(stem: string): string {

@@ -1,6 +1,6 @@
 /**
  * Takes a whole step from the cache, if it has all its tasks. Then no slot runs, and the map
- * outputs are not read: only the results that later steps or the output need are put in place.
+ * outputs are not read. Parts are put in place, and runs are promised to later steps.
  */
 
 import { rmSync } from "node:fs";
@@ -22,6 +22,7 @@ import { shownWarnings } from "../engine/plan/report/input-warnings.ts";
 import { type TaskWork, taskSpec } from "../engine/task/task-spec.ts";
 import { isRemoteUrl } from "../files/stores/remote-stores.ts";
 import type { ThreadExecutorOptions } from "./local-step.ts";
+import type { KeptRun, PromisedRuns } from "./promised-runs.ts";
 import { reduceWork } from "./task-specs.ts";
 
 const NO_SKIPS = { skipsLeft: 0, memoryBytes: 0 };
@@ -31,6 +32,7 @@ export async function cachedStep(
   plan: StepPlan,
   directory: string,
   { settings, run, signal, warn }: ThreadExecutorOptions,
+  promised: PromisedRuns,
 ): Promise<StepOutcome | undefined> {
   const { location, recompute, reduces, maySkip } = JSON.parse(plan.cache!) as Ticket;
   const { splits, partitions, output, label } = plan;
@@ -49,6 +51,13 @@ export async function cachedStep(
     if (entry === undefined || !fits(entry.value, NO_SKIPS)) return undefined;
     found.push(entry);
   }
+  const keptRuns = new Map<string, KeptRun>();
+  const restore: Entries["restore"] = async (key, file, path, isRun) => {
+    const kept = { bytes: file.bytes, restore: () => entries.restore(key, file, path, isRun) };
+    if (!isRun || !promised.mayPromise) return await kept.restore();
+    keptRuns.set(path, kept);
+    return true;
+  };
   const done: { spec: KeyedSpec; result: TaskResult }[] = [];
   for (const [index, entry] of found.reverse().entries()) {
     throwIfCancelled(signal);
@@ -56,7 +65,7 @@ export async function cachedStep(
     const work: TaskWork =
       index < splits.length ? { kind: "map", split: splits[task]! } : reduceWork(plan, task, 0, []);
     const spec = specOf(plan, work, { settings, run, directory, task });
-    const result = await restoreTask(entries, entry, spec, { onAlive: () => undefined });
+    const result = await restoreTask({ restore }, entry, spec, { onAlive: () => undefined });
     if (result !== undefined) done.push({ spec, result });
     else {
       // An attempt must not write through a link into the cache.
@@ -77,7 +86,9 @@ export async function cachedStep(
   }
   const counted = plan.runs === undefined ? done.map(({ result }) => result.counters) : [];
   const files = done.flatMap(({ result }) => result.files ?? []);
-  return { runs, files, counters: sumCounters(counted), skipped: plan.skipped };
+  const outcome = { runs, files, counters: sumCounters(counted), skipped: plan.skipped };
+  promised.add(plan, outcome, keptRuns);
+  return outcome;
 }
 
 function specOf(

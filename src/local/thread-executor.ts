@@ -10,6 +10,7 @@ import { makeFolder, removeSoon } from "../files/commit/folders.ts";
 import { shownDifferences } from "./audit/audit-step.ts";
 import { LocalScheduler } from "./local-scheduler.ts";
 import { LocalStep, type ThreadExecutorOptions } from "./local-step.ts";
+import { PromisedRuns } from "./promised-runs.ts";
 
 const STALE =
   "The first result of such a task may come from the cache, and the output has that result. If its " +
@@ -21,6 +22,7 @@ export class ThreadExecutor implements Executor {
   readonly #options: ThreadExecutorOptions;
   readonly #scheduler: LocalScheduler;
   readonly #running = new Set<LocalStep>();
+  readonly #promised = new PromisedRuns((planIn) => this.#runAgain(planIn));
   #stepsRun = 0;
   #hasStopped = false;
   /** In a run with an audit, the step that was given last. */
@@ -40,36 +42,64 @@ export class ThreadExecutor implements Executor {
   }
 
   async #run(stepPlan: StepPlan): Promise<StepOutcome> {
-    const { workDirectory, signal, failedTasks } = this.#options;
-    if (this.#hasStopped || signal?.aborted === true) throw cancelled();
-    let run: LocalStep | undefined;
+    const options = this.#options;
     try {
-      const directory = join(workDirectory, `step-${this.#stepsRun++}`);
-      makeFolder(directory);
+      const directory = this.#newFolder();
       // An audit runs tasks again, and compares their files.
-      if (stepPlan.cache !== undefined && this.#options.audit === undefined) {
+      if (stepPlan.cache !== undefined && options.audit === undefined) {
         const { cachedStep } = await import("./cached-step.ts");
-        const outcome = await cachedStep(stepPlan, directory, this.#options);
-        if (this.#hasStopped || signal?.aborted) throw cancelled();
+        const outcome = await cachedStep(stepPlan, directory, options, this.#promised);
+        this.#throwIfStopped();
         if (outcome !== undefined) return outcome;
+        await this.#promised.provideFor(stepPlan);
       }
-      run = new LocalStep(this.#options, this.#scheduler, stepPlan, directory);
-      this.#running.add(run);
-      // All steps share this listener: the same function is added only once.
-      signal?.addEventListener("abort", this.#stop);
-      const outcome = await run.result();
-      await this.#audit(run);
-      failedTasks?.endStep();
+      const outcome = await this.#runTasks(stepPlan, directory, options);
       // The map outputs are no longer needed. A long pipeline must not accumulate them.
       removeSoon(directory);
       return outcome;
     } catch (error) {
       this.#stop();
       throw error;
+    }
+  }
+
+  async #runAgain(planIn: (folder: string) => StepPlan): Promise<[StepPlan, StepOutcome]> {
+    const plan = planIn(this.#newFolder());
+    const step = plan.label.step + 1;
+    this.#options.warn(
+      `A result of step ${step} is missing or damaged in the cache. It runs again.`,
+    );
+    const silent = { ...this.#options, onEvent: () => undefined, recorder: undefined };
+    return [plan, await this.#runTasks(plan, this.#newFolder(), silent)];
+  }
+
+  async #runTasks(plan: StepPlan, directory: string, options: ThreadExecutorOptions) {
+    const { signal, failedTasks } = options;
+    this.#throwIfStopped();
+    const run = new LocalStep(options, this.#scheduler, plan, directory);
+    this.#running.add(run);
+    // All steps share this listener: the same function is added only once.
+    signal?.addEventListener("abort", this.#stop);
+    try {
+      const outcome = await run.result();
+      await this.#audit(run);
+      failedTasks?.endStep();
+      return outcome;
     } finally {
-      if (run !== undefined) this.#running.delete(run);
+      this.#running.delete(run);
       if (this.#running.size === 0) signal?.removeEventListener("abort", this.#stop);
     }
+  }
+
+  #newFolder(): string {
+    this.#throwIfStopped();
+    const directory = join(this.#options.workDirectory, `step-${this.#stepsRun++}`);
+    makeFolder(directory);
+    return directory;
+  }
+
+  #throwIfStopped(): void {
+    if (this.#hasStopped || this.#options.signal?.aborted === true) throw cancelled();
   }
 
   readonly #stop = (): void => {

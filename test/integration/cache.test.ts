@@ -23,6 +23,14 @@ function filesOfCache(folder: RunFolder): string[] {
   return all.filter((it) => it.isFile()).map(({ parentPath, name }) => join(parentPath, name));
 }
 
+function damage(folder: RunFolder, isHead = false): void {
+  for (const path of filesOfCache(folder).filter((it) => it.endsWith("head") === isHead)) {
+    const bytes = readFileSync(path);
+    bytes[bytes.length - 1]! ^= 1;
+    writeFileSync(path, bytes);
+  }
+}
+
 test("the commands say what the cache has, and why a step runs", async () => {
   using folder = new RunFolder({ "job.ts": COUNT, "in/a": "a\nb\n", "in/b": "b\n" });
   const flags = ["job.ts", "in", "-o", "out", "--overwrite", "--slots", "1", "--cache", "cache"];
@@ -45,13 +53,12 @@ test("a damaged entry is a miss, and a cache that cannot be used costs no run", 
   using folder = new RunFolder({ "job.ts": COUNT, "in/a": "a\nb\n", "in/b": "b\n" });
   const { parts } = await folder.run(CACHED);
   for (const isHead of [false, true]) {
-    for (const path of filesOfCache(folder).filter((it) => it.endsWith("head") === isHead)) {
-      const bytes = readFileSync(path);
-      bytes[bytes.length - 1]! ^= 1;
-      writeFileSync(path, bytes);
-    }
+    damage(folder, isHead);
     const again = await folder.run(CACHED);
-    expect([again.parts, hits(again)]).toEqual([parts, 0]);
+    expect([again.parts, again.result.steps[1]!.counters.task.CACHED_MAP_TASKS]).toEqual([
+      parts,
+      0,
+    ]);
     const started = again.events.find(({ type }) => type === "step-started");
     const words = isHead ? "what the cache had of it is damaged" : "does not have all";
     expect(started).toMatchObject({ cacheReason: expect.stringContaining(words) });
@@ -61,6 +68,49 @@ test("a damaged entry is a miss, and a cache that cannot be used costs no run", 
   expect(warningsOf(without)).toEqual([expect.stringContaining("The run goes on without it")]);
   const inOutput = folder.run({ cache: "out/cache", output: folder.at("out") });
   await expect(inOutput).rejects.toThrow("each run replaces the output");
+});
+
+const THREE_STEPS = {
+  dataset: `${IMPORTS}export default s.from(s.text()).groupBy((word) => ({ word })).count()
+  .groupBy("count").aggregate((of) => ({ words: of.count() }))
+  .groupBy("words").count().map((row) => ({ ...row, mark: "EDIT" }));`,
+  pipeline: `${IMPORTS}const job = (input, mark) => s.defineJob({
+  input,
+  intermediate: { key: s.string(), value: s.int() },
+  map: (key, value, emit) => emit(mark + (typeof key === "string" ? key : value), 1),
+  reduce: s.sum,
+});
+const first = job(s.text(), "1");
+const second = job(s.outputOf(first), "2");
+export default s.pipeline(first).step(second).step(job(s.outputOf(second), "EDIT"));`,
+};
+
+test.each(Object.entries(THREE_STEPS))(
+  "a %s computes the results again that a step needs and the cache has lost",
+  async (_, program) => {
+    using folder = new RunFolder({ "job.ts": program, "in/a": "a\nb\nc\n", "in/b": "b\n" });
+    const edited = async (mark: string) => {
+      folder.write("job.ts", program.replace("EDIT", mark));
+      const again = await folder.run(CACHED);
+      expect(again.parts).toEqual((await folder.run(FRESH)).parts);
+      return warningsOf(again).map((message) => /step (\d) is missing/.exec(message)?.[1]);
+    };
+    expect(await edited("x")).toEqual([]);
+    damage(folder);
+    expect(await edited("y")).toEqual(["1", "2"]);
+    expect(await edited("z")).toEqual([]);
+  },
+);
+
+test("a lost result that comes out differently stops the run once", async () => {
+  using folder = new RunFolder({ "in/a": "a\n", word: "a" });
+  const word = `fs.readFileSync(${JSON.stringify(folder.at("word"))}, "utf8")`;
+  folder.write("job.ts", COUNT.replace("line.toUpperCase()", word));
+  await folder.run(CACHED);
+  folder.write("word", "longer");
+  damage(folder);
+  await expect(folder.run(CACHED)).rejects.toThrow("had lost a result of step 1");
+  expect((await folder.run(CACHED)).text).toContain("longer");
 });
 
 test("an audit finds a stale result, and recompute replaces it", async () => {

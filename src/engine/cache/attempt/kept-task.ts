@@ -108,7 +108,7 @@ export async function keepTask(
  * `mapOutput`; without that, it is left out. Undefined if a file is missing or damaged.
  */
 export async function restoreTask(
-  entries: Entries,
+  entries: Pick<Entries, "restore">,
   { key, value, files: [own, ...others] }: Entry<KeptTask>,
   spec: KeyedSpec,
   { mapOutput, onAlive }: { readonly mapOutput?: string; readonly onAlive: () => void },

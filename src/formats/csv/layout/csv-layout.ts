@@ -143,14 +143,21 @@ export async function detectLayout(
       used > 1 &&
       isClearComment(text) &&
       settings.comment === undefined);
-  const rows = all.filter((row) => kindOf(row) === undefined || mayBeHeader(row));
+  const mayName = typeof settings.comment === "string" || typeof settings.skip === "object";
+  const rows = all.filter(
+    (row) =>
+      (!mayName && row.cells.length === usual) || kindOf(row) === undefined || mayBeHeader(row),
+  );
   const place: TablePlace =
     rows.length === 0
       ? { header: undefined, first: 0 }
       : await placeTable(file, rows, settings.header, wanted, firstLayout);
   const header = place.header === undefined ? undefined : rows[place.header]!;
-  const isAbove = ({ line }: HeadRow) => line < ((header ?? rows[place.first])?.line ?? 0);
-  const above = all.filter(isAbove);
+  const firstLine = (header ?? rows[place.first])?.line ?? 0;
+  const above = all.slice(
+    0,
+    all.findIndex(({ line }) => line >= firstLine),
+  );
   const before = header ?? above.at(-1);
   const more = header && settings.skip !== false ? linesOfHeader(rows.slice(place.first)) : 0;
   const top = rows.slice(0, place.first + more);
@@ -168,7 +175,8 @@ export async function detectLayout(
     names,
   );
   if (header !== undefined) await checkOrder(file, columns, names.length, firstLayout);
-  const hasComments = all.some((row) => isClearComment(row.text) && kindOf(row) !== undefined);
+  const hasComments =
+    bytes.includes("#") && all.some((row) => isClearComment(row.text) && kindOf(row) !== undefined);
   const table = { grammar, bytes, isWhole, top, rows: below, hasComments };
   const given = settings.grammar;
   return {
@@ -194,7 +202,7 @@ export async function detectLayout(
     mayHaveEscapes:
       grammar.separator === TAB && grammar.escaping === -1 && given.escaping === undefined,
     swallowsRows: given.quote === undefined ? swallowedRowsTest(grammar, below) : undefined,
-    isPadded: grammar.isAligned === true || isPadded(header ? [header, ...below] : below),
+    isPadded: grammar.isAligned === true || isPadded(header ? [header].concat(below) : below),
     spelling: detectSpelling(file, below, columns, settings.spelling, grammar),
     firstRow: below[0],
   };
@@ -259,15 +267,14 @@ function hasBlanksBefore({ cells, quoted }: HeadRow): boolean {
 }
 
 function isOfFixedWidth(rows: readonly HeadRow[]): boolean {
-  const [first, ...others] = rows;
-  const widths = first!.cells.map(({ length }) => length);
+  const widths = rows[0]!.cells.map(({ length }) => length);
   return (
     widths.length > 1 &&
-    rows.some(({ cells }) => cells.some((cell) => cell.endsWith(" "))) &&
-    others.every(
+    rows.every(
       ({ cells }) =>
         cells.length === widths.length &&
         cells.every((cell, index) => cell.length === widths[index] || index === widths.length - 1),
-    )
+    ) &&
+    rows.some(({ cells }) => cells.some((cell) => cell.endsWith(" ")))
   );
 }

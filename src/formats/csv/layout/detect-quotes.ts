@@ -22,8 +22,10 @@ export function orUnquoted(
 ): ParsedHead {
   const { grammar, rows, head } = parsed;
   if (options.quote !== undefined && options.quote !== -1) return parsed;
-  const quoted = rows.filter((row) => row.quoted.includes(true) || row.isBroken);
   const isTabbed = grammar.separator === TAB;
+  if (!isTabbed && grammar.separator !== HIVE_SEPARATOR && !head.bytes.includes(BACKSLASH))
+    return parsed;
+  const quoted = rows.filter((row) => row.quoted.includes(true) || row.isBroken);
   if (options.escaping !== -1 && head.bytes.includes(BACKSLASH) && !grammar.isAligned) {
     const escaped = read({ ...grammar, quote: -1, escaping: BACKSLASH });
     const hasNulls = isTabbed && escaped.rows.some(({ text }) => /(?:^|\t)\\N(?:\t|$)/.test(text));

@@ -79,7 +79,7 @@ function cellsOf(
   options: Spelling,
 ): Cell[] {
   const found: Cell[] = [];
-  for (const { line, cells, quoted } of rows) {
+  for (const { line, cells, quoted } of columns.length > 0 ? rows : []) {
     for (const column of columns) {
       const text = withoutCurrency(cells[column.field] ?? "", options.currencies?.get(column.name));
       if (isEmptyCell(text, quoted[column.field] === true, column.kind, options)) continue;

@@ -96,9 +96,18 @@ test("each name keeps its place in the user's file", () => {
   expect(found).toEqual(expected);
 });
 
+test("a comparison that begins with a parenthesis keeps its line", () => {
+  const { after, maps } = rewritten("rows.filter((r) => r.id &&\n(r.v ?? odd) < r.day);");
+  expect(maps[1]!.findEntry(0, after.indexOf("__sheaf"))).toMatchObject({ originalLine: 1 });
+});
+
 test.each([
   "rows.map((row) => page.evaluate((a, b) => a < b));",
   "rows.mapAsync((row) => page.$$eval('td', (cells) => cells.map((it) => Number(it.id))));",
+  "function f(xs) { return xs.map((x) => Number(x)); } rows.map(() => page.evaluate(f));",
+  "const f = (xs) => xs.map((x) => Number(x)); rows.map(() => run(String(f)));",
+  "const all = { f: (xs) => xs.map((x) => Number(x)) };",
+  "rows.map(() => evaluate((xs) => xs.map((x) => Number(x))));",
   "rows.map((row, Number) => Number(row));",
   "const Date = 1; rows.filter((row) => row.a < b);",
 ])("leaves code that could not reach its functions: %s", (source) => {
@@ -107,9 +116,10 @@ test.each([
 });
 
 test("of other functions, looks only into those that may make a dataset", () => {
-  const source = "const inPage = () => cells.map((it) => Number(it.id));";
+  const source = "const ids = () => rows.map((it) => Number(it.id)); ids();";
   const isRewritten = (code: string, makesDataset: boolean) =>
     rewritten(code, makesDataset).after.includes("__sheaf");
   expect([isRewritten(source, false), isRewritten(source, true)]).toEqual([false, true]);
-  expect(isRewritten("rows.repeat((all) => all.filter((it) => it.a < it.b));", true)).toBe(true);
+  for (const method of ["rows.repeat", "groups.aggregate", "withParams"])
+    expect(isRewritten(`${method}((all) => all.count((it) => it.a < it.b));`, true)).toBe(true);
 });

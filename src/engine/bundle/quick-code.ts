@@ -20,6 +20,8 @@ import { QUICK_FUNCTIONS } from "./quick-functions.ts";
 
 const PARSERS = /^(Number|parseFloat)$/;
 const METHODS = /^(filter|map|flatMap|groupBy|sortBy|count|sum|average|min|max)$/;
+/** The functions that these get make datasets or measures, and run where they are. */
+const BUILDERS = /^(repeat|aggregate|withParams\d*)$/;
 /** Expressions that never give an object. */
 const PRIMITIVE =
   /^((Numeric|String|BigInt|Boolean|Template)Literal|(Unary|Binary|Update)Expression)$/;
@@ -51,13 +53,19 @@ export function quickCode(
   const decimals: Edit[] = [];
   let [mayCompare, mayParse] = [true, true];
   const maps = new Set<Node>();
-  const placeIn = (outer: Place, method: string): Place => {
+  const handedOn = new Set<string>();
+  const placeOf = (node: Node, parent: Node | undefined, outer: Place): Place => {
     if (outer === "sent") return outer;
-    if (METHODS.test(method)) return "argument";
-    // A dataset may be made within a function, or within the rounds of `repeat`.
-    return makesDataset && /^(repeat)?$/.test(method) ? "other" : "sent";
+    const called = parent?.type === "CallExpression" ? parent.callee : undefined;
+    if (called && METHODS.test(memberNameOf(called))) return "argument";
+    // A dataset may be made within a function that is only called.
+    const name = nameOf(parent?.type === "VariableDeclarator" ? parent : node);
+    const stays = called
+      ? called === node || BUILDERS.test(nameOf(called))
+      : name !== "" && !handedOn.has(name);
+    return makesDataset && stays ? "other" : "sent";
   };
-  const visit = (node: Node, place: Place, method = ""): void => {
+  const visit = (node: Node, place: Place, parent?: Node): void => {
     const source = place === "top" ? undefined : lines[node.loc!.start.line - 1]?.[0]?.[1];
     if (source !== undefined && isOwn(source)) {
       edits.push(...spreadEdits(node));
@@ -66,19 +74,19 @@ export function quickCode(
       if (mayCall) decimals.push(...decimalEdits(node, code));
       if (place === "map") edits.push(...splitEdits(node, code));
     }
-    const inner = maps.has(node) ? "map" : isFunction(node) ? placeIn(place, method) : place;
-    const called = node.type === "CallExpression" ? memberNameOf(node.callee) : "";
+    const inner = maps.has(node) ? "map" : isFunction(node) ? placeOf(node, parent, place) : place;
     for (const map of jobMapsOf(node)) maps.add(map);
     for (const child of childrenOf(node)) {
       // Anywhere else, the program may be declaring a function of this name.
       if (isParser(child) && !/^(Call|Member)Expression$/.test(node.type)) mayParse = false;
       // The test of a loop compares numbers.
-      if (node.type !== "ForStatement" || child !== node.test) visit(child, inner, called);
+      if (node.type !== "ForStatement" || child !== node.test) visit(child, inner, node);
     }
   };
   try {
     const program = parseProgram(code, "bundle.mjs");
     mayCompare = !program.body.flatMap(declaredBy).some((name) => /^(Date|Symbol)$/.test(name));
+    if (makesDataset) addHandedOn(program, handedOn);
     visit(program, "top");
   } catch {
     // Node may know syntax that the parser does not, and nests deeper.
@@ -96,6 +104,25 @@ export function quickCode(
     code: edited + (edited.includes("__sheaf") ? QUICK_FUNCTIONS : ""),
     mappings: encode(lines),
   };
+}
+
+/** Adds the names that are used for more than to declare, to call, or to give to a dataset. */
+function addHandedOn(node: Node, names: Set<string>): void {
+  const callee = node.type === "CallExpression" ? node.callee : undefined;
+  const keeps = callee && (METHODS.test(memberNameOf(callee)) || BUILDERS.test(nameOf(callee)));
+  const { id, key, property, computed } = node as unknown as Record<string, unknown>;
+  for (const child of childrenOf(node)) {
+    const isLabel = child === id || (!computed && (child === key || child === property));
+    if (child.type !== "Identifier") addHandedOn(child, names);
+    else if (!keeps && child !== callee && !isLabel) names.add(child.name);
+  }
+}
+
+/** The name of a variable, a member or a declaration; otherwise empty. */
+function nameOf(node: Node): string {
+  const isDeclaration = node.type === "FunctionDeclaration" || node.type === "VariableDeclarator";
+  const named = isDeclaration ? node.id : node;
+  return named?.type === "Identifier" ? named.name : memberNameOf(node);
 }
 
 /** The function `map` of a call of `defineJob`. */
@@ -181,7 +208,13 @@ function applied(code: string, lines: readonly SourceMapLine[], edits: readonly 
     for (const { index, 0: lineEnd } of before.matchAll(/\r\n?|[\n\u2028\u2029]/g))
       [line, lineStart, shift] = [line + 1, done + index + lineEnd.length, 0];
     const added = text.length - (end - start);
-    for (const segment of lines[line] ?? []) {
+    const segments = lines[line] ?? [];
+    // A call before a parenthesis would belong to what precedes it, perhaps on another line.
+    const at = start - lineStart + shift;
+    const next = segments.findIndex(([column]) => column >= at);
+    if (text.endsWith("(") && code[start] === "(" && next >= 0 && segments[next]![0] > at)
+      segments.splice(next, 0, segments[next]!.with(0, at) as SourceMapLine[number]);
+    for (const segment of segments) {
       const column = segment[0] - shift + lineStart;
       if (column > start || (column === start && text.startsWith(")"))) segment[0] += added;
     }

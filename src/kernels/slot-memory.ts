@@ -5,7 +5,7 @@
  *     [scratch | block of input | arena: records, a table, or runs | room for merging | groups]
  *
  * The arena and the room for merging together have the size of `--memory`. The tables of a
- * dataset's groups take a quarter of that more, and 64 MiB at most. The whole buffer is
+ * dataset's groups take a quarter of that more, and 256 MiB at most. The whole buffer is
  * allocated at once, but the system provides pages only when they are written. So a small job uses
  * little memory, and nothing has to be moved in order to grow.
  *
@@ -24,15 +24,13 @@ import { sizeInWords } from "../base/wording/size.ts";
 import { SCRATCH_BYTES } from "./scratch.ts";
 import { type WebAssemblyMemory, webAssembly } from "./web-assembly.ts";
 
-/** Node cannot write strings into a buffer of 2 GiB or more, so a larger budget is reduced. */
-const MEMORY_BYTES_CAP = 2 ** 31 - 2 ** 16;
 const PAGE_BYTES = 2 ** 16;
 /** The arena is this many times as large as the room for merging. */
 const ARENA_SHARES = 7;
 /** The minimum size, so that attempts with different small budgets can reuse the same memory. */
 const PAGES_MIN = 1024;
-/** A larger table would combine little more, and would miss the processor's caches more often. */
-const GROUPS_BYTES_MAX = 64 * 2 ** 20;
+/** The room for groups at a `--memory` of 1 GiB and more. */
+const GROUPS_BYTES_MAX = 256 * 2 ** 20;
 /** The alignment of the arena's size. */
 const ALIGNMENT_BYTES = 16;
 /** Kernels load up to 64 bytes at once, so they may read past the end of their data. */
@@ -42,6 +40,11 @@ export const READ_BEYOND_BYTES = 64;
 const BLOCK_OFFSET = SCRATCH_BYTES;
 /** Where the arena begins: after the block, and a margin for kernels that read past its end. */
 const ARENA_OFFSET = BLOCK_OFFSET + INPUT_BLOCK_BYTES + PAGE_BYTES;
+/**
+ * Node cannot write strings into a buffer of 2 GiB or more, so a larger budget is reduced. With
+ * this arena, the other parts still have their room.
+ */
+const ARENA_BYTES_MAX = 1536 * 2 ** 20;
 
 /** A part of a slot's memory, from `start` to `end` of its buffer. */
 export interface MemoryArea {
@@ -81,7 +84,7 @@ export class SlotMemory {
   constructor(bytes: number, former?: SlotMemory) {
     this.wantedBytes = bytes;
     this.#former = former;
-    const whole = Math.min(bytes, MEMORY_BYTES_CAP - ARENA_OFFSET - PAGE_BYTES);
+    const whole = Math.min(bytes, ARENA_BYTES_MAX);
     this.lengthBytes = whole - (whole % ALIGNMENT_BYTES);
   }
 
@@ -93,7 +96,7 @@ export class SlotMemory {
 
   /**
    * The room after the arena, in which runs are merged while the arena holds records. The two
-   * together have the size of `--memory`, unless that exceeds `MEMORY_BYTES_CAP`.
+   * together have the size of `--memory`, unless the arena is reduced.
    */
   get mergeRoom(): MemoryArea {
     const start = ARENA_OFFSET + this.lengthBytes;
@@ -104,13 +107,11 @@ export class SlotMemory {
   get groupsRoom(): MemoryArea {
     const start = Math.ceil((this.mergeRoom.end + READ_BEYOND_BYTES) / PAGE_BYTES) * PAGE_BYTES;
     const wanted = Math.min(GROUPS_BYTES_MAX, (this.lengthBytes + this.#mergeBytes) / 4);
-    const pages = Math.floor(Math.min(wanted, MEMORY_BYTES_CAP - start - PAGE_BYTES) / PAGE_BYTES);
-    return { memory: this, start, end: start + Math.max(0, pages) * PAGE_BYTES };
+    return { memory: this, start, end: start + Math.floor(wanted / PAGE_BYTES) * PAGE_BYTES };
   }
 
   get #mergeBytes(): number {
-    const left = MEMORY_BYTES_CAP - ARENA_OFFSET - PAGE_BYTES - this.lengthBytes;
-    return Math.min(left, Math.floor(this.lengthBytes / ARENA_SHARES));
+    return Math.floor(this.lengthBytes / ARENA_SHARES);
   }
 
   /** The arena as bytes. */
@@ -175,7 +176,7 @@ export class SlotMemory {
     const pages = Math.ceil((this.mergeRoom.end + READ_BEYOND_BYTES) / PAGE_BYTES);
     if (!isSwitchedOff()) {
       const former = this.#former;
-      const all = Math.min(this.groupsRoom.end + PAGE_BYTES, MEMORY_BYTES_CAP) / PAGE_BYTES;
+      const all = this.groupsRoom.end / PAGE_BYTES + 1;
       this.#former = undefined;
       if (former instanceof SlotMemory && former.#fits(all)) {
         this.#memory = former.#memory!;

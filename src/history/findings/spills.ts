@@ -20,7 +20,7 @@ const STEP_BYTES = 64 * MIB;
 /** If splits are at least this share of the memory, the memory may have limited their size. */
 const SPLIT_SHARE_MIN = 1 / 4;
 /** If more memory than this were needed, the finding suggests smaller splits. */
-const MEMORY_BYTES_MAX = 2048 * MIB;
+const MEMORY_BYTES_MAX = 1536 * MIB;
 
 export function findSpills(facts: StepFacts): Finding | undefined {
   const { run, step, maps, slots } = facts;

@@ -1,0 +1,16 @@
+import { expect, test } from "vitest";
+import { MIB } from "../base/limits.ts";
+import { isSwitchedOff, SlotMemory } from "./slot-memory.ts";
+
+test.each([
+  [224, 64],
+  [896, 256],
+  [1792, 256],
+  [14_336, 256],
+])("an arena of %i MiB leaves room for merging, and %i MiB for groups", (arena, groups) => {
+  const { mergeRoom, groupsRoom, buffer } = new SlotMemory(arena * MIB);
+  expect(mergeRoom.end - mergeRoom.start).toBeGreaterThanOrEqual(32 * MIB);
+  expect(groupsRoom.end - groupsRoom.start).toBe(groups * MIB);
+  expect(buffer.byteLength).toBeGreaterThan((isSwitchedOff() ? mergeRoom : groupsRoom).end);
+  expect(buffer.byteLength).toBeLessThan(2048 * MIB);
+});

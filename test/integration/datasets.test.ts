@@ -139,6 +139,13 @@ describe("a dataset's mistakes", () => {
     expect(await errorOf(dataset)).toContain(message);
   });
 
+  test("do not reach a group's first record through its key", async () => {
+    const { records } = await recordsOf(`orders.take(2).map(() => ({ day: new Date(0), list: [1] }))
+      .groupBy("day", "list")
+      .flatMap((key, all) => (key.day.setTime(5), key.list.push(2), [...all]))`);
+    expect(records).toEqual(Array(2).fill({ day: "1970-01-01T00:00:00.000Z", list: [1] }));
+  });
+
   test("are warned of if they only look like missing values", async () => {
     const untyped = "from(csv()).map((row) => Object.freeze(row))";
     expect((await recordsOf(`${untyped}.groupBy("costumer").count()`)).warnings).toEqual([

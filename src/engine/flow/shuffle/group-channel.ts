@@ -13,6 +13,7 @@ import { BatchedSends } from "../batches/batched-sends.ts";
 import { fieldsOf } from "../batches/columns.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
 import { writeKey } from "../encoding/keys.ts";
+import { RecordCopier } from "../encoding/record-decoder.ts";
 import { isPlainObject } from "../encoding/record-format.ts";
 import { type FlowTask, makerOf, refusedAt, type Sink } from "../flow-task.ts";
 import { iterableOf } from "../narrow.ts";
@@ -94,6 +95,13 @@ export async function groupReducer(
   const { names } = grouping;
   const scope = { count: task.context.count, ...(await sideValues(task, operator.sides)) };
   const makeKey = rowMaker(names ?? []);
+  const copier = new RecordCopier();
+  /** A function may change its key, which must not show in the first record. */
+  const fieldOf = (record: unknown, name: string): unknown => {
+    const value = (record as Record<string, unknown> | undefined)?.[name];
+    const isShared = typeof value === "object" && typeof each === "function";
+    return isShared ? copier.copy(value, site) : value;
+  };
   let records: GroupRecords | undefined;
   let key: unknown;
   return {
@@ -105,9 +113,7 @@ export async function groupReducer(
       groups.next();
       const given = names === undefined ? groups.read() : undefined;
       const first = groups.read();
-      key =
-        given ??
-        makeKey(names!.map((name) => (first as Record<string, unknown> | undefined)?.[name]));
+      key = given ?? makeKey(names!.map((name) => fieldOf(first, name)));
       records = new GroupRecords(groups, operator, first);
       return typeof each === "number" ? records : iterableOf(each(key, records, scope), site);
     },

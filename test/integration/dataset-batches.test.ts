@@ -220,6 +220,49 @@ test.each([
   expect(fast).toEqual(plain);
 });
 
+const SIDE = `const side = from([0, 1, 2]).map((n) => ({
+    n, day: new Date(n * 864e5), inner: { days: [new Date(n)] }, numbers: [n, 1],
+    bytes: new Uint8Array(3), map: new Map([[1, { n }]]), set: new Set([n]),
+  })).asMap("n");
+  const rows = table().using({ side }).map((r, { side }) => ({ id: r.id, day: side.get(r.id % 3).day }));`;
+
+test("the dates of a side are passed on as dates, and copies of its values may be changed", async () => {
+  using folder = new RunFolder({
+    "table.csv": `id,key,v\n${ROWS.slice(0, 3000).join("")}`,
+    "job.js": `${START} ${SIDE} export default outputs({
+      csv: rows.write({ format: "csv" }),
+      parquet: rows.write({ format: "parquet" }),
+      counts: rows.groupBy("day").aggregate((of) => ({ n: of.count(), last: of.max("day") })),
+      collected: rows.flatMap((r) => [r]).distinct("day").map((r) => r.day.setUTCDate(9)),
+      whole: rows.filter((r) => r.day > new Date(0)).map((r, { side }) => side.get(r.id % 3)).take(2),
+      copied: rows.map((r, { side }) => structuredClone(side.get(0)).day.setTime(new r.day.constructor(r.day).setUTCDate(2))),
+    });`,
+  });
+  const [fast, plain] = await bothWays(folder, "job.js", "table.csv", "-R", "1");
+  expect(plain!.parts, plain!.printed).toHaveLength(6);
+  expect(plain!.parts.join()).toContain('{"day":"1970-01-02T00:00:00.000Z","n":1000,');
+  expect(fast).toEqual(plain);
+});
+
+test.each([
+  "r.day.setUTCDate(2)",
+  "side.get(0).inner.days[0].setTime(1)",
+  "side.get(0).inner.days.push(1)",
+  "side.get(0).map.get(1).n++",
+  "side.get(0).set.add(7)",
+  "side.delete(0)",
+  "side.get(0).numbers.push(1)",
+  "(side.get(0).bytes[2] = 1)",
+])("a function cannot change a side: %s", async (change) => {
+  using folder = new RunFolder({
+    "table.csv": `id,key,v\n${ROWS.slice(0, 100).join("")}`,
+    "job.js": `${START} ${SIDE}\nexport default rows.map((r, { side }) => ({ n: ${change} }));`,
+  });
+  const [fast, plain] = await bothWays(folder, "job.js", "table.csv", "--max-attempts", "1");
+  expect(fast!.printed.replace(/\s+/g, " ")).toMatch(/change a copy: .* job\.js:[68]:/i);
+  expect(fast).toEqual(plain);
+});
+
 test("an aggregate does not hold a slice of long texts", async () => {
   using folder = new RunFolder({
     "table.csv": "id,key,v\n1,a,1\n",

@@ -132,7 +132,7 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
     };
   } catch (error) {
     shuffle?.collector.discard();
-    flow.discard();
+    flow.discard(error);
     files.discard();
     task.onFailure?.(counters());
     throw error;
@@ -209,7 +209,7 @@ export async function runFlowReduce(
     };
     return { kind: "reduce", written: undefined, ...facts, ...skipsOf(loop) };
   } catch (error) {
-    flow.discard();
+    flow.discard(error);
     files.discard();
     task.onFailure?.(counters());
     throw error;

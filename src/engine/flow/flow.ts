@@ -20,7 +20,7 @@ import { FieldWatch, narrowPush } from "./narrow.ts";
 import { narrowBatches, usesOf } from "./narrow-batches.ts";
 import { outputSink, shapesSink } from "./outputs.ts";
 import type { RecordUnits } from "./record-units.ts";
-import { sideValues } from "./sides.ts";
+import { adviseOnSides, checkSides, sideValues } from "./sides.ts";
 import type { WorkLink } from "./work.ts";
 
 export interface FlowParts {
@@ -225,9 +225,12 @@ export class Flow {
       this.#parts.task.progress.skipRecord();
       await ending.finish?.();
     }
+    checkSides(this.#parts.task);
   }
 
-  discard(): void {
+  /** The task ends with this error. */
+  discard(error: unknown): void {
+    adviseOnSides(this.#parts.task, error);
     for (const ending of this.#endings) ending.discard?.();
   }
 }

@@ -17,10 +17,11 @@ import type { RunRegion } from "../../files/commit/region.ts";
 import { getterOf } from "../graph/graph-builder.ts";
 import type { NamedSide, Operator } from "../graph/operators.ts";
 import { RunReader } from "../shuffle/run-file/run-reader.ts";
-import { FinalSharedFailure, SharedFailure } from "../task/record-failure.ts";
+import { FinalSharedFailure, rootCauseOf, SharedFailure } from "../task/record-failure.ts";
 import type { RecordDecoder } from "./encoding/record-decoder.ts";
 import { storedCodecs } from "./encoding/stored-records.ts";
 import type { FlowTask } from "./flow-task.ts";
+import { COPY_FIRST, checksumOf, freezeAll, freezeEntries } from "./frozen-values.ts";
 
 /** Sides that the running step does not use are kept while they take at most this together. */
 const IDLE_BYTES_MAX = 64 * MIB;
@@ -38,6 +39,16 @@ interface Loaded {
   readonly value: unknown;
 }
 
+interface FrozenSide {
+  readonly node: SideNode;
+  readonly value: unknown;
+  /** What `freezeAll` has left open in it, and the checksum that this had. */
+  readonly open: readonly ArrayLike<unknown>[];
+  readonly checksum: number;
+}
+
+const IS_FROZEN = /^Cannot (assign to read only|delete) property|object is not extensible$/;
+const given = new WeakMap<FlowTask, Set<FrozenSide>>();
 /** The one that was used last comes last. */
 let loaded: Loaded[] = [];
 const resources = new Map<SideNode, Promise<unknown>>();
@@ -49,12 +60,34 @@ export async function sideValues(
 ): Promise<Record<string, unknown>> {
   const values: [string, unknown][] = [];
   for (const { name, node, stored } of sides) {
-    const load = () => loadRecords(task, node, stored!);
-    const value =
-      node.kind === "resource" ? openResource(task, node) : keptSide(task, node, stored!, load);
-    values.push([name, await value]);
+    if (node.kind === "resource") values.push([name, await openResource(task, node)]);
+    else {
+      const side = await keptSide(task, node, stored!, () => loadRecords(task, node, stored!));
+      given.set(task, (given.get(task) ?? new Set()).add(side));
+      values.push([name, side.value]);
+    }
   }
   return Object.fromEntries(values);
+}
+
+/** Fails if a function has changed what could not be frozen in a side of this task. */
+export function checkSides(task: FlowTask): void {
+  for (const { node, open, checksum } of given.get(task) ?? []) {
+    if (checksumOf(open) === checksum) continue;
+    const message =
+      "A function has changed a list of numbers, or bytes, in this side. All rows get the same " +
+      "ones, so change a copy: [...list] or structuredClone(value).";
+    throw new FinalSharedFailure(errorAt(node.site, new SheafError("USER_CODE", message)));
+  }
+}
+
+/** Adds what to do to V8's error about a frozen value, if the task has a side. */
+export function adviseOnSides(task: FlowTask, thrown: unknown): void {
+  const error = rootCauseOf(thrown);
+  if (!given.has(task) || !(error instanceof TypeError) || !IS_FROZEN.test(error.message)) return;
+  const message = `${error.message}. ${COPY_FIRST}`;
+  const stack = error.stack?.replace(error.message, () => message);
+  Object.assign(error, { message, stack });
 }
 
 /** What `load` makes of a stored operator for `user`, unless this thread has it already. */
@@ -148,7 +181,7 @@ export async function readSideBytes(
 }
 
 /** The records are frozen, because later tasks would see what a function has changed. */
-async function loadRecords(task: FlowTask, node: SideNode, stored: Operator): Promise<unknown> {
+async function loadRecords(task: FlowTask, node: SideNode, stored: Operator): Promise<FrozenSide> {
   const runs = runsOf(task, stored);
   const { memoryBytes } = task.spec;
   if (objectBytes(runs) > memoryBytes) {
@@ -160,10 +193,11 @@ async function loadRecords(task: FlowTask, node: SideNode, stored: Operator): Pr
     throw new FinalSharedFailure(errorAt(node.site, new SheafError("RECORD_TOO_LARGE", message)));
   }
   const records: unknown[] = [];
-  await readSide(task, stored, (record) => {
-    records.push(ArrayBuffer.isView(record) ? record : Object.freeze(record));
-  });
-  return node.kind === "map" ? mapOf(node, records) : Object.freeze(records);
+  const open: ArrayLike<unknown>[] = [];
+  await readSide(task, stored, (record) => void records.push(freezeAll(record, open)));
+  const checksum = checksumOf(open);
+  const value = node.kind === "map" ? mapOf(node, records) : Object.freeze(records);
+  return { node, value, open, checksum };
 }
 
 /** @throws SheafError `VALUE_INVALID` if two records have one key. */
@@ -185,7 +219,7 @@ export function recordsByKey(
     }
     map.set(key, record);
   }
-  return map;
+  return freezeEntries(map);
 }
 
 function mapOf(node: SideNode & { readonly kind: "map" }, records: readonly unknown[]): unknown {

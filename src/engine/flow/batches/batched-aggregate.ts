@@ -20,6 +20,7 @@ import { compiled } from "../../../base/compiled.ts";
 import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../kernels/row-lists.ts";
 import type { OperatorOf } from "../../graph/operators.ts";
 import type { FlowTask, Push, Sink } from "../flow-task.ts";
+import { isOfDate } from "../frozen-values.ts";
 import { AggregateSink, keyLengthOf, SENDS_VALUES } from "../shuffle/aggregate-channel.ts";
 import { checkGroupKey, keyColumns } from "../shuffle/group-channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
@@ -280,7 +281,7 @@ function heldValue(value: unknown, held: { chars: number }): unknown {
   if (typeof value === "string") held.chars += value.length;
   if (typeof value === "function" || typeof value === "symbol") return UNHELD;
   if (typeof value !== "object" || value === null) return value;
-  return Object.getPrototypeOf(value) === Date.prototype ? new Date(value as Date) : UNHELD;
+  return isOfDate(Object.getPrototypeOf(value)) ? new Date(value as Date) : UNHELD;
 }
 
 /** They are copied to the slot's memory at once. */

@@ -6,6 +6,7 @@
 import { BATCH_ROWS_MAX, type Column, type TextColumn } from "../../../api/batch.ts";
 import { isWellFormed, writeWtf8 } from "../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
+import { isOfDate } from "../frozen-values.ts";
 
 const [MISSING, TEXT, DATE, PRIMITIVE, OBJECT] = [1, 2, 4, 8, 16];
 
@@ -59,7 +60,7 @@ export class ResultColumn {
   }
 
   #keepObject(row: number, value: object): void {
-    const isDate = this.#takesDates && Object.getPrototypeOf(value) === Date.prototype;
+    const isDate = this.#takesDates && isOfDate(Object.getPrototypeOf(value));
     const time = isDate ? (value as Date).getTime() : Number.NaN;
     this.#kinds |= Number.isNaN(time) ? OBJECT : DATE;
     const held = this.#held;

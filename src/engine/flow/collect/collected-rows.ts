@@ -9,6 +9,7 @@ import { compiled } from "../../../base/compiled.ts";
 import type { Getter } from "../../graph/operators.ts";
 import { asBatch, columnOf, listOf, NO_COLUMN } from "../batches/columns.ts";
 import type { Push } from "../flow-task.ts";
+import { isOfDate } from "../frozen-values.ts";
 import { JoinedTexts } from "./joined-texts.ts";
 import { checksOf, type Layout, type Leaf } from "./layout.ts";
 
@@ -60,7 +61,7 @@ export class CollectedRows {
     this.#onFull = onFull;
     const make = compiled<(...given: unknown[]) => [CollectedRows["add"], Push]>(
       [
-        ...["held", "onFull", "other", ...getters.map((_, index) => `get${index}`)],
+        ...["held", "onFull", "isOfDate", "other", ...getters.map((_, index) => `get${index}`)],
         ...this.#cells.map((_, index) => `c${index}`),
       ],
       `return [
@@ -68,7 +69,7 @@ export class CollectedRows {
         function pick${id}(record) { ${picks.join(" ")} ${picked ?? ""} },
       ];`,
     )!;
-    [this.add, this.pick] = make(this, onFull, other, ...getters, ...this.#cells);
+    [this.add, this.pick] = make(this, onFull, isOfDate, other, ...getters, ...this.#cells);
   }
 
   /**

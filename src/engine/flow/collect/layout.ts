@@ -3,6 +3,8 @@
  * records of such a layout. Names of fields appear in the code only as string literals.
  */
 
+import { isOfDate } from "../frozen-values.ts";
+
 /** Each also allows `undefined`, and "flag" allows booleans and `null`. */
 export type Leaf = "number" | "text" | "date" | "flag" | "nothing";
 
@@ -52,7 +54,7 @@ export function layoutOf(
         ? undefined
         : nested("list", Array.from(value.keys(), String), value, old);
     const prototype: unknown = Object.getPrototypeOf(value);
-    if (prototype === Date.prototype) return "date";
+    if (isOfDate(prototype)) return "date";
     if (prototype !== Object.prototype) return undefined;
     return nested("object", Object.keys(value), value, old);
   };
@@ -64,7 +66,8 @@ export function layoutOf(
 /**
  * Code that runs `refusal` unless `record` has the layout, and the variables that it fills. With
  * `areLiterals`, the record is a list whose values are in `record_0`, `record_1` and so on. It says
- * for each whether it always has the same fields; V8 then need not make the object.
+ * for each whether it always has the same fields; V8 then need not make the object. The code needs
+ * `isOfDate`.
  */
 export function checksOf(
   layout: Layout,
@@ -107,7 +110,7 @@ export function checksOf(
 const TESTS: Readonly<Record<Leaf, string>> = {
   number: 'typeof $ === "number" && $ === $',
   text: 'typeof $ === "string"',
-  date: "$ instanceof Date && Object.getPrototypeOf($) === Date.prototype && $.getTime() > -1 / 0",
+  date: "$ instanceof Date && isOfDate(Object.getPrototypeOf($)) && $.getTime() > -1 / 0",
   flag: 'typeof $ === "boolean" || $ === null',
   nothing: "false",
 };

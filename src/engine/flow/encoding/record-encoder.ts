@@ -11,6 +11,7 @@ import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { compiled } from "../../../base/compiled.ts";
 import { FineDate } from "../../../base/fine-date.ts";
 import { RECORD_DEPTH_MAX } from "../../../base/limits.ts";
+import { isOfDate } from "../frozen-values.ts";
 import {
   BYTE_ARRAYS,
   isPlainObject,
@@ -148,7 +149,7 @@ export class RecordEncoder {
     }
     const prototype: unknown = Object.getPrototypeOf(value);
     if (prototype === Object.prototype) return this.#writeFields(writer, value, depth);
-    if (prototype === Date.prototype) {
+    if (isOfDate(prototype)) {
       writer.writeByte(TAG.date);
       return writeNumber(writer, (value as Date).getTime());
     }

@@ -18,6 +18,7 @@ import { RECORD_DEPTH_MAX } from "../../../base/limits.ts";
 import { cut } from "../../../base/wording/cut.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
 import { show } from "../../../base/wording/show.ts";
+import { isOfDate } from "../frozen-values.ts";
 
 export const TAG = {
   undefined: 0,
@@ -119,7 +120,7 @@ function findUnfit(
 /** The values in an object, each with the way to it; undefined if the object is no record. */
 function innerValuesOf(value: object): [step: string, value: unknown][] | undefined {
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === Date.prototype || value instanceof FineDate) return [];
+  if (isOfDate(prototype) || value instanceof FineDate) return [];
   if (BYTE_ARRAYS.some((kind) => kind.prototype === prototype)) return [];
   if (prototype === Map.prototype) {
     return [...(value as Map<unknown, unknown>)].flatMap(([key, each]): [string, unknown][] => [

@@ -78,7 +78,11 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
   const { graph, work, context, progress, fetchRun } = task;
   const { split, share } = spec;
   const [files, loop, lines] = [new TaskFiles(spec), new FlowLoop(task, spec), zeroTaskCounters()];
-  const hasGroups = work.shuffles.some((id) => graph.operators[id]!.kind === "aggregate");
+  const hasGroups = work.shuffles
+    .map((id) => graph.operators[id]!)
+    .some((it) =>
+      it.kind === "groups" ? typeof it.each === "number" : /^(aggregate|distinct)$/.test(it.kind),
+    );
   const shuffle =
     spec.partitions > 0
       ? new ShuffleWriter(spec, hasGroups, (count) => progress.setSpills(count))

@@ -111,6 +111,36 @@ test("random tables give the same bytes, from CSV, Parquet and NDJSON", async ()
   );
 }, 1_200_000);
 
+const JOBS = `import * as s from "sheaf";
+  const columns = { id: "int", few: "string", text: "string?", small: "int?", amount: "number?", day: "date?", big: "bigint" };
+  const job = (value, map, reduce) =>
+    s.defineJob({ input: s.csv({ columns }), intermediate: { key: s.string(), value }, map, reduce });
+  const pair = s.tuple(s.float(), s.int());
+  export const folded = job(pair, (_, { few, amount }, emit) => emit(few, [amount ?? 0, 1]),
+    s.aggregate({ state: pair, start: (it) => it, combine: (a, b) => [Math.max(a[0], b[0]), a[1] + b[1]], finish: (it) => it, result: pair }));
+  export const fields = job(s.json(), ({ offset }, row, emit) => {
+    if (row.small > 66) emit(row.text ?? "", [offset, row.day?.getUTCDate() ?? null, row.day < new Date(17e11), String(row.big)]);
+  }, s.identity);
+  export const whole = job(s.string(), (_, row, emit) => { if (row.id % 50 === 0) emit(row.few, Object.values(row).join()); }, s.identity);`;
+
+test("jobs of defineJob give the same bytes for random tables", async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.noBias(lines), async (all) => {
+      // A job reads batches only from 2 MiB on.
+      const rows = `${all.join("\n")}\n`;
+      const table = `${HEADER}\n${rows.repeat(Math.ceil(2 ** 21 / rows.length))}`;
+      using folder = new RunFolder({ "table.csv": table, "jobs.js": JOBS });
+      for (const name of ["folded", "fields", "whole"]) {
+        const flags = ["table.csv", "--map-tasks", "1", "-R", "1"];
+        const [fast, plain] = await bothWays(folder, `jobs.js#${name}`, "table.csv", ...flags);
+        expect(plain!.parts[0]?.[1]?.length, plain!.printed).toBeGreaterThan(50);
+        expect(fast).toEqual(plain);
+      }
+    }),
+    { numRuns: TABLES, endOnFailure: true },
+  );
+}, 1_200_000);
+
 const ROWS = Array.from(
   { length: 200_000 },
   (_, id) => `${id},k${(id * 7919) % 150_000},${id / 8}\n`,

@@ -66,10 +66,6 @@ export async function findKinds(
  * file's layout again, which a table of many columns would have to wait for.
  */
 export function plainKind(cells: readonly string[]): string | undefined {
-  if (cells.some((cell) => isClearText(cell) || isCode(cell))) {
-    // Whether these words are empty cells depends on quotes, which are not known here.
-    return cells.some((cell) => /^(|NULL|NA|\\N)$/.test(cell)) ? "string?" : "string";
-  }
   const present = cells.filter((cell) => cell !== "");
   const mark = present.length < cells.length ? "?" : "";
   const are = (form: RegExp) => present.length > 0 && present.every((cell) => form.test(cell));
@@ -77,7 +73,10 @@ export function plainKind(cells: readonly string[]): string | undefined {
   if (are(/^\d{4}-\d\d-\d\d([T ]\d\d:\d\d:\d\d(\.\d{3})?Z?)?$/)) return `date${mark}`;
   // Three digits after a point may be thousands.
   const hasFraction = present.some((cell) => /\.(?!\d{3}$)\d*[1-9]/.test(cell));
-  return hasFraction && are(/^-?(0|[1-9]\d*)(\.\d+)?$/) ? `number${mark}` : undefined;
+  if (hasFraction && are(/^-?(0|[1-9]\d*)(\.\d+)?$/)) return `number${mark}`;
+  if (!cells.some((cell) => isClearText(cell) || isCode(cell))) return undefined;
+  // Whether these words are empty cells depends on quotes, which are not known here.
+  return cells.some((cell) => /^(|NULL|NA|\\N)$/.test(cell)) ? "string?" : "string";
 }
 
 function isClearText(cell: string): boolean {

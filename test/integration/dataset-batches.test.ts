@@ -250,6 +250,17 @@ test.each([
   expect(fast).toEqual(plain);
 });
 
+test("a filter sees what the helper of a later function has changed", async () => {
+  using folder = new RunFolder({
+    "table.csv": `id,key,v\n${ROWS.slice(0, 100).join("")}`,
+    "job.js": `${START} const seen = new Set(); const remember = (k) => seen.add(k);
+      export default table().filter((r) => !seen.has(r.id >> 2)).map((r) => (remember(r.id >> 2), r.id));`,
+  });
+  const [fast, plain] = await bothWays(folder, "job.js", "table.csv");
+  expect(plain!.parts.join(), plain!.printed).toContain("0\n4\n8\n");
+  expect(fast).toEqual(plain);
+});
+
 const SIDE = `const side = from([0, 1, 2]).map((n) => ({
     n, day: new Date(n * 864e5), inner: { days: [new Date(n)] }, numbers: [n, 1],
     bytes: new Uint8Array(3), map: new Map([[1, { n }]]), set: new Set([n]),

@@ -6,6 +6,7 @@ import { hashBytes } from "../../base/bytes/hash.ts";
 import { remembered } from "../../base/cache/code-cache.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { addWriters, type WholeGraph } from "../graph/add-writers.ts";
+import type { BundleText } from "../graph/function-facts.ts";
 import { lower } from "../graph/lower.ts";
 import { AttemptContext } from "../task/attempt-context.ts";
 import type { AttemptHost, StepCode } from "../task/step-code.ts";
@@ -29,12 +30,15 @@ export async function codeOfWork(
   text: string,
   placeOf: PlaceOf,
   watcher?: FlowWatcher,
+  bundle?: BundleText,
 ): Promise<StepCode> {
   const work = JSON.parse(text) as Work;
   if (!graphs.has(exported)) {
     graphs.set(
       exported,
-      lower(exported, params, remembered).then((graph) => addWriters(graph, work.destinations)),
+      lower(exported, params, remembered, bundle).then((graph) =>
+        addWriters(graph, work.destinations),
+      ),
     );
   }
   const graph = await graphs.get(exported)!;

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { fieldUsesOf } from "./field-uses.ts";
+import { changesShared } from "./outer-variables.ts";
 import { isPure } from "./pure-function.ts";
 import { returnedBy } from "./returned-values.ts";
 
@@ -69,4 +70,20 @@ test.each([
     kind,
     paths,
   ]);
+});
+
+test.each([
+  ["const f = (k) => seen.add(k);", "f(r.a)", true],
+  ["function f(k) { if (k) f(k - 1); else g(); } const g = () => { seen = 1; };", "f(r.a)", true],
+  ["const f = (k) => seen.add(k);", "r.all.forEach(f)", true],
+  ["const f = (set, k) => g(set, k), g = (to, k) => to.add(k);", "f(seen, r.a)", true],
+  ["class Seen { #all; note(k) { this.#all.add(k); } }", "seen.note(r.a)", true],
+  ["const o = { f: (k) => { seen[k] = 1; } };", "o.f(r.a)", true],
+  ["const f = (k) => seen.has(k); list.forEach((k) => seen.add(k));", "f(r.a)", false],
+  ["const f = (set, k) => { const all = [...set]; all.push(k++); };", "f(seen, r.a)", false],
+  ["// node_modules/a/a.js\nclass A { has() { this.n++; } }\n// job.js", "f(seen)", false],
+  ["const f = (k) => other.add(k);", "f(r.a)", false],
+])("with %s, %s changes what a filter reads: %s", (module, call, expected) => {
+  const functions = ["(r) => seen.has(r.a)", `(r) => ${call}`].map(functionOf);
+  expect(changesShared(functions, module)).toEqual([false, expected]);
 });

@@ -3,7 +3,7 @@
  * large, so whatever imports this file is loaded only when it is needed.
  */
 
-import { parseExpression } from "@babel/parser";
+import { type ParserOptions, parse, parseExpression } from "@babel/parser";
 import type {
   ArrowFunctionExpression,
   CallExpression,
@@ -18,6 +18,8 @@ import { childrenOf } from "../../base/syntax.ts";
 /** They reach a variable without its name. */
 const HIDING = new Set(["arguments", "eval"]);
 const WRITING = new Set(["UpdateExpression", "ArrayPattern", "RestElement"]);
+/** A larger one takes too long to parse. */
+const MODULE_CHARS_MAX = 200_000;
 
 export type Parents = ReadonlyMap<Node, Node>;
 
@@ -34,7 +36,29 @@ export interface FunctionCode {
 /** Undefined if the code is not known, or may reach its parameters without their names. */
 export function codeOf(f: object): FunctionCode | undefined {
   const root = functionIn(Function.prototype.toString.call(f));
-  if (root === undefined) return undefined;
+  return root && codeAt(root);
+}
+
+/** Finds the functions of a module by name. The name of a method begins with a dot. */
+export function namedFunctionsIn(module: string): (name: string) => FunctionCode[] {
+  const roots = new Map<string, Node[]>();
+  const add = (name: string, node: Node | null | undefined): void => {
+    if (node && "params" in node) roots.set(name, [...(roots.get(name) ?? []), node]);
+  };
+  const program = module.length > MODULE_CHARS_MAX ? undefined : parsed(module, parse);
+  const nodes = program ? [program] : [];
+  for (const node of nodes) {
+    for (const child of childrenOf(node)) nodes.push(child);
+    if (node.type === "FunctionDeclaration" && node.id) add(node.id.name, node);
+    else if (node.type === "VariableDeclarator") add(nameOf(node.id, false) ?? "", node.init);
+    else if ("key" in node && "computed" in node)
+      add(`.${nameOf(node.key, node.computed === true)}`, "value" in node ? node.value : node);
+  }
+  return (name) =>
+    (roots.get(name) ?? []).flatMap((root) => codeAt(root as FunctionCode["root"]) ?? []);
+}
+
+function codeAt(root: FunctionCode["root"]): FunctionCode | undefined {
   const parents = new Map<Node, Node>([[root, root]]);
   for (const node of parents.keys()) for (const child of childrenOf(node)) parents.set(child, node);
   const variables = [...parents.keys()].flatMap((node) =>
@@ -54,9 +78,12 @@ function functionIn(text: string): FunctionCode["root"] | undefined {
   return method?.type === "ObjectMethod" ? method : undefined;
 }
 
-function parsed(text: string): Node | undefined {
+function parsed(
+  text: string,
+  read: (text: string, options: ParserOptions) => Node = parseExpression,
+): Node | undefined {
   try {
-    return parseExpression(text, { sourceType: "module" });
+    return read(text, { sourceType: "module" });
   } catch {
     return undefined;
   }

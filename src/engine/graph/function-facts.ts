@@ -6,6 +6,12 @@ import type { FieldUses, Returned } from "./uses.ts";
 /** May give what `compute` has given for the same text before, which spares a thread the parser. */
 export type Remember = <T>(text: string, compute: () => Promise<T>) => Promise<T>;
 
+/** The module that holds the functions and their helpers. */
+export interface BundleText {
+  readonly code: string;
+  readonly hash: string;
+}
+
 interface Facts {
   readonly uses: FieldUses | undefined;
   readonly returned: Returned | undefined;
@@ -17,11 +23,13 @@ export async function factsOf(
   operators: readonly Operator[],
   sources: readonly Source[],
   remember: Remember,
+  bundle: BundleText,
 ): Promise<Pick<Graph, "uses" | "returns" | "pure" | "sharing">> {
   const functions = functionsOf(operators, sources);
-  // The facts depend on the text of the functions alone.
+  // The facts depend on the text of the functions and of their bundle alone.
   const texts = JSON.stringify(functions.map((f) => Function.prototype.toString.call(f)));
-  const json = functions.length === 0 ? "[]" : await remember(texts, () => jsonOf(functions));
+  const compute = () => jsonOf(functions, bundle.code);
+  const json = functions.length === 0 ? "[]" : await remember(bundle.hash + texts, compute);
   const all: Facts[] = JSON.parse(json, (_, value) =>
     value?.pairs ? new Map(value.pairs) : value,
   );
@@ -51,12 +59,12 @@ function functionsOf(operators: readonly Operator[], sources: readonly Source[])
   return [...new Set(functions)];
 }
 
-async function jsonOf(functions: readonly object[]): Promise<string> {
+async function jsonOf(functions: readonly object[], bundleCode: string): Promise<string> {
   const { fieldUsesOf } = await import("./field-uses.ts");
   const { returnedBy } = await import("./returned-values.ts");
   const { isPure } = await import("./pure-function.ts");
   const { changesShared } = await import("./outer-variables.ts");
-  const shares = changesShared(functions);
+  const shares = changesShared(functions, bundleCode);
   const all = functions.map(
     (f, index): Facts => ({
       uses: fieldUsesOf(f),

@@ -12,7 +12,7 @@ import { type RawParams, validateParams } from "../../api/params.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { rowMaker } from "../../formats/rows/make-row.ts";
 import { source } from "../../formats/source/source.ts";
-import { factsOf, type Remember } from "./function-facts.ts";
+import { type BundleText, factsOf, type Remember } from "./function-facts.ts";
 import {
   type Edge,
   GraphBuilder,
@@ -39,13 +39,14 @@ export async function lower(
   exported: object,
   params: RawParams,
   remember: Remember = (_, compute) => compute(),
+  bundle: BundleText = { code: "", hash: "" },
 ): Promise<Graph> {
   const lowering = new Lowering(params);
   await lowering.output(outputNodeOf("run()", exported), undefined);
   if (!lowering.hasParams) await validateParams(undefined, params);
   const { builder, sources, outputs } = lowering;
   const { operators } = builder;
-  return { operators, sources, outputs, ...(await factsOf(operators, sources, remember)) };
+  return { operators, sources, outputs, ...(await factsOf(operators, sources, remember, bundle)) };
 }
 
 class Lowering implements Lowerer {

@@ -1,5 +1,6 @@
 /** Finds the code of a task's step in the job that this thread has loaded. */
 
+import type { Site } from "../../api/dataset/nodes.ts";
 import { type RawParams, validateParams } from "../../api/params.ts";
 import { assert } from "../../base/assert.ts";
 import type { LoadedJob } from "../bundle/load-bundle.ts";
@@ -20,7 +21,8 @@ export async function loadedStep(
   }
   if (work !== undefined) {
     const { codeOfWork } = await import("../flow/flow-code.ts");
-    return await codeOfWork(exported, params, work, (site) => userLineOf(site, bundle).place);
+    const placeOf = (site: Site) => userLineOf(site, bundle).place;
+    return await codeOfWork(exported, params, work, placeOf, undefined, bundle);
   }
   const definition = steps[step]?.job.definition;
   assert(definition !== undefined, "the step of a task exists in its job");

@@ -24,7 +24,7 @@ export async function datasetProgram(
 ): Promise<DatasetProgram> {
   let stated: Graph;
   try {
-    stated = await lower(exported, params, remembered);
+    stated = await lower(exported, params, remembered, bundle);
   } catch (error) {
     if (!(error instanceof SheafError)) throw jobFailure(bundle, "withParams", error);
     if (error.code === "USAGE") throw error;

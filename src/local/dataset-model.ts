@@ -9,6 +9,7 @@ import type { DatasetNode, GroupKey, SideNode, Sides, Site } from "../api/datase
 import { type RawParams, validateParams } from "../api/params.ts";
 import { checkBatch } from "../engine/flow/calls.ts";
 import { RecordCopier } from "../engine/flow/encoding/record-decoder.ts";
+import { freezeAll } from "../engine/flow/frozen-values.ts";
 import { iterableOf, settled } from "../engine/flow/narrow.ts";
 import { checkGroupKey } from "../engine/flow/shuffle/group-channel.ts";
 import { recordsByKey } from "../engine/flow/sides.ts";
@@ -78,9 +79,7 @@ export class DatasetModel {
     for (const [name, side] of sides) {
       const value = await this.#once(side, async () => {
         if (side.kind === "resource") return await side.open();
-        const records = (await this.shuffled(side.of)).map((each) =>
-          ArrayBuffer.isView(each) ? each : Object.freeze(each),
-        );
+        const records = (await this.shuffled(side.of)).map((each) => freezeAll(each, []));
         return side.kind === "map" ? recordsByKey(side, records) : Object.freeze(records);
       });
       values.push([name, value]);
@@ -141,7 +140,7 @@ export class DatasetModel {
         return groups.flatMap(([key, group]) =>
           typeof each === "number"
             ? group.slice(0, each)
-            : [...iterableOf(each(key, group.values(), scope), site)],
+            : [...iterableOf(each(this.#copier.copy(key, site), group.values(), scope), site)],
         );
       }
       case "join":

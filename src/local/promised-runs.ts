@@ -13,7 +13,7 @@ import { SheafError } from "../base/error.ts";
 import type { Work } from "../engine/flow/work.ts";
 import type { StepOutcome, StepPlan } from "../engine/plan/executor.ts";
 import { makeFolder } from "../files/commit/folders.ts";
-import { taskFilePath } from "../files/commit/step-runs.ts";
+import { storedPaths } from "../files/commit/step-runs.ts";
 
 /** A run in the cache. */
 export interface KeptRun {
@@ -86,10 +86,8 @@ function otherResult({ label }: StepPlan): SheafError {
   );
 }
 
-function pathsOf({ work }: StepPlan, { runs, files = [] }: StepOutcome): string[] {
-  const { outputs = [] } = JSON.parse(work ?? "{}") as Partial<Work>;
-  const paths = files.map(({ output, name }) => taskFilePath(outputs[output]!.location, name));
-  return [...runs.map(({ path }) => path), ...paths];
+function pathsOf({ work }: StepPlan, outcome: StepOutcome): string[] {
+  return storedPaths(outcome, (JSON.parse(work ?? "{}") as Partial<Work>).outputs);
 }
 
 /** The side files of the step are in the output already. */

@@ -11,6 +11,8 @@ import { isRemoteUrl } from "../stores/remote-stores.ts";
 import { makeFolder, removeQuietly } from "./folders.ts";
 import type { StepRuns } from "./output-committer.ts";
 import { stepRunName, stepRunsName } from "./part/part-name.ts";
+import type { TaskFile } from "./part/written.ts";
+import type { RunRegion } from "./region.ts";
 
 /** The path or URL of an attempt's run. `location` comes from `StepRuns.open`. */
 export function stepRunPath(location: string, task: number, attempt: number): string {
@@ -20,6 +22,20 @@ export function stepRunPath(location: string, task: number, attempt: number): st
 /** The path or URL of a file that an attempt has written to a location of `StepRuns.open`. */
 export function taskFilePath(location: string, name: string): string {
   return isRemoteUrl(location) ? `${location}/${name}` : join(location, name);
+}
+
+/** The paths of all that a step has stored. `outputs` has the location of each file's output. */
+export function storedPaths(
+  { runs, files = [] }: StoredByStep,
+  outputs: readonly { readonly location: string }[] = [],
+): string[] {
+  const paths = files.map(({ output, name }) => taskFilePath(outputs[output]!.location, name));
+  return [...runs.map(({ path }) => path), ...paths];
+}
+
+export interface StoredByStep {
+  readonly runs: readonly RunRegion[];
+  readonly files?: readonly TaskFile[] | undefined;
 }
 
 /** Stores runs in subfolders of a folder that the caller removes. */

@@ -11,9 +11,7 @@ import type { RawParams } from "../../../api/params.ts";
 import { messageOf } from "../../../base/error.ts";
 import { type Settings, settingOf } from "../../../base/settings.ts";
 import { cut } from "../../../base/wording/cut.ts";
-import type { TaskFile } from "../../../files/commit/part/written.ts";
-import type { RunRegion } from "../../../files/commit/region.ts";
-import { taskFilePath } from "../../../files/commit/step-runs.ts";
+import { type StoredByStep, storedPaths } from "../../../files/commit/step-runs.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import type { Work } from "../../flow/work.ts";
 import { CodeKeys, NoKey } from "../code/code-keys.ts";
@@ -56,13 +54,7 @@ export interface KeyedStep {
   /** Set if the splits are not the usual ones. */
   readonly bad: UsualBadRecords | undefined;
   /** Call it when the step has ended. `hasSkipped` says whether it has skipped records. */
-  ended(
-    stored: {
-      readonly runs: readonly RunRegion[];
-      readonly files?: readonly TaskFile[] | undefined;
-    },
-    hasSkipped: boolean,
-  ): Promise<void>;
+  ended(stored: StoredByStep, hasSkipped: boolean): Promise<void>;
 }
 
 export class RunCache {
@@ -137,15 +129,12 @@ export class RunCache {
         REASON_CHARS_MAX,
       ),
       bad: keys.hasOtherSplits ? new UsualBadRecords(step.splits, keys.splits) : undefined,
-      ended: async ({ runs, files = [] }, hasSkipped) => {
+      ended: async (stored, hasSkipped) => {
         await Promise.allSettled(keys.afterStep.map((finish) => finish()));
         if (performance.now() - this.#trimmedMs > TRIM_INTERVAL_MS) await this.#trim();
         if (keys.whole === undefined || hasSkipped) return;
-        const { outputs = [] } = JSON.parse(step.work ?? "{}") as Partial<Work>;
-        const paths = files.map(({ output, name }) =>
-          taskFilePath(outputs[output]!.location, name),
-        );
-        for (const [index, path] of [...runs.map((run) => run.path), ...paths].entries())
+        const { outputs } = JSON.parse(step.work ?? "{}") as Partial<Work>;
+        for (const [index, path] of storedPaths(stored, outputs).entries())
           this.#runs.set(path, digestOf(keys.whole, index));
       },
     };

@@ -92,7 +92,7 @@ function load(module: NodeJS.Module, path: string, role: string): void {
   const script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });
   if (cachedData === undefined) uncached.set(stem, { name, script });
   const define = script.runInThisContext() as (...of: unknown[]) => void;
-  const folder = path.slice(0, path.lastIndexOf(sep));
+  const folder = dirname(path);
   const require = path.endsWith(".cjs") ? requireIn(folder, role) : createRequire(path);
   define.call(module.exports, module.exports, require, module, path, folder);
 }

@@ -143,10 +143,10 @@ export async function detectLayout(
       used > 1 &&
       isClearComment(text) &&
       settings.comment === undefined);
-  const mayName = typeof settings.comment === "string" || typeof settings.skip === "object";
+  const namesLines = typeof settings.comment === "string" || typeof settings.skip === "object";
   const rows = all.filter(
     (row) =>
-      (!mayName && row.cells.length === usual) || kindOf(row) === undefined || mayBeHeader(row),
+      (!namesLines && row.cells.length === usual) || kindOf(row) === undefined || mayBeHeader(row),
   );
   const place: TablePlace =
     rows.length === 0

@@ -78,8 +78,9 @@ function cellsOf(
   columns: readonly FoundColumn[],
   options: Spelling,
 ): Cell[] {
+  if (columns.length === 0) return [];
   const found: Cell[] = [];
-  for (const { line, cells, quoted } of columns.length > 0 ? rows : []) {
+  for (const { line, cells, quoted } of rows) {
     for (const column of columns) {
       const text = withoutCurrency(cells[column.field] ?? "", options.currencies?.get(column.name));
       if (isEmptyCell(text, quoted[column.field] === true, column.kind, options)) continue;

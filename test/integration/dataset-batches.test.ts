@@ -250,14 +250,27 @@ test.each([
   expect(fast).toEqual(plain);
 });
 
-test("a filter sees what the helper of a later function has changed", async () => {
+test("a filter sees what a later function has changed", async () => {
   using folder = new RunFolder({
     "table.csv": `id,key,v\n${ROWS.slice(0, 100).join("")}`,
-    "job.js": `${START} const seen = new Set(); const remember = (k) => seen.add(k);
-      export default table().filter((r) => !seen.has(r.id >> 2)).map((r) => (remember(r.id >> 2), r.id));`,
+    "job.js": `${START} import { resource } from "sheaf";
+      const firsts = (rows, isNew, note) => rows.filter(isNew).map(note);
+      const seen = new Set(), remember = (k) => seen.add(k);
+      const state = { last: -1 }, alias = state;
+      const pair = (last) => [(r) => r.id >> 2 > last, (r) => ((last = r.id >> 2), r.id)];
+      const own = resource(() => new Set());
+      const all = [
+        firsts(table(), (r) => !seen.has(r.id >> 2), (r) => (remember(r.id >> 2), r.id)),
+        firsts(table(), (r) => r.id >> 2 > state.last, (r) => ((alias.last = r.id >> 2), r.id)),
+        firsts(table(), ...pair(-1)),
+        firsts(table().using({ own }), (r, { own }) => !own.has(r.id >> 2),
+          (r, { own }) => own.add(r.id >> 2) && r.id),
+      ];
+      export default outputs(Object.fromEntries(all.map((it, n) => ["o" + n, it.write({ format: "ndjson" })])));`,
   });
   const [fast, plain] = await bothWays(folder, "job.js", "table.csv");
-  expect(plain!.parts.join(), plain!.printed).toContain("0\n4\n8\n");
+  const starts = plain!.parts.map(([, text]) => text!.slice(0, 6));
+  expect(starts, plain!.printed).toEqual(Array(4).fill("0\n4\n8\n"));
   expect(fast).toEqual(plain);
 });
 

@@ -6,7 +6,8 @@
 
 import { compiled } from "../../base/compiled.ts";
 import { isSwitchedOff } from "../../kernels/slot-memory.ts";
-import type { Operator, OperatorOf } from "../graph/operators.ts";
+import { functionsAt, type Operator, type OperatorOf } from "../graph/operators.ts";
+import { ANY_EFFECTS, type Effects, interfere } from "../graph/uses.ts";
 import type { TaskFiles } from "../task/task-files.ts";
 import { recordsLoop } from "./batches/batch-loops.ts";
 import { BatchWays } from "./batches/batch-ways.ts";
@@ -81,15 +82,19 @@ export class Flow {
 
   /** The way of an operator's batches into `push`. Undefined if the task needs single records. */
   batchesInto(push: Push, operator: Operator): TakeBatch | undefined {
-    const { task, links } = this.#parts;
     if (this.mayPause || !this.#allowsBatches) return undefined;
-    const { operators, sharing } = task.graph;
-    const shares = (to: Operator) =>
-      ["f" in to && to.f, ...("pickers" in to ? (to.pickers ?? []) : [])].some((f) =>
-        sharing.has(f as object),
-      );
-    if (links.some(([, to]) => shares(operators[to]!))) return undefined;
-    return this.#ways.into(push, operator);
+    return interfere(this.#effectsAfter(operator)) ? undefined : this.#ways.into(push, operator);
+  }
+
+  /** Those of the user's functions that get an operator's records later in the task. */
+  #effectsAfter({ id }: Operator): Effects[] {
+    const { links, task } = this.#parts;
+    return links.flatMap(([from, to]) => {
+      if (from !== id || task.work.shuffles.includes(to)) return [];
+      const reader = task.graph.operators[to]!;
+      const own = functionsAt(reader).map((f) => task.graph.effects.get(f) ?? ANY_EFFECTS);
+      return [...own, ...this.#effectsAfter(reader)];
+    });
   }
 
   get #allowsBatches(): boolean {

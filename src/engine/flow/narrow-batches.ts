@@ -31,7 +31,7 @@ export function narrowBatches(
   if (kind === "filter") {
     const use: FieldUse = graph.uses.get(f) ?? "kept";
     const uses = field === undefined ? graph.uses.get(f) : new Map([[field, use]]);
-    if (uses === undefined || !(isLast || graph.pure.has(f))) return undefined;
+    if (uses === undefined || !(isLast || graph.effects.get(f)?.isPure)) return undefined;
     const isTrue = (verdict: unknown) => settled(verdict, "filter", site);
     return filterLoop(progress, id, { f, field, scope, isTrue }, uses);
   }
@@ -56,7 +56,7 @@ function mappingOf(graph: Graph, { f, selects, pickers, getters }: Narrow): Mapp
   const mapped = (by: Picker): MappedFunction | undefined => {
     if (typeof by === "string") return copying([by]);
     const returned = graph.returns.get(by);
-    return returned && { f: by, returned, isPure: graph.pure.has(by) };
+    return returned && { f: by, returned, isPure: graph.effects.get(by)!.isPure };
   };
   if (selects !== undefined) {
     const names = [...new Set(selects)];

@@ -1,7 +1,5 @@
 import { expect, test } from "vitest";
 import { fieldUsesOf } from "./field-uses.ts";
-import { changesShared } from "./outer-variables.ts";
-import { isPure } from "./pure-function.ts";
 import { returnedBy } from "./returned-values.ts";
 
 const plain = (use: unknown): unknown =>
@@ -43,19 +41,6 @@ test.each([
 });
 
 test.each([
-  ["(r) => names.has(r.a.toLowerCase()) && Math.abs(r.b) < new Date(0)", true] as const,
-  ...[
-    "(r) => (m = r.a)",
-    "(r) => n++",
-    "(r) => seen.add(r.a)",
-    "(r) => f(r.a)",
-    "(r) => x[has]()",
-  ].map((code) => [code, false] as const),
-])("%s is pure: %s", (code, expected) => {
-  expect(isPure(functionOf(code))).toBe(expected);
-});
-
-test.each([
   ["([l, { b }]) => ({ ...l, b, c: l.a * 2 })", "object", ["0", "1.b", undefined]],
   ["(r) => [r.a.b, r?.c]", "list", ["a.b", undefined]],
   ["({ a }) => { a = 1; return { a }; }", "object", [undefined]],
@@ -70,20 +55,4 @@ test.each([
     kind,
     paths,
   ]);
-});
-
-test.each([
-  ["const f = (k) => seen.add(k);", "f(r.a)", true],
-  ["function f(k) { if (k) f(k - 1); else g(); } const g = () => { seen = 1; };", "f(r.a)", true],
-  ["const f = (k) => seen.add(k);", "r.all.forEach(f)", true],
-  ["const f = (set, k) => g(set, k), g = (to, k) => to.add(k);", "f(seen, r.a)", true],
-  ["class Seen { #all; note(k) { this.#all.add(k); } }", "seen.note(r.a)", true],
-  ["const o = { f: (k) => { seen[k] = 1; } };", "o.f(r.a)", true],
-  ["const f = (k) => seen.has(k); list.forEach((k) => seen.add(k));", "f(r.a)", false],
-  ["const f = (set, k) => { const all = [...set]; all.push(k++); };", "f(seen, r.a)", false],
-  ["// node_modules/a/a.js\nclass A { has() { this.n++; } }\n// job.js", "f(seen)", false],
-  ["const f = (k) => other.add(k);", "f(r.a)", false],
-])("with %s, %s changes what a filter reads: %s", (module, call, expected) => {
-  const functions = ["(r) => seen.has(r.a)", `(r) => ${call}`].map(functionOf);
-  expect(changesShared(functions, module)).toEqual([false, expected]);
 });

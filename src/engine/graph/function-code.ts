@@ -23,12 +23,15 @@ const MODULE_CHARS_MAX = 200_000;
 
 export type Parents = ReadonlyMap<Node, Node>;
 
-export interface FunctionCode {
-  readonly root: ArrowFunctionExpression | FunctionExpression | ObjectMethod;
-  /** Every node in the function, and the node that holds it. */
+export interface CodeTree {
+  /** Every node in the code, and the node that holds it. */
   readonly parents: Parents;
   /** Each place that has the name of a variable. */
   readonly variables: readonly Identifier[];
+}
+
+export interface FunctionCode extends CodeTree {
+  readonly root: ArrowFunctionExpression | FunctionExpression | ObjectMethod;
   /** All other places with the name of a variable, also those that mean another of that name. */
   readonly mentionsOf: (declared: Identifier) => Node[];
 }
@@ -36,38 +39,31 @@ export interface FunctionCode {
 /** Undefined if the code is not known, or may reach its parameters without their names. */
 export function codeOf(f: object): FunctionCode | undefined {
   const root = functionIn(Function.prototype.toString.call(f));
-  return root && codeAt(root);
+  if (root === undefined) return undefined;
+  const { parents, variables } = treeOf(root);
+  if (variables.some(({ name }) => HIDING.has(name))) return undefined;
+  const mentionsOf = ({ name, start }: Identifier) =>
+    variables.filter((node) => node.name === name && node.start !== start);
+  return { root, parents, variables, mentionsOf };
 }
 
-/** Finds the functions of a module by name. The name of a method begins with a dot. */
-export function namedFunctionsIn(module: string): (name: string) => FunctionCode[] {
-  const roots = new Map<string, Node[]>();
-  const add = (name: string, node: Node | null | undefined): void => {
-    if (node && "params" in node) roots.set(name, [...(roots.get(name) ?? []), node]);
-  };
-  const program = module.length > MODULE_CHARS_MAX ? undefined : parsed(module, parse);
-  const nodes = program ? [program] : [];
-  for (const node of nodes) {
-    for (const child of childrenOf(node)) nodes.push(child);
-    if (node.type === "FunctionDeclaration" && node.id) add(node.id.name, node);
-    else if (node.type === "VariableDeclarator") add(nameOf(node.id, false) ?? "", node.init);
-    else if ("key" in node && "computed" in node)
-      add(`.${nameOf(node.key, node.computed === true)}`, "value" in node ? node.value : node);
-  }
-  return (name) =>
-    (roots.get(name) ?? []).flatMap((root) => codeAt(root as FunctionCode["root"]) ?? []);
+/** A bundle without its packages, which are large and cannot name the program's variables. */
+export function ownCodeOf(bundleCode: string): (CodeTree & { readonly text: string }) | undefined {
+  // esbuild begins each file with its path.
+  const files = bundleCode.split(/^(?=\/\/ )/m).filter((it) => !/^\/\/ .*node_modules\//.test(it));
+  const text = files.join("");
+  const root = text.length > MODULE_CHARS_MAX ? undefined : parsed(text, parse);
+  const tree = root && treeOf(root);
+  return tree?.variables.every(({ name }) => name !== "eval") ? { ...tree, text } : undefined;
 }
 
-function codeAt(root: FunctionCode["root"]): FunctionCode | undefined {
+export function treeOf(root: Node): CodeTree {
   const parents = new Map<Node, Node>([[root, root]]);
   for (const node of parents.keys()) for (const child of childrenOf(node)) parents.set(child, node);
   const variables = [...parents.keys()].flatMap((node) =>
     node.type === "Identifier" && !isPropertyName(node, parents.get(node)!) ? [node] : [],
   );
-  if (variables.some(({ name }) => HIDING.has(name))) return undefined;
-  const mentionsOf = ({ name, start }: Identifier) =>
-    variables.filter((node) => node.name === name && node.start !== start);
-  return { root, parents, variables, mentionsOf };
+  return { parents, variables };
 }
 
 /** Undefined for a class or a native function. */
@@ -99,7 +95,8 @@ export function isCall(node: Node): node is CallExpression | OptionalCallExpress
 
 function isPropertyName(node: Node, parent: Node): boolean {
   if (isMember(parent)) return parent.property === node && !parent.computed;
-  return parent.type === "ObjectProperty" && parent.value !== node && !parent.computed;
+  if ("label" in parent) return parent.label === node;
+  return "key" in parent && parent.key === node && !("computed" in parent && parent.computed);
 }
 
 export function nameOf(key: Node, isComputed: boolean): string | undefined {
@@ -118,11 +115,17 @@ export function memberName(node: Node, object: Node): string | undefined {
 export function isOnlyRead(member: Node, parents: Parents): boolean {
   const parent = parents.get(member)!;
   if (isCall(parent)) return parent.callee !== member;
-  if (parent.type === "UnaryExpression") return parent.operator !== "delete";
-  if (parent.type === "ObjectProperty") return parents.get(parent)!.type !== "ObjectPattern";
+  return parent.type !== "TaggedTemplateExpression" && !isWritten(member, parents);
+}
+
+/** Whether a variable or a field may be assigned or deleted here. */
+export function isWritten(node: Node, parents: Parents): boolean {
+  const parent = parents.get(node)!;
+  if (parent.type === "UnaryExpression") return parent.operator === "delete";
+  if (parent.type === "ObjectProperty") return parents.get(parent)!.type === "ObjectPattern";
   if (/^(Assignment|ForIn|ForOf)/.test(parent.type))
-    return !("left" in parent && parent.left === member);
-  return !WRITING.has(parent.type) && parent.type !== "TaggedTemplateExpression";
+    return "left" in parent && parent.left === node;
+  return WRITING.has(parent.type);
 }
 
 /** What a pattern takes out of an object or a list, by name; undefined if that is not known. */

@@ -1,7 +1,7 @@
 /** Looks into the functions that pick keys and values, and into all that may get batches. */
 
-import { type Graph, isWide, type Operator, type Source } from "./operators.ts";
-import type { FieldUses, Returned } from "./uses.ts";
+import { functionsAt, type Graph, isWide, type Operator, type Source } from "./operators.ts";
+import type { Effects, FieldUses, Given, Returned } from "./uses.ts";
 
 /** May give what `compute` has given for the same text before, which spares a thread the parser. */
 export type Remember = <T>(text: string, compute: () => Promise<T>) => Promise<T>;
@@ -15,20 +15,35 @@ export interface BundleText {
 interface Facts {
   readonly uses: FieldUses | undefined;
   readonly returned: Returned | undefined;
-  readonly isPure: boolean;
-  readonly shares: boolean;
+  readonly effects: Effects;
 }
 
+/** `params` has what each function of `withParams` was given. */
 export async function factsOf(
   operators: readonly Operator[],
   sources: readonly Source[],
   remember: Remember,
   bundle: BundleText,
-): Promise<Pick<Graph, "uses" | "returns" | "pure" | "sharing">> {
+  params: readonly unknown[],
+): Promise<Pick<Graph, "uses" | "returns" | "effects">> {
   const functions = functionsOf(operators, sources);
-  // The facts depend on the text of the functions and of their bundle alone.
-  const texts = JSON.stringify(functions.map((f) => Function.prototype.toString.call(f)));
-  const compute = () => jsonOf(functions, bundle.code);
+  const withResource = operators
+    .filter((it) => "sides" in it && it.sides.some(({ node }) => node.kind === "resource"))
+    .flatMap(functionsAt);
+  const isPrimitive = (value: unknown) => Object(value) !== value;
+  const given: Given = {
+    haveResource: functions.map((f) => withResource.includes(f)),
+    objectParams: params
+      .flatMap((each) => Object.entries(each ?? {}))
+      .filter(([, it]) => !isPrimitive(it))
+      .map(([name, it]) => [
+        name,
+        it instanceof Date || (Array.isArray(it) && it.every(isPrimitive)),
+      ]),
+  };
+  // The facts depend on this and on the bundle alone.
+  const texts = JSON.stringify([given, functions.map((f) => Function.prototype.toString.call(f))]);
+  const compute = () => jsonOf(functions, bundle.code, given);
   const json = functions.length === 0 ? "[]" : await remember(bundle.hash + texts, compute);
   const all: Facts[] = JSON.parse(json, (_, value) =>
     value?.pairs ? new Map(value.pairs) : value,
@@ -38,11 +53,11 @@ export async function factsOf(
     if (facts.uses !== undefined) uses.set(functions[index]!, facts.uses);
     if (facts.returned !== undefined) returns.set(functions[index]!, facts.returned);
   }
-  const pure = new Set(functions.filter((_, index) => all[index]!.isPure));
-  const sharing = new Set(functions.filter((_, index) => all[index]!.shares));
-  return { uses, returns, pure, sharing };
+  const effects = new Map(functions.map((f, index) => [f, all[index]!.effects]));
+  return { uses, returns, effects };
 }
 
+/** A function is listed for each of its uses, since one use may change what another reads. */
 function functionsOf(operators: readonly Operator[], sources: readonly Source[]): object[] {
   const hasBatches = new Set<Operator>();
   const functions: object[] = [];
@@ -52,25 +67,25 @@ function functionsOf(operators: readonly Operator[], sources: readonly Source[])
     const isStored = isWide(operator) || ["join", "before", "repeat"].includes(operator.kind);
     if (getsBatches || isStored || format?.only || format?.lookingAt) hasBatches.add(operator);
     const picks = operator.kind === "map" && operator.pickers !== undefined;
-    if (!getsBatches && !picks) continue;
-    functions.push(...operator.reads.flatMap((reading) => reading.functions ?? []));
-    if (operator.kind === "filter") functions.push(operator.f);
+    if (getsBatches || picks) functions.push(...functionsAt(operator));
   }
-  return [...new Set(functions)];
+  return functions;
 }
 
-async function jsonOf(functions: readonly object[], bundleCode: string): Promise<string> {
+async function jsonOf(
+  functions: readonly object[],
+  bundleCode: string,
+  given: Given,
+): Promise<string> {
   const { fieldUsesOf } = await import("./field-uses.ts");
   const { returnedBy } = await import("./returned-values.ts");
-  const { isPure } = await import("./pure-function.ts");
-  const { changesShared } = await import("./outer-variables.ts");
-  const shares = changesShared(functions, bundleCode);
+  const { effectsOf } = await import("./effects.ts");
+  const effects = effectsOf(functions, bundleCode, given);
   const all = functions.map(
     (f, index): Facts => ({
       uses: fieldUsesOf(f),
       returned: returnedBy(f),
-      isPure: isPure(f),
-      shares: shares[index]!,
+      effects: effects[index]!,
     }),
   );
   return JSON.stringify(all, (_, value) => (value instanceof Map ? { pairs: [...value] } : value));

@@ -46,13 +46,16 @@ export async function lower(
   if (!lowering.hasParams) await validateParams(undefined, params);
   const { builder, sources, outputs } = lowering;
   const { operators } = builder;
-  return { operators, sources, outputs, ...(await factsOf(operators, sources, remember, bundle)) };
+  const facts = await factsOf(operators, sources, remember, bundle, lowering.validParams);
+  return { operators, sources, outputs, ...facts };
 }
 
 class Lowering implements Lowerer {
   readonly builder = new GraphBuilder();
   readonly sources: Source[] = [];
   readonly outputs: GraphOutput[] = [];
+  /** What each function of `withParams` has got. */
+  readonly validParams: unknown[] = [];
   readonly #params: RawParams;
   readonly #operators = new Map<DatasetNode, Operator>();
   readonly fields = new Map<DatasetNode, KnownFields>();
@@ -95,7 +98,9 @@ class Lowering implements Lowerer {
 
   async #build(node: NodeOf<"params">): Promise<unknown> {
     if (!this.#built.has(node)) {
-      this.#built.set(node, node.build(await validateParams(node.schema, this.#params)));
+      const params = await validateParams(node.schema, this.#params);
+      this.validParams.push(params);
+      this.#built.set(node, node.build(params));
     }
     return this.#built.get(node);
   }

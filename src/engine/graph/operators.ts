@@ -17,7 +17,7 @@ import type {
 } from "../../api/dataset/nodes.ts";
 import type { InputFormat } from "../../api/input.ts";
 import type { KnownField } from "../../formats/records/destination.ts";
-import type { FieldUses, Returned } from "./uses.ts";
+import type { Effects, FieldUses, Returned } from "./uses.ts";
 
 /** A call of a dataset's method. */
 export interface Call {
@@ -197,10 +197,8 @@ export interface Graph {
   readonly uses: ReadonlyMap<object, FieldUses>;
   /** What such functions return. */
   readonly returns: ReadonlyMap<object, Returned>;
-  /** Those of them that have no effect. */
-  readonly pure: ReadonlySet<object>;
-  /** Those that change a variable which another has too. */
-  readonly sharing: ReadonlySet<object>;
+  /** What they may do outside themselves. */
+  readonly effects: ReadonlyMap<object, Effects>;
 }
 
 /** A map task keeps up to so many records of each group. With more, sending all costs less. */
@@ -211,6 +209,12 @@ const WIDE: ReadonlySet<Operator["kind"]> = new Set(["aggregate", "groups", "dis
 /** Whether an operator always needs a shuffle. */
 export function isWide({ kind }: Operator): boolean {
   return WIDE.has(kind);
+}
+
+/** The user's functions that get the records of an operator's parents. */
+export function functionsAt(operator: Operator): readonly object[] {
+  if (operator.kind === "filter") return [operator.f];
+  return operator.reads.flatMap(({ functions }) => functions ?? []);
 }
 
 /** Whether a join gives left records, and no pairs. */

@@ -1,6 +1,6 @@
 /**
- * What the planner knows about a user's function: what it does with its record, and what it
- * returns. `field-uses.ts` finds that in the function's code.
+ * What the planner knows about a user's function: what it does with its record, what it returns,
+ * and what it may do outside itself. `function-facts.ts` finds that in the function's code.
  */
 
 import type { LookedAt } from "../../api/batch.ts";
@@ -63,4 +63,30 @@ export function lookedAtOf(all: FieldUses, areAllKnown: boolean): LookedAt {
       : "whole";
   const names = all.has(AS_LIST) ? [] : [...all.keys()].filter(isOwn);
   return new Map(names.map((name) => [name, inner(all.get(name)!)]));
+}
+
+/** What a function may do outside itself. */
+export interface Effects {
+  /** It changes only what it has made, and calls only what does the same. */
+  readonly isPure: boolean;
+  /** It is not pure, or what it reads may change by being read. */
+  readonly changes: boolean;
+  /** It may read more than its record, its sides and constants. */
+  readonly reads: boolean;
+}
+
+/** Those of a function whose code has not been read. */
+export const ANY_EFFECTS: Effects = { isPure: false, changes: true, reads: true };
+
+/** What functions get from Sheaf that could change, and that their code does not show. */
+export interface Given {
+  /** For each function, whether its scope has a resource. The other sides are frozen. */
+  readonly haveResource: readonly boolean[];
+  /** The params that are objects, and whether each is a date or a list of primitives. */
+  readonly objectParams: readonly (readonly [name: string, isFlat: boolean])[];
+}
+
+/** Whether one of these functions may change what another of them reads. */
+export function interfere(all: readonly Effects[]): boolean {
+  return all.some(({ changes }, at) => changes && all.some((it, i) => it.reads && i !== at));
 }

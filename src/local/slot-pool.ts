@@ -14,7 +14,7 @@ export class SlotPool {
   readonly size: number;
   readonly #options: SlotOptions;
   readonly #slots: Slot[] = [];
-  #isClosed = false;
+  #closing: Promise<(string | undefined)[]> | undefined;
   #job: SlotJob | undefined;
 
   constructor(size: number, options: SlotOptions) {
@@ -25,7 +25,7 @@ export class SlotPool {
   /** Starts threads before their first task, so that they load while the job is planned. */
   prepare(count: number): void {
     // The listing of the input calls this, and may finish after the run has failed.
-    if (this.#isClosed) return;
+    if (this.#closing !== undefined) return;
     while (this.#slots.length < Math.min(count, this.size)) this.#add();
   }
 
@@ -74,10 +74,15 @@ export class SlotPool {
     return this.#slots.filter((slot) => slot.runningSpec?.step === step);
   }
 
+  /** Lets the threads end while the output is published. Resources are closed only after that. */
+  closeAhead(): void {
+    if (!this.#slots.some((slot) => slot.hasResources)) void this.close();
+  }
+
   /** Ends all threads. Resolves with the warnings about resources that could not be closed. */
   async close(): Promise<string[]> {
-    this.#isClosed = true;
-    const warnings = await Promise.all(this.#slots.map((slot) => slot.close()));
+    this.#closing ??= Promise.all(this.#slots.map((slot) => slot.close()));
+    const warnings = await this.#closing;
     return [...new Set(warnings)].filter((warning) => warning !== undefined);
   }
 

@@ -41,6 +41,10 @@ export class ThreadExecutor implements Executor {
     return outcome;
   }
 
+  afterSteps(): void {
+    this.#options.pool.closeAhead();
+  }
+
   async #run(stepPlan: StepPlan): Promise<StepOutcome> {
     const options = this.#options;
     try {

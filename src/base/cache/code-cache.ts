@@ -16,8 +16,13 @@ import { Script } from "node:vm";
 import { crc32 } from "node:zlib";
 import { userCache } from "./user-cache.ts";
 
-/** The scripts that had to be compiled. Each key is the stem of a cache file's name. */
-const uncached = new Map<string, { name: string; script: Script }>();
+/** The loaded scripts that were not saved. Each key is the stem of a cache file's name. */
+const unsaved = new Map<string, { name: string; script: Script }>();
+/** Whether this thread has probably run functions that the cache files lack. */
+let hasNewCode = false;
+/** The empty cache files that will say which uses the saved code has seen. */
+const newUses: string[] = [];
+let ownRole = "";
 let cache: ReturnType<typeof userCache>;
 /** Node's table of loaded modules. */
 let modules: NodeJS.Dict<NodeJS.Module> = {};
@@ -30,6 +35,7 @@ export function useCodeCache(role: string): void {
   // Node applies source maps only to the files that it has compiled itself.
   cache = process.sourceMapsEnabled ? undefined : userCache();
   if (cache === undefined) return;
+  ownRole = role;
   const build = dirname(dirname(fileURLToPath(import.meta.url))) + sep;
   // Node calls this handler for ".cjs" files, too.
   const { extensions, cache: loaded } = createRequire(build);
@@ -42,21 +48,35 @@ export function useCodeCache(role: string): void {
 }
 
 /**
+ * Says which parts of Sheaf this thread will use, such as its formats. A cache file has only the
+ * functions that had run when it was saved, so it is saved again after each new use.
+ */
+export function noteUseOfCode(parts: string): void {
+  if (cache === undefined) return;
+  const name = nameFor(`${ownRole}-use-${crc32(`${buildTime()} ${parts}`)}`);
+  if (cache.read(name) !== undefined) return;
+  newUses.push(name);
+  hasNewCode = true;
+}
+
+/**
  * Stores the code that was compiled so far. Call it when the usual functions have run. A file that
  * was loaded with other flags of V8 is left for a later call, and the result is then false.
  */
 export function saveCodeCache(): boolean {
-  for (const [stem, { name, script }] of uncached) {
+  if (!hasNewCode) return true;
+  for (const [stem, { name, script }] of unsaved) {
     if (name !== nameFor(stem)) continue;
-    uncached.delete(stem);
-    if (cache?.read(name) !== undefined) continue;
+    unsaved.delete(stem);
     cache?.write(name, () => {
       const data = script.createCachedData();
       if (name !== nameFor(stem)) throw new Error("Another thread has changed the flags.");
       return data;
     });
   }
-  return uncached.size === 0;
+  if (unsaved.size > 0) return false;
+  for (const name of newUses.splice(0)) cache?.write(name, () => Buffer.alloc(0));
+  return true;
 }
 
 /**
@@ -65,8 +85,7 @@ export function saveCodeCache(): boolean {
  */
 export async function remembered<T>(text: string, compute: () => Promise<T>): Promise<T> {
   if (cache === undefined) return await compute();
-  // This file changes with each installation and each build of Sheaf.
-  const key = `${statSync(new URL(import.meta.url)).ctimeMs} ${text}`;
+  const key = `${buildTime()} ${text}`;
   const name = `result-${crc32(key)}`;
   const [keptKey, kept] = JSON.parse(cache.read(name)?.toString() ?? "[]") as [string, T];
   if (keptKey === key) return kept;
@@ -90,7 +109,8 @@ function load(module: NodeJS.Module, path: string, role: string): void {
   const name = nameFor(stem);
   const cachedData = cache?.read(name);
   const script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });
-  if (cachedData === undefined) uncached.set(stem, { name, script });
+  unsaved.set(stem, { name, script });
+  hasNewCode ||= cachedData === undefined;
   const define = script.runInThisContext() as (...of: unknown[]) => void;
   const folder = dirname(path);
   const require = path.endsWith(".cjs") ? requireIn(folder, role) : createRequire(path);
@@ -118,4 +138,9 @@ function requireIn(folder: string, role: string): (name: string) => unknown {
 
 function nameFor(stem: string): string {
   return `${stem}-${process.version}-${process.arch}-${cachedDataVersionTag()}`;
+}
+
+/** This file changes with each installation and each build of Sheaf. */
+function buildTime(): number {
+  return statSync(new URL(import.meta.url)).ctimeMs;
 }

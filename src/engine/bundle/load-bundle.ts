@@ -11,7 +11,7 @@ import { definitionIndex } from "../../api/defined-in.ts";
 import type { AnyJob } from "../../api/job.ts";
 import type { PipelineStep } from "../../api/pipeline.ts";
 import { type Evaluated, type Exports, evaluateCopy } from "../../api/program-copy.ts";
-import { importModule } from "../../base/cache/code-cache.ts";
+import { importModule, noteUseOfCode } from "../../base/cache/code-cache.ts";
 import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { JOB_LOAD_TIMEOUT_MS } from "../../base/limits.ts";
 import { setShippedFolder } from "../../base/shipped-folder.ts";
@@ -75,6 +75,7 @@ export function loadRuntimeAhead(): void {
 export async function loadBundle(bundle: JobBundle, options: LoadOptions = {}): Promise<LoadedJob> {
   const runtime = options.runtime ?? runningSheaf();
   const inlineMap = options.inlineSourceMap ?? inspectorUrl() !== undefined;
+  noteUseOfCode(String(bundle.code.match(RUNTIME_IMPORTS)));
   const evaluated = await inTurn(bundle.hash, async (isAgain) => {
     const code = withRuntime(await withFiles(bundle), runtime);
     // Node would give the variables of the earlier run.
@@ -96,6 +97,8 @@ export async function loadBundle(bundle: JobBundle, options: LoadOptions = {}): 
   }
   return { ...definition, isRunByModule, bundle };
 }
+
+const RUNTIME_IMPORTS = /^import \{[^}]*\} from "sheaf-runtime:index"/gm;
 
 const ANOTHER_JOB =
   "its module does not define the same job in every thread. Make the job its default export, and " +

@@ -96,4 +96,6 @@ export interface Executor {
   /** Set if a step may have ranges of keys instead of one partition (`input/key-ranges.ts`). */
   readonly takesKeyRanges?: true;
   runStep(plan: StepPlan): Promise<StepOutcome>;
+  /** Called when the last step has succeeded, before the output is published. */
+  afterSteps?(): void;
 }

@@ -77,6 +77,7 @@ export async function runSteps(run: ReadyRun): Promise<JobResult> {
   const runner = new StepRunner(run);
   try {
     await run.program.run(run, runner);
+    run.executor.afterSteps?.();
   } finally {
     await runner.cache?.close();
   }

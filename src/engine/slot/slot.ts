@@ -158,6 +158,10 @@ export class Slot {
     return { spec: this.#spec!, ordinal, elapsedMs: performance.now() - this.#lastProgressMs };
   }
 
+  get hasResources(): boolean {
+    return this.#hasResources;
+  }
+
   /**
    * Ends the thread, at once unless it has resources to close. A running attempt gets no answer.
    * Resolves with a warning if closing has failed.

@@ -213,7 +213,8 @@ class Chosen implements Fold {
       if (a === b) return 0;
       let at = 0;
       while (a.charCodeAt(at) === b.charCodeAt(at)) at++;
-      // Below the surrogates, units sort as their bytes do. After the end, a unit is NaN.
+      if (at === a.length || at === b.length) return a.length - b.length;
+      // Below the surrogates, units sort as their bytes do.
       const [one, other] = [a.charCodeAt(at), b.charCodeAt(at)];
       if (one < 0xd800 && other < 0xd800) return one - other;
     }

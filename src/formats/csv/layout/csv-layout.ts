@@ -127,7 +127,7 @@ export async function detectLayout(
     const why = `its first row is longer than ${sizeInWords(bytes.length)}`;
     throw unreadableCsv(file, why, "Raise the limit with csv({ rowBytesMax }).");
   }
-  if (all.some(({ cells }) => cells.length > COLUMNS_MAX)) {
+  if (all.some(({ width }) => width > COLUMNS_MAX)) {
     const why = `it has more than ${withCommas(COLUMNS_MAX)} columns`;
     throw unreadableCsv(file, why, "Read its lines with text(), and split them in map.");
   }
@@ -145,8 +145,7 @@ export async function detectLayout(
       settings.comment === undefined);
   const namesLines = typeof settings.comment === "string" || typeof settings.skip === "object";
   const rows = all.filter(
-    (row) =>
-      (!namesLines && row.cells.length === usual) || kindOf(row) === undefined || mayBeHeader(row),
+    (row) => (!namesLines && row.width === usual) || kindOf(row) === undefined || mayBeHeader(row),
   );
   const place: TablePlace =
     rows.length === 0

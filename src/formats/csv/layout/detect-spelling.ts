@@ -22,6 +22,7 @@ import { COMMA, type CsvGrammar, HIVE_SEPARATOR, isBackslashed } from "../csv-gr
 import { unreadableCsv } from "../unreadable-csv.ts";
 import type { FoundColumn } from "./find-columns.ts";
 import type { HeadRow } from "./head-rows.ts";
+import { cellAt } from "./plain-row.ts";
 
 /** An empty cell, a whole number, or a fraction whose point cannot group thousands. */
 const CLEAR_POINT = /^(?:-?\d+(?:\.(?:\d\d?|\d{4,}))?)?$/;
@@ -36,7 +37,7 @@ export function detectSpelling(
 ): Spelling {
   // Whole numbers and dates of ISO 8601 show nothing.
   const isAll = ({ field }: FoundColumn, usual: RegExp): boolean =>
-    rows.every(({ cells }) => usual.test(cells[field] ?? ""));
+    rows.every((row) => usual.test(cellAt(row, field)));
   const spelled = columns.filter((each) => isNumberKind(each.kind) && !isAll(each, /^-?\d*$/));
   const inNumbers = spelled.filter((each) => options.empty || !isAll(each, CLEAR_POINT));
   const inDates = columns.filter((each) => each.kind === "date" && !isAll(each, /^(?:\d{4}-|$)/));

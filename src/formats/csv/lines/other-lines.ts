@@ -98,10 +98,10 @@ export class OtherLines {
     if (this.#totals.mayLackLabel) filter.addStart(table.grammar.separator);
     for (const word of [...TOTAL_WORDS, ...LABEL_WORDS, ...FOOTER_WORDS]) filter.addWord(word);
     for (const { start, next } of top) filter.addCell(bytes.subarray(start, next));
-    for (const { text, cells, start, next } of rows) {
+    for (const row of rows) {
       // The filter does not know a label after a name, or one in another encoding.
-      const isLabelled = MAY_HAVE_LABEL.test(text) && cells.some(isTotalLabel);
-      if (isLabelled) filter.addCell(bytes.subarray(start, next));
+      const isLabelled = MAY_HAVE_LABEL.test(row.text) && row.cells.some(isTotalLabel);
+      if (isLabelled) filter.addCell(bytes.subarray(row.start, row.next));
     }
     if (rows[0]?.text.startsWith("(") !== true) filter.addStart(BRACKET);
     for (const name of names) filter.addCell(Buffer.from(name));

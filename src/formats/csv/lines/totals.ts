@@ -8,6 +8,7 @@ import { isEmptyWord } from "../cells/cell-values.ts";
 import { amountIn } from "../cells/currencies.ts";
 import { type DecimalSign, numberParts } from "../cells/number-cells.ts";
 import type { HeadRow } from "../layout/head-rows.ts";
+import { cellAt } from "../layout/plain-row.ts";
 import { isFull, isPossibleLabel, isTotalLabel } from "./line-forms.ts";
 
 const SIGNS = [".", ","] as const;
@@ -35,7 +36,7 @@ export class Totals {
     this.#rows = rows;
     this.#isWhole = isWhole;
     const others = isWhole ? rows.slice(0, -1) : rows;
-    this.mayLackLabel = others.length > 2 && others.every(({ cells }) => isFull(cells[0] ?? ""));
+    this.mayLackLabel = others.length > 2 && others.every((row) => isFull(cellAt(row, 0)));
   }
 
   /** "totals" if the numbers prove it, "labelled" if only the label says so. */

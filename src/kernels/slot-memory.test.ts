@@ -3,7 +3,7 @@ import { MIB } from "../base/limits.ts";
 import { isSwitchedOff, SlotMemory } from "./slot-memory.ts";
 
 test.each([
-  [224, 64],
+  [224, 128],
   [896, 256],
   [1792, 256],
   [14_336, 256],

@@ -5,7 +5,7 @@
  *     [scratch | block of input | arena: records, a table, or runs | room for merging | groups]
  *
  * The arena and the room for merging together have the size of `--memory`. The tables of a
- * dataset's groups take a quarter of that more, and 256 MiB at most. The whole buffer is
+ * dataset's groups take half of that more, and 256 MiB at most. The whole buffer is
  * allocated at once, but the system provides pages only when they are written. So a small job uses
  * little memory, and nothing has to be moved in order to grow.
  *
@@ -29,7 +29,7 @@ const PAGE_BYTES = 2 ** 16;
 const ARENA_SHARES = 7;
 /** The minimum size, so that attempts with different small budgets can reuse the same memory. */
 const PAGES_MIN = 1024;
-/** The room for groups at a `--memory` of 1 GiB and more. */
+/** The room for groups at a `--memory` of 512 MiB and more. */
 const GROUPS_BYTES_MAX = 256 * 2 ** 20;
 /** The alignment of the arena's size. */
 const ALIGNMENT_BYTES = 16;
@@ -106,7 +106,7 @@ export class SlotMemory {
   /** The room for the tables of groups, which only kernels use. It may be empty. */
   get groupsRoom(): MemoryArea {
     const start = Math.ceil((this.mergeRoom.end + READ_BEYOND_BYTES) / PAGE_BYTES) * PAGE_BYTES;
-    const wanted = Math.min(GROUPS_BYTES_MAX, (this.lengthBytes + this.#mergeBytes) / 4);
+    const wanted = Math.min(GROUPS_BYTES_MAX, (this.lengthBytes + this.#mergeBytes) / 2);
     return { memory: this, start, end: start + Math.floor(wanted / PAGE_BYTES) * PAGE_BYTES };
   }
 

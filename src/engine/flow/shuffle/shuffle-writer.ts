@@ -222,7 +222,7 @@ export class ShuffleWriter implements ShuffleOutput {
     this.collector = new MapOutputCollector({
       partitions,
       memoryBytes,
-      recordsBytesMax: spillBytesFor(memoryBytes, hasGroups),
+      recordsBytesMax: spillBytesFor(memoryBytes, hasGroups ? "groups" : "records"),
       directory,
       fileName,
       partitionOf,

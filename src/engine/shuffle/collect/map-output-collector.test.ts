@@ -117,6 +117,18 @@ describe("a map output collector", () => {
     }
   });
 
+  it("takes a record that is larger than the size at which it spills", () => {
+    const lengths = [10, 5000, 10, 20_000, 20_000, 10];
+    const records = lengths.map((length, at) => ({
+      key: Buffer.of(at),
+      value: Buffer.alloc(length, at),
+    }));
+    const collector = collectorOf({ recordsBytesMax: 1000 });
+    for (const record of records) collect(collector, record);
+    expect(read(collector.finish())).toEqual([records]);
+    expect(collector.spills).toBeGreaterThan(2);
+  });
+
   for (const [name, partitioner] of Object.entries(partitioners)) {
     it(`returns every record, sorted, partitioned by ${name}, with any memory`, () => {
       fc.assert(

@@ -37,7 +37,7 @@ export class RecordBuffer {
   readonly #view: DataView;
   readonly #keyCopier: ByteCopier;
   readonly #valueCopier: ByteCopier;
-  readonly #bytesMax: number;
+  #bytesMax: number;
   #end = 0;
   /** What is left for records, and for sorting them. It may be lowered. */
   freeBytes = 0;
@@ -103,7 +103,7 @@ export class RecordBuffer {
     const keyLength = keyEnd - keyStart;
     const valueLength = valueEnd - valueStart;
     const needed = keyLength + valueLength + this.#headerBytes + ENTRY_BYTES;
-    if (needed > this.freeBytes) return false;
+    if (needed > this.freeBytes && !this.#growsFor(needed)) return false;
     let at = this.#end;
     if (this.#storesPartitions) {
       this.#view.setInt32(at, this.#partitionFor(keyBytes, keyStart, keyEnd), true);
@@ -143,6 +143,15 @@ export class RecordBuffer {
     this.#end = this.#kernel!.addRecords(this.#end, count, starts, keyEnds, ends, stored);
     this.freeBytes -= needed;
     this.count += count;
+    return true;
+  }
+
+  /** Raises the limit for a record that is larger by itself, if the memory holds it. */
+  #growsFor(needed: number): boolean {
+    const bytes = needed + ENTRY_BYTES;
+    if (this.count > 0 || bytes <= this.#bytesMax || bytes > this.memory.lengthBytes) return false;
+    this.#bytesMax = bytes;
+    this.clear();
     return true;
   }
 

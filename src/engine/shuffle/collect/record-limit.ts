@@ -4,7 +4,7 @@
  */
 
 import { SheafError } from "../../../base/error.ts";
-import { RECORD_MEMORY_SHARE } from "../../../base/limits.ts";
+import { MIB, RECORD_MEMORY_SHARE } from "../../../base/limits.ts";
 import { exactSizeInWords } from "../../../base/wording/size.ts";
 
 /** The maximum size of a record's key and value together. */
@@ -25,13 +25,20 @@ export function recordTooLarge(recordBytes: number, memoryBytes: number): SheafE
   );
 }
 
-const SPILL_BYTES_MIN = 64 * 1024 * 1024;
+/** For each kind of map task, its share of the memory, and its least size. */
+const SPILLS = {
+  records: { parts: 2, of: 3, bytesMin: 64 * MIB },
+  foldOfJob: { parts: 1, of: 3, bytesMin: 64 * MIB },
+  /** The table takes half of the memory, and its states only pass through the buffer. */
+  groups: { parts: 1, of: 8, bytesMin: 32 * MIB },
+};
 
 /**
- * The size at which records are spilled, if no result depends on it. A task with a table of groups
- * has a large split, and its table and folds need room too. So its memory has one bound for any
- * input. In return, a task in which nothing combines takes longer, to merge its spills.
+ * The size at which records are spilled. A task with a table of groups has a large split, and its
+ * table and folds need room too. So its memory has one bound for any input. In return, a task in
+ * which nothing combines has to merge its spills.
  */
-export function spillBytesFor(memoryBytes: number, hasGroups: boolean): number {
-  return Math.max(SPILL_BYTES_MIN, Math.floor((memoryBytes * (hasGroups ? 1 : 2)) / 3));
+export function spillBytesFor(memoryBytes: number, kind: keyof typeof SPILLS): number {
+  const { parts, of, bytesMin } = SPILLS[kind];
+  return Math.max(bytesMin, Math.floor((memoryBytes * parts) / of));
 }

@@ -93,7 +93,8 @@ export class TableEmit {
     if (typeof job.partition === "function") return undefined;
     if (!knownStates.has(job)) knownStates.set(job, numberStates(job));
     const fold = job.fold?.(params) ?? knownStates.get(job);
-    const table = fold && GroupTable.of(collector.memory, [0, 1, 0, 1], fold.initial);
+    // A job's records take more of the memory than a dataset's, so it gets half of the room.
+    const table = fold && GroupTable.of(collector.memory, [0, 1, 0, 2], fold.initial);
     return table && new TableEmit(job, fold, table, collector);
   }
 

@@ -78,7 +78,7 @@ export async function runMapAttempt(
   const collector = new MapOutputCollector({
     partitions: spec.partitions,
     memoryBytes: spec.memoryBytes,
-    recordsBytesMax: job.fold && spillBytesFor(spec.memoryBytes, true),
+    recordsBytesMax: job.fold && spillBytesFor(spec.memoryBytes, "foldOfJob"),
     directory: spec.directory,
     fileName: spec.fileName,
     // Folded numbers get their partitions later, when they are sorted, so a partitioner error

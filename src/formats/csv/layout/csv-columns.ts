@@ -89,9 +89,13 @@ export class WantedNames {
     return best;
   }
 
+  get areSeveral(): boolean {
+    return this.#names.length > 1;
+  }
+
   /** Whether the job names several columns, and these cells have all of their names. */
   areAllIn(cells: readonly string[]): boolean {
-    return this.#names.length > 1 && this.#countIn(cells) === this.#names.length;
+    return this.areSeveral && this.#countIn(cells) === this.#names.length;
   }
 
   #countIn(cells: readonly string[]): number {

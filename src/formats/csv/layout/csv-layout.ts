@@ -10,7 +10,7 @@ import { withCommas } from "../../../base/wording/numbers.ts";
 import { sizeInWords } from "../../../base/wording/size.ts";
 import { columnIndexes } from "../../rows/columns.ts";
 import type { Spelling } from "../cells/cell-values.ts";
-import { type CsvGrammar, TAB } from "../csv-grammar.ts";
+import { type CsvGrammar, LF, TAB } from "../csv-grammar.ts";
 import { isClearComment } from "../lines/line-forms.ts";
 import { type LineOptions, misfitKind, namedKind, OtherLines } from "../lines/other-lines.ts";
 import type { RowSchema } from "../rows/schema-rows.ts";
@@ -33,11 +33,13 @@ import {
   COLUMNS_MAX,
   type GrammarOptions,
   type HeadRow,
+  headRows,
   usedWidth,
   usualWidth,
   valueColumns,
 } from "./head-rows.ts";
 import { placeTable, type TablePlace } from "./place-table.ts";
+import { areUsualRows, firstLines } from "./usual-rows.ts";
 
 /**
  * The beginning of a JSON object, or of an array of objects. A table may begin with a JSON object
@@ -108,26 +110,64 @@ export interface CsvLayout {
 /** Finds out the layout of a file. `firstLayout` gives that of the first file, for another one. */
 export async function detectLayout(
   file: InputFile,
-  { bytes, isWhole, converted }: CsvHead,
+  head: CsvHead,
   settings: CsvSettings,
   firstLayout: () => Promise<CsvLayout | undefined> = async () => undefined,
 ): Promise<CsvLayout> {
-  const encoding = await csvEncoding(file, bytes, settings.encoding, converted);
-  const { markBytes, decodeAny } = encoding;
+  const encoding = await csvEncoding(file, head.bytes, settings.encoding, head.converted);
+  const about = { file, head, settings, encoding, firstLayout };
+  return (await usualLayout(about)) ?? (await layoutBy(head, about));
+}
+
+interface About {
+  readonly file: InputFile;
+  readonly head: CsvHead;
+  readonly settings: CsvSettings;
+  readonly encoding: CsvEncoding;
+  readonly firstLayout: () => Promise<CsvLayout | undefined>;
+}
+
+/** The layout that the first lines of the head give, if the others cannot change it. */
+async function usualLayout(about: About): Promise<CsvLayout | undefined> {
+  const { head, settings, encoding } = about;
+  const { bytes, isWhole } = head;
+  const [lines, wanted] = [firstLines(head), wantedBy(settings)];
+  const isUtf8 = encoding.name === "utf-8" || encoding.isConverted;
+  if (lines === undefined || !isUtf8 || !wanted.areSeveral) return undefined;
+  const { comment, skip, grammar } = settings;
+  if (comment || skip || bytes.length > grammar.rowBytesMax) return undefined;
+  // The whole head gives the message of a failure.
+  const layout = await layoutBy(lines, about).catch(() => undefined);
+  if (layout?.headerLine !== 1 || layout.firstRow?.line !== 2) return undefined;
+  if (layout.hasRowNames || layout.isPadded || !wanted.areAllIn(layout.named)) return undefined;
+  const end = isWhole ? bytes.length : bytes.lastIndexOf(LF);
+  return areUsualRows(`${encoding.decodeAny(bytes.subarray(layout.start, end))}\n`, layout)
+    ? layout
+    : undefined;
+}
+
+/** The header is the row that has the names of the schema's fields, or of the job's columns. */
+function wantedBy({ schema, columns }: CsvSettings): WantedNames {
+  return new WantedNames(schema?.fields?.length ? columnsNamed(schema.fields) : columns);
+}
+
+/** Looks at the rows in `part`, which is the head or its first lines. */
+async function layoutBy(part: CsvHead, about: About): Promise<CsvLayout> {
+  const { file, head: whole, settings, encoding, firstLayout } = about;
+  const [{ bytes, isWhole }, { markBytes, decodeAny }] = [part, encoding];
   const isNamed = settings.grammar.separator !== undefined || settings.header !== undefined;
   if (!isNamed && JSON_START.test(bytes.toString("latin1", markBytes, markBytes + START_BYTES))) {
     throw unreadableCsv(file, "it holds JSON", "Read it with ndjson().");
   }
   const fields = settings.schema?.fields ?? [];
-  // The header is the row that has the names of the schema's fields, or of the job's columns.
-  const wanted = new WantedNames(fields.length > 0 ? columnsNamed(fields) : settings.columns);
+  const wanted = wantedBy(settings);
   const start = { bytes, start: markBytes, lines: 0, isWhole };
   const { grammar, head, all, rows: likely } = detectGrammar(start, settings, decodeAny, wanted);
   if (all.length === 0 && !isWhole) {
     const why = `its first row is longer than ${sizeInWords(bytes.length)}`;
     throw unreadableCsv(file, why, "Raise the limit with csv({ rowBytesMax }).");
   }
-  if (all.some(({ width }) => width > COLUMNS_MAX)) {
+  if (all.some(({ cells }) => cells.length > COLUMNS_MAX)) {
     const why = `it has more than ${withCommas(COLUMNS_MAX)} columns`;
     throw unreadableCsv(file, why, "Read its lines with text(), and split them in map.");
   }
@@ -145,7 +185,8 @@ export async function detectLayout(
       settings.comment === undefined);
   const namesLines = typeof settings.comment === "string" || typeof settings.skip === "object";
   const rows = all.filter(
-    (row) => (!namesLines && row.width === usual) || kindOf(row) === undefined || mayBeHeader(row),
+    (row) =>
+      (!namesLines && row.cells.length === usual) || kindOf(row) === undefined || mayBeHeader(row),
   );
   const place: TablePlace =
     rows.length === 0
@@ -176,7 +217,9 @@ export async function detectLayout(
   if (header !== undefined) await checkOrder(file, columns, names.length, firstLayout);
   const hasComments =
     bytes.includes("#") && all.some((row) => isClearComment(row.text) && kindOf(row) !== undefined);
-  const table = { grammar, bytes, isWhole, top, rows: below, hasComments };
+  const allRows = () =>
+    part === whole ? below : headRows({ ...head, ...whole }, grammar, decodeAny).slice(top.length);
+  const table = { ...whole, grammar, top, rows: below, allRows, hasComments };
   const given = settings.grammar;
   return {
     grammar,

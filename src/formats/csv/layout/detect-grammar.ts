@@ -199,7 +199,7 @@ function bestFit(candidates: readonly ParsedHead[], wanted: WantedNames): Fit | 
 function fitOf(parsed: ParsedHead, wanted: WantedNames): Fit {
   const rows = parsed.rows.slice(0, ROWS_MAX);
   const width = usualWidth(rows);
-  const usual = rows.filter((row) => row.width === width);
+  const usual = rows.filter(({ cells }) => cells.length === width);
   const first = rows.indexOf(usual[0]!);
   const names = wanted.find(rows.slice(0, HEADER_ROWS_MAX)).count;
   const share = usual.length / Math.max(1, rows.length - first);
@@ -213,7 +213,7 @@ function isEven(rows: readonly HeadRow[]): boolean {
 
 /** Whether the separator is missing in many rows, as a comma is in lines of text. */
 function isProse(rows: readonly HeadRow[]): boolean {
-  return rows.filter(({ width }) => width === 1).length * 10 > rows.length;
+  return rows.filter(({ cells }) => cells.length === 1).length * 10 > rows.length;
 }
 
 /** Whether all commas of a row are in numbers such as `1,5`, or in texts such as `Doe, John`. */

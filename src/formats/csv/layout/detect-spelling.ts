@@ -22,10 +22,11 @@ import { COMMA, type CsvGrammar, HIVE_SEPARATOR, isBackslashed } from "../csv-gr
 import { unreadableCsv } from "../unreadable-csv.ts";
 import type { FoundColumn } from "./find-columns.ts";
 import type { HeadRow } from "./head-rows.ts";
-import { cellAt } from "./plain-row.ts";
 
-/** An empty cell, a whole number, or a fraction whose point cannot group thousands. */
-const CLEAR_POINT = /^(?:-?\d+(?:\.(?:\d\d?|\d{4,}))?)?$/;
+/** The pattern of an empty cell or a whole number. */
+export const WHOLE = "-?\\d*";
+/** That of an empty cell, a whole number, or a fraction whose point cannot group thousands. */
+export const CLEAR_POINT = "(?:-?\\d+(?:\\.(?:\\d{4,}|\\d\\d?))?)?";
 
 /** Detects how a file spells its values. The job's options take precedence. */
 export function detectSpelling(
@@ -36,11 +37,13 @@ export function detectSpelling(
   grammar: CsvGrammar,
 ): Spelling {
   // Whole numbers and dates of ISO 8601 show nothing.
-  const isAll = ({ field }: FoundColumn, usual: RegExp): boolean =>
-    rows.every((row) => usual.test(cellAt(row, field)));
-  const spelled = columns.filter((each) => isNumberKind(each.kind) && !isAll(each, /^-?\d*$/));
+  const isAll = ({ field }: FoundColumn, pattern: string): boolean => {
+    const usual = new RegExp(`^${pattern}$`, "s");
+    return rows.every(({ cells }) => usual.test(cells[field] ?? ""));
+  };
+  const spelled = columns.filter((each) => isNumberKind(each.kind) && !isAll(each, WHOLE));
   const inNumbers = spelled.filter((each) => options.empty || !isAll(each, CLEAR_POINT));
-  const inDates = columns.filter((each) => each.kind === "date" && !isAll(each, /^(?:\d{4}-|$)/));
+  const inDates = columns.filter((each) => each.kind === "date" && !isAll(each, "(?:\\d{4}-.*)?"));
   const currencies = currenciesIn(rows, inNumbers);
   // Programs that write these grammars do not group digits with points. Spreadsheets do that in
   // amounts, such as `1.799 €`.
@@ -62,7 +65,8 @@ export function detectSpelling(
     prefersPoint: prefersPoint && likely.length < 2,
     decimal: options.decimal ?? (likely.length === 1 ? likely[0] : undefined),
     dates: options.dates ?? (orders.shown.length === 1 ? orders.shown[0] : undefined),
-    quotesTexts: quotesTexts(rows, options),
+    // Only numbers, dates, booleans and empty cells have no quotes.
+    quotesTexts: rows.some(({ quoted }) => quoted.includes(true)) && !hasBareText(rows, options),
   };
 }
 
@@ -130,16 +134,11 @@ function refuseUnclear(file: InputFile, [first]: readonly Cell[], spelling: Spel
   throw unreadableCsv(file, `in line ${line}, the column "${column.name}" ${bad.why}`, bad.advice);
 }
 
-/**
- * Whether the file quotes all texts: only numbers, dates, booleans and empty cells have no quotes.
- */
-function quotesTexts(rows: readonly HeadRow[], { yes, no }: Spelling): boolean {
+/** Whether a cell without quotes is no number, date or boolean, and is not empty. */
+export function hasBareText(rows: readonly HeadRow[], { yes, no }: Spelling): boolean {
   const isOther = (cell: string): boolean => {
     const word = cell.trim().toLowerCase();
     return isEmptyWord(word) || yes.has(word) || no.has(word) || isNumberOrDate(word);
   };
-  return (
-    rows.some(({ quoted }) => quoted.includes(true)) &&
-    rows.every(({ cells, quoted }) => cells.every((cell, at) => quoted[at] || isOther(cell)))
-  );
+  return rows.some(({ cells, quoted }) => cells.some((cell, at) => !quoted[at] && !isOther(cell)));
 }

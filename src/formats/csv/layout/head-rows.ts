@@ -7,7 +7,6 @@ import { isEmptyWord, isNumberOrDate } from "../cells/cell-values.ts";
 import { CR, type CsvGrammar, isQuoted, LF } from "../csv-grammar.ts";
 import { isFull } from "../lines/line-forms.ts";
 import { BROKEN, FIELD_ENDS, FIELDS, findRows, LINE, NEXT } from "../rows/find-rows.ts";
-import { type PlainForm, PlainRow, plainForm } from "./plain-row.ts";
 
 export const COLUMNS_MAX = 100_000;
 /** One more field is read, to show that a row has too many. */
@@ -30,8 +29,6 @@ export interface LineCells {
 }
 
 export interface HeadRow extends LineCells {
-  /** The number of its cells, which may not be made yet. */
-  readonly width: number;
   /** The number of its first line, from 1, as an editor shows it. */
   readonly line: number;
   readonly start: number;
@@ -97,9 +94,6 @@ export function headRows(head: Head, grammar: CsvGrammar, decode: DecodeCell): r
 
 /** A line of ASCII that is not empty, and has no quote and no carriage return. */
 const PLAIN_LINE = /^[^"\r\x80-\xff]+$/;
-/** The pattern of a form takes time to compile, so rows of many widths get few. */
-const FORMS_MAX = 4;
-const FORM_WIDTH_MAX = 1000;
 
 function parseRows(head: Head, grammar: CsvGrammar, decode: DecodeCell): HeadRow[] {
   const { isWhole } = head;
@@ -113,30 +107,24 @@ function parseRows(head: Head, grammar: CsvGrammar, decode: DecodeCell): HeadRow
   const isSimple = separator !== -1 && escaping === -1 && lineEnd === LF && isAligned !== true;
   const whole = isSimple && bytes.length <= rowBytesMax ? bytes.toString("latin1") : "";
   const [sign, quoteSign] = [String.fromCharCode(separator), String.fromCharCode(quote)];
-  let form: PlainForm | undefined;
-  let forms = 0;
   while (start < head.bytes.length) {
-    if (form !== undefined) form.pattern.lastIndex = start;
-    if (form?.pattern.test(whole)) {
-      const end = form.pattern.lastIndex;
-      const text = whole.slice(start, whole[end - 2] === "\r" ? end - 2 : end - 1);
-      const next = Math.min(end, head.bytes.length);
-      rows.push(new PlainRow(form, text, ++lines, start, next));
-      start = next;
-      continue;
-    }
     // This code is not optimised yet, so V8's own `split` is several times as fast as `findRows`.
     const end = whole.indexOf("\n", start);
     const plain = end > start ? whole.slice(start, whole[end - 1] === "\r" ? end - 1 : end) : "";
     if (PLAIN_LINE.test(plain) && !plain.includes(quoteSign)) {
       const cells = plain.split(sign, FIELDS_READ);
-      const width = cells.length;
-      const isRepeated = width > 1 && width <= FORM_WIDTH_MAX && width === rows.at(-1)?.width;
-      if (isRepeated && forms++ < FORMS_MAX) form = plainForm(separator, quote, width);
-      const quoted = new Array<boolean>(width).fill(false);
+      const quoted = new Array<boolean>(cells.length).fill(false);
       const [line, next] = [++lines, Math.min(end + 1, head.bytes.length)];
-      const place = { line, start, next, linesAfter: line };
-      rows.push({ text: plain, cells, quoted, width, ...place, isBroken: false });
+      rows.push({
+        text: plain,
+        cells,
+        quoted,
+        line,
+        start,
+        next,
+        linesAfter: line,
+        isBroken: false,
+      });
       start = next;
       continue;
     }
@@ -150,7 +138,7 @@ function parseRows(head: Head, grammar: CsvGrammar, decode: DecodeCell): HeadRow
       lines++;
       const text = texts.raw(start, next).trimEnd();
       const place = { line: lines, start, next, linesAfter: lines };
-      rows.push({ text, cells: [], quoted: [], width: 0, ...place, isBroken: true });
+      rows.push({ text, cells: [], quoted: [], ...place, isBroken: true });
       start = next;
       continue;
     }
@@ -159,9 +147,8 @@ function parseRows(head: Head, grammar: CsvGrammar, decode: DecodeCell): HeadRow
     lines += found.lines;
     const next = Math.min(table[NEXT]!, head.bytes.length);
     const { text, cells, quoted } = foundCells(bytes, start, grammar, texts);
-    const width = cells.length;
-    if (width > 0) {
-      rows.push({ text, cells, quoted, width, line, start, next, linesAfter: lines, isBroken });
+    if (cells.length > 0) {
+      rows.push({ text, cells, quoted, line, start, next, linesAfter: lines, isBroken });
     }
     start = next;
   }
@@ -226,9 +213,9 @@ export function hasValuesIn(cells: readonly string[], columns: readonly boolean[
 
 /** The number of fields that most rows have. */
 export function usualWidth(rows: readonly HeadRow[]): number {
-  const first = rows[0]?.width ?? 0;
-  const isEven = rows.every(({ width }) => width === first);
-  return isEven ? first : mostFrequent(rows.map(({ width }) => width));
+  const first = rows[0]?.cells.length ?? 0;
+  const isEven = rows.every((row) => row.cells.length === first);
+  return isEven ? first : mostFrequent(rows.map(({ cells }) => cells.length));
 }
 
 /** The number of fields up to the last one that has a text in a row of the usual width. */

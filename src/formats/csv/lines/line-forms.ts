@@ -39,6 +39,8 @@ const TOTAL_LABEL = new RegExp(
   `^(?:.+[ -](?:total|ergebnis)|${TOTAL}(?: (?:général|general|geral|generale))?) ?:?$`,
   "iu",
 );
+/** A pattern that each such label has. */
+export const LABEL_PART: string = `(?<![a-z])(?:${TOTAL}|ergebnis)(?![a-z])`;
 /** `Total Recall` is a film, and `All` is the label of pandas. */
 const POSSIBLE_LABEL = new RegExp(`^(?:all$|${TOTAL}[ :(])`, "iu");
 /** The first words of these labels, besides `TOTAL_WORDS`. */

@@ -42,8 +42,9 @@ export interface HeadTable {
   readonly names: readonly string[];
   /** The titles, the header and the lines that belong to it. Joined files repeat them. */
   readonly top: readonly HeadRow[];
-  /** The rows below them. */
+  /** The rows below them, or only the first ones if all are usual (`usual-rows.ts`). */
   readonly rows: readonly HeadRow[];
+  readonly allRows: () => readonly HeadRow[];
   /** Whether the head has lines that can only be comments. */
   readonly hasComments: boolean;
 }
@@ -86,7 +87,7 @@ export class OtherLines {
     const { comment, totals, skip } = options;
     this.#table = table;
     this.#options = options;
-    this.#totals = new Totals(rows, table.isWhole);
+    this.#totals = new Totals(rows, table.allRows, table.isWhole);
     this.#top = new Set(top.map(({ text }) => text));
     this.#names = names.length < 2 || names.some(isNumberOrDate) ? [] : names.map(looseName);
     this.#hasHashes = rows.filter(({ text }) => text.startsWith("#")).length * 2 > rows.length;
@@ -98,10 +99,10 @@ export class OtherLines {
     if (this.#totals.mayLackLabel) filter.addStart(table.grammar.separator);
     for (const word of [...TOTAL_WORDS, ...LABEL_WORDS, ...FOOTER_WORDS]) filter.addWord(word);
     for (const { start, next } of top) filter.addCell(bytes.subarray(start, next));
-    for (const row of rows) {
+    for (const { text, cells, start, next } of rows) {
       // The filter does not know a label after a name, or one in another encoding.
-      const isLabelled = MAY_HAVE_LABEL.test(row.text) && row.cells.some(isTotalLabel);
-      if (isLabelled) filter.addCell(bytes.subarray(row.start, row.next));
+      const isLabelled = MAY_HAVE_LABEL.test(text) && cells.some(isTotalLabel);
+      if (isLabelled) filter.addCell(bytes.subarray(start, next));
     }
     if (rows[0]?.text.startsWith("(") !== true) filter.addStart(BRACKET);
     for (const name of names) filter.addCell(Buffer.from(name));

@@ -114,6 +114,27 @@ describe("sheaf eval", () => {
   });
 
   test.each([
+    ["rows.filter((r) => r.status == 404)", "a.log", "a line has no field 'status'. Take it apart"],
+    ['rows.groupBy("status").count()', "a.log", "a line has no field 'status'"],
+    ['rows.filter((r) => r.day > "2024-01-01")', "a.csv", 'Write new Date("2024-01-01").'],
+    ['rows.filter("day", (day) => "2024-01-02" == day)', "a.csv", "compare the getTime() of both"],
+    ['rows.select("id").filter(({ id }) => id === "7")', "a.csv", "Write 7 without quotes."],
+    ["rows.filter((r) => r.code !== 404)", "a.csv", 'Write "404" in quotes'],
+  ])("refuses %s, which JavaScript would answer wrongly", async (line, file, message) => {
+    const table = "id,day,code\n7,2024-01-02,x\n8,2024-01-03,404\n";
+    using folder = new RunFolder({ "a.log": "GET /a 404\nit failed\n", "a.csv": table });
+    const { code, stderr } = await sheaf(folder.path, "eval", line, file);
+    expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+  });
+
+  test("refuses a comparison with a number once its column has turned out to be text", async () => {
+    using folder = new RunFolder({ "a.csv": `id,name\n${"1,Ann\n".repeat(300)}x,Bo\n` });
+    const line = "rows.filter((row) => row.id === 1)";
+    const { code, stderr } = await sheaf(folder.path, "eval", line, "a.csv");
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/starts again.*\n.*Write "1" in/)]);
+  });
+
+  test.each([
     [JOIN.replace("address.country", "address.county"), "Did you mean 'country'?"],
     ["rows.count()", "A dataset has no method 'count'. Write aggregate("],
     ["rows.length", "A dataset has no method 'length'. Write aggregate("],

@@ -21,7 +21,7 @@ import { readSparkCall } from "../flags/spark-flags.ts";
 import { ROWS_TRIED } from "../peek/column-kinds.ts";
 import { runCommand } from "../run/run-command.ts";
 import { type EvalInput, evalInput, mendGuess } from "./eval-input.ts";
-import { type Shape, type UnknownNames, unknownNames } from "./expression-names.ts";
+import { type UnknownNames, unknownNames } from "./expression-names.ts";
 import { isPlain } from "./plain-expression.ts";
 
 export type EvalFlags = TypedRunFlags & { readonly printJob?: true; readonly workDir?: string };
@@ -49,9 +49,7 @@ export async function evalCommand(
     for (const [name, paths] of given) {
       inputs.set(name, await evalInput(paths.map(readable), dependencies.cwd, isFinal));
     }
-    const shapes = new Map([...inputs].map(([name, { record }]) => [name, record]));
-    const unknown = unknownNames(syntax, shapes);
-    checkCalls(unknown, [...shapes.values()]);
+    const unknown = checkedNames(syntax, inputs);
     const imports = importsOf(unknown, expression, [...given.keys()]);
     const text = () => jobText(expression, inputs, given, imports);
     const doubts = [...fieldDoubts(unknown), ...questionsOf(inputs), ...notesOf(inputs)];
@@ -80,6 +78,7 @@ export async function evalCommand(
       });
       if (note === undefined) return code;
       dependencies.stderr.write(`warning: ${spellOneLine(note)}\n`);
+      checkedNames(syntax, inputs);
     }
   };
   if (![...given.values()].flat().includes("-")) return await run();
@@ -137,8 +136,10 @@ function pathsByName(operands: readonly string[], flags: EvalFlags, words: reado
 const TAKEN = /^(rows|from|csv|ndjson|parquet|text|warc)$/;
 
 /** Refuses what SQL and other libraries lead people to write, and says what to write here. */
-function checkCalls(unknown: UnknownNames, records: readonly Shape[]): void {
-  const { methods, measures, variables } = unknown;
+function checkedNames(syntax: Node, inputs: ReadonlyMap<string, EvalInput>): UnknownNames {
+  const shapes = new Map([...inputs].map(([name, { record }]) => [name, record]));
+  const unknown = unknownNames(syntax, shapes);
+  const { methods, measures, variables, mistakes } = unknown;
   const known = Object.getOwnPropertyNames(Object.getPrototypeOf(from([])));
   const method = [...methods].find((name) => !known.includes(name));
   if (method !== undefined) {
@@ -158,13 +159,15 @@ function checkCalls(unknown: UnknownNames, records: readonly Shape[]): void {
         : `There are ${MEASURE_KINDS.join(", ")}.`;
     throw jobInvalid(`There is no measure ${show(measure)}. ${advice}`);
   }
-  const fields = records.flatMap((each) =>
+  if (mistakes[0] !== undefined) throw jobInvalid(mistakes[0]);
+  const fields = [...shapes.values()].flatMap((each) =>
     each && "fields" in each ? [...each.fields.keys()] : [],
   );
   const field = fields.find((name) => variables.has(name) && !(name in globalThis));
   if (field !== undefined) {
     throw jobInvalid(`${field} is a field. Write "${field}" in quotes, or (row) => row.${field}.`);
   }
+  return unknown;
 }
 
 /** The variables that must be exports of `sheaf`. One with a method was meant as an input. */

@@ -8,6 +8,7 @@ import { columnsCall, isAmbiguous, ROWS_TRIED } from "../peek/column-kinds.ts";
 import { filesToPeek, peekFile } from "../peek/peek-file.ts";
 import type { PeekedColumn } from "../peek/peeked-file.ts";
 import type { Shape } from "./expression-names.ts";
+import { cellShape } from "./value-mistakes.ts";
 
 /** The names of fields that are nested deeper than this are not checked. */
 const DEPTH_MAX = 5;
@@ -47,6 +48,7 @@ export async function evalInput(
   if (format === "ndjson") {
     return { format, call, question, record: shapeOf(records, isWhole ? undefined : name) };
   }
+  if (format === "text") return { format, call, question, record: { kind: "line" } };
   if (columns === undefined || columns.length === 0 || !call.includes("columns:")) {
     return { format, call, question, record: undefined };
   }
@@ -68,11 +70,15 @@ export async function evalInput(
     const stays = isWhole || kind.endsWith("?") || (isGuess && !isFinal && kind === "string");
     return { name: field, kind: stays ? kind : `${kind}?` };
   });
-  const record = { fields: new Map(widened.map(({ name }) => [name, undefined])) };
+  const record = recordOf(widened);
   if (!isGuess) return { format, call: columnsCall(format, widened), question, notes, record };
   if (isFinal && widened.some(({ kind }) => kind !== "string?")) notes.push(FINAL_GUESS);
   const guess = { paths: files.map(({ path }) => path), columns: widened };
   return { format, call: guessedCall(widened), question, notes, record, guess };
+}
+
+function recordOf(columns: readonly PeekedColumn[]): Shape {
+  return { fields: new Map(columns.map(({ name, kind }) => [name, cellShape(kind)])) };
 }
 
 /** A later code such as 01067 must contradict a column of numbers, as any other text does. */
@@ -107,8 +113,9 @@ export function mendGuess(input: EvalInput, failure: string) {
       : rest.includes("which begins with a zero")
         ? ["begins with a zero", kind]
         : [`is no "${column.kind.replace("?", "")}"`, kind];
+  const guess = { paths, columns: wider };
   return {
-    input: { ...input, call: guessedCall(wider), guess: { paths, columns: wider } },
+    input: { ...input, call: guessedCall(wider), record: recordOf(wider), guess },
     note:
       `The column ${show(column.name)} ${why} ${where} of ${path}. ` +
       `The run starts again, and reads it as "${read}".`,

@@ -1,6 +1,7 @@
 /**
  * Finds the names in an expression that stand for nothing: variables that it does not declare, and
- * fields that its records do not have. A job file has the type checker for this; a line has none.
+ * fields that its records do not have. It also finds `value-mistakes.ts`. A job file has the type
+ * checker for this; a line has none.
  *
  * What always holds: a field is reported only if the calls before it show all fields of its record.
  */
@@ -8,9 +9,15 @@
 import type { CallExpression, Function as FunctionNode, Node } from "@babel/types";
 import { childrenOf } from "../../base/syntax.ts";
 import { declaredBy, isFunction } from "../../engine/bundle/program/syntax.ts";
+import { comparisonMistake, fieldMistake, type ValueShape } from "./value-mistakes.ts";
 
 /** What is known about a value. Undefined if nothing is. */
-export type Shape = RecordShape | { readonly items: readonly Shape[] } | DatasetShape | undefined;
+export type Shape =
+  | RecordShape
+  | { readonly items: readonly Shape[] }
+  | DatasetShape
+  | ValueShape
+  | undefined;
 
 export interface RecordShape {
   readonly fields: Map<string, Shape>;
@@ -34,6 +41,8 @@ export interface UnknownNames {
   /** All that are called on the argument of `aggregate`'s function, known or not. */
   readonly measures: Set<string>;
   readonly fields: { readonly name: string; readonly of: RecordShape }[];
+  /** Each is a message. */
+  readonly mistakes: string[];
 }
 
 /** `inputs` has the shape of each input's records. */
@@ -52,6 +61,7 @@ class Finder implements UnknownNames {
   readonly methods = new Set<string>();
   readonly measures = new Set<string>();
   readonly fields: UnknownNames["fields"] = [];
+  readonly mistakes: string[] = [];
 
   shapeOf(node: Node, scope: Scope): Shape {
     if (isFunction(node)) return void this.#call(node, undefined, scope);
@@ -72,6 +82,11 @@ class Finder implements UnknownNames {
         const [object, name] = [this.shapeOf(left.object, scope), this.#name(left, scope)];
         if (object && "fields" in object && name !== undefined) object.fields.set(name, undefined);
         return undefined;
+      }
+      case "BinaryExpression": {
+        const { left, operator, right } = node;
+        this.#compare(this.shapeOf(left, scope), operator, right);
+        return void this.#compare(this.shapeOf(right, scope), operator, left);
       }
       case "ArrayExpression": {
         const items = node.elements.map((each) => (each ? this.shapeOf(each, scope) : undefined));
@@ -117,8 +132,17 @@ class Finder implements UnknownNames {
     if (shape === undefined || name === undefined) return undefined;
     if ("record" in shape) return void this.#member(shape, name);
     if ("items" in shape) return shape.items[Number(name)];
+    if ("kind" in shape) return void this.#note(fieldMistake(shape, name));
     if (!shape.fields.has(name) && !(name in {})) this.fields.push({ name, of: shape });
     return shape.fields.get(name);
+  }
+
+  #compare(shape: Shape, operator: string, other: Node): void {
+    if (shape && "kind" in shape) this.#note(comparisonMistake(shape, operator, other));
+  }
+
+  #note(mistake: string | undefined): void {
+    if (mistake !== undefined) this.mistakes.push(mistake);
   }
 
   #member({ key, isMeasures }: DatasetShape, name: string): void {
@@ -214,8 +238,11 @@ class Finder implements UnknownNames {
     }
     const isOther = OTHER_ARGUMENTS.includes(method) || (method === "flatMap" && "key" in object);
     const picked = given.map((each, index) => {
-      const getsValue = method === "filter" && index > 0;
-      return this.#pick(each, isOther || getsValue ? undefined : record, scope);
+      if (method !== "filter" || index === 0)
+        return this.#pick(each, isOther ? undefined : record, scope);
+      const fields = record && "fields" in record ? record.fields : undefined;
+      const value = first?.type === "StringLiteral" ? fields?.get(first.value) : undefined;
+      return this.#pick(each, value && "kind" in value ? value : undefined, scope);
     });
     const named = (): Shape =>
       given.every((each) => each.type === "StringLiteral")

@@ -244,7 +244,8 @@ function exitInWords(code: number): string {
   const signal = Object.entries(constants.signals).find(([, number]) => number === code - 128);
   const words = `ended with exit code ${code}`;
   if (code === 127) {
-    return `${words}: a program was not found. Install it, or send it along with --file PATH`;
+    const advice = "Install it where the task runs, or send it along with --file PATH";
+    return `${words}: a program or a script's interpreter was not found. ${advice}`;
   }
   return signal === undefined ? words : `${words}, as after ${signal[0]}`;
 }

@@ -8,7 +8,7 @@ import { taskIndex } from "../base/ids.ts";
 import type { Settings } from "../base/settings.ts";
 import type { StepPlan } from "../engine/plan/executor.ts";
 import type { AssignTask } from "../engine/scheduler/command.ts";
-import { type JobState, phaseOf, skipListOf } from "../engine/scheduler/state.ts";
+import { type JobState, phaseOf, skipListOf, skipsLeftOf } from "../engine/scheduler/state.ts";
 import type { MapOutput } from "../engine/shuffle/map-output.ts";
 import {
   type AnyTaskSpec,
@@ -87,7 +87,8 @@ export class TaskSpecs {
     const { label, previous, partitions } = plan;
     const { boundaries } = this;
     const fileName = `${work.kind}-${task}-${attempt}`;
-    const skipsLeft = Math.max(0, job.limits.skippedMax - job.skipped);
+    // A local run loses no map output, so no task runs again after it has succeeded.
+    const skipsLeft = skipsLeftOf(job, undefined);
     return taskSpec(
       {
         step: label.step,

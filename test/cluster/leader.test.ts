@@ -128,6 +128,23 @@ test.each(["a", "b"])("a reduce runs where most of its bytes are: on %s", async 
   expect(workers("reduce")).toEqual([`life-of-${most}`]);
 });
 
+test("a map that runs again after its worker's loss may skip its bad records again", async () => {
+  const bench = new LeaderBench();
+  const a = await BenchWorker.register(bench, "a");
+  await bench.accept();
+  bench.plan(1, 1, { skippedMax: 100 });
+  a.succeeds(await a.assigned("map", 0), 1, undefined, 60);
+  await a.assigned("reduce", 0);
+  a.answersPings = false;
+  const b = await BenchWorker.register(bench, "b");
+  for (let i = 0; i < 7; i++) {
+    bench.pass(1000);
+    await turn();
+  }
+  await b.assigned("map", 0, 1);
+  expect(b.heard.find(({ type }) => type === "assign").assignment.skipsLeft).toBe(100);
+});
+
 test("a lost worker cannot win, whatever it reports", async () => {
   const { bench, a, first } = await reducing();
   a.answersPings = false;

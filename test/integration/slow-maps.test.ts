@@ -107,6 +107,20 @@ describe("records that take long", () => {
     expect(callsOf(folder).records).toEqual([...RECORDS].sort());
   });
 
+  test("are divided after a broken file that has used up the limit of bad records", async () => {
+    const job = jobFile({ before: BEFORE, definition: `input: text(), ${MAP_LINE}\n${REST}` });
+    using folder = new RunFolder({ "in/a.gz": "", "in/urls.txt": LINES, "job.ts": job });
+    const before = process.cwd();
+    process.chdir(folder.path);
+    try {
+      const { result } = await folder.run({ slots: 3, splitBytes: 1024 * 1024, skipBadRecords: 1 });
+      expect(result.skippedRecords).toBe(1);
+      expect(callsOf(folder).records).toEqual([...RECORDS].sort());
+    } finally {
+      process.chdir(before);
+    }
+  });
+
   test("are skipped once if they are bad, or reported with their position", async () => {
     using folder = new RunFolder({ "in/urls.txt": LINES });
     const map = `map(_position, line, emit) { work(line); if (line === "page-11") throw new Error("gone"); emit(1, line); },`;

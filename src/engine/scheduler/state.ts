@@ -301,3 +301,11 @@ export function winnerOf(task: TaskState | undefined): AttemptState | undefined 
 export function skipListOf(phase: PhaseState, task: TaskIndex): readonly SkippedRecord[] {
   return phase.tasks[task]?.trouble?.skip ?? [];
 }
+
+/**
+ * How many bad records an attempt may skip itself. A task that runs again has its own back. It is
+ * never 0 in a job that may skip, because only then is a broken file one record in each attempt.
+ */
+export function skipsLeftOf({ limits, skipped }: JobState, task: TaskState | undefined): number {
+  return limits.skippedMax && Math.max(1, limits.skippedMax - skipped + (task?.skipped ?? 0));
+}

@@ -287,7 +287,7 @@ export class BenchWorker {
   }
 
   /** Reports the success of an attempt that has read this many records. */
-  succeeds(attempt: AnyAttemptRef, records = 1, files?: readonly TaskFile[]): void {
+  succeeds(attempt: AnyAttemptRef, records = 1, files?: readonly TaskFile[], skipped = 0): void {
     const name = attempt.phase === "map" ? "MAP_INPUT_RECORDS" : "REDUCE_INPUT_RECORDS";
     const task = { ...zeroTaskCounters(), [name]: records };
     const counters: Counters = { task, user: { seen: records } };
@@ -297,7 +297,7 @@ export class BenchWorker {
       attempt.phase === "map"
         ? { kind: "map", regions: columnsOf(new Array(this.#partitions).fill(region)) }
         : { kind: "part", part: { records, bytes: records, crc32: "00000000" } };
-    const nothing = { bad: [], skipped: 0, lastSkipped: undefined, log: "", leftRunning: [] };
+    const nothing = { bad: [], skipped, lastSkipped: undefined, log: "", leftRunning: [] };
     const result = { counters, spills: 0, output, files, ...nothing };
     this.#bench.leader.receive(this.#session!, { type: "attempt-succeeded", attempt, result });
   }

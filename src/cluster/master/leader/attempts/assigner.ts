@@ -8,6 +8,7 @@ import {
   type AttemptState,
   phaseOf,
   skipListOf,
+  skipsLeftOf,
 } from "../../../../engine/scheduler/state.ts";
 import { currentStep, incarnationOf, specOf } from "../../state/cluster-state.ts";
 import type { RunningStep } from "../jobs/running-step.ts";
@@ -46,7 +47,7 @@ export class Assigner {
     }
     this.#sendSetup(session, step);
     const skip = skipListOf(phaseOf(step.job, phase), task);
-    const skipsLeft = Math.max(0, step.plan.skippedMax - step.job.skipped);
+    const skipsLeft = skipsLeftOf(step.job, phaseOf(step.job, phase).tasks[task]);
     session.takeSlot(ref, this.#context.clock.nowMs());
     session.send({
       type: "assign",

@@ -16,10 +16,10 @@ import { Script } from "node:vm";
 import { crc32 } from "node:zlib";
 import { userCache } from "./user-cache.ts";
 
-/** The loaded scripts that were not saved. Each key is the stem of a cache file's name. */
-const unsaved = new Map<string, { name: string; script: Script }>();
-/** Whether this thread has probably run functions that the cache files lack. */
-let hasNewCode = false;
+/** The loaded scripts. Each key is the stem of a cache file's name. */
+const scripts = new Map<string, { name: string; script: Script }>();
+/** Those of which this thread probably runs functions that their cache files lack. */
+let unsaved: typeof scripts = new Map();
 /** The empty cache files that will say which uses the saved code has seen. */
 const newUses: string[] = [];
 let ownRole = "";
@@ -56,7 +56,7 @@ export function noteUseOfCode(parts: string): void {
   const name = nameFor(`${ownRole}-use-${crc32(`${buildTime()} ${parts}`)}`);
   if (cache.read(name) !== undefined) return;
   newUses.push(name);
-  hasNewCode = true;
+  unsaved = new Map(scripts);
 }
 
 /**
@@ -64,7 +64,6 @@ export function noteUseOfCode(parts: string): void {
  * was loaded with other flags of V8 is left for a later call, and the result is then false.
  */
 export function saveCodeCache(): boolean {
-  if (!hasNewCode) return true;
   for (const [stem, { name, script }] of unsaved) {
     if (name !== nameFor(stem)) continue;
     unsaved.delete(stem);
@@ -109,8 +108,10 @@ function load(module: NodeJS.Module, path: string, role: string): void {
   const name = nameFor(stem);
   const cachedData = cache?.read(name);
   const script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });
-  unsaved.set(stem, { name, script });
-  hasNewCode ||= cachedData === undefined;
+  scripts.set(stem, { name, script });
+  // A file that has never run calls further functions of the others.
+  if (cachedData === undefined) unsaved = new Map(scripts);
+  else if (unsaved.size > 0) unsaved.set(stem, { name, script });
   const define = script.runInThisContext() as (...of: unknown[]) => void;
   const folder = dirname(path);
   const require = path.endsWith(".cjs") ? requireIn(folder, role) : createRequire(path);

@@ -1,7 +1,7 @@
 /**
  * Finds the names in an expression that stand for nothing: variables that it does not declare, and
- * fields that its records do not have. It also finds `value-mistakes.ts`. A job file has the type
- * checker for this; a line has none.
+ * fields that its records do not have. It also finds values that are used as if they had another
+ * type (`value-mistakes.ts`). A job file has the type checker for this; a line has none.
  *
  * What always holds: a field is reported only if the calls before it show all fields of its record.
  */

@@ -142,7 +142,9 @@ test("a map that runs again after its worker's loss may skip its bad records aga
     await turn();
   }
   await b.assigned("map", 0, 1);
-  expect(b.heard.find(({ type }) => type === "assign").assignment.skipsLeft).toBe(100);
+  expect(b.heard.find(({ type }) => type === "assign")).toMatchObject({
+    assignment: { skipsLeft: 100 },
+  });
 });
 
 test("a lost worker cannot win, whatever it reports", async () => {

@@ -7,7 +7,7 @@ import { RunFolder } from "./support/run-folder.ts";
 
 test("it gets the functions of a new kind of job, and stays as it is for a known one", async () => {
   using folder = new RunFolder({ "a.log": "one line\n", "a.csv": "id,day\n7,2024-01-02\n" });
-  const savedAfter = async (input) => {
+  const savedAfter = async (input: string) => {
     const env = { ...process.env, SHEAF_CACHE: folder.at("code") };
     const { code } = await new Command(folder.path, ["eval", "rows", input], false, env).ended();
     expect(code).toBe(0);

@@ -1,10 +1,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import type { InputFile } from "../../../api/input.ts";
 import { csvSettings } from "../csv-options.ts";
 import { detectLayout } from "./csv-layout.ts";
 
 const ROWS = 130;
-const FILE = { path: "/a.csv", name: "a.csv", sizeBytes: 1 };
+const FILE = { path: "/a.csv", name: "a.csv", sizeBytes: 1 } as InputFile;
 const columns = { id: "string", count: "int?", price: "number?", day: "date?", note: "string?" };
 const ODD_CELLS = [
   ...["", " ", "x ", " x", "-", "NULL", "1.5", "1,5", "1.234", "1.2345", "$5", "5 €", "1e5", "#"],
@@ -25,7 +26,14 @@ const tables = fc.record({
 });
 
 /** All that a reader takes from a layout. A limit below the head's length allows no shortcut. */
-async function factsOf(bytes, isWhole, options, rowBytesMax, lines, probes) {
+async function factsOf(
+  bytes: Buffer,
+  isWhole: boolean,
+  options: object,
+  rowBytesMax: number,
+  lines: string[],
+  probes: string[][],
+) {
   const settings = csvSettings({ columns, ...options }, undefined);
   const limited = { ...settings, grammar: { ...settings.grammar, rowBytesMax } };
   const head = { bytes, isWhole, converted: undefined };
@@ -48,12 +56,13 @@ test("the first lines of a usual head give the layout of the whole head", async 
     const { separator, end, last, isWhole, id, price, note, options, odd } = table;
     const rows = [Object.keys(columns)];
     for (let row = 0; row < ROWS; row++) rows.push([id, "10000", price, "2024-01-02", note]);
-    for (const [row, field, cell] of odd) rows[row][field] = cell;
+    for (const [row, field, cell] of odd) rows[row]![field] = cell;
     const lines = rows.map((cells) => cells.join(separator));
     const bytes = Buffer.from(lines.join(end) + last);
     const sums = [0.4, 0.5, 1].map((share) => String(share * ROWS * 10_000));
     const probes = [...sums.flatMap((sum) => ["Total", ""].map((it) => [it, sum, "", "", ""]))];
-    const facts = (limit) => factsOf(bytes, isWhole, options, limit, lines, [...probes, ...rows]);
+    const facts = (limit: number) =>
+      factsOf(bytes, isWhole, options, limit, lines, [...probes, ...rows]);
     expect(await facts(1 << 20)).toEqual(await facts(bytes.length - 1));
   });
   await fc.assert(property, { numRuns: 300 });

@@ -163,7 +163,7 @@ test("the commands that are not run are in their pages", () => {
 
 test("blocks of code have a language that the tests know", () => {
   // Those of other programs, for their own files, are not run.
-  const settings = ["nginx", "python", "yaml"];
+  const settings = ["dockerfile", "nginx", "python", "yaml"];
   const known = ["console", "js", "sh", "text", "ts", "", ...settings];
   const unknown = PAGES.flatMap(({ path, blocks }) =>
     blocks

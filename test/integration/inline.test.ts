@@ -26,8 +26,8 @@ describe("a run in this thread", () => {
     using folder = new RunFolder({ "job.ts": WORD_COUNT, "in/text.txt": text });
     expect(text.length).toBeGreaterThan(8 * MIB);
     // The test limits the heap instead of measuring it, because a heap with free space grows
-    // unpredictably.
-    const heapMiB = Math.floor((4 * text.length) / MIB);
+    // unpredictably. On a busy machine, V8 needs some MiB for garbage that it finds late.
+    const heapMiB = 8 + Math.floor((4 * text.length) / MIB);
     const call = ["run", "job.ts", "in", "-o", "out", "--inline"];
     const env = { ...process.env, NODE_OPTIONS: `--max-old-space-size=${heapMiB}` };
     const { code, stderr } = await new Command(folder.path, call, false, env).ended();

@@ -129,9 +129,9 @@ function scriptOf(role: "mapper" | "combiner" | "reducer", flags: StreamFlags): 
   if (command.trim() === "") throw usage(`--${role} takes a command, not an empty text.`);
   if (role !== "mapper" && /^org\.apache\.hadoop\..*\.IdentityReducer$/.test(command))
     return undefined;
-  if (!JAVA_CLASS.test(command) && command !== "aggregate") return command;
   if (command === "aggregate")
     throw usage("Sheaf lacks Hadoop's package aggregate. Name a script that adds up the values.");
+  if (!JAVA_CLASS.test(command)) return command;
   const advice = command.endsWith(".IdentityMapper") ? "Write: -mapper cat" : "Name a command.";
   throw usage(`The ${role} ${command} is a Java class, which Sheaf cannot run. ${advice}`);
 }

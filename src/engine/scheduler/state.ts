@@ -303,8 +303,8 @@ export function skipListOf(phase: PhaseState, task: TaskIndex): readonly Skipped
 }
 
 /**
- * How many bad records an attempt may skip itself. A task that runs again has its own back. It is
- * never 0 in a job that may skip, because only then is a broken file one record in each attempt.
+ * How many bad records an attempt may skip itself. Those of its task's earlier winner do not count.
+ * It is at least 1 in a job that may skip: an attempt with 0 reads no broken file as one record.
  */
 export function skipsLeftOf({ limits, skipped }: JobState, task: TaskState | undefined): number {
   return limits.skippedMax && Math.max(1, limits.skippedMax - skipped + (task?.skipped ?? 0));

@@ -6,10 +6,8 @@
  * A new rule of detection that looks at all rows needs its exception here.
  */
 
-import type { Spelling } from "../cells/cell-values.ts";
-import { isNumberKind } from "../cells/cell-values.ts";
-import type { CsvGrammar } from "../csv-grammar.ts";
-import { COMMA, DOUBLE_QUOTE, LF, PIPE, SEMICOLON, TAB } from "../csv-grammar.ts";
+import { isNumberKind, type Spelling } from "../cells/cell-values.ts";
+import { COMMA, type CsvGrammar, DOUBLE_QUOTE, LF, PIPE, SEMICOLON, TAB } from "../csv-grammar.ts";
 import { LABEL_PART } from "../lines/line-forms.ts";
 import type { CsvHead } from "./csv-head.ts";
 import { CLEAR_POINT, hasBareText, WHOLE } from "./detect-spelling.ts";
@@ -18,6 +16,7 @@ import type { HeadRow } from "./head-rows.ts";
 
 /** More than any rule looks at, once the header is known. */
 const FIRST_LINES = 32;
+/** The pattern of a row grows with its columns. */
 const WIDTH_MAX = 200;
 
 /** What the first rows of a head have shown. Its header is in line 1, and has the job's names. */
@@ -53,10 +52,11 @@ export function areUsualRows(text: string, first: FirstRows): boolean {
   const bare = `[^${sign}"\\r\\n]*`;
   // Quotes show something in a TSV file, and in one that may quote all its texts.
   const mayQuote = separator !== TAB && hasBareText([firstRow], spelling);
+  const number = spelling.decimal === "." ? CLEAR_POINT : WHOLE;
   const cells = names.map((_, field) => {
     const kinds = columns.filter((column) => column.field === field).map(({ kind }) => kind);
     const [isNumber, isDate] = [kinds.some(isNumberKind), kinds.includes("date")];
-    if (isNumber) return isDate ? "" : spelling.decimal === "." ? CLEAR_POINT : WHOLE;
+    if (isNumber) return isDate ? "" : number;
     if (isDate) return `(?:\\d{4}-${bare})?`;
     return mayQuote ? `(?:"[^"]*(?:""[^"]*)*"|${bare})` : bare;
   });

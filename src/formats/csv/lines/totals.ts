@@ -22,7 +22,7 @@ interface Sum {
 }
 
 export class Totals {
-  readonly #rows: () => readonly HeadRow[];
+  readonly #allRows: () => readonly HeadRow[];
   readonly #isWhole: boolean;
   /** Whether the head has several labelled rows: categories, or subtotals. */
   #hasSeveral: boolean | undefined;
@@ -32,7 +32,7 @@ export class Totals {
 
   /** The rows are those of the head below the header; see `HeadTable`. */
   constructor(rows: readonly HeadRow[], allRows: () => readonly HeadRow[], isWhole: boolean) {
-    this.#rows = allRows;
+    this.#allRows = allRows;
     this.#isWhole = isWhole;
     const others = isWhole ? rows.slice(0, -1) : rows;
     this.mayLackLabel = others.length > 2 && others.every(({ cells }) => isFull(cells[0] ?? ""));
@@ -45,7 +45,7 @@ export class Totals {
     if (!isLabelled && !lacksLabel && !cells.some(isPossibleLabel)) return undefined;
     const fields = cells.flatMap((cell, field) => (isNumber(cell) ? [field] : []));
     if (fields.length === 0) return undefined;
-    this.#hasSeveral ??= this.#rows().filter((row) => row.cells.some(isTotalLabel)).length > 1;
+    this.#hasSeveral ??= this.#allRows().filter((row) => row.cells.some(isTotalLabel)).length > 1;
     const texts = cells.filter((cell) => !isEmptyWord(cell) && cell !== "-").length - fields.length;
     const isSum = (field: number) => SIGNS.some((sign) => this.#isSum(cells, field, sign));
     const isProved =
@@ -71,7 +71,7 @@ export class Totals {
     const known = this.#sums.get(key);
     if (known !== undefined) return known;
     const found = { sum: 0, largest: 0, count: 0 };
-    for (const { cells } of this.#rows()) {
+    for (const { cells } of this.#allRows()) {
       if (!this.#isWhole && cells.some(isTotalLabel)) continue;
       const value = numberIn(cells[field] ?? "", sign)?.value ?? 0;
       found.sum += value;

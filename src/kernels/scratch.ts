@@ -54,9 +54,10 @@ export const JSON_COLUMNS_SCRATCH: Scratch = area(1024);
 export const SCRIPT_OUTPUT_SCRATCH: Scratch = area(128);
 /** A block of a part with a script's lines, which may end with the longest of them. */
 export const PART_LINES_SCRATCH: Scratch = area(1024 + 192);
-/** Lines that a script has written, and two 32-bit numbers for each. */
+/** Lines that a script has written, and the ends and the partition of each. */
 export const LINES_SCRATCH: Scratch = area(128);
-export const LINE_ENDS_SCRATCH: Scratch = area(8 * 128);
+export const LINE_ENDS_SCRATCH: Scratch = area(8 * 128 + 64);
+export const LINE_PARTITIONS_SCRATCH: Scratch = area(4 * 128);
 
 /** The size of the whole scratch area, a multiple of 64 KiB. */
 export const SCRATCH_BYTES: number = end;

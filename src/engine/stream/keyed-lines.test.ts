@@ -6,7 +6,8 @@ import { countLines, KeyedLines } from "./keyed-lines.ts";
 test("KeyedLines: finds the keys that split() finds, with the kernel and without", () => {
   const memory = borrowSlotMemory(1024 * 1024);
   onTestFinished(() => returnSlotMemory(memory));
-  const line = fc.string({ unit: fc.constantFrom("a", "\t", ":", "\xff"), maxLength: 40 });
+  // The kernel looks at 64 bytes at a time, so keys and values must also be longer than that.
+  const line = fc.string({ unit: fc.constantFrom("a", "\t", ":", "\xff", "b".repeat(63)) });
   const key = fc.record({
     separator: fc.constantFrom("\t", "\t", "::"),
     fields: fc.constantFrom(1, 1, 2, 3),

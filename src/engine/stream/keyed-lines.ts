@@ -6,13 +6,20 @@
 
 import type { PartWriter } from "../../files/commit/part/part-writer.ts";
 import { code } from "../../kernels/generated/keyed-lines.ts";
-import { LINE_ENDS_SCRATCH, LINES_SCRATCH, type Scratch } from "../../kernels/scratch.ts";
+import {
+  LINE_ENDS_SCRATCH,
+  LINE_PARTITIONS_SCRATCH,
+  LINES_SCRATCH,
+  type Scratch,
+} from "../../kernels/scratch.ts";
 import { memoryOf, type SlotMemory } from "../../kernels/slot-memory.ts";
+import type { RecordBuffer } from "../shuffle/collect/record-buffer.ts";
 import { asLatin1, LF } from "./lines.ts";
 import type { LineKey } from "./stream-job.ts";
 
 interface LinesKernel {
   readonly written: { readonly value: number };
+  readonly areKeyed: { readonly value: number };
   writeLines(
     ends: number,
     last: number,
@@ -22,6 +29,7 @@ interface LinesKernel {
     full: number,
   ): number;
   findEnds(from: number, to: number, separator: number, ends: number): number;
+  partition(ends: number, last: number, from: number, count: number, out: number): void;
   countLines(from: number, to: number): number;
   hash(from: number, to: number, seed: number): number;
 }
@@ -86,6 +94,23 @@ export class KeyedLines {
       offset,
     );
     this.ends = new Int32Array(this.bytes.buffer, offset, 2 * count);
+  }
+
+  /** Whether it is known that each of the lines has a separator after its key. */
+  get areKeyed(): boolean {
+    return Boolean(this.#kernel?.areKeyed.value);
+  }
+
+  /**
+   * Adds the lines that were found, each in the partition of its key's hash. Returns false if no
+   * kernel can do it, or if they may not fit.
+   */
+  addTo(buffer: RecordBuffer, partitions: number): boolean {
+    const [kernel, { ends, start }, { offset }] = [this.#kernel, this, LINE_PARTITIONS_SCRATCH];
+    if (kernel === undefined || ends.length === 0) return false;
+    const last = ends.byteOffset + ends.byteLength;
+    if (partitions > 1) kernel.partition(ends.byteOffset, last, start, partitions, offset);
+    return buffer.addLines(ends, start, offset);
   }
 
   /**

@@ -29,6 +29,8 @@ export class ShuffledLines implements LineSink {
   readonly #partitions: number;
   /** Set if the job has an order. */
   readonly #record: ByteWriter | undefined;
+  /** Whether a record is just a line's key and value, in the partition of the whole key. */
+  readonly #isPlain: boolean;
   /** The collector asks for a record's partition while it takes the record. */
   #partition = 0;
 
@@ -40,11 +42,13 @@ export class ShuffledLines implements LineSink {
     this.#fields = new KeyFields(job);
     this.#partitions = spec.partitions;
     this.#record = job.order.length > 0 ? new ByteWriter() : undefined;
+    this.#isPlain = job.order.length === 0 && job.partitionBy.length === 0;
   }
 
   add(block: Buffer): void {
     const [lines, record, partitions] = [this.#lines, this.#record, this.#partitions];
     lines.find(block);
+    if (this.#isPlain && lines.addTo(this.collector.buffer!, partitions)) return;
     const { bytes, ends, separatorBytes } = lines;
     for (let at = 0, start = lines.start; at < ends.length; start = ends[at + 1]! + 1, at += 2) {
       const keyEnd = ends[at]!;
@@ -93,6 +97,8 @@ export class PartLines implements LineSink {
     this.#lines.find(block);
     const { start, ends, separatorBytes } = this.#lines;
     this.records += ends.length / 2;
+    const isUnchanged = this.#keepsSeparator && this.#lines.areKeyed;
+    if (isUnchanged && part.writeUncopied(block)) return;
     if (this.#lines.writeTo(part, this.#separator[0]!)) return;
     // Lines that stay as they are get copied together.
     let from = 0;

@@ -8,8 +8,8 @@
  *     texts    see parts/texts.ts
  */
 
+import { bitsOf } from "./parts/byte-bits";
 import {
-  bitsOf,
   FIELD_ENDS,
   FIELDS,
   LINE,

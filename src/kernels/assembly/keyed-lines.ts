@@ -5,35 +5,60 @@
  *     ends   for each line: [its first separator, or else its LF][its LF]     two u32 addresses
  */
 
+import { bitsOf } from "./parts/byte-bits";
 import { copyBytes } from "./parts/copy-bytes";
 
 const LF: u8 = 0x0a;
 
 /** The address after the last line that was written. */
 export let written: usize = 0;
+/** Whether each of the lines that were found last has a separator. */
+export let areKeyed: bool = false;
 
-/** Writes the ends of the lines in [from, to), which ends with LF. Returns their number. */
+/**
+ * Writes the ends of the lines in [from, to), which ends with LF. Returns their number. The ends of
+ * two more lines may be overwritten.
+ */
 export function findEnds(from: usize, to: usize, separator: i32, ends: usize): i32 {
-  let out = ends;
-  let keyEnd: usize = 0;
-  for (let block = from; block < to; block += 16) {
-    const bytes = v128.load(block);
-    const isMark = v128.or(
-      i8x16.eq(bytes, i8x16.splat(LF)),
-      i8x16.eq(bytes, i8x16.splat(separator as i8)),
-    );
-    for (let marks = i8x16.bitmask(isMark); marks !== 0; marks &= marks - 1) {
-      const at = block + (ctz(marks) as usize);
-      if (at >= to) break;
-      if (keyEnd === 0) keyEnd = at;
-      if (load<u8>(at) !== LF) continue;
-      store<u32>(out, keyEnd as u32);
-      store<u32>(out, at as u32, 4);
-      out += 8;
-      keyEnd = 0;
-    }
+  let nextKeyEnd = ends;
+  let nextEnd = ends + 4;
+  let isInKey: u64 = 1;
+  let withoutSeparator: u64 = 0;
+  for (let block = from; block < to; block += 64) {
+    const valid: u64 = to - block < 64 ? ((1 as u64) << (to - block)) - 1 : -1;
+    const lineEnds = inline.always(bitsOf(block, i8x16.splat(LF))) & valid;
+    const marks = (inline.always(bitsOf(block, i8x16.splat(separator as i8))) & valid) | lineEnds;
+    // A 1 that is added at the start of a line is carried to its first mark.
+    const sum = ~marks + ((lineEnds << 1) | isInKey);
+    const keyEnds = sum & marks;
+    isInKey = (lineEnds >> 63) | u64(sum < ~marks);
+    withoutSeparator |= keyEnds & lineEnds;
+    nextKeyEnd = inline.always(writeAddresses(keyEnds, block, nextKeyEnd));
+    nextEnd = inline.always(writeAddresses(lineEnds, block, nextEnd));
   }
-  return ((out - ends) >> 3) as i32;
+  areKeyed = withoutSeparator === 0;
+  return ((nextEnd - ends) >> 3) as i32;
+}
+
+/** Writes two addresses at a time, even for no bit: that costs less than a mispredicted branch. */
+function writeAddresses(bits: u64, block: usize, out: usize): usize {
+  const end = out + ((popcnt(bits) as usize) << 3);
+  do {
+    store<u32>(out, (block as u32) + (ctz(bits) as u32));
+    bits &= bits - 1;
+    store<u32>(out, (block as u32) + (ctz(bits) as u32), 8);
+    bits &= bits - 1;
+    out += 16;
+  } while (bits !== 0);
+  return end;
+}
+
+/** Writes a u32 for each line: the partition that Hadoop's HashPartitioner gives to its key. */
+export function partition(ends: usize, last: usize, from: usize, count: u32, out: usize): void {
+  for (; ends < last; ends += 8, out += 4) {
+    store<u32>(out, ((hash(from, load<u32>(ends), 1) & 0x7fffffff) as u32) % count);
+    from = load<u32>(ends, 4) + 1;
+  }
 }
 
 /**

@@ -65,6 +65,31 @@ export function addRecords(
 }
 
 /**
+ * Writes lines as records, without the separator after each key. The first starts at `from`, and
+ * `keyed-lines.ts` has written their ends. `partitions` is as for `addRecords`. Returns the end.
+ */
+export function addLines(
+  at: usize,
+  ends: usize,
+  last: usize,
+  from: usize,
+  partitions: usize,
+): usize {
+  for (let i: usize = 0; ends < last; ends += 8, i += 4) {
+    const keyEnd = load<u32>(ends) as usize;
+    const end = load<u32>(ends, 4) as usize;
+    const value = min(end, keyEnd + 1);
+    if (partitions !== 0) {
+      store<u32>(at, load<u32>(partitions + i));
+      at += 4;
+    }
+    at = inline.always(addRecord(at, from, (keyEnd - from) as u32, value, (end - value) as u32));
+    from = end + 1;
+  }
+  return at;
+}
+
+/**
  * Writes the entries of the records in [from, to). If the records do not store their partition, it
  * is the hash of the key modulo `partitions`. Returns the end of the entries.
  */

@@ -146,6 +146,22 @@ export class RecordBuffer {
     return true;
   }
 
+  /**
+   * Copies the lines that a kernel has found from `from` on (`kernels/assembly/keyed-lines.ts`).
+   * False if they may not fit; then nothing has changed.
+   */
+  addLines(ends: Int32Array, from: number, partitions: number): boolean {
+    const [count, first, start] = [ends.length / 2, ends.byteOffset, this.#end];
+    if (ends.at(-1)! - from + count * (this.#headerBytes + ENTRY_BYTES) > this.freeBytes) {
+      return false;
+    }
+    const stored = this.#storesPartitions ? partitions : 0;
+    this.#end = this.#kernel!.addLines(start, first, first + ends.byteLength, from, stored);
+    this.freeBytes -= this.#end - start + count * ENTRY_BYTES;
+    this.count += count;
+    return true;
+  }
+
   /** Raises the limit for a record that is larger by itself, if the memory holds it. */
   #growsFor(needed: number): boolean {
     const bytes = needed + ENTRY_BYTES;

@@ -38,6 +38,7 @@ const PREFETCHED = 16;
 export interface SortKernel {
   addRecord(at: number, key: number, keyLength: number, value: number, valueLength: number): number;
   addRecords(at: number, count: number, ...lists: number[]): number;
+  addLines(at: number, ends: number, last: number, from: number, partitions: number): number;
   enterRecords(from: number, to: number, entries: number, stored: boolean, hashed: number): number;
   sortByPartition(from: number, to: number, partitions: number, ends: number): void;
   sortByKey(from: number, to: number, scratch: number): void;

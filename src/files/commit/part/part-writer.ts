@@ -24,6 +24,8 @@ import { frameBytes } from "./file-frame.ts";
  * fast.
  */
 const BLOCK_BYTES = 512 * 1024;
+/** For fewer bytes, a write of their own costs more than to copy them. */
+const UNCOPIED_BYTES_MIN = 32 * 1024;
 /**
  * The block size with gzip. Each block becomes one gzip member, whose 20 bytes of overhead do not
  * matter at this size.
@@ -83,6 +85,14 @@ export class PartWriter {
   /** Writes the block if it has reached `blockBytes`. Call it after each record. */
   flushIfLarge(): void {
     if (this.writer.position >= this.blockBytes) this.#flush();
+  }
+
+  /** Writes records from another buffer. False if they are too few for a block, or with gzip. */
+  writeUncopied(records: Uint8Array): boolean {
+    if (this.#compressed || records.length < UNCOPIED_BYTES_MIN) return false;
+    if (this.writer.position > 0) this.#flush();
+    this.#write(records);
+    return true;
   }
 
   /** Writes the rest and closes the file. Returns the file's size and checksum. */

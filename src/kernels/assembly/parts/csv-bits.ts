@@ -8,16 +8,6 @@ export const NUMBERS_BEFORE_ENDS: i32 = 3;
 
 const CR: u8 = 0x0d;
 
-/** Returns a bit for each of 64 bytes: 1 where the byte equals `byte`. */
-export function bitsOf(at: usize, byte: v128): u64 {
-  return (
-    (i8x16.bitmask(i8x16.eq(v128.load(at), byte)) as u64) |
-    ((i8x16.bitmask(i8x16.eq(v128.load(at, 16), byte)) as u64) << 16) |
-    ((i8x16.bitmask(i8x16.eq(v128.load(at, 32), byte)) as u64) << 32) |
-    ((i8x16.bitmask(i8x16.eq(v128.load(at, 48), byte)) as u64) << 48)
-  );
-}
-
 /** The prefix XOR: bit i of the result is 1 if an odd number of the bits 0 to i is set. */
 export function parities(bits: u64): u64 {
   let odd = bits ^ (bits << 1);

@@ -8,8 +8,8 @@
  *     room   [for each byte: the indices of its set bits][the ends of the fields]       u16
  */
 
+import { bitsOf } from "./byte-bits";
 import {
-  bitsOf,
   FIELD_ENDS,
   FIELDS,
   NEXT,

@@ -5,21 +5,27 @@
  * with this thread or process, however they end, so no script outlives its attempt.
  */
 
-import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { type ChildProcess, type StdioOptions, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, constants, openSync, rmSync } from "node:fs";
 import type { Socket } from "node:net";
-import { promisify } from "node:util";
+import { resolve } from "node:path";
 import { messageOf, SheafError } from "../../base/error.ts";
 
 /**
- * Runs `$1`, and reports its exit code on the socket. Programs such as `timeout` leave the process
- * group, so on Linux the members of the session are looked up, too.
+ * Makes the pipes `$2` to `$4`, since a fork of this large process costs more than one of the shell.
+ * It holds both ends of each until it hears that ours are open, so no opening waits. Then it runs
+ * `$1`, and reports its exit code on the socket. Programs such as `timeout` leave the process group,
+ * so on Linux the members of the session are looked up, too.
  */
 const SUPERVISOR = `
-exec 4<&0
-{ /bin/sh -c "$1" <&4 3>&- 4<&-; echo $? >&3; } &
-exec </dev/null >/dev/null 2>&1 4<&-
+(PATH=/usr/bin:/bin:$PATH; exec mkfifo -m 600 "$2" "$3" "$4") 2>&3 || exit
+exec 7<>"$2" 8<>"$3" 9<>"$4" 4<"$2" 5>"$3" 6>"$4"
+echo >&3
+read -r sheaf_opened <&3 || exit
+exec 7<&- 8<&- 9<&-
+{ exec >&5 2>&6 5>&- 6>&-; /bin/sh -c "$1" <&4 3>&- 4<&-; echo $? >&3; } &
+exec 4<&- 5>&- 6>&-
 read -r closed <&3
 PATH=/usr/bin:/bin:$PATH
 for stat in $(grep -ls ") . [0-9]* [0-9]* $$ " /proc/[0-9]*/stat); do
@@ -58,26 +64,22 @@ export class ScriptProcess {
   #ended: Promise<unknown> | undefined;
 
   constructor(path: string) {
-    this.#paths = ["stdin", "stdout", "stderr"].map((name) => `${path}.${name}`);
+    this.#paths = ["stdin", "stdout", "stderr"].map((name) => resolve(`${path}.${name}`));
   }
 
   async start({ command, cwd, env }: Omit<ProcessOptions, "path">): Promise<void> {
     const [input, output, errors] = this.#paths as [string, string, string];
     try {
-      const PATH = `/usr/bin:/bin:${process.env.PATH}`;
-      await promisify(execFile)("mkfifo", ["-m", "600", ...this.#paths], { env: { PATH } });
+      const words = ["-c", SUPERVISOR, "sheaf-stream", command, ...this.#paths];
+      const stdio: StdioOptions = ["ignore", "ignore", "ignore", "pipe"];
+      const child = spawn("/bin/sh", words, { cwd, env, detached: true, stdio });
+      await once(child, "spawn");
+      const socket = await this.#watch(child);
       this.unread = this.#open(input, O_RDONLY | O_NONBLOCK);
       this.input = this.#open(input, O_WRONLY | O_NONBLOCK);
       this.output = this.#open(output, O_RDONLY | O_NONBLOCK);
       this.errors = this.#open(errors, O_RDONLY | O_NONBLOCK);
-      const ends = this.#paths.map((path) =>
-        this.#open(path, path === input ? O_RDONLY : O_WRONLY),
-      );
-      const words = ["-c", SUPERVISOR, "sheaf-stream", command];
-      const child = spawn("/bin/sh", words, { cwd, env, detached: true, stdio: [...ends, "pipe"] });
-      for (const end of ends) this.#close(end);
-      await once(child, "spawn");
-      this.#watch(child);
+      socket.write("\n");
     } catch (error) {
       throw new SheafError(
         "USER_CODE",
@@ -87,16 +89,28 @@ export class ScriptProcess {
     }
   }
 
-  #watch(child: ChildProcess): void {
+  /** Returns the supervisor's socket when the pipes are made. */
+  async #watch(child: ChildProcess): Promise<Socket> {
     this.#child = child;
     const socket = child.stdio[3] as Socket;
     socket.on("error", () => undefined);
+    this.#ended = new Promise((done) => child.once("exit", done)).then(() => {
+      this.exitCode ??= KILLED;
+    });
+    await new Promise<void>((done, fail) => {
+      let said = "";
+      const hear = (text: Buffer) => {
+        said += text;
+        if (said !== "\n") return;
+        socket.off("data", hear);
+        done();
+      };
+      socket.on("data", hear).once("close", () => fail(new Error(said || "the shell has ended")));
+    });
     socket.once("data", (text) => {
       this.exitCode ??= Number.parseInt(String(text), 10);
     });
-    this.#ended = new Promise((resolve) => child.once("exit", resolve)).then(() => {
-      this.exitCode ??= KILLED;
-    });
+    return socket;
   }
 
   /** Ends the script's input. */

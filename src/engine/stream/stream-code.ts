@@ -188,7 +188,7 @@ class StreamAttempt {
       this.#discards.push(() => output.part.discard());
       const lines = new RecordLines(job, job.reducer ? job.inputSeparator : job.outputSeparator);
       const blocks = lines.ofMerge(merged, memory.forPart);
-      output.part.send = behind.add;
+      if (this.#step.work.partitions === 1) output.part.send = behind.add;
       await progress.follow(bytesRead, () => this.#reduceAll(blocks, lines, output, behind));
       await behind.drain();
       output.part.send = undefined;

@@ -1,6 +1,7 @@
 /**
  * Writes a part in Node's thread pool while the slot goes on. A streaming job has one reducer by
- * default, and to write its output would take a third of that slot's time.
+ * default, and to write its output would take a third of that slot's time while other cores are
+ * idle. With more reducers, the copy of the bytes costs more than it saves.
  *
  * What always holds: one write runs at a time, and the bytes reach the file in their order.
  */

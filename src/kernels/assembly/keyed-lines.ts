@@ -97,22 +97,32 @@ export function countLines(from: usize, to: usize): i32 {
   return count;
 }
 
-/** Java's hash of the signed bytes in [from, to): `sum * 31 + byte` for each, from `seed` on. */
+/**
+ * Java's hash of the signed bytes in [from, to): `sum * 31 + byte` for each, from `seed` on. It
+ * reads up to 16 bytes before them.
+ */
 export function hash(from: usize, to: usize, seed: i32): i32 {
+  // The bytes beyond a multiple of 16 come first, after zeros, so that no loop takes single bytes.
+  const odd = ((to - from) & 15) as i32;
+  const indexes = i8x16(15, 14, 13, 12, 11, 10, 9, 8, 7, 6, 5, 4, 3, 2, 1, 0);
+  let bytes = v128.and(v128.load(from + odd - 16), i8x16.lt_s(indexes, i8x16.splat(odd as i8)));
+  seed *= select(31, 1, odd & 1) * select(31 ** 2, 1, odd & 2);
+  seed *= select(31 ** 4, 1, odd & 4) * select(31 ** 8, 1, odd & 8);
   // Each lane sums up two of every 16 bytes. Its power of 31 is applied at the end.
   const pairs = i16x8(31, 1, 31, 1, 31, 1, 31, 1);
   const step = i32x4.splat(31 ** 16);
   let first = i32x4.splat(0);
   let second = i32x4(0, 0, 0, seed);
-  let at = from;
-  for (; at + 16 <= to; at += 16) {
-    first = i32x4.add(i32x4.mul(first, step), i32x4.dot_i16x8_s(v128.load8x8_s(at), pairs));
-    second = i32x4.add(i32x4.mul(second, step), i32x4.dot_i16x8_s(v128.load8x8_s(at, 8), pairs));
+  for (let at = from + odd; ; at += 16) {
+    first = i32x4.add(first, i32x4.dot_i16x8_s(i16x8.extend_low_i8x16_s(bytes), pairs));
+    second = i32x4.add(second, i32x4.dot_i16x8_s(i16x8.extend_high_i8x16_s(bytes), pairs));
+    if (at === to) break;
+    bytes = v128.load(at);
+    first = i32x4.mul(first, step);
+    second = i32x4.mul(second, step);
   }
   const both = i32x4.add(i32x4.mul(first, i32x4.splat(31 ** 8)), second);
   const lanes = i32x4.mul(both, i32x4(31 ** 6, 31 ** 4, 31 ** 2, 1));
-  let sum = i32x4.extract_lane(lanes, 0) + i32x4.extract_lane(lanes, 1);
-  sum += i32x4.extract_lane(lanes, 2) + i32x4.extract_lane(lanes, 3);
-  for (; at < to; at++) sum = sum * 31 + (load<i8>(at) as i32);
-  return sum;
+  const sum = i32x4.extract_lane(lanes, 0) + i32x4.extract_lane(lanes, 1);
+  return sum + i32x4.extract_lane(lanes, 2) + i32x4.extract_lane(lanes, 3);
 }

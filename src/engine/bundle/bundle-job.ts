@@ -98,11 +98,12 @@ export async function bundleJob(
       ? new (await import("./shipped/shipping.ts")).Shipping(files, cwd, leavesMachine)
       : undefined;
   const given = source === undefined ? [] : [sourcePlugin(entry, source), addressPlugin];
-  const output = await withQuickCode(
+  const quick = await withQuickCode(
     isPlain && shipping === undefined
       ? { ...plainModule(entry, source!), metafile: { inputs: {}, outputs: {} }, warnings: [] }
       : await build(entry, cwd, given, shipping),
   );
+  const output = await withNames(quick);
   noteUsedPaths("code", () =>
     Object.keys(output.metafile.inputs).map((path) => resolve(entry, "..", path)),
   );
@@ -168,6 +169,16 @@ async function withQuickCode(output: BuildOutput): Promise<BuildOutput> {
   return { ...output, code: quick.code, map: { ...map, mappings: quick.mappings } };
 }
 
+const MAY_BE_RENAMED =
+  /\bclass _|\b(class|function\*?) [^\s(]+\d\b|\d [|?]*= (async|function|class|\()/;
+
+async function withNames(output: BuildOutput): Promise<BuildOutput> {
+  if (!MAY_BE_RENAMED.test(output.code)) return output;
+  const { withOriginalNames } = await import("./original-names.ts");
+  const { code, mappings } = withOriginalNames(output.code, output.map);
+  return { ...output, code, map: { ...output.map, mappings } };
+}
+
 /** The fields of a source map that are used here. */
 interface SourceMapJson {
   sources: string[];
@@ -203,8 +214,7 @@ async function build(
     metafile: true,
     legalComments: "none",
     charset: "utf8",
-    // keepNames is off, because it wraps every closure in a call: a closure that is created for
-    // each record would cost 230 ns instead of 9.
+    // `original-names.ts` does this without a cost for each closure.
     keepNames: false,
     define: ADDRESS_DEFINES,
     logLevel: "silent",

@@ -27,7 +27,7 @@ const PRIMITIVE =
   /^((Numeric|String|BigInt|Boolean|Template)Literal|(Unary|Binary|Update)Expression)$/;
 
 /** Puts a text in the place of [start, end), which is within one line. */
-type Edit = readonly [start: number, end: number, text: string];
+export type Edit = readonly [start: number, end: number, text: string];
 
 /**
  * The nearest function: a job's `map`, one that is given to a method that datasets have, or another.
@@ -200,7 +200,11 @@ function memberNameOf(node: Node): string {
 }
 
 /** Returns the edited code, and moves the columns of the source map along. */
-function applied(code: string, lines: readonly SourceMapLine[], edits: readonly Edit[]): string {
+export function applied(
+  code: string,
+  lines: readonly SourceMapLine[],
+  edits: readonly Edit[],
+): string {
   const pieces: string[] = [];
   let [done, line, lineStart, shift] = [0, 0, 0, 0];
   for (const [start, end, text] of edits) {

@@ -3,6 +3,7 @@
  * executor, which defines what a job means, without files, threads or temporary folders.
  */
 
+import { checkArity } from "./api/arity.ts";
 import type { DatasetOf } from "./api/dataset/dataset.ts";
 import type { Output } from "./api/dataset/write-options.ts";
 import type { Position, RecordReader } from "./api/input.ts";
@@ -16,6 +17,7 @@ import { ByteReader, ByteWriter } from "./base/bytes/bytes.ts";
 import { jobInvalid, usage } from "./base/error.ts";
 import { show } from "./base/wording/show.ts";
 import { nearest } from "./base/wording/suggest.ts";
+import { unconverged } from "./engine/plan/report/unconverged.ts";
 import { textOutput } from "./formats/text/text-output.ts";
 import { runSequentially } from "./local/sequential.ts";
 import type { DatasetTestOptions, DatasetTestResult } from "./local/test-dataset.ts";
@@ -85,6 +87,7 @@ export async function testJob<K1, V1, K, V, P>(
   job: Job<K1, V1, K, V, P> | Pipeline<K1, V1, K, V, P>,
   options: TestOptions<K1, V1>,
 ): Promise<TestResult<K, V>> {
+  checkArity("testJob()", arguments, 2);
   const steps = stepsOf(job);
   checkOptions(options);
   const runs: { readonly step: number; readonly counters: Counters }[] = [];
@@ -118,6 +121,7 @@ export async function testJob<K1, V1, K, V, P>(
         ];
       });
       if (step.until?.({ iteration, params, counters: byName(counters.user) }) === true) break;
+      if (step.until && iteration === times) process.emitWarning(unconverged(times, "until"));
     }
   }
   const text = await formatAll(steps.at(-1)!, params, encoded);
@@ -149,6 +153,7 @@ export async function testDataset<T = unknown>(
   dataset: DatasetOf<T> | Output,
   options: DatasetTestOptions = {},
 ): Promise<DatasetTestResult<T>> {
+  checkArity("testDataset()", arguments, 2);
   const { runModel } = await import("./local/test-dataset.ts");
   return (await runModel(dataset, options)) as DatasetTestResult<T>;
 }
@@ -181,6 +186,8 @@ function checkOptions(options: unknown): void {
       "testJob takes input, which is a list of values, or records, a list of [key, value].",
     );
   }
+  if (input !== undefined && records !== undefined)
+    throw usage("testJob takes either input or records, not both.");
   if (typeof input === "string") {
     const list = `input: [${show(input)}]`;
     throw usage(`testJob takes a list as its input, not one text: ${list}.`);

@@ -4,6 +4,7 @@ import { jobInvalid } from "../base/error.ts";
 import { oneInProcess } from "../base/one-in-process.ts";
 import { noteUsedPaths } from "../base/used-paths.ts";
 import { show } from "../base/wording/show.ts";
+import { checkArity } from "./arity.ts";
 import { checkNames } from "./format-options.ts";
 
 /** What `dependsOn()` names. */
@@ -36,6 +37,7 @@ const named = oneInProcess("what functions depend on", () => new WeakMap<object,
  * ```
  */
 export function dependsOn<F extends (...values: never[]) => unknown>(on: Dependencies, f: F): F {
+  checkArity("dependsOn()", arguments, 2);
   if (typeof on !== "object" || on === null || typeof f !== "function") {
     throw jobInvalid('dependsOn() takes options and a function: dependsOn({ files: ["a"] }, f).');
   }

@@ -12,6 +12,12 @@ import { sizeInWords } from "../base/wording/size.ts";
 
 /** Throws for an option that is not in `names`. */
 export function checkNames(call: string, options: object, names: readonly string[]): void {
+  // A number may be the index that `list.map(f)` adds.
+  if (options && typeof options !== "object" && !Number.isInteger(options)) {
+    throw jobInvalid(
+      `${call} takes an object of options (${names.join(", ")}), not ${show(options)}.`,
+    );
+  }
   for (const name of Object.keys(options)) {
     if (names.includes(name)) continue;
     throw jobInvalid(`${call} has no option "${name}". Its options are ${names.join(", ")}.`);

@@ -9,10 +9,12 @@ import type { Aggregate } from "./aggregates/aggregate.ts";
 import { functionsOf } from "./aggregates/functions-of.ts";
 import type { Selection } from "./aggregates/selection.ts";
 import type { MakeTableFold } from "./aggregates/table-fold.ts";
+import { checkArity } from "./arity.ts";
 import { type CallOptions, type CallSettings, callSettings } from "./calls.ts";
 import type { AnyCodec, Codec, KeyCodec } from "./codec/codec.ts";
 import { isCodec, keyCodecOf, neverNumbers } from "./codec/composite.ts";
 import { rememberDefinition } from "./defined-in.ts";
+import { checkNames } from "./format-options.ts";
 import type {
   BuiltinReducer,
   Combiner,
@@ -160,6 +162,7 @@ export type AnyJob = Job<unknown, unknown, unknown, unknown, unknown>;
 export function defineJob<K1, V1, K2, K2In, V2, V2In, V3 = V2, V3In = V2In, P = unknown>(
   definition: JobDefinition<K1, V1, K2, K2In, V2, V2In, V3, V3In, P>,
 ): Job<K1, V1, K2, V3, P> {
+  checkArity("defineJob()", arguments, 1);
   checkDefinition(definition);
   const { input, intermediate, output } = definition;
   const { value, start, combine, fold, reduce, result } = functionsOf(definition);
@@ -233,6 +236,7 @@ function checkDefinition(definition: unknown): void {
   if (!isCodec(intermediate?.value)) {
     throw jobInvalid('"intermediate.value" must be a codec, such as int() or json().');
   }
+  checkNames('"intermediate"', intermediate, ["key", "value"]);
   if (fields.result !== undefined && !isCodec(fields.result)) {
     throw jobInvalid('"result" must be a codec, such as string().');
   }

@@ -5,6 +5,7 @@
  */
 
 import { jobInvalid } from "../base/error.ts";
+import { checkArity } from "./arity.ts";
 import type { InputFormat, InputPiece } from "./input.ts";
 
 /**
@@ -47,6 +48,7 @@ export function located<K, V>(
   format: InputFormat<K, V>,
   locate: (piece: InputPiece) => readonly string[],
 ): InputFormat<K, V> {
+  checkArity("located()", arguments, 2);
   if (typeof format?.open !== "function") {
     throw jobInvalid("located() takes an input format such as text(), and a function.");
   }

@@ -4,6 +4,7 @@
  */
 
 import { hashBytes } from "../base/bytes/hash.ts";
+import { checkArity } from "./arity.ts";
 
 /** The type of `hash()`. */
 export interface HashPartitioner {
@@ -43,6 +44,7 @@ export type Partitioner<K> =
  * ```
  */
 export function hash(): HashPartitioner {
+  checkArity("hash()", arguments, 0);
   return { kind: "hash" };
 }
 
@@ -66,6 +68,7 @@ export function hash(): HashPartitioner {
  * ```
  */
 export function range(): RangePartitioner {
+  checkArity("range()", arguments, 0);
   return { kind: "range" };
 }
 

@@ -6,7 +6,9 @@
 
 import { jobInvalid } from "../base/error.ts";
 import { show } from "../base/wording/show.ts";
+import { checkArity } from "./arity.ts";
 import { rememberDefinition } from "./defined-in.ts";
+import { checkNames } from "./format-options.ts";
 import type { InputFormat } from "./input.ts";
 import type { AnyJob, Job } from "./job.ts";
 
@@ -37,7 +39,7 @@ export interface RepeatOptions<P> {
    * The maximum number of runs: a positive integer, or a function of the params that returns one.
    */
   readonly times: number | ((params: P) => number);
-  /** Called after each run. If it returns true, the repetition ends early. */
+  /** Called after each run. True ends the repetition. If it is never true, the run warns. */
   readonly until?: (progress: StepProgress<P>) => boolean;
 }
 
@@ -113,6 +115,7 @@ export function pipeline(first: AnyJob, ...others: unknown[]): unknown {
 
 function extend<K1, V1, K, V, P>(steps: readonly PipelineStep[]): Pipeline<K1, V1, K, V, P> {
   function step<K2, V3, P2>(job: Job<K, V, K2, V3, P2>): Pipeline<K1, V1, K2, V3, P & P2> {
+    checkArity(".step()", arguments, 1);
     checkJob(".step()", job);
     const once = { job: job as AnyJob, times: 1, until: undefined };
     const longer = extend<K1, V1, K2, V3, P & P2>([...steps, once]);
@@ -128,6 +131,8 @@ function extend<K1, V1, K, V, P>(steps: readonly PipelineStep[]): Pipeline<K1, V
       const example = ".repeat(job, { times: 10 })";
       throw jobInvalid(`.repeat() takes how often the job runs: ${example}.`);
     }
+    checkArity(".repeat()", arguments, 2);
+    checkNames(".repeat()", options, ["times", "until"]);
     const { times, until } = options as Pick<PipelineStep, "times" | "until">;
     const repeated = { job: job as AnyJob, times, until, isRepeated: true };
     const longer = extend<K1, V1, K, V, P & P2>([...steps, repeated]);
@@ -168,6 +173,7 @@ function extend<K1, V1, K, V, P>(steps: readonly PipelineStep[]): Pipeline<K1, V
  * ```
  */
 export function outputOf<K, V>(job: Job<unknown, unknown, K, V, unknown>): InputFormat<K, V> {
+  checkArity("outputOf()", arguments, 1);
   checkJob("outputOf()", job);
   const { key, result } = job.definition;
   return {

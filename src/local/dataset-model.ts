@@ -13,6 +13,7 @@ import { freezeAll } from "../engine/flow/frozen-values.ts";
 import { iterableOf, settled } from "../engine/flow/narrow.ts";
 import { checkGroupKey } from "../engine/flow/shuffle/group-channel.ts";
 import { recordsByKey } from "../engine/flow/sides.ts";
+import { unconverged } from "../engine/plan/report/unconverged.ts";
 import { AttemptContext } from "../engine/task/attempt-context.ts";
 import { grouped, identityOf, isMissing, measured, picker, sorted } from "./model-values.ts";
 
@@ -116,9 +117,8 @@ export class DatasetModel {
       case "take":
         return (await this.shuffled(node.parent)).slice(0, node.count);
       case "distinct": {
-        const groups = grouped(
-          await this.shuffled(node.parent),
-          node.by === undefined ? (record) => record : picker(node.by),
+        const groups = grouped(await this.shuffled(node.parent), (record) =>
+          node.by.length === 0 ? record : node.by.map((by) => picker(by)(record)),
         );
         return [...groups.values()].map(([first]) => first);
       }
@@ -187,6 +187,8 @@ export class DatasetModel {
       records = await this.shuffled(after);
       goesOn = condition === undefined || (await this.records(condition)).length > 0;
       for (const [node, rounds] of this.#rounds) if (rounds.has(before)) this.#results.delete(node);
+      if (goesOn && condition && round === times - 1)
+        process.emitWarning(unconverged(times, "while"));
     }
     this.#reading.delete(before);
     return records;

@@ -46,6 +46,17 @@ function compare(a: unknown, b: unknown): number {
   );
 }
 
+/** The end of a list comes after any value, and before a missing one. */
+function compareDescending(a: unknown, b: unknown): number {
+  if (isMissing(a) || isMissing(b)) return compare(a, b);
+  if (!Array.isArray(a) || !Array.isArray(b)) return compare(b, a);
+  const shared = Math.min(a.length, b.length);
+  const orders = a.slice(0, shared).map((part, index) => compareDescending(part, b[index]));
+  return (
+    orders.find(Boolean) ?? (a.length - b.length) * (isMissing(a[shared] ?? b[shared]) ? 1 : -1)
+  );
+}
+
 /** Stable, with missing values last in both directions. */
 export function sorted(records: readonly unknown[], orders: readonly SortOrder[]): unknown[] {
   const rows = records.map((record) => ({
@@ -55,7 +66,7 @@ export function sorted(records: readonly unknown[], orders: readonly SortOrder[]
   rows.sort((a, b) => {
     for (const [index, { isDescending }] of orders.entries()) {
       const [x, y] = [a.keys[index], b.keys[index]];
-      const order = compare(x, y) * (isDescending && !isMissing(x) && !isMissing(y) ? -1 : 1);
+      const order = isDescending ? compareDescending(x, y) : compare(x, y);
       if (order !== 0) return order;
     }
     return 0;

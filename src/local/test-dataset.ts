@@ -7,6 +7,7 @@ import { usage } from "../base/error.ts";
 import { show } from "../base/wording/show.ts";
 import { nearest } from "../base/wording/suggest.ts";
 import { lower } from "../engine/graph/lower.ts";
+import type { ProgramInput } from "../engine/plan/input/given-inputs.ts";
 import { DatasetModel } from "./dataset-model.ts";
 
 /** Options of `testDataset`. Records are given as the dataset gets them: with `withKeys`, as pairs. */
@@ -47,12 +48,30 @@ export async function runModel(
   );
   const lists = new Map(Object.entries(inputs).map(([name, records]) => [name, listOf(records)]));
   const unnamed = input === undefined ? undefined : listOf(input);
-  const model = new DatasetModel(({ name, paths }) => {
-    const records = name === undefined ? (lists.get(paths[0] ?? "") ?? unnamed) : lists.get(name);
+  const keyOf = ({ name, paths }: ProgramInput) => name ?? paths[0] ?? "";
+  const open = sources.filter(
+    (source) => source.name === undefined && source.records === undefined,
+  );
+  // As in a run, a lookup table keeps its own path if another input has none.
+  const takers = new Set(open.map(keyOf).filter((key) => !lists.has(key)));
+  if (unnamed !== undefined) {
+    if (!takers.has("") && takers.size !== 1) {
+      const known = sources.map(keyOf).filter((key) => key !== "");
+      const advice =
+        known.length === 0
+          ? "The dataset has all its records."
+          : `Use "inputs", with ${known.join(", ")}.`;
+      throw usage(`testDataset() cannot tell what "input" is for. ${advice}`);
+    }
+    lists.set(takers.has("") ? "" : [...takers][0]!, unnamed);
+  }
+  const model = new DatasetModel((source) => {
+    const key = keyOf(source);
+    const records = lists.get(key);
     if (records !== undefined) return records;
-    throw usage(
-      `testDataset() needs records: add ${name === undefined ? "input: [...]" : `inputs: { ${name}: [...] }`}.`,
-    );
+    const wanted =
+      key === "" ? "input: [...]" : `inputs: { ${source.name ?? JSON.stringify(key)}: [...] }`;
+    throw usage(`testDataset() needs records: add ${wanted}.`);
   }, params);
   const outputs = new Map<string, unknown[]>();
   const collect = async (node: OutputNode | DatasetNode, name: string): Promise<void> => {

@@ -295,3 +295,36 @@ for await (const record of result.records()) console.log(record);`,
   });
   expect(printed).toBe("once\n{ customer: 2, count: 14, day: 1970-01-01T00:00:00.000Z }\n");
 });
+
+describe("a run drops nothing silently", () => {
+  test("distinct uses all its keys", async () => {
+    const { records } = await recordsOf('orders.distinct("customer", ({ id }) => id % 2)');
+    expect(records).toHaveLength(14);
+  });
+
+  test("arrays keep their properties in a shuffle, also after many without any", async () => {
+    const { records } = await recordsOf(`orders
+      .map(({ id }) => id < 98 ? ["a", "b"] : id < 99 ? /(?<last>z)/.exec("xyz") : Object.assign(["y", "y"], { total: 7 }))
+      .sortBy((list) => list[0]).map((list) => ({ ...list.groups, index: list.index, total: list.total }))`);
+    expect(records.slice(-3)).toMatchObject([
+      { total: null },
+      { total: 7 },
+      { last: "z", index: 2 },
+    ]);
+  });
+
+  test("missing parts of a descending key come last", async () => {
+    const { records } = await recordsOf(`orders.filter(({ id }) => id < 4)
+      .sortBy({ descending: ({ id }) => [[null, 9], [1, null], [1, 2], [3, 0]][id] }).map(({ id }) => id)`);
+    expect(records).toEqual([3, 2, 1, 0]);
+  });
+
+  test.each([
+    [1, [expect.stringMatching(/repeat\(\) at job.ts:\d.* has not converged/)]],
+    [2, []],
+  ])("a repeat that needs two rounds and gets %i", async (times, expected) => {
+    const { warnings } = await recordsOf(`orders.take(1).map(() => 2)
+      .repeat((all) => all.map((n) => n - 1), { times: ${times}, while: (all) => all.filter((n) => n > 0) })`);
+    expect(warnings).toEqual(expected);
+  });
+});

@@ -10,6 +10,7 @@
 import { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { compiled } from "../../base/compiled.ts";
 import { jobInvalid } from "../../base/error.ts";
+import { checkArity } from "../arity.ts";
 import type { AnyCodec, Codec } from "../codec/codec.ts";
 import { refused } from "../codec/codec-error.ts";
 import { isCodec, neverNumbers } from "../codec/composite.ts";
@@ -112,6 +113,7 @@ const FIELDS = ["state", "start", "combine", "finish", "result"];
  * ```
  */
 export function aggregate<V, S, SIn, R>(options: AggregateOptions<V, S, SIn, R>): Aggregate<V, R> {
+  checkArity("aggregate()", arguments, 1);
   checkOptions(options);
   const { state, start, combine, finish, result } = options;
   const reduce: ReduceFunction<unknown, S, R, unknown> = (_key, states, emit) => {

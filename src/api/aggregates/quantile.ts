@@ -7,6 +7,7 @@ import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { jobInvalid, SheafError } from "../../base/error.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { show } from "../../base/wording/show.ts";
+import { checkArity } from "../arity.ts";
 import { array } from "../codec/array.ts";
 import { float } from "../codec/float.ts";
 import { FramedCodec } from "../codec/framed.ts";
@@ -121,6 +122,7 @@ export function quantile(
   shares: number | readonly number[],
   options: QuantileOptions = {},
 ): Aggregate<number, never> {
+  checkArity("quantile()", arguments, 2);
   const wanted = typeof shares === "number" ? [shares] : [...shares];
   checkShares(wanted);
   checkNames(NAME, options, ["error"]);

@@ -4,6 +4,7 @@ import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { compareUtf8 } from "../../base/bytes/compare-utf8.ts";
 import { jobInvalid, SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import { checkArity } from "../arity.ts";
 import type { AnyCodec } from "../codec/codec.ts";
 import type { Context } from "../context.ts";
 import type { AggregateParts, PartsFor } from "./aggregate.ts";
@@ -64,6 +65,7 @@ export function topN<V, P>(
   n: number | ((params: P) => number),
   by: (value: V) => Rank = ITSELF,
 ): TopN<V, P> {
+  checkArity("topN()", arguments, 2);
   if (typeof n !== "function") checkCount(n);
   if (typeof by !== "function") {
     throw jobInvalid(`${NAME} takes a function of a value, not ${show(by)}.`);

@@ -5,6 +5,7 @@
  */
 
 import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
+import { checkArity } from "../arity.ts";
 import { jsonText } from "../json/json-text.ts";
 import type { AnyCodec, AnyKeyCodec, Codec, KeyCodec } from "./codec.ts";
 import { corrupt, refused, truncated } from "./codec-error.ts";
@@ -104,6 +105,7 @@ class ArrayKeyCodec extends ArrayCodec implements KeyCodec<unknown[], readonly u
 export function array<Out, In>(codec: KeyCodec<Out, In>): KeyCodec<Out[], readonly In[]>;
 export function array<Out, In>(codec: Codec<Out, In>): Codec<Out[], readonly In[]>;
 export function array(codec: AnyCodec): AnyCodec {
+  checkArity("array()", arguments, 1);
   checkParts("array", [codec]);
   return isOrdered(codec) ? new ArrayKeyCodec(codec) : new ArrayCodec(codec);
 }

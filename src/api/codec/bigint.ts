@@ -12,6 +12,7 @@
  */
 
 import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
+import { checkArity } from "../arity.ts";
 import type { KeyCodec } from "./codec.ts";
 import { corrupt, expectEnd, refused, truncated } from "./codec-error.ts";
 
@@ -168,5 +169,6 @@ const BIGINT = new BigintCodec();
  * ```
  */
 export function bigint(): KeyCodec<bigint> {
+  checkArity("bigint()", arguments, 0);
   return BIGINT;
 }

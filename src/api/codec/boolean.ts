@@ -3,6 +3,7 @@
  */
 
 import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
+import { checkArity } from "../arity.ts";
 import type { KeyCodec } from "./codec.ts";
 import { corrupt, expectEnd, refused, truncated } from "./codec-error.ts";
 
@@ -58,5 +59,6 @@ const BOOLEAN = new BooleanCodec();
  * ```
  */
 export function boolean(): KeyCodec<boolean> {
+  checkArity("boolean()", arguments, 0);
   return BOOLEAN;
 }

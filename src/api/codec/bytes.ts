@@ -5,6 +5,7 @@
 
 import { ByteView } from "../../base/bytes/byte-view.ts";
 import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
+import { checkArity } from "../arity.ts";
 import type { KeyCodec } from "./codec.ts";
 import { refused } from "./codec-error.ts";
 import { endRun, readRun, skipRun } from "./escaped.ts";
@@ -94,5 +95,6 @@ const BYTES = new BytesCodec();
  * ```
  */
 export function bytes(): KeyCodec<Uint8Array, Uint8Array | ByteView> {
+  checkArity("bytes()", arguments, 0);
   return BYTES;
 }

@@ -3,6 +3,7 @@
  */
 
 import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
+import { checkArity } from "../arity.ts";
 import type { KeyCodec } from "./codec.ts";
 import { corrupt, expectEnd, refused } from "./codec-error.ts";
 import { readInt, skipInt, writeInt } from "./int.ts";
@@ -71,5 +72,6 @@ const DATE = new DateCodec();
  * ```
  */
 export function date(): KeyCodec<Date> {
+  checkArity("date()", arguments, 0);
   return DATE;
 }

@@ -7,6 +7,7 @@
 
 import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { writePlainNumber } from "../../base/bytes/number-text.ts";
+import { checkArity } from "../arity.ts";
 import { checkNames, flag } from "../format-options.ts";
 import type { KeyCodec } from "./codec.ts";
 import { expectEnd, refused, truncated } from "./codec-error.ts";
@@ -173,6 +174,7 @@ export interface FloatOptions {
  * ```
  */
 export function float(options: FloatOptions = {}): KeyCodec<number> {
+  checkArity("float()", arguments, 1);
   checkNames("float()", options, ["nan"]);
   return flag("float()", "nan", options.nan) ? FLOAT_WITH_NAN : FLOAT;
 }

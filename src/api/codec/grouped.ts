@@ -5,6 +5,7 @@
  */
 
 import type { ByteReader } from "../../base/bytes/bytes.ts";
+import { checkArity } from "../arity.ts";
 import type { AnyKeyCodec, KeyCodec } from "./codec.ts";
 import { checkParts, nameOf, skipInner } from "./composite.ts";
 import { TupleKeyCodec } from "./tuple.ts";
@@ -61,6 +62,7 @@ export function grouped<A, AIn, B, BIn>(
   primary: KeyCodec<A, AIn>,
   order: KeyCodec<B, BIn>,
 ): KeyCodec<[A, B], readonly [AIn, BIn]> {
+  checkArity("grouped()", arguments, 2);
   checkParts("grouped", [primary, order]);
   return new GroupedCodec(primary, order) as KeyCodec<unknown> as KeyCodec<
     [A, B],

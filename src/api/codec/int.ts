@@ -13,6 +13,7 @@
 
 import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { writePlainNumber } from "../../base/bytes/number-text.ts";
+import { checkArity } from "../arity.ts";
 import type { KeyCodec } from "./codec.ts";
 import { corrupt, expectEnd, refused, truncated } from "./codec-error.ts";
 
@@ -168,5 +169,6 @@ const INT = new IntCodec();
  * ```
  */
 export function int(): KeyCodec<number> {
+  checkArity("int()", arguments, 0);
   return INT;
 }

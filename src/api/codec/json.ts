@@ -6,6 +6,7 @@
 import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { writePlainNumber } from "../../base/bytes/number-text.ts";
 import { messageOf } from "../../base/error.ts";
+import { checkArity } from "../arity.ts";
 import { asArray, HIDDEN_ADVICE, hidesData, isStructured } from "../json/json-loss.ts";
 import type { Codec } from "./codec.ts";
 import { corrupt, refused } from "./codec-error.ts";
@@ -166,5 +167,6 @@ const JSON_CODEC = new JsonCodec();
  * ```
  */
 export function json<T>(): Codec<T> {
+  checkArity("json()", arguments, 0);
   return JSON_CODEC as Codec<unknown> as Codec<T>;
 }

@@ -3,6 +3,7 @@
  */
 
 import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
+import { checkArity } from "../arity.ts";
 import type { KeyCodec } from "./codec.ts";
 import { expectEnd, refused } from "./codec-error.ts";
 
@@ -53,5 +54,6 @@ const NOTHING = new NothingCodec();
  * ```
  */
 export function nothing(): KeyCodec<undefined> {
+  checkArity("nothing()", arguments, 0);
   return NOTHING;
 }

@@ -4,6 +4,7 @@
  */
 
 import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
+import { checkArity } from "../arity.ts";
 import type { AnyCodec, AnyKeyCodec, Codec, KeyCodec } from "./codec.ts";
 import { corrupt, expectEnd, truncated } from "./codec-error.ts";
 import { checkParts, isOrdered, keyCodecsOf, nameOf, skipInner } from "./composite.ts";
@@ -92,6 +93,7 @@ export function optional<Out, In>(
 ): KeyCodec<Out | undefined, In | undefined>;
 export function optional<Out, In>(codec: Codec<Out, In>): Codec<Out | undefined, In | undefined>;
 export function optional(codec: AnyCodec): AnyCodec {
+  checkArity("optional()", arguments, 1);
   checkParts("optional", [codec]);
   return isOrdered(codec) ? new OptionalKeyCodec(codec) : new OptionalCodec(codec);
 }

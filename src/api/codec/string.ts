@@ -5,6 +5,7 @@
 
 import { ByteView } from "../../base/bytes/byte-view.ts";
 import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
+import { checkArity } from "../arity.ts";
 import type { KeyCodec } from "./codec.ts";
 import { refused } from "./codec-error.ts";
 import {
@@ -103,5 +104,6 @@ const STRING = new StringCodec();
  * ```
  */
 export function string(): KeyCodec<string, string | ByteView> {
+  checkArity("string()", arguments, 0);
   return STRING;
 }

@@ -9,6 +9,7 @@ import type { Packr } from "msgpackr";
 import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import { messageOf } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import { checkArity } from "../arity.ts";
 import { hidesData, isStructured } from "../json/json-loss.ts";
 import { jsonText } from "../json/json-text.ts";
 import type { Codec } from "./codec.ts";
@@ -136,6 +137,7 @@ function load(): StructuredCodec {
  * ```
  */
 export function structured<T>(): Codec<T> {
+  checkArity("structured()", arguments, 0);
   structuredCodec ??= load();
   return structuredCodec as Codec<unknown> as Codec<T>;
 }

@@ -5,6 +5,7 @@
 
 import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import { checkNames } from "../format-options.ts";
 import type { DatasetNode, Picker, SortOrder, UserFunction } from "./nodes.ts";
 
 export function wrongArgument(
@@ -42,6 +43,7 @@ export function checkOrders(given: readonly unknown[]): SortOrder[] {
   if (given.length === 0) throw wrongArgument("sortBy()", wanted, undefined);
   return given.map((order) => {
     const isDescending = typeof order === "object" && order !== null && "descending" in order;
+    if (isDescending) checkNames("An order of sortBy()", order, ["descending"]);
     const by = isDescending ? order.descending : order;
     if (typeof by === "string" || typeof by === "function")
       return { by, isDescending } as SortOrder;

@@ -71,6 +71,12 @@ describe("the methods of datasets", () => {
     ["aggregate", [(of: { count(): unknown }) => of.count()], "an object of measures"],
     ["aggregate", [() => ({ half: 0.5 })], "add a map() after it"],
     ["sortBy", [{ ascending: "id" }], "{ descending: "],
+    ["take", [10, 20], "takes one argument, so it cannot use 20"],
+    ["filter", [Boolean, Boolean], "takes one argument"],
+    ["asMap", ["id", "note"], "takes one argument"],
+    ["join", [customers, "id", "id", "left"], "at most 3 arguments"],
+    ["sortBy", [{ descending: "id", nulls: "first" }], 'no option "nulls"'],
+    ["mapAsync", [Boolean, {}, 4], "at most 2 arguments"],
     ["take", [-1], "0 or more"],
     ["repeat", [() => undefined, { times: 1 }], "a function that returns a dataset"],
   ])("%s says what it takes", (method, given, message) => {
@@ -99,6 +105,15 @@ describe("testDataset", () => {
       counters: { seen: 2 },
     });
     expect(closed).toEqual([2]);
+  });
+
+  test("gives `input` to one input only", async () => {
+    const table = from(csv(), { path: "table.csv" });
+    const both = from(csv()).concat(table);
+    await expect(testDataset(both, { input })).rejects.toThrow('inputs: { "table.csv": [...] }');
+    await expect(testDataset(from([1]), { input })).rejects.toThrow("has all its records");
+    expect((await testDataset(table, { input })).output).toEqual(input);
+    expect((await testDataset(both, { input, inputs: { "table.csv": [] } })).output).toEqual(input);
   });
 
   test("names the inputs that it needs", async () => {

@@ -122,8 +122,8 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   aggregate<M extends Record<string, Measure<unknown>>>(
     measures: (of: Measures<T, undefined>) => M,
   ): Dataset<Flat<Results<M>>>;
-  /** The first record of each key; without a key, of each value. */
-  distinct(by?: By<T, Key>): Dataset<T>;
+  /** The first record of each combination of keys; without a key, of each value. */
+  distinct(...keys: (By<T, Key> | undefined)[]): Dataset<T>;
   /** Sorts, and keeps the order of equal records. Texts by their UTF-8; missing values last. */
   sortBy(...orders: Order<T>[]): Dataset<T>;
   /** A pair for each two records with equal keys. A key with a missing part matches nothing. */
@@ -160,7 +160,7 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   /**
    * Applies `round` to its own result: `times` times, or until `while` gives no record. `round` and
    * `while` are called once, and describe every round. What does not depend on `before` is computed
-   * once.
+   * once. The run warns if `while` still gives records after the last round.
    */
   repeat(
     round: (before: Dataset<T>) => DatasetOf<T>,

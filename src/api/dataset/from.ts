@@ -2,6 +2,7 @@
 
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import { checkArity } from "../arity.ts";
 import { checkNames, flag } from "../format-options.ts";
 import type { InputFormat } from "../input.ts";
 import type { Schema } from "../params.ts";
@@ -50,6 +51,7 @@ export function from<K, V>(
 /** Every thread loads the program, so it must give the same records each time. */
 export function from<V>(records: readonly V[]): Dataset<V>;
 export function from(source: unknown, options: FromOptions & { withKeys?: boolean } = {}): unknown {
+  checkArity("from()", arguments, Array.isArray(source) ? 1 : 2);
   if (Array.isArray(source)) return datasetOf(from, { kind: "records", records: [...source] });
   const format = source as InputFormat<unknown, unknown> | null | undefined;
   if (typeof format?.open !== "function" || format.step !== undefined) {
@@ -91,6 +93,7 @@ export function from(source: unknown, options: FromOptions & { withKeys?: boolea
  * ```
  */
 export function resource<V>(open: () => V | Promise<V>, close?: (value: V) => unknown): Side<V> {
+  checkArity("resource()", arguments, 2);
   const node: SideNode = {
     kind: "resource",
     open: checkFunction("resource()", open),
@@ -119,6 +122,7 @@ export function withParams<P, R extends Output | AnyDataset>(
   schema: Schema<unknown, P>,
   build: (params: P) => R,
 ): R {
+  checkArity("withParams()", arguments, 2);
   if ((schema as Partial<typeof schema> | null | undefined)?.["~standard"] === undefined) {
     throw wrongArgument("withParams()", "a Standard Schema, such as one of valibot or zod", schema);
   }

@@ -4,6 +4,7 @@
  */
 
 import { show } from "../../base/wording/show.ts";
+import { checkArity } from "../arity.ts";
 import { rememberDefinition } from "../defined-in.ts";
 import { checkNames } from "../format-options.ts";
 import { checkBy, checkFunction, wrongArgument } from "./arguments.ts";
@@ -69,6 +70,7 @@ interface MeasureObject extends Measure<unknown> {
 function method(kind: MeasureKind): (...given: unknown[]) => MeasureObject {
   const call = `of.${kind}()`;
   return function measure(by, share, options) {
+    checkArity(call, arguments, kind === "quantile" ? 3 : 1);
     const site = {};
     rememberDefinition(site, measure);
     if (kind === "count") {

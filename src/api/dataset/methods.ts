@@ -5,6 +5,7 @@
 
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import { checkMethodArity } from "../arity.ts";
 import { type CallOptions, callSettings } from "../calls.ts";
 import { rememberDefinition, sameDefinition } from "../defined-in.ts";
 import { checkNames } from "../format-options.ts";
@@ -62,16 +63,19 @@ export class DatasetObject {
   }
 
   map(f: unknown): DatasetObject {
+    checkMethodArity("map()", arguments, 1);
     const fields = this.#withFunction("map()", f);
     return datasetOf(this.map, { kind: "map", ...fields }, this.#sides);
   }
 
   flatMap(f: unknown): DatasetObject {
+    checkMethodArity("flatMap()", arguments, 1);
     const fields = this.#withFunction("flatMap()", f);
     return datasetOf(this.flatMap, { kind: "flatMap", ...fields }, this.#sides);
   }
 
   filter(first: unknown, second: unknown): DatasetObject {
+    checkMethodArity("filter()", arguments, typeof first === "string" ? 2 : 1);
     const field = typeof first === "string" ? first : undefined;
     const fields = this.#withFunction("filter()", field === undefined ? first : second);
     return datasetOf(this.filter, { kind: "filter", ...fields, field }, this.#sides);
@@ -83,12 +87,14 @@ export class DatasetObject {
   }
 
   mapAsync(f: unknown, options: CallOptions = {}): DatasetObject {
+    checkMethodArity("mapAsync()", arguments, 2);
     const calls = { batchRecords: undefined, calls: callSettings(options) };
     const fields = { ...this.#withFunction("mapAsync()", f), ...calls };
     return datasetOf(this.mapAsync, { kind: "calls", ...fields }, this.#sides);
   }
 
   mapBatches(size: unknown, f: unknown, options: CallOptions = {}): DatasetObject {
+    checkMethodArity("mapBatches()", arguments, 3);
     const batchRecords = checkCount("mapBatches()", size, 1);
     const calls = { ...callSettings(options), concurrency: options.concurrency ?? 1 };
     const fields = { ...this.#withFunction("mapBatches()", f), batchRecords, calls };
@@ -100,6 +106,7 @@ export class DatasetObject {
   }
 
   using(named: unknown): DatasetObject {
+    checkMethodArity("using()", arguments, 1);
     const wanted = 'sides by name, such as { names: table.asMap("id") }';
     const isObject = typeof named === "object" && named !== null;
     if (!isObject || typeof (named as { kind?: unknown }).kind === "string") {
@@ -127,6 +134,7 @@ export class DatasetObject {
   }
 
   take(given: unknown): DatasetObject {
+    checkMethodArity("take()", arguments, 1);
     const count = checkCount("take()", given, 0);
     return datasetOf(this.take, { kind: "take", parent: this.node, count });
   }
@@ -138,12 +146,13 @@ export class DatasetObject {
   }
 
   aggregate(describe: unknown): DatasetObject {
+    checkMethodArity("aggregate()", arguments, 1);
     const fields = { parent: this.node, measures: measuresOf(describe), orders: [] };
     return datasetOf(this.aggregate, { kind: "aggregate", key: undefined, ...fields });
   }
 
-  distinct(given: unknown): DatasetObject {
-    const by = given === undefined ? undefined : checkBy("distinct()", given);
+  distinct(...given: unknown[]): DatasetObject {
+    const by = given.filter((key) => key !== undefined).map((key) => checkBy("distinct()", key));
     return datasetOf(this.distinct, { kind: "distinct", parent: this.node, by });
   }
 
@@ -173,6 +182,7 @@ export class DatasetObject {
 
   #joined(how: JoinKind, [other, ...keys]: readonly unknown[]): NodeFields {
     const call = `${how}()`;
+    checkMethodArity(call, [other, ...keys], 3);
     const right = nodeOf(call, other);
     if (keys.length < 2) {
       throw jobInvalid(
@@ -184,6 +194,7 @@ export class DatasetObject {
   }
 
   repeat(round: unknown, options: { times?: unknown; while?: unknown }): DatasetObject {
+    checkMethodArity("repeat()", arguments, 2);
     if (typeof options !== "object" || options === null) {
       throw jobInvalid("repeat() takes how many rounds there are: .repeat(round, { times: 10 }).");
     }
@@ -201,15 +212,18 @@ export class DatasetObject {
   }
 
   asArray(): { kind: "side"; node: SideNode } {
+    checkMethodArity("asArray()", arguments, 0);
     return { kind: "side", node: { kind: "array", of: this.node, site: siteOf(this.asArray) } };
   }
 
   asMap(key: unknown): { kind: "side"; node: SideNode } {
+    checkMethodArity("asMap()", arguments, 1);
     const by = checkBy("asMap()", key);
     return { kind: "side", node: { kind: "map", of: this.node, by, site: siteOf(this.asMap) } };
   }
 
   write(options: unknown): object {
+    checkMethodArity("write()", arguments, 1);
     const site = siteOf(this.write);
     const node = { kind: "write", of: this.node, how: writtenOf(options), site };
     const output = { kind: "output", node };
@@ -229,11 +243,13 @@ class GroupsObject {
   }
 
   aggregate(describe: unknown): DatasetObject {
+    checkMethodArity("aggregate()", arguments, 1);
     const measures = measuresOf(describe);
     return datasetOf(this.aggregate, { kind: "aggregate", ...this.#fields, measures });
   }
 
   count(): DatasetObject {
+    checkMethodArity("count()", arguments, 0);
     const count = {
       name: "count",
       kind: "count",
@@ -249,11 +265,13 @@ class GroupsObject {
   }
 
   take(count: unknown): DatasetObject {
+    checkMethodArity("take()", arguments, 1);
     const each = checkCount("take()", count, 0);
     return datasetOf(this.take, { kind: "groups", ...this.#fields, each, sides: NO_SIDES });
   }
 
   flatMap(f: unknown): DatasetObject {
+    checkMethodArity("flatMap()", arguments, 1);
     const each = checkFunction("flatMap()", f);
     return datasetOf(this.flatMap, { kind: "groups", ...this.#fields, each, sides: this.#sides });
   }

@@ -84,7 +84,7 @@ type Unary = { readonly parent: DatasetNode } & (
       readonly calls: CallSettings;
     }
   | { readonly kind: "take"; readonly count: number }
-  | { readonly kind: "distinct"; readonly by: Picker | undefined }
+  | { readonly kind: "distinct"; readonly by: readonly Picker[] }
   | { readonly kind: "sort"; readonly orders: readonly SortOrder[] }
   | {
       readonly kind: "aggregate";

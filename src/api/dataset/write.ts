@@ -2,6 +2,7 @@
 
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import { checkArity } from "../arity.ts";
 import { CSV_STYLE, csvDialect } from "../csv-style.ts";
 import { rememberDefinition } from "../defined-in.ts";
 import { checkNames, flag, oneOf } from "../format-options.ts";
@@ -108,6 +109,7 @@ const OUTPUT_NAME = /^[\p{L}\p{N}][\p{L}\p{N}_.-]{0,99}$/u;
  * ```
  */
 export function outputs(named: Readonly<Record<string, Output | AnyDataset>>): Output {
+  checkArity("outputs()", arguments, 1);
   const isObject = typeof named === "object" && named !== null && !Array.isArray(named);
   const entries = isObject && typeof named.kind !== "string" ? Object.entries(named) : [];
   if (entries.length === 0) {

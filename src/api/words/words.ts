@@ -7,6 +7,8 @@
 import type { ByteView } from "../../base/bytes/byte-view.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { TEXT_BYTES_MAX, wordFinder } from "../../kernels/word-finder.ts";
+import { checkArity } from "../arity.ts";
+import { checkNames } from "../format-options.ts";
 import { FoundWords } from "./found-words.ts";
 import { TextWords } from "./text-words.ts";
 import { ViewWords } from "./view-words.ts";
@@ -47,6 +49,8 @@ export interface WordBytesOptions {
  * ```
  */
 export function wordBytes(of: RegExp | string, options: WordBytesOptions = {}): WordBytes {
+  checkArity("wordBytes()", arguments, 2);
+  checkNames("wordBytes()", options, ["nonAscii"]);
   const table = new Uint8Array(256);
   if (typeof of === "string") {
     for (const character of of) {

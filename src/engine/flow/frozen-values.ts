@@ -41,7 +41,7 @@ export function freezeAll<V>(value: V, open: ArrayLike<unknown>[]): V {
       open.push(value);
       return value;
     }
-    for (const each of value) freezeAll(each, open);
+    for (const each of Object.values(value)) freezeAll(each, open);
   } else if (value instanceof Date) {
     Object.setPrototypeOf(value, value instanceof FineDate ? FROZEN_FINE_DATE : FROZEN_DATE);
   } else if (value instanceof Map || value instanceof Set) {

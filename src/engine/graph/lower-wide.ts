@@ -50,12 +50,12 @@ export async function lowerWide(
       return lowerSort(lowerer, from, node.orders, undefined, origin);
     }
     case "distinct": {
-      const from = await lowerer.withFields(node.parent, [node.by], site);
-      const { edge, picked } = builder.pick(from, [node.by], {
-        record: node.by ? "passed" : "all",
+      const from = await lowerer.withFields(node.parent, node.by, site);
+      const { edge, picked } = builder.pick(from, node.by, {
+        record: node.by.length > 0 ? "passed" : "all",
         site,
       });
-      const values = node.by === undefined ? [picked.record] : picked.values;
+      const values = node.by.length === 0 ? [picked.record] : picked.values;
       return builder.add({ kind: "distinct", picked: { ...picked, values } }, [edge], origin);
     }
     case "aggregate":

@@ -37,16 +37,22 @@ export type Waves<Stored, Result = void> = Generator<
   ReadonlyMap<Operator, Stored>
 >;
 
-/** `sourceBytes` has the size of each input. A plan that is only shown limits the rounds. */
+/**
+ * `sourceBytes` has the size of each input. A plan that is only shown limits the rounds. Returns the
+ * loops whose condition still held after their last round.
+ */
 export function* planGraph<Stored extends StoredSize>(
   { writers }: WholeGraph,
   sourceBytes: readonly number[],
   roundsMax = Number.POSITIVE_INFINITY,
-): Waves<Stored> {
-  yield* new Planner<Stored>(sourceBytes, roundsMax).compute(writers, new Map(), undefined);
+): Waves<Stored, ReadonlySet<OperatorOf<"repeat">>> {
+  const planner = new Planner<Stored>(sourceBytes, roundsMax);
+  yield* planner.compute(writers, new Map(), undefined);
+  return planner.unconverged;
 }
 
 class Planner<Stored extends StoredSize> {
+  readonly unconverged = new Set<OperatorOf<"repeat">>();
   readonly #sourceBytes: readonly number[];
   readonly #roundsMax: number;
   /** What is stored for the run, and for each round that is running. */
@@ -109,6 +115,7 @@ class Planner<Stored extends StoredSize> {
       yield* this.compute(condition ? [after, condition] : [after], stored, { number, times });
       result = stored.get(after)!;
       if (condition !== undefined && stored.get(condition)!.records === 0) break;
+      if (condition !== undefined && number === times) this.unconverged.add(loop);
     }
     return result;
   }

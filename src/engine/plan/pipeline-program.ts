@@ -28,6 +28,7 @@ import { callInterruptibly } from "./job-function.ts";
 import { endingOf, isOneFile, joinOf } from "./output-plan.ts";
 import type { Program } from "./program.ts";
 import { outputFormatOf, type ReadyStep, readySteps } from "./ready-steps.ts";
+import { unconverged } from "./report/unconverged.ts";
 import type { ReadyRun, StepRunner } from "./run-steps.ts";
 
 /** By default there is one part for each `SPLIT_BYTES_DEFAULT` of input, up to this many. */
@@ -93,13 +94,16 @@ class PipelineRun {
       const label = { step: index, iteration };
       const final = isLastStep && iteration === ready.times;
       const outcome = await this.#runOnce(label, ready, final, undefined);
-      if (final || !(await this.#isEnough(ready, iteration, outcome.counters.user))) continue;
+      if (!(await this.#isEnough(ready, iteration, outcome.counters.user))) continue;
       // `until` has ended the step early. If it is the last step, its sorted runs must still be
       // written as parts.
       const next = { ...label, iteration: iteration + 1 };
-      if (isLastStep) await this.#runOnce(next, ready, true, outcome.runs);
+      if (isLastStep && !final) await this.#runOnce(next, ready, true, outcome.runs);
       return;
     }
+    if (ready.step.until === undefined) return;
+    const message = unconverged(ready.times, "until", `step ${index + 1}`);
+    this.#run.onEvent({ type: "warning", message });
   }
 
   /** Calls the step's `until` function. */

@@ -8,6 +8,7 @@
  * - `cells/` converts the text of a cell to a value.
  */
 
+import { checkArity } from "../../api/arity.ts";
 import type { InputFormat, Position } from "../../api/input.ts";
 import type { Schema } from "../../api/params.ts";
 import { HEAD_BYTES } from "../../files/read/file-head.ts";
@@ -105,6 +106,7 @@ export function csv(
   schemaOrOptions: Schema<unknown, unknown> | (CsvOptions & { readonly columns?: unknown }) = {},
   optionsAfterSchema: CsvOptions = {},
 ): InputFormat<Position, unknown> {
+  checkArity("csv()", arguments, "~standard" in schemaOrOptions ? 2 : 1);
   const schema = "~standard" in schemaOrOptions ? schemaOrOptions : undefined;
   const options = schema === undefined ? (schemaOrOptions as CsvOptions) : optionsAfterSchema;
   return csvFormat(csvSettings(options, schema && rowSchema(schema)));

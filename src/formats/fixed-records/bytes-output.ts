@@ -3,6 +3,7 @@
  * The bytes are copied from the merge into the part without being decoded.
  */
 
+import { checkArity } from "../../api/arity.ts";
 import { checkNames } from "../../api/format-options.ts";
 import { type BuiltinOutput, builtinOutput, gzipOption } from "../../api/output.ts";
 import { layoutFormatter } from "../text/text-layout.ts";
@@ -36,6 +37,7 @@ export interface BytesOutputOptions {
  * ```
  */
 export function bytesOutput<K, V>(options: BytesOutputOptions = {}): BuiltinOutput<K, V> {
+  checkArity("bytesOutput()", arguments, 1);
   checkNames(NAME, options, ["gzip"]);
   return builtinOutput({
     name: NAME,

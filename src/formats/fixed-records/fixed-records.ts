@@ -4,6 +4,7 @@
  * begins, so a file may be cut anywhere.
  */
 
+import { checkArity } from "../../api/arity.ts";
 import { byteCount, checkNames } from "../../api/format-options.ts";
 import type { InputFormat, Position } from "../../api/input.ts";
 import type { ByteView } from "../../base/bytes/byte-view.ts";
@@ -42,6 +43,7 @@ export interface FixedRecordsOptions {
  * ```
  */
 export function fixedRecords(options: FixedRecordsOptions): InputFormat<Position, ByteView> {
+  checkArity("fixedRecords()", arguments, 1);
   const recordBytes = byteCount("fixedRecords()", "bytes", options?.bytes, 0);
   if (recordBytes === 0) {
     throw jobInvalid("fixedRecords() needs a length: fixedRecords({ bytes: 100 }).");

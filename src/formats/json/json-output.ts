@@ -3,6 +3,7 @@
  * can be searched and compared line by line.
  */
 
+import { checkArity } from "../../api/arity.ts";
 import {
   type BuiltinOutput,
   builtinOutput,
@@ -46,6 +47,7 @@ export const JSON_FRAME: FileFrame = { head: "[", between: ",", tail: "\n]\n" };
  * ```
  */
 export function jsonOutput<K, V>(options: NdjsonOutputOptions<K, V> = {}): BuiltinOutput<K, V> {
+  checkArity("jsonOutput()", arguments, 1);
   checkFieldOptions(NAME, options, "record");
   return builtinOutput({
     name: NAME,

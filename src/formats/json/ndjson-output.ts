@@ -3,6 +3,7 @@
  * always exactly one line.
  */
 
+import { checkArity } from "../../api/arity.ts";
 import { jsonText } from "../../api/json/json-text.ts";
 import {
   type BuiltinOutput,
@@ -66,6 +67,7 @@ export interface NdjsonRecord<K, V> {
  * ```
  */
 export function ndjsonOutput<K, V>(options: NdjsonOutputOptions<K, V> = {}): BuiltinOutput<K, V> {
+  checkArity("ndjsonOutput()", arguments, 1);
   checkFieldOptions(NAME, options, "record");
   return builtinOutput({
     name: NAME,

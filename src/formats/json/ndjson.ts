@@ -4,6 +4,7 @@
  * `json-source.ts` puts each record on one line, and `json-reader.ts` parses the lines.
  */
 
+import { checkArity } from "../../api/arity.ts";
 import type { LookedAt } from "../../api/batch.ts";
 import { byteCount, checkNames, oneOf } from "../../api/format-options.ts";
 import type { InputFile, InputFormat, Position } from "../../api/input.ts";
@@ -119,6 +120,7 @@ export function ndjson(
   schemaOrOptions: Schema<unknown, unknown> | AnyOptions = {},
   optionsAfterSchema: NdjsonOptions = {},
 ): InputFormat<Position, unknown> {
+  checkArity("ndjson()", arguments, "~standard" in schemaOrOptions ? 2 : 1);
   const schema = "~standard" in schemaOrOptions ? schemaOrOptions : undefined;
   const options: AnyOptions =
     schema === undefined ? (schemaOrOptions as AnyOptions) : optionsAfterSchema;

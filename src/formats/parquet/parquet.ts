@@ -1,5 +1,6 @@
 /** `parquet()`: the rows of Parquet files. */
 
+import { checkArity } from "../../api/arity.ts";
 import { checkNames } from "../../api/format-options.ts";
 import type { InputFile, InputFormat, Position } from "../../api/input.ts";
 import { counted } from "../../base/wording/numbers.ts";
@@ -97,6 +98,7 @@ export function parquet<C extends ParquetColumns>(
 export function parquet(
   options: { readonly columns?: ParquetColumns | undefined } = {},
 ): InputFormat<Position, unknown> {
+  checkArity("parquet()", arguments, 1);
   checkNames("parquet()", options, ["columns"]);
   const { columns } = options;
   const wanted =

@@ -8,6 +8,7 @@
  * partition gets the same records in the same batches, and the same id.
  */
 
+import { checkArity } from "../../api/arity.ts";
 import { checkNames } from "../../api/format-options.ts";
 import { type BuiltinOutput, builtinOutput, type SinkPart } from "../../api/output.ts";
 import { jobInvalid, type SheafError } from "../../base/error.ts";
@@ -64,6 +65,7 @@ export interface SinkOutputOptions<K, V> {
  * ```
  */
 export function sinkOutput<K, V>(options: SinkOutputOptions<K, V>): BuiltinOutput<K, V> {
+  checkArity("sinkOutput()", arguments, 1);
   checkNames(NAME, options ?? {}, ["write", "batchRecords"]);
   const { write, batchRecords = BATCH_RECORDS_DEFAULT } = options ?? {};
   if (typeof write !== "function") {

@@ -4,6 +4,7 @@
  * the job lists the pieces of the input, and another reads a piece.
  */
 
+import { checkArity } from "../../api/arity.ts";
 import { checkNames } from "../../api/format-options.ts";
 import type { InputFormat } from "../../api/input.ts";
 import { jobInvalid } from "../../base/error.ts";
@@ -96,6 +97,7 @@ export function source<P, V>(options: BatchSourceOptions<P, V>): InputFormat<Sou
 export function source(
   options: SourceOptions<unknown, unknown> | BatchSourceOptions<unknown, unknown>,
 ): InputFormat<SourcePosition<unknown>, unknown> {
+  checkArity("source()", arguments, 1);
   checkNames("source()", options, ["pieces", "read", "readBatches", "locate", "version"]);
   const { pieces, locate, version } = options;
   const isBatched = "readBatches" in options && options.readBatches !== undefined;

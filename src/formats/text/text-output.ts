@@ -3,6 +3,7 @@
  * bytes; only the option `line` needs decoded keys and values.
  */
 
+import { checkArity } from "../../api/arity.ts";
 import {
   type BuiltinOutput,
   builtinOutput,
@@ -63,6 +64,7 @@ export interface TextLine<K, V> {
  * ```
  */
 export function textOutput<K, V>(options: TextOutputOptions<K, V> = {}): BuiltinOutput<K, V> {
+  checkArity("textOutput()", arguments, 1);
   checkFieldOptions(NAME, options, "line");
   return builtinOutput({
     name: NAME,

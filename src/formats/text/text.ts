@@ -2,6 +2,7 @@
  * `text()`: one record for each line. The readers of lines are in `lines/`.
  */
 
+import { checkArity } from "../../api/arity.ts";
 import { byteCount, checkNames, flag, oneOf, pattern } from "../../api/format-options.ts";
 import type { InputFormat, Position } from "../../api/input.ts";
 import type { ByteView } from "../../base/bytes/byte-view.ts";
@@ -142,6 +143,7 @@ export function text(options: TextBytesOptions): InputFormat<Position, ByteView>
 export function text(
   options: TextOptions | TextBytesOptions = {},
 ): InputFormat<Position, string> | InputFormat<Position, ByteView> {
+  checkArity("text()", arguments, 1);
   const lineBytesMax = byteCount("text()", "lineBytesMax", options.lineBytesMax, LINE_BYTES_MAX);
   const exact = flag("text()", "exact", options.exact);
   const matching = pattern("text()", "matching", options.matching);

@@ -2,6 +2,7 @@
  * `warc()`: web archives, as Common Crawl, wget and browsers' archivers write them.
  */
 
+import { checkArity } from "../../api/arity.ts";
 import { byteCount, checkNames } from "../../api/format-options.ts";
 import type { InputFormat, Position } from "../../api/input.ts";
 import { jobInvalid } from "../../base/error.ts";
@@ -55,6 +56,7 @@ export interface WarcOptions {
  * ```
  */
 export function warc(options: WarcOptions = {}): InputFormat<Position, WarcRecord> {
+  checkArity("warc()", arguments, 1);
   checkNames("warc()", options, ["types", "recordBytesMax"]);
   const { types } = options;
   const recordBytesMax = byteCount(

@@ -2,6 +2,7 @@
  * `files()`: whole files, one record for each, keyed by its name.
  */
 
+import { checkArity } from "../../api/arity.ts";
 import { byteCount, checkNames, flag, oneOf } from "../../api/format-options.ts";
 import type { InputFormat } from "../../api/input.ts";
 import { FILE_BYTES_MAX } from "../../base/limits.ts";
@@ -83,6 +84,7 @@ export function files(options: FilesBytesOptions): InputFormat<string, Uint8Arra
 export function files(
   options: FilesOptions | FilesBytesOptions = {},
 ): InputFormat<string, string> | InputFormat<string, Uint8Array> {
+  checkArity("files()", arguments, 1);
   const bytesMax = byteCount("files()", "fileBytesMax", options.fileBytesMax, FILE_BYTES_MAX);
   if (oneOf("files()", "as", options.as, ["string", "bytes"]) === "bytes") {
     checkNames('files({ as: "bytes" })', options, ["as", "unpack", "fileBytesMax"]);

@@ -48,6 +48,7 @@ const byEachKey = keys.flatMap((key) => [
     .aggregate((of) => ({ kinds: of.countDistinct(key), middle: of.quantile("amount", 0.5) })),
   table().select("id", key).sortBy({ descending: key }),
   table().distinct(key),
+  table().distinct("few", key),
   table().select("id", key, "amount").groupBy(key).sortBy({ descending: "amount" }).take(2),
   table().select("id", key).fullJoin(table().distinct(key), key, key),
   table().join(table().distinct(key).take(9), key, key),

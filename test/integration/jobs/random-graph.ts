@@ -120,7 +120,12 @@ function called({ kind, n }: Call, a: Rows, b: Rows): Rows {
     case "distinct":
       return inAnyOrder(ordered(a).distinct());
     case "distinctBy":
-      return inAnyOrder(ordered(a).distinct(n % 2 === 0 ? "k" : (row) => [row.k, row.j]));
+      return inAnyOrder(
+        ordered(a).distinct(
+          n % 2 === 0 ? "k" : (row) => [row.k, row.j],
+          n % 4 === 0 ? "j" : undefined,
+        ),
+      );
     case "count":
       return inAnyOrder(
         rows

@@ -8,6 +8,7 @@ import type { FoundWords } from "../../../api/words/found-words.ts";
 import { compiled } from "../../../base/compiled.ts";
 import type { Getter } from "../../graph/operators.ts";
 import { asBatch, columnOf, listOf, NO_COLUMN } from "../batches/columns.ts";
+import { fieldsOfArray } from "../encoding/record-format.ts";
 import type { Push } from "../flow-task.ts";
 import { isOfDate } from "../frozen-values.ts";
 import { JoinedTexts } from "./joined-texts.ts";
@@ -61,7 +62,14 @@ export class CollectedRows {
     this.#onFull = onFull;
     const make = compiled<(...given: unknown[]) => [CollectedRows["add"], Push]>(
       [
-        ...["held", "onFull", "isOfDate", "other", ...getters.map((_, index) => `get${index}`)],
+        ...[
+          "held",
+          "onFull",
+          "isOfDate",
+          "fieldsOfArray",
+          "other",
+          ...getters.map((_, index) => `get${index}`),
+        ],
         ...this.#cells.map((_, index) => `c${index}`),
       ],
       `return [
@@ -69,7 +77,15 @@ export class CollectedRows {
         function pick${id}(record) { ${picks.join(" ")} ${picked ?? ""} },
       ];`,
     )!;
-    [this.add, this.pick] = make(this, onFull, isOfDate, other, ...getters, ...this.#cells);
+    [this.add, this.pick] = make(
+      this,
+      onFull,
+      isOfDate,
+      fieldsOfArray,
+      other,
+      ...getters,
+      ...this.#cells,
+    );
   }
 
   /**

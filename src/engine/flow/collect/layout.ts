@@ -3,6 +3,7 @@
  * records of such a layout. Names of fields appear in the code only as string literals.
  */
 
+import { fieldsOfArray } from "../encoding/record-format.ts";
 import { isOfDate } from "../frozen-values.ts";
 
 /** Each also allows `undefined`, and "flag" allows booleans and `null`. */
@@ -50,7 +51,7 @@ export function layoutOf(
     if (typeof value === "boolean") return "flag";
     if (typeof value !== "object") return undefined;
     if (Array.isArray(value))
-      return value.length > LIST_LENGTH_MAX
+      return value.length > LIST_LENGTH_MAX || fieldsOfArray(value)
         ? undefined
         : nested("list", Array.from(value.keys(), String), value, old);
     const prototype: unknown = Object.getPrototypeOf(value);
@@ -67,7 +68,7 @@ export function layoutOf(
  * Code that runs `refusal` unless `record` has the layout, and the variables that it fills. With
  * `areLiterals`, the record is a list whose values are in `record_0`, `record_1` and so on. It says
  * for each whether it always has the same fields; V8 then need not make the object. The code needs
- * `isOfDate`.
+ * `isOfDate` and `fieldsOfArray`.
  */
 export function checksOf(
   layout: Layout,
@@ -86,6 +87,7 @@ export function checksOf(
     const keys = names.map((name) => JSON.stringify(name));
     if (kind === "list") refuse(`!Array.isArray(${it}) || ${it}.length !== ${names.length}`);
     else refuse(`typeof ${it} !== "object" || ${it} === null`);
+    if (kind === "list" && !isLiteral) refuse(`fieldsOfArray(${it})`);
     const isChecked = kind === "object" && !isLiteral;
     if (isChecked) {
       const cases = keys.map((key, i) => `case ${i}: if (name !== ${key}) ${refusal} break;`);

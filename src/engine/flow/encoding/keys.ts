@@ -75,18 +75,28 @@ export function writeOrderedKey(writer: ByteWriter, key: unknown, site: Site): b
   return isWhole;
 }
 
-/** As `writeOrderedKey`, in either direction. A missing key comes last in both. */
+/** As `writeOrderedKey`, in either direction. A missing key or part comes last in both. */
 export function writeSortKey(
   writer: ByteWriter,
   key: unknown,
   isDescending: boolean,
   site: Site,
 ): void {
+  if (!isDescending) writeOrderedKey(writer, key, site);
+  else if (Array.isArray(key)) {
+    writer.writeByte(FIRST.list ^ 0xff);
+    for (const part of key) if (!writeInverted(writer, part)) throw noOrder(key, site);
+    writer.writeByte(FIRST.end ^ 0xff);
+  } else if (!writeInverted(writer, key)) throw noOrder(key, site);
+}
+
+/** As `writePart`, for a descending order. */
+function writeInverted(writer: ByteWriter, part: unknown): boolean {
   const start = writer.position;
-  writeOrderedKey(writer, key, site);
+  if (!writePart(writer, part)) return false;
   const { bytes, position } = writer;
-  if (!isDescending || bytes[start] === FIRST.missing) return;
-  for (let i = start; i < position; i++) bytes[i]! ^= 0xff;
+  if (bytes[start] !== FIRST.missing) for (let i = start; i < position; i++) bytes[i]! ^= 0xff;
+  return true;
 }
 
 function noOrder(key: unknown, site: Site): SheafError {

@@ -96,6 +96,10 @@ export class RecordDecoder {
         return new FineDate(readNumber(reader), readNumber(reader));
       case TAG.array:
         return this.#readValues(reader);
+      case TAG.arrayWithFields: {
+        const fields = Object.getOwnPropertyDescriptors(this.read(reader));
+        return Object.defineProperties(this.read(reader), fields);
+      }
       case TAG.set:
         return new Set(this.#readValues(reader));
       case TAG.map: {

@@ -14,6 +14,7 @@ import { RECORD_DEPTH_MAX } from "../../../base/limits.ts";
 import { isOfDate } from "../frozen-values.ts";
 import {
   BYTE_ARRAYS,
+  fieldsOfArray,
   isPlainObject,
   SHAPES,
   SMALL_NUMBERS,
@@ -142,6 +143,11 @@ export class RecordEncoder {
     if (value === null) return writer.writeByte(TAG.null);
     if (depth > RECORD_DEPTH_MAX) throw new Unfit();
     if (Array.isArray(value)) {
+      const fields = fieldsOfArray(value);
+      if (fields !== undefined) {
+        writer.writeByte(TAG.arrayWithFields);
+        this.#writeFields(writer, fields, depth);
+      }
       writer.writeByte(TAG.array);
       writeNumber(writer, value.length);
       for (let i = 0; i < value.length; i++) this.#write(writer, value[i], depth);

@@ -53,6 +53,8 @@ export const TAG = {
   /** As `shortText` and `text`, for a text with a lone surrogate, which is no valid UTF-8. */
   shortIllFormed: 20,
   illFormed: 21,
+  /** An array with properties, such as a match: an object of those follows, then the array. */
+  arrayWithFields: 22,
 } as const;
 
 export const SMALL_NUMBERS = 0x40;
@@ -71,6 +73,24 @@ export function isPlainObject(value: object): boolean {
   const prototype: object | null = Object.getPrototypeOf(value);
   if (prototype === Object.prototype || prototype === null) return true;
   return Object.getPrototypeOf(prototype) === null && prototype.constructor?.name === "Object";
+}
+
+/**
+ * The properties of an array besides its elements, if they are data. Database drivers also attach
+ * methods and connections to their arrays; those stay behind, as the prototype does.
+ */
+export function fieldsOfArray(array: readonly unknown[]): object | undefined {
+  // Unlike `Object.keys`, this makes no string for each index.
+  if (Object.values(array).length === array.length && !hasHoles(array)) return undefined;
+  const fields = Object.entries(array).filter(
+    ([name, value]) => String(Number(name) >>> 0) !== name && !findUnfit(value, "", [array]),
+  );
+  return fields.length === 0 ? undefined : Object.fromEntries(fields);
+}
+
+function hasHoles(array: readonly unknown[]): boolean {
+  for (let i = 0; i < array.length; i++) if (array[i] === undefined && !(i in array)) return true;
+  return false;
 }
 
 const ALLOWED =

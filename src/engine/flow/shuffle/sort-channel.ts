@@ -110,11 +110,11 @@ export function distinctSink(
 ): Sink {
   const { picked, site } = operator;
   const [sent, maker] = [new SentKeys(task), makerOf(operator)];
-  const keyOf = picked.values[0]!;
-  const keySite = keyOf === picked.record ? maker : site;
+  const isWholeRecord = picked.values[0] === picked.record;
+  const keySite = isWholeRecord ? maker : site;
   const sends = BatchedSends.of(task, writer, { kind: "repeated", share: [0, 1] });
   const write = (row: unknown, isCheck: boolean): boolean => {
-    writeKey(writer.key, keyOf(row), keySite);
+    for (const keyOf of picked.values) writeKey(writer.key, keyOf(row), keySite);
     writer.endGroup();
     if (!isCheck && !sent.isNew(writer.key)) return false;
     writer.encoder.write(writer.value, picked.record(row), maker);
@@ -122,7 +122,7 @@ export function distinctSink(
   };
   return sendingSink(writer, picked, write, ({ values, record }, rows) =>
     sends?.send(rows, {
-      group: keyParts(keyOf === picked.record ? record : values[0]!, rows),
+      group: (isWholeRecord ? [record] : values).flatMap((column) => keyParts(column, rows)),
       order: [],
       value: valueParts(record, rows, writer.encoder),
     }),

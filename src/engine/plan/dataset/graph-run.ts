@@ -15,6 +15,7 @@ import { type LabelledStep, planGraph, type Wave } from "../../graph/plan-graph.
 import type { Link } from "../../graph/remaining.ts";
 import { unlessCancelled } from "../cancellation.ts";
 import { placesOf } from "../input/input-places.ts";
+import { unconverged } from "../report/unconverged.ts";
 import type { PlannedStep, ReadyRun, StepRunner } from "../run-steps.ts";
 import { commitOutputs, type OutputsPlan, type WrittenFile } from "./dataset-outputs.ts";
 import { describeStep, expectedSteps, rootsOf } from "./describe-step.ts";
@@ -60,8 +61,12 @@ export class GraphRun {
       warnings: [],
     });
     const waves = planGraph<Stored>(graph, weights);
-    for (let next = waves.next(); next.done !== true; )
-      next = waves.next(await this.#runWave(next.value));
+    let next = waves.next();
+    while (next.done !== true) next = waves.next(await this.#runWave(next.value));
+    for (const { times, site } of next.value) {
+      const message = unconverged(times, "while", userLineOf(site, this.#run.bundle).place);
+      this.#run.onEvent({ type: "warning", message });
+    }
     await commitOutputs(committer, this.#outputs, this.#parts);
   }
 

@@ -3,6 +3,7 @@
  * value, or the result of the job's `row` function.
  */
 
+import { checkArity } from "../../../api/arity.ts";
 import { CSV_STYLE, type CsvStyle, csvDialect } from "../../../api/csv-style.ts";
 import { checkNames, optionInvalid } from "../../../api/format-options.ts";
 import {
@@ -75,6 +76,7 @@ export function csvOutput<const Names extends readonly string[]>(
 export function csvOutput(
   options: CsvRows<unknown, unknown, readonly string[]> | CsvColumns<readonly string[]>,
 ): OutputFormat<unknown, unknown> {
+  checkArity("csvOutput()", arguments, 1);
   checkNames(NAME, options ?? {}, OPTIONS);
   const columns = checkColumns(NAME, options?.columns);
   const { row } = options;

@@ -3,6 +3,7 @@
  * first attempt that needs it.
  */
 
+import { checkArity } from "../../../api/arity.ts";
 import { checkNames, optionInvalid } from "../../../api/format-options.ts";
 import { type BuiltinOutput, builtinOutput, type OutputFormat } from "../../../api/output.ts";
 import { compiled } from "../../../base/compiled.ts";
@@ -70,6 +71,7 @@ export function parquetOutput(
     | ParquetRows<unknown, unknown, ParquetOutputColumns>
     | { readonly columns: readonly string[]; readonly row?: undefined },
 ): OutputFormat<unknown, unknown> {
+  checkArity("parquetOutput()", arguments, 1);
   checkNames(NAME, options ?? {}, ["columns", "row"]);
   const { columns, row } = options ?? {};
   const kinds = row === undefined ? undefined : checkKinds(columns);

@@ -1,8 +1,8 @@
 /**
  * Restores `name` of the classes and functions that esbuild has renamed: `Rule2` if two modules have
  * a `Rule`, and `_Rule` if a class refers to itself. esbuild's `keepNames` would wrap every closure
- * in a call of 230 ns. Here a pattern finds candidates, the source map confirms them, and only those
- * are parsed and edited. No line is added.
+ * in a call of 230 ns. Here a pattern finds candidates, the source map confirms them, and only
+ * those are parsed and edited. No line is added.
  */
 
 import { parseExpression } from "@babel/parser";

@@ -168,3 +168,20 @@ test("planInput refuses a Hudi table, but reads one named file and ordinary fold
   expect(await namesOf(folder.path, "i/data/k=1/a.parquet")).toEqual(["a"]);
   expect(await namesOf(folder.path, "plain/data")).toEqual(["a"]);
 });
+
+test("planInput refuses the files that write.data.path puts outside an Iceberg table's data folder", async () => {
+  const id = "0b9f6c1e-52d7-4a38-9c44-7e1f0a6d23b5";
+  using folder = new InputFolder({
+    ...ICEBERG,
+    [`i/files/k=1/${id}.parquet`]: "x",
+    [`python/00000-0-${id}.parquet`]: "x",
+    [`spark/0101/1100/00003-17-${id}-0-00001.parquet`]: "x",
+    [`plain/part-00000-${id}-c000.parquet`]: "x",
+    [`plain/${id}-0.parquet`]: "x",
+  });
+  for (const input of ["i/files/*/*", "python/*.parquet", "spark"]) {
+    await expect(namesOf(folder.path, input)).rejects.toThrow("Cannot read the Iceberg table");
+  }
+  expect(await namesOf(folder.path, "plain")).toHaveLength(2);
+  expect(await namesOf(folder.path, `python/00000-0-${id}.parquet`)).toHaveLength(1);
+});

@@ -2,7 +2,8 @@
  * A Delta, Iceberg or Hudi table keeps the files of its earlier versions, so its folder holds rows
  * twice, and rows that are deleted. Of a Delta table, only the current files are input; the others
  * are refused. A table is found from its files upwards, so it does not matter how the input names
- * them: by the table's folder, a partition, a glob or a list.
+ * them: by the table's folder, a partition, a glob or a list. Iceberg's `write.data.path` puts
+ * files anywhere, with no link back to their table, so these are recognized by their names.
  */
 
 import { resolve } from "node:path";
@@ -19,6 +20,11 @@ import { hasEntry, parentOf, realFolder, splitPath } from "./table-folders.ts";
 const TABLE_FILE = /\.(?:parquet|orc|avro)$|^\d{8}_\d{6}_\d{5}_\w{5}[-_][\w-]+$|^deletion_vector_/;
 /** Hudi's files end with the attempt that wrote them, and the time of their commit. */
 const HUDI_FILE = /_\d+-\d+-\d+_\d+\.\w+$/;
+const UUID = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+/** Iceberg's own libraries name a file by its partition, its task and the id of the write. */
+const ICEBERG_FILE = new RegExp(`^\\d{5,}-\\d+-${UUID}[-.]`);
+/** Other writers of Iceberg tables use an id too. Spark's plain files begin with `part-`. */
+const FILE_WITH_ID = new RegExp(`^(?!part-).*${UUID}`);
 const FOLDERS_AT_ONCE = 32;
 
 interface Table {
@@ -106,7 +112,10 @@ class Tables {
     const found = await inParallel(candidates, FOLDERS_AT_ONCE, async (file) => {
       const [given, name] = splitPath(file.path);
       const folder = await once(this.#realFolders, given, () => realFolder(given));
-      const table = await this.#above(folder, HUDI_FILE.test(name));
+      const likely = HUDI_FILE.test(name) ? "Hudi" : FILE_WITH_ID.test(name) ? "Iceberg" : "Delta";
+      const table: Table | undefined =
+        (await this.#above(folder, likely)) ??
+        (ICEBERG_FILE.test(name) ? { kind: "Iceberg", root: folder } : undefined);
       if (table === undefined) return [];
       return [
         [file, { ...table, path: `${folder}/${name}`.slice(table.root.length + 1) }] as const,
@@ -115,20 +124,20 @@ class Tables {
     return new Map(found.flat());
   }
 
-  /** The nearest table at or above a folder. */
-  #above(folder: string, mayBeHudi: boolean): Promise<Table | undefined> {
-    return once(this.#tables, `${mayBeHudi} ${folder}`, async (): Promise<Table | undefined> => {
+  /** The nearest table at or above a folder. `likely` is what the name of the file suggests. */
+  #above(folder: string, likely: TableKind): Promise<Table | undefined> {
+    return once(this.#tables, `${likely} ${folder}`, async (): Promise<Table | undefined> => {
       if (await hasEntry(`${folder}/_delta_log`, /^\d{20}\./))
         return { kind: "Delta", root: folder };
-      if (mayBeHudi && (await hasEntry(`${folder}/.hoodie`, /^hoodie\.properties$/))) {
+      if (likely === "Hudi" && (await hasEntry(`${folder}/.hoodie`, /^hoodie\.properties$/))) {
         return { kind: "Hudi", root: folder };
       }
       const root = parentOf(folder);
       if (root === undefined) return undefined;
       const isIceberg =
-        folder.endsWith("/data") &&
+        (likely === "Iceberg" || folder.endsWith("/data")) &&
         (await hasEntry(`${root}/metadata`, /\.metadata\.json(?:\.gz)?$/));
-      return isIceberg ? { kind: "Iceberg", root } : await this.#above(root, mayBeHudi);
+      return isIceberg ? { kind: "Iceberg", root } : await this.#above(root, likely);
     });
   }
 }

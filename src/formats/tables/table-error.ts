@@ -21,7 +21,7 @@ export function tableRefused(root: string, kind: TableKind, why: string): SheafE
     "INPUT_UNREADABLE",
     `Cannot read the ${kind} table ${file}: ${why}. Write its current rows as plain Parquet ` +
       `files, and give the job these; for example ${EXPORTS[kind]}. To read files as they are, ` +
-      "copy them out of the table's folder.",
+      `copy them out of the table's folder${kind === "Iceberg" ? ", under other names" : ""}.`,
     { data: { file } },
   );
 }

@@ -24,7 +24,7 @@ describe("sheaf run: a wrong call exits with 2 and one message, and nothing runs
     [["run", "", "in.txt"], "No job was given. Usage: sheaf run JOB INPUT... -o DIR [options]"],
     [
       ["run", "job.ts"],
-      "No input was given for job.ts. Usage: sheaf run JOB INPUT... -o DIR [options]",
+      "No output folder was given: add -o DIR. Usage: sheaf run JOB INPUT... -o DIR [options]",
     ],
     [
       ["run", "job.ts", "in.txt"],
@@ -139,7 +139,7 @@ describe("sheaf run: a wrong call exits with 2 and one message, and nothing runs
     ],
     [
       ["run", "job.ts", "--masters", "a:1"],
-      "No input was given for job.ts. Usage: sheaf run JOB INPUT... -o DIR [options]",
+      "No output folder was given: add -o DIR. Usage: sheaf run JOB INPUT... -o DIR [options]",
     ],
     [
       ["init", "a", "b"],

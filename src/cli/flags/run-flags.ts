@@ -5,7 +5,7 @@
 
 import { usage } from "../../base/error.ts";
 import * as limits from "../../base/limits.ts";
-import { type JobModule, pathOrName } from "../../engine/bundle/module-text.ts";
+import type { JobModule } from "../../engine/bundle/module-text.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
 import { readCount, readDuration, readSize } from "./flag-values.ts";
 import { givenSettings, type SettingFlag } from "./setting-flags.ts";
@@ -71,8 +71,6 @@ export function readRunCall(
   if (job === undefined || job === "") throw usage(`No job was given. Usage: ${RUN_USAGE}`);
   // A job with a source() needs no inputs; whether it has one is known when it is loaded.
   const named = readNamedInputs(flags.input ?? []);
-  if (inputs.length + named.length === 0 && flags.output === undefined)
-    throw usage(`No input was given for ${pathOrName(job)}. Usage: ${RUN_USAGE}`);
   if ([...inputs, ...named.flatMap(Object.values)].filter((input) => input === "-").length > 1) {
     throw usage('"-" was given twice, and standard input can be read only once.');
   }

@@ -49,7 +49,8 @@ export async function fieldsOf(
   parquet: ParquetFile,
   wanted: readonly WantedField[] | undefined,
 ): Promise<ParquetField[]> {
-  if (wanted !== undefined) return wanted.map((field) => fieldOf(file, parquet, field, wanted));
+  const names = parquet.columns.map(({ name }) => name);
+  if (wanted) return wanted.map((field) => fieldOf(file, parquet, field, wanted, names));
   const fields = new Map<string, ParquetField>();
   const unnamed = { kind: undefined, isOptional: true };
   for (const column of parquet.columns) {
@@ -70,9 +71,9 @@ function fieldOf(
   parquet: ParquetFile,
   field: WantedField,
   wanted: readonly WantedField[],
+  names: readonly string[],
 ): ParquetField {
   const { columns } = parquet;
-  const names = columns.map(({ name }) => name);
   const absent = { ...field, column: undefined, value: undefined, isInFolder: false };
   const refused = (problem: string): SheafError => {
     const message = `${file.path} ${problem} It has ${excerptOf(names.join(", "), 300)}.`;

@@ -51,17 +51,31 @@ function partsOfType(type: unknown): { readonly word: string; readonly isOptiona
   return { word, isOptional: mark !== undefined };
 }
 
+type NameIndex = ReadonlyMap<string, readonly number[]>;
+
+/** Each list of names is indexed once, because a job may look up thousands of columns in it. */
+const nameIndexes = new WeakMap<readonly string[], { exact: NameIndex; loose?: NameIndex }>();
+
 /**
  * Returns the indexes of the columns with exactly this name. If there are none, it compares the
- * names loosely (`looseName`).
+ * names loosely (`looseName`). `names` must not change afterwards.
  */
-export function columnIndexes(column: string, names: readonly string[]): number[] {
-  for (const form of [exactName, looseName]) {
-    const wanted = form(column);
-    const indexes = names.flatMap((name, index) => (form(name) === wanted ? [index] : []));
-    if (indexes.length > 0) return indexes;
+export function columnIndexes(column: string, names: readonly string[]): readonly number[] {
+  const index = nameIndexes.get(names) ?? { exact: indexOf(names.map(exactName)) };
+  nameIndexes.set(names, index);
+  const exact = index.exact.get(exactName(column));
+  if (exact !== undefined) return exact;
+  index.loose ??= indexOf(names.map(looseName));
+  return index.loose.get(looseName(column)) ?? [];
+}
+
+function indexOf(names: readonly string[]): NameIndex {
+  const index = new Map<string, number[]>();
+  for (const [at, name] of names.entries()) {
+    if (index.has(name)) index.get(name)!.push(at);
+    else index.set(name, [at]);
   }
-  return [];
+  return index;
 }
 
 /** Trims a name and normalizes its Unicode form. */

@@ -65,12 +65,11 @@ export function findColumns(
   const own = wanted.filter((_, index) => folders[index] === undefined);
   const isByOrder = !hasHeader && own.every(({ column }) => typeof column === "string");
   if (isByOrder && own.length > 0) checkCount(file, own, names.length);
+  let nextField = 0;
   return wanted.map((column, index) => {
     const folder = folders[index];
     if (folder !== undefined) return { ...column, field: -1, folder };
-    const field = isByOrder
-      ? own.indexOf(column)
-      : fieldOf(file, column, names, hasHeader, distinct);
+    const field = isByOrder ? nextField++ : fieldOf(file, column, names, hasHeader, distinct);
     return { ...column, field };
   });
 }

@@ -57,7 +57,8 @@ export class FileRows {
   constructor(layout: CsvLayout, { schema, only }: CsvSettings, counts: LineCounts) {
     const { encoding, columns, names } = layout;
     const all = columns.length > 0 ? columns : [...names.map(asText), ...layout.folderColumns];
-    const read = only === undefined ? all : all.filter(({ name }) => only.includes(name));
+    const projection = only && new Set(only);
+    const read = all.filter(({ name }) => projection?.has(name) ?? true);
     this.layout = layout;
     this.columns = read.reduce((last, { field }) => Math.max(last, field), 0) + 1;
     this.#read = read;

@@ -47,6 +47,11 @@ const SIGNS_OF_WINDOWS =
  */
 const LONE_SIGNS =
   /(?<![\x80-\xFF])(?:[\x80\x96\x97\xB0](?![@-\xFF])|\x80(?=\|)|\xA3(?=\d)|\xB0(?=[CF]\b))/g;
+/**
+ * The è of French endings, as in `mère` and `système`. The other Latin encodings have č there,
+ * which hardly ever stands between these consonants.
+ */
+const FRENCH_GRAVE = /(?<=[b-df-hl-np-tv])\xE8(?=[cdgmrsv]es?(?![A-Za-z\x80-\xFF]))/gi;
 /** Maps an encoding that chardet proposes to a similar encoding, which is tried too. */
 const SIBLINGS: Readonly<Record<string, string>> = {
   "ISO-8859-2": "windows-1250",
@@ -176,7 +181,8 @@ function hasOnlySigns(sample: Buffer): boolean {
 
 /** The first of the Latin encodings, if the text is the same in all of them. */
 function commonLatin(sample: Buffer): string | undefined {
-  const letters = Buffer.from(sample.toString("latin1").replace(SIGNS_OF_WINDOWS, " "), "latin1");
+  const words = sample.toString("latin1").replace(SIGNS_OF_WINDOWS, " ");
+  const letters = Buffer.from(words.replace(FRENCH_GRAVE, "e"), "latin1");
   const texts = LATIN.map((encoding) => read(letters, encoding)?.text);
   const isCommon = texts[0] !== undefined && texts.every((text) => text === texts[0]);
   return isCommon && texts[0]!.match(WORDS) !== null ? LATIN[0] : undefined;

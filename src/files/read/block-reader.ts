@@ -167,6 +167,15 @@ export class BlockReader {
     return undefined;
   }
 
+  /** The next `length` unread bytes; fewer if the file ends, or the largest buffer is full. */
+  async peek(length: number): Promise<Buffer> {
+    const wanted = Math.min(length, this.#bufferBytesMax);
+    while (this.#segment !== undefined && !this.atFileEnd && this.end - this.start < wanted) {
+      await this.more();
+    }
+    return this.buffer.subarray(this.start, Math.min(this.end, this.start + length));
+  }
+
   /** Releases everything; allowed at any time. The next reader will overwrite the buffer. */
   close(): void {
     this.#closed = true;

@@ -60,7 +60,9 @@ import { rowSchema } from "./rows/schema-rows.ts";
  * The separator, the quote, the line end, the header line, the encoding, and the number and date
  * formats are detected from the first 64 KiB of each file, or from its first three rows if these
  * are longer. The run prints what it found in the first file. Options override the detection. If a
- * value is ambiguous, such as 01/02/2024, the run ends with a message that names the option.
+ * value is ambiguous, such as 01/02/2024, the run ends with a message that names the option. If
+ * a file begins with ASCII only, its first other text shows the encoding. That text must be in the
+ * first 1 GiB of an uncompressed file (64 MiB if it is remote); otherwise the file counts as UTF-8.
  *
  * A file without a header has the columns of the first file, if it has as many. The name of a
  * folder, such as `day=2026-01-31`, gives a column to the files in it that do not have it.

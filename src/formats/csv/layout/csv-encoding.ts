@@ -21,6 +21,8 @@ export interface CsvEncoding {
   readonly isConverted: boolean;
   /** The detected encoding, if the job has named a different one. */
   readonly other?: string | undefined;
+  /** Whether UTF-8 is only assumed, because the head is ASCII: see `rows/late-encoding.ts`. */
+  readonly isAssumed?: boolean;
   /** The length of the byte order mark. */
   readonly markBytes: number;
   readonly decode: DecodeCell;
@@ -50,6 +52,7 @@ export async function csvEncoding(
     const other = await otherEncoding(head, named, detected);
     return { ...(await encodingNamed(named, named === encoding ? markBytes : 0)), other };
   }
+  if (detected.isAscii) return { ...(await encodingNamed("utf-8", 0)), isAssumed: true };
   if (encoding !== undefined) return orUtf8(await encodingNamed(encoding, markBytes));
   const example = likely ?? "windows-1252";
   throw unreadableCsv(
@@ -59,12 +62,22 @@ export async function csvEncoding(
   );
 }
 
+/** The encoding that text after an ASCII head shows; undefined if it is UTF-8, or unclear. */
+export async function encodingAfterAscii(sample: Buffer): Promise<CsvEncoding | undefined> {
+  const { encoding } = await detectEncoding(sample);
+  if (encoding === undefined || encoding.startsWith("utf-")) return undefined;
+  // The sample may be one stray row of a UTF-8 file, so a cell that is valid in both is refused.
+  return orUtf8(await encodingNamed(encoding, 0), () => {
+    throw new TypeError(`The bytes may be UTF-8 or ${encoding}.`);
+  });
+}
+
 /**
  * Lets a guessed encoding of single bytes give way for a cell that is clearly UTF-8, as in files
  * that were joined. A few letters may be valid UTF-8 by chance, but hardly three characters, or a
  * character that begins with Â, Ã or â in windows-1252.
  */
-function orUtf8(encoding: CsvEncoding): CsvEncoding {
+function orUtf8(encoding: CsvEncoding, decodeAmbiguous = encoding.decode): CsvEncoding {
   const { name, decode } = encoding;
   if (!/^(?:windows-125|iso-8859|koi8)/.test(name)) return encoding;
   const isWestern = name === "windows-1252";
@@ -74,7 +87,10 @@ function orUtf8(encoding: CsvEncoding): CsvEncoding {
   };
   return {
     ...encoding,
-    decode: (bytes) => (isUtf8(bytes) && isClear(bytes) ? bytes.toString() : decode(bytes)),
+    decode: (bytes) => {
+      if (!isUtf8(bytes)) return decode(bytes);
+      return isClear(bytes) ? bytes.toString() : decodeAmbiguous(bytes);
+    },
   };
 }
 

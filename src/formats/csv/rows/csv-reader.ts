@@ -8,6 +8,7 @@ import type { InputFile, Position, RecordReader, Segment, Split } from "../../..
 import { MovingPosition } from "../../../api/moving-position.ts";
 import { type LineCounts, zeroTaskCounters } from "../../../api/results/counters.ts";
 import { SheafError } from "../../../base/error.ts";
+import { INPUT_WARNINGS_MAX } from "../../../base/limits.ts";
 import { exactSizeInWords } from "../../../base/wording/size.ts";
 import { excerptOf } from "../../../files/encodings/decode-text.ts";
 import { recordTooLarge } from "../../../files/input-error.ts";
@@ -20,6 +21,7 @@ import type { CsvSettings } from "../layout/csv-layout.ts";
 import { countLines } from "./count-lines.ts";
 import { FileRows } from "./file-rows.ts";
 import { LINE, NEXT } from "./find-rows.ts";
+import { LateEncoding } from "./late-encoding.ts";
 import { openQuoteAt } from "./open-quote.ts";
 import { openSegment } from "./open-segment.ts";
 import { escapeAdvice } from "./row-fault.ts";
@@ -37,7 +39,10 @@ export class CsvReader implements RecordReader<Position, unknown> {
   readonly key = new MovingPosition();
   readonly position = this.key;
   readonly batches: BatchReader = this;
+  readonly warnings: string[] = [];
   #wantsBatches = false;
+  /** Set until the open file shows its encoding. */
+  #late: LateEncoding | undefined;
   /** Converts the rows of the open file to values. */
   #rows: FileRows | undefined;
   /** The rows of the piece. */
@@ -72,8 +77,8 @@ export class CsvReader implements RecordReader<Position, unknown> {
   constructor(split: Split, settings: CsvSettings, reading: Reading, counts?: LineCounts) {
     const { rowBytesMax } = settings.grammar;
     // One byte more than the longest row has to fit, because that byte shows that a row is too
-    // long.
-    const bytesMax = Math.max(reading.blockBytes, 2 * HEAD_BYTES, rowBytesMax + 2);
+    // long. The sample of a late encoding follows the row.
+    const bytesMax = Math.max(reading.blockBytes, 2 * HEAD_BYTES, rowBytesMax + 2) + HEAD_BYTES;
     this.#settings = settings;
     this.#reading = reading;
     this.#firstFile = split.first;
@@ -185,6 +190,12 @@ export class CsvReader implements RecordReader<Position, unknown> {
         if (segment === undefined) return false;
         return this.#open(segment).then(() => this.#readPiece());
       }
+      const nonAscii = this.#late?.find();
+      if (nonAscii !== undefined && bytes.offset < this.#limit) {
+        // The rows before it go first, which leaves room in the block for the sample.
+        if (!this.#isInLine && this.#findRows(nonAscii)) return true;
+        return this.#detectEncoding().then(() => this.#readPiece());
+      }
       if (this.#isInLine) this.#skipLine();
       const { buffer, start, end, atFileEnd } = bytes;
       if (bytes.offset >= this.#limit || (atFileEnd && start === end)) {
@@ -215,6 +226,7 @@ export class CsvReader implements RecordReader<Position, unknown> {
     const rows = new FileRows(layout, this.#settings, this.#counts);
     if (segment.start === 0) for (const counter of layout.above) this.#counts[counter]++;
     this.#rows = rows;
+    this.#late = layout.encoding.isAssumed ? new LateEncoding(this.#bytes) : undefined;
     this.#firstOffset = first;
     this.#limit = limit;
     this.#linesBefore = segment.start === 0 ? layout.lines : undefined;
@@ -222,9 +234,20 @@ export class CsvReader implements RecordReader<Position, unknown> {
     this.key.afterMark = layout.encoding.markBytes;
   }
 
-  /** Fills the table with the next whole rows; false if there is none in the block. */
-  #findRows(): boolean {
-    const { buffer, start, end, offset, segment, atFileEnd } = this.#bytes;
+  async #detectEncoding(): Promise<void> {
+    const { file } = this.#bytes.segment!;
+    const encoding = await this.#late!.detect(this.#reading);
+    this.#late = undefined;
+    if (encoding === undefined) return;
+    this.#rows = new FileRows({ ...this.#rows!.layout, encoding }, this.#settings, this.#counts);
+    if (this.warnings.length >= INPUT_WARNINGS_MAX) return;
+    this.warnings.push(`${file.name}: read as ${encoding.name}; csv({ encoding }) overrides this`);
+  }
+
+  /** Fills the table with the next whole rows; false if there is none before `end` in the block. */
+  #findRows(end = this.#bytes.end): boolean {
+    const { buffer, start, offset, segment } = this.#bytes;
+    const atFileEnd = this.#bytes.atFileEnd && end === this.#bytes.end;
     const rows = this.#rows!;
     const { grammar } = rows.layout;
     const most = this.#wantsBatches ? BATCH_PIECE_BYTES : PIECE_BYTES;

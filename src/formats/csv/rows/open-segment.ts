@@ -33,7 +33,7 @@ export async function openSegment(
   const { file, start, end } = segment;
   if (start === 0) {
     const converted = await openFile(bytes, settings.encoding);
-    const head = await csvHead((length) => readHeadInto(bytes, length), settings, converted);
+    const head = await csvHead((length) => bytes.peek(length), settings, converted);
     if (bytes.segment !== segment) return undefined;
     const layout = await layoutOf(file, () => head, settings, firstFile);
     const isWhole =
@@ -95,19 +95,12 @@ async function openFile(
   named: string | undefined,
 ): Promise<string | undefined> {
   bytes.openNext(0);
-  const head = await readHeadInto(bytes, HEAD_BYTES);
+  const head = await bytes.peek(HEAD_BYTES);
   if (bytes.segment === undefined) return undefined;
   const encoding = streamedEncoding(named, head);
   if (encoding === undefined) return undefined;
   bytes.convert((unread, rest) => new Utf8Source(unread, rest, encoding));
   return encoding;
-}
-
-async function readHeadInto(bytes: BlockReader, length: number): Promise<Buffer> {
-  while (bytes.segment !== undefined && !bytes.atFileEnd && bytes.end - bytes.start < length) {
-    await bytes.more();
-  }
-  return bytes.buffer.subarray(bytes.start, Math.min(bytes.end, bytes.start + length));
 }
 
 /** The first bytes of a file that is read as it is stored. */

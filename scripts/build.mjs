@@ -35,6 +35,7 @@ const PUBLIC = ["index", "testing"];
  */
 const ENTRIES = [
   ...PUBLIC,
+  "api/record-calls",
   "cli/launch",
   "engine/slot/cached-slot-thread",
   "cluster/master/driver/cached-driver-thread",

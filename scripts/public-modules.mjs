@@ -28,14 +28,20 @@ export function addPublicModules(dist, exportsOf) {
   }
   for (const [name, exported] of exportsOf) {
     const all = `export const { ${exported.join(", ")} }`;
-    writeFileSync(join(dist, `${name}.js`), `import code from "./${name}.cjs";\n${all} = code;\n`);
+    writeFileSync(
+      join(dist, `${name}.js`),
+      `import code from "./${FOLDER}/${name}.js";\n${all} = code;\n`,
+    );
     // Bundlers follow only the `import`. But Node scans an imported file for its exports, which
     // would cost each thread of a run 5 ms.
     writeFileSync(
       join(dist, `${name}-for-jobs.js`),
       `import { createRequire } from "node:module";\n${all} = createRequire(import.meta.url)("./${name}.cjs");\n`,
     );
-    writeFileSync(join(folder, `${name}.js`), `module.exports = require("../${name}.cjs");\n`);
+    const plain = `require("../${name}.cjs")`;
+    const code =
+      name === "index" ? `require("../api/record-calls.cjs").recordCalls(${plain})` : plain;
+    writeFileSync(join(folder, `${name}.js`), `module.exports = ${code};\n`);
   }
   writeFileSync(join(folder, "package.json"), '{ "type": "commonjs" }\n');
 }

@@ -7,7 +7,15 @@
 // Datasets
 
 export type { CsvStyle } from "./api/csv-style.ts";
-export type { AnyDataset, Dataset, DatasetOf, Groups, Scope, Side } from "./api/dataset/dataset.ts";
+export type {
+  AnyDataset,
+  Dataset,
+  DatasetOf,
+  Groups,
+  QueryOptions,
+  Scope,
+  Side,
+} from "./api/dataset/dataset.ts";
 export type { By, FieldOf, Key, KeyPart, Order } from "./api/dataset/fields.ts";
 export { type FromOptions, from, resource, withParams } from "./api/dataset/from.ts";
 export type { Measure, Measures } from "./api/dataset/measures.ts";

@@ -3,7 +3,9 @@
  * fast, the implementation of `run()` is loaded only at the first call.
  */
 
+import { checkMethodArity } from "./api/arity.ts";
 import type { DatasetOf } from "./api/dataset/dataset.ts";
+import { runner } from "./api/dataset/methods.ts";
 import { noteRun } from "./api/program-copy.ts";
 import type { JobResult } from "./api/results/report.ts";
 import type { FileUrl } from "./base/platform-types.ts";
@@ -11,6 +13,9 @@ import type { RunOptions } from "./engine/plan/options.ts";
 import type { ClusterOptions, SparkOptions } from "./engine/plan/remote-options.ts";
 import type { JobSource } from "./engine/plan/resolve-job.ts";
 import type { DatasetRecords, JobRecords, RecordsOptions } from "./local/run-for-records.ts";
+
+runner.toArray = async (dataset, options) =>
+  (await import("./local/run-for-records.ts")).toArray(dataset, options);
 
 /** A job or pipeline whose results have keys of type K and values of type V. */
 type JobOf<K, V> = {
@@ -20,21 +25,19 @@ type JobOf<K, V> = {
 
 /**
  * Runs a job and resolves when its output is committed: on this machine, on a cluster (`masters`),
- * or on Spark (`on`), with the same events and the same result. The job's functions run in
- * other threads, which load its file by themselves, as `sheaf run` does: TypeScript needs no build.
+ * or on Spark (`on`), with the same events and the same result.
  *
- * A program may also define jobs in its own file and run them. Each thread then loads the part of
- * that file that the job needs: the declarations that it uses, and the statements that change them.
- * The rest of the program does not run again. If the part may act outside the process, such as by
- * writing a file, `run` refuses the job and shows that line. A job that is not a constant at the
- * top level must be the first that its file runs.
+ * A path or a URL names a module, which each thread loads as `sheaf run` does: TypeScript needs no
+ * build. A job or dataset passed as a value means the functions and values that the caller holds,
+ * and no part of the program runs again. It runs in threads if Sheaf can copy these and prove that
+ * the functions change none of them, and otherwise in the calling thread. For a cluster or Spark it
+ * is copied or refused.
  *
  * Without `output`, the results are for the program itself: `records()` gives them as values, with
  * the types of the job. For a job that is named by its path, name the types:
  * `run<string, number>("./word-count.ts", ...)`.
  *
- * @param job A module's path or URL (`jobs.ts#name` for a named export), one of its exports, or a
- *   job that the program itself defines.
+ * @param job A module's path or URL (`jobs.ts#name` for a named export), or the job itself.
  * @param options What it reads, where it writes, and how.
  * @throws SheafError with a code for each way to fail (see `ErrorCode`); a failed or cancelled run
  *   leaves no output and no temporary files.
@@ -63,6 +66,7 @@ export async function run(
   job: JobSource,
   options?: RunOptions | ClusterOptions | SparkOptions | RecordsOptions,
 ): Promise<JobResult> {
+  checkMethodArity("run()", arguments, 2);
   // A slot thread loads the program only to get its job, so the program must not continue after
   // this call.
   if (typeof job === "object" && noteRun(job)) return new Promise(() => {});

@@ -1,6 +1,6 @@
 /**
- * Remembers which file defined a job or a pipeline. `run(job)` needs it, because functions cannot
- * be sent to another thread, but the thread can load their file.
+ * Remembers which file defined a job or a pipeline. Messages show that place, and `sheaf run`
+ * finds by it the job that a program runs.
  */
 
 import { oneInProcess } from "../base/one-in-process.ts";
@@ -22,6 +22,20 @@ interface Definition {
 const definitions = oneInProcess("where jobs are defined", () => new WeakMap<object, Definition>());
 const counts = new Map<string | undefined, number>();
 
+type Definer = (...of: never[]) => unknown;
+let wrapper: Definer | undefined;
+
+/** Runs `call`. What it defines is attributed to the caller of `outer`, if that is given. */
+export function calledThrough<T>(outer: Definer | undefined, call: () => T): T {
+  const before = wrapper;
+  wrapper = outer;
+  try {
+    return call();
+  } finally {
+    wrapper = before;
+  }
+}
+
 /**
  * Records the file that called `definer` to create `definition`. It returns nothing, so that its
  * call is never a tail call: Bun would then drop `definer` from the stack.
@@ -30,10 +44,10 @@ export function rememberDefinition(definition: object, definer: (...of: never[])
   const limit = Error.stackTraceLimit;
   try {
     Error.stackTraceLimit = FRAMES_MAX;
-    const file = callerOf(definer);
+    const file = callerOf(wrapper ?? definer);
     const index = counts.get(file) ?? 0;
     counts.set(file, index + 1);
-    definitions.set(definition, { file, index, trace: traceTo(definer) });
+    definitions.set(definition, { file, index, trace: traceTo(wrapper ?? definer) });
   } finally {
     Error.stackTraceLimit = limit;
   }

@@ -1,11 +1,9 @@
 /**
- * A program may define a job and run it in one file. Threads load a part of that file as a bundle,
- * so they execute a copy of the program, which calls `run()` again. In a copy, `run()` starts
- * nothing: it only tells the loader of the copy which job the program runs. This file connects the
- * two.
+ * The file that `sheaf run` gets may be a program that calls `run()` with its own job. Each thread
+ * then executes a copy of that program. In a copy, `run()` starts nothing: it only tells the loader
+ * which job the program runs.
  */
 
-import { oneInProcess } from "../base/one-in-process.ts";
 import { countAnew, definedIn } from "./defined-in.ts";
 
 /** What a module exports, by name. */
@@ -16,8 +14,6 @@ export type Evaluated = { readonly exports: Exports } | { readonly runs: object 
 
 /** The latest copy of each module, by its URL: what to call when that copy calls `run()`. */
 const copies = new Map<string, (job: object) => void>();
-/** For each file of a program, the first of its jobs that was passed to `run()`. */
-const firstRuns = oneInProcess("first runs of files", () => new Map<string, object>());
 
 /**
  * Evaluates the module at `address`, which may be a copy of a program; `load` does that. If a copy
@@ -32,24 +28,9 @@ export function evaluateCopy(address: string, load: () => Promise<Exports>): Pro
   });
 }
 
-/**
- * Records that `run()` was called with a job. Returns true if a copy of a program called it. Then
- * `run()` must not start the job.
- */
+/** Returns true if a copy of a program passes this job to `run()`, which must then not start it. */
 export function noteRun(job: object): boolean {
-  const file = definedIn(job);
-  if (file === undefined) return false;
-  const copy = copies.get(file);
+  const copy = copies.get(definedIn(job) ?? "");
   copy?.(job);
-  if (copy === undefined && !firstRuns.has(file)) firstRuns.set(file, job);
   return copy !== undefined;
-}
-
-/**
- * Whether this is the first job of its file that the program runs. A copy of the program reports
- * only the job of its first call of `run()`.
- */
-export function isFirstRun(job: object): boolean {
-  const file = definedIn(job);
-  return file !== undefined && firstRuns.get(file) === job;
 }

@@ -17,18 +17,6 @@ test("a job that was defined with one copy of Sheaf runs with another", async ()
   expect(copy.definedIn(job)).toBe(definedIn(job));
 });
 
-test("if one copy runs a job of a file, the other copy knows it as the first one", async () => {
-  const copy = await copyOf<typeof import("../api/program-copy.ts")>("../api/program-copy.ts");
-  const own = await import("../api/program-copy.ts");
-  const define = (job = {}): object => {
-    rememberDefinition(job, define);
-    return job;
-  };
-  const job = define();
-  expect(own.noteRun(job)).toBe(false);
-  expect(copy.isFirstRun(job)).toBe(true);
-});
-
 test("an error of one copy is a SheafError for the other, and other errors are not", async () => {
   const copy = await copyOf<typeof import("./error.ts")>("./error.ts");
   expect(copy.SheafError).not.toBe(SheafError);

@@ -7,7 +7,7 @@ import type { JobResult } from "../api/results/report.ts";
 import type { JobModule } from "../engine/bundle/module-text.ts";
 import type { RunOptions } from "../engine/plan/options.ts";
 import type { RecordedRun } from "../history/store/recorded-run.ts";
-import type { RunHooks } from "../local/run-job.ts";
+import type { RunHooks } from "../local/plan-job.ts";
 import { isDetached } from "./detached.ts";
 
 /** The part of a `WriteStream` that the command line uses. */

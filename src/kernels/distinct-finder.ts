@@ -7,7 +7,7 @@
 
 import { code } from "./generated/distinct-words.ts";
 import { DISTINCT_SCRATCH } from "./scratch.ts";
-import { currentSlotMemory, READ_BEYOND_BYTES, type SlotMemory } from "./slot-memory.ts";
+import { currentSlotMemory, PerMemory, READ_BEYOND_BYTES, type SlotMemory } from "./slot-memory.ts";
 
 interface DistinctKernel {
   findDistinct(
@@ -69,6 +69,7 @@ class WordQueue {
 
   /** Starts with the first of `count` words. Their starts and ends in `bytes` are in `edges`. */
   begin(count: number, bytes: Buffer, edges: Int32Array): void {
+    if (bytes !== this.bytes) this.value = undefined;
     this.bytes = bytes;
     this.#edges = edges;
     this.#count = count;
@@ -166,16 +167,12 @@ class DistinctFinder {
   }
 }
 
-let lastMemory: SlotMemory | undefined;
-let lastFinder: DistinctFinder | undefined;
+const finders = new PerMemory((memory) => {
+  const kernel = memory.kernel<DistinctKernel>(code);
+  return kernel && new DistinctFinder(memory, kernel);
+});
 
-/** Returns the finder for this thread's running attempt; undefined if there are no kernels. */
+/** That of the running attempt; undefined if there are no kernels. */
 export function distinctFinder(): DistinctFinder | undefined {
-  const memory = currentSlotMemory();
-  if (memory !== lastMemory) {
-    lastMemory = memory;
-    const kernel = memory?.kernel<DistinctKernel>(code);
-    lastFinder = kernel && new DistinctFinder(memory!, kernel);
-  }
-  return lastFinder;
+  return finders.of(currentSlotMemory());
 }

@@ -17,6 +17,7 @@
  * external memory, and would start a garbage collection at once for one of this size.
  */
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import process from "node:process";
 import { SheafError } from "../base/error.ts";
 import { INPUT_BLOCK_BYTES } from "../base/limits.ts";
@@ -216,31 +217,86 @@ function abort(): never {
   throw new Error("A kernel has aborted.");
 }
 
-/** The memory of this thread's last attempt. */
-let current: SlotMemory | undefined;
-/** Whether no attempt uses it now. */
-let isIdle = true;
+/** Lends one memory to attempts that run one after another. */
+interface Lender {
+  /** The memory of the last attempt. */
+  memory: SlotMemory | undefined;
+  /** Whether no attempt uses it now. */
+  isIdle: boolean;
+}
+
+const ofThread: Lender = { memory: undefined, isIdle: true };
+const ofAttempt = new AsyncLocalStorage<{ lender: Lender }>();
+let attemptsWithOwn = 0;
+/** The next attempt reuses it, unless the garbage collector has freed it. */
+let spare: WeakRef<Lender> | undefined;
+
+function lenderNow(): Lender {
+  return attemptsWithOwn === 0 ? ofThread : (ofAttempt.getStore()?.lender ?? ofThread);
+}
+
+/** Runs an attempt that shares its thread with others. None of them can see its memory. */
+export async function withOwnMemory<T>(attempt: () => Promise<T>): Promise<T> {
+  const own = { lender: spare?.deref() ?? { memory: undefined, isIdle: true } };
+  spare = undefined;
+  attemptsWithOwn++;
+  try {
+    return await ofAttempt.run(own, attempt);
+  } finally {
+    spare = new WeakRef(own.lender);
+    // A timer or a socket that the job has started still has this context.
+    own.lender = ofThread;
+    // While it is enabled, every promise of the process costs more.
+    if (--attemptsWithOwn === 0) ofAttempt.disable();
+  }
+}
 
 /**
- * Lends memory to one attempt. A thread runs one attempt after another, so each reuses the
+ * Lends memory to one attempt. A slot runs one attempt after another, so each reuses the
  * memory of the previous one. With new memory, the budget could be used twice until the garbage
  * collector frees the old one.
  */
 export function borrowSlotMemory(bytes: number): SlotMemory {
-  if (!isIdle) current = new SlotMemory(bytes);
-  else if (current?.wantedBytes !== bytes) current = new SlotMemory(bytes, current);
-  isIdle = false;
-  return current;
+  const lender = lenderNow();
+  if (!lender.isIdle) lender.memory = new SlotMemory(bytes);
+  else if (lender.memory?.wantedBytes !== bytes)
+    lender.memory = new SlotMemory(bytes, lender.memory);
+  lender.isIdle = false;
+  return lender.memory;
 }
 
 /** Takes back the memory of an attempt that has ended. */
 export function returnSlotMemory(memory: SlotMemory): void {
-  if (memory === current) isIdle = true;
+  const lender = lenderNow();
+  if (memory === lender.memory) lender.isIdle = true;
 }
 
-/** The memory of the attempt that this thread runs. */
+/** The memory of the running attempt. */
 export function currentSlotMemory(): SlotMemory | undefined {
-  return isIdle ? undefined : current;
+  const lender = lenderNow();
+  return lender.isIdle ? undefined : lender.memory;
+}
+
+/** One object for each memory, such as the wrapper of a kernel that keeps its state there. */
+export class PerMemory<T> {
+  readonly #make: (memory: SlotMemory) => T | undefined;
+  readonly #made = new WeakMap<SlotMemory, T | undefined>();
+  #memory: SlotMemory | undefined;
+  #last: T | undefined;
+
+  constructor(make: (memory: SlotMemory) => T | undefined) {
+    this.#make = make;
+  }
+
+  of(memory: SlotMemory | undefined): T | undefined {
+    if (memory === undefined) return undefined;
+    if (memory !== this.#memory) {
+      if (!this.#made.has(memory)) this.#made.set(memory, this.#make(memory));
+      this.#memory = memory;
+      this.#last = this.#made.get(memory);
+    }
+    return this.#last;
+  }
 }
 
 /** The memory of the running attempt, if these bytes are in it. */
@@ -251,18 +307,20 @@ export function memoryOf(bytes: Uint8Array): SlotMemory | undefined {
 
 /** The room for merging in the memory of the running attempt, if it has one. */
 export function mergeRoom(): MemoryArea | undefined {
-  return isIdle ? undefined : current?.mergeRoom;
+  return currentSlotMemory()?.mergeRoom;
 }
 
 /** The block of input in the memory of the running attempt, unless a reader uses it. */
 export function borrowInputBlock(): Buffer | undefined {
-  if (current === undefined || isIdle || current.isBlockLent) return undefined;
+  const current = currentSlotMemory();
+  if (current === undefined || current.isBlockLent) return undefined;
   current.isBlockLent = true;
   return current.block;
 }
 
 /** Takes back a block that no reader uses any more; false if it is not in the memory of a slot. */
 export function returnInputBlock(block: Buffer): boolean {
+  const current = lenderNow().memory;
   if (block === current?.block) current.isBlockLent = false;
   return block.buffer instanceof SharedArrayBuffer;
 }

@@ -7,7 +7,7 @@
 
 import { code } from "./generated/number-table.ts";
 import { WORDS_SCRATCH } from "./scratch.ts";
-import { currentSlotMemory, type SlotMemory } from "./slot-memory.ts";
+import { currentSlotMemory, PerMemory, type SlotMemory } from "./slot-memory.ts";
 
 /** The functions of `assembly/number-table.ts`, which take addresses. */
 export interface TableKernel {
@@ -88,17 +88,12 @@ export class TablePlaces {
   }
 }
 
-let lastMemory: SlotMemory | undefined;
-let lastPlaces: TablePlaces | undefined;
+const instances = new PerMemory((memory) => {
+  const kernel = memory.kernel<TableKernel>(code);
+  return kernel && new TablePlaces(memory, kernel);
+});
 
-/** Returns the instance for this thread's running attempt; undefined if there are no kernels. */
+/** That of the running attempt; undefined if there are no kernels. */
 export function tablePlaces(): TablePlaces | undefined {
-  const memory = currentSlotMemory();
-  if (memory === undefined) return undefined;
-  if (memory !== lastMemory) {
-    lastMemory = memory;
-    const kernel = memory.kernel<TableKernel>(code);
-    lastPlaces = kernel && new TablePlaces(memory, kernel);
-  }
-  return lastPlaces;
+  return instances.of(currentSlotMemory());
 }

@@ -8,7 +8,7 @@
  */
 
 import { WORDS_SCRATCH } from "./scratch.ts";
-import { currentSlotMemory, type SlotMemory } from "./slot-memory.ts";
+import { currentSlotMemory, PerMemory, type SlotMemory } from "./slot-memory.ts";
 import { FOUND_FIELDS, STATE, STATE_BYTES, type TablePlaces, tablePlaces } from "./table-places.ts";
 
 /** The words of a longer text are found in JavaScript. */
@@ -204,17 +204,12 @@ export class WordFinder {
   }
 }
 
-let lastPlaces: TablePlaces | undefined;
-let lastFinder: WordFinder | undefined;
-
-/** Returns the finder for this thread's running attempt; undefined if there are no kernels. */
-export function wordFinder(): WordFinder | undefined {
+const finders = new PerMemory((memory) => {
   const places = tablePlaces();
-  if (places === undefined) return undefined;
-  if (places !== lastPlaces) {
-    lastFinder?.forget();
-    lastPlaces = places;
-    lastFinder = new WordFinder(currentSlotMemory()!, places);
-  }
-  return lastFinder;
+  return places && new WordFinder(memory, places);
+});
+
+/** That of the running attempt; undefined if there are no kernels. */
+export function wordFinder(): WordFinder | undefined {
+  return finders.of(currentSlotMemory());
 }

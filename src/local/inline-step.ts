@@ -14,6 +14,8 @@ import { describeFailure, describeRecord } from "../engine/plan/report/failure-m
 import { shownWarnings } from "../engine/plan/report/input-warnings.ts";
 import type { MapOutput } from "../engine/shuffle/map-output.ts";
 import { failureOf } from "../engine/slot/failure-of.ts";
+import type { Sampler } from "../engine/slot/sampler.ts";
+import type { OpenResources } from "../engine/task/open-resources.ts";
 import { ProgressCells } from "../engine/task/progress.ts";
 import {
   type Attempted,
@@ -30,18 +32,11 @@ import type { StartedRun } from "./remote-engine.ts";
 export type InlineRun = Pick<StartedRun, "bundle" | "run" | "warn"> & {
   readonly settings: StepFacts["settings"];
   readonly signal: AbortSignal | undefined;
+  readonly resources: OpenResources;
+  readonly sampler: Sampler;
   /** Called before each task. */
   readonly onTask: (phase: "map" | "reduce", task: number) => void;
 };
-
-let hasRun = false;
-
-/** Closes the resources that steps have opened in this thread. */
-export async function closeInlineResources(): Promise<void> {
-  if (!hasRun) return;
-  const { closeResources } = await import("../engine/flow/sides.ts");
-  await closeResources().catch(() => undefined);
-}
 
 export async function runInline(plan: StepPlan, inline: InlineRun): Promise<StepOutcome> {
   const { label, code, work, splits, windows, partitions, previous } = plan;
@@ -64,7 +59,7 @@ export async function runInline(plan: StepPlan, inline: InlineRun): Promise<Step
       { task, attempt: 0, directory, fileName: `${what.kind}-${task}`, skip: [], skipsLeft: 0 },
       what,
     );
-  const host = () => ({ progress: new ProgressCells() });
+  const host = () => ({ progress: new ProgressCells(), onResource: inline.resources.add });
 
   async function attempt<Result extends Attempted<MapResult> | Attempted<ReduceResult>>(
     phase: "map" | "reduce",
@@ -91,12 +86,15 @@ export async function runInline(plan: StepPlan, inline: InlineRun): Promise<Step
     return result;
   }
 
-  hasRun = true;
   mkdirSync(directory, { recursive: true });
   if (windows.length > 0)
     facts = {
       ...facts,
-      boundaries: await code.sample(specOf(0, { kind: "sample", windows }), host()),
+      boundaries: await inline.sampler.boundaries(
+        code,
+        specOf(0, { kind: "sample", windows }),
+        host(),
+      ),
     };
   const outputs: MapOutput[] = [];
   for (const [task, split] of splits.entries()) {

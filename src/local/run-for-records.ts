@@ -8,8 +8,10 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { AnyCodec } from "../api/codec/codec.ts";
 import type { JobResult } from "../api/results/report.ts";
+import { atExit } from "../base/at-exit.ts";
 import { ByteReader } from "../base/bytes/bytes.ts";
 import { type SheafError, usage } from "../base/error.ts";
+import { Pacer } from "../base/pacer.ts";
 import type { LoadedJob } from "../engine/bundle/load-bundle.ts";
 import type { RunOptions } from "../engine/plan/options.ts";
 import type { AroundLoad, JobSource } from "../engine/plan/resolve-job.ts";
@@ -47,14 +49,15 @@ type Decode = (key: Buffer, value: Buffer) => unknown;
 export async function runForRecords(
   job: JobSource,
   options: RecordsOptions,
+  expectsQuick = false,
 ): Promise<DatasetRecords<unknown>> {
   const parent = resolve(options.cwd ?? process.cwd(), options.workDirectory ?? tmpdir());
   const folder = mkdtempSync(join(parent, "sheaf-records-"));
   const remove = (): void => {
-    process.off("exit", remove);
+    cancelRemoval();
     rmSync(folder, { recursive: true, force: true });
   };
-  process.on("exit", remove);
+  const cancelRemoval = atExit(remove);
   let decode: Decode | undefined;
   const aroundLoad: AroundLoad = async (load) => {
     const loaded = await load();
@@ -62,8 +65,12 @@ export async function runForRecords(
     return loaded;
   };
   try {
-    const output = join(folder, "records");
-    const result = await run(job, { ...options, output }, { aroundLoad }, "records");
+    const result = await run(
+      job,
+      { ...options, output: folder },
+      { aroundLoad, expectsQuick },
+      "records",
+    );
     let isRead = false;
     return {
       ...result,
@@ -77,6 +84,23 @@ export async function runForRecords(
     remove();
     throw error;
   }
+}
+
+/** Implements `Dataset.toArray`. */
+export async function toArray(dataset: JobSource, options: RecordsOptions): Promise<unknown[]> {
+  if (typeof options !== "object" || options === null)
+    throw usage("toArray() takes options, such as { inputs }.");
+  const other = ["output", "overwrite", "masters", "on"].find(
+    (name) => Reflect.get(options, name) !== undefined,
+  );
+  if (other !== undefined)
+    throw usage(
+      `toArray() has no option "${other}": it runs on this machine and returns the records. Use run().`,
+    );
+  const records: unknown[] = [];
+  for await (const record of (await runForRecords(dataset, options, true)).records())
+    records.push(record);
+  return records;
 }
 
 async function decodeOf({ steps }: LoadedJob): Promise<Decode> {
@@ -95,16 +119,18 @@ async function* recordsOf(
   decode: Decode,
   remove: () => void,
 ): AsyncGenerator<unknown> {
+  const pacer = new Pacer();
   try {
-    for (const { name } of parts) {
+    for (const { name, bytes } of parts) {
       let key: Buffer | undefined;
-      for await (const field of readStoredFields(join(output, name))) {
+      for (const field of readStoredFields(join(output, name), bytes)) {
         if (key === undefined) {
           key = field;
           continue;
         }
         yield decode(key, field);
         key = undefined;
+        if (pacer.isDue()) await pacer.pause();
       }
     }
   } finally {

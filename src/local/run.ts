@@ -7,6 +7,7 @@
 import type { JobEvent, JobResult } from "../api/results/report.ts";
 import { messageOf, SheafError } from "../base/error.ts";
 import type { ModuleText } from "../engine/bundle/module-text.ts";
+import { isJobValue } from "../engine/live/live-job.ts";
 import { throwIfCancelled } from "../engine/plan/cancellation.ts";
 import { allPathsOf, withPaths } from "../engine/plan/input/given-inputs.ts";
 import { checkShapes } from "../engine/plan/option-shapes.ts";
@@ -16,7 +17,8 @@ import { heapMiBFor } from "../engine/slot/v8-settings.ts";
 import { typedInput } from "../files/find/typed-input.ts";
 import { checkUrls } from "../files/stores/remote-stores.ts";
 import { refuseBundledSheaf } from "./bundled-sheaf.ts";
-import { type RunHooks, type RunRequest, runJob } from "./run-job.ts";
+import type { RunHooks, RunRequest } from "./plan-job.ts";
+import { runJob } from "./run-job.ts";
 import { SlotPool } from "./slot-pool.ts";
 
 /** Re-exported so that `sheaf run` can load this class and `run` from one file. */
@@ -68,13 +70,13 @@ async function runOnSlots(
   const { slots, memoryBytes } = resolved;
   const pool = new SlotPool(slots, {
     heapMiB: heapMiBFor(slots, memoryBytes),
-    // If a program defines its own job, its top-level code may read the arguments before it calls
-    // run().
+    // The job's code may read the arguments.
     argv: process.argv.slice(2),
   });
   try {
     // Starting a thread takes as long as bundling the job, so both happen at the same time.
-    if (options.inline !== true && hooks.remote === undefined) pool.prepare(1);
+    if (options.inline !== true && hooks.remote === undefined && !isJobValue(source))
+      pool.prepare(1);
     const inputs = withPaths(options.inputs, (input) => typedInput(input));
     const typedOptions = { ...options, inputs };
     const request: RunRequest = { source, options: typedOptions, resolved, pool, onEvent, startMs };

@@ -17,12 +17,14 @@ import { interruptible, signalsDelivered } from "../engine/plan/interruptible.ts
 import { describeFailure, describeRecord } from "../engine/plan/report/failure-message.ts";
 import { shownWarnings } from "../engine/plan/report/input-warnings.ts";
 import { RunReader } from "../engine/shuffle/run-file/run-reader.ts";
+import type { Sampler } from "../engine/slot/sampler.ts";
 import { isPromise } from "../engine/task/is-promise.ts";
+import type { OpenResources } from "../engine/task/open-resources.ts";
 import { ProgressCells } from "../engine/task/progress.ts";
 import { openReader } from "../engine/task/read/open-reader.ts";
 import { isCausedByRecord, originOf, SharedFailure } from "../engine/task/record-failure.ts";
 import { openSink, type ReduceSink } from "../engine/task/reduce/reduce-sink.ts";
-import { runSampleAttempt } from "../engine/task/sample-attempt.ts";
+import { taskSpec } from "../engine/task/task-spec.ts";
 import type { RunRegion } from "../files/commit/region.ts";
 import { uploadPart } from "../files/commit/run-transfer.ts";
 import { stepRunPath } from "../files/commit/step-runs.ts";
@@ -41,6 +43,8 @@ export interface SequentialExecutorOptions {
   readonly run: string;
   readonly options: Settings;
   readonly warn: (message: string) => void;
+  readonly resources: OpenResources;
+  readonly sampler: Sampler;
   /** Gets each task as an attempt, for the history. */
   readonly recorder?: AttemptRecorder | undefined;
 }
@@ -170,9 +174,27 @@ export class SequentialExecutor implements Executor {
   async #sample(plan: StepPlan): Promise<Uint8Array[] | undefined> {
     const { windows, partitions, previous } = plan;
     if (windows.length === 0 || partitions === 1) return undefined;
-    const spec = { windows, partitions, previous, skip: [] };
-    const { definition: job, params } = plan.code.job!;
-    return runSampleAttempt(spec, { job, params, progress: new ProgressCells() });
+    const { sampler, run, options } = this.#options;
+    const spec = taskSpec(
+      {
+        step: plan.label.step,
+        previous,
+        partitions,
+        boundaries: undefined,
+        run,
+        settings: settingsIn(options),
+      },
+      {
+        task: 0,
+        attempt: 0,
+        directory: plan.workDirectory,
+        fileName: "sample",
+        skip: [],
+        skipsLeft: 0,
+      },
+      { kind: "sample", windows },
+    );
+    return await sampler.boundaries(plan.code, spec, { progress: new ProgressCells() });
   }
 
   #describe(

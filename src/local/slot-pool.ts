@@ -10,10 +10,13 @@ import type { SlotOptions } from "../engine/slot/start-thread.ts";
 import type { ProgressReading } from "../engine/task/progress.ts";
 import type { AnyTaskSpec } from "../engine/task/task-spec.ts";
 
+/** A slot with a thread, or the one of the caller's thread, which has its job already. */
+export type PooledSlot = Omit<Slot, "load" | "closeResources"> & Partial<Pick<Slot, "load">>;
+
 export class SlotPool {
-  readonly size: number;
+  size: number;
   readonly #options: SlotOptions;
-  readonly #slots: Slot[] = [];
+  readonly #slots: PooledSlot[] = [];
   #closing: Promise<(string | undefined)[]> | undefined;
   #job: SlotJob | undefined;
 
@@ -29,9 +32,15 @@ export class SlotPool {
     while (this.#slots.length < Math.min(count, this.size)) this.#add();
   }
 
+  /** Replaces all slots by this one, before the first task. */
+  useOnly(slot: PooledSlot): void {
+    for (const unused of this.#slots.splice(0, this.size, slot)) void unused.close();
+    this.size = 1;
+  }
+
   load(job: SlotJob): void {
     this.#job = job;
-    for (const slot of this.#slots) slot.load(job);
+    for (const slot of this.#slots) slot.load?.(job);
   }
 
   /** How many slots have a thread. */
@@ -44,7 +53,7 @@ export class SlotPool {
   }
 
   /** Runs an attempt on a free slot, which must exist. `index` is the slot's index. */
-  run(spec: AnyTaskSpec): { slot: Slot; index: number; answer: Promise<SlotAnswer> } {
+  run(spec: AnyTaskSpec): { slot: PooledSlot; index: number; answer: Promise<SlotAnswer> } {
     const slot = this.#slots.find((candidate) => !candidate.busy) ?? this.#add();
     return { slot, index: this.#slots.indexOf(slot), answer: slot.run(spec) };
   }
@@ -70,7 +79,7 @@ export class SlotPool {
     return records.sort((a, b) => b.elapsedMs - a.elapsedMs)[0];
   }
 
-  #busyWith(step: number): Slot[] {
+  #busyWith(step: number): PooledSlot[] {
     return this.#slots.filter((slot) => slot.runningSpec?.step === step);
   }
 

@@ -20,6 +20,7 @@ const LAYERS = [
     "stream",
     "bundle",
     "cache",
+    "live",
     "slot",
     "scheduler",
     "plan",

@@ -92,16 +92,12 @@ describe("run()", () => {
       const program = join(import.meta.dirname, "jobs/run-each.mjs");
       const words = [...flags, program, folder.at("in/text.txt"), folder.path];
       const said = execFileSync(process.execPath, words, { encoding: "utf8" });
-      const refused = (module: string) =>
-        expect.stringMatching(
-          `^The job that run\\(\\) was given is not the default export of \\S+/${module}.mjs, so`,
-        );
       expect(JSON.parse(said)).toEqual({
         "lent.default": "word\t1\n",
         "lent.longer": " word\t1\n",
         "several.default": "rd\t1\n",
         "several.once": "a word\t1\n",
-        "several.picked": refused("several"),
+        "several.picked": "a worda worda word\t1\n",
         "several.shortened": " word\t1\n",
         "several.shorter": expect.stringContaining("reads the output of another one"),
         "several.started": "a word\t1\n",
@@ -222,13 +218,11 @@ describe("run() of a job that its own program defines", () => {
     expect(folder.read("out/part-00000")).toBe("a word\t1\n");
   });
 
-  test("refuses the second of two jobs, even if the same line has defined both", () => {
+  test("runs each of two jobs, even if the same line has defined both", () => {
     using folder = new RunFolder();
-    const [first, second] = printed("own-jobs.mjs", folder).split("\n");
-    expect(first).toBe("done");
-    expect(second).toMatch(/job that run\(\) was given is not the first that \S+own-jobs.mjs runs/);
+    expect(printed("own-jobs.mjs", folder)).toBe("done\ndone\n");
     expect(folder.read("out/1/part-00000")).toBe("a word\t1\n");
-    expect(folder.has("out/2")).toBe(false);
+    expect(folder.read("out/2/part-00000")).toBe("a word\t2\n");
   });
 
   test("does not start again in threads that reach the call late", () => {

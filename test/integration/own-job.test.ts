@@ -117,46 +117,41 @@ const job = ${job(1)};\nmail();\nawait show(job);`;
   });
 });
 
-describe("a job is refused, with the line", () => {
+describe("a job has the values of its program", () => {
   test.each([
     [
       "if it needs a value whose making writes",
       `const n = mail() ?? 1;\nconst job = ${job("n")};\n${show("job")}`,
-      3,
+      "1",
     ],
     [
       "if the function that defines it writes",
       `async function main() {\nappendFileSync("mails", "sent ");\nconst job = ${job(1)};\n${show("job")} }\nawait main();`,
-      5,
+      "1",
     ],
     [
       "if a module that it uses may have been changed",
       `import { price, send } from "./shop.mjs";\nawait send();\nconst job = ${job("price")};\n${show("job")}`,
-      5,
+      "1",
     ],
     [
       "if what it uses has changed since its first run",
       `let n = 1; mail(); const job = ${job("n")};\n${show("job")}\nn = 2;\n${show("job")}`,
-      7,
+      "1 2",
     ],
     [
       "if a loop changes what it uses",
       `let n = 1; mail(); const job = ${job("n")};\nwhile (n < 3) { ${show("job")}\nn += 1; }`,
-      7,
+      "1 2",
     ],
     [
       "if its function changes what it uses",
       `mail(); async function main() { let k = 1; const job = ${job("k")};\n${show("job")}\nk = 2;\n${show("job")} }\nmain();`,
-      7,
+      "1 2",
     ],
-  ])("%s", (_what, source, line) => {
+  ])("%s", (_what, source, printed) => {
     const files = { "shop.mjs": `${HEAD}export const price = 1, send = mail;` };
-    const { error, mails } = outcome(HEAD + source, { files });
-    expect(error).toMatch(
-      new RegExp(`Cannot run the job that program.mjs defines: .*line ${line} `),
-    );
-    expect(error).toContain("Make it the default export of a module");
-    expect(mails).toBe("sent ");
+    expect(outcome(HEAD + source, { files })).toEqual({ printed, error: "", mails: "sent " });
   });
 });
 

@@ -4,9 +4,12 @@
  * nodes behind these types.
  */
 
+import type { CancelSignal } from "../../base/platform-types.ts";
 import type { CallOptions } from "../calls.ts";
 import type { Context } from "../context.ts";
 import type { OutputFormat } from "../output.ts";
+import type { RawParams } from "../params.ts";
+import type { JobEvent } from "../results/report.ts";
 import type { By, FieldOf, Flat, Key, KeyPart, Order, SameKey, ValueOf } from "./fields.ts";
 import type { Measure, Measures, Results } from "./measures.ts";
 import type { Output, WriteOptions } from "./write-options.ts";
@@ -22,6 +25,23 @@ export interface Side<V> {
 }
 
 type Values<S> = { readonly [Name in keyof S]: S[Name] extends Side<infer V> ? V : never };
+
+/** The options of `toArray()`. They mean the same as in `RunOptions`. */
+export interface QueryOptions {
+  readonly inputs?: readonly string[] | Readonly<Record<string, string | readonly string[]>>;
+  readonly params?: RawParams;
+  readonly cwd?: string;
+  readonly slots?: number;
+  readonly partitions?: number;
+  readonly memoryBytes?: number;
+  readonly maxAttempts?: number;
+  readonly skipBadRecords?: number;
+  readonly taskTimeoutMs?: number;
+  readonly cache?: string;
+  readonly workDirectory?: string;
+  readonly signal?: CancelSignal;
+  readonly onEvent?: (event: JobEvent) => void;
+}
 
 /** A dataset of any records. */
 export interface AnyDataset {
@@ -169,6 +189,12 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
       readonly while?: (after: Dataset<T>, before: Dataset<T>) => AnyDataset;
     },
   ): Dataset<T>;
+
+  /**
+   * Runs the query, with the functions and values that the caller holds, and returns its records.
+   * It may be called anywhere, any number of times, and concurrently.
+   */
+  toArray(options?: QueryOptions): Promise<T[]>;
 
   /** All records, for `using`. They are frozen, and must fit in the memory of a slot. */
   asArray(): Side<readonly T[]>;

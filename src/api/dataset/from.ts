@@ -48,7 +48,7 @@ export function from<K, V>(
   format: InputFormat<K, V>,
   options: FromOptions & { readonly withKeys: true },
 ): Dataset<[K, V]>;
-/** Every thread loads the program, so it must give the same records each time. */
+/** The elements that the array has at this call. They travel to the tasks as data. */
 export function from<V>(records: readonly V[]): Dataset<V>;
 export function from(source: unknown, options: FromOptions & { withKeys?: boolean } = {}): unknown {
   checkArity("from()", arguments, Array.isArray(source) ? 1 : 2);

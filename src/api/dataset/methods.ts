@@ -52,6 +52,10 @@ export function datasetOf(method: Method, fields: NodeFields, sides = NO_SIDES):
   return dataset;
 }
 
+/** `src/run.ts` sets this, because the API imports no engine. */
+export const runner: { toArray?: (dataset: DatasetObject, options: never) => Promise<unknown[]> } =
+  {};
+
 export class DatasetObject {
   readonly kind = "dataset";
   readonly node: DatasetNode;
@@ -209,6 +213,11 @@ export class DatasetObject {
     const condition = test && nodeOf('"while" of repeat()', test(result, before), wanted);
     const fields = { parent: this.node, before: before.node, after, condition, times };
     return datasetOf(this.repeat, { kind: "repeat", ...fields });
+  }
+
+  toArray(options: unknown = {}): Promise<unknown[]> {
+    checkMethodArity("toArray()", arguments, 1);
+    return runner.toArray!(this, options as never);
   }
 
   asArray(): { kind: "side"; node: SideNode } {

@@ -25,6 +25,8 @@ export interface JobBundle {
   readonly cwd: string;
   /** The files that travel with it, if there are any. */
   readonly shipment?: Shipment;
+  /** Set for the functions that the caller of `run()` holds. There is then no code and no map. */
+  readonly isLive?: boolean;
   /** Set on a machine that has received it from its submitter. */
   readonly hasTravelled?: boolean;
   /** Warnings about code that may not work when the job runs, each a sentence. */

@@ -25,8 +25,6 @@ import { describeUserError, formatUserError } from "./user-error.ts";
 export interface LoadedJob {
   /** The default export of the module, or the job that the module runs itself. */
   readonly exported: { readonly kind: "job" | "pipeline" | "dataset" | "output" | "stream" };
-  /** Whether the module is a program that runs the job itself. */
-  readonly isRunByModule: boolean;
   /** None for a dataset, and for the job of `sheaf stream`. */
   readonly steps: readonly PipelineStep[];
   readonly bundle: JobBundle;
@@ -39,6 +37,8 @@ export interface LoadOptions {
    */
   readonly runtime?: RuntimeModules;
   readonly timeoutMs?: number;
+  /** Set for the instance that samples use. Under its own address, it needs no parser. */
+  readonly isForSamples?: boolean;
   /**
    * The job's position among the jobs that its file defines, as seen by another thread that loaded
    * the same bundle. It is used to check that both threads have the same job.
@@ -77,8 +77,9 @@ export async function loadBundle(bundle: JobBundle, options: LoadOptions = {}): 
   const runtime = options.runtime ?? runningSheaf();
   const inlineMap = options.inlineSourceMap ?? inspectorUrl() !== undefined;
   noteUseOfCode(String(bundle.code.match(RUNTIME_IMPORTS)));
-  const evaluated = await inTurn(bundle.hash, async (isAgain) => {
-    const code = withRuntime(await withFiles(bundle), runtime);
+  const ending = options.isForSamples ? "\n// for samples" : "";
+  const evaluated = await inTurn(bundle.hash + ending, async (isAgain) => {
+    const code = withRuntime(await withFiles(bundle), runtime) + ending;
     // Node would give the variables of the earlier run.
     const again = isAgain ? (await import("./program/as-function.ts")).asFunction(code) : undefined;
     const address = moduleAddress(again ?? code, bundle, inlineMap);
@@ -90,14 +91,13 @@ export async function loadBundle(bundle: JobBundle, options: LoadOptions = {}): 
     const load = () => inTime(() => evaluateCopy(address, evaluate), bundle, runtime, timeoutMs);
     return await noteOpened(bundle, load);
   });
-  const isRunByModule = "runs" in evaluated;
-  const exports = isRunByModule ? { default: evaluated.runs } : evaluated.exports;
+  const exports = "runs" in evaluated ? { default: evaluated.runs } : evaluated.exports;
   const definition = definitionIn(exports, bundle);
   const index = options.definitionIndex;
   if (index !== undefined && index !== definitionIndex(definition.exported)) {
     throw invalid(bundle, ANOTHER_JOB);
   }
-  return { ...definition, isRunByModule, bundle };
+  return { ...definition, bundle };
 }
 
 const RUNTIME_IMPORTS = /^import \{[^}]*\} from "sheaf-runtime:index"/gm;
@@ -220,7 +220,7 @@ function fromCommonJs(exported: unknown): unknown {
   return isWrapped ? (exported as { default?: unknown }).default : exported;
 }
 
-function asDefinition(value: unknown): Definition | undefined {
+export function asDefinition(value: unknown): Definition | undefined {
   if (typeof value !== "object" || value === null || !("kind" in value)) return undefined;
   if (value.kind === "job" && "definition" in value) {
     const exported = value as AnyJob;

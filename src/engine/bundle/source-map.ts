@@ -3,7 +3,10 @@
  * it, and once for each bundle.
  */
 
+import { readFileSync } from "node:fs";
 import { SourceMap, type SourceMapPayload } from "node:module";
+import { sep } from "node:path";
+import { packageFacts } from "../../base/package-facts.ts";
 import { pathsLike } from "../../base/paths/slashes.ts";
 import type { JobBundle } from "./job-bundle.ts";
 
@@ -15,16 +18,19 @@ export interface SourceLocation {
   readonly column: number;
 }
 
-/** The sources of one bundle. */
+/** The sources of one bundle. Those of a live job are the files on the disk. */
 export class BundleSources {
-  readonly #map: SourceMap;
+  readonly #map: SourceMap | undefined;
   readonly #texts = new Map<string, string>();
   readonly #folder: string;
+  readonly #entry: string;
 
   constructor(bundle: JobBundle) {
+    this.#entry = bundle.entry;
+    this.#folder = pathsLike(bundle.entry).dirname(bundle.entry);
+    if (bundle.isLive) return;
     const payload = JSON.parse(bundle.map) as SourceMapPayload;
     this.#map = new SourceMap(payload);
-    this.#folder = pathsLike(bundle.entry).dirname(bundle.entry);
     for (const [index, file] of payload.sources.entries()) {
       this.#texts.set(file, payload.sourcesContent?.[index] ?? "");
     }
@@ -34,9 +40,10 @@ export class BundleSources {
    * The source of a line and column (from 1) in the bundle; undefined for code that esbuild added.
    */
   locate(line: number, column: number): SourceLocation | undefined {
-    const entry = this.#map.findEntry(line - 1, column - 1);
+    const entry = this.#map?.findEntry(line - 1, column - 1);
     // For a line without a mapping, the lookup returns the mapping of an earlier line.
-    if (!("originalSource" in entry) || entry.generatedLine !== line - 1) return undefined;
+    if (!entry || !("originalSource" in entry) || entry.generatedLine !== line - 1)
+      return undefined;
     const { originalSource: file, originalLine, originalColumn } = entry;
     if (!pathsLike(this.#folder).isAbsolute(file)) return undefined;
     return { file, line: originalLine + 1, column: originalColumn + 1 };
@@ -44,12 +51,19 @@ export class BundleSources {
 
   /** The text of a source; undefined if the bundle does not have the file. */
   textOf(file: string): string | undefined {
+    if (this.#map === undefined && !this.#texts.has(file) && !isSheafFile(file)) {
+      try {
+        this.#texts.set(file, readFileSync(file, "utf8"));
+      } catch {
+        // The code of `node -e` has no file.
+      }
+    }
     return this.#texts.get(file);
   }
 
   /** Every source, by its absolute path. */
   get files(): Iterable<string> {
-    return this.#texts.keys();
+    return this.#map === undefined ? [this.#entry] : this.#texts.keys();
   }
 
   /** Whether a file belongs to the user, and not to a package in `node_modules`. */
@@ -57,6 +71,12 @@ export class BundleSources {
     const { isAbsolute, relative } = pathsLike(this.#folder);
     return isAbsolute(file) && !relative(this.#folder, file).includes("node_modules");
   }
+}
+
+export function isSheafFile(path: string): boolean {
+  return ["dist", "src"].some((folder) =>
+    path.startsWith([packageFacts().root, folder, ""].join(sep)),
+  );
 }
 
 const parsed = new WeakMap<JobBundle, BundleSources>();

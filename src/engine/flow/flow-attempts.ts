@@ -13,6 +13,7 @@ import { type Counters, LINE_COUNTERS, zeroTaskCounters } from "../../api/result
 import type { TaskFile } from "../../files/commit/part/written.ts";
 import { borrowSlotMemory, returnSlotMemory } from "../../kernels/slot-memory.ts";
 import type { WholeGraph } from "../graph/add-writers.ts";
+import { functionsAt } from "../graph/operators.ts";
 import { arenaBytesFor } from "../shuffle/merge/merge-plan.ts";
 import { type MergedRuns, mergeRuns } from "../shuffle/merge/merge-runs.ts";
 import { openReader } from "../task/read/open-reader.ts";
@@ -83,10 +84,7 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
     .some((it) =>
       it.kind === "groups" ? typeof it.each === "number" : /^(aggregate|distinct)$/.test(it.kind),
     );
-  const shuffle =
-    spec.partitions > 0
-      ? new ShuffleWriter(spec, hasGroups, (count) => progress.setSpills(count))
-      : undefined;
+  const shuffle = spec.partitions > 0 ? new ShuffleWriter(spec, hasGroups, progress) : undefined;
   // Kernels work in the slot's memory, which otherwise only the shuffle borrows.
   const memory = shuffle ? undefined : borrowSlotMemory(arenaBytesFor(spec.memoryBytes));
   const { links } = work.inputs[split.input ?? 0]!;
@@ -119,7 +117,7 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
     // If attempts share a split, each reads it from its start. The last counts its lines.
     const hasEndedSplit = end >= start && !progress.isBeyondEnd(end);
     if (hasEndedSplit) for (const name of LINE_COUNTERS) context.task[name] = lines[name];
-    const output = shuffle?.finish() ?? { path: "", regions: [] };
+    const output = (await shuffle?.finish(progress.pacer)) ?? { path: "", regions: [] };
     const written = await files.finish(() => progress.showAlive());
     countFiles(context.task, written);
     const warnings = hasEndedSplit ? reader.warnings : undefined;
@@ -236,6 +234,15 @@ function skipsOf({
   guard,
 }: FlowLoop): Pick<Attempted<MapResult>, "bad" | "skipped" | "lastFailure"> {
   return { bad: guard.bad.list, skipped: guard.failedCount, lastFailure: guard.lastFailure };
+}
+
+/** Whether the reader and the functions before a sort change nothing outside themselves. */
+export function isSamplePure(graph: WholeGraph, work: Work): boolean {
+  const source = sourceOf(graph, work, { index: 0, segments: [], sizeBytes: 0 });
+  if (source?.format.pieces !== undefined && source.records === undefined) return false;
+  return work.inputs[0]!.links.flatMap(([, to]) => functionsAt(graph.operators[to]!)).every(
+    (f) => graph.effects.get(f)?.changes === false,
+  );
 }
 
 /** Samples the keys of a sort, which is its step's only shuffle, and has one input. */

@@ -11,8 +11,15 @@ import { lower } from "../graph/lower.ts";
 import { AttemptContext } from "../task/attempt-context.ts";
 import type { AttemptHost, StepCode } from "../task/step-code.ts";
 import type { AnyTaskSpec } from "../task/task-spec.ts";
-import { formatOf, runFlowMap, runFlowReduce, runFlowSample } from "./flow-attempts.ts";
+import {
+  formatOf,
+  isSamplePure,
+  runFlowMap,
+  runFlowReduce,
+  runFlowSample,
+} from "./flow-attempts.ts";
 import type { FlowTask, FlowWatcher } from "./flow-task.ts";
+import { adoptArrays } from "./planned-arrays.ts";
 import type { Work } from "./work.ts";
 
 /** Returns `job.ts:14` for a line of the program; empty if that is not known. */
@@ -20,6 +27,11 @@ export type PlaceOf = (site: Site) => string;
 
 /** The graph of each dataset that this thread has loaded. All steps of a run have the same. */
 const graphs = new WeakMap<object, Promise<WholeGraph>>();
+
+/** Lets tasks in the planner's thread use its graph, so that `withParams` builds only once. */
+export function shareGraph(exported: object, graph: WholeGraph): void {
+  graphs.set(exported, Promise.resolve(graph));
+}
 
 /**
  * The code of a step in a slot. `exported` is the dataset or the output that the module exports.
@@ -42,7 +54,8 @@ export async function codeOfWork(
     );
   }
   const graph = await graphs.get(exported)!;
-  if (hashOf(graph) === work.graph) return flowCode(graph, work, placeOf, watcher);
+  if (hashOf(graph) === work.graph && adoptArrays(graph, work))
+    return flowCode(graph, work, placeOf, watcher);
   throw jobInvalid(
     "The job's module does not define the same dataset in every thread. What it defines may " +
       "depend on params, but not on the time, on chance or on the machine.",
@@ -86,6 +99,7 @@ export function flowCode(
       return { ...result, warnings: [...warnings] };
     },
     sample: (spec, host) => runFlowSample(taskOf(spec, host, new Set()), spec),
+    isSamplePure: () => isSamplePure(graph, work),
     formatOf: (split) => formatOf(graph, work, split),
   };
 }

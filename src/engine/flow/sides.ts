@@ -49,9 +49,30 @@ interface FrozenSide {
 
 const IS_FROZEN = /^Cannot (assign to read only|delete) property|object is not extensible$/;
 const given = new WeakMap<FlowTask, Set<FrozenSide>>();
-/** The one that was used last comes last. */
-let loaded: Loaded[] = [];
-const resources = new Map<SideNode, Promise<unknown>>();
+/** Each load of a job has its own graph, so runs that share a thread share no sides. */
+const held = new WeakMap<object, HeldSides>();
+
+class HeldSides {
+  /** The one that was used last comes last. */
+  loaded: Loaded[] = [];
+  readonly resources = new Map<SideNode, Promise<unknown>>();
+
+  /** Closes the resources, the last one first. */
+  readonly close = async (): Promise<void> => {
+    const opened = [...this.resources].reverse();
+    this.resources.clear();
+    const closing = opened.map(async ([node, value]) => {
+      if (node.kind === "resource") await node.close?.(await value);
+    });
+    const failed = (await Promise.allSettled(closing)).find(({ status }) => status === "rejected");
+    if (failed?.status === "rejected") throw failed.reason;
+  };
+}
+
+function heldBy({ graph }: FlowTask): HeldSides {
+  if (!held.has(graph)) held.set(graph, new HeldSides());
+  return held.get(graph)!;
+}
 
 /** The values of a function's sides, by name. */
 export async function sideValues(
@@ -99,24 +120,25 @@ export async function keptSide<V>(
 ): Promise<V> {
   const runs = runsOf(task, stored);
   const path = runs[0]?.path;
-  let side = loaded.find((each) => each.user === user && each.path === path);
-  loaded = loaded.filter((each) => each.user !== user);
+  const own = heldBy(task);
+  let side = own.loaded.find((each) => each.user === user && each.path === path);
+  own.loaded = own.loaded.filter((each) => each.user !== user);
   if (side === undefined) {
-    forgetIdle(task);
+    forgetIdle(task, own);
     side = { user, path, bytes: Math.max(SIDE_BYTES_MIN, objectBytes(runs)), value: await load() };
   }
-  loaded.push(side);
+  own.loaded.push(side);
   return side.value as V;
 }
 
-function forgetIdle({ work }: FlowTask): void {
+function forgetIdle({ work }: FlowTask, own: HeldSides): void {
   const used = new Set(work.sides.map(({ runs }) => runs[0]?.path));
   let idleBytes = 0;
   const isKept = ({ path, bytes }: Loaded): boolean => {
     if (!used.has(path)) idleBytes += bytes;
     return used.has(path) || idleBytes <= IDLE_BYTES_MAX;
   };
-  loaded = loaded.reverse().filter(isKept).reverse();
+  own.loaded = own.loaded.reverse().filter(isKept).reverse();
 }
 
 function runsOf({ work }: FlowTask, { id }: Operator): readonly RunRegion[] {
@@ -173,6 +195,7 @@ export async function readSideBytes(
         const count = run.valuesOfKey(starts, ends, 0, starts.length);
         take(run.valueBytes, starts.subarray(0, count), ends, decoder());
         onAlive();
+        if (task.progress.pacer?.isDue(count)) await task.progress.pacer.pause();
       }
     } finally {
       run.close();
@@ -234,7 +257,8 @@ async function openResource(
   task: FlowTask,
   node: SideNode & { readonly kind: "resource" },
 ): Promise<unknown> {
-  task.onResource?.(closeResources);
+  const { resources, close } = heldBy(task);
+  task.onResource?.(close);
   try {
     if (!resources.has(node)) resources.set(node, Promise.resolve(node.open()));
     return await resources.get(node);
@@ -243,16 +267,4 @@ async function openResource(
     resources.delete(node);
     throw new SharedFailure(error);
   }
-}
-
-/** Closes the resources that this thread has opened, the last one first, and forgets its sides. */
-export async function closeResources(): Promise<void> {
-  const opened = [...resources].reverse();
-  resources.clear();
-  loaded = [];
-  const closing = opened.map(async ([node, value]) => {
-    if (node.kind === "resource") await node.close?.(await value);
-  });
-  const failed = (await Promise.allSettled(closing)).find(({ status }) => status === "rejected");
-  if (failed?.status === "rejected") throw failed.reason;
 }

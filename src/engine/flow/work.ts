@@ -16,7 +16,16 @@ export interface WorkInput {
   readonly links: readonly WorkLink[];
 }
 
+/** The records of a `from(array)`, as the planner has them. See `planned-arrays.ts`. */
+export interface PlannedArray {
+  /** Its index among the graph's sources. */
+  readonly source: number;
+  readonly digest: string;
+  readonly data: string | undefined;
+}
+
 export interface Work {
+  readonly arrays?: readonly PlannedArray[];
   /** The kinds of all operators, as a hash. It shows whether the slot has the same graph. */
   readonly graph: number;
   readonly destinations: readonly Destination[];

@@ -55,7 +55,8 @@ export function effectsOf(
   let isActive: boolean | undefined;
   const completed = (found: Found, at: number): Effects => {
     const reads = found.reads || getsResource[at] === true;
-    if (reads && found.isPure) isActive ??= ACTIVE_OBJECTS.test(bundleCode);
+    // Without a bundle, nothing is known about the objects that a function reads.
+    if (reads && found.isPure) isActive ??= bundleCode === "" || ACTIVE_OBJECTS.test(bundleCode);
     return { isPure: found.isPure, reads, changes: !found.isPure || (reads && isActive!) };
   };
   const effects = alone.map(completed);

@@ -144,7 +144,8 @@ class Lowering implements Lowerer {
       }
       case "files":
       case "records": {
-        const index = this.sources.push(node.kind === "files" ? node : sourceOf(node.records)) - 1;
+        const index =
+          this.sources.push(node.kind === "files" ? node : sourceOf([...node.records])) - 1;
         return builder.add({ kind: "source", source: index }, [], origin);
       }
       case "before":
@@ -241,7 +242,7 @@ class Lowering implements Lowerer {
 }
 
 /** Reads records that the program has. Each piece is a range of them. */
-function sourceOf(records: readonly unknown[]): Source {
+function sourceOf(records: unknown[]): Source {
   const size = Math.ceil(records.length / PIECES_MAX);
   const count = size === 0 ? 0 : Math.ceil(records.length / size);
   const format = source({
@@ -249,5 +250,12 @@ function sourceOf(records: readonly unknown[]): Source {
     read: ({ from }) => records.slice(from, from + size),
   });
   const named = { ...format, name: "from([...])" };
-  return { format: named, name: undefined, paths: [], withKeys: false, records: records.length };
+  return {
+    format: named,
+    name: undefined,
+    paths: [],
+    withKeys: false,
+    records: records.length,
+    array: records,
+  };
 }

@@ -175,6 +175,8 @@ export interface Source {
   readonly withKeys: boolean;
   /** Set for records that the program has: how many. */
   readonly records?: number;
+  /** Those records. A slot may replace them by the planner's. */
+  readonly array?: unknown[];
 }
 
 /** An output of the run, as the program states it. */

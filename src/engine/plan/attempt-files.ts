@@ -33,6 +33,7 @@ export class AttemptFiles {
    */
   keep(step: StepLabel, attempt: AttemptLabel, files: AttemptSideFiles): void {
     const written = this.#hold?.(attempt, files) ?? files;
+    if (written.bad.length === 0 && written.log === "") return;
     this.#committer.sideFiles.write(this.#labelOf(step, attempt), written);
     this.commit(step, attempt);
   }

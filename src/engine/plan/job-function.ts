@@ -38,6 +38,8 @@ export async function callInterruptibly<T>(
   name: string,
   call: () => T,
 ): Promise<readonly [T]> {
+  // The signals of the caller's program are its own business.
+  if (bundle.isLive) return [callJobFunction(bundle, name, call)];
   await signalsDelivered();
   return [callJobFunction(bundle, name, () => interruptible(call))];
 }

@@ -1,11 +1,10 @@
 /**
  * Finds and loads the module that defines a job. The caller gives a path, a URL, or the job itself.
- * Other threads and machines load the same module, because functions cannot be sent to them.
+ * For a job itself, that module is a copy of its functions and values (`engine/live/`).
  */
 
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { stackOf } from "../../api/defined-in.ts";
 import { jobInvalid, usage } from "../../base/error.ts";
 import type { FileUrl } from "../../base/platform-types.ts";
 import { show } from "../../base/wording/show.ts";
@@ -13,9 +12,8 @@ import { type BundleOptions, bundleJob } from "../bundle/bundle-job.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { type LoadedJob, loadBundle, loadRuntimeAhead } from "../bundle/load-bundle.ts";
 import type { ModuleText } from "../bundle/module-text.ts";
-import { userFrames } from "../bundle/stack-frames.ts";
+import { isJobValue, type LiveJob, liveJob, PASS_A_PATH } from "../live/live-job.ts";
 import type { JobFiles } from "./job-files.ts";
-import { moduleOf, notDefault, notFirst } from "./own-job.ts";
 
 /** The job argument of `run()`. */
 export type JobSource =
@@ -43,57 +41,38 @@ export async function resolveJob(
     readonly files?: JobFiles;
   },
 ): Promise<LoadedJob> {
-  const job = typeof source === "object" && "kind" in source ? source : undefined;
-  const isInMemory = typeof source === "object" && "text" in source;
-  const module = job
-    ? await moduleOf(job, cwd)
-    : isInMemory
-      ? { entry: source.name, source: source.text }
-      : { entry: pathOf(source, cwd) };
   if (options?.bundle !== undefined && options.files?.given !== undefined) {
     throw usage("This job is bundled already. Give --file to sheaf bundle instead.");
   }
   const bundling =
-    options?.bundle ??
-    bundleJob(module.entry, cwd, {
-      ...options,
-      files: options?.files?.given,
-      source: module.source,
-      isInMemory,
-      isPlain: isInMemory && source.isPlain === true,
-    });
+    options?.bundle ?? bundleOf(source, cwd, { ...options, files: options?.files?.given });
   loadRuntimeAhead();
   const made = await bundling;
   const bundle = (await options?.files?.place(made)) ?? made;
-  // A file that only defines the job may be a program, which must not run again for nothing.
-  if (job && module.source === undefined && !EXPORTS_DEFAULT.test(bundle.code)) {
-    throw notDefault(bundle.entry);
-  }
   beforeLoad(bundle);
-  const loaded = await aroundLoad(() => loadBundle(bundle));
-  if (job && isAnother(job, loaded)) {
-    throw loaded.isRunByModule ? notFirst(bundle.entry) : notDefault(bundle.entry);
-  }
-  return loaded;
+  return await aroundLoad(() => loadBundle(bundle));
 }
 
-/** The two ways in which esbuild writes a default export. */
-const EXPORTS_DEFAULT = /^export default |^ {2}\S+ as default,?$/m;
+function bundleOf(
+  source: JobSource | ModuleText,
+  cwd: string,
+  options: BundleOptions,
+): Promise<JobBundle> {
+  if (isJobValue(source)) return copyOf(liveJob(source, cwd), options);
+  if (typeof source !== "object" || source === null || !("text" in source))
+    return bundleJob(pathOf(source, cwd), cwd, options);
+  const { name, text, isPlain = false } = source;
+  return bundleJob(name, cwd, { ...options, source: text, isInMemory: true, isPlain });
+}
 
-/**
- * Whether the loaded module provides a different job from the one passed to `run()`. The two are
- * never the same object, so this compares the source lines that defined them, if both are known.
- */
-function isAnother(job: LoadedJob["exported"], loaded: LoadedJob): boolean {
-  const { exported, bundle } = loaded;
-  if (job.kind !== exported.kind) return true;
-  const [given = [], found = []] = [job, exported].map((definition) =>
-    userFrames(stackOf(definition), "", bundle).map(
-      ({ location: { file, line } }) => `${file}:${line}`,
-    ),
+/** Other machines get a copy of the caller's functions and values, or nothing. */
+async function copyOf(job: LiveJob, options: BundleOptions): Promise<JobBundle> {
+  const { copyJob } = await import("../live/copy-job.ts");
+  const copy = await copyJob(job, "equal", options);
+  if (!("reason" in copy)) return copy;
+  throw jobInvalid(
+    `Cannot send this job to other machines, because ${copy.reason}. Instead, ${PASS_A_PATH}`,
   );
-  // One stack may have more calls at its end, because tsx wraps the module in a function.
-  return given.slice(0, found.length).some((call, index) => call !== found[index]);
 }
 
 /**

@@ -51,6 +51,8 @@ export interface ReadyRun {
   readonly runId?: string;
   /** The environment variables that the run has set for the job. */
   readonly environment?: Readonly<Record<string, string>> | undefined;
+  /** Set if the tasks run in the planner's thread. */
+  readonly isInThisThread?: boolean;
   /** Set if another process may take over the run, and must then plan the same tasks. */
   readonly mayMove?: boolean;
   /** Set if the run is only explained, so that it writes nothing into its cache. */

@@ -38,6 +38,8 @@ export type SlotRequest =
 /** From a slot: the engine is loaded, the job opens its first resource, or all are closed. */
 export type ThreadReport =
   | { readonly type: "started" }
+  /** A sample may have left state behind, so no task may run in this thread. */
+  | { readonly type: "tainted" }
   | { readonly type: "resource-opened" }
   | { readonly type: "resources-closed"; readonly error: string | undefined };
 

@@ -1,7 +1,6 @@
 /**
  * The thread of a slot. It loads the job once, then runs one attempt after the other, and answers
- * each with a result or a failure. The job's map and reduce functions run only here, except with
- * `--inline`.
+ * each with a result or a failure.
  */
 
 import { setTimeout } from "node:timers/promises";
@@ -17,6 +16,7 @@ import type { JobBundle } from "../bundle/job-bundle.ts";
 import { type LoadedJob, loadBundle, loadRuntimeAhead } from "../bundle/load-bundle.ts";
 import { AttemptLog, tailOf } from "../task/attempt-log.ts";
 import { LateEmit } from "../task/emit/emit-gate.ts";
+import { OpenResources } from "../task/open-resources.ts";
 import { ProgressCells } from "../task/progress.ts";
 import { isFatal, rootCauseOf } from "../task/record-failure.ts";
 import type { AttemptHost, StepCode } from "../task/step-code.ts";
@@ -34,6 +34,7 @@ import { HeapLimit, outOfMemoryWords } from "./heap-limit.ts";
 import { LeftRunning } from "./left-running.ts";
 import { loadedStep } from "./loaded-step.ts";
 import type { NondeterminismWatch } from "./nondeterminism-watch.ts";
+import { Sampler } from "./sampler.ts";
 import type {
   MeasuredInThread,
   SlotData,
@@ -64,8 +65,9 @@ let params: RawParams = {};
  */
 let unsent: SlotReport | undefined;
 let running: Promise<void> | undefined;
-/** Set once the job has opened a resource. */
-let closeResources: (() => Promise<void>) | undefined;
+const resources = new OpenResources();
+let sampler: Sampler | undefined;
+const globalCount = Object.keys(globalThis).length;
 
 loadRuntimeAhead();
 // Node loads this global at its first use, which would be in the first task.
@@ -92,6 +94,7 @@ port.on("message", (request: SlotRequest) => {
       params = request.params;
       bundle = request.bundle;
       loading = loadWithoutWarning(request.bundle, request.definitionIndex);
+      sampler = new Sampler(() => loadBundle(request.bundle, { isForSamples: true }), params);
       return;
     case "run":
       running = runTask(request.spec).then(send);
@@ -108,15 +111,15 @@ function send(report: SlotReport | ThreadReport): void {
 }
 
 function onResource(closeAll: () => Promise<void>): void {
-  if (closeResources === undefined) send({ type: "resource-opened" });
-  closeResources = closeAll;
+  if (resources.isEmpty) send({ type: "resource-opened" });
+  resources.add(closeAll);
 }
 
 /** Closes the job's resources. Returns the error, if there is one. */
 async function close(): Promise<string | undefined> {
   await Promise.race([running, setTimeout(STOP_MS_MAX)]);
   try {
-    await closeResources?.();
+    await resources.close();
     return undefined;
   } catch (thrown) {
     const { message, stack } = failureOf(thrown, bundle);
@@ -216,7 +219,7 @@ async function runTask(spec: AnyTaskSpec): Promise<SlotReport> {
     // By now the thread has called most of the functions that it needs.
     if (spec.kind === "reduce" || spec.partitions === 0) saveAllCode();
     else saveLateCode();
-    const kinds = await leftRunning.settle(closeResources !== undefined);
+    const kinds = await leftRunning.settle(!resources.isEmpty);
     const measured = measuredSoFar();
     const succeeded = { type: "succeeded", result, leftRunning: kinds, measured } as const;
     return watch === undefined ? succeeded : { ...succeeded, nondeterministicCalls: watch.stop() };
@@ -265,7 +268,10 @@ async function attempt(
     onResource,
   };
   if (spec.kind === "sample") {
-    const boundaries = await code.sample(spec, host);
+    const boundaries = await sampler!.boundaries(code, spec, host);
+    // Both instances of the job see its global variables.
+    if (Object.keys(globalThis).length > globalCount && !code.isSamplePure?.())
+      send({ type: "tainted" });
     log.take();
     return { kind: "sample", boundaries };
   }

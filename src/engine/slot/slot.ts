@@ -1,6 +1,7 @@
 /**
  * A slot runs one attempt at a time in a worker thread, and watches it. If the thread dies or makes
- * no progress for too long, the attempt has failed, and the slot starts a new thread.
+ * no progress for too long, the attempt has failed, and the slot starts a new thread. It also does
+ * so where `thread-history.ts` requires it.
  */
 
 import type { Worker } from "node:worker_threads";
@@ -22,6 +23,7 @@ import type {
   ThreadReport,
 } from "./slot-message.ts";
 import { type SlotOptions, startThread } from "./start-thread.ts";
+import { ThreadHistory } from "./thread-history.ts";
 
 /** How often progress is checked. A timeout is detected at most this much too late. */
 const WATCH_INTERVAL_MS = 200;
@@ -79,6 +81,9 @@ export class Slot {
   #lateEmitsBefore = 0;
   /** Whether the job has opened a resource in the current thread. */
   #hasResources = false;
+  #history = new ThreadHistory();
+  /** The end of a thread that was replaced, and closes its resources. */
+  #retiring: Promise<unknown> | undefined;
 
   constructor(options: SlotOptions) {
     this.#options = options;
@@ -117,7 +122,10 @@ export class Slot {
   async run(spec: AnyTaskSpec): Promise<SlotAnswer> {
     assert(!this.busy, "a slot runs one attempt at a time");
     assert(this.#job !== undefined, "a slot loads its job before it runs tasks");
+    if (!this.#history.allows(spec)) this.#retiring = this.close();
+    const retiring = this.#hasResources ? this.#retiring : undefined;
     if (this.#worker === undefined) this.#start();
+    this.#history.add(spec);
     this.#progress.reset();
     const { start, end } = shareOf(spec);
     this.endAt(end);
@@ -125,7 +133,9 @@ export class Slot {
     const answered = new Promise<SlotAnswer>((resolve) => {
       this.#finish = resolve;
     });
-    this.#post({ type: "run", spec });
+    // A resource may allow only one user at a time.
+    if (retiring === undefined) this.#post({ type: "run", spec });
+    else void retiring.then(() => this.#post({ type: "run", spec }));
     this.#spec = spec;
     this.#lastProgress = "";
     this.#startMs = performance.now();
@@ -135,6 +145,7 @@ export class Slot {
     this.#watch ??= setInterval(() => this.#checkProgress(), WATCH_INTERVAL_MS);
     const answer = await answered;
     this.#finish = undefined;
+    this.#history.isTainted ||= answer.type === "failed";
     return answer;
   }
 
@@ -167,12 +178,12 @@ export class Slot {
    * Resolves with a warning if closing has failed.
    */
   async close(): Promise<string | undefined> {
-    const worker = this.#worker;
+    const [worker, retiring] = [this.#worker, this.#retiring];
     const closed = this.closeResources();
     this.#endWatch();
     this.#worker = undefined;
     const warning = this.#hasResources ? await closed : undefined;
-    await worker?.terminate();
+    await Promise.all([worker?.terminate(), retiring]);
     return warning;
   }
 
@@ -201,6 +212,7 @@ export class Slot {
     this.#lateEmitsBefore = this.lateEmits;
     const { worker, progress } = startThread(this.#options);
     this.#progress = progress;
+    this.#history = new ThreadHistory();
     this.#hasResources = false;
     worker.on("message", (report: SlotReport | ThreadReport) => {
       // A terminated thread may still send a message. It must not be mistaken for a message from
@@ -208,6 +220,10 @@ export class Slot {
       if (this.#worker !== worker || report.type === "started") return;
       if (report.type === "resource-opened" || report.type === "resources-closed") {
         this.#hasResources = report.type === "resource-opened";
+        return;
+      }
+      if (report.type === "tainted") {
+        this.#history.isTainted = true;
         return;
       }
       if (report.type === "died") return this.#died(worker, report.failure, report);

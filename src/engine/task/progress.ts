@@ -4,6 +4,8 @@
  * shows at which record that thread died. A record's *ordinal* is its index in the task's input.
  */
 
+import type { Pacer } from "../../base/pacer.ts";
+
 const CELLS = ["ordinal", "records", "bytes", "spills", "steps", "late"] as const;
 type Cell = (typeof CELLS)[number];
 
@@ -29,6 +31,8 @@ export class ProgressCells {
   readonly memory: SharedArrayBuffer;
   /** Has the ordinal at the index 0. A hot loop may store it there, between calls of `blame`. */
   readonly ordinal: Float64Array;
+  /** Set if the attempt runs in the caller's thread, and so must yield to the event loop. */
+  pacer: Pacer | undefined;
   readonly #cells: Float64Array;
   readonly #onAsked: () => void;
   #bytesNow: (() => number) | undefined;

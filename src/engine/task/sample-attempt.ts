@@ -63,6 +63,7 @@ export async function sampleKeys(
       let left = WINDOW_RECORDS_MAX * stride;
       while (left > 0 && (await reader.fill())) {
         for (; left > 0; left--) {
+          if (progress.pacer?.isDue()) await progress.pacer.pause();
           const step = steps++;
           progress.begin(step);
           try {

@@ -34,6 +34,8 @@ export interface StepCode {
   reduce(spec: ReduceTaskSpec, host: AttemptHost): Promise<Attempted<ReduceResult>>;
   /** Returns the boundaries between the partitions of a sorted output. */
   sample(spec: SampleTaskSpec, host: AttemptHost): Promise<Uint8Array[]>;
+  /** Whether `sample` is proven to leave no state behind. */
+  isSamplePure?(): boolean;
   /** The format that reads a split of the step, to find a record again. */
   formatOf(split: Split): InputFormat<unknown, unknown>;
   /** Set if the step has codecs, with which its keys and values can be shown. */

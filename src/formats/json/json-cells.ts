@@ -9,7 +9,7 @@
 import { code } from "../../kernels/generated/json.ts";
 import { KnownTexts } from "../../kernels/known-texts.ts";
 import { JSON_SCRATCH } from "../../kernels/scratch.ts";
-import { memoryOf, type SlotMemory } from "../../kernels/slot-memory.ts";
+import { memoryOf, PerMemory, type SlotMemory } from "../../kernels/slot-memory.ts";
 
 type Functions = Record<"readLines" | "readObjects", (...numbers: number[]) => number>;
 
@@ -68,12 +68,13 @@ export class JsonCells {
 
   /** Undefined if no kernel can read these bytes. */
   static on(bytes: Buffer): JsonCells | undefined {
-    const memory = memoryOf(bytes);
-    if (memory === undefined || memory === last?.memory) return memory && last;
-    const functions = memory.kernel<Functions>(code);
-    last = functions && new JsonCells(memory, functions);
-    return last;
+    return JsonCells.#instances.of(memoryOf(bytes));
   }
+
+  static readonly #instances = new PerMemory((memory) => {
+    const functions = memory.kernel<Functions>(code);
+    return functions && new JsonCells(memory, functions);
+  });
 
   /** Reads the first lines in [from, to), and returns their number. */
   readLines(
@@ -107,9 +108,6 @@ export class JsonCells {
     return this.#functions.readObjects(first, stride, rows, NAMES, width, GAPS, to) === 1;
   }
 }
-
-/** That of this thread. */
-let last: JsonCells | undefined;
 
 /**
  * Encodes the names with their lengths. Returns undefined if a name is too long or repeated, or if

@@ -12,11 +12,11 @@ import { codeOfWork, hashOf } from "../../engine/flow/flow-code.ts";
 import type { FlowWatcher } from "../../engine/flow/flow-task.ts";
 import { movedWork } from "../../engine/flow/moved-work.ts";
 import { GROUP } from "../../engine/flow/shuffle/results-reader.ts";
-import { closeResources } from "../../engine/flow/sides.ts";
 import type { Work } from "../../engine/flow/work.ts";
 import { addWriters } from "../../engine/graph/add-writers.ts";
 import { lower } from "../../engine/graph/lower.ts";
 import { maySkipRecords } from "../../engine/task/map/record-guard.ts";
+import { OpenResources } from "../../engine/task/open-resources.ts";
 import { ProgressCells } from "../../engine/task/progress.ts";
 import { RecordFailure } from "../../engine/task/record-failure.ts";
 import type { StepCode } from "../../engine/task/step-code.ts";
@@ -74,12 +74,14 @@ async function runTask(
 ): Promise<void> {
   const progress = new ProgressCells();
   progress.reset();
+  const resources = new OpenResources();
+  const host = { progress, onResource: resources.add };
   const own = { fileName: "replay", skip: [], skipsLeft: 0 };
   try {
     if (spec.kind === "map") {
       const share = ordinal === undefined ? spec.share : { start: ordinal, end: ordinal + 1 };
       progress.endAt(share?.end ?? Number.POSITIVE_INFINITY);
-      await code.map({ ...spec, ...own, ...(share && { share }) }, { progress });
+      await code.map({ ...spec, ...own, ...(share && { share }) }, host);
       return;
     }
     // The ordinals of a reduce task count groups and their results. They are those of the run only
@@ -89,11 +91,11 @@ async function runTask(
         skip: spec.skip.filter((record) => record.ordinal !== ordinal),
         skipsLeft: Number.MAX_SAFE_INTEGER,
       };
-    const { lastFailure } = await code.reduce({ ...spec, ...own, ...skips }, { progress });
+    const { lastFailure } = await code.reduce({ ...spec, ...own, ...skips }, host);
     const failure = tracer.failure ?? lastFailure;
     if (failure !== undefined && failure.origin.ordinal === ordinal) throw failure;
   } finally {
-    await closeResources();
+    await resources.close();
   }
 }
 

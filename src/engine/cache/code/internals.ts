@@ -5,11 +5,10 @@
  */
 
 import { Session } from "node:inspector";
-import { sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { dependenciesOf } from "../../../api/depends-on.ts";
-import { packageFacts } from "../../../base/package-facts.ts";
 import { type JobBundle, scriptMark } from "../../bundle/job-bundle.ts";
+import { isSheafFile } from "../../bundle/source-map.ts";
 import { getterOf } from "../../graph/graph-builder.ts";
 
 /** Whose code a function is. A package outside the bundle is "other". */
@@ -23,6 +22,19 @@ export interface Hidden {
   readonly scopes: readonly Readonly<Record<string, unknown>>[];
   /** Private fields, and slots such as `[[BoundArgs]]`, by name. */
   readonly fields: readonly (readonly [string, unknown])[];
+}
+
+export interface Script {
+  readonly url: string;
+  readonly sourceMapURL?: string | undefined;
+  readonly isModule?: boolean | undefined;
+}
+
+/** Where a function's parameters begin in its script, from 0. */
+export interface FunctionPlace {
+  readonly script: Script;
+  readonly line: number;
+  readonly column: number;
 }
 
 interface RemoteValue {
@@ -41,6 +53,7 @@ type Properties = Partial<Record<"internalProperties" | "privateProperties", Pro
 interface Place {
   readonly scriptId: string;
   readonly lineNumber: number;
+  readonly columnNumber: number;
 }
 
 /** The line at which the code of `new Function` begins. */
@@ -54,7 +67,8 @@ export class Internals {
   /** Passes values between this code and the inspector. */
   readonly #box: { value?: unknown } = {};
   readonly #boxId: string;
-  readonly #urls = new Map<string, string>();
+  readonly #scripts = new Map<string, Script>();
+  readonly #properties = new WeakMap<object, Property[]>();
   readonly #ownScripts = new Set<string>();
   readonly #known = new WeakMap<object, Hidden>();
 
@@ -63,7 +77,7 @@ export class Internals {
     this.#bundle = bundle;
     this.#session.connect();
     this.#session.on("Debugger.scriptParsed", ({ params }) => {
-      this.#urls.set(params.scriptId, params.url);
+      if (!this.#scripts.has(params.scriptId)) this.#scripts.set(params.scriptId, params);
     });
     Object.defineProperty(globalThis, BOX, { value: this.#box, configurable: true });
     const { result } = this.#ask<{ result: RemoteValue }>("Runtime.evaluate", { expression: BOX });
@@ -79,15 +93,38 @@ export class Internals {
     return this.#known.get(object)!;
   }
 
+  /** Undefined for a native or a bound function. */
+  placeOf(f: object): FunctionPlace | undefined {
+    const place = placeIn(this.#propertiesOf(f));
+    const script = place && this.#scriptOf(place.scriptId);
+    return script && { script, line: place.lineNumber, column: place.columnNumber };
+  }
+
+  hasPrivateMembers(object: object): boolean {
+    return this.#propertiesOf(object).some(({ name }) => /^#|Private/.test(name));
+  }
+
+  #scriptOf(id: string): Script | undefined {
+    if (!this.#scripts.has(id)) {
+      // A debugger that is enabled is told all scripts.
+      this.#ask("Debugger.enable", { maxScriptsCacheSize: 0 });
+      this.#ask("Debugger.disable", {});
+    }
+    return this.#scripts.get(id);
+  }
+
   close(): void {
     this.#session.disconnect();
   }
 
   #propertiesOf(object: object): Property[] {
+    if (this.#properties.has(object)) return this.#properties.get(object)!;
     this.#box.value = object;
     const { objectId } = this.#inBox("function () { return this.value; }");
     const found = this.#ask<Properties>("Runtime.getProperties", { objectId, ownProperties: true });
-    return [...(found.internalProperties ?? []), ...(found.privateProperties ?? [])];
+    const all = [...(found.internalProperties ?? []), ...(found.privateProperties ?? [])];
+    this.#properties.set(object, all);
+    return all;
   }
 
   #inspect(object: object): Hidden {
@@ -114,24 +151,19 @@ export class Internals {
     if (this.#ownScripts.has(script)) return "sheaf";
     if (this.#bundle.code.includes(Function.prototype.toString.call(f))) return "job";
     if (lineNumber <= GENERATED_LINE) return "generated";
-    if (!this.#urls.has(script)) {
-      // A debugger that is enabled is told all scripts.
-      this.#ask("Debugger.enable", { maxScriptsCacheSize: 0 });
-      this.#ask("Debugger.disable", {});
-    }
-    const url = this.#urls.get(script);
+    const url = this.#scriptOf(script)?.url;
     if (url === undefined) return "other";
     if (url === "") return "generated";
     if (url.startsWith("node:")) return "node";
     if (url.endsWith(scriptMark(this.#bundle))) return "job";
     const path = url.startsWith("file:") ? fileURLToPath(url) : url;
-    const isIn = (folder: string) => path.startsWith([packageFacts().root, folder, ""].join(sep));
-    return isIn("dist") || isIn("src") ? "sheaf" : "other";
+    return isSheafFile(path) ? "sheaf" : "other";
   }
 
   #real({ objectId, value, unserializableValue }: RemoteValue): unknown {
-    if (objectId === undefined) return unserializableValue ? [unserializableValue] : value;
-    this.#inBox("function (value) { this.value = value; }", [{ objectId }]);
+    const remote = objectId ? { objectId } : unserializableValue && { unserializableValue };
+    if (!remote) return value;
+    this.#inBox("function (value) { this.value = value; }", [remote]);
     return this.#box.value;
   }
 

@@ -8,7 +8,7 @@ import { ByteCopier } from "../../../base/bytes/copy-bytes.ts";
 import { code } from "../../../kernels/generated/rows.ts";
 import { LIST, type List, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../kernels/row-lists.ts";
 import { COLUMNS_SCRATCH, DICTIONARIES_SCRATCH } from "../../../kernels/scratch.ts";
-import { currentSlotMemory, type SlotMemory } from "../../../kernels/slot-memory.ts";
+import { currentSlotMemory, PerMemory, type SlotMemory } from "../../../kernels/slot-memory.ts";
 
 /** How a column is written: as a record has it, as a key in either order, or as its own bytes. */
 export const FORM = { value: 0, key: 1, descending: 2, raw: 3 } as const;
@@ -77,12 +77,13 @@ export class RowBytes {
 
   /** That of the running attempt; undefined without kernels. */
   static current(): RowBytes | undefined {
-    const memory = currentSlotMemory();
-    if (latest !== undefined && latest.memory === memory) return latest;
-    const functions = memory?.kernel<Functions>(code);
-    latest = functions && new RowBytes(memory!, functions);
-    return latest;
+    return RowBytes.#instances.of(currentSlotMemory());
   }
+
+  static readonly #instances = new PerMemory((memory) => {
+    const functions = memory.kernel<Functions>(code);
+    return functions && new RowBytes(memory, functions);
+  });
 
   /** Begins with the rows of another batch. Earlier plans and addresses are no longer valid. */
   enter(rows: Int32Array): void {
@@ -240,8 +241,6 @@ export class RowBytes {
       take(first + 4 * done, Math.min(rowsMax, all - done));
   }
 }
-
-let latest: RowBytes | undefined;
 
 function roomFor({ byteLength }: Pick<ArrayBufferView, "byteLength">): number {
   return (byteLength + 2 * SPARE_BYTES) & -SPARE_BYTES;

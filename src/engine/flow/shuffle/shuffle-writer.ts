@@ -14,10 +14,12 @@ import { errorAt } from "../../../api/defined-in.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { hashBytes } from "../../../base/bytes/hash.ts";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../../../base/limits.ts";
+import { inSlices, type Pacer } from "../../../base/pacer.ts";
 import { LIST } from "../../../kernels/row-lists.ts";
 import type { Operator } from "../../graph/operators.ts";
 import { MapOutputCollector } from "../../shuffle/collect/map-output-collector.ts";
 import {
+  PACED_SPILL_BYTES,
   recordBytesMaxFor,
   recordTooLarge,
   spillBytesFor,
@@ -25,6 +27,7 @@ import {
 import type { MapOutput } from "../../shuffle/map-output.ts";
 import { type PartitionOf, rangePartitionOf } from "../../shuffle/partition-of.ts";
 import { keyTooLarge, valueTooLarge } from "../../task/emit/emitted-size.ts";
+import type { ProgressCells } from "../../task/progress.ts";
 import type { MapTaskSpec } from "../../task/task-spec.ts";
 import type { RowBytes } from "../batches/row-bytes.ts";
 import { NO_KEY_BYTE, writeKey } from "../encoding/keys.ts";
@@ -213,7 +216,7 @@ export class ShuffleWriter implements ShuffleOutput {
   /** The collector asks for a record's partition while it takes the record. */
   #partition = 0;
 
-  constructor(spec: MapTaskSpec, hasGroups: boolean, onSpill: (spills: number) => void) {
+  constructor(spec: MapTaskSpec, hasGroups: boolean, progress: ProgressCells) {
     const { partitions, memoryBytes, directory, fileName } = spec;
     this.spec = spec;
     this.recordBytesMax = recordBytesMaxFor(memoryBytes);
@@ -222,11 +225,13 @@ export class ShuffleWriter implements ShuffleOutput {
     this.collector = new MapOutputCollector({
       partitions,
       memoryBytes,
-      recordsBytesMax: spillBytesFor(memoryBytes, hasGroups ? "groups" : "records"),
+      recordsBytesMax: progress.pacer
+        ? PACED_SPILL_BYTES
+        : spillBytesFor(memoryBytes, hasGroups ? "groups" : "records"),
       directory,
       fileName,
       partitionOf,
-      onSpill,
+      onSpill: (count) => progress.setSpills(count),
     });
   }
 
@@ -258,7 +263,7 @@ export class ShuffleWriter implements ShuffleOutput {
     return true;
   }
 
-  finish(): MapOutput {
+  finish(pacer: Pacer | undefined): Promise<MapOutput> {
     const value = new ByteWriter();
     writeNumber(value, this.spec.task);
     value.writeText(JSON.stringify(this.encoder.shapes));
@@ -267,6 +272,6 @@ export class ShuffleWriter implements ShuffleOutput {
       if (isUsed)
         this.collector.collect(SHAPES_KEY, 0, SHAPES_KEY.length, value.bytes, 0, value.position);
     }
-    return this.collector.finish();
+    return inSlices(this.collector.finishing(pacer), pacer);
   }
 }

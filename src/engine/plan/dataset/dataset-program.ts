@@ -6,6 +6,7 @@ import { SheafError } from "../../../base/error.ts";
 import type { LoadedJob } from "../../bundle/load-bundle.ts";
 import { unnoted } from "../../bundle/opened-files.ts";
 import { describeUserError, formatUserError } from "../../bundle/user-error.ts";
+import { shareGraph } from "../../flow/flow-code.ts";
 import { addWriters, type WholeGraph } from "../../graph/add-writers.ts";
 import { lower } from "../../graph/lower.ts";
 import type { Graph, GraphOutput } from "../../graph/operators.ts";
@@ -40,6 +41,7 @@ export async function datasetProgram(
     async writingTo(output) {
       const outputs = planOutputs(await withNames(stated.outputs, output), output);
       const graph = addWriters(stated, outputs.destinations);
+      if (bundle.isLive) shareGraph(exported, graph);
       const { join, compression } = outputs;
       return {
         graph,

@@ -18,16 +18,20 @@ const RECORD_BYTES = 100;
 const PIECE_BYTES = 4 * MIB;
 const COMPRESSION_FACTOR = 4;
 
-/** `listed` has the files of each source. */
+/**
+ * `listed` has the files of each source. With `sharesInstance`, tasks call the very functions that
+ * the planner has, so it tries only pure ones.
+ */
 export async function graphInputs(
   graph: WholeGraph,
   listed: readonly (readonly InputFile[])[],
+  sharesInstance = false,
 ): Promise<GraphInput[]> {
   const inputs: GraphInput[] = [];
   for (const [index, source] of graph.sources.entries()) {
     const { format, records } = source;
     const all = format.takesStored ? listed[index]!.map(asStored) : listed[index]!;
-    const files = await withoutRuledOut(graph, source, all);
+    const files = await withoutRuledOut(graph, source, all, sharesInstance);
     let weightBytes =
       sizeOf(files) + (COMPRESSION_FACTOR - 1) * sizeOf(files.filter((file) => !mayBeCut(file)));
     if (format.pieces !== undefined)
@@ -38,9 +42,10 @@ export async function graphInputs(
 }
 
 async function withoutRuledOut(
-  { operators }: WholeGraph,
+  { operators, effects }: WholeGraph,
   { format, withKeys, operator: source }: ReadSource,
   files: readonly InputFile[],
+  sharesInstance: boolean,
 ): Promise<readonly InputFile[]> {
   const { folderValue } = format;
   if (folderValue === undefined || withKeys) return files;
@@ -57,7 +62,8 @@ async function withoutRuledOut(
     if (isWhole(operator)) return false;
     for (const reader of readersOf(operator)) {
       if (reader.kind !== "filter") return false;
-      const isByName = reader.field !== undefined && reader.sides.length === 0;
+      const mayTry = !sharesInstance || effects.get(reader.f)?.isPure === true;
+      const isByName = mayTry && reader.field !== undefined && reader.sides.length === 0;
       const known = isByName ? await folderValue!(file, reader.field!) : undefined;
       if (known !== undefined && isRefused(reader.f, known.value)) continue;
       if (!(await isRuledOut(file, reader))) return false;

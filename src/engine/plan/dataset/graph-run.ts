@@ -5,9 +5,11 @@
 
 import { type InputFormat, sizeOf } from "../../../api/input.ts";
 import { countersOfRuns, sumCounters } from "../../../api/results/counters.ts";
+import { MIB } from "../../../base/limits.ts";
 import { taskFilePath } from "../../../files/commit/step-runs.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
 import { flowCode, hashOf } from "../../flow/flow-code.ts";
+import { plannedArrays } from "../../flow/planned-arrays.ts";
 import type { Work, WorkLink } from "../../flow/work.ts";
 import type { WholeGraph } from "../../graph/add-writers.ts";
 import type { Operator } from "../../graph/operators.ts";
@@ -23,6 +25,9 @@ import { type GraphInput, graphInputs } from "./graph-inputs.ts";
 import { type Stored, tasksOf } from "./step-tasks.ts";
 
 type Locate = InputFormat<unknown, unknown>["locate"];
+
+/** The encoded records of `from(array)` that a step may carry. A cluster keeps them in its log. */
+const ARRAYS_BYTES_MAX = { local: 32 * MIB, remote: MIB };
 
 export class GraphRun {
   readonly #graph: WholeGraph;
@@ -49,7 +54,10 @@ export class GraphRun {
   async runAll(): Promise<void> {
     const graph = this.#graph;
     const { files, options, committer, signal } = this.#run;
-    const inputs = await unlessCancelled(graphInputs(graph, files), signal);
+    const inputs = await unlessCancelled(
+      graphInputs(graph, files, this.#run.isInThisThread),
+      signal,
+    );
     const weights = inputs.map(({ weightBytes }) => weightBytes);
     this.#inputs = inputs;
     this.#steps = [...expectedSteps({ graph, inputs })].length;
@@ -102,14 +110,21 @@ export class GraphRun {
   }
 
   #workOf(step: LabelledStep, stored: ReadonlyMap<Operator, Stored>): Work {
-    const { stepRuns, committer } = this.#run;
+    const { stepRuns, committer, bundle, executor } = this.#run;
     const { label } = step;
     const linksOf = (links: readonly Link[]) =>
       links.map(({ from, to, port }): WorkLink => [from.id, to.id, port]);
     // Parts stay until the end, in the output's own store. No runs have the iteration 0.
     const locationOf = ({ kind }: Operator): string =>
       kind === "write" ? committer.stepRuns.open({ ...label, iteration: 0 }) : stepRuns.open(label);
+    const roots = bundle.isLive ? [] : step.inputs.map(({ root }) => root);
+    const arrays = plannedArrays(
+      this.#graph,
+      roots,
+      ARRAYS_BYTES_MAX[executor.isLocal ? "local" : "remote"],
+    );
     return {
+      ...(arrays.length > 0 && { arrays }),
       graph: this.#hash,
       destinations: this.#outputs.destinations,
       inputs: step.inputs.map(({ root, links }) => ({

@@ -14,6 +14,7 @@ import { assert } from "../../../base/assert.ts";
 import { attemptUse } from "../../../base/attempt-use.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { RUN_BLOCK_BYTES } from "../../../base/limits.ts";
+import { atOnce, type Pacer, type Sliced } from "../../../base/pacer.ts";
 import {
   borrowSlotMemory,
   returnSlotMemory,
@@ -32,16 +33,10 @@ import type { CollectorOptions } from "./collector-options.ts";
 import { CombinedRecords } from "./combined-records.ts";
 import { NumberTable } from "./number-table.ts";
 import { RecordBuffer } from "./record-buffer.ts";
-import { recordBytesMaxFor, recordTooLarge } from "./record-limit.ts";
+import { DISTINCT_SHARE_MAX, recordBytesMaxFor, recordTooLarge } from "./record-limit.ts";
 import type { SortedRecords } from "./sorted-records.ts";
 import { TextKeys } from "./text-keys.ts";
 
-/**
- * A record buffer replaces the combiner's hash table if the table is full and more than this share
- * of the emitted values had a new key. Then the table combines little, and sorting all records
- * costs less than the table's cache misses.
- */
-const DISTINCT_SHARE_MAX = 0.6;
 const FITS = "a quarter of the memory fits into all of it";
 /** The size of a number in `outputBytes`. It is fixed, because numbers are combined unencoded. */
 const NUMBER_BYTES = 8;
@@ -221,6 +216,10 @@ export class MapOutputCollector {
    * Without records no file is written, because creating it would be most of such a task's work.
    */
   finish(): MapOutput {
+    return atOnce(this.finishing(undefined));
+  }
+
+  *finishing(pacer: Pacer | undefined): Sliced<MapOutput> {
     assert(this.#isOpen, "a map output is finished once");
     this.#keys?.flush();
     if (this.#isEmpty) {
@@ -228,10 +227,10 @@ export class MapOutputCollector {
       return emptyMapOutput(this.#path, this.#partitions);
     }
     const runs = this.#spilled.length === 0 ? [] : [...this.#spilled, this.#writeRun()];
-    const left = this.#merges.limitRuns(runs);
+    const left = yield* this.#merges.limitRuns(runs, pacer);
     const run = this.#openRun(this.#path);
     if (left.length === 0) this.#writeSorted(run);
-    else mergeInto(run, left, this.#filler);
+    else yield* mergeInto(run, left, this.#filler, pacer);
     const output = run.finish();
     this.#run = undefined;
     this.#merges.discard();
@@ -302,7 +301,8 @@ export class MapOutputCollector {
     else if (this.#buffer !== undefined) this.#buffer.clear();
     else {
       this.#table = undefined;
-      this.#buffer = new RecordBuffer(this.memory, this.#partitions, this.#partitionOf);
+      const bytesMax = this.#options.recordsBytesMax;
+      this.#buffer = new RecordBuffer(this.memory, this.#partitions, this.#partitionOf, bytesMax);
     }
   }
 

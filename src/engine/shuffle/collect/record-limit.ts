@@ -42,3 +42,13 @@ export function spillBytesFor(memoryBytes: number, kind: keyof typeof SPILLS): n
   const { parts, of, bytesMin } = SPILLS[kind];
   return Math.max(bytesMin, Math.floor((memoryBytes * parts) / of));
 }
+
+/** A spill cannot pause. One of this size blocks the caller's thread for about a time slice. */
+export const PACED_SPILL_BYTES: number = 4 * MIB;
+
+/**
+ * A record buffer replaces the combiner's hash table if the table is full and more than this share
+ * of the emitted values had a new key. Then the table combines little, and sorting all records
+ * costs less than the table's cache misses.
+ */
+export const DISTINCT_SHARE_MAX = 0.6;

@@ -7,6 +7,7 @@
  */
 
 import { join } from "node:path";
+import type { Pacer, Sliced } from "../../../base/pacer.ts";
 import { mergeRoom } from "../../../kernels/slot-memory.ts";
 import type { MapOutput } from "../map-output.ts";
 import type { RecordSource } from "../record-source.ts";
@@ -46,7 +47,7 @@ export class MergePasses {
   }
 
   /** Merges neighbouring runs until the remaining ones can be read at once. */
-  limitRuns(runs: readonly MapOutput[]): MapOutput[] {
+  *limitRuns(runs: readonly MapOutput[], pacer?: Pacer): Sliced<MapOutput[]> {
     const { memoryBytes, directory, fileName, filler } = this.#options;
     const left = [...runs];
     for (;;) {
@@ -59,7 +60,7 @@ export class MergePasses {
       this.own(path);
       const run = new RunWriter(path);
       try {
-        mergeInto(run, group, filler);
+        yield* mergeInto(run, group, filler, pacer);
         left.splice(step.from, step.count, run.finish());
       } catch (error) {
         run.discard();
@@ -82,15 +83,20 @@ export class MergePasses {
 }
 
 /** Merges runs into `into`, partition by partition. All have the same number of partitions. */
-export function mergeInto(into: RunWriter, runs: readonly MapOutput[], filler: RunFiller): void {
+export function* mergeInto(
+  into: RunWriter,
+  runs: readonly MapOutput[],
+  filler: RunFiller,
+  pacer?: Pacer,
+): Sliced<void> {
   const partitions = runs[0]!.regions.length;
   const sources = new RunSources(runs);
   try {
     for (let partition = 0; partition < partitions; partition++) {
       const merged = sources.of(partition);
       if (merged instanceof BatchedMerge && into.hasKernel && !filler.combines)
-        into.writeMerged(merged);
-      else filler.fill(merged, into);
+        while (!into.writeMerged(merged, pacer)) yield;
+      else while (!filler.fill(merged, into, pacer)) yield;
       into.endRegion();
     }
   } finally {

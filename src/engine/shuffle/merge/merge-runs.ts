@@ -3,6 +3,7 @@
  * in the order of the map tasks, and so are the values of each key.
  */
 
+import { atOnce } from "../../../base/pacer.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
 import type { MemoryArea } from "../../../kernels/slot-memory.ts";
 import type { RecordSource } from "../record-source.ts";
@@ -50,11 +51,13 @@ export function mergeRuns(regions: readonly RunRegion[], options: MergeRunsOptio
       const batches = area && BatchedMerge.of(runs, area);
       return batches && merged(batches, batches, () => batches.bytesRead, passes);
     };
-    const atOnce = byKernel(filled);
-    if (atOnce !== undefined) return atOnce;
-    const left = passes
-      .limitRuns(filled.map((region) => ({ path: region.path, regions: [region] })))
-      .map(({ path, regions }) => ({ path, ...regions[0]! }));
+    const direct = byKernel(filled);
+    if (direct !== undefined) return direct;
+    const runs = filled.map((region) => ({ path: region.path, regions: [region] }));
+    const left = atOnce(passes.limitRuns(runs)).map(({ path, regions }) => ({
+      path,
+      ...regions[0]!,
+    }));
     return byKernel(left) ?? mergedPlainly(left, passes);
   } catch (error) {
     passes.discard();

@@ -4,6 +4,7 @@
  */
 
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
+import type { Pacer } from "../../../base/pacer.ts";
 import {
   type CombineOption,
   foldFunction,
@@ -17,6 +18,7 @@ import type { RunWriter } from "./run-writer.ts";
 export class RunFiller {
   readonly #combine: CombineOption | undefined;
   readonly #value = new ByteWriter(64);
+  #paused: GroupedSource | undefined;
   /** The number of records that the combiner read. */
   combineInputRecords = 0;
   /** The number of records that the combiner emitted. */
@@ -30,18 +32,31 @@ export class RunFiller {
     return this.#combine !== undefined;
   }
 
-  /** Appends all records of `source` to the open region of `run`, combined. */
-  fill(source: RecordSource, run: RunWriter): void {
+  /**
+   * Appends the records of `source` to the open region of `run`, combined. Returns false if `pacer`
+   * is due before the end. The next call then continues with the same source.
+   */
+  fill(source: RecordSource, run: RunWriter, pacer?: Pacer): boolean {
     const combine = this.#combine;
-    if (combine === undefined) copyRecords(source, run);
-    else if (combine.kind === "number") this.#fold(source, run, combine);
-    else this.#combineGroups(source, run, combine.combine);
+    if (combine === undefined) return copyRecords(source, run, pacer);
+    const groups = this.#paused ?? new GroupedSource(source);
+    const isDone =
+      combine.kind === "number"
+        ? this.#fold(groups, run, combine, pacer)
+        : this.#combineGroups(groups, run, combine.combine, pacer);
+    this.#paused = isDone ? undefined : groups;
+    if (isDone) this.combineInputRecords += groups.records;
+    return isDone;
   }
 
-  #fold(source: RecordSource, run: RunWriter, option: NumberCombineOption): void {
+  #fold(
+    groups: GroupedSource,
+    run: RunWriter,
+    option: NumberCombineOption,
+    pacer?: Pacer,
+  ): boolean {
     const { readValue, writeValue } = option;
     const fold = foldFunction(option.fold);
-    const groups = new GroupedSource(source);
     const value = this.#value;
     while (groups.nextGroup()) {
       groups.next();
@@ -53,25 +68,31 @@ export class RunFiller {
       writeValue(value, folded, groups.keyBytes, groups.keyStart, groups.keyEnd);
       run.write(groups.keyBytes, groups.keyStart, groups.keyEnd, value.bytes, 0, value.position);
       this.combineOutputRecords++;
+      if (pacer?.isDue()) return false;
     }
-    this.combineInputRecords += groups.records;
+    return true;
   }
 
-  #combineGroups(source: RecordSource, run: RunWriter, combine: GroupCombine): void {
-    const groups = new GroupedSource(source);
+  #combineGroups(
+    groups: GroupedSource,
+    run: RunWriter,
+    combine: GroupCombine,
+    pacer?: Pacer,
+  ): boolean {
     const emit = (bytes: Buffer, start: number, end: number): void => {
       run.write(groups.keyBytes, groups.keyStart, groups.keyEnd, bytes, start, end);
       this.combineOutputRecords++;
     };
     while (groups.nextGroup()) {
       combine(groups.keyBytes, groups.keyStart, groups.keyEnd, groups, emit);
+      if (pacer?.isDue()) return false;
     }
-    this.combineInputRecords += groups.records;
+    return true;
   }
 }
 
-/** Appends all records of `source` to the open region of `run`, unchanged. */
-export function copyRecords(source: RecordSource, run: RunWriter): void {
+/** As `RunFiller.fill`, but leaves the records unchanged. */
+export function copyRecords(source: RecordSource, run: RunWriter, pacer?: Pacer): boolean {
   while (source.next()) {
     run.write(
       source.keyBytes,
@@ -82,5 +103,7 @@ export function copyRecords(source: RecordSource, run: RunWriter): void {
       source.valueEnd,
       source.sameKey,
     );
+    if (pacer?.isDue()) return false;
   }
+  return true;
 }

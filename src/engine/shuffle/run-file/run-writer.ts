@@ -12,6 +12,7 @@ import { assert } from "../../../base/assert.ts";
 import { attemptUse } from "../../../base/attempt-use.ts";
 import { ByteCopier } from "../../../base/bytes/copy-bytes.ts";
 import { RUN_BLOCK_BYTES } from "../../../base/limits.ts";
+import type { Pacer } from "../../../base/pacer.ts";
 import type { Region } from "../../../files/commit/region.ts";
 import { runWriteError } from "../../../files/commit/run-error.ts";
 import { checksumOfBlock } from "../../../kernels/checksum.ts";
@@ -164,8 +165,8 @@ export class RunWriter {
     return this.#kernel !== undefined;
   }
 
-  /** Appends all records of a merge in the slot's memory. Writes the same bytes as `write`. */
-  writeMerged(merge: RecordBatches): void {
+  /** As `write` for the records of a merge in the slot's memory. False if `pacer` stops it. */
+  writeMerged(merge: RecordBatches, pacer?: Pacer): boolean {
     const [kernel, base, { bytes, places }] = [this.#kernel!, this.#buffer.byteOffset, merge];
     this.#sealBlock();
     for (let count = merge.nextBatch(); count > 0; count = merge.nextBatch()) {
@@ -178,19 +179,16 @@ export class RunWriter {
         this.#position = kernel.mergedEnd.value - base;
         const isTooLarge = next === at && out === payload;
         if (next < end) this.#sealBlock();
-        if (isTooLarge)
-          this.#writeAlone(
-            bytes,
-            places[at]!,
-            places[at + 1]!,
-            bytes,
-            places[at + 2]!,
-            places[at + 3]!,
-          );
+        if (isTooLarge) {
+          const [key, keyEnd, value, valueEnd] = places.subarray(at, at + 4);
+          this.#writeAlone(bytes, key!, keyEnd!, bytes, value!, valueEnd!);
+        }
         at = isTooLarge ? at + PLACE_WORDS : next;
       }
+      if (pacer?.isDue(count)) return false;
     }
     this.#sealBlock();
+    return true;
   }
 
   /** Writes a record that is larger than a block, given the address of its sort entry. */

@@ -10,6 +10,7 @@ import {
   QUEUED_VALUE_BYTES_MAX,
   wordQueue,
 } from "../../../kernels/distinct-finder.ts";
+import { currentSlotMemory } from "../../../kernels/slot-memory.ts";
 import type { MapOutputCollector } from "../../shuffle/collect/map-output-collector.ts";
 import type { EmitGate } from "./emit-gate.ts";
 
@@ -40,9 +41,11 @@ export function queuedWordEmit(
     wordQueue.value = value;
     return true;
   };
+  // The queue may hold the words of another attempt in this thread.
+  const own = currentSlotMemory()?.scratch;
   return (key, value) => {
     const { word, bytes, start, end } = wordQueue;
-    if (key !== word || word === "" || word.length > TEXT_CHARS_MAX) return false;
+    if (key !== word || bytes !== own || word === "" || word.length > TEXT_CHARS_MAX) return false;
     if (typeof value !== "string" || (value !== wordQueue.value && !encode(value))) return false;
     wordQueue.advance();
     try {

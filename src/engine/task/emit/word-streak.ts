@@ -11,7 +11,7 @@
 import { FoundWords } from "../../../api/words/found-words.ts";
 import { lastWord } from "../../../api/words/known-text.ts";
 import { FOUND_FIELDS } from "../../../kernels/table-places.ts";
-import type { WordFinder } from "../../../kernels/word-finder.ts";
+import { type WordFinder, wordFinder } from "../../../kernels/word-finder.ts";
 import type { EmitGate } from "./emit-gate.ts";
 import type { RecordSink } from "./record-sink.ts";
 
@@ -29,6 +29,8 @@ const NO_WORDS: CurrentWord = { value: undefined, index: -1 };
 export class WordStreak {
   readonly #sink: RecordSink;
   readonly #gate: EmitGate;
+  /** The last word may belong to another attempt in this thread. */
+  readonly #ownFinder = wordFinder();
   #words = NO_WORDS;
   /** The finder that holds the words of the streak; undefined if no streak is open. */
   #finder: WordFinder | undefined;
@@ -72,6 +74,7 @@ export class WordStreak {
       return false;
     }
     const { index, finder } = words;
+    if (finder !== this.#ownFinder) return false;
     if (this.#finder === undefined || index !== this.#next || amount !== this.#amount) {
       const isShort = this.#next - this.#first < WORDS_MIN * FOUND_FIELDS;
       if (this.#finder !== undefined && isShort) return false;

@@ -120,6 +120,8 @@ export class CallLoop {
   /** Waits until another call may begin. Throws for the first record that has failed. */
   async #waitUntilAllowed(): Promise<void> {
     const { concurrency } = this.#parts.calls;
+    const { pacer } = this.#parts.progress;
+    if (pacer?.isDue()) await pacer.pause();
     this.#applyFinished();
     while (
       this.#running >= concurrency ||

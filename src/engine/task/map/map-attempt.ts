@@ -8,10 +8,11 @@
 import type { InputFormat } from "../../../api/input.ts";
 import type { ErasedDefinition } from "../../../api/job.ts";
 import { type Counters, LINE_COUNTERS, zeroTaskCounters } from "../../../api/results/counters.ts";
+import { inSlices } from "../../../base/pacer.ts";
 import type { FetchRun } from "../../../files/commit/run-transfer.ts";
 import { isSwitchedOff } from "../../../kernels/slot-memory.ts";
 import { MapOutputCollector } from "../../shuffle/collect/map-output-collector.ts";
-import { spillBytesFor } from "../../shuffle/collect/record-limit.ts";
+import { PACED_SPILL_BYTES, spillBytesFor } from "../../shuffle/collect/record-limit.ts";
 import { AttemptContext } from "../attempt-context.ts";
 import type { CallJournal } from "../call-journal.ts";
 import { combineOption, foldsNumbers } from "../combine.ts";
@@ -78,7 +79,9 @@ export async function runMapAttempt(
   const collector = new MapOutputCollector({
     partitions: spec.partitions,
     memoryBytes: spec.memoryBytes,
-    recordsBytesMax: job.fold && spillBytesFor(spec.memoryBytes, "foldOfJob"),
+    recordsBytesMax: progress.pacer
+      ? PACED_SPILL_BYTES
+      : job.fold && spillBytesFor(spec.memoryBytes, "foldOfJob"),
     directory: spec.directory,
     fileName: spec.fileName,
     // Folded numbers get their partitions later, when they are sorted, so a partitioner error
@@ -140,7 +143,7 @@ export async function runMapAttempt(
       for (const name of LINE_COUNTERS) context.task[name] = lines[name];
     }
     table?.finish();
-    const output = collector.finish();
+    const output = await inSlices(collector.finishing(progress.pacer), progress.pacer);
     return {
       kind: "map",
       output,

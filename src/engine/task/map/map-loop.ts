@@ -180,9 +180,11 @@ export class MapLoop {
     const gate = this.#gate;
     const emit = this.#emit;
     const batches = (this.#parts.mapBatch ?? this.#parts.mapRows) && reader.batches;
+    const { pacer } = progress;
     let records = this.records;
     try {
       for (;;) {
+        if (pacer?.isDue()) return pacer.pause();
         if (batches !== undefined) {
           this.records = records;
           try {
@@ -248,6 +250,7 @@ export class MapLoop {
       const [isSlow, growth] = [tookMs > BATCH_MS_MAX, 8 * tookMs < BATCH_MS_MAX ? 8 : 2];
       const rows = isSlow ? Math.ceil(length / 2) : Math.max(this.#batchRows, growth * length);
       this.#batchRows = Math.min(BATCH_ROWS_MAX, rows);
+      if (progress.pacer?.isDue(length)) return progress.pacer.pause();
     }
   }
 
@@ -257,6 +260,7 @@ export class MapLoop {
   async #mapGuarded(): Promise<void> {
     const { reader, context, progress, guard } = this.#parts;
     for (;;) {
+      if (progress.pacer?.isDue()) await progress.pacer.pause();
       const ordinal = this.records;
       if (progress.isBeyondEnd(ordinal)) throw new EndOfShare(ordinal);
       try {

@@ -52,7 +52,7 @@ export class BatchLoop {
   }
 
   /** Throws `RecordFailure` for an error that a group caused, and other errors unchanged. */
-  run(): void {
+  async run(): Promise<void> {
     const { progress, sink } = this.#parts;
     for (let count = this.#next(); count > 0; count = this.#next()) {
       if (sink.writeBatch === undefined) {
@@ -62,6 +62,7 @@ export class BatchLoop {
         progress.begin(this.groups - 1);
         sink.writeBatch(this.#batches, count);
       }
+      if (progress.pacer?.isDue(count)) await progress.pacer.pause();
     }
   }
 

@@ -187,7 +187,9 @@ class ReduceLoop {
     }
     if (passesThrough) return this.#passAll(knownErrors);
     const reduceGroup = this.#reducer();
+    const { pacer } = this.#progress;
     while (cursor.nextGroup()) {
+      if (pacer?.isDue()) await pacer.pause();
       const ordinal = this.groups++;
       const error = knownErrors.size === 0 ? undefined : knownErrors.get(ordinal);
       if (error !== undefined) {
@@ -206,8 +208,8 @@ class ReduceLoop {
     }
   }
 
-  #runBatches(loop: BatchLoop): void {
-    loop.run();
+  async #runBatches(loop: BatchLoop): Promise<void> {
+    await loop.run();
     this.groups = loop.groups;
     this.#directRecords = loop.records;
   }
@@ -235,7 +237,7 @@ class ReduceLoop {
   }
 
   /** Copies all records one by one, which is faster than group by group. */
-  #passAll(knownErrors: ReadonlyMap<number, string>): void {
+  async #passAll(knownErrors: ReadonlyMap<number, string>): Promise<void> {
     const source = this.#merged.records;
     const sink = this.#sink;
     const progress = this.#progress;
@@ -243,6 +245,7 @@ class ReduceLoop {
     let isLeftOut = false;
     try {
       while (source.next()) {
+        if (progress.pacer?.isDue()) await progress.pacer.pause();
         this.#directRecords++;
         if (counter.note(source)) {
           this.groups = counter.groups;

@@ -44,6 +44,7 @@ export class PartWriter {
   /** The formatter appends to this. Its `position` returns to 0 when a block is written. */
   readonly writer: ByteWriter;
   readonly #path: string;
+  readonly #ownsRoom: boolean;
   readonly #compressed: boolean;
   /** A block is written when it has this size. */
   readonly blockBytes: number;
@@ -72,7 +73,8 @@ export class PartWriter {
     this.#path = path;
     this.#compressed = compression === "gzip";
     this.blockBytes = this.#compressed ? GZIP_BLOCK_BYTES : BLOCK_BYTES;
-    this.room = room ?? Buffer.allocUnsafeSlow(roomFor(this.blockBytes));
+    this.room = room ?? borrowRoom(roomFor(this.blockBytes));
+    this.#ownsRoom = room === undefined;
     this.writer = new ByteWriter(0);
     this.writer.bytes = this.room;
     this.#tail = frameBytes(frame?.tail, compression);
@@ -103,6 +105,7 @@ export class PartWriter {
     if (this.#compressed && this.#bytes === this.#prefixBytes)
       this.#write(gzipMember(this.writer.written()));
     this.#withOutputError(() => this.#close());
+    if (this.#ownsRoom) spareRoom = this.room;
     return { bytes: this.#bytes, crc32: crc32Text(this.#crc) };
   }
 
@@ -157,6 +160,15 @@ export class PartWriter {
       throw outputError("write", this.#path, error);
     }
   }
+}
+
+/** That of the last finished part. New ones would make V8 collect garbage every few parts. */
+let spareRoom: Buffer | undefined;
+
+function borrowRoom(bytes: number): Buffer {
+  const room = spareRoom?.length === bytes ? spareRoom : Buffer.allocUnsafeSlow(bytes);
+  spareRoom = undefined;
+  return room;
 }
 
 function roomFor(blockBytes: number): number {

@@ -4,9 +4,11 @@
  * the value.
  */
 
-import { createReadStream } from "node:fs";
+import { closeSync, openSync, readSync } from "node:fs";
 import type { OutputFormat } from "../../../api/output.ts";
+import { assert } from "../../../base/assert.ts";
 import type { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
+import { MIB } from "../../../base/limits.ts";
 
 const LENGTH_BYTES = 4;
 
@@ -28,10 +30,10 @@ function writeField(part: ByteWriter, { bytes, position, end }: ByteReader): voi
 }
 
 /** Yields the encoded fields of a part: key, value, key, value, ... */
-export async function* readStoredFields(path: string): AsyncGenerator<Buffer> {
+export function* readStoredFields(path: string, sizeBytes: number): Generator<Buffer> {
   let rest: Buffer = Buffer.alloc(0);
-  for await (const chunk of createReadStream(path, { highWaterMark: 1 << 20 })) {
-    const bytes = rest.length === 0 ? (chunk as Buffer) : Buffer.concat([rest, chunk as Buffer]);
+  for (const chunk of chunksOf(path, sizeBytes)) {
+    const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
     let at = 0;
     while (at + LENGTH_BYTES <= bytes.length) {
       const end = at + LENGTH_BYTES + bytes.readUInt32BE(at);
@@ -40,5 +42,20 @@ export async function* readStoredFields(path: string): AsyncGenerator<Buffer> {
       at = end;
     }
     rest = bytes.subarray(at);
+  }
+}
+
+function* chunksOf(path: string, sizeBytes: number): Generator<Buffer> {
+  const file = openSync(path, "r");
+  try {
+    for (let left = sizeBytes; left > 0; ) {
+      const chunk = Buffer.allocUnsafeSlow(Math.min(left, MIB));
+      const count = readSync(file, chunk);
+      assert(count > 0, "a part has the size that its task has reported");
+      left -= count;
+      yield chunk.subarray(0, count);
+    }
+  } finally {
+    closeSync(file);
   }
 }

@@ -9,7 +9,7 @@ import { BATCH_ROWS_MAX } from "../../../api/batch.ts";
 import { code } from "../../../kernels/generated/csv.ts";
 import { KnownTexts } from "../../../kernels/known-texts.ts";
 import { CSV_SCRATCH } from "../../../kernels/scratch.ts";
-import { currentSlotMemory, type SlotMemory } from "../../../kernels/slot-memory.ts";
+import { currentSlotMemory, PerMemory, type SlotMemory } from "../../../kernels/slot-memory.ts";
 import type { CsvGrammar } from "../csv-grammar.ts";
 import type { FoundRows } from "./find-rows.ts";
 
@@ -52,7 +52,6 @@ export class CsvKernel {
   readonly cells: Float64Array;
   /** Numbers the distinct cell texts, and caches their decoded strings. */
   readonly texts: KnownTexts;
-  readonly #memory: SlotMemory;
   readonly #block: number;
   readonly #functions: Functions;
   readonly #found: Int32Array;
@@ -62,7 +61,6 @@ export class CsvKernel {
     this.table = new Int32Array(buffer, TABLE, ROWS_NUMBERS);
     this.cells = new Float64Array(buffer, CELLS, ROWS_NUMBERS);
     this.texts = new KnownTexts(memory, TEXTS);
-    this.#memory = memory;
     this.#block = memory.block.byteOffset;
     this.#functions = functions;
     this.#found = new Int32Array(buffer, FOUND, 2);
@@ -78,11 +76,13 @@ export class CsvKernel {
     const { escaping, quote, isAligned } = grammar;
     const isKnown = escaping === -1 && !isAligned && !/\d/.test(String.fromCharCode(quote));
     if (!isKnown || stride > ROWS_NUMBERS) return undefined;
-    if (last !== undefined && last.#memory === memory) return last;
-    const functions = memory.kernel<Functions>(code);
-    last = functions && new CsvKernel(memory, functions);
-    return last;
+    return CsvKernel.#instances.of(memory);
   }
+
+  static readonly #instances = new PerMemory((memory) => {
+    const functions = memory.kernel<Functions>(code);
+    return functions && new CsvKernel(memory, functions);
+  });
 
   /** Fills the table with the first rows, as far as they are even. True if that is about full. */
   findEvenRows(
@@ -176,6 +176,3 @@ export class CsvKernel {
 function rowsFor(stride: number): number {
   return Math.min(BATCH_ROWS_MAX, Math.floor(ROWS_NUMBERS / stride));
 }
-
-/** The kernel of this thread. */
-let last: CsvKernel | undefined;

@@ -1,0 +1,71 @@
+/** What the parts of one copy share, and what that copy must prove. */
+
+import { types } from "node:util";
+import { exportNames, recipes } from "../../api/recipes.ts";
+import type { JobBundle } from "../bundle/job-bundle.ts";
+import type { Internals } from "../cache/code/internals.ts";
+import { ModuleWriter, NotCopyable } from "./module-writer.ts";
+import { immutableCode, isObject, type PlatformName, platformNames } from "./platform.ts";
+
+/**
+ * - "equal": the copy starts with the caller's values.
+ * - "stateless": its functions also change none of them.
+ * - "equivalent": they also use nothing that is particular to the caller's thread.
+ */
+export type Guarantee = "equal" | "stateless" | "equivalent";
+
+export class CopyContext {
+  readonly writer: ModuleWriter = new ModuleWriter();
+  readonly platform: ReadonlyMap<unknown, PlatformName> = platformNames();
+  readonly bundle: JobBundle;
+  readonly internals: Internals;
+  /** How many Standard Schemas lead to the value that is being copied. */
+  schemaDepth = 0;
+  readonly #guarantee: Guarantee;
+
+  constructor(bundle: JobBundle, internals: Internals, guarantee: Guarantee) {
+    this.bundle = bundle;
+    this.internals = internals;
+    this.#guarantee = guarantee;
+  }
+
+  get needsProof(): boolean {
+    return this.#guarantee !== "equal";
+  }
+
+  /** The caches of a schema library are its own business: a schema's contract is its result. */
+  noteChange(what: string, isOfPackage = false): void {
+    if (this.needsProof && !(isOfPackage && this.schemaDepth > 0))
+      throw new NotCopyable(`it may change ${what}`);
+  }
+
+  noteShared(what: string): void {
+    if (this.#guarantee === "equivalent") throw new NotCopyable(`it uses ${what}`);
+  }
+
+  /** Whether V8 or Node has written the function. */
+  isBuiltIn(f: object): boolean {
+    if (types.isProxy(f)) return false;
+    const target = new Map(this.internals.of(f).fields).get("[[TargetFunction]]");
+    if (isObject(target)) return this.isBuiltIn(target);
+    return this.internals.placeOf(f)?.script.url.startsWith("node:") ?? true;
+  }
+
+  isOfSheafOrPlatform(value: object): boolean {
+    return recipes.has(value) || exportNames.has(value) || this.platform.has(value);
+  }
+
+  /** See `ReadOnly`. */
+  isInert(value: object): boolean {
+    if (this.isOfSheafOrPlatform(value) || value instanceof URL) return true;
+    if (types.isRegExp(value)) return !value.global && !value.sticky;
+    if (typeof value !== "function") return immutableCode(value) !== undefined;
+    const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
+    const hasState = fields.some(
+      ([name, field]) =>
+        name !== "prototype" && typeof field.value === "object" && field.value !== null,
+    );
+    const parent: unknown = Object.getPrototypeOf(value);
+    return !hasState && (typeof parent !== "function" || this.isInert(parent));
+  }
+}

@@ -1,0 +1,39 @@
+/** A job that `run()` got as a value: the functions and values that the caller holds. */
+
+import { isAbsolute, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { definedIn } from "../../api/defined-in.ts";
+import { jobInvalid } from "../../base/error.ts";
+import { show } from "../../base/wording/show.ts";
+import { jobName } from "../bundle/job-name.ts";
+import { asDefinition, type LoadedJob } from "../bundle/load-bundle.ts";
+
+export interface LiveJob extends LoadedJob {
+  readonly value: object;
+}
+
+export const PASS_A_PATH =
+  'export the job from a file of its own, and pass that path: run("./job.ts", ...)';
+
+export function isJobValue(source: unknown): source is { readonly kind: string } {
+  return typeof source === "object" && source !== null && "kind" in source;
+}
+
+/** @throws SheafError `JOB_INVALID`. */
+export function liveJob(value: { readonly kind: string }, cwd: string): LiveJob {
+  // A thread keeps a graph for each loaded job, and another run may have other params.
+  const definition = asDefinition({ ...value });
+  if (definition === undefined) {
+    throw jobInvalid(
+      value.kind === "groups"
+        ? "Cannot run a query that ends with groupBy(). Add .count(), .aggregate(), .take() or .flatMap()."
+        : `run() takes a job, a dataset, or the path or URL of its file, not ${show(value)}.`,
+    );
+  }
+  const file = definedIn(value) ?? "";
+  const path = file.startsWith("file:") ? fileURLToPath(file) : file;
+  const entry = isAbsolute(path) ? path : join(cwd, "query.js");
+  const names = { entry, entryName: jobName(entry), cwd };
+  const bundle = { ...names, isLive: true, code: "", map: "", hash: "", warnings: [] };
+  return { ...definition, value, bundle };
+}

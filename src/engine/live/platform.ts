@@ -1,0 +1,67 @@
+/** The objects of JavaScript and Node that every thread has, and the code that names each. */
+
+import { builtinModules } from "node:module";
+import { runInNewContext } from "node:vm";
+
+/** `path` follows the default export of `module`, or else begins with a global. */
+export interface PlatformName {
+  readonly module?: string;
+  readonly path: string;
+  /** Whether the process can configure it, as with a proxy for `fetch`. A thread would not see that. */
+  readonly isConfigurable: boolean;
+}
+
+const NODE_GLOBALS = [
+  ...["process", "performance", "crypto", "Buffer", "URL", "URLSearchParams", "structuredClone"],
+  ...["TextEncoder", "TextDecoder", "AbortController", "AbortSignal", "atob", "btoa", "fetch"],
+  ...["setTimeout", "clearTimeout", "setImmediate", "queueMicrotask"],
+];
+const SAME_IN_THREADS = [
+  ...["assert", "buffer", "child_process", "crypto", "fs", "os", "path", "perf_hooks", "url"],
+  ...["querystring", "readline", "stream", "string_decoder", "timers", "util", "zlib"],
+  "worker_threads",
+];
+
+export function isObject(value: unknown): value is object {
+  return Object(value) === value;
+}
+
+/** A function in this table may still be a replacement that the program has put there. */
+export function platformNames(): Map<unknown, PlatformName> {
+  const names = new Map<unknown, PlatformName>();
+  const add = (value: unknown, name: PlatformName): void => {
+    if (isObject(value) && !names.has(value)) names.set(value, name);
+  };
+  const standard = runInNewContext("Object.getOwnPropertyNames(globalThis)") as string[];
+  for (const path of [...standard, ...NODE_GLOBALS])
+    if (path !== "globalThis")
+      add(Reflect.get(globalThis, path), { path, isConfigurable: path === "fetch" });
+  add(process.env, { path: "process.env", isConfigurable: false });
+  const { moduleLoadList = [] } = process as { moduleLoadList?: string[] };
+  for (const module of builtinModules) {
+    if (module.startsWith("_") || !moduleLoadList.includes(`NativeModule ${module}`)) continue;
+    const isConfigurable = !SAME_IN_THREADS.includes(module.replace(/\/.*/, ""));
+    add(process.getBuiltinModule(module), { module: `node:${module}`, path: "", isConfigurable });
+  }
+  // The loop also visits what it adds.
+  for (const [owner, name] of names) {
+    if (name.path.split(".").length > 2) continue;
+    for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(owner))) {
+      if (/^\w+$/.test(key) && (typeof value === "function" || key === "prototype"))
+        add(value, { ...name, path: `${name.path}.${key}` });
+    }
+  }
+  return names;
+}
+
+const INTL = ["Collator", "NumberFormat", "PluralRules", "Segmenter", "ListFormat"] as const;
+
+/** The code for a built-in object that no method changes; undefined for any other object. */
+export function immutableCode(value: object): string | undefined {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === TextEncoder.prototype) return "new TextEncoder()";
+  const name = INTL.find((each) => Intl[each].prototype === prototype);
+  if (name === undefined) return undefined;
+  const { locale, ...options } = (value as Intl.Collator).resolvedOptions();
+  return `new Intl.${name}(${JSON.stringify(locale)}, ${JSON.stringify(options)})`;
+}

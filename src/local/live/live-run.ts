@@ -1,0 +1,138 @@
+/**
+ * Decides where a job runs that `run()` got as a value: in threads if they pay off and a copy is
+ * proven to behave as the caller's own functions, and otherwise in the caller's thread.
+ */
+
+import { isAbsolute } from "node:path";
+import { stackOf } from "../../api/defined-in.ts";
+import { jobInvalid, messageOf } from "../../base/error.ts";
+import { MIB } from "../../base/limits.ts";
+import { settingOf } from "../../base/settings.ts";
+import { type LoadedJob, loadBundle } from "../../engine/bundle/load-bundle.ts";
+import type { Guarantee } from "../../engine/live/copy-context.ts";
+import type { Obstacle } from "../../engine/live/copy-job.ts";
+import { type LiveJob, PASS_A_PATH } from "../../engine/live/live-job.ts";
+import type { JobFiles } from "../../engine/plan/job-files.ts";
+import type { RunOptions } from "../../engine/plan/options.ts";
+import { Sampler } from "../../engine/slot/sampler.ts";
+import { InProcessSlot } from "./in-process-slot.ts";
+
+/** With less input, or for a shorter run, starting threads costs more than they save. */
+const LARGE_BYTES = 8 * MIB;
+const LONG_MS = 2000;
+const SITES_MAX = 1000;
+
+/** What this process knows about the jobs that one line of the program defines. */
+interface SiteFacts {
+  /** Undefined before the first run. */
+  lastMs?: number;
+  isAdvised?: boolean;
+}
+
+const sites = new Map<string, SiteFacts>();
+
+export class LiveRun {
+  readonly live: LiveJob;
+  readonly sampler: Sampler;
+  readonly #options: RunOptions;
+  readonly #files: JobFiles;
+  readonly #warn: (message: string) => void;
+  readonly #site: SiteFacts;
+  readonly #said = new Set<string>();
+  #obstacle: Obstacle | undefined;
+
+  /** Without `hasParts`, nobody sees which partition a key goes to. */
+  constructor(
+    live: LiveJob,
+    options: RunOptions,
+    run: { files: JobFiles; warn: (message: string) => void; hasParts: boolean },
+  ) {
+    this.live = live;
+    this.#options = options;
+    this.#files = run.files;
+    this.#warn = run.warn;
+    const [, line = ""] = stackOf(live.value).split("\n", 2);
+    if (sites.size === SITES_MAX) sites.clear();
+    this.#site = sites.get(line) ?? {};
+    sites.set(line, this.#site);
+    this.sampler = new Sampler(async () => {
+      const copy = run.hasParts ? await this.#copy("equal") : undefined;
+      return copy && "bundle" in copy ? copy : undefined;
+    }, options.params ?? {});
+  }
+
+  /**
+   * The copy for threads, unless the job runs in this one. A small input may stand for much work,
+   * as a list of paths does, so the first run counts as long unless `expectsQuick` is set.
+   */
+  async copyForThreads(
+    inputBytes: number,
+    expectsQuick: boolean,
+    onTry: () => void,
+  ): Promise<LoadedJob | undefined> {
+    const { slots = 0, inline, cache, audit, files = [], taskTimeoutMs } = this.#options;
+    const isLong = (this.#site.lastMs ?? (expectsQuick ? 0 : LONG_MS)) >= LONG_MS;
+    this.#site.lastMs ??= 0;
+    const isAsked = slots > 1 || (cache ?? audit ?? taskTimeoutMs) !== undefined;
+    if (files.length === 0 && (inline || !(isAsked || isLong || inputBytes >= LARGE_BYTES)))
+      return undefined;
+    onTry();
+    const copy = await this.#copy("equivalent");
+    if ("bundle" in copy) return copy;
+    this.#obstacle = copy;
+    if (files.some((path) => path.includes("#") || isAbsolute(path) || path.startsWith("..")))
+      throw jobInvalid(this.#advice("give its files other names"));
+    if (cache !== undefined) this.#say(this.#advice("use the cache"));
+    else if (audit !== undefined) this.#say(this.#advice("audit it"));
+    else if (inputBytes >= LARGE_BYTES) this.#adviseOnCores();
+    return undefined;
+  }
+
+  slot(): InProcessSlot {
+    const { live, sampler } = this;
+    const { params = {}, maxAttempts = 1, skipBadRecords = 0 } = this.#options;
+    let state: string | Obstacle | undefined;
+    const mayRetry = async (): Promise<boolean> => {
+      state ??= (await import("../../engine/live/copy-job.ts")).moduleOf(live, "stateless");
+      if (typeof state === "string") return true;
+      if (maxAttempts === 1 && skipBadRecords === 0) return false;
+      this.#say(
+        `A failed task runs again with what its first attempt has left behind: ${state.reason}.`,
+      );
+      return true;
+    };
+    const taskTimeoutMs = settingOf(this.#options, "taskTimeoutMs");
+    return new InProcessSlot({ live, params, sampler, mayRetry, taskTimeoutMs });
+  }
+
+  ended(elapsedMs: number): void {
+    this.#site.lastMs = elapsedMs;
+  }
+
+  async #copy(guarantee: Guarantee): Promise<LoadedJob | Obstacle> {
+    const { copyJob } = await import("../../engine/live/copy-job.ts");
+    const copy = await copyJob(this.live, guarantee, { files: this.#files.given });
+    if ("reason" in copy) return copy;
+    return await loadBundle(await this.#files.place(copy)).catch((error: unknown) => ({
+      reason: `its copy does not load (${messageOf(error).split("\n").slice(0, 3).join(" ")})`,
+    }));
+  }
+
+  #adviseOnCores(): void {
+    if (this.#site.isAdvised || this.#options.slots === 1) return;
+    this.#site.isAdvised = true;
+    this.#say(this.#advice("use all cores"));
+  }
+
+  #advice(purpose: string): string {
+    return `This job runs in the calling thread, because ${this.#obstacle!.reason}. To ${purpose}, ${PASS_A_PATH}`;
+  }
+
+  /** A program that takes no events would never learn of it. */
+  #say(message: string): void {
+    if (this.#said.has(message)) return;
+    this.#said.add(message);
+    if (this.#options.onEvent === undefined) process.emitWarning(message, "SheafWarning");
+    else this.#warn(message);
+  }
+}

@@ -7,9 +7,8 @@ import { type Batch, type BatchReader, rowRange } from "../../../api/batch.ts";
 import type { InputFile, Position, RecordReader, Segment, Split } from "../../../api/input.ts";
 import { MovingPosition } from "../../../api/moving-position.ts";
 import { type LineCounts, zeroTaskCounters } from "../../../api/results/counters.ts";
-import { SheafError } from "../../../base/error.ts";
+import type { SheafError } from "../../../base/error.ts";
 import { INPUT_WARNINGS_MAX } from "../../../base/limits.ts";
-import { exactSizeInWords } from "../../../base/wording/size.ts";
 import { excerptOf } from "../../../files/encodings/decode-text.ts";
 import { recordTooLarge } from "../../../files/input-error.ts";
 import { BlockReader } from "../../../files/read/block-reader.ts";
@@ -24,7 +23,7 @@ import { LINE, NEXT } from "./find-rows.ts";
 import { LateEncoding } from "./late-encoding.ts";
 import { openQuoteAt } from "./open-quote.ts";
 import { openSegment } from "./open-segment.ts";
-import { escapeAdvice } from "./row-fault.ts";
+import { type BadRow, invalidRow, unclosedQuote } from "./row-errors.ts";
 import { RowFinder } from "./row-finder.ts";
 
 /** The rows that begin in a piece are found in one call, and their texts are decoded together. */
@@ -113,7 +112,7 @@ export class CsvReader implements RecordReader<Position, unknown> {
       }
       this.#moveOn(end);
       if (fault !== undefined) {
-        throw this.#invalid(this.#lines + found.table[base + LINE]!, fault.why, fault.advice);
+        throw invalidRow(this.#badRow(found.table[base + LINE]), fault);
       }
     }
     const failure = this.#failure;
@@ -285,7 +284,7 @@ export class CsvReader implements RecordReader<Position, unknown> {
     this.#isInLine = lineEnd === -1 && !atFileEnd;
     const seen = Math.min(end, start + grammar.rowBytesMax);
     const quote = openQuoteAt(buffer, start, seen, grammar);
-    this.#failure = quote === -1 ? this.#tooLarge() : this.#unclosed(quote);
+    this.#failure = quote === -1 ? this.#tooLarge() : unclosedQuote(this.#badRow(), quote);
     if (lineEnd !== -1) this.#found.lines = 1;
     return true;
   }
@@ -314,45 +313,12 @@ export class CsvReader implements RecordReader<Position, unknown> {
     return recordTooLarge(file, "row", this.key.offset, rowBytesMax, option);
   }
 
-  /** The error for a row with a quote that is not closed; `quote` is its index in the block. */
-  #unclosed(quote: number): SheafError {
-    const { buffer, atFileEnd } = this.#bytes;
-    const { grammar } = this.#rows!.layout;
-    const { rowBytesMax, lineEnd } = grammar;
-    let lines = 0;
-    for (let at = this.#start; at < quote; at++) if (buffer[at] === lineEnd) lines++;
-    const opened = this.#placeOf(this.#lines + lines, quote);
-    const where = atFileEnd ? "before the file ends" : `within ${exactSizeInWords(rowBytesMax)}`;
-    return this.#invalid(
-      this.#lines,
-      `the quote that opens ${opened} is not closed ${where}`,
-      escapeAdvice(buffer.toString("latin1", quote, Math.max(quote, this.#end)), grammar) ??
-        "Close it, write a quote within quotes twice, or say that quotes are text in this file: " +
-          "csv({ quote: false }).",
-    );
-  }
-
-  /** The error for the current row. `lines` is how many lines of the segment end before it. */
-  #invalid(lines: number, why: string, advice: string): SheafError {
-    const { file } = this.#bytes.segment!;
-    const { offset } = this.key;
-    const where = this.#placeOf(lines, this.#start);
-    return new SheafError(
-      "RECORD_INVALID",
-      `Cannot read the row ${where} of ${file.path}: ${why}. ${advice}`,
-      { data: { file: file.path, offset } },
-    );
-  }
-
-  /** `in line 8 (byte 147)`, as an editor counts lines. */
-  #placeOf(lines: number, index: number): string {
-    const { offset, start } = this.#bytes;
-    const byte = offset + index - start;
-    const before = this.#linesBefore;
-    if (before === undefined || before === UNKNOWN) return `at byte ${byte}`;
-    // In a converted file, offsets are not those of the stored bytes.
-    const { isConverted } = this.#rows!.layout.encoding;
-    return `in line ${before + lines + 1}${isConverted ? "" : ` (byte ${byte})`}`;
+  /** The current row. `lines` is how many lines of the piece end before it. */
+  #badRow(lines = 0): BadRow {
+    const before = this.#linesBefore ?? UNKNOWN;
+    const line = before === UNKNOWN ? undefined : before + this.#lines + lines + 1;
+    const place = { start: this.#start, end: this.#end, offset: this.key.offset, line };
+    return { bytes: this.#bytes, layout: this.#rows!.layout, ...place };
   }
 
   /** The end of the current row without its line end. */

@@ -24,12 +24,14 @@ function splitOf(lines: number, index = 0): Split {
 class FakeSlot {
   ordinal = -1;
   end = ALL;
+  reading = 0;
   /** The first record of its share. */
   start = 0;
 
   progress() {
     const bytes = 10 * Math.max(0, this.ordinal - this.start);
-    return { ordinal: this.ordinal, records: 0, bytes, spills: 0, steps: 0, late: 0 };
+    const { ordinal, reading } = this;
+    return { ordinal, reading, records: 0, bytes, spills: 0, steps: 0, late: 0 };
   }
 
   endAt(ordinal: number): void {
@@ -41,10 +43,11 @@ class FakeSlot {
  * One map of a hundred lines. It is observed every 100 ms, and `at` returns the record that it is
  * at.
  */
-function watched(at: (nowMs: number) => number, forMs: number) {
+function watched(at: (nowMs: number) => number, forMs: number, reading = 0) {
   const shares = new MapShares([splitOf(100)]);
   const maps = new SlowMaps(shares);
   const slot = new FakeSlot();
+  slot.reading = reading;
   maps.began(0, slot);
   for (let nowMs = 0; nowMs <= forMs; nowMs += 100) {
     slot.ordinal = at(nowMs);
@@ -61,6 +64,10 @@ describe("a slow map", () => {
     expect(slot.end).toBe(55);
     expect(shares.of(0)).toMatchObject({ start: 0, end: 55 });
     expect(shares.of(1)).toMatchObject({ start: 55, end: ALL });
+  });
+
+  it("is not divided if its time goes into reading, which a new task would repeat", () => {
+    expect(watched((ms) => Math.floor(ms / 200), 2000, 1).maps.divide(2050)).toBe(false);
   });
 
   it("gives away everything after its first record if that does not end", () => {

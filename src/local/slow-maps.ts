@@ -38,6 +38,10 @@ interface Running {
   ordinal: number;
   /** When it was first seen to process that record. */
   sinceMs: number;
+  /** When it was last seen to process its share. */
+  observedMs?: number;
+  /** Its time since `beganMs` without reading, which a new task would only have to repeat. */
+  mappingMs: number;
 }
 
 /** The records that a task could give away. */
@@ -71,6 +75,7 @@ export class SlowMaps {
       beganMs: undefined,
       ordinal: -1,
       sinceMs: 0,
+      mappingMs: 0,
     });
   }
 
@@ -86,16 +91,17 @@ export class SlowMaps {
   /** Measures how long records take. Call it regularly. */
   observe(nowMs: number): void {
     for (const [task, running] of this.#running) {
-      const { ordinal, bytes } = running.slot.progress();
+      const { ordinal, bytes, reading } = running.slot.progress();
       const { start } = this.#shares.of(task);
       running.seenMs ??= nowMs;
       if (ordinal < start) continue;
       running.beganMs ??= nowMs;
       if (ordinal !== running.ordinal) running.sinceMs = nowMs;
       running.ordinal = ordinal;
-      const ageMs = nowMs - running.beganMs;
-      const recordMs = ageMs / (ordinal - start + 1);
-      if (ageMs < AGE_MS_MIN || recordMs < RECORD_MS_MIN) continue;
+      if (!reading) running.mappingMs += nowMs - (running.observedMs ?? nowMs);
+      running.observedMs = nowMs;
+      const recordMs = running.mappingMs / (ordinal - start + 1);
+      if (running.mappingMs < AGE_MS_MIN || recordMs < RECORD_MS_MIN) continue;
       this.#recordMs = recordMs;
       if (ordinal > start && bytes > 0) this.#recordBytes = bytes / (ordinal - start);
     }

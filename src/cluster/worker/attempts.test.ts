@@ -50,7 +50,7 @@ class ManualThread implements SlotThread {
   }
 
   progress() {
-    return { ordinal: 1, records: 2, bytes: 3, spills: 0, steps: 0, late: 0 };
+    return { ordinal: 1, records: 2, bytes: 3, spills: 0, steps: 0, reading: 0, late: 0 };
   }
 
   async close(): Promise<void> {

@@ -6,7 +6,7 @@
 
 import type { Pacer } from "../../base/pacer.ts";
 
-const CELLS = ["ordinal", "records", "bytes", "spills", "steps", "late"] as const;
+const CELLS = ["ordinal", "records", "bytes", "spills", "steps", "reading", "late"] as const;
 type Cell = (typeof CELLS)[number];
 
 const ORDINAL = CELLS.indexOf("ordinal");
@@ -14,6 +14,8 @@ const RECORDS = CELLS.indexOf("records");
 const BYTES = CELLS.indexOf("bytes");
 const SPILLS = CELLS.indexOf("spills");
 const STEPS = CELLS.indexOf("steps");
+/** 1 while a map attempt waits for its reader to load more records, otherwise 0. */
+const READING = CELLS.indexOf("reading");
 const LATE = CELLS.indexOf("late");
 /**
  * The cell with the ordinal at which the slot next checks for the watcher's requests. It is 0 after
@@ -132,6 +134,10 @@ export class ProgressCells {
     }
   }
 
+  setReading(isReading: boolean): void {
+    this.#cells[READING] = Number(isReading);
+  }
+
   setSpills(spills: number): void {
     this.#cells[SPILLS] = spills;
   }
@@ -144,6 +150,7 @@ export class ProgressCells {
       bytes: cells[BYTES]!,
       spills: cells[SPILLS]!,
       steps: cells[STEPS]!,
+      reading: cells[READING]!,
       late: cells[LATE]!,
     };
   }

@@ -90,7 +90,9 @@ export class MapLoop {
         if (!(await this.#skip())) return;
         try {
           do {
+            progress.setReading(false);
             await (guard.isActive ? this.#mapGuarded() : this.#mapAll());
+            progress.setReading(true);
             // `fill` is called outside the loops, because the error of an unreadable file belongs
             // to no record.
           } while (await reader.fill());

@@ -55,6 +55,8 @@ export interface RetryOptions {
   readonly retryClock: RetryClock;
   /** Whether another try may help. */
   readonly isTransient: (thrown: unknown) => boolean;
+  /** The wait that the server has asked for. The random wait is added to it. */
+  readonly askedMs?: (thrown: unknown) => number | undefined;
   readonly signal?: AbortSignal;
 }
 
@@ -63,7 +65,7 @@ export interface RetryOptions {
  */
 export async function retrying<T>(
   call: (failures: number) => Promise<T>,
-  { policy, retryClock, isTransient, signal }: RetryOptions,
+  { policy, retryClock, isTransient, askedMs, signal }: RetryOptions,
 ): Promise<T> {
   for (let failures = 0; ; ) {
     try {
@@ -72,7 +74,17 @@ export async function retrying<T>(
       failures++;
       const isOver = failures >= policy.triesMax || signal?.aborted === true;
       if (isOver || !isTransient(thrown)) throw thrown;
-      await retryClock.wait(waitMs(failures, policy, retryClock.random()), signal);
+      const randomMs = waitMs(failures, policy, retryClock.random());
+      await retryClock.wait((askedMs?.(thrown) ?? 0) + randomMs, signal);
     }
   }
+}
+
+/** Converts seconds or an HTTP date to a wait in milliseconds; undefined for anything else. */
+export function retryAfterMs(value: unknown, nowMs: number): number | undefined {
+  if (typeof value !== "number" && typeof value !== "string") return undefined;
+  if (String(value).trim() === "") return undefined;
+  const seconds = Number(value);
+  const ms = Number.isNaN(seconds) ? Date.parse(String(value)) - nowMs : seconds * 1000;
+  return Number.isNaN(ms) ? undefined : Math.max(0, ms);
 }

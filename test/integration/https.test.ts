@@ -41,6 +41,16 @@ test.each<[string, Habits]>([
   expect(starts.size > 3).toBe(Object.keys(habits).length === 0);
 });
 
+test("slots read the generated response that planning has seen, and no page as CSV", async () => {
+  using folder = new RunFolder(WEB_JOBS);
+  await using server = await WebServer.start();
+  const answers = [WEB_FILES["a.csv"], "<html>\n<p>This link has expired.\n"];
+  server.habits = { before: (_, response) => Boolean(response.end(answers.shift())) };
+  const flags = ["-o", "-", "--slots", "2"];
+  expect((await addUp(folder.path, server.url("export"), {}, flags)).stdout).toBe(SUMS);
+  expect((await addUp(folder.path, server.url("export"))).stderr).toContain("an HTML page");
+});
+
 test("HTTPS needs a trusted certificate, is never left, and its token is not kept", async () => {
   using folder = new RunFolder(WEB_JOBS);
   await using server = await WebServer.start(WEB_FILES);

@@ -68,7 +68,8 @@ export function storeSuite(target: StoreUnderTest): void {
     await put("a", "the first version");
     const [file] = await find("a");
     await put("a", "the second");
-    expect((await errorFrom(read(file!))).code).toBe("INPUT_CHANGED");
+    const { snapshot: _snapshot, ...elsewhere } = file!;
+    expect((await errorFrom(read(elsewhere))).code).toBe("INPUT_CHANGED");
   });
 
   if (target.put !== undefined) {

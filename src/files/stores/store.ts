@@ -59,7 +59,10 @@ export interface StoreWriter {
 export type Locate = (piece: InputPiece) => string[];
 
 /** What tells one version of a file from another. Each remote file has an `etag`. */
-export type FileFacts = Pick<InputFile, "sizeBytes" | "modifiedMs" | "etag">;
+export type FileFacts = Pick<
+  InputFile,
+  "sizeBytes" | "modifiedMs" | "etag" | "mirror" | "snapshot"
+>;
 
 export interface FolderEntry {
   readonly name: string;

@@ -99,6 +99,7 @@ function fileFromWire(field: string, wire: WireFile): InputFile {
     modifiedMs: wire.modifiedMs,
     compression: choice(`${field}.compression`, wire.compression, COMPRESSIONS),
     ...(wire.etag === undefined ? {} : { etag: text(`${field}.etag`, wire.etag) }),
+    ...(wire.mirror === undefined ? {} : { mirror: text(`${field}.mirror`, wire.mirror) }),
     ...(wire.fingerprint === undefined ? {} : { fingerprint: wire.fingerprint }),
     ...(wire.isPlain === undefined ? {} : { isPlain: wire.isPlain }),
     ...(members === undefined

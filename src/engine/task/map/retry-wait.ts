@@ -3,7 +3,7 @@
  * for in `Retry-After`, or a random time that doubles with each failure.
  */
 
-import { type RetryPolicy, waitMs } from "../../../base/backoff.ts";
+import { type RetryPolicy, retryAfterMs, waitMs } from "../../../base/backoff.ts";
 import { SheafError } from "../../../base/error.ts";
 import { isCausedByRecord } from "../record-failure.ts";
 
@@ -56,7 +56,7 @@ export function retryWaitMs(thrown: unknown, failures: number, random: number): 
   const response = [error.response, error.cause, error].find(isResponse);
   const status = Number(response?.status ?? response?.statusCode);
   if (status >= 400 && status < 500 && !TEMPORARY.has(status)) return undefined;
-  const askedMs = afterMs(error.retryAfter ?? headerOf(response?.headers));
+  const askedMs = retryAfterMs(error.retryAfter ?? headerOf(response?.headers), Date.now());
   if (askedMs === undefined) return waitMs(failures, POLICY, random);
   return askedMs > RETRY_AFTER_MS_MAX ? undefined : askedMs;
 }
@@ -79,13 +79,4 @@ function headerOf(headers: unknown): unknown {
   const { get } = headers as { get?: unknown };
   if (typeof get === "function") return get.call(headers, "retry-after") as unknown;
   return Object.entries(headers).find(([name]) => name.toLowerCase() === "retry-after")?.[1];
-}
-
-/** Converts seconds or an HTTP date to a wait in milliseconds; undefined for anything else. */
-function afterMs(value: unknown): number | undefined {
-  if (typeof value !== "number" && typeof value !== "string") return undefined;
-  if (String(value).trim() === "") return undefined;
-  const seconds = Number(value);
-  const ms = Number.isNaN(seconds) ? Date.parse(String(value)) - Date.now() : seconds * 1000;
-  return Number.isNaN(ms) ? undefined : Math.max(0, ms);
 }

@@ -12,7 +12,7 @@ import zlib from "node:zlib";
 import { SheafError } from "../../../base/error.ts";
 import type { StallWatch } from "../../../base/stall-watch.ts";
 import { unusable } from "./https-error.ts";
-import { get, withTries } from "./https-request.ts";
+import { withTries } from "./https-request.ts";
 import { encodingOf } from "./version.ts";
 
 const DECODERS = new Map<string, (() => Transform) | undefined>([
@@ -32,20 +32,22 @@ interface Body {
   crc32: number;
 }
 
+/** Sends one request for the whole file. */
+type Ask = (watch: StallWatch) => Promise<IncomingMessage>;
+
 export class Download {
   /** The number of bytes that were returned. */
   position = 0;
   crc32 = 0;
   readonly #url: string;
   readonly #signal: AbortSignal | undefined;
-  readonly #check: ((answer: IncomingMessage) => void) | undefined;
+  readonly #ask: Ask;
   #body: Body | undefined;
 
-  /** `check` throws if an answer must not be read. */
-  constructor(url: string, signal?: AbortSignal, check?: (answer: IncomingMessage) => void) {
+  constructor(url: string, ask: Ask, signal?: AbortSignal) {
     this.#url = url;
+    this.#ask = ask;
     this.#signal = signal;
-    this.#check = check;
   }
 
   /** The next bytes; undefined at the end. @throws SheafError */
@@ -68,10 +70,9 @@ export class Download {
   }
 
   async #open(watch: StallWatch): Promise<Body> {
-    const answer = await get(this.#url, watch);
+    const answer = await this.#ask(watch);
     try {
       if (answer.statusCode !== 200) throw new Error("it sent only a part");
-      this.#check?.(answer);
       const stream = this.#decoded(answer);
       return { stream, chunks: stream[Symbol.asyncIterator](), position: 0, crc32: 0 };
     } catch (thrown) {

@@ -33,8 +33,8 @@ export function checkWebUrl(words: string): URL {
   const secret = names.find((name) => SECRET_NAMES.some((known) => known.test(name)));
   if (secret !== undefined) {
     throw refusal(
-      `its parameter "${secret}" is a secret, ${stored}. Move what follows the "?" to the ` +
-        "variable SHEAF_HTTP_QUERY",
+      `its parameter "${secret}" is a secret, ${stored}. Put the whole URL in the variable ` +
+        'SHEAF_HTTP_QUERY, which takes several, and name the input without its "?" and what follows',
     );
   }
   url.hash = "";
@@ -64,7 +64,7 @@ export function secretsFor(url: URL, env: Variables = process.env): Secrets {
   const hosts = env.SHEAF_HTTP_HOSTS?.toLowerCase().match(/[^\s,]+/g);
   if (hosts?.some((host) => host === url.hostname || host === url.host) === false) return {};
   const token = env.SHEAF_HTTP_TOKEN?.trim();
-  const query = env.SHEAF_HTTP_QUERY?.trim().replace(/^\?/, "");
+  const query = queryFor(url, env.SHEAF_HTTP_QUERY?.trim() ?? "");
   if (token && /[^ -~]/.test(token)) {
     throw usage("SHEAF_HTTP_TOKEN must be one line of ASCII characters.");
   }
@@ -72,6 +72,23 @@ export function secretsFor(url: URL, env: Variables = process.env): Secrets {
     ...(token && { authorization: token.includes(" ") ? token : `Bearer ${token}` }),
     ...(query && { query }),
   };
+}
+
+/** `given` has the parameters for all inputs, or presigned URLs, each of which is for one input. */
+function queryFor(input: URL, given: string): string | undefined {
+  if (!/^https?:\/\//i.test(given)) return given.replace(/^\?/, "");
+  const parametersOf = ({ search }: URL) => search.slice(1).split("&").filter(Boolean);
+  const own = parametersOf(input);
+  for (const word of given.split(/[\s,]+(?=https?:\/\/)|\s+/i)) {
+    if (!URL.canParse(word))
+      throw usage("SHEAF_HTTP_QUERY lists URLs, and one of them is invalid.");
+    const signed = new URL(word);
+    if (signed.origin !== input.origin || signed.pathname !== input.pathname) continue;
+    const all = parametersOf(signed);
+    if (own.every((each) => all.includes(each)))
+      return all.filter((each) => !own.includes(each)).join("&");
+  }
+  return undefined;
 }
 
 /** See `Store.environment`. */

@@ -6,16 +6,21 @@
 import { STATUS_CODES } from "node:http";
 import { type ErrorCode, messageOf, SheafError, systemCodeOf } from "../../../base/error.ts";
 
+/** A longer wait would look like a hanging task. */
+const RETRY_AFTER_MS_MAX = 5 * 60_000;
+
 /** An answer with an error status. */
 export class Refusal extends Error {
   override readonly name = "Refusal";
   readonly status: number;
   readonly hadSecret: boolean;
+  readonly retryAfterMs: number | undefined;
 
-  constructor(status: number, origin: string, hadSecret: boolean) {
+  constructor(status: number, origin: string, hadSecret: boolean, retryAfterMs?: number) {
     super(`${origin} answers ${status} ${STATUS_CODES[status] ?? ""}`.trim());
     this.status = status;
     this.hadSecret = hadSecret;
+    this.retryAfterMs = retryAfterMs;
   }
 }
 
@@ -26,9 +31,16 @@ export function isAbsent(thrown: unknown): boolean {
   return thrown instanceof Refusal && (thrown.status === 404 || thrown.status === 410);
 }
 
+/** The wait that the server has asked for, in milliseconds. */
+export function retryAfterOf(thrown: unknown): number | undefined {
+  return thrown instanceof Refusal ? thrown.retryAfterMs : undefined;
+}
+
 /** Whether another try may help. */
 export function isTransient(thrown: unknown): boolean {
   if (thrown instanceof SheafError) return false;
+  const askedMs = retryAfterOf(thrown);
+  if (askedMs !== undefined) return askedMs <= RETRY_AFTER_MS_MAX;
   if (thrown instanceof Refusal) return thrown.status >= 500 || [408, 429].includes(thrown.status);
   const code = systemCodeOf(thrown) ?? "";
   return !UNTRUSTED.test(code) && !OTHER_PROTOCOL.test(code);
@@ -53,11 +65,15 @@ function explain(thrown: unknown, times: string): [ErrorCode, string] {
   if (!(thrown instanceof Refusal)) {
     const advice = OTHER_PROTOCOL.test(code)
       ? "Check the port, and whether it takes https:// or http://"
-      : "Check the URL, and that this machine reaches the server";
+      : `Check the URL, and that this machine reaches the server${proxyAdvice()}`;
     const why = `the server gives no complete answer (${code || messageOf(thrown)})${times}`;
     return ["STORE_UNREACHABLE", `${why}. ${advice}`];
   }
-  const { status, message, hadSecret } = thrown;
+  const { status, message, hadSecret, retryAfterMs = 0 } = thrown;
+  if (retryAfterMs > 0) {
+    const asked = `and asks to wait ${Math.ceil(retryAfterMs / 1000)} s (Retry-After)`;
+    return ["STORE_UNREACHABLE", `${message}${times}, ${asked}. Try again then`];
+  }
   if (isTransient(thrown)) return ["STORE_UNREACHABLE", `${message}${times}. Try again later`];
   if (status !== 401 && status !== 403) return ["INPUT_UNREADABLE", `${message}. Check the URL`];
   const advice = hadSecret
@@ -66,6 +82,13 @@ function explain(thrown: unknown, times: string): [ErrorCode, string] {
       "is not sent over http:// to another machine, after a redirect to another server, or to a " +
       "host that SHEAF_HTTP_HOSTS lacks";
   return ["STORE_DENIED", `${message}. ${advice}`];
+}
+
+function proxyAdvice({ env } = process): string {
+  const hasProxy = env.HTTPS_PROXY || env.https_proxy || env.HTTP_PROXY || env.http_proxy;
+  return hasProxy
+    ? ". A proxy is used only with NODE_USE_ENV_PROXY=1, on Node 22.21 or 24.5 and later"
+    : "";
 }
 
 /** The error for an answer that no other try would change. */

@@ -4,8 +4,9 @@ import type { StallWatch } from "../../../base/stall-watch.ts";
 import { changed, vanished } from "../../input-error.ts";
 import type { MissingRange } from "../../read/remote/remote-ranges.ts";
 import { isAbsent, Refusal } from "./https-error.ts";
-import { get, withTries } from "./https-request.ts";
-import { encodingOf, extentOf, requirePlanned } from "./version.ts";
+import { withTries } from "./https-request.ts";
+import { getPlanned } from "./mirrors.ts";
+import { encodingOf, extentOf } from "./version.ts";
 
 /** See `FetchRange`. */
 export async function fetchRange(range: MissingRange, signal: AbortSignal): Promise<void> {
@@ -25,9 +26,8 @@ export async function fetchRange(range: MissingRange, signal: AbortSignal): Prom
 /** Sends one request, for the bytes that were not received yet. */
 async function receive(range: MissingRange, watch: StallWatch): Promise<void> {
   const { file, start, end } = range;
-  const answer = await get(file.path, watch, [start, end]);
+  const answer = await getPlanned(file, watch, [start, end]);
   try {
-    requirePlanned(file, answer);
     // A cache that lacks the file may send all of it.
     let at = extentOf(answer).start;
     if (!(at <= start) || encodingOf(answer) !== undefined) {

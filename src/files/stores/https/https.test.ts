@@ -12,7 +12,12 @@ const TEXT = Array.from({ length: 40_000 }, (_, index) => `line ${index}\n`).joi
 const OTHER = TEXT.replace("line 7\n", "LINE 7\n");
 
 const serve = () => WebServer.start({ "a.txt": TEXT, empty: "" });
-const find = async (url: string) => (await findInputFiles([url], "/"))[0]!;
+const findHere = async (url: string) => (await findInputFiles([url], "/"))[0]!;
+/** The file as a worker in another process gets it. */
+const find = async (url: string): Promise<InputFile> => {
+  const { snapshot: _snapshot, ...file } = await findHere(url);
+  return file;
+};
 const redirect = (response: ServerResponse, location: string) =>
   Boolean(response.writeHead(302, { location }).end());
 
@@ -194,4 +199,100 @@ test.each([
     expect(code).toBe("USAGE");
     expect(message).not.toContain("s3cret");
   }
+});
+
+test.each<Habits>([
+  { noRanges: true },
+  { noRanges: true, validator: "modified" },
+  { noLength: true, encoding: "gzip" },
+  { validator: "none" },
+])("one response is read from a server that generates each anew, with %j", async (habits) => {
+  await using server = await serve();
+  const before = () => server.files.set("a.txt", TEXT + "!".repeat(server.requests.length));
+  server.habits = { ...habits, before };
+  const file = await findHere(server.url("a.txt"));
+  const planned = server.files.get("a.txt") as string;
+  expect(await read(file)).toBe(planned);
+  expect(await read(file, 300_000)).toBe(planned.slice(300_000));
+  expect(server.requests.length).toBeLessThanOrEqual(2);
+  const elsewhere = { ...file, snapshot: { ...file.snapshot!, descriptor: 1 } };
+  expect((await errorFrom(read(elsewhere))).message).toContain("download it first");
+});
+
+test.each<Habits>([{}, { noLength: true }])("a page is no data, with %j", async (habits) => {
+  const page = "\n<!-- portal -->\n<!DOCTYPE html>\n<p>Who are you?";
+  await using server = await WebServer.start({ login: page, "b.log": page, "c.csv": TEXT });
+  server.habits = {
+    ...habits,
+    before: ({ url }, response) =>
+      response.setHeader("content-type", "text/html") &&
+      url === "/export" &&
+      redirect(response, "/login"),
+  };
+  for (const name of ["export", "b.log"]) {
+    expect((await errorFrom(find(server.url(name)))).message).toContain("an HTML page");
+  }
+  expect(await read(await find(server.url("login")))).toBe(page);
+  expect(await read(await find(server.url("c.csv")))).toBe(TEXT);
+});
+
+describe("a URL that redirects to mirrors with their own ETags", () => {
+  async function mirrored(query: string, dayOf: (mirror: string) => string) {
+    const server = await WebServer.start({ 1: TEXT, 2: TEXT });
+    const before: Habits["before"] = ({ url = "" }, response) => {
+      if (url === "/a") return redirect(response, `/${server.requests.length > 1 ? 2 : 1}${query}`);
+      response.setHeader("last-modified", `${dayOf(url[1]!)} Jan 2020 00:00:00 GMT`);
+      return response.setHeader("etag", url[1]!);
+    };
+    server.habits = { validator: "none", before };
+    return server;
+  }
+
+  test("is read from the planned mirror", async () => {
+    await using server = await mirrored("", (mirror) => mirror);
+    expect(await read(await find(server.url("a")))).toBe(TEXT);
+    expect(server.requests.map(({ url }) => url)).toEqual(["/a", "/1", "/1"]);
+  });
+
+  test.each(["", "?sig=s3cret"])("is read from another with the same time (%s)", async (query) => {
+    await using server = await mirrored(query, () => "1");
+    const file = await find(server.url("a"));
+    server.files.delete("1");
+    expect(await read(file)).toBe(TEXT);
+    expect(JSON.stringify(file)).not.toContain("s3cret");
+  });
+
+  test("is not read from another with another time", async () => {
+    await using server = await mirrored("?sig=1", (mirror) => mirror);
+    expect((await errorFrom(read(await find(server.url("a"))))).code).toBe("INPUT_CHANGED");
+  });
+});
+
+test("a redirect may name a file in unescaped UTF-8", async () => {
+  await using server = await WebServer.start({ "größe 表.txt": "x" });
+  const location = Buffer.from("/größe 表.txt").toString("latin1");
+  server.habits = { before: ({ url }, response) => url === "/a" && redirect(response, location) };
+  expect(await read(await find(server.url("a")))).toBe("x");
+});
+
+test("Retry-After is waited for, by the server's clock and within a bound", async () => {
+  await using server = await serve();
+  const date = "Wed, 01 Jan 2020 00:00:00 GMT";
+  const waits = ["1", date.replace(":00 ", ":01 "), "3600"];
+  server.habits = {
+    before: (_, response) =>
+      Boolean(response.writeHead(429, { date, "retry-after": waits.shift() }).end()),
+  };
+  const startMs = performance.now();
+  expect((await errorFrom(find(server.url("a.txt")))).message).toMatch(/3 tries.*wait 3600 s/);
+  expect(performance.now() - startMs).toBeGreaterThan(1990);
+});
+
+test("secretsFor gives each input the query of its own presigned URL", () => {
+  const names = ["a?sig=1%2F", "b?v=1&sig=2", "b?v=2&sig=3"];
+  const SHEAF_HTTP_QUERY = names.map((name) => `https://a.example/${name}`).join("\n");
+  const queryOf = (url: string) =>
+    secretsFor(new URL(`https://${url}`), { SHEAF_HTTP_QUERY }).query;
+  const inputs = ["a.example/a", "a.example/b?v=2", "a.example/c", "b.example/a"];
+  expect(inputs.map(queryOf)).toEqual(["sig=1%2F", "sig=3", undefined, undefined]);
 });

@@ -12,6 +12,7 @@ import { missing } from "./https-error.ts";
 import { fetchRange } from "./https-ranges.ts";
 import { fetchFromCopy } from "./local-copy.ts";
 import { look } from "./look.ts";
+import { fetchFromSnapshot, hasSnapshot } from "./snapshot.ts";
 import { versionOf } from "./version.ts";
 import { WholeSource } from "./whole-source.ts";
 
@@ -28,6 +29,7 @@ export const store: Store = {
   async *list() {},
   look,
   open(file, start, end) {
+    if (hasSnapshot(file)) return new ObjectSource(file, start, end, fetchFromSnapshot);
     if (versionOf(file).hasRanges) return new ObjectSource(file, start, end, fetchRange);
     return start === 0 ? new WholeSource(file) : new ObjectSource(file, start, end, fetchFromCopy);
   },

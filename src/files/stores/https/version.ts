@@ -5,7 +5,9 @@
 
 import type { IncomingMessage } from "node:http";
 import type { InputFile } from "../../../api/input.ts";
+import { SheafError } from "../../../base/error.ts";
 import { changed } from "../../input-error.ts";
+import type { Answer } from "./https-request.ts";
 
 export interface Version {
   readonly hasRanges: boolean;
@@ -53,11 +55,21 @@ export function extentOf(answer: IncomingMessage): { start: number; sizeBytes?: 
  * Throws `INPUT_CHANGED` if an answer has another version than the planned one. Answers are
  * compared, because many servers ignore `If-Match`, and none accepts a weak ETag in it.
  */
-export function requirePlanned(file: InputFile, answer: IncomingMessage): void {
+export function requirePlanned(file: InputFile, answer: Answer): void {
   const planned = versionOf(file);
   const now = validatorsOf(answer);
   const { sizeBytes = file.sizeBytes } = extentOf(answer);
   const by = planned.etag !== undefined && now.etag !== undefined ? "etag" : "modified";
   const isOther = planned[by] !== undefined && now[by] !== undefined && planned[by] !== now[by];
-  if (isOther || sizeBytes !== file.sizeBytes) throw changed(file, sizeBytes);
+  // Each mirror has its own ETag, but mirrors keep the time of a file.
+  const isMirror = answer.mirror !== undefined && answer.mirror !== (file.mirror ?? answer.mirror);
+  const isCopy = isMirror && now.modified !== undefined && now.modified === planned.modified;
+  if ((isOther && !isCopy) || sizeBytes !== file.sizeBytes) throw otherVersion(file, sizeBytes);
+}
+
+/** The error for an answer that is not the planned one. */
+export function otherVersion(file: InputFile, sizeBytes: number): SheafError {
+  const { code, message, data } = changed(file, sizeBytes);
+  const advice = "If the server generates it for each request, download it first.";
+  return new SheafError(code, `${message} ${advice}`, { data });
 }

@@ -6,11 +6,12 @@
  */
 
 import type { InputFile } from "../../../api/input.ts";
-import { changed, vanished } from "../../input-error.ts";
+import { vanished } from "../../input-error.ts";
 import type { ByteSource } from "../../read/byte-source.ts";
 import { Download } from "./download.ts";
 import { isAbsent } from "./https-error.ts";
-import { requirePlanned, versionOf } from "./version.ts";
+import { getPlanned } from "./mirrors.ts";
+import { otherVersion, versionOf } from "./version.ts";
 
 /** A read waits for this many bytes, because small blocks cost more. */
 const WAIT_BYTES = 256 * 1024;
@@ -25,8 +26,10 @@ export class WholeSource implements ByteSource {
 
   constructor(file: InputFile) {
     this.#file = file;
-    this.#download = new Download(file.path, this.#closing.signal, (answer) =>
-      requirePlanned(file, answer),
+    this.#download = new Download(
+      file.path,
+      (watch) => getPlanned(file, watch),
+      this.#closing.signal,
     );
   }
 
@@ -61,11 +64,11 @@ export class WholeSource implements ByteSource {
   async #receive(): Promise<Buffer> {
     const [file, download] = [this.#file, this.#download];
     const chunk = await download.next();
-    if (chunk === undefined) throw changed(file, download.position);
+    if (chunk === undefined) throw otherVersion(file, download.position);
     if (download.position < file.sizeBytes) return chunk;
     const { crc32 = download.crc32 } = versionOf(file);
     const isPlanned = download.position === file.sizeBytes && crc32 === download.crc32;
     if (isPlanned && (await download.next()) === undefined) return chunk;
-    throw changed(file, file.sizeBytes);
+    throw otherVersion(file, file.sizeBytes);
   }
 }

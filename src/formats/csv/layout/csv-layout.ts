@@ -8,6 +8,7 @@ import type { InputFile } from "../../../api/input.ts";
 import type { LineCounter } from "../../../api/results/counters.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
 import { sizeInWords } from "../../../base/wording/size.ts";
+import { isWebPage, PAGE_ADVICE } from "../../../files/read/web-page.ts";
 import { columnIndexes } from "../../rows/columns.ts";
 import type { Spelling } from "../cells/cell-values.ts";
 import { type CsvGrammar, LF, TAB } from "../csv-grammar.ts";
@@ -115,6 +116,13 @@ export async function detectLayout(
   firstLayout: () => Promise<CsvLayout | undefined> = async () => undefined,
 ): Promise<CsvLayout> {
   const encoding = await csvEncoding(file, head.bytes, settings.encoding, head.converted);
+  if (settings.header !== false && isWebPage(head.bytes)) {
+    throw unreadableCsv(
+      file,
+      "it is an HTML page",
+      `${PAGE_ADVICE}. If it is a table, say csv({ header: false }).`,
+    );
+  }
   const about = { file, head, settings, encoding, firstLayout };
   return (await usualLayout(about)) ?? (await layoutBy(head, about));
 }

@@ -90,7 +90,11 @@ export interface InputFile {
     | string
     | undefined;
   /** Whether the size says nothing about the content, as below /proc. Such a file is read whole. */
-  isUnsized?: boolean | undefined;
+  isUnsized?:
+    | boolean
+    | undefined;
+  /** Where a URL redirected to during planning: that URL if it is no secret, otherwise its hash. */
+  mirror?: string | undefined;
 }
 
 /** The bytes [start, end) of one file; the records that begin in them belong to the split. */
@@ -148,6 +152,7 @@ function createBaseInputFile(): InputFile {
     isPlain: undefined,
     members: undefined,
     isUnsized: undefined,
+    mirror: undefined,
   };
 }
 
@@ -185,6 +190,9 @@ export const InputFile: MessageFns<InputFile> = {
     }
     if (message.isUnsized !== undefined) {
       writer.uint32(88).bool(message.isUnsized);
+    }
+    if (message.mirror !== undefined) {
+      writer.uint32(98).string(message.mirror);
     }
     return writer;
   },
@@ -288,6 +296,14 @@ export const InputFile: MessageFns<InputFile> = {
             }
 
             message.isUnsized = reader.bool();
+            continue;
+          }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.mirror = reader.string();
             continue;
           }
         }

@@ -9,9 +9,10 @@ import type { Reading } from "../../files/read/byte-source.ts";
 import { constantColumn, type GroupColumn } from "./column-piece.ts";
 import { FlatColumn } from "./flat-column.ts";
 import { NestedColumn } from "./nested-column.ts";
-import { type Chunk, ChunkPages, type FileBytes } from "./pages/chunk-pages.ts";
+import { type Chunk, ChunkPages, type FileBytes, HEADER_BYTES } from "./pages/chunk-pages.ts";
 import { UnknownEncoding } from "./pages/decode-values.ts";
 import { hasCodec } from "./pages/decompress-page.ts";
+import { PlannedRanges } from "./pages/planned-ranges.ts";
 import { FileRooms } from "./pages/rooms.ts";
 import { DAMAGED, ENCRYPTED, readFooter, storedBytesOf, unreadable } from "./parquet-footer.ts";
 import type { ParquetKind } from "./parquet-kinds.ts";
@@ -131,13 +132,47 @@ export class ParquetFile {
     return this.#unmarked.get(column)!;
   }
 
+  /**
+   * Plans the requests for the fields of the rows [first, end) of a remote file. Large chunks are
+   * left out, and are read window by window.
+   */
+  planRanges(
+    fields: readonly ParquetField[],
+    first: number,
+    end: number,
+  ): PlannedRanges | undefined {
+    if (!isRemote(this.#file) || first >= end) return undefined;
+    const leaves = fields.flatMap(({ column }) => (column ? leavesOf(column.node) : []));
+    const extents = this.groups.flatMap(({ firstRow, rows, chunks }) => {
+      const endRow = firstRow + rows;
+      const share = (Math.min(end, endRow) - Math.max(first, firstRow)) / rows;
+      if (share <= 0) return [];
+      const chunkBytesMax = Math.max(2 * MIB, share * AHEAD_BYTES.remote);
+      // Each read of a page includes room for the next header, also at the end of a chunk.
+      const padded = (at: number) => Math.min(at + 2 * HEADER_BYTES[0]!, this.#file.sizeBytes);
+      let budget = ALL_AHEAD_BYTES;
+      return leaves
+        .flatMap(({ firstLeaf }) => {
+          const { start = 0, end = 0 } = chunks[firstLeaf]!.data ?? {};
+          const length = padded(end) - start;
+          if (start <= 0 || length <= 0 || length > Math.min(chunkBytesMax, budget)) return [];
+          budget -= length;
+          return { start, end: start + length, firstRow, endRow };
+        })
+        .sort((a, b) => a.start - b.start);
+    });
+    return new PlannedRanges(this.#bytes, extents);
+  }
+
   /** Opens the fields for the rows [first, end) of a group, counted within the group. */
   openGroup(
     group: RowGroup,
     [first, end]: readonly [number, number],
     fields: readonly ParquetField[],
     rooms: FileRooms,
+    ranges?: PlannedRanges,
   ): GroupColumn[] {
+    ranges?.enter(group.firstRow);
     const leaves = fields.map(({ column }) => (column === undefined ? [] : leavesOf(column.node)));
     const aheadBytesMax = Math.min(
       AHEAD_BYTES[isRemote(this.#file) ? "remote" : "local"],
@@ -148,7 +183,7 @@ export class ParquetFile {
       const chunk = this.#chunkOf(group, leaf);
       const ownBytes = ((chunk.end - chunk.start) * (end - first)) / group.rows;
       const aheadBytes = Math.ceil(Math.min(aheadBytesMax, ownBytes));
-      return new ChunkPages(this.#bytes, chunk, first, aheadBytes, rooms.at(opened++));
+      return new ChunkPages(ranges ?? this.#bytes, chunk, first, aheadBytes, rooms.at(opened++));
     };
     return fields.map((field, index) => {
       if (field.column === undefined) return constantColumn(field.value);

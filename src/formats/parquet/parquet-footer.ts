@@ -22,9 +22,12 @@ export function storedBytesOf(file: InputFile, { open }: Reading): FileBytes {
   const stored: InputFile = { ...file, compression: "none" };
   return {
     sizeBytes: file.sizeBytes,
-    async read(target, start) {
+    async read(target, start, signal) {
+      signal?.throwIfAborted();
       const end = start + target.length;
       const source = open(stored, start, end);
+      const close = () => source.close();
+      signal?.addEventListener("abort", close);
       try {
         for (let at = 0; at < target.length; ) {
           const count = await source.read(target, at, target.length);
@@ -33,7 +36,8 @@ export function storedBytesOf(file: InputFile, { open }: Reading): FileBytes {
         }
         source.verify();
       } finally {
-        source.close();
+        signal?.removeEventListener("abort", close);
+        close();
       }
     },
   };
@@ -50,8 +54,10 @@ export async function readFooter<T>(
     await bytes.read(target, Math.max(0, start));
     return target;
   };
-  requireParquet(file, await read(0, KIND_BYTES));
-  let tail = await read(file.sizeBytes - FOOTER_BYTES, FOOTER_BYTES);
+  const isSmall = file.sizeBytes <= FOOTER_BYTES;
+  const head = await read(0, isSmall ? FOOTER_BYTES : KIND_BYTES);
+  requireParquet(file, head.subarray(0, KIND_BYTES));
+  let tail = isSmall ? head : await read(file.sizeBytes - FOOTER_BYTES, FOOTER_BYTES);
   if (tail.length < TAIL_BYTES || tail.toString("latin1", tail.length - 4) !== "PAR1") {
     throw unreadable(file, "it does not end with a footer", DAMAGED);
   }

@@ -13,6 +13,7 @@ import { excerptOf } from "../../files/encodings/decode-text.ts";
 import type { Reading } from "../../files/read/byte-source.ts";
 import { type MakeRowOfColumns, type Row, rowOfColumnsMaker } from "../rows/make-row.ts";
 import { findFaults, type GroupColumn, isFault, type Piece } from "./column-piece.ts";
+import type { PlannedRanges } from "./pages/planned-ranges.ts";
 import type { FileRooms } from "./pages/rooms.ts";
 import { fieldsOf, type WantedField } from "./parquet-fields.ts";
 import type { ParquetField, ParquetFile } from "./parquet-file.ts";
@@ -24,6 +25,7 @@ interface OpenFile {
   readonly parquet: ParquetFile;
   readonly fields: readonly ParquetField[];
   readonly rooms: FileRooms;
+  readonly ranges: PlannedRanges | undefined;
   /** The rows of the segment. */
   readonly first: number;
   readonly end: number;
@@ -137,6 +139,7 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
 
   #closeFile(): void {
     if (!this.#isLoading) this.#open?.rooms.giveBack();
+    this.#open?.ranges?.close();
     this.#open = undefined;
     this.#columns = [];
     this.#pieces = [];
@@ -242,7 +245,8 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
     const all = parquet.rows === 0 ? [] : await fieldsOf(file, parquet, this.#wanted);
     const fields = all.filter(({ name }) => this.#only?.includes(name) ?? true);
     const rows = parquet.rowsOf(start, end);
-    this.#open = { segment, parquet, fields, rooms: parquet.borrowRooms(), ...rows };
+    const ranges = parquet.planRanges(fields, rows.first, rows.end);
+    this.#open = { segment, parquet, fields, ranges, rooms: parquet.borrowRooms(), ...rows };
     const names = fields.map(({ name }) => name);
     if (jsonText(names) !== jsonText(this.#names)) this.#names = names;
     this.#makeRow = undefined;
@@ -256,7 +260,7 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
 
   /** Opens the next row group of the segment; false if there is none. */
   #openGroup(): boolean {
-    const { parquet, fields, rooms, end } = this.#open!;
+    const { parquet, fields, rooms, ranges, end } = this.#open!;
     const start = this.#rowsEnd;
     const group = parquet.groups.find(({ firstRow, rows }) => start < firstRow + rows);
     if (start >= end || group === undefined) return false;
@@ -267,6 +271,7 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
       [start - firstRow, groupEnd - firstRow],
       fields,
       rooms,
+      ranges,
     );
     this.#groupStart = firstRow;
     this.#rowsEnd = groupEnd;

@@ -123,6 +123,10 @@ function parquetFormat(
         return isInFolder ? { value: found.value } : undefined;
       }),
     splittable: true,
+    async cutPoints(file) {
+      const { ParquetFile } = await import("./parquet-file.ts");
+      return (await ParquetFile.open(file, READING)).groups.slice(1).map(({ start }) => start);
+    },
     takesStored: true,
     offsetUnit: "row",
     open: (split) => new ParquetReader(split, wanted, READING, only),

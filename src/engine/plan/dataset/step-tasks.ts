@@ -92,7 +92,11 @@ export function tasksOf(
       "files" in root
         ? splitsOfInput(
             root,
-            { count, isGiven: count !== usual },
+            {
+              count,
+              isGiven: count !== usual,
+              hasCalls: operators.some(({ kind }) => kind === "calls"),
+            },
             mayDivide ? { step, options } : undefined,
           )
         : splitsOfRuns(root, count);
@@ -121,7 +125,7 @@ function isOneGroup(operator: Operator): boolean {
 /** `free` is set if the splits may suit the slots. Otherwise there are about `count`. */
 function splitsOfInput(
   { format, files, records }: GraphInput,
-  { count, isGiven }: { readonly count: number; readonly isGiven: boolean },
+  { count, isGiven, hasCalls }: Readonly<{ count: number; isGiven: boolean; hasCalls: boolean }>,
   free: { readonly step: GraphStep; readonly options: ResolvedOptions } | undefined,
 ): Split[] {
   const { splittable, pieces } = format;
@@ -137,7 +141,7 @@ function splitsOfInput(
     : Math.ceil(2 ** (Math.ceil(2 * Math.log2(evenBytes)) / 2));
   const splits = free
     ? splitsByCost(format, files, { isFolded }, free.options)
-    : planSplits(files, { splittable, slots: 1, splitBytes });
+    : planSplits(files, { splittable, slots: 1, splitBytes, usesCutPoints: !isGiven && !hasCalls });
   return splits.map(firstAdder(format, files));
 }
 

@@ -78,16 +78,25 @@ export function splitsByCost(
   const { isFolded, hasCalls = false } = cost;
   const usualBytes =
     hasCalls || picks || isFolded ? SPLIT_BYTES_DEFAULT : sortedSplitBytes(files, memoryBytes);
-  const plan: PlanOptions = { splittable, splitBytes, usualBytes, slots, ...leastSplitBytes(cost) };
-  let splits = isFolded ? planFolded(files, plan) : planSplits(files, plan);
   const waits = hasCalls || cost.isAsync === true;
+  const usesCutPoints = splitBytes === undefined && !waits;
+  const plan: PlanOptions = {
+    usesCutPoints,
+    splittable,
+    splitBytes,
+    usualBytes,
+    slots,
+    ...leastSplitBytes(cost),
+  };
+  let splits = isFolded ? planFolded(files, plan) : planSplits(files, plan);
   if (isFolded && allowsLargeSplits && !waits && splits.length > slots) {
     const larger = planFolded(files, { ...plan, usualBytes: LARGE_FOLDED_SPLIT_BYTES });
     if (!finishesSooner(splits, larger, slots)) splits = larger;
   }
   if (splits.length >= mapTasks) return splits;
   const inputBytes = files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-  return planSplits(files, { ...plan, splitBytes: Math.max(1, Math.ceil(inputBytes / mapTasks)) });
+  const evenBytes = Math.max(1, Math.ceil(inputBytes / mapTasks));
+  return planSplits(files, { ...plan, splitBytes: evenBytes, usesCutPoints: false });
 }
 
 /**

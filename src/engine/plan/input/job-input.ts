@@ -12,6 +12,7 @@ import { fileOfPiece } from "../../../formats/source/piece.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { callInterruptibly, jobFailure } from "../job-function.ts";
 import type { Program } from "../program.ts";
+import { withCutPoints } from "./cut-points.ts";
 
 /**
  * Lists each input of a program, given the files that were found for it. The functions of a source
@@ -35,7 +36,7 @@ async function listInput(
   files: readonly InputFile[],
 ): Promise<readonly InputFile[]> {
   const { pieces } = format;
-  if (pieces === undefined) return files;
+  if (pieces === undefined) return await withCutPoints(format, files);
   const [listed] = await callInterruptibly(bundle, "pieces", () => pieces(files));
   let list: unknown;
   try {

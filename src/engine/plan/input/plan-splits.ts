@@ -45,6 +45,8 @@ export interface PlanOptions {
   readonly splitsPerSlot?: number | undefined;
   /** The smallest split size, unless the user set one; 1 MB by default. */
   readonly leastBytes?: number;
+  /** Whether files with `cutPoints` are cut only there, even if that leaves slots idle. */
+  readonly usesCutPoints?: boolean;
   readonly slots: number;
 }
 
@@ -61,6 +63,7 @@ export function planSplits(files: readonly InputFile[], options: PlanOptions): S
   for (const file of files) {
     const isSplittable = options.splittable && mayBeCut(file);
     if (!isSplittable) packer.add({ file, start: 0, end: file.sizeBytes });
+    else if (options.usesCutPoints && file.cutPoints) cutAtPoints(file, splitBytes, packer);
     else if (file.sizeBytes > 0) cut(file, splitBytes, packer);
   }
   return packer.finish();
@@ -96,6 +99,22 @@ function cut(file: InputFile, splitBytes: number, packer: Packer): void {
   }
   if (start > 0) packer.flush();
   packer.add({ file, start, end: file.sizeBytes });
+}
+
+/** Cuts at the points that are nearest to the split size. */
+function cutAtPoints(file: InputFile, splitBytes: number, packer: Packer): void {
+  const { cutPoints = [], sizeBytes } = file;
+  let start = 0;
+  for (const [index, end] of cutPoints.entries()) {
+    if (sizeBytes - start <= splitBytes * TAIL_FACTOR || end >= sizeBytes) break;
+    const next = cutPoints[index + 1] ?? sizeBytes;
+    if (end <= start || (end + next) / 2 < start + splitBytes) continue;
+    packer.flush();
+    packer.add({ file, start, end });
+    packer.flush();
+    start = end;
+  }
+  packer.add({ file, start, end: sizeBytes });
 }
 
 /** Adds segments to the current split while they fit, and starts a new split when they do not. */

@@ -20,8 +20,10 @@ import { ThriftCursor } from "./thrift-cursor.ts";
 /** The stored bytes of a file. */
 export interface FileBytes {
   readonly sizeBytes: number;
+  /** A page below this size is cheaper to download with its neighbours than to seek past. */
+  readonly seekBytes?: number;
   /** Fills `target` with the bytes from `start` on. */
-  read(target: Buffer, start: number): Promise<void>;
+  read(target: Buffer, start: number, signal?: AbortSignal): Promise<void>;
 }
 
 /** Where a page begins, and how many rows of the group begin before it. */
@@ -61,7 +63,7 @@ interface FoundPage {
 }
 
 /** Most headers fit into the first size. Those with statistics of long values need more. */
-const HEADER_BYTES = [512, 16 * 1024, 1024 * 1024, 16 * 1024 * 1024];
+export const HEADER_BYTES = [512, 16 * 1024, 1024 * 1024, 16 * 1024 * 1024];
 
 export class ChunkPages {
   readonly leaf: SchemaNode;
@@ -96,11 +98,15 @@ export class ChunkPages {
   async next(row = -1): Promise<RowsPage | undefined> {
     const chunk = this.#chunk;
     if (this.#window.length === 0) await loadCodec(chunk.codec);
+    const { seekBytes = 0 } = this.#file;
+    let skipAheadBytes = 0;
     while (this.#next.offset < chunk.end) {
       const at = this.#next;
       const isWanted = at.row >= row;
-      const found = await this.#find(at.offset, isWanted ? this.#aheadBytes : 0);
+      const found = await this.#find(at.offset, isWanted ? this.#aheadBytes : skipAheadBytes);
       const { header } = found;
+      const isSmall = header.data !== undefined && header.storedBytes < seekBytes;
+      skipAheadBytes = isSmall ? Math.max(this.#aheadBytes, 4 * seekBytes) : 0;
       const entries = header.data?.entries ?? 0;
       if (!(entries >= 0 && entries <= chunk.entries)) throw new Error("a page has too many rows");
       if (header.dictionarySize !== undefined && isWanted) await this.dictionary();

@@ -32,6 +32,7 @@ const ARENA_SHARES = 7;
 const PAGES_MIN = 1024;
 /** The room for groups at a `--memory` of 512 MiB and more. */
 const GROUPS_BYTES_MAX = 256 * 2 ** 20;
+const PACED_GROUPS_BYTES_MAX = 16 * 2 ** 20;
 /** The alignment of the arena's size. */
 const ALIGNMENT_BYTES = 16;
 /** Kernels load up to 64 bytes at once, so they may read past the end of their data. */
@@ -78,6 +79,8 @@ export class SlotMemory {
   #scratch: Buffer | undefined;
   /** Whether a reader uses the block of input. */
   isBlockLent = false;
+  /** Set in the caller's thread, where tables stay small, because emptying one cannot pause. */
+  readonly isPaced: boolean = lenderNow() !== ofThread;
 
   /**
    * `former` is a memory that nobody uses any more: its pages are reused if its size is suitable.
@@ -107,7 +110,10 @@ export class SlotMemory {
   /** The room for the tables of groups, which only kernels use. It may be empty. */
   get groupsRoom(): MemoryArea {
     const start = Math.ceil((this.mergeRoom.end + READ_BEYOND_BYTES) / PAGE_BYTES) * PAGE_BYTES;
-    const wanted = Math.min(GROUPS_BYTES_MAX, (this.lengthBytes + this.#mergeBytes) / 2);
+    const wanted = Math.min(
+      this.isPaced ? PACED_GROUPS_BYTES_MAX : GROUPS_BYTES_MAX,
+      (this.lengthBytes + this.#mergeBytes) / 2,
+    );
     return { memory: this, start, end: start + Math.floor(wanted / PAGE_BYTES) * PAGE_BYTES };
   }
 

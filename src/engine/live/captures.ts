@@ -40,7 +40,7 @@ export class Captures {
     const all = this.#byName.get(use.name) ?? [];
     const captured = all.find((each) => isSameScope(each, use)) ?? this.#add(use, valueCode);
     captured.users.add(use.source);
-    if (isAssigned) captured.variable ??= writer.variable();
+    if (isAssigned) captured.variable ??= writer.variable(use.name);
     return writer.deferred(() => captured.variable ?? valueCode);
   }
 

@@ -5,7 +5,7 @@ import { exportNames, recipes } from "../../api/recipes.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import type { Internals } from "../cache/code/internals.ts";
 import { ModuleWriter, NotCopyable } from "./module-writer.ts";
-import { immutableCode, isObject, type PlatformName, platformNames } from "./platform.ts";
+import { codeFromOptions, isObject, type PlatformName, platformNames } from "./platform.ts";
 
 /**
  * - "equal": the copy starts with the caller's values.
@@ -27,6 +27,11 @@ export class CopyContext {
     this.bundle = bundle;
     this.internals = internals;
     this.#guarantee = guarantee;
+  }
+
+  /** With more objects, a copy blocks the caller for longer than threads are likely to save. */
+  get objectsMax(): number {
+    return this.#guarantee === "equivalent" ? 100_000 : 2_000_000;
   }
 
   get needsProof(): boolean {
@@ -57,9 +62,11 @@ export class CopyContext {
 
   /** See `ReadOnly`. */
   isInert(value: object): boolean {
-    if (this.isOfSheafOrPlatform(value) || value instanceof URL) return true;
+    if (this.isOfSheafOrPlatform(value)) return true;
+    if (value instanceof TextDecoder) return false;
+    if (value instanceof URL) return value.protocol === "file:";
     if (types.isRegExp(value)) return !value.global && !value.sticky;
-    if (typeof value !== "function") return immutableCode(value) !== undefined;
+    if (typeof value !== "function") return codeFromOptions(value) !== undefined;
     const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
     const hasState = fields.some(
       ([name, field]) =>

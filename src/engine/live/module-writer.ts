@@ -77,8 +77,8 @@ export class ModuleWriter {
     return `{\n${inner.join("\n")}\n}`;
   }
 
-  variable(): string {
-    const name = this.name();
+  variable(stem: string): string {
+    const name = this.name(stem + SUFFIX);
     this.first(`let ${name};`);
     return name;
   }

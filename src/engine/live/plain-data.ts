@@ -1,11 +1,9 @@
 /** Tells which values survive V8's serialization unchanged, and so can travel as bytes. */
 
 import { types } from "node:util";
+import { withCommas } from "../../base/wording/numbers.ts";
 import { NotCopyable } from "./module-writer.ts";
 import { isObject } from "./platform.ts";
-
-/** To copy more would block the caller for longer than threads are likely to save. */
-const OBJECTS_MAX = 1_000_000;
 
 /** The values directly inside a built-in container; undefined for any other object. */
 export function contentsOf(value: object): readonly unknown[] | undefined {
@@ -36,10 +34,12 @@ export function contentsOf(value: object): readonly unknown[] | undefined {
 
 export class PlainData {
   readonly #verdicts = new Map<object, boolean>();
+  readonly #objectsMax: number;
   readonly #isSpecial: (value: object) => boolean;
 
   /** `isSpecial` picks objects that only look like data. */
-  constructor(isSpecial: (value: object) => boolean) {
+  constructor(isSpecial: (value: object) => boolean, objectsMax: number) {
+    this.#objectsMax = objectsMax;
     this.#isSpecial = isSpecial;
   }
 
@@ -53,8 +53,8 @@ export class PlainData {
     if (!isObject(value)) return typeof value !== "symbol";
     let verdict = this.#verdicts.get(value);
     if (verdict !== undefined) return verdict;
-    if (this.#verdicts.set(value, false).size > OBJECTS_MAX)
-      throw new NotCopyable("it holds more than a million objects");
+    if (this.#verdicts.set(value, false).size > this.#objectsMax)
+      throw new NotCopyable(`it holds more than ${withCommas(this.#objectsMax)} objects`);
     const contents = this.#isSpecial(value) ? undefined : contentsOf(value);
     verdict = contents?.every((each) => this.includes(each)) ?? false;
     this.#verdicts.set(value, verdict);

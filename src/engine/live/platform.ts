@@ -54,14 +54,36 @@ export function platformNames(): Map<unknown, PlatformName> {
   return names;
 }
 
-const INTL = ["Collator", "NumberFormat", "PluralRules", "Segmenter", "ListFormat"] as const;
+const INTL = [
+  "Collator",
+  "NumberFormat",
+  "PluralRules",
+  "Segmenter",
+  "ListFormat",
+  "DateTimeFormat",
+] as const;
 
-/** The code for a built-in object that no method changes; undefined for any other object. */
-export function immutableCode(value: object): string | undefined {
+/** The code for a built-in object that its options define; undefined for any other object. */
+export function codeFromOptions(value: object): string | undefined {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === TextEncoder.prototype) return "new TextEncoder()";
+  if (prototype === TextDecoder.prototype) {
+    const { encoding, fatal, ignoreBOM } = value as InstanceType<typeof TextDecoder>;
+    return `new TextDecoder(${JSON.stringify(encoding)}, ${JSON.stringify({ fatal, ignoreBOM })})`;
+  }
   const name = INTL.find((each) => Intl[each].prototype === prototype);
   if (name === undefined) return undefined;
   const { locale, ...options } = (value as Intl.Collator).resolvedOptions();
+  if (
+    value instanceof Intl.DateTimeFormat &&
+    !hasSamePattern(value, new Intl.DateTimeFormat(locale, options as object))
+  )
+    return undefined;
   return `new Intl.${name}(${JSON.stringify(locale)}, ${JSON.stringify(options)})`;
+}
+
+/** The resolved options of a date format may select another pattern than the original ones. */
+function hasSamePattern(one: Intl.DateTimeFormat, other: Intl.DateTimeFormat): boolean {
+  const times = Array.from({ length: 24 }, (_, hour) => Date.UTC(2001, hour, 2, hour, 4, 5, 6));
+  return times.every((time) => one.format(time) === other.format(time));
 }

@@ -80,6 +80,8 @@ export class ReadOnly {
     // An own method is a function of the job, for which the same is proven.
     const owners = mutable.filter((each) => !Object.hasOwn(each, name));
     if (owners.length === 0) return true;
+    // Only the option `stream` leaves bytes in a decoder.
+    if (owners.every((each) => each instanceof TextDecoder)) return call.arguments.length < 2;
     const elements = this.#fields(owners, undefined);
     if (elements === undefined) return false;
     if (GIVES_PRIMITIVE.test(name)) return name !== "valueOf" || owners.every(types.isDate);

@@ -18,9 +18,10 @@ import { Captures } from "./captures.ts";
 import type { CopyContext } from "./copy-context.ts";
 import { FunctionCopier } from "./function-copier.ts";
 import { pathOf } from "./function-source.ts";
+import { emptyOf, primitiveCode, symbolCode } from "./literals.ts";
 import { type ModuleWriter, NotCopyable } from "./module-writer.ts";
 import { PlainData } from "./plain-data.ts";
-import { immutableCode, isObject } from "./platform.ts";
+import { codeFromOptions, isObject } from "./platform.ts";
 
 /** V8 takes about a millisecond to show what one function has captured. */
 const FUNCTIONS_MAX = 3000;
@@ -50,7 +51,7 @@ export class ValueCopier {
     this.#writer = context.writer;
     this.#dataName = context.writer.name();
     this.#captures = new Captures(context.writer);
-    this.#plain = new PlainData((value) => context.isOfSheafOrPlatform(value));
+    this.#plain = new PlainData((value) => context.isOfSheafOrPlatform(value), context.objectsMax);
     this.#calls = new CallCopier(context, this.#names, this.refer, (f) => this.#inline(f));
   }
 
@@ -92,11 +93,23 @@ export class ValueCopier {
     }
     if (this.#plain.includes(value))
       return writer.declare(wanted, `${this.#dataName}[${this.#data.push(value) - 1}]`);
-    if (types.isProxy(value) || value === globalThis || types.isModuleNamespaceObject(value))
-      throw unknownValue(value, wanted);
+    if (value === globalThis) return this.#globals();
+    if (types.isProxy(value)) throw unknownValue(value, wanted);
     return typeof value === "function"
       ? this.#function(value, wanted)
       : this.#object(value, wanted);
+  }
+
+  /** Code that holds the global object may read any variable that the program has put there. */
+  #globals(): string {
+    this.#names.set(globalThis, "globalThis");
+    for (const name of Object.keys(globalThis)) {
+      const value: unknown = Object.getOwnPropertyDescriptor(globalThis, name)!.value;
+      if (value === undefined || this.#context.platform.has(value)) continue;
+      if (typeof value !== "function" || !this.#context.isBuiltIn(value))
+        this.#writer.add(`globalThis[${this.refer(name)}] = ${this.refer(value)};`);
+    }
+    return "globalThis";
   }
 
   #copierOf(f: object, wanted?: string): FunctionCopier {
@@ -168,7 +181,7 @@ export class ValueCopier {
   #object(value: object, wanted: string | undefined): string {
     const writer = this.#writer;
     const prototype = Object.getPrototypeOf(value) as object | null;
-    const whole = prototype === URL.prototype ? this.#url(value as URL) : immutableCode(value);
+    const whole = prototype === URL.prototype ? this.#url(value as URL) : codeFromOptions(value);
     if (whole !== undefined) return writer.declare(wanted, whole);
     const owner = ownerOf(value);
     if (owner !== undefined) return `${this.refer(owner)}.prototype`;
@@ -255,34 +268,6 @@ export class ValueCopier {
 function ownerOf(prototype: object): object | undefined {
   const owner: unknown = Object.getOwnPropertyDescriptor(prototype, "constructor")?.value;
   return typeof owner === "function" && owner.prototype === prototype ? owner : undefined;
-}
-
-/** The code for an object of the same built-in class without contents, and its prototype. */
-function emptyOf(value: object): [code: string, prototype: object] {
-  if (Array.isArray(value)) return ["[]", Array.prototype];
-  if (types.isMap(value)) return ["new Map()", Map.prototype];
-  if (types.isSet(value)) return ["new Set()", Set.prototype];
-  if (types.isWeakMap(value)) return ["new WeakMap()", WeakMap.prototype];
-  if (types.isWeakSet(value)) return ["new WeakSet()", WeakSet.prototype];
-  if (types.isRegExp(value))
-    return [`/${value.source.replaceAll("\0", "\\x00")}/${value.flags}`, RegExp.prototype];
-  if (types.isDate(value))
-    return [`new Date(${Date.prototype.getTime.call(value)})`, Date.prototype];
-  return ["{}", Object.prototype];
-}
-
-function primitiveCode(value: unknown): string {
-  if (typeof value === "string") return JSON.stringify(value);
-  if (typeof value === "bigint") return `${value}n`;
-  return Object.is(value, -0) ? "-0" : String(value);
-}
-
-function symbolCode(symbol: symbol): string {
-  const name = Object.getOwnPropertyNames(Symbol).find(
-    (key) => Reflect.get(Symbol, key) === symbol,
-  );
-  if (name !== undefined) return `Symbol.${name}`;
-  return `Symbol${Symbol.keyFor(symbol) === undefined ? "" : ".for"}(${primitiveCode(symbol.description)})`;
 }
 
 function unknownValue(value: object, name: string | undefined): NotCopyable {

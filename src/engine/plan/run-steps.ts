@@ -20,6 +20,7 @@ import { throwIfCancelled, unlessCancelled } from "./cancellation.ts";
 import type { Executor, StepOutcome, StepPlan } from "./executor.ts";
 import { inspectInput } from "./inspect-input.ts";
 import type { ResolvedOptions } from "./options.ts";
+import { stateWarnings } from "./report/state-warnings.ts";
 
 /** The steps of a program. */
 export interface Steps {
@@ -132,6 +133,8 @@ export class StepRunner {
       ...(offsetUnit !== undefined && { offsetUnit }),
     });
     for (const message of [...leftOut.warnings, ...warnings]) onEvent({ type: "warning", message });
+    for (const message of await stateWarnings(bundle, this.#run.program.functions))
+      onEvent({ type: "warning", message });
     if (options.cache === undefined) return;
     const { RunCache } = await import("../cache/plan/run-cache.ts");
     const opening = RunCache.open(this.#run, (message) => onEvent({ type: "warning", message }));

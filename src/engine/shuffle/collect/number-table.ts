@@ -50,6 +50,8 @@ const MIN = 1;
 const MAX = 2;
 const OTHER = 3;
 
+const PACED_SLOTS_MAX = 2 ** 17;
+
 export class NumberTable {
   readonly memory: SlotMemory;
   readonly #bytes: Buffer;
@@ -273,7 +275,7 @@ export class NumberTable {
     if (this.count < this.#countMax) return false;
     const slots = this.#mask + 1;
     const bytes = slots * SLOT_BYTES;
-    if (bytes <= this.#freeBytes) {
+    if (bytes <= this.#freeBytes && !(this.memory.isPaced && slots >= PACED_SLOTS_MAX)) {
       const words = this.#words;
       const top = this.#top;
       words.fill(0, top - SLOT_WORDS * (2 * slots - 1), top - SLOT_WORDS * (slots - 1));

@@ -1,0 +1,69 @@
+/** Samples and failed attempts leave nothing in a job's variables for the attempts that count. */
+
+import { type JobEvent, run } from "sheaf";
+import { expect, test } from "vitest";
+import { RunFolder } from "./support/run-folder.ts";
+
+const LINES = Array.from({ length: 3000 }, (_, index) => `${(index * 7919) % 10_007}`);
+const HEAD = `import { defineJob, from, identity, int, range, string, text } from "sheaf";
+import { existsSync, writeFileSync } from "node:fs";
+const seen = new Set();
+const isNew = (line) => !seen.has(line) && seen.add(line).size > 0;\n`;
+const SORT = "export default from(text()).filter(isNew).sortBy((line) => line);";
+const RANGE = `export default defineJob({ input: text(), intermediate: { key: string(), value: int() },
+  map(_, line, emit) { if (isNew(line)) emit(line, 1); }, partition: range(), reduce: identity });`;
+
+async function outcome(source: string, options: object) {
+  using folder = new RunFolder({ "in.txt": LINES.join("\n"), "job.ts": source });
+  const events: JobEvent[] = [];
+  const onEvent = (event: JobEvent) => events.push(event);
+  const result = await run("job.ts", {
+    cwd: folder.path,
+    inputs: ["in.txt"],
+    slots: 1,
+    onEvent,
+    ...options,
+  });
+  const records: unknown[] = [];
+  for await (const record of result.records()) records.push(record);
+  return { records, events, parts: result.parts.map((part) => part.records) };
+}
+
+test.each([
+  ["a sort", HEAD + SORT, {}],
+  ["a sort, inline", HEAD + SORT, { inline: true }],
+  ["range()", HEAD + RANGE, {}],
+  ["range(), inline", HEAD + RANGE, { inline: true }],
+  ["a global variable", HEAD.replace("= new Set", "= globalThis.seenLines ??= new Set") + SORT, {}],
+])("the sample for %s takes no record away, and the run warns", async (_what, source, how) => {
+  const { records, parts, events } = await outcome(source, { partitions: 3, ...how });
+  expect(records).toHaveLength(LINES.length);
+  expect(parts.filter((count) => count > 500)).toHaveLength(3);
+  const message = expect.stringMatching(/^job.ts:4: "seen" changes .* distinct\(\)/);
+  expect(events).toContainEqual({ type: "warning", message });
+});
+
+test("a second attempt does not see the variables of the first", async () => {
+  const source = `${HEAD}export default from(text()).filter(isNew).map((line) => {
+  const mark = import.meta.filename + ".failed";
+  if (seen.size < 100 || existsSync(mark)) return line;
+  writeFileSync(mark, "");
+  throw new Error("once");
+});`;
+  const { records, events } = await outcome(source, {});
+  expect(events.filter(({ type }) => type === "attempt-failed")).toHaveLength(1);
+  expect(records).toEqual(LINES);
+});
+
+const BY_THREAD = `import { from } from "sheaf"; import { threadId } from "node:worker_threads";`;
+
+test("from(array) has the planner's records in every thread", async () => {
+  const source = `${BY_THREAD} export default from([1, 2, 3].map((n) => ({ n, threadId })));`;
+  const { records } = await outcome(source, { inputs: [], slots: 2 });
+  expect(records).toEqual([1, 2, 3].map((n) => ({ n, threadId: 0 })));
+});
+
+test("from(array) fails if threads have other records that cannot travel", async () => {
+  const source = `${BY_THREAD} export default from([{ threadId, f() {} }]).select("threadId");`;
+  await expect(outcome(source, { inputs: [] })).rejects.toThrow("the same dataset in every thread");
+});

@@ -93,7 +93,7 @@ export async function planJob(
   const [{ slots, cwd }, { inline = false }] = [resolved, options];
   const liveRun =
     isJobValue(source) && remote === undefined
-      ? new LiveRun(liveJob(source, cwd), options, {
+      ? new LiveRun(liveJob(source, cwd, resolved.params), options, {
           files: jobFiles,
           warn,
           hasParts: !resolved.asRecords || !/dataset|output/.test(source.kind),
@@ -112,6 +112,7 @@ export async function planJob(
   const bundling = {
     leavesMachine: remote !== undefined,
     bundle: remote?.bundle,
+    params: resolved.params,
     files: jobFiles,
   };
   const beforeLoad = (bundle: JobBundle): void => {

@@ -70,6 +70,7 @@ export async function prepareJob(
     const beforeLoad = (bundle: JobBundle): void => uncaught.watch(bundle);
     const resolving = resolveJob(job, cwd, beforeLoad, options.aroundLoad, {
       leavesMachine: true,
+      params,
       files,
     });
     const loaded = await unlessCancelled(resolving, anySignal);

@@ -4,6 +4,8 @@
  */
 
 import { stackOf } from "../../api/defined-in.ts";
+import type { AnyJob } from "../../api/job.ts";
+import { type RawParams, type Schema, validateParams } from "../../api/params.ts";
 import { Callback, Literal, recipes } from "../../api/recipes.ts";
 import { userFrames } from "../bundle/stack-frames.ts";
 import type { CopyContext } from "./copy-context.ts";
@@ -48,6 +50,11 @@ export class CallCopier {
   }
 
   #argument(arg: unknown, call: string): string {
+    const { params } = this.#context;
+    if (params.has(arg) && /^(withParams|defineJob)$/.test(call)) {
+      const validate = `() => ({ value: ${this.#refer(params.get(arg))} })`;
+      return `{ "~standard": { version: 1, vendor: "sheaf", validate: ${validate} } }`;
+    }
     if (typeof arg === "function") return this.#inline(arg);
     if (Callback.is(arg)) return this.#callback(arg, call);
     if (!Literal.is(arg)) return this.#refer(arg);
@@ -70,6 +77,28 @@ export class CallCopier {
     });
     return `(${names.join(", ")}) => ${body}`;
   }
+}
+
+/**
+ * What each schema of a job makes of the params. The copy gets that, and needs no schema library.
+ */
+export async function validatedParams(job: object, raw: RawParams): Promise<Map<unknown, unknown>> {
+  const params = new Map<unknown, unknown>();
+  const parts = new Set<unknown>([job]);
+  for (const part of parts) {
+    const { owner, name, args = [] } = recipes.get(part as object) ?? {};
+    const inner = Literal.is(part) ? part.values : name === "from" ? [] : [owner, ...args];
+    for (const each of inner) parts.add(each);
+    const schema =
+      name === "withParams" ? args[0] : name === "defineJob" && (part as AnyJob).definition.params;
+    // Planning reports invalid params.
+    if (schema)
+      await validateParams(schema as Schema<unknown, unknown>, raw).then(
+        (valid) => params.set(schema, valid),
+        () => undefined,
+      );
+  }
+  return params;
 }
 
 function hasFields(object: object, keys: readonly string[], values: readonly unknown[]): boolean {

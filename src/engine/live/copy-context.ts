@@ -19,11 +19,19 @@ export class CopyContext {
   readonly platform: ReadonlyMap<unknown, PlatformName> = platformNames();
   readonly bundle: JobBundle;
   readonly internals: Internals;
+  /** The validated params, by their schemas. */
+  readonly params: ReadonlyMap<unknown, unknown>;
   /** How many Standard Schemas lead to the value that is being copied. */
   schemaDepth = 0;
   readonly #guarantee: Guarantee;
 
-  constructor(bundle: JobBundle, internals: Internals, guarantee: Guarantee) {
+  constructor(
+    bundle: JobBundle,
+    internals: Internals,
+    guarantee: Guarantee,
+    params: ReadonlyMap<unknown, unknown>,
+  ) {
+    this.params = params;
     this.bundle = bundle;
     this.internals = internals;
     this.#guarantee = guarantee;
@@ -32,6 +40,11 @@ export class CopyContext {
   /** With more objects, a copy blocks the caller for longer than threads are likely to save. */
   get objectsMax(): number {
     return this.#guarantee === "equivalent" ? 100_000 : 2_000_000;
+  }
+
+  /** V8 takes about a millisecond to show what one function has captured. */
+  get functionsMax(): number {
+    return this.needsProof ? 300 : 5000;
   }
 
   get needsProof(): boolean {

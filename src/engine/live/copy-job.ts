@@ -5,12 +5,14 @@
  */
 
 import { messageOf, SheafError } from "../../base/error.ts";
+import { Pacer } from "../../base/pacer.ts";
 import { type BundleOptions, bundleJob } from "../bundle/bundle-job.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { displayPath } from "../bundle/job-name.ts";
 import { sourcesOf } from "../bundle/source-map.ts";
 import { patches } from "../cache/code/globals.ts";
 import { Internals } from "../cache/code/internals.ts";
+import { validatedParams } from "./call-copier.ts";
 import { CopyContext, type Guarantee } from "./copy-context.ts";
 import type { LiveJob } from "./live-job.ts";
 import { NotCopyable } from "./module-writer.ts";
@@ -26,7 +28,7 @@ export async function copyJob(
   guarantee: Guarantee,
   options?: BundleOptions,
 ): Promise<JobBundle | Obstacle> {
-  const source = moduleOf(live, guarantee);
+  const source = await moduleOf(live, guarantee);
   if (typeof source !== "string") return source;
   const { entry, entryName, cwd } = live.bundle;
   try {
@@ -38,12 +40,18 @@ export async function copyJob(
   }
 }
 
-export function moduleOf({ value, bundle }: LiveJob, guarantee: Guarantee): string | Obstacle {
+export async function moduleOf(
+  { value, bundle, params }: LiveJob,
+  guarantee: Guarantee,
+): Promise<string | Obstacle> {
+  const validated = await validatedParams(value, params);
+  // The copy is a snapshot, so it cannot pause later.
+  await new Pacer().pause();
   let internals: Internals | undefined;
   try {
     if (patches("").length > 0) throw new NotCopyable("the program has changed built-in classes");
     internals = new Internals(bundle);
-    const context = new CopyContext(bundle, internals, guarantee);
+    const context = new CopyContext(bundle, internals, guarantee, validated);
     const copier = new ValueCopier(context);
     const name = copier.refer(value);
     copier.finish();

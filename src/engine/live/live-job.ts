@@ -3,6 +3,7 @@
 import { isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { definedIn } from "../../api/defined-in.ts";
+import type { RawParams } from "../../api/params.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { jobName } from "../bundle/job-name.ts";
@@ -10,6 +11,7 @@ import { asDefinition, type LoadedJob } from "../bundle/load-bundle.ts";
 
 export interface LiveJob extends LoadedJob {
   readonly value: object;
+  readonly params: RawParams;
 }
 
 export const PASS_A_PATH =
@@ -20,7 +22,11 @@ export function isJobValue(source: unknown): source is { readonly kind: string }
 }
 
 /** @throws SheafError `JOB_INVALID`. */
-export function liveJob(value: { readonly kind: string }, cwd: string): LiveJob {
+export function liveJob(
+  value: { readonly kind: string },
+  cwd: string,
+  params: RawParams = {},
+): LiveJob {
   // A thread keeps a graph for each loaded job, and another run may have other params.
   const definition = asDefinition({ ...value });
   if (definition === undefined) {
@@ -35,5 +41,5 @@ export function liveJob(value: { readonly kind: string }, cwd: string): LiveJob 
   const entry = isAbsolute(path) ? path : join(cwd, "query.js");
   const names = { entry, entryName: jobName(entry), cwd };
   const bundle = { ...names, isLive: true, code: "", map: "", hash: "", warnings: [] };
-  return { ...definition, value, bundle };
+  return { ...definition, value, params, bundle };
 }

@@ -23,8 +23,6 @@ import { type ModuleWriter, NotCopyable } from "./module-writer.ts";
 import { PlainData } from "./plain-data.ts";
 import { codeFromOptions, isObject } from "./platform.ts";
 
-/** V8 takes about a millisecond to show what one function has captured. */
-const FUNCTIONS_MAX = 3000;
 const IMPLICIT: ReadonlySet<PropertyKey> = new Set([
   "length",
   "name",
@@ -113,7 +111,8 @@ export class ValueCopier {
   }
 
   #copierOf(f: object, wanted?: string): FunctionCopier {
-    if (++this.#functions > FUNCTIONS_MAX) throw new NotCopyable("it uses thousands of functions");
+    if (++this.#functions > this.#context.functionsMax)
+      throw new NotCopyable(`it uses more than ${this.#context.functionsMax} functions`);
     if (!this.#hasSource(f)) throw unknownValue(f, wanted);
     return new FunctionCopier(f, this.#context, this.#captures, this.refer);
   }

@@ -5,6 +5,7 @@
 
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { RawParams } from "../../api/params.ts";
 import { jobInvalid, usage } from "../../base/error.ts";
 import type { FileUrl } from "../../base/platform-types.ts";
 import { show } from "../../base/wording/show.ts";
@@ -39,6 +40,7 @@ export async function resolveJob(
   options?: Omit<BundleOptions, "files"> & {
     readonly bundle?: JobBundle | undefined;
     readonly files?: JobFiles;
+    readonly params?: RawParams;
   },
 ): Promise<LoadedJob> {
   if (options?.bundle !== undefined && options.files?.given !== undefined) {
@@ -56,9 +58,9 @@ export async function resolveJob(
 function bundleOf(
   source: JobSource | ModuleText,
   cwd: string,
-  options: BundleOptions,
+  options: BundleOptions & { readonly params?: RawParams },
 ): Promise<JobBundle> {
-  if (isJobValue(source)) return copyOf(liveJob(source, cwd), options);
+  if (isJobValue(source)) return copyOf(liveJob(source, cwd, options.params), options);
   if (typeof source !== "object" || source === null || !("text" in source))
     return bundleJob(pathOf(source, cwd), cwd, options);
   const { name, text, isPlain = false } = source;

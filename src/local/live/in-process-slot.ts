@@ -3,7 +3,6 @@
  * that threads use. They yield to the event loop, and those of different runs take turns.
  */
 
-import type { RawParams } from "../../api/params.ts";
 import { type Counters, zeroTaskCounters } from "../../api/results/counters.ts";
 import { messageOf, SheafError } from "../../base/error.ts";
 import { Pacer } from "../../base/pacer.ts";
@@ -29,7 +28,6 @@ const WATCH_INTERVAL_MS = 200;
 
 export interface InProcessJob {
   readonly live: LiveJob;
-  readonly params: RawParams;
   readonly taskTimeoutMs: number;
   readonly sampler: Sampler;
   /** What a failed attempt has changed in the caller's values cannot be undone. */
@@ -133,8 +131,8 @@ export class InProcessSlot implements PooledSlot {
   }
 
   async #attempt(spec: AnyTaskSpec, host: AttemptHost): Promise<AnyTaskResult> {
-    const { live, params, sampler } = this.#job;
-    const code = await loadedStep(live, params, spec);
+    const { live, sampler } = this.#job;
+    const code = await loadedStep(live, live.params, spec);
     if (spec.kind === "sample")
       return { kind: "sample", boundaries: await sampler.boundaries(code, spec, host) };
     const { lastFailure, ...result } =

@@ -58,7 +58,7 @@ export class LiveRun {
     this.sampler = new Sampler(async () => {
       const copy = run.hasParts ? await this.#copy("equal") : undefined;
       return copy && "bundle" in copy ? copy : undefined;
-    }, options.params ?? {});
+    }, live.params);
   }
 
   /**
@@ -90,10 +90,10 @@ export class LiveRun {
 
   slot(): InProcessSlot {
     const { live, sampler } = this;
-    const { params = {}, maxAttempts = 1, skipBadRecords = 0 } = this.#options;
+    const { maxAttempts = 1, skipBadRecords = 0 } = this.#options;
     let state: string | Obstacle | undefined;
     const mayRetry = async (): Promise<boolean> => {
-      state ??= (await import("../../engine/live/copy-job.ts")).moduleOf(live, "stateless");
+      state ??= await (await import("../../engine/live/copy-job.ts")).moduleOf(live, "stateless");
       if (typeof state === "string") return true;
       if (maxAttempts === 1 && skipBadRecords === 0) return false;
       this.#say(
@@ -102,7 +102,7 @@ export class LiveRun {
       return true;
     };
     const taskTimeoutMs = settingOf(this.#options, "taskTimeoutMs");
-    return new InProcessSlot({ live, params, sampler, mayRetry, taskTimeoutMs });
+    return new InProcessSlot({ live, sampler, mayRetry, taskTimeoutMs });
   }
 
   ended(elapsedMs: number): void {

@@ -1,0 +1,102 @@
+import { runInThisContext } from "node:vm";
+import fc from "fast-check";
+import * as sheaf from "sheaf";
+import { expect, test } from "vitest";
+import { exportNames, recipes } from "../../api/recipes.ts";
+import { moduleOf } from "./copy-job.ts";
+import { liveJob } from "./live-job.ts";
+
+const sourceOf = (value: object) => moduleOf({ ...liveJob(sheaf.from([]), "/"), value }, "equal");
+/** The test runner would rewrite functions in this file. */
+const made = (body: string) => runInThisContext(`(() => { "use strict"; ${body} })()`, "/a.js");
+
+async function copyOf<T extends object>(value: T): Promise<T> {
+  const source = await sourceOf(value);
+  if (typeof source !== "string") throw new Error(source.reason);
+  return made(source.replace(/export default (.*)\n.*\n$/, "return $1"));
+}
+
+test("a copy has equal values, as data and beside functions", async () => {
+  const values = fc.sample(
+    fc.anything({
+      withBigInt: true,
+      withDate: true,
+      withMap: true,
+      withSet: true,
+      withNullPrototype: true,
+      withSparseArray: true,
+      withTypedArray: true,
+      withUnicodeString: true,
+    }),
+    { seed: 1, numRuns: 400 },
+  );
+  const original = values.map((value, index) => (index % 2 ? { value } : { value, f: Math.abs }));
+  expect(await copyOf(original)).toStrictEqual(original);
+});
+
+test.each([
+  [
+    "a variable that two functions share",
+    "let n = 5; const up = () => ++n, get = () => n; return () => [up(), get()];",
+  ],
+  [
+    "two counters",
+    "const make = (n) => () => ++n, a = make(1), b = make(7); return () => [a(), a(), b()];",
+  ],
+  ["a cycle", "const a = { list: [] }; a.list.push(a); return () => a.list[0] === a;"],
+  ["a weak map", "const key = {}, weak = new WeakMap([[key, 3]]); return () => weak.get(key);"],
+  [
+    "a static private field",
+    "class A { static #n = 1n; static up() { return ++this.#n; } } A.up(); return () => A.up();",
+  ],
+  [
+    "an instance with a replaced method",
+    "class A { n = 2; f() { return 1; } } A.prototype.f = function () { return this.n; }; const a = new A(); return () => [a.f(), a instanceof A];",
+  ],
+  [
+    "symbols and accessors",
+    "const s = Symbol('s'), o = { [s]: 1, get twice() { return 2 * this[s]++; } }; return () => o.twice;",
+  ],
+  [
+    "a pattern in the middle of a text",
+    "const re = /./g; re.test('abc'); return () => re.exec('abc')[0];",
+  ],
+  [
+    "a field named __proto__",
+    "const o = JSON.parse('{\"__proto__\": 1}'); o.f = isNaN; return () => Object.keys(o);",
+  ],
+  ["strings that look like code", "const s = '`\\0${\\u2028\\\\\"'; return () => s;"],
+])("a copy with %s behaves as the original", async (_what, body) => {
+  const original = made(body);
+  const copy = await copyOf(original);
+  expect([copy(), copy()]).toEqual([original(), original()]);
+});
+
+test.each([
+  ["const p = Promise.resolve(); return () => p;", '"p" (Promise)'],
+  ["const a = new (class A { #n; })(); return () => a;", '"a" (A)'],
+  ["const a = new (class A { #f() {} })(); return () => a;", '"a" (A)'],
+  ["const it = [1].values(); return () => it;", "cannot read"],
+  ["const it = (function* () {})(); return () => it;", "cannot read"],
+  ["const { compare } = new Intl.Collator(); return () => compare;", '"compare"'],
+  ["const make = (n) => () => ++n; return [make(1), make(1)];", 'assigns to "n"'],
+  ["return function () { return () => this.n; }.call({});", '"this"'],
+  ["return () => eval('1');", "eval"],
+])("%s is refused", async (body, reason) => {
+  await expect(copyOf(made(body))).rejects.toThrow(reason);
+});
+
+test("every exported function is recorded, or does not build a part of a job", () => {
+  const plain = Object.entries(sheaf).filter(
+    ([, f]) => typeof f === "function" && !String(f).startsWith("function wrapper("),
+  );
+  expect(
+    plain
+      .map(([name]) => name)
+      .filter((name) => /^[a-z]/.test(name))
+      .sort(),
+  ).toEqual(
+    "compareUtf8 dependsOn distinctWords hashOf max min run sum wordBytes words".split(" "),
+  );
+  expect(recipes.get(sheaf.text())?.name).toBe(exportNames.get(sheaf.text));
+});

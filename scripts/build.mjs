@@ -22,6 +22,7 @@ import { isBuiltin } from "node:module";
 import { isAbsolute, join, resolve } from "node:path";
 import process from "node:process";
 import { rolldown } from "rolldown";
+import { computeBuildId } from "./build-id.mjs";
 import { commonJsPlugin, DEFINES } from "./commonjs-chunks.mjs";
 import { copiedPackagesPlugin, copyPackages } from "./copied-packages.mjs";
 import { buildPages } from "./pages.mjs";
@@ -114,6 +115,7 @@ const JOINED = new RegExp(
  */
 const SOURCES = [
   "src",
+  "scripts/build-id.mjs",
   "scripts/commonjs-chunks.mjs",
   "scripts/copied-packages.mjs",
   "scripts/copied",
@@ -198,6 +200,7 @@ async function writeCode() {
     const exportsOf = (name) => output.find(({ fileName }) => fileName === `${name}.cjs`).exports;
     addPublicModules(fresh, new Map(PUBLIC.map((name) => [name, exportsOf(name)])));
     cpSync("src/spark/python", `${fresh}/spark/python`, { recursive: true });
+    writeFileSync(`${fresh}/build-id.txt`, computeBuildId());
     const joined = output.flatMap(({ moduleIds = [] }) => moduleIds);
     const pages = await buildPages(fresh);
     const notices = thirdPartyNotices([...joined, ...pages, ...copyPackages(fresh)]);

@@ -15,11 +15,28 @@ export interface PackageFacts {
   readonly devDependencies: Readonly<Record<string, string>>;
 }
 
+let build: string | undefined;
+
 /**
- * Raise this number when a worker can run jobs that it could not run before, or gives another
- * result for one. A cluster then keeps jobs away from workers that are not upgraded yet.
+ * The version with a digest of the engine's sources, such as `0.1.0+3f9c…`. It versions plans,
+ * partitioning and all intermediate formats: different builds share no stored step, shuffle or
+ * cache entry.
  */
-export const WORKER_REVISION = 3;
+export function buildVersion(): string {
+  build ??= installedBuild();
+  return build;
+}
+
+/** The build that a new thread would load. After an upgrade in place, it is not the running one. */
+export function installedBuild(): string {
+  const { root, version } = packageFacts();
+  try {
+    return `${version}+${readFileSync(join(root, "dist/build-id.txt"), "utf8")}`;
+  } catch {
+    // The sources run without a build, or an installation is under way.
+    return version;
+  }
+}
 
 let facts: PackageFacts | undefined;
 

@@ -25,19 +25,6 @@ function planMaps(bench: LeaderBench, maps: number, step: number, iteration = 1,
 const jobOf = ({ machine }: LeaderBench) => [...machine.state.jobs.values()][0]!;
 const say = (bench: LeaderBench, event: JobEvent) => bench.driverSays({ type: "event", event });
 
-test("an older worker gets no step of a dataset, and the job says why it waits", async () => {
-  const bench = new LeaderBench();
-  const old = await BenchWorker.register(bench, "old", { revision: 1 });
-  await bench.accept();
-  planMaps(bench, 1, 0);
-  await expect
-    .poll(() => jobOf(bench).events.map(({ event }) => event))
-    .toEqual([{ type: "warning", message: expect.stringContaining("Upgrade the workers") }]);
-  const upgraded = await BenchWorker.register(bench, "new");
-  await upgraded.assigned("map", 0);
-  expect(old.heard.map(({ type }) => type)).toEqual(["registered"]);
-});
-
 test("a snapshot keeps several running steps, and a failed one cancels the others", async () => {
   const bench = new LeaderBench();
   const worker = await BenchWorker.register(bench, "a", { slots: 2 });
@@ -74,7 +61,8 @@ test("the next leader has the 100,000 files of an ended step, if it plans the sa
   const { outcome } = bench.told.at(-1) as Extract<ToDriver, { type: "step-done" }>;
   expect(JSON.stringify(unpackFiles(outcome.files!)) === JSON.stringify(files.flat())).toBe(true);
   planMaps(bench, 4, 0, 1, "another plan");
-  expect(bench.told.at(-1)).toMatchObject({ type: "step-impossible", code: "INPUT_CHANGED" });
+  await expect.poll(() => jobOf(bench).abandoned).toHaveLength(1);
+  expect(jobOf(bench).steps).toEqual([]);
 });
 
 test("a long repeat keeps its first and last rounds, and its end reaches clients", async () => {

@@ -419,28 +419,3 @@ test("a hundred thousand tiny splits are mapped, each by one attempt", async () 
     expect(bench.logged.filter((command) => command.type === type)).toHaveLength(MAPS + 2);
   }
 });
-
-describe("a worker of an older version", () => {
-  test("gets no tasks while a newer one is there", async () => {
-    const bench = new LeaderBench();
-    const old = await BenchWorker.register(bench, "old", { revision: 0, slots: 4 });
-    const upgraded = await BenchWorker.register(bench, "new");
-    await bench.submit(3, 1);
-    for (const task of [0, 1, 2]) upgraded.succeeds(await upgraded.assigned("map", task));
-    await upgraded.assigned("reduce", 0);
-    expect(old.heard.filter(({ type }) => type === "assign")).toEqual([]);
-    expect(bench.leader.planner.older.map(({ name }) => name)).toEqual(["old"]);
-  });
-
-  test("gets tasks if it is alone, and is named as the cause if it rejects the job", async () => {
-    const bench = new LeaderBench();
-    const old = await BenchWorker.register(bench, "old", { revision: 0 });
-    await bench.submit(1, 1);
-    old.rejects(await old.assigned("map", 0));
-    await expect
-      .poll(() => bench.logged.find(({ type }) => type === "fail-attempt"))
-      .toMatchObject({
-        failure: { message: expect.stringContaining("Worker old runs an older version") },
-      });
-  });
-});

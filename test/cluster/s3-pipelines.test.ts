@@ -3,6 +3,7 @@
  * is below the output, where readers do not look, and is removed at the end.
  */
 
+import { rmSync } from "node:fs";
 import { expect, test } from "vitest";
 import { sheaf } from "../integration/support/command.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
@@ -76,6 +77,24 @@ test("a dataset passes its runs and sides through the bucket, and removes them",
   const { parts, uploads } = await foundAt(s3.bucket, s3.out);
   expect([parts, uploads, await between()]).toEqual([await graph.expected(), [], []]);
   await graph.closed();
+});
+
+test("a dataset restarts if the bucket loses its runs", async () => {
+  await s3.start();
+  rmSync(s3.folder.at("graph-gate"), { force: true });
+  const graph = new GatedGraph(s3.folder);
+  const running = s3.run(graph.file, ...graph.flags);
+  await graph.reached();
+  await expect.poll(between).not.toEqual([]);
+  for (const key of await s3.bucket.keys())
+    if (key.includes("_steps/")) await s3.bucket.remove(key);
+  for (const worker of s3.processes.workers) await kill(worker);
+  graph.open();
+  await s3.processes.addWorker();
+  const { code, stderr } = await running.ended();
+  expect([code, graph.notes("round 1")], stderr).toEqual([0, 2]);
+  const { parts, uploads } = await foundAt(s3.bucket, s3.out);
+  expect([parts, uploads, await between()]).toEqual([await graph.expected(), [], []]);
 });
 
 test.each([

@@ -5,7 +5,7 @@
 import { mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { hostname } from "node:os";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { packageFacts, WORKER_REVISION } from "../../src/base/package-facts.ts";
+import { buildVersion } from "../../src/base/package-facts.ts";
 import { stub } from "../../src/cluster/rpc/client/stub.ts";
 import { healthService } from "../../src/cluster/rpc/services/health.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
@@ -133,11 +133,10 @@ describe("a worker", () => {
       worker: `${hostname()}-${port}`,
       regionAddress: `127.0.0.1:${port}`,
       slots: 3,
-      revision: WORKER_REVISION,
       slotMemoryBytes: 16 * 2 ** 20,
       host: "h1",
       rack: "r1",
-      version: packageFacts().version,
+      version: buildVersion(),
       running: [],
       ended: [],
       jobs: [],

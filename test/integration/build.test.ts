@@ -97,7 +97,9 @@ test("build: dist has declarations and code, no old files, and there are no left
   rmSync(join(project, "src/one.ts"));
   expect(build().status).toBe(0);
   // Besides the code, dist has copies of packages and the entry point for CommonJS.
-  expect(built().filter((name) => !/^(commonjs|packages|THIRD-PARTY)\b/.test(name))).toEqual([
+  expect(
+    built().filter((name) => !/^(build-id|commonjs|packages|THIRD-PARTY)\b/.test(name)),
+  ).toEqual([
     "chunks",
     "chunks/launch.cjs",
     "chunks/launch.cjs.map",

@@ -96,10 +96,11 @@ describe("the tarball", () => {
     const code = paths.filter((path) => /^dist\/(?!packages\/|commonjs\/package)/.test(path));
     const isCode = (path: string) => /\.(c?js|d\.ts)$|^dist\/spark\/python\/.+\.py$/.test(path);
     // It also has what the pages load, and the licences of all bundled packages.
-    expect(code.filter((path) => !isCode(path))).toEqual([
+    expect(code.filter((path) => !isCode(path)).sort()).toEqual([
+      "dist/THIRD-PARTY.txt",
+      "dist/build-id.txt",
       "dist/pages/icon.svg",
       "dist/pages/page.css",
-      "dist/THIRD-PARTY.txt",
     ]);
   });
 

@@ -119,7 +119,9 @@ function startStep(view: ViewState, event: StepStarted, nowMs: number): void {
   const { step, iteration, description, mapTasks, reduceTasks, inputBytes } = event;
   if (description !== undefined) view.steps = Math.max(description.steps, step + 1);
   // The steps of a pipeline run one after the other.
-  const others = description ? view.current.filter(({ hasEnded }) => !hasEnded) : [];
+  // A job that restarts begins with its first step again.
+  const isFirst = step === 0 && iteration === 1;
+  const others = description && !isFirst ? view.current.filter(({ hasEnded }) => !hasEnded) : [];
   const started: StepView = {
     ...{ step, iteration, ...(description && { description }) },
     map: waitingPhase(mapTasks, inputBytes, filesOf(view, event)),

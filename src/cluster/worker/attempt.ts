@@ -14,6 +14,7 @@ import type { Split } from "../../api/input.ts";
 import type { Clock } from "../../base/clock.ts";
 import { SheafError } from "../../base/error.ts";
 import type { Incarnation } from "../../base/ids.ts";
+import { buildVersion, installedBuild } from "../../base/package-facts.ts";
 import { settingOf } from "../../base/settings.ts";
 import { sharedPathOf } from "../../engine/plan/step-output.ts";
 import type { SlotAnswer } from "../../engine/slot/slot-message.ts";
@@ -146,6 +147,12 @@ export class Attempt {
     const meter = new AttemptMeter(this.#context.clock, slot.index);
     const bundle = await job.bundle();
     if (this.#hasEnded) return "killed";
+    if (installedBuild() !== buildVersion()) {
+      throw new SheafError(
+        "DATA_MISMATCH",
+        "Sheaf was upgraded while this worker ran. Restart the worker.",
+      );
+    }
     const { folder, environmentOf } = this.#context;
     folder.makeJob(job.setup.job);
     slot.prepare(job, () => {

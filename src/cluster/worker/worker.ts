@@ -12,7 +12,7 @@ import { type Cancel, type Clock, REAL_CLOCK } from "../../base/clock.ts";
 import { SheafError } from "../../base/error.ts";
 import type { Incarnation, WorkerName } from "../../base/ids.ts";
 import { workerName } from "../../base/ids.ts";
-import { packageFacts, WORKER_REVISION } from "../../base/package-facts.ts";
+import { buildVersion } from "../../base/package-facts.ts";
 import {
   clearWorkDirectories,
   makeWorkDirectory,
@@ -226,8 +226,7 @@ export class Worker {
       slotMemoryBytes: memoryBytes,
       host,
       rack,
-      version: packageFacts().version,
-      revision: WORKER_REVISION,
+      version: buildVersion(),
       ...this.#incarnation.facts(),
     };
     return { incarnation: this.#incarnation.id, register };

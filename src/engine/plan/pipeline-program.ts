@@ -44,6 +44,7 @@ export async function pipelineProgram(loaded: LoadedJob, params: RawParams): Pro
       const format = asRecords ? STORED_RECORDS : await outputFormatOf(bundle, steps.at(-1)!);
       return {
         join: !asRecords && isOneFile(output, format, oneFile) ? joinOf(format) : undefined,
+        sinks: format.sink && { step: steps.length - 1 },
         compression: format.compression,
         ending: asRecords ? undefined : endingOf(format, partEndings),
         functions: loaded.steps.flatMap(({ job }) => {

@@ -18,8 +18,12 @@ export interface NamedOutput {
   readonly asRecords?: boolean | undefined;
 }
 
+/** What writes to sinks: the last step of a pipeline, or these outputs of a dataset. */
+export type SinkSteps = { readonly step: number } | { readonly outputs: readonly string[] };
+
 /** A program whose output is decided. */
 export interface BoundProgram extends Steps {
+  readonly sinks?: SinkSteps | undefined;
   /** Set if the output is one file. */
   readonly join: JoinParts | undefined;
   readonly compression: "none" | "gzip";

@@ -9,11 +9,12 @@ import { crc32 } from "node:zlib";
 import type { Part } from "../../api/results/report.ts";
 import { assert } from "../../base/assert.ts";
 import { crc32Text } from "../../base/bytes/checksum.ts";
+import { SheafError } from "../../base/error.ts";
 import { INPUT_BLOCK_BYTES } from "../../base/limits.ts";
 import type { ByteSource, OpenSource } from "../read/byte-source.ts";
 import { outputError } from "./output-error.ts";
 import type { RunRegion } from "./region.ts";
-import { runWriteError } from "./run-error.ts";
+import { regionCorrupt, runWriteError } from "./run-error.ts";
 
 function openOwn(
   url: string,
@@ -92,6 +93,9 @@ export async function download(
     } finally {
       closeSync(fd);
     }
+  } catch (error) {
+    if (!(error instanceof SheafError && /^INPUT_(MISSING|CHANGED)$/.test(error.code))) throw error;
+    throw regionCorrupt(path, { offset, lengthBytes }, offset, "it is missing or changed", error);
   } finally {
     source.close();
   }

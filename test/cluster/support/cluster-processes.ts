@@ -99,6 +99,8 @@ export class ClusterProcesses {
   readonly workers: Command[] = [];
   /** Undefined if tests cannot cut links. */
   readonly network: ClusterNetwork | undefined;
+  /** The Sheaf of the masters and workers that start from now on. */
+  program: readonly string[] = SHEAF_PROGRAM;
   readonly #options: ClusterOptions;
   readonly #workerNames = new Map<Command, string>();
   #workersStarted = 0;
@@ -207,7 +209,7 @@ export class ClusterProcesses {
       ...(changes.flags ?? []),
     ];
     const environment = { ...(this.#options.environment ?? process.env), ...changes.environment };
-    const worker = new Command(this.folder.path, words, false, environment);
+    const worker = new Command(this.folder.path, words, false, environment, this.program);
     this.workers.push(worker);
     this.#workerNames.set(worker, name);
     if (place !== undefined) {
@@ -323,9 +325,9 @@ export class ClusterProcesses {
 
   #masterProgram(): readonly string[] {
     const { ownCopies = [] } = this.#options;
-    if (ownCopies.length === 0 || !HAS_OWN_MOUNTS) return SHEAF_PROGRAM;
+    if (ownCopies.length === 0 || !HAS_OWN_MOUNTS) return this.program;
     const parent = this.folder.at(`seen-by-a-master-${this.#copies++}`);
-    return [...withOwnCopies(ownCopies, parent), ...SHEAF_PROGRAM];
+    return [...withOwnCopies(ownCopies, parent), ...this.program];
   }
 }
 

@@ -7,7 +7,7 @@ import { packParams } from "../../../src/api/packed-params.ts";
 import { type Counters, zeroTaskCounters } from "../../../src/api/results/counters.ts";
 import { failureInWords } from "../../../src/api/results/failure.ts";
 import { incarnation, term, workerName } from "../../../src/base/ids.ts";
-import { packageFacts, WORKER_REVISION } from "../../../src/base/package-facts.ts";
+import { buildVersion } from "../../../src/base/package-facts.ts";
 import type {
   FromDriver,
   PlannedStep,
@@ -135,7 +135,6 @@ export class LeaderBench {
       skipped: 0,
       mapHosts: [],
       hash: "h",
-      isFoundAgain: false,
       output: { kind: "part", path: "/out", uploads: undefined },
       ...changes,
     };
@@ -239,11 +238,7 @@ export class BenchWorker {
   static async register(
     bench: LeaderBench,
     name: string,
-    {
-      slots = 1,
-      revision = WORKER_REVISION,
-      ...options
-    }: BenchWorkerOptions & Partial<Pick<Register, "slots" | "revision">> = {},
+    { slots = 1, ...options }: BenchWorkerOptions & Partial<Pick<Register, "slots">> = {},
   ): Promise<BenchWorker> {
     const worker = new BenchWorker(bench, options);
     const queue = new OutgoingQueue<FromMaster>(1_000_000);
@@ -256,8 +251,7 @@ export class BenchWorker {
       slotMemoryBytes: 2 ** 24,
       host: "",
       rack: "",
-      version: packageFacts().version,
-      revision,
+      version: buildVersion(),
       running: [],
       ended: [],
       jobs: [],

@@ -85,7 +85,7 @@ export class SchedulingCheck {
         this.#sawFilesKept(effect.worker.id);
         return this.#ledger.givesUp(effect.worker.id);
       case "step-begun": {
-        const id = stepJobId(effect.job, effect.label);
+        const id = stepJobId(this.state.jobs.get(effect.job)!, effect.label);
         this.#world.expect(!this.#begun.has(id), () => `The step ${id} runs again.`);
         this.#begun.add(id);
         const { running } = this.state.jobs.get(effect.job)!;

@@ -4,7 +4,7 @@
  */
 
 import { incarnation, term, workerName } from "../../../src/base/ids.ts";
-import { packageFacts, WORKER_REVISION } from "../../../src/base/package-facts.ts";
+import { buildVersion } from "../../../src/base/package-facts.ts";
 import type { FromMaster, Refused } from "../../../src/cluster/rpc/wire/from-master.ts";
 import type { FromWorker, Register } from "../../../src/cluster/rpc/wire/from-worker.ts";
 import type { Chance } from "../../storage/support/chance.ts";
@@ -130,8 +130,7 @@ export class SimulatedWorker {
       slotMemoryBytes: 64 * 1024 * 1024,
       host: this.host.name,
       rack: "",
-      version: packageFacts().version,
-      revision: WORKER_REVISION,
+      version: buildVersion(),
       ...current.registrationFacts(),
     };
   }

@@ -32,7 +32,6 @@ export function planOf(
     skipped: 0,
     mapHosts: label.step === 0 && label.iteration === 1 ? placesOf(workload) : [],
     hash: JSON.stringify({ label, splits, partitions, path }),
-    isFoundAgain: false,
     output: { kind, path: isGraph ? "" : path, uploads: undefined },
   };
 }

@@ -67,7 +67,7 @@ function isDone({ scheduler }: ClusterState, { id, spec, steps, running }: Clust
   const [current] = running;
   if (current === undefined) return steps.length > last;
   const { label } = current;
-  return label.step === last && scheduler.jobs.get(stepJobId(id, label))?.status === "done";
+  return label.step === last && scheduler.jobs.get(stepJobId({ id }, label))?.status === "done";
 }
 
 export class ConditionalFault implements FaultSequence {

@@ -72,6 +72,11 @@ async function drive(driving: DriveOptions): Promise<JobResult> {
   const { data, executor, send, signal } = driving;
   const { isResumed, outputId } = data;
   const startMs = performance.now() - Math.max(0, Date.now() - data.submittedMs);
+  if (data.abandoned !== undefined) {
+    const former = { ...data, outputId: data.abandoned };
+    const published = await orUndefined(() => settleOutput(former, startMs));
+    if (published !== undefined) return published;
+  }
   const options = optionsOf(data);
   const leftOut = new LeftOutNames();
   let loaded: Awaited<ReturnType<typeof load>>;
@@ -93,7 +98,7 @@ async function drive(driving: DriveOptions): Promise<JobResult> {
     const part = data.spec.oneFile === true ? undefined : partName(0, program.compression);
     const output = { committer, path, partName: part };
     const input = await prepare({ driving, stated, listing, leftOut, ...output });
-    executor.isFoundAgain = input.isFoundAgain;
+    executor.sinks = program.sinks;
     return await runSteps({
       bundle,
       program,
@@ -181,7 +186,7 @@ async function prepare(preparing: PrepareOptions): Promise<PlannedInput> {
   if (isResumed && (await committer.resume(path))) {
     const kept = await readInput(committer);
     if (kept !== undefined) return kept;
-    return await keepInput(committer, { files: await list(await find()), isFoundAgain: true });
+    return await keepInput(committer, { files: await list(await find()) });
   }
   const found = listing ?? (await find());
   const files = await list(found);
@@ -198,7 +203,7 @@ async function prepare(preparing: PrepareOptions): Promise<PlannedInput> {
   await checkOutput(checked);
   throwIfCancelled(signal);
   await unlessCancelled(Promise.resolve(committer.prepare(path)), signal);
-  return await keepInput(committer, { files, isFoundAgain: isResumed });
+  return await keepInput(committer, { files });
 }
 
 function committerOf(
@@ -216,7 +221,7 @@ async function makeWorkFolder(): Promise<WorkDirectory> {
 }
 
 /**
- * Handles the output of an earlier driver when this driver cannot load the job. If the output is
+ * Handles the output of an earlier driver that this driver cannot continue. If the output is
  * published, returns it as the job's result. An unpublished output is removed.
  */
 async function settleOutput(data: DriverData, startMs: number): Promise<JobResult | undefined> {

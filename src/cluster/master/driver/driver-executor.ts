@@ -31,8 +31,7 @@ export class DriverExecutor implements Executor {
   /** By `labelKey`. */
   readonly #steps = new Map<string, DrivenStep>();
   #hasStopped = false;
-  /** See `PlannedInput.isFoundAgain`. */
-  isFoundAgain = false;
+  sinks: PlannedStep["sinks"];
 
   constructor(send: (message: FromDriver) => void, signal: AbortSignal) {
     this.#send = send;
@@ -80,7 +79,7 @@ export class DriverExecutor implements Executor {
       skippedMax: plan.skippedMax,
       skipped: plan.skipped,
       hash: planHash(plan),
-      isFoundAgain: this.isFoundAgain,
+      sinks: this.sinks,
       output: stepOutputOf(plan),
     };
   }

@@ -10,6 +10,7 @@ import type { ErrorCode } from "../../../base/error.ts";
 import type { WorkerName } from "../../../base/ids.ts";
 import type { StepPlan } from "../../../engine/plan/executor.ts";
 import type { InputPlaces } from "../../../engine/plan/input/input-places.ts";
+import type { SinkSteps } from "../../../engine/plan/program.ts";
 import type { RecordNumber } from "../../../engine/plan/report/find-record.ts";
 import type { StepOutput } from "../../../engine/plan/step-output.ts";
 import type { JobFailure } from "../../../engine/scheduler/state.ts";
@@ -26,6 +27,8 @@ export interface DriverData {
   /** Where the driver puts the job's files. It is removed when the driver's thread ends. */
   readonly filesFolder?: string;
   readonly outputId: string;
+  /** The `outputId` before the latest restart. What is left of that output is removed. */
+  readonly abandoned?: string | undefined;
   readonly slots: number;
   readonly submittedMs: number;
   /**
@@ -60,8 +63,8 @@ export interface PlannedStep extends PlanData {
   readonly mapHosts: InputPlaces["byLabel"];
   /** Identifies the plan. It does not depend on where the input is stored. */
   readonly hash: string;
-  /** Whether the input files were listed again, which may change the hash: see `PlannedInput`. */
-  readonly isFoundAgain: boolean;
+  /** Of the whole job, if it has a sink. */
+  readonly sinks?: SinkSteps | undefined;
   readonly output: StepOutput;
 }
 

@@ -2,15 +2,13 @@
  * The hash of a step's plan. A leader compares it to find out whether its driver has planned the
  * step exactly as an earlier driver did.
  *
- * What always holds: masters of all versions compute the same hash for the same plan, because a job
- * may move to a master of another version. So the hash covers the fields that the first version
- * covered, in the same order, and of later ones only those that a job leaves undefined.
- * The fields include inodes. A driver uses the
- * inodes from the time when the job was first planned (planned-input.ts).
+ * It covers the build, so that no master of another version continues the step. It also covers
+ * inodes, which a driver takes from the time when the job was first planned (planned-input.ts).
  */
 
 import { createHash } from "node:crypto";
 import type { InputFile, Split } from "../../../api/input.ts";
+import { buildVersion } from "../../../base/package-facts.ts";
 import type { StepPlan } from "../../../engine/plan/executor.ts";
 
 /** What the hash covers. */
@@ -21,6 +19,7 @@ export type HashedPlan = Pick<
 
 export function planHash({ label, splits, windows, partitions, runs, work }: HashedPlan): string {
   const facts = {
+    build: buildVersion(),
     label,
     splits: splits.map(hashedSplit),
     windows: windows.map(({ split, stride }) => ({ split: hashedSplit(split), stride })),

@@ -20,20 +20,18 @@ const file: fc.Arbitrary<InputFile> = fc.record(
 
 test("the next leader's driver gets each file as in the plan", () => {
   fc.assert(
-    fc.property(fc.array(fc.array(file)), fc.boolean(), (files, isFoundAgain) => {
-      const input = { files, isFoundAgain };
+    fc.property(fc.array(fc.array(file)), (files) => {
+      const input = { files };
       expect(unpackInput(packInput(input).toString())).toEqual(input);
     }),
   );
   const files = Array.from({ length: 2500 }, (_, index) => ({ ...fc.sample(file, 1)[0]!, index }));
-  expect(unpackInput(packInput({ files: [files], isFoundAgain: false }).toString())?.files).toEqual(
-    [files],
-  );
+  expect(unpackInput(packInput({ files: [files] }).toString())?.files).toEqual([files]);
 });
 
 test("an incomplete plan, or one in another format, is ignored", () => {
   const files = Array.from({ length: 2500 }, (_, index) => ({ ...fc.sample(file, 1)[0]!, index }));
-  const text = packInput({ files: [files], isFoundAgain: false }).toString();
+  const text = packInput({ files: [files] }).toString();
   for (const cut of [0, 10, text.indexOf("\n"), text.indexOf("\n") + 40, text.lastIndexOf("\n")]) {
     expect(unpackInput(text.slice(0, cut))).toBeUndefined();
   }

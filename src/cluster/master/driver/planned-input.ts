@@ -4,7 +4,7 @@
  * the input again, some files might have grown, new ones might be there, and all might have other
  * inodes on that machine.
  *
- *     {"format":1,"files":2,"isFoundAgain":false}
+ *     {"format":1,"files":2}
  *     a thousand files as JSON, deflated, in base64; and so on
  */
 
@@ -18,16 +18,10 @@ const FILES_PER_LINE = 1000;
 export interface PlannedInput {
   /** For each input of the job. */
   readonly files: readonly (readonly InputFile[])[];
-  /**
-   * Whether the files were listed again for a job that an earlier leader had already planned. This
-   * happens if that leader has a version that does not store the list. It may have planned the job
-   * for other files.
-   */
-  readonly isFoundAgain: boolean;
 }
 
 /** The first line. */
-interface Head extends Omit<PlannedInput, "files"> {
+interface Head {
   readonly format: number;
   /** The number of files. */
   readonly files: number;
@@ -50,10 +44,10 @@ export async function keepInput(
   return (await readInput(committer)) ?? input;
 }
 
-export function packInput({ files: inputs, isFoundAgain }: PlannedInput): Buffer {
+export function packInput({ files: inputs }: PlannedInput): Buffer {
   const files = inputs.flat();
   const counts = inputs.length === 1 ? {} : { counts: inputs.map(({ length }) => length) };
-  const head: Head = { format: FORMAT, files: files.length, isFoundAgain, ...counts };
+  const head: Head = { format: FORMAT, files: files.length, ...counts };
   const lines = [Buffer.from(JSON.stringify(head))];
   for (let i = 0; i < files.length; i += FILES_PER_LINE) {
     const packed = deflateRawSync(JSON.stringify(files.slice(i, i + FILES_PER_LINE)), { level: 1 });
@@ -77,8 +71,8 @@ export function unpackInput(text: string): PlannedInput | undefined {
       for (const file of JSON.parse(unpacked) as InputFile[]) files.push(file);
     }
     if (files.length !== head.files) return undefined;
-    const { counts = [files.length], isFoundAgain } = head;
-    return { files: counts.map((count) => files.splice(0, count)), isFoundAgain };
+    const { counts = [files.length] } = head;
+    return { files: counts.map((count) => files.splice(0, count)) };
   } catch {
     return undefined;
   }

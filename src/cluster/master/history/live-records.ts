@@ -50,7 +50,7 @@ async function recordOf(leader: Leader, job: ClusterJob): Promise<RunRecord> {
   const run = { job, inputs: spec.inputs, command: spec.command ?? [], steps, unended };
   const planned = leader.activeJob(job.id)?.steps;
   const running = leader.progressOf(job.id).map((progress) => {
-    return { progress, slowest: planned?.get(stepJobId(job.id, progress))?.slowest };
+    return { progress, slowest: planned?.get(stepJobId(job, progress))?.slowest };
   });
   const record = await rebuildRecord(run, newSlice(), { nowMs: leader.wallMs, running });
   // The summary overrides the record's fields, so that the job's page agrees with the list of runs.

@@ -21,6 +21,8 @@ export interface JobDriver {
 /** The leader's in-memory data about a job that has not ended. */
 export interface ActiveJob {
   readonly driver: JobDriver;
+  /** A restart is on its way to the log, so this driver's plans no longer count. */
+  isRestarting?: true;
   /** Whether the driver waits until the master has memory for it. */
   readonly isQueued: () => boolean;
   /** Planned steps whose commands were proposed, but not yet applied. */

@@ -18,7 +18,7 @@ import { attemptKey } from "../../rpc/attempt-name.ts";
 import type { WorkerMessage } from "../../rpc/wire/from-worker.ts";
 import type { Submission } from "../../rpc/wire/job.ts";
 import type { ClusterEffect, FinishedRun } from "../state/cluster-effect.ts";
-import { type ClusterState, incarnationOf, stepJobId } from "../state/cluster-state.ts";
+import { type ClusterState, incarnationOf } from "../state/cluster-state.ts";
 import { isDataset } from "../state/job-events.ts";
 import { Assigner } from "./attempts/assigner.ts";
 import { AttemptEnds } from "./attempts/attempt-ends.ts";
@@ -26,6 +26,7 @@ import { AttemptLogs } from "./attempts/attempt-logs.ts";
 import { type CommandLog, CommandQueue } from "./command-queue.ts";
 import { acceptJob } from "./jobs/accept-job.ts";
 import { JobDrivers, type JobDriversOptions, labelOf } from "./jobs/job-drivers.ts";
+import { logJobEffect } from "./jobs/job-log.ts";
 import { proposeEvent } from "./jobs/recorded-events.ts";
 import { jobsAtSlowRecords } from "./jobs/running-step.ts";
 import { Samples } from "./jobs/samples.ts";
@@ -261,6 +262,7 @@ export class Leader {
   }
 
   #act(effect: ClusterEffect): void {
+    logJobEffect(this.#context, effect);
     switch (effect.type) {
       case "job-accepted":
         return this.#drivers.start(effect.job, false);
@@ -289,14 +291,11 @@ export class Leader {
       case "job-forgotten":
         this.#shares.forget(effect.job);
         return this.#roster.forget(effect.job);
-      case "step-ended": {
-        const active = this.#active.get(effect.job);
-        if (active === undefined) return;
-        const { label, outcome } = effect;
-        active.steps.delete(stepJobId(effect.job, label));
-        active.driver.send({ type: "step-done", label, outcome });
-        return this.#context.planSoon();
-      }
+      case "step-ended":
+        return this.#drivers.stepEnded(effect.job, effect.label, effect.outcome);
+      case "job-restarted":
+        this.#roster.forgetAllOf(effect.job.id, true);
+        return this.#drivers.restarted(effect.job);
       case "job-finished":
         return this.#finished(effect.run);
     }

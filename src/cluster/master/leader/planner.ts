@@ -4,7 +4,7 @@
  * to the log, and take effect only when they are committed.
  */
 
-import { type JobId, type WorkerId, type WorkerName, workerId } from "../../../base/ids.ts";
+import { type WorkerId, type WorkerName, workerId } from "../../../base/ids.ts";
 import { AttemptClock } from "../../../engine/scheduler/liveness/attempt-clock.ts";
 import type { ExcludedWorker } from "../../../engine/scheduler/liveness/exclusion.ts";
 import type { Liveness } from "../../../engine/scheduler/liveness/liveness.ts";
@@ -16,11 +16,9 @@ import type { ClusterEffect } from "../state/cluster-effect.ts";
 import type { Samples } from "./jobs/samples.ts";
 import { type LeaderContext, plannedStep } from "./leader-context.ts";
 import type { RegionShares } from "./regions/region-shares.ts";
-import { canRun, olderThanOthers } from "./workers/older-workers.ts";
 import { exclusionInWords, WorkerHealth } from "./workers/worker-health.ts";
 import { WorkerQueueLimit } from "./workers/worker-queue-limit.ts";
 import type { WorkerRoster } from "./workers/worker-roster.ts";
-import type { WorkerSession } from "./workers/worker-session.ts";
 
 /** The parts of the leader that a planner uses. */
 export interface PlannerOptions {
@@ -54,14 +52,6 @@ export class Planner {
   /** Workers that are excluded for a while, and why. */
   get excluded(): readonly ExcludedWorker[] {
     return this.#health.excluded(this.#nowMs);
-  }
-
-  /** Workers that get no attempts, because newer ones can take them. */
-  get older(): readonly WorkerSession[] {
-    const sessions = [...this.#options.roster.sessions.values()];
-    if (olderThanOthers(sessions).length === 0) return [];
-    const excluded = new Set(this.excluded.map(({ worker }) => worker));
-    return olderThanOthers(sessions.filter(({ name }) => !excluded.has(name)));
   }
 
   /** Takes the effects of one command. */
@@ -115,16 +105,13 @@ export class Planner {
     if (!this.#isPlanDue || this.#isClosed) return;
     const { roster, samples } = this.#options;
     this.#isPlanDue = false;
-    const { older } = this;
-    this.#reportOlder(older);
-    this.#reportAllOlder();
-    samples.assign([...roster.sessions.values()].filter((session) => !older.includes(session)));
+    samples.assign([...roster.sessions.values()]);
     if (roster.reusable.assign()) {
       // The other tasks are planned when the log has these assignments.
       this.#isPlanDue = true;
       return;
     }
-    const liveness = this.#liveness(older);
+    const liveness = this.#liveness();
     for (const command of plan(this.#context.state.scheduler, liveness, this.#nowMs)) {
       this.#context.propose(command);
       // One call returns a limited number of commands: there may be more.
@@ -140,7 +127,7 @@ export class Planner {
     return this.#context.clock.nowMs();
   }
 
-  #liveness(older: readonly WorkerSession[]): Liveness {
+  #liveness(): Liveness {
     const { roster, shares } = this.#options;
     const free = new Map<WorkerId, number>();
     const queueLimit = new WorkerQueueLimit(this.#context.state.scheduler, this.#speeds);
@@ -150,55 +137,15 @@ export class Planner {
       const room = roster.roomOf(session, queueLimit);
       if (room > 0) free.set(workerId(session.incarnation), room);
     }
-    const out = new Set([
-      ...excluded.map(({ worker }) => worker),
-      ...older.map(({ name }) => name),
-    ]);
-    // All of these have the same revision.
-    const usable = [...roster.sessions.values()].find(({ name }) => !out.has(name));
     return {
       free,
-      excluded: out,
-      isReady: (job) => {
-        const step = plannedStep(this.#context, job);
-        // A step cannot be assigned before its driver has planned it again.
-        if (step === undefined) return false;
-        return usable === undefined || canRun(usable, step.plan);
-      },
+      excluded: new Set(excluded.map(({ worker }) => worker)),
+      // A step cannot be assigned before its driver has planned it again.
+      isReady: (job) => plannedStep(this.#context, job) !== undefined,
       speeds: this.#speeds,
       regionShares: (job, partition) => shares.of(job, partition),
       memory: this.#memory,
     };
-  }
-
-  /** Tells each job once that it does not get all workers. */
-  #reportOlder(older: readonly WorkerSession[]): void {
-    if (older.length === 0) return;
-    const message =
-      "Some workers run an older version of Sheaf than others, and get no tasks. " +
-      "`sheaf cluster` names them.";
-    for (const job of this.#context.active.keys()) this.#warnOnce(job, message);
-  }
-
-  /** Tells a dataset that it waits, if no worker can run it. */
-  #reportAllOlder(): void {
-    const sessions = [...this.#options.roster.sessions.values()];
-    if (sessions.length === 0) return;
-    for (const [job, { steps, samples }] of this.#context.active) {
-      const [step] = steps.size > 0 ? steps.values() : samples.values();
-      if (step === undefined || sessions.some((session) => canRun(session, step.plan))) continue;
-      const message =
-        "The job waits: all workers run an older version of Sheaf, which has no datasets. " +
-        "Upgrade the workers.";
-      this.#warnOnce(job, message);
-    }
-  }
-
-  #warnOnce(job: JobId, message: string): void {
-    const { warnings } = this.#context.active.get(job)!;
-    if (warnings.has(message)) return;
-    warnings.add(message);
-    this.#context.recordEvent(job, { type: "warning", message });
   }
 
   /** Reports each exclusion once, to all clients that follow a job. */

@@ -16,7 +16,6 @@ import type {
 } from "../../rpc/wire/cluster.ts";
 import type { Group } from "../group/group.ts";
 import type { Leader } from "../leader/leader.ts";
-import { STANDS_BY } from "../leader/workers/older-workers.ts";
 import { exclusionInWords } from "../leader/workers/worker-health.ts";
 import { incarnationOf } from "../state/cluster-state.ts";
 import { waitsOf } from "./waiting-jobs.ts";
@@ -97,7 +96,6 @@ function jobsOn({ running, slots }: WorkerState): JobId[] {
 
 function workersOf(leader: Leader): WorkerStatus[] {
   const excluded = new Map(leader.planner.excluded.map((each) => [each.worker, each]));
-  const older = new Set(leader.planner.older);
   const withJobs = leader.state.scheduler.workers.slots <= SLOTS_WITH_JOBS_MAX;
   const statusOfWorker = (
     worker: WorkerState,
@@ -110,7 +108,6 @@ function workersOf(leader: Leader): WorkerStatus[] {
     const exclusion = isLost ? undefined : excluded.get(name);
     const liveState =
       exclusion !== undefined ? "excluded" : session === undefined ? "suspect" : "live";
-    const standsBy = session !== undefined && older.has(session) ? STANDS_BY : "";
     return {
       worker: name,
       incarnation,
@@ -122,7 +119,7 @@ function workersOf(leader: Leader): WorkerStatus[] {
       // Short attempts may wait at the worker for a slot.
       running: Math.min(slots, session?.attemptCount ?? 0),
       silentMs: Math.max(0, leader.nowMs - answeredMs),
-      reason: exclusion === undefined ? standsBy : exclusionInWords(exclusion, leader.nowMs),
+      reason: exclusion === undefined ? "" : exclusionInWords(exclusion, leader.nowMs),
       ...session?.machine,
       ...(withJobs && worker.running.size > 0 && { jobs: jobsOn(worker) }),
     };

@@ -15,6 +15,7 @@ import type {
   EndStep,
   Measured,
   RecordEvent,
+  RestartJob,
   SetMemberAddress,
   TimedCommand,
 } from "./cluster-command.ts";
@@ -27,7 +28,7 @@ import {
   runningSteps,
   stepJobId,
 } from "./cluster-state.ts";
-import { addEvent } from "./job-events.ts";
+import { addEvent, restartEvents } from "./job-events.ts";
 import { keepResult } from "./task-result.ts";
 
 /** How many ended jobs the state keeps. */
@@ -62,6 +63,8 @@ export function applyCommand(state: ClusterState, command: TimedCommand): readon
       return beginStep(state, command, timeMs);
     case "end-step":
       return endStep(state, command);
+    case "restart-job":
+      return restartJob(state, command, timeMs);
     case "record-event":
       return recordEvent(state, command);
     case "request-cancel":
@@ -119,9 +122,10 @@ function endAll(
   type: "cancel-job" | "forget-job",
   timeMs: number | undefined,
 ): readonly Effect[] {
-  const running = state.jobs.get(id)?.running ?? [];
-  return running.flatMap(({ label }) =>
-    applyToTasks(state, { type, job: stepJobId(id, label) }, timeMs),
+  const job = state.jobs.get(id);
+  if (job === undefined) return [];
+  return job.running.flatMap(({ label }) =>
+    applyToTasks(state, { type, job: stepJobId(job, label) }, timeMs),
   );
 }
 
@@ -172,6 +176,9 @@ function beginStep(
   // Two leaders, one after the other, may have begun the same step. It runs once.
   const isIt = (step: Pick<BeginStep, "label">): boolean => isSameStep(step.label, label);
   if (job.running.some(isIt) || job.steps.some(isIt)) return NONE;
+  // The step was planned before a restart.
+  if (submit.job !== stepJobId(job, label)) return NONE;
+  if (command.build !== undefined) job.build = command.build;
   job.standing = "running";
   const journal = timeMs === undefined ? undefined : emptyJournal(timeMs);
   job.running.push({ label, planHash, boundaries, ...(journal && { journal }) });
@@ -197,8 +204,27 @@ function endStep(
   });
   job.totals = totals;
   job.running = job.running.filter((step) => step !== current);
-  const forgotten = apply(state.scheduler, { type: "forget-job", job: stepJobId(id, label) });
+  const forgotten = apply(state.scheduler, { type: "forget-job", job: stepJobId(job, label) });
   return [...forgotten, { type: "step-ended", job: id, label, outcome }];
+}
+
+function restartJob(
+  state: ClusterState,
+  command: RestartJob,
+  timeMs = 0,
+): readonly ClusterEffect[] {
+  const { job: id, abandoned, outputId, message } = command;
+  const job = state.jobs.get(id);
+  if (job?.outputId !== abandoned || job.ended !== undefined || job.isCancelled) return NONE;
+  const effects = endAll(state, id, "forget-job", timeMs);
+  job.abandoned = [...(job.abandoned ?? []), abandoned];
+  job.outputId = outputId;
+  job.steps = [];
+  job.running = [];
+  job.totals = undefined;
+  delete job.build;
+  restartEvents(job, message, timeMs);
+  return [...effects, { type: "job-restarted", job, message }];
 }
 
 function journalBytes({ steps }: ClusterJob): number {

@@ -24,6 +24,7 @@ export type ClusterCommand =
   | AcceptJob
   | BeginStep
   | EndStep
+  | RestartJob
   | RecordEvent
   | RequestCancel
   | SetMemberAddress;
@@ -75,6 +76,8 @@ export interface BeginStep {
   readonly label: StepLabel;
   /** The hash of the plan. After a change of leader, the new plan must have the same hash. */
   readonly planHash: string;
+  /** The `buildVersion` of the leader and its workers. Absent in the log of an earlier version. */
+  readonly build?: string;
   /** The first key of each partition but the first, if the step partitions by range. */
   readonly boundaries: readonly Uint8Array[] | undefined;
   readonly submit: SubmitJob;
@@ -87,6 +90,17 @@ export interface EndStep {
   readonly label: StepLabel;
   readonly outcome: KeptOutcome;
   readonly totals: StepTotals | undefined;
+}
+
+/** A job drops all its steps, and starts again from its inputs. */
+export interface RestartJob {
+  readonly type: "restart-job";
+  readonly job: JobId;
+  /** The `outputId` that is given up. If the job has another one, the command is a repetition. */
+  readonly abandoned: string;
+  readonly outputId: string;
+  /** For the job's clients. */
+  readonly message: string;
 }
 
 /** The outcome of a step, as the log and the state have it. */

@@ -14,6 +14,7 @@ import type { ClusterJob, CurrentStep, EndedStep } from "./cluster-state.ts";
 export type ClusterEffect =
   | Effect
   | { readonly type: "job-accepted"; readonly job: ClusterJob }
+  | { readonly type: "job-restarted"; readonly job: ClusterJob; readonly message: string }
   | { readonly type: "cancel-requested"; readonly job: JobId }
   | { readonly type: "step-begun"; readonly job: JobId; readonly label: StepLabel }
   | {

@@ -46,7 +46,11 @@ export interface ClusterJob {
    * empty.
    */
   spec: JobSpec;
-  readonly outputId: string;
+  outputId: string;
+  /** The `outputId` before each restart. Late attempts from then cannot reach the new output. */
+  abandoned?: readonly string[];
+  /** The build that has begun its steps; absent if that is not known. */
+  build?: string;
   readonly slots: number;
   readonly submittedMs: number;
   standing: ClusterJobState;
@@ -90,20 +94,26 @@ export function emptyClusterState(): ClusterState {
   };
 }
 
-/** The scheduler's id for one run of a step. */
-export function stepJobId(job: JobId, { step, iteration }: StepLabel): JobId {
-  return jobId(`${job}.${step}.${iteration}`);
+/** The scheduler's id for one run of a step. It is new after a restart, so workers reuse nothing. */
+export function stepJobId(
+  { id, abandoned }: Pick<ClusterJob, "id" | "abandoned">,
+  { step, iteration }: StepLabel,
+): JobId {
+  return jobId(`${id}.${step}.${iteration}${abandoned ? `.${abandoned.length}` : ""}`);
 }
 
 /** The running step that the scheduler knows by this id. */
 export function currentStep(state: ClusterState, stepJob: JobId): CurrentStep | undefined {
   const job = state.jobs.get(ownerOf(stepJob));
-  return job?.running.find(({ label }) => stepJobId(job.id, label) === stepJob);
+  return job?.running.find(({ label }) => stepJobId(job, label) === stepJob);
 }
 
 /** The running steps of a job, each with its tasks. */
-export function runningSteps({ scheduler }: ClusterState, { id, running }: ClusterJob) {
-  return running.map((step) => ({ step, tasks: scheduler.jobs.get(stepJobId(id, step.label))! }));
+export function runningSteps({ scheduler }: ClusterState, job: ClusterJob) {
+  return job.running.map((step) => ({
+    step,
+    tasks: scheduler.jobs.get(stepJobId(job, step.label))!,
+  }));
 }
 
 export function isSameStep(a: StepLabel, b: StepLabel): boolean {

@@ -41,6 +41,18 @@ export function addEvent(job: ClusterJob, { event, timeMs, worker }: RecordEvent
   }
 }
 
+/** Replaces the events of all steps, which will be reported again, by a warning. */
+export function restartEvents(job: ClusterJob, message: string, timeMs: number): void {
+  const sequence = lastSequence(job) + 1;
+  const kept = job.events.splice(0).filter(({ event }) => !("step" in event));
+  job.events.push(...kept, {
+    sequence,
+    timeMs,
+    event: { type: "warning", message },
+    worker: undefined,
+  });
+}
+
 /** The first round shows how the steps of a dataset are connected, so it is kept. */
 function isLaterRound(event: JobEvent): boolean {
   return event.type === "step-started" && event.description !== undefined && event.iteration > 1;

@@ -106,8 +106,6 @@ export interface Register {
   /** The rack name, which is matched against the input's locations; empty if unknown. */
   readonly rack: string;
   readonly version: string;
-  /** See `WORKER_REVISION`. Absent for a worker that is older than this field. */
-  readonly revision?: number;
   readonly running: readonly AnyAttemptRef[];
   readonly ended: readonly AnyAttemptRef[];
   readonly jobs: readonly JobId[];
@@ -300,7 +298,6 @@ function registerFromWire(wire: WireRegister): Register {
     host: text("register.host", wire.host),
     rack: text("register.rack", wire.rack),
     version: text("register.version", wire.version),
-    ...(wire.revision > 0 && { revision: wire.revision }),
     running: list("register.running", wire.running, LIST_ITEMS_MAX, attemptFromWire),
     ended: list("register.ended", wire.ended, LIST_ITEMS_MAX, attemptFromWire),
     jobs: list("register.job_ids", wire.jobIds, LIST_ITEMS_MAX, jobFromWire),

@@ -6,7 +6,7 @@
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { packageFacts, WORKER_REVISION } from "../../../base/package-facts.ts";
+import { buildVersion } from "../../../base/package-facts.ts";
 import { download } from "../../../files/commit/own-object.ts";
 import { taskFilePath } from "../../../files/commit/step-runs.ts";
 import { openStored } from "../../../files/read/open-source.ts";
@@ -33,7 +33,7 @@ export interface KeptTask {
 }
 
 function ownVersion(): string {
-  return `${packageFacts().version} ${WORKER_REVISION}`;
+  return buildVersion();
 }
 
 /** What the bytes of a map output depend on, and its records do not. */

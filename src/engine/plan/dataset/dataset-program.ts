@@ -43,8 +43,10 @@ export async function datasetProgram(
       const graph = addWriters(stated, outputs.destinations);
       if (bundle.isLive) shareGraph(exported, graph);
       const { join, compression } = outputs;
+      const sinks = graph.outputs.filter(({ how }) => how !== undefined && "sink" in how);
       return {
         graph,
+        sinks: sinks.length > 0 ? { outputs: sinks.map(({ name }) => name) } : undefined,
         join,
         compression,
         functions: graph.operators.flatMap((operator) => Object.values(operator).flat()),

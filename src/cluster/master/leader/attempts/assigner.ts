@@ -14,7 +14,6 @@ import { currentStep, incarnationOf, specOf } from "../../state/cluster-state.ts
 import type { RunningStep } from "../jobs/running-step.ts";
 import { type LeaderContext, plannedStep } from "../leader-context.ts";
 import type { RegionAnnouncer } from "../regions/region-announcer.ts";
-import { canRun } from "../workers/older-workers.ts";
 import type { WorkerRoster } from "../workers/worker-roster.ts";
 import type { WorkerSession } from "../workers/worker-session.ts";
 import { assignmentOf, setupOf } from "./assignment.ts";
@@ -42,7 +41,7 @@ export class Assigner {
     const ref = { job, phase, task, attempt };
     const session = roster.sessions.get(incarnationOf(worker));
     const step = plannedStep(this.#context, job);
-    if (session === undefined || step === undefined || !canRun(session, step.plan)) {
+    if (session === undefined || step === undefined) {
       return lose(ref, "Its worker was lost before it received the attempt.");
     }
     this.#sendSetup(session, step);

@@ -20,7 +20,6 @@ import type { Measured, TaskFailed } from "../../state/cluster-command.ts";
 import { currentStep, isRunning, workerRunning } from "../../state/cluster-state.ts";
 import { packResult } from "../../state/task-result.ts";
 import type { ActiveJob, LeaderContext } from "../leader-context.ts";
-import { withVersionHint } from "../workers/older-workers.ts";
 import type { WorkerSession } from "../workers/worker-session.ts";
 import type { AttemptLogs } from "./attempt-logs.ts";
 
@@ -88,8 +87,7 @@ export class AttemptEnds {
   }
 
   #failed(session: WorkerSession, active: ActiveJob, ref: AttemptRef, end: FailedEnd): void {
-    const { fatal, log, metrics } = end;
-    const failure = withVersionHint(end.failure, session);
+    const { failure, fatal, log, metrics } = end;
     this.#logs.add({ attempt: ref, worker: session.name, text: log });
     const measured = this.#measured(ref, metrics);
     this.#keep(active, ref, { bad: [], log, hasFailed: true }, () => {

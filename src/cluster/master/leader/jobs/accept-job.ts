@@ -8,7 +8,7 @@ import type { Submission } from "../../../rpc/wire/job.ts";
 import type { LeaderContext } from "../leader-context.ts";
 
 const JOB_ID_BYTES = 6;
-const OUTPUT_ID_BYTES = 8;
+export const OUTPUT_ID_BYTES = 8;
 
 /**
  * Accepts a job, and resolves with its id when the log has it. A repeated submission gets the id of

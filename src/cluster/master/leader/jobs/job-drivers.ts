@@ -8,6 +8,7 @@ import type { StepLabel } from "../../../../api/results/report.ts";
 import { messageOf, SheafError } from "../../../../base/error.ts";
 import { type JobId, ownerOf, type WorkerName } from "../../../../base/ids.ts";
 import { LOSSES_MAX } from "../../../../base/limits.ts";
+import { buildVersion } from "../../../../base/package-facts.ts";
 import { fromStored, settingOf } from "../../../../base/settings.ts";
 import {
   type AttemptState,
@@ -20,15 +21,17 @@ import {
 } from "../../../../engine/scheduler/state.ts";
 import type { DriverData, FromDriver, PlannedStep } from "../../driver/driver-message.ts";
 import { PendingDriver } from "../../driver/pending-driver.ts";
+import type { KeptOutcome } from "../../state/cluster-command.ts";
 import { type ClusterJob, isSameStep, stepJobId } from "../../state/cluster-state.ts";
 import type { ActiveJob, JobDriver, LeaderContext } from "../leader-context.ts";
 import type { RegionShares } from "../regions/region-shares.ts";
 import { PackageChecks } from "../workers/package-checks.ts";
 import type { WorkerRoster } from "../workers/worker-roster.ts";
 import { DriverQueue } from "./driver-queue.ts";
+import { titleOf } from "./job-log.ts";
 import { isRecorded } from "./recorded-events.ts";
+import { misfitOf, restartOrFail } from "./restart.ts";
 import { RunningStep } from "./running-step.ts";
-import { PLANS_DIFFERENTLY, planDifference } from "./same-plan.ts";
 import { tooLargeForLog, whyNotKept } from "./step-limits.ts";
 
 /** How drivers are made. */
@@ -69,16 +72,21 @@ export class JobDrivers {
   }
 
   /** Starts the driver of a job. `isResumed` says that another leader had begun the job. */
-  start(job: ClusterJob, isResumed: boolean): void {
+  start(job: ClusterJob, isResumed: boolean, formerClosed?: Promise<void>): void {
     const { bundleOf, drive, drivenJobsMax } = this.#options;
-    const { id, spec, outputId, slots, submittedMs } = job;
+    const { id, spec, outputId, abandoned, slots, submittedMs } = job;
+    if (isResumed && !formerClosed)
+      this.#context.logEvent("job-resumed", `${titleOf(job)} is resumed.`);
     const startWith = (bundle: Uint8Array) => () => {
       const { isCancelled } = job;
       const data = { spec, bundle, outputId, slots, submittedMs, isResumed, isCancelled };
-      return drive(data, (message) => this.#fromDriver(id, message));
+      return drive({ ...data, abandoned: abandoned?.at(-1) }, (message) =>
+        this.#fromDriver(id, message),
+      );
     };
     const request = { isCancelled: job.isCancelled, hasRunningStep: job.running.length > 0 };
-    const turn = this.#queue.waitForTurn(id, request);
+    // A restarted job keeps its turn.
+    const turn = formerClosed ?? this.#queue.waitForTurn(id, request);
     const ready = turn.then(async () => {
       const bundle = await bundleOf(spec.bundle, this.#closing.signal);
       const isNew = !isResumed && !job.isCancelled && !this.#closing.signal.aborted;
@@ -96,6 +104,20 @@ export class JobDrivers {
       `The job waits until another one ends: ${drivenJobsMax} jobs are running, and the master has no ` +
       "memory to plan more.";
     this.#context.recordEvent(id, { type: "warning", message });
+  }
+
+  /** The log has dropped the job's steps. A new driver starts when the former one has ended. */
+  restarted(job: ClusterJob): void {
+    this.start(job, true, this.#context.active.get(job.id)?.driver.close());
+  }
+
+  /** The log has the outcome of a step. */
+  stepEnded(id: JobId, label: StepLabel, outcome: KeptOutcome): void {
+    const active = this.#context.active.get(id);
+    if (active === undefined) return;
+    active.steps.delete(stepJobId(this.#context.state.jobs.get(id)!, label));
+    active.driver.send({ type: "step-done", label, outcome });
+    this.#context.planSoon();
   }
 
   /** The client has cancelled the job. */
@@ -124,13 +146,15 @@ export class JobDrivers {
     const job = this.#context.state.jobs.get(id);
     const active = this.#context.active.get(id);
     if (this.#closing.signal.aborted || job === undefined || active === undefined) return;
+    const isEnd = message.type === "event" && message.event.type === "job-ended";
+    if (active.isRestarting && !isEnd) return;
     switch (message.type) {
       case "kept":
         active.waitingForFiles.get(message.id)?.();
         active.waitingForFiles.delete(message.id);
         return;
       case "found-record":
-        return active.steps.get(stepJobId(id, message.label))?.foundRecord(message.record);
+        return active.steps.get(stepJobId(job, message.label))?.foundRecord(message.record);
       case "event":
         if (!isRecorded(job, message.event)) this.#context.recordEvent(id, message.event);
         return;
@@ -142,35 +166,24 @@ export class JobDrivers {
   #planned(job: ClusterJob, active: ActiveJob, step: PlannedStep): void {
     const { label } = step;
     const isIt = (other: { readonly label: StepLabel }) => isSameStep(other.label, label);
-    const ended = job.steps.find(isIt);
-    if (ended !== undefined) {
-      const { outcome, planHash = step.hash } = ended;
-      if (planHash === step.hash) return active.driver.send({ type: "step-done", label, outcome });
-      const refusal = { code: "INPUT_CHANGED", message: PLANS_DIFFERENTLY } as const;
-      return active.driver.send({ type: "step-impossible", label, ...refusal });
-    }
-    // Only steps that write files run beside others.
-    const hasBegun = step.output.kind === "files" ? job.running.some(isIt) : job.running.length > 0;
-    if (hasBegun) return this.#resume(job, active, step);
+    const misfit = misfitOf(job, step);
+    if (misfit !== undefined) return restartOrFail(this.#context, job, step, misfit);
+    const outcome = job.steps.find(isIt)?.outcome;
+    if (outcome !== undefined) return active.driver.send({ type: "step-done", label, outcome });
+    if (job.running.some(isIt)) return this.#resume(job, active, step);
     if (step.windows.length > 0 && step.partitions > 1) {
       const empty = { attempts: 0, reader: undefined, losses: 0, skip: [] };
       const sample = { plan: step, ...empty, pauseEndMs: Number.NEGATIVE_INFINITY };
-      active.samples.set(stepJobId(job.id, label), sample);
+      active.samples.set(stepJobId(job, label), sample);
       return this.#context.planSoon();
     }
     this.beginStep(job, step, undefined);
   }
 
-  /** Continues a step that another leader had begun, if the driver has planned the same step. */
+  /** Continues a step that another leader had begun. */
   #resume(job: ClusterJob, active: ActiveJob, step: PlannedStep): void {
     const { label } = step;
-    const begunStep = this.#context.state.scheduler.jobs.get(stepJobId(job.id, label));
-    const message = planDifference(job, step, begunStep);
-    if (message !== undefined) {
-      return active.driver.send({ type: "step-impossible", label, code: "INPUT_CHANGED", message });
-    }
-    // `planDifference` has reported a missing step.
-    const state = begunStep!;
+    const state = this.#context.state.scheduler.jobs.get(stepJobId(job, label))!;
     const running = this.#addStep(active, step, state);
     for (const task of [...state.map.tasks, ...state.reduce.tasks]) {
       const winner = winnerOf(task);
@@ -194,7 +207,7 @@ export class JobDrivers {
   ): void {
     const { label, splits, partitions, mapHosts, hash, skippedMax, skipped } = step;
     const active = this.#context.active.get(job.id)!;
-    const id = stepJobId(job.id, label);
+    const id = stepJobId(job, label);
     active.samples.delete(id);
     active.planned.set(id, step);
     const settings = fromStored(job.spec);
@@ -214,14 +227,15 @@ export class JobDrivers {
       speculation: settingOf(settings, "backups"),
       mapHosts,
     } as const;
-    const facts = { job: job.id, label, planHash: hash, boundaries, submit };
+    const facts = { job: job.id, label, planHash: hash, build: buildVersion(), boundaries, submit };
     this.#context.propose({ type: "begin-step", ...facts });
   }
 
   /** The log has the step: its tasks may be assigned. */
   begun(id: JobId, label: StepLabel): void {
     const active = this.#context.active.get(id);
-    const state = this.#context.state.scheduler.jobs.get(stepJobId(id, label));
+    const { jobs, scheduler } = this.#context.state;
+    const state = scheduler.jobs.get(stepJobId(jobs.get(id)!, label));
     const planned = state && active?.planned.get(state.id);
     if (active === undefined || state === undefined || planned === undefined) return;
     active.planned.delete(state.id);
@@ -262,6 +276,10 @@ export class JobDrivers {
       active.driver.send({ type: "step-impossible", label, code: "LIMIT_REACHED", message });
     } else if (state.status === "failed" && state.jobFailure !== undefined) {
       const { jobFailure } = state;
+      const job = this.#context.state.jobs.get(ownerOf(state.id))!;
+      const { code, message } = jobFailure.failure;
+      if (code === "REGION_CORRUPT" && job.steps.length > 0)
+        return restartOrFail(this.#context, job, step.plan, "damage", message);
       const worker = blamedWorker(this.#context.state.scheduler, state.id, jobFailure);
       active.driver.send({ type: "step-failed", label, jobFailure, worker });
     }

@@ -24,7 +24,7 @@ import { progressTogether } from "./running-step.ts";
 /** The parts and steps of a result fit a message and an entry of the log if they take this much. */
 const RESULT_BYTES_MAX = 7 * 1024 * 1024;
 /** How many inputs and outputs a description keeps if it is too long. */
-const DESCRIBED_MAX = 20;
+export const DESCRIBED_MAX = 20;
 
 /** Whether an earlier driver of the job has reported the same event. */
 export function isRecorded(job: ClusterJob, event: JobEvent): boolean {

@@ -26,7 +26,6 @@ const PLAN: PlannedStep = {
   skipped: 0,
   mapHosts: [],
   hash: "",
-  isFoundAgain: false,
   output: { kind: "part", path: "", uploads: undefined },
 };
 

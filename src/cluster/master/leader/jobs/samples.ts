@@ -24,9 +24,9 @@ import { incarnationOf, specOf } from "../../state/cluster-state.ts";
 import { setupOf } from "../attempts/assignment.ts";
 import type { ReportedEnd } from "../attempts/attempt-ends.ts";
 import type { ActiveJob, LeaderContext, Sample } from "../leader-context.ts";
-import { canRun } from "../workers/older-workers.ts";
 import type { WorkerSession } from "../workers/worker-session.ts";
 import type { JobDrivers } from "./job-drivers.ts";
+import { restartOrFail } from "./restart.ts";
 
 export class Samples {
   readonly #context: LeaderContext;
@@ -44,7 +44,7 @@ export class Samples {
       ...job.samples,
     ])) {
       if (nowMs < sample.pauseEndMs || isBeingRead(id, sample, sessions)) continue;
-      const free = sessions.filter((each) => each.freeSlots > 0 && canRun(each, sample.plan));
+      const free = sessions.filter((each) => each.freeSlots > 0);
       // After a loss, another worker is chosen.
       const session = free[sample.losses % free.length];
       if (session === undefined) continue;
@@ -80,6 +80,10 @@ export class Samples {
       );
     }
     const { failure } = message;
+    if (failure.code === "REGION_CORRUPT" && job.steps.length > 0) {
+      active.samples.clear();
+      return restartOrFail(this.#context, job, sample.plan, "damage", failure.message);
+    }
     if (failure.kind === "lost") return this.#lost(active, sample, failure, name);
     if (failure.record === undefined || sample.skip.length === SAMPLE_SKIPS_MAX) {
       return failStep(active, sample, failure, name);

@@ -9,8 +9,6 @@ import type { LeaderContext } from "../leader-context.ts";
 import type { WorkerRoster } from "./worker-roster.ts";
 import type { WorkerSession } from "./worker-session.ts";
 
-/** The first revision of workers that answer. */
-const CHECKS_REVISION = 3;
 /** A worker has to fetch the bundle, which may have 128 MB. */
 const WAIT_MS_MAX = 60_000;
 /** In a packed bundle, marks a native package. */
@@ -37,10 +35,7 @@ export class PackageChecks {
   /** Throws `JOB_INVALID` if a worker lacks a package. */
   async check(hash: string, bundle: Uint8Array): Promise<void> {
     if (!Buffer.from(bundle.buffer, bundle.byteOffset, bundle.length).includes(NATIVE)) return;
-    const all = [...this.#roster().sessions.values()];
-    const waiting = new Set(
-      all.filter(({ register }) => (register.revision ?? 0) >= CHECKS_REVISION),
-    );
+    const waiting = new Set(this.#roster().sessions.values());
     const endMs = this.#clock.nowMs() + WAIT_MS_MAX;
     const problem = await new Promise<string | undefined>((end) => {
       this.#checks.add({ hash, waiting, endMs, end });

@@ -4,7 +4,7 @@
 
 import { type Incarnation, workerId } from "../../../../base/ids.ts";
 import { WORKERS_MAX } from "../../../../base/limits.ts";
-import { packageFacts } from "../../../../base/package-facts.ts";
+import { buildVersion } from "../../../../base/package-facts.ts";
 import { withCommas } from "../../../../base/wording/numbers.ts";
 import { incarnationStatus } from "../../../../engine/scheduler/workers.ts";
 import type { Refused } from "../../../rpc/wire/from-master.ts";
@@ -26,9 +26,10 @@ export function refusalOf(
   incarnation: Incarnation,
   register: Register,
 ): WorkerRefusal | undefined {
-  const { version } = packageFacts();
+  // Another build may partition or encode records differently.
+  const version = buildVersion();
   if (register.version !== version) {
-    const message = `The master has version ${version}, the worker ${register.version}.`;
+    const message = `The master has version ${version}, the worker ${register.version}. Install the same build of Sheaf on both.`;
     return { reason: "version", message };
   }
   switch (incarnationStatus(state.scheduler, workerId(incarnation), register.worker)) {

@@ -26,10 +26,7 @@ export const ReduceOutput = {
   PART: 1,
   /** STEP - A run for the next step of the pipeline, as "run-TASK-ATTEMPT" in the folder of the output. */
   STEP: 2,
-  /**
-   * FILES - The files that `JobSetup.work` calls for. Map attempts may write such files, too. Only workers
-   * of revision 2 or later get this value.
-   */
+  /** FILES - The files that `JobSetup.work` calls for. Map attempts may write such files, too. */
   FILES: 3,
   UNRECOGNIZED: -1,
 } as const;

@@ -134,10 +134,7 @@ export interface SessionResponse {
     /** A job has ended. The worker removes everything that it keeps for the job. */
     { $case: "forgetJob"; value: ForgetJob }
     | //
-    /**
-     * Asks whether the worker can load the native packages of a job, before the job begins. Sent
-     * only to workers of revision 3 or later.
-     */
+    /** Asks whether the worker can load the native packages of a job, before the job begins. */
     { $case: "checkPackages"; value: CheckPackages }
     | undefined;
 }
@@ -159,7 +156,7 @@ export interface Register {
   host: string;
   /** The rack that it is in, named in the same way. */
   rack: string;
-  /** The version of Sheaf that it runs. It must be the same as the master's. */
+  /** The version of Sheaf that it runs, with its build id. It must be the same as the master's. */
   version: string;
   /** Attempts that still run in its slots. */
   running: AttemptRef[];
@@ -177,10 +174,7 @@ export interface Register {
    * have ended.
    */
   finishedMaps: FinishedMaps[];
-  /**
-   * Rises with each change of what a worker makes of a job, also within one `version`. Only the
-   * workers with the highest revision get attempts.
-   */
+  /** Ignored: `version` identifies the build. */
   revision: number;
 }
 

@@ -129,7 +129,8 @@ describe("an audit", () => {
   reduce: max,`,
       "let calls = Number(process.hrtime.bigint() % 1_000_000_007n);",
     );
-    expect(warningsOf(result)[0]).toContain("the order of a Set or of answers, or a variable");
+    expect(warningsOf(result)[0]).toContain('"calls" changes from record to record');
+    expect(warningsOf(result)[1]).toContain("the order of a Set or of answers, or a variable");
   });
 
   test("warns of a task that fails the second time, and the run goes on", async () => {

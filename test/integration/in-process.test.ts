@@ -190,6 +190,12 @@ describe("a query in the caller's thread", () => {
     await expect(query.toArray()).rejects.toThrow(/> +\d+ \| +if \(seen.add/);
   });
 
+  test("calls its functions once for a bad record", async () => {
+    let calls = 0;
+    const query = from(["1", "{", "3"]).map((line) => [++calls, JSON.parse(line)]);
+    expect(String(await query.toArray({ skipBadRecords: 1 }))).toBe("1,1,3,3");
+  });
+
   test("fails if it waits for ever", async () => {
     const never = new Promise(() => {});
     await expect(

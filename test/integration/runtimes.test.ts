@@ -51,5 +51,14 @@ describe.skipIf(`${process.platform} ${process.arch}` !== "linux x64")("other ru
     const partOf = (output: string) => readFileSync(folder.at(`${output}/part-00000`), "utf8");
     expect(partOf("other")).toBe(partOf("node"));
     expect(partOf("node")).toContain("wörd\t5000\n");
+
+    const index = JSON.stringify(join(import.meta.dirname, "../../dist/index.js"));
+    folder.write(
+      "live.mjs",
+      `import { from } from ${index};
+for (const slots of [1, 2]) console.log(String(await from([2, 1]).map((n) => n * slots).sortBy((n) => n).toArray({ slots })));`,
+    );
+    const live = new Command(folder.path, ["live.mjs"], false, env, runtime);
+    expect(await live.ended()).toMatchObject({ code: 0, stdout: "1,2\n2,4\n", stderr: "" });
   });
 });

@@ -33,7 +33,15 @@ export class FlowLoop {
     this.#split = spec.kind === "map" ? spec.split : { index: 0, segments: [], sizeBytes: 0 };
     const reader = { content: (bytesMax: number) => this.#reader!.content(bytesMax) };
     const sink = { collect: NOTHING, collectNumber: NOTHING };
-    this.guard = new RecordGuard({ spec, reader, sink, context, partitionOf: undefined });
+    const triesOnce = progress.pacer !== undefined;
+    this.guard = new RecordGuard({
+      spec,
+      reader,
+      sink,
+      context,
+      partitionOf: undefined,
+      triesOnce,
+    });
     const guard = maySkipRecords(spec) ? this.guard : undefined;
     const current = () => {
       const origin = originOf(this.#reader!, this.#split, progress.read().ordinal);

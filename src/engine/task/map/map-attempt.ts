@@ -114,7 +114,8 @@ export async function runMapAttempt(
     return context.counters();
   };
   try {
-    guard = new RecordGuard({ spec, reader, sink: collector, context, partitionOf });
+    const triesOnce = progress.pacer !== undefined;
+    guard = new RecordGuard({ spec, reader, sink: collector, context, partitionOf, triesOnce });
     const parts = { split: spec.split, reader, context, progress, guard };
     const usual = emitFactory(job, guard.isActive ? guard : collector);
     if (isUsual && !isOfTexts) table = TableEmit.of(job, params, collector);

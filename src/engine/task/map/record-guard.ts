@@ -27,6 +27,8 @@ interface GuardedSpec {
 
 /** The dependencies of a guard. */
 export interface GuardParts {
+  /** Set in the caller's thread, where a second try would see what the first has changed. */
+  readonly triesOnce?: boolean;
   readonly spec: GuardedSpec;
   readonly reader: Pick<RecordReader<unknown, unknown>, "content">;
   readonly sink: RecordSink;
@@ -46,6 +48,7 @@ export class RecordGuard implements RecordSink {
   failedCount = 0;
   /** The error of the last skipped record. It is shown if the job has skipped too many. */
   lastFailure: RecordFailure | undefined;
+  readonly #tries: number;
   readonly #spec: GuardedSpec;
   readonly #reader: GuardParts["reader"];
   readonly #sink: RecordSink;
@@ -56,6 +59,7 @@ export class RecordGuard implements RecordSink {
   constructor(parts: GuardParts) {
     const { spec, reader, sink, context } = parts;
     this.bad = new BadRecords({ phase: spec.kind, task: spec.task });
+    this.#tries = parts.triesOnce ? 1 : TRIES;
     this.#spec = spec;
     this.#reader = reader;
     this.#sink = sink;
@@ -108,7 +112,7 @@ export class RecordGuard implements RecordSink {
       } catch (error) {
         this.#context.rollback();
         if (!isCausedByRecord(error)) throw error;
-        if (tries < TRIES) continue;
+        if (tries < this.#tries) continue;
         return this.skipFailed(originNow(), error);
       }
     }

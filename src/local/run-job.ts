@@ -43,6 +43,8 @@ import { SequentialExecutor } from "./sequential-executor.ts";
 import { ThreadExecutor } from "./thread-executor.ts";
 
 const JOB_ID_BYTES = 8;
+/** The pieces of an array count as files. */
+const TINY_FILES_MAX = 100;
 
 export async function runJob(request: RunRequest): Promise<JobResult> {
   const { options, pool, onEvent, beforeOutput, startMs } = request;
@@ -107,11 +109,17 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       cwd,
       signal,
     });
-    await clearWorkDirectories(workParent);
+    // A locked folder of its own would be a third of the time of a tiny query.
+    const isTiny =
+      bundle.isLive &&
+      resolved.asRecords &&
+      files.flat().length <= TINY_FILES_MAX &&
+      sizeOf(files.flat()) < muchBytes;
+    if (!isTiny) await clearWorkDirectories(workParent);
     throwIfCancelled(signal);
-    const made = makeWorkDirectory(workParent);
-    const workDirectory = made.path;
-    cleanups.push(() => removeWorkDirectory(made));
+    const made = isTiny ? undefined : makeWorkDirectory(workParent);
+    const workDirectory = made?.path ?? path;
+    if (made !== undefined) cleanups.push(() => removeWorkDirectory(made));
     cleanups.push(() => committer.abort());
     await unlessCancelled(Promise.resolve(committer.prepare(workDirectory)), signal);
     const { params } = resolved;

@@ -15,7 +15,7 @@ import { FolderStepRuns } from "./step-runs.ts";
 export class RecordsCommitter extends BaseCommitter implements OutputCommitter {
   stepRuns!: StepRuns;
 
-  /** The caller has made the folder beside the run's work folder, and removes it. */
+  /** The caller has made the folder on the disk of the work folder, and removes it. */
   constructor(folder: string) {
     super(folder, { compression: "none" });
   }

@@ -73,6 +73,11 @@ export function tasksOf(
     operator.kind === "limit" ||
     (outputs.includes(operator) && !shuffles.includes(operator));
   const mayDivide = !mapped.flat().some(showsBorders);
+  // One slot gains nothing from more tasks, and a program that reads the records sees no parts.
+  const needsOneTask =
+    options.asRecords === true &&
+    options.slots === 1 &&
+    mapped.flat().every((it) => it.kind === "write" || !showsBorders(it));
   const weights = roots.map((root) => ("files" in root ? root.weightBytes : root.bytes));
   const splits: Split[] = [];
   for (const [input, root] of roots.entries()) {
@@ -80,7 +85,7 @@ export function tasksOf(
     const writesParts = operators.some(({ kind }) => kind === "write");
     // Each record that the program lists may stand for much work, as a path or an address does.
     const bytes =
-      "files" in root && root.records !== undefined
+      "files" in root && root.records !== undefined && !needsOneTask
         ? Math.min(root.records, BUSY_TASKS) * TASK_BYTES_MIN
         : 0;
     const usual = taskCountOf(Math.max(bytes, weights[input]!), operators);

@@ -108,7 +108,6 @@ test.each([
   ["kill -SEGV $$", /as after SIGSEGV/],
   ["head -1", /ended without reading all of its input/],
   ["wait", /has neither read nor written a line/],
-  ["yes last >&2", /has neither read nor written a line/],
 ])("stream: a mapper that runs %s fails with its last lines", async (script, message) => {
   using folder = new RunFolder({ in: NUMBERS });
   const mapper = `sleep 600 >/dev/null & echo $! >pid; echo last >&2; ${script}`;
@@ -151,4 +150,27 @@ test.each(["SIGINT", "SIGKILL"] as const)("stream: leaves no script after %s", a
   command.process.kill(signal);
   await command.ended();
   await expect.poll(() => isAlive(folder)).toBe(false);
+});
+
+test("stream: a script that only logs is making progress", async () => {
+  using folder = new RunFolder({ in: "a\t1\n" });
+  const mapper = "cat; for n in $(seq 30); do printf . >&2; sleep 0.1; done";
+  const flags = ["--task-timeout", "2s", "--max-attempts", "1"];
+  expect((await stream(folder, "in", "--mapper", mapper, ...flags)).parts).toEqual(["a\t1\n"]);
+});
+
+test("stream: each attempt has a new working directory with the files that were sent", async () => {
+  const script = `#!/bin/sh
+    cat - table >>scratch; rm table
+    case $mapreduce_task_attempt_id in *_0) exit 1; esac
+    cat scratch`;
+  using folder = new RunFolder({ a: "a\t1\n", b: "b\t2\n", table: "t\t0\n", "m.sh": script });
+  const words = ["a", "b", "-mapper", "m.sh", "-file", "m.sh", "table", "-R", "0"];
+  expect((await stream(folder, ...words)).parts).toEqual(["a\t1\nt\t0\n", "b\t2\nt\t0\n"]);
+});
+
+test("stream: -numReduceTasks wins over properties before and after it", async () => {
+  using folder = new RunFolder({ in: "a\n" });
+  const words = "-D mapreduce.job.reduces=3 -numReduceTasks 2 -jobconf mapred.reduce.tasks=4";
+  expect((await stream(folder, "in", "-mapper", "cat", ...words.split(" "))).names).toHaveLength(2);
 });

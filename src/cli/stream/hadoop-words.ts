@@ -64,8 +64,11 @@ export function fromHadoop(words: readonly string[]): string[] {
   const sent = options.flatMap(([name, value]) =>
     name === "file" ? resolve(localPath(value)) : [],
   );
-  const flags = options.flatMap(([name, value]) => flagsOf(name, value, sent));
-  return [...flags, ...own, ...words.slice(end)];
+  const flags = (isChosen: (name: string) => boolean) =>
+    options.flatMap(([name, value]) => (isChosen(name) ? flagsOf(name, value, sent) : []));
+  // The last value of a property counts, and in Hadoop an option wins over -D and -jobconf.
+  const isProperty = (name: string) => Object.hasOwn(PROPERTIES, name);
+  return [...flags((name) => !isProperty(name)), ...own, ...flags(isProperty), ...words.slice(end)];
 }
 
 function flagsOf(name: string, value: string, sent: readonly string[]): string[] {

@@ -77,7 +77,7 @@ async function runStep(
   const [outcome] = await runner.run([
     {
       label,
-      code: streamCode(job, work, currentFolderOf(bundle)),
+      code: streamCode(job, work, { cwd: bundle.cwd, shared: currentFolderOf(bundle) }),
       work: JSON.stringify(work),
       splits,
       mayDivide: false,

@@ -17,7 +17,8 @@ export async function loadedStep(
 ): Promise<StepCode> {
   if (exported.kind === "stream") {
     const { streamCode } = await import("../stream/stream-code.ts");
-    return streamCode(exported as StreamJob, JSON.parse(work!), currentFolderOf(bundle));
+    const folders = { cwd: bundle.cwd, shared: currentFolderOf(bundle) };
+    return streamCode(exported as StreamJob, JSON.parse(work!), folders);
   }
   if (work !== undefined) {
     const { codeOfWork } = await import("../flow/flow-code.ts");

@@ -24,8 +24,8 @@ export class ScriptErrors {
     this.#count = count;
   }
 
-  /** Takes the next bytes, as Latin-1. Returns whether the script has reported progress. */
-  add(text: string): boolean {
+  /** Takes the next bytes, as Latin-1. */
+  add(text: string): void {
     let all = this.#unended + text.replaceAll("\r\n", "\n").replaceAll("\r", "\n");
     if (all.length - all.lastIndexOf("\n") > LINE_CHARS_MAX) all += "\n";
     const end = all.lastIndexOf("\n") + 1;
@@ -36,7 +36,6 @@ export class ScriptErrors {
       return "";
     });
     this.#keep(others);
-    return others.length < end;
   }
 
   /** Counts a last line without an end. */

@@ -123,7 +123,6 @@ class Script {
   async #turn(hasWritten: boolean): Promise<void> {
     const { timeoutMs, onAlive } = this.#options;
     const hasMoved = this.#readOutput() || hasWritten;
-    // A script that writes nothing but errors would never end. So these are no progress.
     const mayHaveErrors = this.#hadErrors || this.#pauseMs > 0;
     this.#hadErrors = !hasMoved && mayHaveErrors && this.#readErrors();
     const isBusy = hasMoved || this.#hadErrors;
@@ -174,9 +173,9 @@ class Script {
   #readErrors(): boolean {
     const count = unlessBlocked(() => readSync(this.#child.errors, this.#spare));
     if (count <= 0) return false;
-    if (this.#errors.add(this.#spare.toString("latin1", 0, count))) {
-      this.#progressMs = performance.now();
-    }
+    this.#errors.add(this.#spare.toString("latin1", 0, count));
+    // As in Hadoop, a script that logs is making progress.
+    this.#progressMs = performance.now();
     return true;
   }
 
@@ -228,7 +227,7 @@ class Script {
     const time = durationInWords(this.#options.timeoutMs);
     return this.#failure(
       `has neither read nor written a line for ${time}. If it may take that long, raise ` +
-        "--task-timeout, or let it write reporter:status:TEXT to standard error now and then.",
+        "--task-timeout, or let it write a line to standard error now and then.",
       "TASK_TIMEOUT",
     );
   }

@@ -5,7 +5,6 @@
  * What always holds: either an attempt returns all its files, or it throws and leaves none.
  */
 
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "../../base/assert.ts";
 import { whileWriting } from "../../base/attempt-use.ts";
@@ -33,6 +32,7 @@ import { countLines } from "./keyed-lines.ts";
 import { LINE_BLOCKS } from "./lines.ts";
 import { RecordLines } from "./record-lines.ts";
 import { type LineSink, runScript } from "./script.ts";
+import { inScriptFolder, type JobFolders } from "./script-folder.ts";
 import { runnable, scriptEnvironment } from "./script-setting.ts";
 import type { StreamJob, StreamWork } from "./stream-job.ts";
 import { PartLines, ShuffledLines } from "./stream-records.ts";
@@ -42,11 +42,16 @@ const COMMAND_CHARS_MAX = 200;
 
 type Write = (lines: Uint8Array) => Promise<void>;
 
-/** Scripts run in `cwd`, or in the folder of the attempt on a machine that lacks it. */
-export function streamCode(job: StreamJob, work: StreamWork, cwd: string): StepCode {
+export function streamCode(job: StreamJob, work: StreamWork, folders: JobFolders): StepCode {
   return {
-    map: (spec, host) => new StreamAttempt({ job, work, cwd }, spec, host).map(spec),
-    reduce: (spec, host) => new StreamAttempt({ job, work, cwd }, spec, host).reduce(spec),
+    map: (spec, host) =>
+      inScriptFolder(folders, spec, (cwd) =>
+        new StreamAttempt({ job, work, cwd }, spec, host).map(spec),
+      ),
+    reduce: (spec, host) =>
+      inScriptFolder(folders, spec, (cwd) =>
+        new StreamAttempt({ job, work, cwd }, spec, host).reduce(spec),
+      ),
     sample: () => assert(false, "a streaming job has no range partitioner") as never,
     formatOf: () => LINE_BLOCKS,
   };
@@ -246,7 +251,7 @@ class StreamAttempt {
     // waited for, and does not stay as a zombie.
     onResource?.(() => Promise.resolve());
     const spec = this.#spec;
-    const cwd = existsSync(this.#step.cwd) ? this.#step.cwd : spec.directory;
+    const { cwd } = this.#step;
     const options = {
       name: `The ${role} (${cut(job[role]!, COMMAND_CHARS_MAX)})`,
       command: runnable(job[role]!, cwd),

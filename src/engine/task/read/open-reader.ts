@@ -5,6 +5,7 @@
 
 import { BATCH_ROWS_MAX, type Batch, type BatchReader } from "../../../api/batch.ts";
 import type { InputFormat, RecordReader, Segment, Split, StepSource } from "../../../api/input.ts";
+import { asStored, isRemote } from "../../../api/input.ts";
 import { jsonText } from "../../../api/json/json-text.ts";
 import { assert } from "../../../base/assert.ts";
 import { ByteReader } from "../../../base/bytes/bytes.ts";
@@ -19,9 +20,13 @@ import { type ContentOptions, ContentReader, isPlainFile } from "./content-reade
 /** Opens the reader of a split. `fetchRun` downloads runs from a remote store. */
 export function openReader(
   format: InputFormat<unknown, unknown>,
-  split: Split,
+  given: Split,
   options: ContentOptions & { readonly fetchRun?: FetchRun | undefined } = {},
 ): RecordReader<unknown, unknown> {
+  // Detecting the content of a remote file would start to download all of it.
+  const marked = (segment: Segment) =>
+    isRemote(segment.file) ? { ...segment, file: asStored(segment.file) } : segment;
+  const split = format.takesStored ? { ...given, segments: given.segments.map(marked) } : given;
   if (format.step !== undefined) return new StepReader(format.step, split, options.fetchRun);
   const isPlain = options.onAlive === undefined && split.segments.every(isPlainFile);
   return isPlain ? format.open(split, options.counts) : new ContentReader(format, split, options);

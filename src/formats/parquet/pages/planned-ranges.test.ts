@@ -3,7 +3,6 @@
 import { parquetWriteBuffer } from "hyparquet-writer";
 import { expect, test } from "vitest";
 import { WebServer } from "../../../../test/support/web-server.ts";
-import { asStored } from "../../../api/input.ts";
 import { withCutPoints } from "../../../engine/plan/input/cut-points.ts";
 import { planSplits } from "../../../engine/plan/input/plan-splits.ts";
 import { openReader } from "../../../engine/task/read/open-reader.ts";
@@ -32,7 +31,7 @@ test.each([
   });
   const files = await withCutPoints(format, await findInputFiles([server.url("a.parquet")], "/"));
   const splitBytes = Math.ceil(bytes.length / 4);
-  const splits = planSplits(files.map(asStored), {
+  const splits = planSplits(files, {
     splittable: true,
     slots: 1,
     splitBytes,

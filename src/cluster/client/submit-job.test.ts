@@ -1,6 +1,6 @@
-import { randomBytes } from "node:crypto";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { ScriptedCluster } from "../../../test/support/scripted-cluster.ts";
+import { seededBytes } from "../../../test/support/seeded-bytes.ts";
 import { packParams } from "../../api/packed-params.ts";
 import { SheafError } from "../../base/error.ts";
 import { packBundle } from "../../engine/bundle/packed-bundle.ts";
@@ -24,7 +24,7 @@ afterEach(async () => {
 /** A job whose bundle takes several chunks. */
 function prepared(): PreparedJob {
   const bundle = packBundle({
-    code: randomBytes(CHUNK_BYTES_MAX).toString("hex"),
+    code: seededBytes(CHUNK_BYTES_MAX).toString("hex"),
     map: "{}",
     hash: "",
     entry: "/home/me/job.ts",

@@ -1,8 +1,8 @@
-import { randomBytes } from "node:crypto";
 import * as zlib from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { readAll } from "../../../test/support/input-bytes.ts";
 import { InputFolder } from "../../../test/support/input-folder.ts";
+import { seededBytes } from "../../../test/support/seeded-bytes.ts";
 import type { SheafError } from "../../base/error.ts";
 import { text } from "../../formats/text/text.ts";
 import type { ByteSource } from "../read/byte-source.ts";
@@ -131,7 +131,7 @@ describe("a gzip file", () => {
   });
 
   test("can be closed at any time, and a pending read then returns nothing", async () => {
-    using folder = new InputFolder({ "a.gz": gzipSync(randomBytes(1_000_000)) });
+    using folder = new InputFolder({ "a.gz": gzipSync(seededBytes(1_000_000)) });
     for (const readsBefore of [0, 1, 5]) {
       const source = openSource(folder.file("a.gz"), 0);
       const target = Buffer.alloc(1000);
@@ -198,7 +198,7 @@ describe.runIf(hasZstd)("a zstd file", () => {
   test("of many blocks is read completely", async () => {
     const content = Buffer.concat([
       Buffer.alloc(3_000_000, "compressible "),
-      randomBytes(1_000_000),
+      seededBytes(1_000_000),
     ]);
     const stored = Buffer.concat([zstdCompressSync(content), zstdCompressSync(content)]);
     // Compared natively: `toEqual` goes over 8 MB byte by byte, which took up to half a minute.

@@ -21,13 +21,16 @@ interface How {
 /** A record, or the message of a bad one, and its offset. */
 type Seen = readonly [offset: number, value: unknown];
 
+/** Heads are cached by the version of their file. */
+let versions = 0;
+
 /** Everything that the readers of a file's splits give, one after the other. */
 async function read(content: string | Uint8Array, how: How = {}): Promise<Seen[]> {
   const { block = 1 << 20, waits, said = BY_CONTENT, cuts = [], name = "a.json" } = how;
   const { lineBytesMax = LINE_BYTES_MAX, integers = "bigint" } = how;
   const bytes = Buffer.from(content);
   const reading = readingOf(bytes, block, waits);
-  const file = inputFile(bytes.length, { name, path: `/${name}`, modifiedMs: Math.random() });
+  const file = inputFile(bytes.length, { name, path: `/${name}`, modifiedMs: ++versions });
   const settings: JsonSettings = {
     schema: undefined,
     integers,

@@ -2,7 +2,6 @@
  * The server of the pages, asked over HTTP.
  */
 
-import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
@@ -13,6 +12,7 @@ import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
 import { PagesClient } from "../../../test/support/pages-client.ts";
 import { attemptRow, runRecord, stepRecord } from "../../../test/support/run-records.ts";
 import { RunsInMemory } from "../../../test/support/run-source.ts";
+import { seededBytes } from "../../../test/support/seeded-bytes.ts";
 import { SheafError } from "../../base/error.ts";
 import { makeCertificateFolder } from "../../cluster/rpc/certificates/certificate-folder.ts";
 import { parseHostName } from "../../cluster/rpc/certificates/host-name.ts";
@@ -22,7 +22,7 @@ import { unpackAttempts } from "../../history/attempt-table.ts";
 import type { RunList, SentRun, TaskPage } from "../api.ts";
 import { PagesServer, type PagesServerOptions } from "./pages-server.ts";
 
-const key = randomBytes(32);
+const key = seededBytes(32);
 const address = { host: "127.0.0.1", port: 0 };
 const servers: PagesServer[] = [];
 let runs: RunsInMemory;
@@ -82,7 +82,7 @@ describe("an address that was printed", () => {
     const next = await serve({ address: server.address });
     expect((await fetch(printed, { redirect: "manual" })).headers.get("set-cookie")).toBeNull();
     expect((await browser.get("api/runs")).status).toBe(200);
-    const other = await serve({ key: randomBytes(32) });
+    const other = await serve({ key: seededBytes(32, "other") });
     const stranger = new PagesClient(other);
     stranger.cookie = browser.cookie;
     expect((await stranger.get("api/runs")).status).toBe(403);
@@ -91,7 +91,8 @@ describe("an address that was printed", () => {
 
   it("is the only one that signs in", async () => {
     const good = new URL(server.newAddress()).searchParams.get("token")!;
-    for (const token of ["", "x", `${good}x`, good.replace(/^./, "_"), good.split(".")[0]!]) {
+    const altered = good.replace(/^./, (first) => (first === "A" ? "B" : "A"));
+    for (const token of ["", "x", `${good}x`, altered, good.split(".")[0]!]) {
       const { headers } = await browser.get(`?token=${token}`);
       expect(headers.get("set-cookie")).toBeNull();
     }
@@ -343,7 +344,7 @@ describe("pages with a certificate", () => {
 
 describe("/metrics", () => {
   it("is available with its token under any host name, and the token allows nothing else", async () => {
-    const text = randomBytes(32).toString("base64url");
+    const text = seededBytes(32, "metrics").toString("base64url");
     const collected = await serve({ metricsToken: new Token(text, "a test") });
     const collector = new PagesClient(collected);
     const headers = { authorization: `Bearer ${text}`, host: "10.1.2.3:7079" };

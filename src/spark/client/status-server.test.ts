@@ -1,7 +1,7 @@
-import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { connect } from "node:tls";
 import { afterEach, expect, test } from "vitest";
+import { seededBytes } from "../../../test/support/seeded-bytes.ts";
 import { encode, STATUS_TLS, type StatusMessage } from "../messages.ts";
 import { StatusServer } from "./status-server.ts";
 
@@ -45,7 +45,7 @@ test("StatusServer passes on whole messages, and the end of their runner", async
 });
 
 test("StatusServer refuses a runner without the key of the run", async () => {
-  const { socket, heard } = await runnerWith(randomBytes(32));
+  const { socket, heard } = await runnerWith(seededBytes(32));
   socket.write(`${encode(MESSAGE)}\n`);
   await once(socket, "error");
   expect([heard, server.wasReached]).toEqual([[], false]);

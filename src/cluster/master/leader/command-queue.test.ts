@@ -1,5 +1,5 @@
-import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
+import { seededBytes } from "../../../../test/support/seeded-bytes.ts";
 import { jobId, memberId } from "../../../base/ids.ts";
 import { RAFT_LIMITS_DEFAULT } from "../../consensus/raft/limits.ts";
 import type { ClusterCommand } from "../state/cluster-command.ts";
@@ -11,7 +11,7 @@ const cancel = (job: string): ClusterCommand => ({ type: "request-cancel", job: 
 const tooLarge: ClusterCommand = {
   type: "set-member-address",
   member: memberId(1),
-  address: randomBytes(2 * RAFT_LIMITS_DEFAULT.proposalBytesMax).toString("latin1"),
+  address: seededBytes(2 * RAFT_LIMITS_DEFAULT.proposalBytesMax).toString("latin1"),
 };
 
 test("only a command that is too large for an entry of the log is refused", async () => {

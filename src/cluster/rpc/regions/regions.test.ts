@@ -3,7 +3,6 @@
  * says why not.
  */
 
-import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import {
   mkdirSync,
@@ -19,6 +18,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { RpcNodes } from "../../../../test/support/rpc-nodes.ts";
+import { seededBytes } from "../../../../test/support/seeded-bytes.ts";
 import { attemptNumber, incarnation, jobId, taskIndex, workerName } from "../../../base/ids.ts";
 import type { Channel } from "../client/channel.ts";
 import { stub } from "../client/stub.ts";
@@ -39,7 +39,7 @@ const producer: AnyAttemptRef = {
   attempt: attemptNumber(0),
 };
 const LENGTHS = [3000, 0, 1, 2_000_000];
-const BYTES = randomBytes(LENGTHS.reduce((sum, length) => sum + length));
+const BYTES = seededBytes(LENGTHS.reduce((sum, length) => sum + length));
 
 const nodes = new RpcNodes();
 let root = "";
@@ -112,7 +112,7 @@ describe("a region is fetched", () => {
 describe("several regions of a partition", () => {
   const second = { ...producer, task: taskIndex(18) };
   const third = { ...producer, task: taskIndex(19) };
-  const OTHERS = [randomBytes(5000), randomBytes(70_000)] as const;
+  const OTHERS = [seededBytes(5000), seededBytes(70_000)] as const;
   const wanted = () => {
     const more = [second, third].map(({ task, attempt }, i) => {
       return { task, attempt, lengthBytes: OTHERS[i]!.length };
@@ -157,7 +157,7 @@ describe("several regions of a partition", () => {
   test("are read correctly at any position of their file", async () => {
     const { channel } = await serve();
     const lengthBytes = Array.from({ length: 40 }, (_, i) => (i % 7 === 0 ? 40_000 : 3000 + i));
-    const bytes = randomBytes(lengthBytes.reduce((sum, length) => sum + length));
+    const bytes = seededBytes(lengthBytes.reduce((sum, length) => sum + length));
     writeFileSync(path, bytes);
     regionStore.add(producer, { path, lengthBytes });
     let start = 0;

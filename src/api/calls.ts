@@ -11,9 +11,9 @@ import { checkNames } from "./format-options.ts";
  * The output is the same as with sequential calls. A call's records and counter updates take effect
  * after the call has succeeded, in input order.
  *
- * These limits hold for each map task. An input of up to 64 MB has a single map task, unless
- * `--map-tasks` asks for more. With `partition: range()`, `map` is first called for a sample of the
- * records, one at a time.
+ * `perSecond` holds for the whole run, and `concurrency` for each task. Files of up to 64 MB have a
+ * single map task, unless `--map-tasks` asks for more. With `partition: range()`, `map` is first
+ * called for a sample of the records, one at a time.
  *
  * @example
  * ```ts

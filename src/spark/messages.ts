@@ -36,6 +36,8 @@ export interface SparkJobSetup {
   readonly settings: Settings;
   /** How many tasks run at once in one executor. */
   readonly executorSlots: number;
+  /** How many tasks run at once in all executors. */
+  readonly slots: number;
   /** Undefined if the client does not listen for status messages. */
   readonly status: StatusAddress | undefined;
 }
@@ -61,6 +63,7 @@ export interface SparkStepSetup {
   readonly work: string | undefined;
   /** See `StepPlan.cache`. */
   readonly cache?: string | undefined;
+  readonly mapTasks: number;
   readonly partitions: number;
   readonly previous: Readonly<Record<string, number>>;
   readonly skippedMax: number;

@@ -110,6 +110,7 @@ export class SparkEngine implements RemoteEngine {
       defaults: Object.fromEntries(defaults) as Record<string, string>,
       settings: settingsIn(options),
       executorSlots,
+      slots: application.slots,
       status: this.#address,
     });
     run.recorder?.setNextWorkers(slots.workers);

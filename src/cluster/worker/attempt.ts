@@ -205,7 +205,7 @@ export class Attempt {
 
   async #taskSpec(meter: AttemptMeter): Promise<AnyTaskSpec> {
     const { setup, boundaries } = this.job;
-    const { skip, skipsLeft } = this.#assignment;
+    const { skip, skipsLeft, processes } = this.#assignment;
     const { folder, memoryBytes: slotBytes } = this.#context;
     const { step, work, cache, previous, partitions } = setup;
     const { task, attempt } = this.ref;
@@ -215,7 +215,7 @@ export class Attempt {
     const [directory, fileName] = [folder.job(setup.job), attemptFileName(this.ref)];
     return taskSpec(
       { step, work, cache, settings, previous, partitions, boundaries, run },
-      { task, attempt, directory, fileName, skip, skipsLeft },
+      { task, attempt, directory, fileName, skip, skipsLeft, processes },
       await this.#work(meter),
     );
   }

@@ -12,6 +12,7 @@ import { show } from "../../base/wording/show.ts";
 import type { OperatorOf } from "../graph/operators.ts";
 import type { AttemptContext } from "../task/attempt-context.ts";
 import type { CallJournal, JournalCall } from "../task/call-journal.ts";
+import { CallRate } from "../task/call-rate.ts";
 import { callAgain } from "../task/map/retry-wait.ts";
 import { FinalFailure, isCausedByRecord } from "../task/record-failure.ts";
 import { type FlowTask, type Push, refusedAt, type Sink } from "./flow-task.ts";
@@ -47,8 +48,7 @@ export class Calls implements Sink {
   #queued: Call[] = [];
   readonly #begun: Call[] = [];
   #running = 0;
-  /** When `perSecond` allows the next call. */
-  #nextCallMs = 0;
+  readonly #rate: CallRate;
   #wake: () => void = () => undefined;
   readonly #ended = new AbortController();
 
@@ -64,6 +64,7 @@ export class Calls implements Sink {
     this.#sides = sides;
     this.#units = units;
     this.#next = next;
+    this.#rate = new CallRate(task.spec, operator.id, operator.settings.perSecond);
     this.#journal = task.journalOf?.(String(operator.id));
   }
 
@@ -144,11 +145,9 @@ export class Calls implements Sink {
   }
 
   async #callOnce(call: Call, known: JournalCall | undefined): Promise<void> {
-    const { f, batchRecords, settings, site } = this.#operator;
-    const nowMs = performance.now();
-    const atMs = Math.max(nowMs, this.#nextCallMs);
-    this.#nextCallMs = atMs + 1000 / settings.perSecond;
-    if (atMs > nowMs) await this.#pause(atMs - nowMs);
+    const { f, batchRecords, site } = this.#operator;
+    const waitMs = this.#rate.reserve();
+    if (waitMs > 0) await this.#pause(waitMs);
     call.tries++;
     const context = this.#task.context.forRecord();
     const scope = { count: context.count, ...this.#sides };

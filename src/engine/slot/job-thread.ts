@@ -3,6 +3,7 @@
  */
 
 import { Worker, type WorkerOptions } from "node:worker_threads";
+import { sharedRateTable } from "../task/call-rate.ts";
 import { useDefaultFlags } from "./v8-settings.ts";
 
 /**
@@ -16,6 +17,8 @@ export function startJobThread(
   options: WorkerOptions,
   startEnds: "online" | "message" = "online",
 ): Worker {
+  // A thread inherits the table only if it exists by now.
+  sharedRateTable();
   const restoreFlags = useDefaultFlags();
   try {
     const worker = new Worker(url, {

@@ -4,6 +4,7 @@
  * only on the input and R, and not on the number of threads or the split size.
  */
 
+import { setTimeout } from "node:timers/promises";
 import type { InputFormat, Split } from "../../api/input.ts";
 import { compareBytes } from "../../base/bytes/bytes.ts";
 import { isBroken } from "../../files/read/checked-file.ts";
@@ -36,7 +37,13 @@ export async function runSampleAttempt(
   const gate = new EmitGate("map");
   const emit = emitFactory(job, sample)(gate);
   gate.isOpen = true;
-  const map = (key: unknown, value: unknown) => job.map(key, value, emit, context);
+  // No other task of the job runs beside its sample.
+  const intervalMs = 1000 / (job.calls?.perSecond ?? Number.POSITIVE_INFINITY);
+  const call = (key: unknown, value: unknown) => job.map(key, value, emit, context);
+  const spaced = async (key: unknown, value: unknown): Promise<void> => {
+    await Promise.all([setTimeout(intervalMs), call(key, value)]);
+  };
+  const map = intervalMs === 0 ? call : spaced;
   return await sampleKeys(spec, environment, { sample, formatOf: () => job.input(params), map });
 }
 

@@ -43,6 +43,8 @@ export interface TaskSpec {
    * attempt.
    */
   readonly skipsLeft: number;
+  /** How many processes may run tasks of this phase at once, and so share a rate limit. */
+  readonly processes?: number | undefined;
   /**
    * Set when an audit repeats a task to check that it is deterministic: the slot reports the job's
    * calls of `Math.random()`, `Date.now()` and similar functions.
@@ -116,7 +118,7 @@ export type StepFacts = Pick<
 /** What differs between the attempts of a task. */
 export type AttemptFacts = Pick<
   TaskSpec,
-  "task" | "attempt" | "fileNumber" | "directory" | "fileName" | "skip" | "skipsLeft"
+  "task" | "attempt" | "fileNumber" | "directory" | "fileName" | "skip" | "skipsLeft" | "processes"
 >;
 
 type WorkOf<Spec> = Spec extends TaskSpec ? Omit<Spec, keyof TaskSpec | keyof StepFacts> : never;

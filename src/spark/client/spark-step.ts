@@ -90,7 +90,12 @@ export class SparkStep {
     const zeros = () => new Array<number>(partitions).fill(0);
     this.#partitions = { records: zeros(), bytes: zeros() };
     const facts = { label, work, cache, partitions, previous, skippedMax, skipped, runs };
-    this.#setup = { ...facts, boundaries: undefined, output: stepOutputOf(plan) };
+    this.#setup = {
+      ...facts,
+      mapTasks: plan.splits.length,
+      boundaries: undefined,
+      output: stepOutputOf(plan),
+    };
     this.#skipped = skipped;
   }
 

@@ -244,7 +244,7 @@ export class RunningTask {
 
   #spec(work: TaskWork, skip = this.#failures.skip): AnyTaskSpec {
     const { label, cache, previous, partitions, boundaries } = this.#step;
-    const { settings, run } = this.#job.setup;
+    const { settings, run, slots } = this.#job.setup;
     const { task, attempt } = this.#ref;
     const { skipsLeft } = this.#failures;
     return taskSpec(
@@ -266,6 +266,10 @@ export class RunningTask {
         fileName: `attempt-${attempt}`,
         skip,
         skipsLeft,
+        processes: Math.max(
+          1,
+          Math.min(slots, work.kind === "map" ? this.#step.mapTasks : partitions),
+        ),
       },
       work,
     );

@@ -62,6 +62,8 @@ export interface Assignment {
   readonly attempt: AnyAttemptRef;
   readonly skip: readonly SkippedRecord[];
   readonly skipsLeft: number;
+  /** See `TaskSpec.processes`. */
+  readonly processes?: number;
   readonly task: AssignedTask;
 }
 
@@ -183,11 +185,11 @@ export function boundariesFromWire(field: string, keys: readonly Uint8Array[]): 
   );
 }
 
-export function assignmentToWire({ attempt, skip, skipsLeft, task }: Assignment): WireSpec {
+export function assignmentToWire({ attempt, skip, task, ...counts }: Assignment): WireSpec {
   return {
     attempt: attemptToWire(attempt),
     skip: skip.map(skippedToWire),
-    skipsLeft,
+    ...counts,
     task: taskToWire(task),
   };
 }
@@ -224,6 +226,7 @@ export function assignmentFromWire(wire: WireSpec): Assignment {
     attempt,
     skip: check.list("assign.skip", wire.skip, limits.LIST_ITEMS_MAX, skippedFromWire),
     skipsLeft: check.count("assign.skips_left", wire.skipsLeft),
+    ...(wire.processes ? { processes: wire.processes } : {}),
     task,
   };
 }

@@ -49,7 +49,7 @@ const SAMPLE_RECORDS = 50_000;
 export function taskCountOf(bytes: number, operators: readonly Operator[] = []): number {
   const calls = operators.filter((operator) => operator.kind === "calls");
   const forData = Math.min(TASKS_MAX, Math.max(1, Math.ceil(bytes / SPLIT_BYTES_DEFAULT)));
-  // The limits on calls to a server hold for each task, so more tasks would multiply them.
+  // More tasks would multiply the `concurrency` of calls to a server.
   if (
     calls.some(
       (each) => each.batchRecords === undefined || Number.isFinite(each.settings.perSecond),

@@ -101,8 +101,8 @@ export function splitsByCost(
 
 /**
  * An async map may wait for a server, so one kilobyte of input can mean hours of work. If it is
- * called for several records at a time, few tasks are enough. The job's limits on calls apply to
- * each task separately, so more tasks would multiply them.
+ * called for several records at a time, few tasks are enough. The job's `concurrency` applies to
+ * each task separately, so more tasks would multiply it.
  */
 function leastSplitBytes(cost: RecordCost): Pick<PlanOptions, "leastBytes"> {
   if (cost.hasCalls) return { leastBytes: SPLIT_BYTES_DEFAULT };

@@ -16,6 +16,7 @@ import type { RecordOrigin } from "../../../api/results/failure.ts";
 import type { PartitionOf } from "../../shuffle/partition-of.ts";
 import type { AttemptContext } from "../attempt-context.ts";
 import type { CallJournal } from "../call-journal.ts";
+import { CallRate } from "../call-rate.ts";
 import { EmitGate } from "../emit/emit-gate.ts";
 import { type EmitFactory, emitFactory } from "../emit/emitter.ts";
 import type { RecordSink } from "../emit/record-sink.ts";
@@ -84,12 +85,12 @@ export class CallLoop {
   readonly #ended = new AbortController();
   #running = 0;
   #heldBytes = 0;
-  /** When the rate limit `perSecond` allows the next call. */
-  #nextCallMs = 0;
+  readonly #rate: CallRate;
   #wake: () => void = () => undefined;
 
   constructor(parts: CallLoopParts) {
     this.#parts = parts;
+    this.#rate = new CallRate(parts.spec, parts.spec.step, parts.calls.perSecond);
     this.#done = new DoneBytes(parts.reader, parts.split);
   }
 
@@ -191,7 +192,7 @@ export class CallLoop {
   async #call(call: Call, key: unknown, value: unknown): Promise<void> {
     const { job, calls, progress, context, journal } = this.#parts;
     const callOnce = async (): Promise<void> => {
-      await this.#waitForRate(call);
+      await this.#pause(call, this.#rate.reserve());
       call.buffer.held.clear();
       call.calls++;
       call.gate = new EmitGate("map", progress);
@@ -221,15 +222,6 @@ export class CallLoop {
     call.state = state;
     call.error = error;
     this.#heldBytes += call.buffer.held.sizeBytes;
-  }
-
-  /** Waits until the rate limit `perSecond` allows another call. */
-  async #waitForRate(call: Call): Promise<void> {
-    const { perSecond } = this.#parts.calls;
-    const nowMs = performance.now();
-    const atMs = Math.max(nowMs, this.#nextCallMs);
-    this.#nextCallMs = atMs + 1000 / perSecond;
-    if (atMs > nowMs) await this.#pause(call, atMs - nowMs);
   }
 
   /**

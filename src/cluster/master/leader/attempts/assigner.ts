@@ -47,10 +47,11 @@ export class Assigner {
     this.#sendSetup(session, step);
     const skip = skipListOf(phaseOf(step.job, phase), task);
     const skipsLeft = skipsLeftOf(step.job, phaseOf(step.job, phase).tasks[task]);
+    const processes = Math.min(roster.sessions.size, phaseOf(step.job, phase).tasks.length);
     session.takeSlot(ref, this.#context.clock.nowMs());
     session.send({
       type: "assign",
-      assignment: assignmentOf(ref, skip, skipsLeft, step.plan),
+      assignment: { ...assignmentOf(ref, skip, skipsLeft, step.plan), processes },
     });
     if (phase === "reduce") regions.announceAll(session, ref);
   }

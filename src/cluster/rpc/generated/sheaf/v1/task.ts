@@ -143,6 +143,8 @@ export interface TaskSpec {
     /** For PHASE_REDUCE. */
     { $case: "reduce"; value: ReduceTask }
     | undefined;
+  /** How many workers may run tasks of this phase at once, and so share a rate limit; 1 if unset. */
+  processes?: number | undefined;
 }
 
 /** A map task: it reads a split, and writes R sorted regions. */
@@ -766,7 +768,7 @@ export const PartitionBoundaries: MessageFns<PartitionBoundaries> = {
 };
 
 function createBaseTaskSpec(): TaskSpec {
-  return { attempt: undefined, skip: [], skipsLeft: 0, task: undefined };
+  return { attempt: undefined, skip: [], skipsLeft: 0, task: undefined, processes: undefined };
 }
 
 export const TaskSpec: MessageFns<TaskSpec> = {
@@ -790,6 +792,9 @@ export const TaskSpec: MessageFns<TaskSpec> = {
       case "reduce":
         ReduceTask.encode(message.task.value, writer.uint32(50).fork()).join();
         break;
+    }
+    if (message.processes !== undefined) {
+      writer.uint32(56).uint32(message.processes);
     }
     return writer;
   },
@@ -853,6 +858,14 @@ export const TaskSpec: MessageFns<TaskSpec> = {
             }
 
             message.task = { $case: "reduce", value: ReduceTask.decode(reader, reader.uint32()) };
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.processes = reader.uint32();
             continue;
           }
         }

@@ -29,6 +29,8 @@ const QUICK = [
   "test/simulation/same-seed.test.ts",
   "test/cluster/leader-killed.test.ts",
 ];
+/** Tests of the slow tier that the quick one runs too, with fewer cases (`SHEAF_TEST_SHORT`). */
+const SHORTENED = ["test/integration/dataset-{batches,equality}.test.ts"];
 /** Tests in those places that take long, or need another program. */
 const NOT_QUICK = [
   "src/formats/**/{*-splits,text-matching}.test.ts",
@@ -79,7 +81,11 @@ const all = find(
 const quick = find(QUICK, ["**/node_modules/**", ...NOT_QUICK]);
 const { filter: namedPaths, options } = parseCLI(["vitest", ...process.argv.slice(2)]);
 const tier = namedPaths.length > 0 ? "named" : options.mode === "slow" ? "slow" : "quick";
-const files = { named: all, quick, slow: all.filter((path) => !quick.includes(path)) }[tier];
+const files = {
+  named: all,
+  quick: [...quick, ...find(SHORTENED, [])],
+  slow: all.filter((path) => !quick.includes(path)),
+}[tier];
 const ourVersion = process.versions.node.replace(/\..*/, "");
 const nodes = (process.env.SHEAF_TEST_NODES || ourVersion).split(" ");
 const versions = [...new Set(nodes)];
@@ -135,6 +141,7 @@ function projectsOf(kind: string, some: readonly string[], settings: Record<stri
         env: {
           PATH: [dirname(binary), process.env.PATH].join(delimiter),
           SHEAF_HISTORY: "off",
+          SHEAF_TEST_SHORT: process.env.SHEAF_TEST_SHORT ?? (tier === "quick" ? "1" : ""),
           SHEAF_CACHE: cacheOf(version),
           NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/compiled"),
           ...settings,

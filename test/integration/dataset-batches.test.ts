@@ -1,7 +1,7 @@
 /** Batches of columns give the bytes and the errors of the plain path, which has no kernels. */
 
 import { execFile } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
@@ -11,10 +11,29 @@ import { RunFolder } from "./support/run-folder.ts";
 
 const SHEAF = join(import.meta.dirname, "../../bin/sheaf");
 const JOB = join(import.meta.dirname, "jobs/column-programs.ts");
+const NOTE_BATCHES = join(import.meta.dirname, "support/note-batches.cjs");
 const TABLES = Number(process.env.SHEAF_TEST_TABLES ?? 1);
 
-/** Runs a job on both paths. Gives what each has printed and written. */
-function bothWays(folder: RunFolder, job: string, table: string, ...flags: string[]) {
+const IS_SHORT = process.env.SHEAF_TEST_SHORT === "1";
+/** A test that the short run of `npm test` leaves out. */
+const long = test.skipIf(IS_SHORT);
+
+/** Runs a job on both paths, and checks that it has. Gives what each has printed and written. */
+async function bothWays(...run: Parameters<typeof withAndWithoutKernels>) {
+  const [fast, plain] = await withAndWithoutKernels(...run);
+  expect(fast!.batchedRows, `rows in batches. ${fast!.result.printed}`).toBeGreaterThan(0);
+  expect(plain!.batchedRows).toBe(0);
+  return [fast!.result, plain!.result];
+}
+
+/** The same for a job that must not get batches, because they would change its result. */
+async function rowsBothWays(...run: Parameters<typeof withAndWithoutKernels>) {
+  const runs = await withAndWithoutKernels(...run);
+  expect(runs.map(({ batchedRows }) => batchedRows)).toEqual([0, 0]);
+  return runs.map(({ result }) => result);
+}
+
+function withAndWithoutKernels(folder: RunFolder, job: string, table: string, ...flags: string[]) {
   const runs = ["on", "off"].map(async (kernels) => {
     const output = `${table}.${kernels}`;
     const words = [SHEAF, "run", job, "-o", `${output}/`, "--overwrite", "--slots", "1", "-q"];
@@ -23,15 +42,31 @@ function bothWays(folder: RunFolder, job: string, table: string, ...flags: strin
       : /ndjson/.test(table)
         ? "text"
         : "text,amount,day";
-    const env = { ...process.env, SHEAF_KERNELS: kernels, TABLE: table, KEYS, NO_COLOR: "1" };
+    const BATCH_LOG = folder.at(`batches.${kernels}`);
+    writeFileSync(BATCH_LOG, "");
+    const env = {
+      ...process.env,
+      BATCH_LOG,
+      SHEAF_KERNELS: kernels,
+      TABLE: table,
+      KEYS,
+      NO_COLOR: "1",
+    };
     const printed = await new Promise<string>((resolve) =>
-      execFile(process.execPath, [...words, ...flags], { cwd: folder.path, env }, (_, __, text) =>
-        resolve(text.replaceAll(output, "out")),
+      execFile(
+        process.execPath,
+        ["-r", NOTE_BATCHES, ...words, ...flags],
+        { cwd: folder.path, env },
+        (_, __, text) => resolve(text.replaceAll(output, "out")),
       ),
     );
     const names = folder.has(output) ? readdirSync(folder.at(output), { recursive: true }) : [];
     const parts = (names as string[]).filter((name) => name.includes("part-")).sort();
-    return { printed, parts: parts.map((name) => [name, folder.read(join(output, name))]) };
+    const sizes = folder.read(`batches.${kernels}`).split("\n");
+    return {
+      result: { printed, parts: parts.map((name) => [name, folder.read(join(output, name))]) },
+      batchedRows: sizes.reduce((sum, rows) => sum + Number(rows), 0),
+    };
   });
   return Promise.all(runs);
 }
@@ -99,7 +134,7 @@ test("random tables give the same bytes, from CSV, Parquet and NDJSON", async ()
       const [fast, plain] = await bothWays(folder, JOB, "table.csv", "-R", "2");
       expect(plain!.parts.length, plain!.printed).toBeGreaterThan(40);
       expect(fast).toEqual(plain);
-      for (const format of ["parquet", "ndjson"]) {
+      for (const format of IS_SHORT ? [] : ["parquet", "ndjson"]) {
         const names = readdirSync(folder.at(`table.csv.on/${format}`));
         const table = `table.csv.on/${format}/${names.find((name) => name.startsWith("part-"))}`;
         const [batched, single] = await bothWays(folder, JOB, table);
@@ -111,10 +146,11 @@ test("random tables give the same bytes, from CSV, Parquet and NDJSON", async ()
   );
 }, 1_200_000);
 
+// Unless the quote is named, a piece with a line break in a cell is checked row by row.
 const JOBS = `import * as s from "sheaf";
   const columns = { id: "int", few: "string", text: "string?", small: "int?", amount: "number?", day: "date?", big: "bigint" };
   const job = (value, map, reduce) =>
-    s.defineJob({ input: s.csv({ columns }), intermediate: { key: s.string(), value }, map, reduce });
+    s.defineJob({ input: s.csv({ columns, quote: '"' }), intermediate: { key: s.string(), value }, map, reduce });
   const pair = s.tuple(s.float(), s.int());
   export const folded = job(pair, (_, { few, amount }, emit) => emit(few, [amount ?? 0, 1]),
     s.aggregate({ state: pair, start: (it) => it, combine: (a, b) => [Math.max(a[0], b[0]), a[1] + b[1]], finish: (it) => it, result: pair }));
@@ -126,12 +162,12 @@ const JOBS = `import * as s from "sheaf";
 test("jobs of defineJob give the same bytes for random tables", async () => {
   await fc.assert(
     fc.asyncProperty(fc.noBias(lines), async (all) => {
-      // A job reads batches only from 2 MiB on.
+      // A job reads batches only in splits of at least 2 MiB.
       const rows = `${all.join("\n")}\n`;
       const table = `${HEADER}\n${rows.repeat(Math.ceil(2 ** 21 / rows.length))}`;
       using folder = new RunFolder({ "table.csv": table, "jobs.js": JOBS });
-      for (const name of ["folded", "fields", "whole"]) {
-        const flags = ["table.csv", "--map-tasks", "1", "-R", "1"];
+      for (const name of IS_SHORT ? ["fields"] : ["folded", "fields", "whole"]) {
+        const flags = ["table.csv", "--split-size", "64MB", "-R", "1"];
         const [fast, plain] = await bothWays(folder, `jobs.js#${name}`, "table.csv", ...flags);
         expect(plain!.parts[0]?.[1]?.length, plain!.printed).toBeGreaterThan(50);
         expect(fast).toEqual(plain);
@@ -149,7 +185,7 @@ const START = `import { csv, from, outputs } from "sheaf";
   const columns = { id: "int", key: "string", v: "number" };
   const table = () => from(csv({ columns }), { path: "table.csv" });`;
 
-test("tables that are full, or that combine little, give the same bytes", async () => {
+long("tables that are full, or that combine little, give the same bytes", async () => {
   using folder = new RunFolder({
     "table.csv": `id,key,v\n${ROWS.join("")}`,
     "job.js": `${START} const one = table(); export default outputs({
@@ -171,10 +207,12 @@ test("tables that are full, or that combine little, give the same bytes", async 
   expect(fast).toEqual(plain);
 });
 
-test("keys of whole numbers give the same bytes when they grow, or turn out to be others", async () => {
-  using folder = new RunFolder({
-    "table.csv": `id,key,v\n${ROWS.slice(0, 40_000).join("")}`,
-    "job.js": `${START} const rows = table();
+long(
+  "keys of whole numbers give the same bytes when they grow, or turn out to be others",
+  async () => {
+    using folder = new RunFolder({
+      "table.csv": `id,key,v\n${ROWS.slice(0, 40_000).join("")}`,
+      "job.js": `${START} const rows = table();
       const late = { growing: 1, minus: -1, zero: -0, half: 0.5, none: undefined, far: 2 ** 32, huge: 2 ** 52 + 1 };
       export default outputs(Object.fromEntries(Object.entries(late).flatMap(([name, odd]) => {
         const groups = rows
@@ -185,20 +223,23 @@ test("keys of whole numbers give the same bytes when they grow, or turn out to b
           [name + "-best", groups.sortBy("v").take(2)],
         ];
       })));`,
-  });
-  const [fast, plain] = await bothWays(folder, "job.js", "table.csv", "-R", "1");
-  expect(plain!.parts, plain!.printed).toHaveLength(14);
-  expect(fast).toEqual(plain);
-});
+    });
+    const [fast, plain] = await bothWays(folder, "job.js", "table.csv", "-R", "1");
+    expect(plain!.parts, plain!.printed).toHaveLength(14);
+    expect(fast).toEqual(plain);
+  },
+);
 
-test("the words of a flatMap give the same bytes, among other results and for any shuffle", async () => {
-  const word = fc.stringMatching(/^[a-cB]{1,3}(a{14,20})?$/);
-  const odd = fc.constantFrom("é", "#", "%", "!", "+", "x".repeat(5000), "a b ".repeat(900));
-  const line = fc.array(fc.oneof({ arbitrary: word, weight: 150 }, odd), { maxLength: 12 });
-  const text = fc.sample(line, 4000).map((all, n) => all.join([" ", ", ", "-1"][n % 3]));
-  using folder = new RunFolder({
-    "text.txt": text.join("\n"),
-    "job.js": `import { from, outputs, text, words } from "sheaf";
+long(
+  "the words of a flatMap give the same bytes, among other results and for any shuffle",
+  async () => {
+    const word = fc.stringMatching(/^[a-cB]{1,3}(a{14,20})?$/);
+    const odd = fc.constantFrom("é", "#", "%", "!", "+", "x".repeat(5000), "a b ".repeat(900));
+    const line = fc.array(fc.oneof({ arbitrary: word, weight: 150 }, odd), { maxLength: 12 });
+    const text = fc.sample(line, 4000).map((all, n) => all.join([" ", ", ", "-1"][n % 3]));
+    using folder = new RunFolder({
+      "text.txt": text.join("\n"),
+      "job.js": `import { from, outputs, text, words } from "sheaf";
       const all = (other = "b") => from(text(), { path: "text.txt" }).flatMap((line) => {
         if (line.includes("#")) return [line, other];
         const found = words(line.includes("%") ? line.toUpperCase() : line);
@@ -214,13 +255,14 @@ test("the words of a flatMap give the same bytes, among other results and for an
         sorted: all().sortBy((word) => word),
         joined: all().distinct().flatMap((word) => words(word)).fullJoin(all().take(3), (word) => word, (word) => word),
       });`,
-  });
-  const [fast, plain] = await bothWays(folder, "job.js", "text.txt", "-R", "1");
-  expect(plain!.parts, plain!.printed).toHaveLength(7);
-  expect(fast).toEqual(plain);
-});
+    });
+    const [fast, plain] = await bothWays(folder, "job.js", "text.txt", "-R", "1");
+    expect(plain!.parts, plain!.printed).toHaveLength(7);
+    expect(fast).toEqual(plain);
+  },
+);
 
-test.each([
+long.each([
   [
     "a filter that throws",
     `.filter((r) => r.id !== 5000 || r.key.nothing()).groupBy("key").count()`,
@@ -245,12 +287,13 @@ test.each([
     "table.csv": `id,key,v\n${rows.join("")}`,
     "job.js": `${START} export default table()${calls};`,
   });
-  const [fast, plain] = await bothWays(folder, "job.js", "table.csv", "--max-attempts", "1");
+  const ways = name === "a field that a filter adds" ? rowsBothWays : bothWays;
+  const [fast, plain] = await ways(folder, "job.js", "table.csv", "--max-attempts", "1");
   expect(fast!.printed).toMatch(/5000,the-one|line 5002/);
   expect(fast).toEqual(plain);
 });
 
-test("a filter sees what a later function has changed", async () => {
+long("a filter sees what a later function has changed", async () => {
   using folder = new RunFolder({
     "table.csv": `id,key,v\n${ROWS.slice(0, 100).join("")}`,
     "job.js": `${START} import { resource } from "sheaf";
@@ -268,7 +311,7 @@ test("a filter sees what a later function has changed", async () => {
       ];
       export default outputs(Object.fromEntries(all.map((it, n) => ["o" + n, it.write({ format: "ndjson" })])));`,
   });
-  const [fast, plain] = await bothWays(folder, "job.js", "table.csv");
+  const [fast, plain] = await rowsBothWays(folder, "job.js", "table.csv");
   const starts = plain!.parts.map(([, text]) => text!.slice(0, 6));
   expect(starts, plain!.printed).toEqual(Array(4).fill("0\n4\n8\n"));
   expect(fast).toEqual(plain);
@@ -280,10 +323,12 @@ const SIDE = `const side = from([0, 1, 2]).map((n) => ({
   })).asMap("n");
   const rows = table().using({ side }).map((r, { side }) => ({ id: r.id, day: side.get(r.id % 3).day }));`;
 
-test("the dates of a side are passed on as dates, and copies of its values may be changed", async () => {
-  using folder = new RunFolder({
-    "table.csv": `id,key,v\n${ROWS.slice(0, 3000).join("")}`,
-    "job.js": `${START} ${SIDE} export default outputs({
+long(
+  "the dates of a side are passed on as dates, and copies of its values may be changed",
+  async () => {
+    using folder = new RunFolder({
+      "table.csv": `id,key,v\n${ROWS.slice(0, 3000).join("")}`,
+      "job.js": `${START} ${SIDE} export default outputs({
       csv: rows.write({ format: "csv" }),
       parquet: rows.write({ format: "parquet" }),
       counts: rows.groupBy("day").aggregate((of) => ({ n: of.count(), last: of.max("day") })),
@@ -291,14 +336,15 @@ test("the dates of a side are passed on as dates, and copies of its values may b
       whole: rows.filter((r) => r.day > new Date(0)).map((r, { side }) => side.get(r.id % 3)).take(2),
       copied: rows.map((r, { side }) => structuredClone(side.get(0)).day.setTime(new r.day.constructor(r.day).setUTCDate(2))),
     });`,
-  });
-  const [fast, plain] = await bothWays(folder, "job.js", "table.csv", "-R", "1");
-  expect(plain!.parts, plain!.printed).toHaveLength(6);
-  expect(plain!.parts.join()).toContain('{"day":"1970-01-02T00:00:00.000Z","n":1000,');
-  expect(fast).toEqual(plain);
-});
+    });
+    const [fast, plain] = await bothWays(folder, "job.js", "table.csv", "-R", "1");
+    expect(plain!.parts, plain!.printed).toHaveLength(6);
+    expect(plain!.parts.join()).toContain('{"day":"1970-01-02T00:00:00.000Z","n":1000,');
+    expect(fast).toEqual(plain);
+  },
+);
 
-test.each([
+long.each([
   "r.day.setUTCDate(2)",
   "side.get(0).inner.days[0].setTime(1)",
   "side.get(0).inner.days.push(1)",
@@ -317,7 +363,7 @@ test.each([
   expect(fast).toEqual(plain);
 });
 
-test("an aggregate does not hold a slice of long texts", async () => {
+long("an aggregate does not hold a slice of long texts", async () => {
   using folder = new RunFolder({
     "table.csv": "id,key,v\n1,a,1\n",
     "job.js": `import { getHeapStatistics } from "node:v8"; ${START}

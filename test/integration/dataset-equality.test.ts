@@ -6,12 +6,14 @@ import process from "node:process";
 import fc from "fast-check";
 import { type RunOptions, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import randomGraph, { type Graph, KINDS, type Row, resultsOf } from "./jobs/random-graph.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const JOB = join(import.meta.dirname, "jobs/random-graph.ts");
-const GRAPHS = Number(process.env.SHEAF_TEST_GRAPHS ?? 12);
+const GRAPHS = Number(
+  process.env.SHEAF_TEST_GRAPHS ?? (process.env.SHEAF_TEST_SHORT === "1" ? 3 : 12),
+);
 
 const key = fc.oneof(
   fc.constant("hot"),
@@ -59,6 +61,10 @@ const ways = fc.record(
 );
 
 test("the engine gives what the model gives, with the bytes of a run in one thread", async () => {
+  let threads = 0;
+  const countThread = () => threads++;
+  process.on("worker", countThread);
+  onTestFinished(() => void process.off("worker", countThread));
   await fc.assert(
     fc.asyncProperty(
       fc.noBias(graphs),
@@ -86,8 +92,12 @@ test("the engine gives what the model gives, with the bytes of a run in one thre
           );
           return { parts, counters: result.counters.user, skipped: result.skippedRecords };
         };
+        threads = 0;
+        const inline = await runWith({ inline: true });
+        expect(threads).toBe(0);
         const found = await runWith(way);
-        expect(await runWith({ inline: true })).toEqual(found);
+        expect(threads).toBeGreaterThan(0);
+        expect(inline).toEqual(found);
         const model = await testDataset(randomGraph, { inputs: { a, b }, params: { graph } });
         for (const [name, { isOrdered }] of Object.entries(resultsOf(graph))) {
           const own = found.parts.filter(([part]) => part.startsWith(`${name}/`));

@@ -18,7 +18,7 @@ const columns = {
 const NONE = { column: "none", type: "int?" } as const;
 const path = process.env.TABLE ?? "table.csv";
 const formats = {
-  csv: csv({ columns }),
+  csv: csv({ quote: '"', columns }),
   parquet: parquet({ columns }),
   // JSON has no dates, and its lines with a bigint are parsed.
   ndjson: ndjson({ columns: { ...columns, day: NONE, big: NONE } }),

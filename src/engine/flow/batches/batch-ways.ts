@@ -8,6 +8,7 @@ import type { Batch } from "../../../api/batch.ts";
 import type { Operator } from "../../graph/operators.ts";
 import type { ProgressCells } from "../../task/progress.ts";
 import type { Push, TakeBatch } from "../flow-task.ts";
+import { batchChannel } from "./batch-channel.ts";
 import { recordsLoop } from "./batch-loops.ts";
 
 /** False if it has taken no record of the batch. Row 0 has the ordinal `base`. */
@@ -45,7 +46,9 @@ export class BatchWays {
     const take = this.#takers.get(push);
     const asRecords = recordsLoop(this.#progress, id, push);
     return (batch, base) => {
-      if (batch.rows.length > 0 && take?.(batch, base) !== true) asRecords(batch, base);
+      if (batch.rows.length === 0) return;
+      if (take !== undefined) batchChannel.publish(batch.rows.length);
+      if (take?.(batch, base) !== true) asRecords(batch, base);
     };
   }
 

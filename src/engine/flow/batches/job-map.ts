@@ -17,6 +17,7 @@ import type { EmitGate } from "../../task/emit/emit-gate.ts";
 import { isPromise } from "../../task/is-promise.ts";
 import type { JobBatches, MapRows } from "../../task/map/map-loop.ts";
 import type { ProgressCells } from "../../task/progress.ts";
+import { batchChannel } from "./batch-channel.ts";
 import { hasAll, loopOf } from "./batch-loops.ts";
 import { isWhole } from "./columns.ts";
 import { emittedTexts, TextViews } from "./emitted-texts.ts";
@@ -72,6 +73,7 @@ export function jobBatches(
       const columns = batch.columns.map((column, index) =>
         column.kind === "text" && emitted.has(batch.names[index]!) ? new TextViews(column) : column,
       );
+      batchChannel.publish(batch.rows.length);
       loop({ ...batch, columns }, base);
       return call.waiting;
     }

@@ -12,6 +12,7 @@ import {
   sorted,
   temporaryFolder,
 } from "../../../../test/support/shuffle-model.ts";
+import { code as sortCode } from "../../../kernels/generated/sort.ts";
 import { SlotMemory } from "../../../kernels/slot-memory.ts";
 import { hashPartitionOf, type PartitionOf, rangePartitionOf } from "../partition-of.ts";
 import { RunWriter } from "../run-file/run-writer.ts";
@@ -31,7 +32,9 @@ function bufferOf(
   kernels: "on" | "off" = "on",
 ): RecordBuffer {
   vi.stubEnv("SHEAF_KERNELS", kernels);
-  const buffer = new RecordBuffer(new SlotMemory(bytes), partitions, partitionOf);
+  const memory = new SlotMemory(bytes);
+  expect(memory.kernel(sortCode) !== undefined).toBe(kernels === "on");
+  const buffer = new RecordBuffer(memory, partitions, partitionOf);
   vi.unstubAllEnvs();
   return buffer;
 }

@@ -1,13 +1,16 @@
 import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { anyKey, readAll } from "../../../../test/support/shuffle-model.ts";
+import { code as sortCode } from "../../../kernels/generated/sort.ts";
 import { SlotMemory } from "../../../kernels/slot-memory.ts";
 import { RecordBuffer } from "./record-buffer.ts";
 
 /** The indexes of the keys in sorted order, with a kernel or without. */
 function sortedIndexes(keys: readonly Buffer[], kernels: "on" | "off"): number[] {
   vi.stubEnv("SHEAF_KERNELS", kernels);
-  const buffer = new RecordBuffer(new SlotMemory(1 << 24), 1, undefined);
+  const memory = new SlotMemory(1 << 24);
+  expect(memory.kernel(sortCode) !== undefined).toBe(kernels === "on");
+  const buffer = new RecordBuffer(memory, 1, undefined);
   vi.unstubAllEnvs();
   const index = Buffer.alloc(4);
   for (const [i, key] of keys.entries()) {

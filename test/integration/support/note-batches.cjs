@@ -1,0 +1,7 @@
+// Preloaded in each thread of a run: appends the size of each batch to the file BATCH_LOG.
+const { appendFileSync } = require("node:fs");
+const { channel } = require("node:diagnostics_channel");
+
+// The export keeps the channel from being collected.
+module.exports = channel("sheaf:batch");
+module.exports.subscribe((rows) => appendFileSync(process.env.BATCH_LOG, `${rows}\n`));

@@ -79,7 +79,7 @@ const ALSO_IN_ENGINE = [
  */
 const JOINED = new RegExp(
   `^(${[
-    ...["hyparquet", "hyparquet-writer", "fzstd"],
+    ...["hyparquet", "hyparquet-writer", "fzstd", "@uwdata/(flechette|wk-geojson)"],
     ...[
       "@grpc/(grpc-js|proto-loader)",
       "@js-sdsl/ordered-map",

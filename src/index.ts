@@ -65,6 +65,11 @@ export {
   files,
 } from "./formats/whole-files/files.ts";
 
+// Column types
+export { Decimal, type DecimalLike } from "./types/decimal.ts";
+export { dayIn, monthIn, weekIn } from "./types/time-zones.ts";
+export type { TypeName } from "./types/type-names.ts";
+
 // Inputs with columns
 
 export { csv } from "./formats/csv/csv.ts";

@@ -4,11 +4,12 @@
  */
 
 import { types } from "node:util";
-import { jobInvalid, type SheafError } from "../base/error.ts";
+import { jobInvalid, messageOf, type SheafError } from "../base/error.ts";
 import { RECORD_BYTES_LIMIT } from "../base/limits.ts";
 import { withCommas } from "../base/wording/numbers.ts";
 import { show } from "../base/wording/show.ts";
 import { sizeInWords } from "../base/wording/size.ts";
+import { zoneNamed } from "../types/time-zones.ts";
 
 /** Throws for an option that is not in `names`. */
 export function checkNames(call: string, options: object, names: readonly string[]): void {
@@ -83,4 +84,14 @@ export function byteCount(
 
 export function optionInvalid(call: string, reason: string): SheafError {
   return jobInvalid(`${call}: ${reason}`);
+}
+
+/** Checks the name of a time zone. */
+export function timeZoneOption(call: string, name: string | undefined): string | undefined {
+  try {
+    if (name !== undefined) zoneNamed(name);
+    return name;
+  } catch (error) {
+    throw optionInvalid(call, messageOf(error));
+  }
 }

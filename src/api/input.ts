@@ -15,6 +15,7 @@
  *   `warc/` if each record has a header, and `parquet/` if the reader has to seek.
  */
 
+import type { DataType } from "../types/data-type.ts";
 import type { BatchReader, DecodeBatch, LookedAt } from "./batch.ts";
 import type { AnyCodec } from "./codec/codec.ts";
 import type { InputFile } from "./input-file.ts";
@@ -212,6 +213,20 @@ export interface InputFormat<K, V> {
    * only the files tell. @internal
    */
   readonly columns?: Readonly<Record<string, string>> | undefined;
+  /** Set if the format can carry columns to an output as they are stored. @internal */
+  readonly verbatim?: {
+    /** Whether the values of a column lose something that this format of output can hold. */
+    isNeeded(type: DataType, output: string): boolean;
+    /** Returns a format whose records also have a twin of each of these fields. */
+    withTwins(fields: readonly string[]): InputFormat<K, V>;
+  };
+  /** Reads the schema of the records from the metadata of the files. @internal */
+  readonly schemaOf?: (files: readonly InputFile[]) => Promise<DataType>;
+  /**
+   * Returns a format whose "date" columns keep the digits after the millisecond, which is slower:
+   * these columns, or else all. @internal
+   */
+  readonly withFineTimes?: (fields: readonly string[] | undefined) => InputFormat<K, V>;
   /**
    * Returns a format that gives the same records, but may leave out all other fields than these,
    * and then does not decode them. @internal

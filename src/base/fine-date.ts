@@ -26,3 +26,12 @@ export class FineDate extends Date {
 export function finerDigits(nanos: number): string {
   return nanos === 0 ? "" : String(nanos).padStart(6, "0").replace(/000$/, "");
 }
+
+/** The nanoseconds after the millisecond of any Date. */
+export function nanosOf(date: Date): number {
+  return date instanceof FineDate ? date.nanos : 0;
+}
+
+export function copyDate(date: Date): Date {
+  return date instanceof FineDate ? new FineDate(date.getTime(), date.nanos) : new Date(date);
+}

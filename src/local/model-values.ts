@@ -3,7 +3,10 @@
 import { ExactSum } from "../api/aggregates/exact-sum.ts";
 import type { MeasureNode, Picker, SortOrder } from "../api/dataset/nodes.ts";
 import { compareUtf8 } from "../base/bytes/compare-utf8.ts";
-import { isNumber } from "../engine/flow/shuffle/fold.ts";
+import { nanosOf } from "../base/fine-date.ts";
+import { type Exact, isExact, plus, totalOf } from "../engine/flow/shuffle/exact-totals.ts";
+import { numberOf } from "../engine/flow/shuffle/fold.ts";
+import { Decimal, decimalOf } from "../types/decimal.ts";
 
 export function picker(by: Picker): (record: unknown) => unknown {
   return typeof by === "string"
@@ -17,21 +20,24 @@ export function isMissing(value: unknown): value is null | undefined {
 
 /** Values of different types sort in this order. */
 function rankOf(value: unknown): number {
-  if (typeof value === "number" || typeof value === "bigint") return Number.isNaN(value) ? 1 : 0;
+  if (typeof value === "number" || isExact(value)) return Number.isNaN(value) ? 1 : 0;
   if (typeof value === "string") return 2;
   if (typeof value === "boolean") return 3;
   return value instanceof Date ? 4 : isMissing(value) ? 6 : 5;
 }
 
-/** As `compare`, but -0 is less than 0. */
+/** As `compare`, but -0 is less than 0, and a number less than an equal bigint or decimal. */
 function compareSigned(a: unknown, b: unknown): number {
-  return a === 0 && b === 0 ? Math.sign(1 / a) - Math.sign(1 / b) : compare(a, b);
+  return a === 0 && b === 0
+    ? Math.sign(1 / a) - Math.sign(1 / b)
+    : compare(a, b) || Number(isExact(a)) - Number(isExact(b));
 }
 
 function compare(a: unknown, b: unknown): number {
   if (rankOf(a) !== rankOf(b) || isMissing(a)) return rankOf(a) - rankOf(b);
   if (typeof a === "string") return compareUtf8(a, b as string);
-  if (a instanceof Date) return compare(a.getTime(), (b as Date).getTime());
+  if (a instanceof Date)
+    return compare(a.getTime(), (b as Date).getTime()) || nanosOf(a) - nanosOf(b as Date);
   if (Array.isArray(a) && Array.isArray(b)) {
     return (
       a
@@ -40,10 +46,15 @@ function compare(a: unknown, b: unknown): number {
         .find(Boolean) ?? a.length - b.length
     );
   }
-  const [x, y] = [a as number, b as number];
-  return (
-    Number(x > y) - Number(x < y) || Number(typeof a === "bigint") - Number(typeof b === "bigint")
-  );
+  const [one, other] = a instanceof Decimal || b instanceof Decimal ? [a, b].map(exactOf) : [];
+  if (one && other) return one.compare(other);
+  // Any decimal lies between the infinities.
+  const [x, y] = [one ? 0 : (a as number), other ? 0 : (b as number)];
+  return Number(x > y) - Number(x < y);
+}
+
+function exactOf(value: unknown): Decimal | undefined {
+  return decimalOf(Number.isInteger(value) ? BigInt(value as number) : value);
 }
 
 /** The end of a list comes after any value, and before a missing one. */
@@ -78,8 +89,10 @@ export function sorted(records: readonly unknown[], orders: readonly SortOrder[]
 export function identityOf(key: unknown): string {
   if (isMissing(key)) return "missing";
   if (typeof key === "string") return JSON.stringify(key);
+  const exact = exactOf(key)?.toString();
+  if (exact !== undefined) return exact.includes(".") ? exact.replace(/\.?0*$/, "") : exact;
   if (typeof key !== "object") return `${typeof key} ${String(key)}`;
-  if (key instanceof Date) return `date ${key.getTime()}`;
+  if (key instanceof Date) return `date ${key.getTime()} ${nanosOf(key)}`;
   if (Symbol.iterator in key) return `[${[...(key as Iterable<unknown>)].map(identityOf)}]`;
   const fields = Object.entries(key).filter(([, value]) => !isMissing(value));
   return `{${fields.map(([name, value]) => `${identityOf(name)}:${identityOf(value)}`).sort()}}`;
@@ -107,15 +120,20 @@ function exactSum(numbers: readonly number[]): number {
 export function measured(measure: MeasureNode, records: readonly unknown[]): unknown {
   const all = records.map(picker(measure.by ?? (() => true)));
   const present = all.filter((value) => !isMissing(value));
-  const numbers = () => present.filter((value) => isNumber(value, measure));
+  const numbers = (values = present) => values.map((value) => numberOf(value, measure)!);
   const mean = () => (present.length > 0 ? exactSum(numbers()) / present.length : undefined);
   switch (measure.kind) {
     case "count":
       return all.filter(Boolean).length;
     case "countDistinct":
       return new Set(present.map(identityOf)).size;
-    case "sum":
-      return exactSum(numbers());
+    case "sum": {
+      const exact = present
+        .filter(isExact)
+        .reduce<Exact | undefined>((a, b) => plus(a, b), undefined);
+      const others = numbers(present.filter((value) => !isExact(value)));
+      return exact === undefined ? exactSum(others) : totalOf(others, exact, {}, () => {});
+    }
     case "average":
       return mean();
     case "standardDeviation": {

@@ -11,7 +11,7 @@ const SOURCE = join(import.meta.dirname, "../../src");
 
 /** From the bottom to the top. A file of a layer may import its own layer and those before it. */
 const LAYERS = [
-  ...["base", "kernels", "api", "files", "formats"],
+  ...["base", "kernels", "types", "api", "files", "formats"],
   ...[
     "shuffle",
     "task",
@@ -42,7 +42,7 @@ const GENERATED = "cluster/rpc/generated/";
 /** Files above all layers except the command line. */
 const PUBLIC = ["index.ts", "run.ts", "testing.ts"];
 /** Layers that take events and return effects: no clock, no randomness, no I/O. */
-const PURE = ["engine/graph", "engine/scheduler", "cluster/consensus/raft"];
+const PURE = ["types", "engine/graph", "engine/scheduler", "cluster/consensus/raft"];
 
 interface Import {
   readonly from: string;

@@ -154,7 +154,7 @@ describe("a dataset's mistakes", () => {
     for (const join of ["join", "fullJoin"]) {
       const { warnings } = await recordsOf(`${untyped}.${join}(names, "customer", "id")`);
       expect(warnings).toEqual([
-        expect.stringContaining("its first keys are texts, and its second keys are numbers"),
+        expect.stringContaining("key 'customer' has strings, and the right key 'id' has numbers"),
       ]);
     }
   });

@@ -1,6 +1,7 @@
 /** `sheaf eval`, and jobs that are named exports. */
 
 import { describe, expect, test } from "vitest";
+import { tableOf } from "../support/typed-tables.ts";
 import { sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
@@ -146,6 +147,45 @@ describe("sheaf eval", () => {
     using folder = new RunFolder(FILES);
     const { code, stderr } = await sheaf(folder.path, "eval", line, ...INPUTS);
     expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+  });
+});
+
+describe("sheaf eval infers the types of a table", async () => {
+  const ids = Array.from({ length: 300 }, (_, id) => ({ id: id === 299 ? 2n ** 60n + 1n : id }));
+  const files = {
+    "t/month=10/a.parquet": await tableOf({ id: "int" }, ids),
+    "t/month=9/a.parquet": await tableOf({ id: "int", fee: "float" }, [{ fee: 1.5 }]),
+    "j/day=2025-03-01/a.ndjson": '{"n":1}\n',
+    "c/1.csv": "id,land\n7,NO\n8,SI\n",
+    "c/2.csv": "id,land,note\n9,NO,x\n",
+    "codes.csv": "code,n\n7,1\nX,2\n",
+    "ended.csv": "id, name;\n1, a;\n2, b;\n",
+    "cut.ndjson": '{"n":1}\n{"n\n{"n":2}\n',
+    "a.arrow": "ARROW1\0\0",
+  };
+
+  test.each([
+    [
+      'rows.aggregate((of) => ({ a: of.max("id"), b: of.max("month"), c: of.max("fee") }))',
+      ["t"],
+      "1152921504606846977,10,1.5",
+    ],
+    ['rows.filter((r) => r.month === "9").select("fee")', ["t"], "1.5"],
+    ["rows.filter((r) => r.day > new Date(0))", ["j"], "1,2025-03-01"],
+    ['rows.filter((r) => r.land === "NO")', ["c"], "7,NO, 9,NO,x"],
+    ['rows.semiJoin(b, "id", "code")', ["c", "--input", "b=codes.csv"], "7,NO,"],
+    ['rows.select("id")', ["ended.csv"], "1 2"],
+    ['rows.select("n")', ["cut.ndjson", "--skip-bad-records", "1"], "1 2"],
+  ])("%s over %s", async (line, words, lines) => {
+    using folder = new RunFolder(files);
+    const { stdout, stderr } = await sheaf(folder.path, "eval", line, ...words);
+    expect(stdout.trim().split("\n").slice(1).join(" "), stderr).toBe(lines);
+  });
+
+  test("and names a format that it cannot read", async () => {
+    using folder = new RunFolder(files);
+    const { code, stderr } = await sheaf(folder.path, "eval", "rows", "a.arrow");
+    expect([code, stderr]).toEqual([2, expect.stringContaining("Arrow")]);
   });
 });
 

@@ -3,8 +3,10 @@
  * The planner can see a name, and so can leave out the other columns. A function can do anything.
  */
 
+import type { Decimal } from "../../types/decimal.ts";
+
 /** One value that records can be grouped, joined and sorted by. */
-export type KeyPart = string | number | bigint | boolean | Date | null | undefined;
+export type KeyPart = string | number | bigint | Decimal | boolean | Date | null | undefined;
 
 /** What records can be joined and sorted by: one value, or a list of them. */
 export type Key = KeyPart | readonly KeyPart[];
@@ -33,8 +35,8 @@ export type SameKey<T, B> = ValueOf<T, B> extends infer V ? Widen<V> | Missing :
 
 type Widen<V> = V extends string
   ? string
-  : V extends number
-    ? number
+  : V extends number | bigint | Decimal
+    ? number | bigint | Decimal
     : V extends readonly (infer Part)[]
       ? readonly (Widen<Part> | Missing)[]
       : V;

@@ -4,6 +4,7 @@
  */
 
 import { show } from "../../base/wording/show.ts";
+import type { Decimal } from "../../types/decimal.ts";
 import { checkArity } from "../arity.ts";
 import { rememberDefinition } from "../defined-in.ts";
 import { checkNames } from "../format-options.ts";
@@ -22,7 +23,8 @@ export type Results<M> = { [Name in keyof M]: M[Name] extends Measure<infer R> ?
 
 /** The result is missing if all values may be. */
 type OrMissing<V, R> = [Extract<V, Missing>] extends [never] ? R : R | undefined;
-type Numeric<T> = By<T, number | Missing>;
+type Numeric<T> = By<T, number | bigint | Decimal | Missing>;
+type Total<V> = V extends Missing ? 0 : V extends bigint ? bigint : V extends number ? number : V;
 /** A missing result is always `undefined`. */
 type Present<V> = OrMissing<V, Exclude<V, Missing>>;
 
@@ -35,8 +37,10 @@ export interface Measures<T, None = never> {
   count(where?: (record: T) => boolean): Measure<number>;
   /** The exact number of different values. They need not fit in memory. */
   countDistinct(by: By<T, Key>): Measure<number>;
-  /** The exact sum of the numbers, rounded once; 0 without any. */
-  sum(by: Numeric<T>): Measure<number>;
+  /** The exact sum of the numbers, rounded once; 0 without any. Decimal columns add as decimals. */
+  sum(by: By<T, number | Missing>): Measure<number>;
+  /** The exact sum of bigints or of Decimals; the number 0 without any. */
+  sum<const B extends Numeric<T>>(by: B): Measure<Total<ValueOf<T, B> | None>>;
   /** The exact sum, divided by the number of values. */
   average<const B extends Numeric<T>>(by: B): Measure<OrMissing<ValueOf<T, B>, number> | None>;
   /** Of a sample; undefined for fewer than two values. */

@@ -1,5 +1,6 @@
 /** The types of a dataset's `write`: its options, and what it returns. */
 
+import type { TypeName } from "../../types/type-names.ts";
 import type { CsvStyle } from "../csv-style.ts";
 import type { FieldOf, KeyPart } from "./fields.ts";
 
@@ -11,19 +12,7 @@ export type WriteFormat = "csv" | "tsv" | "ndjson" | "json" | "parquet" | "text"
  * `"date"` is a time in UTC, and `"day"` a date without a time. `"string"` takes any value as its
  * text, and `"json"` as JSON.
  */
-export type OutputColumnKind =
-  | "string"
-  | "int"
-  | "int32"
-  | "bigint"
-  | "number"
-  | "float"
-  | "float32"
-  | "boolean"
-  | "date"
-  | "day"
-  | "bytes"
-  | "json";
+export type OutputColumnKind = TypeName;
 
 /** The type of a column in Parquet: `"int"`, a list as `["int"]`, an object as `{ x: "int" }`. */
 export type OutputColumnType =
@@ -37,7 +26,7 @@ export interface WriteOptions<T> extends CsvStyle {
   readonly format: WriteFormat;
   /** Folders such as `day=2026-01-31/`, as Hive, Spark and DuckDB read them. */
   readonly partitionBy?: readonly FieldOf<T, KeyPart>[];
-  /** For Parquet, the types of some columns. Those of the others follow from their values. */
+  /** For Parquet, the types of some columns. The others keep theirs, or follow their values. */
   readonly columns?: {
     readonly [Name in T extends KeyPart | Uint8Array
       ? "value"

@@ -2,6 +2,7 @@
 
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import { parseColumnType, typeAdvice } from "../../types/type-names.ts";
 import { checkArity } from "../arity.ts";
 import { CSV_STYLE, csvDialect } from "../csv-style.ts";
 import { rememberDefinition } from "../defined-in.ts";
@@ -10,23 +11,9 @@ import type { OutputFormat } from "../output.ts";
 import { checkFields, nodeOf, wrongArgument } from "./arguments.ts";
 import type { AnyDataset } from "./dataset.ts";
 import type { DatasetNode, OutputNode, Written } from "./nodes.ts";
-import type { Output, OutputColumnKind, WriteOptions } from "./write-options.ts";
+import type { Output, WriteOptions } from "./write-options.ts";
 
 const FORMATS = ["csv", "tsv", "ndjson", "json", "parquet", "text"] as const;
-const KINDS: readonly OutputColumnKind[] = [
-  "string",
-  "int",
-  "int32",
-  "bigint",
-  "number",
-  "float",
-  "float32",
-  "boolean",
-  "date",
-  "day",
-  "bytes",
-  "json",
-];
 
 /** Checks the argument of `write`. @throws SheafError `JOB_INVALID`. */
 export function writtenOf(given: unknown): Written {
@@ -80,10 +67,10 @@ function checkType(name: string, type: unknown): void {
   const inner = typeof type === "object" && type !== null ? Object.values(type) : [];
   if (Array.isArray(type) ? inner.length === 1 : inner.length > 0) {
     for (const each of inner) checkType(name, each);
-  } else if (!KINDS.some((kind) => type === kind || type === `${kind}?`)) {
+  } else if (typeof type !== "string" || parseColumnType(type) === undefined) {
     throw jobInvalid(
-      `write() cannot write the column ${show(name)} as ${show(type)}. Types are ` +
-        `${KINDS.map((kind) => `"${kind}"`).join(", ")}, a list as ["int"], and an object as { x: "int" }.`,
+      `write() cannot write the column ${show(name)} as ${show(type)}. ` +
+        `${typeAdvice(type)}, a list as ["int"], and an object as { x: "int" }.`,
     );
   }
 }

@@ -12,7 +12,7 @@ import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
 import { startBundlerAhead } from "../../engine/bundle/bundle-job.ts";
 import { parseProgram } from "../../engine/bundle/program/syntax.ts";
-import { fieldAdvice } from "../../engine/graph/known-fields.ts";
+import { fieldAdvice } from "../../engine/graph/schema/field-names.ts";
 import { namedOf } from "../../engine/plan/input/given-inputs.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { EXIT_DONE } from "../exit-code.ts";
@@ -20,7 +20,7 @@ import { readNamedInputs, type TypedRunFlags, toRunFlags } from "../flags/run-fl
 import { readSparkCall } from "../flags/spark-flags.ts";
 import { ROWS_TRIED } from "../peek/column-kinds.ts";
 import { runCommand } from "../run/run-command.ts";
-import { type EvalInput, evalInput, mendGuess } from "./eval-input.ts";
+import { type EvalInput, evalInput, mendGuess, retyped } from "./eval-input.ts";
 import { type UnknownNames, unknownNames } from "./expression-names.ts";
 import { isPlain } from "./plain-expression.ts";
 
@@ -52,7 +52,11 @@ export async function evalCommand(
     const unknown = checkedNames(syntax, inputs);
     const imports = importsOf(unknown, expression, [...given.keys()]);
     const text = () => jobText(expression, inputs, given, imports);
-    const doubts = [...fieldDoubts(unknown), ...questionsOf(inputs), ...notesOf(inputs)];
+    const doubts = [
+      ...fieldDoubts(unknown),
+      ...questionsOf(inputs),
+      ...notesOf(inputs, unknown, expression),
+    ];
     const refusal = doubts.find(({ isRefused }) => isRefused);
     if (refusal !== undefined && flags.printJob !== true) throw jobInvalid(refusal.message);
     for (const message of new Set(doubts.map((doubt) => doubt.message))) {
@@ -135,10 +139,21 @@ function pathsByName(operands: readonly string[], flags: EvalFlags, words: reado
 /** The names that the job file itself may need. */
 const TAKEN = /^(rows|from|csv|ndjson|parquet|text|warc)$/;
 
+/** Reads columns in the kinds that their use calls for. A column is changed at most once. */
+function reconcile(syntax: Node, inputs: Map<string, EvalInput>): UnknownNames {
+  for (;;) {
+    const unknown = unknownNames(
+      syntax,
+      new Map([...inputs].map(([name, it]) => [name, it.record])),
+    );
+    if (unknown.retyped.size === 0) return unknown;
+    for (const [name, input] of inputs) inputs.set(name, retyped(input, unknown.retyped));
+  }
+}
+
 /** Refuses what SQL and other libraries lead people to write, and says what to write here. */
-function checkedNames(syntax: Node, inputs: ReadonlyMap<string, EvalInput>): UnknownNames {
-  const shapes = new Map([...inputs].map(([name, { record }]) => [name, record]));
-  const unknown = unknownNames(syntax, shapes);
+function checkedNames(syntax: Node, inputs: Map<string, EvalInput>): UnknownNames {
+  const unknown = reconcile(syntax, inputs);
   const { methods, measures, variables, mistakes } = unknown;
   const known = Object.getOwnPropertyNames(Object.getPrototypeOf(from([])));
   const method = [...methods].find((name) => !known.includes(name));
@@ -160,7 +175,7 @@ function checkedNames(syntax: Node, inputs: ReadonlyMap<string, EvalInput>): Unk
     throw jobInvalid(`There is no measure ${show(measure)}. ${advice}`);
   }
   if (mistakes[0] !== undefined) throw jobInvalid(mistakes[0]);
-  const fields = [...shapes.values()].flatMap((each) =>
+  const fields = [...inputs.values()].flatMap(({ record: each }) =>
     each && "fields" in each ? [...each.fields.keys()] : [],
   );
   const field = fields.find((name) => variables.has(name) && !(name in globalThis));
@@ -205,13 +220,23 @@ function fieldDoubts({ fields }: UnknownNames): Doubt[] {
 
 function questionsOf(inputs: ReadonlyMap<string, EvalInput>): Doubt[] {
   const way = "Options of a format need a job file, which --print-job writes.";
-  return [...inputs.values()].flatMap(({ question }) =>
-    question === undefined ? [] : { message: `${question} ${way}`, isRefused: true },
+  return [...inputs.values()].flatMap(({ question, format }) =>
+    question === undefined
+      ? []
+      : { message: format === "files" ? question : `${question} ${way}`, isRefused: true },
   );
 }
 
-function notesOf(inputs: ReadonlyMap<string, EvalInput>): Doubt[] {
-  const notes = [...inputs.values()].flatMap((input) => input.notes ?? []);
+function notesOf(
+  inputs: ReadonlyMap<string, EvalInput>,
+  { warnings }: UnknownNames,
+  expression: string,
+): Doubt[] {
+  const notes = [...inputs.values()].flatMap(({ notes = [], notesOnUse = [] }) => [
+    ...notes,
+    ...notesOnUse.flatMap(([name, note]) => (expression.includes(name) ? note : [])),
+    ...warnings,
+  ]);
   return notes.map((message) => ({ message, isRefused: false }));
 }
 

@@ -2,12 +2,17 @@
 
 import { usage } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
-import { isCode } from "../../formats/csv/cells/cell-values.ts";
+import { isCode, isEmptyWord } from "../../formats/csv/cells/cell-values.ts";
+import { columnIndexes } from "../../formats/rows/columns.ts";
 import { partitionTexts } from "../../formats/rows/partition-values.ts";
+import { type DataType, isScalar } from "../../types/data-type.ts";
+import { scalarOf } from "../../types/scalars.ts";
 import { columnsCall, isAmbiguous, ROWS_TRIED } from "../peek/column-kinds.ts";
+import { withLaterColumns } from "../peek/later-columns.ts";
+import { partitionColumns } from "../peek/partition-columns.ts";
 import { filesToPeek, peekFile } from "../peek/peek-file.ts";
 import type { PeekedColumn } from "../peek/peeked-file.ts";
-import type { Shape } from "./expression-names.ts";
+import type { RecordShape, Shape } from "./expression-names.ts";
 import { cellShape } from "./value-mistakes.ts";
 
 /** The names of fields that are nested deeper than this are not checked. */
@@ -16,6 +21,8 @@ const UNFIT_CELL = /^Cannot read the row (.*?) of (.*?): the column (.*)/m;
 const FINAL_GUESS =
   `The kinds of the columns are those of the first ${ROWS_TRIED} records. A later cell of another ` +
   "kind is a bad record: with --skip-bad-records or --detach, the run does not start again.";
+
+type Declare = (columns: readonly PeekedColumn[]) => Pick<EvalInput, "call" | "record">;
 
 export interface EvalInput {
   /** The function that reads it, such as `csv`. */
@@ -26,12 +33,16 @@ export interface EvalInput {
   readonly question: string | undefined;
   /** Decisions that the user may not expect. */
   readonly notes?: readonly string[];
-  /** Set for CSV whose kinds are guessed from its first records. */
-  readonly guess?: { readonly paths: readonly string[]; readonly columns: readonly PeekedColumn[] };
+  /** The same, by column, for an expression that names the column. */
+  readonly notesOnUse?: readonly (readonly [string, string])[];
+  /** Set if the call declares columns: these, and how it would declare them with other kinds. */
+  readonly declared?: { readonly columns: readonly PeekedColumn[]; readonly declare: Declare };
+  /** The files of CSV whose kinds are guessed from the first records. */
+  readonly guessedFiles?: readonly string[] | undefined;
 }
 
 /**
- * The first file decides, as the files of one input have one format. With `isFinal`, no failure
+ * The first file decides the format, and all files the columns. With `isFinal`, no failure
  * will correct a guess, so a column of whole numbers may have fractions, and a text may be empty.
  */
 export async function evalInput(
@@ -43,23 +54,39 @@ export async function evalInput(
   if (files[0] === undefined) {
     throw usage(`Cannot tell the format of ${paths.join(", ")}: there are only empty files.`);
   }
-  const { name, format, call, columns, records, question } = await peekFile(files[0]);
+  const { name, format, call, columns, records, question } = await peekFile(files[0], files);
   const isWhole = files.length === 1 && name === files[0].name && records.length < ROWS_TRIED;
   if (format === "ndjson") {
-    return { format, call, question, record: shapeOf(records, isWhole ? undefined : name) };
+    const record = shapeOf(records, isWhole ? undefined : name);
+    const own = record && "fields" in record ? record : undefined;
+    const inFolders = partitionColumns(files).filter(
+      (it) => own && columnIndexes(it.name, [...own.fields.keys()]).length === 0,
+    );
+    if (inFolders.length === 0) return { format, call, question, record };
+    const declare: Declare = (all) => ({
+      call: columnsCall(format, all, "others: true"),
+      record: { ...own, fields: new Map([...own!.fields, ...recordOf(all).fields]) },
+    });
+    return { format, question, ...declaring(inFolders, declare) };
   }
+  if (format === "files") {
+    const notes = [`${name} is not a table or a text, so each file is one row.`];
+    return { format, call, question, record: undefined, notes: call === "files()" ? [] : notes };
+  }
+  if (format === "parquet") return { format, question, ...declaring(columns!, declareParquet) };
   if (format === "text") return { format, call, question, record: { kind: "line" } };
   if (columns === undefined || columns.length === 0 || !call.includes("columns:")) {
     return { format, call, question, record: undefined };
   }
   // A file without a header has numbers as names, which its call replaces.
   const hasHeader = call === columnsCall(format, columns);
-  const isGuess = format === "csv" && !isWhole;
-  const rows = (format === "csv" ? records : []) as Record<string, string>[];
+  const isGuess = !isWhole;
+  const rows = records as Record<string, string>[];
   // The names of folders give columns too, and those of all files are known already.
   const folders = isGuess ? files.map(partitionTexts) : [];
   const notes: string[] = [];
-  const widened = columns.map(({ name, kind: seen }) => {
+  const all = hasHeader ? await withLaterColumns(columns, files) : columns;
+  const widened = all.map(({ name, kind: seen }): PeekedColumn => {
     const field = hasHeader ? name : `column${name}`;
     const inFolders = folders.flatMap((texts) => texts.get(name) ?? []);
     notes.push(...codeNote(field, [...rows.map((row) => row[name] ?? ""), ...inFolders]));
@@ -68,23 +95,72 @@ export async function evalInput(
     // A value may be missing in a record that was not looked at. Texts of CSV stay required until
     // one is missing, so that a file with other columns is refused.
     const stays = isWhole || kind.endsWith("?") || (isGuess && !isFinal && kind === "string");
-    return { name: field, kind: stays ? kind : `${kind}?` };
+    return { name: field, kind: stays ? kind : `${kind}?`, spelt: "cell" };
   });
-  const record = recordOf(widened);
-  if (!isGuess) return { format, call: columnsCall(format, widened), question, notes, record };
-  if (isFinal && widened.some(({ kind }) => kind !== "string?")) notes.push(FINAL_GUESS);
-  const guess = { paths: files.map(({ path }) => path), columns: widened };
-  return { format, call: guessedCall(widened), question, notes, record, guess };
+  if (isGuess && isFinal && widened.some(({ kind }) => kind !== "string?")) notes.push(FINAL_GUESS);
+  return {
+    ...{ format, question, notes },
+    notesOnUse: columns.flatMap((column) => strayNote(column, rows)),
+    guessedFiles: isGuess ? files.map(({ path }) => path) : undefined,
+    ...declaring(widened, (each) => ({ call: csvCall(each, isGuess), record: recordOf(each) })),
+  };
 }
 
-function recordOf(columns: readonly PeekedColumn[]): Shape {
-  return { fields: new Map(columns.map(({ name, kind }) => [name, cellShape(kind)])) };
+function declaring(columns: readonly PeekedColumn[], declare: Declare) {
+  return { ...declare(columns), declared: { columns, declare } };
+}
+
+/** The input with these of its columns in other kinds, which are then final. */
+export function retyped(input: EvalInput, kinds: ReadonlyMap<PeekedColumn, string>): EvalInput {
+  if (input.declared === undefined) return input;
+  const columns = input.declared.columns.map((it) =>
+    kinds.has(it) ? { name: it.name, kind: `${kinds.get(it)}?` } : it,
+  );
+  return { ...input, ...declaring(columns, input.declared.declare) };
+}
+
+function declareParquet(columns: readonly PeekedColumn[]): ReturnType<Declare> {
+  const sure = columns.filter(({ isUnsure }) => !isUnsure);
+  // With `others`, the columns keep the file's order, also those whose names are integers.
+  const hasOthers = sure.length < columns.length || columns.some(({ name }) => /^\d+$/.test(name));
+  const call =
+    sure.length === 0 ? "parquet()" : columnsCall("parquet", sure, hasOthers ? "others: true" : "");
+  return { call, record: columns.length === 0 ? undefined : recordOf(columns) };
+}
+
+function recordOf(columns: readonly PeekedColumn[]): RecordShape {
+  const shapeOf = (it: PeekedColumn) =>
+    it.type?.kind === "struct" ? nestedShape(it.type) : cellShape(it);
+  return { fields: new Map(columns.map((column) => [column.name, shapeOf(column)])) };
+}
+
+/** Within a struct, every integer of 64 bits is a bigint. */
+function nestedShape(type: DataType): Shape {
+  if (type.kind === "struct")
+    return { fields: new Map(type.fields.map((it) => [it.name, nestedShape(it.type)])) };
+  if (type.kind === "int" && type.bits === 64) return { kind: "bigint" };
+  const kind = isScalar(type) ? scalarOf(type).family : undefined;
+  return kind && { kind };
 }
 
 /** A later code such as 01067 must contradict a column of numbers, as any other text does. */
-function guessedCall(columns: readonly PeekedColumn[]): string {
-  const areTexts = columns.every(({ kind }) => kind.startsWith("string"));
-  return columnsCall("csv", columns, areTexts ? "" : "leadingZeros: false");
+function csvCall(columns: readonly PeekedColumn[], isGuess: boolean): string {
+  const arePlain = columns.every(
+    ({ name, kind }) => kind.startsWith("string") && !/^\d+$/.test(name),
+  );
+  const options = isGuess ? "leadingZeros: false, keepText: true" : "keepText: true";
+  return columnsCall("csv", columns, arePlain ? "" : options);
+}
+
+/** Says why a column that has mostly numbers is read as text, and so sorts as text. */
+function strayNote({ name, kind }: PeekedColumn, rows: readonly Record<string, string>[]) {
+  const cells = rows.map((row) => row[name] ?? "").filter((cell) => !isEmptyWord(cell));
+  const strays = kind.startsWith("string")
+    ? cells.filter((cell) => !/^\s*[-+]?[\d.,]+\s*$/.test(cell))
+    : [];
+  if (strays.length === 0 || strays.length > cells.length / 2) return [];
+  const note = `The column ${show(name)} is read as text, because ${show(strays[0])} is not a number.`;
+  return [[name, note] as const];
 }
 
 /** Says why a column that has only numbers is read as text. */
@@ -99,7 +175,7 @@ function codeNote(name: string, cells: readonly string[]): string[] {
  * kind that takes the cell, and a sentence that says so. A kind gets wider at most twice.
  */
 export function mendGuess(input: EvalInput, failure: string) {
-  const { paths = [], columns = [] } = input.guess ?? {};
+  const [paths = [], columns = []] = [input.guessedFiles, input.declared?.columns];
   const [, where, path = "", rest = ""] = UNFIT_CELL.exec(failure) ?? [];
   const column = columns.find(({ name }) => rest.startsWith(`"${name}" is `));
   if (column === undefined || column.kind === "string?") return undefined;
@@ -113,9 +189,8 @@ export function mendGuess(input: EvalInput, failure: string) {
       : rest.includes("which begins with a zero")
         ? ["begins with a zero", kind]
         : [`is no "${column.kind.replace("?", "")}"`, kind];
-  const guess = { paths, columns: wider };
   return {
-    input: { ...input, call: guessedCall(wider), record: recordOf(wider), guess },
+    input: { ...input, ...declaring(wider, input.declared!.declare) },
     note:
       `The column ${show(column.name)} ${why} ${where} of ${path}. ` +
       `The run starts again, and reads it as "${read}".`,
@@ -125,6 +200,10 @@ export function mendGuess(input: EvalInput, failure: string) {
 /** The fields that these values have, if those that are present are all objects. */
 function shapeOf(values: readonly unknown[], sampleOf: string | undefined, depth = 0): Shape {
   const present = values.filter((value) => value !== null);
+  const kind = (["string", "number"] as const).find((it) =>
+    present.every((value) => typeof value === it),
+  );
+  if (kind !== undefined && present.length > 0) return { kind, isSample: true };
   const areObjects = present.every((value) => typeof value === "object" && !Array.isArray(value));
   if (present.length === 0 || !areObjects || depth > DEPTH_MAX) return undefined;
   const fields = new Map<string, unknown[]>();

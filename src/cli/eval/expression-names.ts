@@ -9,7 +9,14 @@
 import type { CallExpression, Function as FunctionNode, Node } from "@babel/types";
 import { childrenOf } from "../../base/syntax.ts";
 import { declaredBy, isFunction } from "../../engine/bundle/program/syntax.ts";
-import { comparisonMistake, fieldMistake, type ValueShape } from "./value-mistakes.ts";
+import type { PeekedColumn } from "../peek/peeked-file.ts";
+import {
+  comparisonMistake,
+  fieldMistake,
+  reconciled,
+  type ValueShape,
+  zoneWarning,
+} from "./value-mistakes.ts";
 
 /** What is known about a value. Undefined if nothing is. */
 export type Shape =
@@ -43,6 +50,9 @@ export interface UnknownNames {
   readonly fields: { readonly name: string; readonly of: RecordShape }[];
   /** Each is a message. */
   readonly mistakes: string[];
+  readonly warnings: string[];
+  /** The columns whose inferred kind contradicts their use, with the kind that fits it. */
+  readonly retyped: Map<PeekedColumn, string>;
 }
 
 /** `inputs` has the shape of each input's records. */
@@ -62,6 +72,8 @@ class Finder implements UnknownNames {
   readonly measures = new Set<string>();
   readonly fields: UnknownNames["fields"] = [];
   readonly mistakes: string[] = [];
+  readonly warnings: string[] = [];
+  readonly retyped = new Map<PeekedColumn, string>();
 
   shapeOf(node: Node, scope: Scope): Shape {
     if (isFunction(node)) return void this.#call(node, undefined, scope);
@@ -88,6 +100,9 @@ class Finder implements UnknownNames {
         this.#compare(this.shapeOf(left, scope), operator, right);
         return void this.#compare(this.shapeOf(right, scope), operator, left);
       }
+      case "TemplateLiteral":
+        for (const each of node.expressions) this.#asText(this.shapeOf(each, scope), true);
+        return undefined;
       case "ArrayExpression": {
         const items = node.elements.map((each) => (each ? this.shapeOf(each, scope) : undefined));
         return node.elements.some((each) => each?.type === "SpreadElement") ? undefined : { items };
@@ -132,13 +147,32 @@ class Finder implements UnknownNames {
     if (shape === undefined || name === undefined) return undefined;
     if ("record" in shape) return void this.#member(shape, name);
     if ("items" in shape) return shape.items[Number(name)];
+    if (name in String.prototype) this.#asText(shape);
     if ("kind" in shape) return void this.#note(fieldMistake(shape, name));
     if (!shape.fields.has(name) && !(name in {})) this.fields.push({ name, of: shape });
     return shape.fields.get(name);
   }
 
   #compare(shape: Shape, operator: string, other: Node): void {
-    if (shape && "kind" in shape) this.#note(comparisonMistake(shape, operator, other));
+    if (!shape || !("kind" in shape) || shape.isSample) return;
+    if (other.type === "StringLiteral" || (operator === "+" && shape.kind === "date"))
+      this.#asText(shape, operator === "+");
+    this.#note(comparisonMistake(shape, operator, other));
+  }
+
+  /** The name of a folder, or a word such as NO, stays a string if it is used as one. */
+  #asText(shape: Shape, isPrinted = false): void {
+    if (!shape || !("kind" in shape) || !shape.column || shape.kind === "string") return;
+    if ((shape.kind === "boolean" && !isPrinted) || shape.column.spelt === "folder")
+      this.retyped.set(shape.column, "string");
+  }
+
+  #join(own: Shape, other: Shape): void {
+    if (own && other && "items" in own && "items" in other)
+      for (const [index, item] of own.items.entries()) this.#join(item, other.items[index]);
+    if (!own || !other || !("kind" in own) || !("kind" in other)) return;
+    const kind = reconciled(own, other);
+    if (kind !== undefined) this.retyped.set(own.column!, kind);
   }
 
   #note(mistake: string | undefined): void {
@@ -218,7 +252,16 @@ class Finder implements UnknownNames {
     const object = this.shapeOf(isMember ? callee.object : callee, scope);
     const method = isMember ? this.#name(callee, scope) : undefined;
     if (method === undefined || object === undefined || !("record" in object)) {
-      for (const each of given) this.shapeOf(each, scope);
+      const isSearch =
+        /^(includes|has|indexOf|test)$/.test(method ?? "") && !hasOtherLiterals(callee);
+      for (const shape of given.map((each) => this.shapeOf(each, scope))) {
+        const isCast = callee.type === "Identifier" && callee.name === "String";
+        if (isSearch || isCast) this.#asText(shape, isCast);
+      }
+      if (method !== undefined && method in String.prototype && method !== "valueOf")
+        this.#asText(object, method === "toString");
+      const warning = object && "kind" in object && zoneWarning(object, method ?? "");
+      if (warning) this.warnings.push(warning);
       return undefined;
     }
     const { record, key } = object;
@@ -227,8 +270,9 @@ class Finder implements UnknownNames {
     if (/join$/i.test(method) && first !== undefined) {
       const other = this.shapeOf(first, scope);
       const right = other && "record" in other ? other.record : undefined;
-      this.#pick(second, record, scope);
-      this.#pick(third ?? second, right, scope);
+      const keys = [this.#pick(second, record, scope), this.#pick(third ?? second, right, scope)];
+      this.#join(keys[0], keys[1]);
+      this.#join(keys[1], keys[0]);
       return KEEPS_RECORDS.includes(method) ? object : { record: { items: [record, right] } };
     }
     if (method === "aggregate" && first !== undefined && isFunction(first)) {
@@ -255,6 +299,13 @@ class Finder implements UnknownNames {
     if (method === "take") return { record };
     return KEEPS_RECORDS.includes(method) ? object : undefined;
   }
+}
+
+/** Whether an expression such as `[1, 2].includes` has literals that are not strings. */
+function hasOtherLiterals(node: Node): boolean {
+  return (
+    /^(Numeric|Boolean|BigInt)Literal$/.test(node.type) || childrenOf(node).some(hasOtherLiterals)
+  );
 }
 
 const NO_KEY: Shape = { fields: new Map() };

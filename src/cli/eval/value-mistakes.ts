@@ -2,16 +2,42 @@
 
 import type { Node } from "@babel/types";
 import { show } from "../../base/wording/show.ts";
+import { typeNamed } from "../../types/type-names.ts";
+import type { PeekedColumn } from "../peek/peeked-file.ts";
 
 /** A line of a text, or a cell. */
 export interface ValueShape {
-  readonly kind: "line" | "date" | "number" | "string";
+  readonly kind: "line" | "date" | "number" | "bigint" | "boolean" | "string";
+  /** Set if the files spell the column as text, so that it can be read as another type. */
+  readonly column?: PeekedColumn | undefined;
+  /** Set if only the first records show the kind. */
+  readonly isSample?: boolean;
 }
 
-/** The shape of the cells of a column of this kind, such as `int?`. */
-export function cellShape(kind: string): ValueShape | undefined {
-  const name = kind.replace("?", "").replace(/^int$/, "number");
-  return name === "date" || name === "number" || name === "string" ? { kind: name } : undefined;
+/** The shape of the cells of a column. */
+export function cellShape(column: PeekedColumn): ValueShape | undefined {
+  const name = column.kind.replace("?", "");
+  const kind = name === "bigint" ? name : typeNamed(name)?.family;
+  return kind && { kind, column: column.spelt && column };
+}
+
+/** The type in which a column has to be read so that it can match the other key of a join. */
+export function reconciled(own: ValueShape, other: ValueShape): string | undefined {
+  if (own.column === undefined) return undefined;
+  if (own.kind !== "string") return other.kind === "string" ? "string" : undefined;
+  const isNumeric = other.kind === "number" || other.kind === "bigint";
+  return isNumeric && other.column === undefined ? "bigint" : undefined;
+}
+
+/** Warns of a method that gives the day before for a midnight in UTC, west of Greenwich. */
+export function zoneWarning({ kind }: ValueShape, method: string): string | undefined {
+  const [, part] = /^get(FullYear|Month|Date|Day|Hours)$/.exec(method) ?? [];
+  const isUtc = [0, 6].every((month) => new Date(2024, month).getTimezoneOffset() === 0);
+  if (kind !== "date" || part === undefined || isUtc) return undefined;
+  return (
+    `${method}() uses this machine's time zone, but a date without a zone is read as UTC. Write ` +
+    `getUTC${part}(), or name a zone with dayIn(), weekIn() or monthIn().`
+  );
 }
 
 export function fieldMistake({ kind }: ValueShape, name: string): string | undefined {
@@ -33,8 +59,14 @@ export function comparisonMistake(
     const { value } = literal;
     return `A text never equals the number ${value}. Write "${value}" in quotes, or use Number().`;
   }
+  if (literal.type === "NumericLiteral" && kind === "bigint" && isStrict)
+    return `A bigint never equals the number ${literal.value}. Write ${literal.value}n, or use Number().`;
+  if (literal.type === "BigIntLiteral" && kind === "number" && isStrict)
+    return `A number never equals the bigint ${literal.value}n. Write ${literal.value}.`;
   if (literal.type !== "StringLiteral") return undefined;
   const text = literal.value;
+  if (kind === "boolean" && isStrict)
+    return `A boolean never equals the text ${show(text)}. Write true or false.`;
   if (kind === "number" && isStrict && String(Number(text)) === text && text !== "NaN")
     return `A number never equals the text ${show(text)}. Write ${text} without quotes.`;
   if (kind !== "date" || !/^([<>]=?|[=!]==?)$/.test(operator) || !/^\d/.test(text))

@@ -106,5 +106,6 @@ export function columnsCall(format: string, columns: readonly PeekedColumn[], op
 
 /** Formats a property name for an object literal, in quotes unless it is an identifier. */
 export function propertyName(name: string): string {
+  if (name === "__proto__") return '["__proto__"]';
   return /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u.test(name) ? name : JSON.stringify(name);
 }

@@ -4,7 +4,7 @@
  */
 
 import { detectEncoding } from "../../files/encodings/detect-encoding.ts";
-import { READING } from "../../files/read/open-source.ts";
+import { unreadableKindOf } from "../../files/read/unreadable-kind.ts";
 import { csv } from "../../formats/csv/csv.ts";
 import { ndjson } from "../../formats/json/ndjson.ts";
 import { parquet } from "../../formats/parquet/parquet.ts";
@@ -39,20 +39,10 @@ export function isParquet(head: Buffer): boolean {
 
 async function peekParquet(peeked: PeekedFile): Promise<Findings | undefined> {
   if (!isParquet(peeked.head)) return undefined;
-  const records = await firstRecords(parquet(), peeked, ROWS_TRIED);
-  const names = Object.keys((records[0] as object | undefined) ?? {});
-  const { ParquetFile } = await import("../../formats/parquet/parquet-file.ts");
-  const stored = (await ParquetFile.open(peeked.file, READING)).columns;
-  const columns: PeekedColumn[] = [];
-  for (const name of names) {
-    // Only the kinds that suit the stored type: a column of floats is no "int" for its first rows.
-    const { kinds } = stored.find((column) => column.name === name)?.type ?? {};
-    const tried = kinds ? Object.keys(kinds).filter((kind) => kind !== "float") : ["string"];
-    const found = await findKinds(peeked, [name], tried, (_name, kind) =>
-      parquet({ columns: { [name]: kind as "string" } }),
-    );
-    columns.push(...found.columns);
-  }
+  const { file, table } = peeked;
+  const records = table ? [] : await firstRecords(parquet(), peeked, ROWS_TRIED);
+  const { parquetColumns } = await import("./parquet-columns.ts");
+  const columns = await parquetColumns(peeked, table ?? [file]);
   return { format: "parquet", facts: [], columns, records, call: columnsCall("parquet", columns) };
 }
 
@@ -71,7 +61,7 @@ async function peekWarc(peeked: PeekedFile): Promise<Findings | undefined> {
 
 async function peekJson(peeked: PeekedFile): Promise<Findings | undefined> {
   if (!/^\ufeff?\s*[[{]/.test(peeked.head.toString("utf8", 0, 4096))) return undefined;
-  const records = await triedRecords(() => ndjson(), peeked, ROWS_TRIED);
+  const records = await jsonRecords(peeked);
   if (records instanceof Error) {
     if (!records.message.includes("ndjson({")) return undefined;
     return {
@@ -99,6 +89,17 @@ async function peekJson(peeked: PeekedFile): Promise<Findings | undefined> {
   });
   const call = line.length <= 80 || !areObjects ? line : `ndjson<{\n${fields.join("")}}>()`;
   return { format: "ndjson", facts: [], ...(areObjects && { columns }), records, call };
+}
+
+/** A few broken lines do not make a file plain text. The run names or skips them. */
+async function jsonRecords(peeked: PeekedFile): Promise<unknown[] | Error> {
+  const strict = await triedRecords(() => ndjson(), peeked, ROWS_TRIED);
+  if (!(strict instanceof Error) || strict.message.includes("ndjson({")) return strict;
+  let bad = 0;
+  const good = await firstRecords(ndjson(), peeked, ROWS_TRIED, () => ++bad < ROWS_TRIED).catch(
+    () => [],
+  );
+  return good.length > (/\.(nd)?jsonl?(\.\w+)?$/i.test(peeked.name) ? 0 : 10 * bad) ? good : strict;
 }
 
 async function peekPage(peeked: PeekedFile): Promise<Findings | undefined> {
@@ -183,9 +184,24 @@ async function peekText(peeked: PeekedFile): Promise<Findings | undefined> {
   };
 }
 
-async function peekBytes({ head }: PeekedFile): Promise<Findings> {
+/** These beginnings tell a format only in a file that is known not to be text. */
+const BINARY_TABLES = [
+  [/^ORC/, "an ORC file"],
+  [/^\xff{4}/, "an Arrow stream"],
+  [/^.{8}DUCK/s, "a DuckDB database"],
+] as const;
+
+async function peekBytes({ name, head }: PeekedFile): Promise<Findings> {
   const bytes = head.toString("hex", 0, 16).replace(/..(?=.)/g, "$& ");
-  return { format: "files", facts: ["no text"], records: [bytes], call: 'files({ as: "bytes" })' };
+  const known = BINARY_TABLES.find(([start]) => start.test(head.toString("latin1", 0, 12)))?.[1];
+  const { format = known, advice = "Convert it to Parquet first" } = unreadableKindOf(head) ?? {};
+  // A document is one record, but a table in another format would be miscounted as one.
+  const isTable = format !== undefined && !/document|archive|packed/.test(format);
+  const question = isTable
+    ? `${name} is ${format}, which Sheaf cannot read. ${advice}.`
+    : undefined;
+  const call = 'files({ as: "bytes" })';
+  return { format: "files", facts: ["no text"], records: [bytes], call, question };
 }
 
 const DEPTH_MAX = 5;

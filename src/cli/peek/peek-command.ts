@@ -11,6 +11,7 @@ import { messageOf, usage } from "../../base/error.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
+import { typeName } from "../../types/type-names.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { type Line, span } from "../display/line.ts";
 import { tableLines, writeLines } from "../display/table.ts";
@@ -126,11 +127,18 @@ function shownRecords({ columns, records }: Findings, count: number): Line[] {
       return [span(`  ${spellOneLine(text.slice(0, LINE_CHARS_MAX))}`)];
     });
   }
-  const titles = ["column", "kind", ...shown.map((_, index) => `record ${index + 1}`)];
-  const rows = columns.map(({ name, kind }) => [
+  const hasTypes = columns.some(({ type }) => type !== undefined);
+  const titles = [
+    "column",
+    "kind",
+    ...shown.map((_, index) => `record ${index + 1}`),
+    ...(hasTypes ? ["stored as"] : []),
+  ];
+  const rows = columns.map(({ name, kind, type }) => [
     name,
     cut(kind),
     ...shown.map((record) => cut(valueText(fieldOf(record as object, name)))),
+    ...(hasTypes ? [type ? typeName(type) : ""] : []),
   ]);
   return tableLines(
     titles.map((title) => ({ title })),

@@ -4,8 +4,11 @@
  */
 
 import type { InputFile, InputFormat } from "../../api/input.ts";
+import { asStored } from "../../api/input.ts";
 import { keepRecord } from "../../api/keep-record.ts";
+import { SheafError } from "../../base/error.ts";
 import { openReader } from "../../engine/task/read/open-reader.ts";
+import type { DataType } from "../../types/data-type.ts";
 
 /** A file, and its first bytes after decompression. */
 export interface PeekedFile {
@@ -13,6 +16,8 @@ export interface PeekedFile {
   /** The file's name or, for an archive, the name of its first file. */
   readonly name: string;
   readonly head: Buffer;
+  /** Set if it stands for a table: all files, of which it is the first. No records are shown. */
+  readonly table?: readonly InputFile[] | undefined;
 }
 
 /** The result of inspecting a file. */
@@ -37,23 +42,41 @@ export interface PeekedColumn {
   readonly name: string;
   /** The kind, as the options of the format name it. */
   readonly kind: string;
+  /** The type that the files state. */
+  readonly type?: DataType;
+  /** Set if the kind fits the first rows, but later ones may need the column undeclared. */
+  readonly isUnsure?: boolean;
+  /** Where its values stand as text, if its kind is inferred from that. */
+  readonly spelt?: "cell" | "folder";
 }
 
 /** Returns undefined for a file of another format. */
 export type PeekFormat = (peeked: PeekedFile) => Promise<Findings | undefined>;
 
-/** The first records of a file. Throws for a record that the format refuses. */
+/** The first records of a file. Throws for a bad record, unless `maySkip` agrees. */
 export async function firstRecords(
   format: InputFormat<unknown, unknown>,
   { file }: PeekedFile,
   count: number,
+  maySkip?: () => boolean,
 ): Promise<unknown[]> {
-  const segments = [{ file, start: 0, end: file.sizeBytes }];
+  const segments = [
+    { file: format.takesStored ? asStored(file) : file, start: 0, end: file.sizeBytes },
+  ];
   const reader = openReader(format, { index: 0, segments, sizeBytes: file.sizeBytes });
   const records: unknown[] = [];
+  const next = (): boolean => {
+    try {
+      return reader.next();
+    } catch (error) {
+      if (error instanceof SheafError && error.code === "RECORD_INVALID" && maySkip?.())
+        return next();
+      throw error;
+    }
+  };
   try {
     while (records.length < count && (await reader.fill())) {
-      while (records.length < count && reader.next()) records.push(keepRecord(reader.value));
+      while (records.length < count && next()) records.push(keepRecord(reader.value));
     }
   } finally {
     reader.close();

@@ -8,6 +8,7 @@ import { jobInvalid } from "../../base/error.ts";
 import { addWriters, type WholeGraph } from "../graph/add-writers.ts";
 import type { BundleText } from "../graph/function-facts.ts";
 import { lower } from "../graph/lower.ts";
+import { rewrite } from "../graph/schema/rewrite.ts";
 import { AttemptContext } from "../task/attempt-context.ts";
 import type { AttemptHost, StepCode } from "../task/step-code.ts";
 import type { AnyTaskSpec } from "../task/task-spec.ts";
@@ -21,6 +22,7 @@ import {
 import type { FlowTask, FlowWatcher } from "./flow-task.ts";
 import { adoptArrays } from "./planned-arrays.ts";
 import type { Work } from "./work.ts";
+import { parseWork } from "./work.ts";
 
 /** Returns `job.ts:14` for a line of the program; empty if that is not known. */
 export type PlaceOf = (site: Site) => string;
@@ -44,12 +46,12 @@ export async function codeOfWork(
   watcher?: FlowWatcher,
   bundle?: BundleText,
 ): Promise<StepCode> {
-  const work = JSON.parse(text) as Work;
+  const work = parseWork(text);
   if (!graphs.has(exported)) {
     graphs.set(
       exported,
       lower(exported, params, remembered, bundle).then((graph) =>
-        addWriters(graph, work.destinations),
+        addWriters(rewrite(graph, work.rewrites), work.destinations),
       ),
     );
   }

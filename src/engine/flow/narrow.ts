@@ -8,6 +8,7 @@ import type { Site, UserFunction } from "../../api/dataset/nodes.ts";
 import { ownCopy } from "../../base/compiled.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
+import { isTwin } from "../../formats/rows/twins.ts";
 import { getterOf } from "../graph/graph-builder.ts";
 import type { Getter, OperatorOf } from "../graph/operators.ts";
 import { type FlowTask, type Push, refusedAt } from "./flow-task.ts";
@@ -128,7 +129,7 @@ export class FieldWatch {
   /** Warns of each field that none of the task's records had. */
   finish(task: FlowTask): void {
     const sample = this.#sample;
-    for (const name of this.#hasRecords ? this.#unseen : []) {
+    for (const name of this.#hasRecords ? this.#unseen.filter((it) => !isTwin(it)) : []) {
       const advice =
         sample === undefined || Array.isArray(sample)
           ? "The records are no objects with fields: give a function instead of a name."

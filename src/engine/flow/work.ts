@@ -5,6 +5,10 @@
 
 import type { RunRegion } from "../../files/commit/region.ts";
 import type { Destination } from "../../formats/records/destination.ts";
+import { declaredType } from "../../formats/rows/columns.ts";
+import { structOf, UNKNOWN } from "../../types/data-type.ts";
+import { parseColumnType } from "../../types/type-names.ts";
+import type { Rewrites } from "../graph/schema/rewrite.ts";
 
 /** Records flow from the first operator to the second, as its parent with the index `port`. */
 export type WorkLink = readonly [from: number, to: number, port: number];
@@ -29,6 +33,7 @@ export interface Work {
   /** The kinds of all operators, as a hash. It shows whether the slot has the same graph. */
   readonly graph: number;
   readonly destinations: readonly Destination[];
+  readonly rewrites: Rewrites;
   /** By `Split.input`. */
   readonly inputs: readonly WorkInput[];
   /**
@@ -47,4 +52,23 @@ export interface Work {
   readonly writesRuns?: boolean;
   /** The stored operators that each slot has whole. */
   readonly sides: readonly { readonly id: number; readonly runs: readonly RunRegion[] }[];
+}
+
+/** In the work of an earlier version, a destination has declared types in place of a schema. */
+interface OldDestination {
+  readonly fields?: readonly { readonly name: string; readonly type?: string }[];
+}
+
+/** Also reads what an earlier version has kept for `sheaf replay`, or sends as a master. */
+export function parseWork(text: string): Work {
+  const work = JSON.parse(text) as Work;
+  if (work.rewrites !== undefined) return work;
+  const destinations = work.destinations.map((destination: Destination & OldDestination) => {
+    const fields = destination.fields?.map(({ name, type = "json" }) => ({
+      name,
+      type: declaredType(parseColumnType(type)!.kind),
+    }));
+    return { ...destination, schema: fields ? structOf(fields) : UNKNOWN };
+  });
+  return { ...work, destinations, rewrites: { casts: {}, twins: [] } };
 }

@@ -5,7 +5,9 @@
 
 import type { LookedAt } from "../../api/batch.ts";
 import type { Destination } from "../../formats/records/destination.ts";
-import { GraphBuilder, READS_ALL } from "./graph-builder.ts";
+import { twinOf } from "../../formats/rows/twins.ts";
+import { fieldNames } from "../../types/data-type.ts";
+import { GraphBuilder, PASSES, READS_ALL } from "./graph-builder.ts";
 import { type Graph, isFilter, type Operator, type Source } from "./operators.ts";
 import {
   AS_LIST,
@@ -34,8 +36,9 @@ export interface WholeGraph extends Graph {
 /** `destinations` has one entry for each output of the graph. */
 export function addWriters(graph: Graph, destinations: readonly Destination[]): WholeGraph {
   const builder = new GraphBuilder(graph.operators);
+  const written = new Map<Operator, readonly string[]>();
   const writers = graph.outputs.map(({ of, how, call }, output) => {
-    const { needsShapes, partitionBy } = destinations[output]!;
+    const { needsShapes, partitionBy, schema, verbatim = [] } = destinations[output]!;
     const { site } = call;
     const all = { from: of, reads: READS_ALL };
     const needs = needsShapes ? [builder.add({ kind: "shapes", output }, [all], { site })] : [];
@@ -49,16 +52,23 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
       from = builder.add(groups, [edge], { site, calls: [{ method: "partitionBy", site }] });
     }
     const origin = { site, needs, calls: how === undefined ? [] : [call] };
-    return builder.add({ kind: "write", output }, [{ from, reads: READS_ALL }], origin);
+    const reads = verbatim.length > 0 ? PASSES : READS_ALL;
+    const writer = builder.add({ kind: "write", output }, [{ from, reads }], origin);
+    const sourceOf = (name: string) => (verbatim.includes(name) ? twinOf(name) : name);
+    if (verbatim.length > 0) written.set(writer, fieldNames(schema)!.map(sourceOf));
+    return writer;
   });
   const { operators } = builder;
-  const used = usedFields(operators, graph);
+  const used = usedFields(operators, graph, written);
   const sources = operators.flatMap((operator): ReadSource[] => {
     if (operator.kind !== "source") return [];
     const source = graph.sources[operator.source]!;
-    const { format, withKeys } = source;
-    const use = withKeys || format.only === undefined ? "kept" : used[operator.id]!;
+    const { format: stated, withKeys } = source;
+    const use = withKeys || stated.only === undefined ? "kept" : used[operator.id]!;
     const fields = typeof use === "object" && !use.has(AS_LIST) ? [...use.keys()] : undefined;
+    // Operators and the getters of a Date see only its milliseconds.
+    const kept = fields?.filter((name) => fieldOf(use, name) === "kept");
+    const format = stated.withFineTimes?.(kept) ?? stated;
     if (fields === undefined) {
       const looked = withKeys || !format.lookingAt ? undefined : fieldsLookedAt(operator, graph);
       const looking = looked?.size ? format.lookingAt!(looked) : format;
@@ -71,10 +81,15 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
 
 /**
  * For each operator, what later ones use of its records. Of one that makes the rows of `Picked`,
- * these are the records in the rows.
+ * these are the records in the rows. `needed` has the fields that are needed of the last operators.
  */
-function usedFields(operators: readonly Operator[], { uses, returns }: Graph): FieldUse[] {
+export function usedFields(
+  operators: readonly Operator[],
+  { uses, returns }: Graph,
+  needed: ReadonlyMap<Operator, readonly string[]>,
+): FieldUse[] {
   const used: FieldUse[] = operators.map(() => NO_USES);
+  for (const [{ id }, names] of needed) used[id] = new Map(names.map((name) => [name, "kept"]));
   for (const operator of [...operators].reverse()) {
     const stored =
       operator.kind === "repeat" ? [...operator.needs, operator.after] : operator.needs;

@@ -2,6 +2,7 @@
 
 import type { Picker, Site, UserFunction } from "../../api/dataset/nodes.ts";
 import { compiled } from "../../base/compiled.ts";
+import { rowMaker } from "../../formats/rows/make-row.ts";
 import type { Call, Getter, Operator, OperatorFields, Picked, Reading } from "./operators.ts";
 
 export const READS_ALL: Reading = { fields: [], others: "all" };
@@ -93,8 +94,14 @@ export function getterOf(name: string | number): Getter {
   return generated ?? ((row) => (row as Record<string, unknown> | undefined)?.[name]);
 }
 
+/** Makes a record with only these fields. */
+export function selectorOf(names: readonly string[]): Getter {
+  const [make, getters] = [rowMaker(names), names.map(getterOf)];
+  return (record) => make(getters.map((get) => get(record)));
+}
+
 /** The id gives each operator a function of its own, in which V8 sees one callee at each call. */
-function rowMakerOf(getters: readonly Getter[], id: number): Getter {
+export function rowMakerOf(getters: readonly Getter[], id: number): Getter {
   const names = getters.map((_, index) => `get${index}`);
   const code = `return function row${id}(record) { return [${names.map((name) => `${name}(record)`)}]; };`;
   const make = compiled<(...all: UserFunction[]) => Getter>(names, code);

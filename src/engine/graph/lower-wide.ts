@@ -13,8 +13,9 @@ import type {
   SortOrder,
 } from "../../api/dataset/nodes.ts";
 import { type GraphBuilder, PASSES } from "./graph-builder.ts";
-import { checkFieldNames, type KnownFields } from "./known-fields.ts";
 import { type Call, type Grouping, isFilter, type NamedSide, type Operator } from "./operators.ts";
+import { checkFieldNames } from "./schema/field-names.ts";
+import type { Schemas } from "./schema/schemas.ts";
 
 /** Up to this many records of `sortBy().take()` are kept in each task's memory. */
 const BEST_RECORDS_MAX = 10_000;
@@ -24,7 +25,7 @@ export type NodeOf<Kind> = Extract<DatasetNode, { readonly kind: Kind }>;
 /** The graph so far, and the way to the operators of the calls before. */
 export interface Lowerer {
   readonly builder: GraphBuilder;
-  readonly fields: Map<DatasetNode, KnownFields>;
+  readonly declared: Schemas;
   operator(node: DatasetNode): Promise<Operator>;
   /** The operator of a node from whose records these values are picked. */
   withFields(
@@ -71,7 +72,6 @@ async function lowerTake(lowerer: Lowerer, node: NodeOf<"take">): Promise<Operat
   const { parent, count, site } = node;
   if (parent.kind === "sort") {
     const from = await lowerer.withFields(parent.parent, pickersOf(parent.orders), parent.site);
-    lowerer.fields.set(node, lowerer.fields.get(parent.parent));
     const calls = [callOf(parent), callOf(node)];
     return lowerSort(lowerer, from, parent.orders, count, { site: parent.site, calls });
   }
@@ -108,7 +108,7 @@ async function lowerAggregate(lowerer: Lowerer, node: NodeOf<"aggregate">): Prom
   const { key, measures, orders, site } = node;
   const keyPickers = key === undefined ? [] : keyPickersOf(key);
   let from = await lowerer.withFields(node.parent, keyPickers, key?.site ?? site);
-  const fields = lowerer.fields.get(node.parent);
+  const fields = lowerer.declared.of(from);
   for (const measure of measures) checkFieldNames([measure.by], fields, measure.site);
   checkFieldNames(pickersOf(orders), fields, site);
   // If all records are in this order, so are those of each group.

@@ -10,21 +10,22 @@ import { outputNodeOf } from "../../api/dataset/write.ts";
 import { errorAt } from "../../api/defined-in.ts";
 import { type RawParams, validateParams } from "../../api/params.ts";
 import { jobInvalid } from "../../base/error.ts";
-import { rowMaker } from "../../formats/rows/make-row.ts";
+import { declaredSchema } from "../../formats/rows/columns.ts";
 import { source } from "../../formats/source/source.ts";
 import { type BundleText, factsOf, type Remember } from "./function-facts.ts";
 import {
   type Edge,
   GraphBuilder,
-  getterOf,
   PASSES,
   READS_ALL,
   READS_NONE,
+  selectorOf,
 } from "./graph-builder.ts";
-import { checkFieldNames, type KnownFields, knownFieldsOf } from "./known-fields.ts";
 import { invariantsOf } from "./loop-invariants.ts";
 import { callOf, type Lowerer, lowerWide, type NodeOf } from "./lower-wide.ts";
 import type { Graph, GraphOutput, NamedSide, Operator, Source } from "./operators.ts";
+import { checkFieldNames } from "./schema/field-names.ts";
+import { Schemas } from "./schema/schemas.ts";
 
 /** Records that the program has are divided into at most this many pieces. */
 const PIECES_MAX = 1024;
@@ -58,7 +59,10 @@ class Lowering implements Lowerer {
   readonly validParams: unknown[] = [];
   readonly #params: RawParams;
   readonly #operators = new Map<DatasetNode, Operator>();
-  readonly fields = new Map<DatasetNode, KnownFields>();
+  readonly declared = new Schemas(this.builder.operators, (index) => {
+    const { format, withKeys } = this.sources[index]!;
+    return declaredSchema(withKeys ? undefined : format.columns);
+  });
   readonly #built = new Map<DatasetNode, unknown>();
 
   constructor(params: RawParams) {
@@ -82,15 +86,13 @@ class Lowering implements Lowerer {
     const dataset = node.kind === "write" ? node.of : node;
     const of = await this.operator(dataset);
     const how = node.kind === "write" ? node.how : undefined;
-    const fields = this.fields.get(dataset);
+    const schema = this.declared.of(of);
     if (how !== undefined && !("sink" in how))
-      checkFieldNames(how.partitionBy ?? [], fields, node.site);
+      checkFieldNames(how.partitionBy ?? [], schema, node.site);
     this.outputs.push({
       name: name ?? "",
       how,
-      fields,
-      findNames: async () =>
-        (await import("./made-fields.ts")).madeFieldsOf(dataset, (each) => this.fields.get(each)),
+      schema,
       of,
       call: { method: "write", site: node.site },
     });
@@ -112,18 +114,12 @@ class Lowering implements Lowerer {
     if (operator !== undefined) return operator;
     operator = await this.#lower(node);
     this.#operators.set(node, operator);
-    if (!this.fields.has(node)) {
-      this.fields.set(
-        node,
-        knownFieldsOf(node, (parent) => this.fields.get(parent)),
-      );
-    }
     return operator;
   }
 
   async withFields(node: DatasetNode, pickers: readonly (Picker | undefined)[], site: Site) {
     const operator = await this.operator(node);
-    checkFieldNames(pickers, this.fields.get(node), site);
+    checkFieldNames(pickers, this.declared.of(operator), site);
     return operator;
   }
 
@@ -138,9 +134,7 @@ class Lowering implements Lowerer {
           await this.#build(node),
           "a function that returns a dataset",
         );
-        const operator = await this.operator(inner);
-        this.fields.set(node, this.fields.get(inner));
-        return operator;
+        return await this.operator(inner);
       }
       case "files":
       case "records": {
@@ -175,11 +169,9 @@ class Lowering implements Lowerer {
       }
       case "select": {
         const from = await this.withFields(node.parent, node.names, site);
-        const [make, getters] = [rowMaker(node.names), node.names.map(getterOf)];
-        const select = (record: unknown) => make(getters.map((get) => get(record)));
         const edge = { from, reads: { ...READS_NONE, fields: node.names } };
         return builder.add(
-          { kind: "map", f: select, sides: [], selects: node.names },
+          { kind: "map", f: selectorOf(node.names), sides: [], selects: node.names },
           [edge],
           origin,
         );

@@ -16,7 +16,7 @@ import type {
   Written,
 } from "../../api/dataset/nodes.ts";
 import type { InputFormat } from "../../api/input.ts";
-import type { KnownField } from "../../formats/records/destination.ts";
+import type { DataType, ScalarType } from "../../types/data-type.ts";
 import type { Effects, FieldUses, Returned } from "./uses.ts";
 
 /** A call of a dataset's method. */
@@ -41,6 +41,24 @@ export interface Picked {
   readonly fields: readonly (string | undefined)[];
   /** Set if a row is a list: the index of the record in it. */
   readonly recordIndex?: number;
+  /** What `values` do to the value of each field. */
+  readonly casts?: readonly (Cast | null)[];
+}
+
+/** A conversion that the logical type of a picked value calls for (`schema/casts.ts`). */
+export type Cast =
+  | { readonly to: "order"; readonly type: ScalarType }
+  | { readonly to: "unscaled"; readonly scale: number }
+  | { readonly to: "tuple"; readonly items: readonly (Cast | null)[] };
+
+/** What a measure needs to know about the type of its values. */
+export interface Typing {
+  /** For `min` and `max`: makes the key of a value. */
+  readonly order?: Cast | null;
+  /** For a sum of decimals, which gets them unscaled. */
+  readonly scale?: number;
+  /** No function gets the sum, so it need not be a number if that would lose digits. */
+  readonly mayWiden?: boolean;
 }
 
 /** A side in the scope of a function. A dataset's records are those of `stored`. */
@@ -100,7 +118,7 @@ type Wide =
       readonly kind: "aggregate";
       readonly grouping: Grouping | undefined;
       readonly picked: Picked;
-      readonly measures: readonly MeasureNode[];
+      readonly measures: readonly (MeasureNode & Typing)[];
     }
   | ({
       readonly kind: "groups";
@@ -183,9 +201,8 @@ export interface Source {
 export interface GraphOutput {
   readonly name: string;
   readonly how: Written | undefined;
-  readonly fields: readonly KnownField[] | undefined;
-  /** Looks into the program's functions for the names of the fields, which takes some time. */
-  readonly findNames: () => Promise<readonly string[] | undefined>;
+  /** What the program declares, without a look at its functions or its files. */
+  readonly schema: DataType;
   readonly of: Operator;
   readonly call: Call;
 }

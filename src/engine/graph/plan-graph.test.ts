@@ -21,7 +21,7 @@ async function graphOf(exported: object) {
     format: "ndjson",
     isOneFile: false,
     partitionBy: [],
-    fields: undefined,
+    schema: { kind: "unknown" },
     needsShapes: false,
   } as const;
   return addWriters(

@@ -14,6 +14,7 @@ export interface Unreadable {
 }
 
 const UNPACK = "Unpack it first";
+const AS_PARQUET = "Convert it to Parquet first";
 const AS_CSV = "convert it first with sheaf eval rows FILE -o rows.csv";
 
 /** The magic numbers are in hexadecimal. No text begins with them. */
@@ -28,12 +29,17 @@ const FORMATS: readonly (readonly [magic: string, format: string, advice: string
   // A text could begin with "PAR1" or "Obj", so these two include the byte that follows.
   ["5041523115", "a Parquet file", `Read it with parquet() or, for sheaf stream, ${AS_CSV}`],
   ["4f626a01", "an Avro file", "Convert it to NDJSON first"],
+  ["4152524f57310000", "an Arrow (Feather) file", AS_PARQUET],
+  ["4645413100000000", "a Feather file", AS_PARQUET],
+  ["894844460d0a1a0a", "an HDF5 file", AS_PARQUET],
+  ["934e554d5059", "a NumPy array", AS_PARQUET],
+  ["53514c69746520666f726d6174203300", "an SQLite database", "Read it with source(), or export it"],
   ["d0cf11e0a1b11ae1", "a document of an old Excel or Word", "Save it as CSV or text first"],
 ];
 
 /** The format of a file that begins with these bytes; undefined if it may hold text or records. */
 export function unreadableKindOf(head: Buffer): Unreadable | undefined {
-  const hex = head.toString("hex", 0, 10);
+  const hex = head.toString("hex", 0, 16);
   const found = FORMATS.find(([magic]) => hex.startsWith(magic));
   return found && { kind: "unreadable", format: found[1], advice: found[2] };
 }

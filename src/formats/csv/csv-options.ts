@@ -4,7 +4,7 @@
  */
 
 import { isRegExp } from "node:util/types";
-import { byteCount, checkNames, oneOf } from "../../api/format-options.ts";
+import { byteCount, checkNames, oneOf, timeZoneOption } from "../../api/format-options.ts";
 import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { encodingOption } from "../../files/encodings/text-encoding.ts";
@@ -36,9 +36,12 @@ const OPTIONS = [
   "decimal",
   "leadingZeros",
   "dates",
+  "timeZone",
   "booleans",
   "empty",
   "rowBytesMax",
+  "others",
+  "keepText",
 ];
 const DATE_ORDERS = { "dd/mm/yyyy": "dmy", "mm/dd/yyyy": "mdy", "yy/mm/dd": "ymd" } as const;
 
@@ -75,6 +78,8 @@ export function csvSettings(
   }
   return {
     columns: columns === undefined ? [] : wantedColumns(columns),
+    hasOthers: flagOf("others", options.others) === true || columns === undefined,
+    keepsText: flagOf("keepText", options.keepText) === true,
     schema,
     grammar,
     header,
@@ -85,7 +90,7 @@ export function csvSettings(
     // With these flags, a test would depend on the one before.
     skip: skip && new RegExp(skip.source, skip.flags.replace(/[gy]/g, "")),
     encoding: encodingOf(options.encoding),
-    spelling: spellingOf(options),
+    spelling: { ...spellingOf(options), timeZone: timeZoneOption(CALL, options.timeZone) },
   };
 }
 

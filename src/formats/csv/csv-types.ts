@@ -2,15 +2,10 @@
  * The types of `csv()` that its users see.
  */
 
-import type { ColumnValues } from "../rows/columns.ts";
-
-/** The kinds of columns. */
-export const KINDS = ["string", "int", "number", "float", "bigint", "boolean", "date"] as const;
-
-export type CsvKind = (typeof KINDS)[number];
+import type { ColumnValue, TypeName } from "../../types/type-names.ts";
 
 /** The type of a column. With a question mark, cells may be empty, and are `undefined` then. */
-export type CsvColumnType = CsvKind | `${CsvKind}?`;
+export type CsvColumnType = TypeName | `${TypeName}?`;
 
 /** A column of `csv({ columns })` that has a different name in the file. */
 export interface CsvColumn {
@@ -23,13 +18,7 @@ export interface CsvColumn {
 export type CsvColumnTypes = Readonly<Record<string, CsvColumnType | CsvColumn>>;
 
 /** The value of a cell in a column that is declared as C. */
-export type CsvValue<C> = C extends { readonly type: infer T }
-  ? CsvValue<T>
-  : C extends `${infer K extends CsvKind}?`
-    ? ColumnValues[K] | undefined
-    : C extends CsvKind
-      ? ColumnValues[C]
-      : never;
+export type CsvValue<C> = ColumnValue<C>;
 
 /** Options of `csv()`. Those that are not given are detected from the head of each file. */
 export interface CsvOptions {
@@ -68,10 +57,16 @@ export interface CsvOptions {
   readonly leadingZeros?: boolean;
   /** The order of the day and the month in dates such as 01/02/2024. */
   readonly dates?: "dd/mm/yyyy" | "mm/dd/yyyy" | "yy/mm/dd";
+  /** The zone of timestamps that name none, such as `"Europe/Berlin"`; UTC by default. */
+  readonly timeZone?: string;
   /** The words for true and for false, in any case. */
   readonly booleans?: readonly [string, string];
   /** The texts that stand for an empty cell, besides the empty text. */
   readonly empty?: readonly string[];
+  /** If true, rows also have the columns that `columns` does not name, as strings. */
+  readonly others?: boolean;
+  /** If true, a cell that a dataset passes unchanged to a CSV output keeps its text. */
+  readonly keepText?: boolean;
   /** The maximum length of a row in bytes; 2 MB by default, at most 256 MB. */
   readonly rowBytesMax?: number;
 }

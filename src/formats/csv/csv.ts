@@ -20,6 +20,7 @@ import type { CsvColumnTypes, CsvOptions, CsvValue } from "./csv-types.ts";
 import type { CsvSettings } from "./layout/csv-layout.ts";
 import { describeCsv } from "./layout/describe-csv.ts";
 import { folderValueOf, readFirst } from "./layout/first-file.ts";
+import { csvSchema } from "./layout/read-columns.ts";
 import { CsvReader } from "./rows/csv-reader.ts";
 import { hasSameCuts } from "./rows/same-cuts.ts";
 import { rowSchema } from "./rows/schema-rows.ts";
@@ -43,9 +44,10 @@ import { rowSchema } from "./rows/schema-rows.ts";
  * | `"bigint"` | whole numbers of any size |
  * | `"boolean"` | `true`/`false`, `yes`/`no`, `1`/`0`, `ja`/`nein`, `oui`/`non`, ... |
  * | `"date"` | `2024-03-15`, `15.03.2024`, `3/15/2024`, `15 Mar 2024`, `20240315` |
+ * | any other {@link TypeName} | `"decimal(18,2)"` as numbers, `"day"` as dates, `"bytes"` as base64 |
  *
  * A number that would lose digits is a bad record; only `"float"` rounds it, as JavaScript does. A
- * date may have a time, and is in UTC unless it names a zone: `+01:00`, `CET`, `PDT`.
+ * date may have a time, and is in `timeZone` or UTC unless it names a zone: `+01:00`, `CET`, `PDT`.
  *
  * With a question mark, as in `"int?"`, a cell may be empty and is `undefined` then. In other
  * columns an empty cell is a bad record. `NULL`, `NA`, `n/a`, `NaN` and the like are empty cells
@@ -102,6 +104,9 @@ export function csv<Out>(
   options?: CsvOptions,
 ): InputFormat<Position, Out>;
 export function csv<C extends CsvColumnTypes>(
+  options: CsvOptions & { readonly columns: C; readonly others: true },
+): InputFormat<Position, { [Name in keyof C]: CsvValue<C[Name]> } & Record<string, unknown>>;
+export function csv<C extends CsvColumnTypes>(
   options: CsvOptions & { readonly columns: C },
 ): InputFormat<Position, { [Name in keyof C]: CsvValue<C[Name]> }>;
 export function csv(
@@ -115,12 +120,27 @@ export function csv(
 }
 
 function csvFormat(settings: CsvSettings): InputFormat<Position, unknown> {
-  const { schema, columns } = settings;
+  const { schema, columns, spelling } = settings;
   return {
     name: schema === undefined ? "csv()" : "csv(schema)",
-    columns: columns.length > 0 && schema === undefined ? typesOf(columns) : undefined,
+    columns: !settings.hasOthers && schema === undefined ? typesOf(columns) : undefined,
     // A schema may compute its fields from any column.
     ...(schema === undefined && {
+      schemaOf: (files) => csvSchema(files, settings),
+      withFineTimes: (fields) => {
+        const keepsFineTimes = columns.some(
+          ({ name, kind }) => kind === "date" && (fields?.includes(name) ?? true),
+        );
+        return csvFormat({ ...settings, spelling: { ...spelling, keepsFineTimes } });
+      },
+      verbatim: {
+        // A table on a terminal aligns numbers, so it needs their values.
+        isNeeded: ({ kind }, output) =>
+          settings.keepsText &&
+          kind !== "string" &&
+          (output === "table" ? kind === "boolean" : /^(csv|tsv|piped)$/.test(output)),
+        withTwins: (twins) => csvFormat({ ...settings, twins }),
+      },
       only: (only) => csvFormat({ ...settings, only }),
       folderValue: (file, field) => certainValue(file, () => folderValueOf(file, field, settings)),
     }),

@@ -93,6 +93,15 @@ export function parseExactly(
   });
 }
 
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.]*(?:e[-+]?\d+)?/gi;
+
+/** Parses valid JSON with its long numbers as strings. Undefined if it cannot have any. */
+export function parseLongNumbers(text: string): unknown {
+  if (!/[\d.]{17}/.test(text)) return undefined;
+  const quote = (it: string) => (it[0] === '"' || it.length <= DIGITS ? it : `"${it}"`);
+  return parseExactly(text.replace(STRING_OR_NUMBER, quote), BigInt, true);
+}
+
 /** The text with digits in the place of numbers that are words, to find what else is wrong. */
 export function withoutWords(text: string): string {
   return text.replace(STRING_OR_WORD, (found) =>

@@ -3,7 +3,7 @@
  * JSON, versions 1 and 2). A column with a type gets the value within.
  */
 
-import type { ColumnValues } from "../rows/columns.ts";
+import type { TypeName } from "../../types/type-names.ts";
 
 const NUMBERS = /^\$number(?:Int|Long|Double|Decimal)$/;
 const TEXTS = /^\$(?:oid|uuid|symbol|numberLong|numberDecimal)$/;
@@ -16,7 +16,7 @@ export const WRAPPED = /\{\s*"(\$(?:number(?:Int|Long|Double|Decimal)|oid|date))
  * The value within a wrapper, as a column of this kind needs it; any other value as it is. A date
  * is a text in ISO 8601 for a string, and milliseconds since 1970 for a number.
  */
-export function unwrapped(held: unknown, kind: keyof ColumnValues): unknown {
+export function unwrapped(held: unknown, kind: TypeName): unknown {
   // Spark and PostgreSQL write these numbers as strings.
   if (held === "NaN" || held === "Infinity" || held === "-Infinity") return Number(held);
   if (typeof held !== "object" || held === null || kind === "json") return held;
@@ -31,7 +31,7 @@ export function unwrapped(held: unknown, kind: keyof ColumnValues): unknown {
   return /^-?\d+$/.test(inner) && !Number.isSafeInteger(number) ? BigInt(inner) : number;
 }
 
-function dateOf(inner: unknown, kind: keyof ColumnValues): string | number | undefined {
+function dateOf(inner: unknown, kind: TypeName): string | number | undefined {
   const time =
     typeof inner === "object" && !Object.hasOwn(inner ?? {}, "$date")
       ? unwrapped(inner, "int")

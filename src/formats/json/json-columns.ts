@@ -9,17 +9,23 @@ import type { InputFile } from "../../api/input.ts";
 import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
-import { type ColumnValues, columnTypeAdvice, parseColumnType } from "../rows/columns.ts";
+import { zoneNamed } from "../../types/time-zones.ts";
+import { namesZone } from "../../types/times.ts";
+import {
+  type ColumnValue,
+  isInstant,
+  parseColumnType,
+  type TypeName,
+  typeNamed,
+} from "../../types/type-names.ts";
+import { columnTypeAdvice } from "../rows/columns.ts";
 import { type MakeRow, rowMaker } from "../rows/make-row.ts";
 import { partitionValue } from "../rows/partition-values.ts";
+import { parseLongNumbers } from "./exact-integers.ts";
 import { unwrapped } from "./extended-json.ts";
 
-const KINDS = ["string", "int", "number", "float", "bigint", "boolean", "json"] as const;
-
-export type NdjsonKind = (typeof KINDS)[number];
-
 /** A property's type. With a question mark, a missing or `null` property becomes `undefined`. */
-export type NdjsonColumnType = NdjsonKind | `${NdjsonKind}?`;
+export type NdjsonColumnType = TypeName | `${TypeName}?`;
 
 /** A column of `ndjson({ columns })` whose property in the records has another name. */
 export interface NdjsonColumn {
@@ -32,13 +38,7 @@ export interface NdjsonColumn {
 export type NdjsonColumns = Readonly<Record<string, NdjsonColumnType | NdjsonColumn>>;
 
 /** The value of a property that is declared as T. */
-export type NdjsonValue<T> = T extends { readonly type: infer U }
-  ? NdjsonValue<U>
-  : T extends `${infer K extends NdjsonKind}?`
-    ? ColumnValues[K] | undefined
-    : T extends NdjsonKind
-      ? ColumnValues[T]
-      : never;
+export type NdjsonValue<T> = ColumnValue<T>;
 
 /** A property that a job names. */
 export interface WantedProperty {
@@ -46,10 +46,11 @@ export interface WantedProperty {
   readonly name: string;
   /** Its name in the records. */
   readonly column: string;
-  readonly kind: NdjsonKind;
+  readonly kind: TypeName;
   readonly isOptional: boolean;
   /** Whether the job has given `column` itself, so that no other spelling counts. */
   readonly isExact: boolean;
+  readonly timeZone?: string | undefined;
 }
 
 /** Gives the value that a column has in the folders of the current file, by its index. */
@@ -69,24 +70,38 @@ export class PropertyFault {
   }
 }
 
+export interface ColumnOptions {
+  readonly timeZone?: string | undefined;
+  readonly others?: boolean | undefined;
+}
+
 /** Extracts the job's properties from parsed records. */
 export class JsonColumns {
   readonly wanted: readonly WantedProperty[];
   /** Builds the object for `map` from the property values, given in the order of `wanted`. */
   readonly make: MakeRow;
+  /** Whether the other properties stay in the records. */
+  readonly hasOthers: boolean;
+  readonly #hasDecimals: boolean;
   /** The columns by their folded names; -1 if several columns have this one. */
   readonly #folded = new Map<string, number>();
   readonly #known = new Map<string, number>();
 
   /** Checks the columns that a job names, and keeps `only` these. Throws `JOB_INVALID`. */
-  constructor(columns: unknown, only?: readonly string[]) {
+  constructor(
+    columns: unknown,
+    only?: readonly string[],
+    { timeZone, others }: ColumnOptions = {},
+  ) {
     const isObject = typeof columns === "object" && columns !== null && !Array.isArray(columns);
     const entries = isObject ? Object.entries(columns) : [];
     if (entries.length === 0) {
       throw invalid('it names properties with their types: { url: "string", bytes: "int" }.');
     }
-    const all = entries.map(([name, given]) => wantedProperty(name, given));
+    const all = entries.map(([name, given]) => ({ ...wantedProperty(name, given), timeZone }));
+    this.hasOthers = others === true;
     this.wanted = all.filter(({ name }) => only?.includes(name) ?? true);
+    this.#hasDecimals = this.wanted.some(isDecimal);
     this.make = rowMaker(this.wanted.map(({ name }) => name));
     // A column that is left out still keeps its spellings from the others.
     for (const property of all) {
@@ -108,7 +123,7 @@ export class JsonColumns {
   }
 
   /** The value that `map` gets for a record, or what is wrong with the record. */
-  valueOf(record: unknown, inFolder?: InFolder): object | PropertyFault {
+  valueOf(record: unknown, inFolder?: InFolder, text = ""): object | PropertyFault {
     if (typeof record !== "object" || record === null || Array.isArray(record)) {
       return new PropertyFault(
         "it is not an object",
@@ -116,15 +131,18 @@ export class JsonColumns {
       );
     }
     const values: unknown[] = [];
+    // JSON.parse has rounded a number with many digits.
+    const spelt = this.#hasDecimals ? parseLongNumbers(text) : undefined;
     for (const property of this.wanted) {
       const { column } = property;
-      const value = Object.hasOwn(record, column)
-        ? propertyValue((record as Properties)[column], property, record)
-        : this.#valueElsewhere(record as Properties, values.length, inFolder);
+      const source = (spelt && isDecimal(property) ? spelt : record) as Properties;
+      const value = Object.hasOwn(source, column)
+        ? propertyValue(source[column], property, source)
+        : this.#valueElsewhere(source, values.length, inFolder);
       if (value instanceof PropertyFault) return value;
       values.push(value);
     }
-    return this.make(values);
+    return this.hasOthers ? { ...record, ...this.make(values) } : this.make(values);
   }
 
   #valueElsewhere(record: Properties, index: number, inFolder: InFolder | undefined): unknown {
@@ -185,22 +203,23 @@ function wantedProperty(name: string, given: unknown): WantedProperty {
   const isObject = typeof given === "object" && given !== null;
   const { column = name, type } = isObject ? (given as Partial<NdjsonColumn>) : { type: given };
   if (typeof column !== "string") throw invalid(`"${name}" is ${show(column)}: write its name.`);
-  const parsed = parseColumnType(type, KINDS);
+  const parsed = parseColumnType(type);
   if (parsed !== undefined)
     return { name, column, ...parsed, isExact: isObject && "column" in given };
-  const advice = columnTypeAdvice(type, KINDS, "values may be missing");
+  const advice = columnTypeAdvice(type, "values may be missing");
   throw invalid(`"${name}" has the type ${show(type)}. ${advice}`);
+}
+
+function isDecimal({ kind }: WantedProperty): boolean {
+  return typeNamed(kind).type.kind === "decimal";
 }
 
 function invalid(why: string): SheafError {
   return jobInvalid(`ndjson() cannot take these columns: ${why}`);
 }
 
-function propertyValue(
-  held: unknown,
-  { column, kind, isOptional }: WantedProperty,
-  record: object,
-): unknown {
+function propertyValue(held: unknown, property: WantedProperty, record: object): unknown {
+  const { column, kind, isOptional } = property;
   // pandas has NaN in the place of a missing value of any type.
   if (isOptional && Number.isNaN(held) && !/number|float|json/.test(kind)) return undefined;
   if (held === undefined || held === null) {
@@ -213,6 +232,7 @@ function propertyValue(
       `${question}If it may be ${held === null ? "null" : "missing"}, write "${kind}?" and get undefined.`,
     );
   }
+  if (NAMES[kind] === undefined) return parsedValue(held, property);
   const value = converted(held, kind) ?? converted(unwrapped(held, kind), kind);
   if (value !== undefined) return value;
   const isLarge =
@@ -225,7 +245,8 @@ function propertyValue(
   );
 }
 
-const NAMES: Readonly<Record<NdjsonKind, string>> = {
+/** The types that JSON has itself. */
+const NAMES: Partial<Record<TypeName, string>> = {
   string: "text",
   int: "whole number",
   number: "number",
@@ -238,7 +259,7 @@ const NAMES: Readonly<Record<NdjsonKind, string>> = {
 /**
  * Converts a value to a kind; undefined if it does not fit. An integer beyond 2^53 - 1 is a bigint.
  */
-function converted(held: unknown, kind: NdjsonKind): unknown {
+function converted(held: unknown, kind: TypeName): unknown {
   switch (kind) {
     case "string":
       return typeof held === "string" ? held : undefined;
@@ -255,5 +276,21 @@ function converted(held: unknown, kind: NdjsonKind): unknown {
       return typeof held === "boolean" ? held : undefined;
     case "json":
       return held;
+    default:
+      return undefined;
   }
+}
+
+/** The value of a type that JSON does not have, from a string or a number. */
+function parsedValue(held: unknown, { column, kind, timeZone }: WantedProperty): unknown {
+  const { parse, words, family } = typeNamed(kind);
+  const inner = unwrapped(unwrapped(held, "string"), "number");
+  const value = typeof inner === "object" ? undefined : parse(inner);
+  if (value === undefined) {
+    const form = family === "date" ? " JSON has them as strings in ISO 8601." : "";
+    const why = `its "${column}" is ${show(held)}, but "${kind}" holds ${words}`;
+    return new PropertyFault(why, `Correct the record, or the type.${form}`);
+  }
+  const isLocal = timeZone !== undefined && isInstant(kind) && !namesZone(inner as string);
+  return isLocal ? zoneNamed(timeZone).place(value as Date) : value;
 }

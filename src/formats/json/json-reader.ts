@@ -91,7 +91,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     const parser = lookedAt
       ? { parse, whole: { lookedAt, recordAt: this.#recordAt } }
       : { parse, inFolder: this.#inFolder };
-    const read = columns ?? (lookedAt && anyColumns(lookedAt));
+    const read = columns?.hasOthers ? undefined : (columns ?? (lookedAt && anyColumns(lookedAt)));
     this.#known = read && new KnownLines(read, text.lineBytesMax, parser);
     this.#lines = new TextReader(split, text, files);
     this.batches = this.#known && this;
@@ -164,7 +164,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     if (!(line.charCodeAt(0) > SPACE) && line.trim() === "") return false;
     const value = this.#parse(line);
     if (value !== undefined) {
-      this.value = this.#checked(value);
+      this.value = this.#checked(value, line);
       return true;
     }
     // With `each: "line"`, the job has said that a line is one value.
@@ -288,11 +288,11 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   /** Applies the schema or the columns to a parsed value. */
-  #checked(value: unknown): unknown {
+  #checked(value: unknown, line: string): unknown {
     const { schema, columns } = this.#settings;
     if (schema !== undefined) return this.#check(schema, value);
     if (columns === undefined) return value;
-    const picked = columns.valueOf(value, this.#inFolder);
+    const picked = columns.valueOf(value, this.#inFolder, line);
     if (picked instanceof PropertyFault) throw this.#invalid(picked.why, picked.advice);
     return picked;
   }

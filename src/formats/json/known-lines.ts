@@ -6,6 +6,7 @@
 import { isUtf8 } from "node:buffer";
 import { type Batch, type LookedAt, rowRange } from "../../api/batch.ts";
 import { knownField, noteFieldTexts } from "../../api/words/known-field.ts";
+import type { TypeName } from "../../types/type-names.ts";
 import { knownRowMaker, type Row } from "../rows/make-row.ts";
 import {
   ABSENT,
@@ -22,10 +23,10 @@ import {
   TRUE,
   UNSURE,
 } from "./json-cells.ts";
-import type { InFolder, JsonColumns, NdjsonKind } from "./json-columns.ts";
+import type { InFolder, JsonColumns } from "./json-columns.ts";
 import { LineColumns } from "./line-columns.ts";
 
-const CELLS_OF: Readonly<Record<NdjsonKind, readonly number[]>> = {
+const CELLS_OF: Partial<Record<TypeName, readonly number[]>> = {
   ...{
     int: [NUMBER],
     number: [NUMBER],
@@ -90,7 +91,7 @@ export class KnownLines {
     this.#values = wanted.map(() => undefined);
     this.#fields = wanted.map(({ name }) => name);
     this.#accepted = wanted.map(({ kind, isOptional }) =>
-      [...CELLS_OF[kind], ...(isOptional ? [ABSENT, NULL] : [])].reduce(
+      [...(CELLS_OF[kind] ?? []), ...(isOptional ? [ABSENT, NULL] : [])].reduce(
         (bits, it) => bits | (1 << it),
         kind === "int" || kind === "bigint" ? WHOLE : 0,
       ),
@@ -185,7 +186,7 @@ export class KnownLines {
   }
 
   /** The value in a cell; undefined if it is of another kind, or has to be parsed. */
-  #valueIn(cell: number, kind: NdjsonKind): unknown {
+  #valueIn(cell: number, kind: TypeName): unknown {
     const { words, numbers } = this.#scratch!;
     switch (words[cell * 4]) {
       case NUMBER: {

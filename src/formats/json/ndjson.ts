@@ -6,7 +6,7 @@
 
 import { checkArity } from "../../api/arity.ts";
 import type { LookedAt } from "../../api/batch.ts";
-import { byteCount, checkNames, oneOf } from "../../api/format-options.ts";
+import { byteCount, checkNames, flag, oneOf, timeZoneOption } from "../../api/format-options.ts";
 import type { InputFile, InputFormat, Position } from "../../api/input.ts";
 import type { Schema } from "../../api/params.ts";
 import { jobInvalid } from "../../base/error.ts";
@@ -15,11 +15,16 @@ import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
 import { openHead } from "../../files/read/open-head.ts";
 import { READING } from "../../files/read/open-source.ts";
-import { columnIndexes, typesOf } from "../rows/columns.ts";
+import { columnIndexes, declaredSchema, typesOf } from "../rows/columns.ts";
 import { certainValue, partitionTexts, partitionValue } from "../rows/partition-values.ts";
 import type { TextSettings } from "../text/lines/text-settings.ts";
 import { WRAPPED } from "./extended-json.ts";
-import { JsonColumns, type NdjsonColumns, type NdjsonValue } from "./json-columns.ts";
+import {
+  type ColumnOptions,
+  JsonColumns,
+  type NdjsonColumns,
+  type NdjsonValue,
+} from "./json-columns.ts";
 import { BIG_INTEGERS, JsonReader } from "./json-reader.ts";
 import { LayoutFinder, type LayoutOptions } from "./layout-finder.ts";
 import { unitsOf } from "./units.ts";
@@ -50,7 +55,7 @@ export interface NdjsonOptions {
   readonly lineBytesMax?: number;
 }
 
-type AnyOptions = NdjsonOptions & { readonly columns?: unknown };
+type AnyOptions = NdjsonOptions & ColumnOptions & { readonly columns?: unknown };
 
 /**
  * Reads JSON: NDJSON, which has a record on each line, and other files of records. The key is the
@@ -88,6 +93,10 @@ type AnyOptions = NdjsonOptions & { readonly columns?: unknown };
  * this property, under another name. Values of `mongoexport` such as `{"$numberLong": "7"}`, `$oid`
  * and `$date` are read as the type says: a date is ISO 8601 as a string, or else milliseconds.
  *
+ * Dates, decimals and the other {@link TypeName}s are read from strings or numbers. A timestamp
+ * without an offset is in `timeZone`, or else in UTC. With `others: true`, the records keep the
+ * properties that `columns` does not name.
+ *
  * Bad records: `RECORD_INVALID` for a record that is not JSON, is not valid UTF-8, is more than
  * 10,000 levels deep, or does not match the schema or `columns`, and for a file that ends inside
  * its array; `RECORD_TOO_LARGE` for a record longer than `lineBytesMax`.
@@ -110,7 +119,14 @@ type AnyOptions = NdjsonOptions & { readonly columns?: unknown };
  */
 export function ndjson<T = unknown>(options?: NdjsonOptions): InputFormat<Position, T>;
 export function ndjson<C extends NdjsonColumns>(
-  options: Omit<NdjsonOptions, "bigIntegers"> & { readonly columns: C },
+  options: Omit<NdjsonOptions, "bigIntegers"> & {
+    readonly columns: C;
+    readonly timeZone?: string;
+    readonly others: true;
+  },
+): InputFormat<Position, { [Name in keyof C]: NdjsonValue<C[Name]> } & Record<string, unknown>>;
+export function ndjson<C extends NdjsonColumns>(
+  options: Omit<NdjsonOptions, "bigIntegers"> & { readonly columns: C; readonly timeZone?: string },
 ): InputFormat<Position, { [Name in keyof C]: NdjsonValue<C[Name]> }>;
 export function ndjson<Out>(
   schema: Schema<unknown, Out>,
@@ -125,7 +141,11 @@ export function ndjson(
   const options: AnyOptions =
     schema === undefined ? (schemaOrOptions as AnyOptions) : optionsAfterSchema;
   const names = ["each", "array", "bigIntegers", "lineBytesMax"];
-  checkNames("ndjson()", options, schema === undefined ? ["columns", ...names] : names);
+  checkNames(
+    "ndjson()",
+    options,
+    schema === undefined ? ["columns", ...names, "others", "timeZone"] : names,
+  );
   const columns = columnsOf(options);
   const layout = layoutOptions(options);
   const integers = oneOf("ndjson()", "bigIntegers", options.bigIntegers, BIG_INTEGERS);
@@ -144,9 +164,25 @@ export function ndjson(
   ): InputFormat<Position, unknown> => ({
     name: schema === undefined ? "ndjson()" : "ndjson(schema)",
     mayGrow: () => true,
-    ...(columns && {
+    ...(columns?.hasOthers && {
+      schemaOf: async () => ({
+        ...declaredSchema(typesOf(columns.wanted)),
+        isOpen: true,
+        isPartial: true,
+      }),
+      only(fields) {
+        const isNamed = (name: string) =>
+          name in {} || columns.wanted.some((it) => it.name === name);
+        if (fields.some(isNamed)) return formatOf(columns);
+        return formatOf(
+          undefined,
+          fields.length > 0 ? new Map(fields.map((it) => [it, "whole"])) : undefined,
+        );
+      },
+    }),
+    ...(columns?.hasOthers === false && {
       columns: typesOf(columns.wanted),
-      only: (fields) => formatOf(new JsonColumns(options.columns, fields)),
+      only: (fields) => formatOf(new JsonColumns(options.columns, fields, options)),
       folderValue: (file, field) => certainValue(file, () => folderValueOf(file, field, columns)),
     }),
     // The kernel would not find the integer that is too big in a line that nobody parses.
@@ -188,9 +224,13 @@ async function folderValueOf(
   return isOwn || opened.path !== file.path ? undefined : partitionValue(file, property);
 }
 
-function columnsOf({ columns, bigIntegers }: AnyOptions): JsonColumns | undefined {
+function columnsOf(options: AnyOptions): JsonColumns | undefined {
+  const { columns, bigIntegers, timeZone } = options;
+  flag("ndjson()", "others", options.others);
+  if (timeZoneOption("ndjson()", timeZone) !== undefined && columns === undefined)
+    throw jobInvalid('ndjson() needs columns with timeZone, such as { at: "date" }.');
   if (columns === undefined) return undefined;
-  if (bigIntegers === undefined) return new JsonColumns(columns);
+  if (bigIntegers === undefined) return new JsonColumns(columns, undefined, options);
   throw jobInvalid(
     "ndjson() cannot take bigIntegers with columns. The type of a column says what becomes of its " +
       'integers: "bigint", or "float" to round them.',

@@ -5,6 +5,7 @@
  */
 
 import { kernelOf } from "../../kernels/page-memory.ts";
+import type { TypeName } from "../../types/type-names.ts";
 import { type GroupColumn, type Piece, ValuePiece } from "./column-piece.ts";
 import {
   type ChunkPages,
@@ -17,7 +18,6 @@ import { countOf } from "./pages/data-page.ts";
 import { ByteArrays, FixedValues, type StoredValues } from "./pages/decode-values.ts";
 import type { Rooms } from "./pages/rooms.ts";
 import { spread, spreadCodes, spreadPlaces } from "./pages/spread-values.ts";
-import type { ParquetKind } from "./parquet-kinds.ts";
 import { TextPiece, textsOf } from "./text-piece.ts";
 import { type NumberRule, numberRuleOf } from "./values/number-rules.ts";
 import { textOf } from "./values/texts.ts";
@@ -27,7 +27,11 @@ import { textType } from "./values/value-types.ts";
 /** How a job reads a column. */
 export interface Conversion {
   readonly convert: Convert;
-  readonly kind: ParquetKind | undefined;
+  readonly kind: TypeName | undefined;
+  /** Whether a "date" keeps its digits after the millisecond. */
+  readonly isFine?: boolean;
+  /** Whether `convert` moves times to a zone, which no kernel does. */
+  readonly isZoned?: boolean;
 }
 
 /** A dictionary has one more entry than the file stores, which stands for null. */
@@ -53,12 +57,12 @@ export class FlatColumn implements GroupColumn {
   #stored: StoredValues = [];
   #nextValue = 0;
 
-  constructor(pages: ChunkPages, { convert, kind }: Conversion, rooms: Rooms) {
+  constructor(pages: ChunkPages, { convert, kind, isFine, isZoned }: Conversion, rooms: Rooms) {
     const { element, type } = pages.leaf;
     this.#pages = pages;
     this.#convert = convert as (stored: unknown) => unknown;
     this.#rooms = rooms;
-    this.#rule = numberRuleOf(pages.leaf, kind);
+    this.#rule = isZoned ? undefined : numberRuleOf(pages.leaf, isFine ? undefined : kind);
     this.#isText = convert === textOf || convert === textType.usual;
     this.#isBigint =
       kind === "bigint" && element.type === "INT64" && type!.meaning?.name === "signed";

@@ -36,10 +36,11 @@ export class LeafCursor {
   /** The converted values of the dictionary that rows may share, because they are no objects. */
   #shared: unknown[] = [];
 
-  constructor(pages: ChunkPages) {
+  constructor(pages: ChunkPages, isVerbatim: boolean) {
     const { type, definition } = pages.leaf;
     this.#pages = pages;
-    this.#convert = (type!.nested ?? type!.usual) as (stored: unknown) => unknown;
+    const { usual, nested = usual, verbatim = nested } = type!;
+    this.#convert = (isVerbatim ? verbatim : nested) as (stored: unknown) => unknown;
     this.#valueLevel = definition;
   }
 

@@ -9,6 +9,7 @@ import { type GroupColumn, type Piece, ValuePiece } from "./column-piece.ts";
 import { LeafCursor, levelsDisagree } from "./leaf-cursor.ts";
 import type { ChunkPages } from "./pages/chunk-pages.ts";
 import type { SchemaNode } from "./parquet-schema.ts";
+import { groupOf } from "./parquet-schema.ts";
 import { textOf } from "./values/texts.ts";
 import { type StoredVariant, variantOf } from "./values/variant.ts";
 
@@ -24,14 +25,17 @@ export class NestedColumn implements GroupColumn {
   readonly #node: SchemaNode;
   readonly #cursors: readonly LeafCursor[];
   readonly #read: Read;
+  /** An object would reorder keys that are integers. */
+  readonly #isVerbatim: boolean;
   /** The values of the rows from `#start` on. */
   #values: unknown[] = [];
   #start = 0;
 
   /** `leaves` has the pages of each leaf of the column. */
-  constructor(node: SchemaNode, leaves: readonly ChunkPages[]) {
+  constructor(node: SchemaNode, leaves: readonly ChunkPages[], isVerbatim = false) {
+    this.#isVerbatim = isVerbatim;
     this.#node = node;
-    this.#cursors = leaves.map((pages) => new LeafCursor(pages));
+    this.#cursors = leaves.map((pages) => new LeafCursor(pages, isVerbatim));
     this.#read = this.#field(node);
   }
 
@@ -101,44 +105,29 @@ export class NestedColumn implements GroupColumn {
 
   /** Reads one occurrence of a field that is there. */
   #value(node: SchemaNode): Read {
-    const { element, children } = node;
+    const { children } = node;
     const [inner] = children;
     if (inner === undefined) {
       const cursor = this.#cursorsOf(node)[0]!;
       return () => cursor.take();
     }
-    const annotation = element.logical_type?.type ?? element.converted_type;
-    if (children.length === 1 && inner.element.repetition_type === "REPEATED") {
-      const [first, second, ...more] = inner.children;
-      if (annotation === "LIST") {
-        return this.#repeated(
-          inner,
-          isWrapper(inner, node) ? this.#field(first!) : this.#value(inner),
-        );
-      }
-      if (annotation?.startsWith("MAP") && first !== undefined && more.length === 0) {
-        // A map without values is a set of keys.
-        if (second === undefined) return this.#repeated(inner, this.#field(first));
-        const [key, value] = [this.#field(first), this.#field(second)];
-        const pairs = this.#repeated(inner, () => [key(), value() ?? null]);
-        return () => mapOf(pairs() as Pair[]);
-      }
+    const group = groupOf(node);
+    if (group.kind === "list")
+      return this.#repeated(inner, group.item ? this.#field(group.item) : this.#value(inner));
+    if (group.kind === "map") {
+      const [key, value] = [this.#field(group.key), this.#field(group.item)];
+      const pairs = this.#repeated(inner, () => [key(), value() ?? null]);
+      return this.#isVerbatim ? () => new Map(pairs() as Pair[]) : () => mapOf(pairs() as Pair[]);
     }
     const fields = children.map((child) => this.#field(child));
     const make = rowMaker(children.map((child) => child.element.name));
     const read = () => make(fields.map((field) => field()));
-    return annotation === "VARIANT" ? () => variantOf(read() as unknown as StoredVariant) : read;
+    return group.kind === "variant" ? () => variantOf(read() as unknown as StoredVariant) : read;
   }
 
   #cursorsOf({ firstLeaf, endLeaf }: SchemaNode): readonly LeafCursor[] {
     return this.#cursors.slice(firstLeaf - this.#node.firstLeaf, endLeaf - this.#node.firstLeaf);
   }
-}
-
-/** Whether the repeated field of a list only wraps the element. If not, it is the element. */
-function isWrapper({ element, children }: SchemaNode, list: SchemaNode): boolean {
-  if (children.length !== 1 || children[0]!.element.repetition_type === "REPEATED") return false;
-  return element.name !== "array" && element.name !== `${list.element.name}_tuple`;
 }
 
 type Pair = readonly [key: unknown, value: unknown];

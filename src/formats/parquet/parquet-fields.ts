@@ -4,56 +4,79 @@
  */
 
 import type { InputFile } from "../../api/input.ts";
-import { jobInvalid, type SheafError } from "../../base/error.ts";
-import { show } from "../../base/wording/show.ts";
+import type { SheafError } from "../../base/error.ts";
 import { nearest } from "../../base/wording/suggest.ts";
 import { excerptOf } from "../../files/encodings/decode-text.ts";
 import { UnreadableContent } from "../../files/input-error.ts";
-import { columnIndexes, columnTypeAdvice, parseColumnType } from "../rows/columns.ts";
+import { zoneNamed } from "../../types/time-zones.ts";
+import { isInstant, type TypeName } from "../../types/type-names.ts";
+import { columnIndexes } from "../rows/columns.ts";
 import { partitionTexts, partitionValue } from "../rows/partition-values.ts";
+import { twinOf } from "../rows/twins.ts";
 import type { ParquetField, ParquetFile } from "./parquet-file.ts";
-import { PARQUET_KINDS, type ParquetKind } from "./parquet-kinds.ts";
 import type { StoredColumn } from "./parquet-schema.ts";
-
-/** A field that a job names. */
-export interface WantedField {
-  /** The name of the field in the rows that `map` gets. */
-  readonly name: string;
-  /** The name of the column in the file. */
-  readonly column: string;
-  readonly kind: ParquetKind;
-  readonly isOptional: boolean;
-}
-
-/** Checks the type that a job gives to a column. */
-export function wantedField(name: string, given: unknown): WantedField {
-  const isObject = typeof given === "object" && given !== null;
-  const { column = name, type } = isObject
-    ? (given as { readonly column?: string; readonly type?: unknown })
-    : { type: given };
-  const parsed = parseColumnType(type, PARQUET_KINDS);
-  if (parsed !== undefined) return { name, column, ...parsed };
-  throw jobInvalid(
-    `parquet() cannot read the column "${name}" as ${show(type)}. ` +
-      columnTypeAdvice(type, PARQUET_KINDS, "values may be missing"),
-  );
-}
+import { typeOfLeaf } from "./parquet-types.ts";
+import type { Selection, WantedField } from "./selection.ts";
+import type { Convert } from "./values/unfit-value.ts";
+import { conversionTo } from "./values/value-types.ts";
 
 /**
- * Finds the fields in a file; all columns if the job names none.
+ * Finds the fields in a file. With `hasOthers`, they are in the order of the file.
  *
  * @throws SheafError `JOB_INVALID` for a column that is not there, or that holds something else.
  */
 export async function fieldsOf(
   file: InputFile,
   parquet: ParquetFile,
-  wanted: readonly WantedField[] | undefined,
+  selection: Selection,
 ): Promise<ParquetField[]> {
+  const { wanted, hasOthers } = selection;
   const names = parquet.columns.map(({ name }) => name);
-  if (wanted) return wanted.map((field) => fieldOf(file, parquet, field, wanted, names));
+  const named = wanted.map((field) => fieldOf(file, parquet, field, wanted, names));
+  const fields = hasOthers ? await withOthers(file, parquet, named) : named;
+  const twins = fields.filter(({ name }) => selection.twins?.includes(name)).map(twinField);
+  return [...fields.map((field) => withTimes(field, selection)), ...twins];
+}
+
+function twinField(field: ParquetField): ParquetField {
+  const convert = field.column?.type.verbatim;
+  return { ...field, name: twinOf(field.name), ...(convert && { convert }) };
+}
+
+/** Applies the options for timestamps. */
+function withTimes(field: ParquetField, { fine, timeZone }: Selection): ParquetField {
+  if (field.column === undefined || field.column.isNested) return field;
+  const { name, kind, column } = field;
+  const type = typeOfLeaf(column.node.element);
+  if (type.kind !== "timestamp") return field;
+  const isFine = kind === "date" && fine?.includes(name) === true;
+  const finely: Convert = (stored) => {
+    const date = column.type.usual(stored);
+    return date instanceof Date ? date : field.convert(stored);
+  };
+  const convert = isFine ? finely : field.convert;
+  // Spark writes INT96 in UTC.
+  const isLocal = !type.isUtc && !type.isInt96 && isInstant(kind ?? "date");
+  if (timeZone === undefined || !isLocal) return { ...field, isFine, convert };
+  const zone = zoneNamed(timeZone);
+  const placed: Convert = (stored) => {
+    const date = convert(stored);
+    return date instanceof Date ? zone.place(date) : date;
+  };
+  return { ...field, isZoned: true, convert: placed };
+}
+
+async function withOthers(
+  file: InputFile,
+  parquet: ParquetFile,
+  named: readonly ParquetField[],
+): Promise<ParquetField[]> {
   const fields = new Map<string, ParquetField>();
   const unnamed = { kind: undefined, isOptional: true };
   for (const column of parquet.columns) {
+    const own = named.filter((field) => field.column === column);
+    for (const field of own) fields.set(field.name, field);
+    if (own.length > 0) continue;
     // Columns may have the same name. They are numbered, as in DuckDB.
     let { name } = column;
     for (let count = 1; fields.has(name); count++) name = `${column.name}_${count}`;
@@ -63,6 +86,7 @@ export async function fieldsOf(
     if (fields.has(name)) continue;
     fields.set(name, { name, ...unnamed, column: undefined, value, isInFolder: true });
   }
+  for (const field of named) fields.set(field.name, field);
   return [...fields.values()];
 }
 
@@ -87,7 +111,7 @@ function fieldOf(
     );
   }
   if (column !== undefined) {
-    const convert = column.type.kinds[field.kind];
+    const convert = conversionTo(field.kind, column.type);
     if (convert !== undefined) return { ...field, column, convert };
     if (field.isOptional && parquet.hasNoValues(column)) return absent;
     throw wrongKind(file, column, field.kind);
@@ -111,7 +135,7 @@ function fieldOf(
   throw refused(`has no column "${field.column}".${hint}${advice}`);
 }
 
-function wrongKind(file: InputFile, { name, type }: StoredColumn, kind: ParquetKind): SheafError {
+function wrongKind(file: InputFile, { name, type }: StoredColumn, kind: TypeName): SheafError {
   const kinds = Object.keys(type.kinds).map((each) => `"${each}"`);
   return new UnreadableContent(
     file,

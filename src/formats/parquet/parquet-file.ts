@@ -6,8 +6,10 @@
 import { contentKey, type InputFile, isRemote } from "../../api/input.ts";
 import { messageOf, SheafError } from "../../base/error.ts";
 import type { Reading } from "../../files/read/byte-source.ts";
+import type { TypeName } from "../../types/type-names.ts";
+import { isTwin } from "../rows/twins.ts";
 import { constantColumn, type GroupColumn } from "./column-piece.ts";
-import { FlatColumn } from "./flat-column.ts";
+import { type Conversion, FlatColumn } from "./flat-column.ts";
 import { NestedColumn } from "./nested-column.ts";
 import { type Chunk, ChunkPages, type FileBytes, HEADER_BYTES } from "./pages/chunk-pages.ts";
 import { UnknownEncoding } from "./pages/decode-values.ts";
@@ -15,8 +17,8 @@ import { hasCodec } from "./pages/decompress-page.ts";
 import { PlannedRanges } from "./pages/planned-ranges.ts";
 import { FileRooms } from "./pages/rooms.ts";
 import { DAMAGED, ENCRYPTED, readFooter, storedBytesOf, unreadable } from "./parquet-footer.ts";
-import type { ParquetKind } from "./parquet-kinds.ts";
 import type { Metadata, StoredChunk } from "./parquet-metadata.ts";
+import { ARROW_SCHEMA } from "./parquet-metadata.ts";
 import { columnsOf, leavesOf, type SchemaNode, type StoredColumn } from "./parquet-schema.ts";
 import { textOf } from "./values/texts.ts";
 import type { Convert } from "./values/unfit-value.ts";
@@ -26,10 +28,10 @@ import { bytesType, unmarkedType } from "./values/value-types.ts";
 export type ParquetField = {
   readonly name: string;
   /** Undefined if the job names none. */
-  readonly kind: ParquetKind | undefined;
+  readonly kind: TypeName | undefined;
   readonly isOptional: boolean;
 } & (
-  | { readonly column: StoredColumn; readonly convert: Convert }
+  | ({ readonly column: StoredColumn } & Conversion)
   | {
       readonly column: undefined;
       /** The value of all rows. */
@@ -37,6 +39,12 @@ export type ParquetField = {
       readonly isInFolder: boolean;
     }
 );
+
+export interface ColumnStatistics {
+  readonly mayHaveNulls: boolean;
+  /** The greatest absolute value among the stored integers; NaN if that is not known. */
+  readonly magnitude: number;
+}
 
 /** Rows that are stored together, and the bytes of the file that hold them. */
 interface RowGroup {
@@ -64,6 +72,7 @@ export class ParquetFile {
   readonly columns: readonly StoredColumn[];
   readonly groups: readonly RowGroup[];
   readonly rows: number;
+  readonly arrowSchema: string | undefined;
   readonly #file: InputFile;
   readonly #bytes: FileBytes;
   readonly #chunks = new Map<StoredChunk, Chunk>();
@@ -89,6 +98,7 @@ export class ParquetFile {
   private constructor(file: InputFile, metadata: Metadata, bytes: FileBytes) {
     this.#file = file;
     this.#bytes = bytes;
+    this.arrowSchema = metadata.key_value_metadata?.find(({ key }) => key === ARROW_SCHEMA)?.value;
     this.columns = columnsOf(metadata);
     this.groups = groupsOf(metadata, this.columns.at(-1)?.node.endLeaf ?? 0);
     this.rows = this.groups.reduce((sum, { rows }) => sum + rows, 0);
@@ -108,6 +118,22 @@ export class ParquetFile {
     return this.groups.every(
       ({ chunks, rows }) => !isNested && chunks[node.firstLeaf]!.data?.nulls === rows,
     );
+  }
+
+  statisticsOf({ node, type }: StoredColumn): ColumnStatistics {
+    const hasIntegers = node.element.type === "INT32" || node.element.type === "INT64";
+    let [mayHaveNulls, magnitude] = [false, hasIntegers ? 0 : Number.NaN];
+    for (const { chunks, rows } of this.groups) {
+      const {
+        nulls,
+        least = Number.NaN,
+        greatest = Number.NaN,
+      } = chunks[node.firstLeaf]!.data ?? {};
+      const isWrapped = type.meaning?.name === "unsigned" && greatest < 0;
+      mayHaveNulls ||= nulls !== 0;
+      if (nulls !== rows) magnitude = Math.max(magnitude, -least, isWrapped ? 2 ** 64 : greatest);
+    }
+    return { mayHaveNulls, magnitude };
   }
 
   /**
@@ -190,7 +216,9 @@ export class ParquetFile {
       const { node, isNested } = field.column;
       const own = rooms.at(opened);
       const pages = leaves[index]!.map(pagesOf);
-      return isNested ? new NestedColumn(node, pages) : new FlatColumn(pages[0]!, field, own);
+      return isNested
+        ? new NestedColumn(node, pages, isTwin(field.name))
+        : new FlatColumn(pages[0]!, field, own);
     });
   }
 

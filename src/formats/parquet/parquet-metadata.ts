@@ -8,7 +8,8 @@ import { type CompressionCodec, type FileMetaData, parquetMetadata } from "hypar
 import { CompressionCodecs } from "hyparquet/src/constants.js";
 import { ThriftCursor } from "./pages/thrift-cursor.ts";
 
-export interface Metadata extends Pick<FileMetaData, "schema" | "created_by"> {
+export interface Metadata
+  extends Pick<FileMetaData, "schema" | "created_by" | "key_value_metadata"> {
   readonly groups: readonly StoredGroup[];
 }
 
@@ -32,8 +33,13 @@ interface ChunkData {
   readonly end: number;
   readonly entries: number;
   readonly nulls: number | undefined;
+  /** For INT32 and INT64: the bounds as signed integers, rounded; NaN if there are none. */
+  readonly least: number;
+  readonly greatest: number;
 }
 
+/** The key under which a footer has its Arrow schema. */
+export const ARROW_SCHEMA = "ARROW:schema";
 /** The length of the footer, and `PAR1`. */
 export const TAIL_BYTES = 8;
 const EMPTY_LIST = Buffer.of(0x0c);
@@ -88,19 +94,28 @@ function dataOf(thrift: ThriftCursor): ChunkData {
   let sizeBytes = Number.NaN;
   let firstPage = Number.NaN;
   let dictionary = 0;
-  let nulls: number | undefined;
+  let statistics: (number | undefined)[] = [];
   for (let id = thrift.field(0); id !== 0; id = thrift.field(id)) {
     if (id === 4) codec = thrift.int();
     else if (id === 5) entries = thrift.int();
     else if (id === 7) sizeBytes = thrift.int();
     else if (id === 9) firstPage = thrift.int();
     else if (id === 11) dictionary = thrift.int();
-    else if (id === 12) nulls = thrift.numbers()[3];
+    else if (id === 12) statistics = thrift.numbers();
     else thrift.skip();
   }
   // If there is no dictionary, some writers give it the offset 0.
   const start = dictionary || firstPage;
   if (Number.isNaN(start + sizeBytes + entries))
     throw new Error("its footer lacks a column's place");
-  return { codec: CompressionCodecs[codec], start, end: start + sizeBytes, entries, nulls };
+  const { 3: nulls, 5: greatest = Number.NaN, 6: least = Number.NaN } = statistics;
+  return {
+    codec: CompressionCodecs[codec],
+    start,
+    end: start + sizeBytes,
+    entries,
+    nulls,
+    least,
+    greatest,
+  };
 }

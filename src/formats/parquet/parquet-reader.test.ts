@@ -12,14 +12,14 @@ import { InputFolder } from "../../../test/support/input-folder.ts";
 import { type Batch, valueAt } from "../../api/batch.ts";
 import type { InputFile, InputFormat, Position } from "../../api/input.ts";
 import { messageOf } from "../../base/error.ts";
+import type { TypeName } from "../../types/type-names.ts";
 import { type ParquetColumnType, parquet } from "./parquet.ts";
-import type { ParquetKind } from "./parquet-kinds.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 
 interface Sample {
   readonly element: Omit<SchemaElement, "name">;
-  readonly kinds: readonly ParquetKind[];
+  readonly kinds: readonly TypeName[];
   readonly usual: fc.Arbitrary<unknown>;
   readonly rare: fc.Arbitrary<unknown>;
 }

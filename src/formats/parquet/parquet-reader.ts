@@ -15,8 +15,8 @@ import { type MakeRowOfColumns, type Row, rowOfColumnsMaker } from "../rows/make
 import { findFaults, type GroupColumn, isFault, type Piece } from "./column-piece.ts";
 import type { PlannedRanges } from "./pages/planned-ranges.ts";
 import type { FileRooms } from "./pages/rooms.ts";
-import { fieldsOf, type WantedField } from "./parquet-fields.ts";
 import type { ParquetField, ParquetFile } from "./parquet-file.ts";
+import type { Selection } from "./selection.ts";
 import { UnfitValue } from "./values/unfit-value.ts";
 
 /** The file that is being read. */
@@ -37,8 +37,7 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
   readonly position = this.key;
   value: Row = {};
   readonly #segments: readonly Segment[];
-  readonly #wanted: readonly WantedField[] | undefined;
-  readonly #only: readonly string[] | undefined;
+  readonly #selection: Selection;
   readonly #reading: Reading;
   #next = 0;
   #finishedBytes = 0;
@@ -66,16 +65,9 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
   /** Whether a read may still write into the rooms. */
   #isLoading = false;
 
-  /** Reads all columns if `wanted` is undefined. With `only`, rows get no other fields. */
-  constructor(
-    split: Split,
-    wanted: readonly WantedField[] | undefined,
-    reading: Reading,
-    only?: readonly string[],
-  ) {
-    this.#only = only;
+  constructor(split: Split, selection: Selection, reading: Reading) {
     this.#segments = split.segments;
-    this.#wanted = wanted;
+    this.#selection = selection;
     this.#reading = reading;
   }
 
@@ -240,10 +232,11 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
     const { file, start, end } = segment;
     // The library is loaded by the first job that reads Parquet.
     const { ParquetFile } = await import("./parquet-file.ts");
+    const { fieldsOf } = await import("./parquet-fields.ts");
     const parquet = await ParquetFile.open(file, this.#reading);
     // A file without rows may have any columns, as pandas writes it for an empty table.
-    const all = parquet.rows === 0 ? [] : await fieldsOf(file, parquet, this.#wanted);
-    const fields = all.filter(({ name }) => this.#only?.includes(name) ?? true);
+    const all = parquet.rows === 0 ? [] : await fieldsOf(file, parquet, this.#selection);
+    const fields = all.filter(({ name }) => this.#selection.only?.includes(name) ?? true);
     const rows = parquet.rowsOf(start, end);
     const ranges = parquet.planRanges(fields, rows.first, rows.end);
     this.#open = { segment, parquet, fields, ranges, rooms: parquet.borrowRooms(), ...rows };

@@ -4,7 +4,9 @@
  */
 
 import { type FileMetaData, parquetSchema, type SchemaElement, type SchemaTree } from "hyparquet";
-import { nestedType, type ValueType, valueTypeOf } from "./values/value-types.ts";
+import { type DataType, required, structOf, UNKNOWN } from "../../types/data-type.ts";
+import { typeOfLeaf } from "./parquet-types.ts";
+import { geometryType, nestedType, type ValueType, valueTypeOf } from "./values/value-types.ts";
 
 export interface SchemaNode {
   readonly element: SchemaElement;
@@ -55,4 +57,56 @@ export function columnsOf(metadata: Pick<FileMetaData, "schema" | "created_by">)
 /** The leaves at or below a node, in the order of their chunks. */
 export function leavesOf(node: SchemaNode): SchemaNode[] {
   return node.children.length === 0 ? [node] : node.children.flatMap(leavesOf);
+}
+
+type Group =
+  | { readonly kind: "struct" | "variant" }
+  /** Without `item`, the repeated field is the item itself. */
+  | { readonly kind: "list"; readonly item: SchemaNode | undefined }
+  | { readonly kind: "map"; readonly key: SchemaNode; readonly item: SchemaNode };
+
+/** What a node with children stands for. */
+export function groupOf(node: SchemaNode): Group {
+  const [{ element }, [inner, other]] = [node, node.children];
+  const annotation = element.logical_type?.type ?? element.converted_type;
+  if (other === undefined && inner?.element.repetition_type === "REPEATED") {
+    const [first, second, ...more] = inner.children;
+    if (annotation === "LIST")
+      return { kind: "list", item: isWrapper(inner, node) ? first : undefined };
+    // A map without values is a set of keys.
+    if (annotation?.startsWith("MAP") && first !== undefined && more.length === 0)
+      return second ? { kind: "map", key: first, item: second } : { kind: "list", item: first };
+  }
+  return { kind: annotation === "VARIANT" ? "variant" : "struct" };
+}
+
+/** Whether the repeated field of a list only wraps the element. If not, it is the element. */
+function isWrapper({ element, children }: SchemaNode, list: SchemaNode): boolean {
+  if (children.length !== 1 || children[0]!.element.repetition_type === "REPEATED") return false;
+  return element.name !== "array" && element.name !== `${list.element.name}_tuple`;
+}
+
+/** The logical type of a field. Variants and geometries are read as objects of any shape. */
+export function dataTypeOf(node: SchemaNode): DataType {
+  const [type, times] = [occurrenceTypeOf(node), node.element.repetition_type];
+  if (times === "OPTIONAL") return type;
+  return required(times === "REPEATED" ? { kind: "list", item: required(type) } : type);
+}
+
+function occurrenceTypeOf(node: SchemaNode): DataType {
+  const { element, children, type } = node;
+  if (type !== undefined) return type === geometryType ? UNKNOWN : typeOfLeaf(element);
+  const group = groupOf(node);
+  switch (group.kind) {
+    case "list": {
+      const item = group.item ? dataTypeOf(group.item) : required(occurrenceTypeOf(children[0]!));
+      return { kind: "list", item };
+    }
+    case "map":
+      return { kind: "map", key: dataTypeOf(group.key), item: dataTypeOf(group.item) };
+    case "struct":
+      return structOf(children.map((it) => ({ name: it.element.name, type: dataTypeOf(it) })));
+    case "variant":
+      return UNKNOWN;
+  }
 }

@@ -1,23 +1,24 @@
 /** `parquet()`: the rows of Parquet files. */
 
 import { checkArity } from "../../api/arity.ts";
-import { checkNames } from "../../api/format-options.ts";
+import { checkNames, flag, timeZoneOption } from "../../api/format-options.ts";
 import type { InputFile, InputFormat, Position } from "../../api/input.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { excerptOf } from "../../files/encodings/decode-text.ts";
 import { READING } from "../../files/read/open-source.ts";
-import { type ColumnValues, typesOf } from "../rows/columns.ts";
+import { someType } from "../../types/data-type.ts";
+import type { ColumnValue, TypeName } from "../../types/type-names.ts";
+import { typesOf } from "../rows/columns.ts";
 import { certainValue } from "../rows/partition-values.ts";
-import { fieldsOf, type WantedField, wantedField } from "./parquet-fields.ts";
 import type { ParquetField } from "./parquet-file.ts";
-import type { ParquetKind } from "./parquet-kinds.ts";
 import { ParquetReader } from "./parquet-reader.ts";
+import { type Selection, wantedField } from "./selection.ts";
 
 /**
  * The type of a column. With a question mark it may have no value in some rows, and is `undefined`
  * there.
  */
-export type ParquetColumnType = ParquetKind | `${ParquetKind}?`;
+export type ParquetColumnType = TypeName | `${TypeName}?`;
 
 /** A column of `parquet({ columns })` that has a different name in the file. */
 export interface ParquetColumn {
@@ -35,16 +36,14 @@ const FACTS_CHARS_MAX = 200;
 export interface ParquetOptions<C extends ParquetColumns> {
   /** The columns to read; all by default. */
   readonly columns?: C;
+  /** If true, rows also have the columns that `columns` does not name, in the file's order. */
+  readonly others?: boolean;
+  /** The zone of timestamp columns that have none, such as `"Europe/Berlin"`; UTC by default. */
+  readonly timeZone?: string;
 }
 
 /** The value of a column that is declared as T. */
-export type ParquetValue<T> = T extends { readonly type: infer U }
-  ? ParquetValue<U>
-  : T extends `${infer K extends ParquetKind}?`
-    ? ColumnValues[K] | undefined
-    : T extends ParquetKind
-      ? ColumnValues[T]
-      : never;
+export type ParquetValue<T> = ColumnValue<T>;
 
 /**
  * Reads Parquet files: one record for each row. Only the columns that are named are read. The key
@@ -52,8 +51,9 @@ export type ParquetValue<T> = T extends { readonly type: infer U }
  *
  * A column is read as `"string"`, `"int"` (a whole number), `"number"`, `"float"` (a number that
  * may lose digits), `"bigint"`, `"boolean"`, `"date"`, `"bytes"`, or `"json"` for JSON, lists, maps
- * and structures. `"string"` keeps all digits of decimals and times, while `"date"` gives the
- * millisecond in which a time lies. A time without a zone is taken as UTC.
+ * and structures, or as any other {@link TypeName}, such as `"decimal(18,2)"`. In a dataset,
+ * `"date"` keeps micro- and nanoseconds; in a job, it gives the millisecond in which a time lies. A
+ * time without a zone is taken as UTC, unless `timeZone` is set.
  *
  * Without `columns`, a row has all columns, as `unknown`. There, and within lists, maps and
  * structures, no value is rounded: whole numbers beyond 2^53 - 1 come as `bigint`, and decimal
@@ -91,33 +91,47 @@ export type ParquetValue<T> = T extends { readonly type: infer U }
  */
 export function parquet(options?: {
   readonly columns?: undefined;
+  readonly timeZone?: string;
 }): InputFormat<Position, Record<string, unknown>>;
+export function parquet<C extends ParquetColumns>(
+  options: ParquetOptions<C> & { readonly others: true },
+): InputFormat<Position, { [Name in keyof C]: ParquetValue<C[Name]> } & Record<string, unknown>>;
 export function parquet<C extends ParquetColumns>(
   options: ParquetOptions<C>,
 ): InputFormat<Position, { [Name in keyof C]: ParquetValue<C[Name]> }>;
 export function parquet(
-  options: { readonly columns?: ParquetColumns | undefined } = {},
+  options: Omit<ParquetOptions<never>, "columns"> & {
+    readonly columns?: ParquetColumns | undefined;
+  } = {},
 ): InputFormat<Position, unknown> {
   checkArity("parquet()", arguments, 1);
-  checkNames("parquet()", options, ["columns"]);
-  const { columns } = options;
-  const wanted =
-    columns && Object.entries(columns).map(([name, given]) => wantedField(name, given));
-  return parquetFormat(wanted);
+  checkNames("parquet()", options, ["columns", "others", "timeZone"]);
+  const { columns, others, timeZone } = options;
+  return parquetFormat({
+    wanted: Object.entries(columns ?? {}).map(([name, given]) => wantedField(name, given)),
+    hasOthers: flag("parquet()", "others", others) === true || !columns,
+    timeZone: timeZoneOption("parquet()", timeZone),
+  });
 }
 
-function parquetFormat(
-  wanted: readonly WantedField[] | undefined,
-  only?: readonly string[],
-): InputFormat<Position, unknown> {
+function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
+  const { wanted, hasOthers } = selection;
   return {
     name: "parquet()",
-    columns: wanted && typesOf(wanted),
-    only: (fields) => parquetFormat(wanted, fields),
+    columns: hasOthers ? undefined : typesOf(wanted),
+    schemaOf: async (files) => (await import("./table-schema.ts")).tableSchema(files, selection),
+    only: (only) => parquetFormat({ ...selection, only }),
+    withFineTimes: (fine = wanted.map(({ name }) => name)) => parquetFormat({ ...selection, fine }),
+    verbatim: {
+      isNeeded: (type, output) =>
+        output === "parquet" && someType(type, ({ kind }) => kind === "map" || kind === "json"),
+      withTwins: (twins) => parquetFormat({ ...selection, twins }),
+    },
     folderValue: (file, field) =>
       certainValue(file, async () => {
         const { ParquetFile } = await import("./parquet-file.ts");
-        const fields = await fieldsOf(file, await ParquetFile.open(file, READING), wanted);
+        const { fieldsOf } = await import("./parquet-fields.ts");
+        const fields = await fieldsOf(file, await ParquetFile.open(file, READING), selection);
         const found = fields.find(({ name }) => name === field);
         const isInFolder = found !== undefined && found.column === undefined && found.isInFolder;
         return isInFolder ? { value: found.value } : undefined;
@@ -129,21 +143,19 @@ function parquetFormat(
     },
     takesStored: true,
     offsetUnit: "row",
-    open: (split) => new ParquetReader(split, wanted, READING, only),
-    inspect: (file) => describeParquet(file, wanted),
+    open: (split) => new ParquetReader(split, selection, READING),
+    inspect: (file) => describeParquet(file, selection),
   };
 }
 
 /** `sales.parquet: 5,000 rows, country (texts), amount (numbers)`. */
-async function describeParquet(
-  file: InputFile,
-  wanted: readonly WantedField[] | undefined,
-): Promise<string> {
+async function describeParquet(file: InputFile, selection: Selection): Promise<string> {
   const { ParquetFile } = await import("./parquet-file.ts");
+  const { fieldsOf } = await import("./parquet-fields.ts");
   const opened = await ParquetFile.open(file, READING);
   const rows = `${file.name}: ${counted(opened.rows, "row")}`;
   if (opened.rows === 0) return rows;
-  const fields = await fieldsOf(file, opened, wanted);
+  const fields = await fieldsOf(file, opened, selection);
   const placeOf = ({ column }: ParquetField) => column?.node.firstLeaf ?? Number.MAX_SAFE_INTEGER;
   const facts = fields
     .sort((a, b) => placeOf(a) - placeOf(b))

@@ -1,46 +1,113 @@
 /**
- * The types of the columns that a dataset writes to Parquet. A type is stated by `write()`, or
- * declared by the input, or else follows from the values of all records (`shapes.ts`).
+ * The types of the columns that a dataset writes. A type is stated by `write()`, or comes from the
+ * schema of the plan, or else follows from the values of all records (`shapes.ts`).
  */
 
-import type { OutputColumnKind, OutputColumnType } from "../../api/dataset/write-options.ts";
+import type { OutputColumnType } from "../../api/dataset/write-options.ts";
+import { type DataType, type Field, isProven, isScalar, structOf } from "../../types/data-type.ts";
+import { Decimal } from "../../types/decimal.ts";
+import { scalarOf } from "../../types/scalars.ts";
+import { parseColumnType, typeNamed } from "../../types/type-names.ts";
+import { type Row, rowValues } from "../rows/make-row.ts";
 import type { Destination } from "./destination.ts";
+import { kindOf } from "./record-values.ts";
 
-export type ColumnType =
-  | { readonly kind: Exclude<OutputColumnKind, "number" | "bigint"> }
-  | { readonly kind: "list"; readonly item: ColumnType }
-  | { readonly kind: "map"; readonly key: ColumnType; readonly item: ColumnType }
-  | { readonly kind: "object"; readonly fields: readonly Column[] };
-
-export interface Column {
-  readonly name: string;
-  readonly type: ColumnType;
+export interface WrittenColumn extends Field {
+  /** Whether `write()` states the type. Then a string column takes any value as its text. */
+  readonly isStated?: boolean;
+  /** Whether the values come as they were stored: JSON as its bytes. */
+  readonly isVerbatim?: boolean | undefined;
 }
 
-/** The types that are known before any record is seen, by field. */
-export function givenTypes({
-  fields = [],
-  columns = [],
-}: Pick<Destination, "fields" | "columns">): Map<string, ColumnType> {
-  const types = new Map<string, ColumnType>();
-  for (const { name, type } of fields) {
-    // An input's "json" is any value, such as a list, for which Parquet has a type of its own.
-    if (type === undefined || type.startsWith("json")) continue;
-    types.set(name, statedType(type as OutputColumnType));
-  }
-  for (const [name, type] of columns) types.set(name, statedType(type));
+/** The fields that the plan expects the records to have. */
+export function plannedFields({ schema }: Pick<Destination, "schema">): readonly Field[] {
+  return schema.kind === "struct" ? schema.fields : [];
+}
+
+/** The types that hold before any record is seen, by field. */
+export function givenTypes(destination: Destination): Map<string, DataType> {
+  const types = new Map<string, DataType>();
+  for (const { name, type } of plannedFields(destination))
+    if (isProven(type)) types.set(name, type);
+  for (const [name, type] of destination.columns ?? []) types.set(name, statedType(type));
   return types;
 }
 
-function statedType(type: OutputColumnType): ColumnType {
+function statedType(type: OutputColumnType): DataType {
   if (Array.isArray(type)) return { kind: "list", item: statedType(type[0] as OutputColumnType) };
-  if (typeof type === "object") {
-    const entries = Object.entries(type) as [string, OutputColumnType][];
-    return {
-      kind: "object",
-      fields: entries.map(([name, of]) => ({ name, type: statedType(of) })),
-    };
+  if (typeof type !== "object") return typeNamed(parseColumnType(type)!.kind).type;
+  const entries = Object.entries(type) as [string, OutputColumnType][];
+  return structOf(entries.map(([name, of]) => ({ name, type: statedType(of) })));
+}
+
+type Entry = readonly [key: unknown, value: unknown];
+
+/** A map is a Map, or an object whose names spell the keys. The function refuses other values. */
+export function entriesReader(key: DataType): (map: unknown) => Entry[] | undefined {
+  // The other types store a string as it is, or parse it themselves.
+  const parse =
+    isScalar(key) && /^(int|float|boolean|day|timestamp)$/.test(key.kind) && scalarOf(key).parse;
+  const keyOf = key.kind === "time" ? Number : parse;
+  return (map) => {
+    if (map instanceof Map) return map.has(null) || map.has(undefined) ? undefined : [...map];
+    if (kindOf(map, "") !== "object") return undefined;
+    const entries = Object.entries(map as Row);
+    return keyOf ? entries.map(([name, value]) => [keyOf(name) ?? name, value]) : entries;
+  };
+}
+
+/** Returns the test whether a column of this type holds a value without changing it. */
+export function fitTest(type: DataType): (value: unknown) => boolean {
+  const fits = presentFitTest(type);
+  return (value) => (value === undefined || value === null ? !type.isRequired : fits(value));
+}
+
+function presentFitTest(type: DataType): (value: unknown) => boolean {
+  switch (type.kind) {
+    case "unknown":
+    case "tuple":
+      return () => false;
+    case "list": {
+      const fits = fitTest(type.item);
+      return (value) => Array.isArray(value) && value.every(fits);
+    }
+    case "map": {
+      const [entriesOf, key, item] = [
+        entriesReader(type.key),
+        fitTest(type.key),
+        fitTest(type.item),
+      ];
+      return (value) => entriesOf(value)?.every((it) => key(it[0]) && item(it[1])) === true;
+    }
+    case "struct": {
+      const names = type.fields.map(({ name }) => name);
+      const [known, valuesOf] = [new Set(names), rowValues(names)];
+      const tests = type.fields.map((field) => fitTest(field.type));
+      return (value) =>
+        kindOf(value, "") === "object" &&
+        Object.keys(value as Row).every((name) => known.has(name)) &&
+        valuesOf(value as Row).every((inner, index) => tests[index]!(inner));
+    }
+    case "string":
+      return (value) => typeof value === "string";
+    case "float":
+      return (value) => typeof value === "number" && isExactFloat(value, type.bits);
+    default: {
+      const { store, family } = scalarOf(type);
+      // A reader gives a string only for a time that no Date can hold.
+      const isConverted = (value: unknown) =>
+        family === "date"
+          ? typeof value === "string" && /^\d/.test(value)
+          : value instanceof Decimal && type.kind !== "decimal";
+      return (value) => !isConverted(value) && store(value) !== undefined;
+    }
   }
-  const kind = type.replace("?", "") as OutputColumnKind;
-  return { kind: kind === "number" ? "float" : kind === "bigint" ? "int" : kind };
+}
+
+function isExactFloat(value: number, bits: number): boolean {
+  if (bits === 64 || !Number.isFinite(value)) return true;
+  if (bits === 32) return Math.fround(value) === value;
+  // Half precision has 10 bits after the first, and exponents from -14 to 15.
+  const exponent = Math.max(-14, Math.floor(Math.log2(Math.abs(value))));
+  return exponent <= 15 && Number.isInteger(value / 2 ** (exponent - 10));
 }

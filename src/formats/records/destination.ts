@@ -7,13 +7,7 @@ import type { CsvStyle } from "../../api/csv-style.ts";
 import type { OutputColumnType, WriteFormat } from "../../api/dataset/write-options.ts";
 import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
-
-/** What the program says about a field, before any record is seen. */
-export interface KnownField {
-  readonly name: string;
-  /** Its type as `columns` of an input would name it, such as "int?"; undefined if unknown. */
-  readonly type: string | undefined;
-}
+import type { DataType } from "../../types/data-type.ts";
 
 export interface Destination {
   /** The output's name in `outputs()`; empty for an only output. */
@@ -27,8 +21,10 @@ export interface Destination {
   readonly isOneFile: boolean;
   /** A writer gets the records of one folder one after the other, and never again later. */
   readonly partitionBy: readonly string[];
-  /** All fields of every record, in their order; undefined if only the records tell. */
-  readonly fields: readonly KnownField[] | undefined;
+  /** What the plan knows about the records. */
+  readonly schema: DataType;
+  /** The fields whose twins are written in their place. */
+  readonly verbatim?: readonly string[];
   /**
    * Whether a writer must know the shapes of all records before it begins, as for the header of a
    * CSV. Then the records are stored first, and written by another step.

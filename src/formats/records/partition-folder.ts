@@ -5,6 +5,7 @@
  */
 
 import { jobInvalid } from "../../base/error.ts";
+import { copyDate, nanosOf } from "../../base/fine-date.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
 import type { Row } from "../rows/make-row.ts";
@@ -45,7 +46,7 @@ export class PartitionFolders {
         `a partition's folders have at most ${PATH_BYTES_MAX} bytes together`,
       );
     }
-    this.#values = values.map((value) => (value instanceof Date ? new Date(value) : value));
+    this.#values = values.map((value) => (value instanceof Date ? copyDate(value) : value));
     this.#folder = folder;
     return folder;
   }
@@ -63,7 +64,13 @@ function fieldOf(row: Row, field: string): unknown {
 }
 
 function isSame(a: unknown, b: unknown): boolean {
-  return a === b || (a instanceof Date && b instanceof Date && a.getTime() === b.getTime());
+  return (
+    a === b ||
+    (a instanceof Date &&
+      b instanceof Date &&
+      a.getTime() === b.getTime() &&
+      nanosOf(a) === nanosOf(b))
+  );
 }
 
 function folderName(field: string, value: unknown): string {
@@ -82,7 +89,7 @@ function valueText(field: string, value: unknown): string {
   if (value instanceof Date) {
     return escaped(
       value
-        .toISOString()
+        .toJSON()
         .replace(/T00:00:00\.000Z$|\.000Z$|Z$/, "")
         .replace("T", " "),
     );

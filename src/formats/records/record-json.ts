@@ -83,6 +83,7 @@ function textOf(value: unknown, field: string, depth: number): string {
       return "null";
     case "int":
     case "bigint":
+    case "decimal":
     case "boolean":
       return String(value);
     case "float":

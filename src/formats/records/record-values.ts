@@ -6,6 +6,7 @@
 import { HIDDEN_ADVICE, hidesData } from "../../api/json/json-loss.ts";
 import { SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import { Decimal } from "../../types/decimal.ts";
 import type { Row } from "../rows/make-row.ts";
 
 export type ValueKind =
@@ -14,6 +15,7 @@ export type ValueKind =
   | "int"
   | "float"
   | "bigint"
+  | "decimal"
   | "boolean"
   | "date"
   | "bytes"
@@ -54,6 +56,7 @@ function kindOfObject(value: object, field: string): ValueKind {
     if (!Number.isNaN(value.getTime())) return "date";
     throw unwritable(value, field, "it is no time. Correct it, or make it undefined, with map().");
   }
+  if (value instanceof Decimal) return "decimal";
   if (value instanceof Uint8Array) return "bytes";
   if (value instanceof Map) return "map";
   if (value instanceof Set || (ArrayBuffer.isView(value) && "length" in value)) return "list";

@@ -7,9 +7,12 @@ import type { Batch } from "../../api/batch.ts";
 import { assert } from "../../base/assert.ts";
 import { frameBytes } from "../../files/commit/part/file-frame.ts";
 import { PartWriter } from "../../files/commit/part/part-writer.ts";
+import { fieldNames } from "../../types/data-type.ts";
+import { isTwin } from "../rows/twins.ts";
 import { type Destination, OUTPUT_FILES_MAX, tooManyFiles } from "./destination.ts";
 import { hasSizedHead, SIZE_DIGITS } from "./join-records.ts";
 import { PartitionFolders } from "./partition-folder.ts";
+import { projected } from "./projection.ts";
 import type { PartEncoder, PlacedColumns, RecordEncoder } from "./record-encoder.ts";
 import { rowOf, unwritable } from "./record-values.ts";
 import { AllShapes, nothingLeft } from "./shapes.ts";
@@ -51,7 +54,7 @@ export async function openRecordWriter(options: RecordWriterOptions): Promise<Re
   // A part without records has no folder, so it has the columns of folders itself.
   const whole =
     destination.partitionBy.length === 0 ? encoder : await encoderOf(destination, shapes, []);
-  return new PartsWriter(options, encoder, whole);
+  return new PartsWriter(options, projected(encoder, destination, shapes.isFlat), whole);
 }
 
 async function encoderOf(
@@ -69,9 +72,10 @@ async function encoderOf(
   if (format !== "parquet") {
     return csvEncoder(names, format === "tsv" ? { separator: "\t", ...style } : style);
   }
-  const { parquetEncoder } = await import("../parquet/write/parquet-records.ts");
+  const { footerMetadata, parquetEncoder } = await import("../parquet/write/parquet-records.ts");
   // Readers refuse a file without columns.
-  return parquetEncoder(shapes.columns(names.length === 0 ? ["value"] : names));
+  const columns = shapes.columns(names.length === 0 ? ["value"] : names);
+  return parquetEncoder(columns, await footerMetadata(columns));
 }
 
 interface CurrentPart {
@@ -98,9 +102,9 @@ class PartsWriter implements RecordWriter {
     encoder: RecordEncoder<unknown>,
     emptyEncoder: RecordEncoder<unknown>,
   ) {
-    const { partitionBy, format, fields, needsShapes } = options.destination;
+    const { partitionBy, format, schema, needsShapes } = options.destination;
     const hasColumns = /^(csv|tsv|parquet|piped)$/.test(format) && !needsShapes;
-    this.#names = hasColumns ? fields?.map(({ name }) => name) : undefined;
+    this.#names = hasColumns ? fieldNames(schema) : undefined;
     this.#options = options;
     this.#encoder = encoder;
     this.#emptyEncoder = emptyEncoder;
@@ -119,7 +123,7 @@ class PartsWriter implements RecordWriter {
     if (names === undefined) return;
     let index = 0;
     for (const name in rowOf(record)) {
-      if (names[index++] === name || names.includes(name)) continue;
+      if (names[index++] === name || names.includes(name) || isTwin(name)) continue;
       const why =
         "the output has no such column, because a function has changed its record. Add the field with map().";
       throw unwritable(rowOf(record)[name], name, why);

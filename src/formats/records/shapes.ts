@@ -6,11 +6,16 @@
  */
 
 import { jobInvalid } from "../../base/error.ts";
+import { nanosOf } from "../../base/fine-date.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
+import { type DataType, isComplete, someType, structOf } from "../../types/data-type.ts";
+import { DECIMAL_DIGITS_MAX, type Decimal } from "../../types/decimal.ts";
+import { typeNamed } from "../../types/type-names.ts";
 import type { Row } from "../rows/make-row.ts";
-import { type Column, type ColumnType, givenTypes } from "./column-types.ts";
+import { isTwin } from "../rows/twins.ts";
+import { fitTest, givenTypes, plannedFields, type WrittenColumn } from "./column-types.ts";
 import type { Destination } from "./destination.ts";
 import { isNested, kindOf, rowOf, unwritable, type ValueKind } from "./record-values.ts";
 
@@ -19,11 +24,17 @@ const FIELDS_MAX = 10_000;
 const DEPTH_MAX = 32;
 const EXAMPLE_CHARS_MAX = 40;
 
+/** The most digits of decimals before and after the point, and of times after the second. */
+type Digits = readonly [whole: number, fraction: number];
+
 interface Summary {
   readonly examples: readonly (readonly [ValueKind, string])[];
   readonly fields: readonly (readonly [string, Summary])[];
   readonly key?: Summary;
   readonly item?: Summary;
+  readonly digits?: Digits;
+  /** At the top: the fields in which a value did not fit the planned type. */
+  readonly misfits?: readonly string[];
 }
 
 /** The values that were seen in one place of the records. */
@@ -33,6 +44,7 @@ class Shape {
   readonly fields = new Map<string, Shape>();
   key: Shape | undefined;
   item: Shape | undefined;
+  digits: Digits = [0, 0];
   #lastKind: ValueKind = "null";
   /** The number of fields in the whole tree. */
   readonly #all: { fields: number };
@@ -42,9 +54,17 @@ class Shape {
   }
 
   note(kind: ValueKind, value: unknown): void {
+    if (kind === "decimal") {
+      const { unscaled, scale } = value as Decimal;
+      this.#widen([String(unscaled).replace("-", "").length - scale, scale]);
+    } else if (kind === "date" && nanosOf(value as Date) % 1000 !== 0) this.#widen([0, 9]);
     if (kind === this.#lastKind || kind === "null") return;
     this.#lastKind = kind;
     if (!this.examples.has(kind)) this.examples.set(kind, show(value, EXAMPLE_CHARS_MAX));
+  }
+
+  #widen([whole, fraction]: Digits): void {
+    this.digits = [Math.max(whole, this.digits[0]), Math.max(fraction, this.digits[1])];
   }
 
   field(name: string): Shape {
@@ -69,13 +89,15 @@ class Shape {
   summary(): Summary {
     return {
       examples: [...this.examples],
+      digits: this.digits,
       fields: Array.from(this.fields, ([name, shape]) => [name, shape.summary()]),
       ...(this.key && { key: this.key.summary() }),
       ...(this.item && { item: this.item.summary() }),
     };
   }
 
-  merge({ examples, fields, key, item }: Summary): void {
+  merge({ examples, fields, key, item, digits }: Summary): void {
+    if (digits !== undefined) this.#widen(digits);
     for (const [kind, text] of examples)
       if (!this.examples.has(kind)) this.examples.set(kind, text);
     for (const [name, summary] of fields) this.field(name).merge(summary);
@@ -88,12 +110,25 @@ export class Shapes {
   readonly #root = new Shape();
   readonly #format: Destination["format"];
   /** The fields whose values need no look. */
-  readonly #settled: ReadonlySet<string>;
+  readonly #settled: Set<string>;
+  /** The fields whose planned types hold only if all values fit them. */
+  readonly #tentative: { name: string; fits: (value: unknown) => boolean; isOpaque: boolean }[] =
+    [];
+  readonly #misfits = new Set<string>();
+  readonly #hasTwins: boolean;
   #isFlat = true;
 
   constructor(destination: Destination) {
     this.#format = destination.format;
+    this.#hasTwins = (destination.verbatim?.length ?? 0) > 0;
     this.#settled = new Set([...givenTypes(destination).keys(), ...destination.partitionBy]);
+    for (const { name, type } of this.#format === "parquet" ? plannedFields(destination) : []) {
+      if (this.#settled.has(name) || !isComplete(type)) continue;
+      // The keys of maps and of JSON are data, and may be too many to note as fields.
+      const isOpaque = someType(type, ({ kind }) => kind === "map" || kind === "json");
+      this.#tentative.push({ name, fits: fitTest(type), isOpaque });
+      if (isOpaque) this.#settled.add(name);
+    }
   }
 
   /** Throws `VALUE_INVALID` if `add` would, and changes nothing. */
@@ -109,7 +144,8 @@ export class Shapes {
   /** What was seen, as a small record: plain objects, arrays, texts and numbers. */
   summary(): unknown {
     // Records that are not flat are written as NDJSON, which needs no columns.
-    return this.#isFlat ? this.#root.summary() : { examples: [["list", ""]], fields: [] };
+    if (!this.#isFlat) return { examples: [["list", ""]], fields: [] };
+    return { ...this.#root.summary(), misfits: [...this.#misfits] };
   }
 
   #visit(record: unknown, root: Shape | undefined): void {
@@ -119,9 +155,16 @@ export class Shapes {
     }
     const row = rowOf(record);
     for (const name in row) {
+      if (this.#hasTwins && isTwin(name)) continue;
       const shape = root?.field(name);
       if (this.#format !== "parquet") kindOf(row[name], name);
       else if (!this.#settled.has(name)) visit(row[name], shape, name, 0);
+    }
+    for (const { name, fits, isOpaque } of this.#tentative) {
+      const value = Object.hasOwn(row, name) ? row[name] : undefined;
+      if (fits(value)) continue;
+      if (root !== undefined) this.#misfits.add(name);
+      if (isOpaque && value !== undefined) visit(value, root?.field(name), name, 0);
     }
   }
 }
@@ -167,9 +210,11 @@ export function statement(field: string, type: string): string {
 export class AllShapes {
   readonly #root = new Shape();
   readonly #destination: Destination;
+  readonly #misfits: ReadonlySet<string>;
 
   constructor(destination: Destination, summaries: readonly unknown[]) {
     this.#destination = destination;
+    this.#misfits = new Set((summaries as Summary[]).flatMap(({ misfits = [] }) => misfits));
     for (const summary of summaries) this.#root.merge(summary as Summary);
   }
 
@@ -182,20 +227,40 @@ export class AllShapes {
     return this.#root.fields.size > 0;
   }
 
-  /** The fields in the order of their first appearance. @throws SheafError `JOB_INVALID`. */
+  /** The planned fields, if the records do not show their order. */
+  #leading(): string[] {
+    const [{ schema }, found] = [this.#destination, this.#root.fields];
+    const planned = plannedFields(this.#destination).map(({ name }) => name);
+    if (schema.kind !== "struct" || schema.isPartial) return [];
+    if (!schema.isOpen || found.size === 0) return planned;
+    // An object has the names that are integers first.
+    return planned.some((name) => /^\d+$/.test(name)) ? planned.filter((it) => found.has(it)) : [];
+  }
+
+  /** The columns of the output, in their order. @throws SheafError `JOB_INVALID`. */
   names(): string[] {
-    const { fields = [], columns = [], partitionBy } = this.#destination;
-    const seen = [...new Set([...fields.map(({ name }) => name), ...this.#root.fields.keys()])];
+    const { columns = [], partitionBy } = this.#destination;
+    const seen = [...new Set([...this.#leading(), ...this.#root.fields.keys()])];
     const missing = partitionBy.find((name) => seen.length > 0 && !seen.includes(name));
     if (missing !== undefined) throw noSuchField("partitionBy", missing, seen);
     return [...new Set([...seen, ...columns.map(([name]) => name), ...partitionBy])];
   }
 
   /** @throws SheafError `JOB_INVALID` for a field with mixed types. */
-  columns(names: readonly string[]): Column[] {
-    const given = givenTypes(this.#destination);
+  columns(names: readonly string[]): WrittenColumn[] {
+    const fitting = plannedFields(this.#destination)
+      .filter(({ name, type }) => isComplete(type) && !this.#misfits.has(name))
+      .map(({ name, type }) => [name, type] as const);
+    const types = new Map([...fitting, ...givenTypes(this.#destination)]);
+    const stated = new Map(this.#destination.columns);
     return names.map((name) => {
-      return { name, type: given.get(name) ?? typeOf(this.#root.fields.get(name), name, name) };
+      const type = types.get(name) ?? typeOf(this.#root.fields.get(name), name, name);
+      return {
+        name,
+        type,
+        isStated: stated.has(name),
+        isVerbatim: this.#destination.verbatim?.includes(name),
+      };
     });
   }
 }
@@ -215,9 +280,10 @@ export function nothingLeft(): Error {
   );
 }
 
-function typeOf(shape: Shape | undefined, field: string, path: string): ColumnType {
+function typeOf(shape: Shape | undefined, field: string, path: string): DataType {
   const examples = new Map(shape?.examples);
-  if (examples.has("float") || examples.has("bigint")) examples.delete("int");
+  if (examples.has("float") || examples.has("bigint") || examples.has("decimal"))
+    examples.delete("int");
   const [kind = "null", other] = examples.keys();
   if (other !== undefined) {
     const way = isNested(kind) || isNested(other) || path !== field ? "json" : "string";
@@ -230,8 +296,14 @@ function typeOf(shape: Shape | undefined, field: string, path: string): ColumnTy
   switch (kind) {
     case "null":
       return { kind: "string" };
-    case "bigint":
-      return { kind: "int" };
+    case "date":
+      return { kind: "timestamp", unit: shape!.digits[1] > 6 ? "ns" : "us", isUtc: true };
+    case "decimal": {
+      const [whole, scale] = shape!.digits;
+      // Most readers take 38 digits at most.
+      const precision = whole + scale > 38 ? DECIMAL_DIGITS_MAX : 38;
+      return { kind, precision, scale: Math.min(scale, precision) };
+    }
     case "list":
       return { kind, item: typeOf(shape!.item, field, `${path}[]`) };
     case "map": {
@@ -243,9 +315,9 @@ function typeOf(shape: Shape | undefined, field: string, path: string): ColumnTy
         return { name, type: typeOf(inner, field, `${path}.${name}`) };
       });
       // Parquet has no group without fields.
-      return fields.length === 0 ? { kind: "json" } : { kind, fields };
+      return fields.length === 0 ? { kind: "json" } : structOf(fields);
     }
     default:
-      return { kind };
+      return typeNamed(kind).type;
   }
 }

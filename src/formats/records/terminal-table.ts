@@ -39,7 +39,7 @@ function cellsOf(record: unknown): TableCell[] {
   return entries.slice(0, COLUMNS_MAX + 1).map(([name, value]) => {
     const text = plainText(value, name);
     const shown = value instanceof Date ? text.replace(/T00:00:00\.000Z$|\.000(?=Z$)/, "") : text;
-    const isNumber = typeof value === "number" || typeof value === "bigint";
+    const isNumber = /int|float|decimal/.test(kindOf(value, name));
     return [name.slice(0, CELL_CHARS_MAX), shown.slice(0, CELL_CHARS_MAX + 1), isNumber];
   });
 }

@@ -4,51 +4,26 @@
  * unless a file has two of them.
  */
 
-import { nearest } from "../../base/wording/suggest.ts";
-
-/** The TypeScript type for each column kind. */
-export interface ColumnValues {
-  string: string;
-  int: number;
-  number: number;
-  float: number;
-  bigint: bigint;
-  boolean: boolean;
-  date: Date;
-  bytes: Uint8Array;
-  json: unknown;
-}
-
-/**
- * Splits a type such as `"int?"` into its kind (`int`) and its question mark. Returns undefined if
- * the kind is not in `kinds`.
- */
-export function parseColumnType<Kind extends string>(
-  type: unknown,
-  kinds: readonly Kind[],
-): { readonly kind: Kind; readonly isOptional: boolean } | undefined {
-  const { word, isOptional } = partsOfType(type);
-  const kind = kinds.find((each) => each === word);
-  return kind && { kind, isOptional };
-}
+import { type DataType, structOf, UNKNOWN } from "../../types/data-type.ts";
+import { parseColumnType, type TypeName, typeAdvice, typeNamed } from "../../types/type-names.ts";
 
 /** Lists the valid column types, for the error message about an unknown type. */
-export function columnTypeAdvice(
-  type: unknown,
-  kinds: readonly string[],
-  whenOptional: string,
-): string {
-  const meant = nearest(partsOfType(type).word, kinds);
-  return (
-    (meant === undefined ? "" : `Did you mean "${meant}"? `) +
-    `Types are ${kinds.map((each) => `"${each}"`).join(", ")}, ` +
-    `with a question mark where ${whenOptional}: "string?".`
-  );
+export function columnTypeAdvice(type: unknown, whenOptional: string): string {
+  return `${typeAdvice(type)}, with a question mark where ${whenOptional}: "string?".`;
 }
 
-function partsOfType(type: unknown): { readonly word: string; readonly isOptional: boolean } {
-  const [, word = "", mark] = /^([^?]*)(\?)?$/.exec(String(type)) ?? [];
-  return { word, isOptional: mark !== undefined };
+/** The type of an input's column. Its "json" is any value, such as a list. */
+export function declaredType(kind: TypeName): DataType {
+  return kind === "json" ? UNKNOWN : typeNamed(kind).type;
+}
+
+/** The schema that `InputFormat.columns` declares. */
+export function declaredSchema(
+  columns: Readonly<Record<string, string | undefined>> | undefined,
+): DataType {
+  if (columns === undefined) return UNKNOWN;
+  const typeOf = (declared = "json") => declaredType(parseColumnType(declared)!.kind);
+  return structOf(Object.entries(columns).map(([name, type]) => ({ name, type: typeOf(type) })));
 }
 
 type NameIndex = ReadonlyMap<string, readonly number[]>;

@@ -10,7 +10,8 @@ import { pathText } from "../../base/paths/path-bytes.ts";
 import { withSlashes } from "../../base/paths/slashes.ts";
 import { show } from "../../base/wording/show.ts";
 import { UnreadableContent } from "../../files/input-error.ts";
-import { type ColumnValues, columnIndexes } from "./columns.ts";
+import { type TypeName, typeNamed } from "../../types/type-names.ts";
+import { columnIndexes } from "./columns.ts";
 
 /** The name of the folder that holds the rows without a value. */
 export const HIVE_NULL = "__HIVE_DEFAULT_PARTITION__";
@@ -32,7 +33,7 @@ export function partitionTexts(file: InputFile): PartitionTexts {
 /** A column that a job names. */
 export interface NamedColumn {
   readonly column: string;
-  readonly kind: keyof ColumnValues;
+  readonly kind: TypeName;
   readonly isOptional: boolean;
 }
 
@@ -53,7 +54,8 @@ export function partitionValue(
   const text = texts.get(names[index]!);
   // DuckDB writes NULL, which may also be a text.
   const isNull = text === undefined || (kind !== "string" && (text === "" || text === "NULL"));
-  const value = isNull ? undefined : PARSERS[kind](text);
+  const parse = kind === "bytes" ? (it: string) => Buffer.from(it) : typeNamed(kind).parse;
+  const value = isNull ? undefined : parse(text);
   if (value !== undefined || (isNull && isOptional)) return { value };
   const why = isNull
     ? `its folder says that it has no value. If that is right, read the column as "${kind}?"`
@@ -98,45 +100,4 @@ function unescaped(text: string): string {
       return escapes;
     }
   });
-}
-
-/** Each returns undefined for a text that is not of its kind. */
-const PARSERS: { readonly [Kind in keyof ColumnValues]: (text: string) => unknown } = {
-  string: (text) => text,
-  json: (text) => text,
-  bytes: (text) => Buffer.from(text),
-  boolean: (text) => (/^(?:true|false)$/i.test(text) ? /^t/i.test(text) : undefined),
-  bigint: wholeNumberOf,
-  int: safeIntegerOf,
-  number: (text) => (wholeNumberOf(text) === undefined ? floatOf(text) : safeIntegerOf(text)),
-  float: floatOf,
-  date: dateOf,
-};
-
-/** pandas writes `2024.0` if the column has a gap. */
-function wholeNumberOf(text: string): bigint | undefined {
-  const digits = /^(-?\d+)(?:\.0*)?$/.exec(text)?.[1];
-  return digits === undefined ? undefined : BigInt(digits);
-}
-
-function safeIntegerOf(text: string): number | undefined {
-  const number = Number(wholeNumberOf(text));
-  return Number.isSafeInteger(number) ? number : undefined;
-}
-
-function floatOf(text: string): number | undefined {
-  if (/^nan$/i.test(text)) return Number.NaN;
-  const number = text.replace(/^(-?)inf$/, "$1Infinity");
-  return /^-?(?:\d+(?:\.\d*)?(?:e[+-]?\d+)?|Infinity)$/i.test(number) ? Number(number) : undefined;
-}
-
-const DATE = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d(?::?\d\d)?)?)?$/;
-
-/** A time without an offset is in UTC. */
-function dateOf(text: string): Date | undefined {
-  const [, day, time = "00:00", zone = "Z"] = DATE.exec(text) ?? [];
-  // Date takes February 30 for a day in March.
-  if (day === undefined || new Date(day).getUTCDate() !== Number(day.slice(-2))) return undefined;
-  const date = new Date(`${day}T${time}${zone.length === 3 ? `${zone}:00` : zone}`);
-  return Number.isNaN(date.getTime()) ? undefined : date;
 }

@@ -6,9 +6,10 @@
 import type { OutputFormat, RecordFormatter } from "../../api/output.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import type { Decimal } from "../../types/decimal.ts";
 
 /** A value that fits into a cell of a table. `null` and `undefined` leave it empty. */
-export type Cell = string | number | bigint | boolean | Date | null | undefined;
+export type Cell = string | number | bigint | Decimal | boolean | Date | null | undefined;
 
 /**
  * An output format for any job whose key and value have, together, as many fields as there are

@@ -13,6 +13,7 @@ import { withSlashes } from "../../base/paths/slashes.ts";
 import { findInputFiles } from "../../files/find/find-input-files.ts";
 import type { LeftOutNames } from "../../files/find/left-out-names.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
+import type { TypeName } from "../../types/type-names.ts";
 import { type TableKind, tableRefused } from "./table-error.ts";
 import { hasEntry, parentOf, realFolder, splitPath } from "./table-folders.ts";
 
@@ -83,6 +84,13 @@ export async function findCurrentFiles(
     }
   }
   return kept.map((file, index) => ({ ...file, index }));
+}
+
+/** The types that the log states, if the file holds rows of a Delta table. */
+export async function deltaColumnTypes(file: InputFile): Promise<ReadonlyMap<string, TypeName>> {
+  const table = (await new Tables().of([file])).get(file);
+  if (table?.kind !== "Delta" || table.path.startsWith("_delta_log/")) return new Map();
+  return await (await import("./delta-log.ts")).currentDeltaTypes(table.root);
 }
 
 function isOneFile(patterns: readonly string[], files: readonly InputFile[]): boolean {

@@ -6,6 +6,7 @@
  * What always holds: a table is refused unless its rows are exactly those of these files.
  */
 
+import { parseColumnType, type TypeName } from "../../types/type-names.ts";
 import { ndjson } from "../json/ndjson.ts";
 import { parquet } from "../parquet/parquet.ts";
 import { partitionTextsOf } from "../rows/partition-values.ts";
@@ -21,6 +22,7 @@ interface Action {
     readonly readerFeatures?: readonly string[] | null;
   } | null;
   readonly metaData?: {
+    readonly schemaString?: string;
     readonly partitionColumns?: readonly string[];
     readonly configuration?: Readonly<Record<string, string>>;
   } | null;
@@ -36,6 +38,27 @@ const READER_VERSION_MAX = 3;
 const COMMIT = /^(\d{20})\.json$/;
 /** The version, and perhaps the number of this part and of all parts. */
 const CHECKPOINT = /^(\d{20})\.checkpoint(?:\.\d{10}\.(\d{10}))?\.parquet$/;
+
+const DELTA_TYPES: Readonly<Record<string, TypeName>> = {
+  ...{ string: "string", boolean: "boolean", binary: "bytes", float: "float32", double: "float" },
+  ...{ byte: "int8", short: "int16", integer: "int32", long: "int" },
+  ...{ date: "day", timestamp: "date", timestamp_ntz: "timestamp(us)" },
+};
+
+/** The columns of the current version, with the names of their types in Sheaf. */
+export async function currentDeltaTypes(root: string): Promise<Map<string, TypeName>> {
+  for (const entry of (await logOf(root)).reverse()) {
+    for await (const { metaData } of actionsOf(entry)) {
+      if (!metaData) continue;
+      const { fields = [] }: { fields?: { name: string; type: unknown }[] } = JSON.parse(
+        metaData.schemaString ?? "{}",
+      );
+      const kindOf = (type: unknown) => DELTA_TYPES[String(type)] ?? parseColumnType(type)?.kind;
+      return new Map(fields.map(({ name, type }) => [name, kindOf(type) ?? "json"]));
+    }
+  }
+  return new Map();
+}
 
 /** The paths of the current files, relative to the table's folder. */
 export async function currentDeltaFiles(root: string): Promise<ReadonlySet<string>> {

@@ -13,6 +13,7 @@ import {
 import { type MakeRow, rowMaker } from "../../../formats/rows/make-row.ts";
 import type { Picked } from "../../graph/operators.ts";
 import type { Path } from "../../graph/uses.ts";
+import { castColumn } from "./cast-column.ts";
 
 export const NO_COLUMN: Column = { kind: "values", at: () => undefined, isPrimitive: true };
 
@@ -95,7 +96,10 @@ export function pickedColumns(batch: Batch, picked: Picked): PickedColumns | und
   const values = fields.map((name) => (name === undefined ? NO_COLUMN : columnNamed(batch, name)));
   if (values.includes(undefined) || (recordIndex !== undefined && !batch.isList)) return undefined;
   const record = recordIndex === undefined ? asColumn(batch) : batch.columns[recordIndex];
-  return { values: values as Column[], record: record ?? NO_COLUMN };
+  const cast = values.map((column, index) =>
+    castColumn(column!, batch.rows, picked.casts?.[index]),
+  );
+  return { values: cast, record: record ?? NO_COLUMN };
 }
 
 export function innerOf(column: Column): InnerColumns | undefined {

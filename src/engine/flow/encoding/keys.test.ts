@@ -2,7 +2,9 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../base/bytes/key-table.ts";
+import { FineDate } from "../../../base/fine-date.ts";
 import { identityOf, sorted } from "../../../local/model-values.ts";
+import { Decimal } from "../../../types/decimal.ts";
 import { writeKey, writeSortKey } from "./keys.ts";
 
 const SITE = {};
@@ -15,12 +17,20 @@ const near = fc.tuple(
 const part = fc.oneof(
   fc.double(),
   near.map(([bits, more, sign]) => sign * (2 ** bits + more / 2)),
-  near.map(
-    ([bits, more, sign]) => BigInt(sign) * (2n ** BigInt(Math.min(bits, 99)) + BigInt(more)),
-  ),
+  near.map(([bits, more, sign]) => BigInt(sign) * (2n ** BigInt(bits) + BigInt(more))),
   fc.string({ unit: fc.constantFrom("\0", "\x01", "a", "é", "\uffff", "😀"), maxLength: 3 }),
   fc.constantFrom(null, undefined, true, false, 0, -0),
   fc.date(),
+  fc.tuple(fc.constantFrom(-1, 0, 8e15), fc.nat(2)).map(([ms, n]) => new FineDate(ms, 300 * n)),
+  // Decimals at, just above and just below numbers and bigints.
+  fc
+    .tuple(near, fc.constantFrom("0", "0.00", "1e-30", "-1e-30", "2e-30", "0.1"))
+    .map(([[bits, more, sign], rest]) =>
+      Decimal.from(2n ** BigInt(bits))
+        .plus(more / 2)
+        .times(sign)
+        .plus(rest),
+    ),
 );
 const key = fc.oneof(part, fc.array(part, { maxLength: 2 }));
 
@@ -50,6 +60,16 @@ describe("keys", () => {
       ),
       { numRuns: 300 },
     );
+  });
+
+  test("sort by value where numbers, bigints and decimals lie close together", () => {
+    const all = fc
+      .sample(part, 3000)
+      .map((it) => [it, bytesOf((to) => writeKey(to, it, SITE))] as const);
+    const expected = sorted(all, [{ by: "0", isDescending: false }]);
+    expect(
+      all.sort((a, b) => Buffer.compare(a[1], b[1])).findIndex((it, at) => it !== expected[at]),
+    ).toBe(-1);
   });
 
   test("get one number in a table exactly if the model takes them for equal", () => {

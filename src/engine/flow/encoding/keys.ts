@@ -2,9 +2,10 @@
  * Encodes the keys of datasets, so that equal keys have equal bytes, and the bytes sort as the keys
  * do. No key is the beginning of another, so several can follow each other. Keys are never decoded.
  *
- *     numbers and bigints < NaN < texts, by UTF-8 < false < true < dates < lists < missing
+ *     numbers, bigints and decimals < NaN < texts (UTF-8) < false < true < dates < lists < missing
  *
- * 0 and -0 are one key, and so are `null` and `undefined`. 1 and 1n are two.
+ * Keys compare by value: 0 and -0 are one key, as are 1 and 1n, and `null` and `undefined`. A
+ * decimal equals the number that prints as it does.
  */
 
 import { bigint } from "../../../api/codec/bigint.ts";
@@ -16,8 +17,10 @@ import type { Site } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { SheafError } from "../../../base/error.ts";
+import { nanosOf } from "../../../base/fine-date.ts";
 import { RECORD_DEPTH_MAX } from "../../../base/limits.ts";
 import { show } from "../../../base/wording/show.ts";
+import { Decimal, exactNumber, powerOfTen } from "../../../types/decimal.ts";
 import { isPlainObject, Unfit, unfitRecord } from "./record-format.ts";
 
 /** The first byte of a key. A usual number has `zero` plus or minus the count of its bytes. */
@@ -43,7 +46,8 @@ export const NO_KEY_BYTE = 0xfe;
 
 /** Below this size, a number is written as four times its floor, plus one of these. */
 const USUAL_MAX = 2 ** 50;
-const [WHOLE, BIGINT, FRACTION] = [0, 1, 2];
+/** `ABOVE` is for a value between this number and the next double. More digits follow. */
+const [WHOLE, ABOVE, FRACTION] = [0, 1, 2];
 /** Below this size, a bigint differs from its nearest double by a safe integer. */
 const NEAR_MAX = 2 ** 100;
 const DOUBLES = float();
@@ -115,8 +119,11 @@ function writePart(writer: ByteWriter, part: unknown): boolean {
   else if (typeof part === "bigint") writeBigint(writer, part);
   else if (part instanceof Date) {
     writer.writeByte(FIRST.date);
-    writeNumber(writer, part.getTime());
-  } else return false;
+    const nanos = nanosOf(part);
+    writeNumber(writer, part.getTime(), nanos === 0 ? WHOLE : ABOVE);
+    if (nanos !== 0) writeInt(writer, nanos);
+  } else if (part instanceof Decimal) writeDecimal(writer, part);
+  else return false;
   return true;
 }
 
@@ -127,24 +134,64 @@ function writeText(writer: ByteWriter, text: string): void {
   endRun(writer, start);
 }
 
-function writeNumber(writer: ByteWriter, value: number): void {
+function writeNumber(writer: ByteWriter, value: number, mark = WHOLE): void {
   if (Math.abs(value) < USUAL_MAX) {
     const floor = Math.floor(value);
-    writeWhole(writer, floor * 4 + (floor === value ? WHOLE : FRACTION));
-    if (floor !== value) DOUBLES.write(writer, value);
+    writeWhole(writer, floor * 4 + (floor === value ? mark : FRACTION));
+    if (floor !== value) writeFraction(writer, value, mark);
   } else if (Number.isNaN(value)) {
     writer.writeByte(FIRST.nan);
   } else {
-    writeLarge(writer, value, 0, WHOLE);
+    writeLarge(writer, value, 0, mark);
   }
 }
 
-function writeBigint(writer: ByteWriter, value: bigint): void {
+const double = new DataView(new ArrayBuffer(8));
+
+/** The bits of a double without its sign, which the floor has shown, and then the mark. */
+function writeFraction(writer: ByteWriter, value: number, mark: number): void {
+  double.setFloat64(0, value);
+  const invert = value < 0 ? -1 : 0;
+  const high = double.getInt32(0) ^ invert;
+  const low = double.getInt32(4) ^ invert;
+  writer.reserve(8);
+  writer.bytes.writeInt32BE((high << 1) | (low >>> 31), writer.position);
+  writer.position = writer.bytes.writeInt32BE((low << 1) | mark, writer.position + 4);
+}
+
+function writeBigint(writer: ByteWriter, value: bigint, mark = WHOLE): void {
   const near = Number(value);
-  if (Math.abs(near) < USUAL_MAX) return writeWhole(writer, near * 4 + BIGINT);
-  const isNear = Math.abs(near) < NEAR_MAX;
-  writeLarge(writer, near, isNear ? Number(value - BigInt(near)) : 0, BIGINT);
-  if (!isNear) bigint().write(writer, value);
+  if (Math.abs(near) < USUAL_MAX) return writeWhole(writer, near * 4 + mark);
+  const difference = Number.isFinite(near) ? Number(value - BigInt(near)) : -near;
+  if (Math.abs(near) < NEAR_MAX || difference === 0)
+    return writeLarge(writer, near, difference, mark);
+  writeLarge(writer, near, Math.sign(difference), WHOLE);
+  bigint().write(writer, value);
+  writer.writeByte(mark);
+}
+
+/** A decimal that equals no number has the key below it, and then the digits of its fraction. */
+function writeDecimal(writer: ByteWriter, value: Decimal): void {
+  const one = powerOfTen(value.scale);
+  const fraction = ((value.unscaled % one) + one) % one;
+  const floor = (value.unscaled - fraction) / one;
+  if (fraction === 0n) return writeBigint(writer, floor);
+  const near = value.toNumber();
+  if (Math.abs(near) > 2 ** 52) writeBigint(writer, floor, ABOVE);
+  else if (exactNumber(value) !== undefined) return writeNumber(writer, near);
+  else writeNumber(writer, value.compare(near) > 0 ? near : doubleBelow(near), ABOVE);
+  writeText(
+    writer,
+    String(one + fraction)
+      .slice(1)
+      .replace(/0+$/, ""),
+  );
+}
+
+function doubleBelow(value: number): number {
+  double.setFloat64(0, value);
+  double.setBigInt64(0, double.getBigInt64(0) + (value > 0 ? -1n : 1n));
+  return double.getFloat64(0);
 }
 
 function writeLarge(writer: ByteWriter, near: number, difference: number, kind: number): void {

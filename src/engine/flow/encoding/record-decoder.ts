@@ -10,6 +10,7 @@ import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import { compiled } from "../../../base/compiled.ts";
 import { FineDate } from "../../../base/fine-date.ts";
 import { literal } from "../../../formats/rows/make-row.ts";
+import { Decimal } from "../../../types/decimal.ts";
 import { RecordEncoder, type Shape } from "./record-encoder.ts";
 import { BYTE_ARRAYS, SHAPES, SMALL_NUMBERS, TAG } from "./record-format.ts";
 
@@ -94,6 +95,8 @@ export class RecordDecoder {
         return new Date(readNumber(reader));
       case TAG.fineDate:
         return new FineDate(readNumber(reader), readNumber(reader));
+      case TAG.decimal:
+        return new Decimal(this.read(reader) as bigint, readNumber(reader));
       case TAG.array:
         return this.#readValues(reader);
       case TAG.arrayWithFields: {

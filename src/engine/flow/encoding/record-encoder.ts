@@ -11,6 +11,7 @@ import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { compiled } from "../../../base/compiled.ts";
 import { FineDate } from "../../../base/fine-date.ts";
 import { RECORD_DEPTH_MAX } from "../../../base/limits.ts";
+import { Decimal } from "../../../types/decimal.ts";
 import { isOfDate } from "../frozen-values.ts";
 import {
   BYTE_ARRAYS,
@@ -163,6 +164,11 @@ export class RecordEncoder {
       writer.writeByte(TAG.fineDate);
       writeNumber(writer, value.getTime());
       return writeNumber(writer, value.nanos);
+    }
+    if (value instanceof Decimal) {
+      writer.writeByte(TAG.decimal);
+      writeBigint(writer, value.unscaled);
+      return writeNumber(writer, value.scale);
     }
     if (prototype === Map.prototype || prototype === Set.prototype) {
       const isMap = value instanceof Map;

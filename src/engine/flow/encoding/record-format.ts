@@ -18,6 +18,7 @@ import { RECORD_DEPTH_MAX } from "../../../base/limits.ts";
 import { cut } from "../../../base/wording/cut.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
 import { show } from "../../../base/wording/show.ts";
+import { Decimal } from "../../../types/decimal.ts";
 import { isOfDate } from "../frozen-values.ts";
 
 export const TAG = {
@@ -55,6 +56,8 @@ export const TAG = {
   illFormed: 21,
   /** An array with properties, such as a match: an object of those follows, then the array. */
   arrayWithFields: 22,
+  /** A `Decimal`: its digits follow as a bigint, and its scale as a number. */
+  decimal: 23,
 } as const;
 
 export const SMALL_NUMBERS = 0x40;
@@ -140,7 +143,7 @@ function findUnfit(
 /** The values in an object, each with the way to it; undefined if the object is no record. */
 function innerValuesOf(value: object): [step: string, value: unknown][] | undefined {
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (isOfDate(prototype) || value instanceof FineDate) return [];
+  if (isOfDate(prototype) || value instanceof FineDate || value instanceof Decimal) return [];
   if (BYTE_ARRAYS.some((kind) => kind.prototype === prototype)) return [];
   if (prototype === Map.prototype) {
     return [...(value as Map<unknown, unknown>)].flatMap(([key, each]): [string, unknown][] => [

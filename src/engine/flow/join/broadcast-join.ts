@@ -11,7 +11,7 @@ import { asBatch, gathered, NO_COLUMN, pickedColumns, presentRows } from "../bat
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import type { FlowTask, Push, TakeBatch } from "../flow-task.ts";
 import { keptSide, readSideBytes } from "../sides.ts";
-import { KeyTypes, typesOfKey } from "./join-keys.ts";
+import { EMPTY, hasEmpty, KeyTypes, typesOfKey } from "./join-keys.ts";
 import { JoinTable, NO_MATCH } from "./join-table.ts";
 import { onlyIn, pairsOf } from "./pairs.ts";
 
@@ -62,8 +62,7 @@ export class BroadcastJoin {
 
   #firstOf(key: unknown): number {
     const [first, types] = [this.#table.firstOf(key), this.#types];
-    if (first >= 0) types.hasMatched = true;
-    else if (first === NO_MATCH && !types.hasMatched) types.sides[this.#port]! |= typesOfKey(key);
+    if (first >= NO_MATCH) types.sides[this.#port]! |= typesOfKey(key);
     return first;
   }
 
@@ -74,8 +73,9 @@ export class BroadcastJoin {
     let count = 0;
     for (let i = 0; i < rows.length; i++)
       if (firsts[rows[i]!]! >= 0 === areMatched) kept[count++] = rows[i]!;
-    types.hasMatched ||= areMatched ? count > 0 : count < rows.length;
-    const example = types.hasMatched ? undefined : presentRows(keys, rows)[0];
+    if (this.#table.types & EMPTY && hasEmpty(keys, rows)) types.sides[this.#port]! |= EMPTY;
+    // The keys of a column have one type.
+    const example = presentRows(keys, rows.subarray(0, 1))[0] ?? presentRows(keys, rows)[0];
     if (example !== undefined) types.sides[this.#port]! |= typesOfKey(valueAt(keys, example));
     return kept.subarray(0, count);
   }

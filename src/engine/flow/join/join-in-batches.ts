@@ -63,7 +63,6 @@ export function joinInBatches(
       if (middle > start) types.sides[1] |= keyTypes;
       if (middle < end) types.sides[0] |= keyTypes;
       const isPaired = middle > start && middle < end;
-      if (isPaired) types.hasMatched = true;
       if (middle === end && how === "fullJoin") {
         for (let other = start; other < end; other++) {
           lefts[results] = -1;

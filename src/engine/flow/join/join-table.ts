@@ -9,6 +9,7 @@ import type { Site } from "../../../api/dataset/nodes.ts";
 import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import { grown, KeyTable } from "../../../base/bytes/key-table.ts";
 import { LIST } from "../../../kernels/row-lists.ts";
+import { Decimal, unscaledAt } from "../../../types/decimal.ts";
 import type { Picked } from "../../graph/operators.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
 import { asBatch, pickedColumns } from "../batches/columns.ts";
@@ -116,7 +117,8 @@ export class JoinTable {
 
   #enter(key: unknown, row: number): void {
     let next = -1;
-    if (isInteger(key)) next = this.#integers.put(key, row);
+    const integer = integerOf(key);
+    if (integer !== undefined) next = this.#integers.put(integer, row);
     else {
       try {
         if (!this.#writeKey(key)) return;
@@ -137,7 +139,8 @@ export class JoinTable {
 
   /** The first row with this key; a negative number if there is none. */
   firstOf(key: unknown): number {
-    if (isInteger(key)) return this.#integers.get(key);
+    const integer = integerOf(key);
+    if (integer !== undefined) return this.#integers.get(integer);
     if (!this.#writeKey(key)) return NO_KEY;
     return this.#firsts[this.#keys.find(this.#key.bytes, 0, this.#key.position)] ?? NO_MATCH;
   }
@@ -163,7 +166,17 @@ export class JoinTable {
         firsts[words[(first >> 2) + i]!] = number < 0 ? NO_MATCH : this.#firsts[number]!;
       }
     });
+    if (keys.kind === "bigint") this.#findSmall(keys.values, rows, firsts);
     return true;
+  }
+
+  /** Bigints of 32 bits are in the table of integers. */
+  #findSmall({ buffer, byteOffset, length }: BigInt64Array, rows: Int32Array, firsts: Int32Array) {
+    const halves = new Int32Array(buffer, byteOffset, 2 * length);
+    for (const row of rows) {
+      const low = halves[2 * row]!;
+      if (halves[2 * row + 1] === low >> 31) firsts[row] = this.#integers.get(low);
+    }
   }
 
   /** The next row with the same key, or -1. */
@@ -195,6 +208,9 @@ export class JoinTable {
   }
 }
 
-function isInteger(key: unknown): key is number {
-  return typeof key === "number" && (key | 0) === key;
+/** The key as a number, if its value is an integer of 32 bits. */
+function integerOf(key: unknown): number | undefined {
+  if (typeof key === "number") return (key | 0) === key ? key : undefined;
+  if (key instanceof Decimal) return integerOf(unscaledAt(key, 0));
+  return typeof key === "bigint" ? integerOf(Number(key)) : undefined;
 }

@@ -10,6 +10,7 @@ import type { Column } from "../../../api/batch.ts";
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { show } from "../../../base/wording/show.ts";
+import { Decimal } from "../../../types/decimal.ts";
 import type { RecordEncoder } from "../encoding/record-encoder.ts";
 import { refusedAt } from "../flow-task.ts";
 import type { ShuffleGroups } from "./shuffle-groups.ts";
@@ -46,10 +47,12 @@ export interface FoldRoom {
   readonly onAlive: () => void;
 }
 
-/** Whether a value is a number, and not missing. @throws SheafError for any other value. */
-export function isNumber(value: unknown, { kind, site }: MeasureNode): value is number {
-  if (typeof value === "number") return true;
-  if (value === undefined || value === null) return false;
+/** The nearest number; undefined for a missing value. @throws SheafError if it is not numeric. */
+export function numberOf(value: unknown, { kind, site }: MeasureNode): number | undefined {
+  if (typeof value === "number") return value;
+  if (value === undefined || value === null) return undefined;
+  if (typeof value === "bigint") return Number(value);
+  if (value instanceof Decimal) return value.toNumber();
   const advice =
     typeof value === "string"
       ? 'Give its column a type, as in columns: { amount: "number" }, or convert it with Number().'

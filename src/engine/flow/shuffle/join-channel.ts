@@ -15,7 +15,7 @@ import { orderedKeyParts, valueParts } from "../batches/row-parts.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
 import { type FlowTask, makerOf, type Sink } from "../flow-task.ts";
 import { joinInBatches } from "../join/join-in-batches.ts";
-import { KeyTypes, LEFT, RIGHT, typesOfKey } from "../join/join-keys.ts";
+import { hasEmpty, KeyTypes, LEFT, RIGHT, typesOfKey } from "../join/join-keys.ts";
 import { type ChannelReducer, sendingSink, tableBytesOf } from "./channel.ts";
 import { KeptValues } from "./kept-values.ts";
 import type { ShuffleGroups } from "./shuffle-groups.ts";
@@ -54,7 +54,7 @@ export function joinSink(
     // The types of its keys may differ from row to row.
     if ((fieldsOf(key)?.columns ?? [key]).some(({ kind }) => kind === "values")) return false;
     const rows = presentRows(key, all);
-    if (keepsAlone && rows.length < all.length) return false;
+    if ((keepsAlone && rows.length < all.length) || hasEmpty(key, rows)) return false;
     const types = Uint8Array.of(rows.length === 0 ? 0 : typesOfKey(valueAt(key, rows[0]!)));
     const isSent = sends?.send(rows, {
       group: orderedKeyParts(key, rows),
@@ -98,7 +98,6 @@ export function joinReducer(task: FlowTask, operator: OperatorOf<"join">): Chann
         continue;
       }
       isPaired = kept.count > 0;
-      types.hasMatched ||= isPaired;
       if (isFilter(how)) {
         if (isPaired === (how === "semiJoin")) yield read(groups, 0);
       } else if (isPaired) {

@@ -14,7 +14,7 @@ import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { grown } from "../../../base/bytes/key-table.ts";
 import { readNumber } from "../encoding/record-decoder.ts";
 import { writeNumber } from "../encoding/record-encoder.ts";
-import { type Fold, type FoldRoom, isNumber, type SentStates } from "./fold.ts";
+import { type Fold, type FoldRoom, numberOf, type SentStates } from "./fold.ts";
 import { KeptValues } from "./kept-values.ts";
 
 /** The most values in the states of one group, of all its measures together. */
@@ -56,7 +56,7 @@ export class Quantile implements Fold {
   }
 
   check(value: unknown): void {
-    isNumber(value, this.#measure);
+    numberOf(value, this.#measure);
   }
 
   start(group: number): void {
@@ -73,9 +73,10 @@ export class Quantile implements Fold {
   }
 
   add(group: number, value: unknown): void {
-    if (!isNumber(value, this.#measure)) return;
+    const number = numberOf(value, this.#measure);
+    if (number === undefined) return;
     this.#reserve(1);
-    this.#push(group, value);
+    this.#push(group, number);
   }
 
   addColumn(groups: Int32Array, column: Column, rows: Int32Array): boolean {

@@ -15,15 +15,11 @@ import { parquet } from "../../../formats/parquet/parquet.ts";
 import { dateText } from "../../../formats/records/record-json.ts";
 import { openRecordWriter } from "../../../formats/records/record-writer.ts";
 import { Shapes } from "../../../formats/records/shapes.ts";
-import {
-  commitOutputs,
-  planOutputs,
-  type StatedOutput,
-  type WrittenFile,
-} from "./dataset-outputs.ts";
+import { FLOAT64, structOf, UNKNOWN } from "../../../types/data-type.ts";
+import { commitOutputs, planOutputs, type WrittenFile } from "./dataset-outputs.ts";
 
-function plan(output: string, how?: object, fields?: StatedOutput["fields"], oneFile?: boolean) {
-  return planOutputs([{ name: "", how: how && writtenOf(how), fields }], { output, oneFile });
+function plan(output: string, how?: object, schema = UNKNOWN, oneFile?: boolean) {
+  return planOutputs([{ name: "", how: how && writtenOf(how), schema }], { output, oneFile });
 }
 
 /** Writes the records of each task, and publishes them. */
@@ -114,10 +110,10 @@ describe("planOutputs", () => {
   });
 
   test("asks for shapes only if the program does not say enough", () => {
-    const fields = [
-      { name: "a", type: "number?" },
-      { name: "b", type: undefined },
-    ];
+    const fields = structOf([
+      { name: "a", type: FLOAT64 },
+      { name: "b", type: UNKNOWN },
+    ]);
     const plans = [
       plan("a.ndjson"),
       plan("a.csv", undefined, fields),

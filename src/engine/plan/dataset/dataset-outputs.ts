@@ -14,12 +14,12 @@ import { NDJSON_ENDING } from "../../../formats/json/ndjson-output.ts";
 import { givenTypes } from "../../../formats/records/column-types.ts";
 import {
   type Destination,
-  type KnownField,
   OUTPUT_FILES_MAX,
   tooManyFiles,
 } from "../../../formats/records/destination.ts";
 import { joinRecords } from "../../../formats/records/join-records.ts";
 import { noSuchField, nothingLeft } from "../../../formats/records/shapes.ts";
+import { type DataType, fieldNames, isScalar } from "../../../types/data-type.ts";
 import { hasEnding } from "../output-plan.ts";
 import type { NamedOutput } from "../program.ts";
 
@@ -29,7 +29,7 @@ export interface StatedOutput {
   readonly name: string;
   /** Undefined without `write()`. */
   readonly how: Written | undefined;
-  readonly fields: readonly KnownField[] | undefined;
+  readonly schema: DataType;
 }
 
 export interface OutputsPlan {
@@ -66,7 +66,7 @@ interface Name {
 export function planOutputs(stated: readonly StatedOutput[], named: NamedOutput): OutputsPlan {
   const name = nameOf(named);
   const destinations = stated.map((output): Destination => {
-    const plain = { name: output.name, partitionBy: [], fields: output.fields, needsShapes: false };
+    const plain = { name: output.name, partitionBy: [], schema: output.schema, needsShapes: false };
     if (named.asRecords === true && (output.name !== "" || output.how !== undefined)) {
       throw usage(
         "There is no output, and the program says how to write one. Give run() an output.",
@@ -155,10 +155,10 @@ function gzipOf(
   return stated ?? isGzip;
 }
 
-/** Checks the fields that `write()` names, if the program tells them, and sets `needsShapes`. */
+/** Checks the fields that `write()` names, if the program tells them. */
 function checked(destination: Destination): Destination {
-  const { format, fields, partitionBy, columns = [] } = destination;
-  const names = fields?.map(({ name }) => name);
+  const { schema, partitionBy, columns = [] } = destination;
+  const names = fieldNames(schema);
   if (names !== undefined) {
     for (const name of partitionBy)
       if (!names.includes(name)) throw noSuchField("partitionBy", name, names);
@@ -166,8 +166,26 @@ function checked(destination: Destination): Destination {
       if (!names.includes(name)) throw noSuchField("columns", name, names);
     if (names.length > 0 && names.length === partitionBy.length) throw nothingLeft();
   }
+  return withSchema(destination, schema);
+}
+
+/** Gives a destination the schema of its records, and sets `needsShapes`. */
+export function withSchema(stated: Destination, schema: DataType): Destination {
+  const destination = { ...stated, schema };
+  const [{ format, partitionBy }, names] = [destination, fieldNames(schema)];
+  if (
+    /^(csv|tsv|parquet)$/.test(format) &&
+    names?.length &&
+    names.every((name) => partitionBy.includes(name))
+  )
+    throw nothingLeft();
   const types = givenTypes(destination);
-  const areTyped = names?.every((name) => types.has(name) || partitionBy.includes(name)) === true;
+  // Standard output is CSV only if no value is a list or an object.
+  const isSettled = (type: DataType | undefined) =>
+    type !== undefined &&
+    (format !== "piped" || (isScalar(type) && !/json|interval/.test(type.kind)));
+  const areTyped =
+    names?.every((name) => isSettled(types.get(name)) || partitionBy.includes(name)) === true;
   const isTable = format === "csv" || format === "tsv";
   const needsTypes = format === "parquet" || format === "piped";
   return { ...destination, needsShapes: isTable ? names === undefined : needsTypes && !areTyped };

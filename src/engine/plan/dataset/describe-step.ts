@@ -2,6 +2,7 @@
 
 import { sizeOf } from "../../../api/input.ts";
 import type { StepCall, StepDescription, StepInput } from "../../../api/results/report.ts";
+import { withoutTwin } from "../../../formats/rows/twins.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
 import type { WholeGraph } from "../../graph/add-writers.ts";
@@ -78,7 +79,9 @@ function ofFiles({ name, format, files, fields, paths, records }: GraphInput): S
   const others = files.length > 1 ? ", ..." : "";
   const first =
     format.pieces === undefined && files[0] !== undefined ? files[0].name + others : paths[0];
-  const columns = fields ?? (format.columns && Object.keys(format.columns));
+  const columns = fields
+    ? [...new Set(fields.map(withoutTwin))]
+    : format.columns && Object.keys(format.columns);
   return {
     kind: "files",
     name: name ?? first ?? (records === undefined ? "the input" : "the program's records"),

@@ -4,6 +4,7 @@ import type { RawParams } from "../../../api/params.ts";
 import type { StepDescription, StepLabel } from "../../../api/results/report.ts";
 import { LeftOutNames } from "../../../files/find/left-out-names.ts";
 import { findCurrentFiles } from "../../../formats/tables/current-files.ts";
+import { typeName } from "../../../types/type-names.ts";
 import type { LoadedJob } from "../../bundle/load-bundle.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
 import { bindInputs, type GivenInputs } from "../input/given-inputs.ts";
@@ -18,6 +19,8 @@ export interface ExplainedStep extends StepLabel, Omit<StepDescription, "steps">
   /** Steps of one wave run at the same time. */
   readonly wave: number;
   readonly hasShuffle: boolean;
+  /** The schemas of the datasets that it stores or writes. */
+  readonly schemas?: readonly string[];
 }
 
 export interface Explanation {
@@ -41,12 +44,14 @@ export interface ExplainOptions {
 export async function explain(loaded: LoadedJob, options: ExplainOptions): Promise<Explanation> {
   if (loaded.steps.length > 0) return await explainPipeline(loaded, options.params);
   const stated = await datasetProgram(loaded, options.params);
-  const { graph } = await stated.writingTo(options);
+  const { bind } = await stated.writingTo(options);
   const bound = bindInputs(stated.inputs, options.inputs, true);
   const found = await Promise.all(
     bound.map((paths) => findCurrentFiles(paths, options.cwd, new LeftOutNames())),
   );
-  const inputs = await graphInputs(graph, await listInputs(stated, found));
+  const listed = await listInputs(stated, found);
+  const { graph, schemas } = await bind(listed);
+  const inputs = await graphInputs(graph, listed);
   const described = { bundle: loaded.bundle, graph, inputs };
   const steps: ExplainedStep[] = [];
   for (const { step, stored, wave } of expectedSteps(described)) {
@@ -55,6 +60,11 @@ export async function explain(loaded: LoadedJob, options: ExplainOptions): Promi
       wave,
       hasShuffle: step.shuffles.length > 0,
       ...describeStep(described, step, stored),
+      schemas: step.outputs.flatMap((operator) => {
+        const of = operator.kind === "write" ? graph.outputs[operator.output]!.of : operator;
+        const isInternal = of.id > graph.outputs.reduce((last, it) => Math.max(last, it.of.id), 0);
+        return isInternal ? [] : typeName(schemas.of(of));
+      }),
     });
   }
   const hasSizes = inputs.every(

@@ -15,10 +15,12 @@ import type { WholeGraph } from "../../graph/add-writers.ts";
 import type { Operator } from "../../graph/operators.ts";
 import { type LabelledStep, planGraph, type Wave } from "../../graph/plan-graph.ts";
 import type { Link } from "../../graph/remaining.ts";
+import type { Rewrites } from "../../graph/schema/rewrite.ts";
 import { unlessCancelled } from "../cancellation.ts";
 import { placesOf } from "../input/input-places.ts";
 import { unconverged } from "../report/unconverged.ts";
 import type { PlannedStep, ReadyRun, StepRunner } from "../run-steps.ts";
+import type { BoundGraph } from "./bind-tables.ts";
 import { commitOutputs, type OutputsPlan, type WrittenFile } from "./dataset-outputs.ts";
 import { describeStep, expectedSteps, rootsOf } from "./describe-step.ts";
 import { type GraphInput, graphInputs } from "./graph-inputs.ts";
@@ -32,6 +34,7 @@ const ARRAYS_BYTES_MAX = { local: 32 * MIB, remote: MIB };
 export class GraphRun {
   readonly #graph: WholeGraph;
   readonly #outputs: OutputsPlan;
+  readonly #rewrites: Rewrites;
   readonly #run: ReadyRun;
   readonly #runner: StepRunner;
   readonly #hash: number;
@@ -42,9 +45,10 @@ export class GraphRun {
   /** The folders of runs that are not removed yet, with what is stored in each. */
   readonly #folders = new Map<string, Stored[]>();
 
-  constructor(graph: WholeGraph, outputs: OutputsPlan, run: ReadyRun, runner: StepRunner) {
+  constructor({ graph, outputs, rewrites }: BoundGraph, run: ReadyRun, runner: StepRunner) {
     this.#graph = graph;
     this.#outputs = outputs;
+    this.#rewrites = rewrites;
     this.#run = run;
     this.#runner = runner;
     this.#hash = hashOf(graph);
@@ -126,6 +130,7 @@ export class GraphRun {
     return {
       ...(arrays.length > 0 && { arrays }),
       graph: this.#hash,
+      rewrites: this.#rewrites,
       destinations: this.#outputs.destinations,
       inputs: step.inputs.map(({ root, links }) => ({
         root: root.id,

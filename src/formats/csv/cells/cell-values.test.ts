@@ -4,7 +4,7 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { CsvKind } from "../csv-types.ts";
+import type { TypeName } from "../../../types/type-names.ts";
 import { BadCell, cellValue, NO, type Spelling, YES } from "./cell-values.ts";
 import { plainNumber, plainTime } from "./plain-cells.ts";
 
@@ -18,7 +18,7 @@ const SPELLING: Spelling = {
 };
 
 /** The value of a cell, or "bad". */
-function read(text: string, kind: CsvKind, spelling: Partial<Spelling> = {}): unknown {
+function read(text: string, kind: TypeName, spelling: Partial<Spelling> = {}): unknown {
   const value = cellValue(text, kind, { ...SPELLING, ...spelling });
   if (value instanceof BadCell) return "bad";
   return value instanceof Date ? value.toISOString() : value;

@@ -3,9 +3,12 @@
  * for the most common spellings, which gives the same values.
  */
 
+import { FineDate } from "../../../base/fine-date.ts";
 import { show } from "../../../base/wording/show.ts";
-import type { CsvKind } from "../csv-types.ts";
-import { type DateOrder, timeOf } from "./date-cells.ts";
+import { EXACT_DIGITS } from "../../../types/decimal.ts";
+import { isInstant, type TypeName, typeNamed } from "../../../types/type-names.ts";
+import { parseExactly } from "../../json/exact-integers.ts";
+import { type DateOrder, finerNanos, timeOf } from "./date-cells.ts";
 import { type DecimalSign, decimalSignIn, type NumberParts, numberParts } from "./number-cells.ts";
 
 /** How a file spells its values. */
@@ -16,6 +19,10 @@ export interface Spelling {
   readonly prefersPoint?: boolean;
   /** The order of the day and the month; undefined if no date in the file shows it. */
   readonly dates: DateOrder | undefined;
+  /** The zone of timestamps that name none; undefined for UTC. */
+  readonly timeZone?: string | undefined;
+  /** Whether a "date" keeps its digits after the millisecond. */
+  readonly keepsFineTimes?: boolean;
   /** The words for true, in lower case. */
   readonly yes: ReadonlySet<string>;
   /** The words for false, in lower case. */
@@ -54,8 +61,6 @@ const EMPTY = new Set(["null", "na", "n/a", "#n/a", "nan", "nat", "none", "nil",
 /** Common null markers in string columns. `NA` is not one, because it may mean Namibia. */
 const EMPTY_TEXTS = new Set(["NULL", "\\N"]);
 
-/** A number with more digits may lose some of them. */
-const EXACT_DIGITS = 15;
 /** `toExponential` gives at most this many digits, so longer numbers cannot be compared. */
 const DIGITS_MAX = 100;
 /** Excel writes whole numbers of more than eleven digits as `1.23457E+11`. */
@@ -65,7 +70,7 @@ const SHORTENED_EXPONENT_MIN = 11;
 export function isEmptyCell(
   text: string,
   isQuoted: boolean,
-  kind: CsvKind,
+  kind: TypeName,
   { empty, quotesTexts }: Spelling,
 ): boolean {
   if (text === "") return true;
@@ -98,47 +103,68 @@ export function isNumberOrDate(text: string): boolean {
 }
 
 /** Converts a non-empty text to a value of `kind`. Returns a `BadCell` if that fails. */
-export function cellValue(text: string, kind: CsvKind, spelling: Spelling): unknown {
+export function cellValue(text: string, kind: TypeName, spelling: Spelling): unknown {
   switch (kind) {
     case "string":
       return text;
     case "date":
-      return dateValue(text, spelling.dates);
+      return dateValue(text, spelling, kind);
     case "boolean":
       return booleanValue(text, spelling);
-    case "int":
-    case "number":
-    case "float":
-    case "bigint":
-      return numberValue(text, kind, spelling);
+    case "json":
+      return jsonValue(text);
+    default:
+      if (isNumberKind(kind)) return numberValue(text, kind, spelling);
+      return parsed(isDateKind(kind) ? dateValue(text, spelling, kind) : text.trim(), text, kind);
   }
 }
 
-type NumberKind = "int" | "number" | "float" | "bigint";
-
-/** Whether the cells of a column are numbers. */
-export function isNumberKind(kind: CsvKind | "text"): kind is NumberKind {
-  return kind === "int" || kind === "number" || kind === "float" || kind === "bigint";
+/** Converts what a cell spells by the table of types. */
+function parsed(value: unknown, text: string, kind: TypeName): unknown {
+  if (value instanceof BadCell) return value;
+  const { parse, words } = typeNamed(kind);
+  const advice = "Correct it, or give the column another type.";
+  return parse(value) ?? new BadCell(`is ${show(text)}, but "${kind}" holds ${words}`, advice);
 }
 
-function numberValue(
-  text: string,
-  kind: NumberKind,
-  spelling: Spelling,
-): number | bigint | BadCell {
+function jsonValue(text: string): unknown {
+  try {
+    return parseExactly(text, BigInt);
+  } catch {
+    const advice = 'Correct it, or read the column as "string".';
+    return new BadCell(`is ${show(text)}, which is not JSON`, advice);
+  }
+}
+
+/** Whether the cells of a column are numbers. */
+export function isNumberKind(kind: TypeName | "text"): boolean {
+  return typeNamed(kind)?.family === "number";
+}
+
+export function isDateKind(kind: TypeName | "text"): boolean {
+  return typeNamed(kind)?.family === "date";
+}
+
+function numberValue(text: string, kind: TypeName, spelling: Spelling): unknown {
+  const { type } = typeNamed(kind);
   const shown = spelling.decimal ?? decimalSignIn(text) ?? ".";
   const sign = shown === "either" ? likelySign(text, kind, spelling) : shown;
   if (sign === undefined) return ambiguousNumber(text);
   const parts = numberParts(text, sign);
   if (parts === undefined) {
     const infinite = /^([-+]?)inf(?:inity)?$/i.exec(text.trim());
-    if (infinite === null || kind === "int" || kind === "bigint") return noNumber(text, sign);
+    if (infinite === null || type.kind !== "float") return noNumber(text, sign);
     return infinite[1] === "-" ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
   }
   const value = numberOf(parts);
   if (kind === "float") return value;
   if (kind === "number") return keepsDigits(value, parts) ? value : tooManyDigits(text, kind);
+  if (type.kind === "float") return parsed(value, text, kind);
   if (parts.isShortened && parts.exponent >= SHORTENED_EXPONENT_MIN) return shortened(text);
+  if (kind !== "int" && kind !== "bigint") {
+    const { isNegative, whole, fraction, exponent } = parts;
+    return parsed(`${isNegative ? "-" : ""}${whole}.${fraction}e${exponent}`, text, kind);
+  }
   const digits = wholeDigits(parts);
   if (digits === undefined) return notWhole(text);
   if (kind === "bigint") return parts.isNegative ? -BigInt(digits) : BigInt(digits);
@@ -151,12 +177,12 @@ function numberValue(
  */
 export function likelySign(
   text: string,
-  kind: CsvKind,
+  kind: TypeName,
   { prefersPoint }: Spelling,
 ): DecimalSign | undefined {
   const hasPoint = text.includes(".");
   if (hasPoint && prefersPoint === true) return ".";
-  if ((kind !== "int" && kind !== "bigint") || /[.,]000/.test(text)) return undefined;
+  if (typeNamed(kind).type.kind !== "int" || /[.,]000/.test(text)) return undefined;
   return hasPoint ? "," : ".";
 }
 
@@ -182,9 +208,15 @@ function wholeDigits({ whole, fraction, exponent }: NumberParts): string | undef
   return digits.length > places || places > DIGITS_MAX ? undefined : digits.padEnd(places, "0");
 }
 
-function dateValue(text: string, order: DateOrder | undefined): Date | BadCell {
-  const time = timeOf(text, order);
-  if (typeof time === "number") return new Date(time);
+function dateValue(text: string, spelling: Spelling, kind: TypeName): Date | BadCell {
+  const { dates: order, timeZone } = spelling;
+  const time = timeOf(text, order, isInstant(kind) ? timeZone : undefined);
+  if (typeof time === "number") {
+    const nanos = kind === "date" && !spelling.keepsFineTimes ? 0 : finerNanos(text);
+    // The type "date" has microseconds.
+    const kept = kind === "date" ? nanos - (nanos % 1000) : nanos;
+    return kept === 0 ? new Date(time) : new FineDate(time, kept);
+  }
   const orders = ["dd/mm/yyyy", "mm/dd/yyyy"].map((dates) => `csv({ dates: "${dates}" })`);
   switch (time) {
     case "is no date":

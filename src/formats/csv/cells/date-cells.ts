@@ -4,6 +4,8 @@
  * machine.
  */
 
+import { zoneNamed } from "../../../types/time-zones.ts";
+
 /** The order of day, month and year in an all-numeric date. */
 export type DateOrder = "dmy" | "mdy" | "ymd";
 
@@ -69,13 +71,17 @@ export function dateOrderIn(text: string): DateOrder | "either" | undefined {
 }
 
 /** Milliseconds since 1970, or why the text is not a valid date. */
-export function timeOf(text: string, order: DateOrder | undefined): number | NoDate {
+export function timeOf(
+  text: string,
+  order: DateOrder | undefined,
+  timeZone?: string,
+): number | NoDate {
   const trimmed = text.trim();
   const day = dayOf(trimmed, order);
   if (typeof day === "string") return day;
   const time = TIME.exec(trimmed.slice(day.length));
   if (time === null) return "is no date";
-  const [, hour = "0", minute = "0", second = "0", fraction = "", amOrPm, zone = "Z"] = time;
+  const [, hour = "0", minute = "0", second = "0", fraction = "", amOrPm, zone] = time;
   let hours = Number(hour);
   if (amOrPm !== undefined) {
     if (hours < 1 || hours > 12) return "is no date";
@@ -85,9 +91,15 @@ export function timeOf(text: string, order: DateOrder | undefined): number | NoD
   const isTime = Number(minute) < 60 && Number(second) <= 60 && hours <= 24;
   if (!isTime) return "is no date";
   const ms = Number(fraction.slice(0, 3).padEnd(3, "0"));
+  const clockMs = day.ms + ((hours * 60 + Number(minute)) * 60 + Number(second)) * 1000 + ms;
+  if (zone === undefined) return timeZone ? zoneNamed(timeZone).instantOf(clockMs) : clockMs;
   const eastMs = zoneMs(zone);
-  if (Number.isNaN(eastMs)) return "has an unknown zone";
-  return day.ms + ((hours * 60 + Number(minute)) * 60 + Number(second)) * 1000 + ms - eastMs;
+  return Number.isNaN(eastMs) ? "has an unknown zone" : clockMs - eastMs;
+}
+
+/** The nanoseconds after the millisecond in a valid date. */
+export function finerNanos(text: string): number {
+  return Number((/:\d\d[.,]\d{3}(\d{1,6})/.exec(text)?.[1] ?? "").padEnd(6, "0"));
 }
 
 interface Day {

@@ -5,9 +5,9 @@
 
 import { jobInvalid, type SheafError } from "../../../base/error.ts";
 import { show } from "../../../base/wording/show.ts";
-import { columnTypeAdvice, looseName, parseColumnType } from "../../rows/columns.ts";
-import type { CsvColumn, CsvKind } from "../csv-types.ts";
-import { KINDS } from "../csv-types.ts";
+import { parseColumnType, type TypeName } from "../../../types/type-names.ts";
+import { columnTypeAdvice, looseName } from "../../rows/columns.ts";
+import type { CsvColumn } from "../csv-types.ts";
 
 /** A column that a job names. */
 export interface WantedColumn {
@@ -15,7 +15,7 @@ export interface WantedColumn {
   readonly name: string;
   /** Its name in the file, or its number, from 1. */
   readonly column: string | number;
-  readonly kind: CsvKind;
+  readonly kind: TypeName;
   readonly isOptional: boolean;
 }
 
@@ -46,11 +46,11 @@ function wantedColumn(name: string, given: unknown): WantedColumn {
   if (!isNumber && (typeof column !== "string" || column.trim() === "")) {
     throw invalid(`the column "${name}" is ${show(column)}: write its name, or its number from 1.`);
   }
-  const parsed = parseColumnType(type, KINDS);
+  const parsed = parseColumnType(type);
   if (parsed !== undefined) return { name, column, ...parsed };
   throw invalid(
     `the column "${name}" has the type ${show(type)}. ` +
-      columnTypeAdvice(type, KINDS, "cells may be empty"),
+      columnTypeAdvice(type, "cells may be empty"),
   );
 }
 

@@ -53,6 +53,11 @@ const START_BYTES = 1000;
 export interface CsvSettings extends LineOptions {
   /** Empty if the job names no columns. Rows then have all columns, as text. */
   readonly columns: readonly WantedColumn[];
+  /** Whether rows also have the columns that the job does not name. */
+  readonly hasOthers: boolean;
+  readonly keepsText: boolean;
+  /** The columns that get a twin with the text of their cells. */
+  readonly twins?: readonly string[];
   /** If set, rows get only these fields. The layout does not depend on it. */
   readonly only?: readonly string[];
   /** Checks and converts the rows; only for a job that names no columns. */
@@ -247,7 +252,7 @@ async function layoutBy(part: CsvHead, about: About): Promise<CsvLayout> {
     fieldsMin: hasNames ? 1 + named.findLastIndex((name) => name !== "") : named.length,
     isRagged: settings.isRagged,
     columns,
-    folderColumns: settings.columns.length > 0 ? [] : folderColumns(file, names, fields),
+    folderColumns: settings.hasOthers ? folderColumns(file, names, fields) : [],
     valueColumns: () => valueColumns(below.length > 2 ? below.slice(1) : below),
     mayHaveEscapes:
       grammar.separator === TAB && grammar.escaping === -1 && given.escaping === undefined,

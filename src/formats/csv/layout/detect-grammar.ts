@@ -179,6 +179,8 @@ interface Fit {
   readonly share: number;
   /** Whether the separator may be a part of texts and numbers instead, as the comma in `1,5`. */
   readonly isWithin: boolean;
+  /** Whether it stands only at the end of each row, below a header. */
+  readonly endsRows: boolean;
 }
 
 /** The separator that fits best; undefined if the rows have one column. */
@@ -191,7 +193,8 @@ function bestFit(candidates: readonly ParsedHead[], wanted: WantedNames): Fit | 
       b.names - a.names ||
       Number(a.isWithin) - Number(b.isWithin) ||
       a.first - b.first ||
-      b.share - a.share,
+      b.share - a.share ||
+      Number(a.endsRows) - Number(b.endsRows),
   );
   return fits[0];
 }
@@ -203,8 +206,10 @@ function fitOf(parsed: ParsedHead, wanted: WantedNames): Fit {
   const first = rows.indexOf(usual[0]!);
   const names = wanted.find(rows.slice(0, HEADER_ROWS_MAX)).count;
   const share = usual.length / Math.max(1, rows.length - first);
-  const isWithin = parsed.grammar.separator === COMMA && rows.every(isJoinedByCommas);
-  return { parsed, names, width, first, share, isWithin };
+  const endsRows =
+    width === 2 && rows.every(({ cells }) => cells[1] === "") && !/\d/.test(rows[0]!.text);
+  const isWithin = endsRows || (parsed.grammar.separator === COMMA && rows.every(isJoinedByCommas));
+  return { parsed, names, width, first, share, isWithin, endsRows };
 }
 
 function isEven(rows: readonly HeadRow[]): boolean {

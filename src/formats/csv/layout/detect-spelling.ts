@@ -8,6 +8,7 @@ import type { InputFile } from "../../../api/input.ts";
 import {
   BadCell,
   cellValue,
+  isDateKind,
   isEmptyCell,
   isEmptyWord,
   isNumberKind,
@@ -43,7 +44,7 @@ export function detectSpelling(
   };
   const spelled = columns.filter((each) => isNumberKind(each.kind) && !isAll(each, WHOLE));
   const inNumbers = spelled.filter((each) => options.empty || !isAll(each, CLEAR_POINT));
-  const inDates = columns.filter((each) => each.kind === "date" && !isAll(each, "(?:\\d{4}-.*)?"));
+  const inDates = columns.filter((each) => isDateKind(each.kind) && !isAll(each, "(?:\\d{4}-.*)?"));
   const currencies = currenciesIn(rows, inNumbers);
   // Programs that write these grammars do not group digits with points. Spreadsheets do that in
   // amounts, such as `1.799 €`.

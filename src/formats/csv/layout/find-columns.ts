@@ -18,6 +18,8 @@ export interface FoundColumn extends WantedColumn {
   readonly field: number;
   /** Set if the name of a folder gives the value of all rows. */
   readonly folder?: { readonly value: unknown } | undefined;
+  /** That value as the folder spells it. */
+  readonly folderText?: unknown;
 }
 
 /** A column whose cells are all returned as text, even the empty ones. */
@@ -68,7 +70,10 @@ export function findColumns(
   let nextField = 0;
   return wanted.map((column, index) => {
     const folder = folders[index];
-    if (folder !== undefined) return { ...column, field: -1, folder };
+    if (folder !== undefined) {
+      const asText = { column: String(column.column), kind: "string", isOptional: true } as const;
+      return { ...column, field: -1, folder, folderText: partitionValue(file, asText)?.value };
+    }
     const field = isByOrder ? nextField++ : fieldOf(file, column, names, hasHeader, distinct);
     return { ...column, field };
   });

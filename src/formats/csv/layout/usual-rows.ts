@@ -6,7 +6,7 @@
  * A new rule of detection that looks at all rows needs its exception here.
  */
 
-import { isNumberKind, type Spelling } from "../cells/cell-values.ts";
+import { isDateKind, isNumberKind, type Spelling } from "../cells/cell-values.ts";
 import { COMMA, type CsvGrammar, DOUBLE_QUOTE, LF, PIPE, SEMICOLON, TAB } from "../csv-grammar.ts";
 import { LABEL_PART } from "../lines/line-forms.ts";
 import type { CsvHead } from "./csv-head.ts";
@@ -55,7 +55,7 @@ export function areUsualRows(text: string, first: FirstRows): boolean {
   const number = spelling.decimal === "." ? CLEAR_POINT : WHOLE;
   const cells = names.map((_, field) => {
     const kinds = columns.filter((column) => column.field === field).map(({ kind }) => kind);
-    const [isNumber, isDate] = [kinds.some(isNumberKind), kinds.includes("date")];
+    const [isNumber, isDate] = [kinds.some(isNumberKind), kinds.some(isDateKind)];
     if (isNumber) return isDate ? "" : number;
     if (isDate) return `(?:\\d{4}-${bare})?`;
     return mayQuote ? `(?:"[^"]*(?:""[^"]*)*"|${bare})` : bare;

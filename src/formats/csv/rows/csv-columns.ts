@@ -7,6 +7,7 @@
 
 import { isAscii, isUtf8 } from "node:buffer";
 import { BATCH_ROWS_MAX, type Column, type TextColumn as Texts } from "../../../api/batch.ts";
+import { copyDate } from "../../../base/fine-date.ts";
 import { code } from "../../../kernels/generated/csv-columns.ts";
 import { CSV_COLUMNS_SCRATCH } from "../../../kernels/scratch.ts";
 import { currentSlotMemory, type SlotMemory } from "../../../kernels/slot-memory.ts";
@@ -121,7 +122,8 @@ export class CsvColumns {
       const address = COLUMNS + 8 * found.count * index;
       if (column.field === -1 || column.folder !== undefined) return this.#constant(column);
       if (column.kind === "text" || column.kind === "string") return this.#texts(column, address);
-      return NUMBER_KINDS.has(column.kind)
+      const isZoned = column.kind === "date" && this.#layout.spelling.timeZone !== undefined;
+      return NUMBER_KINDS.has(column.kind) && !isZoned
         ? this.#numbers(column, address)
         : this.#values(column, address);
     });
@@ -286,6 +288,6 @@ export class CsvColumns {
 
   #constant({ folder }: ReadColumn): Column {
     const value = folder?.value;
-    return { kind: "values", at: value instanceof Date ? () => new Date(value) : () => value };
+    return { kind: "values", at: value instanceof Date ? () => copyDate(value) : () => value };
   }
 }

@@ -10,6 +10,7 @@ import { BACKSLASH, BLANK, CR, LF } from "../csv-grammar.ts";
 import type { CsvLayout, CsvSettings } from "../layout/csv-layout.ts";
 import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
 import { lineCells } from "../layout/head-rows.ts";
+import { readColumns } from "../layout/read-columns.ts";
 import type { LineFilter } from "../lines/line-filter.ts";
 import { hasEscapes, isFull } from "../lines/line-forms.ts";
 import { CsvColumns } from "./csv-columns.ts";
@@ -54,11 +55,9 @@ export class FileRows {
   #isInDoubt = false;
   #hasBackslashes = false;
 
-  constructor(layout: CsvLayout, { schema, only }: CsvSettings, counts: LineCounts) {
-    const { encoding, columns, names } = layout;
-    const all = columns.length > 0 ? columns : [...names.map(asText), ...layout.folderColumns];
-    const projection = only && new Set(only);
-    const read = all.filter(({ name }) => projection?.has(name) ?? true);
+  constructor(layout: CsvLayout, settings: CsvSettings, counts: LineCounts) {
+    const { encoding, names } = layout;
+    const read = readColumns(layout, settings);
     this.layout = layout;
     this.columns = read.reduce((last, { field }) => Math.max(last, field), 0) + 1;
     this.#read = read;
@@ -70,7 +69,7 @@ export class FileRows {
     this.#texts = new CellTexts(layout, encoding.decode);
     this.#lineTexts = new CellTexts({ ...layout, isPadded: false }, encoding.decodeAny);
     this.#decoder = new RowDecoder(read, this.#texts, layout);
-    this.#check = schema?.check;
+    this.#check = settings.schema?.check;
   }
 
   /** Starts on a piece: the rows that `found` has located in these bytes. */
@@ -214,8 +213,4 @@ export class FileRows {
     this.fault = fault;
     return false;
   }
-}
-
-function asText(name: string, field: number): TextColumn {
-  return { name, field, kind: "text" };
 }

@@ -49,7 +49,7 @@ export class KnownCells {
     this.#columns = columns;
     this.#modes = columns.map(({ kind, field, folder }) => {
       // Each row gets a date of its own, because map may change it.
-      if (folder !== undefined) return kind === "date" ? "not" : "from folder";
+      if (folder !== undefined) return typeof folder.value === "object" ? "not" : "from folder";
       if (kind === "text" || kind === "string") return field === -1 ? "not" : "as texts";
       const isNumber = kind === "int" || kind === "number" || kind === "float";
       return isNumber && field !== -1 && empty === undefined ? "as numbers" : "not";

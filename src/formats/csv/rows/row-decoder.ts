@@ -3,6 +3,7 @@
  * to its column's type. Other columns are not decoded.
  */
 
+import { copyDate } from "../../../base/fine-date.ts";
 import { show } from "../../../base/wording/show.ts";
 import { type MakeRow, type Row, rowMaker } from "../../rows/make-row.ts";
 import type { CellTexts } from "../cells/cell-text.ts";
@@ -89,7 +90,7 @@ export class RowDecoder {
         const column = this.#columns[index]!;
         const { field, folder } = column;
         if (folder !== undefined) {
-          value = folder.value instanceof Date ? new Date(folder.value) : folder.value;
+          value = folder.value instanceof Date ? copyDate(folder.value) : folder.value;
         } else if (field !== -1) {
           const from = field === 0 ? start : table[ends + field - 1]! + 1;
           value = this.cell(column, bytes, from, table[ends + field]!);
@@ -126,7 +127,7 @@ export class RowDecoder {
         break;
       }
       case "date": {
-        const isPlain = !hasQuotes && this.#hasDefaultEmpty;
+        const isPlain = !hasQuotes && this.#hasDefaultEmpty && !this.#spelling.timeZone;
         const time = isPlain ? plainTime(bytes, from, end) : Number.NaN;
         if (!Number.isNaN(time)) return new Date(time);
         break;

@@ -5,6 +5,7 @@
 
 import { SheafError } from "../../../base/error.ts";
 import { show } from "../../../base/wording/show.ts";
+import { Decimal } from "../../../types/decimal.ts";
 import type { Cell } from "../../rows/table.ts";
 import { spreadsheetText } from "./spreadsheet-text.ts";
 
@@ -56,6 +57,7 @@ function cellText(cell: Cell, style: CellStyle): string | undefined {
       return undefined;
     default:
       if (cell === null) return undefined;
+      if (cell instanceof Decimal) return numberText(cell.toString(), style);
       if (cell instanceof Date && !Number.isNaN(cell.getTime())) return dateText(cell, style);
       throw notCell(cell);
   }

@@ -17,6 +17,7 @@ import type { Reading } from "../../../files/read/byte-source.ts";
 import { READING } from "../../../files/read/open-source.ts";
 import { parquet } from "../parquet.ts";
 import { ParquetReader } from "../parquet-reader.ts";
+import { ALL_COLUMNS } from "../selection.ts";
 
 const REQUIRED = { name: "v", type: "INT32", repetition_type: "REQUIRED" } as const;
 const OPTIONAL = { ...REQUIRED, repetition_type: "OPTIONAL" } as const;
@@ -109,7 +110,7 @@ test.each([
   };
   const format = {
     ...parquet(),
-    open: (split: Split) => new ParquetReader(split, undefined, reading),
+    open: (split: Split) => new ParquetReader(split, ALL_COLUMNS, reading),
   };
   const rows = await parquetRows(format, file, 20);
   expect(rows).toEqual(columnData[0]!.data.map((v) => ({ v })));

@@ -6,9 +6,9 @@
  */
 
 import type { ParquetKernel } from "../../../kernels/page-memory.ts";
-import type { ParquetKind } from "../parquet-kinds.ts";
+import { EXACT_DIGITS } from "../../../types/decimal.ts";
+import type { TypeName } from "../../../types/type-names.ts";
 import type { SchemaNode } from "../parquet-schema.ts";
-import { EXACT_DIGITS } from "./numbers.ts";
 import { DATE_DAYS_MAX, DAY_MS } from "./times.ts";
 
 /** Converts `count` values from the address `at` to the address `to`; 0 if it refuses one. */
@@ -23,18 +23,15 @@ export interface NumberRule {
 const EXACT_POWER_MAX = 22;
 
 /** The rule for a leaf that a job reads as `kind`; undefined if there is none. */
-export function numberRuleOf(
-  leaf: SchemaNode,
-  kind: ParquetKind | undefined,
-): NumberRule | undefined {
+export function numberRuleOf(leaf: SchemaNode, kind: TypeName | undefined): NumberRule | undefined {
   const name = leaf.type!.meaning?.name;
   const isDate = name === "day" || name === "time";
-  const kinds = isDate ? ["date"] : ["number", "float", "int"];
+  const kinds = isDate ? ["date", ...(name === "day" ? ["day"] : [])] : ["number", "float", "int"];
   const fill = kind === undefined || kinds.includes(kind) ? fillOf(leaf, kind) : undefined;
   return fill && { kind: isDate ? "date" : "number", fill };
 }
 
-function fillOf(leaf: SchemaNode, kind: ParquetKind | undefined): Fill | undefined {
+function fillOf(leaf: SchemaNode, kind: TypeName | undefined): Fill | undefined {
   const { meaning } = leaf.type!;
   const { type, type_length: width = 0 } = leaf.element;
   const wholes = (isSigned: boolean): Fill | undefined => {

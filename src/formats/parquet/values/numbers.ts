@@ -1,9 +1,7 @@
 /** Converts Parquet's integers and decimals, and refuses those that JavaScript would round. */
 
+import { EXACT_DIGITS } from "../../../types/decimal.ts";
 import { UnfitValue } from "./unfit-value.ts";
-
-/** A JavaScript number keeps any decimal with this many significant digits. */
-export const EXACT_DIGITS = 15;
 
 const TOO_LONG = "has more digits than a JavaScript number";
 const MANY_DIGITS = new UnfitValue(

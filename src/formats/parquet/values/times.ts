@@ -60,6 +60,12 @@ export function timeOfDayText(ticks: bigint, clock: Clock): string {
 
 /** The value of a time whose type the job does not name: a Date, or the text if there is none. */
 export function usualTime(ticks: bigint, clock: Clock): Date | string {
+  const [count, perMs] = [Number(ticks), Number(clock.perMs)];
+  if (perMs > 1 && count >= 0 && Number.isSafeInteger(count)) {
+    const rest = count % perMs;
+    const ms = (count - rest) / perMs;
+    return rest === 0 ? new Date(ms) : new FineDate(ms, rest * (1e6 / perMs));
+  }
   const date = dateOf(ticks, clock);
   if (date instanceof UnfitValue) return timeText(ticks, clock);
   if (ticks % clock.perMs === 0n) return date;
@@ -72,6 +78,14 @@ export function int96Ticks(bytes: Buffer): bigint {
   const dayMicros = (BigInt(bytes.readInt32LE(8)) - EPOCH_DAY) * DAY_MS * 1000n;
   // Spark's microseconds overflow when it writes a late time, and again when it reads it.
   return BigInt.asIntN(64, dayMicros + nanos / 1000n) * 1000n + (nanos % 1000n);
+}
+
+export function int96Bytes(nanos: bigint): Uint8Array {
+  const dayNanos = DAY_MS * TICKS_PER_MS.NANOS;
+  const [days, bytes] = [floorOf(nanos, dayNanos), Buffer.alloc(12)];
+  bytes.writeBigInt64LE(nanos - days * dayNanos);
+  bytes.writeInt32LE(Number(days + EPOCH_DAY), 8);
+  return bytes;
 }
 
 function isInfinite(ticks: bigint, { infinity }: Clock): boolean {

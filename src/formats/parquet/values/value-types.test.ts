@@ -9,8 +9,8 @@ import {
   parquetOfPages,
   valuesOfV,
 } from "../../../../test/support/parquet-file.ts";
+import type { TypeName } from "../../../types/type-names.ts";
 import { parquet } from "../parquet.ts";
-import type { ParquetKind } from "../parquet-kinds.ts";
 
 type Type = Omit<SchemaElement, "name">;
 
@@ -29,7 +29,7 @@ const PRICE: Type = { type: "INT32", logical_type: { type: "DECIMAL", scale: 2, 
 const DAY: Type = { type: "INT32", converted_type: "DATE" };
 const INT64_MAX = 2n ** 63n - 1n;
 
-async function read(type: Type, stored: Buffer, kind?: ParquetKind | "int?", inList = false) {
+async function read(type: Type, stored: Buffer, kind?: TypeName | "int?", inList = false) {
   const field = { name: "v", ...type, repetition_type: inList ? "REPEATED" : "REQUIRED" } as const;
   const bytes = parquetOfPages([field], 1, [[dataPage(1, inList ? [[0], [1]] : [], stored)]]);
   const format = kind === undefined ? parquet() : parquet({ columns: { v: kind } });
@@ -97,7 +97,7 @@ describe("parquet() without a type for a column", () => {
 describe("parquet({ columns })", () => {
   const int96 = (nanos: bigint, day: number) => Buffer.concat([int64(nanos), int32s(day)]);
 
-  test.each<[Type, Buffer, ParquetKind | "int?", unknown]>([
+  test.each<[Type, Buffer, TypeName | "int?", unknown]>([
     [timestamp("MICROS"), int64(1_000_123_456n), "string", "1970-01-01T00:16:40.123456Z"],
     [timestamp("NANOS"), int64(INT64_MAX), "string", "2262-04-11T23:47:16.854775807Z"],
     [timestamp("MICROS"), int64(-1n), "date", new Date(-1)],
@@ -117,7 +117,7 @@ describe("parquet({ columns })", () => {
     expect(await read(type, stored, kind)).toEqual(value);
   });
 
-  test.each<[Type, Buffer, ParquetKind, ParquetKind]>([
+  test.each<[Type, Buffer, TypeName, TypeName]>([
     [{ type: "DOUBLE" }, double(4.5), "int", "number"],
     [{ type: "DOUBLE" }, double(2 ** 60), "bigint", "number"],
     [timestamp("MILLIS"), int64(INT64_MAX), "date", "string"],

@@ -8,7 +8,9 @@
 import type { SchemaElement } from "hyparquet";
 import { parseFloat16 } from "hyparquet/src/convert.js";
 import { wkbToGeojson } from "hyparquet/src/wkb.js";
-import { PARQUET_KINDS, type ParquetKind } from "../parquet-kinds.ts";
+import { TICKS_PER_MS, UNIT_NAMES } from "../../../types/times.ts";
+import { type TypeName, typeNamed } from "../../../types/type-names.ts";
+import { typeOfLeaf } from "../parquet-types.ts";
 import {
   decimalBigint,
   decimalInt,
@@ -25,22 +27,23 @@ import {
   DAY_MS,
   dateOf,
   int96Ticks,
-  TICKS_PER_MS,
   timeOfDayText,
   timeText,
   usualTime,
 } from "./times.ts";
-import { type Convert, either } from "./unfit-value.ts";
+import { type Convert, either, UnfitValue } from "./unfit-value.ts";
 
 export interface ValueType {
   /** What a column holds, for people: "texts". */
   readonly words: string;
   /** The conversion to each kind that a job may name. The first one suits the values best. */
-  readonly kinds: Readonly<Partial<Record<ParquetKind, Convert>>>;
+  readonly kinds: Readonly<Partial<Record<TypeName, Convert>>>;
   /** The conversion if the job names no kind. */
   readonly usual: Convert;
   /** The conversion within a list, a map or a structure, if it is another. */
   readonly nested?: Convert;
+  /** The conversion for a column that only passes through, if `usual` loses its spelling. */
+  readonly verbatim?: Convert;
   /** Set if `number-rules.ts` can convert many values at once. */
   readonly meaning?: Meaning;
 }
@@ -116,6 +119,7 @@ const jsonType: ValueType = {
   words: "JSON",
   kinds: { json: jsonOf, string: textOf, bytes: bytesOf },
   usual: either(jsonOf, usualText),
+  verbatim: bytesOf,
 };
 
 const uuidType: ValueType = {
@@ -125,9 +129,9 @@ const uuidType: ValueType = {
 };
 
 /** A column in which the writer saw only nulls, so that it did not know the type. */
-const nullType: ValueType = {
+export const nullType: ValueType = {
   words: "no values",
-  kinds: { string: same, ...Object.fromEntries(PARQUET_KINDS.map((kind) => [kind, same])) },
+  kinds: { string: same },
   usual: same,
 };
 
@@ -137,8 +141,10 @@ const intervalType = structureType("intervals", (stored) => ({
   milliseconds: stored.readUInt32LE(8),
 }));
 
-const geometryType = structureType("geometries", ({ buffer, byteOffset, length }) =>
-  wkbToGeojson({ view: new DataView(buffer, byteOffset, length), offset: 0 }),
+export const geometryType: ValueType = structureType(
+  "geometries",
+  ({ buffer, byteOffset, length }) =>
+    wkbToGeojson({ view: new DataView(buffer, byteOffset, length), offset: 0 }),
 );
 
 const INT32_MAX = 2n ** 31n - 1n;
@@ -146,83 +152,63 @@ const INT64_MAX = 2n ** 63n - 1n;
 
 /** `writer` names the program that wrote the file. */
 export function valueTypeOf(element: SchemaElement, writer = ""): ValueType {
-  const { type, logical_type: logical, converted_type: converted } = element;
-  // Old writers give only the converted type.
-  const name = logical?.type ?? converted;
-  const unit = (logical && "unit" in logical && logical.unit) || unitOf(converted);
-  switch (name) {
-    case "STRING":
-    case "UTF8":
-    case "ENUM":
-      return textType;
-    case "JSON":
-      return jsonType;
-    case "BSON":
-      return bytesType;
-    case "UUID":
-      return uuidType;
-    case "NULL":
+  const annotation = element.logical_type?.type ?? element.converted_type;
+  if (annotation === "GEOMETRY" || annotation === "GEOGRAPHY") return geometryType;
+  const type = typeOfLeaf(element);
+  switch (type.kind) {
+    case "null":
       return nullType;
-    case "INTERVAL":
-      return intervalType;
-    case "GEOMETRY":
-    case "GEOGRAPHY":
-      return geometryType;
-    case "FLOAT16":
-      return after(parseFloat16, floatType);
-    case "DECIMAL":
-      return decimalType((logical?.type === "DECIMAL" ? logical.scale : element.scale) ?? 0);
-    case "DATE":
-      return dayType();
-    case "TIMESTAMP":
-    case "TIMESTAMP_MILLIS":
-    case "TIMESTAMP_MICROS": {
-      // In nanoseconds, the greatest value is also a day in 2262: the latest time of pandas.
-      const hasInfinity = unit !== "NANOS" || writer.startsWith("DuckDB");
-      return timeType({ perMs: TICKS_PER_MS[unit], infinity: hasInfinity ? INT64_MAX : undefined });
-    }
-    case "TIME":
-    case "TIME_MILLIS":
-    case "TIME_MICROS": {
-      const clock = { perMs: TICKS_PER_MS[unit], infinity: undefined };
-      const string = (ticks: number | bigint) => timeOfDayText(BigInt(ticks), clock);
-      const words = `times of day in ${unit.toLowerCase().slice(0, -1)}seconds`;
-      return { ...integerType, words, kinds: { ...integerType.kinds, string } };
-    }
-    default: {
-      const isSigned = logical?.type === "INTEGER" ? logical.isSigned : !name?.startsWith("UINT");
-      if (isSigned) return storedTypeOf(type!);
+    case "boolean":
+      return booleanType;
+    case "int": {
+      if (type.isSigned) return integerType;
       const unsigned = (n: number | bigint) =>
         typeof n === "number" ? n >>> 0 : BigInt.asUintN(64, n);
       return { ...after(unsigned, integerType), meaning: { name: "unsigned" } };
     }
-  }
-}
-
-/** The type of values that have no annotation, or one that is newer than this reader. */
-function storedTypeOf(type: NonNullable<SchemaElement["type"]>): ValueType {
-  switch (type) {
-    case "BOOLEAN":
-      return booleanType;
-    case "INT32":
-    case "INT64":
-      return integerType;
-    case "INT96": {
-      const nanos = timeType({ perMs: TICKS_PER_MS.NANOS, infinity: undefined });
-      return { ...nanos, ...after(int96Ticks, nanos) };
+    case "float":
+      return type.bits === 16 ? after(parseFloat16, floatType) : floatType;
+    case "decimal":
+      return decimalType(type.scale);
+    case "string":
+      return textType;
+    case "uuid":
+      return uuidType;
+    case "bytes":
+      return type.length === undefined && annotation !== "BSON" ? unmarkedType : bytesType;
+    case "day":
+      return dayType();
+    case "time": {
+      const clock = { perMs: BigInt(TICKS_PER_MS[type.unit]), infinity: undefined };
+      const string = (ticks: number | bigint) => timeOfDayText(BigInt(ticks), clock);
+      const words = `times of day in ${UNIT_NAMES[type.unit]}`;
+      return { ...integerType, words, kinds: { ...integerType.kinds, string } };
     }
-    case "FLOAT":
-    case "DOUBLE":
-      return floatType;
-    case "BYTE_ARRAY":
-      return unmarkedType;
-    case "FIXED_LEN_BYTE_ARRAY":
-      return bytesType;
+    case "timestamp": {
+      // In nanoseconds, the greatest value is also a day in 2262: the latest time of pandas.
+      const hasInfinity = !type.isInt96 && (type.unit !== "ns" || writer.startsWith("DuckDB"));
+      const perMs = BigInt(TICKS_PER_MS[type.unit]);
+      const ticks = timeType({ perMs, infinity: hasInfinity ? INT64_MAX : undefined });
+      return type.isInt96 ? { ...ticks, ...after(int96Ticks, ticks) } : ticks;
+    }
+    case "interval":
+      return intervalType;
+    case "json":
+      return jsonType;
   }
 }
 
-function unitOf(converted: string | undefined): keyof typeof TICKS_PER_MS {
-  return converted?.endsWith("MICROS") ? "MICROS" : "MILLIS";
+/** The conversion to a type that a job names; undefined if the stored values are of another. */
+export function conversionTo(kind: TypeName, stored: ValueType): Convert | undefined {
+  const { isGeneral, parse, words, family } = typeNamed(kind);
+  if (stored === nullType) return same;
+  if (isGeneral) return stored.kinds[kind];
+  // A time of day is a count in the file's unit, which its text does not depend on.
+  const read = family === "number" || family === "date" ? stored.usual : stored.kinds.string;
+  if (read === undefined || stored.kinds.json !== undefined) return undefined;
+  const advice = `That type holds ${words}. Give the column another one.`;
+  const unfit = new UnfitValue(`does not fit "${kind}"`, advice);
+  return (value) => parse(read(value)) ?? unfit;
 }
 
 function decimalType(scale: number): ValueType {
@@ -271,6 +257,6 @@ function after(decode: Convert, { words, kinds, usual, nested = usual }: ValueTy
     (convert: Convert): Convert =>
     (stored) =>
       convert(decode(stored) as never);
-  const entries = Object.entries(kinds).map(([kind, convert]) => [kind, then(convert)]);
+  const entries = Object.entries(kinds).map(([kind, convert]) => [kind, then(convert!)]);
   return { words, kinds: Object.fromEntries(entries), usual: then(usual), nested: then(nested) };
 }

@@ -17,6 +17,11 @@ const NAN_WORD = 0x7ff80000;
 /** From this length on, Node encodes a string faster than a loop. */
 const LONG_STRING = 32;
 
+/** Whether the values of a physical type have the layout of texts. */
+export function isBinary(type: string | undefined): boolean {
+  return type === "BYTE_ARRAY" || type === "FIXED_LEN_BYTE_ARRAY" || type === "INT96";
+}
+
 abstract class Cells {
   /** For each row, 1 if it has a value. */
   readonly levels: Buffer;

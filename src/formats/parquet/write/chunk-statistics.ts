@@ -3,9 +3,10 @@
  * have the layout of `cells.ts`.
  */
 
-import type { SchemaElement } from "hyparquet";
+import type { SchemaElement, Statistics } from "hyparquet";
 import { kernelOf, type Room } from "../../../kernels/page-memory.ts";
-import { CELL_BYTES, LENGTH_BYTES } from "./cells.ts";
+import { decimalText } from "../values/numbers.ts";
+import { CELL_BYTES, isBinary, LENGTH_BYTES } from "./cells.ts";
 
 type Bound = number | bigint | Uint8Array;
 
@@ -15,12 +16,12 @@ const BOUND_BYTES_MAX = 4096;
 /** Undefined if the chunk states none. Readers would skip a NaN, which they sort last. */
 export function boundsOf(
   values: Buffer,
-  type: SchemaElement["type"],
+  element: SchemaElement,
   room: Room,
-): { min_value: Bound; max_value: Bound } | undefined {
+): Statistics | undefined {
+  const { type } = element;
   if (values.length === 0) return undefined;
-  const form =
-    type === "BYTE_ARRAY" ? "text" : type === "DOUBLE" || type === "FLOAT" ? "float" : "whole";
+  const form = isBinary(type) ? "text" : type === "DOUBLE" || type === "FLOAT" ? "float" : "whole";
   const cellAt = (at: number): Bound => {
     if (form === "float") return values.readDoubleLE(at);
     if (form === "whole") return values.readBigInt64LE(at);
@@ -41,11 +42,33 @@ export function boundsOf(
   const [least, greatest] = bounds as [Bound, Bound];
   if (least instanceof Uint8Array && greatest instanceof Uint8Array) {
     if (Math.max(least.length, greatest.length) > BOUND_BYTES_MAX) return undefined;
-    return { min_value: new Uint8Array(least), max_value: new Uint8Array(greatest) };
+    return logicalBounds(element, new Uint8Array(least), new Uint8Array(greatest));
   }
-  if (type === "INT64") return { min_value: least, max_value: greatest };
+  if (type === "INT64") return logicalBounds(element, least, greatest);
   // The format asks for these signs of zero.
-  return { min_value: Number(least) || -0, max_value: Number(greatest) || 0 };
+  return logicalBounds(element, Number(least) || -0, Number(greatest) || 0);
+}
+
+type Stated = NonNullable<Statistics["min_value"]>;
+
+/**
+ * Takes bounds in the order of signed numbers or unsigned bytes. Returns them as the library needs
+ * them, if they also hold in the order of the logical type.
+ */
+export function logicalBounds(
+  element: SchemaElement,
+  least: Stated,
+  greatest: Stated,
+): Statistics | undefined {
+  const { type, logical_type: logical, converted_type: converted } = element;
+  if (type === "INT96" || converted === "INTERVAL" || logical?.type === "FLOAT16") return undefined;
+  if (converted?.startsWith("UINT") && Number(least) < 0 && Number(greatest) >= 0) return undefined;
+  if (converted !== "DECIMAL") return { min_value: least, max_value: greatest };
+  const unscaled = (bound: Stated) =>
+    BigInt(bound instanceof Uint8Array ? decimalText(Buffer.from(bound), 0) : (bound as number));
+  const [min_value, max_value] = [unscaled(least), unscaled(greatest)];
+  // As bytes, negative decimals come after the others.
+  return min_value <= max_value ? { min_value, max_value } : undefined;
 }
 
 function findPlainly(end: number, cellAt: (at: number) => Bound): Bound[] | undefined {

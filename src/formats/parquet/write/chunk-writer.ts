@@ -8,8 +8,10 @@
 import type { ColumnChunk, PageHeader, SchemaElement } from "hyparquet";
 import { ByteWriter as ParquetBytes } from "hyparquet-writer";
 import { writePageHeader } from "hyparquet-writer/src/datapage.js";
+import { assert } from "../../../base/assert.ts";
 import { viewOf } from "../../../base/bytes/byte-views.ts";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
+import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
 import { writeShared } from "../../../base/bytes/write-shared.ts";
 import { kernelOf, type PageMemory, Room } from "../../../kernels/page-memory.ts";
 import { CELL_BYTES, LENGTH_BYTES, type NumberCells, TextCells } from "./cells.ts";
@@ -56,7 +58,7 @@ export class ChunkWriter {
     const start = part.position;
     const dictionary = type === "BOOLEAN" ? undefined : this.#dictionaryOf(cells);
     const distinct = dictionary?.entries ?? cells.values;
-    const bounds = boundsOf(distinct, type, this.#table);
+    const bounds = boundsOf(distinct, element, this.#table);
     const plain = this.#plain(distinct, type);
     let sizeBytes = 0;
     if (dictionary !== undefined) {
@@ -69,7 +71,9 @@ export class ChunkWriter {
     const dataOffset = offset + part.position - start;
     const encoding = dictionary === undefined ? "PLAIN" : "RLE_DICTIONARY";
     const values = dictionary === undefined ? plain : this.#indicesOf(dictionary);
-    sizeBytes += this.#writePage(part, [this.#levelsOf(cells), values], {
+    const isRequired = element.repetition_type === "REQUIRED";
+    assert(!isRequired || cells.count === cells.rows, "a required column has no null");
+    sizeBytes += this.#writePage(part, isRequired ? [values] : [this.#levelsOf(cells), values], {
       type: "DATA_PAGE",
       data_page_header: {
         num_values: cells.rows,
@@ -128,6 +132,7 @@ export class ChunkWriter {
 
   /** The values in the width of their type. */
   #plain(values: Buffer, type: SchemaElement["type"]): Buffer {
+    if (type === "FIXED_LEN_BYTE_ARRAY" || type === "INT96") return this.#withoutLengths(values);
     if (type !== "INT32" && type !== "FLOAT" && type !== "BOOLEAN") return values;
     const count = values.length / CELL_BYTES;
     const bytes = this.#values.bytes(4 * count + 4);
@@ -143,6 +148,15 @@ export class ChunkWriter {
         : this.#codes.int32s(count);
     for (let i = 0; i < count; i++) lows[i] = halves[2 * i]!;
     return bytes.subarray(0, type === "INT32" ? 4 * count : pack(lows, 1, bytes, 0));
+  }
+
+  #withoutLengths(values: Buffer): Buffer {
+    const bytes = this.#values.bytes(values.length);
+    const width = values.length === 0 ? 0 : values.readInt32LE();
+    let end = 0;
+    for (let at = LENGTH_BYTES; at < values.length; at += LENGTH_BYTES + width)
+      end = copyBytes(values, at, at + width, bytes, end);
+    return bytes.subarray(0, end);
   }
 
   #indicesOf({ size, codes }: Dictionary): Buffer {

@@ -6,15 +6,23 @@
 import { BATCH_ROWS_MAX, type Column, type TextColumn, valueAt } from "../../../api/batch.ts";
 import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
 import { kernelOf, type PageMemory, Room } from "../../../kernels/page-memory.ts";
-import type { ColumnType } from "../../records/column-types.ts";
+import { type DataType, isScalar } from "../../../types/data-type.ts";
+import { EXACT_DIGITS } from "../../../types/decimal.ts";
+import { DAY_MS } from "../../../types/times.ts";
+import { typeName } from "../../../types/type-names.ts";
+import { leafOf } from "../parquet-types.ts";
 import { NumberCells, TextCells } from "./cells.ts";
 import type { ColumnCells, Feeding } from "./record-groups.ts";
 
 /** For numbers that become whole cells: the factor, and how far from zero they may be. */
 const WHOLES: Readonly<Record<string, readonly [factor: number, most: number]>> = {
-  "number int": [1, Number.MAX_SAFE_INTEGER],
+  "number int64": [1, Number.MAX_SAFE_INTEGER],
   "number int32": [1, 2 ** 31 - 1],
-  "date date": [1000, Number.MAX_SAFE_INTEGER],
+  "number int16": [1, 2 ** 15 - 1],
+  "number int8": [1, 2 ** 7 - 1],
+  "date timestamp(ms)": [1, Number.MAX_SAFE_INTEGER],
+  "date timestamp(us)": [1000, Number.MAX_SAFE_INTEGER],
+  "date timestamp(ns)": [1_000_000, 9e12],
 };
 /** Texts are copied at once with what lies between them, unless that is more for each row. */
 const GAP_BYTES_MAX = 256;
@@ -22,7 +30,7 @@ const GAP_BYTES_MAX = 256;
 const TEXT_BYTES_MAX = 16 * 1024 * 1024;
 
 export class ColumnFeed {
-  readonly #kind: ColumnType["kind"];
+  readonly #type: DataType;
   readonly #cells: ColumnCells;
   readonly #store: (value: unknown) => unknown;
   /** For the numbers, or the places of texts. */
@@ -35,11 +43,11 @@ export class ColumnFeed {
   /** `store` converts a value of a record, or throws. */
   constructor(
     memory: PageMemory,
-    { kind }: ColumnType,
+    type: DataType,
     cells: ColumnCells,
     store: (value: unknown) => unknown,
   ) {
-    this.#kind = kind;
+    this.#type = type;
     this.#cells = cells;
     this.#store = store;
     this.#values = new Room(memory);
@@ -58,27 +66,36 @@ export class ColumnFeed {
     if (cells instanceof NumberCells) {
       return this.#numbers(cells, source, all) ?? this.#oneByOne(cells, source, all);
     }
-    const isText = source.kind === "text" && this.#kind === "string";
-    return isText ? this.#texts(cells, source, all) : undefined;
+    const isText = source.kind === "text" && this.#type.kind === "string";
+    if (isText) return this.#texts(cells, source, all);
+    // Values of any length could take too much memory.
+    const hasOneWidth = isScalar(this.#type) && leafOf(this.#type).type !== "BYTE_ARRAY";
+    return hasOneWidth ? this.#oneByOne(cells, source, all) : undefined;
   }
 
   #numbers(cells: NumberCells, source: Column, all: Int32Array): Feeding | undefined {
     if (source.kind === "text" || source.kind === "values") return undefined;
-    const pair = `${source.kind} ${this.#kind}`;
+    const pair = `${source.kind} ${typeName(this.#type).replace(",UTC", "")}`;
     const values = this.#values.copyOf(source.values.subarray(0, all.at(-1)! + 1));
     const kernel = kernelOf(values, all) && kernelOf(cells.values, cells.levels);
     if (kernel === undefined) return undefined;
     const from = values.byteOffset;
-    if (pair === "bigint int") return { add: (rows) => cells.addBigints(kernel, from, rows) };
+    if (pair === "bigint int64") return { add: (rows) => cells.addBigints(kernel, from, rows) };
+    const scaling = scalingOf(source.kind, this.#type);
+    if (scaling !== undefined) {
+      const numbers = new Float64Array(values.buffer, from, values.length / 8);
+      if (!scale(numbers, all, ...scaling)) return undefined;
+      return { add: (rows) => cells.addNumbers(kernel, from, rows, 1) };
+    }
     const [factor = 0, most] = WHOLES[pair] ?? [];
     const fits =
       most === undefined
-        ? pair === "number float"
+        ? pair === "number float64"
         : kernel.areWhole(from, all.byteOffset, all.length, most);
     return fits ? { add: (rows) => cells.addNumbers(kernel, from, rows, factor) } : undefined;
   }
 
-  #oneByOne(cells: NumberCells, source: Column, all: Int32Array): Feeding | undefined {
+  #oneByOne(cells: NumberCells | TextCells, source: Column, all: Int32Array): Feeding | undefined {
     const stored = new Array<unknown>(BATCH_ROWS_MAX);
     try {
       for (const row of all) stored[row] = this.#store(valueAt(source, row));
@@ -86,7 +103,10 @@ export class ColumnFeed {
       // The record is refused again when it comes alone, and then its place is known.
       return undefined;
     }
+    const bytesOf = (rows: Int32Array) =>
+      rows.reduce((sum, row) => sum + ((stored[row] as Uint8Array | null)?.length ?? 0), 0);
     return {
+      ...(cells instanceof TextCells && { bytesOf }),
       add(rows) {
         for (const row of rows) cells.add(stored[row]);
       },
@@ -148,6 +168,31 @@ export class ColumnFeed {
     }
     return { bytes, places, size };
   }
+}
+
+type Scaling = readonly [factor: number, divisor: number, end: number];
+
+/** How the numbers of a batch become days, or the digits of decimals. */
+function scalingOf(kind: Column["kind"], type: DataType): Scaling | undefined {
+  if (kind === "date" && type.kind === "day") return [1, DAY_MS, 2 ** 31];
+  if (kind !== "number" || type.kind !== "decimal") return undefined;
+  return [Number(`1e${type.scale}`), 1, Number(`1e${Math.min(type.precision, EXACT_DIGITS)}`)];
+}
+
+/** Scales these rows in place. False if a result is not exact, or not below `end`. */
+function scale(
+  numbers: Float64Array,
+  rows: Int32Array,
+  ...[factor, divisor, end]: Scaling
+): boolean {
+  for (let i = 0; i < rows.length; i++) {
+    const value = numbers[rows[i]!]!;
+    const whole = Math.round((value * factor) / divisor);
+    const fits = (whole * divisor) / factor === value && Math.abs(whole) < end;
+    if (!fits && !Number.isNaN(value)) return false;
+    numbers[rows[i]!] = whole;
+  }
+  return true;
 }
 
 /** Texts in the rooms. `bytes` begins at the place `start`. */

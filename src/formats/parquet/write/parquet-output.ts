@@ -9,14 +9,10 @@ import { type BuiltinOutput, builtinOutput, type OutputFormat } from "../../../a
 import { compiled } from "../../../base/compiled.ts";
 import { SheafError } from "../../../base/error.ts";
 import { show } from "../../../base/wording/show.ts";
+import { typeAdvice, typeNamed } from "../../../types/type-names.ts";
 import type { Row } from "../../rows/make-row.ts";
 import { type Cell, checkColumns, fieldsOf, type TableFormat } from "../../rows/table.ts";
-import {
-  kindsOfCodec,
-  type ParquetCells,
-  type ParquetOutputKind,
-  STORAGE,
-} from "./column-kinds.ts";
+import { kindsOfCodec, type ParquetCells, type ParquetOutputKind } from "./column-kinds.ts";
 
 const NAME = "parquetOutput()";
 
@@ -152,15 +148,14 @@ function kindsOfFields(names: readonly string[], key: string, value: string): Pa
 }
 
 function checkKinds(columns: unknown): ParquetOutputColumns {
-  const kinds = Object.keys(STORAGE);
   const isObject = typeof columns === "object" && columns !== null && !Array.isArray(columns);
   const entries = isObject ? Object.entries(columns) : [];
-  const wrong = entries.find(([, kind]) => !kinds.includes(kind as string));
+  const wrong = entries.find(([, kind]) => typeof kind !== "string" || !typeNamed(kind));
   if (wrong === undefined && isObject) return columns as ParquetOutputColumns;
   const found = wrong === undefined ? show(columns) : `${wrong[0]}: ${show(wrong[1])}`;
   throw optionInvalid(
     NAME,
     `with "row", columns says what each column holds, such as { customer: "string" }, not ` +
-      `${found}. A column holds ${kinds.map((kind) => `"${kind}"`).join(", ")}.`,
+      `${found}. ${typeAdvice(wrong?.[1])}.`,
   );
 }

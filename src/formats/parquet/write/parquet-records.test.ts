@@ -9,7 +9,8 @@ import { BATCH_ROWS_MAX, type Column } from "../../../api/batch.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { FineDate } from "../../../base/fine-date.ts";
 import { PageMemory, Room } from "../../../kernels/page-memory.ts";
-import type { ColumnType } from "../../records/column-types.ts";
+import type { DataType } from "../../../types/data-type.ts";
+import { type TypeName, typeNamed } from "../../../types/type-names.ts";
 import { joinParquet } from "./join-parquet.ts";
 import { parquetEncoder } from "./parquet-records.ts";
 import { compressPage } from "./snappy.ts";
@@ -19,7 +20,7 @@ const ROOM = { placed: undefined, blocks: { blockBytes: 1, flushIfLarge() {} } }
 afterEach(() => vi.unstubAllEnvs());
 
 interface Field {
-  readonly type: ColumnType;
+  readonly type: DataType;
   readonly values: readonly unknown[];
 }
 
@@ -27,7 +28,7 @@ const dates = fc.oneof(
   fc.date({ noInvalidDate: true }),
   fc.integer().map((s) => new Date(s * 1000)),
 );
-const VALUES: readonly [ColumnType["kind"], fc.Arbitrary<unknown>][] = [
+const VALUES: readonly [TypeName, fc.Arbitrary<unknown>][] = [
   ["int", fc.maxSafeInteger()],
   ["int", fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n)],
   ["int32", fc.integer()],
@@ -41,7 +42,7 @@ const VALUES: readonly [ColumnType["kind"], fc.Arbitrary<unknown>][] = [
 ];
 const fields = fc.constantFrom(...VALUES).chain(([kind, value]) =>
   fc.record({
-    type: fc.constant({ kind } as ColumnType),
+    type: fc.constant(typeNamed(kind).type),
     values: fc.array(fc.option(value, { nil: undefined, freq: 30 }), {
       minLength: 1,
       maxLength: 50,
@@ -119,7 +120,7 @@ function sameInEveryWay(all: readonly Field[], rows: number, batchRows: number):
 }
 
 /** Dates as numbers, and whole numbers as bigints, as the library reads them. */
-function comparable(value: unknown, { kind }: ColumnType): unknown {
+function comparable(value: unknown, { kind }: DataType): unknown {
   if (value === undefined || value === null) return undefined;
   if (value instanceof Date) return value.getTime();
   return kind === "int" ? BigInt(value as number) : value;
@@ -164,7 +165,7 @@ test("batches and kernels give the bytes of records, which hold the values and t
 });
 
 test.each([
-  ["rows", { type: { kind: "int" }, values: [1, 2, 3] }, 100_010, [100_000n, 10n]],
+  ["rows", { type: typeNamed("int").type, values: [1, 2, 3] }, 100_010, [100_000n, 10n]],
   ["bytes", { type: { kind: "string" }, values: ["x".repeat(65_528)] }, 300, [256n, 44n]],
 ] as const)(
   "a row group ends after the same row by its %s, also within a batch",
@@ -175,7 +176,7 @@ test.each([
 );
 
 test("a batch with a value that its column refuses leaves nothing behind", () => {
-  const columns = ["a", "b"].map((name) => ({ name, type: { kind: "int" } as const }));
+  const columns = ["a", "b"].map((name) => ({ name, type: typeNamed("int").type }));
   const fileAfter = (values: readonly unknown[] | undefined): Uint8Array => {
     const [part, bytes] = [parquetEncoder(columns).open(), new ByteWriter()];
     if (values !== undefined) {
@@ -211,7 +212,7 @@ test("compressPage gives the same bytes with and without its kernel, and they de
 });
 
 test("joined parts keep the microseconds of their bounds", async () => {
-  const bytes = write([{ type: { kind: "date" }, values: [new FineDate(5, 7000)] }], 1, "on");
+  const bytes = write([{ type: typeNamed("date").type, values: [new FineDate(5, 7000)] }], 1, "on");
   const part = {
     bytes: bytes.length,
     records: 1,
@@ -227,7 +228,10 @@ test("joined parts keep the microseconds of their bounds", async () => {
 });
 
 test("a list keeps 0 and -0 apart", async () => {
-  const field: Field = { type: { kind: "list", item: { kind: "float" } }, values: [[-0, 0, 0, 0]] };
+  const field: Field = {
+    type: { kind: "list", item: typeNamed("float").type },
+    values: [[-0, 0, 0, 0]],
+  };
   const file = new Uint8Array(write([field], 20, "on")).buffer;
   expect((await parquetReadObjects({ file }))[0]).toEqual({ c0: [-0, 0, 0, 0] });
 });

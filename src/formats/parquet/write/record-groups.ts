@@ -5,14 +5,16 @@
  * What always holds: a group ends after the same row, whether rows come alone or in batches.
  */
 
-import type { ColumnChunk, RowGroup, SchemaElement } from "hyparquet";
+import type { ColumnChunk, KeyValue, RowGroup, SchemaElement, Statistics } from "hyparquet";
 import { ByteWriter as ParquetBytes, ParquetWriter } from "hyparquet-writer";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { compiled } from "../../../base/compiled.ts";
 import { PageMemory } from "../../../kernels/page-memory.ts";
 import { isSwitchedOff } from "../../../kernels/slot-memory.ts";
-import { CELL_BYTES, NumberCells, TextCells } from "./cells.ts";
+import { CELL_BYTES, isBinary, NumberCells, TextCells } from "./cells.ts";
+import { logicalBounds } from "./chunk-statistics.ts";
 import { ChunkWriter } from "./chunk-writer.ts";
+import { encodeFooter, footerOf, MAGIC } from "./footer.ts";
 
 /** A row group ends when it has so many rows, or so many bytes before they are encoded. */
 const GROUP_ROWS_MAX = 100_000;
@@ -40,8 +42,6 @@ export interface Feeding {
   bytesOf?(rows: Int32Array): number;
   add(rows: Int32Array, bytes: number): void;
 }
-
-const MAGIC = Buffer.from("PAR1");
 
 /** The memories that no part uses. A task may write several outputs at once. */
 const spare: PageMemory[] = [];
@@ -73,7 +73,7 @@ export class RecordGroups {
     this.cells = columns.map(([element]) => {
       const { type } = element!;
       if (type === undefined) return new NestedCells();
-      if (type === "BYTE_ARRAY") return new TextCells(memory, rowsMax);
+      if (isBinary(type)) return new TextCells(memory, rowsMax);
       return new NumberCells(memory, rowsMax, type !== "DOUBLE" && type !== "FLOAT");
     });
     this.#addAll = adderOf(this.cells);
@@ -101,17 +101,18 @@ export class RecordGroups {
   }
 
   /** Writes the last row group and the footer. */
-  finish(part: ByteWriter): void {
+  finish(part: ByteWriter, metadata?: KeyValue[]): void {
     if (this.#rows > 0) this.#writeGroup(part);
     spare.push(this.memory);
-    const writer = new ParquetBytes();
-    const schema = [{ name: "root", num_children: this.cells.length }, ...this.#columns.flat()];
-    const file = new ParquetWriter({ writer, schema, createdBy: "sheaf" });
-    file.row_groups = this.#groups;
-    file.num_rows = this.#groups.reduce((sum, { num_rows }) => sum + num_rows, 0n);
-    void file.finish();
-    // The library has begun a file of its own.
-    part.writeBytes(writer.getBytes(), this.#offset === 0 ? 0 : MAGIC.length, writer.index);
+    const footer = footerOf({
+      schema: [{ name: "root", num_children: this.cells.length }, ...this.#columns.flat()],
+      row_groups: this.#groups,
+      num_rows: this.#groups.reduce((sum, { num_rows }) => sum + num_rows, 0n),
+      ...(metadata && { key_value_metadata: metadata }),
+    });
+    if (this.#offset === 0) part.writeBytes(MAGIC, 0, MAGIC.length);
+    const bytes = encodeFooter(footer);
+    part.writeBytes(bytes, 0, bytes.length);
   }
 
   /** Must follow when rows were added to all cells. Their texts and nested values have `bytes`. */
@@ -179,14 +180,10 @@ function writeNested(
   elements: readonly SchemaElement[],
   values: unknown[],
 ): ColumnChunk[] {
-  // The library would encode the text of a JSON column once more.
-  const asText = elements.map((element) =>
-    element.converted_type === "JSON" ? { ...element, converted_type: "UTF8" as const } : element,
-  );
   const writer = new ParquetBytes();
   const file = new ParquetWriter({
     writer,
-    schema: [{ name: "root", num_children: 1 }, ...asText],
+    schema: [{ name: "root", num_children: 1 }, ...elements.map(physicalElement)],
   });
   writer.index = 0;
   writer.offset = offset;
@@ -197,7 +194,27 @@ function writeNested(
   const columnData = [isPlain ? { ...column, encoding: "PLAIN" as const } : column];
   void file.write({ columnData, rowGroupSize: GROUP_ROWS_MAX });
   part.writeBytes(writer.getBytes(), 0, writer.index);
-  return file.row_groups[0]!.columns;
+  const leaves = elements.filter(({ type }) => type !== undefined);
+  return file.row_groups[0]!.columns.map((chunk, index) => {
+    const [leaf, data] = [leaves[index]!, chunk.meta_data!];
+    const { min_value, max_value, null_count = 0n, nan_count } = data.statistics as Counted;
+    const hasBounds = min_value !== undefined && max_value !== undefined && !nan_count;
+    const bounds = hasBounds ? logicalBounds(leaf, min_value, max_value) : undefined;
+    return {
+      ...chunk,
+      meta_data: { ...data, type: leaf.type!, statistics: { null_count, ...bounds } },
+    };
+  });
+}
+
+type Counted = Statistics & { readonly nan_count?: bigint };
+
+/** The values are converted already, so the library must not see what they stand for. */
+function physicalElement(element: SchemaElement): SchemaElement {
+  const { logical_type: _, converted_type: converted, ...bare } = element;
+  if (bare.type === undefined) return element;
+  if (bare.type === "INT96") return { ...bare, type: "FIXED_LEN_BYTE_ARRAY", type_length: 12 };
+  return converted === "UTF8" || converted === "JSON" ? { ...bare, converted_type: "UTF8" } : bare;
 }
 
 function hasMinusZero(value: unknown): boolean {

@@ -16,7 +16,6 @@ export const KEY_MISSING = 0xff;
 
 const USUAL_MAX: f64 = 1125899906842624;
 const WHOLE = 0;
-const BIGINT = 1;
 const FRACTION = 2;
 
 export function writeNumberKey(at: usize, value: f64): usize {
@@ -24,24 +23,24 @@ export function writeNumberKey(at: usize, value: f64): usize {
     const whole = floor(value);
     const isWhole = whole === value;
     const end = inline.always(writeWhole(at, ((whole as i64) << 2) + (isWhole ? WHOLE : FRACTION)));
-    return isWhole ? end : writeDouble(end, value);
+    return isWhole ? end : writeFraction(end, value);
   }
-  if (!Number.isNaN(value)) return writeLarge(at, value, 0, WHOLE);
+  if (!Number.isNaN(value)) return writeLarge(at, value, 0);
   store<u8>(at, NAN);
   return at + 1;
 }
 
 export function writeBigintKey(at: usize, value: i64): usize {
   const near = value as f64;
-  if (abs(near) < USUAL_MAX) return writeWhole(at, (value << 2) + BIGINT);
+  if (abs(near) < USUAL_MAX) return writeWhole(at, value << 2);
   // The nearest double may be 2^63, which only an unsigned integer holds.
-  return writeLarge(at, near, value - (near > 0 ? (near as u64 as i64) : (near as i64)), BIGINT);
+  return writeLarge(at, near, value - (near > 0 ? (near as u64 as i64) : (near as i64)));
 }
 
-function writeLarge(at: usize, near: f64, difference: i64, kind: i32): usize {
+function writeLarge(at: usize, near: f64, difference: i64): usize {
   store<u8>(at, near < 0 ? LOWEST : HIGHEST);
   const end = writeInt(writeDouble(at + 1, near), difference);
-  store<u8>(end, kind);
+  store<u8>(end, WHOLE);
   return end + 1;
 }
 
@@ -51,6 +50,12 @@ function writeWhole(at: usize, value: i64): usize {
   store<u8>(at, ZERO + (((size ^ sign) - sign) as i32));
   store<u64>(at, bswap<u64>(value << ((8 - size) << 3)), 1);
   return at + 1 + (size as usize);
+}
+
+function writeFraction(at: usize, value: f64): usize {
+  const bits = reinterpret<i64>(value);
+  store<u64>(at, bswap<u64>((bits ^ (bits >> 63)) << 1));
+  return at + 8;
 }
 
 /** As the `float()` codec. */

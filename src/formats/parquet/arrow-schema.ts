@@ -1,0 +1,94 @@
+/**
+ * The Arrow schema that pyarrow, pandas and polars add to a footer. It has what Parquet cannot
+ * state: the names of time zones, durations, categories, large strings and fixed-size lists. Sheaf
+ * does not interpret it, but carries each column's entry from the input to the output.
+ */
+
+import * as arrow from "@uwdata/flechette";
+import type { DataType, Field } from "../../types/data-type.ts";
+import { leafOf } from "./parquet-types.ts";
+
+const UNITS = { ms: 1, us: 2, ns: 3 } as const;
+
+/** Adds their entries to the columns of a file, where these say more than the types. */
+export function withArrowTypes(columns: readonly Field[], encoded: string): readonly Field[] {
+  let fields: readonly arrow.Field[];
+  try {
+    ({ fields } = arrow.tableFromIPC(Buffer.from(encoded, "base64")).schema);
+  } catch {
+    // The Parquet schema is complete without it.
+    return columns;
+  }
+  return columns.map((column, index) => {
+    const [{ name, type }, field] = [column, fields[index]];
+    const isPlain = field?.name !== name || jsonOf(field) === jsonOf(fieldOf(column));
+    return isPlain ? column : { name, type: { ...type, arrow: jsonOf(field) } };
+  });
+}
+
+export function encodeArrowSchema(columns: readonly Field[]): string {
+  let dictionaries = 0;
+  const revive = (key: string, value: [string, string][]) => {
+    if (key === "id") return dictionaries++;
+    return key === "metadata" ? new Map(value) : value;
+  };
+  const fields = columns.map(
+    (column): arrow.Field => ({
+      ...fieldOf(column),
+      ...JSON.parse(column.type.arrow ?? "{}", revive),
+    }),
+  );
+  const stream = arrow.tableToIPC(new arrow.Table({ fields }, []), { format: "stream" })!;
+  // The last 8 bytes mark the end of a stream.
+  return Buffer.from(stream.subarray(0, -8)).toString("base64");
+}
+
+function jsonOf({ type, metadata }: arrow.Field): string {
+  return JSON.stringify({ type, metadata }, (key, value) => {
+    if (key === "metadata") return value?.size > 0 ? [...value] : undefined;
+    return key === "id" ? 0 : value;
+  });
+}
+
+function fieldOf({ name, type }: Field): arrow.Field {
+  return arrow.field(name, arrowTypeOf(type), !type.isRequired);
+}
+
+/** The type that Arrow's readers derive from the Parquet schema. */
+function arrowTypeOf(type: DataType): arrow.DataType {
+  switch (type.kind) {
+    case "null":
+    case "tuple":
+    case "unknown":
+      return arrow.nullType();
+    case "list":
+      return arrow.list(fieldOf({ name: "element", type: type.item }));
+    case "map": {
+      const key = arrow.field("key", arrowTypeOf(type.key), false);
+      return arrow.map(key, fieldOf({ name: "value", type: type.item }));
+    }
+    case "struct":
+      return arrow.struct(type.fields.map(fieldOf));
+    case "boolean":
+      return arrow.bool();
+    case "int":
+      return arrow.int(type.bits as 8, type.isSigned);
+    case "float":
+      return arrow.float(Math.log2(type.bits / 16) as 0);
+    case "decimal":
+      return arrow.decimal(type.precision, type.scale, type.precision > 38 ? 256 : 128);
+    case "string":
+    case "json":
+      return arrow.utf8();
+    case "day":
+      return arrow.dateDay();
+    case "time":
+      return arrow.time(UNITS[type.unit]);
+    case "timestamp":
+      return arrow.timestamp(UNITS[type.unit], type.isUtc ? "UTC" : null);
+    default: {
+      const { type_length: length } = leafOf(type);
+      return length === undefined ? arrow.binary() : arrow.fixedSizeBinary(length);
+    }
+  }
+}

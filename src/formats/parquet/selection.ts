@@ -1,0 +1,47 @@
+/** The columns that a job selects with the options of `parquet()`. */
+
+import { jobInvalid } from "../../base/error.ts";
+import { show } from "../../base/wording/show.ts";
+import { parseColumnType, type TypeName } from "../../types/type-names.ts";
+import { columnTypeAdvice } from "../rows/columns.ts";
+
+/** A field that a job names. */
+export interface WantedField {
+  /** The name of the field in the rows that `map` gets. */
+  readonly name: string;
+  /** The name of the column in the file. */
+  readonly column: string;
+  readonly kind: TypeName;
+  readonly isOptional: boolean;
+}
+
+/** What a job reads of each file. */
+export interface Selection {
+  readonly wanted: readonly WantedField[];
+  /** Whether the rows also have all columns that `wanted` does not name. */
+  readonly hasOthers: boolean;
+  /** The zone of timestamps that name none; undefined for UTC. */
+  readonly timeZone?: string | undefined;
+  /** If set, rows get no other fields. */
+  readonly only?: readonly string[];
+  /** The "date" fields that keep their digits after the millisecond. */
+  readonly fine?: readonly string[];
+  /** The fields that get a twin, in which JSON is bytes and a map is a Map. */
+  readonly twins?: readonly string[];
+}
+
+export const ALL_COLUMNS: Selection = { wanted: [], hasOthers: true };
+
+/** Checks the type that a job gives to a column. */
+export function wantedField(name: string, given: unknown): WantedField {
+  const isObject = typeof given === "object" && given !== null;
+  const { column = name, type } = isObject
+    ? (given as { readonly column?: string; readonly type?: unknown })
+    : { type: given };
+  const parsed = parseColumnType(type);
+  if (parsed !== undefined) return { name, column, ...parsed };
+  throw jobInvalid(
+    `parquet() cannot read the column "${name}" as ${show(type)}. ` +
+      columnTypeAdvice(type, "values may be missing"),
+  );
+}

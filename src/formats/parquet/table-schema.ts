@@ -1,0 +1,106 @@
+/** The schema of a table of Parquet files: the union of their footers and their folders. */
+
+import type { InputFile } from "../../api/input.ts";
+import { inParallel } from "../../base/in-parallel.ts";
+import { isBroken } from "../../files/read/checked-file.ts";
+import { READING } from "../../files/read/open-source.ts";
+import {
+  type DataType,
+  type Field,
+  isScalar,
+  required,
+  STRING,
+  structOf,
+  UNKNOWN,
+} from "../../types/data-type.ts";
+import { EXACT_DIGITS } from "../../types/decimal.ts";
+import { scalarOf } from "../../types/scalars.ts";
+import { type TypeName, typeNamed } from "../../types/type-names.ts";
+import { unify } from "../../types/unify.ts";
+import { declaredType } from "../rows/columns.ts";
+import { fieldsOf } from "./parquet-fields.ts";
+import { ParquetFile } from "./parquet-file.ts";
+import { dataTypeOf } from "./parquet-schema.ts";
+import type { Selection } from "./selection.ts";
+
+const FOOTERS_AT_ONCE = 16;
+const NULL: DataType = { kind: "null" };
+
+/** The schema of the records that a selection gives; `unknown` if no file can be read. */
+export async function tableSchema(
+  files: readonly InputFile[],
+  selection: Selection,
+  onFooter?: (file: ParquetFile) => void,
+): Promise<DataType> {
+  // Most files have the same schema, of which one copy is kept.
+  const distinct = new Map<string, DataType>();
+  const found = await inParallel(files, FOOTERS_AT_ONCE, async (file) => {
+    if (file.sizeBytes === 0) return [];
+    try {
+      const parquet = await ParquetFile.open(file, READING);
+      const schema = await fileSchema(file, parquet, selection);
+      onFooter?.(parquet);
+      const key = JSON.stringify(schema);
+      if (!distinct.has(key)) distinct.set(key, schema);
+      return [{ schema: distinct.get(key)!, rows: parquet.rows }];
+    } catch (error) {
+      // The task that reads the file reports it, or skips it.
+      if (isBroken(error)) return [];
+      throw error;
+    }
+  });
+  // A file without rows may have any columns, as pandas writes it for an empty table.
+  const filled = found.flat().filter(({ rows }) => rows > 0);
+  const schemas = new Set((filled.length > 0 ? filled : found.flat()).map(({ schema }) => schema));
+  const union = schemas.size === 0 ? UNKNOWN : [...schemas].reduce(unify);
+  if (union.kind !== "struct") return union;
+  const kinds = new Map(selection.wanted.map(({ name, kind }) => [name, kind]));
+  const fields = union.fields.map((field) => {
+    const { name, type } = field;
+    const kind = type.kind === "null" || type.kind === "unknown" ? kinds.get(name) : undefined;
+    return kind === undefined ? field : { name, type: declaredType(kind) };
+  });
+  return required(structOf(fields));
+}
+
+async function fileSchema(file: InputFile, parquet: ParquetFile, selection: Selection) {
+  const { columns, arrowSchema } = parquet;
+  let stored: readonly Field[] = columns.map(({ name, node }) => ({
+    name,
+    type: dataTypeOf(node),
+  }));
+  if (arrowSchema !== undefined)
+    stored = (await import("./arrow-schema.ts")).withArrowTypes(stored, arrowSchema);
+  const types = new Map(columns.map((column, index) => [column, stored[index]!.type]));
+  const fields = (await fieldsOf(file, parquet, selection)).map((field): Field => {
+    const { name, kind } = field;
+    if (field.column === undefined)
+      return { name, type: !field.isInFolder ? NULL : kind ? declaredType(kind) : STRING };
+    const type = readType(types.get(field.column)!, kind);
+    return { name, type: { ...type, ...(field.isZoned && { isUtc: true, arrow: undefined }) } };
+  });
+  return structOf(fields);
+}
+
+/** The stored types that a general name reads without converting them. */
+const NATURAL: Partial<Record<TypeName, readonly DataType["kind"][]>> = {
+  string: ["string", "uuid"],
+  int: ["int", "time", "decimal"],
+  bigint: ["int", "time", "decimal"],
+  number: ["float", "decimal"],
+  float: ["float"],
+  boolean: ["boolean"],
+  date: ["day", "timestamp"],
+  bytes: ["bytes"],
+};
+
+/** The type of a stored column that a program reads as `kind`. */
+function readType(stored: DataType, kind: TypeName | undefined): DataType {
+  if (kind === undefined || kind === "json" || stored.kind === "null") return stored;
+  if (NATURAL[kind]?.includes(stored.kind)) return stored;
+  if (kind !== "string" || !isScalar(stored) || !scalarOf(stored).order)
+    return typeNamed(kind).type;
+  // Of the general names, only "string" can read a wide decimal.
+  const isWide = stored.kind === "decimal" && stored.precision > EXACT_DIGITS;
+  return isWide ? stored : { kind: "string", spells: stored };
+}

@@ -1,0 +1,84 @@
+/**
+ * Gives an encoder the values that it should write in place of a record's own: the twin of a
+ * verbatim column, or the text of a type that prints differently from its JavaScript value.
+ */
+
+import { type Batch, type Column, valueAt } from "../../api/batch.ts";
+import { fieldNames, isScalar } from "../../types/data-type.ts";
+import { type Conversion, scalarOf } from "../../types/scalars.ts";
+import { type Row, rowMaker, rowValues } from "../rows/make-row.ts";
+import { twinOf } from "../rows/twins.ts";
+import { plannedFields } from "./column-types.ts";
+import type { Destination } from "./destination.ts";
+import type { RecordEncoder } from "./record-encoder.ts";
+
+/** Without `usesTwins`, the twins are only left out. */
+export function projected<Encoded>(
+  encoder: RecordEncoder<Encoded>,
+  destination: Destination,
+  usesTwins: boolean,
+): RecordEncoder<Encoded> {
+  const { format, schema, verbatim = [] } = destination;
+  const printers = new Map<string, Conversion>();
+  for (const { name, type } of format === "parquet" ? [] : plannedFields(destination)) {
+    const print = isScalar(type) && scalarOf(type).print;
+    if (print) printers.set(name, (value) => print(value) ?? value);
+  }
+  const names = fieldNames(schema) ?? [];
+  const sources = names.map((name) => (usesTwins && verbatim.includes(name) ? twinOf(name) : name));
+  const printing = printers.size === 0 ? encoder : before(encoder, printed(printers));
+  return verbatim.length === 0 ? printing : before(printing, renamed(names, sources));
+}
+
+interface Change {
+  record(row: Row): Row;
+  /** Undefined if the records must come one by one. */
+  batch(batch: Batch): Batch | undefined;
+}
+
+function before<Encoded>(encoder: RecordEncoder<Encoded>, change: Change): RecordEncoder<Encoded> {
+  return {
+    frame: encoder.frame,
+    encode: (record) => encoder.encode(record && change.record(record as Row)),
+    open() {
+      const inner = encoder.open();
+      return {
+        ...inner,
+        takesJson: false,
+        appendBatch(part, batch, room) {
+          const changed = change.batch(batch);
+          return changed !== undefined && inner.appendBatch?.(part, changed, room) === true;
+        },
+      };
+    },
+  };
+}
+
+function renamed(names: readonly string[], sources: readonly string[]): Change {
+  const [make, valuesOf] = [rowMaker(names), rowValues(sources)];
+  return {
+    record: (row) => make(valuesOf(row)),
+    batch(batch) {
+      const columns = sources.flatMap((name) => batch.columns[batch.names.indexOf(name)] ?? []);
+      return columns.length === names.length ? { names, columns, rows: batch.rows } : undefined;
+    },
+  };
+}
+
+function printed(printers: ReadonlyMap<string, Conversion>): Change {
+  return {
+    record(row) {
+      const copy = { ...row };
+      for (const [name, print] of printers)
+        if (Object.hasOwn(row, name)) copy[name] = print(row[name]);
+      return copy;
+    },
+    batch(batch) {
+      const columns = batch.columns.map((column, index): Column => {
+        const print = printers.get(batch.names[index]!);
+        return print ? { kind: "values", at: (row) => print(valueAt(column, row)) } : column;
+      });
+      return { ...batch, columns };
+    },
+  };
+}

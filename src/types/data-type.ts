@@ -1,0 +1,145 @@
+/**
+ * The logical types of columns, modelled on Arrow's. A type is plain data, so a plan can send it to
+ * its tasks. It travels beside the values: a `day` and a `timestamp` are both a Date in JavaScript.
+ *
+ * `scalars.ts` defines what each type does with values, and `type-names.ts` how programs name it.
+ */
+
+export type TimeUnit = "ms" | "us" | "ns";
+
+/** The parameters of each scalar type. */
+interface ScalarParameters {
+  /** A column in which its writer saw only nulls. */
+  null: unknown;
+  boolean: unknown;
+  int: { readonly bits: number; readonly isSigned: boolean };
+  float: { readonly bits: number };
+  decimal: { readonly precision: number; readonly scale: number };
+  /** `spells` is set if a program reads values of that type as strings. They keep its order. */
+  string: { readonly spells?: DataType };
+  uuid: unknown;
+  bytes: { readonly length?: number };
+  /** With `isDeclared`, the program has named this type, and text formats print no time. */
+  day: { readonly isDeclared?: boolean };
+  time: { readonly unit: TimeUnit; readonly isUtc: boolean };
+  /** Without `isUtc` it is a wall-clock time. `isInt96` is the layout that Spark and Hive use. */
+  timestamp: { readonly unit: TimeUnit; readonly isUtc: boolean; readonly isInt96?: boolean };
+  interval: unknown;
+  json: unknown;
+}
+
+export type ScalarKind = keyof ScalarParameters;
+
+/** What may be known about a value of any type. */
+export interface Traits {
+  /** The table's schema rules out null. */
+  readonly isRequired?: boolean | undefined;
+  /** The type is not proven: it holds only if all values turn out to fit it. */
+  readonly isTentative?: boolean | undefined;
+  /** The Arrow type that the file states, as JSON. It has details such as the name of a zone. */
+  readonly arrow?: string | undefined;
+}
+
+export type ScalarType<Kind extends ScalarKind = ScalarKind> = {
+  [Each in Kind]: { readonly kind: Each } & ScalarParameters[Each] & Traits;
+}[Kind];
+
+export interface Field {
+  readonly name: string;
+  readonly type: DataType;
+  /** Some records lack the property, so a spread of them does not overwrite it. */
+  readonly mayBeAbsent?: boolean | undefined;
+}
+
+/** A struct, or the schema of records. */
+export interface StructType extends Traits {
+  readonly kind: "struct";
+  readonly fields: readonly Field[];
+  /** The values may lack these fields, and may have others. */
+  readonly isOpen?: boolean | undefined;
+  /** Other fields are to be expected, so these are no header for an empty result. */
+  readonly isPartial?: boolean | undefined;
+}
+
+export type DataType =
+  | ScalarType
+  | StructType
+  | (Traits &
+      (
+        | { readonly kind: "list"; readonly item: DataType }
+        | { readonly kind: "map"; readonly key: DataType; readonly item: DataType }
+        /** An array with a type for each position, such as the pair of a join. */
+        | { readonly kind: "tuple"; readonly items: readonly DataType[] }
+        /** What an opaque function returns. Only the values tell. */
+        | { readonly kind: "unknown" }
+      ));
+
+export const UNKNOWN: DataType = { kind: "unknown" };
+export const STRING: ScalarType = { kind: "string" };
+export const INT64: ScalarType = { kind: "int", bits: 64, isSigned: true };
+export const FLOAT64: ScalarType = { kind: "float", bits: 64 };
+
+export function structOf(fields: readonly Field[], isOpen = false): StructType {
+  return { kind: "struct", fields, ...(isOpen && { isOpen }) };
+}
+
+export function isScalar(type: DataType): type is ScalarType {
+  return !["struct", "list", "map", "tuple", "unknown"].includes(type.kind);
+}
+
+/** Whether the test holds for a type, or for one inside it. */
+export function someType(type: DataType, test: (type: DataType) => boolean): boolean {
+  return test(type) || childrenOf(type).some((child) => someType(child, test));
+}
+
+function childrenOf(type: DataType): readonly DataType[] {
+  if (type.kind === "struct") return type.fields.map((field) => field.type);
+  if (type.kind === "tuple") return type.items;
+  if (type.kind === "map") return [type.key, type.item];
+  return type.kind === "list" ? [type.item] : [];
+}
+
+/** Whether a type says all that a column of a file needs. */
+export function isComplete(type: DataType): boolean {
+  return !someType(type, (it) =>
+    it.kind === "struct" ? it.fields.length === 0 : it.kind === "unknown" || it.kind === "tuple",
+  );
+}
+
+/** Whether a type is complete, and holds without a look at the values. */
+export function isProven(type: DataType): boolean {
+  const isInDoubt = (it: DataType) => Boolean(it.isTentative || ("isOpen" in it && it.isOpen));
+  return isComplete(type) && !someType(type, isInDoubt);
+}
+
+/** The names of the fields, if every value is an object with exactly these. */
+export function fieldNames(type: DataType): string[] | undefined {
+  return type.kind === "struct" && !type.isOpen ? type.fields.map(({ name }) => name) : undefined;
+}
+
+export function nullable<Type extends DataType>(type: Type): Type {
+  return type.isRequired ? { ...type, isRequired: undefined } : type;
+}
+
+export function required<Type extends DataType>(type: Type): Type {
+  return { ...type, isRequired: true };
+}
+
+/** The type of `value?.[name]`. */
+export function memberOf(type: DataType, name: string): DataType {
+  let member: DataType | undefined;
+  if (type.kind === "struct") member = type.fields.find((field) => field.name === name)?.type;
+  else if (type.kind === "tuple") member = type.items[Number(name)];
+  else if (type.kind === "list" && /^\d+$/.test(name)) member = nullable(type.item);
+  if (member === undefined) return UNKNOWN;
+  if (type.isTentative) member = tentative(member);
+  return type.isRequired ? member : nullable(member);
+}
+
+/** The type of a value that may have been replaced by any other. */
+export function tentative(type: DataType): DataType {
+  const own = { ...type, isTentative: true };
+  if (own.kind !== "struct") return own;
+  const fields = own.fields.map((field) => ({ ...field, type: tentative(field.type) }));
+  return { ...own, fields, isOpen: true };
+}

@@ -1,0 +1,172 @@
+/** Exact decimal numbers: the values of a column that is declared as `"decimal(18,2)"`. */
+
+import { show } from "../base/wording/show.ts";
+
+/** The precision of Arrow's widest decimal. */
+export const DECIMAL_DIGITS_MAX = 76;
+/** A JavaScript number keeps any decimal with this many significant digits. */
+export const EXACT_DIGITS = 15;
+const SCALE_MAX = 2000;
+const DECIMAL = /^([-+]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([-+]?\d{1,3}))?$/i;
+
+/** What the methods of a {@link Decimal} accept. A number counts as the digits that it prints. */
+export type DecimalLike = Decimal | string | number | bigint;
+
+/**
+ * An exact, immutable decimal number. It carries its scale, so it prints and multiplies as the
+ * amount that it stands for. Datasets group, sort, join and sum decimals by value.
+ *
+ * @example
+ * ```ts
+ * import { Decimal } from "sheaf";
+ *
+ * const price = Decimal.from("19.90"); // or a value of a "decimal(18,2)" column
+ * console.log(`${price.times("1.075").round(2)}`); // 21.39
+ * ```
+ */
+export class Decimal {
+  /** The digits without the point: `1230n` for 12.30. */
+  readonly unscaled: bigint;
+  /** The number of digits after the point. */
+  readonly scale: number;
+
+  constructor(unscaled: bigint, scale: number) {
+    if (typeof unscaled !== "bigint")
+      throw new TypeError(`Write Decimal.from(${show(unscaled)}) to convert a value.`);
+    this.unscaled = unscaled;
+    this.scale = checkScale(scale);
+  }
+
+  /** @throws RangeError if the value is not a finite number. */
+  static from(value: DecimalLike): Decimal {
+    const decimal = decimalOf(value);
+    if (decimal === undefined) throw new RangeError(`${show(value)} is not a decimal number.`);
+    return decimal;
+  }
+
+  plus(other: DecimalLike): Decimal {
+    const addend = Decimal.from(other);
+    const scale = Math.max(this.scale, addend.scale);
+    return new Decimal(unscaledAt(this, scale)! + unscaledAt(addend, scale)!, scale);
+  }
+
+  minus(other: DecimalLike): Decimal {
+    const { unscaled, scale } = Decimal.from(other);
+    return this.plus(new Decimal(-unscaled, scale));
+  }
+
+  /** The exact product, whose scale is the sum of both scales. */
+  times(other: DecimalLike): Decimal {
+    const { unscaled, scale } = Decimal.from(other);
+    return new Decimal(this.unscaled * unscaled, this.scale + scale);
+  }
+
+  /** The quotient with `scale` digits after the point. Halves round away from zero. */
+  dividedBy(other: DecimalLike, scale: number): Decimal {
+    const by = Decimal.from(other);
+    const dividend = this.unscaled * powerOfTen(checkScale(scale) + by.scale);
+    const doubled = (2n * dividend) / (by.unscaled * powerOfTen(this.scale));
+    return new Decimal((doubled + (doubled < 0n ? -1n : 1n)) / 2n, scale);
+  }
+
+  /** The value with `scale` digits after the point. Halves round away from zero. */
+  round(scale: number): Decimal {
+    return this.dividedBy(1n, scale);
+  }
+
+  /** -1, 0 or 1 if this value is less than, equal to or greater than the other. */
+  compare(other: DecimalLike): number {
+    return Math.sign(Number(this.minus(other).unscaled));
+  }
+
+  equals(other: DecimalLike): boolean {
+    return this.compare(other) === 0;
+  }
+
+  /** The nearest number. */
+  toNumber(): number {
+    return Number(`${this.unscaled}e-${this.scale}`);
+  }
+
+  /** For operators such as `<`. @throws RangeError if a number would lose digits. */
+  valueOf(): number {
+    const number = exactNumber(this);
+    if (number !== undefined) return number;
+    throw new RangeError(
+      `${this.toString()} has more digits than a number. Use compare(), plus() or times(), or ` +
+        "round it with toNumber().",
+    );
+  }
+
+  toString(): string {
+    const { unscaled, scale } = this;
+    const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, "0");
+    const text = scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+    return unscaled < 0n ? `-${text}` : text;
+  }
+
+  toJSON(): string {
+    return this.toString();
+  }
+}
+
+Object.defineProperty(Decimal.prototype, Symbol.for("nodejs.util.inspect.custom"), {
+  value(this: Decimal) {
+    return this.toString();
+  },
+});
+
+function checkScale(scale: number): number {
+  if (Number.isInteger(scale) && scale >= 0 && scale <= SCALE_MAX) return scale;
+  throw new RangeError(`A scale is an integer from 0 to ${SCALE_MAX}, not ${show(scale)}.`);
+}
+
+const powers: bigint[] = [];
+
+export function powerOfTen(exponent: number): bigint {
+  powers[exponent] ??= 10n ** BigInt(exponent);
+  return powers[exponent];
+}
+
+/** Undefined if the value is not a finite number, or the text of one. */
+export function decimalOf(value: unknown): Decimal | undefined {
+  if (value instanceof Decimal) return value;
+  if (typeof value === "bigint" || Number.isSafeInteger(value))
+    return new Decimal(BigInt(value as number), 0);
+  const isSpelt = typeof value === "string" || typeof value === "number";
+  const match = isSpelt ? DECIMAL.exec(String(value)) : null;
+  if (match === null) return undefined;
+  const [, sign, whole, fraction = "", exponent = "0"] = match;
+  const scale = fraction.length - Number(exponent);
+  if (scale > SCALE_MAX) return undefined;
+  const digits = BigInt(`${sign}${whole}${fraction}`);
+  return scale < 0 ? new Decimal(digits * powerOfTen(-scale), 0) : new Decimal(digits, scale);
+}
+
+/** The digits of a decimal at another scale; undefined if it would have to be rounded. */
+export function unscaledAt({ unscaled, scale: own }: Decimal, scale: number): bigint | undefined {
+  if (scale >= own) return scale === own ? unscaled : unscaled * powerOfTen(scale - own);
+  const divisor = powerOfTen(own - scale);
+  return unscaled % divisor === 0n ? unscaled / divisor : undefined;
+}
+
+/** The number that prints as this decimal, if there is one. */
+export function exactNumber(decimal: Decimal): number | undefined {
+  const number = decimal.toNumber();
+  const isShort = Math.abs(Number(decimal.unscaled)) < 10 ** EXACT_DIGITS && decimal.scale < 300;
+  return isShort || decimalOf(number)?.equals(decimal) ? number : undefined;
+}
+
+/** Returns the function that gives the digits of a numeric value at a scale, if exact. */
+export function unscaler(scale: number): (value: unknown) => number | bigint | undefined {
+  // Up to 10^22, a power of ten is an exact number.
+  const factor = scale <= 22 ? Number(`1e${scale}`) : Number.NaN;
+  return (value) => {
+    if (typeof value === "number") {
+      const unscaled = Math.round(value * factor);
+      if (Math.abs(unscaled) < 1e15 && unscaled / factor === value) return unscaled + 0;
+    }
+    const decimal = decimalOf(value);
+    return decimal && unscaledAt(decimal, scale);
+  };
+}

@@ -1,0 +1,139 @@
+/**
+ * Converts between instants and the wall-clock times of named zones. `Intl` knows the rules but is
+ * slow, so it is asked once for each day. No zone changes its offset twice within a day.
+ */
+
+import { FineDate, nanosOf } from "../base/fine-date.ts";
+import { show } from "../base/wording/show.ts";
+import { DAY_MS } from "./times.ts";
+
+/** Each cache is emptied when it has this many entries. */
+const CACHED_MAX = 50_000;
+
+/** The offsets from UTC within one day of UTC, and the instant at which the second begins. */
+type DayOffsets = readonly [beforeMs: number, afterMs: number, changeMs: number];
+
+export class TimeZone {
+  readonly #format: Intl.DateTimeFormat;
+  readonly #days = new Map<number, DayOffsets>();
+
+  constructor(timeZone: string) {
+    try {
+      const options = { timeZone: String(timeZone), timeZoneName: "longOffset" } as const;
+      this.#format = new Intl.DateTimeFormat("en-US", options);
+    } catch {
+      throw new RangeError(`${show(timeZone)} is not a time zone such as "Europe/Berlin".`);
+    }
+  }
+
+  /** How far the zone's clocks are ahead of UTC at an instant. */
+  offsetMs(ms: number): number {
+    const day = Math.floor(ms / DAY_MS);
+    const offsets = this.#days.get(day) ?? keep(this.#days, day, this.#offsetsOf(day));
+    return ms < offsets[2] ? offsets[0] : offsets[1];
+  }
+
+  /**
+   * The instant at which the clocks show a time. As in JavaScript's Date, a repeated time is the
+   * earlier one, and a skipped time has the offset from before the change.
+   */
+  instantOf(clockMs: number): number {
+    const [before, after] = [this.offsetMs(clockMs - DAY_MS), this.offsetMs(clockMs + DAY_MS)];
+    const isAfter =
+      this.offsetMs(clockMs - before) !== before && this.offsetMs(clockMs - after) === after;
+    return clockMs - (isAfter ? after : before);
+  }
+
+  /** As `instantOf`, for a wall-clock time that was read as UTC. */
+  place(clock: Date): Date {
+    const [ms, nanos] = [this.instantOf(clock.getTime()), nanosOf(clock)];
+    return nanos === 0 ? new Date(ms) : new FineDate(ms, nanos);
+  }
+
+  #offsetsOf(day: number): DayOffsets {
+    let [low, high] = [day * DAY_MS, (day + 1) * DAY_MS];
+    const [before, after] = [this.#ask(low), this.#ask(high)];
+    while (before !== after && high - low > 1) {
+      const middle = Math.floor((low + high) / 2);
+      if (this.#ask(middle) === before) low = middle;
+      else high = middle;
+    }
+    return [before, after, high];
+  }
+
+  #ask(ms: number): number {
+    const [, sign, hours = 0, minutes = 0, seconds = 0] =
+      /GMT(.)(\d+):(\d+)(?::(\d+))?/.exec(this.#format.format(ms)) ?? [];
+    const size = ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
+    return sign === "+" ? size : 0 - size;
+  }
+}
+
+const zones = new Map<string, TimeZone>();
+const dayTexts = new Map<number, string>();
+
+function keep<K, V>(cache: Map<K, V>, key: K, value: V): V {
+  if (cache.size === CACHED_MAX) cache.clear();
+  cache.set(key, value);
+  return value;
+}
+
+/** @throws RangeError for an unknown name. */
+export function zoneNamed(name: string): TimeZone {
+  return zones.get(name) ?? keep(zones, name, new TimeZone(name));
+}
+
+function localDay(timeZone: string, at: Date): number {
+  const ms = at instanceof Date ? at.getTime() : Number.NaN;
+  if (Number.isNaN(ms))
+    throw new RangeError(`Expected a valid Date after the zone, not ${show(at)}.`);
+  return Math.floor((ms + zoneNamed(timeZone).offsetMs(ms)) / DAY_MS);
+}
+
+function dayText(day: number): string {
+  return dayTexts.get(day) ?? keep(dayTexts, day, new Date(day * DAY_MS).toJSON().slice(0, -14));
+}
+
+/**
+ * The calendar day of an instant in a time zone, as `2026-01-31`.
+ *
+ * @throws RangeError for an unknown zone or an invalid Date.
+ * @example
+ * ```ts
+ * import { dayIn } from "sheaf";
+ *
+ * console.log(dayIn("America/New_York", new Date("2026-02-01T03:00Z"))); // 2026-01-31
+ * ```
+ */
+export function dayIn(timeZone: string, at: Date): string {
+  return dayText(localDay(timeZone, at));
+}
+
+/**
+ * The Monday that begins the week of an instant in a time zone, as `2026-01-26`.
+ *
+ * @example
+ * ```ts
+ * import { weekIn } from "sheaf";
+ *
+ * console.log(weekIn("Asia/Tokyo", new Date("2026-01-25T20:00Z"))); // 2026-01-26
+ * ```
+ */
+export function weekIn(timeZone: string, at: Date): string {
+  // Day 0 was a Thursday.
+  return dayText(Math.floor((localDay(timeZone, at) + 3) / 7) * 7 - 3);
+}
+
+/**
+ * The month of an instant in a time zone, as `2026-01`.
+ *
+ * @example
+ * ```ts
+ * import { monthIn } from "sheaf";
+ *
+ * console.log(monthIn("America/New_York", new Date("2026-02-01T03:00Z"))); // 2026-01
+ * ```
+ */
+export function monthIn(timeZone: string, at: Date): string {
+  return dayIn(timeZone, at).slice(0, -3);
+}

@@ -1,0 +1,90 @@
+/** Converts Dates and ISO 8601 strings to *ticks*: milli-, micro- or nanoseconds since 1970. */
+
+import { FineDate, nanosOf } from "../base/fine-date.ts";
+import type { TimeUnit } from "./data-type.ts";
+
+export const DAY_MS = 86_400_000;
+export const TICKS_PER_MS: Readonly<Record<TimeUnit, number>> = { ms: 1, us: 1000, ns: 1_000_000 };
+export const UNIT_NAMES = { ms: "milliseconds", us: "microseconds", ns: "nanoseconds" } as const;
+const NANOS_PER_MS = 1_000_000n;
+/** The calendar repeats itself after 400 years, which have this many days. */
+const CYCLE_DAYS = 146_097n;
+
+const TIMESTAMP =
+  /^(\d{4}|[-+]\d{6,12})-(\d\d)-(\d\d)(?:[T ]([\d:.]+) ?(?:(Z|UTC)|([-+])(\d\d):?([0-5]\d)?)?)?$/;
+const CLOCK = /^(\d\d?):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,9})\d*)?)?$/;
+
+/** The nanoseconds since midnight of `10:30` or `10:30:00.123456`. */
+export function clockNanos(text: string): number | undefined {
+  const [, hours, minutes, seconds = "0", fraction = ""] = CLOCK.exec(text) ?? [];
+  const whole = (Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds);
+  const nanos = whole * 1e9 + Number(fraction.padEnd(9, "0"));
+  return nanos <= DAY_MS * 1e6 ? nanos : undefined;
+}
+
+/** `10:30:00.000`, with all digits of the unit, so that the strings sort by time. */
+export function clockText(ticks: number, unit: TimeUnit): string {
+  const perSecond = 1000 * TICKS_PER_MS[unit];
+  const seconds = Math.floor(ticks / perSecond);
+  const parts = [seconds / 3600, (seconds / 60) % 60, seconds % 60];
+  const clock = parts.map((part) => String(Math.floor(part)).padStart(2, "0")).join(":");
+  return `${clock}.${String(perSecond + (ticks % perSecond)).slice(1)}`;
+}
+
+/** Whether an ISO 8601 timestamp ends with `Z` or an offset. */
+export function namesZone(text: string): boolean {
+  const match = TIMESTAMP.exec(text);
+  return (match?.[5] ?? match?.[6]) !== undefined;
+}
+
+/** The nanoseconds since 1970 of a Date or a string. A string without an offset is in UTC. */
+export function epochNanos(value: unknown): bigint | undefined {
+  if (value instanceof Date) {
+    const ms = value.getTime();
+    return Number.isNaN(ms) ? undefined : BigInt(ms) * NANOS_PER_MS + BigInt(nanosOf(value));
+  }
+  const match = typeof value === "string" ? TIMESTAMP.exec(value) : null;
+  if (match === null) return undefined;
+  const [, year, month, day, clock = "00:00", , sign, hours = "0", minutes = "0"] = match;
+  // The year may be beyond those of a Date.
+  const cycles = Math.floor((Number(year) - 2000) / 400);
+  const date = new Date(Date.UTC(Number(year) - 400 * cycles, Number(month) - 1, Number(day)));
+  const nanos = clockNanos(clock);
+  if (nanos === undefined || date.getUTCMonth() !== Number(month) - 1) return undefined;
+  const eastMs = (sign === "-" ? -60_000 : 60_000) * (Number(hours) * 60 + Number(minutes));
+  const ms = BigInt(date.getTime() - eastMs) + BigInt(cycles) * CYCLE_DAYS * BigInt(DAY_MS);
+  return ms * NANOS_PER_MS + BigInt(nanos);
+}
+
+/** The Date of a Date or a string, with all of its digits. */
+export function dateOf(value: unknown): Date | undefined {
+  const nanos = epochNanos(value);
+  if (nanos === undefined) return undefined;
+  const rest = ((nanos % NANOS_PER_MS) + NANOS_PER_MS) % NANOS_PER_MS;
+  const ms = Number((nanos - rest) / NANOS_PER_MS);
+  const date = rest === 0n ? new Date(ms) : new FineDate(ms, Number(rest));
+  return Number.isNaN(date.getTime()) ? undefined : date;
+}
+
+/**
+ * Returns the function that counts ticks of this length in a signed integer of so many bits. As in
+ * DuckDB and PostgreSQL, the greatest count stands for `"infinity"`.
+ */
+export function tickCounter(
+  tickNanos: number,
+  bits: number,
+): (value: unknown) => number | bigint | undefined {
+  const [tick, most] = [BigInt(tickNanos), 2n ** BigInt(bits - 1) - 1n];
+  const [factor, divisor] = [Math.max(1, 1e6 / tickNanos), Math.max(1, tickNanos / 1e6)];
+  return (value) => {
+    if (value instanceof Date) {
+      const [ms, finer] = [value.getTime(), nanosOf(value)];
+      const ticks = (ms * factor) / divisor + finer / tickNanos;
+      if (Math.abs(ticks) < 2 ** 52 && ms % divisor === 0 && finer % tickNanos === 0) return ticks;
+    }
+    if (value === "infinity" || value === "-infinity") return value === "infinity" ? most : -most;
+    const nanos = epochNanos(value);
+    if (nanos === undefined || nanos % tick !== 0n) return undefined;
+    return BigInt.asIntN(bits, nanos / tick) === nanos / tick ? nanos / tick : undefined;
+  };
+}

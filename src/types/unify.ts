@@ -1,0 +1,69 @@
+/** The common type of two columns: those of a table's files, or those that `concat` appends. */
+
+import { type DataType, type Field, nullable, structOf, tentative, UNKNOWN } from "./data-type.ts";
+import { DECIMAL_DIGITS_MAX } from "./decimal.ts";
+import { TICKS_PER_MS } from "./times.ts";
+import { typeName } from "./type-names.ts";
+
+/** The narrowest type that holds the values of both exactly; `unknown` if there is none. */
+export function unify(a: DataType, b: DataType): DataType {
+  if (a.kind === "null" && !a.isTentative) return nullable(b);
+  if (b.kind === "null" && !b.isTentative) return nullable(a);
+  const type = widened(a, b);
+  return {
+    ...type,
+    isRequired: a.isRequired && b.isRequired,
+    isTentative: type.isTentative || a.isTentative || b.isTentative,
+    arrow: a.arrow === b.arrow ? a.arrow : undefined,
+  };
+}
+
+function widened(a: DataType, b: DataType): DataType {
+  if (a.kind === "struct" && b.kind === "struct") {
+    const others = new Map(b.fields.map((field) => [field.name, field]));
+    // An open struct may have the field with any type.
+    const absent = ({ name, type }: Field, isOpen = false): Field => ({
+      name,
+      type: nullable(isOpen ? tentative(type) : type),
+      mayBeAbsent: true,
+    });
+    const fields = a.fields.map((field): Field => {
+      const [{ name, type, mayBeAbsent }, other] = [field, others.get(field.name)];
+      if (other === undefined) return absent(field, b.isOpen);
+      others.delete(name);
+      return { name, type: unify(type, other.type), mayBeAbsent: mayBeAbsent || other.mayBeAbsent };
+    });
+    for (const field of others.values()) fields.push(absent(field, a.isOpen));
+    return structOf(fields, a.isOpen || b.isOpen);
+  }
+  if (a.kind === "tuple" && b.kind === "tuple" && a.items.length === b.items.length)
+    return { ...a, items: a.items.map((item, index) => unify(item, b.items[index]!)) };
+  if (a.kind === "list" && b.kind === "list") return { ...a, item: unify(a.item, b.item) };
+  if (a.kind === "map" && b.kind === "map")
+    return { ...a, key: unify(a.key, b.key), item: unify(a.item, b.item) };
+  if (a.kind === "string" && b.kind === "string")
+    return a.spells && b.spells ? { ...a, spells: unify(a.spells, b.spells) } : { kind: "string" };
+  if (a.kind === "timestamp" && b.kind === "timestamp" && a.isUtc === b.isUtc) {
+    if (a.isInt96 || b.isInt96) return a.isInt96 ? a : b;
+    const finer = TICKS_PER_MS[a.unit] > TICKS_PER_MS[b.unit] ? a : b;
+    // A finer unit has a shorter range.
+    return a.unit === b.unit ? a : { ...finer, isTentative: true };
+  }
+  return typeName(a) === typeName(b) ? a : widenedNumber(a, b);
+}
+
+function widenedNumber(a: DataType, b: DataType): DataType {
+  if (a.kind === "float" && b.kind === "float") return a.bits > b.bits ? a : b;
+  if (a.kind === "int" && b.kind === "int") {
+    const isSigned = a.isSigned || b.isSigned;
+    const bits = Math.max(...[a, b].map((it) => (it.isSigned === isSigned ? 1 : 2) * it.bits));
+    return bits > 64 ? { kind: "decimal", precision: 20, scale: 0 } : { ...a, bits, isSigned };
+  }
+  if (a.kind === "decimal" && b.kind === "decimal") {
+    const scale = Math.max(a.scale, b.scale);
+    const precision = Math.max(a.precision - a.scale, b.precision - b.scale) + scale;
+    return precision > DECIMAL_DIGITS_MAX ? UNKNOWN : { ...a, precision, scale };
+  }
+  const isMixed = [a.kind, b.kind].sort().join() === "float,int";
+  return isMixed ? { kind: "float", bits: 64, isTentative: true } : UNKNOWN;
+}

@@ -1,0 +1,246 @@
+/** Columns keep their types and values on their way through a dataset, and keys compare by value. */
+
+import { readFileSync } from "node:fs";
+import { tableFromIPC } from "@uwdata/flechette";
+import fc from "fast-check";
+import { parquetMetadata } from "hyparquet";
+import * as sheaf from "sheaf";
+import { describe, expect, test } from "vitest";
+import { typeOfLeaf } from "../../src/formats/parquet/parquet-types.ts";
+import { type DataType, FLOAT64, INT64, someType } from "../../src/types/data-type.ts";
+import { typeName } from "../../src/types/type-names.ts";
+import { tableOf, typesOf } from "../support/typed-tables.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+type Files = Record<string, string | Uint8Array>;
+
+/** Runs an expression. `rows` are the Parquet files in `in`, and `read()` names another input. */
+async function outputOf(expression: string, files: Files, ending = "csv") {
+  using folder = new RunFolder(files);
+  const read = (format: sheaf.InputFormat<unknown, unknown>, name: string) =>
+    sheaf.from(format, { name, path: folder.at(name) });
+  const scope = { ...sheaf, read, rows: read(sheaf.parquet(), "in") };
+  const build = new Function("{ rows, read, from, csv, ndjson, parquet }", `return ${expression}`);
+  const [output, warnings] = [folder.at(`out.${ending}`), [] as string[]];
+  const onEvent = (event: sheaf.JobEvent) =>
+    void (event.type === "warning" && warnings.push(event.message));
+  const { steps } = await sheaf.run(build(scope), { output, partitions: 1, onEvent });
+  const bytes = readFileSync(output);
+  return { bytes, text: bytes.toString(), warnings, steps: steps.length };
+}
+
+async function typesIn(expression: string, files: Files): Promise<string> {
+  const { schema } = parquetMetadata((await outputOf(expression, files, "parquet")).bytes);
+  return schema
+    .flatMap((it) => (it.type ? `${it.name} ${typeName(typeOfLeaf(it))}` : []))
+    .join("; ");
+}
+
+/** Each gives the rows that it gets. */
+const PASS_THROUGH = [
+  ".filter((row) => row.id >= 0)",
+  '.select("id", "a", "7", "b")',
+  ".sortBy((row) => -row.id)",
+  ".map((row) => ({ ...row }))",
+  '.map(({ id, a, b, 7: c }) => ({ id, p: a, q: b, r: c })).map((it) => ({ id: it.id, a: it.p, b: it.q, 7: it.r })).select("id", "a", "7", "b")',
+  '.join(rows.select("id"), "id", "id").map(([left]) => left)',
+  '.leftJoin(rows.select("id"), (row) => row.id, "id").map(([left, right]) => ({ ...left, ...right }))',
+  '.semiJoin(rows, "id", "id")',
+  '.concat(rows).distinct("id")',
+  '.groupBy("id").take(1)',
+  ".take(1000)",
+];
+const OPAQUE = ".filter((row) => Object.keys(row).length === 4)";
+
+test("random tables come out of random pass-through plans byte for byte", async () => {
+  const tables = fc.tuple(typesOf(2), typesOf(0), typesOf(1)).chain(([a, c, b]) =>
+    fc.record({
+      types: fc.constant([INT64, a[0], c[0], b[0]]),
+      rows: fc.array(fc.record({ a: a[1], 7: c[1], b: b[1] }), { maxLength: 20, size: "max" }),
+    }),
+  );
+  const plans = fc.array(fc.constantFrom(...PASS_THROUGH, OPAQUE), { maxLength: 3 });
+  await fc.assert(
+    fc.asyncProperty(tables, plans, async ({ types, rows }, plan) => {
+      // A map that a function has seen is an object, which reorders keys that are integers.
+      fc.pre(
+        !plan.includes(OPAQUE) || !types.some((it) => someType(it, ({ kind }) => kind === "map")),
+      );
+      const columns = ["id", "a", "7", "b"].map((name, index) => ({ name, type: types[index]! }));
+      const input = await tableOf(
+        columns,
+        rows.map((row, id) => ({ id, ...row })),
+      );
+      const { bytes } = await outputOf(
+        `rows${plan.join("")}.sortBy("id")`,
+        { "in/a.parquet": input },
+        "parquet",
+      );
+      expect(parquetMetadata(bytes).schema).toEqual(parquetMetadata(input).schema);
+      expect(bytes.equals(input)).toBe(true);
+    }),
+    { numRuns: 100, endOnFailure: true },
+  );
+});
+
+describe("the schema of an output", async () => {
+  const row = { n: 1, day: new Date(0), price: "1.10" };
+  const files = {
+    "in/a.parquet": await tableOf({ n: "int8", day: "day", price: "decimal(9,2)" }, [row]),
+  };
+
+  test.each([
+    [
+      '.groupBy(({ day }) => ({ on: day })).aggregate((of) => ({ top: of.max("n"), all: of.sum((r) => r.price) }))',
+      "on day; top int8; all decimal(38,2)",
+    ],
+    [".map(({ n, ...rest }) => rest)", "day day; price decimal(9,2)"],
+    ['.fullJoin(rows, "n", "n").map(([a, b]) => ({ n: a?.n ?? b?.n }))', "n int8"],
+    [".map((r) => ({ ...r, n: r.n / 2 }))", "n float64; day day; price decimal(9,2)"],
+    [
+      ".filter((r) => { r.n = 0.5; r.x = true; delete r.day; return true; })",
+      "n float64; price decimal(9,2); x boolean",
+    ],
+    ['.filter((r) => r.day.setUTCHours(5) > 0).select("day")', "day timestamp(us,UTC)"],
+    [".map(({ n }) => { n = String(n); return { n }; })", "n string"],
+  ])("follows from %s", async (calls, types) => {
+    expect(await typesIn(`rows${calls}`, files)).toBe(types);
+  });
+
+  test("needs no pass over the records if it is proven", async () => {
+    expect((await outputOf("rows.filter((r) => r.n > 0)", files, "parquet")).steps).toBe(1);
+  });
+
+  test("is the union of all files that have rows", async () => {
+    const more = {
+      "in/0.parquet": await tableOf({ n: "string" }, []),
+      "in/b.parquet": await tableOf({ extra: "float32", n: "int32" }, [{ n: 2 }]),
+    };
+    expect(await typesIn("rows", { ...files, ...more })).toBe(
+      "n int32; day day; price decimal(9,2); extra float32",
+    );
+  });
+
+  test("keeps the zone that an Arrow schema names", async () => {
+    const arrow = JSON.stringify({ type: { typeId: 10, unit: 2, timezone: "Asia/Tokyo" } });
+    const input = await tableOf({ at: { kind: "timestamp", unit: "us", isUtc: true, arrow } }, []);
+    const { bytes } = await outputOf(
+      "rows.map(({ at }) => ({ seen: at }))",
+      { in: input },
+      "parquet",
+    );
+    const encoded = parquetMetadata(bytes).key_value_metadata![0]!.value!;
+    expect(tableFromIPC(Buffer.from(encoded, "base64")).schema.fields).toMatchObject([
+      { name: "seen", type: { timezone: "Asia/Tokyo" } },
+    ]);
+  });
+});
+
+test.each<[DataType, unknown[]]>([
+  [{ kind: "list", item: FLOAT64 }, [[1], [Number.NaN]]],
+  [{ kind: "int", bits: 64, isSigned: false }, [1, 2n ** 63n]],
+  [{ kind: "decimal", precision: 30, scale: 0 }, [1, -1]],
+])("a chunk of %j states no bounds that would hide a value", async (a, values) => {
+  const { row_groups } = parquetMetadata(
+    await tableOf(
+      { a },
+      values.map((it) => ({ a: it })),
+    ),
+  );
+  expect(row_groups[0]!.columns[0]!.meta_data!.statistics!.max_value).toBeUndefined();
+});
+
+describe("keys and measures", async () => {
+  const WIDE = "9.123456789012345678";
+  const files = {
+    in: await tableOf(
+      { id: "int", wide: "decimal(38,18)", price: "decimal(9,2)", at: "timestamp(us)", big: "int" },
+      [
+        { id: 1, wide: "100.5", price: "1.10", at: "2025-07-01T12:00:00.000002", big: 2 ** 53 - 1 },
+        { id: 2, wide: WIDE, price: "2.20", at: "2025-07-01T12:00:00.000001", big: 2 },
+        { id: 3, wide: "-1", at: "2025-07-01T12:00:00" },
+      ],
+    ),
+    "a.csv": `id;amount;at\n2;${WIDE.replace(".", ",")};01.07.2025 14:00\n;1.000,5;02.07.2025 00:00\n`,
+    "a.json": `{"id":2,"amount":${WIDE},"at":"2025-07-01 14:00","day":"2025-07-01"}\n`,
+  };
+  const AMOUNT = 'columns: { amount: "decimal(30,18)" }';
+  const ZONED = '{ columns: { at: "date" }, timeZone: "Europe/Berlin" }';
+
+  test.each([
+    ['rows.sortBy("wide").select("id")', "3 2 1"],
+    ['rows.sortBy({ descending: (r) => [r.wide, r.id] }).take(1).select("id")', "1"],
+    ['rows.distinct("at").sortBy("at").select("id")', "3 2 1"],
+    [
+      'read(parquet({ columns: { at: "string" }, others: true }), "in").sortBy("at").select("id")',
+      "3 2 1",
+    ],
+    [
+      'read(parquet({ columns: { at: "date" } }), "in").aggregate((of) => ({ at: of.max("at") }))',
+      "2025-07-01T12:00:00.000002Z",
+    ],
+    [
+      'rows.aggregate((of) => ({ a: of.max("wide"), b: of.sum("wide"), c: of.sum("price"), d: of.sum("big") }))',
+      "100.5,108.623456789012345678,3.3,9007199254740993",
+    ],
+    ["rows.aggregate((of) => ({ a: of.sum((r) => BigInt(r.id) << 70n) }))", String(6n << 70n)],
+    [
+      'read(parquet({ columns: { id: "bigint" } }), "in").semiJoin(from([1, 3n]), "id", (n) => n).sortBy("id")',
+      "1 3",
+    ],
+    [
+      'read(parquet({ columns: { price: "decimal(9,2)?" } }), "in").aggregate((of) => ({ a: of.sum((r) => r.price?.times(3)) }))',
+      "9.90",
+    ],
+    [
+      `read(csv({ ${AMOUNT} }), "a.csv").aggregate((of) => ({ a: of.sum("amount") }))`,
+      `100${WIDE.replace(".1", ".6")}`,
+    ],
+    [`rows.semiJoin(read(csv({ ${AMOUNT} }), "a.csv"), "wide", "amount").select("id")`, "2"],
+    [`read(ndjson({ ${AMOUNT} }), "a.json")`, WIDE],
+    ['read(ndjson({ columns: { day: "day" } }), "a.json")', "2025-07-01"],
+    [`read(ndjson(${ZONED}), "a.json")`, "2025-07-01T12:00:00.000Z"],
+    [`read(csv(${ZONED}), "a.csv").take(1)`, "2025-07-01T12:00:00.000Z"],
+    [`read(parquet(${ZONED}), "in").take(1)`, "2025-07-01T10:00:00.000002Z"],
+  ])("%s", async (expression, lines) => {
+    const { text, warnings } = await outputOf(expression, files);
+    expect([text.trim().split("\n").slice(1).join(" "), warnings]).toEqual([lines, []]);
+  });
+
+  test.each([
+    ['rows.aggregate((of) => ({ a: of.sum("big") })).map(({ a }) => a / 2)', "has rounded"],
+    ['rows.semiJoin(from([1, "2"]), "id", (n) => n)', "has strings and numbers"],
+    ['read(csv(), "a.csv").semiJoin(from([""]), "id", (n) => n)', "empty strings"],
+    ['read(csv(), "a.csv").fullJoin(from([""]), "id", (n) => n).map(() => 1)', "empty strings"],
+  ])("%s warns", async (expression, warning) => {
+    expect((await outputOf(expression, files)).warnings.join()).toContain(warning);
+  });
+
+  test("a join of strings with numbers fails, and names both columns", async () => {
+    await expect(
+      outputOf('rows.antiJoin(read(csv(), "a.csv"), "id", "amount")', files),
+    ).rejects.toThrow(/'id' has the type int64.*'amount' has the type string/);
+  });
+});
+
+describe("csv({ keepText })", () => {
+  const files = { "a.csv": `n,ok,2024\n${"+1,NO,3.10\n2e0,SI,1.0\n".repeat(50)}` };
+  const table =
+    'read(csv({ columns: { n: "int", ok: "boolean", 2024: "number" }, header: true, keepText: true }), "a.csv")';
+
+  test.each([
+    [".filter((r) => r[2024] > 3).distinct()", "n,ok,2024 +1,NO,3.10"],
+    ['.sortBy({ descending: "n" }).take(1).select("ok")', "ok SI"],
+    [".map((r) => ({ ...r, n: r.n + 1, was: r.n })).take(1)", "n,ok,2024,was 2,NO,3.10,+1"],
+    ['.groupBy("ok").count().sortBy("ok")', "ok,count NO,50 SI,50"],
+    [
+      '.groupBy((r) => ({ k: r.ok })).aggregate((of) => ({ v: of.last((r) => r[2024]) })).sortBy("v")',
+      "k,v SI,1.0 NO,3.10",
+    ],
+    ['.join(from([2]), "n", (n) => n).map(([r]) => ({ v: r.n })).take(1)', "v 2e0"],
+    [".map((r) => ({ n: r.n, seen: Object.keys(r).length })).take(1)", "n,seen 1,3"],
+    ['.filter((r) => (r.n = 5) > 0).select("n").take(1)', "n 5"],
+  ])("writes the cells that pass %s unchanged as they were", async (calls, lines) => {
+    expect((await outputOf(table + calls, files)).text.trim().replaceAll("\n", " ")).toBe(lines);
+  });
+});

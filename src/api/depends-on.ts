@@ -17,9 +17,16 @@ export interface Dependencies {
 
 const named = oneInProcess("what functions depend on", () => new WeakMap<object, Dependencies[]>());
 
+/** They hear of each call, because a function may be hidden in a package's object. */
+export const dependencyListeners: Set<(on: Dependencies) => void> = oneInProcess(
+  "listeners of dependsOn",
+  () => new Set(),
+);
+
 /**
  * Names what a function depends on besides its code and its arguments, and returns the function.
  * If one of these changes, a run with a cache computes the steps again that can reach the function.
+ * With a `version`, these steps are cached even if they read the clock or ask a server.
  * Wrap the helper that reads, wherever the steps call it. Without a cache it has no effect.
  *
  * @throws SheafError `JOB_INVALID` for wrong arguments.
@@ -47,6 +54,7 @@ export function dependsOn<F extends (...values: never[]) => unknown>(on: Depende
     throw jobInvalid(`"files" of dependsOn() takes a list of paths, not ${show(files)}.`);
   }
   noteUsedPaths("opened", () => files);
+  for (const listener of dependencyListeners) listener(on);
   named.set(f, [...dependenciesOf(f), on]);
   return f;
 }

@@ -8,10 +8,11 @@ import { oneInProcess } from "./one-in-process.ts";
 /**
  * - `code`: a source of the job, or a folder with files that may be such.
  * - `input`: a file, a folder or a glob, as the job names it.
- * - `opened`: a file or a folder that the job's code opens, and that is in the keys of a cache.
- * - `beside`: a file or a folder beside a source, which that opens. A cache may not know of it.
+ * - `opened`: a file or a folder of `--file` or of `dependsOn()`.
+ * - `read`, `written`: a file that the job's code was seen to read, or to write.
+ * - `names`, `tree`: a folder that it has listed, without or with its subfolders.
  */
-export type PathUse = "code" | "input" | "opened" | "beside";
+export type PathUse = "code" | "input" | "opened" | "read" | "written" | "names" | "tree";
 
 type Listener = (use: PathUse, paths: readonly string[]) => void;
 

@@ -14,8 +14,9 @@ import {
   restoreTask,
   type TaskResult,
 } from "../engine/cache/attempt/kept-task.ts";
+import { isEmpty } from "../engine/cache/reads.ts";
 import { Entries, type Entry } from "../engine/cache/store/entries.ts";
-import { reduceKeyOf, type Ticket } from "../engine/cache/ticket.ts";
+import { type Ticket, taskKeysOf } from "../engine/cache/ticket.ts";
 import { throwIfCancelled } from "../engine/plan/cancellation.ts";
 import type { StepOutcome, StepPlan } from "../engine/plan/executor.ts";
 import { shownWarnings } from "../engine/plan/report/input-warnings.ts";
@@ -34,12 +35,10 @@ export async function cachedStep(
   { settings, run, signal, warn }: ThreadExecutorOptions,
   promised: PromisedRuns,
 ): Promise<StepOutcome | undefined> {
-  const { location, recompute, reduces, maySkip } = JSON.parse(plan.cache!) as Ticket;
-  const { splits, partitions, output, label } = plan;
-  const keys = [
-    ...splits.map(({ cacheKey }) => cacheKey),
-    ...Array.from({ length: partitions }, (_, task) => reduces && reduceKeyOf(reduces, task)),
-  ];
+  const ticket = JSON.parse(plan.cache!) as Ticket;
+  const { location, recompute, maySkip } = ticket;
+  const { splits, output, label } = plan;
+  const keys = taskKeysOf(ticket, splits);
   // Slots upload, and download, at the same time.
   const isFar =
     isRemoteUrl(location) || (output.kind === "part" && isRemoteUrl(output.committer.output));
@@ -48,7 +47,9 @@ export async function cachedStep(
   const found: Entry<KeptTask>[] = [];
   for (const key of keys.reverse()) {
     const entry = await entries.read<KeptTask>(key!);
-    if (entry === undefined || !fits(entry.value, NO_SKIPS)) return undefined;
+    // After a read, only the bytes of its input tell whether the result of a reduce holds.
+    if (entry === undefined || !isEmpty(entry.value.reads) || !fits(entry.value, NO_SKIPS))
+      return undefined;
     found.push(entry);
   }
   const keptRuns = new Map<string, KeptRun>();

@@ -47,10 +47,14 @@ export async function explainCache(
   const uses: ExpectedUse[] = [];
   const runStep = async (plan: StepPlan): Promise<StepOutcome> => {
     const { label, splits, partitions } = plan;
-    const [maps, reduces] = await keptResults(plan, options.memoryBytes);
+    const [maps, reduces, hasReads] = await keptResults(plan, options.memoryBytes);
     const counters = { CACHED_MAP_TASKS: maps.length, CACHED_REDUCE_TASKS: reduces.length };
     const cacheReason = reasons.get(labelKey(label));
-    const isOpen = options.skipBadRecords > 0 && maps.length === splits.length && partitions > 0;
+    const isOpen =
+      (options.skipBadRecords > 0 || hasReads) &&
+      reduces.length === 0 &&
+      maps.length === splits.length &&
+      partitions > 0;
     uses.push({
       ...label,
       maps: splits.length,
@@ -59,7 +63,8 @@ export async function explainCache(
       cacheReason,
       isOpen,
     });
-    if (maps.length < splits.length || reduces.length < partitions) throw new WouldRun();
+    if (hasReads || maps.length < splits.length || reduces.length < partitions)
+      throw new WouldRun();
     return outcomeOf([...maps, ...reduces], plan);
   };
   const run: ReadyRun = {
@@ -97,24 +102,38 @@ export async function explainCache(
 
 type Results = KeptTask["result"][];
 
-/** The results of the map tasks, and of the reduce tasks, that the cache has. */
-async function keptResults(plan: StepPlan, memoryBytes: number): Promise<[Results, Results]> {
-  if (plan.cache === undefined) return [[], []];
+/**
+ * The results of the map tasks, and of the reduce tasks, that the cache has, and if any read files.
+ */
+async function keptResults(
+  plan: StepPlan,
+  memoryBytes: number,
+): Promise<[Results, Results, boolean]> {
+  if (plan.cache === undefined) return [[], [], false];
   const { location, recompute, reduces, maySkip } = JSON.parse(plan.cache) as Ticket;
   const entries = await Entries.at(location);
   const limits = { skipsLeft: plan.skippedMax - plan.skipped, memoryBytes };
+  let hasReads = false;
   const resultsOf = async (keys: readonly (string | undefined)[]): Promise<Results> => {
     const results: Results = [];
     for (const key of recompute ? [] : keys) {
       const kept = key === undefined ? undefined : (await entries.read<KeptTask>(key))?.value;
-      if (kept !== undefined && fits(kept, limits)) results.push(kept.result);
+      if (kept === undefined || !fits(kept, limits)) continue;
+      hasReads ||= kept.reads.files.length > 0;
+      results.push(kept.result);
     }
     return results;
   };
   const maps = await resultsOf(plan.splits.map(({ cacheKey }) => cacheKey));
   const tasks = Array.from({ length: reduces === undefined ? 0 : plan.partitions }, (_, at) => at);
   const keyOf = (task: number) => reduceKeyOf(reduces!, task);
-  return [maps, maySkip ? [] : await resultsOf(tasks.map(keyOf))];
+  return [
+    maps,
+    maySkip || hasReads || maps.length < plan.splits.length
+      ? []
+      : await resultsOf(tasks.map(keyOf)),
+    hasReads,
+  ];
 }
 
 function outcomeOf(results: Results, { skipped, label }: StepPlan): StepOutcome {

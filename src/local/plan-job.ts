@@ -8,7 +8,7 @@ import { noteUsedPaths } from "../base/used-paths.ts";
 import type { JobBundle } from "../engine/bundle/job-bundle.ts";
 import type { LoadedJob } from "../engine/bundle/load-bundle.ts";
 import type { ModuleText } from "../engine/bundle/module-text.ts";
-import { beginNoting } from "../engine/bundle/opened-files.ts";
+import { beginNoting } from "../engine/bundle/observe/load-reads.ts";
 import { isJobValue, liveJob } from "../engine/live/live-job.ts";
 import { unlessCancelled } from "../engine/plan/cancellation.ts";
 import { bindInputs, unnamedOf } from "../engine/plan/input/given-inputs.ts";

@@ -124,7 +124,8 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
     await unlessCancelled(Promise.resolve(committer.prepare(workDirectory)), signal);
     const { params } = resolved;
     const job = { bundle, params, definitionIndex: definitionIndex(loaded.exported) };
-    pool.load({ ...job, taskTimeoutMs: settingOf(resolved, "taskTimeoutMs") });
+    const hasCache = resolved.cache !== undefined;
+    pool.load({ ...job, hasCache, taskTimeoutMs: settingOf(resolved, "taskTimeoutMs") });
     // A script is tried again by hand: `sheaf replay` calls the functions of a job.
     const kept = loaded.exported.kind === "stream" ? undefined : request.failedTasks;
     const failedTasks = kept && new FailedTasks(kept, id, path, job);

@@ -97,7 +97,9 @@ test.each(Object.entries(KEY_PARTS))("the key has %s", async (_, make) => {
       const project = make(n, folder, server);
       const job = `import * as fs from "node:fs"; import * as s from "sheaf";
 const lines = s.from(s.text());
-const unseen = () => fs.readFileSync(${JSON.stringify(folder.at("unseen"))}, "utf8");
+import { execFileSync } from "node:child_process";
+let kept;
+const unseen = s.dependsOn({}, () => (kept ??= String(execFileSync("cat", [${JSON.stringify(folder.at("unseen"))}]))));
 ${project.job}`;
       const files = { "in/a": "a\nb\n", unseen: String(n), "job.ts": job, ...project.files };
       for (const [name, content] of Object.entries(files)) {

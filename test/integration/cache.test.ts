@@ -14,6 +14,11 @@ const COUNT = `${IMPORTS}export default s.from(s.text())
   .groupBy("word").count()
   .sortBy("count", "word");`;
 
+/** Code that reads a file where the cache does not see it. */
+const unseen = (path: string) => `unseen(${JSON.stringify(path)})`;
+const UNSEEN = `\nimport { spawnSync } from "node:child_process";
+const unseen = s.dependsOn({}, (path) => String(spawnSync("cat", [path]).stdout));`;
+
 const hits = ({ result }: RunResult) => result.counters.task.CACHED_MAP_TASKS;
 const warningsOf = ({ events }: RunResult) =>
   events.flatMap((event) => (event.type === "warning" ? [event.message] : []));
@@ -104,8 +109,8 @@ test.each(Object.entries(THREE_STEPS))(
 
 test("a lost result that comes out differently stops the run once", async () => {
   using folder = new RunFolder({ "in/a": "a\n", word: "a" });
-  const word = `fs.readFileSync(${JSON.stringify(folder.at("word"))}, "utf8")`;
-  folder.write("job.ts", COUNT.replace("line.toUpperCase()", word));
+  const word = unseen(folder.at("word"));
+  folder.write("job.ts", COUNT.replace("line.toUpperCase()", word) + UNSEEN);
   await folder.run(CACHED);
   folder.write("word", "longer");
   damage(folder);
@@ -115,8 +120,8 @@ test("a lost result that comes out differently stops the run once", async () => 
 
 test("an audit finds a stale result, and recompute replaces it", async () => {
   using folder = new RunFolder({ "in/a": "a\n", rate: "1" });
-  const read = `fs.readFileSync(${JSON.stringify(folder.at("rate"))}, "utf8")`;
-  folder.write("job.ts", `${IMPORTS}export default s.from(s.text()).map(() => ${read});`);
+  const read = unseen(folder.at("rate"));
+  folder.write("job.ts", `${IMPORTS}export default s.from(s.text()).map(() => ${read});${UNSEEN}`);
   await folder.run(CACHED);
   folder.write("rate", "2");
   const audited = await folder.run({ ...CACHED, audit: 1 });
@@ -250,10 +255,10 @@ test.each([
 const CALL = `async function call(line, count) {
   fs.appendFileSync("calls", line);
   count("calls");
-  while (line === "c" && !fs.existsSync("open")) await new Promise((end) => setTimeout(end, 1000));
-  if (line === "e" && !fs.existsSync("mended")) throw new Error("No e.");
+  while (line === "c" && !unseen("open")) await new Promise((end) => setTimeout(end, 1000));
+  if (line === "e" && !unseen("mended")) throw new Error("No e.");
   return line + line;
-}`;
+}${UNSEEN}`;
 
 test("slow calls outlive kill -9, and more input", async () => {
   const job = `${IMPORTS}${CALL}
@@ -265,7 +270,7 @@ export default s.from(s.text()).mapAsync((line, { count }) => call(line, count),
   await expect.poll(() => folder.has("cache") && hasJournal()).toBe(true);
   killed.process.kill("SIGKILL");
   await killed.ended();
-  folder.write("open", "");
+  folder.write("open", "1");
   folder.write("calls", "");
   appendFileSync(folder.at("in/a"), "d\n");
   const { stderr } = await sheaf(folder.path, ...words);
@@ -283,7 +288,7 @@ export default s.defineJob({
   using folder = new RunFolder({ "job.ts": job, "in/a": "a\nb\ne\n" });
   const flags = ["--slots", "1", "--cache", "cache", "--skip-bad-records", "1"];
   await sheaf(folder.path, "run", "job.ts", "in", "-o", "first", ...flags);
-  folder.write("mended", "");
+  folder.write("mended", "1");
   folder.write("in/a", "b\na\ne\n");
   folder.write("calls", "");
   await sheaf(folder.path, "run", "job.ts", "in", "-o", "second", ...flags);

@@ -122,6 +122,19 @@ describe("sheaf run --watch", () => {
     expect((await watch.ended()).code).toBe(143);
   });
 
+  test("follows a file with a computed name, also a missing one, and none that the job writes", async () => {
+    const reads = `fs.writeFileSync("calls", fs.readFileSync("calls") + "x");
+      return fs.readFileSync(line + ".table", "utf8");`;
+    using folder = new RunFolder({ ...FILES, "lib/mark.ts": marking(reads), calls: "" });
+    const watch = new Watching(folder, "in -o out.csv --max-attempts 1");
+    expect(await watch.next()).toContain("ENOENT");
+    for (const value of ["one", "two"]) {
+      watch.save("a.table", value);
+      expect(await watch.next()).toMatch(/because a\.table (is new|has changed)\./);
+      expect(folder.read("out.csv")).toBe(`line\n${value}\n`);
+    }
+  });
+
   test("takes no stale result after a change in a folder beside a source", async () => {
     const reads = `return line + fs.readdirSync(new URL("./ends", import.meta.url)).join("");`;
     using folder = new RunFolder({ ...FILES, "lib/mark.ts": marking(reads), "lib/ends/1": "" });

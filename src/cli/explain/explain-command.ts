@@ -6,7 +6,7 @@ import { BROADCAST_BYTES_MAX } from "../../base/limits.ts";
 import { spellOneLine } from "../../base/wording/controls.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
-import { beginNoting } from "../../engine/bundle/opened-files.ts";
+import { beginNoting } from "../../engine/bundle/observe/load-reads.ts";
 import {
   type ExplainedStep,
   type Explanation,

@@ -47,7 +47,8 @@ const PAUSE_PER_LOOK = 9;
 const SETTLE_MS_MAX = 2000;
 /** A run that does not end within this time after it was cancelled is killed. */
 const CANCEL_MS_MAX = 10_000;
-const OF_THE_JOB: readonly PathUse[] = ["code", "opened", "beside"];
+const OF_THE_JOB: readonly PathUse[] = ["code", "opened"];
+const OF_THE_DATA: readonly PathUse[] = ["input", "read", "names", "tree"];
 
 /** Watches until a signal comes, and returns its exit code. Throws `USAGE` and `JOB_INVALID`. */
 export async function watchCommand(
@@ -109,8 +110,6 @@ class Watch {
   /** The stamp of an output that a run has refused to replace. */
   #otherOutput: string | undefined;
   #pauseMs = PAUSE_MS_MIN;
-  /** Whether the cache may hold results of a file that it does not know. */
-  #mayBeStale = false;
 
   constructor(watch: WatchOptions, dependencies: Dependencies) {
     this.#watch = watch;
@@ -145,12 +144,11 @@ class Watch {
   async #runOnce(): Promise<Change[]> {
     const { files, options, more } = this.#watch;
     const { words, cwd } = this.#dependencies;
-    if (await files.begin()) this.#mayBeStale = true;
+    await files.begin();
     const isOwn = this.#ownOutput !== "" && this.#ownOutput === (await this.#outputStamp());
     const flags = [
       ...["--watched", ...more],
       ...(isOwn && options.overwrite !== true ? ["--overwrite"] : []),
-      ...(this.#mayBeStale && options.recompute !== true ? ["--recompute"] : []),
     ];
     this.#otherOutput = undefined;
     if (this.#interrupts.first !== undefined) return [];
@@ -174,7 +172,6 @@ class Watch {
     await taken;
     if (code === EXIT_DONE) {
       files.forgetUnused();
-      this.#mayBeStale = false;
     } else if (signal !== null && !child.killed && this.#interrupts.first === undefined) {
       this.#say("strong", `The run has ended by ${signal}.`);
     }
@@ -202,7 +199,7 @@ class Watch {
     let before = "";
     let sinceMs = nowMs();
     while (await this.#pause(this.#interrupts.signal)) {
-      const found = await this.#look([...OF_THE_JOB, "input"]);
+      const found = await this.#look([...OF_THE_JOB, ...OF_THE_DATA]);
       const changes = found.length > 0 ? found : known;
       const now = JSON.stringify(changes);
       if (changes.length === 0) sinceMs = nowMs();

@@ -7,7 +7,6 @@
 
 import { fstatSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
-import { isDeepStrictEqual } from "node:util";
 import type { PathUse } from "../../base/used-paths.ts";
 import { findInputFiles } from "../../files/find/find-input-files.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
@@ -43,6 +42,8 @@ export class WatchedFiles {
   /** Standard output and standard error, which may be redirected into a watched folder. */
   readonly #streams = [1, 2].map((stream) => fstatSync(stream));
   readonly #watched = new Map<string, Watched>();
+  /** Such a file would start the job again and again. */
+  readonly #writtenByJob = new Set<string>();
   #beganMs = Date.now();
   /** The inputs in remote stores, where each look would cost requests. */
   readonly remote: Set<string> = new Set();
@@ -62,6 +63,10 @@ export class WatchedFiles {
         continue;
       }
       const name = use === "input" ? given : resolve(this.#cwd, given);
+      if (use === "written") {
+        this.#writtenByJob.add(name);
+        continue;
+      }
       const known = this.#watched.get(`${use} ${name}`);
       if (known !== undefined) {
         known.isCurrent = true;
@@ -75,18 +80,15 @@ export class WatchedFiles {
     }
   }
 
-  /** Call it right before a run. Returns whether a file has changed that no cache knows of. */
-  async begin(): Promise<boolean> {
+  /** Call it right before a run. */
+  async begin(): Promise<void> {
     this.#beganMs = Date.now();
-    let isCacheStale = false;
     for (const watched of this.#watched.values()) {
       const files = await this.#filesOf(watched);
       const now = new Map(files.map(([path, stats]) => [path, stampOf(stats)]));
-      isCacheStale ||= watched.use === "beside" && !isDeepStrictEqual(now, watched.before);
       watched.before = now;
       watched.isCurrent = watched.isFixed;
     }
-    return isCacheStale;
   }
 
   /** Forgets what the run has not named. Call it only if it has succeeded, and so named all. */
@@ -114,7 +116,7 @@ export class WatchedFiles {
       for (const path of before.keys())
         if (!now.has(path)) changes.push({ path, stamp: "", isNew: false });
     }
-    return changes;
+    return changes.filter(({ path }) => !this.#writtenByJob.has(path));
   }
 
   async #filesOf({ use, name }: Watched) {
@@ -129,7 +131,9 @@ export class WatchedFiles {
   }
 
   async #pathsOf(use: PathUse, name: string): Promise<string[]> {
-    if (use === "opened" || use === "beside") return pathsAt(name, true);
+    if (use === "opened" || use === "tree" || use === "names")
+      return pathsAt(name, use !== "names");
+    if (use === "read") return [name];
     if (use === "code") {
       if (!statsOf(name)?.isDirectory()) return [name];
       return pathsAt(name, false).filter((path) => CODE_FILE.test(path));

@@ -158,7 +158,8 @@ export class Attempt {
     slot.prepare(job, () => {
       const taskTimeoutMs = settingOf(job.setup.settings, "taskTimeoutMs");
       const environment = environmentOf(job.setup);
-      return { bundle, params: job.params(), taskTimeoutMs, environment };
+      const hasCache = job.setup.cache !== undefined;
+      return { bundle, hasCache, params: job.params(), taskTimeoutMs, environment };
     });
     if (job.uncaughtError !== undefined) return fatalEnd(this.ref, job.uncaughtError);
     this.#beginFetching();

@@ -18,7 +18,7 @@ import { setShippedFolder } from "../../base/shipped-folder.ts";
 import { type JobBundle, MODULE_ADDRESS, type RuntimeModules, scriptUrl } from "./job-bundle.ts";
 import { displayPath } from "./job-name.ts";
 import { missingExport } from "./missing-export.ts";
-import { noteOpened } from "./opened-files.ts";
+import { noteReads } from "./observe/load-reads.ts";
 import { describeUserError, formatUserError } from "./user-error.ts";
 
 /** A job that is ready to run; a single job is a pipeline of one step. */
@@ -89,7 +89,7 @@ export async function loadBundle(bundle: JobBundle, options: LoadOptions = {}): 
     };
     const { timeoutMs = JOB_LOAD_TIMEOUT_MS } = options;
     const load = () => inTime(() => evaluateCopy(address, evaluate), bundle, runtime, timeoutMs);
-    return await noteOpened(bundle, load);
+    return await noteReads(bundle, load);
   });
   const exports = "runs" in evaluated ? { default: evaluated.runs } : evaluated.exports;
   const definition = definitionIn(exports, bundle);

@@ -6,7 +6,7 @@
  * takes a task's result from the cache, or keeps it there. `store/` holds the entries.
  */
 
-import { createHash } from "node:crypto";
+import { createCipheriv, createHash } from "node:crypto";
 
 /** 160 bits of the SHA-256 of plain data, in hexadecimal. */
 export function digestOf(...data: readonly unknown[]): string {
@@ -15,4 +15,20 @@ export function digestOf(...data: readonly unknown[]): string {
 
 export function isDigest(name: string): boolean {
   return /^[0-9a-f]{40}$/.test(name);
+}
+
+/** The tags only tell versions apart, so their key is no secret. */
+const GMAC_KEY = Buffer.from("versions of logs");
+
+/** A digest of many bytes: a tag of GMAC, which reads several times as fast as SHA-256. */
+export class BulkDigest {
+  readonly #tag = createCipheriv("aes-128-gcm", GMAC_KEY, GMAC_KEY.subarray(0, 12));
+
+  add(bytes: Uint8Array): void {
+    this.#tag.setAAD(bytes);
+  }
+
+  finish(): string {
+    return Buffer.concat([this.#tag.final(), this.#tag.getAuthTag()]).toString("hex");
+  }
 }

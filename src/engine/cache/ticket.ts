@@ -3,9 +3,21 @@
  * The key of a map task travels in its split.
  */
 
+import type { Split } from "../../api/input.ts";
 import { digestOf } from "./digest.ts";
 
+/**
+ * Which reads that cannot be checked later leave a result valid. "remote" allows servers and other
+ * programs: slow calls and sources are there to ask them, and `dependsOn()` may name their files.
+ * "all" follows from a `version` of `dependsOn()`.
+ */
+export type Waiver = "none" | "remote" | "all";
+
 export interface Ticket {
+  /** By `Split.input`, and for "reduce". */
+  readonly waivers: Readonly<Record<string, Waiver>>;
+  /** Whether the job runs code that is not in its bundle. */
+  readonly loadsOutside: boolean;
   /** The folder or the URL of the cache. */
   readonly location: string;
   readonly limitBytes: number;
@@ -18,7 +30,7 @@ export interface Ticket {
   readonly reduces: string | undefined;
   /**
    * Set if records may be skipped. A record may fail in one run and not in the next, so the keys of
-   * the maps do not tell what a reduce task gets, and its key includes its input.
+   * the maps do not tell what a reduce task gets.
    */
   readonly maySkip: boolean;
   /** The key of each function that makes slow calls: by the id of its operator, or `map`. */
@@ -29,4 +41,15 @@ export interface Ticket {
 
 export function reduceKeyOf(reduces: string, task: number): string {
   return digestOf(reduces, task);
+}
+
+/** The keys of all tasks of a step, maps first; undefined for one that always runs. */
+export function taskKeysOf(
+  { reduces, reduceTasks }: Ticket,
+  splits: readonly Split[],
+): (string | undefined)[] {
+  return [
+    ...splits.map(({ cacheKey }) => cacheKey),
+    ...Array.from({ length: reduceTasks }, (_, task) => reduces && reduceKeyOf(reduces, task)),
+  ];
 }

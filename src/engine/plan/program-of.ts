@@ -2,7 +2,7 @@
 
 import type { RawParams } from "../../api/params.ts";
 import type { LoadedJob } from "../bundle/load-bundle.ts";
-import { noteOpened } from "../bundle/opened-files.ts";
+import { noteReads } from "../bundle/observe/load-reads.ts";
 import type { StreamJob } from "../stream/stream-job.ts";
 import { pipelineProgram } from "./pipeline-program.ts";
 import type { Program } from "./program.ts";
@@ -11,12 +11,13 @@ import type { Program } from "./program.ts";
  * Checks the params, and calls what depends on them. Throws `USAGE`, `JOB_INVALID` and `USER_CODE`.
  */
 export async function programOf(loaded: LoadedJob, params: RawParams): Promise<Program> {
-  if (loaded.steps.length > 0) return await pipelineProgram(loaded, params);
+  if (loaded.steps.length > 0)
+    return await noteReads(loaded.bundle, () => pipelineProgram(loaded, params));
   if (loaded.exported.kind === "stream") {
     const { streamProgram } = await import("./stream-program.ts");
     return streamProgram(loaded.exported as StreamJob, loaded.bundle);
   }
   const { datasetProgram } = await import("./dataset/dataset-program.ts");
   // The function of `withParams` may read what its params name.
-  return await noteOpened(loaded.bundle, () => datasetProgram(loaded, params));
+  return await noteReads(loaded.bundle, () => datasetProgram(loaded, params));
 }

@@ -5,6 +5,7 @@
 import type { RawParams } from "../../api/params.ts";
 import type { Counters } from "../../api/results/counters.ts";
 import type { Failure } from "../../api/results/failure.ts";
+import type { PathUse } from "../../base/used-paths.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import type { AttemptMetrics } from "../task/attempt-metrics.ts";
 import type { AnyTaskResult, AnyTaskSpec } from "../task/task-spec.ts";
@@ -29,6 +30,7 @@ export type SlotRequest =
        */
       readonly definitionIndex: number | undefined;
       readonly params: RawParams;
+      readonly hasCache?: boolean | undefined;
       /** Replaces the thread's environment variables; undefined to keep them. */
       readonly environment: Readonly<Record<string, string>> | undefined;
     }
@@ -40,6 +42,7 @@ export type ThreadReport =
   | { readonly type: "started" }
   /** A sample may have left state behind, so no task may run in this thread. */
   | { readonly type: "tainted" }
+  | { readonly type: "uses"; readonly use: PathUse; readonly paths: readonly string[] }
   | { readonly type: "resource-opened" }
   | { readonly type: "resources-closed"; readonly error: string | undefined };
 

@@ -11,9 +11,11 @@ import { type Failure, failureInWords } from "../../api/results/failure.ts";
 import { assert } from "../../base/assert.ts";
 import { attemptUse, whileFetching } from "../../base/attempt-use.ts";
 import { SheafError } from "../../base/error.ts";
+import { onUsedPaths } from "../../base/used-paths.ts";
 import { fetchRun } from "../../files/commit/run-transfer.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { type LoadedJob, loadBundle, loadRuntimeAhead } from "../bundle/load-bundle.ts";
+import type { TaskReads } from "../cache/attempt/task-reads.ts";
 import { AttemptLog, tailOf } from "../task/attempt-log.ts";
 import { LateEmit } from "../task/emit/emit-gate.ts";
 import { OpenResources } from "../task/open-resources.ts";
@@ -66,6 +68,8 @@ let params: RawParams = {};
 let unsent: SlotReport | undefined;
 let running: Promise<void> | undefined;
 const resources = new OpenResources();
+/** Set in a run with a cache. */
+let reads: TaskReads | undefined;
 let sampler: Sampler | undefined;
 const globalCount = Object.keys(globalThis).length;
 
@@ -93,7 +97,7 @@ port.on("message", (request: SlotRequest) => {
       if (request.environment !== undefined) setEnvironment(request.environment);
       params = request.params;
       bundle = request.bundle;
-      loading = loadWithoutWarning(request.bundle, request.definitionIndex);
+      loading = loadWithoutWarning(request);
       sampler = new Sampler(() => loadBundle(request.bundle, { isForSamples: true }), params);
       return;
     case "run":
@@ -184,16 +188,21 @@ function uncaught(thrown: unknown, isRejection: boolean): Failure {
  * Loads the job. A failure is reported by the next `run`, so until then it must not count as an
  * unhandled rejection.
  */
-function loadWithoutWarning(
-  bundle: JobBundle,
-  definitionIndex: number | undefined,
-): Promise<LoadedJob> {
-  const promise = loadBundle(bundle, { definitionIndex });
+function loadWithoutWarning(request: SlotRequest & { type: "load" }): Promise<LoadedJob> {
+  const { bundle, definitionIndex, hasCache } = request;
+  const load = () => loadBundle(bundle, { definitionIndex });
+  const promise = hasCache === true ? observeReads(bundle).then(load) : load();
   promise.then(
     ({ exported }) => /^(dataset|output)$/.test(exported.kind) && loadFlowAhead(),
     () => undefined,
   );
   return promise;
+}
+
+async function observeReads(observed: JobBundle): Promise<void> {
+  const { TaskReads } = await import("../cache/attempt/task-reads.ts");
+  reads = new TaskReads(observed);
+  onUsedPaths((use, paths) => send({ type: "uses", use, paths }));
 }
 
 /** The thread has time while the main thread plans. A task reports an error. */
@@ -261,6 +270,7 @@ async function attempt(
   onFailure: (counters: Counters) => void,
 ): Promise<AnyTaskResult> {
   const code = await loadedStep(loaded, params, spec);
+  reads?.begin(spec);
   const host: AttemptHost = {
     progress,
     fetchRun: (run) => whileFetching(fetchRun(run, spec, () => progress.showAlive())),
@@ -276,10 +286,15 @@ async function attempt(
     return { kind: "sample", boundaries };
   }
   // An audit calls the functions, to compare their results with those from the cache.
-  if (spec.cache === undefined || spec.reportsNondeterminism)
+  if (spec.cache === undefined || reads === undefined || spec.reportsNondeterminism)
     return await compute(code, spec, host);
   const { cachedAttempt } = await import("../cache/attempt/cached-attempt.ts");
-  return await cachedAttempt(spec, { host, job: code.job, compute: compute.bind(undefined, code) });
+  return await cachedAttempt(spec, {
+    host,
+    reads,
+    job: code.job,
+    compute: compute.bind(undefined, code),
+  });
 }
 
 async function compute(

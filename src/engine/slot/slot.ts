@@ -9,6 +9,7 @@ import type { RawParams } from "../../api/params.ts";
 import { type Counters, zeroTaskCounters } from "../../api/results/counters.ts";
 import { type Failure, failureInWords } from "../../api/results/failure.ts";
 import { assert } from "../../base/assert.ts";
+import { noteUsedPaths } from "../../base/used-paths.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { ProgressCells, type ProgressReading } from "../task/progress.ts";
 import type { AnyTaskSpec, RecordShare } from "../task/task-spec.ts";
@@ -45,6 +46,7 @@ export interface SlotJob {
   readonly definitionIndex?: number | undefined;
   readonly params: RawParams;
   readonly taskTimeoutMs: number;
+  readonly hasCache?: boolean;
   /** The job's `process.env`. If undefined, the job sees the environment of this process. */
   readonly environment?: Readonly<Record<string, string>>;
 }
@@ -204,8 +206,8 @@ export class Slot {
     this.#worker?.postMessage(request);
   }
 
-  #postJob({ bundle, definitionIndex, params, environment }: SlotJob): void {
-    this.#post({ type: "load", bundle, definitionIndex, params, environment });
+  #postJob({ bundle, definitionIndex, params, environment, hasCache }: SlotJob): void {
+    this.#post({ type: "load", bundle, definitionIndex, params, environment, hasCache });
   }
 
   #start(): void {
@@ -226,6 +228,7 @@ export class Slot {
         this.#history.isTainted = true;
         return;
       }
+      if (report.type === "uses") return noteUsedPaths(report.use, () => report.paths);
       if (report.type === "died") return this.#died(worker, report.failure, report);
       const { measured, ...answer } = report;
       this.#answer(answer, measured);

@@ -39,6 +39,7 @@ export class RunnerJob {
     this.slot.load({
       bundle,
       params: unpackParams(setup.params),
+      hasCache: settings.cache !== undefined,
       taskTimeoutMs: settingOf(settings, "taskTimeoutMs"),
       environment: jobEnvironment(setup.environment, { ...setup.defaults, ...process.env }),
     });

@@ -1,11 +1,11 @@
 /**
  * The parts of a key that cannot share a project, each with one of its own: some hide others, as a
  * package outside the bundle makes any edit count. A number `n` says which version a project has.
- * Where a part does not show in the result by itself, the job also reads `n` from a file that no key
- * has, so a result that is taken from the cache shows there.
+ * Where a part does not show in the result by itself, the job also gets `n` from a program, which no key
+ * covers, so a result that is taken from the cache shows there.
  */
 
-import { cpSync, mkdirSync, readdirSync, symlinkSync, utimesSync } from "node:fs";
+import { cpSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { packageFacts } from "../../../src/base/package-facts.ts";
 import type { WebServer } from "../../support/web-server.ts";
@@ -181,8 +181,7 @@ export default lines.map(() => box.get(Object)[0]).sortBy((it) => it).map(later)
         cpSync(join(root, name), join(copy, name), { recursive: true });
       symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
     }
-    for (const name of readdirSync(join(copy, "dist"), { recursive: true, encoding: "utf8" }))
-      utimesSync(join(copy, "dist", name), n, n);
+    folder.write("sheaf/dist/build-id.txt", String(n));
     return { job: UNSEEN, sheaf: join(copy, "bin", "sheaf") };
   },
   "the time zone": (n) => ({

@@ -18,7 +18,7 @@ import type { JobEnded, JobResult } from "../../../api/results/report.ts";
 import { messageOf, SheafError } from "../../../base/error.ts";
 import { fromStored, settingOf } from "../../../base/settings.ts";
 import { loadBundle } from "../../../engine/bundle/load-bundle.ts";
-import { beginNoting } from "../../../engine/bundle/opened-files.ts";
+import { beginNoting } from "../../../engine/bundle/observe/load-reads.ts";
 import { receiveBundle } from "../../../engine/bundle/shipped/shipment-folder.ts";
 import { throwIfCancelled, unlessCancelled } from "../../../engine/plan/cancellation.ts";
 import { checkOutput } from "../../../engine/plan/check-output.ts";

@@ -87,7 +87,10 @@ function changed(module: Module, changeOf: (key: string) => Change): Module {
 
 /** Keeps the function's properties, such as `realpath.native` and those for `promisify`. */
 function wrapped(call: Call, change: Change, depth = 0): Call {
-  const wrapper: Call = (...args) => call(...change(args));
+  // `observe/caller.ts` skips the frames with this name.
+  const wrapper: Call = function inJobFolder(...args) {
+    return call(...change(args));
+  };
   for (const key of depth === 0 ? Reflect.ownKeys(call) : []) {
     if (typeof key === "string" && key !== "native") continue;
     const value: unknown = Reflect.get(call, key);

@@ -5,7 +5,6 @@
  * What always holds: trouble with the cache costs its use, and never the attempt.
  */
 
-import { createHash } from "node:crypto";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { whileWriting } from "../../../base/attempt-use.ts";
@@ -13,8 +12,9 @@ import { messageOf } from "../../../base/error.ts";
 import { sizeInWords } from "../../../base/wording/size.ts";
 import { uploadPart, uploadRun } from "../../../files/commit/run-transfer.ts";
 import { isRemoteUrl } from "../../../files/stores/remote-stores.ts";
+import { noteAccess } from "../../bundle/observe/file-access.ts";
 import type { AttemptHost, StepJob } from "../../task/step-code.ts";
-import { digestOf } from "../digest.ts";
+import { BulkDigest } from "../digest.ts";
 import { blocksOf, Entries } from "../store/entries.ts";
 import { reduceKeyOf, type Ticket } from "../ticket.ts";
 import { CallJournals } from "./call-journals.ts";
@@ -29,6 +29,7 @@ import {
   type TaskResult,
 } from "./kept-task.ts";
 import { repartition } from "./repartition.ts";
+import type { TaskReads } from "./task-reads.ts";
 
 /** A step needs room for its map outputs, for its results, and for the cache's copies of them. */
 const ROOM_FACTOR = 3;
@@ -36,6 +37,7 @@ const ROOM_FACTOR = 3;
 /** The slot in which an attempt runs. */
 export interface AttemptSlot {
   readonly host: AttemptHost;
+  readonly reads: TaskReads;
   /** Undefined for a step of a dataset. */
   readonly job: StepJob | undefined;
   compute(spec: KeyedSpec, host: AttemptHost): Promise<TaskResult>;
@@ -61,6 +63,8 @@ class CachedAttempt {
   readonly #slot: AttemptSlot;
   readonly #ticket: Ticket;
   readonly #entries: Entries;
+  /** See `KeptTask.input`. */
+  #input = "";
   readonly #onAlive = (): void => this.#slot.host.progress.showAlive();
 
   constructor(spec: KeyedSpec, slot: AttemptSlot, ticket: Ticket, entries: Entries) {
@@ -76,7 +80,7 @@ class CachedAttempt {
     const key = spec.skip.length > 0 ? undefined : this.#key();
     const taken = key === undefined || ticket.recompute ? undefined : await this.#take(key);
     if (taken !== undefined) return taken;
-    const journals = new CallJournals(this.#entries, ticket);
+    const journals = new CallJournals(this.#entries, ticket, this.#slot.reads);
     let result: TaskResult;
     try {
       result = await this.#slot.compute(spec, { ...this.#slot.host, journalOf: journals.of });
@@ -95,30 +99,30 @@ class CachedAttempt {
 
   #key(): string | undefined {
     const spec = this.#spec;
-    const { reduces, maySkip } = this.#ticket;
+    const { reduces } = this.#ticket;
     if (spec.kind === "map") return spec.split.cacheKey;
     if (reduces === undefined) return undefined;
-    const key = reduceKeyOf(reduces, spec.task);
-    if (!maySkip) return key;
-    const hash = createHash("sha256");
+    const digest = new BulkDigest();
     try {
       for (const { path, offset, lengthBytes } of spec.regions) {
-        if (lengthBytes === 0) continue;
-        if (isRemoteUrl(path)) return undefined;
-        for (const block of blocksOf(path, offset, offset + lengthBytes)) hash.update(block);
+        // A remote region is the result of an earlier step, which the key covers.
+        if (lengthBytes === 0 || isRemoteUrl(path)) continue;
+        for (const block of blocksOf(path, offset, offset + lengthBytes)) digest.add(block);
         this.#onAlive();
       }
     } catch {
       // The attempt reports what it cannot read.
       return undefined;
     }
-    return digestOf(key, hash.digest("hex"));
+    this.#input = digest.finish();
+    return reduceKeyOf(reduces, spec.task);
   }
 
   async #take(key: string): Promise<TaskResult | undefined> {
     const [spec, onAlive] = [this.#spec, this.#onAlive];
     const entry = await this.#entries.read<KeptTask>(key);
-    if (entry === undefined || !fits(entry.value, spec)) return undefined;
+    if (entry?.value.input !== this.#input || !fits(entry.value, spec)) return undefined;
+    for (const [path, aspect] of entry.value.reads.files) noteAccess(path, aspect);
     const isAsWanted = entry.value.layout === layoutOf(spec);
     const mapOutput = join(spec.directory, isAsWanted ? spec.fileName : `${spec.fileName}.kept`);
     const result = await restoreTask(this.#entries, entry, spec, { mapOutput, onAlive });
@@ -140,7 +144,9 @@ class CachedAttempt {
   async #keep(key: string, result: TaskResult): Promise<string | undefined> {
     const spec = this.#spec;
     const { limitBytes, mapTasks, reduceTasks, inputBytes } = this.#ticket;
-    const bytes = filesOf(result, spec).reduce((sum, file) => sum + file.bytes, 0);
+    const reads = this.#slot.reads.current;
+    const files = reads.volatile === undefined ? filesOf(result, spec) : [];
+    const bytes = files.reduce((sum, file) => sum + file.bytes, 0);
     const tasks = spec.kind === "map" ? mapTasks : reduceTasks;
     const sizeBytes = spec.kind === "map" ? spec.split.sizeBytes : 0;
     // About what all tasks of this phase write. The first tasks get the room.
@@ -149,7 +155,7 @@ class CachedAttempt {
       if (Math.max(bytes, (allBytes * (spec.task + 1)) / tasks) > limitBytes)
         return `they take more than its ${sizeInWords(limitBytes)} (--cache-size)`;
       if (ROOM_FACTOR * allBytes > this.#entries.place.roomBytes()) return "its disk is too full";
-      await whileWriting(keepTask(this.#entries, key, spec, result));
+      await whileWriting(keepTask(this.#entries, key, spec, { result, reads, input: this.#input }));
       return undefined;
     } catch (error) {
       return messageOf(error).replace(/, \w+ '.*/s, "");

@@ -14,8 +14,10 @@ import { messageOf } from "../../../base/error.ts";
 import { MIB } from "../../../base/limits.ts";
 import type { CallJournal, CallOutcome, JournalCall } from "../../task/call-journal.ts";
 import { digestOf } from "../digest.ts";
+import { changedFile, type Reads } from "../reads.ts";
 import type { Entries } from "../store/entries.ts";
 import type { Ticket } from "../ticket.ts";
+import type { TaskReads } from "./task-reads.ts";
 
 const WRITE_INTERVAL_MS = 5000;
 const UNWRITTEN_BYTES_MAX = 4 * MIB;
@@ -29,6 +31,12 @@ const LOADED_BYTES_MAX = 32 * MIB;
 /** Outcomes as bytes, by the digests of their arguments. */
 type Outcomes = Map<string, Uint8Array>;
 
+/** A value of an entry. */
+interface Written {
+  readonly outcomes: Outcomes;
+  readonly files: Reads["files"];
+}
+
 const UNKNOWN: JournalCall = { earlier: undefined, note: () => undefined };
 
 export class CallJournals {
@@ -39,6 +47,7 @@ export class CallJournals {
   trouble: string | undefined;
   readonly #entries: Entries;
   readonly #ticket: Ticket;
+  readonly #reads: TaskReads;
   /** For each stretch, the name of the value that has each call. */
   readonly #stretches = new Map<string, Promise<Map<string, string>>>();
   readonly #loaded = new Map<string, Promise<Outcomes | undefined>>();
@@ -51,7 +60,8 @@ export class CallJournals {
   #writing: Promise<void> = Promise.resolve();
   #isClosed = false;
 
-  constructor(entries: Entries, ticket: Ticket) {
+  constructor(entries: Entries, ticket: Ticket, reads: TaskReads) {
+    this.#reads = reads;
     this.#entries = entries;
     this.#ticket = ticket;
   }
@@ -129,9 +139,11 @@ export class CallJournals {
       this.#loaded.clear();
       this.#loadedBytes = 0;
     }
-    const loading = this.#entries.read<Outcomes>(stretch, name).then((entry) => {
-      for (const { length } of entry?.value.values() ?? []) this.#loadedBytes += length;
-      return entry?.value;
+    const loading = this.#entries.read<Written>(stretch, name).then((entry) => {
+      if (entry === undefined || changedFile(entry.value.files) !== undefined) return undefined;
+      this.#reads.adopt(entry.value.files);
+      for (const { length } of entry.value.outcomes.values()) this.#loadedBytes += length;
+      return entry.value.outcomes;
     });
     this.#loaded.set(name, loading);
     return loading;
@@ -155,12 +167,18 @@ export class CallJournals {
     this.#writtenBytes += bytes;
     this.#writtenMs = performance.now();
     if (bytes === 0) return;
+    const { files, volatile } = this.#reads.current;
+    if (volatile !== undefined) {
+      this.trouble = `${volatile}, so slow calls are made again in each run; dependsOn({ version }) keeps them`;
+      return;
+    }
     this.#writing = this.#writing.then(async () => {
       try {
         if (this.#writtenBytes > this.#ticket.limitBytes)
           throw new Error("slow calls return more than fits (--cache-size)");
         if (bytes > this.#entries.place.roomBytes()) throw new Error("its disk is too full");
-        for (const [stretch, outcomes] of unwritten) await this.#entries.add(stretch, outcomes);
+        for (const [stretch, outcomes] of unwritten)
+          await this.#entries.add(stretch, { outcomes, files } satisfies Written);
       } catch (error) {
         this.trouble = messageOf(error);
       }

@@ -6,7 +6,6 @@
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { buildVersion } from "../../../base/package-facts.ts";
 import { download } from "../../../files/commit/own-object.ts";
 import { taskFilePath } from "../../../files/commit/step-runs.ts";
 import { openStored } from "../../../files/read/open-source.ts";
@@ -15,6 +14,7 @@ import type { Work } from "../../flow/work.ts";
 import { TaskFiles } from "../../task/task-files.ts";
 import type { MapResult, MapTaskSpec, ReduceResult, ReduceTaskSpec } from "../../task/task-spec.ts";
 import { digestOf } from "../digest.ts";
+import { changedFile, type Reads } from "../reads.ts";
 import type { Entries, Entry } from "../store/entries.ts";
 import type { OutsideFile } from "../store/place.ts";
 
@@ -28,12 +28,10 @@ export interface KeptTask {
   readonly layout: string;
   /** A record may be bad only because it does not fit this memory. */
   readonly memoryBytes: number;
-  /** The key has the planner's version. During an upgrade, a worker may have another. */
-  readonly version: string;
-}
-
-function ownVersion(): string {
-  return buildVersion();
+  /** If they are volatile, the entry has no files, and only tells why. */
+  readonly reads: Reads;
+  /** For a reduce, the digest of its regions. Its key does not cover what the maps have read. */
+  readonly input: string;
 }
 
 /** What the bytes of a map output depend on, and its records do not. */
@@ -46,10 +44,10 @@ export function layoutOf(spec: KeyedSpec): string {
 
 /** Whether this attempt could have had that result. */
 export function fits(
-  { result, memoryBytes, version }: KeptTask,
+  { result, memoryBytes, reads }: KeptTask,
   spec: Pick<KeyedSpec, "skipsLeft" | "memoryBytes">,
 ): boolean {
-  if (version !== ownVersion()) return false;
+  if (reads.volatile !== undefined || changedFile(reads.files) !== undefined) return false;
   if (result.skipped === 0) return true;
   return result.skipped <= spec.skipsLeft && memoryBytes === spec.memoryBytes;
 }
@@ -83,9 +81,9 @@ export async function keepTask(
   entries: Entries,
   key: string,
   spec: KeyedSpec,
-  result: TaskResult,
+  { result, reads, input }: Pick<KeptTask, "result" | "reads" | "input">,
 ): Promise<void> {
-  const files = filesOf(result, spec);
+  const files = reads.volatile !== undefined ? [] : filesOf(result, spec);
   const copies: string[] = [];
   try {
     for (const [index, file] of files.entries()) {
@@ -96,7 +94,7 @@ export async function keepTask(
       files[index] = { ...file, path };
     }
     const { memoryBytes } = spec;
-    const kept: KeptTask = { result, layout: layoutOf(spec), memoryBytes, version: ownVersion() };
+    const kept: KeptTask = { result, layout: layoutOf(spec), memoryBytes, reads, input };
     await entries.write(key, kept, files);
   } finally {
     for (const path of copies) rmSync(path, { force: true });

@@ -26,7 +26,7 @@ async function keyOf(before: string, n: number, other = 0, variables = {}): Prom
   const { steps } = await loadBundle(bundle, { runtime });
   const keys = new CodeKeys(bundle, {}, variables);
   try {
-    return keys.of(steps[0]!.job.definition.map).digest;
+    return keys.of(steps[0]!.job.definition.map, "map").digest;
   } finally {
     keys.close();
   }
@@ -34,6 +34,9 @@ async function keyOf(before: string, n: number, other = 0, variables = {}): Prom
 
 test.each([
   "const f = () => N;",
+  "const f = [isNaN, Number.isNaN][N - 1];",
+  "const all = [Symbol(), Symbol()], one = all[N - 1]; const f = () => all[0] === one;",
+  "class A { #k; constructor(k) { this.#k = k; } } class B extends A { #k = 0; } const b = new B(N); const f = () => b;",
   "const k = N; const g = () => k; const f = () => g();",
   "const f = ((k) => () => k)(N);",
   "let k = 0; const f = () => k; k = N;",

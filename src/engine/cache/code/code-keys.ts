@@ -1,22 +1,27 @@
 /**
  * The part of a key that stands for the job: the code and the values that some functions can reach,
- * and their surroundings. Where the reach is unclear, whatever may have made its values counts
- * too: the code of the module, all params, and the files that the module has opened.
+ * and their surroundings. A value that the reach cannot see is identified by how it came about:
+ * the place of these functions in the program, the code of the module, all params, and the files
+ * that the module has read. If it has also read the clock or asked a server, there is no key.
  */
 
+import { resolve } from "node:path";
 import { inspect } from "node:util";
 import type { RawParams } from "../../../api/params.ts";
 import { messageOf } from "../../../base/error.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { displayPath } from "../../bundle/job-name.ts";
-import type { Opened } from "../../bundle/opened-files.ts";
+import type { Aspect } from "../../bundle/observe/file-access.ts";
+import { loadReadsOf } from "../../bundle/observe/load-reads.ts";
 import { filesOfUrls } from "../../bundle/shipped/named-urls.ts";
 import { sourcesOf } from "../../bundle/source-map.ts";
 import { digestOf } from "../digest.ts";
+import { stateOf } from "../reads.ts";
+import type { Waiver } from "../ticket.ts";
 import { moduleDigest, wordsOf } from "./function-text.ts";
 import { patches } from "./globals.ts";
 import { Internals } from "./internals.ts";
-import { loadedCode } from "./loaded-code.ts";
+import { loadedCode, splitBundle } from "./loaded-code.ts";
 import { Reach, type ReachContext, TooMuchData } from "./reach.ts";
 import * as surroundings from "./surroundings.ts";
 
@@ -33,6 +38,8 @@ export interface CodeKey {
   readonly ingredients: readonly Ingredient[];
   /** Whether it has reached a function that the user wrote. */
   readonly hasOwnCode: boolean;
+  /** What `dependsOn()` vouches for. */
+  readonly waiver: Waiver;
 }
 
 /** Thrown if a result cannot be cached. The message follows "because". */
@@ -41,6 +48,7 @@ export class NoKey extends Error {}
 const LINES_MAX = 2000;
 
 export class CodeKeys {
+  readonly loadsOutside: boolean;
   readonly #bundle: JobBundle;
   readonly #params: RawParams;
   readonly #functions: readonly unknown[];
@@ -50,6 +58,7 @@ export class CodeKeys {
   readonly #patches: unknown[];
   readonly #files = new Map<string, string>();
   readonly #context: ReachContext;
+  #words: ReadonlySet<string> | undefined;
   #whole: Ingredient[] | undefined;
 
   /** `variables` are those of `--env`, and `functions` those of all steps. */
@@ -63,6 +72,7 @@ export class CodeKeys {
     this.#bundle = bundle;
     this.#params = params;
     const loadsOutside = surroundings.loadsOutside(bundle);
+    this.loadsOutside = loadsOutside;
     this.#isAllUnclear = loadsOutside || /"(node:)?worker_threads"/.test(bundle.code);
     this.#common = [
       named("the version of Sheaf or of Node", surroundings.versions()),
@@ -74,18 +84,21 @@ export class CodeKeys {
     this.#context = {
       bundle,
       internals: new Internals(bundle),
+      ownCode: splitBundle(bundle.code).own,
       urlFiles: filesOfUrls(bundle.code),
     };
   }
 
-  /** `root` holds functions, and any data that belongs with them. @throws NoKey. */
-  of(root: unknown): CodeKey {
+  /** `root` holds functions, and any data that belongs with them. See `Part.identity`. @throws NoKey. */
+  of(root: unknown, identity: unknown): CodeKey {
     const reach = this.#reach([root, this.#patches]);
     this.#refuseUnknown(reach);
     const isUnclear = reach.isUnclear || this.#isAllUnclear;
-    const words = isUnclear
-      ? new Set([...reach.words, ...wordsOf(this.#bundle.code)])
-      : reach.words;
+    const hasVersion = reach.dependencies.some(({ version }) => version !== undefined);
+    const waiver = hasVersion ? "all" : reach.dependencies.length > 0 ? "remote" : "none";
+    this.#refuseVolatile(reach, isUnclear, waiver);
+    if (isUnclear) this.#words ??= wordsOf(this.#bundle.code);
+    const words = isUnclear ? new Set([...reach.words, ...this.#words!]) : reach.words;
     const paths = new Set(reach.dependencies.flatMap(({ files = [] }) => files));
     const beside = this.#context.urlFiles.filter(
       ({ path }) => isUnclear || reach.urlPaths.has(path),
@@ -95,7 +108,9 @@ export class CodeKeys {
       named("the environment", surroundings.processFacts(words)),
       ...[...paths].map((path) => named(path, this.#file(path))),
       ...beside.map(({ path }) => this.#opened(path, "content")),
-      ...(isUnclear ? this.#wholeJob() : []),
+      ...(isUnclear ? [...this.#wholeJob(), named("its place in the job", identity)] : []),
+      // The walk may have ended before a function of the step.
+      ...(reach.isCut ? [named("the job", this.#bundle.hash)] : []),
     ];
     const versions = reach.dependencies.map(({ version }) => shown(version));
     const ingredients = [
@@ -106,7 +121,12 @@ export class CodeKeys {
       ...others,
     ];
     const digest = digestOf(reach.digest, ...others.map((each) => each.digest));
-    return { digest, ingredients, hasOwnCode: reach.functions.length > 0 };
+    return {
+      digest,
+      ingredients,
+      waiver,
+      hasOwnCode: reach.functions.length > 0 || reach.isUnclear,
+    };
   }
 
   close(): void {
@@ -120,6 +140,17 @@ export class CodeKeys {
       if (!(error instanceof TooMuchData)) throw error;
       throw new NoKey("its functions use more data of the module than can be compared");
     }
+  }
+
+  #refuseVolatile(reach: Reach, isUnclear: boolean, waiver: Waiver): void {
+    if (waiver === "all") return;
+    if (reach.volatile !== undefined) throw new NoKey(`its functions use ${reach.volatile}`);
+    const { calls } = loadReadsOf(this.#bundle);
+    const call = calls.get("volatile") ?? (waiver === "none" ? calls.get("remote") : undefined);
+    if (!isUnclear || call === undefined) return;
+    throw new NoKey(
+      `${call.caller.place} calls ${call.name}, and the step uses an opaque value that may hold the result`,
+    );
   }
 
   /** Throws if the functions get values later, unless `dependsOn()` says where from. */
@@ -137,10 +168,12 @@ export class CodeKeys {
     }
   }
 
-  #opened(path: string, what: Opened): Ingredient {
+  #opened(path: string, what: Aspect): Ingredient {
     const key = `${what} ${path}`;
-    if (!this.#files.has(key)) this.#files.set(key, surroundings.openedFile(path, what));
-    return named(displayPath(path, this.#bundle.cwd), this.#files.get(key));
+    const state = this.#files.get(key) ?? stateOf(path, what);
+    if (state === undefined) throw new NoKey(`the module reads ${path}`);
+    this.#files.set(key, state);
+    return named(displayPath(resolve(path), this.#bundle.cwd), state);
   }
 
   #file(path: string): string {
@@ -154,12 +187,17 @@ export class CodeKeys {
 
   #wholeJob(): Ingredient[] {
     const params = Object.entries(this.#params).sort(([a], [b]) => (a < b ? -1 : 1));
+    const { files, dependencies } = loadReadsOf(this.#bundle);
     this.#whole ??= [
-      ...surroundings.openedByModule(this.#bundle).map(([path, what]) => this.#opened(path, what)),
+      ...dependencies
+        .flatMap(({ files = [] }) => files)
+        .map((path) => named(path, this.#file(path))),
+      named("a version of dependsOn()", this.#reach(dependencies).digest),
+      ...[...files.values()].sort().map(([path, what]) => this.#opened(path, what)),
       named("a param", this.#reach(params).digest),
       named(
         "the job, of which it may reach any part,",
-        moduleDigest(loadedCode(this.#bundle.code, this.#functions)),
+        bundleDigest(loadedCode(this.#bundle.code, this.#functions)),
       ),
     ];
     return this.#whole;
@@ -179,6 +217,12 @@ export class CodeKeys {
     const found = column === -1 ? undefined : sourcesOf(bundle).locate(line + 1, column + 1);
     return found ? `line ${found.line} of ${displayPath(found.file, bundle.cwd)}` : "a function";
   }
+}
+
+/** Nobody edits the comments of a package, and to parse one takes longer than most runs. */
+function bundleDigest(code: string): string {
+  const { own, packages } = splitBundle(code);
+  return digestOf(moduleDigest(own), packages);
 }
 
 export function named(name: string, content: unknown): Ingredient {

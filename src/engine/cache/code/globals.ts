@@ -52,3 +52,16 @@ function propertiesOf(
     }),
   );
 }
+
+/** Tells built-in functions of one name apart, such as `isNaN` and `Number.isNaN`. */
+export function builtinName(f: object): string | undefined {
+  const { name } = f as { name: string };
+  const holders = [
+    globalThis,
+    ...OF_LANGUAGE.flatMap((owner) => [owner, Object(owner).prototype ?? {}]),
+  ];
+  const index = holders.findIndex(
+    (holder) => Object.getOwnPropertyDescriptor(holder, name)?.value === f,
+  );
+  return index === -1 ? undefined : `${index}.${name}`;
+}

@@ -130,19 +130,18 @@ export class Internals {
   #inspect(object: object): Hidden {
     const all = this.#propertiesOf(object);
     const place = placeIn(all);
-    const fields = new Map(
-      all.flatMap(({ name, value }) =>
-        value && !IGNORED.test(name) ? [[name, this.#real(value)]] : [],
-      ),
+    // A class and its subclass may have private fields of the same name.
+    const fields = all.flatMap(({ name, value }) =>
+      value && !IGNORED.test(name) ? [[name, this.#real(value)] as const] : [],
     );
-    const listed = (fields.get("[[Scopes]]") ?? []) as ArrayLike<{ object: object }>;
-    fields.delete("[[Scopes]]");
+    const isScopes = ([name]: (typeof fields)[number]) => name === "[[Scopes]]";
+    const listed = (fields.find(isScopes)?.[1] ?? []) as ArrayLike<{ object: object }>;
     const scopes = Array.from(listed, (scope) => scope.object as Record<string, unknown>);
     return {
       author: place === undefined ? "native" : this.#authorOf(object, place),
       line: place?.lineNumber ?? 0,
       scopes: scopes.filter((scope) => scope !== globalThis),
-      fields: [...fields],
+      fields: fields.filter((field) => !isScopes(field)),
     };
   }
 

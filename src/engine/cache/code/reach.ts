@@ -12,6 +12,7 @@ import { definitionIndex } from "../../../api/defined-in.ts";
 import { type Dependencies, dependenciesOf } from "../../../api/depends-on.ts";
 import { standIns } from "../../../base/shipped-folder.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
+import { isVolatileFunction } from "../../bundle/observe/intercept.ts";
 import type { FileOfUrl } from "../../bundle/shipped/named-urls.ts";
 import { digestOf } from "../digest.ts";
 import {
@@ -21,11 +22,13 @@ import {
   plainText,
   wordsOf,
 } from "./function-text.ts";
-import { ownGlobal } from "./globals.ts";
+import { builtinName, ownGlobal } from "./globals.ts";
 import type { Author, Hidden, Internals } from "./internals.ts";
 
 /** V8 takes about a millisecond to show what one function has captured. */
 const INSPECTIONS_MAX = 1000;
+/** A small helper of a package counts by value. A large package is opaque, which costs no time. */
+const PACKAGE_FUNCTIONS_MAX = 8;
 const VALUES_MAX = 20_000_000;
 const FUNCTION_FIELDS = new Set<PropertyKey>(["arguments", "caller"]);
 /** Functions that run in tasks can do nothing with these. */
@@ -46,6 +49,8 @@ export class TooMuchData extends Error {}
 /** What all reaches of a run share. */
 export interface ReachContext {
   readonly bundle: JobBundle;
+  /** The bundle without its packages. */
+  readonly ownCode: string;
   readonly internals: Internals;
   /** The files that the bundle names by a URL. A task may read them. */
   readonly urlFiles: readonly FileOfUrl[];
@@ -54,6 +59,10 @@ export interface ReachContext {
 export class Reach {
   /** Whether there may be code or data that the digest does not cover. */
   isUnclear = false;
+  /** Whether there were too many functions to inspect. */
+  isCut = false;
+  /** A function such as `Math.random` that it has met as a value, which the engine may call. */
+  volatile: string | undefined;
   /** Whether it has met a promise whose value is still to come. */
   awaitsValue = false;
   /** The paths of those `urlFiles` that its functions name, or that it has as a text. */
@@ -80,6 +89,9 @@ export class Reach {
   readonly #usersOfSuper: object[] = [];
   /** The properties of objects whose prototypes count. */
   readonly #members = new Set<unknown>();
+  /** Two symbols may have the same description. */
+  readonly #symbols = new Map<symbol, number>();
+  #packageFunctions = 0;
   #values = 0;
 
   /** @throws TooMuchData. */
@@ -113,6 +125,9 @@ export class Reach {
     } else if (typeof value === "function" || (typeof value === "object" && value !== null)) {
       if (!this.#numbers.has(value)) this.#numbers.set(value, this.#numbers.size);
       this.#text += `@${this.#numbers.get(value)},`;
+    } else if (typeof value === "symbol") {
+      if (!this.#symbols.has(value)) this.#symbols.set(value, this.#symbols.size);
+      this.#all(["symbol", this.#symbols.get(value), value.description, Symbol.keyFor(value)]);
     } else this.#text += `${typeof value} ${Object.is(value, -0) ? "-0" : String(value)},`;
     if (this.#text.length > 65_536) this.#flush();
   }
@@ -128,6 +143,7 @@ export class Reach {
     for (const { version } of dependencies) this.#value(version);
     if (object === process.env) this.words.add("env").add(ANY_VARIABLE);
     if (object === process.env || object === process) this.words.add("process");
+    if (isVolatileFunction(object)) this.volatile ??= standIns.get(object);
     const ambient = [process, process.env, console, globalThis].indexOf(object as never);
     this.isUnclear ||= object === globalThis;
     if (ambient !== -1 || standIns.has(object)) this.#value(standIns.get(object) ?? ambient);
@@ -144,11 +160,13 @@ export class Reach {
     const text = author === "job" ? textOf(source) : plainText(source);
     this.#value(text.digest);
     this.#hiddenFields(hidden);
-    // A native function without a name, such as `collator.compare` or one of WebAssembly, has a state.
+    // Another native function, such as `collator.compare` or one of WebAssembly, may have a state.
     const isBound = hidden.fields.length > 0;
-    if (source.endsWith("[native code] }"))
-      this.isUnclear ||= !isBound && /^function \d*\(/.test(source);
-    else this.isUnclear ||= author === "other" || (text.seesMore && author !== "node");
+    if (source.endsWith("[native code] }")) {
+      const name = isBound ? "bound" : builtinName(f);
+      this.isUnclear ||= name === undefined;
+      this.#value(name);
+    } else this.isUnclear ||= author === "other" || (text.seesMore && author !== "node");
     if (author === "job") {
       this.functions.push({ source, line });
       for (const { literal, path } of this.#context.urlFiles)
@@ -245,8 +263,18 @@ export class Reach {
     this.#text += "]";
   }
 
+  #isOfPackage(object: object): boolean {
+    if (typeof object !== "function") return false;
+    const source = Function.prototype.toString.call(object);
+    return !this.#context.ownCode.includes(source) && this.#context.bundle.code.includes(source);
+  }
+
   #hidden(object: object): Hidden {
+    const isNew = !this.#inspected.has(object) && this.#isOfPackage(object);
+    if (isNew && ++this.#packageFunctions > PACKAGE_FUNCTIONS_MAX)
+      throw new RangeError("The package is too large.");
     if (this.#inspected.add(object).size > INSPECTIONS_MAX) {
+      this.isCut = true;
       this.#inspected.delete(object);
       throw new RangeError("There are too many functions.");
     }

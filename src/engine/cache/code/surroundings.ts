@@ -3,32 +3,23 @@
  * installed packages, shipped and named files, and the environment.
  */
 
-import { createHash } from "node:crypto";
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
 import { dirname, join, resolve, sep } from "node:path";
-import { packageFacts } from "../../../base/package-facts.ts";
+import { buildVersion, packageFacts } from "../../../base/package-facts.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
-import { type Opened, openedFiles } from "../../bundle/opened-files.ts";
 import { digestOf } from "../digest.ts";
-import { blocksOf } from "../store/entries.ts";
+import { contentOf, identityOf } from "../reads.ts";
 import { ANY_VARIABLE } from "./function-text.ts";
 
-/** A larger file, such as a model, counts by its size, its times and its inode. */
-const CONTENT_BYTES_MAX = 64 * 1024 * 1024;
-const FOLDER_DEPTH_MAX = 32;
 const LOADS = /(?<!function |[^.]\.)\b(?:__require|import)\((?:"([^"]*)"\))?/g;
 const PACKAGE_FOLDER = /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/;
 const CODE_FILE = /\.([cm]?js|json|node|wasm)$/;
-/** Modules of packages count as installed, and the user's cache only makes a start faster. */
-const NO_DATA = /[\\/]node_modules[\\/].*(\.[cm]?js|package\.json)$|\.sheaf-cache$/;
 /** Package managers write these files at each installation. */
 const INSTALL_NOTES = [".package-lock.json", ".modules.yaml", ".yarn-state.yml", ".yarn-integrity"];
 
-/** The builds of one version differ in the time of their files. */
 export function versions(): string {
-  const { size, mtimeMs } = statSync(new URL(import.meta.url));
-  return digestOf(packageFacts().version, size, mtimeMs, process.versions, process.arch);
+  return digestOf(buildVersion(), process.versions, process.arch);
 }
 
 /** The time zone, and the variables that the run has named. */
@@ -130,47 +121,4 @@ function below(folder: string, name: string): string[] {
 /** A file or a folder that `dependsOn()` names. Throws if it cannot be read. */
 export function namedFile(path: string, { cwd }: JobBundle): string {
   return contentOf(resolve(cwd, path));
-}
-
-/** The files that the module has opened while it was loaded, and that nothing else stands for. */
-export function openedByModule(bundle: JobBundle): [string, Opened][] {
-  const folders = [join(packageFacts().root, "dist"), bundle.shipment?.folder ?? []].flat();
-  const { cache: required } = createRequire(import.meta.url);
-  const isCounted = (path: string): boolean =>
-    folders.some((folder) => path.startsWith(folder)) || path in required || NO_DATA.test(path);
-  const isData = ([path, what]: [string, Opened]): boolean =>
-    !isCounted(path) && !(what === "content" && isFolder(path));
-  return [...openedFiles(bundle)].filter(isData).sort();
-}
-
-function isFolder(path: string): boolean {
-  return existsSync(path) && statSync(path).isDirectory();
-}
-
-/** Only a plain file has a content. What is missing or cannot be read counts as that. */
-export function openedFile(path: string, what: Opened): string {
-  try {
-    if (what === "content") return statSync(path).isFile() ? contentOf(path) : "no file";
-    return digestOf(readdirSync(path, { recursive: what === "tree" }).sort());
-  } catch {
-    return "";
-  }
-}
-
-function contentOf(path: string, depth = 0): string {
-  const stats = statSync(path);
-  if (stats.isDirectory() && depth < FOLDER_DEPTH_MAX) {
-    const names = readdirSync(path).sort();
-    return digestOf(names.map((name) => [name, contentOf(join(path, name), depth + 1)]));
-  }
-  if (!stats.isFile()) throw new Error(`${path} is no plain file`);
-  if (stats.size > CONTENT_BYTES_MAX) return identityOf(path);
-  const hash = createHash("sha256");
-  for (const block of blocksOf(path)) hash.update(block);
-  return hash.digest("hex");
-}
-
-function identityOf(path: string): string {
-  const { size, mtimeMs, ctimeMs, ino } = statSync(path);
-  return digestOf(size, mtimeMs, ctimeMs, ino);
 }

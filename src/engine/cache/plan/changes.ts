@@ -3,7 +3,10 @@
  * they were made of in the last run. This only serves people. No key depends on it.
  */
 
+import { resolve } from "node:path";
 import { withCommas } from "../../../base/wording/numbers.ts";
+import { displayPath } from "../../bundle/job-name.ts";
+import { changedFile, type Reads } from "../reads.ts";
 import type { StepKeys } from "./step-keys.ts";
 
 /** Of a larger input, the versions of the files are not kept one by one. */
@@ -12,6 +15,7 @@ const FILES_MAX = 20_000;
 /** What the cache keeps of the last run of a step. */
 export interface LastRun {
   readonly whole: string | undefined;
+  readonly reads?: Reads;
   readonly partitions: number;
   readonly codes: readonly string[];
   readonly ingredients: ReadonlySet<string>;
@@ -29,10 +33,20 @@ export function lastRunOf(keys: StepKeys, partitions: number): LastRun {
 }
 
 /** The words after "because". */
-export function whatChanged(keys: StepKeys, now: LastRun, last: LastRun | undefined): string {
+export function whatChanged(
+  keys: StepKeys,
+  now: LastRun,
+  last: LastRun | undefined,
+  cwd: string,
+): string {
   if (last === undefined) return "the cache has no earlier run of it";
-  if (last.whole === now.whole) return "the cache does not have all of its last run";
   const changed = keys.codes.filter(({ digest }) => !last.codes.includes(digest));
+  if (changed.length === 0 && last.reads !== undefined) {
+    if (last.reads.volatile !== undefined) return last.reads.volatile;
+    const path = changedFile(last.reads.files);
+    if (path !== undefined) return `${displayPath(resolve(path), cwd)} changed`;
+  }
+  if (last.whole === now.whole) return "the cache does not have all of its last run";
   const found = changed
     .flatMap(({ ingredients }) => ingredients)
     .find(({ digest }) => !last.ingredients.has(digest));

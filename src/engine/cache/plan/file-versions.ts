@@ -4,22 +4,19 @@
  * ETag. Where these cannot tell, the content decides.
  */
 
-import { createCipheriv } from "node:crypto";
 import { statSync } from "node:fs";
 import { setImmediate, setTimeout } from "node:timers/promises";
 import type { InputFile } from "../../../api/input.ts";
 import { systemPath } from "../../../base/paths/path-bytes.ts";
 import { tellsVersion } from "../../../files/stores/remote-stores.ts";
 import { NoKey } from "../code/code-keys.ts";
-import { digestOf } from "../digest.ts";
+import { BulkDigest, digestOf } from "../digest.ts";
 import { blocksOf } from "../store/entries.ts";
 
 /** The clock of a file system moves in ticks of at most this, unless it has only whole seconds. */
 const TICK_MS = 20;
 /** After this many blocks, the thread handles other events, such as the end of a task. */
 const BLOCKS_PER_TURN = 4;
-/** The tags only tell versions apart, so their key is no secret. */
-const GMAC_KEY = Buffer.from("versions of logs");
 
 export class FileVersions {
   readonly #signal: AbortSignal | undefined;
@@ -51,18 +48,17 @@ export class FileVersions {
   }
 
   /**
-   * The digests of the file's bytes up to each of these offsets. They are tags of GMAC, which reads
-   * several times as fast as SHA-256; with that, to check a log took as long as to process it.
+   * The digests of the file's bytes up to each of these offsets.
    *
    * @throws NoKey.
    */
   async contents({ path, name }: InputFile, ends: readonly number[]): Promise<string[]> {
-    const tags = ends.map(() => createCipheriv("aes-128-gcm", GMAC_KEY, GMAC_KEY.subarray(0, 12)));
+    const tags = ends.map(() => new BulkDigest());
     let [offset, blocks] = [0, 0];
     try {
       for (const block of blocksOf(systemPath(path), 0, Math.max(...ends))) {
         for (const [index, tag] of tags.entries())
-          if (offset < ends[index]!) tag.setAAD(block.subarray(0, ends[index]! - offset));
+          if (offset < ends[index]!) tag.add(block.subarray(0, ends[index]! - offset));
         offset += block.length;
         if (++blocks % BLOCKS_PER_TURN === 0) await setImmediate(0, { signal: this.#signal });
       }
@@ -70,7 +66,7 @@ export class FileVersions {
       // Its task reports why.
       throw new NoKey(`${name} cannot be read`);
     }
-    return tags.map((tag) => Buffer.concat([tag.final(), tag.getAuthTag()]).toString("hex"));
+    return tags.map((tag) => tag.finish());
   }
 }
 

@@ -5,7 +5,6 @@
  * What always holds: the plan of a step has the same partitions and results as without the cache.
  */
 
-import { createHash } from "node:crypto";
 import type { Split } from "../../../api/input.ts";
 import type { RawParams } from "../../../api/params.ts";
 import { messageOf } from "../../../base/error.ts";
@@ -14,10 +13,12 @@ import { cut } from "../../../base/wording/cut.ts";
 import { type StoredByStep, storedPaths } from "../../../files/commit/step-runs.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import type { Work } from "../../flow/work.ts";
+import type { KeptTask } from "../attempt/kept-task.ts";
 import { CodeKeys, NoKey } from "../code/code-keys.ts";
-import { digestOf } from "../digest.ts";
+import { BulkDigest, digestOf } from "../digest.ts";
+import { isEmpty, type Reads } from "../reads.ts";
 import { blocksOf, Entries } from "../store/entries.ts";
-import type { Ticket } from "../ticket.ts";
+import { type Ticket, taskKeysOf } from "../ticket.ts";
 import { type LastRun, lastRunOf, whatChanged } from "./changes.ts";
 import { FileVersions } from "./file-versions.ts";
 import { type Keying, StepKeys } from "./step-keys.ts";
@@ -26,6 +27,7 @@ import { UsualBadRecords } from "./usual-bad-records.ts";
 
 /** A run of many steps brings the cache back to its limit this often, and at its end. */
 const TRIM_INTERVAL_MS = 10_000;
+const HEADS_AT_ONCE = 32;
 const REASON_CHARS_MAX = 300;
 
 /** What a run tells its cache. */
@@ -114,10 +116,12 @@ export class RunCache {
       inputBytes: step.inputBytes,
       reduces: keys.reduces,
       maySkip: this.#keying.maySkip,
+      waivers: keys.waivers,
+      loadsOutside: this.#keying.code.loadsOutside,
       calls: keys.calls,
       keyFields: keys.keyFields,
     };
-    const changed = await this.#compare(step, keys);
+    const { changed, remember } = await this.#compare(step, keys);
     return {
       // The parts of a divided task would have no keys.
       plan: {
@@ -132,8 +136,11 @@ export class RunCache {
       bad: keys.hasOtherSplits ? new UsualBadRecords(step.splits, keys.splits) : undefined,
       ended: async (stored, hasSkipped) => {
         await Promise.allSettled(keys.afterStep.map((finish) => finish()));
+        const reads = await this.#readsOf(taskKeysOf(ticket, keys.splits));
+        if (reads !== undefined) await remember(reads);
         if (performance.now() - this.#trimmedMs > TRIM_INTERVAL_MS) await this.#trim();
-        if (keys.whole === undefined || hasSkipped) return;
+        if (keys.whole === undefined || hasSkipped || reads === undefined || !isEmpty(reads))
+          return;
         const { outputs } = JSON.parse(step.work ?? "{}") as Partial<Work>;
         for (const [index, path] of storedPaths(stored, outputs).entries())
           this.#runs.set(path, digestOf(keys.whole, index));
@@ -154,28 +161,54 @@ export class RunCache {
     this.#trimmedMs = performance.now();
   }
 
-  async #compare({ label, partitions }: CachedStep, keys: StepKeys): Promise<string> {
+  async #compare({ label, partitions }: CachedStep, keys: StepKeys) {
     const { entries, isReadOnly } = this.#keying;
     const { entry, entryName } = this.#run.bundle;
     const key = digestOf("last run", entry, entryName, label.step, label.iteration);
     const last = (await entries.read<LastRun>(key))?.value;
     const isDamaged = last === undefined && (await entries.hasHead(key));
     const now = lastRunOf(keys, partitions);
-    if (!isReadOnly && last?.whole !== now.whole)
-      await entries.write(key, now).catch(() => undefined);
-    return isDamaged ? "what the cache had of it is damaged" : whatChanged(keys, now, last);
+    const write = async (value: LastRun): Promise<void> => {
+      if (!isReadOnly) await entries.write(key, value).catch(() => undefined);
+    };
+    if (last?.whole !== now.whole) await write(now);
+    return {
+      changed: isDamaged
+        ? "what the cache had of it is damaged"
+        : whatChanged(keys, now, last, this.#run.bundle.cwd),
+      remember: async (reads: Reads): Promise<void> => {
+        if (last?.reads !== undefined || !isEmpty(reads)) await write({ ...now, reads });
+      },
+    };
   }
 
-  /** If the step that wrote a run has no key, the content of the run decides. */
+  /** What the tasks with these keys have read. Undefined if the cache does not know of all. */
+  async #readsOf(keys: readonly (string | undefined)[]): Promise<Reads | undefined> {
+    if (keys.includes(undefined)) return undefined;
+    const files = new Map<string, Reads["files"][number]>();
+    for (let at = 0; at < keys.length; at += HEADS_AT_ONCE) {
+      const heads = keys
+        .slice(at, at + HEADS_AT_ONCE)
+        .map((key) => this.#keying.entries.read<KeptTask>(key!));
+      for (const entry of await Promise.all(heads)) {
+        const reads = entry?.value.reads;
+        if (reads === undefined || reads.volatile !== undefined) return reads;
+        for (const file of reads.files) files.set(file.join(), file);
+      }
+    }
+    return { files: [...files.values()], volatile: undefined };
+  }
+
+  /** If the step that wrote a run has no key or has read more, the content of the run decides. */
   #keyOfRun(path: string): string {
     if (this.#runs.has(path)) return this.#runs.get(path)!;
-    const hash = createHash("sha256");
+    const hash = new BulkDigest();
     try {
-      for (const block of blocksOf(path)) hash.update(block);
+      for (const block of blocksOf(path)) hash.add(block);
     } catch {
       throw new NoKey("a step before it is not cached");
     }
-    this.#runs.set(path, hash.digest("hex"));
+    this.#runs.set(path, hash.finish());
     return this.#runs.get(path)!;
   }
 }

@@ -16,9 +16,10 @@ import type { KeptTask } from "../attempt/kept-task.ts";
 import { type CodeKey, type CodeKeys, type Ingredient, NoKey } from "../code/code-keys.ts";
 import { digestOf } from "../digest.ts";
 import type { Entries } from "../store/entries.ts";
+import type { Waiver } from "../ticket.ts";
 import type { FileVersions } from "./file-versions.ts";
 import { type Piece, stableSplits } from "./stable-splits.ts";
-import { type CachedStep, type MapPart, partsOf } from "./step-parts.ts";
+import { type CachedStep, type MapPart, type Part, partsOf } from "./step-parts.ts";
 
 /** What all steps of a run share. */
 export interface Keying {
@@ -42,6 +43,7 @@ export class StepKeys {
   /** See `Ticket`. */
   reduces: string | undefined;
   readonly calls: Record<string, string> = {};
+  readonly waivers: Record<string, Waiver> = {};
   keyFields: readonly string[] | undefined;
   /** Stands for all results of the step; undefined if it has a task without a key. */
   whole: string | undefined;
@@ -85,14 +87,17 @@ export class StepKeys {
     const [step, { code, keyOfRun }] = [this.#step, this.#keying];
     const keyOfRegion = ({ path }: RunRegion): string => keyOfRun(path);
     const parts = partsOf(step, keyOfRegion);
-    for (const [name, root] of parts.calls)
-      this.calls[name] = digestOf("calls", code.of(root).digest);
+    for (const [name, { root, identity }] of parts.calls)
+      this.calls[name] = digestOf("calls", code.of(root, identity).digest);
     this.keyFields = parts.keyFields;
-    this.mayRound = parts.mayRound !== undefined && code.of(parts.mayRound).hasOwnCode;
+    this.mayRound = parts.mayRound !== undefined && code.of(parts.mayRound, "combine").hasOwnCode;
+    // Slow calls need their waivers even if an input has no key.
+    const maps = parts.maps.map((part, input) => this.#codeOf(part, input));
+    const reduce = step.partitions === 0 ? undefined : this.#codeOf(parts.reduce, "reduce");
     const keys: string[] = [];
     for (const [input, part] of parts.maps.entries()) {
       const usual = step.splits.filter((split) => (split.input ?? 0) === input);
-      for (const { key, ...split } of await this.#keyed(part, usual)) {
+      for (const { key, ...split } of await this.#keyed(part, usual, maps[input]!)) {
         keys.push(key);
         this.splits.push({
           ...split,
@@ -101,23 +106,29 @@ export class StepKeys {
         });
       }
     }
-    const reduce = step.partitions === 0 ? undefined : this.#codeOf(parts.reduce.root);
     this.whole = digestOf("reduce", reduce, step.partitions, keys, step.runs?.map(keyOfRegion));
-    if (!parts.reduce.hasSink) this.reduces = this.whole;
+    if (!parts.reduce.hasSink) this.reduces = digestOf(this.whole, this.#keying.maySkip);
     if ([parts.reduce, ...parts.maps].some(({ hasSink }) => hasSink))
       this.refusal = "a sink always gets its records";
   }
 
-  #codeOf(root: unknown): string {
-    const key = this.#keying.code.of(root);
+  #codeOf(part: Part & Partial<MapPart>, name: number | "reduce"): string {
+    const key = this.#keying.code.of(part.root, part.identity);
+    const isRemote =
+      part.hasCalls || part.hasSink || (part.format?.pieces !== undefined && !part.isListed);
+    this.waivers[name] = key.waiver === "none" && isRemote ? "remote" : key.waiver;
     this.codes.push(key);
     return key.digest;
   }
 
-  async #keyed(part: MapPart, usual: readonly Split[]): Promise<(Split & { key: string })[]> {
+  async #keyed(
+    part: MapPart,
+    usual: readonly Split[],
+    reached: string,
+  ): Promise<(Split & { key: string })[]> {
     const { versions, memoryBytes } = this.#keying;
     // A spill combines values too.
-    const code = digestOf(this.#codeOf(part.root), this.mayRound && memoryBytes);
+    const code = digestOf(reached, this.mayRound && memoryBytes);
     const { first, input } = usual[0] ?? {};
     const layout = first && (await this.#layoutOf(first, part));
     const described = (piece: Piece) => [
@@ -150,7 +161,7 @@ export class StepKeys {
     const taken = await format!.takenFromFirst!(first).catch(() => {
       throw new NoKey(`${first.name} cannot be read`);
     });
-    return this.#keying.code.of(taken).digest;
+    return this.#keying.code.of(taken, "layout").digest;
   }
 
   /** Undefined if the step keeps its usual splits. */

@@ -32,6 +32,9 @@ export interface CachedStep {
 /** The code of the tasks of one phase, or of one input. */
 export interface Part {
   readonly root: unknown;
+  /** Its place in the program, which no other part has. */
+  readonly identity: unknown;
+  readonly hasCalls: boolean;
   /** Whether they hand records to a sink of the user's. */
   readonly hasSink: boolean;
 }
@@ -50,7 +53,7 @@ export interface StepParts {
   readonly maps: readonly MapPart[];
   readonly reduce: Part;
   /** The functions that make slow calls, by their names in `Ticket.calls`. */
-  readonly calls: ReadonlyMap<string, unknown>;
+  readonly calls: ReadonlyMap<string, Pick<Part, "root" | "identity">>;
   /** See `Ticket.keyFields`. */
   readonly keyFields?: readonly string[] | undefined;
   /** The job's combiner, if its values may be fractions, whose sums depend on the splits. */
@@ -85,6 +88,8 @@ function partsOfJob({ definition, params }: StepJob, step: CachedStep): StepPart
     maps: [
       {
         root: { ...both, input, map, hasCalls: calls !== undefined },
+        identity: ["map", step.label.step],
+        hasCalls: calls !== undefined,
         hasSink: false,
         format: format.step === undefined ? format : undefined,
         // The key of a whole file is only its path.
@@ -94,10 +99,20 @@ function partsOfJob({ definition, params }: StepJob, step: CachedStep): StepPart
     ],
     reduce: {
       root: { ...both, reduce, result, isPart, isFormatted, written },
+      identity: ["reduce", step.label.step],
+      hasCalls: false,
       hasSink: written?.sink !== undefined,
     },
     calls: new Map(
-      calls && [["map", { map, key, value, start, combine, params, previous: both.previous }]],
+      calls && [
+        [
+          "map",
+          {
+            root: { map, key, value, start, combine, params, previous: both.previous },
+            identity: step.label.step,
+          },
+        ],
+      ],
     ),
     keyFields,
     mayRound: EXACT.test(value.name) ? undefined : combine,
@@ -136,7 +151,12 @@ class DatasetParts {
     return {
       maps,
       reduce: this.#part(shuffles, reduced, "reduced"),
-      calls: new Map(calls.map((operator) => [String(operator.id), this.#fieldsOf(operator)])),
+      calls: new Map(
+        calls.map((operator) => [
+          String(operator.id),
+          { root: this.#fieldsOf(operator), identity: this.#identityOf([operator.id]) },
+        ]),
+      ),
       mayRound: undefined,
     };
   }
@@ -161,7 +181,17 @@ class DatasetParts {
     const hasSink = operators.some(
       (each) => each.kind === "write" && destinations[each.output]!.format === "sink",
     );
-    return { root: [described, placed, shuffles.length], hasSink };
+    const hasCalls = links.some(([, to]) => this.#graph.operators[to]!.kind === "calls");
+    return {
+      root: [described, placed, shuffles.length],
+      identity: this.#identityOf(ids),
+      hasCalls,
+      hasSink,
+    };
+  }
+
+  #identityOf(ids: readonly number[]): unknown {
+    return [this.#work.graph, ids];
   }
 
   #fieldsOf(operator: Operator): unknown {

@@ -11,7 +11,6 @@ import type { Destination } from "../../../formats/records/destination.ts";
 import { declaredSchema } from "../../../formats/rows/columns.ts";
 import { type DataType, memberOf, structOf, UNKNOWN } from "../../../types/data-type.ts";
 import { typeName } from "../../../types/type-names.ts";
-import { unnoted } from "../../bundle/opened-files.ts";
 import { addWriters, type WholeGraph } from "../../graph/add-writers.ts";
 import { functionsAt, type Graph, type Operator, type Source } from "../../graph/operators.ts";
 import { castsOf } from "../../graph/schema/casts.ts";
@@ -78,7 +77,7 @@ async function lineagesOf(operators: readonly Operator[]): Promise<Lineages> {
   const texts = functions.map((f) => Function.prototype.toString.call(f));
   const compute = async () =>
     functions.map((await import("../../graph/schema/function-lineage.ts")).functionLineage);
-  const all = await unnoted(() => remembered(`lineage ${JSON.stringify(texts)}`, compute));
+  const all = await remembered(`lineage ${JSON.stringify(texts)}`, compute);
   return new Map(functions.map((f, index) => [f, all[index]!]));
 }
 

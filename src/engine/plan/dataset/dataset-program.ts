@@ -5,7 +5,6 @@ import type { RawParams } from "../../../api/params.ts";
 import { remembered } from "../../../base/cache/code-cache.ts";
 import { SheafError } from "../../../base/error.ts";
 import type { LoadedJob } from "../../bundle/load-bundle.ts";
-import { unnoted } from "../../bundle/opened-files.ts";
 import { describeUserError, formatUserError } from "../../bundle/user-error.ts";
 import { shareGraph } from "../../flow/flow-code.ts";
 import { lower } from "../../graph/lower.ts";
@@ -28,12 +27,11 @@ export async function datasetProgram(
   { exported, bundle }: LoadedJob,
   params: RawParams,
 ): Promise<DatasetProgram> {
-  const remember: typeof remembered = (text, compute) => unnoted(() => remembered(text, compute));
   const withLine = (cause: SheafError) =>
     new SheafError(cause.code, formatUserError(describeUserError(cause, bundle)), { cause });
   let stated: Graph;
   try {
-    stated = await lower(exported, params, remember, bundle);
+    stated = await lower(exported, params, remembered, bundle);
   } catch (error) {
     if (!(error instanceof SheafError)) throw jobFailure(bundle, "withParams", error);
     throw error.code === "USAGE" ? error : withLine(error);

@@ -1,0 +1,122 @@
+/** The cache and what no key shows: opaque values, the clock, randomness, files and servers. */
+
+import { expect, test } from "vitest";
+import { WebServer } from "../support/web-server.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+function projectOf(job: string, files: Record<string, string> = {}): RunFolder {
+  const folder = new RunFolder({ "in/a": "a\n", "in/b": "b\n", rate: "1", ...files });
+  folder.write(
+    "job.ts",
+    `import * as fs from "node:fs"; import * as s from "sheaf";
+const lines = s.from(s.text()), RATE = ${JSON.stringify(folder.at("rate"))}, rate = () => fs.readFileSync(RATE, "utf8");
+${job}`,
+  );
+  return folder;
+}
+
+async function cachedRun(folder: RunFolder) {
+  const { text, events, result } = await folder.run({ cache: "cache", slots: 1, partitions: 1 });
+  const steps = events.filter((event) => event.type === "step-started");
+  const tasks = steps.reduce((sum, step) => sum + step.mapTasks + step.reduceTasks, 0);
+  const { CACHED_MAP_TASKS, CACHED_REDUCE_TASKS, CACHED_CALLS } = result.counters.task;
+  const computed = tasks - CACHED_MAP_TASKS - CACHED_REDUCE_TASKS;
+  return {
+    text,
+    computed,
+    calls: CACHED_CALLS,
+    reasons: steps.map((it) => it.cacheReason).join("; "),
+  };
+}
+
+const LATER_STEPS = ".distinct().sortBy((it) => it)";
+
+test.each([
+  ["", "lines.map(() => Date.now())", "job.ts:3 calls Date.now()"],
+  ["", "lines.distinct().map(() => +new Date())", "calls new Date()"],
+  ["class Day extends Date {}", "lines.map(() => +new Day())", "calls new Date()"],
+  ["const { random } = Math;", "lines.map(random)", "use Math.random()"],
+  [
+    'import { randomUUID } from "node:crypto";',
+    "lines.mapAsync(async () => randomUUID())",
+    "calls randomUUID()",
+  ],
+  [
+    "",
+    'lines.map(() => Intl.DateTimeFormat("en", { second: "numeric", fractionalSecondDigits: 3 }).format())',
+    "format()",
+  ],
+  ["", "lines.using({ at: s.resource(() => Date.now()) }).map((_, { at }) => at)", "Date.now()"],
+  ["class A { at = Date.now(); f = () => this.at }", "lines.map(new A().f)", "an opaque value"],
+  [
+    'import { exec } from "node:child_process"; import { promisify } from "node:util";',
+    'lines.using({ id: s.resource(() => promisify(exec)("echo $$")) }).map((_, { id }) => id.stdout)',
+    "calls exec()",
+  ],
+])("is computed in each run, and says why: %s %s", async (before, dataset, reason) => {
+  using folder = projectOf(`${before} export default ${dataset}${LATER_STEPS};`);
+  const [first, second] = [await cachedRun(folder), await cachedRun(folder)];
+  for (const line of first.text.trim().split("\n")) expect(second.text).not.toContain(line);
+  expect(second.reasons).toContain(reason);
+});
+
+test.each([
+  ["let kept;", "lines.map(() => (kept ??= rate()))"],
+  ["", "lines.distinct().map(() => rate())"],
+  [
+    "",
+    'lines.using({ r: s.resource(() => fs.promises.readFile(RATE, "utf8")) }).map((_, { r }) => r)',
+  ],
+  ["", "lines.mapAsync(async () => String(await fs.createReadStream(RATE).toArray()))"],
+  ["", "lines.using({ r: s.from([0]).map(() => rate()).asArray() }).map((_, { r }) => r[0])"],
+  ["class A { r = rate(); f = () => this.r }", "lines.map(new A().f)"],
+])("is cached until the file changes: %s %s", async (before, dataset) => {
+  using folder = projectOf(`${before} export default ${dataset}${LATER_STEPS};`);
+  await cachedRun(folder);
+  expect(await cachedRun(folder)).toMatchObject({ text: '"1"\n', computed: 0 });
+  folder.write("rate", "2");
+  expect(await cachedRun(folder)).toMatchObject({
+    text: '"2"\n',
+    reasons: expect.stringContaining("rate changed"),
+  });
+});
+
+test.each(["map", "mapAsync"])("two instances of a class share no result of %s", async (method) => {
+  using folder =
+    projectOf(`class Tag { constructor(tag) { this.tag = tag; } add = (line) => this.tag + line; }
+const tagged = (tag) => s.from(s.text()).${method}(new Tag(tag).add).sortBy((it) => it);
+export default s.outputs({ x: tagged("x"), y: tagged("y") });`);
+  await cachedRun(folder);
+  expect(await cachedRun(folder)).toMatchObject({ text: '"xa"\n"xb"\n"ya"\n"yb"\n', computed: 0 });
+});
+
+test("a version vouches for the clock, and dates work as ever", async () => {
+  using folder = projectOf(`const now = s.dependsOn({ version: 1 }, () => new Date());
+export default lines.map(() => [now() instanceof Date, now().constructor === Date, Date.name, typeof Date(), new Date(2000, 1).getMonth()])
+  .distinct();`);
+  await cachedRun(folder);
+  expect(await cachedRun(folder)).toMatchObject({
+    text: '[true,true,"Date","string",1]\n',
+    computed: 0,
+  });
+});
+
+test("a server is asked again, except by slow calls, whose client may read the clock", async () => {
+  await using server = await WebServer.start();
+  const files = {
+    "node_modules/client/index.js": `export const ask = async () => Date.now() && (await fetch("${server.url("rate")}")).text();`,
+  };
+  const head = 'import { ask } from "client"; export default lines';
+  using once = projectOf(
+    `${head}.using({ r: s.resource(ask) }).map((_, { r }) => r).distinct();`,
+    files,
+  );
+  using each = projectOf(`${head}.mapAsync(ask).distinct();`, files);
+  for (const rate of ["1", "2"]) {
+    server.files.set("rate", rate);
+    expect([(await cachedRun(once)).text, (await cachedRun(each)).text]).toEqual([
+      `"${rate}"\n`,
+      '"1"\n',
+    ]);
+  }
+});

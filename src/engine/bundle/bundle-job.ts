@@ -38,6 +38,7 @@ import { COMMON_JS, installedFiles, installedPlugin } from "./installed-packages
 import type { JobBundle } from "./job-bundle.ts";
 import { findJobFile, namedExportModule } from "./job-file.ts";
 import { displayPath, jobName } from "./job-name.ts";
+import { withNames } from "./kept-names.ts";
 import { plainModule } from "./module-text.ts";
 import type { Shipping } from "./shipped/shipping.ts";
 import { type TsconfigPluginMaker, tsconfigPluginFor } from "./tsconfig/needs-tsconfig.ts";
@@ -103,7 +104,7 @@ export async function bundleJob(
       ? { ...plainModule(entry, source!), metafile: { inputs: {}, outputs: {} }, warnings: [] }
       : await build(entry, cwd, given, shipping),
   );
-  const output = await withNames(quick);
+  const output = await withNames(quick, entry);
   noteUsedPaths("code", () =>
     Object.keys(output.metafile.inputs).map((path) => resolve(entry, "..", path)),
   );
@@ -167,16 +168,6 @@ async function withQuickCode(output: BuildOutput): Promise<BuildOutput> {
   const isOwn = (source: number) => !map.sources[source]!.includes("node_modules");
   const quick = quickCode({ code, mappings: map.mappings }, isOwn, makesDataset);
   return { ...output, code: quick.code, map: { ...map, mappings: quick.mappings } };
-}
-
-const MAY_BE_RENAMED =
-  /\bclass _|\b(class|function\*?) [^\s(]+\d\b|\d [|?]*= (async|function|class|\()/;
-
-async function withNames(output: BuildOutput): Promise<BuildOutput> {
-  if (!MAY_BE_RENAMED.test(output.code)) return output;
-  const { withOriginalNames } = await import("./original-names.ts");
-  const { code, mappings } = withOriginalNames(output.code, output.map);
-  return { ...output, code, map: { ...output.map, mappings } };
 }
 
 /** The fields of a source map that are used here. */

@@ -24,7 +24,8 @@ const DEFINITION = new RegExp(
   "gm",
 );
 
-interface Sources {
+export interface Sources {
+  readonly names?: readonly string[];
   readonly mappings: string;
   readonly sources: readonly string[];
   readonly sourcesContent?: readonly (string | null)[];
@@ -34,7 +35,9 @@ export function withOriginalNames(code: string, map: Sources): MappedCode {
   const lines = decode(map.mappings);
   const starts = [0, ...Array.from(code.matchAll(LINE_END), (end) => end.index + end[0].length)];
   const texts: string[][] = [];
-  const firstModule = code.search(/^\/\/ /m);
+  const firstModule = Math.max(0, code.search(/^\/\/ /m));
+  // Other code recognizes imports and the comments that name files by the start of their lines.
+  const firstStatement = firstModule + code.slice(firstModule).search(/^(?!import )[\w$(]/m);
   const edits: Edit[] = [];
   let line = 0;
   for (const { index, 0: whole, 1: keyword = "", 2: own, 3: variable } of code.matchAll(
@@ -52,15 +55,17 @@ export function withOriginalNames(code: string, map: Sources): MappedCode {
     if (name === undefined || name === bundled || !/^_?\d*$/.test(bundled.replace(name, "")))
       continue;
     // A package may create its inner functions for each record. CommonJS modules are indented by 4.
-    const isInner = before.startsWith("     ") && map.sources[source]!.includes("node_modules");
-    if (keyword.includes("function") && isInner) continue;
+    const isInner = keyword.includes("function") && before.startsWith("     ");
+    // To parse a package's arrow functions would delay each start, and none is a constructor.
+    const isArrow = own === undefined && code[index + whole.length] === "(";
+    if ((isInner || isArrow) && map.sources[source]!.includes("node_modules")) continue;
     if (
       keyword.includes("function") &&
       before.trim() === "" &&
       !/[,([]\n$/.test(code.slice(starts[line]! - 2, starts[line]))
     ) {
       // A declaration is hoisted.
-      const at = before === "" ? firstModule : index;
+      const at = before === "" ? firstStatement : index;
       edits.push([at, at, `Object.defineProperty(${bundled}, ${naming(name)}); `]);
     } else edits.push(...expressionEdits(code, own ? index : index + whole.length, name, own));
   }

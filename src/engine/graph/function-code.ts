@@ -49,9 +49,7 @@ export function codeOf(f: object): FunctionCode | undefined {
 
 /** A bundle without its packages, which are large and cannot name the program's variables. */
 export function ownCodeOf(bundleCode: string): (CodeTree & { readonly text: string }) | undefined {
-  // esbuild begins each file with its path.
-  const files = bundleCode.split(/^(?=\/\/ )/m).filter((it) => !/^\/\/ .*node_modules\//.test(it));
-  const text = files.join("");
+  const text = splitBundle(bundleCode).own;
   const root = text.length > MODULE_CHARS_MAX ? undefined : parsed(text, parse);
   const tree = root && treeOf(root);
   return tree?.variables.every(({ name }) => name !== "eval") ? { ...tree, text } : undefined;
@@ -153,4 +151,15 @@ export function resultOf({ root, parents }: FunctionCode): Node | undefined {
   const last = body.body.at(-1);
   const returns = [...parents.keys()].filter(({ type }) => type === "ReturnStatement");
   return (last?.type === "ReturnStatement" && returns.length === 1 && last.argument) || undefined;
+}
+
+/** The user's own code, and that of packages with a gap for each own file. Each character is in one. */
+export function splitBundle(code: string): { own: string; packages: string[] } {
+  // esbuild begins each file with its path. Its annotations begin with "@__".
+  const files = code.split(/^(?=\/\/ (?!@__))/m);
+  const isPackage = (file: string) => /^\/\/ .*node_modules\//.test(file);
+  return {
+    own: files.filter((file) => !isPackage(file)).join(""),
+    packages: files.map((file) => (isPackage(file) ? file : "")),
+  };
 }

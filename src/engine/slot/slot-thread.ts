@@ -11,6 +11,7 @@ import { type Failure, failureInWords } from "../../api/results/failure.ts";
 import { assert } from "../../base/assert.ts";
 import { attemptUse, whileFetching } from "../../base/attempt-use.ts";
 import { SheafError } from "../../base/error.ts";
+import { monotonicMs } from "../../base/monotonic-ms.ts";
 import { onUsedPaths } from "../../base/used-paths.ts";
 import { fetchRun } from "../../files/commit/run-transfer.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
@@ -75,7 +76,7 @@ const globalCount = Object.keys(globalThis).length;
 
 loadRuntimeAhead();
 // Node loads this global at its first use, which would be in the first task.
-performance.now();
+monotonicMs();
 // The job of this command is a dataset.
 if (process.argv[2] === "eval") loadFlowAhead();
 if (process.argv.some((word) => /^--cache(=|$)/.test(word)))
@@ -162,7 +163,7 @@ function die(failure: Failure, how = { fatal: false, blamesRecord: true }): neve
  * variables may fill the heap, so a new thread must load the module again.
  */
 function checkHeap(): void {
-  garbage.tick(performance.now());
+  garbage.tick(monotonicMs());
   if (!heapLimit.isPassed()) return;
   die(failureInWords("failed", "THREAD_DIED", outOfMemoryWords(heapMiB)));
 }
@@ -213,7 +214,7 @@ function loadFlowAhead(): void {
 async function runTask(spec: AnyTaskSpec): Promise<SlotReport> {
   progress.reset();
   attemptUse.reset();
-  garbage.begin(performance.now());
+  garbage.begin(monotonicMs());
   let counters: Counters["task"] | undefined;
   let watch: NondeterminismWatch | undefined;
   try {
@@ -260,7 +261,7 @@ async function watchNondeterminism(watched: JobBundle): Promise<NondeterminismWa
 
 function measuredSoFar(): MeasuredInThread {
   const { fetchMs, writeMs, memoryBytes } = attemptUse;
-  const gcMs = garbage.read(performance.now());
+  const gcMs = garbage.read(monotonicMs());
   return { fetchMs, gcMs, writeMs, memoryBytes, spills: progress.read().spills };
 }
 

@@ -6,6 +6,7 @@ import { displayPath } from "../job-name.ts";
 import { isSheafFile, sourcesOf } from "../source-map.ts";
 import type { InterceptedCall } from "./intercept.ts";
 
+const PACKAGE_NAME = /.*node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
 const FRAMES_MAX = 30;
 
 /** The code of the job that has made a call. To locate it parses the source map. */
@@ -53,7 +54,9 @@ export class Caller {
   get place(): string {
     const all = this.#sites.flatMap((site) => this.#locate(site) ?? []);
     const found = all.find(({ file }) => sourcesOf(this.#bundle).isOwn(file)) ?? all[0];
-    return found ? `${displayPath(found.file, this.#bundle.cwd)}:${found.line}` : "a package";
+    if (found === undefined) return "a package";
+    const name = found === all[0] ? undefined : PACKAGE_NAME.exec(all[0]!.file)?.[1];
+    return `${displayPath(found.file, this.#bundle.cwd)}:${found.line}${name ? ` (in ${name})` : ""}`;
   }
 
   #locate(site: NodeJS.CallSite) {

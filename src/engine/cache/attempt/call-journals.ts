@@ -12,6 +12,7 @@ import { deserialize, serialize } from "node:v8";
 import type { RecordOrigin } from "../../../api/results/failure.ts";
 import { messageOf } from "../../../base/error.ts";
 import { MIB } from "../../../base/limits.ts";
+import { monotonicMs } from "../../../base/monotonic-ms.ts";
 import type { CallJournal, CallOutcome, JournalCall } from "../../task/call-journal.ts";
 import { digestOf } from "../digest.ts";
 import { changedFile, type Reads } from "../reads.ts";
@@ -55,7 +56,7 @@ export class CallJournals {
   #unwritten = new Map<string, Outcomes>();
   #unwrittenBytes = 0;
   #writtenBytes = 0;
-  #writtenMs = performance.now();
+  #writtenMs = monotonicMs();
   #timer: NodeJS.Timeout | undefined;
   #writing: Promise<void> = Promise.resolve();
   #isClosed = false;
@@ -155,7 +156,7 @@ export class CallJournals {
     this.#unwritten.set(stretch, (this.#unwritten.get(stretch) ?? new Map()).set(call, bytes));
     this.#unwrittenBytes += bytes.length + call.length;
     // Calls that compute, and never wait, leave no turn to a timer.
-    const isDue = performance.now() - this.#writtenMs > WRITE_INTERVAL_MS;
+    const isDue = monotonicMs() - this.#writtenMs > WRITE_INTERVAL_MS;
     if (isDue || this.#unwrittenBytes > UNWRITTEN_BYTES_MAX) this.#write();
     else this.#timer ??= setTimeout(() => this.#write(), WRITE_INTERVAL_MS);
   }
@@ -165,7 +166,7 @@ export class CallJournals {
     const [unwritten, bytes] = [this.#unwritten, this.#unwrittenBytes];
     [this.#timer, this.#unwritten, this.#unwrittenBytes] = [undefined, new Map(), 0];
     this.#writtenBytes += bytes;
-    this.#writtenMs = performance.now();
+    this.#writtenMs = monotonicMs();
     if (bytes === 0) return;
     const { files, volatile } = this.#reads.current;
     if (volatile !== undefined) {

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { buildRuntime, JobFolder, jobSource } from "../../../../test/support/job-folder.ts";
 import { bundleJob } from "../../bundle/bundle-job.ts";
 import type { RuntimeModules } from "../../bundle/job-bundle.ts";
@@ -6,6 +6,7 @@ import { loadBundle } from "../../bundle/load-bundle.ts";
 import { quickCode } from "../../bundle/quick-code.ts";
 import { CodeKeys } from "./code-keys.ts";
 import { functionText } from "./function-text.ts";
+import { Internals } from "./internals.ts";
 
 let folder: JobFolder;
 let runtime: RuntimeModules;
@@ -143,4 +144,15 @@ test("the bundler's rewriting, which other code may turn on, is no edit", () => 
   expect(read(quick)).toEqual(read(code));
   for (const other of [quick.replace("Less", "Greater"), quick.replace("r.c, r.d", "r.d, r.c")])
     expect(read(other).digest).not.toBe(read(code).digest);
+});
+
+test("a large package is not walked, and what is behind it still counts", async () => {
+  await folder.write({
+    "node_modules/large/index.js": `// @__NO_SIDE_EFFECTS__
+export function wrap(f, n = 300) { return n === 0 ? f : wrap(() => f(n), n - 1); }`,
+  });
+  using inspections = vi.spyOn(Internals.prototype, "of");
+  const code = 'import { wrap } from "large"; const f = wrap(() => N);';
+  expect(await keyOf(code, 1)).not.toBe(await keyOf(code, 2));
+  expect(inspections.mock.calls.length).toBeLessThan(50);
 });

@@ -15,13 +15,14 @@ import type { Aspect } from "../../bundle/observe/file-access.ts";
 import { loadReadsOf } from "../../bundle/observe/load-reads.ts";
 import { filesOfUrls } from "../../bundle/shipped/named-urls.ts";
 import { sourcesOf } from "../../bundle/source-map.ts";
+import { splitBundle } from "../../graph/function-code.ts";
 import { digestOf } from "../digest.ts";
 import { stateOf } from "../reads.ts";
 import type { Waiver } from "../ticket.ts";
 import { moduleDigest, wordsOf } from "./function-text.ts";
 import { patches } from "./globals.ts";
 import { Internals } from "./internals.ts";
-import { loadedCode, splitBundle } from "./loaded-code.ts";
+import { loadedCode } from "./loaded-code.ts";
 import { Reach, type ReachContext, TooMuchData } from "./reach.ts";
 import * as surroundings from "./surroundings.ts";
 
@@ -149,7 +150,7 @@ export class CodeKeys {
     const call = calls.get("volatile") ?? (waiver === "none" ? calls.get("remote") : undefined);
     if (!isUnclear || call === undefined) return;
     throw new NoKey(
-      `${call.caller.place} calls ${call.name}, and the step uses an opaque value that may hold the result`,
+      `${call.caller.place} calls ${call.name}, and the step uses an opaque value that may hold the result; see dependsOn()`,
     );
   }
 

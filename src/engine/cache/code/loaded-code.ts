@@ -43,14 +43,3 @@ export function loadedCode(code: string, functions: readonly unknown[]): string 
   }
   return rest;
 }
-
-/** The user's own code, and that of packages with a gap for each own file. Each character is in one. */
-export function splitBundle(code: string): { own: string; packages: string[] } {
-  // esbuild begins each file with its path.
-  const files = code.split(/^(?=\/\/ )/m);
-  const isPackage = (file: string) => /^\/\/ .*node_modules\//.test(file);
-  return {
-    own: files.filter((file) => !isPackage(file)).join(""),
-    packages: files.map((file) => (isPackage(file) ? file : "")),
-  };
-}

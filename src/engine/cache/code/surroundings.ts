@@ -12,7 +12,7 @@ import { digestOf } from "../digest.ts";
 import { contentOf, identityOf } from "../reads.ts";
 import { ANY_VARIABLE } from "./function-text.ts";
 
-const LOADS = /(?<!function |[^.]\.)\b(?:__require|import)\((?:"([^"]*)"\))?/g;
+const LOADS = /\b(?:__require|import)(?<!(?:function |[^.]\.)\w+)\((?:"([^"]*)"\))?/g;
 const PACKAGE_FOLDER = /^.*[\\/]node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/;
 const CODE_FILE = /\.([cm]?js|json|node|wasm)$/;
 /** Package managers write these files at each installation. */
@@ -64,9 +64,7 @@ export function shippedFiles({ shipment }: JobBundle): string {
 export function loadsOutside({ code, shipment }: JobBundle): boolean {
   if (shipment?.paths.some((path) => path.package !== undefined)) return true;
   const isOutside = ([, name]: RegExpMatchArray) => name === undefined || !isBuiltin(name);
-  return (
-    /(?<!__sheaf_)\bcreateRequire\d*\(/.test(code) || [...code.matchAll(LOADS)].some(isOutside)
-  );
+  return /\bcreateRequire\d*\(/.test(code) || [...code.matchAll(LOADS)].some(isOutside);
 }
 
 /** Matches a call that loads a module by a path, or by a computed name. */

@@ -11,6 +11,7 @@ import { BATCH_ROWS_MAX, type Batch, type BatchReader } from "../../../api/batch
 import type { Emit, MapFunction } from "../../../api/functions.ts";
 import type { InputFormat, RecordReader, Split } from "../../../api/input.ts";
 import type { RecordOrigin } from "../../../api/results/failure.ts";
+import { monotonicMs } from "../../../base/monotonic-ms.ts";
 import type { AttemptContext } from "../attempt-context.ts";
 import { EmitGate } from "../emit/emit-gate.ts";
 import type { EmitFactory } from "../emit/emitter.ts";
@@ -225,7 +226,7 @@ export class MapLoop {
       if (batch === undefined) return undefined;
       const { length } = batch.rows;
       const base = first - batch.rows[0]!;
-      const began = performance.now();
+      const began = monotonicMs();
       const stop = (): void => {
         const { ordinal } = progress.read();
         reader.showRow(ordinal - base);
@@ -248,7 +249,7 @@ export class MapLoop {
         return waiting;
       }
       this.records = first + length;
-      const tookMs = performance.now() - began;
+      const tookMs = monotonicMs() - began;
       const [isSlow, growth] = [tookMs > BATCH_MS_MAX, 8 * tookMs < BATCH_MS_MAX ? 8 : 2];
       const rows = isSlow ? Math.ceil(length / 2) : Math.max(this.#batchRows, growth * length);
       this.#batchRows = Math.min(BATCH_ROWS_MAX, rows);

@@ -1,0 +1,9 @@
+/** The engine's own clock, for code that runs for each record. */
+
+/**
+ * `performance.now()`. In a run with a cache that function is observed, and each call costs a look at
+ * the stack. The prototype's method is not.
+ */
+export function monotonicMs(): number {
+  return (Object.getPrototypeOf(performance).now ?? performance.now).call(performance);
+}

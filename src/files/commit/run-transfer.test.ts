@@ -123,7 +123,7 @@ test("a missing run, and one shorter than reported, are errors", async () => {
   const { run } = writeRun(9, 9);
   const handed = await deliver(run);
   const longer = { ...handed, lengthBytes: handed.lengthBytes + 1 };
-  expect((await errorFrom(bring(longer))).code).toBe("INPUT_CHANGED");
+  expect((await errorFrom(bring(longer))).code).toBe("REGION_CORRUPT");
   await bucket.remove(handed.path.slice(bucket.url().length));
-  expect((await errorFrom(bring(handed))).code).toBe("INPUT_MISSING");
+  expect((await errorFrom(bring(handed))).code).toBe("REGION_CORRUPT");
 });

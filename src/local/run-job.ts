@@ -79,7 +79,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       : request.resolved;
     const files = await unlessCancelled(listInputs(stated, found), signal);
     const program = await stated.writingTo({ ...options, asRecords: resolved.asRecords });
-    const { join, compression, ending } = program;
+    const { join, compression, ending, table } = program;
     const { output } = options;
     const isFile = join !== undefined;
     const path = isRemoteUrl(output) || output === STANDARD_STREAM ? output : resolve(cwd, output);
@@ -93,6 +93,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
           jobId: id,
           compression,
           ending,
+          table,
           cwd,
           join,
           beforeOutput,

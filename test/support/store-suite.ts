@@ -118,6 +118,66 @@ export function storeSuite(target: StoreUnderTest): void {
     expect(await names(`${top}/out`)).toEqual(["_SUCCESS", ...job.parts.map(({ name }) => name)]);
   });
 
+  const table = { fields: ["k"], ending: ".csv" };
+
+  /** A committer that has adopted a part for each value of `k`. */
+  async function partitioned(texts: Record<string, string>, options: Partial<OpenOptions>) {
+    const job = await written([], options);
+    const location = job.stepRuns.open({ step: 0, iteration: 1 });
+    const parts = Object.entries(texts).map(([value, text]) => {
+      const facts = { records: 1, bytes: text.length, crc32: crc32Text(crc32(text)) };
+      return { ...facts, path: `${location}/${value}`, folder: `k=${value}`, ending: ".csv", text };
+    });
+    for (const { path, text } of parts) await put(path.slice(top.length + 1), text);
+    await job.adoptParts(parts);
+    return { job, parts, commit: async () => await job.commitJob(manifestOf(job)) };
+  }
+
+  test.each([{}, { table }])("replaces single partitions of a table from %j", async (first) => {
+    await (await partitioned({ 1: "a", 2: "b" }, first)).commit();
+    const one = await partitioned({ 2: "BB", 3: "C" }, { table });
+    const other = await partitioned({ 4: "D" }, { table });
+    expect(await textAt("out")).toBe("ab");
+    await one.commit();
+    await other.commit();
+    await (await partitioned({}, { table })).commit();
+    await (await partitioned({ 1: "never" }, { table })).job.abort();
+    expect(await textAt("out")).toBe("aBBCD");
+    expect(await names(`${top}/out`)).toHaveLength(5);
+    expect(await names(`${top}/.out.sheaf`)).toEqual(["_SUCCESS"]);
+    for (const change of [{ fields: ["j"] }, { fields: ["k", "j"] }, { ending: ".json" }]) {
+      const refused = await errorFrom(written([], { table: { ...table, ...change } }));
+      expect(refused.message).toContain("but this run writes");
+    }
+    await (await partitioned({ 5: "e" }, { overwrite: true })).commit();
+    expect(await names(`${top}/out`)).toHaveLength(2);
+  });
+
+  test.each(["a new run", "a new leader"])(
+    "lets %s finish half-replaced partitions",
+    async (who) => {
+      await (await partitioned({ 1: "a", 2: "b" }, {})).commit();
+      const [texts, jobId] = [{ 1: "AA", 2: "BB", 3: "CC" }, "0123456789abcdef"];
+      const { job, parts } = await partitioned(texts, { table, jobId });
+      const { writer } = await storeOf(top);
+      for (const at of [0, 2])
+        await writer!.replace(`${top}/out/${job.parts[at]!.name}`, parts[at]);
+      expect(await textAt("out")).toMatch(/^AAb(CC)?$/);
+      if (who === "a new run") await (await partitioned(texts, { table })).commit();
+      else {
+        const next = await open({ table, jobId });
+        expect(await next.published()).toBeUndefined();
+        expect(await next.resume(mkdtempSync(join(work, "job-")))).toBe(true);
+        await next.adoptParts(parts);
+        await next.commitJob({ ...manifestOf(next), run: jobId });
+        expect((await (await open({ table, jobId })).published())?.parts).toHaveLength(3);
+      }
+      await job.abort();
+      expect(await textAt("out")).toBe("AABBCC");
+      expect(await names(`${top}/out`)).toHaveLength(4);
+    },
+  );
+
   test("leaves nothing after an abort", async () => {
     await (await written(["a"])).abort();
     expect(await names(top)).toEqual([]);

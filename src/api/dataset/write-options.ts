@@ -26,6 +26,8 @@ export interface WriteOptions<T> extends CsvStyle {
   readonly format: WriteFormat;
   /** Folders such as `day=2026-01-31/`, as Hive, Spark and DuckDB read them. */
   readonly partitionBy?: readonly FieldOf<T, KeyPart>[];
+  /** Replaces only the partitions that get records, and keeps the others. Needs `partitionBy`. */
+  readonly replace?: "partitions";
   /** For Parquet, the types of some columns. The others keep theirs, or follow their values. */
   readonly columns?: {
     readonly [Name in T extends KeyPart | Uint8Array

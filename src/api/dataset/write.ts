@@ -22,7 +22,7 @@ export function writtenOf(given: unknown): Written {
   const wanted = 'options such as { format: "csv" }, or a sinkOutput()';
   if (formatter !== undefined) throw jobInvalid(`write() takes ${wanted}, not ${name}.`);
   if (typeof given !== "object" || given === null) throw wrongArgument("write()", wanted, given);
-  checkNames("write()", given, ["format", "partitionBy", "columns", ...CSV_STYLE]);
+  checkNames("write()", given, ["format", "partitionBy", "replace", "columns", ...CSV_STYLE]);
   const options = given as WriteOptions<Record<string, string>>;
   oneOf("write()", "format", options.format ?? "", FORMATS);
   const { partitionBy = [] } = options;
@@ -39,6 +39,10 @@ export function writtenOf(given: unknown): Written {
       `partitionBy cannot take ${show(hidden)}: readers pass over a folder whose name begins with ` +
         '"_", "." or "=". Give the field another name with map().',
     );
+  }
+  oneOf("write()", "replace", options.replace ?? "partitions", ["partitions"]);
+  if (options.replace !== undefined && partitionBy.length === 0) {
+    throw jobInvalid('write() takes replace: "partitions" only with partitionBy, such as ["day"].');
   }
   checkFormatOptions(options);
   return { ...options };

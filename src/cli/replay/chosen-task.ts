@@ -8,6 +8,7 @@ import { join, resolve } from "node:path";
 import { SheafError, usage } from "../../base/error.ts";
 import type { Phase } from "../../engine/scheduler/state.ts";
 import { folderBeside } from "../../files/commit/one-file/folder-beside.ts";
+import { folderOutside } from "../../files/stores/disk/manifest-beside.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { ReplayStore } from "../../history/replay/replay-store.ts";
 import type {
@@ -131,7 +132,8 @@ function chooseBad(
   const output = isRemoteUrl(folder) ? folder : resolve(cwd, folder);
   const written = lineOf(target.replace(/:\d+$/, ""), line, cwd);
   for (const run of runs.all()) {
-    if (run.output !== output && folderBeside(run.output) !== output) continue;
+    if (![run.output, folderBeside(run.output), folderOutside(run.output)].includes(output))
+      continue;
     const ofPhase = run.tasks.filter(
       ({ spec, label, error }) =>
         error === undefined &&

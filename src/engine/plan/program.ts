@@ -4,6 +4,7 @@
  */
 
 import type { JoinParts } from "../../files/commit/one-file/output-file.ts";
+import type { TableLayout } from "../../files/commit/output-committer.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import type { ProgramInput } from "./input/given-inputs.ts";
 import type { Steps } from "./run-steps.ts";
@@ -29,6 +30,8 @@ export interface BoundProgram extends Steps {
   readonly compression: "none" | "gzip";
   /** The ending of all parts, if the committer names them. */
   readonly ending?: string | undefined;
+  /** Set if the run replaces only the partitions that it writes. */
+  readonly table?: TableLayout | undefined;
 }
 
 export interface Program {

@@ -20,7 +20,7 @@ interface Winner {
   readonly upload: PartUpload | undefined;
 }
 
-type BaseOptions = Pick<OutputCommitterOptions, "compression" | "ending" | "file">;
+type BaseOptions = Pick<OutputCommitterOptions, "compression" | "ending" | "file" | "amend">;
 
 /** `OutputCommitter` describes the public members. */
 export abstract class BaseCommitter {
@@ -102,6 +102,7 @@ export abstract class BaseCommitter {
 
   /** If the published manifest belongs beside the output, calls `move`, which may fail. */
   protected async settleManifest(manifest: Manifest, move: () => Promise<boolean>): Promise<void> {
+    if (this.#options.amend !== undefined) return;
     // The output is complete also with its manifest inside.
     if (belongsBeside(manifest) && (await move().catch(() => false))) {
       this.folderBeside = folderBeside(this.output);

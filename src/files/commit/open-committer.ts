@@ -19,12 +19,17 @@ export interface OpenOptions extends Omit<OutputCommitterOptions, "file"> {
 
 /** @throws SheafError `USAGE` for a URL that names no bucket or NameNode. */
 export async function openCommitter(options: OpenOptions): Promise<OutputCommitter> {
-  const { join, beforeOutput, signal, ...rest } = options;
+  const { join, beforeOutput, signal, table, ...rest } = options;
   const { output, overwrite } = rest;
   if (output === STANDARD_STREAM && join !== undefined) {
     return new StandardOutputCommitter({ join, beforeOutput, signal });
   }
-  const writer = writerOf(await storeOf(output), output);
+  const store = await storeOf(output);
+  const writer = writerOf(store, output);
+  if (table !== undefined) {
+    const { PartitionsCommitter } = await import("./partitions/partitions-committer.ts");
+    return new PartitionsCommitter(store, writer, table, rest);
+  }
   if (join === undefined) return writer.committer(rest);
   const file = writer.outputFile(output, { overwrite, join });
   return writer.committer({

@@ -28,6 +28,16 @@ export interface OutputCommitterOptions {
   readonly cwd?: string;
   /** The file into which the parts are joined; `output` is then the folder beside it. */
   readonly file?: OutputFile | undefined;
+  /** Set if the run replaces only the partitions that it writes (`partitions/`). */
+  readonly table?: TableLayout | undefined;
+  /** Gives the manifest to store; `output` is then the folder beside a table. */
+  readonly amend?: (manifest: Manifest) => Promise<Manifest>;
+}
+
+/** The fields that name the folders of a table, and the ending of its parts, such as `.csv.gz`. */
+export interface TableLayout {
+  readonly fields: readonly string[];
+  readonly ending: string;
 }
 
 /** A complete part that a task has written to a location of `stepRuns`. */
@@ -111,7 +121,8 @@ export interface OutputCommitter {
    */
   adoptParts(parts: readonly AdoptedPart[]): Promise<void>;
   /**
-   * Publishes the output. If it throws, the output is as it was before the job.
+   * Publishes the output. If it throws, the output is as it was before the job, unless the
+   * run replaces single partitions.
    *
    * @throws SheafError `OUTPUT_EXISTS` if data was written to the output meanwhile;
    * `OUTPUT_FAILED`.

@@ -42,6 +42,13 @@ export interface Store {
 export interface StoreWriter {
   /** Copies a file of this machine to `path`, where it appears whole. */
   write(path: string, file: LocalBytes): Promise<void>;
+  /**
+   * Atomically puts a staged file of this store, or an empty one, in the place of `path`, and makes
+   * its folders. A process that takes over may repeat it.
+   */
+  replace(path: string, staged?: StagedFile): Promise<void>;
+  /** The name of the part in a new partition, without its ending; `part-00000` by default. */
+  readonly partitionStem?: string;
   /** Makes a folder that only its owner can enter. Missing if `write` needs no folder. */
   makePrivateFolder?(url: string): Promise<void>;
   /** Removes a folder with its files, within a short time. It never throws. */
@@ -54,6 +61,11 @@ export interface StoreWriter {
   uploadPart?(url: string, file: LocalBytes): Promise<PartUpload>;
   /** Splits a URL, so that two URLs can be compared. Missing on a disk. */
   place?(url: string): { readonly root: string; readonly key: string };
+}
+
+export interface StagedFile {
+  readonly path: string;
+  readonly bytes: number;
 }
 
 export type Locate = (piece: InputPiece) => string[];

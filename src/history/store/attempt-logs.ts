@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { parseManifest, SUCCESS_FILE } from "../../api/results/manifest.ts";
 import { folderBeside } from "../../files/commit/one-file/folder-beside.ts";
 import { logName } from "../../files/commit/side-files.ts";
+import { folderOutside } from "../../files/stores/disk/manifest-beside.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import { type AttemptOutcome, unpackAttempts } from "../attempt-table.ts";
 import type { RunRecord } from "../run-record.ts";
@@ -23,7 +24,7 @@ export async function readRunLog(run: RunRecord, name: AttemptName): Promise<str
   if (output === "-" || isRemoteUrl(output) || run.state !== "succeeded") return undefined;
   const { step, iteration, ...attempt } = name;
   const hasWon = outcomeOf(run, name) === "succeeded";
-  for (const folder of [output, folderBeside(output)]) {
+  for (const folder of [output, folderBeside(output), folderOutside(output)]) {
     if (!(await isOutputOf(run, folder))) continue;
     // In a pipeline, the names of the files contain the step.
     for (const label of [{ step: { step, iteration }, ...attempt }, attempt]) {

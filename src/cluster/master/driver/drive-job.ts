@@ -208,10 +208,11 @@ async function prepare(preparing: PrepareOptions): Promise<PlannedInput> {
 
 function committerOf(
   { spec, outputId }: DriverData,
-  { join, compression, ending }: Omit<BoundProgram, "run">,
+  { join, compression, ending, table }: Omit<BoundProgram, "run">,
 ): Promise<OutputCommitter> {
   const { output, overwrite } = spec;
-  return openCommitter({ output, overwrite, jobId: outputId, compression, ending, cwd: "/", join });
+  const layout = { join, compression, ending, table };
+  return openCommitter({ output, overwrite, jobId: outputId, cwd: "/", ...layout });
 }
 
 async function makeWorkFolder(): Promise<WorkDirectory> {

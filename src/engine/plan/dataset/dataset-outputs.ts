@@ -8,7 +8,11 @@ import type { WriteFormat } from "../../../api/dataset/write-options.ts";
 import { usage } from "../../../base/error.ts";
 import type { JoinParts } from "../../../files/commit/one-file/output-file.ts";
 import { streamOf } from "../../../files/commit/one-file/standard-output.ts";
-import type { AdoptedPart, OutputCommitter } from "../../../files/commit/output-committer.ts";
+import type {
+  AdoptedPart,
+  OutputCommitter,
+  TableLayout,
+} from "../../../files/commit/output-committer.ts";
 import type { TaskFile } from "../../../files/commit/part/written.ts";
 import { NDJSON_ENDING } from "../../../formats/json/ndjson-output.ts";
 import { givenTypes } from "../../../formats/records/column-types.ts";
@@ -38,6 +42,7 @@ export interface OutputsPlan {
   /** Set if the output is one file. */
   readonly join: JoinParts | undefined;
   readonly compression: "none" | "gzip";
+  readonly table: TableLayout | undefined;
 }
 
 const FORMATS_BY_ENDING = new Map<string, WriteFormat>([
@@ -86,7 +91,15 @@ export function planOutputs(stated: readonly StatedOutput[], named: NamedOutput)
   });
   const only = destinations[0]!;
   const join = only.isOneFile ? joinRecords(only, name.stream?.columns) : undefined;
-  return { destinations, join, compression: only.isOneFile && only.style?.gzip ? "gzip" : "none" };
+  const { how } = stated[0]!;
+  const keepsOthers = how !== undefined && "replace" in how && how.replace !== undefined;
+  const table = keepsOthers ? { fields: only.partitionBy, ending: endingOf(only) } : undefined;
+  return {
+    destinations,
+    join,
+    table,
+    compression: only.isOneFile && only.style?.gzip ? "gzip" : "none",
+  };
 }
 
 function nameOf({ output, oneFile }: NamedOutput): Name {
@@ -106,7 +119,12 @@ type How = Exclude<Written, { sink: unknown }>;
 
 function formatOf(how: How | undefined, name: Name, isOnly: boolean) {
   const { output, stream } = name;
-  const { format: stated, partitionBy = [], columns = {}, ...style } = how ?? {};
+  const { format: stated, partitionBy = [], columns = {}, replace, ...style } = how ?? {};
+  if (replace !== undefined && !isOnly) {
+    throw usage(
+      'outputs() are replaced together, so none can have replace: "partitions". Write that table in a run of its own.',
+    );
+  }
   if (name.isFile && !name.mustBeFile && name.format === undefined) {
     const endings = [...FORMATS_BY_ENDING.keys()].map((ending) => `.${ending}`).join(", ");
     throw usage(

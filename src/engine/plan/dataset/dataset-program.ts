@@ -53,6 +53,7 @@ export async function datasetProgram(
         bind,
         sinks: sinks.length > 0 ? { outputs: sinks.map(({ name }) => name) } : undefined,
         join,
+        table: outputs.table,
         compression,
         functions: stated.operators.flatMap((operator) => Object.values(operator).flat()),
         async run(run, runner) {

@@ -9,6 +9,7 @@ import type { FileFacts, Store } from "../store.ts";
 import { findLocalFiles } from "./find-local-files.ts";
 import { FolderCommitter } from "./folder-committer.ts";
 import { LocalOutputFile } from "./local-output-file.ts";
+import { replaceFile } from "./replace-file.ts";
 
 export const store: Store = {
   find: findLocalFiles,
@@ -31,6 +32,7 @@ export const store: Store = {
       await copyFile(file.path, `${path}.partial`);
       await rename(`${path}.partial`, path);
     },
+    replace: replaceFile,
     remove: removeQuietly,
     committer: (options) => new FolderCommitter(options),
     outputFile: (path, options) => new LocalOutputFile(path, options),

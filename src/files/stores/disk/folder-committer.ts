@@ -26,7 +26,6 @@ import { SheafError, systemCodeOf } from "../../../base/error.ts";
 import { show } from "../../../base/wording/show.ts";
 import { BaseCommitter, type PartMove, type SettledAttempt } from "../../commit/base-committer.ts";
 import { makeFolder, removeEmptyFolders, removeQuietly } from "../../commit/folders.ts";
-import { folderBeside } from "../../commit/one-file/folder-beside.ts";
 import type { OutputFile } from "../../commit/one-file/output-file.ts";
 import type {
   OutputCommitter,
@@ -38,6 +37,7 @@ import { FolderStepRuns } from "../../commit/step-runs.ts";
 import { isRemoteUrl } from "../remote-stores.ts";
 import { canonicalPath, checkOutputFolder } from "./check-folder.ts";
 import {
+  folderOutside,
   manifestFolderOf,
   moveManifestBeside,
   removeBeside,
@@ -53,6 +53,7 @@ import {
   removeStaging,
   type Staging,
 } from "./output-staging.ts";
+import { refuseMountPoint } from "./replace-file.ts";
 import { writeIfAbsent } from "./write-if-absent.ts";
 
 /** This file in the staging folder lists the input files from which the job was planned. */
@@ -86,6 +87,7 @@ export class FolderCommitter extends BaseCommitter implements OutputCommitter {
   #check(inputs: readonly string[], code: () => Iterable<string> = () => []): void | Promise<void> {
     const { output: shown, overwrite, file } = this.#options;
     if (file !== undefined) return file.check(inputs, code);
+    if (this.#options.table !== undefined) refuseMountPoint(this.#output);
     const files = inputs.filter((path) => !isRemoteUrl(path));
     checkOutputFolder({
       output: this.#output,
@@ -124,12 +126,12 @@ export class FolderCommitter extends BaseCommitter implements OutputCommitter {
     } catch {
       // The next job with this output removes it.
     }
-    if (belongsBeside(manifest)) this.#moveManifest();
+    if (belongsBeside(manifest) && this.#options.amend === undefined) this.#moveManifest();
     return manifest;
   }
 
   #moveManifest(): void {
-    if (moveManifestBeside(this.#output)) this.folderBeside = folderBeside(this.#output);
+    if (moveManifestBeside(this.#output)) this.folderBeside = folderOutside(this.#output);
   }
 
   /** For a single-file output: if the file is published, also publishes its manifest folder. */
@@ -214,7 +216,13 @@ export class FolderCommitter extends BaseCommitter implements OutputCommitter {
 
   commitJob(manifest: Manifest): void | Promise<void> {
     this.assertListsAllParts(manifest);
-    const { file } = this.#options;
+    const { file, amend } = this.#options;
+    if (amend !== undefined) {
+      return amend(manifest).then((amended) => {
+        this.#complete(amended);
+        this.#publish();
+      });
+    }
     if (file !== undefined) return this.#publishFile(file, manifest);
     const isTable = belongsBeside(manifest);
     this.#complete(manifest);

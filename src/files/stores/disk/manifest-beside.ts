@@ -16,18 +16,29 @@ import {
   truncateSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { type Manifest, parseManifest, SUCCESS_FILE } from "../../../api/results/manifest.ts";
 import { folderBeside, isEntryBeside } from "../../commit/one-file/folder-beside.ts";
 import { SIDE_FOLDERS } from "../../commit/side-files.ts";
 import { canonicalPath, entriesOf } from "./check-folder.ts";
 
+/**
+ * The folder for the manifest of an output. Beside one partition of a table it would be inside that
+ * table, so it is below `.TABLE.partitions.sheaf` instead.
+ */
+export function folderOutside(output: string): string {
+  let table = output;
+  while (basename(table).includes("=")) table = dirname(table);
+  if (table === output || !existsSync(join(table, SUCCESS_FILE))) return folderBeside(output);
+  return join(folderBeside(`${table}.partitions`), folderBeside(relative(table, output)));
+}
+
 /** The folder whose `_SUCCESS` holds the manifest of an output: itself, or the one beside it. */
 export function manifestFolderOf(output: string): string {
   try {
     if (statSync(join(output, SUCCESS_FILE)).size > 0) return output;
-    const beside = folderBeside(canonicalPath(output));
-    return existsSync(join(beside, SUCCESS_FILE)) ? beside : output;
+    const folders = [folderOutside, folderBeside].map((of) => of(canonicalPath(output)));
+    return folders.find((folder) => existsSync(join(folder, SUCCESS_FILE))) ?? output;
   } catch {
     return output;
   }
@@ -35,7 +46,7 @@ export function manifestFolderOf(output: string): string {
 
 /** Returns whether the manifest is beside the folder now. It can be repeated, and never throws. */
 export function moveManifestBeside(output: string): boolean {
-  const beside = folderBeside(output);
+  const beside = folderOutside(output);
   const [inner, outer] = [join(output, SUCCESS_FILE), join(beside, SUCCESS_FILE)];
   try {
     const text = readFileSync(inner);
@@ -47,7 +58,7 @@ export function moveManifestBeside(output: string): boolean {
       return false;
     if (!existsSync(outer) || !readFileSync(outer).equals(text)) {
       rmSync(beside, { recursive: true, force: true });
-      mkdirSync(beside);
+      mkdirSync(beside, { recursive: true });
       writeFileSync(outer, text);
     }
     for (const name of sideFolders) {
@@ -55,6 +66,7 @@ export function moveManifestBeside(output: string): boolean {
       renameSync(join(output, name), join(beside, name));
     }
     truncateSync(inner);
+    if (beside !== folderBeside(output)) removeBeside(output);
     return true;
   } catch {
     return false;

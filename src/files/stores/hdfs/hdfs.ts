@@ -4,7 +4,7 @@ import type { FileFacts, Store } from "../store.ts";
 import { locateBlocks } from "./block-places.ts";
 import { HdfsCommitter, removeFolder } from "./commit/hdfs-committer.ts";
 import { HdfsOutputFile } from "./commit/hdfs-output-file.ts";
-import { uploadHdfsPart, uploadHdfsRun } from "./commit/hdfs-upload.ts";
+import { replaceHdfsFile, uploadHdfsPart, uploadHdfsRun } from "./commit/hdfs-upload.ts";
 import { findHdfsFiles } from "./find-hdfs-files.ts";
 import { openHdfsFile } from "./hdfs-ranges.ts";
 import { hdfsEnvironment, hdfsSettings } from "./hdfs-settings.ts";
@@ -37,6 +37,7 @@ export const store: Store = {
       await store.makeFolder(location.path);
       await store.setPermission(location.path, "700");
     },
+    replace: replaceHdfsFile,
     remove: removeFolder,
     committer: (options) => new HdfsCommitter(options),
     outputFile: (url, options) => new HdfsOutputFile(url, options),

@@ -34,6 +34,13 @@ export const store: Store = {
       if (file.bytes > UPLOAD_PIECE_BYTES) return await uploadObject(parseS3Url(url), file);
       await new S3Store({ role: "write" }).write(parseS3Url(url), await readFile(file.path));
     },
+    async replace(url, staged) {
+      const [writing, to] = [new S3Store({ role: "write" }), parseS3Url(url)];
+      if (staged === undefined) await writing.write(to, Buffer.alloc(0));
+      else await writing.uploads.copy(parseS3Url(staged.path), to, staged.bytes);
+    },
+    // Parts have the id of a run here. With a fixed one, two runs cannot both add a file.
+    partitionStem: "part-00000-0000000000000000",
     remove: removeFolder,
     committer: (options) => new S3Committer(options),
     outputFile: (url, options) => new S3OutputFile(url, options),

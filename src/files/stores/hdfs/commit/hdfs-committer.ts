@@ -56,13 +56,18 @@ export class HdfsCommitter extends RemoteCommitter implements OutputCommitter {
   /** Checks the output. Before that, it removes the files of dead runs with this output. */
   async check(inputs: readonly string[]): Promise<void> {
     const store = new HdfsStore(this.#location, { role: "write", failsFast: true });
-    const { overwrite, file } = this.#options;
+    const { overwrite, file, table } = this.#options;
     const { path } = this.#location;
     // If the NameNode does not answer, this call fails first, and its error names the output.
     await store.status(path);
     await clearAbandoned(store, path).catch(() => undefined);
     await file?.check(inputs, () => []);
-    await checkHdfsOutput(store, path, { shown: this.output, overwrite, inputs });
+    await checkHdfsOutput(store, path, {
+      shown: this.output,
+      overwrite,
+      inputs,
+      isTable: table !== undefined,
+    });
   }
 
   async prepare(workDirectory: string): Promise<void> {
@@ -130,14 +135,15 @@ export class HdfsCommitter extends RemoteCommitter implements OutputCommitter {
 
   async commitJob(manifest: Manifest): Promise<void> {
     this.assertListsAllParts(manifest);
-    const { file } = this.#options;
+    const { file, amend } = this.#options;
     await this.#nameParts();
     await this.uploadSideFiles(
       (folder, name, body) => this.#staging.write(`new/${folder}/${name}`, body),
       (folder) => this.#staging.makeInNew(folder),
     );
     const urlOf = (name: string) => this.#store.url(this.#newAt(name));
-    const fullManifest = await this.joinParts(manifest, urlOf, this.#staging.path);
+    const fullManifest = await (amend?.(manifest) ??
+      this.joinParts(manifest, urlOf, this.#staging.path));
     await this.#staging.write(`new/${SUCCESS_FILE}`, Buffer.from(manifestText(fullManifest)));
     if (file === undefined) {
       await this.#publish();

@@ -18,6 +18,8 @@ export interface HdfsOutputOptions {
   /** The output as messages show it. */
   readonly shown: string;
   readonly overwrite: boolean;
+  /** Whether only single partitions are replaced. The caller then checks the entries. */
+  readonly isTable?: boolean;
   /** The files that the job reads. */
   readonly inputs: readonly string[];
 }
@@ -26,7 +28,7 @@ export interface HdfsOutputOptions {
 export async function checkHdfsOutput(
   store: HdfsStore,
   path: string,
-  { shown, overwrite, inputs }: HdfsOutputOptions,
+  { shown, overwrite, inputs, isTable }: HdfsOutputOptions,
 ): Promise<void> {
   const usage = (why: string) => new SheafError("USAGE", `Cannot write to ${shown}: ${why}`);
   if (path === "/") throw usage("it is the root of the file system. Name a folder.");
@@ -39,7 +41,7 @@ export async function checkHdfsOutput(
     throw usage(`it holds the input ${input}, which would be lost. Choose another output folder.`);
   }
   const names = (await store.entries(path)).map(({ name }) => name);
-  if (names.length === 0) return;
+  if (names.length === 0 || isTable) return;
   const foreign = await foreignName(store, path, names);
   if (foreign === undefined && overwrite) return;
   throw new SheafError(

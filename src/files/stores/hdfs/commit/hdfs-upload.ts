@@ -14,7 +14,7 @@ import { posix } from "node:path";
 import { SheafError } from "../../../../base/error.ts";
 import { readOwn } from "../../../commit/own-object.ts";
 import type { PartUpload } from "../../../commit/part/written.ts";
-import type { LocalBytes } from "../../store.ts";
+import type { LocalBytes, StagedFile } from "../../store.ts";
 import { isAbsent } from "../hdfs-answer.ts";
 import { HdfsStore } from "../hdfs-store.ts";
 import { parseHdfsUrl } from "../hdfs-url.ts";
@@ -37,6 +37,15 @@ export async function uploadHdfsPart(url: string, file: LocalBytes): Promise<Par
 export async function uploadHdfsRun(url: string, file: LocalBytes): Promise<void> {
   const { store, path, target } = await send(url, file);
   if ((await nameUpload(store, path, target, true)) !== "done") throw stagingGone(url);
+}
+
+/** See `StoreWriter.replace`. */
+export async function replaceHdfsFile(url: string, staged?: StagedFile): Promise<void> {
+  const location = parseHdfsUrl(url);
+  const [store, target] = [new HdfsStore(location, { role: "write" }), location.path];
+  const { path } = staged ? parseHdfsUrl(staged.path) : await store.upload(target, () => []);
+  if ((await nameUpload(store, path, target, true)) === "done") return;
+  if ((await store.status(target))?.sizeBytes !== (staged?.bytes ?? 0)) throw stagingGone(url);
 }
 
 /** Renames an upload to its target. Creates the target's folder if it is missing. */

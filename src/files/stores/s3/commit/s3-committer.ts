@@ -17,7 +17,7 @@ import {
   runOfPart,
 } from "../../../../api/results/manifest.ts";
 import { assert } from "../../../../base/assert.ts";
-import { SheafError } from "../../../../base/error.ts";
+import { SheafError, usage } from "../../../../base/error.ts";
 import { inParallel } from "../../../../base/in-parallel.ts";
 import { KEPT_INPUT_BYTES_MAX, MANIFEST_BYTES_MAX } from "../../../../base/limits.ts";
 import type { PartMove, SettledAttempt } from "../../../commit/base-committer.ts";
@@ -73,7 +73,10 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
 
   async check(inputs: readonly string[]): Promise<void> {
     const store = new S3Store({ role: "write", policy: planningPolicy() });
-    const { overwrite, file } = this.#options;
+    const { overwrite, file, table } = this.#options;
+    if (table !== undefined && this.#layout.beside === undefined) {
+      throw usage(`Cannot replace partitions of the whole bucket ${this.output}. Name a prefix.`);
+    }
     await file?.check(inputs, () => []);
     await checkS3Output(store, this.#layout, { shown: this.output, overwrite, inputs });
   }
@@ -170,7 +173,7 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
 
   async commitJob(manifest: Manifest): Promise<void> {
     this.assertListsAllParts(manifest);
-    const { overwrite, jobId, file } = this.#options;
+    const { overwrite, jobId, file, amend } = this.#options;
     await this.uploadSideFiles((folder, name, body) =>
       this.#store.write(this.#layout.sideFile(jobId, folder, name), body),
     );
@@ -181,7 +184,13 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
     const fullManifest = file === undefined ? manifest : await this.#publishFile(file, manifest);
     // From here on the parts must stay, unless it is certain that no manifest lists them.
     this.#isOver = true;
-    const publication = await publishManifest(this.#store, this.#layout, fullManifest, overwrite);
+    const publication = await publishManifest(
+      this.#store,
+      this.#layout,
+      fullManifest,
+      overwrite,
+      amend,
+    );
     const { outcome, replaced } = publication;
     if (outcome !== "published") {
       this.#isOver = false;
@@ -191,7 +200,7 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
     if (file !== undefined) await this.#removeJoined(fullManifest).catch(() => undefined);
     await this.#abortUploads().catch(() => undefined);
     // On one machine, only a dataset has intermediate objects: the parts that were adopted.
-    if (manifest.run !== undefined || this.#uploads.length < this.winners.size) {
+    if (manifest.run !== undefined || amend || this.#uploads.length < this.winners.size) {
       await removeBelow(this.#layout.intermediate(jobId, ""));
     }
     await this.settleManifest(manifest, () => moveManifestBeside(this.#store, this.#layout, jobId));

@@ -50,6 +50,7 @@ export async function clearLeftovers(
   const manifest = (await readStoredManifest(store, layout))?.manifest;
   const parts = new Set(manifest?.parts.map(({ name }) => name));
   const publishedRuns = new Set(manifest?.parts.map(({ name }) => runOfPart(name)));
+  publishedRuns.add(manifest?.run);
   // An object of a run without a marker may be the last write of a dead run. It is removed when it
   // is old.
   const isLeftover = (owner: string, sinceMs: number) =>

@@ -34,9 +34,10 @@ export async function publishManifest(
   layout: S3OutputLayout,
   manifest: Manifest,
   overwrite: boolean,
+  amend?: (manifest: Manifest) => Promise<Manifest>,
 ): Promise<PublishResult> {
   const { run } = manifest;
-  const text = manifestText(manifest);
+  let text = manifestText(manifest);
   // The manifest may be written although the response to the write was lost, or another master of
   // the cluster may have written it.
   const isOurs = (found: StoredManifest | undefined) =>
@@ -44,6 +45,8 @@ export async function publishManifest(
   let before = await readStoredManifest(store, layout);
   if (isOurs(before)) return { outcome: "published" };
   for (let tries = 0; tries < TRIES_MAX && (before === undefined || overwrite); tries++) {
+    // Each try builds on the manifest that it replaces, so concurrent runs lose no partitions.
+    if (amend !== undefined) text = manifestText(await amend(manifest));
     const condition = before === undefined ? ({ absent: true } as const) : { etag: before.etag };
     const failure = await write(store, layout, Buffer.from(text), condition);
     if (failure === undefined) return { outcome: "published", replaced: before?.manifest };

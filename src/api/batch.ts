@@ -6,12 +6,13 @@
  * and its arrays are valid until the reader is called again. They may be in the slot's memory.
  */
 
+import { dateAt } from "../base/fine-date.ts";
 import type { NodeBuffer } from "../base/platform-types.ts";
 
 /** The most rows that the columns of a batch have. */
 export const BATCH_ROWS_MAX = 8192;
 
-/** Numbers, or the milliseconds of plain dates. NaN stands for `undefined`, and never for NaN. */
+/** Numbers, or the `timeValue` of dates. NaN stands for `undefined`, and never for NaN. */
 export interface NumberColumn {
   readonly kind: "number" | "date";
   readonly values: Float64Array;
@@ -109,7 +110,7 @@ export function valueAt(column: Column, row: number): unknown {
   if (column.kind === "text" || column.kind === "values") return column.at(row);
   const value = column.values[row]!;
   if (Number.isNaN(value)) return undefined;
-  return column.kind === "date" ? new Date(value as number) : value;
+  return column.kind === "date" ? dateAt(value as number) : value;
 }
 
 /** The fields that are read of records. For one with a map, only these inner fields are. */

@@ -6,6 +6,7 @@ import fc from "fast-check";
 import { parquetMetadata } from "hyparquet";
 import * as sheaf from "sheaf";
 import { describe, expect, test } from "vitest";
+import { FineDate } from "../../src/base/fine-date.ts";
 import { typeOfLeaf } from "../../src/formats/parquet/parquet-types.ts";
 import { type DataType, FLOAT64, INT64, someType } from "../../src/types/data-type.ts";
 import { typeName } from "../../src/types/type-names.ts";
@@ -221,6 +222,24 @@ describe("keys and measures", async () => {
       outputOf('rows.antiJoin(read(csv(), "a.csv"), "id", "amount")', files),
     ).rejects.toThrow(/'id' has the type int64.*'amount' has the type string/);
   });
+});
+
+test("microseconds survive batches, sorts, groups and printing, but operators see milliseconds", async () => {
+  const moments = fc.tuple(fc.integer({ min: 0, max: 2 ** 42 - 1 }), fc.nat(999));
+  const dates = fc
+    .sample(moments, 2000)
+    .flatMap(([ms, micros]) => [micros, 999 - micros].map((it) => new FineDate(ms, it * 1000)));
+  const files = {
+    in: await tableOf(
+      { at: "date" },
+      dates.map((at) => ({ at })),
+    ),
+  };
+  dates.sort((a, b) => a.getTime() - b.getTime() || a.nanos - b.nanos);
+  const lines = [...new Set(dates.map((at) => `${at.toJSON()},${at.getTime()}`))];
+  const grouped =
+    'rows.groupBy("at").aggregate((of) => ({ ms: of.max((r) => r.at - 0) })).sortBy("at")';
+  expect((await outputOf(grouped, files)).text).toBe(`at,ms\n${lines.join("\n")}\n`);
 });
 
 describe("csv({ keepText })", () => {

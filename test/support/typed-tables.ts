@@ -34,6 +34,8 @@ const datesOf = (most: number, perMs: number) =>
     .tuple(fc.integer({ min: -most, max: most }), fc.nat(perMs - 1))
     .map(([ms, ticks]) => new FineDate(ms, ticks * (1e6 / perMs)));
 
+const RECENT = datesOf(2 ** 42, 1000).filter((date) => date.getTime() >= 0);
+
 /** The types that can be the keys of a map. */
 const KEYS: readonly Typed[] = [
   [{ kind: "string" }, fc.string({ unit: "grapheme" })],
@@ -73,6 +75,10 @@ const SCALARS: readonly Typed[] = [
     const digits = fc.oneof(fc.bigInt(-most, most), fc.bigInt(-999n, 999n));
     return [{ kind: "decimal", precision, scale }, digits.map((it) => new Decimal(it, scale))];
   }),
+  // Batches hold these as fractions of milliseconds.
+  [{ kind: "timestamp", unit: "us", isUtc: true }, RECENT],
+  [{ kind: "timestamp", unit: "ns", isUtc: true }, RECENT],
+  [{ kind: "timestamp", unit: "ns", isUtc: false, isInt96: true }, RECENT],
   ...UNITS.flatMap((unit) =>
     [true, false].flatMap((isUtc): Typed[] => [
       [{ kind: "timestamp", unit, isUtc }, datesOf(9e12, TICKS_PER_MS[unit])],

@@ -2,6 +2,7 @@
 
 import { BATCH_ROWS_MAX, type NumberColumn } from "../../api/batch.ts";
 import { ByteWriter, compareBytes } from "../../base/bytes/bytes.ts";
+import { timeValue } from "../../base/fine-date.ts";
 import type { OperatorOf } from "../graph/operators.ts";
 import type { ChangeBatch } from "./batches/batch-ways.ts";
 import { pickedColumns } from "./batches/columns.ts";
@@ -38,7 +39,7 @@ export function bestSink(
   return {
     mayBeBest(batch) {
       const column = pickedColumns(batch, picked)?.values[0];
-      const limit = column?.kind === "date" && bound instanceof Date ? bound.getTime() : bound;
+      const limit = column?.kind === "date" && bound instanceof Date ? timeValue(bound) : bound;
       const isComparable = column?.kind === (bound instanceof Date ? "date" : "number");
       if (!isComparable || typeof limit !== "number") return undefined;
       const [{ rows }, { values }, sign] = [batch, column as NumberColumn, descending[0] ? -1 : 1];

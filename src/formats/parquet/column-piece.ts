@@ -9,6 +9,7 @@ import {
   type NumberColumn,
   type ValueColumn,
 } from "../../api/batch.ts";
+import { copyDate, FineDate } from "../../base/fine-date.ts";
 import { TextPiece, Texts } from "./text-piece.ts";
 import { UnfitValue } from "./values/unfit-value.ts";
 
@@ -75,6 +76,8 @@ export function constantColumn(value: unknown): GroupColumn {
 }
 
 function constantPieces(value: unknown): (rows: number) => Piece {
+  if (value instanceof FineDate)
+    return (length) => new ValuePiece(Array.from({ length }, () => copyDate(value)));
   if ((typeof value === "number" || value instanceof Date) && !Number.isNaN(Number(value))) {
     const kind = value instanceof Date ? "date" : "number";
     const values = new Float64Array(BATCH_ROWS_MAX).fill(Number(value));

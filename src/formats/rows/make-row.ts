@@ -7,6 +7,7 @@
 
 import { type Column, valueAt } from "../../api/batch.ts";
 import { compiled } from "../../base/compiled.ts";
+import { dateAt } from "../../base/fine-date.ts";
 
 export type Row = Record<string, unknown>;
 /** Makes an object whose properties have these values, in the order of the names. */
@@ -45,7 +46,7 @@ export function rowOfColumnsMaker(
   });
   const values = kinds.map((kind, index) => {
     const v = `v${index}`;
-    if (kind === "date") return `${v} === ${v} ? new Date(${v}) : undefined`;
+    if (kind === "date") return `${v} === ${v} ? dateAt(${v}) : undefined`;
     if (kind !== "number") return v;
     // After `| 0`, V8 stores an integer without a heap object.
     const small = areWhole[index] ? `(${v} | 0) === ${v} ? ${v} | 0 : ` : "";
@@ -53,7 +54,10 @@ export function rowOfColumnsMaker(
   });
   const code = `${lines.join(" ")} return ${literal(names, values)};`;
   return (
-    compiled<MakeRowOfColumns>(["columns", "row"], code) ??
+    compiled<(make: typeof dateAt) => MakeRowOfColumns>(
+      ["dateAt"],
+      `return (columns, row) => { ${code} };`,
+    )?.(dateAt) ??
     ((columns, row) => Object.fromEntries(columns.map((all, i) => [names[i], valueAt(all, row)])))
   );
 }

@@ -6,6 +6,7 @@
 
 import { BATCH_ROWS_MAX, type Batch, type Column, type Fields } from "../../../api/batch.ts";
 import { compiled } from "../../../base/compiled.ts";
+import { dateAt } from "../../../base/fine-date.ts";
 import { literal } from "../../../formats/rows/make-row.ts";
 import type { FieldUse, FieldUses } from "../../graph/uses.ts";
 import type { ProgressCells } from "../../task/progress.ts";
@@ -63,8 +64,9 @@ class RecordCode {
     }
     if (column.kind === "text" || column.kind === "values") return `${this.#cell(column)}.at(row)`;
     const cell = `${this.#cell(column.values)}[row]`;
-    const make = use === "kept" ? "new Date" : use === "asked" ? "new AskedDate" : "sharedDate";
-    const value = column.kind === "date" && use !== "number" ? `${make}(${cell})` : cell;
+    const make = use === "number" ? "" : use === "asked" ? "new AskedDate" : "sharedDate";
+    const date = use === "kept" ? `dateAt(${cell})` : `${make}(Math.floor(${cell}))`;
+    const value = column.kind === "date" ? date : cell;
     return column.kind !== "bigint" && column.mayLack
       ? `${cell} === ${cell} ? ${value} : undefined`
       : value;
@@ -80,13 +82,23 @@ class RecordCode {
  * and not also for a call that is still running, or again after the watcher's first request.
  */
 const CALL_ROWS = 512;
-const PARAMETERS = ["first", "end", "kept", "rows", "base", "ordinal", "sharedDate", "AskedDate"];
+const PARAMETERS = [
+  "first",
+  "end",
+  "kept",
+  "rows",
+  "base",
+  "ordinal",
+  "sharedDate",
+  "AskedDate",
+  "dateAt",
+];
 
 type Run = (first: number, end: number, kept: number, ...given: unknown[]) => number;
 
 /** Node must allow generated code. */
 export function loopOf(progress: ProgressCells, code: LoopCode, use: FieldUse): Loop {
-  const given = [progress.ordinal, sharedDate, AskedDate, ...Object.values(code.given)];
+  const given = [progress.ordinal, sharedDate, AskedDate, dateAt, ...Object.values(code.given)];
   const record = new RecordCode();
   let known: { text: string; run: Run } | undefined;
   return (batch, base) => {

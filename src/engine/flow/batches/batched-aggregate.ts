@@ -17,6 +17,7 @@ import {
 import { assert } from "../../../base/assert.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { compiled } from "../../../base/compiled.ts";
+import { copyDate, FineDate } from "../../../base/fine-date.ts";
 import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../kernels/row-lists.ts";
 import type { OperatorOf } from "../../graph/operators.ts";
 import type { FlowTask, Push, Sink } from "../flow-task.ts";
@@ -281,7 +282,8 @@ function heldValue(value: unknown, held: { chars: number }): unknown {
   if (typeof value === "string") held.chars += value.length;
   if (typeof value === "function" || typeof value === "symbol") return UNHELD;
   if (typeof value !== "object" || value === null) return value;
-  return isOfDate(Object.getPrototypeOf(value)) ? new Date(value as Date) : UNHELD;
+  const isDate = isOfDate(Object.getPrototypeOf(value)) || value instanceof FineDate;
+  return isDate ? copyDate(value as Date) : UNHELD;
 }
 
 /** They are copied to the slot's memory at once. */

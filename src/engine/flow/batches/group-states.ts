@@ -10,6 +10,7 @@ import { type Column, valueAt } from "../../../api/batch.ts";
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
 import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import { grown, KeyTable } from "../../../base/bytes/key-table.ts";
+import { dateAt } from "../../../base/fine-date.ts";
 import { code } from "../../../kernels/generated/measures.ts";
 import { ENTRY_HEAD_BYTES, GroupTable } from "../../../kernels/group-table.ts";
 import {
@@ -287,7 +288,7 @@ export class GroupStates {
         continue;
       }
       const chosen = STEPS[kind].length > 0 ? this.#doubles[at]! : Number.NaN;
-      if (!Number.isNaN(chosen)) fold.add(group, isDate ? new Date(chosen) : chosen);
+      if (!Number.isNaN(chosen)) fold.add(group, isDate ? dateAt(chosen) : chosen);
       fold.write(this.#sharedBy(index)?.[group] ?? group, writer.value, writer.encoder);
     }
     writer.send();

@@ -21,7 +21,9 @@ const part = fc.oneof(
   fc.string({ unit: fc.constantFrom("\0", "\x01", "a", "é", "\uffff", "😀"), maxLength: 3 }),
   fc.constantFrom(null, undefined, true, false, 0, -0),
   fc.date(),
-  fc.tuple(fc.constantFrom(-1, 0, 8e15), fc.nat(2)).map(([ms, n]) => new FineDate(ms, 300 * n)),
+  fc
+    .tuple(fc.constantFrom(-1, 0, 2 ** 42 - 1, 8e15), fc.nat(4))
+    .map(([ms, n]) => new FineDate(ms, 500 * n)),
   // Decimals at, just above and just below numbers and bigints.
   fc
     .tuple(near, fc.constantFrom("0", "0.00", "1e-30", "-1e-30", "2e-30", "0.1"))

@@ -17,7 +17,7 @@ import type { Site } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { SheafError } from "../../../base/error.ts";
-import { nanosOf } from "../../../base/fine-date.ts";
+import { restNanos, timeValue } from "../../../base/fine-date.ts";
 import { RECORD_DEPTH_MAX } from "../../../base/limits.ts";
 import { show } from "../../../base/wording/show.ts";
 import { Decimal, exactNumber, powerOfTen } from "../../../types/decimal.ts";
@@ -119,8 +119,8 @@ function writePart(writer: ByteWriter, part: unknown): boolean {
   else if (typeof part === "bigint") writeBigint(writer, part);
   else if (part instanceof Date) {
     writer.writeByte(FIRST.date);
-    const nanos = nanosOf(part);
-    writeNumber(writer, part.getTime(), nanos === 0 ? WHOLE : ABOVE);
+    const nanos = restNanos(part);
+    writeNumber(writer, timeValue(part), nanos === 0 ? WHOLE : ABOVE);
     if (nanos !== 0) writeInt(writer, nanos);
   } else if (part instanceof Decimal) writeDecimal(writer, part);
   else return false;

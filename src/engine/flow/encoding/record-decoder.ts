@@ -8,7 +8,7 @@ import type { Site } from "../../../api/dataset/nodes.ts";
 import { assert } from "../../../base/assert.ts";
 import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import { compiled } from "../../../base/compiled.ts";
-import { FineDate } from "../../../base/fine-date.ts";
+import { dateAt, FineDate } from "../../../base/fine-date.ts";
 import { literal } from "../../../formats/rows/make-row.ts";
 import { Decimal } from "../../../types/decimal.ts";
 import { RecordEncoder, type Shape } from "./record-encoder.ts";
@@ -92,7 +92,7 @@ export class RecordDecoder {
       case TAG.bigint:
         return BigInt(this.read(reader) as string);
       case TAG.date:
-        return new Date(readNumber(reader));
+        return dateAt(readNumber(reader));
       case TAG.fineDate:
         return new FineDate(readNumber(reader), readNumber(reader));
       case TAG.decimal:

@@ -9,7 +9,7 @@ import { isWellFormed, writeWtf8 } from "../../../api/codec/wtf8.ts";
 import type { Site } from "../../../api/dataset/nodes.ts";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { compiled } from "../../../base/compiled.ts";
-import { FineDate } from "../../../base/fine-date.ts";
+import { FineDate, restNanos, timeValue } from "../../../base/fine-date.ts";
 import { RECORD_DEPTH_MAX } from "../../../base/limits.ts";
 import { Decimal } from "../../../types/decimal.ts";
 import { isOfDate } from "../frozen-values.ts";
@@ -161,7 +161,9 @@ export class RecordEncoder {
       return writeNumber(writer, (value as Date).getTime());
     }
     if (value instanceof FineDate) {
-      writer.writeByte(TAG.fineDate);
+      const hasRest = restNanos(value) !== 0;
+      writer.writeByte(hasRest ? TAG.fineDate : TAG.date);
+      if (!hasRest) return writeNumber(writer, timeValue(value));
       writeNumber(writer, value.getTime());
       return writeNumber(writer, value.nanos);
     }

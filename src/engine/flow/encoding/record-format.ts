@@ -36,7 +36,7 @@ export const TAG = {
   int64: 9,
   /** Its decimal digits follow as a text. */
   bigint: 10,
-  /** Its time follows as a number. */
+  /** Its `timeValue` follows as a number. */
   date: 11,
   /** For these three, a count follows as a number, and then the values. */
   array: 12,
@@ -49,7 +49,7 @@ export const TAG = {
   end: 17,
   /** An object follows, which had no prototype. */
   bare: 18,
-  /** A `FineDate`: its time and its nanoseconds follow as numbers. */
+  /** A date with `restNanos`: its time and its nanoseconds follow as numbers. */
   fineDate: 19,
   /** As `shortText` and `text`, for a text with a lone surrogate, which is no valid UTF-8. */
   shortIllFormed: 20,

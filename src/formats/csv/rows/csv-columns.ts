@@ -7,7 +7,7 @@
 
 import { isAscii, isUtf8 } from "node:buffer";
 import { BATCH_ROWS_MAX, type Column, type TextColumn as Texts } from "../../../api/batch.ts";
-import { copyDate } from "../../../base/fine-date.ts";
+import { copyDate, restNanos, timeValue } from "../../../base/fine-date.ts";
 import { code } from "../../../kernels/generated/csv-columns.ts";
 import { CSV_COLUMNS_SCRATCH } from "../../../kernels/scratch.ts";
 import { currentSlotMemory, type SlotMemory } from "../../../kernels/slot-memory.ts";
@@ -242,8 +242,8 @@ export class CsvColumns {
     for (let i = 0; i < odd; i++) {
       const row = this.#odd[i]!;
       const value = this.#cell(column, row);
-      const isPlain = kind === "date" ? value?.constructor === Date : typeof value === "number";
-      values[row] = isPlain ? Number(value) : Number.NaN;
+      if (value instanceof Date && restNanos(value) === 0) values[row] = timeValue(value);
+      else values[row] = typeof value === "number" ? value : Number.NaN;
       if (value === undefined) this.#lacking.add(column);
       else if (Number.isNaN(values[row])) this.#leave(row);
     }

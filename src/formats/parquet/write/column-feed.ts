@@ -81,18 +81,17 @@ export class ColumnFeed {
     if (kernel === undefined) return undefined;
     const from = values.byteOffset;
     if (pair === "bigint int64") return { add: (rows) => cells.addBigints(kernel, from, rows) };
-    const scaling = scalingOf(source.kind, this.#type);
-    if (scaling !== undefined) {
-      const numbers = new Float64Array(values.buffer, from, values.length / 8);
-      if (!scale(numbers, all, ...scaling)) return undefined;
-      return { add: (rows) => cells.addNumbers(kernel, from, rows, 1) };
-    }
     const [factor = 0, most] = WHOLES[pair] ?? [];
     const fits =
       most === undefined
         ? pair === "number float64"
         : kernel.areWhole(from, all.byteOffset, all.length, most);
-    return fits ? { add: (rows) => cells.addNumbers(kernel, from, rows, factor) } : undefined;
+    if (fits) return { add: (rows) => cells.addNumbers(kernel, from, rows, factor) };
+    const scaling = scalingOf(source.kind, this.#type);
+    const numbers = new Float64Array(values.buffer, from, values.length / 8);
+    if (scaling === undefined || !scale(numbers, all, ...scaling)) return undefined;
+    const rest = pair === "date timestamp(ns)" ? 1000 : 1;
+    return { add: (rows) => cells.addNumbers(kernel, from, rows, rest) };
   }
 
   #oneByOne(cells: NumberCells | TextCells, source: Column, all: Int32Array): Feeding | undefined {
@@ -172,9 +171,10 @@ export class ColumnFeed {
 
 type Scaling = readonly [factor: number, divisor: number, end: number];
 
-/** How the numbers of a batch become days, or the digits of decimals. */
+/** How the numbers of a batch become days, microseconds, or the digits of decimals. */
 function scalingOf(kind: Column["kind"], type: DataType): Scaling | undefined {
   if (kind === "date" && type.kind === "day") return [1, DAY_MS, 2 ** 31];
+  if (kind === "date" && type.kind === "timestamp" && type.unit !== "ms") return [1000, 1, 2 ** 52];
   if (kind !== "number" || type.kind !== "decimal") return undefined;
   return [Number(`1e${type.scale}`), 1, Number(`1e${Math.min(type.precision, EXACT_DIGITS)}`)];
 }

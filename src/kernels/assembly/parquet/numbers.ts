@@ -57,7 +57,14 @@ export function fromFloat(at: usize, to: usize, count: u32, width: u32, areWhole
   return true;
 }
 
-/** The milliseconds of times. Unless `mayRound` is set, they must have no finer digits. */
+/** Stores the `timeValue` of `base/fine-date.ts`. False if that would lack digits. */
+function storeFine(to: usize, ms: i64, nanos: i64): bool {
+  const micros = nanos / 1000;
+  store<f64>(to, <f64>(ms * 1000 + micros) / 1000);
+  return ms >> 42 === 0 && nanos > 0 && micros * 1000 === nanos;
+}
+
+/** The milliseconds of times. Unless `mayRound` is set, microseconds are their fraction. */
 export function fromTicks(at: usize, to: usize, count: u32, perMs: u32, mayRound: bool): bool {
   // The greatest number of ticks may stand for infinity.
   const most = min<i64>(DATE_DAYS_MAX * DAY_MS, i64.MAX_VALUE / perMs - 1) * perMs;
@@ -67,8 +74,8 @@ export function fromTicks(at: usize, to: usize, count: u32, perMs: u32, mayRound
     // A division by a constant is several times as fast.
     const ms = perMs === 1 ? ticks : perMs === 1000 ? ticks / 1000 : ticks / 1_000_000;
     const rest = ticks - ms * perMs;
-    if (!mayRound && rest !== 0) return false;
-    store<f64>(to, <f64>(ms + (rest >> 63)));
+    if (mayRound || rest === 0) store<f64>(to, <f64>(ms + (rest >> 63)));
+    else if (!storeFine(to, ms, perMs === 1000 ? rest * 1000 : rest)) return false;
   }
   return true;
 }
@@ -80,8 +87,9 @@ export function fromInt96(at: usize, to: usize, count: u32, mayRound: bool): boo
     const days = <i64>load<i32>(at, 8) - EPOCH_DAY;
     const ms = <i64>(nanos / NANOS_PER_MS);
     if (ms >= DAY_MS || !isWithin(days, DATE_DAYS_MAX - 1)) return false;
-    if (!mayRound && <u64>ms * NANOS_PER_MS !== nanos) return false;
-    store<f64>(to, <f64>(days * DAY_MS + ms));
+    const rest = <i64>(nanos - <u64>ms * NANOS_PER_MS);
+    if (mayRound || rest === 0) store<f64>(to, <f64>(days * DAY_MS + ms));
+    else if (!storeFine(to, days * DAY_MS + ms, rest)) return false;
   }
   return true;
 }

@@ -143,7 +143,10 @@ export function writeTime(at: usize, time: f64): usize {
   writePair(at + 16, 0x3a, clock >> 48);
   store<u8>(at, POINT, 19);
   store<u32>(at, ((eightDigits(ms % 1000) >> 40) as u32) | 0x5a303030, 20);
-  return at + 24;
+  const micros = nearest((time - floor(time)) * 1000) as u32;
+  if (micros === 0) return at + 24;
+  store<u32>(at, ((eightDigits(micros) >> 40) as u32) | 0x5a303030, 23);
+  return at + 27;
 }
 
 function writePair(at: usize, before: u32, digits: u64): void {

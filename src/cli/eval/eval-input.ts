@@ -90,7 +90,9 @@ export async function evalInput(
     const field = hasHeader ? name : `column${name}`;
     const inFolders = folders.flatMap((texts) => texts.get(name) ?? []);
     notes.push(...codeNote(field, [...rows.map((row) => row[name] ?? ""), ...inFolders]));
-    let kind = isGuess && isFinal ? seen.replace("int", "number") : seen;
+    // As group keys, only integers lose their text, so codes such as +47 and 7E2 are not "int".
+    const isSpelt = rows.some((row) => /^\+|\de/i.test(row[name] ?? ""));
+    let kind = isSpelt || (isGuess && isFinal) ? seen.replace("int", "number") : seen;
     if (inFolders.some(isCode) && !kind.startsWith("string")) kind = "string?";
     // A value may be missing in a record that was not looked at. Texts of CSV stay required until
     // one is missing, so that a file with other columns is refused.

@@ -59,7 +59,7 @@ interface OldDestination {
   readonly fields?: readonly { readonly name: string; readonly type?: string }[];
 }
 
-/** Also reads what an earlier version has kept for `sheaf replay`, or sends as a master. */
+/** Also reads what an earlier version has kept for `sheaf replay`. */
 export function parseWork(text: string): Work {
   const work = JSON.parse(text) as Work;
   if (work.rewrites !== undefined) return work;

@@ -97,7 +97,8 @@ const NATURAL: Partial<Record<TypeName, readonly DataType["kind"][]>> = {
 /** The type of a stored column that a program reads as `kind`. */
 function readType(stored: DataType, kind: TypeName | undefined): DataType {
   if (kind === undefined || kind === "json" || stored.kind === "null") return stored;
-  if (NATURAL[kind]?.includes(stored.kind)) return stored;
+  const dropsScale = stored.kind === "decimal" && stored.scale > 0 && kind.endsWith("int");
+  if (NATURAL[kind]?.includes(stored.kind) && !dropsScale) return stored;
   if (kind !== "string" || !isScalar(stored) || !scalarOf(stored).order)
     return typeNamed(kind).type;
   // Of the general names, only "string" can read a wide decimal.

@@ -25,7 +25,7 @@ export function castColumn(
 
 function isUnchanged(column: Column, cast: Cast | null | undefined): boolean {
   if (!cast) return true;
-  if (cast.to === "unscaled") return cast.scale === 0 && column.kind === "number";
+  if (cast.to === "unscaled") return false;
   if (cast.to === "order") return column.kind !== "text" && column.kind !== "values";
   const items = column.kind === "values" ? column.inner?.columns : undefined;
   return items?.every((item, index) => isUnchanged(item, cast.items[index])) === true;

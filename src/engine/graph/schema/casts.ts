@@ -97,13 +97,13 @@ function measureCasts(
   const measures = operator.measures.map(({ kind }, index): Typing => {
     const type = types[first + index]!;
     if (kind === "min" || kind === "max") return { order: orderCast(type) };
-    if (kind === "sum" && type.kind === "decimal") {
+    if (kind === "sum" && type.kind === "decimal" && type.scale > 0) {
       values[first + index] = { to: "unscaled", scale: type.scale };
       return { scale: type.scale, mayWiden: isFinal };
     }
-    if (/^(average|standardDeviation|quantile)$/.test(kind) && isWideDecimal(type))
+    if (/^(sum|average|standardDeviation|quantile)$/.test(kind) && isWideDecimal(type))
       values[first + index] = orderCast(type);
-    return kind === "sum" && type.kind === "int" ? { mayWiden: isFinal } : {};
+    return kind === "sum" && /^(int|decimal)$/.test(type.kind) ? { mayWiden: isFinal } : {};
   });
   return { values, measures };
 }

@@ -42,6 +42,9 @@ export function planTwins(
     const isPossible = ({ id, name: field }: TwinCopy): boolean => {
       const operator = graph.operators[id]!;
       if (typeof used[id] !== "object") return false;
+      // Integers make the most groups, for which a twin would nearly double the time.
+      if (operator.kind === "aggregate")
+        return memberOf(schemas.of(operator), field).kind !== "int";
       return (
         operator.kind !== "source" ||
         hasTwin(operator.source, memberOf(schemas.of(operator), field))

@@ -182,6 +182,13 @@ describe("sheaf eval infers the types of a table", async () => {
     expect(stdout.trim().split("\n").slice(1).join(" "), stderr).toBe(lines);
   });
 
+  test("and names partitions by the words of their cells", async () => {
+    using folder = new RunFolder(files);
+    const line = 'rows.write({ format: "csv", partitionBy: ["land"] })';
+    await sheaf(folder.path, "eval", line, "c", "-o", "out");
+    expect([folder.has("out/land=NO"), folder.has("out/land=SI")]).toEqual([true, true]);
+  });
+
   test("and names a format that it cannot read", async () => {
     using folder = new RunFolder(files);
     const { code, stderr } = await sheaf(folder.path, "eval", "rows", "a.arrow");

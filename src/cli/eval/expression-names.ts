@@ -73,6 +73,8 @@ class Finder implements UnknownNames {
   readonly fields: UnknownNames["fields"] = [];
   readonly mistakes: string[] = [];
   readonly warnings: string[] = [];
+  /** The fields that the expression has named so far. */
+  readonly #read = new Set<Shape>();
   readonly retyped = new Map<PeekedColumn, string>();
 
   shapeOf(node: Node, scope: Scope): Shape {
@@ -150,6 +152,7 @@ class Finder implements UnknownNames {
     if (name in String.prototype) this.#asText(shape);
     if ("kind" in shape) return void this.#note(fieldMistake(shape, name));
     if (!shape.fields.has(name) && !(name in {})) this.fields.push({ name, of: shape });
+    this.#read.add(shape.fields.get(name));
     return shape.fields.get(name);
   }
 
@@ -280,6 +283,12 @@ class Finder implements UnknownNames {
         record: merged(key ?? NO_KEY, this.#call(first, { record, isMeasures: true }, scope)),
       };
     }
+    // The folder of a partition should have the word NO, not the boolean that it may stand for.
+    for (const name of method === "write" && first ? stringsIn(first) : []) {
+      const field = record && "fields" in record ? record.fields.get(name) : undefined;
+      if (field && "kind" in field && field.kind === "boolean" && !this.#read.has(field))
+        this.#asText(field);
+    }
     const isOther = OTHER_ARGUMENTS.includes(method) || (method === "flatMap" && "key" in object);
     const picked = given.map((each, index) => {
       if (method !== "filter" || index === 0)
@@ -306,6 +315,10 @@ function hasOtherLiterals(node: Node): boolean {
   return (
     /^(Numeric|Boolean|BigInt)Literal$/.test(node.type) || childrenOf(node).some(hasOtherLiterals)
   );
+}
+
+function stringsIn(node: Node): string[] {
+  return node.type === "StringLiteral" ? [node.value] : childrenOf(node).flatMap(stringsIn);
 }
 
 const NO_KEY: Shape = { fields: new Map() };

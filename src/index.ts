@@ -64,10 +64,9 @@ export {
   type FilesOptions,
   files,
 } from "./formats/whole-files/files.ts";
-
 // Column types
+export { dayIn, monthIn, weekIn } from "./api/calendar.ts";
 export { Decimal, type DecimalLike } from "./types/decimal.ts";
-export { dayIn, monthIn, weekIn } from "./types/time-zones.ts";
 export type { TypeName } from "./types/type-names.ts";
 
 // Inputs with columns

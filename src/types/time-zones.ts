@@ -70,9 +70,9 @@ export class TimeZone {
 }
 
 const zones = new Map<string, TimeZone>();
-const dayTexts = new Map<number, string>();
 
-function keep<K, V>(cache: Map<K, V>, key: K, value: V): V {
+/** Adds an entry to a bounded cache, and returns its value. */
+export function keep<K, V>(cache: Map<K, V>, key: K, value: V): V {
   if (cache.size === CACHED_MAX) cache.clear();
   cache.set(key, value);
   return value;
@@ -81,59 +81,4 @@ function keep<K, V>(cache: Map<K, V>, key: K, value: V): V {
 /** @throws RangeError for an unknown name. */
 export function zoneNamed(name: string): TimeZone {
   return zones.get(name) ?? keep(zones, name, new TimeZone(name));
-}
-
-function localDay(timeZone: string, at: Date): number {
-  const ms = at instanceof Date ? at.getTime() : Number.NaN;
-  if (Number.isNaN(ms))
-    throw new RangeError(`Expected a valid Date after the zone, not ${show(at)}.`);
-  return Math.floor((ms + zoneNamed(timeZone).offsetMs(ms)) / DAY_MS);
-}
-
-function dayText(day: number): string {
-  return dayTexts.get(day) ?? keep(dayTexts, day, new Date(day * DAY_MS).toJSON().slice(0, -14));
-}
-
-/**
- * The calendar day of an instant in a time zone, as `2026-01-31`.
- *
- * @throws RangeError for an unknown zone or an invalid Date.
- * @example
- * ```ts
- * import { dayIn } from "sheaf";
- *
- * console.log(dayIn("America/New_York", new Date("2026-02-01T03:00Z"))); // 2026-01-31
- * ```
- */
-export function dayIn(timeZone: string, at: Date): string {
-  return dayText(localDay(timeZone, at));
-}
-
-/**
- * The Monday that begins the week of an instant in a time zone, as `2026-01-26`.
- *
- * @example
- * ```ts
- * import { weekIn } from "sheaf";
- *
- * console.log(weekIn("Asia/Tokyo", new Date("2026-01-25T20:00Z"))); // 2026-01-26
- * ```
- */
-export function weekIn(timeZone: string, at: Date): string {
-  // Day 0 was a Thursday.
-  return dayText(Math.floor((localDay(timeZone, at) + 3) / 7) * 7 - 3);
-}
-
-/**
- * The month of an instant in a time zone, as `2026-01`.
- *
- * @example
- * ```ts
- * import { monthIn } from "sheaf";
- *
- * console.log(monthIn("America/New_York", new Date("2026-02-01T03:00Z"))); // 2026-01
- * ```
- */
-export function monthIn(timeZone: string, at: Date): string {
-  return dayIn(timeZone, at).slice(0, -3);
 }

@@ -1,8 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { dayIn, monthIn, weekIn } from "../api/calendar.ts";
 import { FineDate } from "../base/fine-date.ts";
 import { Decimal, unscaler } from "./decimal.ts";
-import { dayIn, monthIn, weekIn, zoneNamed } from "./time-zones.ts";
+import { zoneNamed } from "./time-zones.ts";
 import { type TypeName, typeName, typeNamed } from "./type-names.ts";
 import { unify } from "./unify.ts";
 

@@ -64,7 +64,9 @@ export {
   type FilesOptions,
   files,
 } from "./formats/whole-files/files.ts";
+
 // Column types
+
 export { dayIn, monthIn, weekIn } from "./api/calendar.ts";
 export { Decimal, type DecimalLike } from "./types/decimal.ts";
 export type { TypeName } from "./types/type-names.ts";

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { threadId } from "node:worker_threads";
 import {
   csv,
+  Decimal,
   defineJob,
   distinctWords,
   from,
@@ -226,6 +227,19 @@ describe("a self-contained query", () => {
     const result = await run(table.map(() => threadId).distinct());
     for await (const id of result.records()) expect(id).not.toBe(threadId);
     expect(result.counters.task.MAP_INPUT_RECORDS).toBe(ROWS.length);
+  });
+
+  test("has the present value of a captured decimal in the keys of its cache", async () => {
+    const results: unknown[] = [];
+    for (const rate of ["1.19", "1.07", "1.19"].map((each) => Decimal.from(each))) {
+      const result = await run(
+        from([2]).map((n) => String(rate.times(n))),
+        { cache: folder.at("cache") },
+      );
+      for await (const gross of result.records())
+        results.push(gross, result.counters.task.CACHED_MAP_TASKS ?? 0);
+    }
+    expect(results).toEqual(["2.38", 0, "2.14", 0, "2.38", 1]);
   });
 
   test("shows its own line if it fails there", async () => {

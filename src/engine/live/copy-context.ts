@@ -2,6 +2,7 @@
 
 import { types } from "node:util";
 import { exportNames, recipes } from "../../api/recipes.ts";
+import { Decimal } from "../../types/decimal.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import type { Internals } from "../cache/code/internals.ts";
 import { ModuleWriter, NotCopyable } from "./module-writer.ts";
@@ -75,7 +76,7 @@ export class CopyContext {
 
   /** See `ReadOnly`. */
   isInert(value: object): boolean {
-    if (this.isOfSheafOrPlatform(value)) return true;
+    if (this.isOfSheafOrPlatform(value) || value instanceof Decimal) return true;
     if (value instanceof TextDecoder) return false;
     if (value instanceof URL) return value.protocol === "file:";
     if (types.isRegExp(value)) return !value.global && !value.sticky;

@@ -12,6 +12,7 @@ import { types } from "node:util";
 import { serialize } from "node:v8";
 import { dependenciesOf } from "../../api/depends-on.ts";
 import { exportNames, recipes } from "../../api/recipes.ts";
+import { Decimal } from "../../types/decimal.ts";
 import { isSheafFile } from "../bundle/source-map.ts";
 import { CallCopier } from "./call-copier.ts";
 import { Captures } from "./captures.ts";
@@ -180,6 +181,11 @@ export class ValueCopier {
   #object(value: object, wanted: string | undefined): string {
     const writer = this.#writer;
     const prototype = Object.getPrototypeOf(value) as object | null;
+    if (value instanceof Decimal)
+      return writer.declare(
+        wanted,
+        `new ${writer.imported("sheaf", "Decimal")}(${value.unscaled}n, ${value.scale})`,
+      );
     const whole = prototype === URL.prototype ? this.#url(value as URL) : codeFromOptions(value);
     if (whole !== undefined) return writer.declare(wanted, whole);
     const owner = ownerOf(value);

@@ -48,6 +48,7 @@ write("src/pages/browser/style/page.css", "p { margin: 0 }\n");
 write("src/pages/browser/style/icon.svg", "<svg/>\n");
 write("src/spark/python/sheaf.py", "pass\n");
 write("src/shared.ts", "export const shared = { uses: 0 };\n");
+write("src/api/record-calls.ts", "export const recordCalls = (all: object): object => all;\n");
 for (const entry of [
   "index",
   "testing",

@@ -96,7 +96,9 @@ test("every exported function is recorded, or does not build a part of a job", (
       .filter((name) => /^[a-z]/.test(name))
       .sort(),
   ).toEqual(
-    "compareUtf8 dependsOn distinctWords hashOf max min run sum wordBytes words".split(" "),
+    "compareUtf8 dayIn dependsOn distinctWords hashOf max min monthIn run sum weekIn wordBytes words".split(
+      " ",
+    ),
   );
   expect(recipes.get(sheaf.text())?.name).toBe(exportNames.get(sheaf.text));
 });

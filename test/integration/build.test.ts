@@ -99,7 +99,7 @@ test("build: dist has declarations and code, no old files, and there are no left
   expect(build().status).toBe(0);
   // Besides the code, dist has copies of packages and the entry point for CommonJS.
   expect(
-    built().filter((name) => !/^(build-id|commonjs|packages|THIRD-PARTY)\b/.test(name)),
+    built().filter((name) => !/^(api|build-id|commonjs|packages|THIRD-PARTY)\b/.test(name)),
   ).toEqual([
     "chunks",
     "chunks/launch.cjs",

@@ -23,15 +23,21 @@ afterEach(async () => {
   folder[Symbol.dispose]();
 });
 
+/** Code that keeps the healthy workers from taking all tasks while the bad one starts threads. */
+const slowUntilExcluded = () =>
+  `if (!process.env.LC_SICK && !existsSync(${JSON.stringify(folder.at("excluded"))}))
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60);`;
+
 /** Adds a bad worker to the cluster, runs a job, and checks what is reported about the worker. */
 async function expectExcluded(job: string, sick: WorkerChanges, how: RegExp): Promise<void> {
   await cluster.addWorker(sick);
   // With many maps, the bad worker gets enough of them to be excluded.
   const begun = cluster.begin(job, "--split-size", "1KB", "-R", "1");
+  await cluster.master.shows("Worker w3 is excluded. ");
+  folder.write("excluded", "");
   const { ended, parts } = await cluster.output(begun);
   expect(parts).toEqual(await folder.expected(job, 1));
   expect(ended.stderr).toContain("Worker w3 is excluded. In the last 10 minutes: ");
-  expect(cluster.master.stderr).toContain("Worker w3 is excluded. ");
   const at = ["--masters", cluster.address];
   const { stdout } = await sheaf(folder.path, "cluster", ...at);
   const line = stdout.split("\n").find((text) => text.startsWith("w3"));
@@ -52,12 +58,11 @@ describe("a machine is excluded if it", () => {
     folder.write(
       "fails-there.ts",
       jobFile({
-        before: "const cell = new Int32Array(new SharedArrayBuffer(4));",
         definition: `  input: text(),
   intermediate: { key: string(), value: int() },
   map(_position, line, emit) {
     if (process.env.LC_SICK === "1") throw new Error("not on this machine");
-    Atomics.wait(cell, 0, 0, 2);
+    ${slowUntilExcluded()}
     emit(line, 1);
   },
   reduce: sum,`,
@@ -76,12 +81,15 @@ describe("a machine is excluded if it", () => {
       jobFile({
         definition: `  input: text(),
   intermediate: { key: string(), value: int() },
-  map(_position, line, emit) { for (let i = 0; i < 1000; i++) emit(line + i, i); },
+  map(_position, line, emit) {
+    ${slowUntilExcluded()}
+    for (let i = 0; i < 1000; i++) emit(line + i, i);
+  },
   reduce: sum,`,
       }),
     );
     try {
-      const sick = { flags: ["--work-dir", disk] };
+      const sick = { flags: ["--work-dir", disk], environment: { LC_SICK: "1" } };
       await expectExcluded("large.ts", sick, /\d+ attempts were lost/);
     } finally {
       for (const worker of cluster.workers) worker.process.kill("SIGKILL");

@@ -1,5 +1,6 @@
 /** The cache and what no key shows: opaque values, the clock, randomness, files and servers. */
 
+import { rmSync, symlinkSync } from "node:fs";
 import { expect, test } from "vitest";
 import { WebServer } from "../support/web-server.ts";
 import { RunFolder } from "./support/run-folder.ts";
@@ -34,6 +35,11 @@ const LATER_STEPS = ".distinct().sortBy((it) => it)";
 test.each([
   ["", "lines.map(() => Date.now())", "job.ts:3 calls Date.now()"],
   ["", "lines.distinct().map(() => +new Date())", "calls new Date()"],
+  [
+    "",
+    "lines.map(() => performance.timeOrigin + Number(process.getBuiltinModule('worker_threads').threadId))",
+    "performance.timeOrigin",
+  ],
   ["class Day extends Date {}", "lines.map(() => +new Day())", "calls new Date()"],
   ["const { random } = Math;", "lines.map(random)", "use Math.random()"],
   [
@@ -88,6 +94,17 @@ const tagged = (tag) => s.from(s.text()).${method}(new Tag(tag).add).sortBy((it)
 export default s.outputs({ x: tagged("x"), y: tagged("y") });`);
   await cachedRun(folder);
   expect(await cachedRun(folder)).toMatchObject({ text: '"xa"\n"xb"\n"ya"\n"yb"\n', computed: 0 });
+});
+
+test("a link that the job resolves counts by its target", async () => {
+  using folder = projectOf(
+    'export default lines.map(() => fs.readFileSync(fs.realpathSync(RATE), "utf8")).distinct();',
+  );
+  for (const name of ["a", "b"]) {
+    rmSync(folder.at("rate"));
+    symlinkSync(folder.at(`in/${name}`), folder.at("rate"));
+    expect((await cachedRun(folder)).text).toContain(name);
+  }
 });
 
 test("a version vouches for the clock, and dates work as ever", async () => {

@@ -25,7 +25,7 @@ import {
   words,
 } from "sheaf";
 import * as v from "valibot";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, test, vi } from "vitest";
 import { RunFolder } from "./support/run-folder.ts";
 
 const ROWS = Array.from({ length: 40_000 }, (_, id) => ({
@@ -188,7 +188,9 @@ describe("a query in the caller's thread", () => {
       if (seen.add(id).size === 9) throw new Error("once");
       return true;
     });
-    await expect(query.toArray()).rejects.toThrow(/> +\d+ \| +if \(seen.add/);
+    await expect(query.toArray()).rejects.toThrow(
+      /not retried.*maxAttempts.*> +\d+ \| +if \(seen.add/s,
+    );
   });
 
   test("calls its functions once for a bad record", async () => {
@@ -264,6 +266,33 @@ describe("a self-contained query", () => {
       [24, true],
     ]);
   });
+});
+
+test("a query with a cache runs as a copy if it may change a value, and says so", async () => {
+  const memo = new Map<number, number>();
+  const query = from([1]).map((n) => memo.get(n) ?? memo.set(n, 2 * n).get(n));
+  const events: JobEvent[] = [];
+  const options = { cache: folder.at("cache"), onEvent: (event: JobEvent) => events.push(event) };
+  expect(await query.toArray(options)).toEqual([2]);
+  expect((await run(query, options)).counters.task.CACHED_MAP_TASKS).toBe(1);
+  expect(events).toContainEqual({
+    type: "warning",
+    message: expect.stringMatching(/as a copy.*"memo"/),
+  });
+});
+
+test("toArray() works with fake timers", async () => {
+  vi.useFakeTimers();
+  vi.stubGlobal("performance", Object.assign(Object.create(null), { now: () => 0 }));
+  try {
+    expect(
+      await from([2, 1])
+        .sortBy((n) => n)
+        .toArray(),
+    ).toEqual([1, 2]);
+  } finally {
+    vi.unstubAllGlobals().useRealTimers();
+  }
 });
 
 test("toArray() names the options that it cannot use", async () => {

@@ -14,7 +14,11 @@ const RANGE = `export default defineJob({ input: text(), intermediate: { key: st
   map(_, line, emit) { if (isNew(line)) emit(line, 1); }, partition: range(), reduce: identity });`;
 
 async function outcome(source: string, options: object) {
-  using folder = new RunFolder({ "in.txt": LINES.join("\n"), "job.ts": source });
+  using folder = new RunFolder({
+    "in.txt": LINES.join("\n"),
+    "job.ts": source,
+    "seen.cjs": "module.exports = new Set();",
+  });
   const events: JobEvent[] = [];
   const onEvent = (event: JobEvent) => events.push(event);
   const result = await run("job.ts", {
@@ -34,6 +38,14 @@ test.each([
   ["a sort, inline", HEAD + SORT, { inline: true }],
   ["range()", HEAD + RANGE, {}],
   ["range(), inline", HEAD + RANGE, { inline: true }],
+  [
+    "a required module",
+    HEAD.replace(
+      "new Set()",
+      'process.getBuiltinModule("module").createRequire(import.meta.url)("./seen.cjs")',
+    ) + SORT,
+    {},
+  ],
   ["a global variable", HEAD.replace("= new Set", "= globalThis.seenLines ??= new Set") + SORT, {}],
 ])("the sample for %s takes no record away, and the run warns", async (_what, source, how) => {
   const { records, parts, events } = await outcome(source, { partitions: 3, ...how });

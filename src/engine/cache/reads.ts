@@ -4,7 +4,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { existsSync, lstatSync, readdirSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Aspect } from "../bundle/observe/file-access.ts";
 import { digestOf } from "./digest.ts";
@@ -41,6 +41,7 @@ const contents = new Map<string, string>();
 export function stateOf(path: string, aspect: Aspect): string | undefined {
   try {
     if (aspect === "existence") return String(existsSync(path));
+    if (aspect === "target") return digestOf(realpathSync(path));
     if (aspect === "status")
       return digestOf(lstatSync(path).ctimeMs, existsSync(path) && identityOf(path));
     if (aspect !== "content")

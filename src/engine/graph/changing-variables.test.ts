@@ -32,3 +32,16 @@ test.each([
 ])("changingVariables accepts %s %s", (before, f) => {
   expect(found(before, f)).toEqual([]);
 });
+
+test.each([
+  [
+    "var C = class { n = 0; next() { return ++this.n; } }, c = new C();",
+    "(r) => c.next()",
+    "this.n",
+  ],
+  ["function counter() { let n = 0; return () => ++n; } var c = counter();", "(r) => c()", "n"],
+  ["", "(r) => globalThis.s.has(r) || globalThis.s.add(r)", "globalThis.s"],
+  ["var C = class { n = 0; next() { return ++this.n; } };", "(r) => new C().next()", undefined],
+])("changingVariables follows %s %s", (before, f, name) => {
+  expect(found(before, f)[0]).toBe(name);
+});

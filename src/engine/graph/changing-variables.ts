@@ -6,7 +6,7 @@
  */
 
 import type { Identifier, Node } from "@babel/types";
-import { isCall, isWritten, ownCodeOf, treeOf } from "./function-code.ts";
+import { isCall, isWritten, memberName, nameOf, ownCodeOf, treeOf } from "./function-code.ts";
 import { isWithin, Variables } from "./variables.ts";
 
 export interface ChangingVariable {
@@ -18,7 +18,7 @@ export interface ChangingVariable {
 
 /** A mention of a variable with the fields after it, as in `totals.rows` or `seen.add`. */
 interface Access {
-  readonly id: Identifier;
+  readonly id: Node;
   readonly node: Node;
   readonly parent: Node;
   /** The function of the job that it is in. */
@@ -51,21 +51,30 @@ export function changingVariables(
     if (change === undefined) return [];
     const { id, root, path } = change;
     const offset = bundleCode.indexOf(textOf(root)) + id.start! - root.start!;
-    return { name: id.name, offset, isCollection: /\.(add|set|push|unshift)$|\]$/.test(path) };
+    return {
+      name:
+        id.type === "Identifier" && id.name !== "globalThis"
+          ? id.name
+          : textOf(id) + path.replace(ADDS, ""),
+      offset,
+      isCollection: ADDS.test(path) || path.endsWith("]"),
+    };
   });
 }
 
 /** For each variable outside the functions and their helpers, its accesses inside them. */
 function accessesFrom(roots: Set<Node>, variables: Variables): Iterable<Access[]> {
   const { parents, named } = variables;
-  const byVariable = new Map<object, Access[]>();
+  const byVariable = new Map<unknown, Access[]>();
   for (const root of roots) {
-    for (const id of treeOf(root).variables.toSorted((a, b) => a.start! - b.start!)) {
-      const variable = named.get(id);
-      if (variable === undefined || isWithin(variable.scope, root)) continue;
-      const value = variables.fixedValueOf(id);
-      if (value !== undefined && "params" in value) roots.add(value);
-      let [node, parent, path] = [id as Node, parents.get(id)!, ""];
+    const mentions = [...treeOf(root).parents.keys()].filter(
+      (it) => named.has(it) || it.type === "ThisExpression",
+    );
+    for (const id of mentions.sort((a, b) => a.start! - b.start!)) {
+      const variable = outerVariableOf(id, root, variables);
+      if (variable === undefined) continue;
+      for (const helper of helpersAt(id, variables)) roots.add(helper);
+      let [node, parent, path] = [id, parents.get(id)!, ""];
       while ("object" in parent && "computed" in parent && parent.object === node) {
         path += parent.computed ? "[]" : `.${(parent.property as Identifier).name}`;
         [node, parent] = [parent, parents.get(parent)!];
@@ -77,6 +86,33 @@ function accessesFrom(roots: Set<Node>, variables: Variables): Iterable<Access[]
     }
   }
   return byVariable.values();
+}
+
+/** Identifies a variable outside `root`. A field of `this` or of `globalThis` counts as one. */
+function outerVariableOf(id: Node, root: Node, { named, parents }: Variables): unknown {
+  const field = memberName(parents.get(id)!, id);
+  if (id.type !== "Identifier") return `${parents.get(root)!.start} ${field}`;
+  const variable = named.get(id);
+  if (variable === undefined) return id.name === "globalThis" ? field : undefined;
+  return isWithin(variable.scope, root) ? undefined : variable;
+}
+
+/** The functions that a variable leads to: its value, its method, or its factory's closures. */
+function helpersAt(id: Node, variables: Variables): Node[] {
+  const value = variables.fixedValueOf(id);
+  const parent = variables.parents.get(id)!;
+  if (value === undefined || parent.type === "NewExpression") return [];
+  if ("params" in value) return [value];
+  const maker = "callee" in value ? variables.fixedValueOf(value.callee) : value;
+  const method = memberName(parent, id);
+  const isCalled = (f: Node): boolean => {
+    const holder = "key" in f ? f : variables.parents.get(f)!;
+    return "key" in holder
+      ? nameOf(holder.key, false) === method
+      : method === undefined && maker !== undefined && "params" in maker;
+  };
+  const inner = maker === undefined ? [] : [...treeOf(maker).parents.keys()].slice(1);
+  return inner.filter((node) => "params" in node && isCalled(node));
 }
 
 function carriesState(access: Access, all: readonly Access[], variables: Variables): boolean {

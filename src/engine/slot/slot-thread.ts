@@ -3,6 +3,7 @@
  * each with a result or a failure.
  */
 
+import { createRequire } from "node:module";
 import { setTimeout } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
 import type { RawParams } from "../../api/params.ts";
@@ -16,6 +17,7 @@ import { onUsedPaths } from "../../base/used-paths.ts";
 import { fetchRun } from "../../files/commit/run-transfer.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { type LoadedJob, loadBundle, loadRuntimeAhead } from "../bundle/load-bundle.ts";
+import { isSheafFile } from "../bundle/source-map.ts";
 import type { TaskReads } from "../cache/attempt/task-reads.ts";
 import { AttemptLog, tailOf } from "../task/attempt-log.ts";
 import { LateEmit } from "../task/emit/emit-gate.ts";
@@ -280,9 +282,7 @@ async function attempt(
   };
   if (spec.kind === "sample") {
     const boundaries = await sampler!.boundaries(code, spec, host);
-    // Both instances of the job see its global variables.
-    if (Object.keys(globalThis).length > globalCount && !code.isSamplePure?.())
-      send({ type: "tainted" });
+    if (!code.isSamplePure?.() && hasSharedState(loaded.bundle)) send({ type: "tainted" });
     log.take();
     return { kind: "sample", boundaries };
   }
@@ -296,6 +296,12 @@ async function attempt(
     job: code.job,
     compute: compute.bind(undefined, code),
   });
+}
+
+/** Whether the job has what all its instances share: globals, or modules outside the bundle. */
+function hasSharedState({ code }: JobBundle): boolean {
+  if (Object.keys(globalThis).length > globalCount || code.includes("import(")) return true;
+  return !Object.keys(createRequire(import.meta.url).cache).every(isSheafFile);
 }
 
 async function compute(

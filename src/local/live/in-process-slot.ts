@@ -30,8 +30,8 @@ export interface InProcessJob {
   readonly live: LiveJob;
   readonly taskTimeoutMs: number;
   readonly sampler: Sampler;
-  /** What a failed attempt has changed in the caller's values cannot be undone. */
-  readonly mayRetry: () => Promise<boolean>;
+  /** The reason against a retry: changes to the caller's values cannot be undone. */
+  readonly refuseRetry: () => Promise<string | undefined>;
 }
 
 export class InProcessSlot implements PooledSlot {
@@ -82,6 +82,9 @@ export class InProcessSlot implements PooledSlot {
     const answering = this.#answer(spec);
     this.#running = answering;
     const answer = await answering;
+    // A timer may cancel the run after a long call. Two turns of the event loop include the timers.
+    if (this.#pacer.isDue(Number.POSITIVE_INFINITY))
+      for (let turn = 0; turn < 2; turn++) await new Pacer().pause();
     this.runningSpec = undefined;
     const unmeasured = { fetchMs: 0, gcMs: 0, writeMs: 0, memoryBytes: 0 };
     const { spills } = this.progress();
@@ -122,8 +125,12 @@ export class InProcessSlot implements PooledSlot {
         leftRunning: [],
       };
     } catch (thrown) {
-      const failure = failureOf(thrown, this.#job.live.bundle);
-      const fatal = this.#isStopped || isFatal(thrown) || !(await this.#job.mayRetry());
+      let failure = failureOf(thrown, this.#job.live.bundle);
+      const isFinal = this.#isStopped || isFatal(thrown);
+      const refusal = isFinal ? undefined : await this.#job.refuseRetry();
+      const fatal = isFinal || refusal !== undefined;
+      if (refusal !== undefined)
+        failure = { ...failure, message: `${failure.message}\n${refusal}` };
       return { type: "failed", failure, fatal, counters, path: undefined, log: "" };
     } finally {
       clearInterval(this.#watch);

@@ -80,6 +80,14 @@ export class LiveRun {
     const copy = await this.#copy("equivalent");
     if ("bundle" in copy) return copy;
     this.#obstacle = copy;
+    const needsThreads = (cache ?? audit ?? files[0]) !== undefined;
+    const equal = needsThreads ? await this.#copy("equal") : copy;
+    if ("bundle" in equal) {
+      this.#say(
+        `With cache, audit or files, this job runs as a copy in each thread, although ${copy.reason}. Your program does not see what a copy changes.`,
+      );
+      return equal;
+    }
     if (files.some((path) => path.includes("#") || isAbsolute(path) || path.startsWith("..")))
       throw jobInvalid(this.#advice("give its files other names"));
     if (cache !== undefined) this.#say(this.#advice("use the cache"));
@@ -92,17 +100,18 @@ export class LiveRun {
     const { live, sampler } = this;
     const { maxAttempts = 1, skipBadRecords = 0 } = this.#options;
     let state: string | Obstacle | undefined;
-    const mayRetry = async (): Promise<boolean> => {
+    const refuseRetry = async (): Promise<string | undefined> => {
       state ??= await (await import("../../engine/live/copy-job.ts")).moduleOf(live, "stateless");
-      if (typeof state === "string") return true;
-      if (maxAttempts === 1 && skipBadRecords === 0) return false;
+      if (typeof state === "string") return undefined;
+      if (maxAttempts === 1 && skipBadRecords === 0)
+        return `The task is not retried, because ${state.reason}. To retry it anyway, set maxAttempts.`;
       this.#say(
         `A failed task runs again with what its first attempt has left behind: ${state.reason}.`,
       );
-      return true;
+      return undefined;
     };
     const taskTimeoutMs = settingOf(this.#options, "taskTimeoutMs");
-    return new InProcessSlot({ live, sampler, mayRetry, taskTimeoutMs });
+    return new InProcessSlot({ live, sampler, refuseRetry, taskTimeoutMs });
   }
 
   ended(elapsedMs: number): void {

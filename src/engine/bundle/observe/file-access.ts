@@ -8,7 +8,7 @@ import { isSheafFile } from "../source-map.ts";
 import type { InterceptedCall } from "./intercept.ts";
 
 /** Of a folder, a job reads its `names`, or those of its whole `tree`. */
-export type Aspect = "content" | "existence" | "status" | "names" | "tree";
+export type Aspect = "content" | "existence" | "status" | "target" | "names" | "tree";
 
 /** A relative path stays so, because it means another file in another current folder. */
 export type FileRead = readonly [path: string, aspect: Aspect];
@@ -38,6 +38,7 @@ export function accessesOf(
       [path, "content"],
       [`${path}-wal`, "content"],
     ];
+  if (name.startsWith("realpath")) return [[path, "target"]];
   if (name.includes("dir")) return [[path, Object(options).recursive === true ? "tree" : "names"]];
   if (/^(exists|access)/.test(name)) return [[path, "existence"]];
   return [[path, /stat|link/.test(name) ? "status" : "content"]];

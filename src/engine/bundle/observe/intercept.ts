@@ -29,6 +29,7 @@ const FILE_FUNCTIONS = [
     "stat",
     "lstat",
     "readlink",
+    "realpath",
     "writeFile",
     "appendFile",
     "createWriteStream",
@@ -88,6 +89,10 @@ function wrapVolatile(): void {
   wrap("volatile", "Date.", Date, ["now"]);
   wrap("volatile", "Math.", Math, ["random"]);
   wrap("volatile", "performance.", performance, ["now"]);
+  const { timeOrigin } = performance;
+  replace(performance, "timeOrigin", {
+    get: wrapped("volatile", "performance.timeOrigin", () => timeOrigin),
+  });
   wrap("volatile", "process.hrtime.", process.hrtime, ["bigint"]);
   wrap("volatile", "process.", process, ["hrtime", "uptime"]);
   wrap("volatile", "crypto.", globalThis.crypto, ["randomUUID", "getRandomValues"]);

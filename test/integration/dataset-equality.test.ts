@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import fc from "fast-check";
-import { type RunOptions, run } from "sheaf";
+import { type JobSource, type RunOptions, run, withParams } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, onTestFinished, test } from "vitest";
 import randomGraph, { type Graph, KINDS, type Row, resultsOf } from "./jobs/random-graph.ts";
@@ -76,10 +76,10 @@ test("the engine gives what the model gives, with the bytes of a run in one thre
         const lines = (all: readonly Row[]) =>
           all.map((each) => `${JSON.stringify(each)}\n`).join("");
         using folder = new RunFolder({ "a.ndjson": lines(a), "b.ndjson": lines(b) });
-        const runWith = async (options: Partial<RunOptions>) => {
+        const runWith = async (options: Partial<RunOptions>, job: JobSource = JOB) => {
           const inputs = { a: folder.at("a.ndjson"), b: folder.at("b.ndjson") };
           const [output, workDirectory] = [folder.freshOutput(), folder.at("work")];
-          const result = await run(JOB, {
+          const result = await run(job, {
             inputs,
             output,
             workDirectory,
@@ -98,6 +98,15 @@ test("the engine gives what the model gives, with the bytes of a run in one thre
         const found = await runWith(way);
         expect(threads).toBeGreaterThan(0);
         expect(inline).toEqual(found);
+        const { schema, build } = Reflect.get(randomGraph, "node");
+        let [builds, slots] = [0, 0];
+        // It changes a variable, and so runs in this thread.
+        const live = withParams(schema, (params) => ++builds && build(params));
+        const onEvent: RunOptions["onEvent"] = (event) => {
+          if (event.type === "job-started") slots = event.slots;
+        };
+        expect(await runWith({ ...way, slots: 2, onEvent }, live)).toEqual(found);
+        expect([builds, slots]).toEqual([1, 1]);
         const model = await testDataset(randomGraph, { inputs: { a, b }, params: { graph } });
         for (const [name, { isOrdered }] of Object.entries(resultsOf(graph))) {
           const own = found.parts.filter(([part]) => part.startsWith(`${name}/`));

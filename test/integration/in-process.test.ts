@@ -153,6 +153,25 @@ describe("a query in the caller's thread", () => {
     expect(readdirSync(workDirectory)).toEqual([]);
   });
 
+  test("yields among the results of one flatMap call, and keeps their order", async () => {
+    let turns = 0;
+    const timer = setInterval(() => turns++, 1);
+    function* digits(n: number) {
+      for (let digit = 0; digit < 10; digit++) yield 10 * n + digit;
+    }
+    const rows = await from([0])
+      .flatMap((n) => [...digits(n)])
+      .flatMap(digits)
+      .map((n) => {
+        for (const endMs = performance.now() + 1; performance.now() < endMs; );
+        return { n, turns };
+      })
+      .toArray()
+      .finally(() => clearInterval(timer));
+    expect(rows.map(({ n }) => n)).toEqual([...Array(100).keys()]);
+    expect(new Set(rows.map((row) => row.turns)).size).toBeGreaterThan(3);
+  });
+
   test("may await other queries", async () => {
     const doubled = from([1, 2]).mapAsync((n) =>
       from([n, n])

@@ -72,7 +72,9 @@ export class FlowLoop {
       split: this.#split,
       start,
       reader: flow.mayPause ? pausing(reader, units, flow) : reader,
-      map: units.isGuarded ? (key, value) => units.run(() => take(key, value), undefined) : take,
+      map: units.isGuarded
+        ? (key, value) => units.run(() => take(key, value), undefined)
+        : (flow.paced?.around(take) ?? take),
       mapBatch: entry.takeBatch,
       emitThrough: () => withAll(NOTHING),
       context,

@@ -20,6 +20,7 @@ import { BroadcastJoin } from "./join/broadcast-join.ts";
 import { FieldWatch, narrowPush } from "./narrow.ts";
 import { narrowBatches, usesOf } from "./narrow-batches.ts";
 import { outputSink, shapesSink } from "./outputs.ts";
+import { PacedResults } from "./paced-results.ts";
 import type { RecordUnits } from "./record-units.ts";
 import { adviseOnSides, checkSides, sideValues } from "./sides.ts";
 import type { WorkLink } from "./work.ts";
@@ -43,6 +44,7 @@ export class Flow {
   readonly #endings: Ending[] = [];
   readonly #ways: BatchWays;
   #hasBranches = false;
+  #paced: PacedResults | undefined;
 
   constructor(parts: FlowParts) {
     this.#parts = parts;
@@ -170,7 +172,9 @@ export class Flow {
     const last = this.#endings.at(-1);
     const sink = last instanceof CollectingSink ? last : undefined;
     const takeWords = sink?.entry === next ? sink.takeWords : undefined;
-    const plain = narrowPush(operator, scope, next, takeWords);
+    const { pacer } = task.progress;
+    if (pacer && operator.kind === "flatMap") this.#paced ??= new PacedResults(pacer);
+    const plain = narrowPush(operator, scope, next, takeWords, this.#paced);
     const picks = operator.getters && sink?.push === next;
     const push = picks ? sink.picking(task.graph, operator, plain) : plain;
     const uses = usesOf(task.graph, operator);
@@ -179,6 +183,13 @@ export class Flow {
     const change = mayPay && narrowBatches(task, operator, scope, this.#isLastFunction(operator));
     const taker = change ? ways.changing(operator, change, next, asRecords) : uses && asRecords;
     return ways.add(push, taker);
+  }
+
+  /** Set if a `flatMap` may pause: no other operator gives several records for one. */
+  get paced(): PacedResults | undefined {
+    const { links, task } = this.#parts;
+    const multiplies = ([, to]: WorkLink) => /^(join|calls)$/.test(task.graph.operators[to]!.kind);
+    return this.#hasBranches || links.some(multiplies) ? undefined : this.#paced;
   }
 
   /** Whether no function of the user's gets an operator's records later in the task. */

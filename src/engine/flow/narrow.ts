@@ -12,16 +12,25 @@ import { isTwin } from "../../formats/rows/twins.ts";
 import { getterOf } from "../graph/graph-builder.ts";
 import type { Getter, OperatorOf } from "../graph/operators.ts";
 import { type FlowTask, type Push, refusedAt } from "./flow-task.ts";
+import type { PacedResults } from "./paced-results.ts";
 
 export function narrowPush(
   { id, kind, f, field, site, calls }: OperatorOf<"map" | "flatMap" | "filter">,
   scope: object,
   next: Push,
   takeAll: TakeAll = () => false,
+  paced?: PacedResults,
 ): Push {
   if (calls.length === 0) return ownCopy(id, planned)(f, next);
   const call = { f, scope, next, check: (result: unknown) => settled(result, kind, site) };
   if (kind === "map") return ownCopy(id, mapping)(call);
+  if (kind === "flatMap" && paced !== undefined) {
+    return (record) => {
+      const results = f(record, scope);
+      if (Array.isArray(results) || !takeAll(results))
+        paced.pushAll(iterableOf(results, site), next);
+    };
+  }
   if (kind === "flatMap")
     return ownCopy(id, flattening)(
       { ...call, check: (results) => iterableOf(results, site) },

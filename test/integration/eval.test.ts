@@ -1,5 +1,6 @@
 /** `sheaf eval`, and jobs that are named exports. */
 
+import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { tableOf } from "../support/typed-tables.ts";
 import { sheaf } from "./support/command.ts";
@@ -205,4 +206,15 @@ export const two = from([{ n: 2 }]);`;
   expect((await run("jobs.ts#two")).stdout).toBe("n\n2\n");
   expect((await run("jobs.ts#three")).stderr).toContain('"three"');
   expect((await run("jobs.ts")).stderr).toContain("Name the job as jobs.ts#one");
+});
+
+test("words that may be codes stay strings unless a function needs their booleans", async () => {
+  using folder = new RunFolder({ "a.csv": "id,c,sex,ok,flag\n1,NO,F,yes,t\n2,SI,F,no,f\n" });
+  const run = (line: string, to: string) => sheaf(folder.path, "eval", line, "a.csv", "-o", to);
+  await run("rows.filter((r) => r.id > 1)", "a.parquet");
+  const { stdout } = await sheaf(folder.path, "eval", "rows", "a.parquet");
+  expect(stdout).toBe("id,c,sex,ok,flag\n2,SI,F,false,false\n");
+  const { stderr } = await run('rows.filter((r) => r.c).select("c", "sex")', "a.ndjson");
+  expect(readFileSync(folder.at("a.ndjson"), "utf8")).toBe('{"c":true,"sex":"F"}\n');
+  expect(stderr).toContain("'c' is read as true or false. If 'NO' is a code");
 });

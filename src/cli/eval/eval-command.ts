@@ -20,6 +20,7 @@ import { readNamedInputs, type TypedRunFlags, toRunFlags } from "../flags/run-fl
 import { readSparkCall } from "../flags/spark-flags.ts";
 import { ROWS_TRIED } from "../peek/column-kinds.ts";
 import { runCommand } from "../run/run-command.ts";
+import { codeWarning } from "./code-columns.ts";
 import { type EvalInput, evalInput, mendGuess, retyped } from "./eval-input.ts";
 import { type UnknownNames, unknownNames } from "./expression-names.ts";
 import { isPlain } from "./plain-expression.ts";
@@ -232,8 +233,9 @@ function notesOf(
   { warnings }: UnknownNames,
   expression: string,
 ): Doubt[] {
-  const notes = [...inputs.values()].flatMap(({ notes = [], notesOnUse = [] }) => [
+  const notes = [...inputs.values()].flatMap(({ notes = [], notesOnUse = [], declared }) => [
     ...notes,
+    ...(declared?.columns.flatMap(codeWarning) ?? []),
     ...notesOnUse.flatMap(([name, note]) => (expression.includes(name) ? note : [])),
     ...warnings,
   ]);

@@ -86,7 +86,7 @@ export async function evalInput(
   const folders = isGuess ? files.map(partitionTexts) : [];
   const notes: string[] = [];
   const all = hasHeader ? await withLaterColumns(columns, files) : columns;
-  const widened = all.map(({ name, kind: seen }): PeekedColumn => {
+  const widened = all.map(({ name, kind: seen, possibleCode }): PeekedColumn => {
     const field = hasHeader ? name : `column${name}`;
     const inFolders = folders.flatMap((texts) => texts.get(name) ?? []);
     notes.push(...codeNote(field, [...rows.map((row) => row[name] ?? ""), ...inFolders]));
@@ -97,7 +97,7 @@ export async function evalInput(
     // A value may be missing in a record that was not looked at. Texts of CSV stay required until
     // one is missing, so that a file with other columns is refused.
     const stays = isWhole || kind.endsWith("?") || (isGuess && !isFinal && kind === "string");
-    return { name: field, kind: stays ? kind : `${kind}?`, spelt: "cell" };
+    return { name: field, kind: stays ? kind : `${kind}?`, spelt: "cell", possibleCode };
   });
   if (isGuess && isFinal && widened.some(({ kind }) => kind !== "string?")) notes.push(FINAL_GUESS);
   return {
@@ -184,7 +184,9 @@ export function mendGuess(input: EvalInput, failure: string) {
   if (!paths.includes(path) || isAmbiguous({ message: rest })) return undefined;
   const isFraction = column.kind.startsWith("int") && rest.includes("no whole number");
   const kind = isFraction ? "number" : "string";
-  const wider = columns.map((each) => (each === column ? { ...each, kind: `${kind}?` } : each));
+  const wider = columns.map((each) =>
+    each === column ? { ...each, kind: `${kind}?`, possibleCode: undefined } : each,
+  );
   const [why, read] =
     column.kind === "string"
       ? ["is empty", "string?"]

@@ -10,6 +10,7 @@ import type { CallExpression, Function as FunctionNode, Node } from "@babel/type
 import { childrenOf } from "../../base/syntax.ts";
 import { declaredBy, isFunction } from "../../engine/bundle/program/syntax.ts";
 import type { PeekedColumn } from "../peek/peeked-file.ts";
+import { CodeUses, codesIn } from "./code-columns.ts";
 import {
   comparisonMistake,
   fieldMistake,
@@ -58,13 +59,18 @@ export interface UnknownNames {
 /** `inputs` has the shape of each input's records. */
 export function unknownNames(expression: Node, inputs: ReadonlyMap<string, Shape>): UnknownNames {
   const finder = new Finder();
-  finder.shapeOf(expression, new Map([...inputs].map(([name, record]) => [name, { record }])));
+  finder.follow(expression, new Map([...inputs].map(([name, record]) => [name, { record }])));
+  // A column that is about to change may still change the other key of its join.
+  for (const column of finder.retyped.size === 0 ? codesIn(inputs.values()) : [])
+    if (!finder.codes.isUsed(column)) finder.retyped.set(column, "string");
   return finder;
 }
 
 const KEEPS_RECORDS = ["filter", "take", "distinct", "sortBy", "using", "semiJoin", "antiJoin"];
 /** Their functions get no single record, and their texts are no fields. */
 const OTHER_ARGUMENTS = ["mapBatches", "repeat", "using", "write"];
+/** They do not compute with the values that their arguments pick. */
+const COPIES = ["map", "select", "groupBy", "sortBy", "distinct"];
 
 class Finder implements UnknownNames {
   readonly variables = new Set<string>();
@@ -76,21 +82,31 @@ class Finder implements UnknownNames {
   /** The fields that the expression has named so far. */
   readonly #read = new Set<Shape>();
   readonly retyped = new Map<PeekedColumn, string>();
+  readonly codes = new CodeUses();
 
+  /** For a value with which the expression may do anything. */
   shapeOf(node: Node, scope: Scope): Shape {
-    if (isFunction(node)) return void this.#call(node, undefined, scope);
+    const shape = this.follow(node, scope);
+    this.codes.use(shape);
+    return shape;
+  }
+
+  /** For a value whose further uses the caller accounts for. */
+  follow(node: Node, scope: Scope): Shape {
+    if (isFunction(node)) return void this.codes.use(this.#call(node, undefined, scope));
     switch (node.type) {
       case "Identifier":
         if (!scope.has(node.name)) this.variables.add(node.name);
         return scope.get(node.name);
       case "TSNonNullExpression":
-        return this.shapeOf(node.expression, scope);
+        return this.follow(node.expression, scope);
       case "MemberExpression":
       case "OptionalMemberExpression":
-        return this.#field(this.shapeOf(node.object, scope), this.#name(node, scope));
+        return this.#field(this.follow(node.object, scope), this.#name(node, scope));
       case "AssignmentExpression": {
         this.shapeOf(node.right, scope);
         const { left } = node;
+        if (left.type === "Identifier") this.codes.use(scope.get(left.name));
         if (left.type === "Identifier") scope.set(left.name, undefined);
         if (left.type !== "MemberExpression") return undefined;
         const [object, name] = [this.shapeOf(left.object, scope), this.#name(left, scope)];
@@ -106,8 +122,10 @@ class Finder implements UnknownNames {
         for (const each of node.expressions) this.#asText(this.shapeOf(each, scope), true);
         return undefined;
       case "ArrayExpression": {
-        const items = node.elements.map((each) => (each ? this.shapeOf(each, scope) : undefined));
-        return node.elements.some((each) => each?.type === "SpreadElement") ? undefined : { items };
+        const items = node.elements.map((each) => (each ? this.follow(each, scope) : undefined));
+        return node.elements.some((each) => each?.type === "SpreadElement")
+          ? void this.codes.use(...items)
+          : { items };
       }
       case "ObjectExpression":
         return this.#object(node.properties, scope);
@@ -146,7 +164,15 @@ class Finder implements UnknownNames {
   }
 
   #field(shape: Shape, name: string | undefined): Shape {
-    if (shape === undefined || name === undefined) return undefined;
+    if (shape === undefined) return undefined;
+    if (
+      name === undefined ||
+      "kind" in shape ||
+      "record" in shape ||
+      ("items" in shape && name in Array.prototype)
+    )
+      this.codes.use(shape);
+    if (name === undefined) return undefined;
     if ("record" in shape) return void this.#member(shape, name);
     if ("items" in shape) return shape.items[Number(name)];
     if (name in String.prototype) this.#asText(shape);
@@ -189,27 +215,40 @@ class Finder implements UnknownNames {
 
   #object(properties: (Node & { type: "ObjectExpression" })["properties"], scope: Scope): Shape {
     const fields = new Map<string, Shape>();
+    const parts: Shape[] = [];
     let sampleOf: string | undefined;
     let areAllKnown = true;
     for (const property of properties) {
       if (property.type === "SpreadElement") {
-        const spread = this.shapeOf(property.argument, scope);
+        const spread = this.follow(property.argument, scope);
+        parts.push(spread);
         if (spread === undefined || !("fields" in spread)) areAllKnown = false;
         else {
-          for (const [name, shape] of spread.fields) fields.set(name, shape);
+          for (const [name, shape] of spread.fields) {
+            // The earlier value stays if the record is missing, as in an outer join.
+            if (fields.has(name)) this.codes.join(fields.get(name), shape);
+            fields.set(name, shape);
+          }
           sampleOf ??= spread.sampleOf;
         }
         continue;
       }
       const name = this.#name(property, scope);
-      const shape = this.shapeOf("value" in property ? property.value : property, scope);
+      const shape = this.follow("value" in property ? property.value : property, scope);
+      parts.push(shape);
       if (name === undefined) areAllKnown = false;
       else fields.set(name, shape);
     }
-    return areAllKnown ? { fields, sampleOf } : undefined;
+    return areAllKnown ? { fields, sampleOf } : void this.codes.use(...parts);
   }
 
   #bind(pattern: Node, shape: Shape, scope: Scope): void {
+    if (
+      [pattern, ...childrenOf(pattern)].some(({ type }) =>
+        /^(RestElement|AssignmentPattern)$/.test(type),
+      )
+    )
+      this.codes.use(shape);
     if (pattern.type === "Identifier") scope.set(pattern.name, shape);
     else if (pattern.type === "RestElement") this.#bind(pattern.argument, undefined, scope);
     else if (pattern.type === "AssignmentPattern") {
@@ -235,7 +274,8 @@ class Finder implements UnknownNames {
     for (const [index, param] of f.params.entries()) {
       this.#bind(param, index === 0 ? argument : undefined, inner);
     }
-    return this.shapeOf(f.body, inner);
+    if (f.type !== "ArrowFunctionExpression") this.codes.use(argument);
+    return this.follow(f.body, inner);
   }
 
   /** The shape of what an argument picks from a record: a name, a function, or `{ descending }`. */
@@ -247,14 +287,16 @@ class Finder implements UnknownNames {
     if (order?.type === "ObjectProperty" && this.#name(order, scope) === "descending") {
       return this.#pick(order.value, record, scope);
     }
+    if (by.type !== "NumericLiteral") this.codes.use(record);
     return void this.shapeOf(by, scope);
   }
 
   #method({ callee, arguments: given }: CallExpression, scope: Scope): Shape {
     const isMember = callee.type === "MemberExpression";
-    const object = this.shapeOf(isMember ? callee.object : callee, scope);
+    const object = this.follow(isMember ? callee.object : callee, scope);
     const method = isMember ? this.#name(callee, scope) : undefined;
     if (method === undefined || object === undefined || !("record" in object)) {
+      this.codes.use(object);
       const isSearch =
         /^(includes|has|indexOf|test)$/.test(method ?? "") && !hasOtherLiterals(callee);
       for (const shape of given.map((each) => this.shapeOf(each, scope))) {
@@ -271,17 +313,17 @@ class Finder implements UnknownNames {
     this.#member(object, method);
     const [first, second, third] = given;
     if (/join$/i.test(method) && first !== undefined) {
-      const other = this.shapeOf(first, scope);
+      const other = this.follow(first, scope);
       const right = other && "record" in other ? other.record : undefined;
       const keys = [this.#pick(second, record, scope), this.#pick(third ?? second, right, scope)];
+      this.codes.join(keys[0], keys[1]);
       this.#join(keys[0], keys[1]);
       this.#join(keys[1], keys[0]);
       return KEEPS_RECORDS.includes(method) ? object : { record: { items: [record, right] } };
     }
     if (method === "aggregate" && first !== undefined && isFunction(first)) {
-      return {
-        record: merged(key ?? NO_KEY, this.#call(first, { record, isMeasures: true }, scope)),
-      };
+      const result = merged(key ?? NO_KEY, this.#call(first, { record, isMeasures: true }, scope));
+      return { record: result ?? void this.codes.use(key) };
     }
     // The folder of a partition should have the word NO, not the boolean that it may stand for.
     for (const name of method === "write" && first ? stringsIn(first) : []) {
@@ -297,6 +339,8 @@ class Finder implements UnknownNames {
       const value = first?.type === "StringLiteral" ? fields?.get(first.value) : undefined;
       return this.#pick(each, value && "kind" in value ? value : undefined, scope);
     });
+    const areNames = given.every((it) => it.type === "StringLiteral");
+    if (!COPIES.includes(method) || (picked.length > 1 && !areNames)) this.codes.use(...picked);
     const named = (): Shape =>
       given.every((each) => each.type === "StringLiteral")
         ? { fields: new Map(given.map(({ value }, index) => [value, picked[index]])) }
@@ -304,9 +348,12 @@ class Finder implements UnknownNames {
     if (method === "map" || method === "mapAsync") return { record: picked[0] };
     if (method === "select") return { record: named() };
     if (method === "groupBy") return { record, key: named() ?? picked[0] ?? { items: [] } };
-    if (method === "count" && key) return { record: merged(key, COUNT) };
+    if (method === "count" && key)
+      return { record: merged(key, COUNT) ?? void this.codes.use(key) };
     if (method === "take") return { record };
-    return KEEPS_RECORDS.includes(method) ? object : undefined;
+    if (KEEPS_RECORDS.includes(method)) return object;
+    const isEnd = object.isMeasures ? given.length > 0 || method === "count" : method === "write";
+    return isEnd ? undefined : void this.codes.use(object);
   }
 }
 

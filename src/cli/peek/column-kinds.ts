@@ -79,6 +79,14 @@ export function plainKind(cells: readonly string[]): string | undefined {
   return cells.some((cell) => /^(|NULL|NA|\\N)$/.test(cell)) ? "string?" : "string";
 }
 
+/** A cell of a column that parses as booleans, if they may all be codes. */
+export function possibleCode(cells: readonly string[]): string | undefined {
+  const words = cells.map((it) => it.trim()).filter((it) => it !== "" && !isEmptyWord(it));
+  const distinct = [...new Set(words.map((it) => it.toLowerCase()))].sort();
+  const isPair = ["f,t", "n,y", "j,n"].includes(distinct.join());
+  return !isPair && distinct.every((it) => /^[a-z]{1,2}$/.test(it)) ? words[0] : undefined;
+}
+
 function isClearText(cell: string): boolean {
   const word = cell.trim().toLowerCase();
   if (!/^\p{L}/u.test(word) || word.startsWith("inf")) return false;

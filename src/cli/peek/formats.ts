@@ -11,7 +11,14 @@ import { parquet } from "../../formats/parquet/parquet.ts";
 import { text } from "../../formats/text/text.ts";
 import { warc } from "../../formats/warc/warc.ts";
 import { files } from "../../formats/whole-files/files.ts";
-import { columnsCall, findKinds, plainKind, propertyName, ROWS_TRIED } from "./column-kinds.ts";
+import {
+  columnsCall,
+  findKinds,
+  plainKind,
+  possibleCode,
+  propertyName,
+  ROWS_TRIED,
+} from "./column-kinds.ts";
 import {
   type Findings,
   firstRecords,
@@ -144,8 +151,10 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
     });
     return csv({ columns: Object.fromEntries(columns) });
   };
+  const cellsOf = (name: string) =>
+    (records as Record<string, string>[]).map((row) => row[name] ?? "");
   let plain = names.flatMap((name) => {
-    const kind = plainKind((records as Record<string, string>[]).map((row) => row[name] ?? ""));
+    const kind = plainKind(cellsOf(name));
     return kind === undefined ? [] : { name, kind };
   });
   // A date may not exist, and other cells may change how a fraction is read.
@@ -155,7 +164,11 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
   const others = names.filter((name) => !plain.some((column) => column.name === name));
   const tried = await findKinds(peeked, others, kinds, (name, kind) => reading([{ name, kind }]));
   const found = [...plain, ...tried.columns];
-  const columns = names.map((name) => found.find((column) => column.name === name)!);
+  const columns = names
+    .map((name) => found.find((column) => column.name === name)!)
+    .map((it) =>
+      it.kind.startsWith("boolean") ? { ...it, possibleCode: possibleCode(cellsOf(it.name)) } : it,
+    );
   const { question } = tried;
   const named = hasNames
     ? columns

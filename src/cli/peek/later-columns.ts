@@ -31,7 +31,7 @@ export async function withLaterColumns(
     const names = all.map(({ name }) => name);
     const added = found.columns.filter(({ name }) => columnIndexes(name, names).length === 0);
     if (added.length === found.columns.length || found.facts.includes("no header")) continue;
-    all.push(...added.map(({ name, kind }) => ({ name, kind: kind.replace(/\??$/, "?") })));
+    all.push(...added.map((it) => ({ ...it, kind: it.kind.replace(/\??$/, "?") })));
   }
   return all;
 }

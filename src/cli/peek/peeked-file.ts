@@ -48,6 +48,8 @@ export interface PeekedColumn {
   readonly isUnsure?: boolean;
   /** Where its values stand as text, if its kind is inferred from that. */
   readonly spelt?: "cell" | "folder";
+  /** A cell such as NO, if the kind is boolean but all cells may be codes. */
+  readonly possibleCode?: string | undefined;
 }
 
 /** Returns undefined for a file of another format. */

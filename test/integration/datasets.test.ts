@@ -313,6 +313,12 @@ describe("a run drops nothing silently", () => {
     ]);
   });
 
+  test("an array literal keeps a property that its sort key adds", async () => {
+    const { records } = await recordsOf(`orders.map(({ id }) => [id, "a"])
+      .sortBy((pair) => { if (pair[0] === 99) pair.total = 7; return pair[0]; }).map((pair) => pair.total ?? 0)`);
+    expect(records.slice(-2)).toEqual([0, 7]);
+  });
+
   test("missing parts of a descending key come last", async () => {
     const { records } = await recordsOf(`orders.filter(({ id }) => id < 4)
       .sortBy({ descending: ({ id }) => [[null, 9], [1, null], [1, 2], [3, 0]][id] }).map(({ id }) => id)`);

@@ -61,13 +61,20 @@ export async function factsOf(
 function functionsOf(operators: readonly Operator[], sources: readonly Source[]): object[] {
   const hasBatches = new Set<Operator>();
   const functions: object[] = [];
+  // A shuffle takes the records of these faster if it knows that they are literals.
+  const picked = new Set(
+    operators.flatMap((it) =>
+      it.kind === "map" && it.getters?.length !== it.pickers?.length ? it.parents : [],
+    ),
+  );
   for (const operator of operators) {
     const format = operator.kind === "source" ? sources[operator.source]!.format : undefined;
     const getsBatches = operator.parents.some((parent) => hasBatches.has(parent));
     const isStored = isWide(operator) || ["join", "before", "repeat"].includes(operator.kind);
     if (getsBatches || isStored || format?.only || format?.lookingAt) hasBatches.add(operator);
     const picks = operator.kind === "map" && operator.pickers !== undefined;
-    if (getsBatches || picks) functions.push(...functionsAt(operator));
+    if (getsBatches || picks || (operator.kind === "map" && picked.has(operator)))
+      functions.push(...functionsAt(operator));
   }
   return functions;
 }

@@ -29,7 +29,7 @@ type Cells = Float64Array | JoinedTexts | unknown[] | undefined;
 /** How the rows are made, if they are lists of what functions pick from records. */
 export interface Picking {
   readonly getters: readonly Getter[];
-  /** For each getter: whether it returns an object whose fields its code spells out. */
+  /** For each getter: whether it returns an object or a list that the code spells out. */
   readonly areLiterals: readonly boolean[];
   /** Takes a row of another layout. */
   readonly other: Push;

@@ -67,9 +67,12 @@ export class CollectingSink implements Sink {
   }
 
   /** Takes the place of `plain`, the push of the map that makes the rows. */
-  picking({ returns }: Graph, map: OperatorOf<"map" | "flatMap" | "filter">, plain: Push): Push {
-    const areLiterals = map.getters!.map((get) => {
+  picking(graph: Graph, map: OperatorOf<"map" | "flatMap" | "filter">, plain: Push): Push {
+    const { returns } = graph;
+    const areLiterals = map.getters!.map((get, index) => {
+      if (index === map.pickers!.length) return getsBareLists(graph, map);
       const returned = returns.get(get);
+      if (returned?.kind === "list") return true;
       return returned?.kind === "object" && returned.parts.every(({ name }) => name !== undefined);
     });
     this.#picking = { getters: map.getters!, areLiterals, other: this.push };
@@ -138,6 +141,25 @@ export class CollectingSink implements Sink {
     this.#send();
     return this.#sink.finish?.();
   }
+}
+
+/**
+ * Whether the records of a picking map are array literals that nothing has changed. To search an
+ * array for other properties costs more than to copy it.
+ */
+function getsBareLists(
+  { operators, returns, effects }: Graph,
+  map: OperatorOf<"map" | "flatMap" | "filter">,
+): boolean {
+  const maker = map.parents[0]!;
+  return (
+    maker.kind === "map" &&
+    returns.get(maker.f)?.kind === "list" &&
+    operators.every(
+      ({ id, parents }) => id === map.id || parents.every((it) => it.id !== maker.id),
+    ) &&
+    map.pickers!.every((by) => typeof by !== "function" || effects.get(by)?.isPure)
+  );
 }
 
 /** Whether a function only returns its record, perhaps in an object or a list. */

@@ -61,6 +61,16 @@ describe("sheaf peek", () => {
     expect(shown.split(CALL)).toHaveLength(3);
   });
 
+  test("ends with a program for all files of a table, also those that it does not show", async () => {
+    const files = [1, 2, 3, 4, 5].map((n) => [`in/${n}.csv`, `id,name\n${n},Ann\n`]);
+    using folder = new RunFolder({
+      ...Object.fromEntries(files),
+      "in/6.csv": "id,name,age\n6,Bo,40\n",
+    });
+    const [, table] = (await peek(folder, "in")).split("all 6 files as one table");
+    expect(await recordsOf(folder, table!)).toContainEqual({ id: 6, name: "Bo", age: 40 });
+  });
+
   test("reads standard input, and names it so in messages", async () => {
     using folder = new RunFolder();
     const piped = (input: string | Buffer) => {

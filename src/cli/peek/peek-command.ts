@@ -64,18 +64,52 @@ async function showFiles(
   copy?: InputCopy,
 ): Promise<number> {
   const files = await filesToPeek(patterns, cwd);
+  const found: (Findings | undefined)[] = [];
   for (const [index, file] of files.slice(0, FILES_MAX).entries()) {
     // What was typed may also choose among the files of an archive.
     const isOnly = patterns.length === 1 && files.length === 1 && copy === undefined;
     const path = isOnly ? patterns[0] : pathOf(file, cwd, copy);
-    const { lines, text } = await shownFile(file, count, path);
+    const { lines, text, findings } = await shownFile(file, count, path);
+    found.push(findings);
     writeLines(stdout, env, index === 0 ? lines : [[], ...lines]);
     stdout.write(copy?.shown(text) ?? text);
   }
   const more = files.length - FILES_MAX;
   if (files.length === 0) stdout.write("All files are empty.\n");
   if (more > 0) stdout.write(`and ${counted(more, "more file")}\n`);
+  if (patterns.length === 1 && files.length > 1 && copy === undefined && areOneTable(found)) {
+    writeLines(stdout, env, [
+      [],
+      [span(`all ${counted(files.length, "file")} as one table`, "strong")],
+    ]);
+    stdout.write(indented(await tableProgram(patterns[0]!, cwd).catch(messageOf)));
+  }
   return EXIT_DONE;
+}
+
+/** Whether the files have one format with declared columns, and share most of these. */
+function areOneTable([first, ...others]: readonly (Findings | undefined)[]): boolean {
+  if (first?.columns === undefined || !/^(csv|parquet)$/.test(first.format)) return false;
+  const names = new Set(first.columns.map(({ name }) => name));
+  return others.every((it) => {
+    const shared = it?.columns?.filter(({ name }) => names.has(name)) ?? [];
+    return it?.format === first.format && shared.length > names.size / 2;
+  });
+}
+
+/** Reads all files as `sheaf eval` does. */
+async function tableProgram(path: string, cwd: string): Promise<string> {
+  const { evalInput } = await import("../eval/eval-input.ts");
+  return programOf(await evalInput([path], cwd, false), path);
+}
+
+function programOf(
+  { format, call, after = "" }: Pick<Findings, "format" | "call" | "after">,
+  path: string | undefined,
+): string {
+  const options = path === undefined ? "" : `, { path: ${JSON.stringify(path)} }`;
+  const names = ["from", format].sort().join(", ");
+  return `import { ${names} } from "sheaf";\nexport default from(${call}${options})${after};`;
 }
 
 /** The `path` with which `from()` finds the file. Standard input has none. */
@@ -91,6 +125,7 @@ function pathOf({ path }: InputFile, cwd: string, copy?: InputCopy): string | un
 interface ShownFile {
   readonly lines: readonly Line[];
   readonly text: string;
+  readonly findings?: Findings;
 }
 
 async function shownFile(file: InputFile, count: number, path?: string): Promise<ShownFile> {
@@ -101,14 +136,12 @@ async function shownFile(file: InputFile, count: number, path?: string): Promise
   } catch (error) {
     return { lines: [title], text: indented(messageOf(error)) };
   }
-  const { name, format, facts, call, after = "", question } = findings;
+  const { name, facts, question } = findings;
   const found = [...(name === file.name ? [] : [name]), ...facts];
   const summary = span(spellOneLine(found.map((fact) => `, ${fact}`).join("")));
-  const options = path === undefined ? "" : `, { path: ${JSON.stringify(path)} }`;
-  const dataset = `from(${call}${options})${after}`;
-  const names = ["from", format].sort().join(", ");
-  const program = `import { ${names} } from "sheaf";\nexport default ${dataset};`;
+  const program = programOf(findings, path);
   return {
+    findings,
     lines: [[...title, summary], ...shownRecords(findings, count)],
     text: `${question === undefined ? "" : `\n${indented(question)}`}\n${indented(program)}`,
   };

@@ -16,6 +16,7 @@
  */
 
 import type { DataType } from "../types/data-type.ts";
+import type { TypeName } from "../types/type-names.ts";
 import type { BatchReader, DecodeBatch, LookedAt } from "./batch.ts";
 import type { AnyCodec } from "./codec/codec.ts";
 import type { InputFile } from "./input-file.ts";
@@ -220,8 +221,11 @@ export interface InputFormat<K, V> {
     /** Returns a format whose records also have a twin of each of these fields. */
     withTwins(fields: readonly string[]): InputFormat<K, V>;
   };
-  /** Reads the schema of the records from the metadata of the files. @internal */
-  readonly schemaOf?: (files: readonly InputFile[]) => Promise<DataType>;
+  /** Reads the schema of the records from the metadata of the files and their tables. @internal */
+  readonly schemaOf?: (
+    files: readonly InputFile[],
+    logs?: ReadonlyMap<InputFile, ReadonlyMap<string, TypeName>>,
+  ) => Promise<DataType>;
   /**
    * Returns a format whose "date" columns keep the digits after the millisecond, which is slower:
    * these columns, or else all. @internal

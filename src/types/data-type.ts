@@ -15,8 +15,12 @@ interface ScalarParameters {
   int: { readonly bits: number; readonly isSigned: boolean };
   float: { readonly bits: number };
   decimal: { readonly precision: number; readonly scale: number };
-  /** `spells` is set if a program reads values of that type as strings. They keep its order. */
-  string: { readonly spells?: DataType };
+  string: {
+    /** Set if a program reads values of that type as strings. They keep its order. */
+    readonly spells?: DataType;
+    /** The type that a table states for a partition column. Parquet outputs get it. */
+    readonly storedAs?: DataType;
+  };
   uuid: unknown;
   bytes: { readonly length?: number };
   /** With `isDeclared`, the program has named this type, and text formats print no time. */

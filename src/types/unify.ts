@@ -41,8 +41,10 @@ function widened(a: DataType, b: DataType): DataType {
   if (a.kind === "list" && b.kind === "list") return { ...a, item: unify(a.item, b.item) };
   if (a.kind === "map" && b.kind === "map")
     return { ...a, key: unify(a.key, b.key), item: unify(a.item, b.item) };
-  if (a.kind === "string" && b.kind === "string")
+  if (a.kind === "string" && b.kind === "string") {
+    if (a.storedAs && b.storedAs && typeName(a.storedAs) === typeName(b.storedAs)) return a;
     return a.spells && b.spells ? { ...a, spells: unify(a.spells, b.spells) } : { kind: "string" };
+  }
   if (a.kind === "timestamp" && b.kind === "timestamp" && a.isUtc === b.isUtc) {
     if (a.isInt96 || b.isInt96) return a.isInt96 ? a : b;
     const finer = TICKS_PER_MS[a.unit] > TICKS_PER_MS[b.unit] ? a : b;

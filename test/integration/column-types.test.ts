@@ -242,6 +242,36 @@ test("microseconds survive batches, sorts, groups and printing, but operators se
   expect((await outputOf(grouped, files)).text).toBe(`at,ms\n${lines.join("\n")}\n`);
 });
 
+test("a Delta table has the types of its log, and its folders still give strings", async () => {
+  const types = { id: "long", k: "integer", d: "date", late: "short" };
+  const fields = Object.entries(types).map(([name, type]) => ({ name, type }));
+  const paths = ["k=10/d=2026-01-31/a.parquet", "k=9/d=__HIVE_DEFAULT_PARTITION__/a.parquet"];
+  const log = [
+    { metaData: { schemaString: JSON.stringify({ fields }) } },
+    ...paths.map((path) => ({ add: { path } })),
+  ];
+  const table = await tableOf(
+    [{ name: "id", type: { kind: "int", bits: 32, isSigned: true } }],
+    [{ id: 1 }],
+  );
+  const files = {
+    [`in/_delta_log/${"0".repeat(20)}.json`]: log.map((it) => JSON.stringify(it)).join("\n"),
+    ...Object.fromEntries(paths.map((path) => [`in/${path}`, table])),
+  };
+  expect(await typesIn("rows", files)).toBe("id int64; k int32; d day");
+  const declared = 'read(parquet({ columns: { k: "int", d: "date?", late: "int?" } }), "in")';
+  expect(await typesIn(declared, files)).toBe("k int32; d day; late int16");
+  expect(await typesIn('rows.map((r) => Object.assign(r, { k: "x" })).select("k")', files)).toBe(
+    "k string",
+  );
+  const { text } = await outputOf('rows.filter((r) => r.k === "10")', files, "ndjson");
+  expect(text).toBe('{"id":1,"k":"10","d":"2026-01-31"}\n');
+  const { bytes } = await outputOf('rows.sortBy("k")', files, "parquet");
+  expect((await outputOf("rows", { "in/a.parquet": bytes })).text).toBe(
+    "id,k,d\n1,9,\n1,10,2026-01-31T00:00:00.000Z\n",
+  );
+});
+
 describe("csv({ keepText })", () => {
   const files = { "a.csv": `n,ok,2024\n${"+1,NO,3.10\n2e0,SI,1.0\n".repeat(50)}` };
   const table =

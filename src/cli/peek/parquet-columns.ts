@@ -10,7 +10,7 @@ import { ALL_COLUMNS } from "../../formats/parquet/selection.ts";
 import { tableSchema } from "../../formats/parquet/table-schema.ts";
 import { DATE_DAYS_MAX } from "../../formats/parquet/values/times.ts";
 import { nullType } from "../../formats/parquet/values/value-types.ts";
-import { deltaColumnTypes } from "../../formats/tables/current-files.ts";
+import { deltaTypesByFile } from "../../formats/tables/current-files.ts";
 import type { DataType } from "../../types/data-type.ts";
 import { EXACT_DIGITS } from "../../types/decimal.ts";
 import { DAY_MS, TICKS_PER_MS } from "../../types/times.ts";
@@ -30,8 +30,9 @@ export async function parquetColumns(
   files: readonly InputFile[],
 ): Promise<PeekedColumn[]> {
   const stored = new Map<string, Stored>();
-  const schema = await tableSchema(files, ALL_COLUMNS, (file) => note(file, stored));
-  const logged = await deltaColumnTypes(first.file);
+  const logs = await deltaTypesByFile(files);
+  const schema = await tableSchema(files, ALL_COLUMNS, logs, (file) => note(file, stored));
+  const logged = logs.get(first.file);
   const partitions = partitionColumns(files, logged);
   const columns = new Map<string, PeekedColumn>();
   for (const { name, type, mayBeAbsent } of schema.kind === "struct" ? schema.fields : []) {
@@ -42,7 +43,7 @@ export async function parquetColumns(
     const found = partition ?? (kind ? { kind } : await sampled(first, name, type, facts));
     columns.set(name, partition ?? { ...found, name, type, kind: found.kind + mark });
   }
-  for (const [name, kind] of logged)
+  for (const [name, kind] of logged ?? [])
     if (!columns.has(name)) columns.set(name, { name, kind: `${kind}?` });
   return [...columns.values()];
 }

@@ -119,7 +119,8 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
   return {
     name: "parquet()",
     columns: hasOthers ? undefined : typesOf(wanted),
-    schemaOf: async (files) => (await import("./table-schema.ts")).tableSchema(files, selection),
+    schemaOf: async (files, logs) =>
+      (await import("./table-schema.ts")).tableSchema(files, selection, logs),
     only: (only) => parquetFormat({ ...selection, only }),
     withFineTimes: (fine = wanted.map(({ name }) => name)) => parquetFormat({ ...selection, fine }),
     verbatim: {

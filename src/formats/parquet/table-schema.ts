@@ -1,4 +1,4 @@
-/** The schema of a table of Parquet files: the union of their footers and their folders. */
+/** The schema of a table of Parquet files: the union of their footers, folders and Delta logs. */
 
 import type { InputFile } from "../../api/input.ts";
 import { inParallel } from "../../base/in-parallel.ts";
@@ -15,9 +15,9 @@ import {
 } from "../../types/data-type.ts";
 import { EXACT_DIGITS } from "../../types/decimal.ts";
 import { scalarOf } from "../../types/scalars.ts";
-import { type TypeName, typeNamed } from "../../types/type-names.ts";
+import { type TypeName, typeName, typeNamed } from "../../types/type-names.ts";
 import { unify } from "../../types/unify.ts";
-import { declaredType } from "../rows/columns.ts";
+import { columnIndexes, declaredType } from "../rows/columns.ts";
 import { fieldsOf } from "./parquet-fields.ts";
 import { ParquetFile } from "./parquet-file.ts";
 import { dataTypeOf } from "./parquet-schema.ts";
@@ -30,6 +30,7 @@ const NULL: DataType = { kind: "null" };
 export async function tableSchema(
   files: readonly InputFile[],
   selection: Selection,
+  logs: ReadonlyMap<InputFile, ReadonlyMap<string, TypeName>> | undefined,
   onFooter?: (file: ParquetFile) => void,
 ): Promise<DataType> {
   // Most files have the same schema, of which one copy is kept.
@@ -38,7 +39,7 @@ export async function tableSchema(
     if (file.sizeBytes === 0) return [];
     try {
       const parquet = await ParquetFile.open(file, READING);
-      const schema = await fileSchema(file, parquet, selection);
+      const schema = await fileSchema(file, parquet, selection, logs?.get(file));
       onFooter?.(parquet);
       const key = JSON.stringify(schema);
       if (!distinct.has(key)) distinct.set(key, schema);
@@ -63,7 +64,12 @@ export async function tableSchema(
   return required(structOf(fields));
 }
 
-async function fileSchema(file: InputFile, parquet: ParquetFile, selection: Selection) {
+async function fileSchema(
+  file: InputFile,
+  parquet: ParquetFile,
+  selection: Selection,
+  log: ReadonlyMap<string, TypeName> = new Map(),
+) {
   const { columns, arrowSchema } = parquet;
   let stored: readonly Field[] = columns.map(({ name, node }) => ({
     name,
@@ -72,14 +78,54 @@ async function fileSchema(file: InputFile, parquet: ParquetFile, selection: Sele
   if (arrowSchema !== undefined)
     stored = (await import("./arrow-schema.ts")).withArrowTypes(stored, arrowSchema);
   const types = new Map(columns.map((column, index) => [column, stored[index]!.type]));
+  const loggedNames = [...log.keys()];
   const fields = (await fieldsOf(file, parquet, selection)).map((field): Field => {
     const { name, kind } = field;
-    if (field.column === undefined)
-      return { name, type: !field.isInFolder ? NULL : kind ? declaredType(kind) : STRING };
-    const type = readType(types.get(field.column)!, kind);
+    const source =
+      field.column?.name ?? selection.wanted.find((it) => it.name === name)?.column ?? name;
+    const logged = loggedType(
+      log.get(source) ?? log.get(loggedNames[columnIndexes(source, loggedNames)[0] ?? -1] ?? ""),
+    );
+    if (field.column === undefined) {
+      const type = field.isInFolder
+        ? folderType(field.value, kind, logged)
+        : logged && /^(int|decimal|day|float)$/.test(logged.kind)
+          ? readType(logged, kind)
+          : NULL;
+      return { name, type };
+    }
+    const type = readType(widened(types.get(field.column)!, logged), kind);
     return { name, type: { ...type, ...(field.isZoned && { isUtc: true, arrow: undefined }) } };
   });
   return structOf(fields);
+}
+
+/** Undefined for a nested type, which the footers describe. */
+function loggedType(name: TypeName | undefined): DataType | undefined {
+  if (name === undefined || name === "json") return undefined;
+  // Only a day that the program declares prints without its time.
+  return name === "day" ? { kind: "day" } : typeNamed(name).type;
+}
+
+/** A table may have widened a column of numbers since it wrote a file. */
+function widened(stored: DataType, logged: DataType | undefined): DataType {
+  if (logged?.kind !== stored.kind || !/^(int|float|decimal)$/.test(stored.kind)) return stored;
+  const isWider =
+    typeName(stored) !== typeName(logged) && typeName(unify(stored, logged)) === typeName(logged);
+  return isWider ? { ...logged, isRequired: stored.isRequired } : stored;
+}
+
+/** A partition column has the log's type if its value fits that. Undeclared, it gives strings. */
+function folderType(
+  value: unknown,
+  kind: TypeName | undefined,
+  logged: DataType | undefined,
+): DataType {
+  const own = kind ? declaredType(kind) : STRING;
+  if (!logged || !isScalar(logged) || /^(string|bytes)$/.test(logged.kind)) return own;
+  if (value !== undefined && scalarOf(logged).parse(value) === undefined) return own;
+  if (kind === undefined) return { kind: "string", storedAs: logged };
+  return kind === "json" || kind === "string" ? own : readType(logged, kind);
 }
 
 /** The stored types that a general name reads without converting them. */

@@ -88,8 +88,10 @@ function presentFitTest(type: DataType): (value: unknown) => boolean {
         Object.keys(value as Row).every((name) => known.has(name)) &&
         valuesOf(value as Row).every((inner, index) => tests[index]!(inner));
     }
-    case "string":
-      return (value) => typeof value === "string";
+    case "string": {
+      const { parse } = scalarOf(type.storedAs && isScalar(type.storedAs) ? type.storedAs : type);
+      return (value) => typeof value === "string" && parse(value) !== undefined;
+    }
     case "float":
       return (value) => typeof value === "number" && isExactFloat(value, type.bits);
     default: {

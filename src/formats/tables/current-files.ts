@@ -28,6 +28,8 @@ const ICEBERG_FILE = new RegExp(`^\\d{5,}-\\d+-${UUID}[-.]`);
 const FILE_WITH_ID = new RegExp(`^(?!part-).*${UUID}`);
 const FOLDERS_AT_ONCE = 32;
 
+type ColumnTypes = ReadonlyMap<string, TypeName>;
+
 interface Table {
   readonly kind: TableKind;
   readonly root: string;
@@ -86,11 +88,21 @@ export async function findCurrentFiles(
   return kept.map((file, index) => ({ ...file, index }));
 }
 
-/** The types that the log states, if the file holds rows of a Delta table. */
-export async function deltaColumnTypes(file: InputFile): Promise<ReadonlyMap<string, TypeName>> {
-  const table = (await new Tables().of([file])).get(file);
-  if (table?.kind !== "Delta" || table.path.startsWith("_delta_log/")) return new Map();
-  return await (await import("./delta-log.ts")).currentDeltaTypes(table.root);
+/** The types that the log states, for each file that holds rows of a Delta table. */
+export async function deltaTypesByFile(
+  files: readonly InputFile[],
+): Promise<Map<InputFile, ColumnTypes>> {
+  const logs = new Map<string, Promise<ColumnTypes>>();
+  const types = new Map<InputFile, ColumnTypes>();
+  const tables = new Tables();
+  // Other inputs should not pay for a look into each of their folders.
+  if ((await tables.of(files.slice(0, 1))).size === 0) return types;
+  for (const [file, { kind, root, path }] of await tables.of(files)) {
+    if (kind !== "Delta" || path.startsWith("_delta_log/")) continue;
+    const { currentDeltaTypes } = await import("./delta-log.ts");
+    types.set(file, await once(logs, root, () => currentDeltaTypes(root)));
+  }
+  return types;
 }
 
 function isOneFile(patterns: readonly string[], files: readonly InputFile[]): boolean {

@@ -59,7 +59,10 @@ function tupleCast(items: readonly (Cast | null)[]): Cast | null {
 
 function orderCast(given: DataType): Cast | null {
   if (given.kind === "tuple") return tupleCast(given.items.map(orderCast));
-  const type = (given.kind === "string" && given.spells) || given;
+  const stored = given.kind === "string" && !given.isTentative ? given.storedAs : undefined;
+  if (stored?.kind === "int" || stored?.kind === "float")
+    return orderCast({ kind: "decimal", precision: 20, scale: 0 });
+  const type = stored ?? ((given.kind === "string" && given.spells) || given);
   return isScalar(type) && scalarOf(type).order ? { to: "order", type } : null;
 }
 

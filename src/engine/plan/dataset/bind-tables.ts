@@ -9,6 +9,7 @@ import type { InputFile } from "../../../api/input.ts";
 import { remembered } from "../../../base/cache/code-cache.ts";
 import type { Destination } from "../../../formats/records/destination.ts";
 import { declaredSchema } from "../../../formats/rows/columns.ts";
+import { deltaTypesByFile } from "../../../formats/tables/current-files.ts";
 import { type DataType, memberOf, structOf, UNKNOWN } from "../../../types/data-type.ts";
 import { typeName } from "../../../types/type-names.ts";
 import { addWriters, type WholeGraph } from "../../graph/add-writers.ts";
@@ -66,7 +67,7 @@ async function tableOf(
   { format, withKeys }: Source,
   files: readonly InputFile[],
 ): Promise<DataType> {
-  const found = (await format.schemaOf?.(files)) ?? UNKNOWN;
+  const found = (await format.schemaOf?.(files, await deltaTypesByFile(files))) ?? UNKNOWN;
   const schema = found.kind === "unknown" ? declaredSchema(format.columns) : found;
   return withKeys ? { kind: "tuple", items: [UNKNOWN, schema] } : schema;
 }

@@ -7,6 +7,7 @@ import type { KeyValue } from "hyparquet";
 import { FineDate } from "../../../base/fine-date.ts";
 import { Room } from "../../../kernels/page-memory.ts";
 import { type DataType, isScalar } from "../../../types/data-type.ts";
+import { scalarOf } from "../../../types/scalars.ts";
 import type { WrittenColumn } from "../../records/column-types.ts";
 import type { RecordEncoder } from "../../records/record-encoder.ts";
 import { rowOf } from "../../records/record-values.ts";
@@ -18,17 +19,20 @@ import { type Feeding, RecordGroups, storerOf } from "./record-groups.ts";
 
 /** `metadata` goes into the footer. */
 export function parquetEncoder(
-  columns: readonly WrittenColumn[],
+  given: readonly WrittenColumn[],
   metadata?: KeyValue[],
 ): RecordEncoder<unknown[]> {
+  const columns = given.map(asStored);
   const elements = columns.map(elementsOf);
   // Only nested values are counted here. The cells of the others know their size.
   const size = { bytes: 0 };
-  const stores = columns.map((column) =>
-    isScalar(column.type)
-      ? quickly(column.type, storeOf(column, { bytes: 0 }))
-      : storeOf(column, size),
-  );
+  const stores = columns.map((column, index): Store => {
+    if (!isScalar(column.type)) return storeOf(column, size);
+    const store = quickly(column.type, storeOf(column, { bytes: 0 }));
+    if (column === given[index]) return store;
+    const { parse } = scalarOf(column.type);
+    return (value) => store(typeof value === "string" ? (parse(value) ?? value) : value);
+  });
   const storeAll = storerOf(stores);
   const valuesOf = rowValues(columns.map(({ name }) => name));
   return {
@@ -68,6 +72,11 @@ export function parquetEncoder(
   };
 }
 
+function asStored(column: WrittenColumn): WrittenColumn {
+  const type = column.type.kind === "string" && column.type.storedAs;
+  return type ? { ...column, type } : column;
+}
+
 /** The cells of a flat column take the usual values with little or no conversion. */
 function quickly(type: DataType, store: Store): Store {
   if (type.kind === "string") return (value) => (typeof value === "string" ? value : store(value));
@@ -89,5 +98,5 @@ export async function footerMetadata(
 ): Promise<KeyValue[] | undefined> {
   if (columns.every(({ type }) => type.arrow === undefined)) return undefined;
   const { encodeArrowSchema } = await import("../arrow-schema.ts");
-  return [{ key: ARROW_SCHEMA, value: encodeArrowSchema(columns) }];
+  return [{ key: ARROW_SCHEMA, value: encodeArrowSchema(columns.map(asStored)) }];
 }

@@ -5,7 +5,10 @@
 
 import { show } from "../../base/wording/show.ts";
 import type { PeekedColumn } from "../peek/peeked-file.ts";
-import type { Shape } from "./expression-names.ts";
+import type { Shape } from "./shapes.ts";
+
+/** These methods do not compute with the values that their arguments pick. */
+export const COPIES = ["map", "select", "groupBy", "sortBy", "distinct"];
 
 export function codeWarning({ name, possibleCode }: PeekedColumn): string[] {
   if (possibleCode === undefined) return [];

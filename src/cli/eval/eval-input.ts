@@ -12,7 +12,7 @@ import { withLaterColumns } from "../peek/later-columns.ts";
 import { partitionColumns } from "../peek/partition-columns.ts";
 import { filesToPeek, peekFile } from "../peek/peek-file.ts";
 import type { PeekedColumn } from "../peek/peeked-file.ts";
-import type { RecordShape, Shape } from "./expression-names.ts";
+import type { RecordShape, Shape } from "./shapes.ts";
 import { cellShape } from "./value-mistakes.ts";
 
 /** The names of fields that are nested deeper than this are not checked. */

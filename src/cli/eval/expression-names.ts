@@ -10,35 +10,16 @@ import type { CallExpression, Function as FunctionNode, Node } from "@babel/type
 import { childrenOf } from "../../base/syntax.ts";
 import { declaredBy, isFunction } from "../../engine/bundle/program/syntax.ts";
 import type { PeekedColumn } from "../peek/peeked-file.ts";
-import { CodeUses, codesIn } from "./code-columns.ts";
+import { COPIES, CodeUses, codesIn } from "./code-columns.ts";
 import {
-  comparisonMistake,
-  fieldMistake,
-  reconciled,
-  type ValueShape,
-  zoneWarning,
-} from "./value-mistakes.ts";
-
-/** What is known about a value. Undefined if nothing is. */
-export type Shape =
-  | RecordShape
-  | { readonly items: readonly Shape[] }
-  | DatasetShape
-  | ValueShape
-  | undefined;
-
-export interface RecordShape {
-  readonly fields: Map<string, Shape>;
-  /** The file from whose first records the fields are known, if later ones may have others. */
-  readonly sampleOf?: string | undefined;
-}
-
-/** A dataset, its groups, or the measures of its records. */
-interface DatasetShape {
-  readonly record: Shape;
-  readonly key?: Shape;
-  readonly isMeasures?: true;
-}
+  COUNT,
+  type DatasetShape,
+  merged,
+  NO_KEY,
+  type RecordShape,
+  type Shape,
+} from "./shapes.ts";
+import { comparisonMistake, fieldMistake, reconciled, zoneWarning } from "./value-mistakes.ts";
 
 type Scope = Map<string, Shape>;
 
@@ -69,9 +50,6 @@ export function unknownNames(expression: Node, inputs: ReadonlyMap<string, Shape
 const KEEPS_RECORDS = ["filter", "take", "distinct", "sortBy", "using", "semiJoin", "antiJoin"];
 /** Their functions get no single record, and their texts are no fields. */
 const OTHER_ARGUMENTS = ["mapBatches", "repeat", "using", "write"];
-/** They do not compute with the values that their arguments pick. */
-const COPIES = ["map", "select", "groupBy", "sortBy", "distinct"];
-
 class Finder implements UnknownNames {
   readonly variables = new Set<string>();
   readonly methods = new Set<string>();
@@ -366,12 +344,4 @@ function hasOtherLiterals(node: Node): boolean {
 
 function stringsIn(node: Node): string[] {
   return node.type === "StringLiteral" ? [node.value] : childrenOf(node).flatMap(stringsIn);
-}
-
-const NO_KEY: Shape = { fields: new Map() };
-const COUNT: Shape = { fields: new Map([["count", undefined]]) };
-
-function merged(a: Shape, b: Shape): Shape {
-  const areKnown = a && b && "fields" in a && "fields" in b;
-  return areKnown ? { fields: new Map([...a.fields, ...b.fields]) } : undefined;
 }

@@ -100,7 +100,9 @@ describe("the history of a cluster", () => {
     gated.open();
     await cluster.output(begun);
     const record = await recordOf(source, live!);
-    expect(record).toMatchObject({ state: "succeeded", isLocal: false, files: 2, warnings: [] });
+    // The gate of this job keeps a variable. The second leader must not repeat the warning.
+    const warnings = [expect.stringContaining('"last" changes from record to record')];
+    expect(record).toMatchObject({ state: "succeeded", isLocal: false, files: 2, warnings });
     expect(record.command.slice(0, 3)).toEqual(["sheaf", "run", gated.file]);
     expect(record.findings.map(({ rule }) => rule)).not.toContain("slow-worker");
     const [step] = record.steps;

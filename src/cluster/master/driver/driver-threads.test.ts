@@ -16,6 +16,8 @@ interface FakeWorker extends EventEmitter {
 vi.mock("node:worker_threads", async () => {
   const { EventEmitter } = await import("node:events");
   return {
+    getEnvironmentData: () => undefined,
+    setEnvironmentData: () => undefined,
     Worker: class extends EventEmitter {
       readonly told: unknown[] = [];
       readonly stdout = { resume: () => {} };

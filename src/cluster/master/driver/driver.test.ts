@@ -5,6 +5,8 @@ import type { DriverData, FromDriver } from "./driver-message.ts";
 import { DriverThreads } from "./driver-threads.ts";
 
 vi.mock("node:worker_threads", () => ({
+  getEnvironmentData: () => undefined,
+  setEnvironmentData: () => undefined,
   Worker: class {
     constructor() {
       throw new Error("Worker initialization failure: EAGAIN");

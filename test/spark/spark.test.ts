@@ -356,7 +356,10 @@ async function expectSameAfterLoss(example: ClusterExample, run: SparkRun, place
   const maps = attempts.filter(({ phase, outcome }) => phase === "map" && outcome === "succeeded");
   const planned = record.steps.reduce((sum, step) => sum + step.maps, 0);
   expect(maps.length, "a completed map task ran again").toBeGreaterThan(planned);
-  expect(record.warnings).toEqual([expect.stringContaining("finished map tasks is lost")]);
+  const warnings = ["finished map tasks is lost"];
+  // Three rounds are too few for the ranks to settle.
+  if (example.name === "page-rank") warnings.push("has not converged");
+  expect(record.warnings).toEqual(warnings.map((text) => expect.stringContaining(text)));
 }
 
 onSpark("an executor that is killed while map tasks run", () => {

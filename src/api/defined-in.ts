@@ -40,7 +40,7 @@ export function calledThrough<T>(outer: Definer | undefined, call: () => T): T {
  * Records the file that called `definer` to create `definition`. It returns nothing, so that its
  * call is never a tail call: Bun would then drop `definer` from the stack.
  */
-export function rememberDefinition(definition: object, definer: (...of: never[]) => unknown): void {
+export function rememberDefinition(definition: object, definer: Definer): void {
   const limit = Error.stackTraceLimit;
   try {
     Error.stackTraceLimit = FRAMES_MAX;
@@ -88,7 +88,7 @@ export function errorAt<E extends Error>(definition: object, error: E): E {
 }
 
 /** The caller's file as it was loaded, not as a source map would name it. */
-function callerOf(definer: (...of: never[]) => unknown): string | undefined {
+function callerOf(definer: Definer): string | undefined {
   const prepare = Error.prepareStackTrace;
   try {
     Error.prepareStackTrace = (_error, sites) => sites;
@@ -99,7 +99,7 @@ function callerOf(definer: (...of: never[]) => unknown): string | undefined {
   }
 }
 
-function traceTo(definer: (...of: never[]) => unknown): Definition["trace"] {
+function traceTo(definer: Definer): Definition["trace"] {
   const holder = {};
   Error.captureStackTrace(holder, definer);
   return holder;

@@ -110,12 +110,13 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       cwd,
       signal,
     });
+    const inputBytes = sizeOf(files.flat());
     // A locked folder of its own would be a third of the time of a tiny query.
     const isTiny =
       bundle.isLive &&
       resolved.asRecords &&
       files.flat().length <= TINY_FILES_MAX &&
-      sizeOf(files.flat()) < muchBytes;
+      inputBytes < muchBytes;
     if (!isTiny) await clearWorkDirectories(workParent);
     throwIfCancelled(signal);
     const made = isTiny ? undefined : makeWorkDirectory(workParent);
@@ -151,13 +152,13 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
               ...run,
               ...running,
               locations,
-              inputBytes: sizeOf(files.flat()),
+              inputBytes,
               isDataset: loaded.steps.length === 0,
             })),
             stepRuns: committer.stepRuns,
             runId: id,
           };
-    if (sizeOf(files.flat()) >= muchBytes) optimiseLater();
+    if (inputBytes >= muchBytes) optimiseLater();
     const result = await runSteps({
       ...run,
       program,

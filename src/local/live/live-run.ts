@@ -39,7 +39,6 @@ export class LiveRun {
   readonly #warn: (message: string) => void;
   readonly #site: SiteFacts;
   readonly #said = new Set<string>();
-  #obstacle: Obstacle | undefined;
 
   /** Without `hasParts`, nobody sees which partition a key goes to. */
   constructor(
@@ -68,7 +67,7 @@ export class LiveRun {
   async copyForThreads(
     inputBytes: number,
     expectsQuick: boolean,
-    onTry: () => void,
+    startThreads: () => void,
   ): Promise<LoadedJob | undefined> {
     const { slots = 0, inline, cache, audit, files = [], taskTimeoutMs } = this.#options;
     const isLong = (this.#site.lastMs ?? (expectsQuick ? 0 : LONG_MS)) >= LONG_MS;
@@ -76,10 +75,9 @@ export class LiveRun {
     const isAsked = slots > 1 || (cache ?? audit ?? taskTimeoutMs) !== undefined;
     if (files.length === 0 && (inline || !(isAsked || isLong || inputBytes >= LARGE_BYTES)))
       return undefined;
-    onTry();
+    startThreads();
     const copy = await this.#copy("equivalent");
     if ("bundle" in copy) return copy;
-    this.#obstacle = copy;
     const needsThreads = (cache ?? audit ?? files[0]) !== undefined;
     const equal = needsThreads ? await this.#copy("equal") : copy;
     if ("bundle" in equal) {
@@ -88,11 +86,16 @@ export class LiveRun {
       );
       return equal;
     }
+    const advice = (purpose: string): string =>
+      `This job runs in the calling thread, because ${copy.reason}. To ${purpose}, ${PASS_A_PATH}`;
     if (files.some((path) => path.includes("#") || isAbsolute(path) || path.startsWith("..")))
-      throw jobInvalid(this.#advice("give its files other names"));
-    if (cache !== undefined) this.#say(this.#advice("use the cache"));
-    else if (audit !== undefined) this.#say(this.#advice("audit it"));
-    else if (inputBytes >= LARGE_BYTES) this.#adviseOnCores();
+      throw jobInvalid(advice("give its files other names"));
+    if (cache !== undefined) this.#say(advice("use the cache"));
+    else if (audit !== undefined) this.#say(advice("audit it"));
+    else if (inputBytes >= LARGE_BYTES && slots !== 1 && !this.#site.isAdvised) {
+      this.#site.isAdvised = true;
+      this.#say(advice("use all cores"));
+    }
     return undefined;
   }
 
@@ -125,16 +128,6 @@ export class LiveRun {
     return await loadBundle(await this.#files.place(copy)).catch((error: unknown) => ({
       reason: `its copy does not load (${messageOf(error).split("\n").slice(0, 3).join(" ")})`,
     }));
-  }
-
-  #adviseOnCores(): void {
-    if (this.#site.isAdvised || this.#options.slots === 1) return;
-    this.#site.isAdvised = true;
-    this.#say(this.#advice("use all cores"));
-  }
-
-  #advice(purpose: string): string {
-    return `This job runs in the calling thread, because ${this.#obstacle!.reason}. To ${purpose}, ${PASS_A_PATH}`;
   }
 
   /** A program that takes no events would never learn of it. */

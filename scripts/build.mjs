@@ -54,7 +54,7 @@ const CHUNKS = {
   launch: ["cli/launch"],
   engine: ["index", "testing", "engine/slot/slot-thread"],
   local: ["local/run"],
-  flow: ["engine/flow/flow-code"],
+  flow: ["engine/query/operators/flow-code"],
   driver: ["cluster/master/driver/driver-thread"],
   "command-line": ["cli/main", "cli/run/run-command"],
   s3: ["files/stores/s3/s3-sdk"],

@@ -7,13 +7,13 @@
 import { nodeOf } from "../api/dataset/arguments.ts";
 import type { DatasetNode, GroupKey, SideNode, Sides, Site } from "../api/dataset/nodes.ts";
 import { type RawParams, validateParams } from "../api/params.ts";
-import { checkBatch } from "../engine/flow/calls.ts";
-import { RecordCopier } from "../engine/flow/encoding/record-decoder.ts";
-import { freezeAll } from "../engine/flow/frozen-values.ts";
-import { iterableOf, settled } from "../engine/flow/narrow.ts";
-import { checkGroupKey } from "../engine/flow/shuffle/group-channel.ts";
-import { recordsByKey } from "../engine/flow/sides.ts";
 import { unconverged } from "../engine/plan/report/unconverged.ts";
+import { checkBatch } from "../engine/query/operators/calls.ts";
+import { RecordCopier } from "../engine/query/operators/encoding/record-decoder.ts";
+import { freezeAll } from "../engine/query/operators/frozen-values.ts";
+import { iterableOf, settled } from "../engine/query/operators/narrow.ts";
+import { checkGroupKey } from "../engine/query/operators/shuffle/group-channel.ts";
+import { recordsByKey } from "../engine/query/operators/sides.ts";
 import { AttemptContext } from "../engine/task/attempt-context.ts";
 import { grouped, identityOf, isMissing, measured, picker, sorted } from "./model-values.ts";
 

@@ -4,8 +4,13 @@ import { ExactSum } from "../api/aggregates/exact-sum.ts";
 import type { MeasureNode, Picker, SortOrder } from "../api/dataset/nodes.ts";
 import { compareUtf8 } from "../base/bytes/compare-utf8.ts";
 import { nanosOf } from "../base/fine-date.ts";
-import { type Exact, isExact, plus, totalOf } from "../engine/flow/shuffle/exact-totals.ts";
-import { numberOf } from "../engine/flow/shuffle/fold.ts";
+import {
+  type Exact,
+  isExact,
+  plus,
+  totalOf,
+} from "../engine/query/operators/shuffle/exact-totals.ts";
+import { numberOf } from "../engine/query/operators/shuffle/fold.ts";
 import { Decimal, decimalOf } from "../types/decimal.ts";
 
 export function picker(by: Picker): (record: unknown) => unknown {

@@ -10,8 +10,8 @@ import { existsSync, renameSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { SheafError } from "../base/error.ts";
-import type { Work } from "../engine/flow/work.ts";
 import type { StepOutcome, StepPlan } from "../engine/plan/executor.ts";
+import type { Work } from "../engine/query/operators/work.ts";
 import { makeFolder } from "../files/commit/folders.ts";
 import { storedPaths } from "../files/commit/step-runs.ts";
 

@@ -107,7 +107,9 @@ async function decodeOf({ steps }: LoadedJob): Promise<Decode> {
   const read = (codec: AnyCodec, bytes: Buffer): unknown => codec.readLast(new ByteReader(bytes));
   const last = steps.at(-1)?.job.definition;
   if (last !== undefined) return (key, value) => [read(last.key, key), read(last.result, value)];
-  const codecs = (await import("../engine/flow/encoding/stored-records.ts")).storedCodecs();
+  const codecs = (
+    await import("../engine/query/operators/encoding/stored-records.ts")
+  ).storedCodecs();
   return (key, value) => {
     read(codecs.key, key);
     return read(codecs.value, value);

@@ -6,8 +6,8 @@ import type { RawParams } from "../api/params.ts";
 import { usage } from "../base/error.ts";
 import { show } from "../base/wording/show.ts";
 import { nearest } from "../base/wording/suggest.ts";
-import { lower } from "../engine/graph/lower.ts";
 import type { ProgramInput } from "../engine/plan/input/given-inputs.ts";
+import { lower } from "../engine/query/physical/lower.ts";
 import { DatasetModel } from "./dataset-model.ts";
 
 /** Options of `testDataset`. Records are given as the dataset gets them: with `withKeys`, as pairs. */

@@ -15,8 +15,11 @@ const LAYERS = [
   ...[
     "shuffle",
     "task",
-    "graph",
-    "flow",
+    "query/expressions",
+    "query/logical",
+    "query/rules",
+    "query/physical",
+    "query/operators",
     "stream",
     "bundle",
     "cache",
@@ -42,7 +45,14 @@ const GENERATED = "cluster/rpc/generated/";
 /** Files above all layers except the command line. */
 const PUBLIC = ["index.ts", "run.ts", "testing.ts"];
 /** Layers that take events and return effects: no clock, no randomness, no I/O. */
-const PURE = ["types", "engine/graph", "engine/scheduler", "cluster/consensus/raft"];
+const PURE = [
+  "types",
+  "engine/query/logical",
+  "engine/query/rules",
+  "engine/query/physical",
+  "engine/scheduler",
+  "cluster/consensus/raft",
+];
 
 interface Import {
   readonly from: string;

@@ -1,6 +1,6 @@
 /**
  * Measures: what `aggregate` computes for each group. No result depends on how the input was
- * divided. This file has their types and their descriptions; `engine/flow/` computes them.
+ * divided. This file has their types and their descriptions; `engine/query/operators/` computes them.
  */
 
 import { show } from "../../base/wording/show.ts";

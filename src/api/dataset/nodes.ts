@@ -1,7 +1,7 @@
 /**
  * What a dataset is inside: one node for each call of a method, which points to the nodes that it
  * reads. Every thread loads the same module and so builds the same nodes; no function is ever sent.
- * `engine/graph/` turns them into steps, and `local/dataset-model.ts` says what they mean.
+ * `engine/query/physical/` turns them into steps, and `local/dataset-model.ts` says what they mean.
  */
 
 import type { CallSettings } from "../calls.ts";

@@ -7,8 +7,13 @@
 
 import { types } from "node:util";
 import type { Node } from "@babel/types";
-import { isCall, isWritten, memberName, partsOfPattern } from "../graph/function-code.ts";
-import type { Variables } from "../graph/variables.ts";
+import {
+  isCall,
+  isWritten,
+  memberName,
+  partsOfPattern,
+} from "../query/expressions/function-code.ts";
+import type { Variables } from "../query/expressions/variables.ts";
 import { contentsOf } from "./plain-data.ts";
 import { isObject } from "./platform.ts";
 

@@ -9,7 +9,7 @@ import type { StepDescription, StepLabel } from "../../api/results/report.ts";
 import type { OutputCommitter } from "../../files/commit/output-committer.ts";
 import type { TaskFile } from "../../files/commit/part/written.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
-import type { WholeGraph } from "../graph/add-writers.ts";
+import type { WholeGraph } from "../query/physical/add-writers.ts";
 import type { StepCode } from "../task/step-code.ts";
 import type { SampleWindow } from "../task/task-spec.ts";
 import type { AttemptFiles } from "./attempt-files.ts";

@@ -21,7 +21,7 @@ export async function loadedStep(
     return streamCode(exported as StreamJob, JSON.parse(work!), folders);
   }
   if (work !== undefined) {
-    const { codeOfWork } = await import("../flow/flow-code.ts");
+    const { codeOfWork } = await import("../query/operators/flow-code.ts");
     const placeOf = (site: Site) => userLineOf(site, bundle).place;
     return await codeOfWork(exported, params, work, placeOf, undefined, bundle);
   }
@@ -29,6 +29,7 @@ export async function loadedStep(
   assert(definition !== undefined, "the step of a task exists in its job");
   // A step without a schema gets no params, because others of its pipeline may have one.
   const checked = await validateParams(definition.params, definition.params ? params : {});
-  const loadBatches = async () => (await import("../flow/batches/job-map.ts")).jobBatches;
+  const loadBatches = async () =>
+    (await import("../query/operators/batches/job-map.ts")).jobBatches;
   return codeOfJob({ definition, params: checked }, { loadBatches });
 }

@@ -210,7 +210,7 @@ async function observeReads(observed: JobBundle): Promise<void> {
 
 /** The thread has time while the main thread plans. A task reports an error. */
 function loadFlowAhead(): void {
-  import("../flow/flow-code.ts").catch(() => undefined);
+  import("../query/operators/flow-code.ts").catch(() => undefined);
 }
 
 async function runTask(spec: AnyTaskSpec): Promise<SlotReport> {

@@ -1,4 +1,4 @@
-/** The names of the hidden fields that carry columns verbatim (`engine/graph/schema/verbatim.ts`). */
+/** The names of the hidden fields that carry columns verbatim (`engine/query/physical/schema/verbatim.ts`). */
 
 const PREFIX = "\0verbatim ";
 

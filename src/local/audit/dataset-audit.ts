@@ -10,9 +10,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { withCommas } from "../../base/wording/numbers.ts";
-import { storedCodecs } from "../../engine/flow/encoding/stored-records.ts";
-import { movedWork } from "../../engine/flow/moved-work.ts";
-import type { Work } from "../../engine/flow/work.ts";
+import { storedCodecs } from "../../engine/query/operators/encoding/stored-records.ts";
+import { movedWork } from "../../engine/query/operators/moved-work.ts";
+import type { Work } from "../../engine/query/operators/work.ts";
 import type { MapOutput } from "../../engine/shuffle/map-output.ts";
 import type { AnyTaskSpec, MapResult, ReduceResult } from "../../engine/task/task-spec.ts";
 import type { TaskFile } from "../../files/commit/part/written.ts";

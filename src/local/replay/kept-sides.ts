@@ -5,7 +5,7 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Work } from "../../engine/flow/work.ts";
+import type { Work } from "../../engine/query/operators/work.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
 import { copyRuns } from "./kept-regions.ts";
 

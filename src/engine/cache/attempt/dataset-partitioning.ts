@@ -1,14 +1,14 @@
 /**
  * Sends the records of a dataset's map output through the shuffle again, as those of another task
- * and for other partitions. `flow/shuffle/shuffle-writer.ts` shows their bytes, and this file must
+ * and for other partitions. `operators/shuffle/shuffle-writer.ts` shows their bytes, and this file must
  * follow it.
  */
 
 import { skipInt } from "../../../api/codec/int.ts";
 import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import { hashBytes } from "../../../base/bytes/hash.ts";
-import { readNumber } from "../../flow/encoding/record-decoder.ts";
-import { writeNumber } from "../../flow/encoding/record-encoder.ts";
+import { readNumber } from "../../query/operators/encoding/record-decoder.ts";
+import { writeNumber } from "../../query/operators/encoding/record-encoder.ts";
 import { MapOutputCollector } from "../../shuffle/collect/map-output-collector.ts";
 import type { MapOutput } from "../../shuffle/map-output.ts";
 import { type PartitionOf, rangePartitionOf } from "../../shuffle/partition-of.ts";

@@ -10,7 +10,7 @@ import { download } from "../../../files/commit/own-object.ts";
 import { taskFilePath } from "../../../files/commit/step-runs.ts";
 import { openStored } from "../../../files/read/open-source.ts";
 import { isRemoteUrl } from "../../../files/stores/remote-stores.ts";
-import type { Work } from "../../flow/work.ts";
+import type { Work } from "../../query/operators/work.ts";
 import { TaskFiles } from "../../task/task-files.ts";
 import type { MapResult, MapTaskSpec, ReduceResult, ReduceTaskSpec } from "../../task/task-spec.ts";
 import { digestOf } from "../digest.ts";

@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { dependenciesOf } from "../../../api/depends-on.ts";
 import { type JobBundle, scriptMark } from "../../bundle/job-bundle.ts";
 import { isSheafFile } from "../../bundle/source-map.ts";
-import { getterOf } from "../../graph/graph-builder.ts";
+import { getterOf } from "../../query/physical/graph-builder.ts";
 
 /** Whose code a function is. A package outside the bundle is "other". */
 export type Author = "job" | "sheaf" | "node" | "generated" | "other" | "native";

@@ -12,7 +12,7 @@ import { type Settings, settingOf } from "../../../base/settings.ts";
 import { cut } from "../../../base/wording/cut.ts";
 import { type StoredByStep, storedPaths } from "../../../files/commit/step-runs.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
-import type { Work } from "../../flow/work.ts";
+import type { Work } from "../../query/operators/work.ts";
 import type { KeptTask } from "../attempt/kept-task.ts";
 import { CodeKeys, NoKey } from "../code/code-keys.ts";
 import { BulkDigest, digestOf } from "../digest.ts";

@@ -8,10 +8,10 @@
 import type { InputFormat, Split } from "../../../api/input.ts";
 import type { StepLabel } from "../../../api/results/report.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
-import type { Work, WorkLink } from "../../flow/work.ts";
-import type { WholeGraph } from "../../graph/add-writers.ts";
-import { fieldUsesOf } from "../../graph/field-uses.ts";
-import type { Operator } from "../../graph/operators.ts";
+import { fieldUsesOf } from "../../query/expressions/field-uses.ts";
+import type { Work, WorkLink } from "../../query/operators/work.ts";
+import type { WholeGraph } from "../../query/physical/add-writers.ts";
+import type { Operator } from "../../query/physical/operators.ts";
 import type { StepCode, StepJob } from "../../task/step-code.ts";
 
 /** What the cache needs of a `StepPlan`. */

@@ -12,13 +12,18 @@ import { declaredSchema } from "../../../formats/rows/columns.ts";
 import { deltaTypesByFile } from "../../../formats/tables/current-files.ts";
 import { type DataType, memberOf, structOf, UNKNOWN } from "../../../types/data-type.ts";
 import { typeName } from "../../../types/type-names.ts";
-import { addWriters, type WholeGraph } from "../../graph/add-writers.ts";
-import { functionsAt, type Graph, type Operator, type Source } from "../../graph/operators.ts";
-import { castsOf } from "../../graph/schema/casts.ts";
-import { inputsOf, type Lineages } from "../../graph/schema/lineage.ts";
-import { type Rewrites, rewrite } from "../../graph/schema/rewrite.ts";
-import { Schemas } from "../../graph/schema/schemas.ts";
-import { planTwins } from "../../graph/schema/verbatim.ts";
+import { addWriters, type WholeGraph } from "../../query/physical/add-writers.ts";
+import {
+  functionsAt,
+  type Graph,
+  type Operator,
+  type Source,
+} from "../../query/physical/operators.ts";
+import { castsOf } from "../../query/physical/schema/casts.ts";
+import { inputsOf, type Lineages } from "../../query/physical/schema/lineage.ts";
+import { type Rewrites, rewrite } from "../../query/physical/schema/rewrite.ts";
+import { Schemas } from "../../query/physical/schema/schemas.ts";
+import { planTwins } from "../../query/physical/schema/verbatim.ts";
 import { type OutputsPlan, withSchema } from "./dataset-outputs.ts";
 
 export interface BoundGraph {
@@ -77,7 +82,9 @@ async function lineagesOf(operators: readonly Operator[]): Promise<Lineages> {
   if (functions.length === 0) return new Map();
   const texts = functions.map((f) => Function.prototype.toString.call(f));
   const compute = async () =>
-    functions.map((await import("../../graph/schema/function-lineage.ts")).functionLineage);
+    functions.map(
+      (await import("../../query/physical/schema/function-lineage.ts")).functionLineage,
+    );
   const all = await remembered(`lineage ${JSON.stringify(texts)}`, compute);
   return new Map(functions.map((f, index) => [f, all[index]!]));
 }

@@ -5,9 +5,9 @@ import type { StepCall, StepDescription, StepInput } from "../../../api/results/
 import { withoutTwin } from "../../../formats/rows/twins.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
-import type { WholeGraph } from "../../graph/add-writers.ts";
-import type { Call, Operator } from "../../graph/operators.ts";
-import { type LabelledStep, planGraph } from "../../graph/plan-graph.ts";
+import type { WholeGraph } from "../../query/physical/add-writers.ts";
+import type { Call, Operator } from "../../query/physical/operators.ts";
+import { type LabelledStep, planGraph } from "../../query/physical/plan-graph.ts";
 import type { GraphInput } from "./graph-inputs.ts";
 import type { Stored } from "./step-tasks.ts";
 

@@ -2,8 +2,8 @@
 
 import { asStored, type InputFile, mayBeCut, sizeOf } from "../../../api/input.ts";
 import { MIB } from "../../../base/limits.ts";
-import type { ReadSource, WholeGraph } from "../../graph/add-writers.ts";
-import type { Operator } from "../../graph/operators.ts";
+import type { ReadSource, WholeGraph } from "../../query/physical/add-writers.ts";
+import type { Operator } from "../../query/physical/operators.ts";
 
 export interface GraphInput extends ReadSource {
   readonly files: readonly InputFile[];

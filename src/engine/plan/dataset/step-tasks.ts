@@ -10,9 +10,9 @@ import { type InputFile, type Segment, type Split, sizeOf } from "../../../api/i
 import type { StepLabel } from "../../../api/results/report.ts";
 import { KIB, MIB, SPLIT_BYTES_DEFAULT } from "../../../base/limits.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
-import type { StoredSize } from "../../graph/join-choice.ts";
-import type { GraphStep } from "../../graph/next-steps.ts";
-import { BEST_MAX, type Operator } from "../../graph/operators.ts";
+import type { StoredSize } from "../../query/physical/join-choice.ts";
+import type { GraphStep } from "../../query/physical/next-steps.ts";
+import { BEST_MAX, type Operator } from "../../query/physical/operators.ts";
 import type { SampleWindow } from "../../task/task-spec.ts";
 import { splitsByCost } from "../input/file-splits.ts";
 import { planSplits } from "../input/plan-splits.ts";

@@ -1,5 +1,5 @@
 /**
- * Writes the keys of datasets, whose bytes sort as the keys do. `engine/flow/encoding/keys.ts`
+ * Writes the keys of datasets, whose bytes sort as the keys do. `engine/query/operators/encoding/keys.ts`
  * defines the format. Each function returns the address after the key, and may overwrite 16 more.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Writes the values of a dataset's records. `engine/flow/encoding/record-format.ts` defines the
+ * Writes the values of a dataset's records. `engine/query/operators/encoding/record-format.ts` defines the
  * format. Each function returns the address after the value, and may overwrite 16 more bytes.
  */
 

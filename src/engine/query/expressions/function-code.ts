@@ -1,0 +1,165 @@
+/**
+ * The syntax of a user's function, for what the planner wants to know about it. The parser is
+ * large, so whatever imports this file is loaded only when it is needed.
+ */
+
+import { type ParserOptions, parse, parseExpression } from "@babel/parser";
+import type {
+  ArrowFunctionExpression,
+  CallExpression,
+  FunctionExpression,
+  Identifier,
+  Node,
+  ObjectMethod,
+  OptionalCallExpression,
+} from "@babel/types";
+import { childrenOf } from "../../../base/syntax.ts";
+
+/** They reach a variable without its name. */
+const HIDING = new Set(["arguments", "eval"]);
+const WRITING = new Set(["UpdateExpression", "ArrayPattern", "RestElement"]);
+/** A larger one takes too long to parse. */
+const MODULE_CHARS_MAX = 200_000;
+
+export type Parents = ReadonlyMap<Node, Node>;
+
+export interface CodeTree {
+  /** Every node in the code, and the node that holds it. */
+  readonly parents: Parents;
+  /** Each place that has the name of a variable. */
+  readonly variables: readonly Identifier[];
+}
+
+export interface FunctionCode extends CodeTree {
+  readonly root: ArrowFunctionExpression | FunctionExpression | ObjectMethod;
+  /** All other places with the name of a variable, also those that mean another of that name. */
+  readonly mentionsOf: (declared: Identifier) => Node[];
+}
+
+/** Undefined if the code is not known, or may reach its parameters without their names. */
+export function codeOf(f: object): FunctionCode | undefined {
+  const root = functionIn(Function.prototype.toString.call(f));
+  if (root === undefined) return undefined;
+  const { parents, variables } = treeOf(root);
+  if (variables.some(({ name }) => HIDING.has(name))) return undefined;
+  const mentionsOf = ({ name, start }: Identifier) =>
+    variables.filter((node) => node.name === name && node.start !== start);
+  return { root, parents, variables, mentionsOf };
+}
+
+/** A bundle without its packages, which are large and cannot name the program's variables. */
+export function ownCodeOf(bundleCode: string): (CodeTree & { readonly text: string }) | undefined {
+  const text = splitBundle(bundleCode).own;
+  const root = text.length > MODULE_CHARS_MAX ? undefined : parsed(text, parse);
+  const tree = root && treeOf(root);
+  return tree?.variables.every(({ name }) => name !== "eval") ? { ...tree, text } : undefined;
+}
+
+export function treeOf(root: Node): CodeTree {
+  const parents = new Map<Node, Node>([[root, root]]);
+  for (const node of parents.keys()) for (const child of childrenOf(node)) parents.set(child, node);
+  const variables = [...parents.keys()].flatMap((node) =>
+    node.type === "Identifier" && !isPropertyName(node, parents.get(node)!) ? [node] : [],
+  );
+  return { parents, variables };
+}
+
+/** Undefined for a class or a native function. */
+function functionIn(text: string): FunctionCode["root"] | undefined {
+  const node = parsed(text) ?? parsed(`{${text}}`);
+  if (node?.type === "ArrowFunctionExpression" || node?.type === "FunctionExpression") return node;
+  const [method] = node?.type === "ObjectExpression" ? node.properties : [];
+  return method?.type === "ObjectMethod" ? method : undefined;
+}
+
+function parsed(
+  text: string,
+  read: (text: string, options: ParserOptions) => Node = parseExpression,
+): Node | undefined {
+  try {
+    return read(text, { sourceType: "module" });
+  } catch {
+    return undefined;
+  }
+}
+
+function isMember(node: Node) {
+  return node.type === "MemberExpression" || node.type === "OptionalMemberExpression";
+}
+
+export function isCall(node: Node): node is CallExpression | OptionalCallExpression {
+  return node.type === "CallExpression" || node.type === "OptionalCallExpression";
+}
+
+function isPropertyName(node: Node, parent: Node): boolean {
+  if (isMember(parent)) return parent.property === node && !parent.computed;
+  if ("label" in parent) return parent.label === node;
+  return "key" in parent && parent.key === node && !("computed" in parent && parent.computed);
+}
+
+export function nameOf(key: Node, isComputed: boolean): string | undefined {
+  if (key.type === "StringLiteral" || key.type === "NumericLiteral") return String(key.value);
+  return key.type === "Identifier" && !isComputed ? key.name : undefined;
+}
+
+/** `name` if the node is `object.name`. */
+export function memberName(node: Node, object: Node): string | undefined {
+  return isMember(node) && node.object === object
+    ? nameOf(node.property, node.computed)
+    : undefined;
+}
+
+/** False if the field is written or deleted, or is called as a method, which gets the record. */
+export function isOnlyRead(member: Node, parents: Parents): boolean {
+  const parent = parents.get(member)!;
+  if (isCall(parent)) return parent.callee !== member;
+  return parent.type !== "TaggedTemplateExpression" && !isWritten(member, parents);
+}
+
+/** Whether a variable or a field may be assigned or deleted here. */
+export function isWritten(node: Node, parents: Parents): boolean {
+  const parent = parents.get(node)!;
+  if (parent.type === "UnaryExpression") return parent.operator === "delete";
+  if (parent.type === "ObjectProperty") return parents.get(parent)!.type === "ObjectPattern";
+  if (/^(Assignment|ForIn|ForOf)/.test(parent.type))
+    return "left" in parent && parent.left === node;
+  return WRITING.has(parent.type);
+}
+
+/** What a pattern takes out of an object or a list, by name; undefined if that is not known. */
+export function partsOfPattern(pattern: Node): (readonly [string, Node])[] | undefined {
+  if (pattern.type === "ArrayPattern") {
+    if (pattern.elements.at(-1)?.type === "RestElement") return undefined;
+    return pattern.elements.flatMap((part, index) =>
+      part ? [[String(index), part] as const] : [],
+    );
+  }
+  if (pattern.type !== "ObjectPattern") return undefined;
+  const parts = pattern.properties.flatMap((part) => {
+    if (part.type !== "ObjectProperty") return [];
+    const name = nameOf(part.key, part.computed);
+    return name === undefined ? [] : [[name, part.value] as const];
+  });
+  return parts.length === pattern.properties.length ? parts : undefined;
+}
+
+/** The expression that a function returns, if it ends with its only `return`. */
+export function resultOf({ root, parents }: FunctionCode): Node | undefined {
+  const { body } = root;
+  if (root.generator || root.async) return undefined;
+  if (body.type !== "BlockStatement") return body;
+  const last = body.body.at(-1);
+  const returns = [...parents.keys()].filter(({ type }) => type === "ReturnStatement");
+  return (last?.type === "ReturnStatement" && returns.length === 1 && last.argument) || undefined;
+}
+
+/** The user's own code, and that of packages with a gap for each own file. Each character is in one. */
+export function splitBundle(code: string): { own: string; packages: string[] } {
+  // esbuild begins each file with its path. Its annotations begin with "@__".
+  const files = code.split(/^(?=\/\/ (?!@__))/m);
+  const isPackage = (file: string) => /^\/\/ .*node_modules\//.test(file);
+  return {
+    own: files.filter((file) => !isPackage(file)).join(""),
+    packages: files.map((file) => (isPackage(file) ? file : "")),
+  };
+}

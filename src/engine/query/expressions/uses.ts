@@ -1,0 +1,92 @@
+/**
+ * What the planner knows about a user's function: what it does with its record, what it returns,
+ * and what it may do outside itself. `function-facts.ts` finds that in the function's code.
+ */
+
+import type { LookedAt } from "../../../api/batch.ts";
+
+/**
+ * What a function does with a value: it takes it only as a number, as `<` and `-` do; it only
+ * calls methods that read a date; it neither changes it nor hands it on; it only reads these fields
+ * of it; or anything.
+ */
+export type FieldUse = "number" | "asked" | "looked at" | FieldUses | "kept";
+export type FieldUses = ReadonlyMap<string, FieldUse>;
+
+/** Is among the uses of a value that is read as a list. */
+export const AS_LIST = "[]";
+export const NO_USES: FieldUses = new Map();
+
+/** The names that lead from a record to a value in it. */
+export type Path = readonly string[];
+
+/** What a function returns: an object or a list that its code spells out, or any one value. */
+export interface Returned {
+  readonly kind: "object" | "list" | "value";
+  /** A part with a `path` is that value of the record. One of an object without a name is spread. */
+  readonly parts: readonly { readonly name?: string; readonly path?: Path | undefined }[];
+  /** What it does with its record, apart from these paths. */
+  readonly uses: FieldUses;
+  /** Whether its body is the returned expression alone. */
+  readonly isAll: boolean;
+}
+
+/** Both uses together. Undefined stands for none. */
+export function bothUses(
+  one: FieldUse | undefined,
+  other: FieldUse | undefined,
+): FieldUse | undefined {
+  if (one === undefined || other === undefined || one === other) return one ?? other;
+  if (typeof one === "object" && typeof other === "object") {
+    const all = new Map(one);
+    for (const [name, use] of other) all.set(name, bothUses(all.get(name), use)!);
+    return all;
+  }
+  const keeps = (use: FieldUse) => use === "kept" || (typeof use === "object" && use.size > 0);
+  if (keeps(one) || keeps(other)) return "kept";
+  const isAsked = [one, other].every((use) => use === "asked" || typeof use === "object");
+  return isAsked ? "asked" : "looked at";
+}
+
+/** The use of a record of which the value at this path has this use. */
+export function useAt(path: Path, use: FieldUse): FieldUse {
+  return path.reduceRight((inner, name) => new Map([[name, inner]]), use);
+}
+
+/** What a reader must give as columns. `areAllKnown` says that nothing else reads inner fields. */
+export function lookedAtOf(all: FieldUses, areAllKnown: boolean): LookedAt {
+  // A record that lacks such a field gives that of its prototype.
+  const isOwn = (name: string) => name !== AS_LIST && !(name in Object.prototype);
+  const inner = (use: FieldUse): LookedAt | string =>
+    areAllKnown && typeof use === "object" && use.size > 0 && [...use.keys()].every(isOwn)
+      ? new Map([...use].map(([name, each]) => [name, inner(each)]))
+      : "whole";
+  const names = all.has(AS_LIST) ? [] : [...all.keys()].filter(isOwn);
+  return new Map(names.map((name) => [name, inner(all.get(name)!)]));
+}
+
+/** What a function may do outside itself. */
+export interface Effects {
+  /** It changes only what it has made, and calls only what does the same. */
+  readonly isPure: boolean;
+  /** It is not pure, or what it reads may change by being read. */
+  readonly changes: boolean;
+  /** It may read more than its record, its sides and constants. */
+  readonly reads: boolean;
+}
+
+/** Those of a function whose code has not been read. */
+export const ANY_EFFECTS: Effects = { isPure: false, changes: true, reads: true };
+
+/** What functions get from Sheaf that could change, and that their code does not show. */
+export interface Given {
+  /** For each function, whether its scope has a resource. The other sides are frozen. */
+  readonly haveResource: readonly boolean[];
+  /** The params that are objects, and whether each is a date or a list of primitives. */
+  readonly objectParams: readonly (readonly [name: string, isFlat: boolean])[];
+}
+
+/** Whether one of these functions may change what another of them reads. */
+export function interfere(all: readonly Effects[]): boolean {
+  return all.some(({ changes }, at) => changes && all.some((it, i) => it.reads && i !== at));
+}

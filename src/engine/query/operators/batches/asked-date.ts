@@ -1,0 +1,90 @@
+/**
+ * Stands in for a valid date of which a function only calls the methods that read it
+ * (`READS_DATE` in `expressions/field-uses.ts`). V8 makes no object for it, and computes the parts in
+ * place, where a `Date` calls into the runtime: 40 ns for a month, and 600 for its ISO text.
+ */
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 3_600_000;
+const DAY_MS = 86_400_000;
+/** So many days are remembered, each in the place that its number gives. */
+const DAYS = 4096;
+/** For each place: the number of its day, and its year, month and date as the bits 23 + 4 + 5. */
+const days = new Int32Array(2 * DAYS).fill(-(2 ** 31));
+
+/** It is never changed, so it keeps its text. */
+class Midnight extends Date {
+  #text: string | undefined;
+
+  override toISOString(): string {
+    this.#text ??= super.toISOString();
+    return this.#text;
+  }
+}
+Midnight.prototype.constructor = Date;
+
+const midnights: (Date | undefined)[] = new Array(DAYS).fill(undefined);
+
+/** An object for each day would cost several cache misses. */
+function placeOf(time: number): number {
+  const day = Math.floor(time / DAY_MS) | 0;
+  const place = day & (DAYS - 1);
+  if (days[2 * place] !== day) remember(day, place);
+  return place;
+}
+
+function remember(day: number, place: number): void {
+  const date = new Midnight(day * DAY_MS);
+  days[2 * place] = day;
+  days[2 * place + 1] =
+    (date.getUTCFullYear() << 9) | (date.getUTCMonth() << 5) | date.getUTCDate();
+  midnights[place] = date;
+}
+
+function sinceMidnight(time: number): number {
+  return time - Math.floor(time / DAY_MS) * DAY_MS;
+}
+
+/** A date for a function that only looks at it. Those of one midnight are one object. */
+export function sharedDate(time: number): Date {
+  return sinceMidnight(time) === 0 ? midnights[placeOf(time)]! : new Date(time);
+}
+
+export class AskedDate {
+  declare readonly time: number;
+
+  constructor(time: number) {
+    this.time = time;
+  }
+
+  getTime(): number {
+    return this.time;
+  }
+  getUTCFullYear(): number {
+    return days[2 * placeOf(this.time) + 1]! >> 9;
+  }
+  getUTCMonth(): number {
+    return (days[2 * placeOf(this.time) + 1]! >> 5) & 15;
+  }
+  getUTCDate(): number {
+    return days[2 * placeOf(this.time) + 1]! & 31;
+  }
+  getUTCHours(): number {
+    return Math.floor(sinceMidnight(this.time) / HOUR_MS);
+  }
+  getUTCMinutes(): number {
+    return Math.floor(sinceMidnight(this.time) / MINUTE_MS) % 60;
+  }
+  toISOString(): string {
+    return sharedDate(this.time).toISOString();
+  }
+}
+
+const OTHERS = ["FullYear", "Month", "Date", "Day", "Hours", "Minutes", "Seconds"] as const;
+for (const part of [...OTHERS, "UTCDay", "UTCSeconds"] as const) {
+  Object.assign(AskedDate.prototype, {
+    [`get${part}`](this: AskedDate): number {
+      return sharedDate(this.time)[`get${part}`]();
+    },
+  });
+}

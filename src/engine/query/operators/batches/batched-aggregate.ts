@@ -1,0 +1,300 @@
+/**
+ * The fast path of `aggregate` in a map task. It folds batches of columns.
+ * Of single records, a generated function first collects the keys and values.
+ *
+ * What always holds: the states of a group are sent in the order of its records. So from the first
+ * record on that the table cannot take, all go to the plain path.
+ */
+
+import {
+  BATCH_ROWS_MAX,
+  type Batch,
+  type Column,
+  type NumberColumn,
+  rowRange,
+  valueAt,
+} from "../../../../api/batch.ts";
+import { assert } from "../../../../base/assert.ts";
+import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { compiled } from "../../../../base/compiled.ts";
+import { copyDate, FineDate } from "../../../../base/fine-date.ts";
+import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
+import type { OperatorOf } from "../../physical/operators.ts";
+import type { FlowTask, Push, Sink } from "../flow-task.ts";
+import { isOfDate } from "../frozen-values.ts";
+import { AggregateSink, keyLengthOf, SENDS_VALUES } from "../shuffle/aggregate-channel.ts";
+import { checkGroupKey, keyColumns } from "../shuffle/group-channel.ts";
+import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
+import { BatchedSends } from "./batched-sends.ts";
+import { pickedColumns, presentRows } from "./columns.ts";
+import { GroupStates, MAY_FOLD_PLAINLY } from "./group-states.ts";
+import { ROW_BYTES_MAX, RowBytes } from "./row-bytes.ts";
+import { keyParts, valueParts } from "./row-parts.ts";
+
+/** A longer value of `countDistinct` may have to be replaced by its hash. */
+const DISTINCT_STRIDE_MAX = 250;
+/** The measures for which a missing value is a value too. */
+const ALL_VALUES = /^(first|last)$/;
+const HELD_BYTES_MAX = SLOTS_BYTES - ROW_BYTES_MAX;
+
+export function aggregateSink(
+  task: FlowTask,
+  operator: OperatorOf<"aggregate">,
+  writer: ChannelWriter,
+): Sink {
+  const plain = new AggregateSink(task, operator, writer);
+  const rows = compiled([], "") === undefined ? undefined : RowBytes.current();
+  const shares = 1 + operator.measures.filter(({ kind }) => kind === "countDistinct").length;
+  const states = rows && GroupStates.of(task, operator, writer, rows, shares);
+  if (rows === undefined || states === undefined) return plain;
+  return new BatchedAggregate({ task, operator, writer, plain, rows, states, shares });
+}
+
+interface Parts {
+  readonly task: FlowTask;
+  readonly operator: OperatorOf<"aggregate">;
+  readonly writer: ChannelWriter;
+  readonly plain: AggregateSink;
+  readonly rows: RowBytes;
+  readonly states: GroupStates;
+  readonly shares: number;
+}
+
+class BatchedAggregate implements Sink {
+  readonly push: Push;
+  readonly #parts: Parts;
+  /** The records that were collected. The generated function uses all of it. */
+  readonly #held = {
+    count: 0,
+    isOver: false,
+    hasOthers: false,
+    /** The length of the texts among the values. */
+    chars: 0,
+    keys: new ByteWriter(),
+    ends: new Int32Array(SLICE_ROWS),
+  };
+  /** For each measure that has values, those of these records. */
+  readonly #numbers: readonly (Float64Array | undefined)[];
+  /** For each measure whose fold may get values that are no numbers. */
+  readonly #others: readonly (unknown[] | undefined)[];
+  /** For each measure whose values go through the shuffle. */
+  readonly #sends: readonly (BatchedSends | undefined)[];
+
+  constructor(parts: Parts) {
+    const { task, operator, writer, shares } = parts;
+    const { measures } = operator;
+    this.#parts = parts;
+    this.#numbers = measures.map(({ kind, by }) =>
+      by === undefined || SENDS_VALUES.has(kind) || ALL_VALUES.test(kind)
+        ? undefined
+        : new Float64Array(SLICE_ROWS),
+    );
+    this.#others = measures.map(({ kind }) =>
+      kind !== "quantile" && MAY_FOLD_PLAINLY.test(kind)
+        ? new Array(SLICE_ROWS).fill(undefined)
+        : undefined,
+    );
+    let share = 0;
+    this.#sends = measures.map(({ kind }) => {
+      if (kind !== "countDistinct")
+        return kind === "list" ? BatchedSends.of(task, writer) : undefined;
+      return BatchedSends.of(task, writer, { kind: "repeated", share: [++share, shares] });
+    });
+    this.push = this.#generated();
+  }
+
+  check(row: unknown): void {
+    this.#parts.plain.check(row);
+  }
+
+  #generated(): Push {
+    const { operator, plain, writer } = this.#parts;
+    const { id, grouping, measures, site } = operator;
+    const getters = operator.picked.values;
+    const keyLength = keyLengthOf(operator);
+    const values = getters.map((_, index) => `v${index}`);
+    const cells = measures.map(({ kind }, index) => {
+      const [cell, value] = [`c${index}[held.count]`, values[keyLength + index]];
+      const [other, refuse] = [`o${index}[held.count]`, "return refuse(row);"];
+      const hold = `if ((${other} = heldValue(${value}, held)) === UNHELD) ${refuse}`;
+      if (this.#numbers[index] === undefined) return this.#others[index] ? hold : "";
+      const taken =
+        kind === "count"
+          ? `if (typeof ${value} === "boolean") ${cell} = ${value} ? 1 : NaN;`
+          : `if (typeof ${value} === "number" && ${value} === ${value}) ${cell} = ${value};`;
+      const others = this.#others[index] && `{ ${cell} = NaN; held.hasOthers = true; ${hold} }`;
+      return `${taken} else if (${value} == null) ${cell} = NaN; else ${others ?? refuse}`;
+    });
+    const keys = values.slice(0, keyLength).map((value) => {
+      if (grouping!.names !== undefined) return `encoder.write(held.keys, ${value}, keySite);`;
+      return `if (!encoder.writeKnown(held.keys, ${value}, keySite))
+        encoder.write(held.keys, checkGroupKey(${value}, keySite), keySite);`;
+    });
+    // The id gives each operator a function of its own, in which V8 sees one callee at each call.
+    const code = `return function aggregate${id}(row) {
+      ${values.map((value, i) => `const ${value} = get${i}(row);`).join(" ")}
+      if (held.isOver) return plain.push(row);
+      ${cells.join("\n")}
+      const start = held.keys.position;
+      ${keys.join(" ")}
+      if (held.keys.position - start > ${ROW_BYTES_MAX}) return refuse(row);
+      ${this.#sends.some(Boolean) ? "plain.sendValues(row);" : ""}
+      held.ends[held.count++] = held.keys.position;
+      const bytes = held.keys.position + held.chars;
+      if (held.count === ${SLICE_ROWS} || bytes > ${HELD_BYTES_MAX}) foldHeld();
+    };`;
+    const given = {
+      ...{ held: this.#held, plain, encoder: writer.encoder, checkGroupKey, heldValue, UNHELD },
+      keySite: grouping?.site ?? site,
+      foldHeld: () => this.#foldHeld(),
+      refuse: (refused: unknown) => {
+        this.#send();
+        this.#held.isOver = true;
+        plain.push(refused);
+      },
+      ...Object.fromEntries(getters.map((get, i) => [`get${i}`, get])),
+      ...Object.fromEntries(this.#numbers.map((numbers, i) => [`c${i}`, numbers])),
+      ...Object.fromEntries(this.#others.map((others, i) => [`o${i}`, others])),
+    };
+    return compiled<(...all: unknown[]) => Push>(Object.keys(given), code)!(
+      ...Object.values(given),
+    );
+  }
+
+  #foldHeld(): void {
+    const { rows, states, operator } = this.#parts;
+    const held = this.#held;
+    const { count, keys, ends } = held;
+    if (count === 0) return;
+    states.makeRoom();
+    rows.enter(rowRange(0, count));
+    keys.bytes.copy(rows.bytes, SLOTS, 0, ends[count - 1]);
+    for (let row = 0; row < count; row++) {
+      rows.words[LIST.starts / 4 + row] = SLOTS + (row === 0 ? 0 : ends[row - 1]!);
+      rows.words[LIST.ends / 4 + row] = SLOTS + ends[row]!;
+    }
+    const [columns, others]: [(number | undefined)[], (Column | undefined)[]] = [[], []];
+    for (const [index, { kind }] of operator.measures.entries()) {
+      const [values, list] = [this.#numbers[index]?.subarray(0, count), this.#others[index]];
+      const isChosen = values !== undefined && list !== undefined;
+      const isRefused = isChosen && !values.every(Number.isNaN) && !states.takes(index, "number");
+      if (kind === "quantile") others[index] = { kind: "number", values: values!, mayLack: true };
+      else if (values === undefined) columns[index] = kind === "count" ? 0 : undefined;
+      else if (!isRefused) columns[index] = rows.placeRows(values);
+      if (list === undefined || (isChosen && !held.hasOthers && !isRefused)) continue;
+      const at = (row: number) =>
+        isRefused && !Number.isNaN(values[row]) ? values[row] : list[row];
+      others[index] = { kind: "values", at };
+    }
+    states.table.lookUp(count);
+    states.fold(rows.rows, count, columns, others);
+    for (const list of held.hasOthers || held.chars > 0 ? this.#others : []) list?.fill(undefined);
+    held.count = held.chars = keys.position = 0;
+    held.hasOthers = false;
+  }
+
+  takeBatch(batch: Batch): boolean {
+    const { rows, states, operator, writer } = this.#parts;
+    const { grouping, measures, picked } = operator;
+    const values = this.#held.isOver ? undefined : pickedColumns(batch, picked)?.values;
+    const groups = values && (grouping ? keyColumns(grouping, values) : []);
+    if (groups === undefined) return false;
+    this.#foldHeld();
+    const [addresses, others]: [(number | undefined)[], (Column | undefined)[]] = [[], []];
+    const sends: (() => void)[] = [];
+    rows.enter(batch.rows);
+    for (const [index, { kind, by }] of measures.entries()) {
+      const column = values![groups.length + index]!;
+      const numbers = kind === "count" && by !== undefined ? truthsOf(column, batch.rows) : column;
+      if (SENDS_VALUES.has(kind)) {
+        const send = this.#sendOf(index, groups, column, batch.rows);
+        if (send === undefined) return false;
+        sends.push(send);
+      } else if (numbers !== undefined && this.#kernelTakes(index, numbers)) {
+        addresses[index] = rows.placeRows(numbers.values);
+        if (addresses[index] === undefined) return false;
+      } else if (by === undefined && kind === "count") addresses[index] = 0;
+      else if (foldTakes(kind, column)) others[index] = column;
+      else return false;
+    }
+    const parts = groups.flatMap((it) => valueParts(it, batch.rows, writer.encoder));
+    const keys = rows.plan(parts);
+    if (keys === undefined) return false;
+    const find = states.codes.finder(parts, keys);
+    rows.slices(keys.rowsMax, (first, count) => {
+      states.makeRoom();
+      find(first, count);
+      states.fold(first, count, addresses, others);
+    });
+    for (const send of sends) send();
+    return true;
+  }
+
+  #kernelTakes(index: number, column: Column): column is NumberColumn {
+    const { kind } = this.#parts.operator.measures[index]!;
+    if (column.kind !== "number" && column.kind !== "date") return false;
+    if (kind === "min" || kind === "max") return this.#parts.states.takes(index, column.kind);
+    return column.kind === "number" && !MAY_FOLD_PLAINLY.test(kind);
+  }
+
+  /** What sends the values of a measure; undefined if they must be sent as records. */
+  #sendOf(
+    index: number,
+    keys: readonly Column[],
+    column: Column,
+    all: Int32Array,
+  ): (() => void) | undefined {
+    const { rows, operator, writer } = this.#parts;
+    const [sends, isList] = [this.#sends[index]!, operator.measures[index]!.kind === "list"];
+    if (!isList && column.kind === "values") return undefined;
+    const parts = {
+      group: keys.flatMap((key) => keyParts(key, all)),
+      order: [Uint8Array.of(index + 1), ...(isList ? [] : keyParts(column, all))],
+      value: isList ? valueParts(column, all, writer.encoder) : [],
+    };
+    // What fits now fits when only some of the rows are entered.
+    const isShort = (rows.plan(parts.order)?.stride ?? ROW_BYTES_MAX) <= DISTINCT_STRIDE_MAX;
+    if (!isShort || sends.plan(parts) === undefined) return undefined;
+    return () => assert(sends.send(isList ? all : presentRows(column, all), parts), "it fits");
+  }
+
+  #send(): void {
+    this.#foldHeld();
+    this.#parts.states.send();
+  }
+
+  finish(): void {
+    this.#send();
+    this.#parts.plain.finish();
+  }
+}
+
+/** Whether a measure's fold takes this column, and cannot refuse a value of it. */
+function foldTakes(kind: string, column: Column): boolean {
+  if (kind === "quantile") return column.kind === "number";
+  return MAY_FOLD_PLAINLY.test(kind) && (column.kind !== "values" || column.isPrimitive === true);
+}
+
+const UNHELD = Symbol("unheld");
+
+/** The value, or a copy that no function can change; `UNHELD` if a fold may refuse it. */
+function heldValue(value: unknown, held: { chars: number }): unknown {
+  if (typeof value === "string") held.chars += value.length;
+  if (typeof value === "function" || typeof value === "symbol") return UNHELD;
+  if (typeof value !== "object" || value === null) return value;
+  const isDate = isOfDate(Object.getPrototypeOf(value)) || value instanceof FineDate;
+  return isDate ? copyDate(value as Date) : UNHELD;
+}
+
+/** They are copied to the slot's memory at once. */
+const truths = new Float64Array(BATCH_ROWS_MAX);
+
+/** A column with a number for the rows that `count` counts; undefined if one may be a promise. */
+function truthsOf(column: Column, rows: Int32Array): Column | undefined {
+  for (let i = 0; i < rows.length; i++) {
+    const value = valueAt(column, rows[i]!);
+    if (typeof value === "object" && value instanceof Promise) return undefined;
+    truths[rows[i]!] = value ? 1 : Number.NaN;
+  }
+  return { kind: "number", values: truths, mayLack: true };
+}

@@ -1,0 +1,37 @@
+/** The results of a batch take bounded memory, however large each is. */
+
+import { expect, test } from "vitest";
+import { type Batch, rowRange, valueAt } from "../../../../api/batch.ts";
+import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { ProgressCells } from "../../../task/progress.ts";
+import { returnedBy } from "../../expressions/returned-values.ts";
+import { RecordDecoder } from "../encoding/record-decoder.ts";
+import { RecordEncoder } from "../encoding/record-encoder.ts";
+import { BatchedMap } from "./batched-map.ts";
+import { ColumnDecoder } from "./column-decoder.ts";
+
+const ROWS = rowRange(0, 100);
+
+test.each([
+  ["texts", (row: { size: number }) => "x".repeat(row.size)],
+  ["lists", (row: { size: number }) => new Array(row.size / 32)],
+])("a map stops when its %s are large", (_, f) => {
+  const values = new Float64Array(ROWS.length).fill(2 ** 20);
+  const columns = [{ kind: "number", values, mayLack: false } as const];
+  const batch: Batch = { names: ["size"], columns, rows: ROWS };
+  const options = { progress: new ProgressCells(), id: 0, scope: undefined, isLast: true };
+  const map = new BatchedMap([{ f, returned: returnedBy(f)!, isPure: true }], options);
+  expect(map.columnsOf(batch, 0)!.rows).toEqual(rowRange(0, 5));
+});
+
+test("a large value that all rows repeat is not held for each", () => {
+  const [encoder, writer, columns] = [new RecordEncoder(), new ByteWriter(), new ColumnDecoder()];
+  const value = ["x".repeat(100_000)];
+  encoder.write(writer, value, {});
+  columns.begin(writer.bytes, ROWS);
+  const column = columns.read(new RecordDecoder(encoder.shapes), false);
+  const given = Array.from(ROWS, (row) => valueAt(column, row));
+  const held = given.filter((each, row) => each === valueAt(column, row));
+  expect(held.length).toBeLessThan(25);
+  expect([valueAt(column, 0), valueAt(column, 99)]).toEqual([value, value]);
+});

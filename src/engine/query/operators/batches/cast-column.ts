@@ -1,0 +1,44 @@
+/** The batch form of the casts in `physical/schema/casts.ts`. */
+
+import { BATCH_ROWS_MAX, type Column, valueAt } from "../../../../api/batch.ts";
+import type { Cast } from "../../physical/operators.ts";
+import { converterOf } from "../../physical/schema/casts.ts";
+
+/** The result of each cast, which is valid until its next batch. */
+const results = new WeakMap<Cast, Float64Array>();
+
+export function castColumn(
+  column: Column,
+  rows: Int32Array,
+  cast: Cast | null | undefined,
+): Column {
+  if (!cast || isUnchanged(column, cast)) return column;
+  if (cast.to === "unscaled" && column.kind === "number" && cast.scale <= 22) {
+    if (!results.has(cast)) results.set(cast, new Float64Array(BATCH_ROWS_MAX));
+    const values = results.get(cast)!;
+    if (unscale(column.values, rows, Number(`1e${cast.scale}`), values))
+      return { ...column, values };
+  }
+  const convert = converterOf(cast);
+  return { kind: "values", at: (row) => convert(valueAt(column, row)) };
+}
+
+function isUnchanged(column: Column, cast: Cast | null | undefined): boolean {
+  if (!cast) return true;
+  if (cast.to === "unscaled") return false;
+  if (cast.to === "order") return column.kind !== "text" && column.kind !== "values";
+  const items = column.kind === "values" ? column.inner?.columns : undefined;
+  return items?.every((item, index) => isUnchanged(item, cast.items[index])) === true;
+}
+
+/** False if a value has more digits than the scale or a number allows. */
+function unscale(from: Float64Array, rows: Int32Array, factor: number, to: Float64Array): boolean {
+  for (let i = 0; i < rows.length; i++) {
+    const value = from[rows[i]!]!;
+    const unscaled = Math.floor(value * factor + 0.5);
+    if ((unscaled / factor !== value || Math.abs(unscaled) >= 1e15) && !Number.isNaN(value))
+      return false;
+    to[rows[i]!] = unscaled;
+  }
+  return true;
+}

@@ -1,0 +1,215 @@
+/**
+ * Decodes the values of many records as a column (`encoding/record-format.ts`). Each record has a
+ * cursor, and all move past one value at a time. Records of one shape become a column for each
+ * field, and texts stay in their bytes. Values without a common kind are decoded one by one.
+ */
+
+import { BATCH_ROWS_MAX, type Column } from "../../../../api/batch.ts";
+import { readWtf8 } from "../../../../api/codec/wtf8.ts";
+import { viewOf } from "../../../../base/bytes/byte-views.ts";
+import { ByteReader } from "../../../../base/bytes/bytes.ts";
+import type { RecordDecoder } from "../encoding/record-decoder.ts";
+import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
+import { columnOf, listOf } from "./columns.ts";
+
+/** Each takes 32 KiB. Further values are decoded one by one. */
+const COLUMNS_MAX = 256;
+/** Such lists are pairs and rows of `Picked`. Longer ones, and those in a field, are data. */
+const LIST_LENGTH_MAX = 16;
+
+/** The room for one column, in the three forms that it may have. */
+interface Room {
+  readonly numbers: Float64Array;
+  readonly bigints: BigInt64Array;
+  readonly places: Int32Array;
+}
+
+export class ColumnDecoder {
+  /** For each index of `rows`, the place of the next value. The caller sets them after `begin`. */
+  cursors: Int32Array = new Int32Array(BATCH_ROWS_MAX);
+  /** Where they will be if a column turns out to have one kind. */
+  #moved: Int32Array = new Int32Array(BATCH_ROWS_MAX);
+  readonly #rooms: Room[] = [];
+  #taken = 0;
+  readonly #reader = new ByteReader();
+  #rows: Int32Array = new Int32Array(0);
+
+  /** Begins with other records, which fill these rows. Earlier columns are no longer valid. */
+  begin(bytes: Buffer, rows: Int32Array): void {
+    this.#reader.reset(bytes, 0, bytes.length);
+    this.#rows = rows;
+    this.#taken = 0;
+  }
+
+  /** The column of the next value of each record. It is valid for as long as the bytes are. */
+  read(decoder: RecordDecoder, mayBeList = true): Column {
+    const { bytes } = this.#reader;
+    const { cursors } = this;
+    let first = 0;
+    while (first < this.#rows.length - 1 && bytes[cursors[first]!] === TAG.undefined) first++;
+    const [tag, second] = [bytes[cursors[first]!]!, bytes[cursors[first]! + 1]!];
+    const isNumber = tag >= SMALL_NUMBERS || (tag >= TAG.uint16 && tag <= TAG.double);
+    let column: Column | undefined;
+    if (this.#taken >= COLUMNS_MAX || this.#rows.length === 0) column = undefined;
+    else if (tag >= SHAPES) {
+      const names = decoder.shapes[((tag - SHAPES) << 8) | second]!;
+      if (names.length <= COLUMNS_MAX && this.#skipSame(tag, second))
+        return columnOf({ names, columns: names.map(() => this.read(decoder, false)) });
+    } else if (tag === TAG.array) {
+      const length = second - SMALL_NUMBERS;
+      if (mayBeList && length > 0 && length <= LIST_LENGTH_MAX && this.#skipSame(tag, second))
+        return columnOf(listOf(Array.from({ length }, () => this.read(decoder))));
+    } else if (tag === TAG.shortText || tag === TAG.text) column = this.#texts();
+    else if (tag === TAG.int64) column = this.#bigints();
+    else if (isNumber || tag === TAG.date) column = this.#numbers(isNumber ? "number" : "date");
+    if (column === undefined) return this.#values(decoder);
+    [this.cursors, this.#moved] = [this.#moved, cursors];
+    this.#taken++;
+    return column;
+  }
+
+  /** Moves past these two bytes, if all values begin with them. */
+  #skipSame(tag: number, second: number): boolean {
+    const [{ bytes }, { cursors }, { length }] = [this.#reader, this, this.#rows];
+    for (let i = 0; i < length; i++)
+      if (bytes[cursors[i]!] !== tag || bytes[cursors[i]! + 1] !== second) return false;
+    for (let i = 0; i < length; i++) cursors[i]! += 2;
+    return true;
+  }
+
+  get #room(): Room {
+    if (this.#taken === this.#rooms.length) {
+      const room = new ArrayBuffer(8 * BATCH_ROWS_MAX);
+      const [numbers, bigints] = [new Float64Array(room), new BigInt64Array(room)];
+      this.#rooms.push({ numbers, bigints, places: new Int32Array(room) });
+    }
+    return this.#rooms[this.#taken]!;
+  }
+
+  #numbers(kind: "number" | "date"): Column | undefined {
+    const { bytes } = this.#reader;
+    const values = this.#room.numbers;
+    const found = readNumbers(viewOf(bytes), this.cursors, this.#moved, this.#rows, values, kind);
+    return found === undefined ? undefined : { kind, values, mayLack: found };
+  }
+
+  #bigints(): Column | undefined {
+    const view = viewOf(this.#reader.bytes);
+    const [{ cursors }, moved, rows, room] = [this, this.#moved, this.#rows, this.#room];
+    for (let i = 0; i < rows.length; i++) {
+      const at = cursors[i]!;
+      if (view.getUint8(at) !== TAG.int64) return undefined;
+      room.bigints[rows[i]!] = view.getBigInt64(at + 1, true);
+      moved[i] = at + 9;
+    }
+    return { kind: "bigint", values: room.bigints };
+  }
+
+  #texts(): Column | undefined {
+    const { bytes } = this.#reader;
+    const { places } = this.#room;
+    if (!readTexts(bytes, this.cursors, this.#moved, this.#rows, places)) return undefined;
+    const at = (row: number): string | undefined => {
+      const start = places[2 * row]!;
+      const length = places[2 * row + 1]!;
+      return length < 0 ? undefined : readWtf8(bytes, start, start + length);
+    };
+    return { kind: "text", bytes, places, at };
+  }
+
+  /** A value is decoded when it is asked for. Most then die young, and some are never made. */
+  #values(decoder: RecordDecoder): Column {
+    const { bytes } = this.#reader;
+    const starts = new Int32Array((this.#rows.at(-1) ?? 0) + 1);
+    const isPrimitive = skipValues(decoder, this.#reader, this.cursors, this.#rows, starts);
+    const reader = new ByteReader(bytes);
+    const at = (row: number): unknown => {
+      reader.position = starts[row]!;
+      return decoder.read(reader);
+    };
+    return { kind: "values", at, isPrimitive };
+  }
+}
+
+/** Notes where each value begins. Returns whether none is an object. */
+function skipValues(
+  decoder: RecordDecoder,
+  reader: ByteReader,
+  cursors: Int32Array,
+  rows: Int32Array,
+  starts: Int32Array,
+): boolean {
+  let isPrimitive = true;
+  for (let i = 0; i < rows.length; i++) {
+    reader.position = starts[rows[i]!] = cursors[i]!;
+    if (decoder.skip(reader)) isPrimitive = false;
+    cursors[i] = reader.position;
+  }
+  return isPrimitive;
+}
+
+/** Returns whether a value is missing; undefined if one is of another kind, or NaN. */
+function readNumbers(
+  view: DataView,
+  cursors: Int32Array,
+  moved: Int32Array,
+  rows: Int32Array,
+  values: Float64Array,
+  kind: "number" | "date",
+): boolean | undefined {
+  const isDate = kind === "date";
+  let mayLack = false;
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i]!;
+    let at = cursors[i]!;
+    let tag = view.getUint8(at++);
+    if (tag === TAG.undefined) {
+      values[row] = Number.NaN;
+      moved[i] = at;
+      mayLack = true;
+      continue;
+    }
+    if (isDate) {
+      if (tag !== TAG.date) return undefined;
+      tag = view.getUint8(at++);
+    }
+    if (tag === TAG.double) {
+      const value = view.getFloat64(at, true);
+      if (Number.isNaN(value)) return undefined;
+      values[row] = value;
+      at += 8;
+    } else if (tag === TAG.int32) {
+      values[row] = view.getInt32(at, true);
+      at += 4;
+    } else if (tag === TAG.uint16) {
+      values[row] = view.getUint16(at, true);
+      at += 2;
+    } else if (tag >= SMALL_NUMBERS && tag < SHAPES) values[row] = tag - SMALL_NUMBERS;
+    else return undefined;
+    moved[i] = at;
+  }
+  return mayLack;
+}
+
+function readTexts(
+  bytes: Buffer,
+  cursors: Int32Array,
+  moved: Int32Array,
+  rows: Int32Array,
+  places: Int32Array,
+): boolean {
+  for (let i = 0; i < rows.length; i++) {
+    let at = cursors[i]!;
+    const tag = bytes[at++]!;
+    let length = -1;
+    if (tag === TAG.shortText) length = bytes[at++]!;
+    else if (tag === TAG.text) {
+      length = bytes.readInt32LE(at);
+      at += 4;
+    } else if (tag !== TAG.undefined) return false;
+    places[2 * rows[i]!] = at;
+    places[2 * rows[i]! + 1] = length;
+    moved[i] = length < 0 ? at : at + length;
+  }
+  return true;
+}

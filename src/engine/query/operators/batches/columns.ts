@@ -1,0 +1,167 @@
+/**
+ * Finds columns in a batch, and nests them: the records of a batch can be one column of another,
+ * as the two records of a join's pair are.
+ */
+
+import {
+  type Batch,
+  type Column,
+  type Fields,
+  type InnerColumns,
+  valueAt,
+} from "../../../../api/batch.ts";
+import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
+import type { Path } from "../../expressions/uses.ts";
+import type { Picked } from "../../physical/operators.ts";
+import { castColumn } from "./cast-column.ts";
+
+export const NO_COLUMN: Column = { kind: "values", at: () => undefined, isPrimitive: true };
+
+const listNames: (readonly string[])[] = [];
+
+/** The fields of lists with these values. */
+export function listOf(columns: readonly Column[]): Fields {
+  const names = listNames[columns.length] ?? columns.map((_, index) => String(index));
+  listNames[columns.length] = names;
+  return { names, columns, isList: true };
+}
+
+/** A column of records or lists. Generated loops make them faster than its `at` does. */
+export function columnOf(inner: InnerColumns): Column {
+  const { names, columns, isList, present } = inner;
+  let make: MakeRow | undefined;
+  const at = (row: number): unknown => {
+    if (present !== undefined && present[row]! < 0) return undefined;
+    const values = columns.map((column) => valueAt(column, row));
+    if (isList) return values;
+    make ??= rowMaker(names);
+    return make(values);
+  };
+  return { kind: "values", at, inner };
+}
+
+/** The fields of a column of records or lists, if no row lacks one. */
+export function fieldsOf(column: Column): Fields | undefined {
+  return column.kind === "values" && column.inner?.present === undefined ? column.inner : undefined;
+}
+
+/** Whether the columns of a batch are all that its records have. */
+export function isWhole({ recordAt, isList }: Batch): boolean {
+  return recordAt === undefined || isList === true;
+}
+
+/** The records of a batch as one column. */
+export function asColumn(batch: Batch): Column {
+  if (isWhole(batch)) return columnOf(batch);
+  return plainColumns.get(batch.recordAt!) ?? { kind: "values", at: batch.recordAt! };
+}
+
+/** By the `recordAt` of a batch whose records are texts or numbers: their column. */
+const plainColumns = new WeakMap<object, Column>();
+
+const NO_FIELDS: Fields = { names: [], columns: [] };
+
+/** The batch whose records are the values of a column. */
+export function asBatch(column: Column, rows: Int32Array): Batch {
+  const fields = fieldsOf(column);
+  const { names, columns, isList } = fields ?? NO_FIELDS;
+  const recordAt = fields && !isList ? undefined : (row: number) => valueAt(column, row);
+  if (column.kind !== "values") plainColumns.set(recordAt!, column);
+  return { names, columns, isList, rows, recordAt };
+}
+
+export function columnNamed({ names, columns }: Fields, name: string): Column | undefined {
+  return columns[names.indexOf(name)];
+}
+
+/** Undefined if the values at this path are no column of their own. */
+export function columnAt(batch: Batch, [first, ...others]: Path): Column | undefined {
+  let column = first === undefined ? asColumn(batch) : columnNamed(batch, first);
+  for (const name of others) {
+    const fields: Fields | undefined = column && fieldsOf(column);
+    column = fields && columnNamed(fields, name);
+  }
+  return column;
+}
+
+/** What `Picked` gets of each row, as columns. */
+export interface PickedColumns {
+  readonly values: readonly Column[];
+  readonly record: Column;
+}
+
+/** Undefined if the batch has no column for a value. */
+export function pickedColumns(batch: Batch, picked: Picked): PickedColumns | undefined {
+  const { fields, recordIndex } = picked;
+  const values = fields.map((name) => (name === undefined ? NO_COLUMN : columnNamed(batch, name)));
+  if (values.includes(undefined) || (recordIndex !== undefined && !batch.isList)) return undefined;
+  const record = recordIndex === undefined ? asColumn(batch) : batch.columns[recordIndex];
+  const cast = values.map((column, index) =>
+    castColumn(column!, batch.rows, picked.casts?.[index]),
+  );
+  return { values: cast, record: record ?? NO_COLUMN };
+}
+
+export function innerOf(column: Column): InnerColumns | undefined {
+  return column.kind === "values" ? column.inner : undefined;
+}
+
+/** A column, and all that it holds at any depth. */
+export function withNested(column: Column): Column[] {
+  return [column, ...(innerOf(column)?.columns.flatMap(withNested) ?? [])];
+}
+
+/** Whether a function could change a value of the column. */
+export function hasObjects(column: Column): boolean {
+  return column.kind === "values" ? column.isPrimitive !== true : column.kind === "date";
+}
+
+/** The rows in which neither the value nor one of its columns is missing. */
+export function presentRows(column: Column, rows: Int32Array): Int32Array {
+  if (column.kind === "bigint") return rows;
+  if (column.kind === "values") {
+    const columns = fieldsOf(column)?.columns;
+    if (columns === undefined) return rows.filter((row) => column.at(row) != null);
+    return columns.reduce((left, each) => presentRows(each, left), rows);
+  }
+  if (column.kind !== "text")
+    return column.mayLack ? rows.filter((row) => !Number.isNaN(column.values[row])) : rows;
+  const { places, codes } = column;
+  if (hasAllTexts(places, codes, rows)) return rows;
+  return rows.filter((row) => places[2 * (codes === undefined ? row : codes[row]!) + 1]! >= 0);
+}
+
+/** The loop stands alone, since V8 compiles all around it. */
+function hasAllTexts(places: Int32Array, codes: Int32Array | undefined, rows: Int32Array): boolean {
+  for (let i = 0; i < rows.length; i++)
+    if (places[2 * (codes === undefined ? rows[i]! : codes[rows[i]!]!) + 1]! < 0) return false;
+  return true;
+}
+
+/** The column whose row `i` is the row `from[i]` of this one. It shares the objects of `at`. */
+export function gathered(column: Column, from: Int32Array): Column {
+  const { length } = from;
+  if (column.kind === "values") {
+    const { inner, isPrimitive } = column;
+    if (inner === undefined) return { kind: "values", at: (i) => column.at(from[i]!), isPrimitive };
+    const columns = inner.columns.map((each) => gathered(each, from));
+    const { names, isList, present } = inner;
+    return columnOf({ names, columns, isList, present: present && from.map((i) => present[i]!) });
+  }
+  if (column.kind === "text") {
+    const { bytes, places, codes } = column;
+    const at = (i: number) => column.at(from[i]!);
+    if (codes) return { kind: "text", bytes, places, codes: from.map((row) => codes[row]!), at };
+    const own = new Int32Array(2 * length);
+    for (let i = 0; i < length; i++) {
+      own[2 * i] = places[2 * from[i]!]!;
+      own[2 * i + 1] = places[2 * from[i]! + 1]!;
+    }
+    return { kind: "text", bytes, places: own, at };
+  }
+  if (column.kind === "bigint")
+    return { kind: "bigint", values: BigInt64Array.from(from, (row) => column.values[row]!) };
+  const values = new Float64Array(length);
+  for (let i = 0; i < length; i++) values[i] = column.values[from[i]!]!;
+  return { ...column, values };
+}

@@ -1,0 +1,319 @@
+/**
+ * The states of an aggregate's groups in a table. Kernels fold columns into them, and write them as
+ * the folds of `shuffle/folds.ts` do, which merge them in the reduce task. A group's key in the
+ * table is its values as a record has them. What kernels cannot fold, such as the least text, goes
+ * to these folds at once; the last state of an entry is then its number there, plus 1.
+ */
+
+import { ExactSum } from "../../../../api/aggregates/exact-sum.ts";
+import { type Column, valueAt } from "../../../../api/batch.ts";
+import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
+import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
+import { dateAt } from "../../../../base/fine-date.ts";
+import { code } from "../../../../kernels/generated/measures.ts";
+import { ENTRY_HEAD_BYTES, GroupTable } from "../../../../kernels/group-table.ts";
+import {
+  CONSTANTS,
+  LIST,
+  RESTS,
+  SLICE_ROWS,
+  SLOTS,
+  SLOTS_BYTES,
+} from "../../../../kernels/row-lists.ts";
+import type { OperatorOf } from "../../physical/operators.ts";
+import { objectKeyOf, writeKey } from "../encoding/keys.ts";
+import { RecordDecoder } from "../encoding/record-decoder.ts";
+import { writeNumber } from "../encoding/record-encoder.ts";
+import { SHAPES, TAG } from "../encoding/record-format.ts";
+import type { FlowTask } from "../flow-task.ts";
+import { STATES } from "../shuffle/aggregate-channel.ts";
+import { tableBytesOf } from "../shuffle/channel.ts";
+import type { Fold } from "../shuffle/fold.ts";
+import { foldsOf } from "../shuffle/folds.ts";
+import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
+import { KeyCodes } from "./key-codes.ts";
+import type { RowBytes } from "./row-bytes.ts";
+
+type Kernel = (...numbers: number[]) => number;
+type Functions = Record<"count" | "least" | "most" | "sum" | "squares" | "writeRecords", Kernel> & {
+  readonly stopped: { readonly value: number };
+};
+
+/** The steps of the kernel's plan: a count, a value that may be missing, and sums of doubles. */
+const [COUNT, CHOSEN, SUM, SQUARES] = [1, -1, 2, 5];
+const STEPS: Record<MeasureNode["kind"], readonly number[]> = {
+  ...{ count: [COUNT], countDistinct: [COUNT], list: [COUNT], min: [CHOSEN], max: [CHOSEN] },
+  ...{ sum: [COUNT, SUM], average: [COUNT, SUM], standardDeviation: [COUNT, SUM, SQUARES] },
+  ...{ first: [], last: [], quantile: [] },
+};
+/** The measures that a fold may get values of. */
+export const MAY_FOLD_PLAINLY: RegExp = /^(min|max|first|last|quantile)$/;
+/** About the size of a fold's state for one group. */
+const STATE_BYTES = 32;
+const MEASURES_MAX = 256;
+/** Sums that doubles cannot hold take about 200 bytes each. */
+const RESTS_MAX = 20_000;
+const HEADS = CONSTANTS;
+const PLAN = CONSTANTS + 32;
+const OBJECT = CONSTANTS + 4096;
+
+export class GroupStates {
+  readonly table: GroupTable;
+  readonly codes: KeyCodes;
+  readonly #task: FlowTask;
+  readonly #operator: OperatorOf<"aggregate">;
+  readonly #writer: ChannelWriter;
+  readonly #decoder: RecordDecoder;
+  readonly #rows: RowBytes;
+  readonly #functions: Functions;
+  readonly #doubles: Float64Array;
+  readonly #steps: readonly number[];
+  /** Where the states of each measure begin in an entry. */
+  readonly #offsets: number[] = [];
+  /** By the address of a sum: what its doubles cannot hold. */
+  readonly #rests = new Map<number, ExactSum>();
+  readonly #folds: readonly (Fold | undefined)[];
+  /** For each `min` and `max`: what its state in the table is, once that has got a value. */
+  readonly #kinds: ("number" | "date" | undefined)[] = [];
+  /** How many groups the folds have, and the group of each row of a slice. */
+  #folded = 0;
+  readonly #groups = new Int32Array(SLICE_ROWS);
+  /**
+   * Keys such as `null` and `undefined` are one group with two entries, whose records may take
+   * turns. So `last` has one state for both. These are the keys of the shuffle, and by an entry's
+   * number that of its key.
+   */
+  readonly #shared: { readonly keys: KeyTable; numbers: Int32Array } | undefined;
+
+  private constructor(
+    task: FlowTask,
+    operator: OperatorOf<"aggregate">,
+    writer: ChannelWriter,
+    [rows, table]: readonly [RowBytes, GroupTable],
+  ) {
+    this.table = table;
+    this.codes = new KeyCodes(table, rows);
+    this.#task = task;
+    this.#operator = operator;
+    this.#writer = writer;
+    this.#decoder = new RecordDecoder(writer.encoder.shapes);
+    this.#rows = rows;
+    this.#functions = rows.memory.kernel<Functions>(code)!;
+    this.#doubles = new Float64Array(rows.memory.buffer);
+    this.#steps = operator.measures.flatMap(({ kind }) => STEPS[kind]);
+    this.#folds = foldsOf(task, operator).map((fold, index) =>
+      MAY_FOLD_PLAINLY.test(operator.measures[index]!.kind) ? fold : undefined,
+    );
+    if (operator.measures.some(({ kind }) => kind === "last"))
+      this.#shared = { keys: new KeyTable(), numbers: new Int32Array(16) };
+    let offset = ENTRY_HEAD_BYTES;
+    for (const { kind } of operator.measures) {
+      this.#offsets.push(offset);
+      offset += 8 * STEPS[kind].flatMap(initialOf).length;
+    }
+  }
+
+  /** The first of `shares` tables of the channel. Undefined if it has no room. */
+  static of(
+    task: FlowTask,
+    operator: OperatorOf<"aggregate">,
+    writer: ChannelWriter,
+    rows: RowBytes,
+    shares: number,
+  ): GroupStates | undefined {
+    const { measures } = operator;
+    if (measures.length > MEASURES_MAX) return undefined;
+    const initial = measures.flatMap(({ kind }) => STEPS[kind].flatMap(initialOf));
+    if (measures.some(({ kind }) => MAY_FOLD_PLAINLY.test(kind))) initial.push(0);
+    const table = GroupTable.of(
+      rows.memory,
+      [writer.channel, task.work.shuffles.length, 0, shares],
+      initial,
+    );
+    return table && new GroupStates(task, operator, writer, [rows, table]);
+  }
+
+  /** Whether the state of a `min` or a `max` in the table takes such values. */
+  takes(measure: number, kind: "number" | "date"): boolean {
+    this.#kinds[measure] ??= kind;
+    return this.#kinds[measure] === kind;
+  }
+
+  /** Sends the states if the next rows might not fit. It overwrites the lists and the slots. */
+  makeRoom(): void {
+    let bytes = this.#shared && this.#folded > 0 ? this.#shared.keys.sizeBytes : 0;
+    for (const fold of this.#folded > 0 ? this.#folds : [])
+      if (fold !== undefined) bytes += fold.extraBytes + this.#folded * STATE_BYTES;
+    const isFull = this.#rests.size > RESTS_MAX || bytes > tableBytesOf(this.#task);
+    if (this.table.isFull() || isFull) this.send();
+  }
+
+  /**
+   * Folds the rows that were just looked up. `columns` has the address of each measure's
+   * numbers: 0 to count all rows, and undefined for none. `others` has the columns for the folds.
+   */
+  fold(
+    rows: number,
+    count: number,
+    columns: readonly (number | undefined)[],
+    others: readonly (Column | undefined)[],
+  ): void {
+    const functions = this.#functions;
+    if (others.some(Boolean)) this.#foldPlainly(rows, count, others);
+    for (const [index, { kind }] of this.#operator.measures.entries()) {
+      const [offset, values] = [this.#offsets[index]!, columns[index]];
+      if (values === undefined) continue;
+      if (STEPS[kind].length === 1) {
+        const fold = kind === "min" ? "least" : kind === "max" ? "most" : "count";
+        functions[fold](count, LIST.entries, offset, rows, values);
+        continue;
+      }
+      this.#addRests(functions.sum(count, LIST.entries, offset, rows, values, RESTS));
+      if (kind !== "standardDeviation") continue;
+      const squares = offset + 8 * (COUNT + SUM);
+      this.#addRests(functions.squares(count, LIST.entries, squares, rows, values, RESTS));
+    }
+  }
+
+  #foldPlainly(first: number, count: number, columns: readonly (Column | undefined)[]): void {
+    const [{ words }, doubles, groups] = [this.#rows, this.#doubles, this.#groups];
+    const offset = ENTRY_HEAD_BYTES + this.table.statesBytes - 8;
+    for (let i = 0; i < count; i++) {
+      const entry = words[(LIST.entries >> 2) + i]!;
+      const at = (entry + offset) >> 3;
+      doubles[at] ||= this.#startGroup(entry);
+      groups[i] = doubles[at]! - 1;
+    }
+    const rows = words.subarray(first >> 2, (first >> 2) + count);
+    for (const [index, column] of columns.entries()) {
+      const fold = this.#folds[index];
+      if (column === undefined || fold!.addColumn?.(groups, column, rows)) continue;
+      const shared = this.#sharedBy(index);
+      for (let i = 0; i < count; i++)
+        fold!.add(shared ? shared[groups[i]!]! : groups[i]!, valueAt(column, rows[i]!));
+    }
+  }
+
+  #startGroup(entry: number): number {
+    const shared = this.#shared;
+    for (const fold of this.#folds) fold?.start(this.#folded);
+    if (shared !== undefined) {
+      sharedKey.position = 0;
+      this.#writeKey(sharedKey, entry);
+      shared.numbers = grown(shared.numbers, this.#folded + 1);
+      shared.numbers[this.#folded] = shared.keys.add(sharedKey.bytes, sharedKey.position);
+    }
+    return ++this.#folded;
+  }
+
+  #sharedBy(measure: number): Int32Array | undefined {
+    return this.#operator.measures[measure]!.kind === "last" ? this.#shared!.numbers : undefined;
+  }
+
+  /** Appends an entry's key as the shuffle has it. Returns where it is in the entry. */
+  #writeKey(to: ByteWriter, entry: number): readonly [start: number, end: number] {
+    const { bytes, words } = this.#rows;
+    const start = entry + ENTRY_HEAD_BYTES + this.table.statesBytes;
+    const end = start + words[entry / 4 + 1]!;
+    for (reader.reset(bytes, start, end); reader.position < end; )
+      writeKey(to, this.#decoder.read(reader), this.#operator.site);
+    return [start, end];
+  }
+
+  #addRests(end: number): void {
+    for (let at = RESTS / 8; at < end / 8; at += 2) {
+      const sum = this.#doubles[at]!;
+      if (!this.#rests.has(sum)) this.#rests.set(sum, new ExactSum());
+      this.#rests.get(sum)!.add(this.#doubles[at + 1]!);
+    }
+  }
+
+  /** Sends all states, in the order of their groups' first records, and empties the table. */
+  send(): void {
+    const [{ table }, rows, writer] = [this, this.#rows, this.#writer];
+    const { keyHead, valueHead } = writer;
+    const counters = this.#task.context.task;
+    counters.COMBINE_INPUT_RECORDS += table.keys;
+    counters.COMBINE_OUTPUT_RECORDS += table.count;
+    rows.bytes.set(keyHead, HEADS);
+    rows.bytes.set(valueHead, HEADS + 16);
+    rows.words.set([...this.#steps, 0], PLAN / 4);
+    const layout = [table.statesBytes, PLAN, HEADS, keyHead.length, valueHead.length];
+    const room = [SLOTS, SLOTS + SLOTS_BYTES, LIST.starts, SLICE_ROWS];
+    const object = this.#operator.grouping?.names === undefined ? this.#placeObject() : 0;
+    const isPlain =
+      object === undefined || this.#kinds.includes("date") || this.#rests.size + this.#folded > 0;
+    for (let entry = table.first; entry < table.end; ) {
+      const count = isPlain
+        ? 0
+        : this.#functions.writeRecords(entry, table.end, ...layout, ...room, object);
+      if (count > 0) writer.sendRows(rows, count);
+      entry = count > 0 ? this.#functions.stopped.value : this.#sendPlainly(entry);
+    }
+    table.clear();
+    this.#rests.clear();
+    this.#shared?.keys.clear();
+    this.#folded = 0;
+  }
+
+  /** Tells the kernel how to write keys that are objects of the first one's shape, if it can. */
+  #placeObject(): number | undefined {
+    const [{ table }, { bytes }] = [this, this.#rows];
+    if (this.#operator.grouping === undefined || table.count === 0) return undefined;
+    const key = table.first + ENTRY_HEAD_BYTES + table.statesBytes;
+    const names = this.#decoder.shapes[bytes.readUInt16BE(key) - (SHAPES << 8)];
+    const { before, sorted, after } = objectKeyOf(names ?? []);
+    if (names === undefined || after.length > 255) return undefined;
+    const head = [bytes[key]!, bytes[key + 1]!, names.length, before[0]!, after.length];
+    bytes.set([...head, ...sorted.map((name) => names.indexOf(name)), ...after], OBJECT);
+    return OBJECT;
+  }
+
+  /** Returns the next entry. */
+  #sendPlainly(entry: number): number {
+    const [writer, { bytes }] = [this.#writer, this.#rows];
+    writer.begin();
+    const [start, end] = this.#writeKey(writer.key, entry);
+    writer.endGroup();
+    writer.key.writeByte(STATES);
+    writer.value.writeBytes(bytes, start, end);
+    // A measure without steps has given each group a number.
+    const group = this.#folded > 0 ? this.#doubles[start / 8 - 1]! - 1 : -1;
+    for (const [index, { kind }] of this.#operator.measures.entries()) {
+      const [at, fold] = [(entry + this.#offsets[index]!) / 8, this.#folds[index]];
+      const isDate = this.#kinds[index] === "date";
+      if (fold === undefined || group < 0) {
+        this.#writeSteps(at, STEPS[kind], isDate);
+        continue;
+      }
+      const chosen = STEPS[kind].length > 0 ? this.#doubles[at]! : Number.NaN;
+      if (!Number.isNaN(chosen)) fold.add(group, isDate ? dateAt(chosen) : chosen);
+      fold.write(this.#sharedBy(index)?.[group] ?? group, writer.value, writer.encoder);
+    }
+    writer.send();
+    return (end + 7) & -8;
+  }
+
+  /** As the kernel does, and with the rests. `first` is the index of the first double. */
+  #writeSteps(first: number, steps: readonly number[], isDate: boolean): void {
+    const { value } = this.#writer;
+    let at = first;
+    for (const step of steps) {
+      const parts: number[] = [];
+      this.#rests.get(8 * at)?.eachPart((part) => parts.push(part));
+      for (const stop = at + Math.abs(step); at < stop; at++) parts.push(this.#doubles[at]!);
+      if (step === CHOSEN && Number.isNaN(parts[0])) parts.pop();
+      if (step === CHOSEN) value.writeByte(parts.length);
+      else if (step !== COUNT) writeNumber(value, parts.length);
+      if (isDate && parts.length > 0) value.writeByte(TAG.date);
+      for (const part of parts) writeNumber(value, part);
+    }
+  }
+}
+
+const [reader, sharedKey] = [new ByteReader(), new ByteWriter()];
+
+function initialOf(step: number): number[] {
+  return step === CHOSEN ? [Number.NaN] : new Array<number>(step).fill(0);
+}

@@ -1,0 +1,122 @@
+/**
+ * Collects what a function gives for the rows of a batch, and makes the narrowest column of it. A
+ * generated loop stores numbers itself, and calls `keep` for any other value.
+ */
+
+import { BATCH_ROWS_MAX, type Column, type TextColumn } from "../../../../api/batch.ts";
+import { isWellFormed, writeWtf8 } from "../../../../api/codec/wtf8.ts";
+import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { isOfDate } from "../frozen-values.ts";
+
+const [MISSING, TEXT, DATE, PRIMITIVE, OBJECT] = [1, 2, 4, 8, 16];
+
+/** About the size of a small object, and of a value in a list. */
+const VALUE_BYTES = 32;
+
+/** What the columns of one loop hold together. */
+export interface HeldResults {
+  /** A guess. It is infinite if they must go on at once. */
+  bytes: number;
+  /** Set once a function with effects has given an object, which it may change in its next call. */
+  hasChangeable: boolean;
+}
+
+export class ResultColumn {
+  /** NaN in the rows of other values. */
+  readonly numbers: Float64Array = new Float64Array(BATCH_ROWS_MAX);
+  readonly #others: unknown[] = new Array(BATCH_ROWS_MAX).fill(undefined);
+  readonly #held: HeldResults | undefined;
+  readonly #hasEffects: boolean;
+  readonly #takesDates: boolean;
+  /** The kinds of the other values as bits, and how many there are. */
+  #kinds = 0;
+  #count = 0;
+  #bytes: ByteWriter | undefined;
+  #places: Int32Array | undefined;
+
+  /** With `takesDates`, only the time of a date matters. */
+  constructor(takesDates: boolean, held?: HeldResults, hasEffects = false) {
+    this.#takesDates = takesDates;
+    this.#held = held;
+    this.#hasEffects = hasEffects;
+  }
+
+  /** Lets go of the values of earlier batches. */
+  clear(): void {
+    this.#others.fill(undefined);
+  }
+
+  keep(row: number, value: unknown): void {
+    this.numbers[row] = Number.NaN;
+    this.#others[row] = value;
+    this.#count++;
+    if (typeof value === "string") {
+      this.#kinds |= isWellFormed.call(value) ? TEXT : PRIMITIVE;
+      if (this.#held) this.#held.bytes += value.length;
+    } else if (value === undefined) this.#kinds |= MISSING;
+    else if (value === null || typeof value === "boolean") this.#kinds |= PRIMITIVE;
+    else if (typeof value === "number" || typeof value === "bigint") this.#kinds |= PRIMITIVE;
+    else this.#keepObject(row, value as object);
+  }
+
+  #keepObject(row: number, value: object): void {
+    const isDate = this.#takesDates && isOfDate(Object.getPrototypeOf(value));
+    const time = isDate ? (value as Date).getTime() : Number.NaN;
+    this.#kinds |= Number.isNaN(time) ? OBJECT : DATE;
+    const held = this.#held;
+    if (held === undefined) return;
+    if (!this.#hasEffects) held.bytes += VALUE_BYTES * (Array.isArray(value) ? value.length : 1);
+    else if (Number.isNaN(time)) Object.assign(held, { bytes: Infinity, hasChangeable: true });
+    else this.#others[row] = new Date(time);
+  }
+
+  /** The column of these rows, which are all that were given. It begins the next batch. */
+  take(rows: Int32Array): Column {
+    const [values, others] = [this.numbers, this.#others];
+    const kinds = this.#kinds & ~MISSING;
+    const [mayLack, hasNumbers] = [kinds !== this.#kinds, this.#count < rows.length];
+    this.#kinds = this.#count = 0;
+    if (kinds === 0) return { kind: "number", values, mayLack };
+    if (kinds === TEXT && !hasNumbers) return this.#texts(rows);
+    if (kinds === DATE && !hasNumbers) {
+      for (const row of rows) values[row] = (others[row] as Date | undefined)?.getTime() ?? NaN;
+      return { kind: "date", values, mayLack };
+    }
+    const at = hasNumbers
+      ? (row: number) => (Number.isNaN(values[row]) ? others[row] : values[row])
+      : (row: number) => others[row];
+    return { kind: "values", at, isPrimitive: (kinds & (DATE | OBJECT)) === 0 };
+  }
+
+  /** The texts become bytes only if a kernel wants them. */
+  #texts(rows: Int32Array): TextColumn {
+    const texts = this.#others as (string | undefined)[];
+    this.#bytes ??= new ByteWriter();
+    this.#places ??= new Int32Array(2 * BATCH_ROWS_MAX);
+    const [writer, places] = [this.#bytes, this.#places];
+    let bytes: Uint8Array | undefined;
+    const encoded = (): Uint8Array => {
+      writer.position = 0;
+      for (let i = 0; i < rows.length; i++) {
+        const row = rows[i]!;
+        const [text, start] = [texts[row], writer.position];
+        if (text !== undefined) writeWtf8(writer, text);
+        places[2 * row] = start;
+        places[2 * row + 1] = text === undefined ? -1 : writer.position - start;
+      }
+      return writer.written();
+    };
+    return {
+      kind: "text",
+      at: (row) => texts[row],
+      get bytes() {
+        bytes ??= encoded();
+        return bytes;
+      },
+      get places() {
+        bytes ??= encoded();
+        return places;
+      },
+    };
+  }
+}

@@ -1,0 +1,247 @@
+/**
+ * Writes the rows of a batch as bytes, with the kernel `rows.ts`: keys for a table, records for a
+ * shuffle or for a run. The bytes are those that the encoders in `encoding/` would write.
+ */
+
+import type { Column, TextColumn } from "../../../../api/batch.ts";
+import { ByteCopier } from "../../../../base/bytes/copy-bytes.ts";
+import { code } from "../../../../kernels/generated/rows.ts";
+import { LIST, type List, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
+import { COLUMNS_SCRATCH, DICTIONARIES_SCRATCH } from "../../../../kernels/scratch.ts";
+import { currentSlotMemory, PerMemory, type SlotMemory } from "../../../../kernels/slot-memory.ts";
+
+/** How a column is written: as a record has it, as a key in either order, or as its own bytes. */
+export const FORM = { value: 0, key: 1, descending: 2, raw: 3 } as const;
+export type Form = (typeof FORM)[keyof typeof FORM];
+
+/** A column, bytes that are the same in each row, or the list in which the place is noted. */
+export type RowPart = { readonly column: Column; readonly form: Form } | Uint8Array | List;
+
+/** Longer rows take the plain path, which checks the limits. */
+export const ROW_BYTES_MAX: number = 32 * 1024;
+/** Kernels write and read 16 bytes at a time. */
+const SPARE_BYTES = 16;
+const NUMBER_BYTES_MAX = 20;
+/** Up to so many bytes are copied whole for the texts among them. */
+const SCATTERED_BYTES = 128 * 1024;
+/** To copy so many bytes for each row is faster than to find those that the rows have. */
+const DENSE_ROW_BYTES = 128;
+
+interface Functions {
+  begin(count: number, starts: number, ends: number, first: number, stride: number): void;
+  putBytes(count: number, ends: number, from: number, length: number): void;
+  putNumbers(...numbers: number[]): void;
+  putBigints(...numbers: number[]): void;
+  putTexts(...numbers: number[]): void;
+  longest(count: number, rows: number, places: number, codes: number): number;
+  endRecords(...numbers: number[]): void;
+}
+
+/** Rows whose columns are in the slot's memory, ready to be written. */
+export interface RowPlan {
+  /** No row takes more bytes. */
+  readonly stride: number;
+  /** The most rows that `write` takes. */
+  readonly rowsMax: number;
+  /** For each part, the address of its numbers, or of its dictionary's codes; otherwise 0. */
+  readonly columns: readonly number[];
+  /** Writes the rows whose indices are at the address `rows`, and fills the lists of borders. */
+  write(rows: number, count: number): void;
+}
+
+export class RowBytes {
+  readonly memory: SlotMemory;
+  readonly functions: Functions;
+  readonly bytes: Buffer;
+  /** The memory as numbers: that at the address `at` is `words[at >> 2]`. */
+  readonly words: Int32Array;
+  readonly #copier: ByteCopier;
+  #columnsEnd = COLUMNS_SCRATCH.offset;
+  #dictionariesEnd = DICTIONARIES_SCRATCH.offset;
+  #dictionaries = new WeakMap<object, readonly [bytes: number, places: number]>();
+  readonly #placed = new Map<Uint8Array, number | undefined>();
+  /** Whether a dictionary has found no room. */
+  #isCrowded = false;
+  /** The address of the batch's `rows`, and their number. */
+  rows = 0;
+  count = 0;
+  #given: Int32Array = new Int32Array(0);
+
+  private constructor(memory: SlotMemory, functions: Functions) {
+    this.memory = memory;
+    this.functions = functions;
+    this.bytes = Buffer.from(memory.buffer);
+    this.words = new Int32Array(memory.buffer);
+    this.#copier = new ByteCopier(this.bytes);
+  }
+
+  /** That of the running attempt; undefined without kernels. */
+  static current(): RowBytes | undefined {
+    return RowBytes.#instances.of(currentSlotMemory());
+  }
+
+  static readonly #instances = new PerMemory((memory) => {
+    const functions = memory.kernel<Functions>(code);
+    return functions && new RowBytes(memory, functions);
+  });
+
+  /** Begins with the rows of another batch. Earlier plans and addresses are no longer valid. */
+  enter(rows: Int32Array): void {
+    this.#columnsEnd = COLUMNS_SCRATCH.offset;
+    if (this.#isCrowded) {
+      this.#isCrowded = false;
+      this.#dictionariesEnd = DICTIONARIES_SCRATCH.offset;
+      this.#dictionaries = new WeakMap();
+    }
+    if (this.#placed.size > 0) this.#placed.clear();
+    this.#given = rows;
+    this.count = rows.length;
+    this.rows = this.place(rows)!;
+  }
+
+  /** The address of these numbers, which are copied if need be. Undefined if there is no room. */
+  place(view: ArrayBufferView): number | undefined {
+    if (view.buffer === this.memory.buffer) return view.byteOffset;
+    const at = this.#take(view.byteLength);
+    return at && this.#copy(view, at);
+  }
+
+  #take(byteLength: number): number | undefined {
+    const at = this.#columnsEnd;
+    const end = at + roomFor({ byteLength });
+    if (end > COLUMNS_SCRATCH.offset + COLUMNS_SCRATCH.bytes) return undefined;
+    this.#columnsEnd = end;
+    return at;
+  }
+
+  /** As `place`, for an array with `size` numbers for each row. Only the batch's are copied. */
+  placeRows(all: Float64Array | BigInt64Array | Int32Array, size = 1): number | undefined {
+    const first = size * (this.#given[0] ?? 0);
+    const at = this.place(all.subarray(first, size * ((this.#given.at(-1) ?? -1) + 1)));
+    return at && at - first * all.BYTES_PER_ELEMENT;
+  }
+
+  #copy({ buffer, byteOffset, byteLength }: ArrayBufferView, at: number): number {
+    // `set` copies to shared memory word by word, or even byte by byte.
+    if (byteLength > 0)
+      this.bytes.fill(new Uint8Array(buffer, byteOffset, byteLength), at, at + byteLength);
+    return at;
+  }
+
+  /** The addresses of the bytes, the places and the codes. */
+  placeTexts({ bytes, places, codes }: TextColumn): (number | undefined)[] {
+    if (codes !== undefined) {
+      const at = this.#dictionariesEnd;
+      const end = at + roomFor(bytes) + roomFor(places);
+      const fits = end <= DICTIONARIES_SCRATCH.offset + DICTIONARIES_SCRATCH.bytes;
+      this.#isCrowded ||= !fits && !this.#dictionaries.has(places);
+      if (fits && !this.#dictionaries.has(places)) {
+        this.#dictionaries.set(places, [
+          this.#copy(bytes, at),
+          this.#copy(places, at + roomFor(bytes)),
+        ]);
+        this.#dictionariesEnd = end;
+      }
+      return [...(this.#dictionaries.get(places) ?? [undefined]), this.placeRows(codes)];
+    }
+    if (bytes.buffer === this.memory.buffer)
+      return [bytes.byteOffset, this.placeRows(places, 2), 0];
+    const rows = this.#given;
+    if (bytes.length <= Math.min(DENSE_ROW_BYTES * rows.length, 2 * SCATTERED_BYTES))
+      return [this.#placeOnce(bytes), this.placeRows(places, 2), 0];
+    let [start, end, sum] = [bytes.length, 0, 0];
+    for (let i = 0; i < rows.length; i++) {
+      const from = places[2 * rows[i]!]!;
+      const length = places[2 * rows[i]! + 1]!;
+      if (length < 0) continue;
+      start = Math.min(start, from);
+      end = Math.max(end, from + length);
+      sum += length;
+    }
+    if (end - start > Math.max(SCATTERED_BYTES, 2 * sum))
+      return this.#gatherTexts(bytes, places, sum);
+    const at = this.place(bytes.subarray(start, Math.max(start, end)));
+    return [at && at - start, this.placeRows(places, 2), 0];
+  }
+
+  /** Several columns may have their texts in these bytes, and one may be both a key and a value. */
+  #placeOnce(bytes: Uint8Array): number | undefined {
+    if (!this.#placed.has(bytes)) this.#placed.set(bytes, this.place(bytes));
+    return this.#placed.get(bytes);
+  }
+
+  /** Copies texts one by one that lie far apart, as those of a join's side do. */
+  #gatherTexts(bytes: Uint8Array, places: Int32Array, sum: number): (number | undefined)[] {
+    const [rows, copier, { words }] = [this.#given, this.#copier, this];
+    const own = this.#take(8 * (rows.at(-1)! + 1));
+    let end = this.#take(sum);
+    if (own === undefined || end === undefined) return [undefined];
+    for (let i = 0; i < rows.length; i++) {
+      const at = 2 * rows[i]!;
+      const [from, length] = [places[at]!, places[at + 1]!];
+      words[(own >> 2) + at] = end;
+      words[(own >> 2) + at + 1] = length;
+      if (length > 0) end = copier.copy(bytes, from, from + length, end);
+    }
+    return [0, own, 0];
+  }
+
+  /** Undefined if a column has other values than kernels know, or a row may be too long. */
+  plan(parts: readonly RowPart[]): RowPlan | undefined {
+    const { functions, bytes } = this;
+    const steps: ((rows: number, count: number) => void)[] = [];
+    const columns: number[] = [];
+    let stride = SPARE_BYTES;
+    for (const part of parts) {
+      let address = 0;
+      if (typeof part === "number") {
+        steps.push((_, count) => bytes.copyWithin(part, LIST.ends, LIST.ends + 4 * count));
+      } else if (part instanceof Uint8Array) {
+        const from = this.place(part);
+        if (from === undefined) return undefined;
+        stride += part.length;
+        steps.push((_, count) => functions.putBytes(count, LIST.ends, from, part.length));
+      } else if (part.column.kind === "text") {
+        const place = this.placeTexts(part.column) as number[];
+        if (place.includes(undefined!)) return undefined;
+        address = place[2]!;
+        const longest = functions.longest(this.count, this.rows, place[1]!, place[2]!);
+        stride += 5 + (part.form === FORM.value || part.form === FORM.raw ? longest : 2 * longest);
+        steps.push((rows, count) =>
+          functions.putTexts(count, LIST.ends, rows, ...place, part.form),
+        );
+      } else {
+        const { column, form } = part;
+        const values = column.kind === "values" ? undefined : this.placeRows(column.values);
+        if (values === undefined) return undefined;
+        address = values;
+        const isDate = Number(column.kind === "date");
+        stride += NUMBER_BYTES_MAX;
+        steps.push((rows, count) =>
+          column.kind === "bigint"
+            ? functions.putBigints(count, LIST.ends, rows, values, form)
+            : functions.putNumbers(count, LIST.ends, rows, values, isDate, form),
+        );
+      }
+      columns.push(address);
+    }
+    if (stride > ROW_BYTES_MAX) return undefined;
+    const write = (rows: number, count: number): void => {
+      functions.begin(count, LIST.starts, LIST.ends, SLOTS, stride);
+      for (const step of steps) step(rows, count);
+    };
+    const rowsMax = Math.min(SLICE_ROWS, Math.floor(SLOTS_BYTES / stride));
+    return { stride, rowsMax, columns, write };
+  }
+
+  /** Calls `take` for each slice of the batch, with the address of its rows and their number. */
+  slices(rowsMax: number, take: (rows: number, count: number) => void): void {
+    const [first, all] = [this.rows, this.count];
+    for (let done = 0; done < all; done += rowsMax)
+      take(first + 4 * done, Math.min(rowsMax, all - done));
+  }
+}
+
+function roomFor({ byteLength }: Pick<ArrayBufferView, "byteLength">): number {
+  return (byteLength + 2 * SPARE_BYTES) & -SPARE_BYTES;
+}

@@ -1,0 +1,87 @@
+/**
+ * Takes a column apart for `RowBytes`, as a value or as a key. Values that kernels do not know,
+ * such as booleans and arrays, are encoded here, and kernels copy their bytes. If one is unfit, the
+ * column stays one part, for which `RowBytes` has no plan; then the plain path names its record.
+ */
+
+import type { Column } from "../../../../api/batch.ts";
+import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { LIST_KEY, objectKeyOf, writeKey, writeSortKey } from "../encoding/keys.ts";
+import type { RecordEncoder } from "../encoding/record-encoder.ts";
+import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
+import { columnNamed, fieldsOf, NO_COLUMN, presentRows } from "./columns.ts";
+import { FORM, type Form, type RowPart } from "./row-bytes.ts";
+
+/** No error with this place is shown. */
+const NO_SITE = {};
+
+/** As this encoder would write the values of these rows. */
+export function valueParts(column: Column, rows: Int32Array, encoder: RecordEncoder): RowPart[] {
+  if (column === NO_COLUMN) return [Uint8Array.of(TAG.undefined)];
+  const fields = fieldsOf(column);
+  const length = fields?.columns.length ?? 0;
+  if (fields?.isList && SMALL_NUMBERS + length < SHAPES) {
+    const head = Uint8Array.of(TAG.array, SMALL_NUMBERS + length);
+    return [head, ...fields.columns.flatMap((each) => valueParts(each, rows, encoder))];
+  }
+  const shape = fields && !fields.isList ? encoder.numberOfNames(fields.names) : -1;
+  if (shape === -1)
+    return [partOf(column, rows, FORM.value, (to, value) => encoder.write(to, value, NO_SITE))];
+  // An object has the names that are integers first.
+  const columns = encoder.shapes[shape]!.map((name) => columnNamed(fields!, name)!);
+  const head = Uint8Array.of(SHAPES | (shape >> 8), shape);
+  return [head, ...columns.flatMap((each) => valueParts(each, rows, encoder))];
+}
+
+/** As `writeSortKey` would write them. */
+export function orderedKeyParts(column: Column, rows: Int32Array, isDescending = false): RowPart[] {
+  const fields = fieldsOf(column);
+  if (!isDescending && fields?.isList && fields.columns.every(({ kind }) => kind !== "values")) {
+    const parts = fields.columns.map((each) => ({ column: each, form: FORM.key }));
+    return [LIST_KEY.before, ...parts, LIST_KEY.after];
+  }
+  const form = isDescending ? FORM.descending : FORM.key;
+  return [partOf(column, rows, form, (to, key) => writeSortKey(to, key, isDescending, NO_SITE))];
+}
+
+/** As `writeKey` would write them. */
+export function keyParts(column: Column, rows: Int32Array): RowPart[] {
+  const fields = fieldsOf(column);
+  if (fields?.isList)
+    return [LIST_KEY.before, ...fields.columns.flatMap((it) => keyParts(it, rows)), LIST_KEY.after];
+  // A missing field changes the key of an object.
+  if (!fields || presentRows(column, rows).length < rows.length)
+    return [partOf(column, rows, FORM.key, (to, key) => writeKey(to, key, NO_SITE))];
+  const { sorted, before, after } = objectKeyOf(fields.names);
+  return [before, ...sorted.flatMap((name) => keyParts(columnNamed(fields, name)!, rows)), after];
+}
+
+function partOf(
+  column: Column,
+  rows: Int32Array,
+  form: Form,
+  write: (to: ByteWriter, value: unknown) => void,
+): RowPart {
+  if (column.kind !== "values") return { column, form };
+  const writer = new ByteWriter(16 * rows.length);
+  const places = new Int32Array(2 * ((rows.at(-1) ?? 0) + 1));
+  try {
+    for (let i = 0; i < rows.length && writer.position <= ENCODED_BYTES_MAX; i++) {
+      const [row, start] = [rows[i]!, writer.position];
+      write(writer, column.at(row));
+      places[2 * row] = start;
+      places[2 * row + 1] = writer.position - start;
+    }
+  } catch {
+    return { column, form };
+  }
+  if (writer.position > ENCODED_BYTES_MAX) return { column, form };
+  return {
+    column: { kind: "text", bytes: writer.written(), places, at: NOT_READ },
+    form: FORM.raw,
+  };
+}
+
+/** More would not fit the room that `RowBytes` has for columns. */
+const ENCODED_BYTES_MAX = 1024 * 1024;
+const NOT_READ = (): undefined => undefined;

@@ -1,0 +1,162 @@
+/**
+ * Collects records of one layout as columns. It copies their values at once, so a function may
+ * change a record that it has given.
+ */
+
+import { BATCH_ROWS_MAX, type Batch, type Column, rowRange } from "../../../../api/batch.ts";
+import type { FoundWords } from "../../../../api/words/found-words.ts";
+import { compiled } from "../../../../base/compiled.ts";
+import type { Getter } from "../../physical/operators.ts";
+import { asBatch, columnOf, listOf, NO_COLUMN } from "../batches/columns.ts";
+import { fieldsOfArray } from "../encoding/record-format.ts";
+import type { Push } from "../flow-task.ts";
+import { isOfDate } from "../frozen-values.ts";
+import { JoinedTexts } from "./joined-texts.ts";
+import { checksOf, type Layout, type Leaf } from "./layout.ts";
+
+/** A record with more may be too large for the shuffle, and is left to the sink's own checks. */
+const ROW_CHARS_MAX = 4096;
+/** The batch then fits the room that `RowBytes` has for columns. */
+const BATCH_CHARS_MAX = 256 * 1024;
+/** From this length on, V8 makes a text a slice, which keeps its whole line in memory. */
+const SLICED_CHARS_MIN = 13;
+/** The texts are encoded after so many rows that may have a slice. */
+const SLICED_ROWS_MAX = 32;
+
+/** Where the values of a leaf are. */
+type Cells = Float64Array | JoinedTexts | unknown[] | undefined;
+
+/** How the rows are made, if they are lists of what functions pick from records. */
+export interface Picking {
+  readonly getters: readonly Getter[];
+  /** For each getter: whether it returns an object or a list that the code spells out. */
+  readonly areLiterals: readonly boolean[];
+  /** Takes a row of another layout. */
+  readonly other: Push;
+}
+
+export class CollectedRows {
+  readonly layout: Layout;
+  /** False if the record has another layout; then it has taken nothing. */
+  readonly add: (record: unknown) => boolean;
+  /** With a `Picking`: adds the row of a record without making it. */
+  readonly pick: Push;
+  /** The generated function uses these. */
+  count = 0;
+  chars = 0;
+  slicedRows = 0;
+  mayLack = false;
+  readonly #cells: readonly Cells[];
+  readonly #texts: readonly JoinedTexts[];
+  readonly #onFull: () => void;
+
+  /** `onFull` has to call `take`. The id gives the code feedback of its own in V8. */
+  constructor(layout: Layout, id: number, onFull: () => void, picking: Picking | undefined) {
+    const { getters = [], areLiterals, other } = picking ?? {};
+    const values = getters.map((_, index) => `record_${index}`);
+    const picks = values.map((it, index) => `const ${it} = get${index}(record);`);
+    const picked = picking && codeOf(layout, `return other([${values}]);`, areLiterals);
+    this.layout = layout;
+    this.#cells = checksOf(layout, "").leaves.map(([leaf]) => cellsOf(leaf));
+    this.#texts = this.#cells.filter((cells) => cells instanceof JoinedTexts);
+    this.#onFull = onFull;
+    const make = compiled<(...given: unknown[]) => [CollectedRows["add"], Push]>(
+      [
+        ...[
+          "held",
+          "onFull",
+          "isOfDate",
+          "fieldsOfArray",
+          "other",
+          ...getters.map((_, index) => `get${index}`),
+        ],
+        ...this.#cells.map((_, index) => `c${index}`),
+      ],
+      `return [
+        function collect${id}(record) { ${codeOf(layout, "return false;")} return true; },
+        function pick${id}(record) { ${picks.join(" ")} ${picked ?? ""} },
+      ];`,
+    )!;
+    [this.add, this.pick] = make(
+      this,
+      onFull,
+      isOfDate,
+      fieldsOfArray,
+      other,
+      ...getters,
+      ...this.#cells,
+    );
+  }
+
+  /**
+   * Adds a row for each word, without making its string. All leaves must be the word or nothing.
+   * False if it has taken none.
+   */
+  addWords(words: FoundWords): boolean {
+    const texts = this.#texts;
+    const length = words.textLength ?? Number.POSITIVE_INFINITY;
+    const isShort = texts.length > 0 && length * texts.length <= ROW_CHARS_MAX;
+    const first = isShort && this.count + length < BATCH_ROWS_MAX ? words.find() : -1;
+    if (first === -1) return false;
+    const row = this.count;
+    for (let i = 0; i < texts.length; i++) this.count = texts[i]!.addWords(row, words, first);
+    words.return();
+    this.chars += length * texts.length;
+    // It leaves room for the words of a longer text.
+    if (this.chars > BATCH_CHARS_MAX || this.count + 2 * length >= BATCH_ROWS_MAX) this.#onFull();
+    return true;
+  }
+
+  encode(): void {
+    for (const texts of this.#texts) texts.encode(this.count);
+    this.slicedRows = 0;
+  }
+
+  /** The records so far. The batch is valid until the next one is added. */
+  take(): Batch {
+    const { count, mayLack } = this;
+    let leaves = 0;
+    const columnFor = (part: Layout): Column => {
+      if (typeof part === "object") {
+        const columns = part.parts.map(columnFor);
+        return columnOf(part.kind === "list" ? listOf(columns) : { names: part.names, columns });
+      }
+      const cells = this.#cells[leaves++];
+      if (cells instanceof JoinedTexts) return cells.take(count);
+      if (cells instanceof Float64Array)
+        return { kind: part as "number" | "date", values: cells, mayLack };
+      return cells ? { kind: "values", at: (row) => cells[row], isPrimitive: true } : NO_COLUMN;
+    };
+    this.count = this.chars = this.slicedRows = 0;
+    this.mayLack = false;
+    return asBatch(columnFor(this.layout), rowRange(0, count));
+  }
+}
+
+function codeOf(layout: Layout, refusal: string, areLiterals?: readonly boolean[]): string {
+  const { code, leaves } = checksOf(layout, refusal, areLiterals);
+  const lengths = leaves.flatMap(([leaf, it]) => (leaf === "text" ? `(${it}?.length ?? 0)` : []));
+  return `${code}
+    const chars = ${[0, ...lengths].join(" + ")};
+    if (chars > ${ROW_CHARS_MAX}) ${refusal}
+    const row = held.count++;
+    ${leaves.map(([leaf, it], index) => storeOf(leaf, it, `c${index}`)).join("\n")}
+    if ((held.chars += chars) > ${BATCH_CHARS_MAX} || row === ${BATCH_ROWS_MAX - 1}) onFull();
+    else if (chars >= ${SLICED_CHARS_MIN} && ++held.slicedRows === ${SLICED_ROWS_MAX})
+      held.encode();`;
+}
+
+function cellsOf(leaf: Leaf): Cells {
+  if (leaf === "text") return new JoinedTexts();
+  if (leaf === "flag") return new Array(BATCH_ROWS_MAX).fill(undefined);
+  return leaf === "nothing" ? undefined : new Float64Array(BATCH_ROWS_MAX);
+}
+
+/** The code that stores the variable `it` in the `row` of these cells. */
+function storeOf(leaf: Leaf, it: string, cells: string): string {
+  if (leaf === "nothing") return "";
+  if (leaf === "flag") return `${cells}[row] = ${it};`;
+  if (leaf === "text") return `${cells}.add(row, ${it});`;
+  return `if (${it} !== undefined) ${cells}[row] = ${leaf === "date" ? `${it}.getTime()` : it};
+    else { ${cells}[row] = NaN; held.mayLack = true; }`;
+}

@@ -1,0 +1,183 @@
+/**
+ * Stands before the sink of a shuffle, and makes batches of the records that come one by one: from
+ * lines of text, a `flatMap`, a function of groups. A record of another layout goes to the sink as
+ * it is, after those that were collected.
+ *
+ * What always holds: the sink cannot refuse a collected record, which no message could name any
+ * more. A sink refuses a value for its type or its size, and it has taken each type as a record.
+ */
+
+import { type Batch, valueAt } from "../../../../api/batch.ts";
+import { FoundWords } from "../../../../api/words/found-words.ts";
+import { ownCopy } from "../../../../base/compiled.ts";
+import type { Returned } from "../../expressions/uses.ts";
+import type { Graph, Operator, OperatorOf, Picked } from "../../physical/operators.ts";
+import { batchChannel } from "../batches/batch-channel.ts";
+import { asColumn } from "../batches/columns.ts";
+import type { Push, Sink } from "../flow-task.ts";
+import { CollectedRows, type Picking } from "./collected-rows.ts";
+import { layoutOf } from "./layout.ts";
+
+/** With more, the records have no common layout. */
+const LAYOUTS_MAX = 8;
+const LAYOUT_CHARS_MAX = 4096;
+/** To send a batch costs about as much as collecting this many records saves. */
+const BATCH_COST = 256;
+/** It stops collecting when that has cost so much more than it has saved. */
+const LOSS_MAX = 64 * BATCH_COST;
+
+type BatchSink = Sink & Required<Pick<Sink, "takeBatch">>;
+
+export function takesBatches(sink: Sink): sink is BatchSink {
+  return sink.takeBatch !== undefined;
+}
+
+export class CollectingSink implements Sink {
+  readonly push: Push;
+  /** What takes the records of the operator before: `push`, or the result of `picking`. */
+  entry: Push;
+  /** Undefined before the first layout, and after it has stopped. */
+  rows: CollectedRows | undefined;
+  readonly #sink: BatchSink;
+  readonly #id: number;
+  /** The fields that the sink reads by name, and whether it reads nothing else. */
+  readonly #fields: readonly string[];
+  readonly #isNarrow: boolean;
+  #picking: Picking | undefined;
+  /** The row that `entry` makes of a text; undefined if a function has to see the text. */
+  #textRow: unknown = "";
+  /** Whether `rows` has the layout of that row. */
+  #takesWords = false;
+  #layouts = 0;
+  #loss = 0;
+
+  constructor(
+    sink: BatchSink,
+    operator: Operator & { picked: Picked | readonly Picked[] },
+    port: number,
+  ) {
+    const { fields, others } = operator.reads[port]!;
+    const { recordIndex } = [operator.picked].flat()[port]!;
+    this.#sink = sink;
+    this.#id = operator.id;
+    this.#fields = [...new Set(fields)];
+    this.#isNarrow = others === "none" && recordIndex === undefined;
+    this.push = ownCopy(`${operator.id} ${port}`, pushInto)(this, sink.push);
+    this.entry = this.push;
+  }
+
+  /** Takes the place of `plain`, the push of the map that makes the rows. */
+  picking(graph: Graph, map: OperatorOf<"map" | "flatMap" | "filter">, plain: Push): Push {
+    const { returns } = graph;
+    const areLiterals = map.getters!.map((get, index) => {
+      if (index === map.pickers!.length) return getsBareLists(graph, map);
+      const returned = returns.get(get);
+      if (returned?.kind === "list") return true;
+      return returned?.kind === "object" && returned.parts.every(({ name }) => name !== undefined);
+    });
+    this.#picking = { getters: map.getters!, areLiterals, other: this.push };
+    const copies = map.pickers!.every(
+      (by) => by === undefined || (typeof by === "function" && isCopy(returns.get(by))),
+    );
+    this.#textRow = copies ? map.getters!.map((get) => get("")) : undefined;
+    this.entry = ownCopy(map.id, pickInto)(this, plain);
+    return this.entry;
+  }
+
+  /** Takes all that a `flatMap` has returned in the place of `entry`, if `words` has made it. */
+  readonly takeWords = (results: unknown): boolean =>
+    this.#takesWords && results instanceof FoundWords && this.rows?.addWords(results) === true;
+
+  check(record: unknown): void {
+    this.#sink.check(record);
+  }
+
+  /** Takes a record that `rows` has not taken. False if it has stopped collecting. */
+  takeOther(record: unknown): boolean {
+    if (this.#loss > LOSS_MAX) return false;
+    this.#send();
+    this.#sink.push(record);
+    this.#loss += BATCH_COST;
+    if (this.#loss > LOSS_MAX) this.rows = undefined;
+    else if (this.#layouts < LAYOUTS_MAX) this.#learn(record);
+    return true;
+  }
+
+  #learn(record: unknown): void {
+    const [fields, before] = [this.#fields, this.rows?.layout];
+    const only = this.#isNarrow ? fields : undefined;
+    const layout = layoutOf(record, only, before);
+    // A field that is no column may still be one that the record inherits or hides.
+    const names = typeof layout === "object" ? layout.names : [];
+    if (layout === undefined || !fields.every((name) => names.includes(name))) return;
+    const text = JSON.stringify(layout);
+    if (text.length > LAYOUT_CHARS_MAX || text === JSON.stringify(before)) return;
+    this.#layouts++;
+    this.#takesWords = text === JSON.stringify(layoutOf(this.#textRow, only, undefined));
+    this.rows = new CollectedRows(layout, this.#id, () => this.#send(), this.#picking);
+  }
+
+  #send(): void {
+    const count = this.rows?.count ?? 0;
+    if (count === 0) return;
+    const batch = this.rows!.take();
+    batchChannel.publish(batch.rows.length);
+    if (this.#sink.takeBatch(batch)) {
+      this.#loss = Math.max(0, this.#loss - count);
+      return;
+    }
+    const records = asColumn(batch);
+    for (let row = 0; row < count; row++) this.#sink.push(valueAt(records, row));
+    this.#loss += count;
+    if (this.#loss > LOSS_MAX) this.rows = undefined;
+  }
+
+  takeBatch(batch: Batch): boolean {
+    this.#send();
+    return this.#sink.takeBatch(batch);
+  }
+
+  finish(): void | Promise<void> {
+    this.#send();
+    return this.#sink.finish?.();
+  }
+}
+
+/**
+ * Whether the records of a picking map are array literals that nothing has changed. To search an
+ * array for other properties costs more than to copy it.
+ */
+function getsBareLists(
+  { operators, returns, effects }: Graph,
+  map: OperatorOf<"map" | "flatMap" | "filter">,
+): boolean {
+  const maker = map.parents[0]!;
+  return (
+    maker.kind === "map" &&
+    returns.get(maker.f)?.kind === "list" &&
+    operators.every(
+      ({ id, parents }) => id === map.id || parents.every((it) => it.id !== maker.id),
+    ) &&
+    map.pickers!.every((by) => typeof by !== "function" || effects.get(by)?.isPure)
+  );
+}
+
+/** Whether a function only returns its record, perhaps in an object or a list. */
+function isCopy(returned: Returned | undefined): boolean {
+  if (!returned?.isAll) return false;
+  const { kind, parts } = returned;
+  return parts.every(
+    ({ name, path }) => path?.length === 0 && (kind !== "object" || name !== undefined),
+  );
+}
+
+function pickInto(sink: CollectingSink, plain: Push): Push {
+  return (record) => (sink.rows === undefined ? plain(record) : sink.rows.pick(record));
+}
+
+function pushInto(sink: CollectingSink, plain: Push): Push {
+  return (record) => {
+    const { rows } = sink;
+    if ((rows === undefined || !rows.add(record)) && !sink.takeOther(record)) plain(record);
+  };
+}

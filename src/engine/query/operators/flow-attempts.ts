@@ -1,0 +1,274 @@
+/**
+ * The attempts of a dataset's step.
+ *
+ *     map      split ─▶ operators ─▶ channels of the shuffle, runs, parts
+ *     reduce   regions ─▶ merge ─▶ groups ─▶ results of each channel ─▶ operators ─▶ runs, parts
+ *
+ * What always holds: either an attempt returns all its files, or it throws and leaves none.
+ */
+
+import type { InputFormat, RecordReader, Split } from "../../../api/input.ts";
+import { keepRecord } from "../../../api/keep-record.ts";
+import { type Counters, LINE_COUNTERS, zeroTaskCounters } from "../../../api/results/counters.ts";
+import type { TaskFile } from "../../../files/commit/part/written.ts";
+import { borrowSlotMemory, returnSlotMemory } from "../../../kernels/slot-memory.ts";
+import { arenaBytesFor } from "../../shuffle/merge/merge-plan.ts";
+import { type MergedRuns, mergeRuns } from "../../shuffle/merge/merge-runs.ts";
+import { openReader } from "../../task/read/open-reader.ts";
+import { ReduceMemory } from "../../task/reduce/reduce-memory.ts";
+import { KeySample, sampleKeys } from "../../task/sample-attempt.ts";
+import { TaskFiles } from "../../task/task-files.ts";
+import type {
+  Attempted,
+  MapResult,
+  MapTaskSpec,
+  ReduceResult,
+  ReduceTaskSpec,
+  SampleTaskSpec,
+} from "../../task/task-spec.ts";
+import type { WholeGraph } from "../physical/add-writers.ts";
+import { functionsAt } from "../physical/operators.ts";
+import { RecordEncoder } from "./encoding/record-encoder.ts";
+import { storedFormat } from "./encoding/stored-records.ts";
+import { Flow } from "./flow.ts";
+import { FlowLoop } from "./flow-loop.ts";
+import type { FlowTask, Push, TakeBatch } from "./flow-task.ts";
+import { RecordUnits } from "./record-units.ts";
+import { channelReducer, channelSink } from "./shuffle/channels.ts";
+import { type ReducedChannel, ResultsReader } from "./shuffle/results-reader.ts";
+import { ShuffleGroups } from "./shuffle/shuffle-groups.ts";
+import { type ShuffleOutput, ShuffleWriter } from "./shuffle/shuffle-writer.ts";
+import type { Work } from "./work.ts";
+
+/** The format that reads a split. A split without segments is read as an empty run. */
+export function formatOf(
+  graph: WholeGraph,
+  work: Work,
+  split: Split,
+): InputFormat<unknown, unknown> {
+  const source = split.segments.length === 0 ? undefined : sourceOf(graph, work, split);
+  return source?.format ?? storedFormat();
+}
+
+function sourceOf({ sources }: WholeGraph, { inputs }: Work, { input = 0 }: Split) {
+  const { root, isStored } = inputs[input]!;
+  return isStored ? undefined : sources.find(({ operator }) => operator.id === root);
+}
+
+/**
+ * Connects the operators of a split's input. Returns the function that takes a reader's records.
+ */
+async function entryOf({ graph, work }: FlowTask, split: Split, flow: Flow) {
+  const { root, isStored } = work.inputs[split.input ?? 0]!;
+  const push = await flow.from(graph.operators[root]!, isStored);
+  const source = sourceOf(graph, work, split);
+  // A format with columns makes a new row each time, and so does a decoder.
+  const isNew =
+    source === undefined || source.records !== undefined || source.format.only !== undefined;
+  if ((isNew || source.format.lookingAt !== undefined) && source?.withKeys !== true) {
+    const takeBatch = flow.batchesInto(push, graph.operators[root]!);
+    return Object.assign((_: unknown, value: unknown) => push(value), { takeBatch });
+  }
+  // A reader may use one object for all its keys, and one buffer for all its values.
+  if (!source!.withKeys) return (_: unknown, value: unknown) => push(keepRecord(value));
+  return (key: unknown, value: unknown) =>
+    push([typeof key === "object" ? { ...key } : key, keepRecord(value)]);
+}
+
+export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Attempted<MapResult>> {
+  const { graph, work, context, progress, fetchRun } = task;
+  const { split, share } = spec;
+  const [files, loop, lines] = [new TaskFiles(spec), new FlowLoop(task, spec), zeroTaskCounters()];
+  const hasGroups = work.shuffles
+    .map((id) => graph.operators[id]!)
+    .some((it) =>
+      it.kind === "groups" ? typeof it.each === "number" : /^(aggregate|distinct)$/.test(it.kind),
+    );
+  const shuffle = spec.partitions > 0 ? new ShuffleWriter(spec, hasGroups, progress) : undefined;
+  // Kernels work in the slot's memory, which otherwise only the shuffle borrows.
+  const memory = shuffle ? undefined : borrowSlotMemory(arenaBytesFor(spec.memoryBytes));
+  const { links } = work.inputs[split.input ?? 0]!;
+  const flow = new Flow({
+    task,
+    links,
+    units: loop.units,
+    files,
+    shuffleSink: (operator, port) => channelSink(task, operator, port, shuffle!),
+  });
+  const start = share?.start ?? 0;
+  const counters = (): Counters => {
+    const sums = context.task;
+    sums.MAP_INPUT_RECORDS = Math.max(0, loop.read.records - start);
+    sums.MAP_INPUT_BYTES = loop.read.bytes;
+    sums.MAP_SKIPPED_RECORDS = loop.guard.bad.list.length;
+    sums.MAP_OUTPUT_RECORDS = shuffle?.records ?? 0;
+    sums.MAP_OUTPUT_BYTES = shuffle?.collector.outputBytes ?? 0;
+    sums.MAP_OUTPUT_MATERIALIZED_BYTES = shuffle?.collector.materializedBytes ?? 0;
+    sums.SPILLED_RECORDS = shuffle?.spilledRecords ?? 0;
+    return context.counters();
+  };
+  let reader: RecordReader<unknown, unknown> | undefined;
+  try {
+    const take = await entryOf(task, split, flow);
+    const onAlive = loop.units.isGuarded ? () => progress.showAlive() : undefined;
+    reader = openReader(formatOf(graph, work, split), split, { fetchRun, onAlive, counts: lines });
+    await loop.run(reader, flow, take, start);
+    const { records: end } = loop.read;
+    // If attempts share a split, each reads it from its start. The last counts its lines.
+    const hasEndedSplit = end >= start && !progress.isBeyondEnd(end);
+    if (hasEndedSplit) for (const name of LINE_COUNTERS) context.task[name] = lines[name];
+    const output = (await shuffle?.finish(progress.pacer)) ?? { path: "", regions: [] };
+    const written = await files.finish(() => progress.showAlive());
+    countFiles(context.task, written);
+    const warnings = hasEndedSplit ? reader.warnings : undefined;
+    const spills = shuffle?.collector.spills ?? 0;
+    return {
+      kind: "map",
+      output,
+      end,
+      warnings,
+      files: written,
+      counters: counters(),
+      spills,
+      ...skipsOf(loop),
+    };
+  } catch (error) {
+    shuffle?.collector.discard();
+    flow.discard(error);
+    files.discard();
+    task.onFailure?.(counters());
+    throw error;
+  } finally {
+    reader?.close();
+    if (memory !== undefined) returnSlotMemory(memory);
+  }
+}
+
+export async function runFlowReduce(
+  task: FlowTask,
+  spec: ReduceTaskSpec,
+): Promise<Attempted<ReduceResult>> {
+  const { graph, work, context, progress } = task;
+  const { regions, memoryBytes, directory, fileName } = spec;
+  const [files, loop, memory] = [
+    new TaskFiles(spec),
+    new FlowLoop(task, spec),
+    new ReduceMemory(memoryBytes),
+  ];
+  const flow = new Flow({ task, links: work.reduced, units: loop.units, files });
+  const sums = context.task;
+  let merged: MergedRuns | undefined;
+  let groups: ShuffleGroups | undefined;
+  let reader: ResultsReader | undefined;
+  const counters = (): Counters => {
+    sums.SHUFFLED_MAPS = regions.length;
+    sums.REDUCE_SHUFFLE_BYTES = regions.reduce((sum, region) => sum + region.lengthBytes, 0);
+    sums.REDUCE_INPUT_GROUPS = groups?.groups ?? 0;
+    sums.REDUCE_INPUT_RECORDS = groups?.records ?? 0;
+    sums.REDUCE_SKIPPED_GROUPS = loop.guard.bad.list.length;
+    sums.SPILLED_RECORDS = merged?.spilledRecords ?? 0;
+    return context.counters();
+  };
+  try {
+    const channels: ReducedChannel[] = [];
+    const takes = new Map<Push, TakeBatch>();
+    for (const id of work.shuffles) {
+      const operator = graph.operators[id]!;
+      const next = await flow.from(operator);
+      const counted: Push = (record) => {
+        sums.JOIN_OUTPUT_RECORDS++;
+        next(record);
+      };
+      const [push, take] = [
+        operator.kind === "join" ? counted : next,
+        flow.batchesInto(next, operator),
+      ];
+      channels.push({ reducer: await channelReducer(task, operator), push });
+      if (take === undefined) continue;
+      takes.set(push, (batch, base) => {
+        if (push === counted) sums.JOIN_OUTPUT_RECORDS += batch.rows.length;
+        take(batch, base);
+      });
+    }
+    merged = mergeRuns(regions, { memoryBytes, directory, fileName, area: memory.forMerge });
+    groups = new ShuffleGroups(merged, progress);
+    const { isGuarded } = loop.units;
+    reader = new ResultsReader(groups, channels, {
+      progress,
+      isGuarded,
+      bytesRead: merged.bytesRead,
+    });
+    const entry = (push: unknown, record: unknown) => (push as Push)(record);
+    const takeBatch: TakeBatch = (batch, base) => takes.get(reader!.key)!(batch, base);
+    await loop.run(reader, flow, takes.size === 0 ? entry : Object.assign(entry, { takeBatch }));
+    const written = await files.finish(() => progress.showAlive());
+    countFiles(sums, written);
+    const facts = {
+      files: written,
+      keys: reader.largest,
+      counters: counters(),
+      spills: merged.passes,
+    };
+    return { kind: "reduce", written: undefined, ...facts, ...skipsOf(loop) };
+  } catch (error) {
+    flow.discard(error);
+    files.discard();
+    task.onFailure?.(counters());
+    throw error;
+  } finally {
+    reader?.close();
+    merged?.close();
+    memory.return();
+  }
+}
+
+/** What a step writes counts alike in either phase. `MAP_OUTPUT_RECORDS` is what it shuffles. */
+function countFiles(sums: FlowTask["context"]["task"], files: readonly TaskFile[]): void {
+  for (const { records, bytes } of files) {
+    sums.REDUCE_OUTPUT_RECORDS += records;
+    sums.REDUCE_OUTPUT_BYTES += bytes;
+  }
+}
+
+function skipsOf({
+  guard,
+}: FlowLoop): Pick<Attempted<MapResult>, "bad" | "skipped" | "lastFailure"> {
+  return { bad: guard.bad.list, skipped: guard.failedCount, lastFailure: guard.lastFailure };
+}
+
+/** Whether the reader and the functions before a sort change nothing outside themselves. */
+export function isSamplePure(graph: WholeGraph, work: Work): boolean {
+  const source = sourceOf(graph, work, { index: 0, segments: [], sizeBytes: 0 });
+  if (source?.format.pieces !== undefined && source.records === undefined) return false;
+  return work.inputs[0]!.links.flatMap(([, to]) => functionsAt(graph.operators[to]!)).every(
+    (f) => graph.effects.get(f)?.changes === false,
+  );
+}
+
+/** Samples the keys of a sort, which is its step's only shuffle, and has one input. */
+export async function runFlowSample(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Array[]> {
+  const { graph, work, context } = task;
+  const sample = new KeySample(undefined);
+  const shuffle: ShuffleOutput = {
+    spec: { ...spec, boundaries: undefined },
+    encoder: new RecordEncoder(),
+    recordBytesMax: Number.POSITIVE_INFINITY,
+    collect: (_partition, key, start, end) => sample.collect(key, start, end),
+  };
+  const current = () => ({ ordinal: 0, file: "", offset: 0, excerpt: "" });
+  const units = new RecordUnits(context, { guard: undefined, current });
+  const { links } = work.inputs[0]!;
+  const flow = new Flow({
+    task,
+    links,
+    units,
+    files: undefined,
+    shuffleSink: (operator, port) => channelSink(task, operator, port, shuffle),
+  });
+  const take = await entryOf(task, spec.windows[0]!.split, flow);
+  return await sampleKeys(spec, task, {
+    sample,
+    formatOf: (split) => formatOf(graph, work, split),
+    map: take,
+  });
+}

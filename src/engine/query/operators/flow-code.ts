@@ -1,0 +1,107 @@
+/** The code of a dataset's step: what its `work` says, in the graph that this thread has built. */
+
+import type { Site } from "../../../api/dataset/nodes.ts";
+import type { RawParams } from "../../../api/params.ts";
+import { hashBytes } from "../../../base/bytes/hash.ts";
+import { remembered } from "../../../base/cache/code-cache.ts";
+import { jobInvalid } from "../../../base/error.ts";
+import { AttemptContext } from "../../task/attempt-context.ts";
+import type { AttemptHost, StepCode } from "../../task/step-code.ts";
+import type { AnyTaskSpec } from "../../task/task-spec.ts";
+import { addWriters, type WholeGraph } from "../physical/add-writers.ts";
+import type { BundleText } from "../physical/function-facts.ts";
+import { lower } from "../physical/lower.ts";
+import { rewrite } from "../physical/schema/rewrite.ts";
+import {
+  formatOf,
+  isSamplePure,
+  runFlowMap,
+  runFlowReduce,
+  runFlowSample,
+} from "./flow-attempts.ts";
+import type { FlowTask, FlowWatcher } from "./flow-task.ts";
+import { adoptArrays } from "./planned-arrays.ts";
+import type { Work } from "./work.ts";
+import { parseWork } from "./work.ts";
+
+/** Returns `job.ts:14` for a line of the program; empty if that is not known. */
+export type PlaceOf = (site: Site) => string;
+
+/** The graph of each dataset that this thread has loaded. All steps of a run have the same. */
+const graphs = new WeakMap<object, Promise<WholeGraph>>();
+
+/** Lets tasks in the planner's thread use its graph, so that `withParams` builds only once. */
+export function shareGraph(exported: object, graph: WholeGraph): void {
+  graphs.set(exported, Promise.resolve(graph));
+}
+
+/**
+ * The code of a step in a slot. `exported` is the dataset or the output that the module exports.
+ */
+export async function codeOfWork(
+  exported: object,
+  params: RawParams,
+  text: string,
+  placeOf: PlaceOf,
+  watcher?: FlowWatcher,
+  bundle?: BundleText,
+): Promise<StepCode> {
+  const work = parseWork(text);
+  if (!graphs.has(exported)) {
+    graphs.set(
+      exported,
+      lower(exported, params, remembered, bundle).then((graph) =>
+        addWriters(rewrite(graph, work.rewrites), work.destinations),
+      ),
+    );
+  }
+  const graph = await graphs.get(exported)!;
+  if (hashOf(graph) === work.graph && adoptArrays(graph, work))
+    return flowCode(graph, work, placeOf, watcher);
+  throw jobInvalid(
+    "The job's module does not define the same dataset in every thread. What it defines may " +
+      "depend on params, but not on the time, on chance or on the machine.",
+  );
+}
+
+/** See `Work.graph`. */
+export function hashOf({ operators, sources }: WholeGraph): number {
+  const links = operators.map(({ kind, parents }) => `${kind} ${parents.map(({ id }) => id)}`);
+  const bytes = Buffer.from([...links, ...sources.map(({ records }) => records)].join());
+  return hashBytes(bytes, 0, bytes.length);
+}
+
+export function flowCode(
+  graph: WholeGraph,
+  work: Work,
+  placeOf: PlaceOf,
+  watcher?: FlowWatcher,
+): StepCode {
+  const taskOf = (spec: AnyTaskSpec, host: AttemptHost, warnings: Set<string>): FlowTask => {
+    const phase = spec.kind === "reduce" ? "reduce" : "map";
+    const context = new AttemptContext(
+      undefined,
+      {},
+      { phase, task: spec.task, attempt: spec.attempt },
+    );
+    const warn = (site: Site, message: string): void => {
+      warnings.add([placeOf(site), message].filter((text) => text !== "").join(": "));
+    };
+    return { ...host, graph, work, spec, context, warn, watcher };
+  };
+  return {
+    async map(spec, host) {
+      const warnings = new Set<string>();
+      const result = await runFlowMap(taskOf(spec, host, warnings), spec);
+      return { ...result, warnings: [...warnings, ...(result.warnings ?? [])] };
+    },
+    async reduce(spec, host) {
+      const warnings = new Set<string>();
+      const result = await runFlowReduce(taskOf(spec, host, warnings), spec);
+      return { ...result, warnings: [...warnings] };
+    },
+    sample: (spec, host) => runFlowSample(taskOf(spec, host, new Set()), spec),
+    isSamplePure: () => isSamplePure(graph, work),
+    formatOf: (split) => formatOf(graph, work, split),
+  };
+}

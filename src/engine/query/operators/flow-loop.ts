@@ -1,0 +1,114 @@
+/**
+ * Runs the records of a reader through a flow, with the loop that jobs have. The loop sees a reader
+ * that has no record while calls have to begin, and none at all once the flow needs no more.
+ */
+
+import type { RecordReader, Split } from "../../../api/input.ts";
+import { withAll } from "../../task/emit/emit-all.ts";
+import { MapLoop } from "../../task/map/map-loop.ts";
+import { maySkipRecords, RecordGuard } from "../../task/map/record-guard.ts";
+import { originOf } from "../../task/record-failure.ts";
+import type { MapTaskSpec, ReduceTaskSpec } from "../../task/task-spec.ts";
+import type { Flow } from "./flow.ts";
+import type { FlowTask, TakeBatch } from "./flow-task.ts";
+import { RecordUnits } from "./record-units.ts";
+
+/** How many bytes of a record that waits for a call are kept for `_bad/`. */
+const CONTENT_BYTES_MAX = 1024 * 1024;
+const NOTHING = (): void => undefined;
+
+type Reader = RecordReader<unknown, unknown>;
+
+export class FlowLoop {
+  readonly units: RecordUnits;
+  readonly guard: RecordGuard;
+  readonly #task: FlowTask;
+  readonly #split: Split;
+  #reader: Reader | undefined;
+  #loop: MapLoop | undefined;
+
+  constructor(task: FlowTask, spec: MapTaskSpec | ReduceTaskSpec) {
+    const { context, progress } = task;
+    this.#task = task;
+    this.#split = spec.kind === "map" ? spec.split : { index: 0, segments: [], sizeBytes: 0 };
+    const reader = { content: (bytesMax: number) => this.#reader!.content(bytesMax) };
+    const sink = { collect: NOTHING, collectNumber: NOTHING };
+    const triesOnce = progress.pacer !== undefined;
+    this.guard = new RecordGuard({
+      spec,
+      reader,
+      sink,
+      context,
+      partitionOf: undefined,
+      triesOnce,
+    });
+    const guard = maySkipRecords(spec) ? this.guard : undefined;
+    const current = () => {
+      const origin = originOf(this.#reader!, this.#split, progress.read().ordinal);
+      return guard ? { ...origin, content: reader.content(CONTENT_BYTES_MAX) } : origin;
+    };
+    this.units = new RecordUnits(context, { guard, current });
+  }
+
+  /** How many records were read, and the bytes of those that were the attempt's own. */
+  get read(): { readonly records: number; readonly bytes: number } {
+    return this.#loop ?? { records: 0, bytes: 0 };
+  }
+
+  /**
+   * Calls `entry` with each record from the one with the ordinal `start` on, and finishes the flow.
+   */
+  async run(
+    reader: Reader,
+    flow: Flow,
+    entry: ((key: unknown, value: unknown) => void) & { takeBatch?: TakeBatch | undefined },
+    start = 0,
+  ): Promise<void> {
+    const { units, guard } = this;
+    const { context, progress, watcher } = this.#task;
+    const take = watcher?.before(entry, () => units.origin()) ?? entry;
+    this.#reader = reader;
+    this.#loop = new MapLoop({
+      split: this.#split,
+      start,
+      reader: flow.mayPause ? pausing(reader, units, flow) : reader,
+      map: units.isGuarded
+        ? (key, value) => units.run(() => take(key, value), undefined)
+        : (flow.paced?.around(take) ?? take),
+      mapBatch: entry.takeBatch,
+      emitThrough: () => withAll(NOTHING),
+      context,
+      progress,
+      guard,
+    });
+    await this.#loop.run();
+    await flow.finish();
+  }
+}
+
+function pausing(reader: Reader, units: RecordUnits, flow: Flow): Reader {
+  return {
+    next: () => !units.mustWait && !units.isDone && reader.next(),
+    async fill() {
+      if (units.isDone) return false;
+      if (!units.mustWait) return await reader.fill();
+      await flow.beginCalls();
+      return true;
+    },
+    get key() {
+      return reader.key;
+    },
+    get value() {
+      return reader.value;
+    },
+    get position() {
+      return reader.position;
+    },
+    get bytesRead() {
+      return reader.bytesRead;
+    },
+    excerpt: (charsMax) => reader.excerpt(charsMax),
+    content: (bytesMax) => reader.content(bytesMax),
+    close: () => reader.close(),
+  };
+}

@@ -1,0 +1,252 @@
+/**
+ * Connects the operators of one task. A record that is pushed into an operator is pushed on into
+ * all that read it, until it is filtered out or reaches a sink. So a task is one loop, however many
+ * calls the user has written. `batches/batch-ways.ts` has the same connections for batches.
+ */
+
+import { compiled } from "../../../base/compiled.ts";
+import { isSwitchedOff } from "../../../kernels/slot-memory.ts";
+import type { TaskFiles } from "../../task/task-files.ts";
+import { ANY_EFFECTS, type Effects, interfere } from "../expressions/uses.ts";
+import { functionsAt, type Operator, type OperatorOf } from "../physical/operators.ts";
+import { recordsLoop } from "./batches/batch-loops.ts";
+import { BatchWays } from "./batches/batch-ways.ts";
+import { bestSink } from "./best.ts";
+import { Calls } from "./calls.ts";
+import { CollectingSink, takesBatches } from "./collect/collecting-sink.ts";
+import { RecordCopier } from "./encoding/record-decoder.ts";
+import { type FlowTask, makerOf, type Push, type Sink, type TakeBatch } from "./flow-task.ts";
+import { BroadcastJoin } from "./join/broadcast-join.ts";
+import { FieldWatch, narrowPush } from "./narrow.ts";
+import { narrowBatches, usesOf } from "./narrow-batches.ts";
+import { outputSink, shapesSink } from "./outputs.ts";
+import { PacedResults } from "./paced-results.ts";
+import type { RecordUnits } from "./record-units.ts";
+import { adviseOnSides, checkSides, sideValues } from "./sides.ts";
+import type { WorkLink } from "./work.ts";
+
+export interface FlowParts {
+  readonly task: FlowTask;
+  readonly links: readonly WorkLink[];
+  readonly units: RecordUnits;
+  /** Undefined for a sample, which writes nothing. */
+  readonly files: TaskFiles | undefined;
+  /** The sink that sends the records of an operator's parent `port` through the shuffle. */
+  readonly shuffleSink?: (operator: Operator, port: number) => Sink;
+}
+
+/** What has to be done after the last record. */
+type Ending = Pick<Sink, "finish" | "discard">;
+
+export class Flow {
+  readonly #parts: FlowParts;
+  /** Each comes before those that push into it. */
+  readonly #endings: Ending[] = [];
+  readonly #ways: BatchWays;
+  #hasBranches = false;
+  #paced: PacedResults | undefined;
+
+  constructor(parts: FlowParts) {
+    this.#parts = parts;
+    this.#ways = new BatchWays(parts.task.progress);
+  }
+
+  /**
+   * Connects all that reads an operator, and returns the function that takes its records. The runs
+   * of a stored operator are not written again.
+   */
+  async from(operator: Operator, isStored = false): Promise<Push> {
+    const { task, links, files } = this.#parts;
+    const pushes: Push[] = [];
+    const output = isStored ? -1 : task.work.outputs.findIndex(({ id }) => id === operator.id);
+    if (output !== -1 && files !== undefined) {
+      const open = () => files.open(output, task.work.outputs[output]!.location);
+      pushes.push(this.#entryOf(await outputSink(task, operator, open)));
+    }
+    for (const [from, to, port] of links) {
+      if (from === operator.id) pushes.push(await this.#into(task.graph.operators[to]!, port));
+    }
+    if (pushes.length === 1) return pushes[0]!;
+    this.#hasBranches = true;
+    // An audit gives each branch a record of its own. If a function changes a record that another
+    // branch reads, the result then differs from that of the task's first run.
+    const copier = task.spec.reportsNondeterminism === true ? new RecordCopier() : undefined;
+    const branches: Push = (record) => {
+      for (const push of pushes) push(copier ? copier.copyIfFit(record) : record);
+    };
+    if (copier || !pushes.some((push) => this.#ways.takerOf(push))) return branches;
+    const takes = pushes.map((push) => this.#ways.into(push, operator));
+    return this.#ways.add(branches, (batch, base) => {
+      for (const take of takes) take(batch, base);
+      return true;
+    });
+  }
+
+  /** The way of an operator's batches into `push`. Undefined if the task needs single records. */
+  batchesInto(push: Push, operator: Operator): TakeBatch | undefined {
+    if (this.mayPause || !this.#allowsBatches) return undefined;
+    return interfere(this.#effectsAfter(operator)) ? undefined : this.#ways.into(push, operator);
+  }
+
+  /** Those of the user's functions that get an operator's records later in the task. */
+  #effectsAfter({ id }: Operator): Effects[] {
+    const { links, task } = this.#parts;
+    return links.flatMap(([from, to]) => {
+      if (from !== id || task.work.shuffles.includes(to)) return [];
+      const reader = task.graph.operators[to]!;
+      const own = functionsAt(reader).map((f) => task.graph.effects.get(f) ?? ANY_EFFECTS);
+      return [...own, ...this.#effectsAfter(reader)];
+    });
+  }
+
+  get #allowsBatches(): boolean {
+    const { task, units } = this.#parts;
+    return !units.isGuarded && !task.watcher && !isSwitchedOff() && compiled([], "") !== undefined;
+  }
+
+  async #into(operator: Operator, port: number): Promise<Push> {
+    const push = await this.#operatorPush(operator, port);
+    const { fields } = operator.reads[port]!;
+    if (fields.length === 0) return push;
+    const watch = new FieldWatch(fields, operator.calls[0]?.site ?? operator.site);
+    this.#endings.push({ finish: () => watch.finish(this.#parts.task) });
+    const take = this.#ways.takerOf(push);
+    return this.#ways.add(
+      watch.before(push, operator.id),
+      take && ((batch, base) => watch.seesAll(batch) && take(batch, base)),
+    );
+  }
+
+  async #operatorPush(operator: Operator, port: number): Promise<Push> {
+    const { task, units } = this.#parts;
+    if (task.work.shuffles.includes(operator.id)) return await this.#shufflePush(operator, port);
+    const readers = await this.from(operator);
+    const next = task.watcher?.after(operator, readers) ?? readers;
+    switch (operator.kind) {
+      case "map":
+      case "flatMap":
+      case "filter":
+        return await this.#narrowPush(operator, next);
+      case "calls":
+        return this.#entryOf(
+          new Calls(task, operator, await sideValues(task, operator.sides), units, next),
+        );
+      case "join": {
+        const join = await BroadcastJoin.open(task, operator, port);
+        const takeNext = this.#ways.into(next, operator);
+        this.#endings.push(join);
+        return this.#ways.add(join.joining(next), (it, base) => join.joinBatch(it, base, takeNext));
+      }
+      case "limit":
+        return this.#entryOf(this.#limitSink(operator.count, operator, next));
+      case "best": {
+        const { mayBeBest, ...sink } = bestSink(operator, next);
+        const push = this.#entryOf(sink);
+        return this.#ways.add(push, this.#ways.changing(operator, mayBeBest, push));
+      }
+      case "shapes":
+        return this.#entryOf(shapesSink(task, operator, next));
+      default:
+        return next;
+    }
+  }
+
+  async #shufflePush(operator: Operator, port: number): Promise<Push> {
+    const { task, shuffleSink } = this.#parts;
+    const sink = shuffleSink!(operator, port);
+    // An aggregate takes no batches without WebAssembly, or without room for its table.
+    const mayCollect = task.spec.kind === "map" && this.#allowsBatches && "picked" in operator;
+    const collects = mayCollect && takesBatches(sink);
+    const next = this.#entryOf(collects ? new CollectingSink(sink, operator, port) : sink);
+    if (operator.kind !== "join" || port === 0 || !task.work.sieved?.includes(operator.id))
+      return next;
+    const join = await BroadcastJoin.open(task, operator, port);
+    this.#endings.push(join);
+    const taker = this.#ways.changing(operator, (batch) => join.matchingRows(batch), next);
+    return this.#ways.add(join.matching(next), taker);
+  }
+
+  async #narrowPush(operator: OperatorOf<"map" | "flatMap" | "filter">, next: Push): Promise<Push> {
+    const [{ task }, ways] = [this.#parts, this.#ways];
+    const scope = { count: task.context.count, ...(await sideValues(task, operator.sides)) };
+    const last = this.#endings.at(-1);
+    const sink = last instanceof CollectingSink ? last : undefined;
+    const takeWords = sink?.entry === next ? sink.takeWords : undefined;
+    const { pacer } = task.progress;
+    if (pacer && operator.kind === "flatMap") this.#paced ??= new PacedResults(pacer);
+    const plain = narrowPush(operator, scope, next, takeWords, this.#paced);
+    const picks = operator.getters && sink?.push === next;
+    const push = picks ? sink.picking(task.graph, operator, plain) : plain;
+    const uses = usesOf(task.graph, operator);
+    const asRecords = recordsLoop(task.progress, operator.id, push, uses);
+    const mayPay = operator.kind === "filter" || ways.takerOf(next) !== undefined;
+    const change = mayPay && narrowBatches(task, operator, scope, this.#isLastFunction(operator));
+    const taker = change ? ways.changing(operator, change, next, asRecords) : uses && asRecords;
+    return ways.add(push, taker);
+  }
+
+  /** Set if a `flatMap` may pause: no other operator gives several records for one. */
+  get paced(): PacedResults | undefined {
+    const { links, task } = this.#parts;
+    const multiplies = ([, to]: WorkLink) => /^(join|calls)$/.test(task.graph.operators[to]!.kind);
+    return this.#hasBranches || links.some(multiplies) ? undefined : this.#paced;
+  }
+
+  /** Whether no function of the user's gets an operator's records later in the task. */
+  #isLastFunction({ id }: Operator): boolean {
+    const { links, task } = this.#parts;
+    return links.every(([from, to, port]) => {
+      const reader = task.graph.operators[to]!;
+      if (from !== id || task.work.shuffles.includes(to)) return true;
+      const calls = reader.kind === "filter" || reader.reads[port]!.functions?.length;
+      return !calls && this.#isLastFunction(reader);
+    });
+  }
+
+  #limitSink(count: number, operator: Operator, next: Push): Sink {
+    const copier = new RecordCopier();
+    const { task, units } = this.#parts;
+    let left = count;
+    return {
+      check: (record) => void copier.check(record, makerOf(operator)),
+      push: (record) => {
+        if (left-- > 0) next(record);
+        if (left <= 0 && !this.#hasBranches && task.spec.kind === "map") units.isDone = true;
+      },
+    };
+  }
+
+  #entryOf(sink: Sink): Push {
+    this.#endings.push(sink);
+    return this.#ways.add(this.#parts.units.entryOf(sink), sink.takeBatch?.bind(sink));
+  }
+
+  /** Whether the loop may have to wait for calls, or may end before its input does. */
+  get mayPause(): boolean {
+    const { links, task } = this.#parts;
+    return links.some(([, to]) => ["calls", "limit"].includes(task.graph.operators[to]!.kind));
+  }
+
+  /** Begins the calls that records are waiting for. */
+  async beginCalls(): Promise<void> {
+    for (const ending of [...this.#endings].reverse())
+      if (ending instanceof Calls) await ending.begin();
+    this.#parts.units.mustWait = false;
+  }
+
+  /** Passes on what operators still hold, and completes the files. */
+  async finish(): Promise<void> {
+    for (const ending of [...this.#endings].reverse()) {
+      // No record is to blame for what fails from here on, unless a call names it.
+      this.#parts.task.progress.skipRecord();
+      await ending.finish?.();
+    }
+    checkSides(this.#parts.task);
+  }
+
+  /** The task ends with this error. */
+  discard(error: unknown): void {
+    adviseOnSides(this.#parts.task, error);
+    for (const ending of this.#endings) ending.discard?.();
+  }
+}

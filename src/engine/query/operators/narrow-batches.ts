@@ -1,0 +1,96 @@
+/** What the operators of `narrow.ts` make of a batch: a filter drops rows, a map gives columns. */
+
+import type { Batch, Column } from "../../../api/batch.ts";
+import type { Picker } from "../../../api/dataset/nodes.ts";
+import {
+  bothUses,
+  type FieldUse,
+  type FieldUses,
+  NO_USES,
+  type Path,
+  useAt,
+} from "../expressions/uses.ts";
+import type { Graph, Operator, OperatorOf } from "../physical/operators.ts";
+import { filterLoop } from "./batches/batch-loops.ts";
+import type { ChangeBatch } from "./batches/batch-ways.ts";
+import { BatchedMap, type MappedFunction } from "./batches/batched-map.ts";
+import { asBatch, columnOf, listOf, NO_COLUMN } from "./batches/columns.ts";
+import type { FlowTask } from "./flow-task.ts";
+import { settled } from "./narrow.ts";
+
+type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
+
+/** `isLast` says that no function follows in the task, which could see what this one has done. */
+export function narrowBatches(
+  { graph, progress }: FlowTask,
+  operator: Narrow,
+  scope: object,
+  isLast: boolean,
+): ChangeBatch | undefined {
+  const { kind, f, field, id, site } = operator;
+  if (kind === "filter") {
+    const use: FieldUse = graph.uses.get(f) ?? "kept";
+    const uses = field === undefined ? graph.uses.get(f) : new Map([[field, use]]);
+    if (uses === undefined || !(isLast || graph.effects.get(f)?.isPure)) return undefined;
+    const isTrue = (verdict: unknown) => settled(verdict, "filter", site);
+    return filterLoop(progress, id, { f, field, scope, isTrue }, uses);
+  }
+  const mapping = kind === "map" ? mappingOf(graph, operator) : undefined;
+  if (mapping === undefined || mapping.functions.includes(undefined)) return undefined;
+  const options = { progress, id, scope: operator.pickers ? undefined : scope, isLast };
+  const map = new BatchedMap(mapping.functions as MappedFunction[], options);
+  return (batch, base) => {
+    const { columns, rows } = map.columnsOf(batch, base) ?? {};
+    if (columns === undefined || rows === undefined) return undefined;
+    return { ...mapping.batchOf(columns, rows), left: batch.rows.subarray(rows.length) };
+  };
+}
+
+/** The functions of a map, undefined where one needs records, and the batch of their columns. */
+interface Mapping {
+  readonly functions: readonly (MappedFunction | undefined)[];
+  batchOf(columns: Column[], rows: Int32Array): Batch;
+}
+
+function mappingOf(graph: Graph, { f, selects, pickers, getters }: Narrow): Mapping | undefined {
+  const mapped = (by: Picker): MappedFunction | undefined => {
+    if (typeof by === "string") return copying([by]);
+    const returned = graph.returns.get(by);
+    return returned && { f: by, returned, isPure: graph.effects.get(by)!.isPure };
+  };
+  if (selects !== undefined) {
+    const names = [...new Set(selects)];
+    return { functions: names.map(mapped), batchOf: (columns, rows) => ({ names, columns, rows }) };
+  }
+  if (pickers !== undefined) {
+    // A row has the picked values, and then perhaps the record.
+    const record = getters!.length > pickers.length ? [copying([])] : [];
+    return {
+      functions: [...pickers.filter((by) => by !== undefined).map(mapped), ...record],
+      batchOf(columns, rows) {
+        const values = pickers.map((by) => (by === undefined ? NO_COLUMN : columns.shift()!));
+        return asBatch(columnOf(listOf([...values, ...columns])), rows);
+      },
+    };
+  }
+  const own = mapped(f as Picker);
+  // Such a result may be a promise, which the plain path refuses.
+  if (own?.returned.kind === "value" && !own.returned.parts[0]!.path) return undefined;
+  return { functions: [own], batchOf: ([column], rows) => asBatch(column!, rows) };
+}
+
+/** Stands for a function that gives the value at this path of its record. */
+function copying(path: Path): MappedFunction {
+  const returned = { kind: "value", parts: [{ path }], uses: NO_USES, isAll: true } as const;
+  return { f: undefined, returned, isPure: true };
+}
+
+/** The fields that an operator gets, if it neither passes on its record nor needs all of it. */
+export function usesOf({ uses }: Graph, { reads }: Operator): FieldUses | undefined {
+  const { fields, others, functions = [] } = reads[0]!;
+  const all = [
+    ...fields.map((name) => useAt([name], "kept")),
+    ...functions.map((f) => uses.get(f) ?? "kept"),
+  ].reduce<FieldUse | undefined>(bothUses, NO_USES);
+  return others === "none" && typeof all === "object" ? all : undefined;
+}

@@ -1,0 +1,167 @@
+/**
+ * The operators that call a function for each record, and hand on the result at once. Each is one
+ * closure, which calls that of the next operator. Each has code of its own, so V8 joins them.
+ */
+
+import type { Batch } from "../../../api/batch.ts";
+import type { Site, UserFunction } from "../../../api/dataset/nodes.ts";
+import { ownCopy } from "../../../base/compiled.ts";
+import { show } from "../../../base/wording/show.ts";
+import { nearest } from "../../../base/wording/suggest.ts";
+import { isTwin } from "../../../formats/rows/twins.ts";
+import { getterOf } from "../physical/graph-builder.ts";
+import type { Getter, OperatorOf } from "../physical/operators.ts";
+import { type FlowTask, type Push, refusedAt } from "./flow-task.ts";
+import type { PacedResults } from "./paced-results.ts";
+
+export function narrowPush(
+  { id, kind, f, field, site, calls }: OperatorOf<"map" | "flatMap" | "filter">,
+  scope: object,
+  next: Push,
+  takeAll: TakeAll = () => false,
+  paced?: PacedResults,
+): Push {
+  if (calls.length === 0) return ownCopy(id, planned)(f, next);
+  const call = { f, scope, next, check: (result: unknown) => settled(result, kind, site) };
+  if (kind === "map") return ownCopy(id, mapping)(call);
+  if (kind === "flatMap" && paced !== undefined) {
+    return (record) => {
+      const results = f(record, scope);
+      if (Array.isArray(results) || !takeAll(results))
+        paced.pushAll(iterableOf(results, site), next);
+    };
+  }
+  if (kind === "flatMap")
+    return ownCopy(id, flattening)(
+      { ...call, check: (results) => iterableOf(results, site) },
+      takeAll,
+    );
+  return ownCopy(id, filtering)(call, field === undefined ? undefined : getterOf(field));
+}
+
+/** May take all results of a `flatMap` at once, in the place of `next`; false if it has not. */
+type TakeAll = (results: unknown) => boolean;
+
+/** `check` refuses a result that the method cannot take, and else returns it. */
+interface Call<Checked = unknown> {
+  readonly f: UserFunction;
+  readonly scope: object;
+  readonly next: Push;
+  readonly check: (result: unknown) => Checked;
+}
+
+function planned(f: UserFunction, next: Push): Push {
+  return (record) => next(f(record));
+}
+
+function mapping({ f, scope, next, check }: Call): Push {
+  return (record) => next(check(f(record, scope)));
+}
+
+function flattening({ f, scope, next, check }: Call<Iterable<unknown>>, takeAll: TakeAll): Push {
+  return (record) => {
+    const results = f(record, scope);
+    if (Array.isArray(results)) for (let i = 0; i < results.length; i++) next(results[i]);
+    else if (!takeAll(results)) for (const result of check(results)) next(result);
+  };
+}
+
+function filtering({ f, scope, next, check }: Call, get: Getter | undefined): Push {
+  return (record) => {
+    const verdict = f(get === undefined ? record : get(record), scope);
+    if (verdict === true || (verdict !== false && check(verdict))) next(record);
+  };
+}
+
+/** Refuses a promise, which would count as a record, or as true. */
+export function settled(result: unknown, method: string, site: Site): unknown {
+  if (!(result instanceof Promise)) return result;
+  result.catch(() => undefined);
+  const advice = method === "map" ? "Use mapAsync()." : "Wait for it in a mapAsync() before.";
+  throw refusedAt(site, `The function of ${method}() returned a promise. ${advice}`);
+}
+
+/** Checks what the function of a `flatMap` has returned. */
+export function iterableOf(results: unknown, site: Site): Iterable<unknown> {
+  settled(results, "flatMap", site);
+  const iterable = results as
+    | Partial<Iterable<unknown> & AsyncIterable<unknown>>
+    | null
+    | undefined;
+  if (iterable?.[Symbol.iterator] !== undefined) return results as Iterable<unknown>;
+  const message =
+    iterable?.[Symbol.asyncIterator] === undefined
+      ? `The function of flatMap() returned ${show(results)}. Return an array of records, [] for ` +
+        "none, or yield them in a function*."
+      : "The function of flatMap() is async. Wait in a mapAsync() before it.";
+  throw refusedAt(site, message);
+}
+
+/**
+ * Watches the fields that an operator gets by name. A program that is not type-checked may have
+ * misspelt one, which would look like a missing value in every record.
+ */
+export class FieldWatch {
+  readonly #site: Site;
+  readonly #fields: readonly string[];
+  #unseen: readonly string[];
+  #sample: object | undefined;
+  #hasRecords = false;
+
+  constructor(fields: readonly string[], site: Site) {
+    this.#fields = fields;
+    this.#unseen = fields;
+    this.#site = site;
+  }
+
+  before(next: Push, id: number): Push {
+    return ownCopy(id, watching)((record) => this.#look(record), next);
+  }
+
+  /** Whether the batch has a column for each field, and a record has had each. */
+  seesAll({ names, recordAt }: Batch): boolean {
+    if (!this.#fields.every((name) => names.includes(name))) return false;
+    if (recordAt === undefined) this.#unseen = [];
+    return this.#unseen.length === 0;
+  }
+
+  /** Returns whether a field is still unseen. */
+  #look(record: unknown): boolean {
+    const fields: object = Object(record);
+    this.#hasRecords = true;
+    if (typeof record === "object") this.#sample ??= record ?? undefined;
+    if (this.#unseen.some((name) => name in fields))
+      this.#unseen = this.#unseen.filter((name) => !(name in fields));
+    return this.#unseen.length > 0;
+  }
+
+  /** Warns of each field that none of the task's records had. */
+  finish(task: FlowTask): void {
+    const sample = this.#sample;
+    for (const name of this.#hasRecords ? this.#unseen.filter((it) => !isTwin(it)) : []) {
+      const advice =
+        sample === undefined || Array.isArray(sample)
+          ? "The records are no objects with fields: give a function instead of a name."
+          : spellingAdvice(nearest(name, Object.keys(sample)));
+      task.warn(
+        this.#site,
+        `No record of a task has a field ${show(name)}, so it counts as missing. ${advice}`,
+      );
+    }
+  }
+}
+
+function watching(look: (record: unknown) => boolean, next: Push): Push {
+  let isLooking = true;
+  return (record) => {
+    if (isLooking) isLooking = look(record);
+    next(record);
+  };
+}
+
+/** The record may lack the columns that no operator names, so its fields are not listed. */
+function spellingAdvice(meant: string | undefined): string {
+  return meant === undefined
+    ? "sheaf peek shows the fields of a file."
+    : `Did you mean ${show(meant)}?`;
+}

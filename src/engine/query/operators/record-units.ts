@@ -1,0 +1,115 @@
+/**
+ * Makes each record all or nothing in a task that may skip bad records. A record goes through its
+ * functions first, while what reaches a sink is only checked and held. If nothing throws, the sinks
+ * get it. So a skipped record leaves no trace in any branch.
+ */
+
+import type { RecordOrigin } from "../../../api/results/failure.ts";
+import { SheafError } from "../../../base/error.ts";
+import { withCommas } from "../../../base/wording/numbers.ts";
+import type { AttemptContext } from "../../task/attempt-context.ts";
+import type { RecordGuard } from "../../task/map/record-guard.ts";
+import { isCausedByRecord, RecordFailure, SharedFailure } from "../../task/record-failure.ts";
+import type { Push, Sink } from "./flow-task.ts";
+
+/** The most results of one record that are held. */
+export const HELD_RECORDS_MAX = 2_000_000;
+
+/** A record of the task's input, from which a later record comes. */
+export interface Origin extends RecordOrigin {
+  /** Its bytes, for `_bad/`. */
+  readonly content?: Uint8Array | undefined;
+}
+
+/** What a task tells about its input. */
+export interface UnitSource {
+  /** Undefined if the task skips no records. */
+  readonly guard: RecordGuard | undefined;
+  /** The origin of the reader's current record. */
+  readonly current: () => Origin;
+}
+
+export class RecordUnits {
+  readonly isGuarded: boolean;
+  /** Whether calls have to begin before the next record is read. */
+  mustWait = false;
+  /** Whether no further record can change the task's output. */
+  isDone = false;
+  readonly #context: AttemptContext;
+  readonly #source: UnitSource;
+  /** Sinks and their records, in turn; undefined if sinks get their records at once. */
+  #held: unknown[] | undefined;
+  #resumed: Origin | undefined;
+
+  constructor(context: AttemptContext, source: UnitSource) {
+    this.#context = context;
+    this.#source = source;
+    this.isGuarded = source.guard !== undefined;
+  }
+
+  /** How the operators before a sink give it a record. */
+  entryOf(sink: Sink): Push {
+    if (!this.isGuarded) return sink.push;
+    return (record) => {
+      const held = this.#held;
+      if (held === undefined) return sink.push(record);
+      if (held.length >= 2 * HELD_RECORDS_MAX) throw tooManyHeld();
+      sink.check(record);
+      held.push(sink, record);
+    };
+  }
+
+  /** Pushes a record, so that either all sinks get their share of it or none does. */
+  run(push: Push, record: unknown): void {
+    const held: unknown[] = [];
+    this.#held = held;
+    try {
+      push(record);
+    } finally {
+      this.#held = undefined;
+    }
+    try {
+      for (let i = 0; i < held.length; i += 2) (held[i] as Sink).push(held[i + 1]);
+    } catch (error) {
+      throw isCausedByRecord(error) ? new SharedFailure(error) : error;
+    }
+  }
+
+  /** The input record from which the record that is being pushed comes. */
+  origin(): Origin {
+    return this.#resumed ?? this.#source.current();
+  }
+
+  /** Pushes a record that has waited for a call. */
+  resume(origin: Origin, push: Push, record: unknown): void {
+    this.#resumed = origin;
+    try {
+      if (!this.isGuarded) return push(record);
+      this.#context.save();
+      this.run(push, record);
+    } catch (error) {
+      if (!isCausedByRecord(error)) throw error;
+      if (!this.isGuarded) throw new RecordFailure(origin, error);
+      this.#context.rollback();
+      this.skip(origin, error);
+    } finally {
+      this.#resumed = undefined;
+    }
+  }
+
+  /** Notes a bad record. Throws if the task has skipped too many. */
+  skip({ content, ...origin }: Origin, error: unknown): void {
+    const contentOf = (bytesMax: number) =>
+      content && content.length <= bytesMax ? content : undefined;
+    this.#source.guard!.skipFailed(origin, error, contentOf);
+  }
+}
+
+/** The error for a record or a group that gives more results than can be held. */
+export function tooManyHeld(): SheafError {
+  return new SheafError(
+    "RECORD_TOO_LARGE",
+    `One record or group gave more than ${withCommas(HELD_RECORDS_MAX)} results, which cannot be held ` +
+      "back while it may still be skipped. Run without --skip-bad-records.",
+  );
+}

@@ -1,0 +1,218 @@
+/**
+ * Gives the results of a reduce task's shuffles as the records of a reader. So the operators after
+ * a shuffle run in the same loop as those before one, and a bad result is named and skipped like a
+ * bad input record. The key of a record is the function that takes it.
+ */
+
+import { type Batch, type BatchReader, valueAt } from "../../../../api/batch.ts";
+import type { RecordReader } from "../../../../api/input.ts";
+import { jsonText } from "../../../../api/json/json-text.ts";
+import { RECORD_EXCERPT_CHARS_MAX } from "../../../../base/limits.ts";
+import { show } from "../../../../base/wording/show.ts";
+import { contentOf } from "../../../../files/read/record-content.ts";
+import type { ProgressCells } from "../../../task/progress.ts";
+import type { KeyCount } from "../../../task/task-spec.ts";
+import { asColumn } from "../batches/columns.ts";
+import type { Push } from "../flow-task.ts";
+import { HELD_RECORDS_MAX, tooManyHeld } from "../record-units.ts";
+import type { ChannelReducer } from "./channel.ts";
+import type { ShuffleGroups } from "./shuffle-groups.ts";
+
+/** A channel, and the function that takes its results. */
+export interface ReducedChannel {
+  readonly reducer: ChannelReducer;
+  readonly push: Push;
+}
+
+const LARGEST_KEYS = 10;
+/** The value of a record that stands for a group. */
+export const GROUP = Symbol("group");
+
+export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
+  key: Push = () => undefined;
+  value: unknown = GROUP;
+  readonly position = { path: "", fileIndex: 0, offset: 0 };
+  /** The keys with the most records, the largest first. */
+  readonly largest: KeyCount[] = [];
+  readonly #groups: ShuffleGroups;
+  readonly #channels: readonly ReducedChannel[];
+  readonly #progress: ProgressCells;
+  readonly #isGuarded: boolean;
+  readonly #bytesRead: () => number;
+  #channel: ReducedChannel | undefined;
+  #results: Iterator<unknown> | undefined;
+  /**
+   * Why the current group's function has failed. Its records are gone, so it cannot be tried again.
+   */
+  #failure: { readonly error: unknown } | undefined;
+  /** How many channels have finished; undefined while there are groups. */
+  #finished: number | undefined;
+  #ordinal = 0;
+  #recordsBefore = 0;
+  readonly batches: BatchReader | undefined;
+  #batch: Batch | undefined;
+  /** The next result of `#results`, if it was asked for ahead of time. */
+  #ahead: IteratorResult<unknown> | undefined;
+  /** No batch is tried until `groups.merged` differs from this. */
+  #refusedAt = 0;
+
+  constructor(
+    groups: ShuffleGroups,
+    channels: readonly ReducedChannel[],
+    options: { progress: ProgressCells; isGuarded: boolean; bytesRead: () => number },
+  ) {
+    this.#groups = groups;
+    this.#channels = channels;
+    this.#progress = options.progress;
+    this.#isGuarded = options.isGuarded;
+    this.#bytesRead = options.bytesRead;
+    if (channels.some(({ reducer }) => reducer.reduceBatch)) this.batches = this;
+  }
+
+  /** `key` is then the function that would take the batch's records. */
+  nextBatch(): Batch | undefined {
+    const groups = this.#groups;
+    if (groups.merged === this.#refusedAt || this.#finished !== undefined) return undefined;
+    let channel = this.#channel;
+    const isInGroup = this.#results !== undefined && channel!.reducer.passesAll === true;
+    if (!isInGroup) channel = this.#hasResults() ? undefined : this.#channels[groups.endGroup()];
+    if (channel?.reducer.reduceBatch === undefined) return undefined;
+    if (!isInGroup) this.#noteSize();
+    // A group that is among the largest is reduced alone, which gives its key.
+    const recordsMax = channel.reducer.key ? this.#largeRecords : Number.POSITIVE_INFINITY;
+    const whole = isInGroup ? groups.restOfGroup() : groups.wholeGroups(recordsMax);
+    if (whole === undefined || whole.count === 0) return undefined;
+    const [batch, count = 0] = channel.reducer.reduceBatch(whole) ?? [];
+    if (batch === undefined) this.#refusedAt = groups.merged;
+    else groups.skip(whole.starts[count]!, isInGroup ? 0 : count);
+    this.#recordsBefore = groups.records;
+    this.#ordinal += batch?.rows.length ?? 0;
+    this.#batch = batch;
+    this.key = channel.push;
+    return batch?.rows.length === 0 ? undefined : batch;
+  }
+
+  #hasResults(): boolean {
+    if (this.#results === undefined) return false;
+    if (this.#channel!.reducer.reduceBatch === undefined) return true;
+    this.#ahead ??= this.#results.next();
+    if (this.#ahead.done !== true) return true;
+    this.#results = this.#ahead = undefined;
+    return false;
+  }
+
+  showRow(row: number): void {
+    this.value = valueAt(asColumn(this.#batch!), row);
+  }
+
+  get bytesRead(): number {
+    return this.#bytesRead();
+  }
+
+  next(): boolean {
+    const ordinal = this.#ordinal++;
+    this.value = GROUP;
+    for (;;) {
+      const results = this.#results;
+      if (results !== undefined) {
+        // A generator of the user's runs here. If it throws, it is not asked again.
+        this.#results = undefined;
+        if (this.#channel!.reducer.callsUser) this.#progress.begin(ordinal);
+        const { done, value } = this.#ahead ?? results.next();
+        this.#ahead = undefined;
+        if (done !== true) {
+          this.#results = results;
+          this.key = this.#channel!.push;
+          this.value = value;
+          return true;
+        }
+      }
+      if (this.#finished === undefined && this.#nextGroup()) {
+        const { reducer } = this.#channel!;
+        this.key = this.#callFunction;
+        if (reducer.callsUser) return true;
+        this.#results = reducer.reduce(this.#groups)[Symbol.iterator]();
+        continue;
+      }
+      this.#finished ??= 0;
+      this.#channel = this.#channels[this.#finished++];
+      if (this.#channel === undefined) return false;
+      this.#results = this.#channel.reducer.finish?.()[Symbol.iterator]();
+    }
+  }
+
+  #nextGroup(): boolean {
+    const groups = this.#groups;
+    const hasGroup = groups.nextGroup();
+    this.#noteSize();
+    this.#channel = this.#channels[groups.channel];
+    this.#failure = undefined;
+    return hasGroup;
+  }
+
+  /** A group with more records is among the largest so far. */
+  get #largeRecords(): number {
+    return this.largest[LARGEST_KEYS - 1]?.records ?? 1;
+  }
+
+  /** Called when a group has ended. */
+  #noteSize(): void {
+    const records = this.#groups.records - this.#recordsBefore;
+    this.#recordsBefore += records;
+    if (this.#channel?.reducer.key && records > this.#largeRecords) {
+      this.largest.push({ key: this.#keyText(RECORD_EXCERPT_CHARS_MAX), records });
+      this.largest.sort((a, b) => b.records - a.records).splice(LARGEST_KEYS);
+    }
+  }
+
+  /** If the group may be skipped, its function runs to its end before any result goes on. */
+  readonly #callFunction: Push = () => {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    try {
+      const results = this.#channel!.reducer.reduce(this.#groups);
+      const held: unknown[] = [];
+      for (const result of this.#isGuarded ? results : []) {
+        if (held.push(result) > HELD_RECORDS_MAX) throw tooManyHeld();
+      }
+      this.#results = (this.#isGuarded ? held : results)[Symbol.iterator]();
+    } catch (error) {
+      this.#failure = { error };
+      throw error;
+    }
+  };
+
+  fill(): boolean {
+    return false;
+  }
+
+  #keyText(charsMax: number): string | undefined {
+    try {
+      const key = this.#channel?.reducer.key?.();
+      return key === undefined ? undefined : show(key, charsMax);
+    } catch {
+      return undefined;
+    }
+  }
+
+  excerpt(charsMax: number): string {
+    return this.value === GROUP
+      ? `the group ${this.#keyText(charsMax) ?? "of all records"}`
+      : show(this.value, charsMax);
+  }
+
+  content(bytesMax: number): Uint8Array | undefined {
+    try {
+      const json = Buffer.from(
+        jsonText(this.value === GROUP ? { key: this.#channel?.reducer.key?.() } : this.value),
+      );
+      return contentOf(json, 0, json.length, bytesMax);
+    } catch {
+      // Within a task, a record may be any value.
+      return undefined;
+    }
+  }
+
+  close(): void {
+    for (const { reducer } of this.#channels) reducer.close?.();
+  }
+}

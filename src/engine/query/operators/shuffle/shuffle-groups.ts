@@ -1,0 +1,127 @@
+/**
+ * The reduce's end of a dataset's shuffle: reads what `shuffle-writer.ts` has sent, group by group.
+ */
+
+import { readInt } from "../../../../api/codec/int.ts";
+import { ByteReader } from "../../../../base/bytes/bytes.ts";
+import { GroupedSource } from "../../../shuffle/groups/group.ts";
+import type { BatchedMerge } from "../../../shuffle/merge/batched-merge.ts";
+import type { MergedRuns } from "../../../shuffle/merge/merge-runs.ts";
+import { PLACE_WORDS } from "../../../shuffle/record-batches.ts";
+import type { ProgressCells } from "../../../task/progress.ts";
+import { RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
+import { WholeGroups } from "./whole-groups.ts";
+
+export class ShuffleGroups {
+  /** The channel of the current group. */
+  channel = -1;
+  /** At what the channel has written for the current record. */
+  readonly value: ByteReader = new ByteReader();
+  /** The keys and values as they are. */
+  readonly source: GroupedSource;
+  /** The number of groups so far. */
+  groups = 0;
+  readonly #progress: ProgressCells;
+  /** By map task. Tasks with the same shapes share one. */
+  readonly #decoders: RecordDecoder[] = [];
+  #decoder: RecordDecoder | undefined;
+  #shapeRecords = 0;
+  readonly #merge: BatchedMerge | undefined;
+  readonly #whole: WholeGroups | undefined;
+
+  constructor({ records, batches }: MergedRuns, progress: ProgressCells) {
+    this.#merge = batches;
+    this.#whole = batches && new WholeGroups(batches, this.#decoders);
+    this.source = new GroupedSource(records, (bytes, start, end) => start + bytes[end - 1]!);
+    this.#progress = progress;
+  }
+
+  /** The number of records so far. */
+  get records(): number {
+    return this.source.records - this.#shapeRecords;
+  }
+
+  /** Moves before the first record of the next group; false if there is none. */
+  nextGroup(): boolean {
+    const { source, value } = this;
+    if (!source.nextGroup()) return false;
+    if (source.keyBytes[0] === 0) {
+      this.#readShapes();
+      if (!source.nextGroup()) return false;
+    }
+    value.reset(source.keyBytes, 0, source.keyEnd);
+    this.channel = readInt(value, "channel");
+    this.groups++;
+    return true;
+  }
+
+  /** Ends the current group. Returns the channel of the next one; -1 if there is none. */
+  endGroup(): number {
+    const { source, value } = this;
+    if (!source.endGroup()) return -1;
+    value.reset(source.recordKeyBytes, source.recordKeyStart, source.recordKeyEnd);
+    return readInt(value, "channel");
+  }
+
+  /** Changes when the merge has other records in memory. */
+  get merged(): number {
+    return this.#merge?.records ?? 0;
+  }
+
+  /** After `endGroup`: the next groups, up to one with more than `recordsMax` records. */
+  wholeGroups(recordsMax: number): WholeGroups | undefined {
+    this.#whole?.find(recordsMax, this.value.position - this.source.recordKeyStart);
+    return this.#whole;
+  }
+
+  /** Within a group: its next records. */
+  restOfGroup(): WholeGroups | undefined {
+    this.#whole?.findRest();
+    return this.#whole;
+  }
+
+  /** Moves past records that one of these two has given, and that end so many groups. */
+  skip(records: number, groups: number): void {
+    this.#merge!.skipTo(this.#merge!.unread[0] + records * PLACE_WORDS);
+    this.source.records += records;
+    this.groups += groups;
+  }
+
+  #readShapes(): void {
+    const { source, value } = this;
+    const decoders = new Map<string, RecordDecoder>();
+    for (; source.next(); this.#shapeRecords++) {
+      value.reset(source.valueBytes, source.valueStart, source.valueEnd);
+      const task = readNumber(value);
+      const shapes = value.bytes.toString("utf8", value.position, value.end);
+      if (!decoders.has(shapes)) decoders.set(shapes, new RecordDecoder(JSON.parse(shapes)));
+      this.#decoders[task] = decoders.get(shapes)!;
+    }
+  }
+
+  /** Moves to the next record of the group; false after the last. */
+  next(): boolean {
+    const { source } = this;
+    if (!source.next()) return false;
+    this.#progress.showAlive();
+    this.moveTo(source.valueBytes, source.valueStart, source.valueEnd);
+    return true;
+  }
+
+  /** Makes a value that was kept the current one. */
+  moveTo(bytes: Buffer, start: number, end: number): void {
+    this.value.reset(bytes, start, end);
+    this.#decoder = this.#decoders[readNumber(this.value)];
+  }
+
+  /** Decodes the next thing in the current value. */
+  read(): unknown {
+    return this.#decoder!.read(this.value);
+  }
+
+  /** Where the order within the group begins in `source.recordKeyBytes`. */
+  get orderStart(): number {
+    const { recordKeyBytes, recordKeyStart, recordKeyEnd } = this.source;
+    return recordKeyStart + recordKeyBytes[recordKeyEnd - 1]!;
+  }
+}

@@ -1,0 +1,270 @@
+/**
+ * What a slot has whole: small datasets, the small sides of joins, and resources. Each is made when
+ * a task first needs it, and is kept for the later tasks of the thread.
+ */
+
+import type { SideNode } from "../../../api/dataset/nodes.ts";
+import { errorAt } from "../../../api/defined-in.ts";
+import { whileFetching } from "../../../base/attempt-use.ts";
+import { ByteReader } from "../../../base/bytes/bytes.ts";
+import { SheafError } from "../../../base/error.ts";
+import { MIB } from "../../../base/limits.ts";
+import { counted } from "../../../base/wording/numbers.ts";
+import { show } from "../../../base/wording/show.ts";
+import { sizeInWords } from "../../../base/wording/size.ts";
+import { downloadOnce } from "../../../files/commit/download-once.ts";
+import type { RunRegion } from "../../../files/commit/region.ts";
+import { RunReader } from "../../shuffle/run-file/run-reader.ts";
+import { FinalSharedFailure, rootCauseOf, SharedFailure } from "../../task/record-failure.ts";
+import { getterOf } from "../physical/graph-builder.ts";
+import type { NamedSide, Operator } from "../physical/operators.ts";
+import type { RecordDecoder } from "./encoding/record-decoder.ts";
+import { storedCodecs } from "./encoding/stored-records.ts";
+import type { FlowTask } from "./flow-task.ts";
+import { COPY_FIRST, checksumOf, freezeAll, freezeEntries } from "./frozen-values.ts";
+
+/** Sides that the running step does not use are kept while they take at most this together. */
+const IDLE_BYTES_MAX = 64 * MIB;
+/** Each counts as at least this, so that those of a thousand rounds are not all kept. */
+const SIDE_BYTES_MIN = MIB;
+/** As objects, records take about twice their encoded size, and this much more for each. */
+const OBJECT_BYTES = 80;
+
+interface Loaded {
+  /** The `SideNode` or the join that it was made for. */
+  readonly user: object;
+  /** Its first run. Another round has other runs. */
+  readonly path: string | undefined;
+  readonly bytes: number;
+  readonly value: unknown;
+}
+
+interface FrozenSide {
+  readonly node: SideNode;
+  readonly value: unknown;
+  /** What `freezeAll` has left open in it, and the checksum that this had. */
+  readonly open: readonly ArrayLike<unknown>[];
+  readonly checksum: number;
+}
+
+const IS_FROZEN = /^Cannot (assign to read only|delete) property|object is not extensible$/;
+const given = new WeakMap<FlowTask, Set<FrozenSide>>();
+/** Each load of a job has its own graph, so runs that share a thread share no sides. */
+const held = new WeakMap<object, HeldSides>();
+
+class HeldSides {
+  /** The one that was used last comes last. */
+  loaded: Loaded[] = [];
+  readonly resources = new Map<SideNode, Promise<unknown>>();
+
+  /** Closes the resources, the last one first. */
+  readonly close = async (): Promise<void> => {
+    const opened = [...this.resources].reverse();
+    this.resources.clear();
+    const closing = opened.map(async ([node, value]) => {
+      if (node.kind === "resource") await node.close?.(await value);
+    });
+    const failed = (await Promise.allSettled(closing)).find(({ status }) => status === "rejected");
+    if (failed?.status === "rejected") throw failed.reason;
+  };
+}
+
+function heldBy({ graph }: FlowTask): HeldSides {
+  if (!held.has(graph)) held.set(graph, new HeldSides());
+  return held.get(graph)!;
+}
+
+/** The values of a function's sides, by name. */
+export async function sideValues(
+  task: FlowTask,
+  sides: readonly NamedSide[],
+): Promise<Record<string, unknown>> {
+  const values: [string, unknown][] = [];
+  for (const { name, node, stored } of sides) {
+    if (node.kind === "resource") values.push([name, await openResource(task, node)]);
+    else {
+      const side = await keptSide(task, node, stored!, () => loadRecords(task, node, stored!));
+      given.set(task, (given.get(task) ?? new Set()).add(side));
+      values.push([name, side.value]);
+    }
+  }
+  return Object.fromEntries(values);
+}
+
+/** Fails if a function has changed what could not be frozen in a side of this task. */
+export function checkSides(task: FlowTask): void {
+  for (const { node, open, checksum } of given.get(task) ?? []) {
+    if (checksumOf(open) === checksum) continue;
+    const message =
+      "A function has changed a list of numbers, or bytes, in this side. All rows get the same " +
+      "ones, so change a copy: [...list] or structuredClone(value).";
+    throw new FinalSharedFailure(errorAt(node.site, new SheafError("USER_CODE", message)));
+  }
+}
+
+/** Adds what to do to V8's error about a frozen value, if the task has a side. */
+export function adviseOnSides(task: FlowTask, thrown: unknown): void {
+  const error = rootCauseOf(thrown);
+  if (!given.has(task) || !(error instanceof TypeError) || !IS_FROZEN.test(error.message)) return;
+  const message = `${error.message}. ${COPY_FIRST}`;
+  const stack = error.stack?.replace(error.message, () => message);
+  Object.assign(error, { message, stack });
+}
+
+/** What `load` makes of a stored operator for `user`, unless this thread has it already. */
+export async function keptSide<V>(
+  task: FlowTask,
+  user: object,
+  stored: Operator,
+  load: () => Promise<V>,
+): Promise<V> {
+  const runs = runsOf(task, stored);
+  const path = runs[0]?.path;
+  const own = heldBy(task);
+  let side = own.loaded.find((each) => each.user === user && each.path === path);
+  own.loaded = own.loaded.filter((each) => each.user !== user);
+  if (side === undefined) {
+    forgetIdle(task, own);
+    side = { user, path, bytes: Math.max(SIDE_BYTES_MIN, objectBytes(runs)), value: await load() };
+  }
+  own.loaded.push(side);
+  return side.value as V;
+}
+
+function forgetIdle({ work }: FlowTask, own: HeldSides): void {
+  const used = new Set(work.sides.map(({ runs }) => runs[0]?.path));
+  let idleBytes = 0;
+  const isKept = ({ path, bytes }: Loaded): boolean => {
+    if (!used.has(path)) idleBytes += bytes;
+    return used.has(path) || idleBytes <= IDLE_BYTES_MAX;
+  };
+  own.loaded = own.loaded.reverse().filter(isKept).reverse();
+}
+
+function runsOf({ work }: FlowTask, { id }: Operator): readonly RunRegion[] {
+  return work.sides.find((side) => side.id === id)!.runs;
+}
+
+function objectBytes(runs: readonly RunRegion[]): number {
+  return runs.reduce((sum, run) => sum + 2 * run.lengthBytes + OBJECT_BYTES * run.records, 0);
+}
+
+/**
+ * Calls `take` with each record of a stored operator, in order. No record of the task is to blame.
+ */
+export async function readSide(
+  task: FlowTask,
+  stored: Operator,
+  take: (record: unknown) => void,
+): Promise<void> {
+  await readSideBytes(task, stored, (bytes, starts, ends, decoder) => {
+    for (let i = 0; i < starts.length; i++) {
+      reader.reset(bytes, starts[i]!, ends[i]!);
+      take(decoder.read(reader));
+    }
+  });
+}
+
+/** Takes some records that follow each other in `bytes`, with a few other bytes between them. */
+type TakeBytes = (
+  bytes: Buffer,
+  starts: Int32Array,
+  ends: Int32Array,
+  decoder: RecordDecoder,
+) => void;
+
+const TAKEN_RECORDS_MAX = 1024;
+const reader = new ByteReader();
+
+/** As `readSide`, without decoding the records. */
+export async function readSideBytes(
+  task: FlowTask,
+  stored: Operator,
+  take: TakeBytes,
+): Promise<void> {
+  const { key, decoder } = storedCodecs();
+  const [starts, ends] = [new Int32Array(TAKEN_RECORDS_MAX), new Int32Array(TAKEN_RECORDS_MAX)];
+  for (const region of runsOf(task, stored)) {
+    const onAlive = (): void => task.progress.showAlive();
+    const here = await whileFetching(downloadOnce(region, task.spec.directory, onAlive));
+    const run = new RunReader(here.path, here);
+    try {
+      while (run.next()) {
+        reader.reset(run.keyBytes, run.keyStart, run.keyEnd);
+        key.readLast(reader);
+        const count = run.valuesOfKey(starts, ends, 0, starts.length);
+        take(run.valueBytes, starts.subarray(0, count), ends, decoder());
+        onAlive();
+        if (task.progress.pacer?.isDue(count)) await task.progress.pacer.pause();
+      }
+    } finally {
+      run.close();
+    }
+  }
+}
+
+/** The records are frozen, because later tasks would see what a function has changed. */
+async function loadRecords(task: FlowTask, node: SideNode, stored: Operator): Promise<FrozenSide> {
+  const runs = runsOf(task, stored);
+  const { memoryBytes } = task.spec;
+  if (objectBytes(runs) > memoryBytes) {
+    const records = runs.reduce((sum, run) => sum + run.records, 0);
+    const message =
+      `Cannot give each slot this dataset whole: its ${counted(records, "record")} would take about ` +
+      `${sizeInWords(objectBytes(runs))}, and a slot has ${sizeInWords(memoryBytes)}. Use join() or ` +
+      "leftJoin(), which take tables of any size. Or select() fewer fields, or raise --memory.";
+    throw new FinalSharedFailure(errorAt(node.site, new SheafError("RECORD_TOO_LARGE", message)));
+  }
+  const records: unknown[] = [];
+  const open: ArrayLike<unknown>[] = [];
+  await readSide(task, stored, (record) => void records.push(freezeAll(record, open)));
+  const checksum = checksumOf(open);
+  const value = node.kind === "map" ? mapOf(node, records) : Object.freeze(records);
+  return { node, value, open, checksum };
+}
+
+/** @throws SheafError `VALUE_INVALID` if two records have one key. */
+export function recordsByKey(
+  { by, site }: SideNode & { readonly kind: "map" },
+  records: readonly unknown[],
+): Map<unknown, unknown> {
+  const keyOf = typeof by === "string" ? getterOf(by) : by;
+  const map = new Map<unknown, unknown>();
+  for (const record of records) {
+    const key = keyOf(record);
+    const isObject = typeof key === "object" && key !== null;
+    if (isObject || map.has(key)) {
+      const message = isObject
+        ? `asMap() cannot take the key ${show(key)}: a Map finds only texts, numbers and bigints.`
+        : `asMap() has two records with the key ${show(key)}: ${show(map.get(key))} and ` +
+          `${show(record)}. To keep the first, add distinct(). To get both, use join().`;
+      throw errorAt(site, new SheafError("VALUE_INVALID", message));
+    }
+    map.set(key, record);
+  }
+  return freezeEntries(map);
+}
+
+function mapOf(node: SideNode & { readonly kind: "map" }, records: readonly unknown[]): unknown {
+  try {
+    return recordsByKey(node, records);
+  } catch (error) {
+    throw new FinalSharedFailure(error);
+  }
+}
+
+async function openResource(
+  task: FlowTask,
+  node: SideNode & { readonly kind: "resource" },
+): Promise<unknown> {
+  const { resources, close } = heldBy(task);
+  task.onResource?.(close);
+  try {
+    if (!resources.has(node)) resources.set(node, Promise.resolve(node.open()));
+    return await resources.get(node);
+  } catch (error) {
+    // The next attempt tries again.
+    resources.delete(node);
+    throw new SharedFailure(error);
+  }
+}

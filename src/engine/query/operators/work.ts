@@ -1,0 +1,74 @@
+/**
+ * What a slot must know to run a step of a graph, as plain data: `StepPlan.work` is its JSON. The
+ * slot builds the same graph as the planner, so operators are named by their ids.
+ */
+
+import type { RunRegion } from "../../../files/commit/region.ts";
+import type { Destination } from "../../../formats/records/destination.ts";
+import { declaredType } from "../../../formats/rows/columns.ts";
+import { structOf, UNKNOWN } from "../../../types/data-type.ts";
+import { parseColumnType } from "../../../types/type-names.ts";
+import type { Rewrites } from "../physical/schema/rewrite.ts";
+
+/** Records flow from the first operator to the second, as its parent with the index `port`. */
+export type WorkLink = readonly [from: number, to: number, port: number];
+
+export interface WorkInput {
+  /** A source, or a stored operator. */
+  readonly root: number;
+  readonly isStored: boolean;
+  readonly links: readonly WorkLink[];
+}
+
+/** The records of a `from(array)`, as the planner has them. See `planned-arrays.ts`. */
+export interface PlannedArray {
+  /** Its index among the graph's sources. */
+  readonly source: number;
+  readonly digest: string;
+  readonly data: string | undefined;
+}
+
+export interface Work {
+  readonly arrays?: readonly PlannedArray[];
+  /** The kinds of all operators, as a hash. It shows whether the slot has the same graph. */
+  readonly graph: number;
+  readonly destinations: readonly Destination[];
+  readonly rewrites: Rewrites;
+  /** By `Split.input`. */
+  readonly inputs: readonly WorkInput[];
+  /**
+   * The operators that get their records through the shuffle. Each has the *channel* of its index.
+   */
+  readonly shuffles: readonly number[];
+  /** Those joins among them whose left side is small, so that it sieves the right one. */
+  readonly sieved?: readonly number[];
+  /** The links in the reduce tasks. */
+  readonly reduced: readonly WorkLink[];
+  /** By `TaskFile.output`: an operator that writes parts or is stored, and where its files go. */
+  readonly outputs: readonly { readonly id: number; readonly location: string }[];
+  /** R, if the step has reduce tasks. */
+  readonly partitions?: number;
+  /** Set by an audit: the records of parts are written as runs, which it can read. */
+  readonly writesRuns?: boolean;
+  /** The stored operators that each slot has whole. */
+  readonly sides: readonly { readonly id: number; readonly runs: readonly RunRegion[] }[];
+}
+
+/** In the work of an earlier version, a destination has declared types in place of a schema. */
+interface OldDestination {
+  readonly fields?: readonly { readonly name: string; readonly type?: string }[];
+}
+
+/** Also reads what an earlier version has kept for `sheaf replay`. */
+export function parseWork(text: string): Work {
+  const work = JSON.parse(text) as Work;
+  if (work.rewrites !== undefined) return work;
+  const destinations = work.destinations.map((destination: Destination & OldDestination) => {
+    const fields = destination.fields?.map(({ name, type = "json" }) => ({
+      name,
+      type: declaredType(parseColumnType(type)!.kind),
+    }));
+    return { ...destination, schema: fields ? structOf(fields) : UNKNOWN };
+  });
+  return { ...work, destinations, rewrites: { casts: {}, twins: [] } };
+}

@@ -1,0 +1,149 @@
+/**
+ * Completes a graph with the operators that write its outputs, and finds the columns that each
+ * input has to give.
+ */
+
+import type { LookedAt } from "../../../api/batch.ts";
+import type { Destination } from "../../../formats/records/destination.ts";
+import { twinOf } from "../../../formats/rows/twins.ts";
+import { fieldNames } from "../../../types/data-type.ts";
+import {
+  AS_LIST,
+  bothUses,
+  type FieldUse,
+  type FieldUses,
+  lookedAtOf,
+  NO_USES,
+  type Returned,
+  useAt,
+} from "../expressions/uses.ts";
+import { GraphBuilder, PASSES, READS_ALL } from "./graph-builder.ts";
+import { type Graph, isFilter, type Operator, type Source } from "./operators.ts";
+
+/** An input, and the fields of it that are used; undefined for all. */
+export interface ReadSource extends Source {
+  readonly operator: Operator;
+  readonly fields: readonly string[] | undefined;
+}
+
+export interface WholeGraph extends Graph {
+  /** Their formats decode only the fields that are used. */
+  readonly sources: readonly ReadSource[];
+  /** One for each output of the run. */
+  readonly writers: readonly Operator[];
+}
+
+/** `destinations` has one entry for each output of the graph. */
+export function addWriters(graph: Graph, destinations: readonly Destination[]): WholeGraph {
+  const builder = new GraphBuilder(graph.operators);
+  const written = new Map<Operator, readonly string[]>();
+  const writers = graph.outputs.map(({ of, how, call }, output) => {
+    const { needsShapes, partitionBy, schema, verbatim = [] } = destinations[output]!;
+    const { site } = call;
+    const all = { from: of, reads: READS_ALL };
+    const needs = needsShapes ? [builder.add({ kind: "shapes", output }, [all], { site })] : [];
+    let from = of;
+    if (partitionBy.length > 0) {
+      // The records of a folder come together, so a writer has one file open at a time.
+      const { edge, picked } = builder.pick(of, partitionBy, { record: "all", site });
+      const grouping = { names: partitionBy, site };
+      const each = Number.POSITIVE_INFINITY;
+      const groups = { kind: "groups", grouping, each, sides: [], picked, descending: [] } as const;
+      from = builder.add(groups, [edge], { site, calls: [{ method: "partitionBy", site }] });
+    }
+    const origin = { site, needs, calls: how === undefined ? [] : [call] };
+    const reads = verbatim.length > 0 ? PASSES : READS_ALL;
+    const writer = builder.add({ kind: "write", output }, [{ from, reads }], origin);
+    const sourceOf = (name: string) => (verbatim.includes(name) ? twinOf(name) : name);
+    if (verbatim.length > 0) written.set(writer, fieldNames(schema)!.map(sourceOf));
+    return writer;
+  });
+  const { operators } = builder;
+  const used = usedFields(operators, graph, written);
+  const sources = operators.flatMap((operator): ReadSource[] => {
+    if (operator.kind !== "source") return [];
+    const source = graph.sources[operator.source]!;
+    const { format: stated, withKeys } = source;
+    const use = withKeys || stated.only === undefined ? "kept" : used[operator.id]!;
+    const fields = typeof use === "object" && !use.has(AS_LIST) ? [...use.keys()] : undefined;
+    // Operators and the getters of a Date see only its milliseconds.
+    const kept = fields?.filter((name) => fieldOf(use, name) === "kept");
+    const format = stated.withFineTimes?.(kept) ?? stated;
+    if (fields === undefined) {
+      const looked = withKeys || !format.lookingAt ? undefined : fieldsLookedAt(operator, graph);
+      const looking = looked?.size ? format.lookingAt!(looked) : format;
+      return [{ ...source, operator, fields, format: looking }];
+    }
+    return [{ ...source, operator, fields, format: format.only!(fields) }];
+  });
+  return { ...graph, operators, sources, writers };
+}
+
+/**
+ * For each operator, what later ones use of its records. Of one that makes the rows of `Picked`,
+ * these are the records in the rows. `needed` has the fields that are needed of the last operators.
+ */
+export function usedFields(
+  operators: readonly Operator[],
+  { uses, returns }: Graph,
+  needed: ReadonlyMap<Operator, readonly string[]>,
+): FieldUse[] {
+  const used: FieldUse[] = operators.map(() => NO_USES);
+  for (const [{ id }, names] of needed) used[id] = new Map(names.map((name) => [name, "kept"]));
+  for (const operator of [...operators].reverse()) {
+    const stored =
+      operator.kind === "repeat" ? [...operator.needs, operator.after] : operator.needs;
+    for (const { id } of stored) used[id] = "kept";
+    const wanted = used[operator.id]!;
+    const makesPairs = operator.kind === "join" && !isFilter(operator.how);
+    const returned = operator.kind === "map" ? returns.get(operator.f) : undefined;
+    for (const [port, { id }] of operator.parents.entries()) {
+      const { fields, others, functions = [] } = operator.reads[port]!;
+      const passed = makesPairs ? fieldOf(wanted, String(port)) : wanted;
+      used[id] = [
+        ...fields.map((name) => useAt([name], "kept")),
+        ...(returned ? usesFor(wanted, returned) : functions.map((f) => uses.get(f) ?? "kept")),
+        others === "none" ? undefined : others === "passed" ? passed : "kept",
+      ].reduce<FieldUse | undefined>(bothUses, used[id])!;
+    }
+  }
+  return used;
+}
+
+function fieldOf(use: FieldUse, name: string): FieldUse | undefined {
+  return typeof use === "object" ? use.get(name) : "kept";
+}
+
+/** What a map needs of its records, if only this is wanted of its results. */
+function usesFor(wanted: FieldUse, { parts, uses }: Returned): FieldUse[] {
+  const ofParts = parts.map(({ name, path }) => {
+    const use = name === undefined ? wanted : fieldOf(wanted, name);
+    return path && (use === undefined ? useAt(path.slice(0, -1), NO_USES) : useAt(path, use));
+  });
+  return [uses, ...ofParts.filter((use) => use !== undefined)];
+}
+
+/** The fields that are used of an operator's records for as long as they need not be whole. */
+function fieldsLookedAt(first: Operator, { operators, uses }: Graph): LookedAt {
+  let all = NO_USES;
+  let areAllKnown = false;
+  for (let at: Operator | undefined = first; at !== undefined; ) {
+    const parent: Operator = at;
+    const [reader, other]: Operator[] = operators.filter(({ parents }) => parents.includes(parent));
+    if (reader === undefined || other !== undefined) break;
+    const { fields, others, functions = [] } = reader.reads[reader.parents.indexOf(parent)]!;
+    const isNarrow = others === "none" || reader.kind === "filter";
+    if (!isNarrow || !functions.every((f) => uses.has(f))) break;
+    const own = [
+      ...fields.map((name) => useAt([name], "kept")),
+      ...functions.map((f) => uses.get(f)!),
+    ];
+    all = own.reduce(bothUses, all) as FieldUses;
+    at = reader.kind === "filter" ? reader : undefined;
+    // After filters, an output makes whole records. Any other operator might take a column.
+    areAllKnown =
+      at === undefined ||
+      operators.every((next) => !next.parents.includes(reader) || next.kind === "write");
+  }
+  return lookedAtOf(all, areAllKnown);
+}

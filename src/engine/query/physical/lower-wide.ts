@@ -1,0 +1,187 @@
+/**
+ * Turns the calls that need a shuffle into operators. A call becomes what it needs in each task,
+ * and what it needs after the shuffle: `sortBy().take(10)` keeps the best ten in each task, and
+ * sorts only these.
+ */
+
+import type {
+  DatasetNode,
+  GroupKey,
+  Picker,
+  Sides,
+  Site,
+  SortOrder,
+} from "../../../api/dataset/nodes.ts";
+import { type GraphBuilder, PASSES } from "./graph-builder.ts";
+import { type Call, type Grouping, isFilter, type NamedSide, type Operator } from "./operators.ts";
+import { checkFieldNames } from "./schema/field-names.ts";
+import type { Schemas } from "./schema/schemas.ts";
+
+/** Up to this many records of `sortBy().take()` are kept in each task's memory. */
+const BEST_RECORDS_MAX = 10_000;
+
+export type NodeOf<Kind> = Extract<DatasetNode, { readonly kind: Kind }>;
+
+/** The graph so far, and the way to the operators of the calls before. */
+export interface Lowerer {
+  readonly builder: GraphBuilder;
+  readonly declared: Schemas;
+  operator(node: DatasetNode): Promise<Operator>;
+  /** The operator of a node from whose records these values are picked. */
+  withFields(
+    node: DatasetNode,
+    pickers: readonly (Picker | undefined)[],
+    site: Site,
+  ): Promise<Operator>;
+  sides(named: Sides): Promise<{ sides: NamedSide[]; needs: Operator[] }>;
+}
+
+export async function lowerWide(
+  lowerer: Lowerer,
+  node: NodeOf<"take" | "sort" | "distinct" | "aggregate" | "groups" | "join">,
+): Promise<Operator> {
+  const { builder } = lowerer;
+  const { site } = node;
+  const origin = { site, calls: [callOf(node)] };
+  switch (node.kind) {
+    case "take":
+      return await lowerTake(lowerer, node);
+    case "sort": {
+      const from = await lowerer.withFields(node.parent, pickersOf(node.orders), site);
+      return lowerSort(lowerer, from, node.orders, undefined, origin);
+    }
+    case "distinct": {
+      const from = await lowerer.withFields(node.parent, node.by, site);
+      const { edge, picked } = builder.pick(from, node.by, {
+        record: node.by.length > 0 ? "passed" : "all",
+        site,
+      });
+      const values = node.by.length === 0 ? [picked.record] : picked.values;
+      return builder.add({ kind: "distinct", picked: { ...picked, values } }, [edge], origin);
+    }
+    case "aggregate":
+      return await lowerAggregate(lowerer, node);
+    case "groups":
+      return await lowerGroups(lowerer, node);
+    case "join":
+      return await lowerJoin(lowerer, node);
+  }
+}
+
+async function lowerTake(lowerer: Lowerer, node: NodeOf<"take">): Promise<Operator> {
+  const { parent, count, site } = node;
+  if (parent.kind === "sort") {
+    const from = await lowerer.withFields(parent.parent, pickersOf(parent.orders), parent.site);
+    const calls = [callOf(parent), callOf(node)];
+    return lowerSort(lowerer, from, parent.orders, count, { site: parent.site, calls });
+  }
+  const edge = { from: await lowerer.operator(parent), reads: PASSES };
+  const first = lowerer.builder.add({ kind: "limit", count }, [edge], { site });
+  return lowerSort(lowerer, first, [], count, { site, calls: [callOf(node)] });
+}
+
+function lowerSort(
+  lowerer: Lowerer,
+  from: Operator,
+  orders: readonly SortOrder[],
+  count: number | undefined,
+  origin: { readonly site: Site; readonly calls?: readonly Call[] },
+): Operator {
+  const { site } = origin;
+  const { edge, picked } = lowerer.builder.pick(from, pickersOf(orders), {
+    record: "passed",
+    site,
+  });
+  const sorting = { picked, descending: orders.map(({ isDescending }) => isDescending) };
+  if (count === undefined || count > BEST_RECORDS_MAX || orders.length === 0) {
+    return lowerer.builder.add({ kind: "sort", count, ...sorting }, [edge], origin);
+  }
+  const best = lowerer.builder.add({ kind: "best", count, ...sorting }, [edge], { site });
+  return lowerer.builder.add(
+    { kind: "sort", count, ...sorting },
+    [{ from: best, reads: PASSES }],
+    origin,
+  );
+}
+
+async function lowerAggregate(lowerer: Lowerer, node: NodeOf<"aggregate">): Promise<Operator> {
+  const { key, measures, orders, site } = node;
+  const keyPickers = key === undefined ? [] : keyPickersOf(key);
+  let from = await lowerer.withFields(node.parent, keyPickers, key?.site ?? site);
+  const fields = lowerer.declared.of(from);
+  for (const measure of measures) checkFieldNames([measure.by], fields, measure.site);
+  checkFieldNames(pickersOf(orders), fields, site);
+  // If all records are in this order, so are those of each group.
+  const seesOrder = measures.some(({ kind }) => ["first", "last", "list"].includes(kind));
+  if (seesOrder && orders.length > 0) {
+    from = lowerSort(lowerer, from, orders, undefined, {
+      site,
+      calls: [{ method: "sortBy", site }],
+    });
+  }
+  const pickers = [...keyPickers, ...measures.map(({ by }) => by)];
+  const { edge, picked } = lowerer.builder.pick(from, pickers, { record: "none", site });
+  const aggregate = {
+    kind: "aggregate",
+    grouping: key && groupingOf(key),
+    picked,
+    measures,
+  } as const;
+  return lowerer.builder.add(aggregate, [edge], { site, calls: groupCalls(key, node) });
+}
+
+async function lowerGroups(lowerer: Lowerer, node: NodeOf<"groups">): Promise<Operator> {
+  const { key, orders, each, site } = node;
+  const pickers = [...keyPickersOf(key), ...pickersOf(orders)];
+  const from = await lowerer.withFields(node.parent, pickers, key.site);
+  const { sides, needs } = await lowerer.sides(node.sides);
+  const record = typeof each === "number" ? "passed" : "all";
+  const { edge, picked } = lowerer.builder.pick(from, pickers, { record, site: key.site });
+  const descending = orders.map(({ isDescending }) => isDescending);
+  const fields = {
+    kind: "groups",
+    grouping: groupingOf(key),
+    each,
+    sides,
+    picked,
+    descending,
+  } as const;
+  return lowerer.builder.add(fields, [edge], { site, calls: groupCalls(key, node), needs });
+}
+
+async function lowerJoin(lowerer: Lowerer, node: NodeOf<"join">): Promise<Operator> {
+  const { how, key, otherKey, site } = node;
+  const isNarrowed = isFilter(how);
+  const leftFrom = await lowerer.withFields(node.left, [key], site);
+  const left = lowerer.builder.pick(leftFrom, [key], { record: "passed", site });
+  const rightFrom = await lowerer.withFields(node.right, [otherKey], site);
+  const options = { record: isNarrowed ? "none" : "passed", site, isNarrowed } as const;
+  const right = lowerer.builder.pick(rightFrom, [otherKey], options);
+  const fields = {
+    kind: "join",
+    how,
+    picked: [left.picked, right.picked],
+    keys: [key, otherKey],
+  } as const;
+  return lowerer.builder.add(fields, [left.edge, right.edge], { site, calls: [callOf(node)] });
+}
+
+export function callOf({ method, site }: DatasetNode): Call {
+  return { method, site };
+}
+
+function groupCalls(key: GroupKey | undefined, node: DatasetNode): Call[] {
+  return key === undefined ? [callOf(node)] : [{ method: "groupBy", site: key.site }, callOf(node)];
+}
+
+function pickersOf(orders: readonly SortOrder[]): Picker[] {
+  return orders.map(({ by }) => by);
+}
+
+function keyPickersOf({ by }: GroupKey): readonly Picker[] {
+  return typeof by === "function" ? [by] : by;
+}
+
+function groupingOf({ by, site }: GroupKey): Grouping {
+  return { names: typeof by === "function" ? undefined : by, site };
+}

@@ -1,0 +1,242 @@
+/**
+ * The graph of a dataset, as the planner and the tasks see it. `lower.ts` makes it from the user's
+ * calls, the same in every thread, so an operator's `id` means the same everywhere.
+ *
+ * This folder is pure: it reads no file and no clock. `plan-graph.ts` cuts the graph into steps.
+ */
+
+import type { CallSettings } from "../../../api/calls.ts";
+import type {
+  JoinKind,
+  MeasureNode,
+  Picker,
+  SideNode,
+  Site,
+  UserFunction,
+  Written,
+} from "../../../api/dataset/nodes.ts";
+import type { InputFormat } from "../../../api/input.ts";
+import type { DataType, ScalarType } from "../../../types/data-type.ts";
+import type { Effects, FieldUses, Returned } from "../expressions/uses.ts";
+
+/** A call of a dataset's method. */
+export interface Call {
+  readonly method: string;
+  readonly site: Site;
+}
+
+export type Getter = (row: unknown) => unknown;
+
+/**
+ * How an operator gets its keys and its values. If the user has named fields, a row is the record
+ * itself. If there are functions, an operator before it has called them, and a row is an array of
+ * their results. So a shuffle runs no function of the user's to find a key, and an error in such a
+ * function is reported with the record from which it came.
+ */
+export interface Picked {
+  readonly values: readonly Getter[];
+  /** The record of a row, if the operator has asked for it. */
+  readonly record: Getter;
+  /** The field of a row that has each value, if there is one. Those of a list are "0", "1", ... */
+  readonly fields: readonly (string | undefined)[];
+  /** Set if a row is a list: the index of the record in it. */
+  readonly recordIndex?: number;
+  /** What `values` do to the value of each field. */
+  readonly casts?: readonly (Cast | null)[];
+}
+
+/** A conversion that the logical type of a picked value calls for (`schema/casts.ts`). */
+export type Cast =
+  | { readonly to: "order"; readonly type: ScalarType }
+  | { readonly to: "unscaled"; readonly scale: number }
+  | { readonly to: "tuple"; readonly items: readonly (Cast | null)[] };
+
+/** What a measure needs to know about the type of its values. */
+export interface Typing {
+  /** For `min` and `max`: makes the key of a value. */
+  readonly order?: Cast | null;
+  /** For a sum of decimals, which gets them unscaled. */
+  readonly scale?: number;
+  /** No function gets the sum, so it need not be a number if that would lose digits. */
+  readonly mayWiden?: boolean;
+}
+
+/** A side in the scope of a function. A dataset's records are those of `stored`. */
+export interface NamedSide {
+  readonly name: string;
+  readonly node: SideNode;
+  readonly stored: Operator | undefined;
+}
+
+/** The first values of `Picked` are those of the key: its fields, or one object of a function. */
+export interface Grouping {
+  readonly names: readonly string[] | undefined;
+  readonly site: Site;
+}
+
+/** Works on one record at a time, in the task that has the record. */
+type Narrow =
+  | {
+      readonly kind: "map" | "flatMap" | "filter";
+      readonly f: UserFunction;
+      readonly sides: readonly NamedSide[];
+      /** For a filter that gets only the value of this field. */
+      readonly field?: string | undefined;
+      /** For a map that makes the rows of the next operator: what gets each value of a row. */
+      readonly getters?: readonly Getter[];
+      /** For such a map: the names and functions that the user gave. */
+      readonly pickers?: readonly (Picker | undefined)[];
+      /** For `select`: the fields that it keeps. */
+      readonly selects?: readonly string[];
+    }
+  | {
+      readonly kind: "calls";
+      readonly f: UserFunction;
+      readonly sides: readonly NamedSide[];
+      readonly batchRecords: number | undefined;
+      readonly settings: CallSettings;
+    }
+  /** Passes on the first records of each task. */
+  | { readonly kind: "limit"; readonly count: number }
+  /** Passes on those records of each task that sort first. */
+  | ({ readonly kind: "best"; readonly count: number } & Sorting)
+  /** Gives one record for each task: the shapes that it has seen, for an output's schema. */
+  | { readonly kind: "shapes"; readonly output: number }
+  /** Writes parts of an output, and gives no record. If it needs shapes, `needs` has them. */
+  | { readonly kind: "write"; readonly output: number };
+
+export interface Sorting {
+  readonly picked: Picked;
+  /** For each of the last values of `picked`: whether it is in descending order. */
+  readonly descending: readonly boolean[];
+}
+
+/** Needs a shuffle. A join needs none if one side is small. */
+type Wide =
+  /** After the key, `picked` has a value for each measure. */
+  | {
+      readonly kind: "aggregate";
+      readonly grouping: Grouping | undefined;
+      readonly picked: Picked;
+      readonly measures: readonly (MeasureNode & Typing)[];
+    }
+  | ({
+      readonly kind: "groups";
+      readonly grouping: Grouping;
+      /** A function of each group, or how many of its records are passed on. */
+      readonly each: UserFunction | number;
+      readonly sides: readonly NamedSide[];
+    } & Sorting)
+  | { readonly kind: "distinct"; readonly picked: Picked }
+  /** With a `count`, only that many records are passed on, by one reduce task. */
+  | ({ readonly kind: "sort"; readonly count: number | undefined } & Sorting)
+  | {
+      readonly kind: "join";
+      readonly how: JoinKind;
+      readonly picked: readonly [Picked, Picked];
+      /** The keys as the user wrote them, to show the key of a record. */
+      readonly keys: readonly [Picker, Picker];
+    };
+
+export type OperatorFields =
+  | Narrow
+  | Wide
+  | { readonly kind: "source"; readonly source: number }
+  | { readonly kind: "concat" }
+  /** In a round of a `repeat`, the stored result of the round before. */
+  | { readonly kind: "before" }
+  /** It needs its start, and all that its rounds read and that no round changes. */
+  | {
+      readonly kind: "repeat";
+      readonly start: Operator;
+      readonly before: Operator;
+      readonly after: Operator;
+      readonly condition: Operator | undefined;
+      readonly times: number;
+    };
+
+/** What an operator reads of the records of a parent. */
+export interface Reading {
+  /** The fields that it gets by name. */
+  readonly fields: readonly string[];
+  /**
+   * Of the other fields: all, none, or those that its own readers want, as it passes the record on:
+   * as it is, in a row of `Picked`, or in the pair of a join.
+   */
+  readonly others: "all" | "none" | "passed";
+  /** The user's functions that get the records. They read what `Graph.uses` says, or else all. */
+  readonly functions?: readonly object[];
+}
+
+export type Operator = OperatorFields & {
+  /** Greater than the ids of all operators that it depends on. */
+  readonly id: number;
+  /** The operators whose records flow into it. */
+  readonly parents: readonly Operator[];
+  /** One for each parent. */
+  readonly reads: readonly Reading[];
+  /** The operators whose records must all be stored before it begins. */
+  readonly needs: readonly Operator[];
+  /** The calls that it stands for; none if the planner has added it. */
+  readonly calls: readonly Call[];
+  /** The line to show if one of its records is refused. */
+  readonly site: Site;
+};
+
+export type OperatorOf<Kind extends Operator["kind"]> = Operator & { readonly kind: Kind };
+
+/** An input of the run: a call of `from`. */
+export interface Source {
+  readonly format: InputFormat<unknown, unknown>;
+  readonly name: string | undefined;
+  readonly paths: readonly string[];
+  readonly withKeys: boolean;
+  /** Set for records that the program has: how many. */
+  readonly records?: number;
+  /** Those records. A slot may replace them by the planner's. */
+  readonly array?: unknown[];
+}
+
+/** An output of the run, as the program states it. */
+export interface GraphOutput {
+  readonly name: string;
+  readonly how: Written | undefined;
+  /** What the program declares, without a look at its functions or its files. */
+  readonly schema: DataType;
+  readonly of: Operator;
+  readonly call: Call;
+}
+
+export interface Graph {
+  /** By their ids. */
+  readonly operators: readonly Operator[];
+  readonly sources: readonly Source[];
+  readonly outputs: readonly GraphOutput[];
+  /** The fields that functions use, where that is known and they may get batches. */
+  readonly uses: ReadonlyMap<object, FieldUses>;
+  /** What such functions return. */
+  readonly returns: ReadonlyMap<object, Returned>;
+  /** What they may do outside themselves. */
+  readonly effects: ReadonlyMap<object, Effects>;
+}
+
+/** A map task keeps up to so many records of each group. With more, sending all costs less. */
+export const BEST_MAX = 16;
+
+const WIDE: ReadonlySet<Operator["kind"]> = new Set(["aggregate", "groups", "distinct", "sort"]);
+
+/** Whether an operator always needs a shuffle. */
+export function isWide({ kind }: Operator): boolean {
+  return WIDE.has(kind);
+}
+
+/** The user's functions that get the records of an operator's parents. */
+export function functionsAt(operator: Operator): readonly object[] {
+  if (operator.kind === "filter") return [operator.f];
+  return operator.reads.flatMap(({ functions }) => functions ?? []);
+}
+
+/** Whether a join gives left records, and no pairs. */
+export function isFilter(how: JoinKind): boolean {
+  return how === "semiJoin" || how === "antiJoin";
+}

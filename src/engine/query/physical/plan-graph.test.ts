@@ -1,0 +1,169 @@
+import { describe, expect, test } from "vitest";
+import { from, resource } from "../../../api/dataset/from.ts";
+import { outputs } from "../../../api/dataset/write.ts";
+import { MIB } from "../../../base/limits.ts";
+import { csv } from "../../../formats/csv/csv.ts";
+import { addWriters } from "./add-writers.ts";
+import type { StoredSize } from "./join-choice.ts";
+import { lower } from "./lower.ts";
+import type { Operator } from "./operators.ts";
+import { planGraph } from "./plan-graph.ts";
+
+const GIB = 1024 * MIB;
+const table = (name: string) =>
+  from(csv({ columns: { id: "int", key: "int", note: "string" } }), { name });
+const [big, other, small] = [table("big"), table("other"), table("small")];
+const SIZES: Record<string, number> = { big: 100 * GIB, other: 50 * GIB, small: MIB };
+
+async function graphOf(exported: object) {
+  const stated = await lower(exported, {});
+  const plain = {
+    format: "ndjson",
+    isOneFile: false,
+    partitionBy: [],
+    schema: { kind: "unknown" },
+    needsShapes: false,
+  } as const;
+  return addWriters(
+    stated,
+    stated.outputs.map(({ name }) => ({ name, ...plain })),
+  );
+}
+
+/** The waves, with each step as the methods that it runs. What is stored has `bytes`, or its guess. */
+async function wavesOf(exported: object, bytes?: number): Promise<string[][]> {
+  const graph = await graphOf(exported);
+  const waves = planGraph<StoredSize>(
+    graph,
+    graph.sources.map(({ name }) => SIZES[name!]!),
+  );
+  const all: string[][] = [];
+  for (let next = waves.next(); next.done !== true; ) {
+    const { steps, guess } = next.value;
+    const wordsOf = (operator: Operator) =>
+      operator.kind === "source"
+        ? [graph.sources[operator.source]!.name]
+        : operator.calls.map(({ method }) => method);
+    all.push(
+      steps.map(
+        ({ operators, shuffles }) => `${operators.flatMap(wordsOf).join(" ")} (${shuffles.length})`,
+      ),
+    );
+    const stored = steps.flatMap((step) => step.outputs);
+    next = waves.next(
+      new Map(stored.map((each) => [each, { records: 1, bytes: bytes ?? guess(each) }])),
+    );
+  }
+  return all;
+}
+
+describe("planGraph", () => {
+  test("puts all between two shuffles into one task, and has no reduce without a shuffle", async () => {
+    const rows = big.filter(({ id }) => id > 0).select("key");
+    expect(await wavesOf(rows)).toEqual([["big filter select (0)"]]);
+    expect(
+      await wavesOf(
+        rows
+          .groupBy("key")
+          .count()
+          .map((row) => row)
+          .sortBy("count"),
+      ),
+    ).toEqual([["big filter select groupBy count map (1)"], ["sortBy (1)"]]);
+  });
+
+  test("reads a file once for all branches, and runs independent steps together", async () => {
+    const branches = {
+      a: big.groupBy("key").count(),
+      b: big.distinct("id"),
+      c: big.select("id"),
+      d: other.select("id"),
+    };
+    expect(await wavesOf(outputs(branches))).toEqual([
+      ["big groupBy count distinct select (2)", "other select (0)"],
+    ]);
+  });
+
+  test("lets a branch wait for the side of another, so that nothing is stored for it", async () => {
+    const named = big.using({ small: small.asArray() }).map((row) => row);
+    expect(await wavesOf(outputs({ named, all: big.select("id") }))).toEqual([
+      ["small (0)"],
+      ["big map select (0)"],
+    ]);
+  });
+
+  test("stores a file's records if a side needs them first", async () => {
+    const total = big.aggregate((of) => ({ rows: of.count() })).asArray();
+    expect(await wavesOf(big.using({ total }).map((row) => row))).toEqual([
+      ["big aggregate (1)"],
+      ["map (0)"],
+    ]);
+  });
+
+  test("sends a small side of a join to every slot, in both directions", async () => {
+    expect(await wavesOf(big.join(small, "key", "id"))).toEqual([["small (0)"], ["big join (0)"]]);
+    expect(await wavesOf(small.join(big, "id", "key"))).toEqual([["small (0)"], ["big join (0)"]]);
+    // The small side only sieves the other, whose matches go through a shuffle.
+    expect(await wavesOf(small.leftJoin(big, "id", "key"))).toEqual([
+      ["small (0)"],
+      ["big leftJoin (1)"],
+    ]);
+    expect(await wavesOf(big.join(other, "key", "id"))).toEqual([["big other join (1)"]]);
+  });
+
+  test("chooses the kind of a join by the size that a side turns out to have", async () => {
+    const joined = big.join(other.groupBy("key").count(), "key", "key");
+    expect(await wavesOf(joined, MIB)).toEqual([["other groupBy count (1)"], ["big join (0)"]]);
+    expect(await wavesOf(joined, GIB)).toEqual([["other groupBy count (1)"], ["big join (1)"]]);
+  });
+
+  test("computes once what does not depend on the round", async () => {
+    const model = resource(() => 1);
+    const rounds = small.repeat(
+      (before) =>
+        before.semiJoin(
+          big.using({ model }).filter(({ id }) => id > 0),
+          "id",
+          "id",
+        ),
+      { times: 3 },
+    );
+    const round = ["semiJoin (1)"];
+    expect(await wavesOf(rounds)).toEqual([
+      ["small (0)", "big filter (0)"],
+      round,
+      round,
+      round,
+      [" (0)"],
+    ]);
+  });
+
+  test("reads concatenated files in one step", async () => {
+    expect(await wavesOf(big.concat(other.select("id", "key", "note")).distinct())).toEqual([
+      ["big other select concat distinct (1)"],
+    ]);
+  });
+});
+
+describe("addWriters", () => {
+  test("finds the columns that are used", async () => {
+    const fieldsOf = async (exported: object) =>
+      (await graphOf(exported)).sources.map(({ fields }) => fields && [...fields].sort());
+    expect(await fieldsOf(big.aggregate((of) => ({ rows: of.count() })))).toEqual([[]]);
+    expect(
+      await fieldsOf(
+        big
+          .filter("id", (id) => id > 0)
+          .sortBy("key")
+          .take(3)
+          .select("key"),
+      ),
+    ).toEqual([["id", "key"]]);
+    expect(await fieldsOf(big.semiJoin(small, "key", "id").groupBy("note").count())).toEqual([
+      ["key", "note"],
+      ["id"],
+    ]);
+    expect(await fieldsOf(big.filter((row) => row.id > 0).select("key"))).toEqual([["id", "key"]]);
+    expect(await fieldsOf(big.filter((row) => "id" in row).select("key"))).toEqual([undefined]);
+  });
+});

@@ -1,0 +1,150 @@
+/**
+ * Makes operators treat values by their logical types. A reader may give a decimal as a number or a
+ * string, and a timestamp as a string. The user's functions get these as they are, but keys must
+ * compare, and sums must add, what they stand for.
+ */
+
+import { errorAt } from "../../../../api/defined-in.ts";
+import { jobInvalid } from "../../../../base/error.ts";
+import { cut } from "../../../../base/wording/cut.ts";
+import { show } from "../../../../base/wording/show.ts";
+import {
+  type DataType,
+  isScalar,
+  memberOf,
+  type ScalarType,
+  UNKNOWN,
+} from "../../../../types/data-type.ts";
+import { Decimal, EXACT_DIGITS, unscaler } from "../../../../types/decimal.ts";
+import { scalarOf } from "../../../../types/scalars.ts";
+import { typeName } from "../../../../types/type-names.ts";
+import type { Cast, Getter, Operator, OperatorOf, Picked, Typing } from "../operators.ts";
+import type { Schemas } from "./schemas.ts";
+
+/** Plain data. Null stands for no cast. */
+export interface Casts {
+  /** For each picked value, on each side of a join. */
+  readonly values: readonly (Cast | null)[];
+  readonly measures?: readonly Typing[];
+}
+
+/**
+ * Undefined if the operator needs none. `isFinal` says that no function gets its results.
+ *
+ * @throws SheafError `JOB_INVALID` for a join whose keys can never be equal.
+ */
+export function castsOf(operator: Operator, schemas: Schemas, isFinal: boolean): Casts | undefined {
+  if (!("picked" in operator) || operator.kind === "distinct") return undefined;
+  const [types = [], others = []] = [operator.picked].flat().map(({ fields }, port) => {
+    const row = schemas.of(operator.parents[port]!);
+    return fields.map((name) => (name === undefined ? UNKNOWN : memberOf(row, name)));
+  });
+  if (operator.kind === "aggregate") return measureCasts(operator, types, isFinal);
+  const values =
+    operator.kind === "join"
+      ? [joinCast(operator, types[0]!, others[0]!)]
+      : types.map((type, at) =>
+          at < types.length - operator.descending.length ? null : orderCast(type),
+        );
+  return values.some(Boolean) ? { values } : undefined;
+}
+
+function isWideDecimal(type: DataType): type is ScalarType<"decimal"> {
+  return type.kind === "decimal" && type.precision > EXACT_DIGITS;
+}
+
+function tupleCast(items: readonly (Cast | null)[]): Cast | null {
+  return items.some(Boolean) ? { to: "tuple", items } : null;
+}
+
+function orderCast(given: DataType): Cast | null {
+  if (given.kind === "tuple") return tupleCast(given.items.map(orderCast));
+  const stored = given.kind === "string" && !given.isTentative ? given.storedAs : undefined;
+  if (stored?.kind === "int" || stored?.kind === "float")
+    return orderCast({ kind: "decimal", precision: 20, scale: 0 });
+  const type = stored ?? ((given.kind === "string" && given.spells) || given);
+  return isScalar(type) && scalarOf(type).order ? { to: "order", type } : null;
+}
+
+function joinCast(join: OperatorOf<"join">, left: DataType, right: DataType): Cast | null {
+  if (left.kind === "tuple" && right.kind === "tuple")
+    return tupleCast(left.items.map((it, at) => joinCast(join, it, right.items[at] ?? UNKNOWN)));
+  const wide = [left, right].find(isWideDecimal);
+  if (wide !== undefined) return orderCast(wide);
+  const [one, other] = [left, right].map(
+    (it) => isScalar(it) && !it.isTentative && scalarOf(it).family,
+  );
+  if (!one || !other || one === other) return null;
+  const [first, second] = keyNames(join);
+  const message =
+    `${join.how}() can find no match: ${first} has the type ${typeName(left)}, and ${second} has the type ${typeName(right)}. ` +
+    'Give both the same type, as with columns: { id: "int" }, or convert one in a key function.';
+  throw errorAt(join.site, jobInvalid(message));
+}
+
+/** The two keys of a join, for a message. */
+export function keyNames({ keys }: OperatorOf<"join">): string[] {
+  return keys.map((by, port) => {
+    const name = typeof by === "string" ? show(by) : cut(String(by).replace(/\s+/g, " "), 60);
+    return `the ${port === 0 ? "left" : "right"} key ${name}`;
+  });
+}
+
+function measureCasts(
+  operator: OperatorOf<"aggregate">,
+  types: readonly DataType[],
+  isFinal: boolean,
+): Casts {
+  const values = types.map((): Cast | null => null);
+  const first = types.length - operator.measures.length;
+  const measures = operator.measures.map(({ kind }, index): Typing => {
+    const type = types[first + index]!;
+    if (kind === "min" || kind === "max") return { order: orderCast(type) };
+    if (kind === "sum" && type.kind === "decimal" && type.scale > 0) {
+      values[first + index] = { to: "unscaled", scale: type.scale };
+      return { scale: type.scale, mayWiden: isFinal };
+    }
+    if (/^(sum|average|standardDeviation|quantile)$/.test(kind) && isWideDecimal(type))
+      values[first + index] = orderCast(type);
+    return kind === "sum" && /^(int|decimal)$/.test(type.kind) ? { mayWiden: isFinal } : {};
+  });
+  return { values, measures };
+}
+
+export function withCasts(operator: Operator, { values: casts, measures }: Casts): Operator {
+  const cast = (picked: Picked): Picked => {
+    const values = picked.values.map((get, index): Getter => {
+      const convert = casts[index] && converterOf(casts[index]);
+      return convert ? (row) => convert(get(row)) : get;
+    });
+    return { ...picked, values, casts };
+  };
+  if (operator.kind === "join")
+    return { ...operator, picked: [cast(operator.picked[0]), cast(operator.picked[1])] };
+  if (operator.kind !== "aggregate")
+    return "picked" in operator ? { ...operator, picked: cast(operator.picked) } : operator;
+  const typed = operator.measures.map((measure, index) => ({ ...measure, ...measures?.[index] }));
+  return { ...operator, picked: cast(operator.picked), measures: typed };
+}
+
+/** A value of another type passes unchanged, since a cast may rest on a tentative type. */
+export function converterOf(cast: Cast): Getter {
+  switch (cast.to) {
+    case "order": {
+      const order = scalarOf(cast.type).order!;
+      return (value) => (typeof value === "string" ? (order(value) ?? value) : value);
+    }
+    case "tuple": {
+      const items = cast.items.map((item) => item && converterOf(item));
+      return (value) =>
+        Array.isArray(value) ? value.map((it, at) => items[at]?.(it) ?? it) : value;
+    }
+    case "unscaled": {
+      const [unscale, factor] = [unscaler(cast.scale), Number(`1e${cast.scale}`)];
+      return (value) => {
+        if (value instanceof Decimal) return value;
+        return unscale(value) ?? (typeof value === "number" ? value * factor : value);
+      };
+    }
+  }
+}

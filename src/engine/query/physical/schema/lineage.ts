@@ -1,0 +1,125 @@
+/**
+ * Column lineage: which part of an operator's result is which part of its input. Schemas and
+ * verbatim columns follow from it, and know nothing else about the user's functions.
+ *
+ * `Lineages` is the seam to the analysis of JavaScript, which `function-lineage.ts` implements.
+ */
+
+import type { MeasureKind, Picker } from "../../../../api/dataset/nodes.ts";
+import type { Path } from "../../expressions/uses.ts";
+import { isFilter, type Operator, type OperatorOf, type Picked } from "../operators.ts";
+
+/** Where a value comes from. */
+export type Origin =
+  | { readonly kind: "computed" | "missing" }
+  /** The value at this path of the input, unchanged. */
+  | { readonly kind: "input"; readonly path: Path }
+  | { readonly kind: "object"; readonly parts: readonly ObjectPart[] }
+  | { readonly kind: "tuple"; readonly items: readonly Origin[] }
+  | { readonly kind: "either"; readonly items: readonly Origin[] }
+  | { readonly kind: "measure"; readonly measure: MeasureKind; readonly of: Origin };
+
+/** A field, or without a name a spread, which leaves out the fields in `except`. */
+export interface ObjectPart {
+  readonly name?: string;
+  readonly origin: Origin;
+  readonly except?: readonly string[];
+}
+
+export interface Lineage {
+  readonly result: Origin;
+  /** The values of the input that reach code which might change them in place. */
+  readonly escaped: readonly Path[];
+}
+
+/** By function. Paths begin at its first argument. One that is not listed is taken to only read. */
+export type Lineages = ReadonlyMap<object, Lineage>;
+
+export const COMPUTED: Origin = { kind: "computed" };
+export const MISSING: Origin = { kind: "missing" };
+
+export function input(...path: Path): Origin {
+  return { kind: "input", path };
+}
+
+function either(...items: Origin[]): Origin {
+  return { kind: "either", items };
+}
+
+/** The operators whose records are the input. A path begins with an index of this list. */
+export function inputsOf(operator: Operator): readonly Operator[] {
+  return operator.kind === "repeat" ? [operator.after] : operator.parents;
+}
+
+export function lineageOf(operator: Operator, lineages: Lineages): Lineage {
+  const escaped: Path[] = [];
+  const call = (by: Picker | undefined, at: Path = ["0"]): Origin => {
+    if (typeof by !== "function") return by === undefined ? MISSING : input(...at, by);
+    const lineage = lineages.get(by);
+    for (const path of lineage?.escaped ?? []) escaped.push([...at, ...path]);
+    return lineage ? below(at, lineage.result) : COMPUTED;
+  };
+  return { result: resultOf(operator, call), escaped };
+}
+
+function resultOf(operator: Operator, call: (by: Picker | undefined, at?: Path) => Origin): Origin {
+  switch (operator.kind) {
+    case "filter":
+      call(operator.f, operator.field === undefined ? ["0"] : ["0", operator.field]);
+      return input("0");
+    case "map": {
+      const { f, selects, pickers } = operator;
+      if (pickers) return { kind: "tuple", items: [...pickers.map((by) => call(by)), input("0")] };
+      if (selects === undefined) return call(f);
+      return { kind: "object", parts: selects.map((name) => ({ name, origin: call(name) })) };
+    }
+    case "limit":
+    case "best":
+    case "repeat":
+    case "write":
+      return input("0");
+    case "sort":
+    case "distinct":
+      return recordOf(operator.picked, "0");
+    case "groups":
+      return typeof operator.each === "number" ? recordOf(operator.picked, "0") : COMPUTED;
+    case "concat":
+      return either(...operator.parents.map((_, port) => input(String(port))));
+    case "join": {
+      const { how, picked } = operator;
+      const [left, right] = [recordOf(picked[0], "0"), recordOf(picked[1], "1")];
+      const items = [
+        how === "fullJoin" ? either(left, MISSING) : left,
+        how === "join" ? right : either(right, MISSING),
+      ];
+      return isFilter(how) ? left : { kind: "tuple", items };
+    }
+    case "aggregate":
+      return aggregated(operator);
+    default:
+      return COMPUTED;
+  }
+}
+
+function recordOf({ recordIndex }: Picked, port: string): Origin {
+  return recordIndex === undefined ? input(port) : input(port, String(recordIndex));
+}
+
+function aggregated({ grouping, measures, picked }: OperatorOf<"aggregate">): Origin {
+  const values = picked.fields.map((field) => (field === undefined ? MISSING : input("0", field)));
+  const keys = values.splice(0, values.length - measures.length).map((origin, index) => {
+    return grouping?.names ? { name: grouping.names[index]!, origin } : { origin };
+  });
+  const results = measures.map(({ name, kind }, index): ObjectPart => {
+    return { name, origin: { kind: "measure", measure: kind, of: values[index]! } };
+  });
+  return { kind: "object", parts: [...keys, ...results] };
+}
+
+/** The origin of a function's result, if its argument is the value at this path. */
+function below(at: Path, origin: Origin): Origin {
+  if (origin.kind === "input") return input(...at, ...origin.path);
+  if ("items" in origin) return { ...origin, items: origin.items.map((it) => below(at, it)) };
+  if (origin.kind !== "object") return origin;
+  return { ...origin, parts: origin.parts.map((it) => ({ ...it, origin: below(at, it.origin) })) };
+}

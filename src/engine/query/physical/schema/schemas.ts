@@ -1,0 +1,165 @@
+/**
+ * The schema of each operator's records, from those of the sources and the lineage of columns.
+ *
+ * What always holds: a type is proven, or marked as tentative. A writer checks the latter against
+ * all values before it uses it.
+ */
+
+import type { MeasureKind } from "../../../../api/dataset/nodes.ts";
+import {
+  type DataType,
+  type Field,
+  FLOAT64,
+  INT64,
+  isScalar,
+  memberOf,
+  nullable,
+  required,
+  structOf,
+  tentative,
+  UNKNOWN,
+} from "../../../../types/data-type.ts";
+import { DECIMAL_DIGITS_MAX } from "../../../../types/decimal.ts";
+import { scalarOf } from "../../../../types/scalars.ts";
+import { unify } from "../../../../types/unify.ts";
+import type { Path } from "../../expressions/uses.ts";
+import type { Operator } from "../operators.ts";
+import {
+  inputsOf,
+  type Lineage,
+  type Lineages,
+  lineageOf,
+  type ObjectPart,
+  type Origin,
+} from "./lineage.ts";
+
+export class Schemas {
+  readonly #operators: readonly Operator[];
+  readonly #ofSource: (source: number) => DataType;
+  readonly #lineages: Lineages;
+  readonly #types: DataType[] = [];
+
+  /** `operators` may still grow. Without `lineages`, no function is looked into. */
+  constructor(
+    operators: readonly Operator[],
+    ofSource: (source: number) => DataType,
+    lineages: Lineages = new Map(),
+  ) {
+    this.#operators = operators;
+    this.#ofSource = ofSource;
+    this.#lineages = lineages;
+  }
+
+  of({ id }: Operator): DataType {
+    // In the order of the ids, since a chain of calls may be longer than the stack is deep.
+    while (this.#types.length <= id) {
+      const operator = this.#operators[this.#types.length]!;
+      if (operator.kind === "source") this.#types.push(required(this.#ofSource(operator.source)));
+      else {
+        const { result, input } = this.lineageOf(operator);
+        this.#types.push(typeOf(result, input));
+      }
+    }
+    return this.#types[id]!;
+  }
+
+  /** `input` is the type at which the paths begin, after the operator's functions have run. */
+  lineageOf(operator: Operator): Lineage & { readonly input: DataType } {
+    const lineage = lineageOf(operator, this.#lineages);
+    const items = inputsOf(operator).map((each) => this.of(each));
+    const input = lineage.escaped.reduce(afterEscape, required({ kind: "tuple", items }));
+    return { ...lineage, input };
+  }
+}
+
+function afterEscape(type: DataType, [first, ...rest]: Path): DataType {
+  if (isScalar(type)) return scalarOf(type).isMutable ? tentative(type) : type;
+  const inner = (name: string, of: DataType) => (name === first ? afterEscape(of, rest) : of);
+  if (first !== undefined && type.kind === "struct")
+    return { ...type, fields: type.fields.map((it) => ({ ...it, type: inner(it.name, it.type) })) };
+  if (first !== undefined && type.kind === "tuple")
+    return { ...type, items: type.items.map((it, index) => inner(String(index), it)) };
+  if (first !== undefined && "item" in type) return { ...type, item: afterEscape(type.item, rest) };
+  return tentative(type);
+}
+
+export function typeOf(origin: Origin, input: DataType): DataType {
+  switch (origin.kind) {
+    case "computed":
+      return UNKNOWN;
+    case "missing":
+      return { kind: "null" };
+    case "input":
+      return origin.path.reduce(memberOf, input);
+    case "either":
+      return origin.items.map((item) => typeOf(item, input)).reduce(unify);
+    case "tuple":
+      return required({ kind: "tuple", items: origin.items.map((item) => typeOf(item, input)) });
+    case "object":
+      return objectType(origin.parts, input);
+    case "measure":
+      return measureType(origin.measure, nullable(typeOf(origin.of, input)));
+  }
+}
+
+function objectType(parts: readonly ObjectPart[], input: DataType): DataType {
+  const fields = new Map<string, Field>();
+  let [isOpen, isPartial] = [false, false];
+  for (const { name, origin, except } of parts) {
+    const type = typeOf(origin, input);
+    if (name !== undefined) {
+      // What the program builds may be null in a file, and a plain null has no type yet.
+      const own =
+        origin.kind === "missing" ? UNKNOWN : origin.kind === "object" ? nullable(type) : type;
+      fields.set(name, { name, type: own });
+      continue;
+    }
+    if (origin.kind === "missing") continue;
+    if (type.kind !== "struct" || type.isOpen) {
+      isOpen = true;
+      isPartial ||= type.kind !== "struct" || type.isPartial === true;
+      for (const it of fields.values()) fields.set(it.name, { ...it, type: tentative(it.type) });
+    }
+    for (const field of spreadFields(type, except)) {
+      const before = field.mayBeAbsent ? fields.get(field.name) : undefined;
+      fields.set(field.name, before ? { ...before, type: unify(before.type, field.type) } : field);
+    }
+  }
+  return required({ ...structOf([...fields.values()], isOpen), isPartial });
+}
+
+/** The known fields that a spread of such a value copies. */
+export function spreadFields(type: DataType, except: readonly string[] = []): Field[] {
+  if (type.kind !== "struct") return [];
+  const fields = type.fields.filter(({ name }) => !except.includes(name));
+  return type.isRequired
+    ? fields
+    : fields.map((it) => ({ ...it, type: nullable(it.type), mayBeAbsent: true }));
+}
+
+function measureType(measure: MeasureKind, of: DataType): DataType {
+  switch (measure) {
+    case "count":
+    case "countDistinct":
+      return INT64;
+    case "average":
+    case "standardDeviation":
+    case "quantile":
+      return FLOAT64;
+    case "sum": {
+      const { isTentative } = of;
+      if (of.kind === "float") return { ...FLOAT64, isTentative };
+      // A sum of integers may need more than 64 bits.
+      if (of.kind !== "decimal") return of.kind === "int" ? tentative(INT64) : UNKNOWN;
+      const precision = of.precision > 38 ? DECIMAL_DIGITS_MAX : 38;
+      return { kind: "decimal", precision, scale: of.scale, isTentative };
+    }
+    case "list":
+      return { kind: "list", item: of };
+    case "min":
+    case "max":
+    case "first":
+    case "last":
+      return of;
+  }
+}

@@ -1,0 +1,138 @@
+/**
+ * Carries columns to the output as the input has them, where their JavaScript values lose
+ * something: the text `3.10` of a number in CSV, or the order of a map's keys in Parquet. The reader
+ * adds a hidden *twin* of such a column, operators copy it along, and the writer takes the twin.
+ *
+ * What always holds: no function can see a twin, and none can have changed its column.
+ */
+
+import { type DataType, fieldNames, isProven, memberOf } from "../../../../types/data-type.ts";
+import type { Path } from "../../expressions/uses.ts";
+import { usedFields } from "../add-writers.ts";
+import { PASSES } from "../graph-builder.ts";
+import type { Graph, Operator, OperatorOf } from "../operators.ts";
+import { inputsOf, type Origin } from "./lineage.ts";
+import { type Schemas, spreadFields, typeOf } from "./schemas.ts";
+
+/** An operator gives the field `name` a twin: that of the field at `from` in its input. */
+export interface TwinCopy {
+  readonly id: number;
+  readonly name: string;
+  readonly from: Path;
+}
+
+/** A search that visits more operators for one column is given up. */
+const VISITS_MAX = 1000;
+
+/** The columns of a graph's only output that can come verbatim, and the copies that they need. */
+export function planTwins(
+  graph: Graph,
+  schemas: Schemas,
+  hasTwin: (source: number, type: DataType) => boolean,
+): { names: string[]; copies: TwinCopy[] } {
+  const { of } = graph.outputs[0]!;
+  const all = graph.outputs.length === 1 ? (fieldNames(schemas.of(of)) ?? []) : [];
+  // `distinct()` may compare twins: records that are written differently are different.
+  const operators = graph.operators.map((it) =>
+    it.kind === "distinct" ? { ...it, reads: [PASSES] } : it,
+  );
+  const used = usedFields(operators, graph, new Map([[of, all]]));
+  const traced = all.flatMap((name) => {
+    const copies = isProven(memberOf(schemas.of(of), name)) && trace(of, name, schemas);
+    const isPossible = ({ id, name: field }: TwinCopy): boolean => {
+      const operator = graph.operators[id]!;
+      if (typeof used[id] !== "object") return false;
+      // Integers make the most groups, for which a twin would nearly double the time.
+      if (operator.kind === "aggregate")
+        return memberOf(schemas.of(operator), field).kind !== "int";
+      return (
+        operator.kind !== "source" ||
+        hasTwin(operator.source, memberOf(schemas.of(operator), field))
+      );
+    };
+    return copies && copies.length > 0 && copies.every(isPossible) ? [{ name, copies }] : [];
+  });
+  const copies = new Map(
+    traced.flatMap((it) => it.copies).map((it) => [`${it.id} ${it.name}`, it]),
+  );
+  return { names: traced.map(({ name }) => name), copies: [...copies.values()] };
+}
+
+/** Follows a field back to the sources. False if it may be anything but their unchanged column. */
+function trace(last: Operator, field: string, schemas: Schemas): TwinCopy[] | false {
+  const copies: TwinCopy[] = [];
+  const open: (readonly [Operator, Path])[] = [[last, [field]]];
+  for (const [operator, path] of open) {
+    const [{ id, kind }, name] = [operator, path[0]!];
+    if (open.length > VISITS_MAX || kind === "repeat") return false;
+    if (kind === "source") {
+      if (path.length > 1) return false;
+      copies.push({ id, name, from: path });
+      continue;
+    }
+    let [at, found] = [operator, resolveAt(operator, path, schemas)];
+    const isCopied = kind === "aggregate" || found?.some(({ isAlone }) => isAlone);
+    const picker = operator.kind === "aggregate" ? pickerOf(operator) : undefined;
+    if (picker && found?.length === 1)
+      [at, found] = [picker, resolveAt(picker, found[0]!.path.slice(1), schemas)];
+    if (found === undefined) return false;
+    if (isCopied) {
+      const isObject = schemas.of(operator).kind === "struct";
+      if (!isObject || path.length > 1 || found.length !== 1 || found[0]!.path.length < 2)
+        return false;
+      copies.push({ id, name, from: found[0]!.path.slice(1) });
+    }
+    for (const {
+      path: [port, ...rest],
+    } of found)
+      open.push([inputsOf(at)[Number(port)]!, rest]);
+  }
+  return copies;
+}
+
+/** The operator that calls the functions of an aggregate, if it has any. */
+function pickerOf({ picked, parents }: OperatorOf<"aggregate">): Operator | undefined {
+  return picked.recordIndex === undefined ? undefined : parents[0];
+}
+
+/** The places in the input that a value may come from. `isAlone` if it leaves its record. */
+type Found = readonly { readonly path: Path; readonly isAlone: boolean }[] | undefined;
+
+function resolveAt(operator: Operator, path: Path, schemas: Schemas): Found {
+  const { result, input } = schemas.lineageOf(operator);
+  return resolve(result, path, input);
+}
+
+function resolve(origin: Origin, path: Path, input: DataType): Found {
+  const [first, ...rest] = path;
+  const union = (all: readonly Found[]) =>
+    all.includes(undefined) ? undefined : all.flatMap((it) => it!);
+  switch (origin.kind) {
+    case "missing":
+      return [];
+    case "computed":
+      return undefined;
+    case "input":
+      return [{ path: [...origin.path, ...path], isAlone: first === undefined }];
+    case "either":
+      return first === undefined
+        ? undefined
+        : union(origin.items.map((it) => resolve(it, path, input)));
+    case "tuple":
+      return origin.items[Number(first)] && resolve(origin.items[Number(first)]!, rest, input);
+    case "measure":
+      return /^(first|last)$/.test(origin.measure) ? resolve(origin.of, path, input) : undefined;
+    case "object": {
+      const found: Found[] = [];
+      for (const { name, origin: part, except } of [...origin.parts].reverse()) {
+        if (name !== undefined && name === first)
+          return union([...found, resolve(part, rest, input)]);
+        const fields = name === undefined ? spreadFields(typeOf(part, input), except) : [];
+        const field = fields.find((each) => each.name === first);
+        if (field !== undefined) found.push(resolve(part, path, input));
+        if (field !== undefined && !field.mayBeAbsent) break;
+      }
+      return found.length > 0 ? union(found) : undefined;
+    }
+  }
+}

@@ -130,6 +130,8 @@ export type NodeFields =
       readonly right: DatasetNode;
       readonly key: Picker;
       readonly otherKey: Picker;
+      /** Set by the optimizer on a `semiJoin` that may also pass rows without a match. */
+      readonly isRuntimeFilter?: boolean | undefined;
     }
   | { readonly kind: "before" }
   | ParamsFields;

@@ -136,6 +136,11 @@ type Wide =
       readonly picked: readonly [Picked, Picked];
       /** The keys as the user wrote them, to show the key of a record. */
       readonly keys: readonly [Picker, Picker];
+      /**
+       * A `semiJoin` that only drops rows early. It needs no shuffle whatever the size of its right
+       * side, may pass rows without a match, and never fails, warns or counts.
+       */
+      readonly isRuntimeFilter?: boolean | undefined;
     };
 
 export type OperatorFields =

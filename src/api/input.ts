@@ -21,6 +21,7 @@ import type { BatchReader, DecodeBatch, LookedAt } from "./batch.ts";
 import type { AnyCodec } from "./codec/codec.ts";
 import type { InputFile } from "./input-file.ts";
 import type { LineCounts } from "./results/counters.ts";
+import type { FileStatistics, RecordGuarantee } from "./scan.ts";
 
 export * from "./input-file.ts";
 
@@ -214,6 +215,10 @@ export interface InputFormat<K, V> {
    * only the files tell. @internal
    */
   readonly columns?: Readonly<Record<string, string>> | undefined;
+  /** Undefined if code of the user's takes part in reading. @internal */
+  readonly guarantee?: RecordGuarantee | undefined;
+  /** Set if files have metadata about their rows. @internal */
+  readonly statisticsOf?: (file: InputFile) => Promise<FileStatistics>;
   /** Set if the format can carry columns to an output as they are stored. @internal */
   readonly verbatim?: {
     /** Whether the values of a column lose something that this format of output can hold. */

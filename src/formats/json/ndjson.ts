@@ -164,6 +164,11 @@ export function ndjson(
   ): InputFormat<Position, unknown> => ({
     name: schema === undefined ? "ndjson()" : "ndjson(schema)",
     mayGrow: () => true,
+    ...(schema === undefined && {
+      guarantee: columns
+        ? { columns: typesOf(columns.wanted), others: columns.hasOthers ? "any" : undefined }
+        : "data",
+    }),
     ...(columns?.hasOthers && {
       schemaOf: async () => ({
         ...declaredSchema(typesOf(columns.wanted)),

@@ -38,6 +38,16 @@ export async function fieldsOf(
   return [...fields.map((field) => withTimes(field, selection)), ...twins];
 }
 
+/** The fields that the rows get. A file without rows may have any columns, as pandas writes it. */
+export async function selectedFields(
+  file: InputFile,
+  parquet: ParquetFile,
+  selection: Selection,
+): Promise<ParquetField[]> {
+  const all = parquet.rows === 0 ? [] : await fieldsOf(file, parquet, selection);
+  return all.filter(({ name }) => selection.only?.includes(name) ?? true);
+}
+
 function twinField(field: ParquetField): ParquetField {
   const convert = field.column?.type.verbatim;
   return { ...field, name: twinOf(field.name), ...(convert && { convert }) };

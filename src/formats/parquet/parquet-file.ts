@@ -4,6 +4,7 @@
  */
 
 import { contentKey, type InputFile, isRemote } from "../../api/input.ts";
+import type { Zone } from "../../api/scan.ts";
 import { messageOf, SheafError } from "../../base/error.ts";
 import type { Reading } from "../../files/read/byte-source.ts";
 import type { TypeName } from "../../types/type-names.ts";
@@ -17,9 +18,15 @@ import { hasCodec } from "./pages/decompress-page.ts";
 import { PlannedRanges } from "./pages/planned-ranges.ts";
 import { FileRooms } from "./pages/rooms.ts";
 import { DAMAGED, ENCRYPTED, readFooter, storedBytesOf, unreadable } from "./parquet-footer.ts";
-import type { Metadata, StoredChunk } from "./parquet-metadata.ts";
-import { ARROW_SCHEMA } from "./parquet-metadata.ts";
+import {
+  ARROW_SCHEMA,
+  type Metadata,
+  type Statistics,
+  type StoredChunk,
+  statisticsAt,
+} from "./parquet-metadata.ts";
 import { columnsOf, leavesOf, type SchemaNode, type StoredColumn } from "./parquet-schema.ts";
+import { constantZone, storedNumber, zoneOf } from "./pruning/zones.ts";
 import { textOf } from "./values/texts.ts";
 import type { Convert } from "./values/unfit-value.ts";
 import { bytesType, unmarkedType } from "./values/value-types.ts";
@@ -47,7 +54,7 @@ export interface ColumnStatistics {
 }
 
 /** Rows that are stored together, and the bytes of the file that hold them. */
-interface RowGroup {
+export interface RowGroup {
   readonly firstRow: number;
   readonly rows: number;
   readonly start: number;
@@ -56,11 +63,12 @@ interface RowGroup {
   readonly chunks: readonly StoredChunk[];
 }
 
-/** This thread caches the most recently used files, because a footer may be megabytes long. */
-const FILES_MAX = 4;
-const files = new Map<string, Promise<ParquetFile>>();
-
 const MIB = 1024 * 1024;
+
+/** This thread caches the most recently used files, because a footer may be megabytes long. */
+const files = new Map<string, { readonly opened: Promise<ParquetFile>; footerBytes: number }>();
+const CACHE = { filesMin: 4, filesMax: 32, footerBytesMax: 4 * MIB };
+
 /** How many bytes of a chunk are read at once, at most. A request over the network costs more. */
 const AHEAD_BYTES = { local: MIB, remote: 8 * MIB };
 /** The same for all chunks together. */
@@ -73,6 +81,9 @@ export class ParquetFile {
   readonly groups: readonly RowGroup[];
   readonly rows: number;
   readonly arrowSchema: string | undefined;
+  /** The program that wrote the file. */
+  readonly writer: string;
+  readonly #tail: Buffer;
   readonly #file: InputFile;
   readonly #bytes: FileBytes;
   readonly #chunks = new Map<StoredChunk, Chunk>();
@@ -82,13 +93,17 @@ export class ParquetFile {
   static async open(file: InputFile, reading: Reading): Promise<ParquetFile> {
     const key = contentKey(file);
     const bytes = storedBytesOf(file, reading);
-    const opened =
-      files.get(key) ?? readFooter(file, bytes, (footer) => new ParquetFile(file, footer, bytes));
+    const entry = files.get(key) ?? {
+      opened: readFooter(file, bytes, (footer) => new ParquetFile(file, footer, bytes)),
+      footerBytes: 0,
+    };
     files.delete(key);
-    files.set(key, opened);
-    if (files.size > FILES_MAX) files.delete(files.keys().next().value!);
+    files.set(key, entry);
     try {
-      return await opened;
+      const opened = await entry.opened;
+      entry.footerBytes = opened.#tail.length;
+      trimCache();
+      return opened;
     } catch (error) {
       files.delete(key);
       throw error;
@@ -97,6 +112,8 @@ export class ParquetFile {
 
   private constructor(file: InputFile, metadata: Metadata, bytes: FileBytes) {
     this.#file = file;
+    this.#tail = metadata.tail;
+    this.writer = metadata.created_by ?? "";
     this.#bytes = bytes;
     this.arrowSchema = metadata.key_value_metadata?.find(({ key }) => key === ARROW_SCHEMA)?.value;
     this.columns = columnsOf(metadata);
@@ -114,24 +131,38 @@ export class ParquetFile {
   }
 
   /** Whether the statistics say that a column has only nulls. Its type then means nothing. */
-  hasNoValues({ node, isNested }: StoredColumn): boolean {
+  hasNoValues(column: StoredColumn): boolean {
     return this.groups.every(
-      ({ chunks, rows }) => !isNested && chunks[node.firstLeaf]!.data?.nulls === rows,
+      (it) => !column.isNested && this.statisticsIn(it, column).nulls === it.rows,
     );
   }
 
-  statisticsOf({ node, type }: StoredColumn): ColumnStatistics {
+  statisticsIn({ chunks }: RowGroup, { node }: StoredColumn): Statistics {
+    try {
+      return statisticsAt(this.#tail, chunks[node.firstLeaf]!.data?.statisticsOffset ?? 0);
+    } catch (error) {
+      throw this.failure(error);
+    }
+  }
+
+  zoneOf(group: RowGroup, field: ParquetField): Zone | undefined {
+    if (field.column === undefined) return constantZone(field.value);
+    return zoneOf(field, this.statisticsIn(group, field.column), group.rows, this.writer);
+  }
+
+  statisticsOf(column: StoredColumn): ColumnStatistics {
+    const { node, type } = column;
     const hasIntegers = node.element.type === "INT32" || node.element.type === "INT64";
     let [mayHaveNulls, magnitude] = [false, hasIntegers ? 0 : Number.NaN];
-    for (const { chunks, rows } of this.groups) {
-      const {
-        nulls,
-        least = Number.NaN,
-        greatest = Number.NaN,
-      } = chunks[node.firstLeaf]!.data ?? {};
+    for (const group of this.groups) {
+      const { nulls, min, max, isLegacy } = this.statisticsIn(group, column);
+      const bound = (bytes?: Buffer) =>
+        Number(bytes && !isLegacy ? storedNumber(bytes, column) : undefined);
+      const [least, greatest] = [bound(min), bound(max)];
       const isWrapped = type.meaning?.name === "unsigned" && greatest < 0;
       mayHaveNulls ||= nulls !== 0;
-      if (nulls !== rows) magnitude = Math.max(magnitude, -least, isWrapped ? 2 ** 64 : greatest);
+      if (nulls !== group.rows)
+        magnitude = Math.max(magnitude, -least, isWrapped ? 2 ** 64 : greatest);
     }
     return { mayHaveNulls, magnitude };
   }
@@ -270,6 +301,16 @@ export class ParquetFile {
       if (offset < end) return firstRow + Math.ceil(((offset - start) / (end - start)) * rows);
     }
     return this.rows;
+  }
+}
+
+function trimCache(): void {
+  let bytes = 0;
+  for (const { footerBytes } of files.values()) bytes += footerBytes;
+  for (const [key, { footerBytes }] of files) {
+    if (files.size <= (bytes > CACHE.footerBytesMax ? CACHE.filesMin : CACHE.filesMax)) return;
+    files.delete(key);
+    bytes -= footerBytes;
   }
 }
 

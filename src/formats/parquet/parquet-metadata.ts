@@ -11,6 +11,8 @@ import { ThriftCursor } from "./pages/thrift-cursor.ts";
 export interface Metadata
   extends Pick<FileMetaData, "schema" | "created_by" | "key_value_metadata"> {
   readonly groups: readonly StoredGroup[];
+  /** The end of the file, for `statisticsAt`. */
+  readonly tail: Buffer;
 }
 
 export interface StoredGroup {
@@ -32,10 +34,17 @@ interface ChunkData {
   readonly start: number;
   readonly end: number;
   readonly entries: number;
-  readonly nulls: number | undefined;
-  /** For INT32 and INT64: the bounds as signed integers, rounded; NaN if there are none. */
-  readonly least: number;
-  readonly greatest: number;
+  /** Where its statistics are in `Metadata.tail`; 0 if it has none. Few are ever needed. */
+  readonly statisticsOffset: number;
+}
+
+/** Of a chunk or a page. The bounds are plainly encoded values. */
+export interface Statistics {
+  readonly nulls?: number | undefined;
+  readonly min?: Buffer | undefined;
+  readonly max?: Buffer | undefined;
+  /** Old writers found the bounds by signed comparison, whatever the type. */
+  readonly isLegacy?: boolean;
 }
 
 /** The key under which a footer has its Arrow schema. */
@@ -61,7 +70,7 @@ export function metadataOf(tail: Buffer): Metadata {
   const rest = Buffer.concat([before, EMPTY_LIST, tail.subarray(thrift.at)]);
   rest.writeUInt32LE(rest.length - TAIL_BYTES, rest.length - TAIL_BYTES);
   // Columns that only GeoParquet's notes mark as geometries are returned as they are stored.
-  return { ...parquetMetadata(rest, { geoparquet: false }), groups };
+  return { ...parquetMetadata(rest, { geoparquet: false }), groups, tail };
 }
 
 function groupOf(thrift: ThriftCursor): StoredGroup {
@@ -94,28 +103,39 @@ function dataOf(thrift: ThriftCursor): ChunkData {
   let sizeBytes = Number.NaN;
   let firstPage = Number.NaN;
   let dictionary = 0;
-  let statistics: (number | undefined)[] = [];
+  let statisticsOffset = 0;
   for (let id = thrift.field(0); id !== 0; id = thrift.field(id)) {
+    if (id === 12) statisticsOffset = thrift.at;
     if (id === 4) codec = thrift.int();
     else if (id === 5) entries = thrift.int();
     else if (id === 7) sizeBytes = thrift.int();
     else if (id === 9) firstPage = thrift.int();
     else if (id === 11) dictionary = thrift.int();
-    else if (id === 12) statistics = thrift.numbers();
     else thrift.skip();
   }
   // If there is no dictionary, some writers give it the offset 0.
   const start = dictionary || firstPage;
   if (Number.isNaN(start + sizeBytes + entries))
     throw new Error("its footer lacks a column's place");
-  const { 3: nulls, 5: greatest = Number.NaN, 6: least = Number.NaN } = statistics;
   return {
     codec: CompressionCodecs[codec],
     start,
     end: start + sizeBytes,
     entries,
-    nulls,
-    least,
-    greatest,
+    statisticsOffset,
   };
+}
+
+export function statisticsAt(tail: Buffer, offset: number): Statistics {
+  if (offset === 0) return {};
+  const thrift = new ThriftCursor(tail, offset);
+  const bounds: (Buffer | undefined)[] = [];
+  let nulls: number | undefined;
+  for (let id = thrift.field(0); id !== 0; id = thrift.field(id)) {
+    if (id === 3) nulls = thrift.int();
+    else if (id < 7 && id !== 4) bounds[id] = thrift.binary();
+    else thrift.skip();
+  }
+  const isLegacy = bounds[5] === undefined;
+  return { nulls, min: bounds[isLegacy ? 2 : 6], max: bounds[isLegacy ? 1 : 5], isLegacy };
 }

@@ -232,11 +232,9 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
     const { file, start, end } = segment;
     // The library is loaded by the first job that reads Parquet.
     const { ParquetFile } = await import("./parquet-file.ts");
-    const { fieldsOf } = await import("./parquet-fields.ts");
+    const { selectedFields } = await import("./parquet-fields.ts");
     const parquet = await ParquetFile.open(file, this.#reading);
-    // A file without rows may have any columns, as pandas writes it for an empty table.
-    const all = parquet.rows === 0 ? [] : await fieldsOf(file, parquet, this.#selection);
-    const fields = all.filter(({ name }) => this.#selection.only?.includes(name) ?? true);
+    const fields = await selectedFields(file, parquet, this.#selection);
     const rows = parquet.rowsOf(start, end);
     const ranges = parquet.planRanges(fields, rows.first, rows.end);
     this.#open = { segment, parquet, fields, ranges, rooms: parquet.borrowRooms(), ...rows };

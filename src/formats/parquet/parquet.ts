@@ -119,6 +119,9 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
   return {
     name: "parquet()",
     columns: hasOthers ? undefined : typesOf(wanted),
+    guarantee: { columns: typesOf(wanted), others: hasOthers ? "stored" : undefined },
+    statisticsOf: async (file) =>
+      (await import("./table-schema.ts")).fileStatistics(file, selection),
     schemaOf: async (files, logs) =>
       (await import("./table-schema.ts")).tableSchema(files, selection, logs),
     only: (only) => parquetFormat({ ...selection, only }),

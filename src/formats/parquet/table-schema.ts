@@ -1,6 +1,7 @@
 /** The schema of a table of Parquet files: the union of their footers, folders and Delta logs. */
 
 import type { InputFile } from "../../api/input.ts";
+import type { FileStatistics } from "../../api/scan.ts";
 import { inParallel } from "../../base/in-parallel.ts";
 import { isBroken } from "../../files/read/checked-file.ts";
 import { READING } from "../../files/read/open-source.ts";
@@ -18,7 +19,7 @@ import { scalarOf } from "../../types/scalars.ts";
 import { type TypeName, typeName, typeNamed } from "../../types/type-names.ts";
 import { unify } from "../../types/unify.ts";
 import { columnIndexes, declaredType } from "../rows/columns.ts";
-import { fieldsOf } from "./parquet-fields.ts";
+import { fieldsOf, selectedFields } from "./parquet-fields.ts";
 import { ParquetFile } from "./parquet-file.ts";
 import { dataTypeOf } from "./parquet-schema.ts";
 import type { Selection } from "./selection.ts";
@@ -62,6 +63,24 @@ export async function tableSchema(
     return kind === undefined ? field : { name, type: declaredType(kind) };
   });
   return required(structOf(fields));
+}
+
+export async function fileStatistics(
+  file: InputFile,
+  selection: Selection,
+): Promise<FileStatistics> {
+  const parquet = await ParquetFile.open(file, READING);
+  const { rows, groups } = parquet;
+  const fields = await selectedFields(file, parquet, selection);
+  const zones = new Map(
+    fields.map((it) => [it.name, groups.map((group) => parquet.zoneOf(group, it))]),
+  );
+  const seekBytes = fields
+    .flatMap(({ column }) =>
+      groups[0]!.chunks.slice(column?.node.firstLeaf, column?.node.endLeaf ?? 0),
+    )
+    .reduce((sum, { data }) => sum + (data ? data.end - data.start : 0), 0);
+  return { rows, zones, seekBytes };
 }
 
 async function fileSchema(

@@ -177,6 +177,7 @@ export function text(
     ...format,
     ...inspectEncoding(settings.encoding),
     name: "text()",
+    guarantee: "string",
     mayGrow: () => true,
     open: (split) =>
       ends === undefined

@@ -14,8 +14,8 @@ export interface GraphInput extends ReadSource {
 }
 
 /** Guesses for what has no size before it is read. */
-const RECORD_BYTES = 100;
-const PIECE_BYTES = 4 * MIB;
+export const RECORD_BYTES = 100;
+export const PIECE_BYTES = 4 * MIB;
 const COMPRESSION_FACTOR = 4;
 
 /**
@@ -32,13 +32,17 @@ export async function graphInputs(
     const { format, records } = source;
     const all = format.takesStored ? listed[index]!.map(asStored) : listed[index]!;
     const files = await withoutRuledOut(graph, source, all, sharesInstance);
-    let weightBytes =
-      sizeOf(files) + (COMPRESSION_FACTOR - 1) * sizeOf(files.filter((file) => !mayBeCut(file)));
+    let weightBytes = unpackedBytes(files);
     if (format.pieces !== undefined)
       weightBytes = records === undefined ? files.length * PIECE_BYTES : records * RECORD_BYTES;
     inputs.push({ ...source, files, ruledOut: all.length - files.length, weightBytes });
   }
   return inputs;
+}
+
+/** About how many bytes files have after decompression. */
+export function unpackedBytes(files: readonly InputFile[]): number {
+  return sizeOf(files) + (COMPRESSION_FACTOR - 1) * sizeOf(files.filter((it) => !mayBeCut(it)));
 }
 
 async function withoutRuledOut(

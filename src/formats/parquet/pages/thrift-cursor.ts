@@ -11,11 +11,11 @@ const DEPTH_MAX = 64;
 
 export class ThriftCursor {
   at: number;
-  readonly #bytes: Uint8Array;
+  readonly #bytes: Buffer;
   /** The type of the current field. */
   #type = STRUCT;
 
-  constructor(bytes: Uint8Array, at = 0) {
+  constructor(bytes: Buffer, at = 0) {
     this.#bytes = bytes;
     this.at = at;
   }
@@ -41,6 +41,14 @@ export class ThriftCursor {
     return this.#type === TRUE;
   }
 
+  /** A view of the bytes. */
+  binary(): Buffer {
+    if (this.#type !== BINARY) throw wrongType();
+    const length = this.#varint();
+    this.#pass(length);
+    return this.#bytes.subarray(this.at - length, this.at);
+  }
+
   /** Begins a list, and returns its size. */
   list(): number {
     if (this.#type !== LIST && this.#type !== SET) throw wrongType();
@@ -49,12 +57,11 @@ export class ThriftCursor {
     return byte >> 4 === LONG_LIST ? this.#varint() : byte >> 4;
   }
 
-  /** The integers and booleans of a structure, by their ids. 4 or 8 bytes count as an integer. */
+  /** The integers and booleans of a structure, by their ids. */
   numbers(): (number | undefined)[] {
     const numbers: (number | undefined)[] = [];
     for (let id = this.field(0); id !== 0; id = this.field(id)) {
-      if (this.#type === BINARY) numbers[id] = this.#littleEndian();
-      else if (this.#type > I64 || this.#type === BYTE) this.skip();
+      if (this.#type > I64 || this.#type === BYTE) this.skip();
       else numbers[id] = this.#type < BYTE ? Number(this.boolean()) : this.int();
     }
     return numbers;
@@ -76,15 +83,6 @@ export class ThriftCursor {
     } else if (type === BINARY) this.#pass(this.#varint());
     else if (type === DOUBLE || type === BYTE) this.#pass(type === BYTE ? 1 : 8);
     else if (type > FALSE) this.int();
-  }
-
-  #littleEndian(): number | undefined {
-    const length = this.#varint();
-    this.#pass(length);
-    if (length !== 4 && length !== 8) return undefined;
-    let number = (this.#bytes[this.at - 1]! << 24) >> 24;
-    for (let back = 2; back <= length; back++) number = number * 256 + this.#bytes[this.at - back]!;
-    return number;
   }
 
   #zigzag(): number {

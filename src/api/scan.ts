@@ -1,0 +1,33 @@
+/** What the planner learns from the reader of a table, and what it lets the reader skip. */
+
+/** What a format guarantees about its records. It reads them without any code of the user's. */
+export type RecordGuarantee =
+  | "string"
+  /** Any value without getters. */
+  | "data"
+  | {
+      /** As the program declares them: `{ id: "int?" }`. */
+      readonly columns: Readonly<Record<string, string>>;
+      /** Set if records have further fields: exactly those of the table's schema, or any. */
+      readonly others: "stored" | "any" | undefined;
+    };
+
+export type Bound = number | bigint | string | boolean | Date;
+
+/** What statistics say about a field in some rows, in terms of the values that functions get. */
+export interface Zone {
+  /** Undefined if all values are missing. The values have the type of these bounds. */
+  readonly bounds: readonly [min: Bound, max: Bound] | undefined;
+  readonly mayBeMissing: boolean;
+  /** NaN lies outside the bounds. */
+  readonly mayBeNaN: boolean;
+}
+
+/** What a file's metadata says about its rows, and about some of its fields. */
+export interface FileStatistics {
+  readonly rows: number;
+  /** For each field, one for each part of the file. Undefined for a part without statistics. */
+  readonly zones: ReadonlyMap<string, readonly (Zone | undefined)[]>;
+  /** About how many bytes it takes to read these fields of a few rows. */
+  readonly seekBytes: number;
+}

@@ -1,0 +1,50 @@
+import { gzipSync } from "node:zlib";
+import { parquetWriteBuffer } from "hyparquet-writer";
+import { expect, test } from "vitest";
+import { InputFolder } from "../../../../test/support/input-folder.ts";
+import { csv } from "../../../formats/csv/csv.ts";
+import { ndjson } from "../../../formats/json/ndjson.ts";
+import { parquet } from "../../../formats/parquet/parquet.ts";
+import { UNKNOWN } from "../../../types/data-type.ts";
+import { recordTypeOf, tableStatistics } from "./table-statistics.ts";
+
+const ids = Array.from({ length: 50_000 }, (_, index) => 100_000 + index);
+const lastId = (sample: unknown[]) => (sample.at(-1) as { id: number }).id;
+
+function fileIn(folder: InputFolder, name: string, content: string | Buffer) {
+  folder.write(name, content);
+  return folder.file(name);
+}
+
+test("tableStatistics takes rows and ranges from footers, and samples several places", async () => {
+  using folder = new InputFolder();
+  const columnData = [{ name: "id", data: ids, type: "INT32" as const }];
+  const file = fileIn(folder, "a.parquet", Buffer.from(parquetWriteBuffer({ columnData })));
+  const { rows, ranges, sample } = await tableStatistics(parquet(), [file], ["id"]);
+  expect([rows, ranges.get("id")]).toEqual([50_000, { min: 100_000, max: 149_999 }]);
+  expect(lastId(sample)).toBeGreaterThan(130_000);
+  expect(await tableStatistics(parquet(), [file], [])).toMatchObject({ rows, sample: [] });
+  const broken = fileIn(folder, "b.parquet", "no Parquet");
+  expect((await tableStatistics(parquet(), [broken], ["id"])).sample).toEqual([]);
+});
+
+test("tableStatistics extrapolates the rows of text, and passes over bad records", async () => {
+  using folder = new InputFolder();
+  const format = csv({ columns: { id: "int" } });
+  const text = `id,note\n${ids.map((id) => `${id % 99 ? id : "no int"},some words in a cell\n`).join("")}`;
+  const { rows, sample } = await tableStatistics(format, [fileIn(folder, "a.csv", text)], ["id"]);
+  expect(rows / ids.length).toBeCloseTo(1, 1);
+  expect(lastId(sample)).toBeGreaterThan(130_000);
+  const small = fileIn(folder, "b.ndjson.gz", gzipSync('{"id":1}\n{"id":2}\n'));
+  expect(await tableStatistics(ndjson(), [small], [])).toMatchObject({ rows: 2 });
+});
+
+test("recordTypeOf gives the JavaScript types of declared columns", () => {
+  const format = csv({ columns: { a: "int64", b: "day?", c: "decimal(9,2)" }, others: true });
+  const fields = new Map([
+    ["a", { kind: "bigint", isNullable: false }],
+    ["b", { kind: "date", isNullable: true }],
+    ["c", { kind: "data", isNullable: false }],
+  ]);
+  expect(recordTypeOf(format, UNKNOWN)).toEqual({ kind: "object", fields, isOpen: true });
+});

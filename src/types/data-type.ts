@@ -42,6 +42,10 @@ export interface Traits {
   readonly isTentative?: boolean | undefined;
   /** The Arrow type that the file states, as JSON. It has details such as the name of a zone. */
   readonly arrow?: string | undefined;
+  /** The column's entry in the metadata of GeoParquet, as JSON. */
+  readonly geo?: string | undefined;
+  /** On the layout of an encoded type: its logical type in Parquet. */
+  readonly annotation?: object;
 }
 
 export type ScalarType<Kind extends ScalarKind = ScalarKind> = {
@@ -74,6 +78,8 @@ export type DataType =
         | { readonly kind: "map"; readonly key: DataType; readonly item: DataType }
         /** An array with a type for each position, such as the pair of a join. */
         | { readonly kind: "tuple"; readonly items: readonly DataType[] }
+        /** A variant or a geometry. Functions get any values, and files have them in `layout`. */
+        | { readonly kind: "encoded"; readonly name: string; readonly layout: DataType }
         /** What an opaque function returns. Only the values tell. */
         | { readonly kind: "unknown" }
       ));
@@ -88,7 +94,7 @@ export function structOf(fields: readonly Field[], isOpen = false): StructType {
 }
 
 export function isScalar(type: DataType): type is ScalarType {
-  return !["struct", "list", "map", "tuple", "unknown"].includes(type.kind);
+  return !["struct", "list", "map", "tuple", "encoded", "unknown"].includes(type.kind);
 }
 
 /** Whether the test holds for a type, or for one inside it. */
@@ -101,6 +107,25 @@ function childrenOf(type: DataType): readonly DataType[] {
   if (type.kind === "tuple") return type.items;
   if (type.kind === "map") return [type.key, type.item];
   return type.kind === "list" ? [type.item] : [];
+}
+
+/** Replaces the encoded types in a type: by their layouts, or by `unknown` for decoded values. */
+export function withoutEncoded(type: DataType, isDecoded: boolean): DataType {
+  const inner = (it: DataType) => withoutEncoded(it, isDecoded);
+  switch (type.kind) {
+    case "encoded": {
+      const { isRequired, arrow, geo } = type;
+      return isDecoded ? UNKNOWN : { ...type.layout, isRequired, arrow, geo };
+    }
+    case "struct":
+      return { ...type, fields: type.fields.map((it) => ({ ...it, type: inner(it.type) })) };
+    case "list":
+      return { ...type, item: inner(type.item) };
+    case "map":
+      return { ...type, key: inner(type.key), item: inner(type.item) };
+    default:
+      return type;
+  }
 }
 
 /** Whether a type says all that a column of a file needs. */

@@ -156,6 +156,8 @@ export function typeName(type: DataType): string {
   switch (type.kind) {
     case "unknown":
       return "unknown";
+    case "encoded":
+      return type.name;
     case "list":
       return `list<${typeName(type.item)}>`;
     case "map":

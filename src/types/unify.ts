@@ -15,6 +15,7 @@ export function unify(a: DataType, b: DataType): DataType {
     isRequired: a.isRequired && b.isRequired,
     isTentative: type.isTentative || a.isTentative || b.isTentative,
     arrow: a.arrow === b.arrow ? a.arrow : undefined,
+    geo: a.geo === b.geo ? a.geo : undefined,
   };
 }
 
@@ -41,6 +42,8 @@ function widened(a: DataType, b: DataType): DataType {
   if (a.kind === "list" && b.kind === "list") return { ...a, item: unify(a.item, b.item) };
   if (a.kind === "map" && b.kind === "map")
     return { ...a, key: unify(a.key, b.key), item: unify(a.item, b.item) };
+  if (a.kind === "encoded" && b.kind === "encoded")
+    return JSON.stringify(a.layout) === JSON.stringify(b.layout) ? a : UNKNOWN;
   if (a.kind === "string" && b.kind === "string") {
     if (a.storedAs && b.storedAs && typeName(a.storedAs) === typeName(b.storedAs)) return a;
     return a.spells && b.spells ? { ...a, spells: unify(a.spells, b.spells) } : { kind: "string" };

@@ -122,6 +122,33 @@ describe("the schema of an output", async () => {
     );
   });
 
+  test("keeps variants and geometries as they are encoded", async () => {
+    const bytes = { kind: "bytes", isRequired: true } as const;
+    const fields = ["metadata", "value"].map((name) => ({ name, type: bytes }));
+    const columns: Record<string, DataType> = {
+      v: { kind: "struct", fields, annotation: { type: "VARIANT" } },
+      g: { kind: "bytes", annotation: { type: "GEOMETRY", crs: "OGC:CRS83" } },
+      marked: { kind: "bytes", geo: '{"encoding":"WKB","geometry_types":[]}' },
+      id: INT64,
+    };
+    // A point with a measure, and an integer of 8 bits: their decoded values say neither.
+    const g = Buffer.from("01d1070000".padEnd(58, "0"), "hex");
+    const v = { metadata: Buffer.of(1, 0, 0), value: Buffer.of(12, 7) };
+    const table = await tableOf(columns, [{ id: 1, v, g, marked: g }, { id: 2 }]);
+    const files = { "in/a.parquet": table };
+    expect((await outputOf('rows.sortBy("id")', files, "parquet")).bytes).toEqual(table);
+    expect((await outputOf('rows.select("id", "v")', files)).text).toBe("id,v\n1,7\n2,\n");
+  });
+
+  test("has statistics for wide decimals of both signs", async () => {
+    const table = await tableOf(
+      { d: "decimal(38,0)" },
+      [3, -300, 500, -1].map((d) => ({ d })),
+    );
+    const { statistics } = parquetMetadata(table).row_groups[0]!.columns[0]!.meta_data!;
+    expect(statistics).toMatchObject({ min_value: -300, max_value: 500 });
+  });
+
   test("keeps the zone that an Arrow schema names", async () => {
     const arrow = JSON.stringify({ type: { typeId: 10, unit: 2, timezone: "Asia/Tokyo" } });
     const input = await tableOf({ at: { kind: "timestamp", unit: "us", isUtc: true, arrow } }, []);
@@ -140,7 +167,6 @@ describe("the schema of an output", async () => {
 test.each<[DataType, unknown[]]>([
   [{ kind: "list", item: FLOAT64 }, [[1], [Number.NaN]]],
   [{ kind: "int", bits: 64, isSigned: false }, [1, 2n ** 63n]],
-  [{ kind: "decimal", precision: 30, scale: 0 }, [1, -1]],
 ])("a chunk of %j states no bounds that would hide a value", async (a, values) => {
   const { row_groups } = parquetMetadata(
     await tableOf(

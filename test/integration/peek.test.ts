@@ -71,6 +71,11 @@ describe("sheaf peek", () => {
     expect(await recordsOf(folder, table!)).toContainEqual({ id: 6, name: "Bo", age: 40 });
   });
 
+  test("suggests strings for codes that would parse as booleans", async () => {
+    using folder = new RunFolder({ "a.csv": "country,paid\nNO,yes\nSI,no\n" });
+    expect(await peek(folder, "a.csv")).toContain('{ country: "string", paid: "boolean" }');
+  });
+
   test("reads standard input, and names it so in messages", async () => {
     using folder = new RunFolder();
     const piped = (input: string | Buffer) => {

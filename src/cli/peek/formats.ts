@@ -25,6 +25,7 @@ import {
   type PeekedColumn,
   type PeekedFile,
   type PeekFormat,
+  suggestedKind,
   triedRecords,
 } from "./peeked-file.ts";
 
@@ -164,15 +165,16 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
   const others = names.filter((name) => !plain.some((column) => column.name === name));
   const tried = await findKinds(peeked, others, kinds, (name, kind) => reading([{ name, kind }]));
   const found = [...plain, ...tried.columns];
-  const columns = names
+  const columns: PeekedColumn[] = names
     .map((name) => found.find((column) => column.name === name)!)
     .map((it) =>
       it.kind.startsWith("boolean") ? { ...it, possibleCode: possibleCode(cellsOf(it.name)) } : it,
     );
   const { question } = tried;
-  const named = hasNames
-    ? columns
-    : columns.map((each) => ({ ...each, name: `column${each.name}` }));
+  const named = columns.map((it) => ({
+    name: hasNames ? it.name : `column${it.name}`,
+    kind: suggestedKind(it),
+  }));
   return { format: "csv", facts, columns, records, call: columnsCall("csv", named), question };
 }
 

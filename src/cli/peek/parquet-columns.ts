@@ -53,7 +53,8 @@ function note(file: ParquetFile, stored: Map<string, Stored>): void {
   for (const column of file.columns) {
     const { name, type } = column;
     const [own, known] = [file.statisticsOf(column), stored.get(name)];
-    const isVoid = file.hasNoValues(column) || type === nullType;
+    const isVoid =
+      ((own.mayHaveNulls || file.rows === 0) && file.hasNoValues(column)) || type === nullType;
     const kinds = Object.keys(type.kinds).filter((kind) => kind !== "float");
     const common =
       known?.isVoid === false
@@ -90,6 +91,7 @@ function certainKind(type: DataType, { kinds, magnitude }: Stored): string | und
     }
     case "bytes":
     case "null":
+    case "encoded":
     case "unknown":
       return undefined;
     default:

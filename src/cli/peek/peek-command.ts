@@ -19,6 +19,7 @@ import { EXIT_DONE } from "../exit-code.ts";
 import { readCount } from "../flags/flag-values.ts";
 import { filesToPeek, peekFile } from "./peek-file.ts";
 import type { Findings } from "./peeked-file.ts";
+import { suggestedKind } from "./peeked-file.ts";
 
 export interface PeekFlags {
   readonly records?: string;
@@ -167,9 +168,9 @@ function shownRecords({ columns, records }: Findings, count: number): Line[] {
     ...shown.map((_, index) => `record ${index + 1}`),
     ...(hasTypes ? ["stored as"] : []),
   ];
-  const rows = columns.map(({ name, kind, type }) => [
+  const rows = columns.map(({ name, type }, index) => [
     name,
-    cut(kind),
+    cut(suggestedKind(columns[index]!)),
     ...shown.map((record) => cut(valueText(fieldOf(record as object, name)))),
     ...(hasTypes ? [type ? typeName(type) : ""] : []),
   ]);

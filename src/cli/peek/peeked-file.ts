@@ -52,6 +52,11 @@ export interface PeekedColumn {
   readonly possibleCode?: string | undefined;
 }
 
+/** Codes such as NO and SI stay strings, unless the user declares them as booleans. */
+export function suggestedKind({ kind, possibleCode }: PeekedColumn): string {
+  return possibleCode === undefined ? kind : kind.replace("boolean", "string");
+}
+
 /** Returns undefined for a file of another format. */
 export type PeekFormat = (peeked: PeekedFile) => Promise<Findings | undefined>;
 

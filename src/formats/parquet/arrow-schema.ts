@@ -61,6 +61,8 @@ function arrowTypeOf(type: DataType): arrow.DataType {
     case "tuple":
     case "unknown":
       return arrow.nullType();
+    case "encoded":
+      return arrowTypeOf(type.layout);
     case "list":
       return arrow.list(fieldOf({ name: "element", type: type.item }));
     case "map": {

@@ -122,3 +122,16 @@ test("NestedColumn refuses a column that begins within a row", async () => {
   const bytes = parquetOfPages([leaf("v", "REPEATED")], 1, [[dataPage(1, [[1], [1]], int32s(1))]]);
   await expect(valuesOfV(parquet(), bytes)).rejects.toThrow("damaged");
 });
+
+test("NestedColumn reads a missing array of fixed size as DuckDB writes it", async () => {
+  const fields = [group("v", "OPTIONAL", 1, "LIST"), group("list", "REPEATED", 1), A];
+  const [repetitions, definitions] = [
+    [0, 1, 0, 1],
+    [0, 0, 2, 2],
+  ];
+  const pages = [dataPage(4, [repetitions, definitions], int32s(1, 2))];
+  expect(await valuesOfV(parquet(), parquetOfPages(fields, 2, [pages]))).toEqual([
+    undefined,
+    [1, 2],
+  ]);
+});

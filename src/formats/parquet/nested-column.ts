@@ -25,7 +25,7 @@ export class NestedColumn implements GroupColumn {
   readonly #node: SchemaNode;
   readonly #cursors: readonly LeafCursor[];
   readonly #read: Read;
-  /** An object would reorder keys that are integers. */
+  /** An object would reorder keys that are integers, and a decoded variant loses its types. */
   readonly #isVerbatim: boolean;
   /** The values of the rows from `#start` on. */
   #values: unknown[] = [];
@@ -98,7 +98,11 @@ export class NestedColumn implements GroupColumn {
     const first = cursors[0]!;
     return () => {
       if (first.definition >= node.definition) return false;
-      for (const cursor of cursors) cursor.skip();
+      for (const cursor of cursors) {
+        // For a missing array of fixed size, DuckDB writes an entry for each of its items.
+        do cursor.skip();
+        while (cursor.repetition > node.repetition && cursor.definition < node.definition);
+      }
       return true;
     };
   }
@@ -122,7 +126,8 @@ export class NestedColumn implements GroupColumn {
     const fields = children.map((child) => this.#field(child));
     const make = rowMaker(children.map((child) => child.element.name));
     const read = () => make(fields.map((field) => field()));
-    return group.kind === "variant" ? () => variantOf(read() as unknown as StoredVariant) : read;
+    const isDecoded = group.kind === "variant" && !this.#isVerbatim;
+    return isDecoded ? () => variantOf(read() as unknown as StoredVariant) : read;
   }
 
   #cursorsOf({ firstLeaf, endLeaf }: SchemaNode): readonly LeafCursor[] {

@@ -18,7 +18,10 @@ import type { StoredColumn } from "./parquet-schema.ts";
 import { typeOfLeaf } from "./parquet-types.ts";
 import type { Selection, WantedField } from "./selection.ts";
 import type { Convert } from "./values/unfit-value.ts";
-import { conversionTo } from "./values/value-types.ts";
+import { conversionTo, unmarkedType } from "./values/value-types.ts";
+
+/** The next file mostly has the same columns, and so the same fields in them. */
+let last: { columns: object; wanted: object; names: string[]; named: ParquetField[] } | undefined;
 
 /**
  * Finds the fields in a file. With `hasOthers`, they are in the order of the file.
@@ -31,8 +34,13 @@ export async function fieldsOf(
   selection: Selection,
 ): Promise<ParquetField[]> {
   const { wanted, hasOthers } = selection;
-  const names = parquet.columns.map(({ name }) => name);
-  const named = wanted.map((field) => fieldOf(file, parquet, field, wanted, names));
+  const { columns } = parquet;
+  const known = last?.columns === columns && last.wanted === wanted ? last : undefined;
+  const names = known?.names ?? columns.map(({ name }) => name);
+  const named = wanted.map((field, index) =>
+    known?.named[index]?.column ? known.named[index] : fieldOf(file, parquet, field, wanted, names),
+  );
+  last = { columns, wanted, names, named };
   const fields = hasOthers ? await withOthers(file, parquet, named) : named;
   const twins = fields.filter(({ name }) => selection.twins?.includes(name)).map(twinField);
   return [...fields.map((field) => withTimes(field, selection)), ...twins];
@@ -55,7 +63,7 @@ function twinField(field: ParquetField): ParquetField {
 
 /** Applies the options for timestamps. */
 function withTimes(field: ParquetField, { fine, timeZone }: Selection): ParquetField {
-  if (field.column === undefined || field.column.isNested) return field;
+  if (field.column === undefined || field.column.type.words !== "dates") return field;
   const { name, kind, column } = field;
   const type = typeOfLeaf(column.node.element);
   if (type.kind !== "timestamp") return field;
@@ -90,7 +98,9 @@ async function withOthers(
     // Columns may have the same name. They are numbered, as in DuckDB.
     let { name } = column;
     for (let count = 1; fields.has(name); count++) name = `${column.name}_${count}`;
-    fields.set(name, { name, ...unnamed, column, convert: await parquet.usualConversion(column) });
+    const { type } = column;
+    const convert = type === unmarkedType ? await parquet.usualConversion(column) : type.usual;
+    fields.set(name, { name, ...unnamed, column, convert });
   }
   for (const [name, value] of partitionTexts(file)) {
     if (fields.has(name)) continue;

@@ -11,21 +11,29 @@ import type { TypeName } from "../../types/type-names.ts";
 import { isTwin } from "../rows/twins.ts";
 import { constantColumn, type GroupColumn } from "./column-piece.ts";
 import { type Conversion, FlatColumn } from "./flat-column.ts";
+import { FooterCache } from "./footer-cache.ts";
 import { NestedColumn } from "./nested-column.ts";
 import { type Chunk, ChunkPages, type FileBytes, HEADER_BYTES } from "./pages/chunk-pages.ts";
 import { UnknownEncoding } from "./pages/decode-values.ts";
 import { hasCodec } from "./pages/decompress-page.ts";
 import { PlannedRanges } from "./pages/planned-ranges.ts";
 import { FileRooms } from "./pages/rooms.ts";
-import { DAMAGED, ENCRYPTED, readFooter, storedBytesOf, unreadable } from "./parquet-footer.ts";
 import {
-  ARROW_SCHEMA,
+  bytesInMemory,
+  DAMAGED,
+  ENCRYPTED,
+  readFooter,
+  storedBytesOf,
+  unreadable,
+} from "./parquet-footer.ts";
+import {
+  type FileSchema,
   type Metadata,
   type Statistics,
   type StoredChunk,
   statisticsAt,
 } from "./parquet-metadata.ts";
-import { columnsOf, leavesOf, type SchemaNode, type StoredColumn } from "./parquet-schema.ts";
+import { leavesOf, type SchemaNode, type StoredColumn } from "./parquet-schema.ts";
 import { constantZone, storedNumber, zoneOf } from "./pruning/zones.ts";
 import { textOf } from "./values/texts.ts";
 import type { Convert } from "./values/unfit-value.ts";
@@ -65,9 +73,7 @@ export interface RowGroup {
 
 const MIB = 1024 * 1024;
 
-/** This thread caches the most recently used files, because a footer may be megabytes long. */
-const files = new Map<string, { readonly opened: Promise<ParquetFile>; footerBytes: number }>();
-const CACHE = { filesMin: 4, filesMax: 32, footerBytesMax: 4 * MIB };
+const files = new FooterCache<ParquetFile>();
 
 /** How many bytes of a chunk are read at once, at most. A request over the network costs more. */
 const AHEAD_BYTES = { local: MIB, remote: 8 * MIB };
@@ -80,9 +86,8 @@ export class ParquetFile {
   readonly columns: readonly StoredColumn[];
   readonly groups: readonly RowGroup[];
   readonly rows: number;
-  readonly arrowSchema: string | undefined;
-  /** The program that wrote the file. */
-  readonly writer: string;
+  readonly schema: FileSchema;
+  readonly heldBytes: number;
   readonly #tail: Buffer;
   readonly #file: InputFile;
   readonly #bytes: FileBytes;
@@ -90,33 +95,20 @@ export class ParquetFile {
   readonly #unmarked = new Map<StoredColumn, Convert>();
 
   /** Opens a file, or returns the one that this thread has open. */
-  static async open(file: InputFile, reading: Reading): Promise<ParquetFile> {
-    const key = contentKey(file);
+  static open(file: InputFile, reading: Reading): Promise<ParquetFile> {
     const bytes = storedBytesOf(file, reading);
-    const entry = files.get(key) ?? {
-      opened: readFooter(file, bytes, (footer) => new ParquetFile(file, footer, bytes)),
-      footerBytes: 0,
-    };
-    files.delete(key);
-    files.set(key, entry);
-    try {
-      const opened = await entry.opened;
-      entry.footerBytes = opened.#tail.length;
-      trimCache();
-      return opened;
-    } catch (error) {
-      files.delete(key);
-      throw error;
-    }
+    return files.get(contentKey(file), () =>
+      readFooter(file, bytes, (footer) => new ParquetFile(file, footer, bytes)),
+    );
   }
 
   private constructor(file: InputFile, metadata: Metadata, bytes: FileBytes) {
     this.#file = file;
     this.#tail = metadata.tail;
-    this.writer = metadata.created_by ?? "";
-    this.#bytes = bytes;
-    this.arrowSchema = metadata.key_value_metadata?.find(({ key }) => key === ARROW_SCHEMA)?.value;
-    this.columns = columnsOf(metadata);
+    this.heldBytes = metadata.tail.length;
+    this.#bytes = this.heldBytes === file.sizeBytes ? bytesInMemory(metadata.tail) : bytes;
+    this.schema = metadata.schema;
+    this.columns = metadata.schema.columns;
     this.groups = groupsOf(metadata, this.columns.at(-1)?.node.endLeaf ?? 0);
     this.rows = this.groups.reduce((sum, { rows }) => sum + rows, 0);
   }
@@ -147,7 +139,7 @@ export class ParquetFile {
 
   zoneOf(group: RowGroup, field: ParquetField): Zone | undefined {
     if (field.column === undefined) return constantZone(field.value);
-    return zoneOf(field, this.statisticsIn(group, field.column), group.rows, this.writer);
+    return zoneOf(field, this.statisticsIn(group, field.column), group.rows, this.schema.writer);
   }
 
   statisticsOf(column: StoredColumn): ColumnStatistics {
@@ -301,16 +293,6 @@ export class ParquetFile {
       if (offset < end) return firstRow + Math.ceil(((offset - start) / (end - start)) * rows);
     }
     return this.rows;
-  }
-}
-
-function trimCache(): void {
-  let bytes = 0;
-  for (const { footerBytes } of files.values()) bytes += footerBytes;
-  for (const [key, { footerBytes }] of files) {
-    if (files.size <= (bytes > CACHE.footerBytesMax ? CACHE.filesMin : CACHE.filesMax)) return;
-    files.delete(key);
-    bytes -= footerBytes;
   }
 }
 

@@ -43,6 +43,14 @@ export function storedBytesOf(file: InputFile, { open }: Reading): FileBytes {
   };
 }
 
+/** The bytes of a small file, which have come with its footer. */
+export function bytesInMemory(whole: Buffer): FileBytes {
+  return {
+    sizeBytes: whole.length,
+    read: async (target, start) => void whole.copy(target, 0, start),
+  };
+}
+
 /** Reads the footer, and returns what `use` makes of it. */
 export async function readFooter<T>(
   file: InputFile,
@@ -65,6 +73,7 @@ export async function readFooter<T>(
   if (length > tail.length && length <= file.sizeBytes) {
     tail = await read(file.sizeBytes - length, length);
   }
+  if (!isSmall && length < tail.length) tail = Buffer.from(tail.subarray(-length));
   try {
     return use(metadataOf(tail));
   } catch (error) {

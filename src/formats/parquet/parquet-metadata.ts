@@ -4,12 +4,22 @@
  * The ids of the fields are those of `parquet.thrift`.
  */
 
-import { type CompressionCodec, type FileMetaData, parquetMetadata } from "hyparquet";
+import { type CompressionCodec, parquetMetadata } from "hyparquet";
 import { CompressionCodecs } from "hyparquet/src/constants.js";
 import { ThriftCursor } from "./pages/thrift-cursor.ts";
+import { columnsOf, type StoredColumn } from "./parquet-schema.ts";
 
-export interface Metadata
-  extends Pick<FileMetaData, "schema" | "created_by" | "key_value_metadata"> {
+/** What the files of a table mostly have in common. Consecutive files share one object then. */
+export interface FileSchema {
+  readonly columns: readonly StoredColumn[];
+  /** The program that wrote the file. */
+  readonly writer: string;
+  /** The key-value metadata. */
+  readonly notes: ReadonlyMap<string, string | undefined>;
+}
+
+export interface Metadata {
+  readonly schema: FileSchema;
   readonly groups: readonly StoredGroup[];
   /** The end of the file, for `statisticsAt`. */
   readonly tail: Buffer;
@@ -53,6 +63,8 @@ export const ARROW_SCHEMA = "ARROW:schema";
 export const TAIL_BYTES = 8;
 const EMPTY_LIST = Buffer.of(0x0c);
 
+let last: { readonly key: Buffer; readonly schema: FileSchema } | undefined;
+
 /** `tail` is the end of a file. */
 export function metadataOf(tail: Buffer): Metadata {
   const end = tail.length - TAIL_BYTES;
@@ -60,17 +72,24 @@ export function metadataOf(tail: Buffer): Metadata {
   if (start < 0) throw new Error("its footer is longer than the file");
   const thrift = new ThriftCursor(tail.subarray(0, end), start);
   let id = thrift.field(0);
+  let schemaEnd = start;
   for (; id !== 4; id = thrift.field(id)) {
     if (id === 0) throw new Error("its footer has no row groups");
     thrift.skip();
+    if (id !== 3) schemaEnd = thrift.at;
   }
   const before = tail.subarray(start, thrift.at);
   const groups: StoredGroup[] = [];
   for (let left = thrift.list(); left > 0; left--) groups.push(groupOf(thrift));
+  const key = Buffer.concat([tail.subarray(start, schemaEnd), tail.subarray(thrift.at, end)]);
+  if (last?.key.equals(key)) return { schema: last.schema, groups, tail };
   const rest = Buffer.concat([before, EMPTY_LIST, tail.subarray(thrift.at)]);
   rest.writeUInt32LE(rest.length - TAIL_BYTES, rest.length - TAIL_BYTES);
   // Columns that only GeoParquet's notes mark as geometries are returned as they are stored.
-  return { ...parquetMetadata(rest, { geoparquet: false }), groups, tail };
+  const parsed = parquetMetadata(rest, { geoparquet: false });
+  const notes = new Map(parsed.key_value_metadata?.map((it) => [it.key, it.value]));
+  last = { key, schema: { columns: columnsOf(parsed), writer: parsed.created_by ?? "", notes } };
+  return { schema: last.schema, groups, tail };
 }
 
 function groupOf(thrift: ThriftCursor): StoredGroup {

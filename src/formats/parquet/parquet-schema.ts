@@ -4,7 +4,7 @@
  */
 
 import { type FileMetaData, parquetSchema, type SchemaElement, type SchemaTree } from "hyparquet";
-import { type DataType, required, structOf, UNKNOWN } from "../../types/data-type.ts";
+import { type DataType, required, structOf } from "../../types/data-type.ts";
 import { typeOfLeaf } from "./parquet-types.ts";
 import { geometryType, nestedType, type ValueType, valueTypeOf } from "./values/value-types.ts";
 
@@ -86,7 +86,7 @@ function isWrapper({ element, children }: SchemaNode, list: SchemaNode): boolean
   return element.name !== "array" && element.name !== `${list.element.name}_tuple`;
 }
 
-/** The logical type of a field. Variants and geometries are read as objects of any shape. */
+/** The logical type of a field. */
 export function dataTypeOf(node: SchemaNode): DataType {
   const [type, times] = [occurrenceTypeOf(node), node.element.repetition_type];
   if (times === "OPTIONAL") return type;
@@ -95,7 +95,8 @@ export function dataTypeOf(node: SchemaNode): DataType {
 
 function occurrenceTypeOf(node: SchemaNode): DataType {
   const { element, children, type } = node;
-  if (type !== undefined) return type === geometryType ? UNKNOWN : typeOfLeaf(element);
+  if (type !== undefined)
+    return type === geometryType ? encoded(element, { kind: "bytes" }) : typeOfLeaf(element);
   const group = groupOf(node);
   switch (group.kind) {
     case "list": {
@@ -104,9 +105,20 @@ function occurrenceTypeOf(node: SchemaNode): DataType {
     }
     case "map":
       return { kind: "map", key: dataTypeOf(group.key), item: dataTypeOf(group.item) };
-    case "struct":
-      return structOf(children.map((it) => ({ name: it.element.name, type: dataTypeOf(it) })));
-    case "variant":
-      return UNKNOWN;
+    default: {
+      const struct = structOf(
+        children.map((it) => ({ name: it.element.name, type: dataTypeOf(it) })),
+      );
+      return group.kind === "variant" ? encoded(element, struct) : struct;
+    }
   }
+}
+
+function encoded({ logical_type }: SchemaElement, layout: DataType): DataType {
+  const annotation = logical_type!;
+  return {
+    kind: "encoded",
+    name: annotation.type.toLowerCase(),
+    layout: { ...layout, annotation },
+  };
 }

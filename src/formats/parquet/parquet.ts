@@ -128,7 +128,7 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
     withFineTimes: (fine = wanted.map(({ name }) => name)) => parquetFormat({ ...selection, fine }),
     verbatim: {
       isNeeded: (type, output) =>
-        output === "parquet" && someType(type, ({ kind }) => kind === "map" || kind === "json"),
+        output === "parquet" && someType(type, ({ kind }) => /^(map|json|encoded)$/.test(kind)),
       withTwins: (twins) => parquetFormat({ ...selection, twins }),
     },
     folderValue: (file, field) =>

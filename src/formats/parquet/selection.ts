@@ -26,7 +26,7 @@ export interface Selection {
   readonly only?: readonly string[];
   /** The "date" fields that keep their digits after the millisecond. */
   readonly fine?: readonly string[];
-  /** The fields that get a twin, in which JSON is bytes and a map is a Map. */
+  /** The fields that get a twin, in which JSON and variants stay encoded and a map is a Map. */
   readonly twins?: readonly string[];
 }
 

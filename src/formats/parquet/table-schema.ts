@@ -19,8 +19,10 @@ import { scalarOf } from "../../types/scalars.ts";
 import { type TypeName, typeName, typeNamed } from "../../types/type-names.ts";
 import { unify } from "../../types/unify.ts";
 import { columnIndexes, declaredType } from "../rows/columns.ts";
+import { GEO, withGeoEntries } from "./geo-metadata.ts";
 import { fieldsOf, selectedFields } from "./parquet-fields.ts";
-import { ParquetFile } from "./parquet-file.ts";
+import { type ParquetField, ParquetFile } from "./parquet-file.ts";
+import { ARROW_SCHEMA, type FileSchema } from "./parquet-metadata.ts";
 import { dataTypeOf } from "./parquet-schema.ts";
 import type { Selection } from "./selection.ts";
 
@@ -36,15 +38,28 @@ export async function tableSchema(
 ): Promise<DataType> {
   // Most files have the same schema, of which one copy is kept.
   const distinct = new Map<string, DataType>();
+  const shared = (schema: DataType): DataType => {
+    const key = JSON.stringify(schema);
+    if (!distinct.has(key)) distinct.set(key, schema);
+    return distinct.get(key)!;
+  };
+  let last: { stored: object; log: unknown; key: string; schema: Promise<DataType> } | undefined;
   const found = await inParallel(files, FOOTERS_AT_ONCE, async (file) => {
     if (file.sizeBytes === 0) return [];
     try {
       const parquet = await ParquetFile.open(file, READING);
-      const schema = await fileSchema(file, parquet, selection, logs?.get(file));
+      const [fields, log] = [await fieldsOf(file, parquet, selection), logs?.get(file)];
       onFooter?.(parquet);
-      const key = JSON.stringify(schema);
-      if (!distinct.has(key)) distinct.set(key, schema);
-      return [{ schema: distinct.get(key)!, rows: parquet.rows }];
+      // The type of a folder's value depends on the value only if a log states one.
+      const places = fields.map((it) =>
+        it.column ? it.name : [it.name, it.isInFolder, log && String(it.value)],
+      );
+      const key = JSON.stringify(places);
+      if (last?.stored !== parquet.schema || last.log !== log || last.key !== key) {
+        const schema = fileSchema(parquet.schema, fields, selection, log).then(shared);
+        last = { stored: parquet.schema, log, key, schema };
+      }
+      return [{ schema: await last.schema, rows: parquet.rows }];
     } catch (error) {
       // The task that reads the file reports it, or skips it.
       if (isBroken(error)) return [];
@@ -84,21 +99,22 @@ export async function fileStatistics(
 }
 
 async function fileSchema(
-  file: InputFile,
-  parquet: ParquetFile,
+  { columns, notes }: FileSchema,
+  found: readonly ParquetField[],
   selection: Selection,
   log: ReadonlyMap<string, TypeName> = new Map(),
 ) {
-  const { columns, arrowSchema } = parquet;
+  const [arrowSchema, geo] = [notes.get(ARROW_SCHEMA), notes.get(GEO)];
   let stored: readonly Field[] = columns.map(({ name, node }) => ({
     name,
     type: dataTypeOf(node),
   }));
   if (arrowSchema !== undefined)
     stored = (await import("./arrow-schema.ts")).withArrowTypes(stored, arrowSchema);
+  if (geo !== undefined) stored = withGeoEntries(stored, geo);
   const types = new Map(columns.map((column, index) => [column, stored[index]!.type]));
   const loggedNames = [...log.keys()];
-  const fields = (await fieldsOf(file, parquet, selection)).map((field): Field => {
+  const fields = found.map((field): Field => {
     const { name, kind } = field;
     const source =
       field.column?.name ?? selection.wanted.find((it) => it.name === name)?.column ?? name;
@@ -156,7 +172,7 @@ const NATURAL: Partial<Record<TypeName, readonly DataType["kind"][]>> = {
   float: ["float"],
   boolean: ["boolean"],
   date: ["day", "timestamp"],
-  bytes: ["bytes"],
+  bytes: ["bytes", "encoded"],
 };
 
 /** The type of a stored column that a program reads as `kind`. */

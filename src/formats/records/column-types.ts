@@ -65,6 +65,7 @@ export function fitTest(type: DataType): (value: unknown) => boolean {
 function presentFitTest(type: DataType): (value: unknown) => boolean {
   switch (type.kind) {
     case "unknown":
+    case "encoded":
     case "tuple":
       return () => false;
     case "list": {

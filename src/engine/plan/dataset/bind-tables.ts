@@ -57,10 +57,12 @@ export async function bindTables(
     first.style?.decimalComma === true ||
     (first.columns?.length ?? 0) > 0;
   const twins = isRestyled ? undefined : planTwins(stated, schemas, hasTwin);
-  const destinations = planned.destinations.map((destination, index) => ({
-    ...withSchema(destination, outputSchema(schemas.of(outputs[index]!.of), destination.schema)),
-    verbatim: twins?.names ?? [],
-  }));
+  const destinations = planned.destinations.map((destination, index) =>
+    withSchema(
+      { ...destination, verbatim: twins?.names ?? [] },
+      outputSchema(schemas.of(outputs[index]!.of), destination.schema),
+    ),
+  );
   const seen = seenByFunctions(stated, destinations);
   const casts = operators.map((it) => [it.id, castsOf(it, schemas, !seen.has(it))] as const);
   const rewrites = { casts: Object.fromEntries(casts), twins: twins?.copies ?? [] };

@@ -23,7 +23,13 @@ import {
 } from "../../../formats/records/destination.ts";
 import { joinRecords } from "../../../formats/records/join-records.ts";
 import { noSuchField, nothingLeft } from "../../../formats/records/shapes.ts";
-import { type DataType, fieldNames, isScalar } from "../../../types/data-type.ts";
+import {
+  type DataType,
+  type Field,
+  fieldNames,
+  isScalar,
+  withoutEncoded,
+} from "../../../types/data-type.ts";
 import { hasEnding } from "../output-plan.ts";
 import type { NamedOutput } from "../program.ts";
 
@@ -188,7 +194,12 @@ function checked(destination: Destination): Destination {
 }
 
 /** Gives a destination the schema of its records, and sets `needsShapes`. */
-export function withSchema(stated: Destination, schema: DataType): Destination {
+export function withSchema(stated: Destination, given: DataType): Destination {
+  const written = (it: Field) => ({
+    ...it,
+    type: withoutEncoded(it.type, !stated.verbatim?.includes(it.name)),
+  });
+  const schema = given.kind === "struct" ? { ...given, fields: given.fields.map(written) } : given;
   const destination = { ...stated, schema };
   const [{ format, partitionBy }, names] = [destination, fieldNames(schema)];
   if (

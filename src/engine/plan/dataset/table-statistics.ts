@@ -75,7 +75,7 @@ function declaredValueType(declared: string, stored: DataType): ValueType {
 /** Undeclared, a large integer is a bigint, invalid text is bytes, and infinity is a string. */
 function storedType(type: DataType): ValueType {
   const isNullable = !type.isRequired;
-  if (type.isTentative || /^(json|unknown|null)$/.test(type.kind)) return DATA;
+  if (type.isTentative || /^(json|encoded|unknown|null)$/.test(type.kind)) return DATA;
   const isNumber =
     type.kind === "float" ||
     (type.kind === "int" && type.bits <= 32) ||

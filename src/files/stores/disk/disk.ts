@@ -1,6 +1,7 @@
 /** The disks of this machine as a store. */
 
-import { copyFile, readdir, realpath, rename, stat } from "node:fs/promises";
+import { realpathSync } from "node:fs";
+import { copyFile, readdir, rename, stat } from "node:fs/promises";
 import { systemPath, textOfBytes } from "../../../base/paths/path-bytes.ts";
 import { withSlashes } from "../../../base/paths/slashes.ts";
 import { removeQuietly } from "../../commit/folders.ts";
@@ -23,9 +24,14 @@ export const store: Store = {
     return stats?.isFile() ? factsOf(stats) : undefined;
   },
   open: (file, start) => new LocalFile(file, start),
-  async realFolder(folder) {
-    const real = await realpath(systemPath(`${folder}/`), "buffer").catch(() => undefined);
-    return real === undefined ? folder : withSlashes(textOfBytes(real)).replace(/\/$/, "");
+  realFolder(folder) {
+    try {
+      // The folder was just listed, so the thread pool would cost more than the call.
+      const real = realpathSync.native(systemPath(`${folder}/`), "buffer");
+      return withSlashes(textOfBytes(real)).replace(/\/$/, "");
+    } catch {
+      return folder;
+    }
   },
   writer: {
     async write(path, file) {

@@ -141,11 +141,12 @@ const intervalType = structureType("intervals", (stored) => ({
   milliseconds: stored.readUInt32LE(8),
 }));
 
-export const geometryType: ValueType = structureType(
-  "geometries",
-  ({ buffer, byteOffset, length }) =>
+export const geometryType: ValueType = {
+  ...structureType("geometries", ({ buffer, byteOffset, length }) =>
     wkbToGeojson({ view: new DataView(buffer, byteOffset, length), offset: 0 }),
-);
+  ),
+  verbatim: bytesOf,
+};
 
 const INT32_MAX = 2n ** 31n - 1n;
 const INT64_MAX = 2n ** 63n - 1n;

@@ -29,15 +29,15 @@ export function boundsOf(
   };
   const found = room.int32s(2);
   const start = values.byteOffset;
-  const areFound = kernelOf(values, found)?.[`${form}Bounds`](
-    start,
-    start + values.length,
-    found.byteOffset,
-  );
+  const isSigned = form === "text" && element.converted_type === "DECIMAL";
+  const kernel = isSigned ? undefined : kernelOf(values, found);
+  const areFound = kernel?.[`${form}Bounds`](start, start + values.length, found.byteOffset);
   if (areFound === 0) return undefined;
-  const bounds = areFound
-    ? Array.from(found, (at) => cellAt(at - start))
-    : findPlainly(values.length, cellAt);
+  const bounds = isSigned
+    ? signedBounds(values).map(cellAt)
+    : areFound
+      ? Array.from(found, (at) => cellAt(at - start))
+      : findPlainly(values.length, cellAt);
   if (bounds === undefined) return undefined;
   const [least, greatest] = bounds as [Bound, Bound];
   if (least instanceof Uint8Array && greatest instanceof Uint8Array) {
@@ -61,7 +61,8 @@ export function logicalBounds(
   greatest: Stated,
 ): Statistics | undefined {
   const { type, logical_type: logical, converted_type: converted } = element;
-  if (type === "INT96" || converted === "INTERVAL" || logical?.type === "FLOAT16") return undefined;
+  if (type === "INT96" || converted === "INTERVAL" || /^(FLOAT16|GEO)/.test(logical?.type ?? ""))
+    return undefined;
   if (converted?.startsWith("UINT") && Number(least) < 0 && Number(greatest) >= 0) return undefined;
   if (converted !== "DECIMAL") return { min_value: least, max_value: greatest };
   const unscaled = (bound: Stated) =>
@@ -69,6 +70,23 @@ export function logicalBounds(
   const [min_value, max_value] = [unscaled(least), unscaled(greatest)];
   // As bytes, negative decimals come after the others.
   return min_value <= max_value ? { min_value, max_value } : undefined;
+}
+
+/** The offsets of the least and the greatest of big-endian integers of one width. */
+function signedBounds(values: Buffer): number[] {
+  const stride = LENGTH_BYTES + values.readInt32LE();
+  const compare = (a: number, b: number): number => {
+    let order = (values[a + LENGTH_BYTES]! ^ 0x80) - (values[b + LENGTH_BYTES]! ^ 0x80);
+    for (let i = LENGTH_BYTES + 1; order === 0 && i < stride; i++)
+      order = values[a + i]! - values[b + i]!;
+    return order;
+  };
+  let [least, greatest] = [0, 0];
+  for (let at = stride; at < values.length; at += stride) {
+    if (compare(at, least) < 0) least = at;
+    else if (compare(at, greatest) > 0) greatest = at;
+  }
+  return [least, greatest];
 }
 
 function findPlainly(end: number, cellAt: (at: number) => Bound): Bound[] | undefined {

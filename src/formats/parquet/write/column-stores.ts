@@ -23,7 +23,13 @@ import { leafOf } from "../parquet-types.ts";
 const VALUE_BYTES = 16;
 
 export function elementsOf({ name, type }: Field): SchemaElement[] {
-  const own = { name, repetition_type: type.isRequired ? "REQUIRED" : "OPTIONAL" } as const;
+  const own = {
+    name,
+    repetition_type: type.isRequired ? "REQUIRED" : "OPTIONAL",
+    ...(type.annotation && {
+      logical_type: type.annotation as NonNullable<SchemaElement["logical_type"]>,
+    }),
+  } as const;
   switch (type.kind) {
     case "list":
       return [

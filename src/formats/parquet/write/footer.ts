@@ -11,11 +11,12 @@ import { serializeTCompactProtocol, ThriftStruct } from "hyparquet-writer/src/th
 import { viewOf } from "../../../base/bytes/byte-views.ts";
 
 export const MAGIC: Uint8Array = Buffer.from("PAR1");
+const VARIANT_VERSION = 1;
 const [TRUE, FALSE, BYTE] = [1, 2, 3] as const;
 
 export interface Footer {
-  /** The schema: each element may have a logical type, which may be an integer. */
-  field_2: { field_10?: { field_10?: { field_1: number; field_2: boolean } } }[];
+  /** The schema: each element may have a logical type, which may be an integer or a variant. */
+  field_2: { field_10?: { field_10?: { field_1: number; field_2: boolean }; field_16?: object } }[];
   /** The number of rows. */
   field_3: bigint;
   /** The row groups, with the offsets of each chunk, its first data page and its dictionary. */
@@ -35,6 +36,8 @@ export function decodeFooter(bytes: Uint8Array): Footer {
 /** The end of a file: the footer, its length and `PAR1`. */
 export function encodeFooter(footer: Footer): Uint8Array {
   const schema = footer.field_2.map((element) => {
+    if (element.field_10?.field_16)
+      return { ...element, field_10: { field_16: new ThriftStruct([[1, BYTE, VARIANT_VERSION]]) } };
     const integer = element.field_10?.field_10;
     if (integer === undefined) return element;
     // The library would write the width as an i32, which Arrow's reader refuses.

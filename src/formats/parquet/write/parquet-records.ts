@@ -12,6 +12,7 @@ import type { WrittenColumn } from "../../records/column-types.ts";
 import type { RecordEncoder } from "../../records/record-encoder.ts";
 import { rowOf } from "../../records/record-values.ts";
 import { rowValues } from "../../rows/make-row.ts";
+import { encodeGeoEntries, GEO } from "../geo-metadata.ts";
 import { ARROW_SCHEMA } from "../parquet-metadata.ts";
 import { ColumnFeed } from "./column-feed.ts";
 import { elementsOf, type Store, storeOf } from "./column-stores.ts";
@@ -92,11 +93,15 @@ function quickly(type: DataType, store: Store): Store {
   };
 }
 
-/** The metadata for a footer: an Arrow schema, if a column has brought a part of one. */
+/** The metadata for a footer: that of Arrow and GeoParquet, if a column has brought a part. */
 export async function footerMetadata(
   columns: readonly WrittenColumn[],
 ): Promise<KeyValue[] | undefined> {
-  if (columns.every(({ type }) => type.arrow === undefined)) return undefined;
-  const { encodeArrowSchema } = await import("../arrow-schema.ts");
-  return [{ key: ARROW_SCHEMA, value: encodeArrowSchema(columns.map(asStored)) }];
+  const geo = encodeGeoEntries(columns);
+  const notes = geo === undefined ? [] : [{ key: GEO, value: geo }];
+  if (columns.some(({ type }) => type.arrow !== undefined)) {
+    const { encodeArrowSchema } = await import("../arrow-schema.ts");
+    notes.push({ key: ARROW_SCHEMA, value: encodeArrowSchema(columns.map(asStored)) });
+  }
+  return notes.length > 0 ? notes : undefined;
 }

@@ -211,8 +211,8 @@ type Counted = Statistics & { readonly nan_count?: bigint };
 
 /** The values are converted already, so the library must not see what they stand for. */
 function physicalElement(element: SchemaElement): SchemaElement {
-  const { logical_type: _, converted_type: converted, ...bare } = element;
-  if (bare.type === undefined) return element;
+  const { logical_type: logical, converted_type: converted, ...bare } = element;
+  if (bare.type === undefined) return logical?.type === "VARIANT" ? bare : element;
   if (bare.type === "INT96") return { ...bare, type: "FIXED_LEN_BYTE_ARRAY", type_length: 12 };
   return converted === "UTF8" || converted === "JSON" ? { ...bare, converted_type: "UTF8" } : bare;
 }

@@ -31,14 +31,18 @@ function isUnchanged(column: Column, cast: Cast | null | undefined): boolean {
   return items?.every((item, index) => isUnchanged(item, cast.items[index])) === true;
 }
 
+/** A sum with this number has no fraction. That rounds faster than `Math.round`. */
+const ROUNDER = 1.5 * 2 ** 52;
+
 /** False if a value has more digits than the scale or a number allows. */
 function unscale(from: Float64Array, rows: Int32Array, factor: number, to: Float64Array): boolean {
   for (let i = 0; i < rows.length; i++) {
-    const value = from[rows[i]!]!;
-    const unscaled = Math.floor(value * factor + 0.5);
-    if ((unscaled / factor !== value || Math.abs(unscaled) >= 1e15) && !Number.isNaN(value))
-      return false;
-    to[rows[i]!] = unscaled;
+    const row = rows[i]!;
+    const value = from[row]!;
+    const unscaled = value * factor + ROUNDER - ROUNDER;
+    // NaN fails both comparisons, and stays a missing value.
+    if (Math.abs(unscaled / factor - value) > 0 || Math.abs(unscaled) >= 1e15) return false;
+    to[row] = unscaled;
   }
   return true;
 }

@@ -90,6 +90,8 @@ const JOINED = new RegExp(
     ...["@exodus/bytes", "chardet", "encoding-sniffer"],
     ...[
       "@babel/parser",
+      "eslint-scope",
+      "estraverse",
       "get-tsconfig",
       "resolve-pkg-maps",
       "magic-string",

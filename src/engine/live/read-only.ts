@@ -7,6 +7,7 @@
 
 import { types } from "node:util";
 import type { Node } from "@babel/types";
+import { contentsOf } from "../../base/contents.ts";
 import {
   isCall,
   isWritten,
@@ -14,7 +15,6 @@ import {
   partsOfPattern,
 } from "../query/expressions/function-code.ts";
 import type { Variables } from "../query/expressions/variables.ts";
-import { contentsOf } from "./plain-data.ts";
 import { isObject } from "./platform.ts";
 
 const GIVES_PRIMITIVE =

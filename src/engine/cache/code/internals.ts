@@ -4,9 +4,9 @@
  * opens no port.
  */
 
-import { Session } from "node:inspector";
 import { fileURLToPath } from "node:url";
 import { dependenciesOf } from "../../../api/depends-on.ts";
+import { Inspector, type Property } from "../../../base/inspector.ts";
 import { type JobBundle, scriptMark } from "../../bundle/job-bundle.ts";
 import { isSheafFile } from "../../bundle/source-map.ts";
 import { getterOf } from "../../query/physical/graph-builder.ts";
@@ -37,19 +37,6 @@ export interface FunctionPlace {
   readonly column: number;
 }
 
-interface RemoteValue {
-  readonly objectId?: string;
-  readonly value?: unknown;
-  readonly unserializableValue?: string;
-}
-
-interface Property {
-  readonly name: string;
-  readonly value?: RemoteValue;
-}
-
-type Properties = Partial<Record<"internalProperties" | "privateProperties", Property[]>>;
-
 interface Place {
   readonly scriptId: string;
   readonly lineNumber: number;
@@ -58,15 +45,11 @@ interface Place {
 
 /** The line at which the code of `new Function` begins. */
 const GENERATED_LINE = 2;
-const BOX = "__sheaf_box";
-const IGNORED = /^\[\[(Prototype|PrivateMethods|Entries|IsGenerator|\w+Location)\]\]$/;
+const IGNORED = /^\[\[(Prototype|Scopes|PrivateMethods|Entries|IsGenerator|\w+Location)\]\]$/;
 
 export class Internals {
   readonly #bundle: JobBundle;
-  readonly #session = new Session();
-  /** Passes values between this code and the inspector. */
-  readonly #box: { value?: unknown } = {};
-  readonly #boxId: string;
+  readonly #inspector = new Inspector();
   readonly #scripts = new Map<string, Script>();
   readonly #properties = new WeakMap<object, Property[]>();
   readonly #ownScripts = new Set<string>();
@@ -75,14 +58,9 @@ export class Internals {
   /** Throws if this runtime has no inspector. */
   constructor(bundle: JobBundle) {
     this.#bundle = bundle;
-    this.#session.connect();
-    this.#session.on("Debugger.scriptParsed", ({ params }) => {
+    this.#inspector.session.on("Debugger.scriptParsed", ({ params }) => {
       if (!this.#scripts.has(params.scriptId)) this.#scripts.set(params.scriptId, params);
     });
-    Object.defineProperty(globalThis, BOX, { value: this.#box, configurable: true });
-    const { result } = this.#ask<{ result: RemoteValue }>("Runtime.evaluate", { expression: BOX });
-    Reflect.deleteProperty(globalThis, BOX);
-    this.#boxId = result.objectId!;
     for (const own of [dependenciesOf, getterOf])
       this.#ownScripts.add(placeIn(this.#propertiesOf(own))!.scriptId);
   }
@@ -107,22 +85,19 @@ export class Internals {
   #scriptOf(id: string): Script | undefined {
     if (!this.#scripts.has(id)) {
       // A debugger that is enabled is told all scripts.
-      this.#ask("Debugger.enable", { maxScriptsCacheSize: 0 });
-      this.#ask("Debugger.disable", {});
+      this.#inspector.ask("Debugger.enable", { maxScriptsCacheSize: 0 });
+      this.#inspector.ask("Debugger.disable", {});
     }
     return this.#scripts.get(id);
   }
 
   close(): void {
-    this.#session.disconnect();
+    this.#inspector.session.disconnect();
   }
 
   #propertiesOf(object: object): Property[] {
     if (this.#properties.has(object)) return this.#properties.get(object)!;
-    this.#box.value = object;
-    const { objectId } = this.#inBox("function () { return this.value; }");
-    const found = this.#ask<Properties>("Runtime.getProperties", { objectId, ownProperties: true });
-    const all = [...(found.internalProperties ?? []), ...(found.privateProperties ?? [])];
+    const all = this.#inspector.propertiesOf(object);
     this.#properties.set(object, all);
     return all;
   }
@@ -132,16 +107,13 @@ export class Internals {
     const place = placeIn(all);
     // A class and its subclass may have private fields of the same name.
     const fields = all.flatMap(({ name, value }) =>
-      value && !IGNORED.test(name) ? [[name, this.#real(value)] as const] : [],
+      value && !IGNORED.test(name) ? [[name, this.#inspector.real(value)] as const] : [],
     );
-    const isScopes = ([name]: (typeof fields)[number]) => name === "[[Scopes]]";
-    const listed = (fields.find(isScopes)?.[1] ?? []) as ArrayLike<{ object: object }>;
-    const scopes = Array.from(listed, (scope) => scope.object as Record<string, unknown>);
     return {
       author: place === undefined ? "native" : this.#authorOf(object, place),
       line: place?.lineNumber ?? 0,
-      scopes: scopes.filter((scope) => scope !== globalThis),
-      fields: fields.filter((field) => !isScopes(field)),
+      scopes: this.#inspector.scopesIn(all),
+      fields,
     };
   }
 
@@ -157,27 +129,6 @@ export class Internals {
     if (url.endsWith(scriptMark(this.#bundle))) return "job";
     const path = url.startsWith("file:") ? fileURLToPath(url) : url;
     return isSheafFile(path) ? "sheaf" : "other";
-  }
-
-  #real({ objectId, value, unserializableValue }: RemoteValue): unknown {
-    const remote = objectId ? { objectId } : unserializableValue && { unserializableValue };
-    if (!remote) return value;
-    this.#inBox("function (value) { this.value = value; }", [remote]);
-    return this.#box.value;
-  }
-
-  #inBox(functionDeclaration: string, values: readonly RemoteValue[] = []): RemoteValue {
-    const call = { objectId: this.#boxId, functionDeclaration, arguments: values };
-    return this.#ask<{ result: RemoteValue }>("Runtime.callFunctionOn", call).result;
-  }
-
-  /** Within a thread, the inspector answers before `post` returns. */
-  #ask<Answer>(method: string, params: object): Answer {
-    const answers: (Error | object | undefined)[] = [];
-    this.#session.post(method, params, (error, answer) => answers.push(error ?? answer));
-    const [answer = new Error(`The inspector has not answered ${method}.`)] = answers;
-    if (answer instanceof Error) throw answer;
-    return answer as Answer;
   }
 }
 

@@ -1,7 +1,10 @@
 /**
  * What a user's function computes, as an immutable tree with JavaScript's exact semantics. Helpers
- * are inlined and locals are substituted, so subtrees may be shared.
+ * are inlined and locals are substituted, so subtrees may be shared. A shared node is evaluated
+ * once. If several parts would fail, the tree does not say which of them fails first.
  */
+
+import type { Effects } from "./uses.ts";
 
 export type Expression =
   /** The function's arguments: its record, and the object with `count` and the sides. */
@@ -17,12 +20,33 @@ export type Expression =
     }
   | { readonly kind: "object"; readonly parts: readonly Property[] }
   | { readonly kind: "array"; readonly args: readonly Expression[] }
-  /** An operator as JavaScript spells it: "&&", "===", "!", "?:". */
+  /** An operator as JavaScript spells it: "&&", "===", "!", "?:", and "[]" for `a[b]`. */
   | { readonly kind: "operator"; readonly name: string; readonly args: readonly Expression[] }
   /** A standard function or method. A method's receiver is its first argument. */
   | { readonly kind: "call"; readonly name: string; readonly args: readonly Expression[] }
+  /** Evaluates all `args`, and has the value of the last. */
+  | { readonly kind: "sequence"; readonly args: readonly Expression[] }
+  /** A guard of destructuring. It fails if its argument is missing, or is not an array. */
+  | {
+      readonly kind: "check";
+      readonly name: "present" | "array";
+      readonly args: readonly Expression[];
+    }
+  /** A call of the scope's `count`. */
+  | { readonly kind: "count"; readonly args: readonly Expression[] }
+  | { readonly kind: "throw"; readonly args: readonly Expression[] }
+  /** Its argument, or true where that fails. */
+  | { readonly kind: "orTrue"; readonly args: readonly Expression[] }
   /** Code that must run as written. It gets nothing of the record but `args`. */
-  | { readonly kind: "opaque"; readonly reason: string; readonly args: readonly Expression[] };
+  | {
+      readonly kind: "opaque";
+      readonly reason: string;
+      readonly args: readonly Expression[];
+      /** Without them, it may do anything. */
+      readonly effects?: Effects;
+    };
+
+export type ExpressionOf<Kind extends Expression["kind"]> = Extract<Expression, { kind: Kind }>;
 
 /** A property of an object literal, or without a name a spread, which omits `except`. */
 export interface Property {
@@ -32,3 +56,26 @@ export interface Property {
 }
 
 export const INPUT: Expression = { kind: "input" };
+export const SCOPE: Expression = { kind: "scope" };
+export const UNDEFINED: Expression = constant(undefined);
+
+export function constant(value: unknown): Expression {
+  return { kind: "constant", value };
+}
+
+export function operator(name: string, ...args: Expression[]): Expression {
+  return { kind: "operator", name, args };
+}
+
+export function call(name: string, ...args: Expression[]): Expression {
+  return { kind: "call", name, args };
+}
+
+export function sequence(steps: readonly Expression[], value: Expression): Expression {
+  const args = [...steps, ...(value.kind === "sequence" ? value.args : [value])];
+  return steps.length === 0 ? value : { kind: "sequence", args };
+}
+
+export function isObject(value: unknown): value is object {
+  return typeof value === "function" || (typeof value === "object" && value !== null);
+}

@@ -24,6 +24,7 @@ const MODULE_CHARS_MAX = 200_000;
 export type Parents = ReadonlyMap<Node, Node>;
 
 export interface CodeTree {
+  readonly root: Node;
   /** Every node in the code, and the node that holds it. */
   readonly parents: Parents;
   /** Each place that has the name of a variable. */
@@ -38,7 +39,11 @@ export interface FunctionCode extends CodeTree {
 
 /** Undefined if the code is not known, or may reach its parameters without their names. */
 export function codeOf(f: object): FunctionCode | undefined {
-  const root = functionIn(Function.prototype.toString.call(f));
+  return functionTree(Function.prototype.toString.call(f));
+}
+
+export function functionTree(text: string): FunctionCode | undefined {
+  const root = functionIn(text);
   if (root === undefined) return undefined;
   const { parents, variables } = treeOf(root);
   if (variables.some(({ name }) => HIDING.has(name))) return undefined;
@@ -48,11 +53,18 @@ export function codeOf(f: object): FunctionCode | undefined {
 }
 
 /** A bundle without its packages, which are large and cannot name the program's variables. */
-export function ownCodeOf(bundleCode: string): (CodeTree & { readonly text: string }) | undefined {
-  const text = splitBundle(bundleCode).own;
-  const root = text.length > MODULE_CHARS_MAX ? undefined : parsed(text, parse);
+export function ownCodeOf(
+  bundleCode: string,
+): (CodeTree & { readonly text: string; readonly unread: string }) | undefined {
+  const { own: text, packages } = splitBundle(bundleCode);
+  const root =
+    text.length > MODULE_CHARS_MAX
+      ? undefined
+      : parsed(text, (...given) => parse(...given).program);
   const tree = root && treeOf(root);
-  return tree?.variables.every(({ name }) => name !== "eval") ? { ...tree, text } : undefined;
+  return tree?.variables.every(({ name }) => name !== "eval")
+    ? { ...tree, text, unread: packages.join("") }
+    : undefined;
 }
 
 export function treeOf(root: Node): CodeTree {
@@ -61,7 +73,7 @@ export function treeOf(root: Node): CodeTree {
   const variables = [...parents.keys()].flatMap((node) =>
     node.type === "Identifier" && !isPropertyName(node, parents.get(node)!) ? [node] : [],
   );
-  return { parents, variables };
+  return { root, parents, variables };
 }
 
 /** Undefined for a class or a native function. */
@@ -77,7 +89,7 @@ function parsed(
   read: (text: string, options: ParserOptions) => Node = parseExpression,
 ): Node | undefined {
   try {
-    return read(text, { sourceType: "module" });
+    return read(text, { sourceType: "module", allowUndeclaredExports: true, attachComment: false });
   } catch {
     return undefined;
   }
@@ -120,7 +132,8 @@ export function isOnlyRead(member: Node, parents: Parents): boolean {
 export function isWritten(node: Node, parents: Parents): boolean {
   const parent = parents.get(node)!;
   if (parent.type === "UnaryExpression") return parent.operator === "delete";
-  if (parent.type === "ObjectProperty") return parents.get(parent)!.type === "ObjectPattern";
+  if (parent.type === "ObjectProperty")
+    return parent.value === node && parents.get(parent)!.type === "ObjectPattern";
   if (/^(Assignment|ForIn|ForOf)/.test(parent.type))
     return "left" in parent && parent.left === node;
   return WRITING.has(parent.type);

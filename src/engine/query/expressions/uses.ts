@@ -77,6 +77,10 @@ export interface Effects {
 
 /** Those of a function whose code has not been read. */
 export const ANY_EFFECTS: Effects = { isPure: false, changes: true, reads: true };
+export const NO_EFFECTS: Effects = { isPure: true, changes: false, reads: false };
+export const READS: Effects = { isPure: true, changes: false, reads: true };
+/** Those of reading an object that may have getters, or methods with standard names. */
+export const READS_ACTIVE: Effects = { isPure: true, changes: true, reads: true };
 
 /** What functions get from Sheaf that could change, and that their code does not show. */
 export interface Given {

@@ -3,8 +3,17 @@
  * reader may give a decimal as a number, a string or a `Decimal`.
  */
 
-export type ValueType = { readonly isNullable?: boolean } & (
-  | { readonly kind: "number" | "bigint" | "string" | "boolean" | "date" }
+export type ValueType = {
+  /** Set if it may be undefined. For "data" and "any", it may then also be null. */
+  readonly isNullable?: boolean;
+  /** Set if a nullable value of another kind may be null. */
+  readonly mayBeNull?: boolean;
+} & (
+  | {
+      readonly kind: "number" | "bigint" | "string" | "boolean" | "date";
+      /** For a date that a function has made. Those of readers are valid. */
+      readonly mayBeInvalid?: boolean;
+    }
   /** A plain object with exactly these properties, and others of any type if it is open. */
   | {
       readonly kind: "object";
@@ -13,9 +22,124 @@ export type ValueType = { readonly isNullable?: boolean } & (
     }
   | { readonly kind: "tuple"; readonly items: readonly ValueType[] }
   /** Whatever a reader or a decoder makes. It has no getters and no methods of the user's. */
-  | { readonly kind: "data" }
+  | {
+      readonly kind: "data";
+      /** What it is, if that is known. A "missing" value is null or undefined. */
+      readonly form?: "array" | "set" | "map" | "table" | "regexp" | "missing";
+      /** The type of the values in an array, a set, a map or a lookup table. */
+      readonly element?: ValueType;
+      /** Set if it converts to a number and to a string without an error. */
+      readonly isCoercible?: boolean;
+    }
   | { readonly kind: "any" }
 );
 
 export const ANY: ValueType = { kind: "any", isNullable: true };
 export const DATA: ValueType = { kind: "data", isNullable: true };
+export const NUMBER: ValueType = { kind: "number" };
+export const BIGINT: ValueType = { kind: "bigint" };
+export const STRING: ValueType = { kind: "string" };
+export const BOOLEAN: ValueType = { kind: "boolean" };
+export const MISSING: ValueType = { ...DATA, kind: "data", form: "missing", isCoercible: true };
+
+export function nullable(type: ValueType, isNullable = true): ValueType {
+  return Boolean(type.isNullable) === isNullable ? type : { ...type, isNullable };
+}
+
+export function mayBeNull(type: ValueType): boolean {
+  return type.isNullable === true && (type.mayBeNull ?? /^(data|any)$/.test(formOf(type)));
+}
+
+export function orNull(type: ValueType): ValueType {
+  return { ...type, isNullable: true, mayBeNull: true };
+}
+
+export function arrayOf(element: ValueType): ValueType {
+  return isPlain(element) ? { kind: "data", form: "array", element } : ANY;
+}
+
+/** The kind, or for data its form. A tuple is an "array". */
+export function formOf(type: ValueType): string {
+  return type.kind === "tuple" ? "array" : (type.kind === "data" && type.form) || type.kind;
+}
+
+export function isPrimitive(type: ValueType): boolean {
+  return /^(number|bigint|string|boolean|missing)$/.test(formOf(type));
+}
+
+export function isCoercible(type: ValueType): boolean {
+  return type.kind === "data"
+    ? type.isCoercible === true
+    : /^(number|string|boolean|date)$/.test(type.kind);
+}
+
+/** Whether no part of the value can run code of the user's. */
+export function isPlain(type: ValueType): boolean {
+  if (type.kind === "object") return !type.isOpen && [...type.fields.values()].every(isPlain);
+  return type.kind === "tuple" ? type.items.every(isPlain) : type.kind !== "any";
+}
+
+export function elementOf(type: ValueType): ValueType {
+  if (type.kind === "tuple" && type.items.length > 0) return type.items.reduce(union);
+  return (type.kind === "data" && type.element) || (isPlain(type) ? DATA : ANY);
+}
+
+/** The type of a value that has one of these types. */
+export function union(one: ValueType, other: ValueType): ValueType {
+  if (one === other) return one;
+  const type = presentUnion(one, other);
+  if (mayBeNull(one) || mayBeNull(other)) return orNull(type);
+  return nullable(type, Boolean(one.isNullable || other.isNullable));
+}
+
+function presentUnion(one: ValueType, other: ValueType): ValueType {
+  if (formOf(one) === "missing") return other;
+  if (formOf(other) === "missing") return one;
+  if (one.kind === "date" && other.kind === "date") return one.mayBeInvalid ? one : other;
+  if (one.kind === other.kind && isPrimitive(one)) return one;
+  if (one.kind === "tuple" && other.kind === "tuple" && one.items.length === other.items.length)
+    return { kind: "tuple", items: one.items.map((it, at) => union(it, other.items[at]!)) };
+  if (one.kind === "object" && other.kind === "object" && one.fields.size === other.fields.size) {
+    const all = [...one.fields];
+    if (!one.isOpen && !other.isOpen && all.every(([name]) => other.fields.has(name))) {
+      const fields = new Map(all.map(([name, it]) => [name, union(it, other.fields.get(name)!)]));
+      return { kind: "object", fields };
+    }
+  }
+  if (!isPlain(one) || !isPlain(other)) return ANY;
+  if (formOf(one) === "array" && formOf(other) === "array")
+    return arrayOf(union(elementOf(one), elementOf(other)));
+  return { kind: "data", isCoercible: isCoercible(one) && isCoercible(other) };
+}
+
+/** The type of `value[name]`, if the value is not missing. */
+export function fieldType(type: ValueType, name: string): ValueType {
+  if (name === "length" && /^(string|array)$/.test(formOf(type))) return NUMBER;
+  if (type.kind === "object")
+    return type.fields.get(name) ?? (type.isOpen ? ANY : name in Object.prototype ? DATA : MISSING);
+  if (!/^(0|[1-9]\d*)$/.test(name)) return type.kind === "any" ? ANY : DATA;
+  if (type.kind === "tuple") return type.items[Number(name)] ?? MISSING;
+  return nullable(type.kind === "string" ? STRING : elementOf(type));
+}
+
+const PRIMITIVES: Record<string, ValueType> = {
+  number: NUMBER,
+  string: STRING,
+  boolean: BOOLEAN,
+  bigint: BIGINT,
+};
+
+/** The type of a constant, which is plain data without cycles. */
+export function typeOfValue(value: unknown): ValueType {
+  if (value === undefined) return MISSING;
+  if (value === null) return orNull(MISSING);
+  if (typeof value !== "object") return PRIMITIVES[typeof value] ?? ANY;
+  if (value instanceof Date) return { kind: "date", mayBeInvalid: Number.isNaN(value.getTime()) };
+  if (value instanceof RegExp) return { kind: "data", form: "regexp" };
+  if (value instanceof Set) return { kind: "data", form: "set" };
+  const form = Array.isArray(value) ? "array" : value instanceof Map ? "map" : "table";
+  let element: ValueType | undefined;
+  for (const each of form === "table" ? Object.values(value) : (value as unknown[]).values())
+    element = element ? union(element, typeOfValue(each)) : typeOfValue(each);
+  return { kind: "data", form, element: element ?? MISSING };
+}

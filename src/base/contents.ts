@@ -1,0 +1,30 @@
+/** Looks into plain data, without running a getter or a trap. */
+
+import { types } from "node:util";
+
+/** The values directly inside a built-in container; undefined for any other object. */
+export function contentsOf(value: object): readonly unknown[] | undefined {
+  if (types.isProxy(value)) return undefined;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (types.isTypedArray(value)) {
+    const isBuiltIn =
+      prototype === Buffer.prototype ||
+      prototype === Reflect.get(globalThis, value[Symbol.toStringTag]).prototype;
+    return isBuiltIn && !types.isSharedArrayBuffer(value.buffer) ? [] : undefined;
+  }
+  const isList = Array.isArray(value) && prototype === Array.prototype;
+  const keys = Reflect.ownKeys(value);
+  if (isList && keys.length === value.length + 1) return value;
+  if (isList || (prototype === Object.prototype && !Array.isArray(value))) {
+    const fields = keys
+      .filter((key) => !isList || key !== "length")
+      .map((key) => (typeof key === "string" ? Object.getOwnPropertyDescriptor(value, key)! : {}));
+    const arePlain = fields.every((field) => field.enumerable && "value" in field);
+    return arePlain ? fields.map((field): unknown => field.value) : undefined;
+  }
+  if (keys.length > 0) return undefined;
+  if (types.isMap(value) && prototype === Map.prototype)
+    return [...value.keys(), ...value.values()];
+  if (types.isSet(value) && prototype === Set.prototype) return [...value];
+  return types.isDate(value) && prototype === Date.prototype ? [] : undefined;
+}

@@ -1,0 +1,169 @@
+/**
+ * Writes expressions as JavaScript statements. Each value gets a variable, and equal values share
+ * one. Users' names appear only as string literals, and other constants are passed as values.
+ */
+
+import type { Expression, ExpressionOf } from "./expression.ts";
+import { check } from "./interpret.ts";
+import { givesPrimitive, isMethod, SELECTS } from "./standard.ts";
+
+/** A variable that has its value wherever these conditions hold. */
+interface Computed {
+  readonly name: string;
+  readonly conditions: readonly string[];
+}
+
+export class CodeWriter {
+  /** The code knows them as k0, k1 and so on. */
+  readonly constants: unknown[] = [];
+  readonly #lines: string[] = [];
+  readonly #variables: string[] = [];
+  readonly #conditions: string[] = [];
+  readonly #computed = new Map<Expression | string, Computed[]>();
+
+  /** The statements so far. They read `record` and `scope`. */
+  get statements(): string {
+    return [...this.#variables.map((name) => `let ${name};`), ...this.#lines].join("\n");
+  }
+
+  /** Adds the statements that evaluate `e`, and returns the name or the literal of its value. */
+  value(e: Expression): string {
+    return this.#once(e, () => this.write(e));
+  }
+
+  constant(value: unknown): string {
+    if (value === undefined || value === null || typeof value === "boolean") return String(value);
+    if (typeof value === "number") return Object.is(value, -0) ? "(-0)" : `(${value})`;
+    if (!this.constants.includes(value)) this.constants.push(value);
+    return `k${this.constants.indexOf(value)}`;
+  }
+
+  protected line(code: string): string {
+    this.#lines.push(code);
+    return "undefined";
+  }
+
+  /** A variable for code that gives the same value each time. */
+  protected shared(code: string): string {
+    return this.#once(code, () => this.variable(code));
+  }
+
+  protected variable(code?: string): string {
+    const name = `t${this.#variables.length}`;
+    this.#variables.push(name);
+    if (code !== undefined) this.line(`${name} = ${code};`);
+    return name;
+  }
+
+  /** Stands for `e` where only its truth counts. */
+  protected truth(e: Expression): string {
+    return this.value(e);
+  }
+
+  protected write(e: Expression): string {
+    const all = (args: readonly Expression[]) => args.map((it) => this.value(it));
+    switch (e.kind) {
+      case "input":
+        return "record";
+      case "scope":
+        return "scope";
+      case "constant":
+        return this.constant(e.value);
+      case "field":
+        return this.shared(
+          `${this.value(e.of)}${e.isOptional ? "?." : ""}[${JSON.stringify(e.name)}]`,
+        );
+      case "object":
+        return this.#object(e);
+      case "array":
+        return this.variable(`[${all(e.args)}]`);
+      case "sequence":
+        return all(e.args).at(-1)!;
+      case "operator":
+        return SELECTS.test(e.name) ? this.#selection(e) : this.shared(this.#operation(e));
+      case "call": {
+        const args = all(e.args);
+        const code = isMethod(e.name)
+          ? `${args[0]}.${e.name}(${args.slice(1)})`
+          : `${e.name}(${args})`;
+        return givesPrimitive(e.name) ? this.shared(code) : this.variable(code);
+      }
+      case "check":
+        return this.shared(`${this.constant(check)}("${e.name}", ${all(e.args)})`);
+      case "count":
+        return this.line(`scope.count(${all(e.args)});`);
+      case "throw":
+        return this.line(`throw ${all(e.args)};`);
+      case "orTrue": {
+        const result = this.variable();
+        this.#block("try", `try ${result}`, result, e.args[0]!);
+        this.line(`catch { ${result} = true; }`);
+        return result;
+      }
+      case "opaque":
+        throw new Error(`An opaque expression cannot be compiled: it ${e.reason}.`);
+    }
+  }
+
+  #once(key: Expression | string, compute: () => string): string {
+    const all = this.#computed.get(key) ?? [];
+    const known = all.find(({ conditions }) =>
+      conditions.every((it) => this.#conditions.includes(it)),
+    );
+    if (known) return known.name;
+    const name = compute();
+    this.#computed.set(key, [...all, { name, conditions: [...this.#conditions] }]);
+    return name;
+  }
+
+  #block(head: string, condition: string, result: string, e: Expression): void {
+    this.line(`${head} {`);
+    this.#conditions.push(condition);
+    this.line(`${result} = ${this.value(e)}; }`);
+    this.#conditions.pop();
+  }
+
+  #selection({ name, args }: ExpressionOf<"operator">): string {
+    const first = name === "?:" ? this.truth(args[0]!) : this.value(args[0]!);
+    const test = name === "??" ? `${first} == null` : name === "||" ? `!${first}` : first;
+    const result = this.variable();
+    this.#block(`if (${test})`, test, result, args[1]!);
+    if (name === "?:") this.#block("else", `!${test}`, result, args[2]!);
+    else this.line(`else ${result} = ${first};`);
+    return result;
+  }
+
+  #operation({ name, args }: ExpressionOf<"operator">): string {
+    if (name === "!") return `!${this.truth(args[0]!)}`;
+    const compares = /^([<>]=?|-)$/.test(name);
+    const [a, b] = args.map((it) => (compares ? this.numeric(it) : this.value(it)));
+    if (b === undefined) return `${name} ${a}`;
+    if (name === "`") return `\`\${${a}}\${${b}}\``;
+    return name === "[]" ? `${a}[${b}]` : `${a} ${name} ${b}`;
+  }
+
+  /** Stands for `e` where a date counts as its time. V8 takes 70 ns to convert one. */
+  protected numeric(e: Expression): string {
+    if (e.kind === "constant") return this.constant(e.value instanceof Date ? +e.value : e.value);
+    const value = this.value(e);
+    return this.shared(
+      `typeof ${value} === "object" && ${value}?.constructor === Date ? ${value}.getTime() : ${value}`,
+    );
+  }
+
+  #object({ parts }: ExpressionOf<"object">): string {
+    const texts = parts.map(({ name, value, except = [] }) => {
+      const [key, code] = [JSON.stringify(name), this.value(value)];
+      if (name !== undefined) return `${name === "__proto__" ? `[${key}]` : key}: ${code}`;
+      if (except.length === 0) return `...${code}`;
+      const rest = this.variable();
+      this.line(
+        `({ ${except.map((it) => `${JSON.stringify(it)}: ${rest}`)}, ...${rest} } = ${code} ?? {});`,
+      );
+      return `...${rest}`;
+    });
+    // V8 is slow to add properties to the clone that a leading spread makes.
+    const start = parts.length > 1 && parts[0]!.name === undefined ? "...null, " : "";
+    return this.variable(`{ ${start}${texts} }`);
+  }
+}

@@ -1,0 +1,170 @@
+/** Reads and binds variables, also by destructuring. */
+
+import type { ArrayPattern, Node, ObjectPattern } from "@babel/types";
+import { constant, type Expression, isObject, operator, UNDEFINED } from "../expression.ts";
+import { globalNamed, isMethod, SIGNATURES, STANDARD_GLOBALS } from "../standard.ts";
+import { ANY_EFFECTS, NO_EFFECTS, type Path, READS, READS_ACTIVE } from "../uses.ts";
+import { effectsOfReading } from "./captured.ts";
+import {
+  type Frame,
+  isExpression,
+  type Machine,
+  type Program,
+  Unreadable,
+  type Value,
+} from "./machine.ts";
+import type { Name } from "./parsed.ts";
+
+export function read(
+  { build }: Machine,
+  program: Program,
+  { name, local }: Name,
+  frame: Frame,
+): Value {
+  if (local?.isShared) return build.opaque(`assigns "${name}", which an inner function uses`, []);
+  if (local?.isAssigned && !frame.isExact) return build.opaque("", []);
+  if (local) {
+    for (let at: Frame | undefined = frame; at; at = at.outer)
+      if (at.locals.has(local.id)) return at.locals.get(local.id)!;
+    throw new Unreadable(`may use "${name}" before it has a value`);
+  }
+  const found = name === "undefined" ? "global" : program.lookUp(frame.f, name);
+  if (found === "global") {
+    if (/^(undefined|NaN|Infinity)$/.test(name)) return constant(globalNamed(name));
+    if (STANDARD_GLOBALS.has(name) || /^(process|\w+(8|16|32|64)Array)$/.test(name))
+      return { kind: "standard", name };
+  }
+  if (typeof found !== "object") return build.opaque(`uses "${name}"`, [], READS_ACTIVE);
+  const { fixed } = frame.parsed;
+  if (Object.hasOwn(fixed, name)) return captured(name, found.value, fixed[name]!);
+  if (typeof found.value === "function")
+    return build.opaque(`calls "${name}", whose code is not followed`, [], ANY_EFFECTS);
+  // A variable without a value is about to get any.
+  const effects = found.value == null ? READS_ACTIVE : (effectsOfReading(found.value, []) ?? READS);
+  return build.opaque(`reads "${name}", which may change`, [], effects);
+}
+
+export function captured(name: string, value: unknown, changeable: readonly Path[]): Value {
+  if (!isObject(value)) return constant(value);
+  const standard =
+    typeof value === "function" &&
+    [...SIGNATURES.keys()].find((it) => !isMethod(it) && globalNamed(it) === value);
+  return standard
+    ? { kind: "standard", name: standard.replace("new ", "") }
+    : { kind: "captured", name, value, changeable };
+}
+
+/** The key of a member or of a property. */
+export function keyOf(machine: Machine, key: Node, isComputed: boolean, frame: Frame): Expression {
+  return key.type === "Identifier" && !isComputed
+    ? constant(key.name)
+    : machine.expression(key, frame);
+}
+
+export function nameIn(key: Expression): string | undefined {
+  return key.kind === "constant" && /^(string|number)$/.test(typeof key.value)
+    ? String(key.value)
+    : undefined;
+}
+
+/** Declares or assigns. */
+export function bind(machine: Machine, target: Node, value: Value, frame: Frame): void {
+  const { build } = machine;
+  if (isExpression(value)) build.step(value);
+  switch (target.type) {
+    case "Identifier": {
+      const { name, local } = target as Name;
+      if (local?.isConstant && local.isAssigned)
+        throw new Unreadable(`assigns the constant "${name}"`);
+      if (!local)
+        build.step(build.opaque(`assigns "${name}"`, [machine.settle(value)], ANY_EFFECTS));
+      else if (!local.isAssigned) frame.locals.set(local.id, value);
+      else if (frame.isExact && !local.isShared)
+        frame.locals.set(local.id, build.step(machine.settle(value)));
+      else build.step(build.opaque("", [machine.settle(value)]));
+      return;
+    }
+    case "AssignmentPattern": {
+      const isMissing =
+        isExpression(value) && value.kind !== "object" && value.kind !== "array"
+          ? build.make(operator("===", value, UNDEFINED))
+          : constant(false);
+      const given = machine.branch(
+        isMissing,
+        frame,
+        () => machine.value(target.right, frame),
+        () => value,
+      );
+      return bind(machine, target.left, given, frame);
+    }
+    case "ArrayPattern":
+      return bindItems(machine, target, value, frame);
+    case "ObjectPattern":
+      return bindProperties(machine, target, value, frame);
+    case "MemberExpression":
+    case "OptionalMemberExpression": {
+      const owner = machine.expression(target.object, frame);
+      const args = [
+        owner,
+        keyOf(machine, target.property, target.computed, frame),
+        machine.settle(value),
+      ];
+      build.step(
+        build.opaque("changes an object", args, build.own.has(owner) ? NO_EFFECTS : ANY_EFFECTS),
+      );
+      return;
+    }
+    default:
+      throw new Unreadable("has syntax that is not followed");
+  }
+}
+
+function bindItems(machine: Machine, { elements }: ArrayPattern, value: Value, frame: Frame): void {
+  const { build } = machine;
+  const items = machine.itemsOf(value);
+  const list = items ? value : machine.settle(value);
+  if (!items) build.step({ kind: "check", name: "array", args: [machine.settle(list)] });
+  for (const [at, part] of elements.entries()) {
+    if (part?.type === "RestElement")
+      bind(
+        machine,
+        part.argument,
+        build.owned(build.opaque("takes the rest of an array", [machine.settle(list)])),
+        frame,
+      );
+    else if (part)
+      bind(
+        machine,
+        part,
+        items ? (items[at] ?? UNDEFINED) : machine.member(list, constant(at)),
+        frame,
+      );
+  }
+}
+
+function bindProperties(
+  machine: Machine,
+  { properties }: ObjectPattern,
+  value: Value,
+  frame: Frame,
+): void {
+  const { build } = machine;
+  // Otherwise, reading the first property is the check.
+  if (isExpression(value) && properties[0]?.type !== "ObjectProperty")
+    build.step({ kind: "check", name: "present", args: [value] });
+  const names: (string | undefined)[] = [];
+  for (const part of properties) {
+    if (part.type === "ObjectProperty") {
+      const key = keyOf(machine, part.key, part.computed, frame);
+      names.push(nameIn(key));
+      bind(machine, part.value, machine.member(value, key), frame);
+      continue;
+    }
+    const [whole, except] = [machine.settle(value), names.filter((it) => it !== undefined)];
+    const rest =
+      except.length < names.length
+        ? build.opaque("has a computed property name", [whole])
+        : build.make({ kind: "object", parts: [{ value: whole, except }] }, part);
+    bind(machine, part.argument, rest, frame);
+  }
+}

@@ -1,0 +1,137 @@
+/**
+ * Makes the nodes of one function's expression. It folds constants, keeps the steps that are
+ * evaluated on the way to a value, and notes which new objects reach opaque code.
+ */
+
+import type { Node } from "@babel/types";
+import { constant, type Expression, isObject, sequence } from "../expression.ts";
+import { interpret } from "../interpret.ts";
+import { givesPrimitive } from "../standard.ts";
+import { partOf } from "../tree.ts";
+import { type Effects, NO_EFFECTS } from "../uses.ts";
+import { ANY } from "../value-type.ts";
+import { childrenOf, field, sourcesOf, withChildren } from "../walk.ts";
+import { isFlat } from "./captured.ts";
+
+/** These give a part of their first operand. */
+const LOOKS_UP = /^(\[]|get|at|valueOf)$/;
+/** These tell an object from its copy, unless it is the receiver. */
+const FINDS = /^(has|get|includes|indexOf|lastIndexOf)$/;
+
+export class Builder {
+  readonly #escaping: Set<Node>;
+  #steps: Expression[] = [];
+  /** The syntax that has made each new object. */
+  readonly #makers = new Map<Expression, Node>();
+  /** New objects that do not depend on the record. */
+  readonly #closed = new Set<Expression>();
+  /** Opaque objects that the function has made, and so may change without an effect. */
+  readonly own: Set<Expression> = new Set();
+
+  /** `escaping` has the syntax whose objects reach opaque code. If it grows, the pass is repeated. */
+  constructor(escaping: Set<Node>) {
+    this.#escaping = escaping;
+  }
+
+  /** Notes that `e` is evaluated here, even if nothing uses its value. */
+  step(e: Expression): Expression {
+    if (!/^(input|scope)$/.test(e.kind) && !this.#isClosed(e) && !this.#steps.includes(e))
+      this.#steps.push(e);
+    return e;
+  }
+
+  /** Keeps the steps of `evaluate` apart from those around it. */
+  apart<T>(evaluate: () => T): [steps: Expression[], result: T] {
+    const outer = this.#steps;
+    this.#steps = [];
+    try {
+      return [this.#steps, evaluate()];
+    } finally {
+      this.#steps = outer;
+    }
+  }
+
+  region(evaluate: () => Expression): Expression {
+    const [steps, value] = this.apart(evaluate);
+    return sequence(steps.at(-1) === value ? steps.slice(0, -1) : steps, value);
+  }
+
+  /** `reason` continues "it ...". It is empty for a consequence of another opaque part. */
+  opaque(reason: string, args: readonly Expression[], effects: Effects = NO_EFFECTS): Expression {
+    this.escape(args);
+    return { kind: "opaque", reason, args, effects };
+  }
+
+  escape(values: readonly Expression[]): void {
+    const reached = new Set(values);
+    for (const e of reached) {
+      if (this.#makers.has(e)) this.#escaping.add(this.#makers.get(e)!);
+      for (const source of sourcesOf(e)) reached.add(source);
+    }
+  }
+
+  owned(e: Expression): Expression {
+    this.own.add(e);
+    return e;
+  }
+
+  field(of: Expression, name: string): Expression {
+    if (of.kind !== "array" && of.kind !== "object") return this.make(field(of, name));
+    const part =
+      of.kind === "array" && name === "length" ? constant(of.args.length) : partOf(of, name, ANY);
+    if (part) this.step(of);
+    return part ?? field(of, name);
+  }
+
+  /** For a literal, a field, a call, or an operator that evaluates all its operands. */
+  make(e: Expression, maker?: Node): Expression {
+    const children = childrenOf(e);
+    const isPart = e.kind === "field" || ("name" in e && LOOKS_UP.test(e.name));
+    const known = children.every((it) => this.#isClosed(it)) ? valueIfAny(e) : undefined;
+    if (known && typeof known.value === "function")
+      return this.opaque("uses a method as a value", children);
+    if (known && (!isObject(known.value) || (isPart && children[0]!.kind === "constant")))
+      return constant(known.value);
+    const made = known
+      ? e
+      : withChildren(
+          e,
+          children.map((it, at) => this.#operand(e, it, at)),
+        );
+    if (known) this.#closed.add(made);
+    if (!maker || isPart || (e.kind === "call" && givesPrimitive(e.name))) return made;
+    this.#makers.set(made, maker);
+    return this.#escaping.has(maker) ? this.owned(this.opaque("", [made])) : made;
+  }
+
+  #isClosed(e: Expression): boolean {
+    return e.kind === "constant" || this.#closed.has(e);
+  }
+
+  /** One object can serve all records if `user` neither keeps it nor compares its identity. */
+  #operand(user: Expression, e: Expression, at: number): Expression {
+    if (!this.#closed.has(e) || (user.kind !== "call" && user.kind !== "operator")) return e;
+    const { name } = user;
+    if (
+      /^([=!]==?|Object\.is|concat|valueOf|new \w*Error)$/.test(name) ||
+      (at > 0 && FINDS.test(name))
+    )
+      return e;
+    const value = interpret(e);
+    return isFlat(value) ? constant(value) : e;
+  }
+
+  /** The value of `e` as far as tests can tell, if it is the same for all records. */
+  known(e: Expression): { value: unknown } | undefined {
+    return this.#isClosed(e) ? valueIfAny(e) : undefined;
+  }
+}
+
+function valueIfAny(e: Expression): { value: unknown } | undefined {
+  try {
+    return { value: interpret(e) };
+  } catch {
+    // It fails for each record that comes here.
+    return undefined;
+  }
+}

@@ -1,0 +1,183 @@
+/** Evaluates calls of standard functions and methods. */
+
+import type { Node } from "@babel/types";
+import { call, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
+import { globalNamed, ITERATES, isMethod, MUTATES, SIGNATURES } from "../standard.ts";
+import { ANY_EFFECTS, NO_EFFECTS, READS_ACTIVE } from "../uses.ts";
+import { has, sourcesOf } from "../walk.ts";
+import { propertyOf } from "./captured.ts";
+import type { Frame, Machine, Value } from "./machine.ts";
+
+/** They change nothing, but give an iterator, or have no entry in the allow-list. */
+const ONLY_READS = /^(keys|values|entries|matchAll|hasOwnProperty)$/;
+const PROTOTYPES = [String, Number, BigInt, Date, RegExp, Array, Set, Map].map(
+  (it) => it.prototype,
+);
+
+function isReplaced(f: unknown): boolean {
+  return typeof f === "function" && !Function.prototype.toString.call(f).includes("[native code]");
+}
+
+/** `name` is such as "Math.abs" or "new Date". */
+export function callStandard(
+  machine: Machine,
+  name: string,
+  values: readonly Value[],
+  maker: Node,
+): Value {
+  const { build } = machine;
+  const takesCallback = /^(Array\.from|JSON\.(parse|stringify))$/.test(name);
+  const args = values.map((it, at) =>
+    takesCallback && at === 1 ? callback(machine, it, maker) : machine.settle(it),
+  );
+  if (/^new \w*Array$/.test(name)) {
+    const made = build.opaque(`calls ${name}()`, args);
+    // A typed array may be a view of another's bytes.
+    return args.some((it) => has(it, "opaque", "scope")) ? made : build.owned(made);
+  }
+  const readsClock = name === "new Date" && args.length === 0;
+  if (!SIGNATURES.has(name) || readsClock || isReplaced(globalNamed(name)))
+    return build.opaque(`calls ${name}()`, args, ANY_EFFECTS);
+  if (name === "new RegExp" && args[1] && hasFlag(args[1], /y/))
+    return build.owned(build.opaque("has a sticky pattern", args));
+  return build.make(call(name, ...args), maker);
+}
+
+function hasFlag(flags: Expression, flag: RegExp): boolean {
+  return flags.kind !== "constant" || flag.test(String(flags.value));
+}
+
+export function callMethod(
+  machine: Machine,
+  of: Value,
+  name: string,
+  values: readonly Value[],
+  maker: Node,
+  frame: Frame,
+): Value {
+  const { build } = machine;
+  const isOwn = of.kind === "captured" && typeof propertyOf(of, name)?.value === "function";
+  if (isOwn || of.kind === "standard" || of.kind === "scope")
+    return machine.invoke(machine.member(of, constant(name)), values, maker);
+  if (PROTOTYPES.some((it) => isReplaced(Object.getOwnPropertyDescriptor(it, name)?.value)))
+    return build.opaque(
+      `calls .${name}(), which the program has replaced`,
+      [of, ...values].map((it) => machine.settle(it)),
+      ANY_EFFECTS,
+    );
+  const items = ITERATES.test(name) ? machine.itemsOf(of) : undefined;
+  const result = items && unrolled(machine, name, { of, items, values, maker, frame });
+  if (result) return result;
+  const calledAt =
+    ITERATES.test(name) || name === "sort" ? 0 : /^replace(All)?$/.test(name) ? 1 : -1;
+  const receiver = machine.settle(of);
+  const args = [
+    receiver,
+    ...values.map((it, at) =>
+      at === calledAt ? callback(machine, it, maker) : machine.settle(it),
+    ),
+  ];
+  const [reason, isNew] = [
+    `calls .${name}()`,
+    /^(split|map|flatMap|filter|concat|toSorted)$/.test(name),
+  ];
+  if (MUTATES.test(name) && build.own.has(receiver)) {
+    const changed = build.opaque(reason, args);
+    return /^(fill|sort|reverse)$/.test(name) ? build.owned(changed) : changed;
+  }
+  if (!isMethod(name) && !ITERATES.test(name) && !ONLY_READS.test(name))
+    return build.opaque(reason, args, ANY_EFFECTS);
+  if (/^(test|exec)$/.test(name) && !isStateless(receiver))
+    return build.opaque(
+      "uses a pattern that may have a state",
+      args,
+      build.own.has(receiver) ? NO_EFFECTS : READS_ACTIVE,
+    );
+  if (!isMethod(name) || comesFrom(receiver, "opaque")) {
+    const unknown = build.opaque(isMethod(name) ? "" : reason, args);
+    return isNew ? build.owned(unknown) : unknown;
+  }
+  // A resource may have a method of this name.
+  if (comesFrom(receiver, "scope")) build.escape(args.slice(1));
+  return build.make(call(name, ...args), maker);
+}
+
+function comesFrom(e: Expression, kind: Expression["kind"]): boolean {
+  const reached = new Set([e]);
+  for (const each of reached) for (const source of sourcesOf(each)) reached.add(source);
+  return [...reached].some((it) => it.kind === kind);
+}
+
+function isStateless(pattern: Expression): boolean {
+  if (pattern.kind === "constant") return pattern.value instanceof RegExp && !pattern.value.global;
+  if (pattern.kind !== "call" || pattern.name !== "new RegExp") return false;
+  const [source, flags] = pattern.args;
+  if (flags) return !hasFlag(flags, /[gy]|undefined/);
+  return source?.kind === "constant"
+    ? typeof source.value === "string"
+    : source?.kind === "operator" && /^[`+]$/.test(source.name);
+}
+
+/** An argument that is called with unknown values, any number of times, if it is a function. */
+function callback(machine: Machine, f: Value, maker: Node): Expression {
+  const { build } = machine;
+  if (f.kind === "closure") return machine.settle(f);
+  const mayBeFunction =
+    f.kind === "captured" ||
+    f.kind === "standard" ||
+    comesFrom(f, "opaque") ||
+    comesFrom(f, "scope");
+  if (!mayBeFunction) return f;
+  const unknown = Array.from({ length: 4 }, () => build.opaque("", []));
+  return build.opaque("", [build.region(() => machine.settle(machine.invoke(f, unknown, maker)))]);
+}
+
+interface Iteration {
+  readonly of: Value;
+  readonly items: readonly Value[];
+  readonly values: readonly Value[];
+  readonly maker: Node;
+  readonly frame: Frame;
+}
+
+function unrolled(
+  machine: Machine,
+  name: string,
+  { of, items, values, maker, frame }: Iteration,
+): Value | undefined {
+  const { build } = machine;
+  const [f, start] = values;
+  const isFunction =
+    f?.kind === "closure" ||
+    f?.kind === "standard" ||
+    (f?.kind === "captured" && typeof f.value === "function");
+  if (!isFunction || values.length !== (name === "reduce" ? 2 : 1)) return undefined;
+  const at = (index: number, ...before: Value[]) =>
+    machine.invoke(f, [...before, items[index]!, constant(index), of], maker);
+  const first = (index: number): Value => {
+    if (index === items.length) return name === "find" ? UNDEFINED : constant(-1);
+    return machine.branch(
+      at(index),
+      frame,
+      () => (name === "find" ? items[index]! : constant(index)),
+      () => first(index + 1),
+    );
+  };
+  const truth = (index: number): Value => {
+    const e = machine.settle(at(index));
+    return build.make(operator("!", build.make(operator("!", e))));
+  };
+  if (name === "find" || name === "findIndex") return first(0);
+  if (name === "reduce") return items.reduce((sum, _, index) => at(index, sum), start!);
+  if (name === "map")
+    return build.make(
+      { kind: "array", args: items.map((_, index) => machine.settle(at(index))) },
+      maker,
+    );
+  if (name !== "some" && name !== "every") return undefined;
+  return items.reduce(
+    (before, _, index) =>
+      machine.logical(name === "some" ? "||" : "&&", before, frame, () => truth(index)),
+    constant(name === "every"),
+  );
+}

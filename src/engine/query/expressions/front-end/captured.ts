@@ -1,0 +1,83 @@
+/**
+ * Decides whether a value that a function has captured is a constant: plain data, of which the
+ * escape analysis has found no part that may change.
+ */
+
+import { types } from "node:util";
+import { contentsOf } from "../../../../base/contents.ts";
+import { isObject } from "../expression.ts";
+import { ANY_EFFECTS, type Effects, type Path, READS, READS_ACTIVE } from "../uses.ts";
+import { ANY_KEY, below, MAP_ENTRY } from "./parsed.ts";
+
+/** An object or a function from outside. `name` is how the code reaches it. */
+export interface Captured {
+  readonly kind: "captured";
+  readonly name: string;
+  readonly value: object;
+  readonly changeable: readonly Path[];
+}
+
+const DEPTH_MAX = 8;
+/** Each thread checks a constant, so a larger one is read as the function does it. */
+const OBJECTS_MAX = 50_000;
+
+function isPattern(value: object): value is RegExp {
+  return types.isRegExp(value) && Object.getPrototypeOf(value) === RegExp.prototype;
+}
+
+/** Whether the object's own properties stay as they are. */
+function keepsProperties({ value, changeable }: Captured): boolean {
+  const usesThis = (it: unknown) =>
+    typeof it === "function" &&
+    /\bthis\b|\[native code]/.test(Function.prototype.toString.call(it));
+  const contents = types.isTypedArray(value) ? undefined : contentsOf(value);
+  if (contents === undefined || contents.some(usesThis)) return false;
+  const isRecord = Object.getPrototypeOf(value) === Object.prototype;
+  if (Object.isFrozen(value) && (isRecord || Array.isArray(value))) return true;
+  // A plain object has no method that changes it.
+  return changeable.every(([key]) => key !== undefined && (isRecord || !key.endsWith("()")));
+}
+
+/** An own property of an object or an array; undefined if it may change. */
+export function propertyOf(
+  of: Captured,
+  name: string,
+): { value: unknown; changeable: Path[] } | undefined {
+  if (!keepsProperties(of) || (name in of.value && !Object.hasOwn(of.value, name)))
+    return undefined;
+  const changeable = of.changeable.filter(
+    ([key]) => Array.isArray(of.value) || !key?.endsWith("()") || key === "valueOf()",
+  );
+  return { value: Reflect.get(of.value, name), changeable: below(changeable, name) };
+}
+
+/** Undefined if it is a constant. Otherwise, what reading it may do. */
+export function effectsOfReading(root: unknown, changeable: readonly Path[]): Effects | undefined {
+  if (typeof root === "function") return ANY_EFFECTS;
+  if (root === process.env) return READS;
+  let [objects, isActive, mayChange] = [0, false, false];
+  const visit = (value: unknown, paths: readonly Path[], depth: number): void => {
+    if (!isObject(value) || isActive || ++objects > OBJECTS_MAX) return;
+    // The front end refuses the methods that use the state of a global pattern.
+    if (isPattern(value) && !value.sticky) return;
+    const contents = depth < DEPTH_MAX ? contentsOf(value) : undefined;
+    isActive = contents === undefined;
+    const isRecord = !isActive && Object.getPrototypeOf(value) === Object.prototype;
+    const isFrozen = !isActive && (isRecord || Array.isArray(value)) && Object.isFrozen(value);
+    mayChange ||=
+      types.isTypedArray(value) ||
+      (!isFrozen && paths.some(([key]) => key === undefined || key.endsWith("()")));
+    if (!contents?.some(isObject)) return;
+    const own = types.isMap(value) ? paths : paths.filter(([key]) => key !== MAP_ENTRY);
+    const names = isRecord ? Object.keys(value) : [];
+    for (const [at, each] of contents.entries())
+      visit(each, below(own, names[at] ?? ANY_KEY), depth + 1);
+  };
+  visit(root, changeable, 0);
+  return isActive ? READS_ACTIVE : mayChange || objects > OBJECTS_MAX ? READS : undefined;
+}
+
+/** Whether it is a date, a pattern, or a container of primitives. */
+export function isFlat(value: unknown): boolean {
+  return isObject(value) && (isPattern(value) || contentsOf(value)?.some(isObject) === false);
+}

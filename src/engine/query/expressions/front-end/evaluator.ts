@@ -1,0 +1,300 @@
+/**
+ * Turns a function into an expression by calling it on symbols. Helpers are inlined, and captured
+ * constants take their values. What is not on the allow-list becomes an opaque node.
+ */
+
+import type { Node } from "@babel/types";
+import { constant, type Expression, operator, sequence, UNDEFINED } from "../expression.ts";
+import { globalNamed } from "../standard.ts";
+import { ANY_EFFECTS, READS } from "../uses.ts";
+import { sizeOf } from "../walk.ts";
+import { bind, captured, nameIn, read } from "./bindings.ts";
+import { Builder } from "./builder.ts";
+import { callStandard } from "./calls.ts";
+import { type Captured, effectsOfReading, propertyOf } from "./captured.ts";
+import {
+  type Closure,
+  type Frame,
+  Inexact,
+  isExpression,
+  type Machine,
+  type Program,
+  UNROLLED_MAX,
+  Unreadable,
+  type Value,
+} from "./machine.ts";
+import { Operands } from "./operands.ts";
+import { Body } from "./statements.ts";
+
+/** Bounds the time of one pass, and that of all who walk its result as a tree. */
+const VISITS_MAX = 10_000;
+const NODES_MAX = 20_000;
+const CALL_DEPTH_MAX = 24;
+const TOO_LARGE = "is too large to inline";
+
+/** What the passes over one function have learned. */
+interface Findings {
+  readonly escaping: Set<Node>;
+  /** The functions that must be surveyed, each with the reason. */
+  readonly inexact: Map<Node, string>;
+  readonly isLarge: boolean;
+}
+
+/** `args` stand for the first arguments. The function may get more. */
+export function evaluateFunction(
+  f: object,
+  args: readonly Expression[],
+  program: Program,
+): Expression {
+  for (const isLarge of [false, true]) {
+    const findings: Findings = { escaping: new Set(), inexact: new Map(), isLarge };
+    try {
+      let [e, escaping] = [UNDEFINED, -1];
+      while (escaping < findings.escaping.size) {
+        escaping = findings.escaping.size;
+        e = new Evaluator(program, findings).run(f, args);
+      }
+      if (sizeOf(e) <= NODES_MAX) return e;
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+    }
+  }
+  return { kind: "opaque", reason: TOO_LARGE, args };
+}
+
+class Evaluator implements Machine {
+  readonly build: Builder;
+  readonly #program: Program;
+  readonly #findings: Findings;
+  /** The functions that are being called. */
+  readonly #stack: object[] = [];
+  #visits = 0;
+
+  constructor(program: Program, findings: Findings) {
+    this.#program = program;
+    this.#findings = findings;
+    this.build = new Builder(findings.escaping);
+  }
+
+  run(f: object, args: readonly Expression[]): Expression {
+    const callee = captured((f as { name?: string }).name || "a function", f, []);
+    const { params = [] } = this.#program.parsed(f)?.root ?? {};
+    const more = params
+      .slice(params.at(-1)?.type === "RestElement" ? 0 : args.length)
+      .map(() => this.build.opaque("has further parameters", [], READS));
+    const isUnary = callee.kind === "standard" && /^(Boolean|Number|String)$/.test(callee.name);
+    const given = isUnary ? args.slice(0, 1) : [...args, ...more];
+    if (callee.kind === "standard" && !isUnary)
+      return this.build.opaque(`is ${callee.name}`, args, ANY_EFFECTS);
+    return this.build.region(() => this.settle(this.invoke(callee, given, { type: "Noop" })));
+  }
+
+  value(node: Node, frame: Frame): Value {
+    if (++this.#visits > VISITS_MAX) throw new RangeError(TOO_LARGE);
+    return node.type === "Identifier"
+      ? read(this, this.#program, node, frame)
+      : new Operands(this, frame).evaluate(node);
+  }
+
+  expression(node: Node, frame: Frame): Expression {
+    return this.settle(this.value(node, frame));
+  }
+
+  settle(value: Value): Expression {
+    const { build } = this;
+    if (isExpression(value)) return value;
+    if (value.kind === "standard") return build.opaque(`uses ${value.name}`, [], READS);
+    if (value.kind === "captured") {
+      const effects = effectsOfReading(value.value, value.changeable);
+      const why = effects === READS ? "which may change" : "which is not plain data";
+      return effects
+        ? build.opaque(`reads "${value.name}", ${why}`, [], effects)
+        : constant(value.value);
+    }
+    const unknown = value.node.params.map(() => build.opaque("", []));
+    const result = build.region(() => this.settle(this.#apply(value, unknown, value.node, false)));
+    return build.opaque("passes on a function", [result]);
+  }
+
+  member(of: Value, key: Expression): Value {
+    const name = nameIn(key);
+    if (name === undefined) return this.build.make(operator("[]", this.settle(of), key));
+    if (of.kind === "standard") {
+      const path = `${of.name}.${name}`;
+      if (/^(Math|Number)\.[A-Z][A-Z\d_a]*$/.test(path)) return constant(globalNamed(path));
+      const isFunction =
+        of.name !== "process" && !of.name.includes(".") && typeof globalNamed(path) === "function";
+      if (!isFunction) return this.build.opaque(`reads ${path}`, [], READS);
+      return { kind: "standard", name: path.replace(/^Number\.(?=parse)/, "") };
+    }
+    const property = of.kind === "captured" && propertyOf(of, name);
+    if (property) return captured(`${of.name}.${name}`, property.value, property.changeable);
+    const owner = this.settle(of);
+    const hasState = name === "lastIndex" && owner.kind === "constant";
+    return hasState
+      ? this.build.opaque("reads the state of a pattern", [], READS)
+      : this.build.field(owner, name);
+  }
+
+  itemsOf(value: Value): Value[] | undefined {
+    if (value.kind === "array") this.build.step(value);
+    const list =
+      value.kind === "array"
+        ? value.args
+        : value.kind === "captured"
+          ? value.value
+          : isExpression(value) && this.build.known(value)?.value;
+    if (
+      !Array.isArray(list) ||
+      list.length > UNROLLED_MAX ||
+      Object.keys(list).length !== list.length
+    )
+      return undefined;
+    if (value.kind === "captured" && !propertyOf(value, "length")) return undefined;
+    return list.map((_, at) => this.member(value, constant(at)));
+  }
+
+  invoke(callee: Value, args: readonly Value[], maker: Node): Value {
+    if (callee.kind === "standard") return callStandard(this, callee.name, args, maker);
+    if (callee.kind === "closure") return this.#apply(callee, args, callee.node);
+    if (callee.kind === "captured") return this.#inline(callee, args);
+    const given = args.map((it) => this.settle(it));
+    if (callee.kind !== "field" || callee.of.kind !== "scope" || callee.name !== "count")
+      return this.build.opaque(
+        callee.kind === "opaque" ? "" : "calls a function that is not known",
+        [callee, ...given],
+        ANY_EFFECTS,
+      );
+    this.build.step({ kind: "count", args: given });
+    return UNDEFINED;
+  }
+
+  #inline({ name, value: f }: Captured, args: readonly Value[]): Value {
+    const parsed = typeof f === "function" ? this.#program.parsed(f) : undefined;
+    let reason = `calls "${name}", whose code is not followed`;
+    try {
+      if (parsed) {
+        const frame = { locals: new Map(), outer: undefined, f, parsed, isExact: true };
+        return this.#apply({ kind: "closure", node: parsed.root, frame }, args, f);
+      }
+    } catch (error) {
+      if (!(error instanceof Unreadable)) throw error;
+      reason = error.message;
+    }
+    return this.build.opaque(
+      reason,
+      args.map((it) => this.settle(it)),
+      ANY_EFFECTS,
+    );
+  }
+
+  /** `identity` tells a recursive call. */
+  #apply(closure: Closure, args: readonly Value[], identity: object, knowsCount = true): Value {
+    const { build } = this;
+    const { node } = closure;
+    if (this.#stack.length > CALL_DEPTH_MAX || this.#stack.includes(identity))
+      throw new Unreadable("is recursive");
+    const { inexact, isLarge } = this.#findings;
+    const isLazy = node.async || node.generator;
+    const reason = isLazy
+      ? node.async
+        ? "is async"
+        : "is a generator"
+      : isLarge
+        ? TOO_LARGE
+        : inexact.get(node);
+    const frame = { ...closure.frame, locals: new Map(), outer: closure.frame, isExact: !reason };
+    this.#stack.push(identity);
+    try {
+      const [steps, result] = build.apart(() => {
+        if (reason) build.step(build.opaque(reason, []));
+        if (node.type === "FunctionExpression" && node.id) bind(this, node.id, closure, frame);
+        this.#bindParameters(node.params, args, frame, knowsCount && this.#stack.length > 1);
+        return new Body(this, frame).evaluate(node.body);
+      });
+      for (const step of steps) build.step(step);
+      return isLazy ? build.opaque("", [this.settle(result)]) : result;
+    } catch (error) {
+      if (!(error instanceof Inexact) || reason) throw error;
+      inexact.set(node, error.message);
+    } finally {
+      this.#stack.pop();
+    }
+    return this.#apply(closure, args, identity, knowsCount);
+  }
+
+  #bindParameters(
+    params: readonly Node[],
+    args: readonly Value[],
+    frame: Frame,
+    knowsCount: boolean,
+  ): void {
+    const { build } = this;
+    for (const arg of args) if (isExpression(arg)) build.step(arg);
+    for (const [at, param] of params.entries()) {
+      if (param.type !== "RestElement") {
+        bind(this, param, args[at] ?? UNDEFINED, frame);
+        continue;
+      }
+      const rest = args.slice(at).map((it) => this.settle(it));
+      bind(
+        this,
+        param.argument,
+        knowsCount ? build.make({ kind: "array", args: rest }, param) : build.opaque("", rest),
+        frame,
+      );
+    }
+  }
+
+  branch(test: Value, frame: Frame, yes: () => Value, no: () => Value): Value {
+    const known = isExpression(test) ? this.build.known(test) : { value: true };
+    if (known) return known.value ? yes() : no();
+    const condition = this.settle(test);
+    return operator("?:", condition, ...this.#fork(condition, frame, yes, no));
+  }
+
+  logical(name: string, left: Value, frame: Frame, right: () => Value): Value {
+    const known = isExpression(left) ? this.build.known(left) : { value: true };
+    if (known)
+      return (name === "??" ? known.value == null : Boolean(known.value) === (name === "&&"))
+        ? right()
+        : left;
+    const first = this.settle(left);
+    const test =
+      name === "&&"
+        ? first
+        : name === "||"
+          ? operator("!", first)
+          : operator("==", first, constant(null));
+    const before = frame.locals;
+    const [second] = this.#fork(test, frame, right, () => UNDEFINED);
+    // A variable's new value is evaluated under `test`, so the steps that lead to it must be too.
+    const assigns = [...frame.locals].some(([id, it]) => before.get(id) !== it);
+    return assigns
+      ? this.build.step(operator("?:", test, second, first))
+      : operator(name, first, second);
+  }
+
+  #fork(
+    test: Expression,
+    frame: Frame,
+    yes: () => Value,
+    no: () => Value,
+  ): [Expression, Expression] {
+    const before = frame.locals;
+    const take = (evaluate: () => Value) => {
+      frame.locals = new Map(before);
+      const [steps, value] = this.build.apart(() => this.settle(evaluate()));
+      return { e: sequence(steps, value), locals: frame.locals };
+    };
+    const [one, other] = [take(yes), take(no)];
+    frame.locals = new Map(before);
+    for (const [id, a] of one.locals) {
+      const b = other.locals.get(id);
+      if (b && a !== b && isExpression(a) && isExpression(b))
+        frame.locals.set(id, operator("?:", test, a, b));
+      else if (a === b) frame.locals.set(id, a);
+    }
+    return [one.e, other.e];
+  }
+}

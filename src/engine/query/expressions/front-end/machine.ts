@@ -1,0 +1,71 @@
+/**
+ * The state of symbolic evaluation, and what its parts ask of each other. A call is evaluated
+ * *exactly* if it can be. If it has a loop over the record's values, or a `try`, it is only
+ * *surveyed*: each statement is visited once, to find the fields that it reads and its effects.
+ */
+
+import type { Function as FunctionNode, Node } from "@babel/types";
+import type { Expression } from "../expression.ts";
+import type { Builder } from "./builder.ts";
+import type { Captured } from "./captured.ts";
+import type { ParsedFunction } from "./parsed.ts";
+
+/** What syntax evaluates to. Only an expression can be part of another. */
+export type Value = Expression | Captured | Closure | Standard;
+
+export interface Closure {
+  readonly kind: "closure";
+  readonly node: FunctionNode;
+  readonly frame: Frame;
+}
+
+/** A global such as "Math", or a member such as "Math.abs". */
+export interface Standard {
+  readonly kind: "standard";
+  readonly name: string;
+}
+
+export function isExpression(value: Value): value is Expression {
+  return value.kind !== "captured" && value.kind !== "closure" && value.kind !== "standard";
+}
+
+/** The variables of one call. */
+export interface Frame {
+  locals: Map<number, Value>;
+  /** That of the function around it, within `f`. */
+  readonly outer: Frame | undefined;
+  readonly f: object;
+  readonly parsed: ParsedFunction;
+  readonly isExact: boolean;
+}
+
+/** What is known about real functions. */
+export interface Program {
+  parsed(f: object): ParsedFunction | undefined;
+  /** The present value of a name that `f` does not declare; undefined if it cannot be found out. */
+  lookUp(f: object, name: string): { readonly value: unknown } | "global" | undefined;
+}
+
+/** The call must be surveyed. The message continues "it ...". */
+export class Inexact extends Error {}
+/** Nothing can be said about the function. */
+export class Unreadable extends Error {}
+
+export interface Machine {
+  readonly build: Builder;
+  value(node: Node, frame: Frame): Value;
+  expression(node: Node, frame: Frame): Expression;
+  /** A function, or an object that may change, becomes opaque. */
+  settle(value: Value): Expression;
+  member(of: Value, key: Expression): Value;
+  /** The elements of a short array whose length is known. */
+  itemsOf(value: Value): Value[] | undefined;
+  /** `maker` is the call, for a function that makes an object. */
+  invoke(callee: Value, args: readonly Value[], maker: Node): Value;
+  /** `test ? yes() : no()`. Variables that a branch assigns become conditional too. */
+  branch(test: Value, frame: Frame, yes: () => Value, no: () => Value): Value;
+  logical(name: string, left: Value, frame: Frame, right: () => Value): Value;
+}
+
+/** Loops and callbacks over constants are unrolled up to this length. */
+export const UNROLLED_MAX = 64;

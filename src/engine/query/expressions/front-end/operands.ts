@@ -1,0 +1,307 @@
+/** Evaluates the syntax of one JavaScript expression. */
+
+import type {
+  AssignmentExpression,
+  CallExpression,
+  Node,
+  ObjectExpression,
+  OptionalCallExpression,
+  UnaryExpression,
+} from "@babel/types";
+import { COMPARISONS, DECIMAL } from "../../../../base/quick-names.ts";
+import { childrenOf } from "../../../../base/syntax.ts";
+import { constant, type Expression, operator, type Property, UNDEFINED } from "../expression.ts";
+import { BINARY, SELECTS } from "../standard.ts";
+import { typeOf } from "../typing.ts";
+import { ANY_EFFECTS, NO_EFFECTS } from "../uses.ts";
+import { ANY } from "../value-type.ts";
+import { isMissing, sizeOf } from "../walk.ts";
+import { bind, keyOf, nameIn } from "./bindings.ts";
+import { callMethod, callStandard } from "./calls.ts";
+import { type Frame, isExpression, type Machine, Unreadable, type Value } from "./machine.ts";
+
+const OPERATORS = new Map(Array.from(COMPARISONS, ([name, callee]) => [callee, name]));
+const TYPED_NODES_MAX = 1000;
+
+type Next = (value: Value) => Value;
+
+export class Operands {
+  readonly #machine: Machine;
+  readonly #frame: Frame;
+
+  constructor(machine: Machine, frame: Frame) {
+    this.#machine = machine;
+    this.#frame = frame;
+  }
+
+  evaluate(node: Node): Value {
+    const [machine, frame] = [this.#machine, this.#frame];
+    const { build } = machine;
+    switch (node.type) {
+      case "NumericLiteral":
+        // JSON has made null of a literal such as 1e999.
+        return constant(node.value ?? Infinity);
+      case "StringLiteral":
+      case "BooleanLiteral":
+        return constant(node.value);
+      case "NullLiteral":
+        return constant(null);
+      case "BigIntLiteral":
+        return constant(BigInt(node.value));
+      case "RegExpLiteral":
+        return callStandard(machine, "new RegExp", [node.pattern, node.flags].map(constant), node);
+      case "TemplateLiteral": {
+        const parts = node.expressions.flatMap((it, at) => {
+          const { cooked } = node.quasis[at + 1]!.value;
+          return [this.#expression(it), ...(cooked ? [constant(cooked)] : [])];
+        });
+        return parts.reduce(
+          (a, b) => build.make(operator("`", a, b)),
+          constant(node.quasis[0]!.value.cooked),
+        );
+      }
+      case "ArrayExpression": {
+        const { values, isKnown } = this.#list(node.elements);
+        const args = values.map((it) => machine.settle(it));
+        return isKnown
+          ? build.make({ kind: "array", args }, node)
+          : build.owned(build.opaque("spreads a list", args));
+      }
+      case "ObjectExpression":
+        return this.#object(node);
+      case "ArrowFunctionExpression":
+      case "FunctionExpression":
+      case "ObjectMethod":
+        return { kind: "closure", node, frame };
+      case "UnaryExpression":
+        return this.#unary(node);
+      case "BinaryExpression":
+        return this.#binary(node.operator, this.#expression(node.left), node.right);
+      case "LogicalExpression":
+        return machine.logical(node.operator, this.#value(node.left), frame, () =>
+          this.#value(node.right),
+        );
+      case "ConditionalExpression":
+        return machine.branch(
+          this.#value(node.test),
+          frame,
+          () => this.#value(node.consequent),
+          () => this.#value(node.alternate),
+        );
+      case "SequenceExpression":
+        for (const each of node.expressions.slice(0, -1)) build.step(this.#expression(each));
+        return this.#value(node.expressions.at(-1)!);
+      case "AssignmentExpression":
+        return this.#assignment(node);
+      case "UpdateExpression": {
+        const old = this.#expression(node.argument);
+        const type = sizeOf(old) < TYPED_NODES_MAX ? typeOf(old, ANY) : ANY;
+        const isNumber = type.kind === "number" && !type.isNullable;
+        const now = isNumber
+          ? build.make(operator(node.operator[0]!, old, constant(1)))
+          : build.opaque(`uses ${node.operator}`, [old]);
+        bind(machine, node.argument, now, frame);
+        return node.prefix || !isNumber ? now : old;
+      }
+      case "MemberExpression":
+      case "OptionalMemberExpression":
+      case "CallExpression":
+      case "OptionalCallExpression":
+        return this.#chain(node);
+      case "NewExpression": {
+        const [callee, { values }] = [this.#value(node.callee), this.#list(node.arguments)];
+        if (callee.kind === "standard")
+          return callStandard(machine, `new ${callee.name}`, values, node);
+        return this.#unknown("makes an instance of a class", [callee, ...values]);
+      }
+      case "TaggedTemplateExpression": {
+        const owner = "object" in node.tag ? [node.tag.object] : [];
+        return this.#unknown(
+          "has a tagged template",
+          [...owner, node.tag, ...node.quasi.expressions].map((it) => this.#value(it)),
+        );
+      }
+      case "AwaitExpression":
+      case "YieldExpression":
+        return this.#unknown(
+          "",
+          childrenOf(node).map((it) => this.#value(it)),
+        );
+      case "ThisExpression":
+      case "MetaProperty":
+      case "Import":
+        return this.#unknown(node.type === "ThisExpression" ? 'uses "this"' : 'uses "import"', []);
+      default:
+        throw new Unreadable("has syntax that is not followed");
+    }
+  }
+
+  #value(node: Node): Value {
+    return this.#machine.value(node, this.#frame);
+  }
+
+  #expression(node: Node): Expression {
+    return this.#machine.expression(node, this.#frame);
+  }
+
+  #unknown(reason: string, values: readonly Value[]): Expression {
+    return this.#machine.build.opaque(
+      reason,
+      values.map((it) => this.#machine.settle(it)),
+      ANY_EFFECTS,
+    );
+  }
+
+  /** A hole, or a spread of unknown length, stands as one opaque value. */
+  #list(nodes: readonly (Node | null)[]): { values: Value[]; isKnown: boolean } {
+    const machine = this.#machine;
+    let isKnown = true;
+    const values = nodes.flatMap((it) => {
+      if (it && it.type !== "SpreadElement") return [this.#value(it)];
+      const list = it ? this.#value(it.argument) : UNDEFINED;
+      const items = machine.itemsOf(list);
+      isKnown &&= items !== undefined;
+      return items ?? [machine.build.opaque("spreads a list", [machine.settle(list)])];
+    });
+    return { values, isKnown };
+  }
+
+  #object(node: ObjectExpression): Value {
+    const { build } = this.#machine;
+    let isActive = false;
+    const parts = node.properties.flatMap((it): Property[] => {
+      if (it.type === "SpreadElement") {
+        const value = this.#expression(it.argument);
+        return isMissing(value) ? [] : [{ value }];
+      }
+      const key = keyOf(this.#machine, it.key, it.computed, this.#frame);
+      const [name, value] = [
+        nameIn(key),
+        this.#expression(it.type === "ObjectMethod" ? it : it.value),
+      ];
+      isActive ||= it.type === "ObjectMethod" || name === "__proto__";
+      return [
+        name === undefined
+          ? { value: build.opaque("has a computed property name", [key, value]) }
+          : { name, value },
+      ];
+    });
+    if (isActive)
+      return build.opaque(
+        "makes an object with a method or a prototype",
+        parts.map(({ value }) => value),
+      );
+    return build.make({ kind: "object", parts }, node);
+  }
+
+  #unary({ operator: name, argument }: UnaryExpression): Value {
+    const { build } = this.#machine;
+    if (name === "delete") {
+      bind(this.#machine, argument, UNDEFINED, this.#frame);
+      return build.opaque("", []);
+    }
+    const value = this.#expression(argument);
+    if (name !== "void") return build.make(operator(name, value));
+    build.step(value);
+    return UNDEFINED;
+  }
+
+  #binary(name: string, left: Expression, right: Node): Expression {
+    const { build } = this.#machine;
+    if (name in BINARY) return build.make(operator(name, left, this.#expression(right)));
+    const type = this.#value(right);
+    return build.opaque(
+      `uses ${name}`,
+      type.kind === "standard" ? [left] : [left, this.#machine.settle(type)],
+      NO_EFFECTS,
+    );
+  }
+
+  #assignment({ operator: written, left, right }: AssignmentExpression): Value {
+    const name = written.slice(0, -1);
+    const assign = (value: Value) => {
+      bind(this.#machine, left, value, this.#frame);
+      return value;
+    };
+    if (name === "") return assign(this.#value(right));
+    // The key of a member is evaluated twice here, which must not show in a variable.
+    const before = new Map(this.#frame.locals);
+    const old = this.#expression(left);
+    if ([...this.#frame.locals].some(([id, it]) => before.get(id) !== it))
+      throw new Unreadable("assigns within an assignment");
+    if (!SELECTS.test(name)) return assign(this.#binary(name, old, right));
+    return this.#machine.logical(name, old, this.#frame, () => assign(this.#value(right)));
+  }
+
+  /** Evaluates a member or a call. A `?.` in it also skips `rest`, the remainder of its chain. */
+  #chain(node: Node, rest?: Next): Value {
+    const next: Next = rest ?? ((value) => value);
+    if (node.type === "CallExpression" || node.type === "OptionalCallExpression")
+      return this.#call(node, next);
+    if (node.type !== "MemberExpression" && node.type !== "OptionalMemberExpression")
+      return next(this.#value(node));
+    return this.#link(node, node.object, (of) => {
+      const read = () =>
+        this.#machine.member(of, keyOf(this.#machine, node.property, node.computed, this.#frame));
+      if (!node.optional) return next(read());
+      const last =
+        rest || node.computed || !/^(input|field|call|operator)$/.test(of.kind)
+          ? undefined
+          : read();
+      return last?.kind === "field"
+        ? { ...last, isOptional: true }
+        : this.#ifPresent(of, () => next(read()));
+    });
+  }
+
+  #link(node: Node, before: Node, next: Next): Value {
+    const continues = node.type.startsWith("Optional") && !("optional" in node && node.optional);
+    return continues ? this.#chain(before, next) : next(this.#value(before));
+  }
+
+  #ifPresent(value: Value, then: () => Value): Value {
+    if (!isExpression(value)) return then();
+    const test = this.#machine.build.make(operator("==", value, constant(null)));
+    return this.#machine.branch(test, this.#frame, () => UNDEFINED, then);
+  }
+
+  #call(node: CallExpression | OptionalCallExpression, next: Next): Value {
+    const [machine, { callee, arguments: given }] = [this.#machine, node];
+    // The bundler has added these.
+    const added = callee.type === "Identifier" ? callee.name : "";
+    if (added === DECIMAL) return next(this.#value(given[0]!));
+    if (OPERATORS.has(added))
+      return next(this.#binary(OPERATORS.get(added)!, this.#expression(given[0]!), given[1]!));
+    if (callee.type !== "MemberExpression" && callee.type !== "OptionalMemberExpression")
+      return this.#link(node, callee, (f) => {
+        const invoke = () => {
+          const { values, isKnown } = this.#list(given);
+          return next(
+            isKnown || f.kind === "standard"
+              ? machine.invoke(f, values, node)
+              : this.#unknown("", [f, ...values]),
+          );
+        };
+        return node.optional ? this.#ifPresent(f, invoke) : invoke();
+      });
+    if (callee.type === "OptionalMemberExpression" && node.type === "CallExpression")
+      throw new Unreadable("calls a chain in parentheses");
+    return this.#link(callee, callee.object, (of) => {
+      const invoke = () => {
+        const key = keyOf(machine, callee.property, callee.computed, this.#frame);
+        const call = () => {
+          const [name, { values, isKnown }] = [nameIn(key), this.#list(given)];
+          const isPlain =
+            name !== undefined && (isKnown || of.kind === "standard" || name === "push");
+          return next(
+            isPlain
+              ? callMethod(machine, of, name, values, node, this.#frame)
+              : this.#unknown("calls a method that is not known", [of, key, ...values]),
+          );
+        };
+        return node.optional ? this.#ifPresent(machine.member(of, key), call) : call();
+      };
+      return callee.optional ? this.#ifPresent(of, invoke) : invoke();
+    });
+  }
+}

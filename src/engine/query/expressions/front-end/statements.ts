@@ -1,0 +1,245 @@
+/** Evaluates the body of a function, exactly or as a survey (`machine.ts`). */
+
+import type {
+  ForOfStatement,
+  ForStatement,
+  Node,
+  SwitchStatement,
+  VariableDeclaration,
+} from "@babel/types";
+import { childrenOf } from "../../../../base/syntax.ts";
+import { constant, type Expression, operator, UNDEFINED } from "../expression.ts";
+import { bind } from "./bindings.ts";
+import {
+  type Frame,
+  Inexact,
+  type Machine,
+  UNROLLED_MAX,
+  Unreadable,
+  type Value,
+} from "./machine.ts";
+import type { Name } from "./parsed.ts";
+
+/** Evaluates the rest of the function, and gives its result. */
+type Rest = () => Value;
+
+interface Jumps {
+  readonly next: Rest;
+  readonly break?: Rest;
+  readonly continue?: Rest;
+}
+
+const END: Jumps = { next: () => UNDEFINED };
+const LOOP = "has a loop whose length is not a small constant";
+
+function contains(node: Node, types: RegExp): boolean {
+  return (
+    types.test(node.type) ||
+    (!("params" in node) && childrenOf(node).some((it) => contains(it, types)))
+  );
+}
+
+export class Body {
+  readonly #machine: Machine;
+  readonly #frame: Frame;
+
+  constructor(machine: Machine, frame: Frame) {
+    this.#machine = machine;
+    this.#frame = frame;
+  }
+
+  /** @throws Inexact. */
+  evaluate(body: Node): Value {
+    if (body.type !== "BlockStatement") return this.#value(body);
+    if (this.#frame.isExact) return this.#run(body, END);
+    const returned: Expression[] = [];
+    const last = body.body.at(-1);
+    const result = last?.type === "ReturnStatement" ? last.argument : undefined;
+    this.#survey({ ...body, body: result ? body.body.slice(0, -1) : body.body }, returned);
+    const value = result ? this.#machine.expression(result, this.#frame) : UNDEFINED;
+    return returned.reduce(
+      (no, yes) => operator("?:", this.#machine.build.opaque("", []), yes, no),
+      value,
+    );
+  }
+
+  #value(node: Node): Value {
+    return this.#machine.value(node, this.#frame);
+  }
+
+  #step(node: Node | null | undefined): Expression {
+    return node ? this.#machine.build.step(this.#machine.expression(node, this.#frame)) : UNDEFINED;
+  }
+
+  #bind(target: Node, value: Value): void {
+    bind(
+      this.#machine,
+      target.type === "VariableDeclaration" ? target.declarations[0]!.id : target,
+      value,
+      this.#frame,
+    );
+  }
+
+  #declare({ kind, declarations }: VariableDeclaration): void {
+    if (kind.endsWith("using")) throw new Unreadable("has a using declaration");
+    for (const { id, init } of declarations) {
+      const keepsValue = kind === "var" && !init;
+      if (keepsValue && (id as Name).local && this.#frame.isExact)
+        throw new Inexact("has a var without a value");
+      if (!keepsValue) this.#bind(id, init ? this.#value(init) : UNDEFINED);
+    }
+  }
+
+  #hoist(statements: readonly Node[]): void {
+    for (const node of statements)
+      if (node.type === "FunctionDeclaration")
+        this.#bind(node.id!, { kind: "closure", node, frame: this.#frame });
+  }
+
+  #runAll(statements: readonly Node[], jumps: Jumps, at = 0): Value {
+    const node = statements[at];
+    return node
+      ? this.#run(node, { ...jumps, next: () => this.#runAll(statements, jumps, at + 1) })
+      : jumps.next();
+  }
+
+  #run(node: Node, jumps: Jumps): Value {
+    const machine = this.#machine;
+    switch (node.type) {
+      case "BlockStatement":
+        this.#hoist(node.body);
+        return this.#runAll(node.body, jumps);
+      case "ReturnStatement":
+        return node.argument ? this.#value(node.argument) : UNDEFINED;
+      case "ThrowStatement":
+        return { kind: "throw", args: [machine.expression(node.argument, this.#frame)] };
+      case "BreakStatement":
+        return jumps.break!();
+      case "ContinueStatement":
+        return jumps.continue!();
+      case "IfStatement":
+        return this.#joining(node, /^(Return|Break|Continue)/, jumps, (inner) => {
+          const { test, consequent, alternate } = node;
+          const no = alternate ? () => this.#run(alternate, inner) : inner.next;
+          return machine.branch(
+            this.#value(test),
+            this.#frame,
+            () => this.#run(consequent, inner),
+            no,
+          );
+        });
+      case "SwitchStatement":
+        return this.#joining(node, /^(Return|Continue)/, jumps, (inner) =>
+          this.#switch(node, inner),
+        );
+      case "ForOfStatement":
+        return this.#joining(node, /^Return/, jumps, (inner) => this.#forOf(node, inner));
+      case "ForStatement":
+        return this.#joining(node, /^Return/, jumps, (inner) => this.#for(node, inner));
+      case "VariableDeclaration":
+        this.#declare(node);
+        return jumps.next();
+      case "ExpressionStatement":
+        this.#step(node.expression);
+        return jumps.next();
+      case "EmptyStatement":
+      case "FunctionDeclaration":
+        return jumps.next();
+      default:
+        throw new Inexact(
+          /While|For/.test(node.type)
+            ? LOOP
+            : `has a ${node.type.replace(/\B[A-Z]/g, " $&").toLowerCase()}`,
+        );
+    }
+  }
+
+  /** If no branch jumps out of the statement, what follows it is evaluated once for all. */
+  #joining(node: Node, exits: RegExp, jumps: Jumps, run: (inner: Jumps) => Value): Value {
+    if (contains(node, exits)) return run(jumps);
+    this.#machine.build.step(this.#machine.settle(run(END)));
+    return jumps.next();
+  }
+
+  #switch({ discriminant, cases }: SwitchStatement, jumps: Jumps): Value {
+    const [machine, value] = [this.#machine, this.#step(discriminant)];
+    const from = (at: number) =>
+      at < 0
+        ? jumps.next()
+        : this.#runAll(
+            cases.slice(at).flatMap((it) => it.consequent),
+            { ...jumps, break: jumps.next },
+          );
+    const trying = (at: number): Value => {
+      if (at === cases.length) return from(cases.findIndex((it) => !it.test));
+      const { test } = cases[at]!;
+      if (!test) return trying(at + 1);
+      const isEqual = machine.build.make(
+        operator("===", value, machine.expression(test, this.#frame)),
+      );
+      return machine.branch(
+        isEqual,
+        this.#frame,
+        () => from(at),
+        () => trying(at + 1),
+      );
+    };
+    return trying(0);
+  }
+
+  #forOf({ left, right, body }: ForOfStatement, { next }: Jumps): Value {
+    const items = this.#machine.itemsOf(this.#value(right));
+    if (items === undefined) throw new Inexact(LOOP);
+    const turn = (at: number): Value => {
+      if (at === items.length) return next();
+      this.#bind(left, items[at]!);
+      return this.#turn(body, () => turn(at + 1), next);
+    };
+    return turn(0);
+  }
+
+  #for({ init, test, update, body }: ForStatement, { next }: Jumps): Value {
+    if (init?.type === "VariableDeclaration") this.#declare(init);
+    else this.#step(init);
+    const turn = (at: number): Value => {
+      if (at > 0) this.#step(update);
+      const goesOn = test ? this.#step(test) : constant(true);
+      if (goesOn.kind !== "constant" || at > UNROLLED_MAX) throw new Inexact(LOOP);
+      return goesOn.value ? this.#turn(body, () => turn(at + 1), next) : next();
+    };
+    return turn(0);
+  }
+
+  #turn(body: Node, again: Rest, leave: Rest): Value {
+    return this.#joining(body, /^(Return|Break)/, { next: again }, ({ next }) =>
+      this.#run(body, { next, continue: next, break: leave }),
+    );
+  }
+
+  #survey(node: Node, returned: Expression[]): void {
+    const { build } = this.#machine;
+    if (node.type === "VariableDeclaration") this.#declare(node);
+    else if (node.type === "ReturnStatement") returned.push(this.#step(node.argument));
+    else if (node.type === "ThrowStatement")
+      build.step(build.opaque("", [this.#step(node.argument)]));
+    else if (node.type === "ForOfStatement" || node.type === "ForInStatement") {
+      this.#bind(node.left, build.opaque("", [this.#step(node.right)]));
+      this.#survey(node.body, returned);
+    } else if (node.type === "CatchClause" || node.type === "LabeledStatement") {
+      if ("param" in node && node.param) this.#bind(node.param, build.opaque("", []));
+      this.#survey(node.body, returned);
+    } else if (/^(Break|Continue|FunctionDeclaration|Directive)/.test(node.type)) return;
+    else if (/Statement$|^SwitchCase$/.test(node.type)) {
+      const children = childrenOf(node);
+      this.#hoist(children);
+      for (const child of children) {
+        const isTested =
+          ("test" in node && child === node.test) ||
+          ("discriminant" in node && child === node.discriminant);
+        if (!isTested) this.#survey(child, returned);
+        else if (node.type.startsWith("Switch")) build.step(build.opaque("", [this.#step(child)]));
+        else build.step(operator("!", this.#step(child)));
+      }
+    } else this.#step(node);
+  }
+}

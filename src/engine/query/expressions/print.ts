@@ -1,0 +1,105 @@
+/** Shows expressions in plans. The text is short, and is not meant to be parsed. */
+
+import { type Expression, type ExpressionOf, isObject } from "./expression.ts";
+import { isMethod } from "./standard.ts";
+import { nodesOf } from "./walk.ts";
+
+const CHARS_MAX = 240;
+const STRING_CHARS_MAX = 40;
+const ITEMS_MAX = 8;
+/** From the operators that bind least. */
+const PRECEDENCE = [
+  "?:",
+  "|| ??",
+  "&&",
+  "|",
+  "^",
+  "&",
+  "=== !== == !=",
+  "< <= > >= in",
+  "<< >> >>>",
+  "+ - `",
+  "* / %",
+  "**",
+];
+const TIGHT = PRECEDENCE.length;
+
+export function print(e: Expression): string {
+  return textOf(e, 0);
+}
+
+/** Why the function must run as written. The first reason is the most telling. */
+export function opaqueReasons(e: Expression): string[] {
+  return [...new Set(nodesOf(e).flatMap((it) => (it.kind === "opaque" && it.reason) || []))];
+}
+
+function cut(text: string, most: number): string {
+  return text.length > most ? `${text.slice(0, most - 3)}...` : text;
+}
+
+function textOf(e: Expression, outer: number): string {
+  return cut(wholeText(e, outer), CHARS_MAX);
+}
+
+function wholeText(e: Expression, outer: number): string {
+  const list = (all: readonly Expression[]) => all.map(print).join(", ");
+  switch (e.kind) {
+    case "input":
+      return "record";
+    case "scope":
+      return "scope";
+    case "constant":
+      return valueText(e.value);
+    case "field": {
+      const of = e.of.kind === "input" ? "" : textOf(e.of, TIGHT + 1);
+      const dot = of && e.isOptional ? "?." : "";
+      if (/^[\p{L}_$][\p{L}\d_$]*$/u.test(e.name)) return of + (dot || (of && ".")) + e.name;
+      return `${of}${dot}[${/^\d+$/.test(e.name) ? e.name : JSON.stringify(e.name)}]`;
+    }
+    case "object": {
+      const parts = e.parts.map(({ name, value }) => {
+        const text = print(value);
+        return name === undefined ? `...${text}` : name === text ? name : `${name}: ${text}`;
+      });
+      return `{ ${parts.join(", ")} }`;
+    }
+    case "array":
+      return `[${list(e.args)}]`;
+    case "sequence":
+      return textOf(e.args.at(-1)!, outer);
+    case "orTrue":
+      return textOf(e.args[0]!, outer);
+    case "operator":
+      return operatorText(e, outer);
+    case "call":
+      if (!isMethod(e.name)) return `${e.name}(${list(e.args)})`;
+      return `${textOf(e.args[0]!, TIGHT + 1)}.${e.name}(${list(e.args.slice(1))})`;
+    default:
+      return `${e.kind}(${list(e.args)})`;
+  }
+}
+
+function operatorText({ name, args }: ExpressionOf<"operator">, outer: number): string {
+  const [a, b, c] = args as [Expression, Expression?, Expression?];
+  if (name === "[]") return `${textOf(a, TIGHT + 1)}[${print(b!)}]`;
+  const level = b ? PRECEDENCE.findIndex((it) => it.split(" ").includes(name)) : TIGHT;
+  const enclosed = (text: string) => (level < outer ? `(${text})` : text);
+  if (!b) return enclosed(`${name === "typeof" ? "typeof " : name}${textOf(a, level)}`);
+  if (c) return enclosed(`${textOf(a, 1)} ? ${print(b)} : ${print(c)}`);
+  const right = textOf(b, name === "&&" || name === "||" ? level : level + 1);
+  return enclosed(`${textOf(a, level)} ${name === "`" ? "+" : name} ${right}`);
+}
+
+function valueText(value: unknown): string {
+  if (typeof value === "string") return JSON.stringify(cut(value, STRING_CHARS_MAX));
+  if (typeof value === "bigint") return `${value}n`;
+  if (!isObject(value) || value instanceof RegExp) return String(value);
+  if (value instanceof Date)
+    return (value.toJSON() ?? "Invalid Date").replace("T00:00:00.000Z", "");
+  if (value instanceof Set) return `Set(${value.size})`;
+  if (value instanceof Map) return `Map(${value.size})`;
+  if (!Array.isArray(value)) return "{...}";
+  return value.length > ITEMS_MAX
+    ? `Array(${value.length})`
+    : `[${value.map(valueText).join(", ")}]`;
+}

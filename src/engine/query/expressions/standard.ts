@@ -1,0 +1,198 @@
+/**
+ * The allow-list: the operators, functions and methods that an expression may use. All are
+ * deterministic, and change nothing. To add one, add its name to a line below.
+ */
+
+import {
+  arrayOf,
+  BIGINT,
+  BOOLEAN,
+  DATA,
+  elementOf,
+  formOf,
+  isCoercible,
+  isPrimitive,
+  NUMBER,
+  nullable,
+  orNull,
+  STRING,
+  type ValueType,
+} from "./value-type.ts";
+
+type Types = readonly ValueType[];
+
+export interface Signature {
+  /** The form of a method's receiver. Undefined for a function. */
+  readonly on: string | undefined;
+  readonly result: ValueType | ((receiver: ValueType) => ValueType);
+  /** Whether it cannot throw. `values` has those arguments that are constants. */
+  readonly isTotal: (args: Types, values: readonly unknown[]) => boolean;
+}
+
+const always = () => true;
+const never = () => false;
+const coercible = (args: Types) => args.every(isCoercible);
+const printable = (args: Types) => args.every((it) => isCoercible(it) || it.kind === "bigint");
+const afterReceiver = (args: Types) => coercible(args.slice(1));
+const afterNeedle = (args: Types) => coercible(args.slice(2));
+const withPattern = (args: Types) => args.length === 2 && formOf(args[1]!) === "regexp";
+const upTo =
+  (most: number): Signature["isTotal"] =>
+  (args, [, count]) =>
+    coercible(args) &&
+    (args.length === 1 || (typeof count === "number" && count >= 0 && count <= most));
+const item = (receiver: ValueType) => nullable(elementOf(receiver));
+const MATCH = orNull(arrayOf(nullable(STRING)));
+
+const signatures = new Map<string, Signature[]>();
+
+function define(
+  on: string | undefined,
+  names: string,
+  result: Signature["result"],
+  isTotal: Signature["isTotal"] = coercible,
+): void {
+  for (const name of names.split(" "))
+    signatures.set(name, [...(signatures.get(name) ?? []), { on, result, isTotal }]);
+}
+
+const MATH =
+  "abs ceil floor round trunc sign min max pow sqrt cbrt hypot exp expm1 log log2 log10 log1p " +
+  "sin cos tan asin acos atan atan2 sinh cosh tanh fround imul clz32";
+const DATE_PARTS = "FullYear Month Date Day Hours Minutes Seconds Milliseconds";
+
+define(undefined, MATH.replace(/\w+/g, "Math.$&"), NUMBER);
+define(undefined, "parseInt parseFloat Date.UTC Date.parse", NUMBER);
+define(undefined, "Number", NUMBER, printable);
+define(undefined, "String", STRING, printable);
+define(undefined, "String.fromCharCode", STRING);
+define(undefined, "BigInt", BIGINT, ([it]) => it?.kind === "bigint" && !it.isNullable);
+define(undefined, "isNaN isFinite", BOOLEAN);
+define(undefined, "Boolean Array.isArray Object.is Number.isNaN Number.isFinite", BOOLEAN, always);
+define(undefined, "Number.isInteger Number.isSafeInteger", BOOLEAN, always);
+define(
+  undefined,
+  "Object.hasOwn",
+  BOOLEAN,
+  (args) => args.length > 0 && !args[0]!.isNullable && afterReceiver(args),
+);
+define(undefined, "encodeURI decodeURI encodeURIComponent decodeURIComponent", STRING, never);
+define(undefined, "JSON.stringify", nullable(STRING), never);
+define(undefined, "JSON.parse Object.fromEntries", DATA, never);
+define(undefined, "Object.keys Object.values Object.entries Array.from", arrayOf(DATA), never);
+for (const name of ["Set", "Map", "RegExp", "Error", "TypeError", "RangeError"])
+  signatures.set(`new ${name}`, [{ on: undefined, result: DATA, isTotal: never }]);
+signatures.set("new Date", [
+  { on: undefined, result: { kind: "date", mayBeInvalid: true }, isTotal: coercible },
+]);
+
+define("string", "includes startsWith endsWith", BOOLEAN);
+define("string", "indexOf lastIndexOf charCodeAt", NUMBER);
+define("string", "codePointAt", nullable(NUMBER));
+define("string", "at", nullable(STRING));
+define("string", "slice substring substr charAt concat replaceAll toString", STRING);
+define("string", "trim trimStart trimEnd toLowerCase toUpperCase", STRING);
+define("string", "padStart padEnd repeat", STRING, upTo(100));
+define("string", "normalize toLocaleLowerCase toLocaleUpperCase", STRING, upTo(-1));
+define("string", "localeCompare", NUMBER, (args) => args.length < 3 && coercible(args));
+define("string", "replace", STRING, (args) =>
+  coercible(args.filter((it) => formOf(it) !== "regexp")),
+);
+define(
+  "string",
+  "split",
+  arrayOf(nullable(STRING)),
+  (args) => coercible(args) || withPattern(args),
+);
+define("string", "match", MATCH, withPattern);
+define("string", "search", NUMBER, withPattern);
+define("number", "toFixed", STRING, upTo(100));
+define("number", "toString toPrecision toLocaleString", STRING, upTo(-1));
+define("bigint", "toString", STRING, (args) => args.length === 1);
+define("date", `getTime valueOf ${DATE_PARTS.replace(/\w+/g, "get$& getUTC$&")}`, NUMBER);
+define("date", "toISOString", STRING, ([it]) => it?.kind === "date" && !it.mayBeInvalid);
+define("date", "toJSON", orNull(STRING));
+define("date", "toDateString toUTCString toLocaleDateString toLocaleTimeString", STRING, upTo(-1));
+define("regexp", "test", BOOLEAN, afterReceiver);
+define("regexp", "exec", MATCH, afterReceiver);
+define("array", "includes", BOOLEAN, afterNeedle);
+define("array", "indexOf lastIndexOf", NUMBER, afterNeedle);
+define("array", "at", item, afterReceiver);
+define("array", "slice", (it) => arrayOf(elementOf(it)), afterReceiver);
+define("array", "concat flat toReversed", arrayOf(DATA), never);
+define("array", "join", STRING, ([it, ...rest]) => printable([elementOf(it!), ...rest]));
+define("set", "has", BOOLEAN, always);
+define("map", "has", BOOLEAN, always);
+define("map", "get", item, always);
+
+export const SIGNATURES: ReadonlyMap<string, readonly Signature[]> = signatures;
+
+export function isMethod(name: string): boolean {
+  return signatures.get(name)?.[0]?.on !== undefined;
+}
+
+/** The global names that an expression may use. */
+export const STANDARD_GLOBALS: ReadonlySet<string> = new Set([
+  ...["undefined", "NaN", "Infinity"],
+  ...[...signatures.keys()]
+    .filter((it) => !isMethod(it))
+    .map((it) => it.replace(/^new |\..*/g, "")),
+]);
+
+/** The `valueOf` of most objects is the object. */
+export function givesPrimitive(name: string): boolean {
+  const all = name === "valueOf" ? undefined : signatures.get(name);
+  return all?.every(({ result }) => typeof result === "object" && isPrimitive(result)) ?? false;
+}
+
+/** The function of a name such as "Math.abs" or "new Date". */
+export function globalNamed(name: string): unknown {
+  const path = name.replace("new ", "").split(".");
+  return path.reduce<unknown>((owner, key) => Object(owner)[key], globalThis);
+}
+
+/** The methods that only read their receiver, and call their first argument with its elements. */
+export const ITERATES =
+  /^(some|every|find(Last)?(Index)?|forEach|map|flatMap|filter|reduce|toSorted)$/;
+/** The methods that change their receiver and nothing else. */
+export const MUTATES =
+  /^(add|set([A-Z]\w+)?|delete|clear|push|pop|shift|unshift|splice|fill|sort|reverse)$/;
+/** The operators whose value is one of their operands, which they may not all evaluate. */
+export const SELECTS = /^(&&|\|\||\?\?|\?:)$/;
+
+/** The operands may have any type. "`" joins the two parts of a template string. */
+export const BINARY: Readonly<Record<string, (a: number, b: number) => unknown>> = {
+  "+": (a, b) => a + b,
+  "-": (a, b) => a - b,
+  "*": (a, b) => a * b,
+  "/": (a, b) => a / b,
+  "%": (a, b) => a % b,
+  "**": (a, b) => a ** b,
+  "&": (a, b) => a & b,
+  "|": (a, b) => a | b,
+  "^": (a, b) => a ^ b,
+  "<<": (a, b) => a << b,
+  ">>": (a, b) => a >> b,
+  ">>>": (a, b) => a >>> b,
+  "<": (a, b) => a < b,
+  "<=": (a, b) => a <= b,
+  ">": (a, b) => a > b,
+  ">=": (a, b) => a >= b,
+  "===": (a, b) => a === b,
+  "!==": (a, b) => a !== b,
+  // biome-ignore lint/suspicious/noDoubleEquals: it is the user's operator
+  "==": (a, b) => a == b,
+  // biome-ignore lint/suspicious/noDoubleEquals: it is the user's operator
+  "!=": (a, b) => a != b,
+  "`": (a, b) => `${a}${b}`,
+  "[]": (a: unknown, b) => (a as unknown[])[b],
+  in: (a, b: unknown) => a in (b as object),
+};
+
+export const UNARY: Readonly<Record<string, (a: number) => unknown>> = {
+  "!": (a) => !a,
+  "-": (a) => -a,
+  "+": (a) => +a,
+  "~": (a) => ~a,
+  typeof: (a) => typeof a,
+};

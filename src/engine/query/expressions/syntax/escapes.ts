@@ -1,0 +1,363 @@
+/**
+ * Escape analysis: finds the parts of a variable's value that may change while tasks run. It
+ * follows the value forwards to all its uses, and backwards to where it was made, through
+ * variables, literals and the program's own functions. `front-end/captured.ts` checks the resulting
+ * paths against the real value, in which most of them lead to primitives.
+ *
+ * What always holds: a value that goes to other code, or comes from there, may change.
+ */
+
+import type {
+  CallExpression,
+  Function as FunctionNode,
+  NewExpression,
+  Node,
+  OptionalCallExpression,
+} from "@babel/types";
+import { ANY_KEY, below, MAP_ENTRY } from "../front-end/parsed.ts";
+import { isCall, isWritten, memberName, nameOf, treeOf } from "../function-code.ts";
+import { givesPrimitive, ITERATES, MUTATES } from "../standard.ts";
+import type { Path } from "../uses.ts";
+import type { Variable, Variables } from "./variables.ts";
+
+type Paths = readonly Path[];
+type Call = CallExpression | OptionalCallExpression | NewExpression;
+
+const NONE: Paths = [];
+const ALL: Paths = [[]];
+const PARTS: Paths = [[ANY_KEY]];
+const PATHS_MAX = 64;
+const ONLY_LOOKS =
+  /^((Unary|Binary)Expression|(If|While|DoWhile|For|ForIn|Switch|Expression)Statement|SwitchCase|ExportSpecifier)$/;
+/** These keep nothing of their arguments, and their result is new throughout. */
+const DETACHES = /^(Date|RegExp|structuredClone|Object\.keys|console\.\w+)$/;
+/** These make a new container for the parts of their argument. */
+const COPIES = /^(Set|Map|Array\.from|Object\.(values|entries|fromEntries))$/;
+const KEEPS_ELEMENTS = /^(slice|filter|toSorted|toReversed)$/;
+const GIVES_ELEMENT = /^(get|at|find|findLast)$/;
+const REARRANGES = /^(keys|values|entries|concat|flat)$/;
+
+const inside = (name: string, paths: Paths): Paths => paths.map((path) => [name, ...path]);
+const ifAny = (paths: Paths): Paths => (paths.length > 0 ? PARTS : NONE);
+/** The items of a map are pairs, so a path of an item has two readings. */
+const iterated = (ofItem: Paths): Paths => [
+  ...inside(ANY_KEY, ofItem),
+  ...inside(
+    MAP_ENTRY,
+    ofItem.map((it) => it.slice(1)),
+  ),
+];
+const itemOf = (paths: Paths): Paths => {
+  const ofValue = below(paths, ANY_KEY);
+  return [...ofValue, ...inside(ANY_KEY, ofValue)];
+};
+
+export class Escapes {
+  readonly #variables: Variables;
+  readonly #uses = new Map<object, Paths>();
+  readonly #origins = new Map<object, Paths>();
+
+  constructor(variables: Variables) {
+    this.#variables = variables;
+  }
+
+  /** Whether all assignments are in the code that declares it, which has ended before tasks run. */
+  isFixed(variable: Variable): boolean {
+    const isImport = this.#parent(variable.id).type.startsWith("Import");
+    return !isImport && variable.writes.every((it) => this.#isInSetup(it, variable));
+  }
+
+  changeable(variable: Variable): Paths {
+    if (variable.writes.length > 0) return ALL;
+    return once(this.#origins, variable, () => [
+      ...this.#bound(variable.id),
+      ...this.#given(variable.id),
+    ]);
+  }
+
+  #parent(node: Node): Node {
+    return this.#variables.parents.get(node)!;
+  }
+
+  #isInSetup(node: Node, { scope }: Variable): boolean {
+    const owner = this.#variables.ownerOf(node);
+    return (
+      owner === this.#variables.ownerOf(scope) &&
+      !("generator" in owner && (owner.async || owner.generator))
+    );
+  }
+
+  /** Whether a change of this object is over before tasks run. */
+  #isBeingBuilt(node: Node): boolean {
+    if (this.#variables.ownerOf(node).type === "Program") return true;
+    const [variable, value] = [this.#variables.named.get(node), this.#variables.fixedValueOf(node)];
+    if (!variable || !value || !this.#isInSetup(node, variable)) return false;
+    if (value.type === "NewExpression")
+      return /^(Set|Map|Date)$/.test(this.#globalName(value.callee));
+    return value.type === "ArrayExpression" || value.type === "ObjectExpression";
+  }
+
+  /** What may change because of the place where this expression stands. */
+  #used(node: Node): Paths {
+    const parent = this.#parent(node);
+    if (ONLY_LOOKS.test(parent.type) || ("test" in parent && parent.test === node)) return NONE;
+    switch (parent.type) {
+      case "MemberExpression":
+      case "OptionalMemberExpression":
+        return parent.object === node ? this.#member(node, parent) : NONE;
+      case "LogicalExpression":
+      case "ConditionalExpression":
+      case "SequenceExpression":
+      case "AwaitExpression":
+        return this.#used(parent);
+      case "TemplateLiteral":
+        return this.#parent(parent).type === "TaggedTemplateExpression" ? ALL : NONE;
+      case "VariableDeclarator":
+        return this.#bound(parent.id);
+      case "AssignmentPattern":
+        return this.#bound(parent.left);
+      case "ForOfStatement":
+        return parent.left.type === "VariableDeclaration"
+          ? iterated(this.#bound(parent.left.declarations[0]!.id))
+          : PARTS;
+      case "SpreadElement":
+        return PARTS;
+      case "ArrayExpression":
+        return below(this.#used(parent), ANY_KEY);
+      case "ObjectProperty": {
+        const [literal, name] = [this.#parent(parent), nameOf(parent.key, parent.computed)];
+        if (literal.type !== "ObjectExpression" || name === "__proto__") return ALL;
+        return hasThis(literal) ? ALL : below(this.#used(literal), name ?? ANY_KEY);
+      }
+      case "ReturnStatement":
+      case "ArrowFunctionExpression": {
+        const f = this.#variables.ownerOf(parent) as FunctionNode;
+        return once(this.#uses, f, () => this.#returned(f));
+      }
+      default:
+        return isCall(parent) || parent.type === "NewExpression"
+          ? this.#argument(node, parent)
+          : ALL;
+    }
+  }
+
+  #member(node: Node, member: Node): Paths {
+    const [name = ANY_KEY, around] = [memberName(member, node), this.#parent(member)];
+    if (around.type === "TaggedTemplateExpression") return ALL;
+    if (isWritten(member, this.#variables.parents))
+      return this.#isBeingBuilt(node) ? [[name]] : ALL;
+    if (!isCall(around) || around.callee !== member) return inside(name, this.#used(member));
+    // It may also be a method of the program's, which the real value shows.
+    if (givesPrimitive(name) || name === "hasOwnProperty") return NONE;
+    if (MUTATES.test(name) && this.#isBeingBuilt(node)) return [...PARTS, ...this.#used(around)];
+    if (REARRANGES.test(name)) return PARTS;
+    const given = GIVES_ELEMENT.test(name)
+      ? this.#used(around)
+      : KEEPS_ELEMENTS.test(name)
+        ? below(this.#used(around), ANY_KEY)
+        : undefined;
+    if (!ITERATES.test(name)) return given ? inside(ANY_KEY, given) : [[`${name}()`]];
+    // A further parameter gets the container itself.
+    const { params } = (around.arguments[0] && this.#functionOf(around.arguments[0])) ?? {};
+    if (!params || params.length > (name === "reduce" ? 3 : 2)) return ALL;
+    if (name === "reduce") return PARTS;
+    return inside(ANY_KEY, [...(given ?? NONE), ...params.flatMap((it) => this.#bound(it))]);
+  }
+
+  #argument(node: Node, call: Call): Paths {
+    if (call.callee === node) return NONE;
+    const [name, isOnly] = [this.#globalName(call.callee), call.arguments.length === 1];
+    if (DETACHES.test(name) || (givesPrimitive(name) && (isOnly || name !== "JSON.stringify")))
+      return NONE;
+    if (COPIES.test(name)) return isOnly ? ifAny(this.#used(call)) : PARTS;
+    if (name === "Object.freeze") return this.#used(call);
+    const f = isCall(call) && !hasSpread(call) ? this.#functionOf(call.callee) : undefined;
+    const parameter = f?.params[call.arguments.indexOf(node as never)];
+    return parameter ? this.#bound(parameter) : f ? NONE : ALL;
+  }
+
+  #returned(f: FunctionNode): Paths {
+    const calls = f.generator ? undefined : this.#callsOf(f);
+    const isAwaited = (call: Node) => this.#parent(call).type === "AwaitExpression";
+    return calls && (!f.async || calls.every(isAwaited))
+      ? calls.flatMap((it) => this.#used(it))
+      : ALL;
+  }
+
+  /** What may change of a value that is bound to this pattern. */
+  #bound(pattern: Node): Paths {
+    if (pattern.type === "AssignmentPattern") return this.#bound(pattern.left);
+    if (pattern.type === "ArrayPattern")
+      return iterated(pattern.elements.flatMap((it) => (it ? this.#bound(it) : NONE)));
+    if (pattern.type === "ObjectPattern")
+      return pattern.properties.flatMap((it) =>
+        it.type === "RestElement"
+          ? PARTS
+          : inside(nameOf(it.key, it.computed) ?? ANY_KEY, this.#bound(it.value)),
+      );
+    const variable = this.#variables.named.get(pattern);
+    if (variable === undefined || variable.writes.length > 0) return ALL;
+    return once(this.#uses, variable, () => variable.mentions.flatMap((it) => this.#used(it)));
+  }
+
+  /** What others may change of the value that this pattern gets. */
+  #given(pattern: Node): Paths {
+    const parent = this.#parent(pattern);
+    if (parent.type === "ArrayPattern") return itemOf(this.#given(parent));
+    if (parent.type === "AssignmentPattern")
+      return [...this.#given(parent), ...this.#made(parent.right)];
+    if (parent.type === "ObjectProperty") {
+      const whole = this.#parent(parent);
+      return below(
+        [...this.#given(whole), ...this.#bound(whole)],
+        nameOf(parent.key, parent.computed) ?? ANY_KEY,
+      );
+    }
+    if (parent.type === "VariableDeclarator") {
+      const loop = this.#parent(this.#parent(parent));
+      return parent.init
+        ? this.#made(parent.init)
+        : loop.type === "ForOfStatement"
+          ? itemOf(this.#made(loop.right))
+          : ALL;
+    }
+    const f = this.#functionOf(parent);
+    const index = f?.params.indexOf(pattern as never) ?? -1;
+    if (!f || index < 0) return ALL;
+    if (this.#getsParams(f)) return NONE;
+    const argumentOf = ({ arguments: all }: Call) => (all[index] ? this.#made(all[index]) : NONE);
+    return this.#callsOf(f)?.flatMap((it) => (hasSpread(it) ? ALL : argumentOf(it))) ?? ALL;
+  }
+
+  /** What others may change of the value of this expression. */
+  #made(node: Node): Paths {
+    if (/Literal$|^(Unary|Binary|Update)Expression$/.test(node.type)) return NONE;
+    switch (node.type) {
+      case "Identifier": {
+        const variable = this.#variables.named.get(node);
+        return variable ? this.changeable(variable) : ALL;
+      }
+      case "MemberExpression":
+      case "OptionalMemberExpression":
+        return below(this.#made(node.object), memberName(node, node.object) ?? ANY_KEY);
+      case "LogicalExpression":
+        return [...this.#made(node.left), ...this.#made(node.right)];
+      case "ConditionalExpression":
+        return [...this.#made(node.consequent), ...this.#made(node.alternate)];
+      case "AwaitExpression":
+        return this.#made(node.argument);
+      case "ArrayExpression":
+        return inside(
+          ANY_KEY,
+          node.elements.flatMap((it) => (it ? this.#made(it) : NONE)),
+        );
+      case "ObjectExpression":
+        if (hasThis(node)) return ALL;
+        return node.properties.flatMap((it) => {
+          if (it.type === "SpreadElement") return PARTS;
+          const name = nameOf(it.key, it.computed) ?? ANY_KEY;
+          return name === "__proto__"
+            ? ALL
+            : inside(name, this.#made("value" in it ? it.value : it));
+        });
+      default:
+        return isCall(node) || node.type === "NewExpression" ? this.#result(node) : ALL;
+    }
+  }
+
+  #result(call: Call): Paths {
+    const {
+      callee,
+      arguments: [first, second],
+    } = call;
+    const name = this.#globalName(callee);
+    if (DETACHES.test(name) || (name === "JSON.parse" && !second)) return NONE;
+    if (COPIES.test(name)) return second ? PARTS : ifAny(first ? this.#made(first) : NONE);
+    if (name === "Object.freeze" && first) return this.#made(first);
+    if ("object" in callee && isCall(call)) {
+      const method = memberName(callee, callee.object) ?? "";
+      if (this.#made(callee.object).some(([key]) => key === method)) return ALL;
+      return /^(split|map|flatMap|concat)$/.test(method) || KEEPS_ELEMENTS.test(method)
+        ? PARTS
+        : ALL;
+    }
+    const f = isCall(call) ? this.#functionOf(callee) : undefined;
+    if (!f || f.generator) return ALL;
+    return once(this.#origins, f, () => {
+      if (f.body.type !== "BlockStatement") return this.#made(f.body);
+      return [...treeOf(f).parents.keys()].flatMap((it) =>
+        it.type === "ReturnStatement" && it.argument && this.#variables.ownerOf(it) === f
+          ? this.#made(it.argument)
+          : NONE,
+      );
+    });
+  }
+
+  /** The function that a node stands for, if each argument reaches it as one parameter. */
+  #functionOf(node: Node): FunctionNode | undefined {
+    const f = this.#variables.fixedValueOf(node);
+    if (!f || !/^(Arrow)?Function/.test(f.type)) return undefined;
+    const { params } = f as FunctionNode;
+    const isVariadic =
+      params.at(-1)?.type === "RestElement" ||
+      treeOf(f).variables.some(({ name }) => name === "arguments");
+    return isVariadic ? undefined : (f as FunctionNode);
+  }
+
+  /** Undefined if other code may call it too. */
+  #callsOf(f: FunctionNode): Call[] | undefined {
+    const parent = this.#parent(f);
+    const mentionsOf = (id: Node) => this.#variables.named.get(id)?.mentions ?? [f];
+    const outer =
+      parent.type === "VariableDeclarator"
+        ? mentionsOf(parent.id)
+        : f.type === "FunctionDeclaration"
+          ? []
+          : [f];
+    const calls: Call[] = [];
+    for (const mention of [...outer, ...("id" in f && f.id ? mentionsOf(f.id) : [])]) {
+      const call = this.#parent(mention);
+      if (isCall(call) && call.callee === mention) calls.push(call);
+      else if (call.type !== "ExportSpecifier") return undefined;
+    }
+    return calls;
+  }
+
+  /** Whether it is the function of Sheaf's `withParams`, which gets new values. */
+  #getsParams(f: Node): boolean {
+    const call = this.#parent(f);
+    const variable = isCall(call) ? this.#variables.named.get(call.callee) : undefined;
+    const specifier = variable && this.#parent(variable.id);
+    if (specifier?.type !== "ImportSpecifier" || nameOf(specifier.imported, false) !== "withParams")
+      return false;
+    const from = this.#parent(specifier);
+    return from.type === "ImportDeclaration" && from.source.value.startsWith("sheaf-runtime:");
+  }
+
+  /** Such as "Set" or "Object.keys". Empty for anything but a global and its members. */
+  #globalName(node: Node): string {
+    if (node.type === "Identifier")
+      return node.name in globalThis && !this.#variables.named.get(node) ? node.name : "";
+    const owner = node.type === "MemberExpression" && this.#globalName(node.object);
+    return owner ? `${owner}.${memberName(node, node.object)}` : "";
+  }
+}
+
+/** Whether a method or a getter of a literal may reach its other properties. */
+function hasThis(literal: Node): boolean {
+  return [...treeOf(literal).parents.keys()].some(({ type }) => type === "ThisExpression");
+}
+
+function hasSpread(call: Call): boolean {
+  return call.arguments.some(({ type }) => type === "SpreadElement");
+}
+
+/** A value that depends on itself may change. */
+function once(known: Map<object, Paths>, key: object, find: () => Paths): Paths {
+  if (!known.has(key)) {
+    known.set(key, ALL);
+    const paths = [...new Map(find().map((it) => [JSON.stringify(it), it])).values()];
+    known.set(key, paths.length > PATHS_MAX ? ALL : paths);
+  }
+  return known.get(key)!;
+}

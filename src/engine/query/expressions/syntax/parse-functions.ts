@@ -1,0 +1,85 @@
+/** Parses functions for the front end, and asks their module what may happen to their captures. */
+
+import type { Identifier, Node } from "@babel/types";
+import type { Name, ParsedFunction } from "../front-end/parsed.ts";
+import { functionTree, ownCodeOf } from "../function-code.ts";
+import { STANDARD_GLOBALS } from "../standard.ts";
+import type { Path } from "../uses.ts";
+import { Escapes } from "./escapes.ts";
+import { Variables } from "./variables.ts";
+
+const LAYOUT = new Set(["start", "end", "loc", "extra", "errors", "comments"]);
+
+export class FunctionParser {
+  readonly #code: string;
+  #module: Module | undefined;
+
+  /** `code` is the bundle. It is parsed only for a function that captures something. */
+  constructor(code: string) {
+    this.#code = code;
+  }
+
+  /** Null if the code is not known, or may reach its variables without their names. */
+  parse(text: string): ParsedFunction | null {
+    const tree = functionTree(text);
+    if (tree === undefined) return null;
+    const variables = new Variables(tree);
+    const fixed = new Map<string, readonly Path[] | undefined>();
+    for (const [node, variable] of variables.named) {
+      const id = node as Name;
+      if (variable !== undefined) {
+        const owner = variables.ownerOf(variable.scope);
+        const isAssigned = variable.writes.length > 0 || variable.keyword === "var";
+        const isShared =
+          isAssigned && variable.mentions.some((it) => variables.ownerOf(it) !== owner);
+        id.local = {
+          id: variable.id.start!,
+          isConstant: variable.keyword === "const",
+          isAssigned,
+          isShared,
+        };
+      } else if (!STANDARD_GLOBALS.has(id.name) && !fixed.has(id.name)) {
+        this.#module ??= new Module(this.#code);
+        fixed.set(id.name, this.#module.changeable(text, id.start! - tree.root.start!));
+      }
+    }
+    const parsed = { root: tree.root, fixed: Object.fromEntries(fixed) };
+    const isLayout = (holder: Node, key: string) =>
+      typeof holder.type === "string" && LAYOUT.has(key);
+    return JSON.parse(
+      JSON.stringify(parsed, function (key, value) {
+        return isLayout(this, key) ? undefined : value;
+      }),
+    );
+  }
+}
+
+class Module {
+  readonly #own: ReturnType<typeof ownCodeOf>;
+  readonly #variables: Variables | undefined;
+  readonly #escapes: Escapes | undefined;
+  readonly #byOffset: ReadonlyMap<number, Identifier>;
+
+  constructor(code: string) {
+    this.#own = ownCodeOf(code);
+    this.#variables = this.#own && new Variables(this.#own);
+    this.#escapes = this.#variables && new Escapes(this.#variables);
+    this.#byOffset = new Map(this.#own?.variables.map((it) => [it.start!, it]));
+  }
+
+  /**
+   * For the name at this offset of a function, wherever the module has that text. Undefined if the
+   * variable may get another value.
+   */
+  changeable(source: string, offset: number): Path[] | undefined {
+    if (!this.#own?.text.includes(source) || this.#own.unread.includes(source)) return undefined;
+    const { text } = this.#own;
+    const paths: Path[] = [];
+    for (let at = text.indexOf(source); at >= 0; at = text.indexOf(source, at + 1)) {
+      const variable = this.#variables!.named.get(this.#byOffset.get(at + offset)!);
+      if (!variable || !this.#escapes!.isFixed(variable)) return undefined;
+      paths.push(...this.#escapes!.changeable(variable));
+    }
+    return paths;
+  }
+}

@@ -1,0 +1,134 @@
+/** What the optimizer does with expressions: it composes and simplifies them, and asks what may move. */
+
+import { type Expression, type ExpressionOf, operator, sequence, UNDEFINED } from "./expression.ts";
+import { SELECTS } from "./standard.ts";
+import { infer, typeOf } from "./typing.ts";
+import { ANY, type ValueType } from "./value-type.ts";
+import { childrenOf, field, has, isMissing, isSame, transform } from "./walk.ts";
+
+export { childrenOf, field, isSame, pathOf, pathsOf, withChildren } from "./walk.ts";
+
+/**
+ * `e` applied to the value of `input`, which reads a record of `inputType`. Parts of `input` that
+ * `e` does not use are dropped, even if they may fail.
+ */
+export function substitute(e: Expression, input: Expression, inputType: ValueType): Expression {
+  const value = simplify(input, inputType);
+  const composed = transform(e, (it) => {
+    if (it.kind === "input") return value;
+    const of = resultOf(childrenOf(it)[0] ?? it);
+    if (of.kind !== "array" && of.kind !== "object") return it;
+    if (it.kind === "field") return partOf(of, it.name, inputType) ?? it;
+    return it.kind === "check" && (it.name === "present" || of.kind === "array") ? UNDEFINED : it;
+  });
+  return simplify(composed, inputType);
+}
+
+function resultOf(e: Expression): Expression {
+  return e.kind === "sequence" && !has(e, "opaque", "count", "throw")
+    ? resultOf(e.args.at(-1)!)
+    : e;
+}
+
+/** The field of a literal; undefined if it is not certain which part has it. */
+export function partOf(
+  of: ExpressionOf<"array" | "object">,
+  name: string,
+  inputType: ValueType,
+): Expression | undefined {
+  if (of.kind === "array")
+    return /^(0|[1-9]\d*)$/.test(name) ? (of.args[Number(name)] ?? UNDEFINED) : undefined;
+  let optional: Expression | undefined;
+  for (const { name: own, value, except } of of.parts.toReversed()) {
+    if (own === name) return optional ? undefined : value;
+    if (own !== undefined || except?.includes(name) || isMissing(value)) continue;
+    const type = typeOf(value, inputType);
+    if (type.kind !== "object" || (type.isOpen && !type.fields.has(name))) return undefined;
+    if (!type.fields.has(name)) continue;
+    if (optional) return undefined;
+    if (value.kind === "object") return partOf(value, name, inputType);
+    if (!type.isNullable) return field(value, name);
+    optional = { kind: "field", of: value, name, isOptional: true };
+  }
+  return name in Object.prototype ? undefined : (optional ?? UNDEFINED);
+}
+
+/** The same values and failures, without needless steps, and with `&&` and `||` for early returns. */
+export function simplify(root: Expression, inputType: ValueType): Expression {
+  const { failing, types } = infer(root, inputType);
+  const hasOpaque = has(root, "opaque");
+  const isBoolean: IsBoolean = (e) => {
+    const type = types.get(e) ?? typeOf(e, hasOpaque ? ANY : inputType);
+    return type.kind === "boolean" && !type.isNullable;
+  };
+  return transform(root, (e, original) => {
+    const before = childrenOf(original);
+    const first = before[0] && types.get(before[0]);
+    if (e.kind === "field") {
+      const isLiteral = e.of.kind === "object" || e.of.kind === "array";
+      const part =
+        isLiteral && !hasOpaque && !failing.has(original)
+          ? partOf(e.of, e.name, inputType)
+          : undefined;
+      return part ?? (e.isOptional && !first!.isNullable ? field(e.of, e.name) : e);
+    }
+    if (e.kind === "operator" && e.name === "?:" && !has(e, "count"))
+      return asLogical(e, isBoolean);
+    if (isNot(e) && isNot(e.args[0]!)) return negation(e.args[0], isBoolean);
+    if (e.kind !== "sequence") return e;
+    const value = e.args.at(-1)!;
+    const isNeeded = (step: Expression, at: number) =>
+      failing.has(before[at]!) && (has(step, "opaque", "count") || !evaluates(value, step));
+    return sequence(e.args.slice(0, -1).filter(isNeeded), value);
+  });
+}
+
+function isNot(e: Expression): e is ExpressionOf<"operator"> & { name: "!" } {
+  return e.kind === "operator" && e.name === "!";
+}
+
+/** Whether `e` fails wherever `step` does. */
+function evaluates(e: Expression, step: Expression): boolean {
+  if (e === step) return true;
+  const checked = step.kind === "check" && step.name === "present" ? step.args[0] : undefined;
+  if (checked && e.kind === "field" && !e.isOptional && isSame(e.of, checked)) return true;
+  const certain = e.kind === "operator" && SELECTS.test(e.name) ? [e.args[0]!] : childrenOf(e);
+  return e.kind !== "orTrue" && certain.some((it) => evaluates(it, step));
+}
+
+type IsBoolean = (e: Expression) => boolean;
+
+function asLogical(e: ExpressionOf<"operator">, isBoolean: IsBoolean): Expression {
+  const not = (it: Expression) => negation(it, isBoolean);
+  const [test, yes, no] = e.args as [Expression, Expression, Expression];
+  const is = (it: Expression, value: boolean) => it.kind === "constant" && it.value === value;
+  if (is(yes, false)) return is(no, true) ? not(test) : operator("&&", not(test), no);
+  if (is(no, true)) return operator("||", not(test), yes);
+  const truth = isBoolean(test) ? test : not(not(test));
+  if (is(yes, true)) return is(no, false) ? truth : operator("||", truth, no);
+  return is(no, false) ? operator("&&", truth, yes) : e;
+}
+
+/** `!(a < b)` stays, because of NaN. */
+function negation(e: Expression, isBoolean: IsBoolean): Expression {
+  if (e.kind !== "operator") return operator("!", e);
+  const { name, args } = e;
+  if (name === "||") return operator("&&", ...args.map((it) => negation(it, isBoolean)));
+  if (/^[=!]==?$/.test(name))
+    return operator((name[0] === "=" ? "!" : "=") + name.slice(1), ...args);
+  return name === "!" && isBoolean(args[0]!) ? args[0]! : operator("!", e);
+}
+
+/**
+ * Whether it is deterministic, and may be evaluated any number of times. Without `inputType`, the
+ * caller vouches that records are plain data, and are arrays where they are destructured as such.
+ */
+export function isMovable(e: Expression, inputType?: ValueType): boolean {
+  if (has(e, "opaque", "count", "throw", "scope")) return false;
+  return inputType === undefined || !infer(e, inputType).hasHiddenCode;
+}
+
+/** Whether it cannot change its record. */
+export function isReadOnly(e: Expression, inputType: ValueType): boolean {
+  return infer(e, inputType).changeable.length === 0;
+}

@@ -1,0 +1,297 @@
+/**
+ * Infers the type of an expression, and whether it may throw or run code of the user's. Tests
+ * narrow types, as in TypeScript. A nullable type is undefined, unless it `mayBeNull`.
+ */
+
+import type { Expression, ExpressionOf } from "./expression.ts";
+import { isMethod, SELECTS, SIGNATURES } from "./standard.ts";
+import type { Path } from "./uses.ts";
+import {
+  ANY,
+  BIGINT,
+  BOOLEAN,
+  DATA,
+  elementOf,
+  fieldType,
+  formOf,
+  isCoercible,
+  isPlain,
+  isPrimitive,
+  MISSING,
+  mayBeNull,
+  NUMBER,
+  nullable,
+  STRING,
+  typeOfValue,
+  union,
+  type ValueType,
+} from "./value-type.ts";
+import { isMissing, isSame, pathOf, sourcesOf } from "./walk.ts";
+
+/** What a test has shown about a value. */
+type Fact = readonly [of: Expression, is: "present" | "defined" | "not null" | ValueType];
+
+export function typeOf(e: Expression, inputType: ValueType): ValueType {
+  return infer(e, inputType).type;
+}
+
+export function mayFail(e: Expression, inputType: ValueType): boolean {
+  return infer(e, inputType).failing.has(e);
+}
+
+/** Code that may change a part of the input leaves nothing known about that part. */
+export function infer(e: Expression, inputType: ValueType): Inference {
+  const first = new Inference(e, inputType);
+  const { changeable } = first;
+  return changeable.length === 0
+    ? first
+    : new Inference(e, changeable.reduce(forgetting, inputType));
+}
+
+function forgetting(type: ValueType, [name, ...rest]: Path): ValueType {
+  if (name === undefined) return ANY;
+  const inner = forgetting(fieldType(type, name), rest);
+  if (type.kind === "tuple")
+    return { ...type, items: type.items.map((it, at) => (String(at) === name ? inner : it)) };
+  if (type.kind !== "object") return isPrimitive(type) ? type : ANY;
+  return type.fields.has(name) ? { ...type, fields: new Map(type.fields).set(name, inner) } : type;
+}
+
+const constantTypes = new WeakMap<Expression, ValueType>();
+
+export class Inference {
+  readonly type: ValueType;
+  /** For a shared node, these two cover all its places. */
+  readonly types: Map<Expression, ValueType> = new Map();
+  readonly failing: Set<Expression> = new Set();
+  /** Whether it may run a getter, a method or an iterator that it does not show. */
+  hasHiddenCode = false;
+  readonly #input: ValueType;
+  readonly #escaped = new Set<Expression>();
+  #isImpure = false;
+  #failures = 0;
+
+  constructor(e: Expression, input: ValueType) {
+    this.#input = input;
+    this.type = this.#visit(e, []);
+  }
+
+  /** The objects of the input that reach code which may change them. */
+  get changeable(): Path[] {
+    const paths: Path[] = [];
+    for (const e of this.#isImpure ? this.#escaped : []) {
+      if (isPrimitive(this.types.get(e)!)) continue;
+      const path = pathOf(e);
+      if (path) paths.push(path);
+      else for (const source of sourcesOf(e)) this.#escaped.add(source);
+    }
+    return paths;
+  }
+
+  #visit(e: Expression, facts: readonly Fact[]): ValueType {
+    const before = this.#failures;
+    const type = narrowed(
+      this.#typeOf(e, facts),
+      facts.filter(([of]) => isSameValue(of, e)),
+    );
+    if (this.#failures > before) this.failing.add(e);
+    this.types.set(e, union(this.types.get(e) ?? type, type));
+    return type;
+  }
+
+  #require(holds: boolean): void {
+    if (!holds) this.#failures++;
+  }
+
+  #hidden(args: readonly Expression[]): ValueType {
+    this.hasHiddenCode = this.#isImpure = true;
+    return this.#escape(args);
+  }
+
+  #escape(args: readonly Expression[]): ValueType {
+    for (const each of args) this.#escaped.add(each);
+    this.#failures++;
+    return ANY;
+  }
+
+  #typeOf(e: Expression, facts: readonly Fact[]): ValueType {
+    if (e.kind === "input") return this.#input;
+    if (e.kind === "scope") return nullable(ANY, false);
+    if (e.kind === "constant") {
+      if (!constantTypes.has(e)) constantTypes.set(e, typeOfValue(e.value));
+      return constantTypes.get(e)!;
+    }
+    if (e.kind === "object") return this.#object(e, facts);
+    if (e.kind === "field") {
+      const of = this.#visit(e.of, facts);
+      if (of.kind === "any" && e.of.kind !== "scope") return this.#hidden([e.of]);
+      this.#require(e.isOptional || !of.isNullable);
+      return e.isOptional && of.isNullable
+        ? nullable(fieldType(of, e.name))
+        : fieldType(of, e.name);
+    }
+    if (e.kind === "operator" && SELECTS.test(e.name)) return this.#selection(e, facts);
+    const before = this.#failures;
+    const args = e.args.map((it) => this.#visit(it, facts));
+    switch (e.kind) {
+      case "array":
+        return { kind: "tuple", items: args };
+      case "sequence":
+        return args.at(-1)!;
+      case "orTrue":
+        this.#failures = before;
+        return union(args[0]!, BOOLEAN);
+      case "check":
+        if (e.name === "array" && formOf(args[0]!) !== "array") this.#iterates(e, args[0]!);
+        this.#require(!args[0]!.isNullable);
+        return MISSING;
+      case "count":
+      case "throw":
+        this.#failures++;
+        return MISSING;
+      case "opaque":
+        this.#isImpure ||= e.effects?.changes !== false;
+        return this.#escape(e.args);
+      case "call":
+        return this.#call(e, args);
+      case "operator":
+        return this.#operator(e, args);
+    }
+  }
+
+  /** The items of another iterable than an array are not its fields. */
+  #iterates({ args }: ExpressionOf<"check">, type: ValueType): void {
+    this.hasHiddenCode = true;
+    this.#failures++;
+    if (!isPlain(type)) this.#hidden(args);
+  }
+
+  #object({ parts }: ExpressionOf<"object">, facts: readonly Fact[]): ValueType {
+    const fields = new Map<string, ValueType>();
+    let isOpen = false;
+    for (const { name, value, except } of parts) {
+      const type = this.#visit(value, facts);
+      if (name !== undefined) {
+        fields.set(name, type);
+        continue;
+      }
+      if (type.kind === "any") this.#hidden([value]);
+      const isSure = type.kind === "object" && !type.isNullable;
+      if (!isSure || type.isOpen) {
+        isOpen = true;
+        for (const [each, old] of fields) {
+          const added = fieldType(type, each);
+          if (added !== MISSING || (type.kind === "object" && type.fields.has(each)))
+            fields.set(each, union(old, added));
+        }
+      }
+      for (const [each, inner] of isSure ? type.fields : [])
+        if (!except?.includes(each)) fields.set(each, inner);
+    }
+    return { kind: "object", fields, ...(isOpen && { isOpen }) };
+  }
+
+  #selection({ name, args }: ExpressionOf<"operator">, facts: readonly Fact[]): ValueType {
+    const first = this.#visit(args[0]!, facts);
+    const given = (at: number, holds: boolean) =>
+      this.#visit(args[at]!, [...facts, ...factsOf(args[0]!, holds)]);
+    if (name === "?:") return union(given(1, true), given(2, false));
+    if (name === "&&") return union(first, given(1, true));
+    const second = given(1, false);
+    return formOf(first) === "missing" ? second : union(nullable(first, false), second);
+  }
+
+  #call(e: ExpressionOf<"call">, args: readonly ValueType[]): ValueType {
+    const on = isMethod(e.name) ? formOf(args[0]!) : undefined;
+    const signature = SIGNATURES.get(e.name)?.find((it) => it.on === on);
+    const { result = DATA } = signature ?? {};
+    const type = typeof result === "function" ? result(args[0]!) : result;
+    if (!args.every(isPlain)) {
+      this.#hidden(e.args);
+      return on === undefined && isPrimitive(type) ? type : ANY;
+    }
+    const values = e.args.map((it) => (it.kind === "constant" ? it.value : undefined));
+    this.#require(signature?.isTotal(args, values) === true && !(on && args[0]!.isNullable));
+    return type;
+  }
+
+  #operator(e: ExpressionOf<"operator">, args: readonly ValueType[]): ValueType {
+    const { name } = e;
+    if (name === "typeof") return STRING;
+    if (/^(!|[=!]==)$/.test(name) || (/^[=!]=$/.test(name) && e.args.some(isMissing)))
+      return BOOLEAN;
+    if (!args.every(isPlain)) this.#hidden(e.args);
+    const [a, b = a] = args as [ValueType, ValueType?];
+    const converts = (it: ValueType) => isCoercible(it) || it.kind === "bigint";
+    if (name === "in") {
+      this.#require(converts(a) && !b.isNullable && /^(object|table|array)$/.test(formOf(b)));
+      return BOOLEAN;
+    }
+    if (name === "[]") {
+      this.#require(!a.isNullable && converts(b));
+      const element = a.kind === "string" ? STRING : elementOf(a);
+      if (b.kind === "number" || !isPlain(element)) return nullable(element);
+      // A key such as "constructor" gives what the prototype has.
+      return { kind: "data", isNullable: true, isCoercible: isCoercible(element) };
+    }
+    const isText = (it: ValueType) => it.kind === "string" && !it.isNullable;
+    const joins = name === "`" || (name === "+" && args.length === 2 && args.some(isText));
+    if (joins || /^([<>]=?|[=!]=)$/.test(name)) {
+      this.#require(args.every(converts));
+      return joins ? STRING : BOOLEAN;
+    }
+    if (args.every((it) => it.kind === "bigint" && !it.isNullable)) {
+      this.#require(/^[-*&|^~]$/.test(name) || (name === "+" && args.length === 2));
+      return BIGINT;
+    }
+    const areCoercible = args.every(isCoercible);
+    this.#require(areCoercible);
+    const isNumber =
+      name === "+" && args.length === 2
+        ? args.every((it) => /^(number|boolean|missing)$/.test(formOf(it)))
+        : args.some(isCoercible);
+    return isNumber ? NUMBER : { kind: "data", isCoercible: areCoercible };
+  }
+}
+
+function isSameValue(a: Expression, b: Expression): boolean {
+  return a.kind === "field" && b.kind === "field"
+    ? a.name === b.name && isSameValue(a.of, b.of)
+    : isSame(a, b);
+}
+
+function narrowed(type: ValueType, facts: readonly Fact[]): ValueType {
+  // A getter may give another value each time.
+  if (facts.length === 0 || type.kind === "any") return type;
+  const all = facts.map(([, is]) => is);
+  const isPresent =
+    all.includes("present") ||
+    (all.includes("defined") && (all.includes("not null") || !mayBeNull(type)));
+  return all.find((is) => typeof is === "object") ?? (isPresent ? nullable(type, false) : type);
+}
+
+/** What follows if `test` is truthy, or if it is not. */
+function factsOf(test: Expression, holds: boolean): Fact[] {
+  if (test.kind === "sequence") return factsOf(test.args.at(-1)!, holds);
+  if (test.kind !== "operator" || test.name === "[]")
+    return holds ? withOwners(test, "present") : [];
+  const { name, args } = test;
+  if (name === "!") return factsOf(args[0]!, !holds);
+  if (name === (holds ? "&&" : "||")) return args.flatMap((it) => factsOf(it, holds));
+  if (!/^[=!]==?$/.test(name)) return [];
+  const [value, other] = (args[0]!.kind === "constant" ? args.toReversed() : args) as [
+    Expression,
+    Expression,
+  ];
+  if (other.kind !== "constant" || isMissing(other) === (name.startsWith("=") === holds)) return [];
+  if (value.kind === "operator" && value.name === "typeof") {
+    const type = [NUMBER, STRING, BOOLEAN, BIGINT].find(({ kind }) => kind === other.value);
+    return type ? withOwners(value.args[0]!, type) : [];
+  }
+  if (!isMissing(other) || name.length === 2) return withOwners(value, "present");
+  return other.value === null ? [[value, "not null"]] : withOwners(value, "defined");
+}
+
+function withOwners(e: Expression, is: Fact[1]): Fact[] {
+  return [[e, is], ...(e.kind === "field" ? withOwners(e.of, "present") : [])];
+}

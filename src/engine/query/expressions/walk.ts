@@ -1,0 +1,119 @@
+/** The structure of expressions, without their types. */
+
+import type { Expression } from "./expression.ts";
+import { givesPrimitive, SELECTS } from "./standard.ts";
+import type { Path } from "./uses.ts";
+
+export function childrenOf(e: Expression): readonly Expression[] {
+  if (e.kind === "field") return [e.of];
+  if (e.kind === "object") return e.parts.map(({ value }) => value);
+  return "args" in e ? e.args : [];
+}
+
+/** Gives `e` itself if it has these children. */
+export function withChildren(e: Expression, children: readonly Expression[]): Expression {
+  const old = childrenOf(e);
+  if (old.length === children.length && old.every((it, at) => it === children[at])) return e;
+  if (e.kind === "field") return { ...e, of: children[0]! };
+  if (e.kind === "object")
+    return { ...e, parts: e.parts.map((it, at) => ({ ...it, value: children[at]! })) };
+  return "args" in e ? { ...e, args: children } : e;
+}
+
+/** Each node once, after its children. */
+export function nodesOf(root: Expression): Expression[] {
+  const all = new Set<Expression>();
+  const visit = (e: Expression): void => {
+    if (all.has(e)) return;
+    for (const child of childrenOf(e)) visit(child);
+    all.add(e);
+  };
+  visit(root);
+  return [...all];
+}
+
+/** Rewrites from the leaves up. Shared nodes stay shared. */
+export function transform(
+  root: Expression,
+  change: (e: Expression, original: Expression) => Expression,
+): Expression {
+  const done = new Map<Expression, Expression>();
+  for (const e of nodesOf(root))
+    done.set(
+      e,
+      change(
+        withChildren(
+          e,
+          childrenOf(e).map((it) => done.get(it)!),
+        ),
+        e,
+      ),
+    );
+  return done.get(root)!;
+}
+
+export function has(root: Expression, ...kinds: Expression["kind"][]): boolean {
+  return nodesOf(root).some(({ kind }) => kinds.includes(kind));
+}
+
+/** The number of nodes, if none were shared. */
+export function sizeOf(root: Expression): number {
+  const sizes = new Map<Expression, number>();
+  for (const e of nodesOf(root))
+    sizes.set(
+      e,
+      childrenOf(e).reduce((sum, it) => sum + sizes.get(it)!, 1),
+    );
+  return sizes.get(root)!;
+}
+
+export function field(of: Expression, name: string): Expression {
+  return { kind: "field", of, name };
+}
+
+/** Set for a chain of fields on the input, optional or not. */
+export function pathOf(e: Expression): Path | undefined {
+  if (e.kind !== "field") return e.kind === "input" ? [] : undefined;
+  const before = pathOf(e.of);
+  return before && [...before, e.name];
+}
+
+/** All maximal paths of the input that it reads. */
+export function pathsOf(root: Expression): Path[] {
+  const paths = new Map<string, Path>();
+  const pending = new Set([root]);
+  for (const e of pending) {
+    const path = pathOf(e);
+    if (path) paths.set(JSON.stringify(path), path);
+    else for (const child of childrenOf(e)) pending.add(child);
+  }
+  return [...paths.values()];
+}
+
+/** The children whose objects, or parts of them, may be in the value of `e`. */
+export function sourcesOf(e: Expression): readonly Expression[] {
+  if (e.kind === "sequence") return e.args.slice(-1);
+  if (e.kind === "call" && (givesPrimitive(e.name) || e.name === "new Date")) return [];
+  if (e.kind !== "operator") return childrenOf(e);
+  if (e.name === "[]") return e.args.slice(0, 1);
+  return SELECTS.test(e.name) ? e.args.slice(e.name === "?:" || e.name === "&&" ? 1 : 0) : [];
+}
+
+/** What tells a node from others with the same children, except for the value of a constant. */
+export function labelOf(e: Expression): string {
+  if (e.kind === "object") return JSON.stringify(e.parts.map(({ name, except }) => [name, except]));
+  return `${e.kind}${e.kind === "field" && e.isOptional ? "?" : ""} ${"name" in e ? e.name : ""}`;
+}
+
+export function isSame(a: Expression, b: Expression): boolean {
+  if (a === b) return true;
+  if (a.kind !== b.kind || a.kind === "opaque" || labelOf(a) !== labelOf(b)) return false;
+  if (a.kind === "constant" && b.kind === "constant") return Object.is(a.value, b.value);
+  const [ones, others] = [childrenOf(a), childrenOf(b)];
+  return ones.length === others.length && ones.every((it, at) => isSame(it, others[at]!));
+}
+
+/** Whether it is the constant null or undefined. */
+export function isMissing(e: Expression): boolean {
+  return e.kind === "constant" && (e.value === undefined || e.value === null);
+}

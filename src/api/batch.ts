@@ -94,8 +94,11 @@ export interface BatchReader {
   moveTo?(row: number): void;
 }
 
-/** Decodes the stored values that begin at these places, after their keys were read. */
-export type DecodeBatch = (bytes: NodeBuffer, starts: Int32Array) => Batch;
+/** Decodes the stored value that begins here, if it holds many records. `at` makes one of them. */
+export type DecodeChunk = (
+  bytes: NodeBuffer,
+  start: number,
+) => { readonly batch: Batch; at(row: number): unknown } | undefined;
 
 const ALL_ROWS = new Int32Array(BATCH_ROWS_MAX);
 for (let row = 0; row < BATCH_ROWS_MAX; row++) ALL_ROWS[row] = row;

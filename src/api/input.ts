@@ -17,7 +17,7 @@
 
 import type { DataType } from "../types/data-type.ts";
 import type { TypeName } from "../types/type-names.ts";
-import type { BatchReader, DecodeBatch, LookedAt } from "./batch.ts";
+import type { BatchReader, DecodeChunk, LookedAt } from "./batch.ts";
 import type { AnyCodec } from "./codec/codec.ts";
 import type { InputFile } from "./input-file.ts";
 import type { LineCounts } from "./results/counters.ts";
@@ -271,5 +271,5 @@ export interface StepSource {
   /** Set if a record is only its value, as in a dataset. */
   readonly hasNoKeys?: boolean;
   /** @internal */
-  readonly batchOf?: DecodeBatch;
+  readonly chunkOf?: DecodeChunk;
 }

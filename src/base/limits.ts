@@ -84,8 +84,8 @@ export const INPUT_FILES_MAX = 10_000_000;
 /** Map tasks of one job. */
 export const SPLITS_MAX = 1_000_000;
 /** A join sends a side to every slot if it has at most this many bytes, and this many records. */
-export const BROADCAST_BYTES_MAX = 16 * MIB;
-export const BROADCAST_RECORDS_MAX = 1_000_000;
+export const BROADCAST_BYTES_MAX = 32 * MIB;
+export const BROADCAST_RECORDS_MAX = 2_000_000;
 /** The values of one `of.list()` of one group. */
 export const LIST_BYTES_MAX = 32 * MIB;
 /** How deep the arrays and objects of a dataset's record may be nested. */

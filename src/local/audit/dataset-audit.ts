@@ -9,16 +9,19 @@
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { withCommas } from "../../base/wording/numbers.ts";
-import { storedCodecs } from "../../engine/query/operators/encoding/stored-records.ts";
+import { show } from "../../base/wording/show.ts";
 import { movedWork } from "../../engine/query/operators/moved-work.ts";
+import { storedReader } from "../../engine/query/operators/vectors/stored-chunks.ts";
+import { Vector } from "../../engine/query/operators/vectors/vector.ts";
 import type { Work } from "../../engine/query/operators/work.ts";
 import type { MapOutput } from "../../engine/shuffle/map-output.ts";
 import type { AnyTaskSpec, MapResult, ReduceResult } from "../../engine/task/task-spec.ts";
 import type { TaskFile } from "../../files/commit/part/written.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
 import { taskFilePath } from "../../files/commit/step-runs.ts";
-import { firstDifference, type RecordDifference, shownField } from "./first-difference.ts";
+import { firstDifference, type RecordDifference, SHOWN_CHARS_MAX } from "./first-difference.ts";
 
 /** A task that has succeeded, and how to run it again. */
 export interface DatasetTask {
@@ -128,17 +131,20 @@ function runOf({ work }: Written, file: TaskFile): RunRegion {
   return { path, offset: 0, lengthBytes, records, blockBytesMax };
 }
 
-/** Compares stored records, whose keys hold the shapes of this and later records. */
+/** Compares chunks of stored records. Equal records are cut into equal chunks. */
 function inOrder(): RecordDifference {
-  const codecs = [storedCodecs(), storedCodecs()] as const;
+  const readers = [storedReader(), storedReader()];
   return (a, b, isSame) => {
-    const readers = [a, b];
-    for (const [index, run] of readers.entries())
-      if (run) shownField(codecs[index]!.key, run, "key");
+    const chunks = [a, b].map((run, index) => (run ? readers[index]!(run) : new Vector()));
     if (isSame) return undefined;
-    const [one, other] = readers.map(
-      (run, index) => run && shownField(codecs[index]!.value, run, "value"),
+    const [first, second] = chunks as [Vector, Vector];
+    const isEqual = (row: number) => isDeepStrictEqual(first.at(row), second.at(row));
+    let row = 0;
+    while (row < Math.min(first.length, second.length) && isEqual(row)) row++;
+    const [one, other] = chunks.map((chunk) =>
+      row < chunk.length ? show(chunk.at(row), SHOWN_CHARS_MAX) : undefined,
     );
+    if (one === undefined && other === undefined) return "it gave other records";
     if (one === undefined) return `it gave ${other} only the second time`;
     if (other === undefined) return `it gave ${one} only the first time`;
     return one === other

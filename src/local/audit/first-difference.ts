@@ -14,7 +14,7 @@ import type { RunRegion } from "../../files/commit/region.ts";
 const BLOCK_BYTES = 1024 * 1024;
 /** The loop yields to the event loop after this many records, so the thread can react to Ctrl-C. */
 const TURN_RECORDS = 1000;
-const SHOWN_CHARS_MAX = 100;
+export const SHOWN_CHARS_MAX = 100;
 
 /** The codecs of the records in both runs. */
 export interface RecordCodecs {
@@ -113,7 +113,7 @@ function compareKeys(a: RunReader, b: RunReader): number {
   return a.keyBytes.compare(b.keyBytes, b.keyStart, b.keyEnd, a.keyStart, a.keyEnd);
 }
 
-export function shownField(codec: AnyCodec, run: RunReader, field: "key" | "value"): string {
+function shownField(codec: AnyCodec, run: RunReader, field: "key" | "value"): string {
   const reader = new ByteReader(run[`${field}Bytes`], run[`${field}Start`], run[`${field}End`]);
   try {
     return show(codec.readLast(reader), SHOWN_CHARS_MAX);

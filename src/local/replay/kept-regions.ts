@@ -8,12 +8,15 @@ import { closeSync, openSync, readFileSync, readSync, writeFileSync } from "node
 import { join } from "node:path";
 import type { Segment } from "../../api/input.ts";
 import type { ErasedDefinition } from "../../api/job.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { visitGroup } from "../../engine/plan/report/visit-group.ts";
 import type { RecordSource } from "../../engine/shuffle/record-source.ts";
 import { RunReader } from "../../engine/shuffle/run-file/run-reader.ts";
 import { RunWriter } from "../../engine/shuffle/run-file/run-writer.ts";
 import type { MapTaskSpec, ReduceTaskSpec } from "../../engine/task/task-spec.ts";
 import type { RunRegion } from "../../files/commit/region.ts";
+
+type Encoded = Pick<RecordSource, `${"key" | "value"}${"Bytes" | "Start" | "End"}`>;
 
 export type KeptSpec = MapTaskSpec | ReduceTaskSpec;
 
@@ -92,7 +95,7 @@ export async function copyRecord(
   const writer = new RunWriter(path);
   let bytes = 0;
   let count = 0;
-  const take = (record: RecordSource): boolean => {
+  const take = (record: Encoded): boolean => {
     const { keyBytes, keyStart, keyEnd, valueBytes, valueStart, valueEnd } = record;
     bytes += keyEnd - keyStart + valueEnd - valueStart;
     if (bytes > bytesMax) return false;
@@ -105,7 +108,7 @@ export async function copyRecord(
     const isWhole =
       spec.kind === "reduce"
         ? await visitGroup(job!, regions, ordinal, take, signal)
-        : visitRecord(regions, ordinal, take, job === undefined);
+        : await visitRecord(regions, ordinal, take, job === undefined);
     if (count === 0 || (spec.kind === "map" && !isWhole)) return undefined;
     const region = writer.endRegion();
     writer.finish();
@@ -121,14 +124,15 @@ export async function copyRecord(
 
 /**
  * Reads the sorted runs of a split up to the record with this ordinal, and calls `visit` for it.
- * If keys `holdShapes`, the records before it that have a key are needed to decode it, and are visited too.
+ * The runs of a dataset have column chunks; then it visits a chunk with only that record.
  */
-function visitRecord(
+async function visitRecord(
   regions: readonly RunRegion[],
   ordinal: number,
-  visit: (record: RecordSource) => boolean,
-  holdShapes: boolean,
-): boolean {
+  visit: (record: Encoded) => boolean,
+  hasChunks: boolean,
+): Promise<boolean> {
+  const chunks = hasChunks && (await import("../../engine/query/operators/vectors/chunks.ts"));
   let before = 0;
   for (const region of regions) {
     if (before + region.records <= ordinal) {
@@ -138,8 +142,18 @@ function visitRecord(
     const reader = new RunReader(region.path, region);
     try {
       while (reader.next()) {
-        if (before++ === ordinal) return visit(reader);
-        if (holdShapes && reader.keyEnd > reader.keyStart && !visit(reader)) return false;
+        const { keyBytes, valueBytes, valueStart } = reader;
+        const row = ordinal - before;
+        before += chunks ? chunks.rowsOfChunk(valueBytes, valueStart)! : 1;
+        if (before <= ordinal) continue;
+        if (!chunks) return visit(reader);
+        const [chunk, to] = [
+          new chunks.ChunkReader().read(valueBytes, valueStart),
+          new ByteWriter(),
+        ];
+        chunks.writeChunk(to, chunk, row, row + 1);
+        const value = { valueBytes: to.bytes, valueStart: 0, valueEnd: to.position };
+        return visit({ keyBytes, keyStart: 0, keyEnd: 0, ...value });
       }
     } finally {
       reader.close();

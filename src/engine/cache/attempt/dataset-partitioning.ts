@@ -1,7 +1,7 @@
 /**
  * Sends the records of a dataset's map output through the shuffle again, as those of another task
- * and for other partitions. `operators/shuffle/shuffle-writer.ts` shows their bytes, and this file must
- * follow it.
+ * and for other partitions. `operators/shuffle/shuffle-writer.ts` shows their bytes, and this file
+ * must follow it.
  */
 
 import { skipInt } from "../../../api/codec/int.ts";
@@ -9,6 +9,7 @@ import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import { hashBytes } from "../../../base/bytes/hash.ts";
 import { readNumber } from "../../query/operators/encoding/record-decoder.ts";
 import { writeNumber } from "../../query/operators/encoding/record-encoder.ts";
+import { partitionOfBucket } from "../../query/operators/shuffle/buckets.ts";
 import { MapOutputCollector } from "../../shuffle/collect/map-output-collector.ts";
 import type { MapOutput } from "../../shuffle/map-output.ts";
 import { type PartitionOf, rangePartitionOf } from "../../shuffle/partition-of.ts";
@@ -59,7 +60,11 @@ export class DatasetPartitioning {
     this.#reader.reset(bytes, start, end);
     skipInt(this.#reader, "int()");
     if (this.#reader.position === groupEnd) return 0;
-    return (hashBytes(bytes, start, groupEnd) >>> 0) % this.#spec.partitions;
+    const { partitions } = this.#spec;
+    return (
+      partitionOfBucket(bytes, this.#reader.position, partitions) ??
+      (hashBytes(bytes, start, groupEnd) >>> 0) % partitions
+    );
   }
 
   finish(): MapOutput {

@@ -12,6 +12,11 @@ import { fieldUsesOf } from "../../query/expressions/field-uses.ts";
 import type { Work, WorkLink } from "../../query/operators/work.ts";
 import type { WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Operator } from "../../query/physical/operators.ts";
+import {
+  joinProjection,
+  shuffleProjection,
+  storedProjection,
+} from "../../query/physical/projections.ts";
 import type { StepCode, StepJob } from "../../task/step-code.ts";
 
 /** What the cache needs of a `StepPlan`. */
@@ -171,11 +176,20 @@ class DatasetParts {
       if (how === "stored" && place === 0) return "stored";
       const channel = shuffles.indexOf(id);
       const output = outputs.findIndex((each) => each.id === id);
-      if (how === "reduced" || channel === -1) return [this.#fieldsOf(operator), channel, output];
+      const stored = output !== -1 && storedProjection(this.#graph, operator);
+      if (how === "reduced" || channel === -1)
+        return [this.#fieldsOf(operator), channel, output, stored];
       // The function of each group, and its sides, belong to the reduce tasks.
       const isCalled = operator.kind === "groups" && typeof operator.each === "function";
       const sent = isCalled ? { ...operator, each: 0, sides: [], needs: [] } : operator;
-      return [this.#fieldsOf(sent), channel, isCalled];
+      const projections = links
+        .filter(([, to]) => to === id)
+        .map(([, , port]) =>
+          operator.kind === "join"
+            ? joinProjection(this.#graph, operator, port)
+            : shuffleProjection(this.#graph, operator),
+        );
+      return [this.#fieldsOf(sent), channel, isCalled, projections];
     });
     const placed = links.map(([from, to, port]) => [ids.indexOf(from), ids.indexOf(to), port]);
     const hasSink = operators.some(

@@ -29,7 +29,6 @@ import type {
 import type { WholeGraph } from "../physical/add-writers.ts";
 import { functionsAt } from "../physical/operators.ts";
 import { RecordEncoder } from "./encoding/record-encoder.ts";
-import { storedFormat } from "./encoding/stored-records.ts";
 import { Flow } from "./flow.ts";
 import { FlowLoop } from "./flow-loop.ts";
 import type { FlowTask, Push, TakeBatch } from "./flow-task.ts";
@@ -38,6 +37,7 @@ import { channelReducer, channelSink } from "./shuffle/channels.ts";
 import { type ReducedChannel, ResultsReader } from "./shuffle/results-reader.ts";
 import { ShuffleGroups } from "./shuffle/shuffle-groups.ts";
 import { type ShuffleOutput, ShuffleWriter } from "./shuffle/shuffle-writer.ts";
+import { storedFormat } from "./vectors/stored-chunks.ts";
 import type { Work } from "./work.ts";
 
 /** The format that reads a split. A split without segments is read as an empty run. */
@@ -166,7 +166,6 @@ export async function runFlowReduce(
     sums.REDUCE_INPUT_GROUPS = groups?.groups ?? 0;
     sums.REDUCE_INPUT_RECORDS = groups?.records ?? 0;
     sums.REDUCE_SKIPPED_GROUPS = loop.guard.bad.list.length;
-    sums.SPILLED_RECORDS = merged?.spilledRecords ?? 0;
     return context.counters();
   };
   try {
@@ -191,6 +190,7 @@ export async function runFlowReduce(
       });
     }
     merged = mergeRuns(regions, { memoryBytes, directory, fileName, area: memory.forMerge });
+    sums.SPILLED_RECORDS += merged.spilledRecords;
     groups = new ShuffleGroups(merged, progress);
     const { isGuarded } = loop.units;
     reader = new ResultsReader(groups, channels, {

@@ -51,7 +51,7 @@ export interface Sink {
   check(record: unknown): void;
   push: Push;
   /** False if it has taken no record of the batch, and must get them one by one. */
-  takeBatch?(batch: Batch): boolean;
+  takeBatch?(batch: Batch, base?: number): boolean;
   /** Called after the last record. */
   finish?(): void | Promise<void>;
   /** Closes its files after a failure. */

@@ -17,6 +17,7 @@ import { CollectingSink, takesBatches } from "./collect/collecting-sink.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
 import { type FlowTask, makerOf, type Push, type Sink, type TakeBatch } from "./flow-task.ts";
 import { BroadcastJoin } from "./join/broadcast-join.ts";
+import { isFiltered, runtimeFilter } from "./join/runtime-filter.ts";
 import { FieldWatch, narrowPush } from "./narrow.ts";
 import { narrowBatches, usesOf } from "./narrow-batches.ts";
 import { outputSink, shapesSink } from "./outputs.ts";
@@ -107,7 +108,7 @@ export class Flow {
   async #into(operator: Operator, port: number): Promise<Push> {
     const push = await this.#operatorPush(operator, port);
     const { fields } = operator.reads[port]!;
-    if (fields.length === 0) return push;
+    if (fields.length === 0 || (operator.kind === "join" && operator.isRuntimeFilter)) return push;
     const watch = new FieldWatch(fields, operator.calls[0]?.site ?? operator.site);
     this.#endings.push({ finish: () => watch.finish(this.#parts.task) });
     const take = this.#ways.takerOf(push);
@@ -132,6 +133,7 @@ export class Flow {
           new Calls(task, operator, await sideValues(task, operator.sides), units, next),
         );
       case "join": {
+        if (operator.isRuntimeFilter) return await this.#filterPush(operator, port, next);
         const join = await BroadcastJoin.open(task, operator, port);
         const takeNext = this.#ways.into(next, operator);
         this.#endings.push(join);
@@ -158,12 +160,13 @@ export class Flow {
     const mayCollect = task.spec.kind === "map" && this.#allowsBatches && "picked" in operator;
     const collects = mayCollect && takesBatches(sink);
     const next = this.#entryOf(collects ? new CollectingSink(sink, operator, port) : sink);
-    if (operator.kind !== "join" || port === 0 || !task.work.sieved?.includes(operator.id))
-      return next;
-    const join = await BroadcastJoin.open(task, operator, port);
-    this.#endings.push(join);
-    const taker = this.#ways.changing(operator, (batch) => join.matchingRows(batch), next);
-    return this.#ways.add(join.matching(next), taker);
+    const hasFilter = operator.kind === "join" && isFiltered(task.work, operator, port);
+    return hasFilter ? await this.#filterPush(operator, port, next) : next;
+  }
+
+  async #filterPush(join: OperatorOf<"join">, port: number, next: Push): Promise<Push> {
+    const { push, change } = await runtimeFilter(this.#parts.task, join, port, next);
+    return this.#ways.add(push, this.#ways.changing(join, change, next));
   }
 
   async #narrowPush(operator: OperatorOf<"map" | "flatMap" | "filter">, next: Push): Promise<Push> {

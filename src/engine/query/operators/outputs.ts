@@ -1,20 +1,30 @@
 /** The sinks that write files: runs for later steps, and parts of the run's outputs. */
 
+import { BATCH_ROWS_MAX, valueAt } from "../../../api/batch.ts";
+import type { Site } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
 import type { ErasedDefinition } from "../../../api/job.ts";
+import { assert } from "../../../base/assert.ts";
+import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { SheafError } from "../../../base/error.ts";
-import { VALUE_BYTES_MAX } from "../../../base/limits.ts";
+import { KIB, VALUE_BYTES_MAX } from "../../../base/limits.ts";
 import { openRecordWriter } from "../../../formats/records/record-writer.ts";
 import { Shapes } from "../../../formats/records/shapes.ts";
+import { RunWriter } from "../../shuffle/run-file/run-writer.ts";
 import { valueTooLarge } from "../../task/emit/emitted-size.ts";
 import { openSink } from "../../task/reduce/reduce-sink.ts";
 import type { OpenFile } from "../../task/task-files.ts";
 import type { Operator, OperatorOf } from "../physical/operators.ts";
+import { type Projection, storedProjection } from "../physical/projections.ts";
+import { asBatch, asColumn } from "./batches/columns.ts";
 import { RowBytes } from "./batches/row-bytes.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
 import { StoredRecordsWriter, storedCodecs } from "./encoding/stored-records.ts";
 import { type FlowTask, makerOf, type Push, type Sink } from "./flow-task.ts";
 import { readSide } from "./sides.ts";
+import { writeChunk } from "./vectors/chunks.ts";
+import { Projector } from "./vectors/projector.ts";
+import { RowBuffer } from "./vectors/row-buffer.ts";
 
 /** Writes the records of an operator: as parts if it is a `write`, and else as a run. */
 export async function outputSink(
@@ -24,14 +34,10 @@ export async function outputSink(
 ): Promise<Sink> {
   const destination =
     operator.kind === "write" ? task.work.destinations[operator.output] : undefined;
-  if (
-    destination === undefined ||
-    task.work.writesRuns === true ||
-    destination.format === "sink" ||
-    destination.format === "records"
-  ) {
-    return await encodedSink(task, operator, open());
-  }
+  if (destination === undefined || task.work.writesRuns === true)
+    return projected(storedProjection(task.graph, operator), runSink(task, operator, open()));
+  if (destination.format === "sink" || destination.format === "records")
+    return await encodedSink(task, operator as OperatorOf<"write">, open());
   const shapes: unknown[] = [];
   for (const need of operator.needs) await readSide(task, need, (summary) => shapes.push(summary));
   const tasks = task.spec.kind === "reduce" ? task.work.partitions : undefined;
@@ -69,37 +75,88 @@ function atLineOf(operator: Operator, push: Push): Push {
   };
 }
 
-/** Writes encoded records: a run, a part for a program, or the file from which a sink is fed. */
-async function encodedSink(task: FlowTask, operator: Operator, file: OpenFile): Promise<Sink> {
+/** Gives a sink only these fields of its records. */
+export function projected(projection: Projection, sink: Sink): Sink {
+  if (projection === "all") return sink;
+  const projector = new Projector(projection);
+  return {
+    ...sink,
+    check: (record) => sink.check(projector.value(record)),
+    push: (record) => sink.push(projector.value(record)),
+    takeBatch: (batch, base) =>
+      sink.takeBatch!(asBatch(projector.column(asColumn(batch)), batch.rows), base),
+  };
+}
+
+/** Twice this, and a record of the greatest size, fit a block of a run. */
+const CHUNK_SIZE = { rowsMax: BATCH_ROWS_MAX, bytes: 384 * KIB };
+
+/** Writes a run of column chunks, for later steps. */
+function runSink({ progress }: FlowTask, operator: Operator, file: OpenFile): Sink {
+  const [run, value, site] = [new RunWriter(file.path), new ByteWriter(), makerOf(operator)];
+  let records = 0;
+  const buffer = new RowBuffer(CHUNK_SIZE, (chunk) => {
+    value.position = 0;
+    writeChunk(value, chunk);
+    run.write(value.bytes, 0, 0, value.bytes, 0, value.position);
+    records += chunk.length;
+  });
+  return {
+    check: sizeCheck(site),
+    push: (record) => buffer.add(record, site),
+    takeBatch(batch, base) {
+      const column = asColumn(batch);
+      for (const row of buffer.append(column, batch.rows)) {
+        progress.blame(base! + row);
+        buffer.add(valueAt(column, row), site);
+      }
+      return true;
+    },
+    finish() {
+      buffer.flush();
+      const { lengthBytes: bytes, blockBytesMax } = run.endRegion();
+      run.finish();
+      return file.complete({ records, bytes, blockBytesMax });
+    },
+    discard: () => run.discard(),
+  };
+}
+
+function sizeCheck(site: Site): Sink["check"] {
+  const copier = new RecordCopier();
+  return (record) => {
+    const bytes = copier.check(record, site);
+    if (bytes > VALUE_BYTES_MAX) throw valueTooLarge(bytes);
+  };
+}
+
+/** Writes encoded records: a part for a program, or the file from which a sink is fed. */
+async function encodedSink(
+  task: FlowTask,
+  operator: OperatorOf<"write">,
+  file: OpenFile,
+): Promise<Sink> {
   const { spec, graph, work, progress } = task;
-  const isPart = operator.kind === "write" && work.writesRuns !== true;
-  const how = isPart ? graph.outputs[operator.output]!.how : undefined;
-  const destination = isPart ? work.destinations[operator.output] : undefined;
+  const { how } = graph.outputs[operator.output]!;
+  const destination = work.destinations[operator.output];
   const { key, value: result } = storedCodecs();
   const job = { key, result, output: () => how } as unknown as ErasedDefinition;
   const place = {
-    output: isPart ? "part" : "step",
+    output: "part",
     asRecords: destination?.format === "records",
     outputPath: file.path,
     fileName: `${spec.fileName}.${operator.id}`,
     outputName: destination?.name,
   } as const;
   const sink = await openSink({ ...spec, ...place }, job, undefined, () => progress.showAlive());
-  const [writer, copier] = [new StoredRecordsWriter(sink), new RecordCopier()];
-  const site = makerOf(operator);
+  const [writer, site] = [new StoredRecordsWriter(sink), makerOf(operator)];
   return {
-    check(record) {
-      const bytes = copier.check(record, site);
-      if (bytes > VALUE_BYTES_MAX) throw valueTooLarge(bytes);
-    },
+    check: sizeCheck(site),
     push: (record) => writer.write(record, site),
-    // A sink or a format of the user's may refuse a record, which then has to be named.
-    takeBatch: (batch) => !isPart && writer.writeBatch(batch),
     async finish() {
       const written = await sink.finish();
-      if (written.kind === "part") return file.complete(written.part);
-      const { records, lengthBytes: bytes, blockBytesMax } = written.run;
-      file.complete({ records, bytes, blockBytesMax });
+      assert(written.kind === "part", "a part was asked for");
+      file.complete(written.part);
     },
     discard: () => sink.discard(),
   };

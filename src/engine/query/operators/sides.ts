@@ -3,10 +3,10 @@
  * a task first needs it, and is kept for the later tasks of the thread.
  */
 
+import { type Batch, valueAt } from "../../../api/batch.ts";
 import type { SideNode } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
 import { whileFetching } from "../../../base/attempt-use.ts";
-import { ByteReader } from "../../../base/bytes/bytes.ts";
 import { SheafError } from "../../../base/error.ts";
 import { MIB } from "../../../base/limits.ts";
 import { counted } from "../../../base/wording/numbers.ts";
@@ -18,10 +18,11 @@ import { RunReader } from "../../shuffle/run-file/run-reader.ts";
 import { FinalSharedFailure, rootCauseOf, SharedFailure } from "../../task/record-failure.ts";
 import { getterOf } from "../physical/graph-builder.ts";
 import type { NamedSide, Operator } from "../physical/operators.ts";
-import type { RecordDecoder } from "./encoding/record-decoder.ts";
-import { storedCodecs } from "./encoding/stored-records.ts";
+import { asColumn } from "./batches/columns.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { COPY_FIRST, checksumOf, freezeAll, freezeEntries } from "./frozen-values.ts";
+import { batchOf } from "./vectors/chunks.ts";
+import { storedReader } from "./vectors/stored-chunks.ts";
 
 /** Sides that the running step does not use are kept while they take at most this together. */
 const IDLE_BYTES_MAX = 64 * MIB;
@@ -157,45 +158,33 @@ export async function readSide(
   stored: Operator,
   take: (record: unknown) => void,
 ): Promise<void> {
-  await readSideBytes(task, stored, (bytes, starts, ends, decoder) => {
-    for (let i = 0; i < starts.length; i++) {
-      reader.reset(bytes, starts[i]!, ends[i]!);
-      take(decoder.read(reader));
-    }
+  await readSideBatches(task, stored, (batch) => {
+    const records = asColumn(batch);
+    for (const row of batch.rows) take(valueAt(records, row));
   });
 }
 
-/** Takes some records that follow each other in `bytes`, with a few other bytes between them. */
-type TakeBytes = (
-  bytes: Buffer,
-  starts: Int32Array,
-  ends: Int32Array,
-  decoder: RecordDecoder,
-) => void;
+export function sideRecords(task: FlowTask, stored: Operator): number {
+  return runsOf(task, stored).reduce((sum, run) => sum + run.records, 0);
+}
 
-const TAKEN_RECORDS_MAX = 1024;
-const reader = new ByteReader();
-
-/** As `readSide`, without decoding the records. */
-export async function readSideBytes(
+/** As `readSide`, in batches. */
+export async function readSideBatches(
   task: FlowTask,
   stored: Operator,
-  take: TakeBytes,
+  take: (batch: Batch) => void,
 ): Promise<void> {
-  const { key, decoder } = storedCodecs();
-  const [starts, ends] = [new Int32Array(TAKEN_RECORDS_MAX), new Int32Array(TAKEN_RECORDS_MAX)];
+  const read = storedReader();
   for (const region of runsOf(task, stored)) {
     const onAlive = (): void => task.progress.showAlive();
     const here = await whileFetching(downloadOnce(region, task.spec.directory, onAlive));
     const run = new RunReader(here.path, here);
     try {
       while (run.next()) {
-        reader.reset(run.keyBytes, run.keyStart, run.keyEnd);
-        key.readLast(reader);
-        const count = run.valuesOfKey(starts, ends, 0, starts.length);
-        take(run.valueBytes, starts.subarray(0, count), ends, decoder());
+        const chunk = read(run);
+        take(batchOf(chunk));
         onAlive();
-        if (task.progress.pacer?.isDue(count)) await task.progress.pacer.pause();
+        if (task.progress.pacer?.isDue(chunk.length)) await task.progress.pacer.pause();
       }
     } finally {
       run.close();
@@ -208,7 +197,7 @@ async function loadRecords(task: FlowTask, node: SideNode, stored: Operator): Pr
   const runs = runsOf(task, stored);
   const { memoryBytes } = task.spec;
   if (objectBytes(runs) > memoryBytes) {
-    const records = runs.reduce((sum, run) => sum + run.records, 0);
+    const records = sideRecords(task, stored);
     const message =
       `Cannot give each slot this dataset whole: its ${counted(records, "record")} would take about ` +
       `${sizeInWords(objectBytes(runs))}, and a slot has ${sizeInWords(memoryBytes)}. Use join() or ` +

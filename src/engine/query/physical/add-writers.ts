@@ -31,6 +31,8 @@ export interface WholeGraph extends Graph {
   readonly sources: readonly ReadSource[];
   /** One for each output of the run. */
   readonly writers: readonly Operator[];
+  /** By id: see `usedFields`. */
+  readonly used: readonly FieldUse[];
 }
 
 /** `destinations` has one entry for each output of the graph. */
@@ -76,7 +78,7 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
     }
     return [{ ...source, operator, fields, format: format.only!(fields) }];
   });
-  return { ...graph, operators, sources, writers };
+  return { ...graph, operators, sources, writers, used };
 }
 
 /**

@@ -51,27 +51,6 @@ function errorOf(call: () => unknown): unknown {
 }
 
 describe("a run file", () => {
-  it("gives the values of a key several at a time", () => {
-    const sizes = fc.array(fc.constantFrom(0, 1, 127, 128, 16_383, 16_384), { size: "large" });
-    fc.assert(
-      fc.property(sizes, fc.constantFrom(200, 65536), fc.nat(9), (lengths, blockBytes, more) => {
-        const records = lengths.map((length, i) => encoded(i < 7 ? "" : "k", "v".repeat(length)));
-        const reader = new RunReader(path, write([records], blockBytes).regions[0]!);
-        const [starts, ends] = [new Int32Array(11), new Int32Array(11)];
-        const found = [];
-        while (reader.next()) {
-          const key = Buffer.from(reader.keyBytes.subarray(reader.keyStart, reader.keyEnd));
-          const end = reader.valuesOfKey(starts, ends, 1, 2 + more);
-          for (let i = 1; i < end; i++)
-            found.push({ key, value: Buffer.from(reader.valueBytes.subarray(starts[i], ends[i])) });
-        }
-        reader.close();
-        expect(found).toEqual(records);
-      }),
-      { numRuns: 30 },
-    );
-  });
-
   it("returns the written records by region, with blocks of any size", () => {
     const regions = fc.array(anyRecords, { minLength: 1, maxLength: 5 });
     fc.assert(

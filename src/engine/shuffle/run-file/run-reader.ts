@@ -110,20 +110,9 @@ export class RunReader implements RecordSource {
     return true;
   }
 
-  /**
-   * Notes where the current value begins and ends, at the index `first`, and so for the next
-   * records of this key and block, below the index `limit`. It may stop earlier. Returns the next
-   * index; the last of these records is then the current one.
-   */
-  valuesOfKey(starts: Int32Array, ends: Int32Array, first: number, limit: number): number {
-    starts[first] = this.valueStart;
-    ends[first] = this.valueEnd;
-    const next = shortValues(this.valueBytes, this.#blockEnd, starts, ends, first + 1, limit);
-    this.#records += next - first - 1;
-    this.valueStart = starts[next - 1]!;
-    this.valueEnd = this.#cursor = ends[next - 1]!;
-    this.staysValid = this.#cursor < this.#blockEnd;
-    return next;
+  /** Counts the current value as so many of the region's records. */
+  countAs(records: number): void {
+    this.#records += records - 1;
   }
 
   /** The bytes of the region up to the end of the current record. */
@@ -160,26 +149,4 @@ export class RunReader implements RecordSource {
     }
     throw this.#blocks.corruptRecord(this.#cursor, "there is an incomplete number");
   }
-}
-
-/** Follows records that repeat the key and whose length has one or two bytes. */
-function shortValues(
-  bytes: Buffer,
-  blockEnd: number,
-  starts: Int32Array,
-  ends: Int32Array,
-  first: number,
-  limit: number,
-): number {
-  let index = first;
-  for (let at = ends[first - 1]!; index < limit && at + 3 <= blockEnd; index++) {
-    const low = bytes[at + 1]!;
-    const high = bytes[at + 2]! & -(low >> 7);
-    const start = at + 2 + (low >> 7);
-    const end = start + (low & 0x7f) + (high << 7);
-    if (bytes[at] !== 0 || high >= 0x80 || end > blockEnd) break;
-    starts[index] = start;
-    ends[index] = at = end;
-  }
-  return index;
 }

@@ -3,7 +3,7 @@
  * the runs that the reduce tasks of that step wrote.
  */
 
-import { BATCH_ROWS_MAX, type Batch, type BatchReader } from "../../../api/batch.ts";
+import { type Batch, type BatchReader, type DecodeChunk, rowRange } from "../../../api/batch.ts";
 import type { InputFormat, RecordReader, Segment, Split, StepSource } from "../../../api/input.ts";
 import { asStored, isRemote } from "../../../api/input.ts";
 import { jsonText } from "../../../api/json/json-text.ts";
@@ -46,65 +46,69 @@ class StepReader implements RecordReader<unknown, unknown>, BatchReader {
   #bytesBefore = 0;
   #run: RunReader | undefined;
   readonly batches: BatchReader | undefined;
-  /** Where the values of the latest batch begin and end, and the offset of its first one. */
-  readonly #starts = new Int32Array(BATCH_ROWS_MAX);
-  readonly #ends = new Int32Array(BATCH_ROWS_MAX);
+  /** Set if the run's current value holds many records. Its row 0 has the offset `#firstOffset`. */
+  #chunk: ReturnType<DecodeChunk>;
   #firstOffset = 0;
-  #valueStart = 0;
-  #valueEnd = 0;
+  /** How many records the current value has, and how many of them were read. */
+  #rows = 0;
+  #taken = 0;
 
   constructor(source: StepSource, split: Split, fetchRun: FetchRun | undefined) {
     this.#source = source;
     this.#split = split;
     this.#fetchRun = fetchRun;
-    this.batches = source.batchOf && this;
+    this.batches = source.chunkOf && this;
   }
 
-  /** A batch has the records of one block. */
   nextBatch(rowsMax: number): Batch | undefined {
-    this.#firstOffset = this.position.offset + 1;
-    const count = this.#readBlock(rowsMax);
-    if (count === 0) return undefined;
-    return this.#source.batchOf!(this.#run!.valueBytes, this.#starts.subarray(0, count));
+    if (!this.#hasRows() || this.#chunk === undefined) return undefined;
+    const rows = rowRange(this.#taken, Math.min(this.#rows, this.#taken + rowsMax));
+    this.#taken += rows.length;
+    this.showRow(this.#taken - 1);
+    return { ...this.#chunk.batch, rows };
   }
 
-  #readBlock(rowsMax: number): number {
-    let count = 0;
-    while (count < rowsMax && (count === 0 || this.#run!.staysValid) && this.next()) {
-      count = this.#run!.valuesOfKey(this.#starts, this.#ends, count, rowsMax);
-      this.showRow(count - 1);
-    }
-    return count;
+  #hasRows(): boolean {
+    if (this.#taken < this.#rows) return true;
+    const run = this.#run;
+    if (run === undefined || !run.next()) return false;
+    this.#chunk = this.#source.chunkOf?.(run.valueBytes, run.valueStart);
+    this.#firstOffset += this.#rows;
+    this.#rows = this.#chunk?.batch.rows.length ?? 1;
+    this.#taken = 0;
+    run.countAs(this.#rows);
+    return true;
   }
 
   showRow(row: number): void {
     this.position.offset = this.#firstOffset + row;
-    this.#valueStart = this.#starts[row]!;
-    this.#valueEnd = this.#ends[row]!;
     this.#hasValue = false;
   }
 
   get bytesRead(): number {
-    return this.#bytesBefore + (this.#run?.bytesRead ?? 0);
+    const run = this.#run;
+    if (run === undefined || this.#rows === 0) return this.#bytesBefore;
+    const unread = (run.valueEnd - run.valueStart) * (1 - this.#taken / this.#rows);
+    return this.#bytesBefore + run.bytesRead - Math.floor(unread);
   }
 
   next(): boolean {
-    const run = this.#run;
-    if (run === undefined || !run.next()) return false;
-    this.position.offset++;
+    if (!this.#hasRows()) return false;
+    const run = this.#run!;
+    this.showRow(this.#taken++);
     this.#reader.reset(run.keyBytes, run.keyStart, run.keyEnd);
     this.key = this.#source.key.readLast(this.#reader);
-    this.#valueStart = run.valueStart;
-    this.#valueEnd = run.valueEnd;
-    this.#hasValue = false;
     return true;
   }
 
   /** Decoded when it is asked for, because a sample passes over most records. */
   get value(): unknown {
     if (this.#hasValue) return this.#value;
-    this.#reader.reset(this.#run!.valueBytes, this.#valueStart, this.#valueEnd);
-    this.#value = this.#source.value.readLast(this.#reader);
+    const run = this.#run!;
+    this.#reader.reset(run.valueBytes, run.valueStart, run.valueEnd);
+    this.#value = this.#chunk
+      ? this.#chunk.at(this.position.offset - this.#firstOffset)
+      : this.#source.value.readLast(this.#reader);
     this.#hasValue = true;
     return this.#value;
   }
@@ -134,6 +138,7 @@ class StepReader implements RecordReader<unknown, unknown>, BatchReader {
     // In the output of a step, the position counts records, because byte offsets would not help
     // users.
     this.position.offset = -1;
+    this.#firstOffset = this.#rows = this.#taken = 0;
     return true;
   }
 
@@ -143,9 +148,9 @@ class StepReader implements RecordReader<unknown, unknown>, BatchReader {
   }
 
   content(bytesMax: number): Uint8Array | undefined {
-    const { keyStart, keyEnd } = this.#run!;
+    const { keyStart, keyEnd, valueStart, valueEnd } = this.#run!;
     // Checked before the conversion to text, which takes several times as much memory.
-    if (keyEnd - keyStart + this.#valueEnd - this.#valueStart > bytesMax) return undefined;
+    if (keyEnd - keyStart + (valueEnd - valueStart) / this.#rows > bytesMax) return undefined;
     const value = jsonText(this.value);
     const { hasNoKeys } = this.#source;
     const json = Buffer.from(hasNoKeys ? value : `{"key":${jsonText(this.key)},"value":${value}}`);

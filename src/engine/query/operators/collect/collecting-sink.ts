@@ -132,9 +132,9 @@ export class CollectingSink implements Sink {
     if (this.#loss > LOSS_MAX) this.rows = undefined;
   }
 
-  takeBatch(batch: Batch): boolean {
+  takeBatch(batch: Batch, base?: number): boolean {
     this.#send();
-    return this.#sink.takeBatch(batch);
+    return this.#sink.takeBatch(batch, base);
   }
 
   finish(): void | Promise<void> {

@@ -58,6 +58,8 @@ export const TAG = {
   arrayWithFields: 22,
   /** A `Decimal`: its digits follow as a bigint, and its scale as a number. */
   decimal: 23,
+  /** Not a value, but many records as columns (`vectors/chunks.ts`). */
+  chunk: 24,
 } as const;
 
 export const SMALL_NUMBERS = 0x40;

@@ -1,23 +1,16 @@
 /**
- * Records of a dataset in a file of keys and values: a run for a later step, or a part for a
- * program or a sink. The value is the record. The key is empty, unless the record is the first to
+ * Records of a dataset in a file of keys and values: a part for a program or a sink, or a run of
+ * an earlier version. The value is the record. The key is empty, unless the record is the first to
  * have some shapes: then it lists them, as JSON. So a file is read from its beginning.
  */
 
-import { type Batch, rowRange } from "../../../../api/batch.ts";
 import type { AnyCodec } from "../../../../api/codec/codec.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
-import type { InputFormat } from "../../../../api/input.ts";
 import { AssertionError } from "../../../../base/assert.ts";
 import { type ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { VALUE_BYTES_MAX } from "../../../../base/limits.ts";
-import { LIST } from "../../../../kernels/row-lists.ts";
 import { valueTooLarge } from "../../../task/emit/emitted-size.ts";
 import type { ReduceSink } from "../../../task/reduce/reduce-sink.ts";
-import { ColumnDecoder } from "../batches/column-decoder.ts";
-import { asBatch, asColumn, isWhole } from "../batches/columns.ts";
-import { RowBytes } from "../batches/row-bytes.ts";
-import { valueParts } from "../batches/row-parts.ts";
 import { RecordDecoder } from "./record-decoder.ts";
 import { RecordEncoder, type Shape } from "./record-encoder.ts";
 
@@ -41,21 +34,6 @@ export class StoredRecordsWriter {
     this.#add(value.bytes, 0, value.position);
   }
 
-  /** False if the records must be written one by one. */
-  writeBatch(batch: Batch): boolean {
-    const rows = isWhole(batch) ? RowBytes.current() : undefined;
-    rows?.enter(batch.rows);
-    const plan = rows?.plan(valueParts(asColumn(batch), batch.rows, this.#encoder));
-    if (rows === undefined || plan === undefined) return false;
-    const { words, memory } = rows;
-    rows.slices(plan.rowsMax, (first, count) => {
-      plan.write(first, count);
-      for (let i = 0; i < count; i++)
-        this.#add(memory.scratch, words[(LIST.starts >> 2) + i]!, words[(LIST.ends >> 2) + i]!);
-    });
-    return true;
-  }
-
   #add(bytes: Buffer, start: number, end: number): void {
     const { shapes } = this.#encoder;
     let key = NO_KEY;
@@ -71,8 +49,6 @@ export class StoredRecordsWriter {
 export interface StoredCodecs {
   readonly key: AnyCodec;
   readonly value: AnyCodec;
-  /** That of the values after the latest key. */
-  readonly decoder: () => RecordDecoder;
 }
 
 export function storedCodecs(): StoredCodecs {
@@ -89,7 +65,7 @@ export function storedCodecs(): StoredCodecs {
     for (const shape of more) shapes.push(shape);
   };
   const value = readingCodec((reader) => decoder.read(reader));
-  return { key: readingCodec(readShapes), value, decoder: () => decoder };
+  return { key: readingCodec(readShapes), value };
 }
 
 function readingCodec(readLast: (reader: ByteReader) => unknown): AnyCodec {
@@ -103,20 +79,6 @@ function readingCodec(readLast: (reader: ByteReader) => unknown): AnyCodec {
   };
 }
 
-function unused(): never {
+export function unused(): never {
   throw new AssertionError("stored records are only read, and only through openReader");
-}
-
-/** The format of one reader of the runs that an earlier step has stored. */
-export function storedFormat(): InputFormat<unknown, unknown> {
-  const { key, value, decoder } = storedCodecs();
-  const columns = new ColumnDecoder();
-  const batchOf = (bytes: Buffer, starts: Int32Array): Batch => {
-    const rows = rowRange(0, starts.length);
-    columns.begin(bytes, rows);
-    columns.cursors.set(starts);
-    return asBatch(columns.read(decoder()), rows);
-  };
-  const step = { key, value, batchOf, job: {}, hasNoKeys: true };
-  return { name: "an earlier step", splittable: false, offsetUnit: "record", step, open: unused };
 }

@@ -1,58 +1,233 @@
-/** What both kinds of join share. */
+/**
+ * The keys of a batch in a normal form, for hash tables, runtime filters and buckets. Keys that are
+ * equal by value (`encoding/keys.ts`) have the same form, and the same two words or bytes.
+ */
 
-import type { Column } from "../../../../api/batch.ts";
-import { Decimal } from "../../../../types/decimal.ts";
-import type { OperatorOf } from "../../physical/operators.ts";
-import { keyNames } from "../../physical/schema/casts.ts";
-import type { FlowTask } from "../flow-task.ts";
+import { BATCH_ROWS_MAX, type Column, type TextColumn, valueAt } from "../../../../api/batch.ts";
+import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
+import type { Site } from "../../../../api/dataset/nodes.ts";
+import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { hashBytes, mixHash } from "../../../../base/bytes/hash.ts";
+import { restNanos, timeValue } from "../../../../base/fine-date.ts";
+import { LIST } from "../../../../kernels/row-lists.ts";
+import { Decimal, exactNumber, powerOfTen } from "../../../../types/decimal.ts";
+import { fieldsOf, presentRows } from "../batches/columns.ts";
+import { RowBytes } from "../batches/row-bytes.ts";
+import { orderedKeyParts } from "../batches/row-parts.ts";
+import { writeOrderedKey } from "../encoding/keys.ts";
+import { KEY_TYPE, typesOfKey } from "./key-types.ts";
 
-/** In a shuffle, the order of the sides within a group. */
-export const RIGHT = 0;
-export const LEFT = 1;
+/** The key or a part of it is missing, so it has no match. */
+export const MISSING = 0;
+/** The value cannot be a key. */
+export const INVALID = 1;
+/** The words are an int32 and 0, two int32, or the bits of a double. */
+export const INTEGER = 2;
+const PAIR = 3;
+const DOUBLE = 4;
+const DATE = 5;
+/** The words are a start and an end in `bytes`: of a string, or of any other key's encoding. */
+export const TEXT = 6;
+const ENCODED = 7;
 
-const TYPES = ["strings", "numbers", "booleans", "dates", "arrays"];
-/** The key is an empty string. */
-export const EMPTY = 32;
+const double = new Float64Array(1);
+const doubleWords = new Int32Array(double.buffer);
 
-/** The types in a key, as one bit for each of `TYPES`, and `EMPTY`. */
-export function typesOfKey(key: unknown): number {
-  if (typeof key === "string") return key === "" ? 1 | EMPTY : 1;
-  if (typeof key === "boolean") return 4;
-  if (typeof key !== "object" || key instanceof Decimal) return 2;
-  return Array.isArray(key) ? key.reduce((bits, part) => bits | typesOfKey(part), 16) & ~EMPTY : 8;
-}
+class JoinKeys {
+  /** These four are indexed by row. `types` are those of `typesOfKey`, or 0 without a key. */
+  readonly forms: Uint8Array = new Uint8Array(BATCH_ROWS_MAX);
+  readonly types: Uint8Array = new Uint8Array(BATCH_ROWS_MAX);
+  readonly lows: Int32Array = new Int32Array(BATCH_ROWS_MAX);
+  readonly highs: Int32Array = new Int32Array(BATCH_ROWS_MAX);
+  readonly #writer = new ByteWriter();
+  bytes: Uint8Array = this.#writer.bytes;
+  /** The types of all rows together. */
+  allTypes = 0;
+  #invalid: unknown;
 
-/** Whether one of these rows has an empty string. */
-export function hasEmpty(column: Column, rows: Int32Array): boolean {
-  if (column.kind !== "text") return false;
-  const { places, codes } = column;
-  for (let i = 0; i < rows.length; i++)
-    if (places[2 * (codes ? codes[rows[i]!]! : rows[i]!) + 1] === 0) return true;
-  return false;
-}
-
-/** What a task has seen of a join's keys. A string never equals a number, however alike they look. */
-export class KeyTypes {
-  readonly sides: [left: number, right: number] = [0, 0];
-
-  finish(task: FlowTask, join: OperatorOf<"join">): void {
-    const [{ how, site }, [first, second]] = [join, keyNames(join)];
-    if (this.sides[0] & this.sides[1] & EMPTY) {
-      task.warn(
-        site,
-        `${how}() matches the records in which ${first} and ${second} are empty strings. If ` +
-          'these are missing values, declare the columns as "string?", or filter them out.',
-      );
-    }
-    const [left = 0, right = 0] = this.sides.map((bits) => bits & ~EMPTY);
-    // The parts of arrays may have any types.
-    const isOneType = (left & (left - 1)) === 0 || left >= 16;
-    if (left === 0 || right === 0 || (left === right && isOneType)) return;
-    const words = (bits: number) => TYPES.filter((_, bit) => (bits >> bit) & 1).join(" and ");
-    task.warn(
-      site,
-      `${how}() finds no match between keys of different types: ${first} has ${words(left)}, and ${second} has ` +
-        `${words(right)}. Give both the same type, as with columns: { id: "int" }.`,
-    );
+  /** Takes one key, as row 0. */
+  ofValue(key: unknown): this {
+    this.#begin();
+    this.#setValue(0, key);
+    return this;
   }
+
+  ofColumn(column: Column, rows: Int32Array): this {
+    this.#begin();
+    const fields = fieldsOf(column);
+    if (column.kind === "number") this.#setNumbers(column.values, rows);
+    else if (column.kind === "date")
+      for (const row of rows) this.#setTime(row, column.values[row]!);
+    else if (column.kind === "text") this.#setTexts(column, rows);
+    else if (!fields?.isList || !this.#setTuples(column, fields.columns, rows))
+      for (let i = 0; i < rows.length; i++) this.#setValue(rows[i]!, valueAt(column, rows[i]!));
+    return this;
+  }
+
+  get areValid(): boolean {
+    return this.#invalid === undefined;
+  }
+
+  /** @throws SheafError `VALUE_INVALID`, at the line `site`, if a value cannot be a key. */
+  check(site: Site): this {
+    if (!this.areValid) writeOrderedKey(this.#writer, this.#invalid, site);
+    return this;
+  }
+
+  hashAt(row: number): number {
+    const low = this.lows[row]!;
+    const high = this.highs[row]!;
+    return this.forms[row]! >= TEXT ? hashBytes(this.bytes, low, high) : hashWords(low, high);
+  }
+
+  #begin(): void {
+    this.#writer.position = this.allTypes = 0;
+    this.#invalid = undefined;
+  }
+
+  #set(row: number, form: number, types: number, low: number, high: number): void {
+    this.forms[row] = form;
+    this.types[row] = types;
+    this.lows[row] = low;
+    this.highs[row] = high;
+    this.allTypes |= types;
+  }
+
+  #setNumbers(values: Float64Array, rows: Int32Array): void {
+    if (toIntegers(values, rows, this.lows)) {
+      this.highs.fill(0, rows[0], rows.at(-1)! + 1);
+      this.#setAll(rows, INTEGER, KEY_TYPE.number);
+    } else for (let i = 0; i < rows.length; i++) this.#setNumber(rows[i]!, values[rows[i]!]!);
+  }
+
+  #setAll(rows: Int32Array, form: number, types: number): void {
+    if (rows.length === 0) return;
+    this.forms.fill(form, rows[0], rows.at(-1)! + 1);
+    this.types.fill(types, rows[0], rows.at(-1)! + 1);
+    this.allTypes = types;
+  }
+
+  #setNumber(row: number, key: number): void {
+    if ((key | 0) === key) this.#set(row, INTEGER, KEY_TYPE.number, key | 0, 0);
+    else this.#setBits(row, DOUBLE, KEY_TYPE.number, key);
+  }
+
+  #setTime(row: number, time: number): void {
+    this.#setBits(row, DATE, KEY_TYPE.date, time + 0);
+  }
+
+  /** NaN stands for a missing value, as in a column. */
+  #setBits(row: number, form: number, types: number, key: number): void {
+    double[0] = key;
+    if (Number.isNaN(key)) this.#set(row, MISSING, 0, 0, 0);
+    else this.#set(row, form, types, doubleWords[0]!, doubleWords[1]!);
+  }
+
+  #setTexts({ bytes, places, codes }: TextColumn, rows: Int32Array): void {
+    this.bytes = bytes;
+    for (let i = 0; i < rows.length; i++) {
+      const row = rows[i]!;
+      const at = 2 * (codes === undefined ? row : codes[row]!);
+      const length = places[at + 1]!;
+      const types = KEY_TYPE.string | (length === 0 ? KEY_TYPE.empty : 0);
+      if (length < 0) this.#set(row, MISSING, 0, 0, 0);
+      else this.#set(row, TEXT, types, places[at]!, places[at]! + length);
+    }
+  }
+
+  /** False if they must be taken one by one. */
+  #setTuples(column: Column, parts: readonly Column[], rows: Int32Array): boolean {
+    if (parts.some(({ kind }) => kind === "values")) return false;
+    const [a, b] = parts;
+    const isNumeric = ({ kind }: Column) => kind === "number" || kind === "bigint";
+    const mayBePair = parts.length === 2 && parts.every(isNumeric);
+    if (mayBePair && a?.kind === "number" && b?.kind === "number") {
+      if (toIntegers(a.values, rows, this.lows) && toIntegers(b.values, rows, this.highs)) {
+        this.#setAll(rows, PAIR, KEY_TYPE.array | KEY_TYPE.number);
+        return true;
+      }
+    }
+    const [present, kernel] = [presentRows(column, rows), RowBytes.current()];
+    if (kernel === undefined || present.length === 0) return false;
+    kernel.enter(present);
+    const plan = kernel.plan(orderedKeyParts(column, present));
+    if (plan === undefined) return false;
+    const [types, { bytes, words }] = [typesOfKey(valueAt(column, present[0]!)), kernel];
+    for (let i = 0; i < rows.length; i++) this.#set(rows[i]!, MISSING, 0, 0, 0);
+    kernel.slices(plan.rowsMax, (first, count) => {
+      plan.write(first, count);
+      for (let i = 0; i < count; i++) {
+        const row = words[(first >> 2) + i]!;
+        if (mayBePair && this.#setPair(row, valueAt(a!, row), valueAt(b!, row))) continue;
+        const start = this.#writer.position;
+        this.#writer.writeBytes(bytes, words[LIST.starts / 4 + i]!, words[LIST.ends / 4 + i]!);
+        this.#setWritten(row, ENCODED, types, start);
+      }
+    });
+    return true;
+  }
+
+  #setPair(row: number, first: unknown, second: unknown): boolean {
+    const a = numberOf(first);
+    const b = numberOf(second);
+    if ((a | 0) !== a || (b | 0) !== b) return false;
+    this.#set(row, PAIR, KEY_TYPE.array | KEY_TYPE.number, a, b);
+    return true;
+  }
+
+  #setValue(row: number, key: unknown): void {
+    const start = this.#writer.position;
+    if (typeof key === "string") {
+      writeWtf8(this.#writer, key);
+      return this.#setWritten(row, TEXT, typesOfKey(key), start);
+    }
+    const number = numberOf(key);
+    if (!Number.isNaN(number)) return this.#setNumber(row, number);
+    if (key instanceof Date && restNanos(key) === 0 && !Number.isNaN(key.getTime()))
+      return this.#setTime(row, timeValue(key));
+    if (Array.isArray(key) && key.length === 2 && this.#setPair(row, key[0], key[1])) return;
+    try {
+      if (!writeOrderedKey(this.#writer, key, this)) this.#set(row, MISSING, 0, 0, 0);
+      else this.#setWritten(row, ENCODED, typesOfKey(key), start);
+    } catch {
+      this.#invalid ??= key;
+      this.#set(row, INVALID, 0, 0, 0);
+    }
+  }
+
+  #setWritten(row: number, form: number, types: number, start: number): void {
+    this.bytes = this.#writer.bytes;
+    this.#set(row, form, types, start, this.#writer.position);
+  }
+}
+
+export type { JoinKeys };
+/** All operators of a thread share it, so each reads it before it passes on a row. */
+export const joinKeys: JoinKeys = new JoinKeys();
+
+export function hashWords(low: number, high: number): number {
+  return mixHash(Math.imul(high, 0x9e3779b1) ^ low);
+}
+
+function toIntegers(values: Float64Array, rows: Int32Array, to: Int32Array): boolean {
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i]!;
+    const integer = values[row]! | 0;
+    if (integer !== values[row]) return false;
+    to[row] = integer;
+  }
+  return true;
+}
+
+/** The number that equals a key; NaN if there is none. */
+function numberOf(key: unknown): number {
+  if (typeof key === "number") return key;
+  if (typeof key === "bigint") {
+    const near = Number(key);
+    const isExact = Number.isSafeInteger(near) || (Number.isFinite(near) && BigInt(near) === key);
+    return isExact ? near : Number.NaN;
+  }
+  if (!(key instanceof Decimal)) return Number.NaN;
+  const one = powerOfTen(key.scale);
+  return key.unscaled % one === 0n ? numberOf(key.unscaled / one) : (exactNumber(key) ?? NaN);
 }

@@ -1,216 +1,155 @@
 /**
- * The side of a join that each slot has whole: its rows as they were stored, in a list for each
- * key. Each match gets objects of its own. The table serves all tasks of a thread, so it is not in
- * the slot's memory, which belongs to one attempt.
+ * The build side of a hash join: its records as columns, and an index of their keys. A probe finds
+ * row indices, and gathers the columns only for the rows that match.
  */
 
-import { BATCH_ROWS_MAX, type Column, rowRange, valueAt } from "../../../../api/batch.ts";
-import type { Site } from "../../../../api/dataset/nodes.ts";
-import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
-import { LIST } from "../../../../kernels/row-lists.ts";
-import { Decimal, unscaledAt } from "../../../../types/decimal.ts";
-import type { Picked } from "../../physical/operators.ts";
-import { ColumnDecoder } from "../batches/column-decoder.ts";
-import { asBatch, pickedColumns } from "../batches/columns.ts";
-import { RowBytes } from "../batches/row-bytes.ts";
-import { orderedKeyParts } from "../batches/row-parts.ts";
-import { writeOrderedKey } from "../encoding/keys.ts";
-import { RecordDecoder } from "../encoding/record-decoder.ts";
-import { RecordEncoder } from "../encoding/record-encoder.ts";
-import { IntegerTable } from "./integer-table.ts";
-import { typesOfKey } from "./join-keys.ts";
-
-/** What `firstOf` gives for a key that no row has, and for one with a missing part. */
-export const NO_MATCH = -1;
-const NO_KEY = -2;
+import {
+  BATCH_ROWS_MAX,
+  type Batch,
+  type Column,
+  rowRange,
+  valueAt,
+} from "../../../../api/batch.ts";
+import type { JoinKind } from "../../../../api/dataset/nodes.ts";
+import { isFilter } from "../../physical/operators.ts";
+import { asBatch, columnOf, fieldsOf, gathered, listOf, NO_COLUMN } from "../batches/columns.ts";
+import { Budget } from "../vectors/store.ts";
+import { Vector } from "../vectors/vector.ts";
+import type { JoinKeys } from "./join-keys.ts";
+import { KeyIndex } from "./key-index.ts";
 
 export class JoinTable {
   /** The types of its keys; see `typesOfKey`. */
   types = 0;
-  /** Whether no two rows have one key. */
-  isUnique = true;
-  readonly #picked: Picked;
-  readonly #site: Site;
-  readonly #isSieve: boolean;
-  readonly #bytes = new ByteWriter();
-  /** Where each row begins in `#bytes`. */
-  #starts = new Int32Array(256);
-  #count = 0;
-  /** For each row, the next one with its key, or -1. */
-  #nexts = new Int32Array(0);
-  #integers = new IntegerTable(0);
-  /** All other keys, and the first row of each. */
-  readonly #keys = new KeyTable();
-  #firsts = new Int32Array(256);
-  readonly #key = new ByteWriter();
-  readonly #encoder = new RecordEncoder();
-  readonly #decoder = new RecordDecoder(this.#encoder.shapes);
-  /** The decoder of the latest run, and how many of its shapes have the same numbers here. */
-  #run = { decoder: this.#decoder, shapes: 0 };
-  readonly #reader = new ByteReader();
-  readonly #columns = new ColumnDecoder();
+  readonly index: KeyIndex;
+  readonly records: Vector;
 
-  /** A sieve passes over a key that has no order. The shuffle then names or skips its record. */
-  constructor(picked: Picked, site: Site, isSieve: boolean) {
-    this.#isSieve = isSieve;
-    this.#picked = picked;
-    this.#site = site;
+  constructor(capacity = 0) {
+    this.index = new KeyIndex(capacity);
+    this.records = new Vector(new Budget(capacity));
   }
 
-  /** Adds rows that follow each other in `bytes`. */
-  add(bytes: Buffer, starts: Int32Array, ends: Int32Array, decoder: RecordDecoder): void {
-    if (this.#run.decoder !== decoder) this.#run = { decoder, shapes: 0 };
-    const [run, { shapes }] = [this.#run, decoder];
-    while (run.shapes >= 0 && run.shapes < shapes.length)
-      run.shapes =
-        this.#encoder.numberOfNames(shapes[run.shapes]!) === run.shapes ? run.shapes + 1 : -1;
-    this.#starts = grown(this.#starts, this.#count + starts.length);
-    const own = this.#starts.subarray(this.#count, this.#count + starts.length);
-    this.#count += starts.length;
-    if (run.shapes >= 0) {
-      const shift = this.#bytes.position - starts[0]!;
-      this.#bytes.writeBytes(bytes, starts[0]!, ends[starts.length - 1]!);
-      for (let i = 0; i < own.length; i++) own[i] = starts[i]! + shift;
-      return;
-    }
-    for (let i = 0; i < own.length; i++) {
-      own[i] = this.#bytes.position;
-      this.#reader.reset(bytes, starts[i]!, ends[i]!);
-      this.#encoder.write(this.#bytes, decoder.read(this.#reader), this.#site);
-    }
+  get sizeBytes(): number {
+    return this.index.sizeBytes + this.records.budget.bytes;
   }
 
-  /** Enters the rows by their keys, from the last to the first, after all were added. */
-  index(): void {
-    const [columns, keyOf] = [this.#columns, this.#picked.values[0]!];
-    this.#nexts = new Int32Array(this.#count);
-    this.#integers = new IntegerTable(this.#count);
-    for (let end = this.#count; end > 0; end -= BATCH_ROWS_MAX) {
-      const first = Math.max(0, end - BATCH_ROWS_MAX);
-      const rows = rowRange(0, end - first);
-      columns.begin(this.#bytes.bytes, rows);
-      columns.cursors.set(this.#starts.subarray(first, end));
-      const all = columns.read(this.#decoder);
-      const keys = pickedColumns(asBatch(all, rows), this.#picked)?.values[0];
-      if (keys?.kind === "number") this.#enterNumbers(keys.values, first, rows.length);
-      else
-        for (let row = rows.length - 1; row >= 0; row--)
-          this.#enter(keys ? valueAt(keys, row) : keyOf(valueAt(all, row)), first + row);
-    }
-    this.#integers.finish();
-  }
-
-  #enterNumbers(keys: Float64Array, first: number, count: number): void {
-    const [integers, nexts] = [this.#integers, this.#nexts];
-    for (let row = count - 1; row >= 0; row--) {
-      const key = keys[row]!;
-      if ((key | 0) !== key) {
-        if (!Number.isNaN(key)) this.#enter(key, first + row);
-        continue;
-      }
-      nexts[first + row] = integers.put(key | 0, first + row);
-      if (nexts[first + row] !== -1) this.isUnique = false;
-      this.types |= typesOfKey(0);
-    }
-  }
-
-  #enter(key: unknown, row: number): void {
-    let next = -1;
-    const integer = integerOf(key);
-    if (integer !== undefined) next = this.#integers.put(integer, row);
-    else {
-      try {
-        if (!this.#writeKey(key)) return;
-      } catch (error) {
-        if (this.#isSieve) return;
-        throw error;
-      }
-      const { count } = this.#keys;
-      const number = this.#keys.add(this.#key.bytes, this.#key.position);
-      this.#firsts = grown(this.#firsts, number + 1);
-      if (number < count) next = this.#firsts[number]!;
-      this.#firsts[number] = row;
-    }
-    this.#nexts[row] = next;
-    if (next !== -1) this.isUnique = false;
-    this.types |= typesOfKey(key);
-  }
-
-  /** The first row with this key; a negative number if there is none. */
-  firstOf(key: unknown): number {
-    const integer = integerOf(key);
-    if (integer !== undefined) return this.#integers.get(integer);
-    if (!this.#writeKey(key)) return NO_KEY;
-    return this.#firsts[this.#keys.find(this.#key.bytes, 0, this.#key.position)] ?? NO_MATCH;
-  }
-
-  /** As `firstOf`, for each of these rows of a column. False if it must be asked for each key. */
-  firstsOf(keys: Column, rows: Int32Array, firsts: Int32Array): boolean {
-    if (keys.kind === "number") {
-      if (this.#integers.getAll(keys.values, rows, firsts) || this.#keys.count === 0) return true;
-      for (const row of rows) firsts[row] = this.firstOf(valueAt(keys, row));
-      return true;
-    }
-    // Such a column may have integers among other keys.
-    const writer = keys.kind === "values" && !keys.inner ? undefined : RowBytes.current();
-    writer?.enter(rows);
-    const plan = writer?.plan(orderedKeyParts(keys, rows));
-    if (writer === undefined || plan === undefined) return false;
-    const { bytes, words } = writer;
-    writer.slices(plan.rowsMax, (first, count) => {
-      plan.write(first, count);
-      for (let i = 0; i < count; i++) {
-        const [start, end] = [words[(LIST.starts >> 2) + i]!, words[(LIST.ends >> 2) + i]!];
-        const number = this.#keys.find(bytes, start, end);
-        firsts[words[(first >> 2) + i]!] = number < 0 ? NO_MATCH : this.#firsts[number]!;
-      }
-    });
-    if (keys.kind === "bigint") this.#findSmall(keys.values, rows, firsts);
-    return true;
-  }
-
-  /** Bigints of 32 bits are in the table of integers. */
-  #findSmall({ buffer, byteOffset, length }: BigInt64Array, rows: Int32Array, firsts: Int32Array) {
-    const halves = new Int32Array(buffer, byteOffset, 2 * length);
-    for (const row of rows) {
-      const low = halves[2 * row]!;
-      if (halves[2 * row + 1] === low >> 31) firsts[row] = this.#integers.get(low);
-    }
+  add(keys: JoinKeys, records: Column, rows: Int32Array): void {
+    this.types |= keys.allTypes;
+    this.index.add(keys, rows);
+    this.records.append(records, rows);
   }
 
   /** The next row with the same key, or -1. */
   after(row: number): number {
-    return this.#nexts[row]!;
-  }
-
-  record(row: number): unknown {
-    this.#reader.reset(this.#bytes.bytes, this.#starts[row]!, this.#bytes.position);
-    return this.#picked.record(this.#decoder.read(this.#reader));
-  }
-
-  /** The column that has, in each of these rows, the record of the table's row `matches[row]`. */
-  records(matches: Int32Array, rows: Int32Array): Column {
-    const [columns, starts] = [this.#columns, this.#starts];
-    const { cursors } = columns;
-    for (let i = 0; i < rows.length; i++) cursors[i] = starts[matches[rows[i]!]!]!;
-    columns.begin(this.#bytes.bytes, rows);
-    const all = columns.read(this.#decoder);
-    const { recordIndex, record } = this.#picked;
-    if (recordIndex === undefined) return all;
-    const known = pickedColumns(asBatch(all, rows), this.#picked)?.record;
-    return known ?? { kind: "values", at: (row) => record(valueAt(all, row)) };
-  }
-
-  #writeKey(key: unknown): boolean {
-    this.#key.position = 0;
-    return writeOrderedKey(this.#key, key, this.#site);
+    return this.index.nexts?.[row] ?? -1;
   }
 }
 
-/** The key as a number, if its value is an integer of 32 bits. */
-function integerOf(key: unknown): number | undefined {
-  if (typeof key === "number") return (key | 0) === key ? key : undefined;
-  if (key instanceof Decimal) return integerOf(unscaledAt(key, 0));
-  return typeof key === "bigint" ? integerOf(Number(key)) : undefined;
+/** Whether a join gives those records of a side that have no match. */
+export function keepsUnmatched(how: JoinKind, port: number): boolean {
+  return how === "fullJoin" || (port === 0 && (how === "leftJoin" || how === "antiJoin"));
+}
+
+/** Joins batches of the side `port` with a table. Results are in the order of the probing rows. */
+export class Probe {
+  /** For each row of the latest batch: its first match, or -1. */
+  readonly firsts: Int32Array = new Int32Array(BATCH_ROWS_MAX);
+  /** If keys repeat, pairs get rows of their own. For each, this has its row in the batch. */
+  readonly origins: Int32Array = new Int32Array(BATCH_ROWS_MAX);
+  readonly #matches = new Int32Array(BATCH_ROWS_MAX);
+  readonly #kept = new Int32Array(BATCH_ROWS_MAX);
+  #keptCount = 0;
+  readonly #how: JoinKind;
+  readonly #port: number;
+  /** Where `#expand` goes on: an index among the rows, and the match, if it is not the first. */
+  #next = 0;
+  #nextMatch = -1;
+
+  constructor(how: JoinKind, port: number) {
+    this.#how = how;
+    this.#port = port;
+  }
+
+  /** The first match of the key in row 0, or -1. */
+  findOne(table: JoinTable, key: JoinKeys): number {
+    table.index.find(key, FIRST_ROW, this.firsts, this.#kept);
+    return this.firsts[0]!;
+  }
+
+  /** Looks up the keys, and returns the rows that have a result. */
+  find(table: JoinTable, keys: JoinKeys, rows: Int32Array): Int32Array {
+    const [{ firsts }, kept] = [this, this.#kept];
+    this.#keptCount = table.index.find(keys, rows, firsts, kept);
+    if (this.#how === "antiJoin") return select(rows, firsts, false, kept);
+    return keepsUnmatched(this.#how, this.#port) ? rows : kept.subarray(0, this.#keptCount);
+  }
+
+  /** The results for the rows that `find` has returned. */
+  *results(table: JoinTable, own: Column, rows: Int32Array): Generator<Batch> {
+    const { nexts } = table.index;
+    if (rows.length === 0) return;
+    if (isFilter(this.#how)) return yield asBatch(own, rows);
+    if (nexts === undefined)
+      return yield this.#pairs(
+        table,
+        own,
+        rows,
+        this.firsts,
+        this.#kept.subarray(0, this.#keptCount),
+      );
+    for (this.#next = 0, this.#nextMatch = -1; this.#next < rows.length; ) {
+      const all = rowRange(0, this.#expand(rows, nexts));
+      const matched = this.#how === "join" ? all : select(all, this.#matches, true, this.#kept);
+      const repeated = gathered(own, this.origins.subarray(0, all.length));
+      yield this.#pairs(table, repeated, all, this.#matches, matched);
+    }
+  }
+
+  #expand(rows: Int32Array, nexts: Int32Array): number {
+    const { firsts, origins } = this;
+    const matches = this.#matches;
+    let count = 0;
+    for (; count < BATCH_ROWS_MAX && this.#next < rows.length; count++) {
+      const row = rows[this.#next]!;
+      const match = this.#nextMatch < 0 ? firsts[row]! : this.#nextMatch;
+      origins[count] = row;
+      matches[count] = match;
+      this.#nextMatch = match < 0 ? -1 : nexts[match]!;
+      if (this.#nextMatch < 0) this.#next++;
+    }
+    return count;
+  }
+
+  /** `matched` are those of `rows` for which `matches` has a row of the table. */
+  #pairs(
+    table: JoinTable,
+    own: Column,
+    rows: Int32Array,
+    matches: Int32Array,
+    matched: Int32Array,
+  ) {
+    let other = matched.length === 0 ? NO_COLUMN : table.records.gather(matches, matched);
+    if (matched.length < rows.length) other = onlyIn(matches, other);
+    return this.#port === 0 ? pairsOf(own, other, rows) : pairsOf(other, own, rows);
+  }
+}
+
+const FIRST_ROW = rowRange(0, 1);
+
+function select(rows: Int32Array, matches: Int32Array, areMatched: boolean, to: Int32Array) {
+  let count = 0;
+  for (let i = 0; i < rows.length; i++)
+    if (matches[rows[i]!]! >= 0 === areMatched) to[count++] = rows[i]!;
+  return to.subarray(0, count);
+}
+
+export function pairsOf(left: Column, right: Column, rows: Int32Array): Batch {
+  return asBatch(columnOf(listOf([left, right])), rows);
+}
+
+/** The column that is `undefined` in the rows in which `present` is negative. */
+function onlyIn(present: Int32Array, column: Column): Column {
+  const fields = fieldsOf(column);
+  if (fields !== undefined) return columnOf({ ...fields, present });
+  return { kind: "values", at: (row) => (present[row]! < 0 ? undefined : valueAt(column, row)) };
 }

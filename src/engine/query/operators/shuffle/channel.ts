@@ -12,10 +12,19 @@ import type { WholeGroups } from "./whole-groups.ts";
 /** The results of so many groups. */
 export type ReducedBatch = readonly [results: Batch, groups: number];
 
+export interface HotKey {
+  readonly key: unknown;
+  readonly records: number;
+}
+
 /** The reduce's side of a channel. */
 export interface ChannelReducer {
   /** The results of the current group. They are read before the next group begins. */
   reduce(groups: ShuffleGroups): Iterable<unknown>;
+  /** Set if what `reduce` and `finish` give are batches of results. */
+  readonly givesBatches?: boolean;
+  /** If a group has many keys: that of the latest group with the most records. */
+  hotKey?(): HotKey | undefined;
   /**
    * Set if `reduce` calls a function of the user's. It may then throw, and the group is skipped.
    */

@@ -2,12 +2,15 @@
 
 import { AssertionError } from "../../../../base/assert.ts";
 import type { Operator } from "../../physical/operators.ts";
+import { shuffleProjection } from "../../physical/projections.ts";
 import { aggregateSink } from "../batches/batched-aggregate.ts";
 import type { FlowTask, Sink } from "../flow-task.ts";
+import { shuffleJoinReducer } from "../join/shuffle-join.ts";
+import { shuffleJoinSink } from "../join/shuffle-join-sink.ts";
+import { projected } from "../outputs.ts";
 import { aggregateReducer } from "./aggregate-channel.ts";
 import type { ChannelReducer } from "./channel.ts";
 import { groupReducer, groupSink } from "./group-channel.ts";
-import { joinReducer, joinSink } from "./join-channel.ts";
 import { ChannelWriter, type ShuffleOutput } from "./shuffle-writer.ts";
 import { distinctSink, firstRecords, sortSink } from "./sort-channel.ts";
 
@@ -18,17 +21,18 @@ export function channelSink(
   shuffle: ShuffleOutput,
 ): Sink {
   const writer = new ChannelWriter(shuffle, task.work.shuffles.indexOf(operator.id), operator);
+  const projecting = (sink: Sink) => projected(shuffleProjection(task.graph, operator), sink);
   switch (operator.kind) {
     case "aggregate":
       return aggregateSink(task, operator, writer);
     case "groups":
-      return groupSink(task, operator, writer);
+      return projecting(groupSink(task, operator, writer));
     case "distinct":
-      return distinctSink(task, operator, writer);
+      return projecting(distinctSink(task, operator, writer));
     case "sort":
-      return sortSink(task, operator, writer);
+      return projecting(sortSink(task, operator, writer));
     case "join":
-      return joinSink(task, operator, port, writer);
+      return shuffleJoinSink(task, operator, port, writer);
     default:
       throw new AssertionError("only a wide operator has a channel");
   }
@@ -45,7 +49,7 @@ export async function channelReducer(task: FlowTask, operator: Operator): Promis
     case "sort":
       return firstRecords(operator.count ?? Number.POSITIVE_INFINITY);
     case "join":
-      return joinReducer(task, operator);
+      return shuffleJoinReducer(task, operator);
     default:
       throw new AssertionError("only a wide operator has a channel");
   }

@@ -1,10 +1,9 @@
 /** Encoded values of a group that are read several times. Those beyond the memory go to a file. */
 
-import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { type ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import type { Region } from "../../../../files/commit/region.ts";
 import { RunReader } from "../../../shuffle/run-file/run-reader.ts";
 import { RunWriter } from "../../../shuffle/run-file/run-writer.ts";
-import type { ShuffleGroups } from "./shuffle-groups.ts";
 
 export class KeptValues {
   count = 0;
@@ -48,15 +47,15 @@ export class KeptValues {
   }
 
   /** Moves `target` to the next value; false after the last. */
-  next(target: Pick<ShuffleGroups, "moveTo">): boolean {
+  next(target: Pick<ByteReader, "reset">): boolean {
     const { bytes, position } = this.#memory;
     const reader = this.#reader;
     if (this.#position < position) {
       const start = this.#position + 4;
       this.#position = start + bytes.readUInt32LE(this.#position);
-      target.moveTo(bytes, start, this.#position);
+      target.reset(bytes, start, this.#position);
     } else if (reader?.next() === true) {
-      target.moveTo(reader.valueBytes, reader.valueStart, reader.valueEnd);
+      target.reset(reader.valueBytes, reader.valueStart, reader.valueEnd);
     } else return false;
     return true;
   }

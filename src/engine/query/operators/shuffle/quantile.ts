@@ -186,7 +186,7 @@ export class Quantile implements Fold {
       };
       counts.fill(0);
       moveTo(new Uint8Array(this.#values.buffer), 0, 8 * this.#count);
-      for (kept.rewind(); kept.next({ moveTo }); );
+      for (kept.rewind(); kept.next({ reset: moveTo }); );
       for (let place = 0; rank >= 0; place++) {
         const isNegative = digit === 0 ? place < 0x8000 : found.getInt8(0) < 0;
         const bits = isNegative ? place ^ 0xffff : digit === 0 ? place ^ 0x8000 : place;

@@ -4,7 +4,7 @@
  * bad input record. The key of a record is the function that takes it.
  */
 
-import { type Batch, type BatchReader, valueAt } from "../../../../api/batch.ts";
+import { type Batch, type BatchReader, rowRange, valueAt } from "../../../../api/batch.ts";
 import type { RecordReader } from "../../../../api/input.ts";
 import { jsonText } from "../../../../api/json/json-text.ts";
 import { RECORD_EXCERPT_CHARS_MAX } from "../../../../base/limits.ts";
@@ -12,7 +12,7 @@ import { show } from "../../../../base/wording/show.ts";
 import { contentOf } from "../../../../files/read/record-content.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import type { KeyCount } from "../../../task/task-spec.ts";
-import { asColumn } from "../batches/columns.ts";
+import { asBatch, asColumn, gathered, NO_COLUMN } from "../batches/columns.ts";
 import type { Push } from "../flow-task.ts";
 import { HELD_RECORDS_MAX, tooManyHeld } from "../record-units.ts";
 import type { ChannelReducer } from "./channel.ts";
@@ -66,11 +66,18 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     this.#progress = options.progress;
     this.#isGuarded = options.isGuarded;
     this.#bytesRead = options.bytesRead;
-    if (channels.some(({ reducer }) => reducer.reduceBatch)) this.batches = this;
+    if (channels.some(({ reducer }) => reducer.reduceBatch || reducer.givesBatches))
+      this.batches = this;
   }
 
   /** `key` is then the function that would take the batch's records. */
   nextBatch(): Batch | undefined {
+    if (this.#results instanceof BatchedResults) {
+      this.#batch = this.#results.nextBatch();
+      this.#ordinal += this.#batch?.rows.length ?? 0;
+      this.key = this.#channel!.push;
+      return this.#batch;
+    }
     const groups = this.#groups;
     if (groups.merged === this.#refusedAt || this.#finished !== undefined) return undefined;
     let channel = this.#channel;
@@ -131,14 +138,20 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
         const { reducer } = this.#channel!;
         this.key = this.#callFunction;
         if (reducer.callsUser) return true;
-        this.#results = reducer.reduce(this.#groups)[Symbol.iterator]();
+        this.#begin(reducer.reduce(this.#groups));
         continue;
       }
       this.#finished ??= 0;
       this.#channel = this.#channels[this.#finished++];
       if (this.#channel === undefined) return false;
-      this.#results = this.#channel.reducer.finish?.()[Symbol.iterator]();
+      this.#begin(this.#channel.reducer.finish?.() ?? []);
     }
+  }
+
+  #begin(results: Iterable<unknown>): void {
+    const iterator = results[Symbol.iterator]();
+    const { givesBatches } = this.#channel!.reducer;
+    this.#results = givesBatches ? new BatchedResults(iterator as Iterator<Batch>) : iterator;
   }
 
   #nextGroup(): boolean {
@@ -157,12 +170,14 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
 
   /** Called when a group has ended. */
   #noteSize(): void {
-    const records = this.#groups.records - this.#recordsBefore;
-    this.#recordsBefore += records;
-    if (this.#channel?.reducer.key && records > this.#largeRecords) {
-      this.largest.push({ key: this.#keyText(RECORD_EXCERPT_CHARS_MAX), records });
-      this.largest.sort((a, b) => b.records - a.records).splice(LARGEST_KEYS);
-    }
+    const [all, reducer] = [this.#groups.records - this.#recordsBefore, this.#channel?.reducer];
+    const hot = all > 0 ? reducer?.hotKey?.() : undefined;
+    const records = hot?.records ?? (reducer?.key ? all : 0);
+    this.#recordsBefore += all;
+    if (records <= this.#largeRecords) return;
+    const charsMax = RECORD_EXCERPT_CHARS_MAX;
+    this.largest.push({ key: hot ? show(hot.key, charsMax) : this.#keyText(charsMax), records });
+    this.largest.sort((a, b) => b.records - a.records).splice(LARGEST_KEYS);
   }
 
   /** If the group may be skipped, its function runs to its end before any result goes on. */
@@ -214,5 +229,41 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
 
   close(): void {
     for (const { reducer } of this.#channels) reducer.close?.();
+  }
+}
+
+/** Gives the rows of batches one by one, or all that are left of a batch. */
+class BatchedResults implements Iterator<unknown> {
+  readonly #batches: Iterator<Batch>;
+  #column = NO_COLUMN;
+  #row = 0;
+  #end = 0;
+
+  constructor(batches: Iterator<Batch>) {
+    this.#batches = batches;
+  }
+
+  #hasRows(): boolean {
+    while (this.#row === this.#end) {
+      const { done, value: batch } = this.#batches.next();
+      if (done) return false;
+      // Results are counted by their rows, so these may have no gaps.
+      const isDense = batch.rows.at(-1) === batch.rows.length - 1;
+      this.#column = isDense ? asColumn(batch) : gathered(asColumn(batch), batch.rows);
+      [this.#row, this.#end] = [0, batch.rows.length];
+    }
+    return true;
+  }
+
+  next(): IteratorResult<unknown> {
+    if (!this.#hasRows()) return { done: true, value: undefined };
+    return { done: false, value: valueAt(this.#column, this.#row++) };
+  }
+
+  nextBatch(): Batch | undefined {
+    if (!this.#hasRows()) return undefined;
+    const rows = rowRange(this.#row, this.#end);
+    this.#row = this.#end;
+    return asBatch(this.#column, rows);
   }
 }

@@ -10,6 +10,8 @@ import type { MergedRuns } from "../../../shuffle/merge/merge-runs.ts";
 import { PLACE_WORDS } from "../../../shuffle/record-batches.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import { RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
+import type { ChunkReader } from "../vectors/chunks.ts";
+import type { Vector } from "../vectors/vector.ts";
 import { WholeGroups } from "./whole-groups.ts";
 
 export class ShuffleGroups {
@@ -104,19 +106,21 @@ export class ShuffleGroups {
     const { source } = this;
     if (!source.next()) return false;
     this.#progress.showAlive();
-    this.moveTo(source.valueBytes, source.valueStart, source.valueEnd);
-    return true;
-  }
-
-  /** Makes a value that was kept the current one. */
-  moveTo(bytes: Buffer, start: number, end: number): void {
-    this.value.reset(bytes, start, end);
+    this.value.reset(source.valueBytes, source.valueStart, source.valueEnd);
     this.#decoder = this.#decoders[readNumber(this.value)];
+    return true;
   }
 
   /** Decodes the next thing in the current value. */
   read(): unknown {
     return this.#decoder!.read(this.value);
+  }
+
+  /** Decodes the current value, which is a column chunk, and counts its rows as records. */
+  readChunk(reader: ChunkReader): Vector {
+    const chunk = reader.read(this.value.bytes, this.value.position);
+    this.source.records += chunk.length - 1;
+    return chunk;
   }
 
   /** Where the order within the group begins in `source.recordKeyBytes`. */

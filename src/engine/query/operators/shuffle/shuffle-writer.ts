@@ -32,6 +32,7 @@ import type { Operator } from "../../physical/operators.ts";
 import type { RowBytes } from "../batches/row-bytes.ts";
 import { NO_KEY_BYTE, writeKey } from "../encoding/keys.ts";
 import { RecordEncoder, writeNumber } from "../encoding/record-encoder.ts";
+import { partitionOfBucket } from "./buckets.ts";
 
 /**
  * A longer key is replaced by its hash. So a document can be a key, and one byte holds its length.
@@ -118,8 +119,8 @@ export class ChannelWriter {
   }
 
   /** Throws if the record is too large for the shuffle. */
-  checkSize(): void {
-    const [keyBytes, valueBytes] = [this.key.position + 1, this.value.position];
+  checkSize(spareBytes = 0): void {
+    const [keyBytes, valueBytes] = [this.key.position + 1, this.value.position + spareBytes];
     const { recordBytesMax, spec } = this.#shuffle;
     if (keyBytes > KEY_BYTES_MAX) throw errorAt(this.#site, keyTooLarge(keyBytes));
     if (valueBytes > VALUE_BYTES_MAX) throw errorAt(this.#site, valueTooLarge(valueBytes));
@@ -127,7 +128,12 @@ export class ChannelWriter {
     throw errorAt(this.#site, recordTooLarge(keyBytes + valueBytes, spec.memoryBytes));
   }
 
-  send(): void {
+  get partitions(): number {
+    return this.#shuffle.spec.partitions;
+  }
+
+  /** `rows` is how many records the value stands for. */
+  send(rows = 1): void {
     const { key, value } = this;
     const { partitions } = this.#shuffle.spec;
     const groupEnd = this.#groupEnd;
@@ -136,9 +142,12 @@ export class ChannelWriter {
     let partition = 0;
     if (this.#byRange !== undefined) partition = this.#byRange(key.bytes, 0, key.position);
     else if (partitions > 1 && groupEnd > this.#channelEnd) {
-      partition = (hashBytes(key.bytes, 0, groupEnd) >>> 0) % partitions;
+      partition =
+        partitionOfBucket(key.bytes, this.#channelEnd, partitions) ??
+        (hashBytes(key.bytes, 0, groupEnd) >>> 0) % partitions;
     }
     this.#shuffle.collect(partition, key.bytes, 0, key.position, value.bytes, 0, value.position);
+    if (rows > 1) this.#shuffle.countMore?.(rows - 1);
   }
 
   /** Sends records that kernels have written, whose borders are in the lists of `rows`. */
@@ -200,6 +209,8 @@ export interface ShuffleOutput {
     valueStart: number,
     valueEnd: number,
   ): void;
+  /** Counts the further rows of a chunk as records. */
+  countMore?(rows: number): void;
   /** Takes all rows of `sendRows`, which have these partitions and so many bytes, or none. */
   collectRows?(partitions: Int32Array, bytes: number): boolean;
 }
@@ -212,6 +223,7 @@ export class ShuffleWriter implements ShuffleOutput {
   readonly collector: MapOutputCollector;
   /** The records so far, without those of the shapes. */
   records = 0;
+  #moreRows = 0;
   readonly #isUsed: Uint8Array;
   /** The collector asks for a record's partition while it takes the record. */
   #partition = 0;
@@ -238,7 +250,7 @@ export class ShuffleWriter implements ShuffleOutput {
   /** The records that were written to disk, counted each time, without those of the shapes. */
   get spilledRecords(): number {
     const shapes = this.#isUsed.reduce((sum, isUsed) => sum + isUsed, 0);
-    return Math.max(0, this.collector.spilledRecords - shapes);
+    return Math.max(0, this.collector.spilledRecords - shapes) + this.#moreRows;
   }
 
   collect(
@@ -254,6 +266,11 @@ export class ShuffleWriter implements ShuffleOutput {
     this.#isUsed[partition] = 1;
     this.records++;
     this.collector.collect(key, keyStart, keyEnd, value, valueStart, valueEnd);
+  }
+
+  countMore(rows: number): void {
+    this.records += rows;
+    this.#moreRows += rows;
   }
 
   collectRows(partitions: Int32Array, bytes: number): boolean {

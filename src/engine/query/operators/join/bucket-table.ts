@@ -1,0 +1,78 @@
+/** The table of one bucket of a shuffle join, or of as much of it as fits in memory. */
+
+import { type Column, rowRange } from "../../../../api/batch.ts";
+import { Vector } from "../vectors/vector.ts";
+import { type JoinKeys, joinKeys } from "./join-keys.ts";
+import { JoinTable, type Probe } from "./join-table.ts";
+
+/** A chunk of a shuffle join has rows of `[key, record]`. */
+export function keysOf(chunk: Vector): JoinKeys {
+  return joinKeys.ofColumn(chunk.field(0).slice(0, chunk.length), rowRange(0, chunk.length));
+}
+
+export function recordsOf(chunk: Vector): Column {
+  return chunk.field(1).slice(0, chunk.length);
+}
+
+export class BucketTable extends JoinTable {
+  /** The types of the keys that have probed it. */
+  probeTypes = 0;
+  readonly keys: Vector = new Vector(this.records.budget);
+  /** For the first row of each key, how many probing rows have matched it. */
+  hits: Float64Array = new Float64Array(0);
+
+  addChunk(chunk: Vector): void {
+    const rows = rowRange(0, chunk.length);
+    this.add(keysOf(chunk), recordsOf(chunk), rows);
+    this.keys.append(chunk.field(0).slice(0, chunk.length), rows);
+  }
+
+  finish(): void {
+    this.index.finish();
+    this.hits = new Float64Array(this.index.count);
+  }
+
+  /** See `Probe.find`. */
+  find(probe: Probe, chunk: Vector): Int32Array {
+    const keys = keysOf(chunk);
+    const rows = probe.find(this, keys, rowRange(0, chunk.length));
+    this.probeTypes |= keys.allTypes;
+    countHits(probe.firsts, chunk.length, this.hits);
+    return rows;
+  }
+
+  /** The rows that no probing row has matched, in order. */
+  unmatched(): Int32Array {
+    const [hits, rows] = [this.hits.slice(), new Int32Array(this.index.count)];
+    let count = 0;
+    for (let row = 0; row < hits.length; row++) {
+      if (hits[row] === 0) rows[count++] = row;
+      else if (this.after(row) >= 0) hits[this.after(row)] = 1;
+    }
+    return rows.subarray(0, count);
+  }
+
+  /** The key with the most rows on both sides together. Called last, as it changes `hits`. */
+  hottest(): { readonly key: unknown; readonly records: number } | undefined {
+    const { hits } = this;
+    const row = sumChains(hits, this.index.nexts);
+    return hits.length === 0 ? undefined : { key: this.keys.at(row), records: hits[row]! };
+  }
+}
+
+function countHits(firsts: Int32Array, count: number, hits: Float64Array): void {
+  for (let row = 0; row < count; row++) if (firsts[row]! >= 0) hits[firsts[row]!]!++;
+}
+
+/**
+ * Counts each row, and carries the count to the next of its key. Returns the row of the highest.
+ */
+function sumChains(hits: Float64Array, nexts: Int32Array | undefined): number {
+  let highest = 0;
+  for (let row = 0; row < hits.length; row++) {
+    hits[row]!++;
+    if (nexts !== undefined && nexts[row]! >= 0) hits[nexts[row]!] = hits[row]!;
+    if (hits[row]! > hits[highest]!) highest = row;
+  }
+  return highest;
+}

@@ -1,0 +1,26 @@
+/** Reads the stored side of a join, from which a thread builds a table or a runtime filter. */
+
+import { type Column, valueAt } from "../../../../api/batch.ts";
+import type { Getter, OperatorOf } from "../../physical/operators.ts";
+import { asColumn, pickedColumns } from "../batches/columns.ts";
+import type { FlowTask } from "../flow-task.ts";
+import { readSideBatches } from "../sides.ts";
+import { type JoinKeys, joinKeys } from "./join-keys.ts";
+
+export function readBuildSide(
+  task: FlowTask,
+  join: OperatorOf<"join">,
+  port: number,
+  take: (keys: JoinKeys, records: Column, rows: Int32Array) => void,
+): Promise<void> {
+  const picked = join.picked[port]!;
+  return readSideBatches(task, join.parents[port]!, (batch) => {
+    const [columns, whole] = [pickedColumns(batch, picked), asColumn(batch)];
+    const pick = (get: Getter): Column => ({
+      kind: "values",
+      at: (row) => get(valueAt(whole, row)),
+    });
+    const keys = joinKeys.ofColumn(columns?.values[0] ?? pick(picked.values[0]!), batch.rows);
+    take(keys, columns?.record ?? pick(picked.record), batch.rows);
+  });
+}

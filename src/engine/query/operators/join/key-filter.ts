@@ -1,0 +1,97 @@
+/**
+ * A set of keys of bounded size, with false positives but no false negatives. Small integers that
+ * are not negative have a bit each. All other keys are in a blocked Bloom filter: each sets four
+ * bits of one word, so a lookup costs one cache miss.
+ */
+
+import { grown } from "../../../../base/bytes/key-table.ts";
+import { INTEGER, INVALID, type JoinKeys, MISSING } from "./join-keys.ts";
+import { KEY_TYPE } from "./key-types.ts";
+
+/** The bitmap may reach 8 MiB, and 32 MiB for many keys. */
+const [BITMAP_BITS_MIN, BITMAP_BITS_MAX, BITMAP_BITS_PER_KEY] = [2 ** 26, 2 ** 28, 1024];
+/** The Bloom filter has at least 16 bits for each key, up to 16 MiB. */
+const BLOOM_WORDS_MAX = 2 ** 22;
+
+export class KeyFilter {
+  readonly #bitmapBits: number;
+  readonly #bloomWords: number;
+  #bitmap = new Int32Array(1024);
+  #bloom: Int32Array | undefined;
+  #types = 0;
+
+  constructor(keys: number) {
+    const bits = Math.max(BITMAP_BITS_MIN, BITMAP_BITS_PER_KEY * keys);
+    this.#bitmapBits = Math.min(BITMAP_BITS_MAX, bits);
+    this.#bloomWords = Math.min(BLOOM_WORDS_MAX, 2 ** Math.ceil(Math.log2(1024 + keys / 2)));
+  }
+
+  add(keys: JoinKeys, rows: Int32Array): void {
+    const { forms, lows } = keys;
+    this.#types |= keys.allTypes;
+    for (let i = 0; i < rows.length; i++) {
+      const row = rows[i]!;
+      const low = lows[row]!;
+      if (forms[row] === INTEGER && low >>> 0 < this.#bitmapBits) {
+        if (low >> 5 >= this.#bitmap.length)
+          this.#bitmap = grown(this.#bitmap, 1 << (27 - Math.clz32(low)));
+        this.#bitmap[low >> 5]! |= 1 << low;
+      } else if (forms[row]! >= INTEGER) {
+        const hash = keys.hashAt(row);
+        this.#bloom ??= new Int32Array(this.#bloomWords);
+        this.#bloom[hash & (this.#bloomWords - 1)]! |= maskOf(hash);
+      }
+    }
+  }
+
+  /** Invalid keys pass, and so do those of another type, so that the join can report them. */
+  mayHave(keys: JoinKeys, row: number): boolean {
+    const form = keys.forms[row]!;
+    if (form === MISSING || form === INVALID) return form === INVALID;
+    if (keys.types[row]! & ~(this.#types | KEY_TYPE.empty)) return this.#types !== 0;
+    const low = keys.lows[row]!;
+    if (form === INTEGER && low >>> 0 < this.#bitmapBits)
+      return low >> 5 < this.#bitmap.length && ((this.#bitmap[low >> 5]! >> low) & 1) === 1;
+    if (this.#bloom === undefined) return false;
+    const hash = keys.hashAt(row);
+    return (maskOf(hash) & ~this.#bloom[hash & (this.#bloomWords - 1)]!) === 0;
+  }
+
+  /** False only if no number from `min` to `max` passes. */
+  mayHaveBetween(min: number, max: number): boolean {
+    if (this.#bloom !== undefined || !(min <= max)) return true;
+    const last = Math.min(this.#bitmap.length - 1, Math.floor(max / 32));
+    for (let word = Math.max(0, Math.floor(min / 32)); word <= last; word++)
+      if (this.#bitmap[word] !== 0) return true;
+    return false;
+  }
+
+  /** Lists the rows that pass in `to`, and returns their number. */
+  select(keys: JoinKeys, rows: Int32Array, to: Int32Array): number {
+    let count = 0;
+    for (let i = 0; i < rows.length; i++) if (this.mayHave(keys, rows[i]!)) to[count++] = rows[i]!;
+    return count;
+  }
+
+  /** As `select`, without normalizing the keys. Undefined unless the bitmap has all keys. */
+  selectNumbers(values: Float64Array, rows: Int32Array, to: Int32Array): number | undefined {
+    return this.#bloom === undefined ? selectByBitmap(this.#bitmap, values, rows, to) : undefined;
+  }
+}
+
+function selectByBitmap(bits: Int32Array, values: Float64Array, rows: Int32Array, to: Int32Array) {
+  let count = 0;
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i]!;
+    const key = values[row]! | 0;
+    if (key !== values[row] || key >>> 5 >= bits.length) continue;
+    to[count] = row;
+    count += (bits[key >>> 5]! >> key) & 1;
+  }
+  return count;
+}
+
+function maskOf(hash: number): number {
+  const bits = Math.imul(hash, 0x2c1b3c6d);
+  return (1 << (bits >>> 27)) | (1 << (bits >>> 22)) | (1 << (bits >>> 17)) | (1 << (bits >>> 12));
+}

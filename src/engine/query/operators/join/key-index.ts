@@ -1,0 +1,179 @@
+/**
+ * Finds the rows of a join's build side by their keys. Each different key gets a dense number: from
+ * its rank in a bitmap if all keys are integers of a small range, and otherwise from a hash table.
+ */
+
+import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
+import { hashWords, INTEGER, type JoinKeys, TEXT } from "./join-keys.ts";
+
+/** A bitmap takes 2 bits for each integer in its range, so at most 16 bytes for each row. */
+const RANGE_PER_ROW = 64;
+/** The most that a row takes, without the bytes of its key. */
+const ROW_BYTES = 40;
+const NONE = new Int32Array(0);
+
+export class KeyIndex {
+  count = 0;
+  /** For each row, the next one with its key, or -1. Undefined if all keys are unique. */
+  nexts: Int32Array | undefined;
+  /** [form][low][high] for each row. A key of bytes has its number in `#interned` as `low`. */
+  #keys: Int32Array;
+  /** A bit for each form that a row has. */
+  #forms = 0;
+  #least = 2 ** 31 - 1;
+  #most = -(2 ** 31);
+  /** How many integers were greater than all before. If all were, a rank is a row. */
+  #ascending = 0;
+  /** For strings, and for encoded keys: their numbers, and the first row of each, plus 1. */
+  readonly #interned = [new KeyTable(), new KeyTable()];
+  #internedHeads: Int32Array[] = [];
+  /** [32 bits][how many bits are set before them] */
+  #bitmap: Int32Array | undefined;
+  /** The first row plus 1: by rank, or in a hash table with linear probing. */
+  #heads: Int32Array = NONE;
+
+  constructor(capacity: number) {
+    this.#keys = new Int32Array(3 * capacity);
+  }
+
+  get sizeBytes(): number {
+    return this.#interned.reduce((sum, it) => sum + it.sizeBytes, ROW_BYTES * this.count);
+  }
+
+  add({ forms, lows, highs, bytes }: JoinKeys, rows: Int32Array): void {
+    const keys = grown(this.#keys, 3 * (this.count + rows.length));
+    let at = 3 * this.count;
+    this.#keys = keys;
+    this.count += rows.length;
+    for (let i = 0; i < rows.length; i++, at += 3) {
+      const row = rows[i]!;
+      const form = forms[row]!;
+      const low = lows[row]!;
+      keys[at] = form;
+      keys[at + 1] = form < TEXT ? low : this.#interned[form - TEXT]!.add(bytes, highs[row]!, low);
+      keys[at + 2] = highs[row]!;
+      this.#forms |= 1 << form;
+      if (form !== INTEGER) continue;
+      if (low > this.#most) this.#ascending++;
+      this.#least = Math.min(this.#least, low);
+      this.#most = Math.max(this.#most, low);
+    }
+  }
+
+  /** Called after the last `add`. A bitmap of `rangeMin` integers is taken even for few rows. */
+  finish(rangeMin = 0): void {
+    const [{ count }, range] = [this, this.#most - this.#least];
+    const rangeMax = Math.min(2 ** 30, Math.max(rangeMin, RANGE_PER_ROW * count));
+    const hasWords = (this.#forms % (1 << TEXT)) >> INTEGER !== 0;
+    if (this.#forms >> INTEGER === 1 && range < rangeMax) {
+      this.#bitmap = new Int32Array(2 * (range >> 5) + 2);
+      setBits(this.#bitmap, this.#keys, count, this.#least);
+      const distinct = countBits(this.#bitmap);
+      if (this.#ascending < count) this.#heads = new Int32Array(distinct);
+    } else this.#heads = new Int32Array(hasWords ? 2 << (32 - Math.clz32(count)) : 1);
+    this.#internedHeads = this.#interned.map((table) => new Int32Array(table.count));
+    if (this.#heads !== NONE) this.#link();
+    if (this.#bitmap || !hasWords) this.#keys = NONE;
+  }
+
+  /** Goes from the last row to the first, so that the rows of a key are in order. */
+  #link(): void {
+    const [keys, bitmap, least] = [this.#keys, this.#bitmap, this.#least];
+    for (let row = this.count - 1; row >= 0; row--) {
+      const form = keys[3 * row]!;
+      if (form < INTEGER) continue;
+      const heads = form < TEXT ? this.#heads : this.#internedHeads[form - TEXT]!;
+      let slot = keys[3 * row + 1]!;
+      if (bitmap !== undefined) slot = rankOf(bitmap, slot - least);
+      else if (form < TEXT) slot = this.#slotOf(form, slot, keys[3 * row + 2]!);
+      if (heads[slot] !== 0) {
+        this.nexts ??= new Int32Array(this.count).fill(-1);
+        this.nexts[row] = heads[slot]! - 1;
+      }
+      heads[slot] = row + 1;
+    }
+  }
+
+  #slotOf(form: number, low: number, high: number): number {
+    const heads = this.#heads;
+    const keys = this.#keys;
+    const mask = heads.length - 1;
+    for (let slot = hashWords(low, high) & mask; ; slot = (slot + 1) & mask) {
+      const at = 3 * (heads[slot]! - 1);
+      if (at < 0 || (keys[at + 1] === low && keys[at + 2] === high && keys[at] === form))
+        return slot;
+    }
+  }
+
+  /**
+   * Sets `firsts[row]` to the first match of each row, or to -1. Lists the rows that have one in
+   * `matched`, and returns their number.
+   */
+  find(keys: JoinKeys, rows: Int32Array, firsts: Int32Array, matched: Int32Array): number {
+    if (this.#bitmap !== undefined) return this.#findRanked(keys, rows, firsts, matched);
+    const { forms, lows, highs, bytes } = keys;
+    let count = 0;
+    for (let i = 0; i < rows.length; i++) {
+      const row = rows[i]!;
+      const form = forms[row]!;
+      let head = 0;
+      if (form >= TEXT) {
+        const number = this.#interned[form - TEXT]!.find(bytes, lows[row]!, highs[row]!);
+        if (number >= 0) head = this.#internedHeads[form - TEXT]![number]!;
+      } else head = this.#heads[this.#slotOf(form, lows[row]!, highs[row]!)]!;
+      firsts[row] = head - 1;
+      if (head !== 0) matched[count++] = row;
+    }
+    return count;
+  }
+
+  #findRanked(keys: JoinKeys, rows: Int32Array, firsts: Int32Array, matched: Int32Array): number {
+    const { forms, lows } = keys;
+    const bitmap = this.#bitmap!;
+    const heads = this.#heads;
+    const least = this.#least | 0;
+    const range = (this.#most - least) >>> 0;
+    const isSorted = heads === NONE;
+    const isFull = (isSorted ? this.count : heads.length) === range + 1;
+    let count = 0;
+    for (let i = 0; i < rows.length; i++) {
+      const row = rows[i]!;
+      const bit = (lows[row]! - least) | 0;
+      firsts[row] = -1;
+      if (bit >>> 0 > range || ((bitmap[(bit >> 5) << 1]! >> bit) & 1) === 0) continue;
+      if (forms[row] !== INTEGER) continue;
+      const rank = isFull ? bit : rankOf(bitmap, bit);
+      firsts[row] = isSorted ? rank : heads[rank]! - 1;
+      matched[count++] = row;
+    }
+    return count;
+  }
+}
+
+function setBits(bitmap: Int32Array, keys: Int32Array, count: number, least: number): void {
+  for (let at = 0; at < 3 * count; at += 3) {
+    const bit = keys[at + 1]! - least;
+    if (keys[at] === INTEGER) bitmap[(bit >> 5) << 1]! |= 1 << bit;
+  }
+}
+
+function countBits(bitmap: Int32Array): number {
+  let count = 0;
+  for (let at = 0; at < bitmap.length; at += 2) {
+    if (bitmap[at] === 0) continue;
+    bitmap[at + 1] = count;
+    count += popCount(bitmap[at]!);
+  }
+  return count;
+}
+
+function rankOf(bitmap: Int32Array, bit: number): number {
+  const at = (bit >> 5) << 1;
+  return bitmap[at + 1]! + popCount(bitmap[at]! & ~(-1 << bit));
+}
+
+function popCount(word: number): number {
+  const pairs = (word - ((word >>> 1) & 0x55555555)) | 0;
+  const nibbles = (pairs & 0x33333333) + ((pairs >>> 2) & 0x33333333);
+  return Math.imul((nibbles + (nibbles >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
+}

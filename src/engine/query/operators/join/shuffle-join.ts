@@ -1,0 +1,87 @@
+/**
+ * The reduce side of a partitioned hash join. For each bucket it builds a table of the right side,
+ * and probes it with the left one.
+ *
+ * What always holds: a bucket's results are in the order of its left rows, and the matches of each
+ * in that of its right rows; unmatched right rows come last. `spilled-join.ts` keeps this order.
+ */
+
+import { BATCH_ROWS_MAX, type Batch, rowRange } from "../../../../api/batch.ts";
+import type { OperatorOf } from "../../physical/operators.ts";
+import { NO_COLUMN } from "../batches/columns.ts";
+import type { FlowTask } from "../flow-task.ts";
+import type { ChannelReducer, HotKey } from "../shuffle/channel.ts";
+import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
+import { ChunkReader } from "../vectors/chunks.ts";
+import { Vector } from "../vectors/vector.ts";
+import { BucketTable, recordsOf } from "./bucket-table.ts";
+import { Probe, pairsOf } from "./join-table.ts";
+import { KeyTypes } from "./key-types.ts";
+import { BUILD_CHUNK } from "./shuffle-join-sink.ts";
+import { SpilledJoin } from "./spilled-join.ts";
+
+export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): ChannelReducer {
+  const [types, probe] = [new KeyTypes(), new Probe(join.how, 0)];
+  const readers = [new ChunkReader(), new ChunkReader()];
+  const bytesMax = task.spec.memoryBytes / 4;
+  let spilled: SpilledJoin | undefined;
+  let hottest: HotKey | undefined;
+  /** Buckets have about the same size. */
+  let capacity = 0;
+  const endTable = (table: BucketTable): void => {
+    const hot = table.hottest();
+    types.sides[0] |= table.probeTypes;
+    types.sides[1] |= table.types;
+    if (hot && hot.records > (hottest?.records ?? 0)) hottest = hot;
+  };
+
+  function* reduce(groups: ShuffleGroups): Generator<Batch> {
+    const table = new BucketTable(capacity);
+    const sideOf = () => groups.source.recordKeyBytes[groups.orderStart]!;
+    const chunkOf = () =>
+      sideOf() < BUILD_CHUNK ? oldRecord(groups) : groups.readChunk(readers[sideOf() % 2]!);
+    let hasMore = groups.next();
+    spilled = hottest = undefined;
+    for (; hasMore && sideOf() % 2 === 0; hasMore = groups.next()) {
+      if (table.sizeBytes > bytesMax) spilled ??= new SpilledJoin(task, join, bytesMax, endTable);
+      if (spilled) spilled.add(1, chunkOf());
+      else table.addChunk(chunkOf());
+    }
+    capacity = Math.ceil(1.1 * table.index.count);
+    table.finish();
+    for (; hasMore; hasMore = groups.next()) {
+      const chunk = chunkOf();
+      if (spilled) spilled.add(0, chunk);
+      else yield* probe.results(table, recordsOf(chunk), table.find(probe, chunk));
+    }
+    if (spilled) return yield* spilled.results(table, probe);
+    const unmatched = join.how === "fullJoin" ? table.unmatched() : rowRange(0, 0);
+    for (let start = 0; start < unmatched.length; start += BATCH_ROWS_MAX) {
+      const indices = unmatched.subarray(start, start + BATCH_ROWS_MAX);
+      const rows = rowRange(0, indices.length);
+      yield pairsOf(NO_COLUMN, table.records.gather(indices, rows), rows);
+    }
+    endTable(table);
+  }
+
+  return {
+    reduce,
+    givesBatches: true,
+    hotKey: () => hottest,
+    finish() {
+      types.finish(task, join);
+      return [];
+    },
+    close: () => spilled?.close(),
+  };
+}
+
+/**
+ * For a replay of an earlier version's task. There a group has one key, and each value is a byte
+ * that is 0 if the key is missing, and a record.
+ */
+function oldRecord(groups: ShuffleGroups): Vector {
+  const chunk = new Vector();
+  chunk.add([groups.value.bytes[groups.value.position++] === 0 ? undefined : 0, groups.read()]);
+  return chunk;
+}

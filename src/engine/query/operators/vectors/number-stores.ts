@@ -1,0 +1,194 @@
+/** The stores of values with a fixed width. A chunk has numbers as int32 if all of them fit. */
+
+import { BATCH_ROWS_MAX, type Column } from "../../../../api/batch.ts";
+import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { grown } from "../../../../base/bytes/key-table.ts";
+import { dateAt, FineDate, restNanos, timeValue } from "../../../../base/fine-date.ts";
+import { isOfDate } from "../frozen-values.ts";
+import { type Budget, readArray, type Store, scatterWords, writeArray } from "./store.ts";
+
+const [INTEGERS, DOUBLES, NULLABLE_DOUBLES] = [0, 1, 2];
+const CACHED_VALUES_MAX = 32 * 1024;
+const doubles = new Float64Array(BATCH_ROWS_MAX);
+const integers = new Int32Array(doubles.buffer);
+
+export class NumberStore implements Store {
+  readonly layout: "number" | "date";
+  #values: Float64Array;
+  /** Replaces `#values` in a large table of integers, which then has fewer cache misses. */
+  #narrowed: Int32Array | undefined;
+  #isNullable = false;
+  #gathered: Float64Array | undefined;
+
+  constructor(layout: "number" | "date", { capacity }: Budget) {
+    this.layout = layout;
+    this.#values = new Float64Array(capacity);
+  }
+
+  add(value: unknown, length: number): boolean {
+    let number = Number.NaN;
+    if (value === undefined) this.#isNullable = true;
+    else {
+      if (this.layout === "date") number = timeOf(value);
+      else if (typeof value === "number") number = value;
+      if (Number.isNaN(number)) return false;
+    }
+    if (length === this.#values.length) this.#values = grown(this.#values, length + 16);
+    this.#values[length] = number;
+    return true;
+  }
+
+  append(column: Column, rows: Int32Array, length: number): boolean {
+    if (column.kind !== this.layout) return false;
+    this.#values = grown(this.#values, length + rows.length);
+    this.#isNullable ||= column.mayLack;
+    const [first, end] = [rows[0]!, rows[rows.length - 1]! + 1];
+    if (end - first === rows.length) this.#values.set(column.values.subarray(first, end), length);
+    else copyRows(column.values, rows, this.#values, length);
+    return true;
+  }
+
+  at(index: number): unknown {
+    const value = this.#narrowed?.[index] ?? this.#values[index]!;
+    if (Number.isNaN(value)) return undefined;
+    return this.layout === "date" ? dateAt(value) : value;
+  }
+
+  slice(start: number, end: number): Column {
+    const values = this.#values.subarray(start, end);
+    return { kind: this.layout, values, mayLack: this.#isNullable };
+  }
+
+  gather(indices: Int32Array, rows: Int32Array, length: number): Column {
+    if (this.#gathered === undefined && length > CACHED_VALUES_MAX) {
+      const narrowed = new Int32Array(length);
+      if (narrow(this.#values.subarray(0, length), narrowed))
+        [this.#narrowed, this.#values] = [narrowed, new Float64Array(0)];
+    }
+    this.#gathered ??= new Float64Array(BATCH_ROWS_MAX);
+    if (this.#narrowed) gatherWidened(this.#narrowed, indices, rows, this.#gathered);
+    else gatherDoubles(this.#values, indices, rows, this.#gathered);
+    return { kind: this.layout, values: this.#gathered, mayLack: this.#isNullable };
+  }
+
+  scatter(targets: Int32Array): void {
+    scatterWords(this.#values, targets);
+  }
+
+  encode(start: number, end: number, to: ByteWriter): void {
+    const values = this.#values.subarray(start, end);
+    const form = narrow(values, integers) ? INTEGERS : pack(values, doubles);
+    to.writeByte(form);
+    writeArray(to, doubles, (form === INTEGERS ? 4 : 8) * values.length);
+  }
+
+  decode(from: ByteReader, count: number): void {
+    const form = from.bytes[from.position++];
+    this.#values = grown(this.#values, count);
+    this.#isNullable = form === NULLABLE_DOUBLES;
+    if (form !== INTEGERS) return readArray(from, this.#values, 8 * count);
+    readArray(from, integers, 4 * count);
+    this.#values.set(integers.subarray(0, count));
+  }
+}
+
+/** NaN unless the value is a date that one number holds. */
+function timeOf(value: unknown): number {
+  if (!(value instanceof Date)) return Number.NaN;
+  if (isOfDate(Object.getPrototypeOf(value))) return value.getTime();
+  return value instanceof FineDate && restNanos(value) === 0 ? timeValue(value) : Number.NaN;
+}
+
+function copyRows(from: Float64Array, rows: Int32Array, to: Float64Array, start: number): void {
+  for (let i = 0; i < rows.length; i++) to[start + i] = from[rows[i]!]!;
+}
+
+function gatherDoubles(
+  from: Float64Array,
+  indices: Int32Array,
+  rows: Int32Array,
+  to: Float64Array,
+) {
+  for (let i = 0; i < rows.length; i++) to[rows[i]!] = from[indices[rows[i]!]!]!;
+}
+
+function gatherWidened(from: Int32Array, indices: Int32Array, rows: Int32Array, to: Float64Array) {
+  for (let i = 0; i < rows.length; i++) to[rows[i]!] = from[indices[rows[i]!]!]!;
+}
+
+function narrow(from: Float64Array, to: Int32Array): boolean {
+  for (let i = 0; i < from.length; i++) {
+    const value = from[i]!;
+    if ((value | 0) !== value || (value === 0 && 1 / value < 0)) return false;
+    to[i] = value;
+  }
+  return true;
+}
+
+/** Gives each NaN the same bits. */
+function pack(from: Float64Array, to: Float64Array): number {
+  let form = DOUBLES;
+  for (let i = 0; i < from.length; i++) {
+    const value = from[i]!;
+    to[i] = value;
+    if (!Number.isNaN(value)) continue;
+    integers[2 * i] = 0;
+    integers[2 * i + 1] = 0x7ff80000;
+    form = NULLABLE_DOUBLES;
+  }
+  return form;
+}
+
+export class BigintStore implements Store {
+  readonly layout = "bigint";
+  #values = new BigInt64Array(16);
+  #gathered: BigInt64Array | undefined;
+
+  #reserve(length: number): BigInt64Array {
+    const old = this.#values;
+    if (length <= old.length) return old;
+    this.#values = new BigInt64Array(Math.max(length, 2 * old.length));
+    this.#values.set(old);
+    return this.#values;
+  }
+
+  add(value: unknown, length: number): boolean {
+    if (typeof value !== "bigint" || BigInt.asIntN(64, value) !== value) return false;
+    this.#reserve(length + 1)[length] = value;
+    return true;
+  }
+
+  append(column: Column, rows: Int32Array, length: number): boolean {
+    if (column.kind !== "bigint") return false;
+    const [from, to] = [column.values, this.#reserve(length + rows.length)];
+    for (let i = 0; i < rows.length; i++) to[length + i] = from[rows[i]!]!;
+    return true;
+  }
+
+  at(index: number): unknown {
+    return this.#values[index];
+  }
+
+  slice(start: number, end: number): Column {
+    return { kind: "bigint", values: this.#values.subarray(start, end) };
+  }
+
+  gather(indices: Int32Array, rows: Int32Array): Column {
+    this.#gathered ??= new BigInt64Array(BATCH_ROWS_MAX);
+    const [from, values] = [this.#values, this.#gathered];
+    for (let i = 0; i < rows.length; i++) values[rows[i]!] = from[indices[rows[i]!]!]!;
+    return { kind: "bigint", values };
+  }
+
+  scatter(targets: Int32Array): void {
+    scatterWords(this.#values, targets);
+  }
+
+  encode(start: number, end: number, to: ByteWriter): void {
+    writeArray(to, this.#values.subarray(start), 8 * (end - start));
+  }
+
+  decode(from: ByteReader, count: number): void {
+    readArray(from, this.#reserve(count), 8 * count);
+  }
+}

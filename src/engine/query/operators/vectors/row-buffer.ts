@@ -1,0 +1,89 @@
+/**
+ * Buffers records in a vector, and flushes it when it is full.
+ *
+ * What always holds: where it flushes depends on the records alone, although the sizes of batches
+ * depend on timing. The planner relies on the sizes of stored results, and an audit on their bytes.
+ */
+
+import type { Column } from "../../../../api/batch.ts";
+import type { Site } from "../../../../api/dataset/nodes.ts";
+import { SheafError } from "../../../../base/error.ts";
+import { VALUE_BYTES_MAX } from "../../../../base/limits.ts";
+import { valueTooLarge } from "../../../task/emit/emitted-size.ts";
+import { unfitRecord } from "../encoding/record-format.ts";
+import { Budget } from "./store.ts";
+import { Vector } from "./vector.ts";
+
+const FIRST_ROWS = 256;
+/** If records are larger than expected, a vector ends at this multiple of its size. */
+const OVERSHOOT_MAX = 2;
+
+export interface BufferSize {
+  readonly rowsMax: number;
+  readonly bytes: number;
+}
+
+export class RowBuffer {
+  readonly #size: BufferSize;
+  readonly #onFull: (vector: Vector) => void;
+  /** The length at which the vector is expected to be full. */
+  #rows = FIRST_ROWS;
+  #vector = new Vector(new Budget(FIRST_ROWS));
+
+  constructor(size: BufferSize, onFull: (vector: Vector) => void) {
+    this.#size = size;
+    this.#onFull = onFull;
+  }
+
+  /** @throws SheafError at the line `site`, if `record`, which the value holds, is refused. */
+  add(value: unknown, site: Site, record: unknown = value): void {
+    const { budget } = this.#vector;
+    const before = budget.bytes;
+    try {
+      this.#vector.add(value);
+    } catch (error) {
+      throw error instanceof SheafError ? unfitRecord(record, site) : error;
+    }
+    if (budget.bytes - before > VALUE_BYTES_MAX) throw valueTooLarge(budget.bytes - before);
+    if (budget.bytes > OVERSHOOT_MAX * this.#size.bytes) this.flush();
+    else if (this.#vector.length === this.#rows) this.#review();
+  }
+
+  /** Returns the rows that the caller must add one by one, as one is large or cannot be encoded. */
+  append(column: Column, rows: Int32Array): Int32Array {
+    let left = rows;
+    while (left.length > 0) {
+      const vector = this.#vector;
+      const { length, budget } = vector;
+      const taken = left.subarray(0, this.#rows - length);
+      try {
+        budget.bytesMax = OVERSHOOT_MAX * this.#size.bytes;
+        vector.append(column, taken);
+        budget.bytesMax = Number.POSITIVE_INFINITY;
+      } catch {
+        this.#vector = new Vector(new Budget(budget.capacity));
+        for (let i = 0; i < length; i++) this.#vector.add(vector.at(i));
+        break;
+      }
+      if (vector.length === this.#rows) this.#review();
+      left = left.subarray(taken.length);
+    }
+    return left;
+  }
+
+  #review(): void {
+    const { length, budget } = this.#vector;
+    const { rowsMax, bytes } = this.#size;
+    this.#rows = Math.min(rowsMax, Math.ceil((length * bytes) / budget.bytes));
+    if (this.#rows < 1.25 * length) this.flush();
+  }
+
+  flush(): void {
+    const vector = this.#vector;
+    if (vector.length === 0) return;
+    if (vector.budget.bytes > OVERSHOOT_MAX * this.#size.bytes)
+      this.#rows = Math.ceil(vector.length / OVERSHOOT_MAX);
+    this.#vector = new Vector(new Budget(this.#rows));
+    this.#onFull(vector);
+  }
+}

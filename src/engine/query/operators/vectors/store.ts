@@ -1,0 +1,92 @@
+/** The storage of a `Vector` whose values have one type. */
+
+import type { Column } from "../../../../api/batch.ts";
+import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
+
+/** The type of a store, as a chunk's header has it. */
+export type Layout =
+  | "missing"
+  | "number"
+  | "date"
+  | "bigint"
+  | "text"
+  | { readonly shapes: readonly (readonly string[])[] }
+  | { readonly names: readonly string[]; readonly isList: boolean; readonly of: readonly Layout[] };
+
+/** In each method, `length` is the number of values that the store has. */
+export interface Store {
+  readonly layout: Layout;
+  /** False if the value has another type. */
+  add(value: unknown, length: number): boolean;
+  /** As `add`, for these rows. False if it has taken none. */
+  append(column: Column, rows: Int32Array, length: number): boolean;
+  /** Each call gives new objects. */
+  at(index: number): unknown;
+  /** The values [start, end), at most a batch. Valid until the next `slice` or `gather`. */
+  slice(start: number, end: number): Column;
+  /** A column with the value `indices[row]` in each of these rows, valid for as long. */
+  gather(indices: Int32Array, rows: Int32Array, length: number): Column;
+  /** Moves each value to `targets[index]`. No value may be added afterwards. */
+  scatter(targets: Int32Array): void;
+  encode(start: number, end: number, to: ByteWriter): void;
+  /** Replaces its values. They are valid for as long as the reader's bytes are. */
+  decode(from: ByteReader, count: number): void;
+}
+
+export class OverBudget extends Error {}
+
+/** Counts the bytes of a vector and of those nested in it. */
+export class Budget {
+  bytes = 0;
+  bytesMax: number = Number.POSITIVE_INFINITY;
+  /** Stores reserve room for this many values. */
+  readonly capacity: number;
+
+  constructor(capacity = 0) {
+    this.capacity = capacity;
+  }
+
+  spend(bytes: number): void {
+    this.bytes += bytes;
+    if (this.bytes > this.bytesMax) throw new OverBudget();
+  }
+}
+
+export function writeArray(to: ByteWriter, array: ArrayBufferView, bytes: number): void {
+  to.reserve(bytes);
+  to.bytes.set(new Uint8Array(array.buffer, array.byteOffset, bytes), to.position);
+  to.position += bytes;
+}
+
+/** Copies, because the reader's bytes are not aligned. */
+export function readArray(from: ByteReader, array: ArrayBufferView, bytes: number): void {
+  const target = new Uint8Array(array.buffer, array.byteOffset, bytes);
+  from.position += from.bytes.copy(target, 0, from.position, from.position + bytes);
+}
+
+export function gatherInts(
+  from: Int32Array,
+  indices: Int32Array,
+  rows: Int32Array,
+  to: Int32Array,
+): void {
+  for (let i = 0; i < rows.length; i++) to[rows[i]!] = from[indices[rows[i]!]!]!;
+}
+
+let spare = new Int32Array(0);
+
+/** `Store.scatter` for values of 8 bytes. It reads them in order, which spares cache misses. */
+export function scatterWords({ buffer }: ArrayBufferView, targets: Int32Array): void {
+  const words = new Int32Array(buffer, 0, 2 * targets.length);
+  if (spare.length < words.length) spare = new Int32Array(words.length);
+  spare.set(words);
+  scatterPairs(spare, targets, words);
+}
+
+function scatterPairs(from: Int32Array, targets: Int32Array, to: Int32Array): void {
+  for (let i = 0; i < targets.length; i++) {
+    const at = targets[i]! << 1;
+    to[at] = from[i << 1]!;
+    to[at + 1] = from[(i << 1) + 1]!;
+  }
+}

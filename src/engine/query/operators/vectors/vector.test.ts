@@ -1,0 +1,94 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
+import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { FineDate } from "../../../../base/fine-date.ts";
+import type { Projection } from "../../physical/projections.ts";
+import { ChunkReader, writeChunk } from "./chunks.ts";
+import { Projector } from "./projector.ts";
+import { RowBuffer } from "./row-buffer.ts";
+import { Vector } from "./vector.ts";
+
+const odd = fc.constantFrom<unknown>(
+  ...[undefined, undefined, null, -0, Number.NaN, 2n ** 70n, "\ud800", "x".repeat(9000), true],
+  ...[new FineDate(5, 7), new FineDate(5, 7000), [1, [2]], { b: 1 }, new Set([1])],
+);
+const mostly = (usual: fc.Arbitrary<unknown>) =>
+  fc.oneof({ arbitrary: usual, weight: 100 }, { arbitrary: odd, weight: 1 });
+const fields = {
+  a: mostly(fc.integer()),
+  b: mostly(fc.constantFrom("", "a", "é😀")),
+  c: mostly(fc.date({ noInvalidDate: true })),
+  d: mostly(fc.bigInt(-5n, 5n)),
+};
+const record = fc.option(fc.record(fields, { noNullPrototype: true }), { nil: undefined });
+const records = fc.array(mostly(fc.tuple(mostly(fc.double()), mostly(record))), {
+  maxLength: 400,
+  size: "max",
+});
+const projections = fc.constantFrom<Projection>("all", [], [["1", [["b", "all"]]]]);
+
+function vectorOf(values: readonly unknown[]): Vector {
+  const vector = new Vector();
+  for (const value of values) vector.add(value);
+  return vector;
+}
+
+function valuesOf(column: Column, count: number): unknown[] {
+  return Array.from({ length: count }, (_, row) => valueAt(column, row));
+}
+
+function chunksOf(fill: (buffer: RowBuffer) => void): Buffer[] {
+  const chunks: Buffer[] = [];
+  const buffer = new RowBuffer({ rowsMax: 300, bytes: 4000 }, (vector) => {
+    const to = new ByteWriter();
+    writeChunk(to, vector);
+    chunks.push(Buffer.from(to.written()));
+  });
+  fill(buffer);
+  buffer.flush();
+  return chunks;
+}
+
+it("rows and batches of any size give the same chunks, which hold the projected records", () => {
+  let appended = 0;
+  fc.assert(
+    fc.property(records, fc.integer({ min: 1, max: 90 }), projections, (all, size, projection) => {
+      const projector = new Projector(projection);
+      const expected = all.map((each) => projector.value(each));
+      const byRows = chunksOf((buffer) => {
+        for (const each of expected) buffer.add(each, {});
+      });
+      const byBatches = chunksOf((buffer) => {
+        for (let start = 0; start < all.length; start += size) {
+          const batch = vectorOf(all.slice(start, start + size));
+          const column = projector.column(batch.slice(0, batch.length));
+          const left = buffer.append(column, rowRange(0, batch.length));
+          for (const row of left) buffer.add(valueAt(column, row), {});
+          appended += batch.length - left.length;
+        }
+      });
+      expect(Buffer.concat(byBatches).equals(Buffer.concat(byRows))).toBe(true);
+      const reader = new ChunkReader();
+      const read = byRows.flatMap((bytes) => {
+        const chunk = reader.read(bytes, 0);
+        return valuesOf(chunk.slice(0, chunk.length), chunk.length);
+      });
+      expect(read).toEqual(expected);
+    }),
+    { numRuns: 60 },
+  );
+  expect(appended).toBeGreaterThan(1000);
+});
+
+it("a vector gathers its values in any order", () => {
+  fc.assert(
+    fc.property(records, fc.nat(60), (given, count) => {
+      const all = given.slice(0, count);
+      const indices = Int32Array.from(all.keys(), (index) => (index * 6) % all.length);
+      const column = vectorOf(all).gather(indices, rowRange(0, all.length));
+      expect(valuesOf(column, all.length)).toEqual(Array.from(indices, (index) => all[index]));
+    }),
+    { numRuns: 30 },
+  );
+});

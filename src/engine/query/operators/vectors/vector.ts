@@ -1,0 +1,277 @@
+/**
+ * A column of any length that owns its values: the build side of a join, or a chunk of a file. It
+ * takes the type of its first value, with a vector for each field of a record. If a later value has
+ * another type, all are encoded as self-describing records instead.
+ *
+ * What always holds: its layout and its size depend on its values alone, not on whether they came
+ * as rows or in batches.
+ */
+
+import { BATCH_ROWS_MAX, type Column, valueAt } from "../../../../api/batch.ts";
+import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { grown } from "../../../../base/bytes/key-table.ts";
+import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
+import { columnOf, innerOf, NO_COLUMN } from "../batches/columns.ts";
+import { fieldsOfArray } from "../encoding/record-format.ts";
+import { EncodedStore, TextStore } from "./byte-stores.ts";
+import { BigintStore, NumberStore } from "./number-stores.ts";
+import { Budget, gatherInts, type Layout, readArray, type Store, writeArray } from "./store.ts";
+
+/** Each value counts as this, and a string also with its bytes. */
+const VALUE_BYTES = 8;
+const FIELDS_MAX = 256;
+/**
+ * Such arrays are pairs, keys and rows of `Picked`. Longer ones, and those in a field, are data.
+ */
+const TUPLE_LENGTH_MAX = 16;
+/** The fields of a record share this, which also ends a record that contains itself. */
+const NESTED_VECTORS_MAX = 16_384;
+
+/** The store before the first value that is not `undefined`. */
+const MISSING: Store = {
+  layout: "missing",
+  add: (value) => value === undefined,
+  append: (column) => column === NO_COLUMN,
+  at: () => undefined,
+  slice: () => NO_COLUMN,
+  gather: () => NO_COLUMN,
+  scatter() {},
+  encode() {},
+  decode() {},
+};
+
+export class Vector {
+  length = 0;
+  readonly budget: Budget;
+  readonly #mayBeTuple: boolean;
+  readonly #nestedMax: number;
+  #store = MISSING;
+
+  constructor(budget = new Budget(), mayBeTuple = true, nestedMax = NESTED_VECTORS_MAX) {
+    this.budget = budget;
+    this.#mayBeTuple = mayBeTuple;
+    this.#nestedMax = nestedMax;
+  }
+
+  /** A vector that decodes chunks of this layout. */
+  static of(layout: Layout, mayBeTuple = true): Vector {
+    const vector = new Vector();
+    if (typeof layout === "string") vector.#store = scalarStore(layout, vector.budget);
+    else if ("shapes" in layout)
+      vector.#store = new EncodedStore(vector.budget, mayBeTuple, layout.shapes);
+    else {
+      const { names, isList, of } = layout;
+      vector.#store = new StructStore(
+        names,
+        isList,
+        of.map((it) => Vector.of(it, isList)),
+      );
+    }
+    return vector;
+  }
+
+  get layout(): Layout {
+    return this.#store.layout;
+  }
+
+  /** After an error, the earlier values can still be read, but no more can be added. */
+  add(value: unknown): void {
+    this.budget.spend(VALUE_BYTES);
+    if (!this.#store.add(value, this.length)) {
+      const typed = this.#store === MISSING ? this.#storeFor(value) : undefined;
+      if (typed === undefined || !this.#moveTo(typed, value))
+        this.#moveTo(new EncodedStore(this.budget, this.#mayBeTuple), value);
+    }
+    this.length++;
+  }
+
+  append(column: Column, rows: Int32Array): void {
+    let refusing: Store | undefined;
+    for (let i = 0; i < rows.length; i++) {
+      const store = this.#store;
+      if (store !== refusing && store.append(column, i ? rows.subarray(i) : rows, this.length)) {
+        this.length += rows.length - i;
+        return this.budget.spend(VALUE_BYTES * (rows.length - i));
+      }
+      refusing = store;
+      this.add(valueAt(column, rows[i]!));
+    }
+  }
+
+  #moveTo(store: Store, next: unknown): boolean {
+    for (let i = 0; i < this.length; i++) if (!store.add(this.#store.at(i), i)) return false;
+    if (!store.add(next, this.length)) return false;
+    this.#store = store;
+    return true;
+  }
+
+  #storeFor(value: unknown): Store | undefined {
+    const [type, { budget }] = [typeof value, this];
+    if (type === "number" || type === "bigint") return scalarStore(type, budget);
+    if (type === "string") return scalarStore("text", budget);
+    if (value instanceof Date) return scalarStore("date", budget);
+    const isList = Array.isArray(value);
+    if (isList ? !this.#mayBeTuple || value.length > TUPLE_LENGTH_MAX : !isRecord(value)) return;
+    const names = isList ? Array.from(value.keys(), String) : Object.keys(value as object);
+    if (names.length > Math.min(FIELDS_MAX, this.#nestedMax)) return undefined;
+    const share = this.#nestedMax / Math.max(2, names.length);
+    return new StructStore(
+      names,
+      isList,
+      names.map(() => new Vector(budget, isList, share)),
+    );
+  }
+
+  /** All values must be tuples of one length. */
+  field(index: number): Vector {
+    return (this.#store as StructStore).fields[index]!;
+  }
+
+  at(index: number): unknown {
+    return this.#store.at(index);
+  }
+
+  slice(start: number, end: number): Column {
+    return this.#store.slice(start, end);
+  }
+
+  /** See `Store.gather`. Afterwards only `gather` and `at` may be called. */
+  gather(indices: Int32Array, rows: Int32Array): Column {
+    return this.#store.gather(indices, rows, this.length);
+  }
+
+  scatter(targets: Int32Array): void {
+    this.#store.scatter(targets);
+  }
+
+  encode(start: number, end: number, to: ByteWriter): void {
+    this.#store.encode(start, end, to);
+  }
+
+  decode(from: ByteReader, count: number): void {
+    this.#store.decode(from, count);
+    this.length = count;
+  }
+}
+
+function scalarStore(layout: Extract<Layout, string>, budget: Budget): Store {
+  if (layout === "number" || layout === "date") return new NumberStore(layout, budget);
+  if (layout === "bigint") return new BigintStore();
+  return layout === "text" ? new TextStore(budget) : MISSING;
+}
+
+export function isRecord(value: unknown): value is Record<string, unknown> {
+  return (
+    typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype
+  );
+}
+
+/** Records or tuples with the same fields. */
+class StructStore implements Store {
+  readonly #names: readonly string[];
+  readonly #isList: boolean;
+  readonly fields: readonly Vector[];
+  /** -1 for each value that is `undefined`, once there is one. */
+  #present: Int32Array | undefined;
+  #gathered: Int32Array | undefined;
+  #make: MakeRow | undefined;
+
+  constructor(names: readonly string[], isList: boolean, fields: readonly Vector[]) {
+    this.#names = names;
+    this.#isList = isList;
+    this.fields = fields;
+  }
+
+  get layout(): Layout {
+    return { names: this.#names, isList: this.#isList, of: this.fields.map((it) => it.layout) };
+  }
+
+  add(value: unknown, length: number): boolean {
+    const names = this.#names;
+    const fields = this.fields;
+    this.#present &&= grown(this.#present, length + 1);
+    if (value === undefined) {
+      this.#present ??= new Int32Array(length + 1);
+      this.#present[length] = -1;
+      for (const field of fields) field.add(undefined);
+    } else if (this.#isList) {
+      if (!Array.isArray(value) || value.length !== names.length || fieldsOfArray(value))
+        return false;
+      for (let i = 0; i < fields.length; i++) fields[i]!.add(value[i]);
+    } else {
+      if (!isRecord(value)) return false;
+      let count = 0;
+      for (const name in value) if (name !== names[count++]) return false;
+      if (count !== names.length) return false;
+      count = 0;
+      for (const name in value) fields[count++]!.add(value[name]);
+    }
+    return true;
+  }
+
+  append(column: Column, rows: Int32Array, length: number): boolean {
+    const [inner, names] = [innerOf(column), this.#names];
+    if (inner?.names.length !== names.length || !inner.isList === this.#isList) return false;
+    if (inner.names.some((name, index) => name !== names[index])) return false;
+    const { columns, present } = inner;
+    for (let start = 0; start < rows.length; ) {
+      let end = present ? start : rows.length;
+      while (end < rows.length && present![rows[end]!]! >= 0) end++;
+      if (end === start) this.add(undefined, length + end++);
+      else {
+        const run = rows.subarray(start, end);
+        for (let i = 0; i < columns.length; i++) this.fields[i]!.append(columns[i]!, run);
+      }
+      start = end;
+    }
+    this.#present &&= grown(this.#present, length + rows.length);
+    return true;
+  }
+
+  at(index: number): unknown {
+    if (this.#present?.[index] === -1) return undefined;
+    const values = this.fields.map((field) => field.at(index));
+    if (this.#isList) return values;
+    this.#make ??= rowMaker(this.#names);
+    return this.#make(values);
+  }
+
+  slice(start: number, end: number): Column {
+    const columns = this.fields.map((field) => field.slice(start, end));
+    return this.#columnOf(columns, this.#present?.subarray(start, end));
+  }
+
+  gather(indices: Int32Array, rows: Int32Array): Column {
+    const columns = this.fields.map((field) => field.gather(indices, rows));
+    return this.#columnOf(columns, this.#gatherPresent(indices, rows));
+  }
+
+  #gatherPresent(indices: Int32Array, rows: Int32Array): Int32Array | undefined {
+    if (this.#present === undefined) return undefined;
+    this.#gathered ??= new Int32Array(BATCH_ROWS_MAX);
+    gatherInts(this.#present, indices, rows, this.#gathered);
+    return this.#gathered;
+  }
+
+  #columnOf(columns: readonly Column[], present: Int32Array | undefined): Column {
+    return columnOf({ names: this.#names, columns, isList: this.#isList, present });
+  }
+
+  scatter(targets: Int32Array): void {
+    const old = this.#present?.slice();
+    if (old) for (let i = 0; i < targets.length; i++) this.#present![targets[i]!] = old[i]!;
+    for (const field of this.fields) field.scatter(targets);
+  }
+
+  encode(start: number, end: number, to: ByteWriter): void {
+    to.writeByte(this.#present ? 1 : 0);
+    if (this.#present) writeArray(to, this.#present.subarray(start), 4 * (end - start));
+    for (const field of this.fields) field.encode(start, end, to);
+  }
+
+  decode(from: ByteReader, count: number): void {
+    this.#present = from.bytes[from.position++] === 1 ? new Int32Array(count) : undefined;
+    if (this.#present) readArray(from, this.#present, 4 * count);
+    for (const field of this.fields) field.decode(from, count);
+  }
+}

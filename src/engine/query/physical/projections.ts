@@ -1,0 +1,55 @@
+/**
+ * Projection pruning between operators: which nested fields of a record have to be stored, shuffled
+ * or kept in a join's table.
+ */
+
+import { AS_LIST, bothUses, type FieldUse, NO_USES, useAt } from "../expressions/uses.ts";
+import type { WholeGraph } from "./add-writers.ts";
+import { isFilter, type Operator, type OperatorOf } from "./operators.ts";
+
+/** The whole value, or these fields of it, sorted by name. It is plain data, for a cache's keys. */
+export type Projection = "all" | readonly (readonly [name: string, inner: Projection])[];
+
+function projectionOf(use: FieldUse): Projection {
+  if (typeof use !== "object") return "all";
+  const names = [...use.keys()].filter((name) => name !== AS_LIST).sort();
+  // An inherited method may read any field.
+  if (names.some((name) => name in Object.prototype)) return "all";
+  return names.map((name) => [name, projectionOf(use.get(name)!)]);
+}
+
+/** For a row of `Picked`: the picked values, and this much of the record after them. */
+function ofRow(values: number, record: Projection): Projection {
+  if (record === "all") return record;
+  return Array.from({ length: values + 1 }, (_, at) => [String(at), at < values ? "all" : record]);
+}
+
+/** What later steps read of an operator's stored records. */
+export function storedProjection({ used }: WholeGraph, operator: Operator): Projection {
+  if (operator.kind === "write" || operator.kind === "best") return "all";
+  const record = projectionOf(used[operator.id]!);
+  const pickers = operator.kind === "map" ? operator.pickers : undefined;
+  return pickers ? ofRow(pickers.length, record) : record;
+}
+
+/** What is read after a join of the records of one side. */
+export function joinProjection(
+  { used }: WholeGraph,
+  { id, how }: OperatorOf<"join">,
+  port: number,
+): Projection {
+  const result = projectionOf(used[id]!);
+  if (isFilter(how)) return port === 0 ? result : [];
+  if (result === "all" || result.some(([name]) => name !== "0" && name !== "1")) return "all";
+  return result.find(([name]) => name === String(port))?.[1] ?? [];
+}
+
+/** What a sort, a `distinct` or the `take` of groups needs of the rows that it shuffles. */
+export function shuffleProjection({ used }: WholeGraph, operator: Operator): Projection {
+  if (!("picked" in operator) || operator.kind === "join") return "all";
+  if (operator.reads[0]!.others !== "passed") return "all";
+  const { fields, recordIndex } = operator.picked;
+  if (recordIndex !== undefined) return ofRow(recordIndex, projectionOf(used[operator.id]!));
+  const keys = fields.map((name) => (name === undefined ? NO_USES : useAt([name], "kept")));
+  return projectionOf(keys.reduce<FieldUse | undefined>(bothUses, used[operator.id])!);
+}

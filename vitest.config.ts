@@ -22,7 +22,7 @@ import { TIMEOUTS } from "./test/support/timeouts.ts";
 /** The quick tier has every layer, needs only npm's packages, and takes at most three minutes. */
 const QUICK = [
   "{src,bench}/**",
-  "test/{architecture,raft,replica,scheduler,storage}/**",
+  "test/{architecture,optimizer,raft,replica,scheduler,storage}/**",
   "test/docs/{environment,limits,links,metrics,reference}.test.ts",
   "test/examples/{every-example,word-count}.test.ts",
   "test/integration/{counters,odd-names,secondary-sort}.test.ts",

@@ -122,6 +122,13 @@ const TABLE = {
     help: "set a variable in the job's process.env; without =VALUE, to its value here",
     only: "command",
   },
+  optimize: {
+    kind: "switch",
+    default: true,
+    flag: "--no-optimize",
+    help: "run a dataset's filters and joins where they are written, and skip no data for them",
+    travels: true,
+  },
   skipBadRecords: {
     kind: "count",
     min: 0,

@@ -7,6 +7,7 @@ import { usage } from "../base/error.ts";
 import { show } from "../base/wording/show.ts";
 import { nearest } from "../base/wording/suggest.ts";
 import type { ProgramInput } from "../engine/plan/input/given-inputs.ts";
+import { resolvePlan } from "../engine/query/logical/resolve.ts";
 import { lower } from "../engine/query/physical/lower.ts";
 import { DatasetModel } from "./dataset-model.ts";
 
@@ -40,7 +41,7 @@ export async function runModel(
   checkKnown("option", Object.keys(options), OPTIONS);
   const { input, inputs = {}, params = {} } = options;
   // A run refuses some programs before it reads a record, and so does a test.
-  const { sources } = await lower(dataset, params);
+  const { sources } = await lower(await resolvePlan(dataset, params));
   checkKnown(
     "input",
     Object.keys(inputs),

@@ -6,15 +6,24 @@ import { SETTING_FLAGS } from "../flags/setting-flags.ts";
 import type { CommandDefinition } from "./command.ts";
 
 /** The flags of `sheaf run` that change which steps there are. */
-const PLANNED: readonly string[] = ["inputs", "output", "oneFile", "params", "files", "cache"];
+const PLANNED: readonly string[] = [
+  "inputs",
+  "output",
+  "oneFile",
+  "params",
+  "files",
+  "cache",
+  "optimize",
+];
 
 export const explain: CommandDefinition<RunFlags> = {
   name: "explain",
   summary: "print the steps of a job, without running it",
   description:
     "Prints the steps of a job: the lines that each runs, its inputs with the columns that are " +
-    "read, and the kind of each join. With --cache, it says what a run would take from there. It " +
-    "runs nothing, and writes nothing.",
+    "read, and the kind of each join. For a dataset it adds the optimized plan with estimates, and " +
+    "the functions that are opaque to the optimizer. With --cache, it says what a run would take " +
+    "from there. It runs nothing, and writes nothing.",
   usage: "JOB [INPUT...] [options]",
   arguments: [
     ["[JOB]", "a module whose default export is a dataset, a job or a pipeline"],

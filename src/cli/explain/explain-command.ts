@@ -45,7 +45,14 @@ export async function explainCommand(
   const loaded = await resolveJob(job, cwd, beforeLoad, undefined, { files });
   const { output, oneFile, params = {} } = options;
   const inputs = withPaths(options.inputs, (input) => typedInput(input));
-  const explanation = await explain(loaded, { inputs, output, oneFile, params, cwd });
+  const explanation = await explain(loaded, {
+    inputs,
+    output,
+    oneFile,
+    params,
+    cwd,
+    settings: options,
+  });
   const cache =
     options.cache === undefined
       ? undefined
@@ -54,10 +61,14 @@ export async function explainCommand(
           { ...options, inputs, cwd },
           environment,
         );
+  const theme = themeFor(stdout, env);
   const lines =
     flags.json === true
       ? [JSON.stringify({ ...explanation, cache })]
-      : linesOf({ ...explanation, cache }, flags.output, themeFor(stdout, env));
+      : [
+          ...linesOf({ ...explanation, cache }, flags.output, theme),
+          ...planLines(explanation, theme),
+        ];
   stdout.write(`${lines.join("\n")}\n`);
   return EXIT_DONE;
 }
@@ -106,6 +117,32 @@ function linesOf(
     );
   }
   return lines.at(-1) === "" ? lines.slice(0, -1) : lines;
+}
+
+function planLines({ plan, rules = [], opaque = [] }: Explanation, theme: Theme): string[] {
+  if (plan === undefined) return [];
+  const estimates = plan.map(({ rows }) =>
+    rows === undefined ? "" : `~${counted(Number(rows.toPrecision(2)), "row")}`,
+  );
+  const rowsWidth = Math.max(...estimates.map(({ length }) => length));
+  const placeWidth = Math.max(...plan.map(({ place }) => place.length));
+  const row = (place: string, text: string) =>
+    `  ${paint(theme, "faint", spellOneLine(place.padEnd(placeWidth)))}  ${spellOneLine(text)}`;
+  return [
+    "",
+    paint(theme, "strong", "Plan") +
+      (rules.length > 0 ? `: after ${rules.join(", ")}` : ": as written"),
+    ...plan.map(({ place, text }, index) =>
+      row(place, `${estimates[index]!.padStart(rowsWidth)}  ${text}`),
+    ),
+    ...(opaque.length > 0
+      ? [
+          "",
+          `${paint(theme, "strong", "Opaque functions")}: they run as written, and no filter moves past them`,
+        ]
+      : []),
+    ...opaque.map(({ place, method, reason }) => row(place, `${method}(): ${reason}`)),
+  ];
 }
 
 /** Of a step with rounds, the last round that is known. */

@@ -113,6 +113,8 @@ export interface RunOptions {
    * files of more than 8 MB are read twice.
    */
   readonly skipBadRecords?: number;
+  /** With `false`, a dataset's filters and joins run where they are written. True by default. */
+  readonly optimize?: boolean;
   /**
    * Replaces the content of the output folder when the run succeeds. On S3 and HDFS, it replaces
    * only the output of an earlier run.

@@ -8,13 +8,12 @@ import type { RecordOrigin } from "../../api/results/failure.ts";
 import { jobInvalid } from "../../base/error.ts";
 import type { LoadedJob } from "../../engine/bundle/load-bundle.ts";
 import { userLineOf } from "../../engine/bundle/user-line.ts";
-import { codeOfWork, hashOf } from "../../engine/query/operators/flow-code.ts";
+import { flowCode, graphOf } from "../../engine/query/operators/flow-code.ts";
 import type { FlowWatcher } from "../../engine/query/operators/flow-task.ts";
 import { movedWork } from "../../engine/query/operators/moved-work.ts";
+import { adoptArrays } from "../../engine/query/operators/planned-arrays.ts";
 import { GROUP } from "../../engine/query/operators/shuffle/results-reader.ts";
-import type { Work } from "../../engine/query/operators/work.ts";
-import { addWriters } from "../../engine/query/physical/add-writers.ts";
-import { lower } from "../../engine/query/physical/lower.ts";
+import { parseWork } from "../../engine/query/operators/work.ts";
 import { maySkipRecords } from "../../engine/task/map/record-guard.ts";
 import { OpenResources } from "../../engine/task/open-resources.ts";
 import { ProgressCells } from "../../engine/task/progress.ts";
@@ -43,27 +42,20 @@ export async function datasetReplay(
   watcher: ReplayWatcher,
 ): Promise<() => Promise<void>> {
   const { loaded, params, spec, ordinal, directory } = replay;
-  const work = JSON.stringify(movedWork(JSON.parse(spec.work!) as Work, directory));
+  const work = movedWork(parseWork(spec.work!), directory);
   const placeOf = (site: object): string => userLineOf(site, loaded.bundle).place;
   const tracer = new Tracer(watcher, ordinal, placeOf);
-  if (!(await hasSameGraph(replay))) {
+  const { exported, steps, bundle } = loaded;
+  const graph = steps.length === 0 && (await graphOf(exported, params, work, bundle));
+  if (!graph || !adoptArrays(graph, work)) {
     throw jobInvalid(
       "Cannot replay the task with this code: calls of the dataset were added, removed or moved " +
-        "since the run. Only changes within its functions can be tried this way. Run the job again.",
+        "since the run, or a function that the optimizer has moved was changed. Only changes within " +
+        "its other functions can be tried this way. Run the job again.",
     );
   }
-  const code = await codeOfWork(loaded.exported, params, work, placeOf, tracer);
-  return () => runTask(code, { ...spec, work, directory }, ordinal, tracer);
-}
-
-async function hasSameGraph({ loaded, params, spec }: DatasetReplay): Promise<boolean> {
-  const { graph, destinations } = JSON.parse(spec.work!) as Work;
-  if (loaded.steps.length > 0) return false;
-  const lowered = await lower(loaded.exported, params);
-  return (
-    lowered.outputs.length === destinations.length &&
-    hashOf(addWriters(lowered, destinations)) === graph
-  );
+  const code = flowCode(graph, work, placeOf, tracer);
+  return () => runTask(code, { ...spec, work: JSON.stringify(work), directory }, ordinal, tracer);
 }
 
 async function runTask(

@@ -1,18 +1,32 @@
 /**
- * Binds a graph to its input files: reads the schemas of the tables, derives those of all
- * operators, and from them how the outputs are written and which values need casts.
+ * Binds a graph to its input files: reads the schemas of the tables, optimizes the plan, derives
+ * the schemas of all operators, and from them how the outputs are written and what needs casts.
  *
  * What always holds: the result follows from the program and the files, so a new leader agrees.
  */
 
+import type { Site } from "../../../api/dataset/nodes.ts";
 import type { InputFile } from "../../../api/input.ts";
 import { remembered } from "../../../base/cache/code-cache.ts";
+import { type Settings, settingOf } from "../../../base/settings.ts";
 import type { Destination } from "../../../formats/records/destination.ts";
 import { declaredSchema } from "../../../formats/rows/columns.ts";
 import { deltaTypesByFile } from "../../../formats/tables/current-files.ts";
 import { type DataType, memberOf, structOf, UNKNOWN } from "../../../types/data-type.ts";
 import { typeName } from "../../../types/type-names.ts";
+import type { JobBundle } from "../../bundle/job-bundle.ts";
+import type { Cardinality } from "../../query/logical/cardinality.ts";
+import {
+  isScan,
+  joinedNodes,
+  type LogicalPlan,
+  inputsOf as nodeInputs,
+  nodesOf,
+  type PlanNode,
+} from "../../query/logical/plan.ts";
+import { type EncodedPlan, encodePlan } from "../../query/logical/serialize.ts";
 import { addWriters, type WholeGraph } from "../../query/physical/add-writers.ts";
+import { lower } from "../../query/physical/lower.ts";
 import {
   functionsAt,
   type Graph,
@@ -24,31 +38,113 @@ import { inputsOf, type Lineages } from "../../query/physical/schema/lineage.ts"
 import { type Rewrites, rewrite } from "../../query/physical/schema/rewrite.ts";
 import { Schemas } from "../../query/physical/schema/schemas.ts";
 import { planTwins } from "../../query/physical/schema/verbatim.ts";
+import type { Optimized } from "../../query/rules/optimize.ts";
 import { type OutputsPlan, withSchema } from "./dataset-outputs.ts";
+import type { Optimizer, Table } from "./optimize-plan.ts";
 
 export interface BoundGraph {
   readonly graph: WholeGraph;
+  /** Of each source of the graph. */
+  readonly files: readonly (readonly InputFile[])[];
   readonly outputs: OutputsPlan;
   readonly rewrites: Rewrites;
   /** Of the operators of the program, without those that write. */
   readonly schemas: Schemas;
+  readonly plan: Optimized;
+  readonly tables: ReadonlyMap<Site, Table>;
+  /** Set if the optimizer has changed the plan. */
+  readonly encoded?: EncodedPlan;
+  readonly optimizer?: Optimizer;
 }
+
+/** A program as it is written. */
+export interface WrittenProgram {
+  readonly plan: LogicalPlan;
+  readonly graph: Graph;
+  readonly outputs: OutputsPlan;
+  readonly bundle: JobBundle;
+}
+
+/** The rules recurse, and some compare all pairs of nodes. */
+export const OPTIMIZED_NODES_MAX = 500;
 
 /** `files` has those of each source. @throws SheafError `JOB_INVALID`. */
 export async function bindTables(
-  stated: Graph,
-  planned: OutputsPlan,
+  written: WrittenProgram,
   files: readonly (readonly InputFile[])[],
+  settings: Settings,
 ): Promise<BoundGraph> {
-  const { operators, sources, outputs } = stated;
-  const tables: DataType[] = [];
-  for (const [index, source] of sources.entries())
-    tables.push(await tableOf(source, files[index]!));
+  const { plan, bundle } = written;
+  const tables = new Map<Site, Table>();
+  for (const [index, source] of written.graph.sources.entries())
+    tables.set(source.site, {
+      source,
+      files: files[index]!,
+      schema: await tableOf(source, files[index]!),
+    });
+  const isOptimized = settingOf(settings, "optimize");
+  const stated = await bind(written, tables, { ...written.graph, isOptimized });
+  if (!isOptimized || !mayGain(nodesOf(plan))) return stated;
+  const optimizer = await (await import("./optimize-plan.ts")).Optimizer.open(plan, tables, bundle);
+  const { plans, cardinality } = await optimizer.plans(settingOf(settings, "skipBadRecords") === 0);
+  for (const candidate of plans) {
+    let bound = stated;
+    if (candidate !== plan) {
+      const graph = { ...(await lower(candidate, remembered, bundle)), isOptimized };
+      const own = await bind(written, tables, graph, stated.outputs);
+      bound = {
+        ...own,
+        plan: candidate,
+        encoded: encodePlan(candidate, plan, optimizer.properties.generated),
+      };
+    }
+    // A projection that a rule has merged may no longer carry a cell's text to the output.
+    if (verbatimOf(bound) !== verbatimOf(stated)) continue;
+    const estimates = estimatesOf(bound, cardinality);
+    return { ...bound, optimizer, graph: { ...bound.graph, estimates } };
+  }
+  return stated;
+}
+
+/** A chain whose filters come first has nothing to move, and starts without the optimizer. */
+function mayGain(nodes: readonly PlanNode[]): boolean {
+  const isOpen = (node: PlanNode) =>
+    nodeInputs(node).length > 1 ||
+    (node.kind === "filter" && !isScan(node) && node.parent.kind !== "records") ||
+    (node.kind === "take" && /^(map|select)$/.test(node.parent.kind));
+  return nodes.length <= OPTIMIZED_NODES_MAX && nodes.some(isOpen);
+}
+
+function verbatimOf({ outputs }: BoundGraph): string {
+  return JSON.stringify(outputs.destinations[0]!.verbatim);
+}
+
+function estimatesOf({ plan, graph }: BoundGraph, cardinality: Cardinality): Map<number, number> {
+  const all = joinedNodes(plan).map(
+    (node) => [graph.ids.get(node)!, cardinality.rowsOf(node)] as const,
+  );
+  const estimates = new Map(all.filter(([, rows]) => rows > 0));
+  // The maps that pick keys have no nodes.
+  for (const { id, kind, parents } of graph.operators)
+    if (kind === "map" && estimates.has(parents[0]!.id))
+      estimates.set(id, estimates.get(parents[0]!.id)!);
+  return estimates;
+}
+
+/** An optimized graph gets the `typed` outputs of the written one, so no rule can change a type. */
+async function bind(
+  written: WrittenProgram,
+  tables: ReadonlyMap<Site, Table>,
+  lowered: Graph,
+  typed?: OutputsPlan,
+): Promise<BoundGraph> {
+  const [{ operators, sources, outputs }, { outputs: planned, plan }] = [lowered, written];
+  const own = sources.map(({ site }) => tables.get(site)!);
   const isUseful =
-    tables.some(({ kind }) => kind !== "unknown") ||
+    own.some(({ schema }) => schema.kind !== "unknown") ||
     planned.destinations.some(({ format }) => /^[ct]sv$/.test(format));
   const lineages = isUseful ? await lineagesOf(operators) : undefined;
-  const schemas = new Schemas(operators, (source) => tables[source]!, lineages);
+  const schemas = new Schemas(operators, (source) => own[source]!.schema, lineages);
   const first = planned.destinations[0]!;
   const hasTwin = (source: number, type: DataType) =>
     sources[source]!.format.verbatim?.isNeeded(type, first.format) === true;
@@ -56,18 +152,22 @@ export async function bindTables(
     Boolean(first.style?.spreadsheet) ||
     first.style?.decimalComma === true ||
     (first.columns?.length ?? 0) > 0;
-  const twins = isRestyled ? undefined : planTwins(stated, schemas, hasTwin);
-  const destinations = planned.destinations.map((destination, index) =>
-    withSchema(
-      { ...destination, verbatim: twins?.names ?? [] },
-      outputSchema(schemas.of(outputs[index]!.of), destination.schema),
-    ),
+  const twins = isRestyled ? undefined : planTwins(lowered, schemas, hasTwin);
+  const verbatim = twins?.names ?? [];
+  const destinations = planned.destinations.map((destination, index) => {
+    if (typed !== undefined) return { ...typed.destinations[index]!, verbatim };
+    const schema = outputSchema(schemas.of(outputs[index]!.of), destination.schema);
+    return withSchema({ ...destination, verbatim }, schema);
+  });
+  const aggregates = [...seenByFunctions(written.graph, destinations)].filter(
+    ({ kind }) => kind === "aggregate",
   );
-  const seen = seenByFunctions(stated, destinations);
-  const casts = operators.map((it) => [it.id, castsOf(it, schemas, !seen.has(it))] as const);
+  const seen = new Set(aggregates.map(({ site }) => site));
+  const casts = operators.map((it) => [it.id, castsOf(it, schemas, !seen.has(it.site))] as const);
   const rewrites = { casts: Object.fromEntries(casts), twins: twins?.copies ?? [] };
-  const graph = addWriters(rewrite(stated, rewrites), destinations);
-  return { graph, outputs: { ...planned, destinations }, rewrites, schemas };
+  const graph = addWriters(rewrite(lowered, rewrites), destinations);
+  const files = own.map((table) => table.files);
+  return { graph, files, outputs: { ...planned, destinations }, rewrites, schemas, plan, tables };
 }
 
 async function tableOf(

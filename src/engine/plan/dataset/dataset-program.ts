@@ -4,8 +4,11 @@ import type { InputFile } from "../../../api/input.ts";
 import type { RawParams } from "../../../api/params.ts";
 import { remembered } from "../../../base/cache/code-cache.ts";
 import { SheafError } from "../../../base/error.ts";
+import type { Settings } from "../../../base/settings.ts";
 import type { LoadedJob } from "../../bundle/load-bundle.ts";
 import { describeUserError, formatUserError } from "../../bundle/user-error.ts";
+import type { LogicalPlan } from "../../query/logical/plan.ts";
+import { resolvePlan } from "../../query/logical/resolve.ts";
 import { shareGraph } from "../../query/operators/flow-code.ts";
 import { lower } from "../../query/physical/lower.ts";
 import type { Graph } from "../../query/physical/operators.ts";
@@ -20,7 +23,7 @@ export interface DatasetProgram extends Program {
   writingTo(output: NamedOutput): Promise<BoundProgram & { readonly bind: Bind }>;
 }
 
-type Bind = (files: readonly (readonly InputFile[])[]) => Promise<BoundGraph>;
+type Bind = (files: readonly (readonly InputFile[])[], settings: Settings) => Promise<BoundGraph>;
 
 /** Throws `USAGE` for wrong params, `JOB_INVALID` and `USER_CODE`. */
 export async function datasetProgram(
@@ -29,9 +32,11 @@ export async function datasetProgram(
 ): Promise<DatasetProgram> {
   const withLine = (cause: SheafError) =>
     new SheafError(cause.code, formatUserError(describeUserError(cause, bundle)), { cause });
+  let plan: LogicalPlan;
   let stated: Graph;
   try {
-    stated = await lower(exported, params, remembered, bundle);
+    plan = await resolvePlan(exported, params);
+    stated = await lower(plan, remembered, bundle);
   } catch (error) {
     if (!(error instanceof SheafError)) throw jobFailure(bundle, "withParams", error);
     throw error.code === "USAGE" ? error : withLine(error);
@@ -42,12 +47,14 @@ export async function datasetProgram(
     async writingTo(output) {
       const outputs = planOutputs(stated.outputs, output);
       const { join, compression } = outputs;
-      const bind: Bind = (files) =>
-        bindTables(stated, outputs, files).catch((error: unknown) => {
-          throw error instanceof SheafError && error.code === "JOB_INVALID"
-            ? withLine(error)
-            : error;
-        });
+      const bind: Bind = (files, settings) =>
+        bindTables({ plan, graph: stated, outputs, bundle }, files, settings).catch(
+          (error: unknown) => {
+            throw error instanceof SheafError && error.code === "JOB_INVALID"
+              ? withLine(error)
+              : error;
+          },
+        );
       const sinks = stated.outputs.filter(({ how }) => how !== undefined && "sink" in how);
       return {
         bind,
@@ -57,9 +64,9 @@ export async function datasetProgram(
         compression,
         functions: stated.operators.flatMap((operator) => Object.values(operator).flat()),
         async run(run, runner) {
-          const bound = await unlessCancelled(bind(run.files), run.signal);
+          const bound = await unlessCancelled(bind(run.files, run.options), run.signal);
           if (bundle.isLive) shareGraph(exported, bound.graph);
-          await new GraphRun(bound, run, runner).runAll();
+          await new GraphRun(bound, { ...run, files: bound.files }, runner).runAll();
         },
       };
     },

@@ -12,8 +12,6 @@ import type { GraphInput } from "./graph-inputs.ts";
 import type { Stored } from "./step-tasks.ts";
 
 const CALLS_MAX = 100;
-/** The guess for a record's size, where only bytes are known. */
-const RECORD_BYTES = 100;
 
 /** What the steps of a run have in common. */
 export interface DescribedGraph {
@@ -94,7 +92,7 @@ function ofFiles({ name, format, files, fields, paths, records }: GraphInput): S
 }
 
 /**
- * The steps that a run would have if each result were as large as its input, with one round of each
+ * The steps that a run would have if each result were as large as estimated, with one round of each
  * `repeat`. Each comes with the number of its wave.
  */
 export function* expectedSteps({ graph, inputs }: Omit<DescribedGraph, "bundle">): Generator<{
@@ -113,12 +111,12 @@ export function* expectedSteps({ graph, inputs }: Omit<DescribedGraph, "bundle">
     for (const step of steps) {
       yield { step, stored, wave };
       for (const output of step.outputs) {
-        const bytes = guess(output);
+        const { bytes, records } = guess(output);
         outputs.set(output, {
           label: step.label,
           runs: [],
-          bytes,
-          records: Math.ceil(bytes / RECORD_BYTES),
+          bytes: Math.ceil(bytes),
+          records: Math.ceil(records),
         });
       }
     }

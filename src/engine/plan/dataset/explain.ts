@@ -2,6 +2,7 @@
 
 import type { RawParams } from "../../../api/params.ts";
 import type { StepDescription, StepLabel } from "../../../api/results/report.ts";
+import type { Settings } from "../../../base/settings.ts";
 import { LeftOutNames } from "../../../files/find/left-out-names.ts";
 import { findCurrentFiles } from "../../../formats/tables/current-files.ts";
 import { typeName } from "../../../types/type-names.ts";
@@ -12,6 +13,7 @@ import { listInputs } from "../input/job-input.ts";
 import { readySteps } from "../ready-steps.ts";
 import { datasetProgram } from "./dataset-program.ts";
 import { describeStep, expectedSteps } from "./describe-step.ts";
+import { type ExplainedPlan, explainPlan } from "./explain-plan.ts";
 import { graphInputs } from "./graph-inputs.ts";
 
 /** A step as it is expected. The sizes of what earlier steps store are guesses. */
@@ -23,7 +25,7 @@ export interface ExplainedStep extends StepLabel, Omit<StepDescription, "steps">
   readonly schemas?: readonly string[];
 }
 
-export interface Explanation {
+export interface Explanation extends Partial<ExplainedPlan> {
   readonly steps: readonly ExplainedStep[];
   /** Whether all inputs were named, so that the plan follows from their sizes. */
   readonly hasSizes: boolean;
@@ -38,6 +40,7 @@ export interface ExplainOptions {
   readonly oneFile: boolean | undefined;
   readonly params: RawParams;
   readonly cwd: string;
+  readonly settings: Settings;
 }
 
 /** Throws what a run would throw before its first task. */
@@ -50,8 +53,9 @@ export async function explain(loaded: LoadedJob, options: ExplainOptions): Promi
     bound.map((paths) => findCurrentFiles(paths, options.cwd, new LeftOutNames())),
   );
   const listed = await listInputs(stated, found);
-  const { graph, schemas } = await bind(listed);
-  const inputs = await graphInputs(graph, listed);
+  const planned = await bind(listed, options.settings);
+  const { graph, schemas, files } = planned;
+  const inputs = await graphInputs(graph, files);
   const described = { bundle: loaded.bundle, graph, inputs };
   const steps: ExplainedStep[] = [];
   for (const { step, stored, wave } of expectedSteps(described)) {
@@ -67,10 +71,11 @@ export async function explain(loaded: LoadedJob, options: ExplainOptions): Promi
       }),
     });
   }
-  const hasSizes = inputs.every(
+  const hasSizes = stated.inputs.every(
     ({ format }, index) => format.pieces !== undefined || bound[index]!.length > 0,
   );
-  return { steps, hasSizes, ruledOut: inputs.reduce((sum, { ruledOut }) => sum + ruledOut, 0) };
+  const ruledOut = inputs.reduce((sum, input) => sum + input.ruledOut, 0);
+  return { steps, hasSizes, ruledOut, ...(await explainPlan(planned, loaded.bundle)) };
 }
 
 async function explainPipeline(loaded: LoadedJob, params: RawParams): Promise<Explanation> {

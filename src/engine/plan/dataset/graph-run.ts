@@ -15,7 +15,6 @@ import type { WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Operator } from "../../query/physical/operators.ts";
 import { type LabelledStep, planGraph, type Wave } from "../../query/physical/plan-graph.ts";
 import type { Link } from "../../query/physical/remaining.ts";
-import type { Rewrites } from "../../query/physical/schema/rewrite.ts";
 import { unlessCancelled } from "../cancellation.ts";
 import { placesOf } from "../input/input-places.ts";
 import { unconverged } from "../report/unconverged.ts";
@@ -34,7 +33,7 @@ const ARRAYS_BYTES_MAX = { local: 32 * MIB, remote: MIB };
 export class GraphRun {
   readonly #graph: WholeGraph;
   readonly #outputs: OutputsPlan;
-  readonly #rewrites: Rewrites;
+  readonly #changes: Pick<Work, "rewrites" | "plan" | "isOptimized">;
   readonly #run: ReadyRun;
   readonly #runner: StepRunner;
   readonly #hash: number;
@@ -45,10 +44,14 @@ export class GraphRun {
   /** The folders of runs that are not removed yet, with what is stored in each. */
   readonly #folders = new Map<string, Stored[]>();
 
-  constructor({ graph, outputs, rewrites }: BoundGraph, run: ReadyRun, runner: StepRunner) {
+  constructor(
+    { graph, outputs, rewrites, encoded }: BoundGraph,
+    run: ReadyRun,
+    runner: StepRunner,
+  ) {
     this.#graph = graph;
     this.#outputs = outputs;
-    this.#rewrites = rewrites;
+    this.#changes = { rewrites, plan: encoded, isOptimized: graph.isOptimized };
     this.#run = run;
     this.#runner = runner;
     this.#hash = hashOf(graph);
@@ -130,7 +133,7 @@ export class GraphRun {
     return {
       ...(arrays.length > 0 && { arrays }),
       graph: this.#hash,
-      rewrites: this.#rewrites,
+      ...this.#changes,
       destinations: this.#outputs.destinations,
       inputs: step.inputs.map(({ root, links }) => ({
         root: root.id,

@@ -8,6 +8,8 @@ import { jobInvalid } from "../../../base/error.ts";
 import { AttemptContext } from "../../task/attempt-context.ts";
 import type { AttemptHost, StepCode } from "../../task/step-code.ts";
 import type { AnyTaskSpec } from "../../task/task-spec.ts";
+import { resolvePlan } from "../logical/resolve.ts";
+import { decodePlan } from "../logical/serialize.ts";
 import { addWriters, type WholeGraph } from "../physical/add-writers.ts";
 import type { BundleText } from "../physical/function-facts.ts";
 import { lower } from "../physical/lower.ts";
@@ -28,7 +30,7 @@ import { parseWork } from "./work.ts";
 export type PlaceOf = (site: Site) => string;
 
 /** The graph of each dataset that this thread has loaded. All steps of a run have the same. */
-const graphs = new WeakMap<object, Promise<WholeGraph>>();
+const graphs = new WeakMap<object, Promise<WholeGraph | undefined>>();
 
 /** Lets tasks in the planner's thread use its graph, so that `withParams` builds only once. */
 export function shareGraph(exported: object, graph: WholeGraph): void {
@@ -47,21 +49,34 @@ export async function codeOfWork(
   bundle?: BundleText,
 ): Promise<StepCode> {
   const work = parseWork(text);
-  if (!graphs.has(exported)) {
-    graphs.set(
-      exported,
-      lower(exported, params, remembered, bundle).then((graph) =>
-        addWriters(rewrite(graph, work.rewrites), work.destinations),
-      ),
-    );
-  }
-  const graph = await graphs.get(exported)!;
-  if (hashOf(graph) === work.graph && adoptArrays(graph, work))
+  if (!graphs.has(exported)) graphs.set(exported, graphOf(exported, params, work, bundle));
+  const graph = await graphs.get(exported);
+  if (graph !== undefined && hashOf(graph) === work.graph && adoptArrays(graph, work))
     return flowCode(graph, work, placeOf, watcher);
   throw jobInvalid(
     "The job's module does not define the same dataset in every thread. What it defines may " +
       "depend on params, but not on the time, on chance or on the machine.",
   );
+}
+
+/** The planner's graph, made of this thread's functions. Undefined if the program differs. */
+export async function graphOf(
+  exported: object,
+  params: RawParams,
+  work: Work,
+  bundle: BundleText = { code: "", hash: "" },
+): Promise<WholeGraph | undefined> {
+  const written = await resolvePlan(exported, params);
+  const context = { remember: remembered, bundle, params: written.params };
+  const plan = work.plan ? await decodePlan(work.plan, written, context) : written;
+  if (plan?.outputs.length !== work.destinations.length) return undefined;
+  const graph = {
+    ...(await lower(plan, remembered, bundle)),
+    isOptimized: work.isOptimized === true,
+  };
+  // The rewrites name operators by their ids.
+  if (hashOf(addWriters(graph, work.destinations)) !== work.graph) return undefined;
+  return addWriters(rewrite(graph, work.rewrites), work.destinations);
 }
 
 /** See `Work.graph`. */

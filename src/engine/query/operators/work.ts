@@ -8,6 +8,7 @@ import type { Destination } from "../../../formats/records/destination.ts";
 import { declaredType } from "../../../formats/rows/columns.ts";
 import { structOf, UNKNOWN } from "../../../types/data-type.ts";
 import { parseColumnType } from "../../../types/type-names.ts";
+import type { EncodedPlan } from "../logical/serialize.ts";
 import type { Rewrites } from "../physical/schema/rewrite.ts";
 
 /** Records flow from the first operator to the second, as its parent with the index `port`. */
@@ -34,6 +35,9 @@ export interface Work {
   readonly graph: number;
   readonly destinations: readonly Destination[];
   readonly rewrites: Rewrites;
+  /** Set if the optimizer has changed the logical plan. */
+  readonly plan?: EncodedPlan | undefined;
+  readonly isOptimized?: boolean | undefined;
   /** By `Split.input`. */
   readonly inputs: readonly WorkInput[];
   /**

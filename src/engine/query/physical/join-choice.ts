@@ -1,12 +1,12 @@
 /**
- * Chooses how a join runs. If one side is small, every slot gets that side whole, and the other
- * side needs no shuffle. A side's size is known only when it is stored, so a side that may be small
- * is computed first.
+ * Chooses how a join runs. If one side is small, it is the build side in every slot, and the other
+ * side probes it without a shuffle. Estimates say which side to compute first; its real size then
+ * decides, and corrects the estimates of all that depends on it.
  *
- * What always holds: the choice depends on the sizes of the data alone, never on slots or memory.
+ * What always holds: the choice depends on the data alone, never on slots or memory.
  */
 
-import { BROADCAST_BYTES_MAX, BROADCAST_RECORDS_MAX, MIB } from "../../../base/limits.ts";
+import { BROADCAST_BYTES_MAX, BROADCAST_RECORDS_MAX } from "../../../base/limits.ts";
 import { isWide, type Operator, type OperatorOf } from "./operators.ts";
 
 /** The size of an operator's records, once they are stored. */
@@ -15,22 +15,32 @@ export interface StoredSize {
   readonly bytes: number;
 }
 
-/**
- * The side (0 is the left) that every slot gets, or will get if it turns out to be small. With
- * "sieve" that is the left one, but it only keeps right records without a match out of the shuffle.
- */
-export type JoinChoice = 0 | 1 | "sieve" | "shuffle";
+/** What is known before the first step. */
+export interface InputSizes {
+  readonly sourceBytes: readonly number[];
+  /** The optimizer's cardinalities, by the ids of operators. */
+  readonly estimates?: ReadonlyMap<number, number> | undefined;
+}
 
-/** Storing a side in vain costs one more pass. It is risked for files of up to this size. */
-const TRIED_BYTES_MAX = 64 * MIB;
-/** The same for a side from which records are filtered out. */
-const TRIED_FILTERED_BYTES_MAX = 1024 * MIB;
-/** The guess for one record of a result whose number of records is known. */
+/**
+ * `side` (0 is the left) is stored first. It is broadcast, or its keys become a runtime filter that
+ * keeps the other side's rows without a match out of the shuffle.
+ */
+export type JoinChoice =
+  | { readonly kind: "broadcast" | "filtered"; readonly side: 0 | 1 }
+  | { readonly kind: "shuffle" };
+
+/** The guess for the size of a record. */
 const RECORD_BYTES = 100;
+/** A record that is larger counts as several. */
+const WIDE_RECORD_BYTES = 256;
+/** A right side of this size is built even if the left one is smaller, which keeps their order. */
+const FEW_RECORDS = 20_000;
+/** Storing a side in vain costs one more pass. That is risked up to this multiple of the limit. */
+const TRIED = { whole: 1, shrunk: 8 };
 
 /** What is guessed about an operator's records before they are stored. */
-interface Guess {
-  readonly bytes: number;
+interface Guess extends StoredSize {
   /** Whether they may be far fewer than their input. */
   readonly mayShrink: boolean;
   /** Whether they come out of a reduce task, so that a shuffle would store them too. */
@@ -39,77 +49,93 @@ interface Guess {
 
 export class SizeGuesses {
   readonly #stored: ReadonlyMap<Operator, StoredSize>;
+  readonly #sizes: InputSizes;
   readonly #guesses = new Map<Operator, Guess>();
 
   /** `needed` are the operators that are not stored yet, in the order of their ids. */
   constructor(
     needed: readonly Operator[],
     stored: ReadonlyMap<Operator, StoredSize>,
-    sourceBytes: readonly number[],
+    sizes: InputSizes,
   ) {
     this.#stored = stored;
-    for (const operator of needed) this.#guesses.set(operator, this.#guess(operator, sourceBytes));
+    this.#sizes = sizes;
+    for (const operator of needed) this.#guesses.set(operator, this.#guess(operator));
   }
 
   of(operator: Operator): Guess {
-    const bytes = this.#stored.get(operator)?.bytes ?? 0;
-    return this.#guesses.get(operator) ?? { bytes, mayShrink: false, followsShuffle: false };
+    const { records = 0, bytes = 0 } = this.#stored.get(operator) ?? {};
+    return (
+      this.#guesses.get(operator) ?? { records, bytes, mayShrink: false, followsShuffle: false }
+    );
   }
 
-  #guess(operator: Operator, sourceBytes: readonly number[]): Guess {
+  #guess(operator: Operator): Guess {
+    const { kind } = operator;
+    const estimate = this.#sizes.estimates?.get(operator.id);
+    if (operator.kind === "source") {
+      const bytes = this.#sizes.sourceBytes[operator.source]!;
+      return {
+        records: estimate ?? bytes / RECORD_BYTES,
+        bytes,
+        mayShrink: false,
+        followsShuffle: false,
+      };
+    }
     const inputs = operator.kind === "repeat" ? [operator.start] : operator.parents;
     const parents = inputs.map((parent) => this.of(parent));
-    let bytes = parents.reduce((sum, parent) => sum + parent.bytes, 0);
-    let mayShrink = isWide(operator) || parents.some((parent) => parent.mayShrink);
-    if (operator.kind === "source") bytes = sourceBytes[operator.source]!;
-    else if (operator.kind === "aggregate" && operator.grouping === undefined) bytes = RECORD_BYTES;
-    else if (operator.kind === "sort")
-      bytes = Math.min(bytes, (operator.count ?? bytes) * RECORD_BYTES);
-    else if (["filter", "flatMap", "join"].includes(operator.kind)) mayShrink = true;
-    const follows = operator.kind !== "concat" && parents.some((parent) => parent.followsShuffle);
+    const sum = (of: keyof StoredSize) => parents.reduce((all, parent) => all + parent[of], 0);
+    let records = estimate === undefined ? sum("records") : estimate * this.#correction(operator);
+    if (operator.kind === "aggregate" && operator.grouping === undefined) records = 1;
+    else if (operator.kind === "sort") records = Math.min(records, operator.count ?? records);
+    const follows = kind !== "concat" && parents.some((parent) => parent.followsShuffle);
     return {
-      bytes,
-      mayShrink,
-      followsShuffle: follows || isWide(operator) || operator.kind === "repeat",
+      records,
+      bytes: (records * sum("bytes")) / (sum("records") || 1),
+      mayShrink:
+        isWide(operator) ||
+        /^(filter|flatMap|join)$/.test(kind) ||
+        parents.some((it) => it.mayShrink),
+      followsShuffle: follows || isWide(operator) || kind === "repeat",
     };
   }
 
-  choose({ how, parents }: OperatorOf<"join">): JoinChoice {
-    // Records without a match are found only on the side that is not sent to every slot.
-    const allowed: (0 | 1)[] = how === "fullJoin" ? [] : how === "join" ? [1, 0] : [1];
-    const small = allowed.find((side) => isSmall(this.#stored.get(parents[side]!)));
-    if (small !== undefined) return small;
-    const open = allowed.filter((side) => !this.#stored.has(parents[side]!));
-    const guesses = parents.map((parent) => this.of(parent));
-    const isPromising = (side: 0 | 1): boolean => {
-      const [{ bytes, mayShrink }, other] = [guesses[side]!, guesses[1 - side]!];
-      if (side === 1 && bytes <= BROADCAST_BYTES_MAX) return true;
-      if (bytes > other.bytes) return allowed.length === 1 && bytes <= TRIED_BYTES_MAX;
-      return bytes <= (mayShrink ? TRIED_FILTERED_BYTES_MAX : TRIED_BYTES_MAX);
-    };
-    // A filter may leave far less of the larger file than the other has.
-    const isFiltered = (side: 0 | 1): boolean => {
-      const [{ bytes, mayShrink }, other] = [guesses[side]!, guesses[1 - side]!];
-      const isOtherLarge =
-        this.#stored.has(parents[1 - side]!) ||
-        (!other.mayShrink && other.bytes > BROADCAST_BYTES_MAX);
-      return mayShrink && bytes <= TRIED_FILTERED_BYTES_MAX && isOtherLarge;
-    };
-    const side =
-      (how === "join" ? open.find(isFiltered) : undefined) ??
-      open.find(isPromising) ??
-      open.find((each) => guesses[each]!.followsShuffle);
-    if (side !== undefined || allowed.length !== 1) return side ?? "shuffle";
-    const left = this.#stored.get(parents[0]!);
-    const mayBeSmall = left
-      ? isSmall(left)
-      : guesses[0]!.bytes < guesses[1]!.bytes && isPromising(0);
-    return mayBeSmall ? "sieve" : "shuffle";
+  /** By which factor the inputs that bound an operator's rows have turned out to differ. */
+  #correction(operator: Operator): number {
+    const isInner = operator.kind === "join" && operator.how === "join";
+    const inputs = operator.parents.slice(0, isInner ? 2 : operator.kind === "concat" ? 0 : 1);
+    return inputs.reduce((factor, input) => {
+      const estimate = this.#sizes.estimates?.get(input.id);
+      return estimate === undefined ? factor : (factor * this.of(input).records) / estimate;
+    }, 1);
   }
-}
 
-function isSmall(size: StoredSize | undefined): boolean {
-  return (
-    size !== undefined && size.bytes <= BROADCAST_BYTES_MAX && size.records <= BROADCAST_RECORDS_MAX
-  );
+  choose({ how, parents, isRuntimeFilter }: OperatorOf<"join">): JoinChoice {
+    if (isRuntimeFilter) return { kind: "broadcast", side: 1 };
+    if (how === "fullJoin") return { kind: "shuffle" };
+    const [left, right] = ([0, 1] as const).map((side) => {
+      const guess = this.of(parents[side]!);
+      const weight = Math.max(guess.records, guess.bytes / WIDE_RECORD_BYTES);
+      return { ...guess, side, weight, isStored: this.#stored.has(parents[side]!) };
+    });
+    const isRightFirst = right!.weight <= Math.max(FEW_RECORDS, 1.5 * left!.weight);
+    const [smaller, larger] = isRightFirst ? [right!, left!] : [left!, right!];
+    // Rows without a match are found only on the probe side.
+    const builds = how === "join" ? [smaller, larger] : [right!];
+    const build = builds.find((it) =>
+      it.isStored
+        ? it.bytes <= BROADCAST_BYTES_MAX && it.records <= BROADCAST_RECORDS_MAX
+        : it.followsShuffle ||
+          it.weight <= TRIED[it.mayShrink ? "shrunk" : "whole"] * BROADCAST_RECORDS_MAX,
+    );
+    const mayFilter = smaller === left || how === "join" || how === "semiJoin";
+    const filters =
+      mayFilter &&
+      (smaller.isStored || (smaller.mayShrink ? 2 : 16) * smaller.weight < larger.weight);
+    const isDoubtful =
+      build === larger && !larger.followsShuffle && larger.weight > BROADCAST_RECORDS_MAX;
+    if (build !== undefined && !(filters && isDoubtful))
+      return { kind: "broadcast", side: build.side };
+    return filters ? { kind: "filtered", side: smaller.side } : { kind: "shuffle" };
+  }
 }

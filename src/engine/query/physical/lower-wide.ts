@@ -12,6 +12,7 @@ import type {
   Site,
   SortOrder,
 } from "../../../api/dataset/nodes.ts";
+import type { NodeOf } from "../logical/plan.ts";
 import { type GraphBuilder, PASSES } from "./graph-builder.ts";
 import { type Call, type Grouping, isFilter, type NamedSide, type Operator } from "./operators.ts";
 import { checkFieldNames } from "./schema/field-names.ts";
@@ -19,8 +20,6 @@ import type { Schemas } from "./schema/schemas.ts";
 
 /** Up to this many records of `sortBy().take()` are kept in each task's memory. */
 const BEST_RECORDS_MAX = 10_000;
-
-export type NodeOf<Kind> = Extract<DatasetNode, { readonly kind: Kind }>;
 
 /** The graph so far, and the way to the operators of the calls before. */
 export interface Lowerer {
@@ -42,7 +41,7 @@ export async function lowerWide(
 ): Promise<Operator> {
   const { builder } = lowerer;
   const { site } = node;
-  const origin = { site, calls: [callOf(node)] };
+  const origin = { site, calls: callsOf(node) };
   switch (node.kind) {
     case "take":
       return await lowerTake(lowerer, node);
@@ -72,12 +71,12 @@ async function lowerTake(lowerer: Lowerer, node: NodeOf<"take">): Promise<Operat
   const { parent, count, site } = node;
   if (parent.kind === "sort") {
     const from = await lowerer.withFields(parent.parent, pickersOf(parent.orders), parent.site);
-    const calls = [callOf(parent), callOf(node)];
+    const calls = [parent, node].flatMap(callsOf);
     return lowerSort(lowerer, from, parent.orders, count, { site: parent.site, calls });
   }
   const edge = { from: await lowerer.operator(parent), reads: PASSES };
   const first = lowerer.builder.add({ kind: "limit", count }, [edge], { site });
-  return lowerSort(lowerer, first, [], count, { site, calls: [callOf(node)] });
+  return lowerSort(lowerer, first, [], count, { site, calls: callsOf(node) });
 }
 
 function lowerSort(
@@ -164,15 +163,18 @@ async function lowerJoin(lowerer: Lowerer, node: NodeOf<"join">): Promise<Operat
     keys: [key, otherKey],
     isRuntimeFilter: node.isRuntimeFilter,
   } as const;
-  return lowerer.builder.add(fields, [left.edge, right.edge], { site, calls: [callOf(node)] });
+  return lowerer.builder.add(fields, [left.edge, right.edge], { site, calls: callsOf(node) });
 }
 
-export function callOf({ method, site }: DatasetNode): Call {
-  return { method, site };
+/** A node that the optimizer has added stands for no call. */
+export function callsOf({ method, site }: DatasetNode): Call[] {
+  return method === "" ? [] : [{ method, site }];
 }
 
 function groupCalls(key: GroupKey | undefined, node: DatasetNode): Call[] {
-  return key === undefined ? [callOf(node)] : [{ method: "groupBy", site: key.site }, callOf(node)];
+  return key === undefined
+    ? callsOf(node)
+    : [{ method: "groupBy", site: key.site }, ...callsOf(node)];
 }
 
 function pickersOf(orders: readonly SortOrder[]): Picker[] {

@@ -1,17 +1,15 @@
 /**
- * Turns the calls of a program into operators. `lower-wide.ts` has the calls that need a shuffle.
+ * Turns a logical plan into operators. `lower-wide.ts` has the calls that need a shuffle.
  *
- * What always holds: the graph depends on the program and the params alone.
+ * What always holds: the same plan gives the same operators, with the same ids, in every thread.
  */
 
-import { nodeOf } from "../../../api/dataset/arguments.ts";
-import type { DatasetNode, OutputNode, Picker, Sides, Site } from "../../../api/dataset/nodes.ts";
-import { outputNodeOf } from "../../../api/dataset/write.ts";
+import type { DatasetNode, Picker, Sides, Site } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
-import { type RawParams, validateParams } from "../../../api/params.ts";
 import { jobInvalid } from "../../../base/error.ts";
 import { declaredSchema } from "../../../formats/rows/columns.ts";
 import { source } from "../../../formats/source/source.ts";
+import type { LogicalPlan, NodeOf, PlanOutput } from "../logical/plan.ts";
 import { type BundleText, factsOf, type Remember } from "./function-facts.ts";
 import {
   type Edge,
@@ -22,7 +20,7 @@ import {
   selectorOf,
 } from "./graph-builder.ts";
 import { invariantsOf } from "./loop-invariants.ts";
-import { callOf, type Lowerer, lowerWide, type NodeOf } from "./lower-wide.ts";
+import { callsOf, type Lowerer, lowerWide } from "./lower-wide.ts";
 import type { Graph, GraphOutput, NamedSide, Operator, Source } from "./operators.ts";
 import { checkFieldNames } from "./schema/field-names.ts";
 import { Schemas } from "./schema/schemas.ts";
@@ -30,81 +28,36 @@ import { Schemas } from "./schema/schemas.ts";
 /** Records that the program has are divided into at most this many pieces. */
 const PIECES_MAX = 1024;
 
-/**
- * The graph of what a module exports. It calls the functions of `withParams`, and throws what they
- * throw.
- *
- * @throws SheafError `USAGE` for wrong params, and `JOB_INVALID`.
- */
+/** @throws SheafError `JOB_INVALID`. */
 export async function lower(
-  exported: object,
-  params: RawParams,
+  plan: LogicalPlan,
   remember: Remember = (_, compute) => compute(),
   bundle: BundleText = { code: "", hash: "" },
 ): Promise<Graph> {
-  const lowering = new Lowering(params);
-  await lowering.output(outputNodeOf("run()", exported), undefined);
-  if (!lowering.hasParams) await validateParams(undefined, params);
-  const { builder, sources, outputs } = lowering;
+  const lowering = new Lowering();
+  const outputs: GraphOutput[] = [];
+  for (const output of plan.outputs) outputs.push(await lowering.output(output));
+  const { builder, sources, ids } = lowering;
   const { operators } = builder;
-  const facts = await factsOf(operators, sources, remember, bundle, lowering.validParams);
-  return { operators, sources, outputs, ...facts };
+  const facts = await factsOf(operators, sources, remember, bundle, plan.params);
+  return { operators, sources, outputs, ids, ...facts };
 }
 
 class Lowering implements Lowerer {
   readonly builder = new GraphBuilder();
   readonly sources: Source[] = [];
-  readonly outputs: GraphOutput[] = [];
-  /** What each function of `withParams` has got. */
-  readonly validParams: unknown[] = [];
-  readonly #params: RawParams;
+  readonly ids = new Map<DatasetNode, number>();
   readonly #operators = new Map<DatasetNode, Operator>();
   readonly declared = new Schemas(this.builder.operators, (index) => {
     const { format, withKeys } = this.sources[index]!;
     return declaredSchema(withKeys ? undefined : format.columns);
   });
-  readonly #built = new Map<DatasetNode, unknown>();
 
-  constructor(params: RawParams) {
-    this.#params = params;
-  }
-
-  get hasParams(): boolean {
-    return this.#built.size > 0;
-  }
-
-  async output(node: OutputNode | DatasetNode, name: string | undefined): Promise<void> {
-    if (node.kind === "params") {
-      return await this.output(outputNodeOf("withParams()", await this.#build(node)), name);
-    }
-    if (node.kind === "outputs") {
-      if (name !== undefined)
-        throw jobInvalid("outputs() cannot hold other outputs(). List them all in one.");
-      for (const [each, inner] of node.named) await this.output(inner, each);
-      return;
-    }
-    const dataset = node.kind === "write" ? node.of : node;
-    const of = await this.operator(dataset);
-    const how = node.kind === "write" ? node.how : undefined;
+  async output({ name, how, site, of: node }: PlanOutput): Promise<GraphOutput> {
+    const of = await this.operator(node);
     const schema = this.declared.of(of);
-    if (how !== undefined && !("sink" in how))
-      checkFieldNames(how.partitionBy ?? [], schema, node.site);
-    this.outputs.push({
-      name: name ?? "",
-      how,
-      schema,
-      of,
-      call: { method: "write", site: node.site },
-    });
-  }
-
-  async #build(node: NodeOf<"params">): Promise<unknown> {
-    if (!this.#built.has(node)) {
-      const params = await validateParams(node.schema, this.#params);
-      this.validParams.push(params);
-      this.#built.set(node, node.build(params));
-    }
-    return this.#built.get(node);
+    if (how !== undefined && !("sink" in how)) checkFieldNames(how.partitionBy ?? [], schema, site);
+    return { name, how, schema, of, call: { method: "write", site } };
   }
 
   async operator(node: DatasetNode): Promise<Operator> {
@@ -114,6 +67,7 @@ class Lowering implements Lowerer {
     if (operator !== undefined) return operator;
     operator = await this.#lower(node);
     this.#operators.set(node, operator);
+    this.ids.set(node, operator.id);
     return operator;
   }
 
@@ -126,20 +80,14 @@ class Lowering implements Lowerer {
   async #lower(node: DatasetNode): Promise<Operator> {
     const { builder } = this;
     const { site } = node;
-    const origin = { site, calls: [callOf(node)] };
+    const origin = { site, calls: callsOf(node) };
     switch (node.kind) {
-      case "params": {
-        const inner = nodeOf(
-          "withParams()",
-          await this.#build(node),
-          "a function that returns a dataset",
-        );
-        return await this.operator(inner);
-      }
+      case "params":
+        throw new Error("A logical plan has its params resolved.");
       case "files":
       case "records": {
         const index =
-          this.sources.push(node.kind === "files" ? node : sourceOf([...node.records])) - 1;
+          this.sources.push(node.kind === "files" ? node : sourceOf([...node.records], site)) - 1;
         return builder.add({ kind: "source", source: index }, [], origin);
       }
       case "before":
@@ -217,7 +165,7 @@ class Lowering implements Lowerer {
     const invariants = invariantsOf(before, condition ? [after, condition] : [after]);
     this.#forgetRound(before);
     if (times === 0) return start;
-    const origin = { site, calls: [callOf(node)], needs: [start, ...invariants] };
+    const origin = { site, calls: callsOf(node), needs: [start, ...invariants] };
     return this.builder.add({ kind: "repeat", start, before, after, condition, times }, [], origin);
   }
 
@@ -234,7 +182,7 @@ class Lowering implements Lowerer {
 }
 
 /** Reads records that the program has. Each piece is a range of them. */
-function sourceOf(records: unknown[]): Source {
+function sourceOf(records: unknown[], site: Site): Source {
   const size = Math.ceil(records.length / PIECES_MAX);
   const count = size === 0 ? 0 : Math.ceil(records.length / size);
   const format = source({
@@ -243,6 +191,7 @@ function sourceOf(records: unknown[]): Source {
   });
   const named = { ...format, name: "from([...])" };
   return {
+    site,
     format: named,
     name: undefined,
     paths: [],

@@ -149,6 +149,6 @@ function stepOf(
   const operators = [...all].sort((a, b) => a.id - b.id);
   const broadcasts = new Map([...remaining.broadcasts].filter(([join]) => all.has(join)));
   const sides = [...new Set(operators.flatMap((operator) => remaining.needsOf(operator)))];
-  const sieved = shuffles.filter((operator) => remaining.sieved.has(operator));
+  const sieved = shuffles.filter((operator) => remaining.filtered.has(operator));
   return { inputs, shuffles, reduced, operators, outputs, broadcasts, sieved, sides, isEarly };
 }

@@ -192,6 +192,8 @@ export type OperatorOf<Kind extends Operator["kind"]> = Operator & { readonly ki
 
 /** An input of the run: a call of `from`. */
 export interface Source {
+  /** Several scans of one input have the same. */
+  readonly site: Site;
   readonly format: InputFormat<unknown, unknown>;
   readonly name: string | undefined;
   readonly paths: readonly string[];
@@ -217,6 +219,12 @@ export interface Graph {
   readonly operators: readonly Operator[];
   readonly sources: readonly Source[];
   readonly outputs: readonly GraphOutput[];
+  /** The id of the operator that gives the records of each node of the logical plan. */
+  readonly ids: ReadonlyMap<object, number>;
+  /** False with `--no-optimize`. */
+  readonly isOptimized?: boolean;
+  /** The estimated rows of operators, by their ids. Only the planner has them. */
+  readonly estimates?: ReadonlyMap<number, number>;
   /** The fields that functions use, where that is known and they may get batches. */
   readonly uses: ReadonlyMap<object, FieldUses>;
   /** What such functions return. */

@@ -3,6 +3,7 @@ import { from, resource } from "../../../api/dataset/from.ts";
 import { outputs } from "../../../api/dataset/write.ts";
 import { MIB } from "../../../base/limits.ts";
 import { csv } from "../../../formats/csv/csv.ts";
+import { resolvePlan } from "../logical/resolve.ts";
 import { addWriters } from "./add-writers.ts";
 import type { StoredSize } from "./join-choice.ts";
 import { lower } from "./lower.ts";
@@ -16,7 +17,7 @@ const [big, other, small] = [table("big"), table("other"), table("small")];
 const SIZES: Record<string, number> = { big: 100 * GIB, other: 50 * GIB, small: MIB };
 
 async function graphOf(exported: object) {
-  const stated = await lower(exported, {});
+  const stated = await lower(await resolvePlan(exported, {}));
   const plain = {
     format: "ndjson",
     isOneFile: false,
@@ -51,7 +52,7 @@ async function wavesOf(exported: object, bytes?: number): Promise<string[][]> {
     );
     const stored = steps.flatMap((step) => step.outputs);
     next = waves.next(
-      new Map(stored.map((each) => [each, { records: 1, bytes: bytes ?? guess(each) }])),
+      new Map(stored.map((each) => [each, { records: 1, bytes: bytes ?? guess(each).bytes }])),
     );
   }
   return all;

@@ -9,7 +9,7 @@
 import type { StepDescription, StepLabel } from "../../../api/results/report.ts";
 import { assert } from "../../../base/assert.ts";
 import type { WholeGraph } from "./add-writers.ts";
-import type { StoredSize } from "./join-choice.ts";
+import type { InputSizes, StoredSize } from "./join-choice.ts";
 import { type GraphStep, nextSteps } from "./next-steps.ts";
 import type { Operator, OperatorOf } from "./operators.ts";
 import { Remaining } from "./remaining.ts";
@@ -26,8 +26,8 @@ export interface Wave<Stored> {
   readonly stored: ReadonlyMap<Operator, Stored>;
   /** All that these or later steps may read. Other records can be removed. */
   readonly kept: ReadonlySet<Stored>;
-  /** The bytes that an operator is guessed to give, for a plan that is only shown. */
-  readonly guess: (operator: Operator) => number;
+  /** What an operator is guessed to give, for a plan that is only shown. */
+  readonly guess: (operator: Operator) => StoredSize;
 }
 
 /** Yields waves. The caller answers each with all outputs of its steps. */
@@ -42,27 +42,27 @@ export type Waves<Stored, Result = void> = Generator<
  * loops whose condition still held after their last round.
  */
 export function* planGraph<Stored extends StoredSize>(
-  { writers }: WholeGraph,
+  { writers, estimates }: WholeGraph,
   sourceBytes: readonly number[],
   roundsMax = Number.POSITIVE_INFINITY,
 ): Waves<Stored, ReadonlySet<OperatorOf<"repeat">>> {
-  const planner = new Planner<Stored>(sourceBytes, roundsMax);
+  const planner = new Planner<Stored>({ sourceBytes, estimates }, roundsMax);
   yield* planner.compute(writers, new Map(), undefined);
   return planner.unconverged;
 }
 
 class Planner<Stored extends StoredSize> {
   readonly unconverged = new Set<OperatorOf<"repeat">>();
-  readonly #sourceBytes: readonly number[];
+  readonly #sizes: InputSizes;
   readonly #roundsMax: number;
   /** What is stored for the run, and for each round that is running. */
   readonly #scopes: Map<Operator, Stored>[] = [];
   /** The latest label of each step. A step that comes again in a later round keeps its number. */
   readonly #labels = new Map<string, StepLabel>();
 
-  constructor(sourceBytes: readonly number[], roundsMax: number) {
+  constructor(sizes: InputSizes, roundsMax: number) {
     this.#roundsMax = roundsMax;
-    this.#sourceBytes = sourceBytes;
+    this.#sizes = sizes;
   }
 
   /** Plans steps until `stored` has all targets. */
@@ -73,7 +73,7 @@ class Planner<Stored extends StoredSize> {
   ): Waves<Stored> {
     this.#scopes.push(stored);
     while (targets.some((target) => !stored.has(target))) {
-      const remaining = new Remaining(targets, stored, this.#sourceBytes);
+      const remaining = new Remaining(targets, stored, this.#sizes);
       const read = remaining.operators.flatMap(({ parents, needs }) => [...parents, ...needs]);
       const wanted = new Set([...targets, ...read]);
       for (const operator of stored.keys()) if (!wanted.has(operator)) stored.delete(operator);
@@ -94,7 +94,7 @@ class Planner<Stored extends StoredSize> {
         steps: steps.map((step) => ({ ...step, label: this.#labelOf(step), round })),
         stored,
         kept: new Set(this.#scopes.flatMap((scope) => [...scope.values()])),
-        guess: (operator) => remaining.guesses.of(operator).bytes,
+        guess: (operator) => remaining.guesses.of(operator),
       };
       for (const [operator, output] of outputs) stored.set(operator, output);
     }

@@ -3,7 +3,7 @@
  * operators whose records have to be stored.
  */
 
-import { SizeGuesses, type StoredSize } from "./join-choice.ts";
+import { type InputSizes, SizeGuesses, type StoredSize } from "./join-choice.ts";
 import { isWide, type Operator } from "./operators.ts";
 
 /** Records flow from one operator to another. `port` is the index among the latter's parents. */
@@ -26,8 +26,8 @@ export class Remaining {
   readonly guesses: SizeGuesses;
   /** For each join without a shuffle, the side that every slot has. */
   readonly broadcasts = new Map<Operator, 0 | 1>();
-  /** The joins with a shuffle whose left side every slot has. */
-  readonly sieved = new Set<Operator>();
+  /** For a join with a shuffle, the side whose keys filter the other. */
+  readonly filtered = new Map<Operator, 0 | 1>();
   /** Operators that are read whole, or that an operator cannot take as they flow. */
   readonly toStore = new Set<Operator>();
   readonly #readers = new Map<Operator, Link[]>();
@@ -35,7 +35,7 @@ export class Remaining {
   constructor(
     targets: readonly Operator[],
     stored: ReadonlyMap<Operator, StoredSize>,
-    sourceBytes: readonly number[],
+    sizes: InputSizes,
   ) {
     this.stored = stored;
     const needed = new Set(targets.filter((target) => !stored.has(target)));
@@ -43,12 +43,12 @@ export class Remaining {
       for (const each of [...parents, ...needs]) if (!stored.has(each)) needed.add(each);
     }
     this.operators = [...needed].sort((a, b) => a.id - b.id);
-    this.guesses = new SizeGuesses(this.operators, stored, sourceBytes);
+    this.guesses = new SizeGuesses(this.operators, stored, sizes);
     for (const target of targets) if (target.kind !== "write") this.#mustStore(target);
     for (const operator of this.operators) {
-      const choice = operator.kind === "join" ? this.guesses.choose(operator) : "shuffle";
-      if (choice === "sieve") this.sieved.add(operator);
-      else if (choice !== "shuffle") this.broadcasts.set(operator, choice);
+      const choice = operator.kind === "join" ? this.guesses.choose(operator) : undefined;
+      if (choice?.kind === "filtered") this.filtered.set(operator, choice.side);
+      if (choice?.kind === "broadcast") this.broadcasts.set(operator, choice.side);
       for (const need of this.needsOf(operator)) this.#mustStore(need);
       for (const link of this.linksTo(operator)) {
         this.#readers.set(link.from, [...this.linksFrom(link.from), link]);
@@ -73,7 +73,7 @@ export class Remaining {
 
   /** What has to be stored before the operator begins. */
   needsOf(operator: Operator): readonly Operator[] {
-    const side = this.sieved.has(operator) ? 0 : this.broadcasts.get(operator);
+    const side = this.filtered.get(operator) ?? this.broadcasts.get(operator);
     return side === undefined ? operator.needs : [operator.parents[side]!];
   }
 

@@ -1,0 +1,195 @@
+/**
+ * Estimates how many rows each node gives, from the statistics of the tables. Predicates are taken
+ * to be independent, and the keys of a larger table to occur in the smaller one.
+ *
+ * What always holds: an estimate affects speed alone. NaN stands for unknown.
+ */
+
+import { functionOf, orTrue } from "../expressions/compile.ts";
+import type { Expression } from "../expressions/expression.ts";
+import { isMovable, pathOf, pathsOf } from "../expressions/tree.ts";
+import { inputsOf, type NodeOf, nodesUnder, type PlanNode } from "./plan.ts";
+import { conjunctsOf } from "./predicates.ts";
+import type { Properties } from "./properties.ts";
+import { keyPairsOf, routesOf } from "./routes.ts";
+
+export interface Statistics {
+  readonly rows: number;
+  readonly ranges: ReadonlyMap<string, { readonly min: number; readonly max: number }>;
+  readonly sample: readonly unknown[];
+}
+
+/** Gives the statistics of a table, of which these columns are needed. */
+export type StatisticsOf = (scan: NodeOf<"files">, columns: string[]) => Statistics | undefined;
+
+/** The values that a key has in its table, before any filter. */
+export interface Domain {
+  readonly origin: PlanNode;
+  readonly rows: number;
+  readonly distinct: number;
+}
+
+/** The selectivity of a conjunct that no sample can be asked about. */
+export const SELECTIVITY = 0.5;
+const SAMPLE_ROWS = 1000;
+
+export class Cardinality {
+  readonly #properties: Properties;
+  readonly #statisticsOf: StatisticsOf;
+  readonly #rows = new WeakMap<PlanNode, number>();
+  readonly #selectivities = new WeakMap<object, number>();
+  readonly #distinct = new WeakMap<Statistics, Map<string, number>>();
+
+  constructor(properties: Properties, statisticsOf: StatisticsOf) {
+    this.#properties = properties;
+    this.#statisticsOf = statisticsOf;
+  }
+
+  rowsOf(node: PlanNode): number {
+    if (!this.#rows.has(node)) this.#rows.set(node, Math.max(1, this.#estimate(node)));
+    return this.#rows.get(node)!;
+  }
+
+  #estimate(node: PlanNode): number {
+    const inputs = inputsOf(node).map((input) => this.rowsOf(input));
+    const [rows = Number.NaN] = inputs;
+    switch (node.kind) {
+      case "files":
+      case "records":
+        return this.#table(node, [])?.rows ?? Number.NaN;
+      case "filter":
+        return rows * this.#selectivityOf(node);
+      case "concat":
+        return inputs.reduce((sum, each) => sum + each);
+      case "take":
+        return Math.min(rows, node.count);
+      case "aggregate": {
+        const key = this.#properties.keyOf(node.key?.by ?? [], node.parent);
+        const parts = key.kind === "object" ? key.parts : [{ value: key }];
+        const counts = parts.map(({ value }) => this.domainOf(node.parent, value).distinct);
+        // A filter on the keys removes whole groups.
+        const { parent } = node;
+        const isFiltered = node.key && parent.kind === "join" && parent.isRuntimeFilter;
+        return isFiltered
+          ? (this.rowsOf({ ...node, parent: parent.left }) * rows) / this.rowsOf(parent.left)
+          : Math.min(rows, product(counts));
+      }
+      case "join":
+        return this.#joined(node);
+      default:
+        return rows;
+    }
+  }
+
+  #joined(join: NodeOf<"join">): number {
+    const { how, left, right } = join;
+    const [rows, others] = [this.#unfiltered(left, right), this.#unfiltered(right, left)];
+    const matches = others / this.keysOf(join);
+    if (how === "join") return rows * matches;
+    if (how === "semiJoin") return rows * Math.min(1, matches);
+    if (how === "antiJoin") return rows * Math.max(SELECTIVITY, 1 - matches);
+    return Math.max(rows * matches, rows, how === "fullJoin" ? others : 0);
+  }
+
+  /** A runtime filter drops only rows that its own join would, so they must not count twice. */
+  #unfiltered(side: PlanNode, other: PlanNode): number {
+    const filters = nodesUnder(side).filter(
+      (it): it is NodeOf<"join"> =>
+        it.kind === "join" && !!it.isRuntimeFilter && it.right === other,
+    );
+    return this.rowsOf(side) * product(filters.map((it) => this.rowsOf(it.left) / this.rowsOf(it)));
+  }
+
+  /** The number of keys over which the rows of both sides are spread. */
+  keysOf(join: NodeOf<"join">): number {
+    const pairs = keyPairsOf(join, this.#properties).map((pair) =>
+      inputsOf(join).map((input, port) => this.domainOf(input, pair[port]!)),
+    );
+    const keys = product(pairs.map(commonKeys));
+    // Two tables have no more composite keys in common than either has rows.
+    const [first = []] = pairs;
+    const isOneKey = pairs.every((pair) =>
+      pair.every(({ origin }, port) => origin === first[port]!.origin),
+    );
+    return isOneKey ? Math.min(keys, ...first.map(({ rows }) => rows)) : keys;
+  }
+
+  domainOf(node: PlanNode, value: Expression): Domain {
+    const { origin, expression, table } = this.#traced(node, value);
+    const rows = this.rowsOf(origin);
+    if (table === undefined) return { origin, rows, distinct: rows };
+    const known = this.#distinct.get(table) ?? new Map<string, number>();
+    const column = pathOf(expression)?.join(".");
+    if (column === undefined) return { origin, rows, distinct: distinctIn(table, expression) };
+    if (!known.has(column))
+      this.#distinct.set(table, known.set(column, distinctIn(table, expression, column)));
+    return { origin, rows, distinct: known.get(column)! };
+  }
+
+  #selectivityOf(filter: NodeOf<"filter">): number {
+    if (this.#selectivities.has(filter.f)) return this.#selectivities.get(filter.f)!;
+    const predicate = this.#properties.expressionOf(filter);
+    const { expression, table } = this.#traced(filter.parent, predicate);
+    let share = SELECTIVITY ** Math.min(2, conjunctsOf(predicate).length);
+    if (table?.sample.length) {
+      const passes = functionOf(orTrue(expression));
+      share = Math.max(0.5, table.sample.filter((row) => passes(row)).length) / table.sample.length;
+    }
+    this.#selectivities.set(filter.f, share);
+    return share;
+  }
+
+  /** Follows an expression to the node that makes its values. */
+  #traced(node: PlanNode, value: Expression) {
+    let [origin, expression] = [node, value];
+    while (isMovable(expression, this.#properties.typeOf(origin))) {
+      const [route] = routesOf(origin, expression, this.#properties);
+      if (route === undefined) {
+        const columns = pathsOf(expression).flatMap(([name]) => name ?? []);
+        return { origin, expression, table: this.#table(origin, columns) };
+      }
+      [origin, expression] = [route.input, route.expression];
+    }
+    return { origin, expression, table: undefined };
+  }
+
+  #table(node: PlanNode, columns: string[]): Statistics | undefined {
+    if (node.kind === "files") return this.#statisticsOf(node, columns);
+    if (node.kind !== "records") return undefined;
+    const isPlain = columns.length > 0 && this.#properties.typeOf(node).kind === "object";
+    const sample = isPlain ? node.records.slice(0, SAMPLE_ROWS) : [];
+    return { rows: node.records.length, ranges: new Map(), sample };
+  }
+}
+
+export function product(factors: readonly number[]): number {
+  return factors.reduce((all, factor) => all * factor, 1);
+}
+
+/** The number of values over which columns that are joined with each other are spread. */
+export function commonKeys(domains: readonly Domain[]): number {
+  const most = Math.max(...domains.map(({ distinct }) => distinct));
+  return Math.min(most, ...domains.map(({ rows }) => rows));
+}
+
+function distinctIn({ rows, ranges, sample }: Statistics, value: Expression, column = ""): number {
+  const { min = 0, max = rows } = ranges.get(column) ?? {};
+  const bound = Math.min(rows, Number.isInteger(max - min) ? max - min + 1 : rows);
+  const get = functionOf(orTrue(value));
+  // In a clustered column, a run of equal values is one observation.
+  const counts = new Map<unknown, number>();
+  let [runs, last]: [number, unknown] = [0, counts];
+  for (const row of sample) {
+    const found = get(row);
+    const key = found instanceof Date ? found.getTime() : found;
+    if (key === last) continue;
+    counts.set(key, (counts.get(key) ?? 0) + 1);
+    last = key;
+    runs++;
+  }
+  if (runs === 0) return Math.max(1, bound);
+  // The estimator of Haas and Stokes, which PostgreSQL uses too.
+  const once = [...counts.values()].filter((count) => count === 1).length;
+  const estimate = (runs * counts.size) / (runs - once + (once * sample.length) / rows);
+  return Math.max(1, Math.min(bound, estimate));
+}

@@ -1,0 +1,166 @@
+/**
+ * What rules know about the nodes of a plan: the expressions of their functions, and the JavaScript
+ * types of their records. Both are proven, unlike the estimates of `cardinality.ts`.
+ */
+
+import type { GroupKey, MeasureNode, Picker, UserFunction } from "../../../api/dataset/nodes.ts";
+import { functionOf } from "../expressions/compile.ts";
+import { type Expression, INPUT } from "../expressions/expression.ts";
+import { isMovable, isReadOnly, pathOf, simplify, substitute } from "../expressions/tree.ts";
+import { mayFail, typeOf } from "../expressions/typing.ts";
+import { ANY, DATA, union, type ValueType } from "../expressions/value-type.ts";
+import { inputsOf, type NodeOf, type PlanNode, pickersOf } from "./plan.ts";
+import { typeOfRecords } from "./record-types.ts";
+
+export class Properties {
+  readonly #expressions: Map<object, Expression>;
+  readonly #typeOfScan: (scan: NodeOf<"files">) => ValueType;
+  readonly #types = new WeakMap<PlanNode, ValueType>();
+  /** The functions that rules have made. */
+  readonly generated = new Map<object, Expression>();
+
+  constructor(
+    expressions: ReadonlyMap<object, Expression>,
+    typeOfScan: (scan: NodeOf<"files">) => ValueType,
+  ) {
+    this.#expressions = new Map(expressions);
+    this.#typeOfScan = typeOfScan;
+  }
+
+  functionOf(expression: Expression): UserFunction {
+    const f = functionOf(expression);
+    this.#expressions.set(f, expression);
+    this.generated.set(f, expression);
+    return f;
+  }
+
+  /** A name where that suffices, which spares an operator. */
+  pickerOf(expression: Expression): Picker {
+    const path = pathOf(expression);
+    return path?.length === 1 && !/^\d/.test(path[0]!) ? path[0]! : this.functionOf(expression);
+  }
+
+  /** What a picker computes from the records of `input`. */
+  picked(by: Picker, input: PlanNode): Expression {
+    const type = this.typeOf(input);
+    if (typeof by === "function") return simplify(this.#expressions.get(by)!, type);
+    return { kind: "field", of: INPUT, name: by, ...(type.isNullable && { isOptional: true }) };
+  }
+
+  /** The predicate of a filter, or the result of a projection. */
+  expressionOf(node: NodeOf<"filter" | "map" | "flatMap" | "select">): Expression {
+    const { parent } = node;
+    if (node.kind === "select") return this.keyOf(node.names, parent);
+    if (node.kind !== "filter" || node.field === undefined) return this.picked(node.f, parent);
+    return this.composed(this.#expressions.get(node.f)!, this.picked(node.field, parent), parent);
+  }
+
+  /** `outer`, applied to what `inner` computes from the records of `input`. */
+  composed(outer: Expression, inner: Expression, input: PlanNode): Expression {
+    const type = this.typeOf(input);
+    return simplify(substitute(outer, inner, type), type);
+  }
+
+  keyOf(by: GroupKey["by"], input: PlanNode): Expression {
+    if (typeof by === "function") return this.picked(by, input);
+    return { kind: "object", parts: by.map((name) => ({ name, value: this.picked(name, input) })) };
+  }
+
+  /** All that a node evaluates for each record of an input. */
+  evaluatedBy(node: PlanNode, port = 0): Expression[] {
+    if (port === 0 && (node.kind === "filter" || node.kind === "select"))
+      return [this.expressionOf(node)];
+    return pickersOf(node, port).map((by) => this.picked(by, inputsOf(node)[port]!));
+  }
+
+  /** Whether nobody can tell for which records of `input` it is evaluated, or how often. */
+  isTotal(expression: Expression, input: PlanNode): boolean {
+    const type = this.typeOf(input);
+    return isMovable(expression, type) && !mayFail(expression, type);
+  }
+
+  /** Whether that holds for all code that a node runs on the records of an input. */
+  isTransparent(node: PlanNode, port = 0): boolean {
+    const input = inputsOf(node)[port]!;
+    return (
+      !hasHiddenCode(node) && this.evaluatedBy(node, port).every((it) => this.isTotal(it, input))
+    );
+  }
+
+  isReadOnly(node: PlanNode, port = 0): boolean {
+    const type = this.typeOf(inputsOf(node)[port]!);
+    return !hasHiddenCode(node) && this.evaluatedBy(node, port).every((it) => isReadOnly(it, type));
+  }
+
+  typeOf(node: PlanNode): ValueType {
+    if (!this.#types.has(node)) this.#types.set(node, this.#derive(node));
+    return this.#types.get(node)!;
+  }
+
+  #derive(node: PlanNode): ValueType {
+    switch (node.kind) {
+      case "files":
+        return node.withKeys ? ANY : this.#typeOfScan(node);
+      case "records":
+        return typeOfRecords(node.records);
+      case "map":
+      case "select":
+        return typeOf(this.expressionOf(node), this.#passed(node));
+      case "filter":
+      case "sort":
+      case "take":
+      case "distinct":
+      case "groups":
+        return this.#passed(node);
+      case "concat":
+        return node.parents.map((parent) => this.typeOf(parent)).reduce(union);
+      case "join":
+        return this.#joined(node);
+      case "aggregate":
+        return this.#aggregated(node);
+      default:
+        return ANY;
+    }
+  }
+
+  /** The type of an input's records after the node's functions have had them. */
+  #passed(node: PlanNode, port = 0): ValueType {
+    return this.isReadOnly(node, port) ? this.typeOf(inputsOf(node)[port]!) : ANY;
+  }
+
+  #joined(node: NodeOf<"join">): ValueType {
+    const { how } = node;
+    if (how === "semiJoin" || how === "antiJoin") return this.#passed(node);
+    const items = [0, 1].map((port): ValueType => {
+      const type = this.#passed(node, port);
+      if (how !== "join")
+        return how === "fullJoin" || port > 0 ? { ...type, isNullable: true } : type;
+      // A record whose field has found a match is not missing.
+      return pathOf(this.evaluatedBy(node, port)[0]!) ? { ...type, isNullable: false } : type;
+    });
+    return { kind: "tuple", items };
+  }
+
+  #aggregated(node: NodeOf<"aggregate">): ValueType {
+    const [{ key, measures, parent }, input] = [node, this.#passed(node)];
+    const keys = typeOf(this.keyOf(key?.by ?? [], parent), input);
+    if (keys.kind !== "object" || hasHiddenCode(node)) return DATA;
+    const results = measures.map(({ name, kind, by }): [string, ValueType] => {
+      if (kind === "count" || kind === "countDistinct") return [name, { kind: "number" }];
+      const of = by === undefined ? ANY : typeOf(this.picked(by, parent), input);
+      if (/^(min|max|first|last)$/.test(kind)) return [name, { ...of, isNullable: true }];
+      const isNumber =
+        of.kind === "number" && /^(sum|average|standardDeviation|quantile)$/.test(kind);
+      return [name, isNumber ? { kind: "number", isNullable: true } : DATA];
+    });
+    return { ...keys, fields: new Map([...keys.fields, ...results]) };
+  }
+}
+
+/** Whether a node runs code of the user's that is not among its pickers. */
+export function hasHiddenCode(node: PlanNode): boolean {
+  const hasCode = ({ by: _by, site: _site, ...others }: MeasureNode) =>
+    Object.values(others).some((value) => Object(value) === value);
+  if (node.kind === "aggregate") return node.measures.some(hasCode);
+  return node.kind === "groups" ? typeof node.each === "function" : node.kind === "calls";
+}

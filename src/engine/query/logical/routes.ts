@@ -1,0 +1,73 @@
+/**
+ * Restates an expression of a node's results in terms of its inputs. Predicates and runtime filters
+ * descend along these routes, and estimates follow them to the statistics of a table.
+ */
+
+import { type Expression, INPUT } from "../expressions/expression.ts";
+import { isSame, pathsOf } from "../expressions/tree.ts";
+import { inputsOf, type NodeOf, type PlanNode } from "./plan.ts";
+import type { Properties } from "./properties.ts";
+
+export interface Route {
+  readonly port: number;
+  readonly input: PlanNode;
+  readonly expression: Expression;
+}
+
+/** None if the node computes the value from several records. Only `concat` has more than one. */
+export function routesOf(node: PlanNode, of: Expression, properties: Properties): Route[] {
+  const inputs = inputsOf(node);
+  const via = (port: number, result?: Expression): Route[] => {
+    const input = inputs[port]!;
+    return [{ port, input, expression: result ? properties.composed(of, result, input) : of }];
+  };
+  const readsOnly = (names: readonly unknown[]) =>
+    pathsOf(of).every(([name]) => name !== undefined && names.includes(name));
+  switch (node.kind) {
+    case "filter":
+    case "sort":
+      return via(0);
+    case "concat":
+      return inputs.flatMap((_, port) => via(port));
+    case "map":
+    case "select":
+      return via(0, properties.expressionOf(node));
+    case "distinct":
+      return node.by.length === 0 || readsOnly(node.by) ? via(0) : [];
+    case "groups":
+      return typeof node.each === "number" && readsOnly([node.key.by].flat()) ? via(0) : [];
+    case "aggregate": {
+      const key = node.key && properties.keyOf(node.key.by, node.parent);
+      if (key?.kind !== "object") return [];
+      const isKey = (name: string | undefined) => node.measures.every((it) => it.name !== name);
+      return readsOnly(key.parts.map(({ name }) => name).filter(isKey)) ? via(0, key) : [];
+    }
+    case "join": {
+      if (node.how === "semiJoin" || node.how === "antiJoin") return via(0);
+      const port = [0, 1].find((side) => readsOnly([String(side)]));
+      return port === undefined ? [] : via(port, { kind: "array", args: [INPUT, INPUT] });
+    }
+    default:
+      return [];
+  }
+}
+
+/** Whether an outer join gives `undefined` for this input where it has no match. */
+export function isPadded(node: PlanNode, port: number): boolean {
+  return node.kind === "join" && (node.how === "fullJoin" || (node.how === "leftJoin" && port > 0));
+}
+
+/** The values that a join compares: its keys, or the items of keys that are both array literals. */
+export function keyPairsOf(join: NodeOf<"join">, properties: Properties): Expression[][] {
+  const [left, right] = [0, 1].map((port) => properties.evaluatedBy(join, port)[0]!);
+  return left?.kind === "array" && right?.kind === "array" && left.args.length === right.args.length
+    ? left.args.map((item, index) => [item, right.args[index]!])
+    : [[left!, right!]];
+}
+
+/** If the value of a route is a key of the join, the route to the equal key of the other side. */
+export function oppositeOf(join: NodeOf<"join">, route: Route, properties: Properties): Route[] {
+  const port = 1 - route.port;
+  const pair = keyPairsOf(join, properties).find((it) => isSame(it[route.port]!, route.expression));
+  return pair ? [{ port, input: inputsOf(join)[port]!, expression: pair[port]! }] : [];
+}

@@ -1,0 +1,69 @@
+/** The list of optimizer rules, and the loop that applies each of them to a plan once. */
+
+import type { Cardinality } from "../logical/cardinality.ts";
+import { inputsOf, type LogicalPlan, mapInputs, nodesOf, type PlanNode } from "../logical/plan.ts";
+import type { Properties } from "../logical/properties.ts";
+import { disjunctionPushdown } from "./disjunction-pushdown.ts";
+import { joinOrder } from "./join-order.ts";
+import { limitPushdown } from "./limit-pushdown.ts";
+import { partialAggregation } from "./partial-aggregation.ts";
+import { predicatePushdown } from "./predicate-pushdown.ts";
+import type { Rule } from "./rule.ts";
+import { runtimeFilters } from "./runtime-filters.ts";
+import { separateScans } from "./separate-scans.ts";
+import { subplanReuse } from "./subplan-reuse.ts";
+
+/** These always pay. They run first, and so decide which statistics are needed. */
+export const HEURISTIC_RULES: readonly Rule[] = [
+  separateScans,
+  predicatePushdown,
+  disjunctionPushdown,
+  limitPushdown,
+  subplanReuse,
+];
+
+export const COST_BASED_RULES: readonly Rule[] = [joinOrder, partialAggregation, runtimeFilters];
+
+export interface Optimized extends LogicalPlan {
+  /** The names of the rules that have changed it. */
+  readonly rules?: readonly string[];
+}
+
+export interface OptimizerOptions {
+  readonly properties: Properties;
+  readonly cardinality: Cardinality;
+  readonly mayRescan: boolean;
+}
+
+export function optimize(
+  plan: Optimized,
+  rules: readonly Rule[],
+  options: OptimizerOptions,
+): Optimized {
+  return rules.reduce((current, rule) => applied(current, rule, options), plan);
+}
+
+function applied(plan: Optimized, rule: Rule, options: OptimizerOptions): Optimized {
+  const nodes = nodesOf(plan);
+  const [read, shared] = [new Set<PlanNode>(), new Set<PlanNode>()];
+  for (const node of [...plan.outputs.map(({ of }) => of), ...nodes.flatMap(inputsOf)])
+    (read.has(node) ? shared : read).add(node);
+  const context = { ...options, nodes, isShared: (node: PlanNode) => shared.has(node) };
+  const rewrite = (node: PlanNode): PlanNode => {
+    const given = rule.isTopDown ? node : mapInputs(node, visit);
+    const result = rule.rewrite(given, context) ?? given;
+    if (!rule.isTopDown) return result;
+    return result !== node && read.has(result) ? visit(result) : mapInputs(result, visit);
+  };
+  const results = new Map<PlanNode, PlanNode>();
+  const visit = (node: PlanNode): PlanNode => {
+    if (results.has(node)) return results.get(node)!;
+    const result = rewrite(node);
+    if (shared.has(node)) shared.add(result);
+    results.set(node, result);
+    return result;
+  };
+  if (plan.outputs.every(({ of }) => visit(of) === of)) return plan;
+  const outputs = plan.outputs.map((output) => ({ ...output, of: visit(output.of) }));
+  return { ...plan, outputs, rules: [...(plan.rules ?? []), rule.name] };
+}

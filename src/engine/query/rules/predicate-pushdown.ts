@@ -1,0 +1,60 @@
+/**
+ * Splits a filter at `&&`, and moves each conjunct down through projections, joins, groups and
+ * sorts. If the filter may fail or has opaque parts, it stays as written, and copies descend.
+ */
+
+import { orTrue } from "../expressions/compile.ts";
+import type { Expression } from "../expressions/expression.ts";
+import { isMovable, pathsOf } from "../expressions/tree.ts";
+import { mayFail } from "../expressions/typing.ts";
+import type { ValueType } from "../expressions/value-type.ts";
+import { allOf, conjunctsOf } from "../logical/predicates.ts";
+import { filtered, pushedBelow } from "./place-predicate.ts";
+import type { Rule } from "./rule.ts";
+
+export const predicatePushdown: Rule = {
+  name: "predicate pushdown",
+  rewrite(node, context) {
+    if (node.kind !== "filter") return undefined;
+    const [{ properties }, { site }] = [context, node];
+    const { parts, isAll } = split(properties.expressionOf(node), properties.typeOf(node.parent));
+    let { parent } = node;
+    const residual: Expression[] = [];
+    for (const expression of parts) {
+      const pushed = pushedBelow(parent, { expression, site }, context);
+      if (pushed === undefined) residual.push(expression);
+      else parent = pushed;
+    }
+    if (parent === node.parent) return undefined;
+    // The functions that compute a side run even if no predicate reads it.
+    if (!isAll || node.sides.size > 0) return { ...node, parent };
+    if (residual.length === 0) return parent;
+    return filtered(parent, { expression: allOf(residual), site }, context);
+  },
+};
+
+/**
+ * Predicates that cannot fail, each of which rejects only rows that the filter rejects without an
+ * effect or an error. With `isAll`, they replace it.
+ */
+function split(predicate: Expression, row: ValueType): { parts: Expression[]; isAll: boolean } {
+  const parts: Expression[] = [];
+  const fallible: Expression[] = [];
+  for (const conjunct of conjunctsOf(predicate)) {
+    if (!isMovable(conjunct, row)) return { parts, isAll: false };
+    // In `name !== undefined && name.length > 3`, the second conjunct needs the first.
+    const guards = mayFail(conjunct, row) ? parts.filter((it) => isAbout(it, conjunct)) : [];
+    const part = allOf([...fallible, ...guards, conjunct]);
+    parts.push(mayFail(part, row) ? orTrue(part) : part);
+    if (mayFail(allOf([...guards, conjunct]), row)) fallible.push(conjunct);
+  }
+  return { parts, isAll: fallible.length === 0 };
+}
+
+/** Whether a guard reads only values that the conjunct reads or looks into. */
+function isAbout(guard: Expression, conjunct: Expression): boolean {
+  const paths = pathsOf(conjunct);
+  return pathsOf(guard).every((path) =>
+    paths.some((it) => path.every((name, at) => it[at] === name)),
+  );
+}

@@ -1,0 +1,61 @@
+/** The plan of each query is kept in `golden-plans.txt`. `npm test -- -u PATH` rewrites that file. */
+
+import { expect, test } from "vitest";
+import { printPlan } from "../../src/engine/query/logical/print.ts";
+import { plansOf, RULES } from "./support/plans.ts";
+
+const PRELUDE = `
+const table = (name, columns) => from(parquet({ columns }), { name });
+const sales = table("sales", { shop: "int", product: "int", amount: "number", note: "string?" });
+const shops = table("shops", { id: "int", town: "int", name: "string" });
+const towns = table("towns", { id: "int", country: "string" });
+const sold = sales.join(shops, "shop", "id");
+const totals = () => sales.groupBy("shop").aggregate((of) => ({ total: of.sum("amount") }));
+const isLarge = ({ amount }) => amount > 100;`;
+const ROWS = { sales: 5e6, shops: 1e5, towns: 100 };
+
+const QUERIES = {
+  "conjuncts go to their sides, through a spread and a helper": `sold
+    .map(([sale, shop]) => ({ ...sale, ...shop }))
+    .filter((row) => isLarge(row) && row.name !== "" && row.amount > row.town)`,
+  "a predicate on the key goes below the aggregate": `totals()
+    .filter(({ shop, total }) => shop < 10 && total > 5)`,
+  "a predicate that tells -0 from 0 stays above the aggregate": `totals()
+    .filter(({ shop }) => 1 / shop > 0)`,
+  "a predicate that rejects padding makes the join an inner one": `sales
+    .leftJoin(shops, "shop", "id").filter(([, shop]) => shop !== undefined && shop.town > 3)`,
+  "a predicate that accepts padding stays": `sales
+    .leftJoin(shops, "shop", "id").filter(([, shop]) => shop?.town !== 3)`,
+  "a predicate that may fail is copied": `sold.filter(([sale]) => sale.note.length > 3)`,
+  "nothing moves past a counter": `sold
+    .filter(([sale, shop], { count }) => isLarge(sale) && (count("large"), shop.town > 3))`,
+  "a disjunction implies a predicate for each side": `sold
+    .filter(([a, b]) => (a.product === 1 && b.town === 2) || (a.product === 3 && b.town === 4))`,
+  "a limit reaches its sort": `sales.sortBy("amount").map((it) => it.amount * 2).take(5)`,
+  "an aggregate that is spelt twice runs once": `totals().concat(totals().take(1))`,
+  "small tables are joined first": `sold
+    .join(towns, ([, shop]) => shop.town, "id").filter(([, town]) => town.country === "NO")`,
+  "a count runs before the join": `shops.leftJoin(sales, "id", "shop")
+    .groupBy(([shop]) => ({ name: shop.name }))
+    .aggregate((of) => ({ sales: of.count(([, sale]) => sale !== undefined) }))`,
+  "the keys of a small side filter the input of an aggregate": `shops
+    .join(totals(), "id", "shop").filter(([shop]) => shop.town === 1 && shop.name !== "")`,
+  "the sides of a join scan a table separately": `sales.join(totals(), "shop", "shop")`,
+};
+
+test("the rules make the golden plans, and each has one", async () => {
+  const ranges = new Map([["shop", { min: 1, max: ROWS.shops }]]);
+  const plans = await plansOf(PRELUDE, Object.values(QUERIES), ({ name }) => ({
+    rows: ROWS[name as "sales"],
+    ranges,
+    sample: [],
+  }));
+  const texts = Object.keys(QUERIES).map((title, index) => {
+    const { optimized, properties } = plans[index]!;
+    const lines = printPlan(optimized, properties).map(({ text }) => `  ${text}\n`);
+    return `${title} (${optimized.rules?.join(", ") ?? "no rule"})\n${lines.join("")}`;
+  });
+  await expect(texts.join("\n")).toMatchFileSnapshot("golden-plans.txt");
+  const fired = new Set(plans.flatMap(({ optimized }) => optimized.rules ?? []));
+  expect(fired).toEqual(new Set(RULES.map(({ name }) => name)));
+});

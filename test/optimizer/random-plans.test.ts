@@ -1,0 +1,42 @@
+/** An optimized plan means what the written one means, whatever the statistics claim. */
+
+import process from "node:process";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { DatasetModel } from "../../src/local/dataset-model.ts";
+import { plansOf, RULES } from "./support/plans.ts";
+import { PRELUDE, randomQuery, randomRows, TABLES } from "./support/random-query.ts";
+
+const QUERIES = Number(process.env.SHEAF_TEST_GRAPHS ?? 400);
+
+test("optimized plans give the records, counters and failures of the array model", async () => {
+  const numbers = fc.sample(fc.noBias(fc.nat()), 100_003);
+  let next = 0;
+  const below = (count: number) => numbers[next++ % numbers.length]! % count;
+  const queries = Array.from({ length: QUERIES }, () => randomQuery(below));
+  const sizes = { a: 1e7, b: 2e6, c: 1e4, d: 10, e: 3e5 };
+  const ranges = new Map([["k", { min: 1, max: 5000 }]]);
+  const plans = await plansOf(PRELUDE, queries, ({ name }) => ({
+    rows: sizes[name as "a"],
+    ranges,
+    sample: [],
+  }));
+  const proven = new Set();
+  let failures = 0;
+  for (const [index, { written, optimized, inSlot }] of plans.entries()) {
+    const tables = Object.fromEntries(TABLES.map((name) => [name, randomRows(below)]));
+    const outcomeOf = async ({ outputs }: typeof optimized) => {
+      const model = new DatasetModel(({ name }) => structuredClone(tables[name!]!), {});
+      const records = await model.records(outputs[0]!.of).catch(() => undefined);
+      const lines = records?.map((it) => JSON.stringify(it, (_, value) => value ?? String(value)));
+      return lines && { lines: lines.sort(), counters: model.context.counters().user };
+    };
+    const expected = await outcomeOf(written);
+    expect(await outcomeOf((await inSlot())!), queries[index]).toEqual(expected);
+    if (expected === undefined) failures++;
+    else if (expected.lines.length > 0) for (const name of optimized.rules ?? []) proven.add(name);
+  }
+  expect(proven).toEqual(new Set(RULES.map(({ name }) => name)));
+  expect(failures).toBeGreaterThan(0);
+  expect(failures).toBeLessThan(QUERIES / 4);
+}, 600_000);

@@ -1,0 +1,180 @@
+/** Writes random queries as source code. The result of each is defined but for its order. */
+
+export const TABLES = ["a", "b", "c", "d", "e"];
+export const PRELUDE = `
+const columns = { id: "int", k: "int", n: "number?", s: "string", t: "string?" };
+const [a, b, c, d] = ["a", "b", "c", "d"].map((name) => from(parquet({ columns }), { name }));
+const e = from(ndjson(), { name: "e" });
+const SOME = new Set([0, 2, "x", "é"]);
+const within = (value, low, high) => value >= low && value <= high;
+function checked(value) { if (value === 3) throw new Error("three"); return value; }
+function looped(value) { let n = 0; while (n < String(value).length) n++; return n; }
+`;
+
+/** `path` follows the name of the record. */
+interface Column {
+  readonly path: string;
+  readonly isText: boolean;
+}
+
+interface Query {
+  readonly code: string;
+  readonly columns: readonly Column[];
+}
+
+/** `below(n)` gives a random integer in [0, n). */
+export function randomQuery(below: (count: number) => number): string {
+  const one = <T>(all: readonly T[]): T => all[below(all.length)]!;
+  const value = ({ columns }: Query, isText: boolean) =>
+    `r${one(columns.filter((it) => it.isText === isText)).path}`;
+  const flat = (code: string, ...names: string[]): Query => ({
+    code,
+    columns: names.map((name) => ({ path: `.${name}`, isText: /^[st]/.test(name) })),
+  });
+  const table = () => flat(one(TABLES), "id", "k", "n", "s", "t");
+
+  function atom(query: Query): string {
+    const [x, y, s] = [value(query, false), value(query, false), value(query, true)];
+    const risky = [
+      `${s}.length < 2`,
+      `checked(${x}) < 9`,
+      `looped(${x}) === 1`,
+      `(count("seen"), true)`,
+    ];
+    if (below(9) === 0) return one(risky);
+    return one([
+      ...[
+        `${x} < 3`,
+        `${x} !== 1`,
+        `${x} >= 1`,
+        `within(${x}, 0, 2)`,
+        `${x} === ${y}`,
+        `${x} <= ${y}`,
+      ],
+      ...[
+        `SOME.has(${s})`,
+        `${s} !== "y"`,
+        `!${s}?.startsWith("é")`,
+        `${x} == null`,
+        `(${x} ?? 0) < 2`,
+      ],
+      `${s} != null && ${s}.length > 0`,
+    ]);
+  }
+
+  function filter(query: Query): Query {
+    const [p, q, u, v] = [0, 1, 2, 3].map(() => `(${atom(query)})`);
+    const body = one([
+      ...[
+        p,
+        `${p} && ${q}`,
+        `${p} && ${q}`,
+        `(${p} && ${q}) || (${u} && ${v})`,
+        `!(!${p} || !${q})`,
+      ],
+      ...[`{ if (!${p}) return false; return ${q}; }`, `${p} ? ${q} : ${u}`],
+    ]);
+    return { ...query, code: `${query.code}.filter((r, { count }) => ${body})` };
+  }
+
+  function map(query: Query): Query {
+    const [x, y, s] = [value(query, false), value(query, false), value(query, true)];
+    const n = one([
+      y,
+      y,
+      `(${y} ?? 1) * 2`,
+      `looped(${y})`,
+      `(count("mapped"), 1)`,
+      `${s}?.length`,
+    ]);
+    if (below(2))
+      return flat(
+        `${query.code}.map((r, { count }) => ({ k: ${x}, n: ${n}, s: ${s} }))`,
+        "k",
+        "n",
+        "s",
+      );
+    const { code, columns } = flat(`${query.code}.map((r, { count }) => ({ r, n: ${n} }))`, "n");
+    return {
+      code,
+      columns: [...columns, ...query.columns.map((it) => ({ ...it, path: `.r${it.path}` }))],
+    };
+  }
+
+  function join(left: Query, right: Query): Query {
+    const how = below(3)
+      ? "join"
+      : one(["leftJoin", "leftJoin", "fullJoin", "semiJoin", "antiJoin"]);
+    const kinds = one([[false], [false], [false], [true], [false, true]]);
+    const keys = [left, right].map((side) => {
+      const parts = kinds.map((isText) => value(side, isText));
+      if (parts.length > 1) return `(r) => [${parts}]`;
+      return /^r\.\w+$/.test(parts[0]!) && below(2)
+        ? `"${parts[0]!.slice(2)}"`
+        : `(r) => ${parts[0]}`;
+    });
+    const code = `${left.code}.${how}(${right.code}, ${keys})`;
+    if (/semi|anti/.test(how)) return { ...left, code };
+    const columns = [left, right].flatMap((side, port) => {
+      const isPadded = how === "fullJoin" || (how === "leftJoin" && port === 1);
+      const start = (path: string) => (isPadded ? path.replace(/^\.?/, "?.") : path);
+      return side.columns.map((it) => ({ ...it, path: `[${port}]${start(it.path)}` }));
+    });
+    return { code, columns };
+  }
+
+  function group(query: Query): Query {
+    const half = query.columns.slice(-5);
+    const x = `r${one(half.filter((it) => !it.isText)).path}`;
+    const measure = one([
+      "count()",
+      `count((r) => ${x} > 0)`,
+      `max((r) => ${x})`,
+      `sum((r) => ${x})`,
+    ]);
+    const keys = below(2)
+      ? query
+      : {
+          ...query,
+          columns: query.columns.slice(0, 5).concat(query.columns.filter((it) => it.isText)[0]!),
+        };
+    const key = `(r) => ({ k: ${value(keys, false)}, s: ${value(keys, true)} })`;
+    const code = `${query.code}.groupBy(${key}).aggregate((of) => ({ n: of.${measure} }))`;
+    return flat(code, "k", "s", "n");
+  }
+
+  function step(query: Query, depth: number): Query {
+    const other = () => (depth > 0 && below(3) === 0 ? chain(2, depth - 1) : table());
+    const same = (call: string) => ({ ...query, code: query.code + call });
+    const rare = [
+      () => same(".distinct()"),
+      () => same(`.concat(${filter(query).code})`),
+      () => same(".sortBy((r) => JSON.stringify(r)).map((r) => r).take(20)"),
+      () => ({
+        ...query,
+        code: `((it) => it.concat(${filter({ ...query, code: "it" }).code}))(${query.code})`,
+      }),
+    ];
+    if (below(12) === 0) return group(join(query, table()));
+    const joined = () => join(query, other());
+    return one([joined, joined, joined, joined, filter, filter, filter, map, group, one(rare)])(
+      query,
+    );
+  }
+
+  function chain(length: number, depth: number): Query {
+    return length === 0 ? table() : step(chain(length - 1, depth), depth);
+  }
+
+  return chain(2 + below(5), 1).code;
+}
+
+export function randomRows(below: (count: number) => number) {
+  return Array.from({ length: 6 }, (_, id) => ({
+    id,
+    k: below(3),
+    n: [undefined, 0, 1, 2, 1.5, 4][below(6)],
+    s: ["x", "y", "é", ""][below(4)],
+    t: [undefined, "x", "y", "é", "😀"][below(5)],
+  }));
+}

@@ -41,8 +41,8 @@ const examples = namesIn("examples", ".ts");
 const pages = namesIn("docs/how-to", ".md").filter((name) => name !== "README");
 /**
  * Pages whose commands need more than a checkout. Others test them: how-to-s3.test.ts, test/docker,
- * test/cluster, test/spark, databases.test.ts, and test/windows for `systems`. No test runs the
- * commands of `kubernetes`, and `cloud-stores`, `https`, `parquet` and `watch` have none.
+ * test/cluster, test/spark and databases.test.ts. No test runs the commands of `kubernetes`, and
+ * `cloud-stores`, `https` and `parquet` have none.
  */
 const followedElsewhere = [
   "api-calls",
@@ -57,31 +57,29 @@ const followedElsewhere = [
   "parquet",
   "s3",
   "spark",
-  "systems",
   "ui",
-  "watch",
 ];
 if (!isBuiltin("node:sqlite")) {
   followedElsewhere.push("sinks");
   console.warn("Skipped: the commands on sinks, because this Node has no node:sqlite.");
 }
 
-test("how-to: there is a page for each example, and the list of pages has them all", () => {
-  expect(pages).toEqual(expect.arrayContaining(examples));
+test("how-to: the index lists every page", () => {
   const listed = read("docs/how-to/README.md").matchAll(/\(([a-z0-9-]+)\.md\)/g);
   expect([...listed].map(([, name]) => name).sort()).toEqual(pages);
 });
 
-test.each(examples)(
-  "how-to: the page on %s shows the example's code, or has a link to it",
-  (name) => {
-    const page = read(`docs/how-to/${name}.md`);
-    const code = read(`examples/${name}.ts`).replace(/^\/\*\*.*?\*\/\n\n/s, "");
-    const shown = blocksOf(page).find(({ language }) => language === "ts");
-    expect(page).toContain(`(../../examples/${name}.ts)`);
-    if (shown !== undefined) expect(shown.text).toBe(code);
-  },
-);
+const sections = pages.flatMap((name) => read(`docs/how-to/${name}.md`).split(/^## /m));
+
+test.each(examples)("how-to: a page links to %s, and any listing of it is current", (name) => {
+  const link = `(../../examples/${name}.ts)`;
+  const section = sections.find((text) => text.includes(link)) ?? "";
+  expect(section).toContain(link);
+  const code = read(`examples/${name}.ts`).replace(/^\/\*\*.*?\*\/\n\n/s, "");
+  const blocks = blocksOf(section.slice(section.indexOf(link)));
+  const shown = blocks.find(({ language }) => language === "ts");
+  if (shown !== undefined) expect(shown.text).toBe(code);
+});
 
 test.each(pages.filter((name) => !followedElsewhere.includes(name)))(
   "how-to: the commands on %s print the output that the page shows",

@@ -82,7 +82,7 @@ export function createProgram({
     .usage("COMMAND [options]")
     .version(version, "-V, --version", "print the version")
     .helpOption("-h, --help", "print this help")
-    .helpCommand("help [command]", "print the help of a command")
+    .helpCommand("help [command]", "show help for a command")
     .addHelpText("after", EXAMPLES);
   for (const definition of commands) addCommand(program, definition, { dependencies, onEnd });
   return program;

@@ -6,17 +6,17 @@ import type { CommandDefinition } from "./command.ts";
 
 export const cache: CommandDefinition<CacheFlags> = {
   name: "cache",
-  summary: "show or clear the results that --cache has kept",
+  summary: "show or clear a result cache",
   description:
-    "Shows how much a cache of `sheaf run --cache` holds, and when it was used. It removes only " +
-    "the cache's own files, and may do so while jobs run.",
+    "Shows the size and last use of a `sheaf run --cache` cache. Clearing removes only the " +
+      "cache's own files, and is safe while jobs run.",
   usage: "DIR [options]",
-  arguments: [["[DIR]", "the folder or URL that --cache has named"]],
+  arguments: [["[DIR]", "the folder or URL passed to --cache"]],
   options: [
     new Option("--clear", "remove all entries"),
     new Option(
       "--trim <SIZE>",
-      "remove the entries used longest ago, until SIZE is left",
+      "evict least recently used entries down to SIZE",
     ).conflicts("clear"),
     new Option(
       "--json",
@@ -29,7 +29,7 @@ Examples:
   $ sheaf cache .cache --trim 2GB
   $ sheaf cache s3://results/cache --clear
 
-Exit codes: 0 done; 1 the cache cannot be read or changed; 2 the call was wrong.
+Exit codes: 0 done; 1 the cache cannot be read or changed; 2 usage error.
 `,
   async run([location], flags, dependencies) {
     const { cacheCommand } = await import("../cache/cache-command.ts");

@@ -17,10 +17,10 @@ import type { CommandDefinition } from "./command.ts";
 export const cancel: CommandDefinition<ClusterFlags> = {
   name: "cancel",
   summary: "cancel a job",
-  description: "Cancels a job on a cluster. Its output folder stays as it was.",
+  description: "Cancels a job on a cluster. Its output folder is left unchanged.",
   usage: "JOB [options]",
   group: ON_A_CLUSTER,
-  arguments: [["[JOB]", "the job's id, as `sheaf jobs` lists it"]],
+  arguments: [["[JOB]", "the job id, from `sheaf jobs`"]],
   options: [
     ...clusterOptions(WAIT_ONCE),
     new Option("--json", "print the state of the job as JSON"),
@@ -54,7 +54,7 @@ function outcomeOf(job: string, state: ClusterJobState): string {
     case "failed":
       return `The job ${job} had already ended: it has ${state}.`;
     case "cancelled":
-      return `Cancelled ${job}. Its output folder is as it was.`;
+      return `Cancelled ${job}. Its output folder is unchanged.`;
     case "pending":
     case "running":
       return `Cancelling ${job}: its attempts are ending.`;

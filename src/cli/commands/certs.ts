@@ -8,10 +8,10 @@ import type { CommandDefinition } from "./command.ts";
 
 export const certs: CommandDefinition<CertsFlags> = {
   name: "certs",
-  summary: "make certificates and a token for a cluster",
+  summary: "generate certificates and a token for a cluster",
   description:
-    "Makes an authority, certificates for masters, workers and clients, and a client token. " +
-    "Overwrites nothing.",
+    "Generates a certificate authority, certificates for masters, workers and clients, and a " +
+      "client token. Overwrites nothing.",
   usage: "DIR [options]",
   arguments: [["[DIR]", "a new folder for the certificates"]],
   options: [
@@ -22,12 +22,12 @@ export const certs: CommandDefinition<CertsFlags> = {
     new Option("--days <N>", "how long certificates are valid (default: 365)"),
     new Option(
       "--ca <DIR>",
-      "an earlier folder of certificates, whose authority and token stay valid",
+      "reuse the CA and token from an existing certificate folder",
     ),
   ],
   examples: `
 Examples:
-  Make what a cluster needs to listen on other addresses than loopback:
+  Generate the files that a cluster needs to listen on the network:
     $ sheaf certs certs
 
   Add host names, for other tools that call the cluster, such as grpcurl:

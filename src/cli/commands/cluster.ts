@@ -16,7 +16,7 @@ import type { CommandDefinition } from "./command.ts";
 
 const status: CommandDefinition<ClusterFlags> = {
   name: "status",
-  summary: "show masters and workers (what `sheaf cluster` does)",
+  summary: "show masters and workers (the default)",
   description: "Shows the masters and the workers of a cluster.",
   usage: "[options]",
   isDefault: true,
@@ -49,12 +49,13 @@ const replace: CommandDefinition<ReplaceFlags> = {
   description: "Replaces a master that will not come back with a new one.",
   usage: "OLD_ID=HOST:PORT [options]",
   arguments: [
-    ["[OLD_ID=HOST:PORT]", "the number of the old master, and the address of the new one"],
+    ["[OLD_ID=HOST:PORT]", "the id of the old master, and the address of the new one"],
   ],
   options: [
     new Option(
       "--id <N>",
-      "the number of the new master (default: the next free one, or that of a master that is already joining)",
+      "the id of the new master (default: the next free one, or that of a master that is " +
+        "already joining)",
     ),
     ...clusterOptions(WAIT_ONCE),
     new Option("--json", "print the new list of masters as JSON"),

@@ -29,7 +29,7 @@ It reads every byte and changes nothing. It cannot repair a log, because cutting
 part could undo what the cluster has decided. When a damaged master starts, the other masters send
 it the lost data.
 Exit codes: 0 everything is complete and undamaged; 1 something is damaged, cannot be read, or must
-still come from the other masters; 2 the call was wrong.
+still come from the other masters; 2 usage error.
 `,
   async run([folder], flags, dependencies) {
     const { doctorCommand } = await import("../doctor/doctor-command.ts");

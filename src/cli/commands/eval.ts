@@ -7,17 +7,17 @@ import { unlistedRunOptions } from "./run.ts";
 
 export const evaluate: CommandDefinition<EvalFlags> = {
   name: "eval",
-  summary: "answer a question about files with one line of TypeScript",
+  summary: "query files with one line of TypeScript",
   description:
-    "Runs one expression over rows, the dataset of the inputs, in the format and with the kinds " +
-    "of columns that `sheaf peek` finds. It takes all options of `sheaf run`.",
+    "Evaluates an expression over rows, a dataset of the inputs. Infers the format and column " +
+      "types like `sheaf peek`, and accepts all `sheaf run` options.",
   usage: "EXPRESSION INPUT... [options]",
   arguments: [
-    ["[EXPRESSION]", "TypeScript that gives a dataset, in single quotes"],
-    ["[INPUT...]", "as `sheaf run` takes them; the first file decides the format"],
+    ["[EXPRESSION]", "a TypeScript expression that returns a dataset, in single quotes"],
+    ["[INPUT...]", "as for `sheaf run`; the first file determines the format"],
   ],
   options: [
-    new Option("--print-job", "print the job file that does the same, and run nothing"),
+    new Option("--print-job", "print the equivalent job file without running it"),
     ...unlistedRunOptions(["--input", "--output"]),
   ],
   examples: `
@@ -29,11 +29,11 @@ Examples:
   Each named input is a variable:
   $ sheaf eval 'rows.antiJoin(customers, "customer", "id")' orders.csv --input customers=c.parquet
 
-  Let a line grow into a program:
+  Save the query as a job file:
   $ sheaf eval 'rows.groupBy("country").count()' orders.csv --print-job > countries.ts
 
-Without -o, the result is a table on a terminal, and CSV in a pipe. The kinds of the columns are
-those of the first 200 records. If a later cell of CSV has another kind, the run starts again.
+Without -o, the result is a table on a terminal, and CSV in a pipe. Column types are inferred
+from the first 200 records. If a later CSV cell has another type, the run restarts.
 With --skip-bad-records it skips and counts that record instead, and with --detach the job fails.
 Exit codes: those of \`sheaf run\`.
 `,

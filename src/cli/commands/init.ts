@@ -6,20 +6,20 @@ import type { CommandDefinition } from "./command.ts";
 
 export const init: CommandDefinition = {
   name: "init",
-  summary: "make a new project: a job, its test, a tsconfig",
+  summary: "create a project with a job, a test and a tsconfig",
   description:
-    "Makes a new project with a word count, its test and a tsconfig. Overwrites nothing.",
+    "Creates a project with a word count, its test and a tsconfig. Overwrites nothing.",
   usage: "[DIR]",
   arguments: [["[DIR]", "the folder for the project (default: the current folder)"]],
   examples: `
 Examples:
-  Make a project in a new folder, and run its job:
+  Create a project in a new folder, and run its job:
     $ sheaf init my-job
     $ cd my-job
     $ npm install
     $ npm start
 
-  Make a project in the current folder, if it has none of the files yet:
+  Create a project in the current folder, if it has none of the files yet:
     $ sheaf init
 `,
   async run([folder], _flags, dependencies) {

@@ -19,7 +19,7 @@ export const jobs: CommandDefinition<JobsFlags> = {
   usage: "[options]",
   group: ON_A_CLUSTER,
   options: [
-    new Option("-n, --limit <N>", "the most jobs to list (default: 100)"),
+    new Option("-n, --limit <N>", "maximum number of jobs to list (default: 100)"),
     ...clusterOptions(WAIT_ONCE),
     new Option("--json", "print each job as a line of JSON"),
   ],

@@ -12,12 +12,12 @@ import type { CommandDefinition } from "./command.ts";
 
 export const logs: CommandDefinition<LogsFlags> = {
   name: "logs",
-  summary: "print what the attempts of a job wrote to the console",
+  summary: "print a job's console output",
   description:
-    "Prints what the attempts of a job wrote to the console. Long output is kept in part.",
+    "Prints the console output of a job's attempts. Long output is truncated.",
   usage: "JOB [options]",
   group: ON_A_CLUSTER,
-  arguments: [["[JOB]", "the job's id, as `sheaf jobs` lists it"]],
+  arguments: [["[JOB]", "the job id, from `sheaf jobs`"]],
   options: [
     new Option("-f, --follow", "keep printing as attempts end, until the job ends"),
     new Option("--task <TASK>", "only this task, such as map/3, or phase, such as reduce"),
@@ -26,7 +26,7 @@ export const logs: CommandDefinition<LogsFlags> = {
   ],
   examples: `
 Examples:
-  Print all that a job has written so far:
+  Print a job's console output so far:
     $ sheaf logs j-0123456789abcdef --masters 10.0.0.1:7077 --certs certs
 
   Print what all attempts of one map task have written:

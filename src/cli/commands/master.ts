@@ -23,7 +23,7 @@ export const master: CommandDefinition<MasterFlags> = {
       "--listen <HOST:PORT>",
       `the address to listen on (default: ${MASTER_LISTEN_DEFAULT})`,
     ),
-    new Option("--id <N>", "the master's number in its group (default: 1)"),
+    new Option("--id <N>", "the master's id in its group (default: 1)"),
     new Option("--peers <ID=HOST:PORT,...>", "all masters of the group, including this one"),
     new Option(
       "--join",
@@ -39,11 +39,12 @@ export const master: CommandDefinition<MasterFlags> = {
     ),
     new Option(
       "--ping-timeout <TIME>",
-      `a worker that sends no answer for this time is lost (default: ${durationInWords(PING_TIMEOUT_MS_DEFAULT)})`,
+      "declare a worker lost after this long without a response (default: " +
+        `${durationInWords(PING_TIMEOUT_MS_DEFAULT)})`,
     ),
     new Option(
       "--history <s3://BUCKET/PREFIX>",
-      "copy the record of each ended job there; `sheaf ui --history` shows them without a cluster",
+      "archive the history of finished jobs here, for `sheaf ui --history`",
     ),
     new Option("--json", "log events as lines of JSON on standard error"),
   ],
@@ -69,7 +70,7 @@ Examples:
 Inputs and outputs must be on S3, on HDFS, or on a disk that all machines see under the same
 path. A master that is started again with the same --data continues its jobs, however it ended.
 Anyone who can submit a job can run code on the workers, and on the masters, which plan the jobs.
-Exit codes: 0 stopped, 1 it could not continue, 2 the call was wrong, 130 interrupted.
+Exit codes: 0 stopped, 1 it could not continue, 2 usage error, 130 interrupted.
 `,
   async run(_words, flags, dependencies) {
     const { masterCommand } = await import("../node/master-command.ts");

@@ -6,15 +6,15 @@ import type { CommandDefinition } from "./command.ts";
 
 export const peek: CommandDefinition<PeekFlags> = {
   name: "peek",
-  summary: "show what is in files, and the line of TypeScript that reads them",
+  summary: "preview files and print the TypeScript that reads them",
   description:
-    "Shows what a job would get from files: format, columns and their kinds, and the first records; " +
-    "and the dataset that reads them, which runs as it is. Its format is also the `input` of defineJob.",
+    "Shows the format, column types and first records of files, and a runnable dataset that " +
+      "reads them. The same reader works as the `input` of defineJob.",
   usage: "FILE... [options]",
   arguments: [
     [
       "[FILE...]",
-      "files, folders and globs in quotes, as `sheaf run` takes them; - for standard input",
+      "files, folders and globs in quotes, as for `sheaf run`; - for standard input",
     ],
   ],
   options: [new Option("-n, --records <N>", "how many records to show, up to 100 (default: 3)")],
@@ -24,9 +24,9 @@ Examples:
   $ sheaf peek -n 1 "exports/*.parquet" s3://logs/2024/
   $ unzip -p export.zip | sheaf peek -
 
-The kinds of the columns are those of the first 200 records. If a later record has another kind, it
+Column types are inferred from the first 200 records. If a later record has another type, it
 is a bad record for the job. Files may be compressed or in archives.
-Exit codes: 0 done; 2 the call was wrong, or names no file.
+Exit codes: 0 done; 2 usage error, or no matching file.
 `,
   async run(files, flags, dependencies) {
     const { peekCommand } = await import("../peek/peek-command.ts");

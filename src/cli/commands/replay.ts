@@ -9,16 +9,16 @@ import type { CommandDefinition } from "./command.ts";
 
 export const replay: CommandDefinition<ReplayFlags> = {
   name: "replay",
-  summary: "run a record that failed again, alone or in a debugger",
+  summary: "rerun a failed record, optionally in a debugger",
   description:
-    "Runs a record that failed in an earlier run again, with its original code, params and input, and " +
+    "Reruns a failed record with its original code, params and input, and " +
     "shows the record, what the job emits for it, and where it throws. It writes no output.",
   usage: "[RUN [TASK] | BAD-FILE[:LINE]] [options]",
   arguments: [
     [
       "[RUN]",
-      "the run, as its error names it (default: the latest that failed); or _bad/ of an output, or a " +
-        "file in it with the number of a line",
+      "the run id from the error message (default: the latest that failed); or _bad/ of an " +
+        "output, or a file in it with a line number",
     ],
     ["[TASK]", "the task, such as map/3 (default: the one that failed last)"],
   ],
@@ -37,13 +37,13 @@ export const replay: CommandDefinition<ReplayFlags> = {
     ).argParser(collect),
     new Option(
       "--step <STEP.ITERATION>",
-      "of a pipeline in which the same task of several steps failed: the step, as _bad/ names it",
+      "the pipeline step, as named in _bad/, if the same task failed in several steps",
     ),
     ...clusterOptions(WAIT_ONCE).map((option) => option.helpGroup(ON_A_CLUSTER)),
   ],
   examples: `
 Examples:
-  Run the record that ended the last run again:
+  Replay the record that failed the last run:
     $ sheaf replay
 
   Stop in a debugger right before map or reduce gets the record, and at your breakpoints:
@@ -61,8 +61,7 @@ Examples:
 The latest 20 runs with failures can be replayed, for 30 days. Their data is in a folder that
 only you can read; on Linux it is ~/.local/state/sheaf. SHEAF_HISTORY names another one, or is
 "off": then nothing is kept.
-Exit codes: 0 nothing failed this time, 1 the job failed or its input has changed, 2 the call was
-wrong.
+Exit codes: 0 nothing failed this time, 1 the job failed or its input has changed, 2 usage error.
 `,
   async run([target, task], flags, dependencies) {
     const { replayCommand } = await import("../replay/replay-command.ts");

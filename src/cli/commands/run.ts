@@ -28,9 +28,9 @@ const CLUSTER_OPTIONS = [
 const SPARK_OPTIONS = [
   new Option(
     "--on <ENGINE>",
-    "run the job on Spark: --on spark. All after -- goes to spark-submit",
+    "run the job on Spark: --on spark. Arguments after -- go to spark-submit",
   ),
-  new Option("--spark-log <FILE>", "append what Spark prints to FILE"),
+  new Option("--spark-log <FILE>", "append Spark's output to FILE"),
 ];
 
 /** Only `sheaf run` has these. The second marks the process of one run of a watch. */
@@ -57,8 +57,9 @@ export const run: CommandDefinition<TypedRunFlags & { watch?: true; watched?: tr
     ],
     [
       "[INPUT...]",
-      "files, folders (with all below them, except names that begin with . or _) and globs in " +
-        "quotes, on disk or as s3://BUCKET/KEY or hdfs:///PATH; - for standard input; none if the job names its input itself, or with --input",
+      "files, folders (recursively, except names that begin with . or _) and globs in quotes, " +
+        "on disk or as s3://BUCKET/KEY or hdfs:///PATH; - for standard input; none if the job " +
+        "names its input itself, or with --input",
     ],
   ],
   options: [
@@ -69,30 +70,30 @@ export const run: CommandDefinition<TypedRunFlags & { watch?: true; watched?: tr
       "print the first N lines of the result on standard output, up to 1,000",
     ).conflicts(["json", "detach"]),
     ...WATCH_OPTIONS,
-    new Option("--ui", "open the page of the run in the browser: see sheaf ui"),
+    new Option("--ui", "open the run in the web UI: see sheaf ui"),
     new Option(
       "--report <FILE>",
-      "write how the run went into FILE, a page that opens in a browser without a network",
+      "write a self-contained HTML report of the run to FILE",
     ).conflicts("detach"),
     new Option("--no-records", "leave records, keys and console output out of the report"),
     new Option("--json", "print every event as a line of JSON on standard output"),
-    new Option("-q, --quiet", "print nothing but errors"),
+    new Option("-q, --quiet", "print only errors"),
     ...CLUSTER_OPTIONS.map((option) => option.helpGroup(ON_A_CLUSTER)),
     ...SPARK_OPTIONS.map((option) => option.helpGroup("On Spark:")),
   ],
   examples: `
 Examples:
-  Run a dataset on a table. The name of the output chooses its format; - shows the records:
+  Run a dataset on a table. The output's extension selects its format; - shows the records:
     $ sheaf run sales.ts sales.csv -o revenue.parquet
     $ sheaf run sales.ts sales.csv -o -
 
-  Give a dataset its named inputs (\`sheaf explain\` takes the same words, and prints the steps):
+  Pass named inputs (\`sheaf explain\` accepts the same arguments and prints the plan):
     $ sheaf run join.ts --input sales=sales.csv --input "customers=crm/*.csv" -o revenue.csv
 
   Count the words of every text file below a folder:
     $ sheaf run word-count.ts texts/ -o counts
 
-  Read what another program writes:
+  Read standard input:
     $ unzip -p texts.zip | sheaf run word-count.ts - -o counts
 
   Read several files, write four parts, and replace an older result:
@@ -111,7 +112,7 @@ Examples:
   Set a param of the job:
     $ sheaf run grep.ts logs/ -o errors --param 'pattern=ERROR|FATAL'
 
-  Compute only what has changed since the last run, or go on after a failure:
+  Compute only what has changed since the last run, or resume after a failure:
     $ sheaf run word-count.ts texts/ -o counts --overwrite --cache .cache
 
   Use less memory and fewer threads:
@@ -120,10 +121,10 @@ Examples:
   Skip up to ten records that make the job throw, and keep them in counts/_bad/:
     $ sheaf run word-count.ts texts/ -o counts --skip-bad-records 10
 
-  See whether the result depends on a clock, on random numbers or on an order that may change:
+  Check whether the result is deterministic:
     $ sheaf run word-count.ts texts/ -o counts --audit 10%
 
-  See where the time went, which key is the largest and what failed, or send it to somebody:
+  Write a shareable report of timings, hot keys and failures:
     $ sheaf run word-count.ts texts/ -o counts --report report.html
 
   Stop at a breakpoint in your map function:
@@ -137,15 +138,15 @@ Examples:
     $ sheaf run word-count.ts /data/texts -o /data/counts --masters 10.0.0.1:7077,10.0.0.2:7077
     $ sheaf run word-count.ts /data/texts -o /data/counts --masters 10.0.0.1:7077 --detach
 
-  Run on a cluster of Spark (see docs/how-to/spark.md):
+  Run on a Spark cluster (see docs/how-to/spark.md):
     $ sheaf run word-count.ts s3://logs/ -o s3://results/counts --on spark -- --master yarn
 
 What your functions write to the console is kept in _logs/ of the output; with --inline it appears
 here.
-For a month, this machine remembers how its runs went, without their records and keys. Only the
+Local runs stay in the history for a month, without their records and keys. Only the
 values of a key at which reduce failed are kept, for \`sheaf replay\`. With SHEAF_HISTORY=records it
 keeps excerpts of all, and with SHEAF_HISTORY=off nothing.
-Exit codes: 0 done, 1 the job failed, 2 the call was wrong, 3 the cluster is out of reach,
+Exit codes: 0 done, 1 the job failed, 2 usage error, 3 cluster unreachable,
 130 interrupted. The first Ctrl-C cancels the run and cleans up, the second one ends it at once.
 Sizes: 64MB, 1.5GB, 512KB; a KB is 1024 bytes. Durations: 500ms, 30s, 5m, 1h.
 `,

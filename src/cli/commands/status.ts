@@ -13,12 +13,12 @@ export const status: CommandDefinition<StatusFlags> = {
   description: "Shows the state of a job on a cluster, or follows it until it ends.",
   usage: "JOB [options]",
   group: ON_A_CLUSTER,
-  arguments: [["[JOB]", "the job's id, as `sheaf jobs` lists it"]],
+  arguments: [["[JOB]", "the job id, from `sheaf jobs`"]],
   options: [
     new Option("-f, --follow", "show progress as `sheaf run` does, until the job ends"),
     ...clusterOptions(WAIT_FOLLOWING),
     new Option("--json", "print one JSON object, or with --follow each event as a line of JSON"),
-    new Option("-q, --quiet", "with --follow: print nothing but errors"),
+    new Option("-q, --quiet", "with --follow: print only errors"),
   ],
   examples: `
 Examples:
@@ -33,7 +33,7 @@ Examples:
 Without --follow, --json prints one object: summary (the same as a line of "sheaf jobs --json"),
 step, running, failures, ended, lastSequence. With --follow, it prints all events of the job from
 the first on, in the format of "sheaf run --json". Ctrl-C stops only the display, not the job.
-Exit codes: 0 done, 2 the call was wrong, 3 the cluster is out of reach; with --follow, also those
+Exit codes: 0 done, 2 usage error, 3 cluster unreachable; with --follow, also those
 of "sheaf run": 1 the job failed, 130 interrupted.
 `,
   async run([job], flags, dependencies) {

@@ -19,7 +19,7 @@ const SCRIPT_OPTIONS = [
       "the output; with NONE, the mapper's lines are, unsorted",
   ),
   new Option("--key-fields <N>", "the key is the first N fields of a mapper's line (default: 1)"),
-  new Option("--separator <TEXT>", "what separates fields (default: a tab)"),
+  new Option("--separator <TEXT>", "the field separator (default: a tab)"),
   new Option(
     "--partition-fields <N>",
     "lines go to the same reducer if the first N fields of their keys are equal",
@@ -27,7 +27,7 @@ const SCRIPT_OPTIONS = [
   new Option("--order <KEYS>", "the order of keys, as for sort: '-k1,1 -k2,2nr' (default: bytes)"),
   new Option(
     "-D, --define <NAME=VALUE>",
-    "set a property of Hadoop; scripts get it as a variable",
+    "set a Hadoop property, which scripts see as an environment variable",
   ).argParser((word, words: readonly string[] = []) => [...words, word]),
 ];
 
@@ -65,11 +65,11 @@ Examples:
     $ sheaf stream --mapper cat --reducer ./top.py --key-fields 2 --partition-fields 1 \\
         --order '-k1,1 -k2,2nr' scores.tsv -o top -R 4
 
-  Run a command line of Hadoop, with "sheaf stream" in the place of "hadoop jar ...":
+  Run a Hadoop command line, with "sheaf stream" instead of "hadoop jar ...":
     $ sheaf stream -files map.py,reduce.py -input in -output out -mapper map.py -reducer reduce.py
 
 What scripts write to standard error is kept in DIR/_logs/. See docs/how-to/streaming.md.
-Exit codes: 0 done, 1 the job failed, 2 the call was wrong, 3 the cluster is out of reach,
+Exit codes: 0 done, 1 the job failed, 2 usage error, 3 cluster unreachable,
 130 interrupted.
 `,
   async respell(words) {

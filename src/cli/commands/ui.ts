@@ -9,18 +9,18 @@ export const ui: CommandDefinition<UiFlags> = {
   name: "ui",
   summary: "show runs in the browser, live and past",
   description:
-    "Serves pages that show the runs of this machine, or of a cluster (--masters), until it is " +
-    "stopped. Prints an address that signs in one browser.",
+    "Serves the web UI for local runs or a cluster (--masters) until stopped. Prints a " +
+      "one-time sign-in link.",
   usage: "[options]",
   options: [
-    new Option("--open", "open the pages in the browser"),
+    new Option("--open", "open the web UI in the browser"),
     new Option(
       "--listen <HOST:PORT>",
       "the address to listen on (default: 127.0.0.1:7079, or the next free port)",
     ),
     new Option(
       "--advertise <URL>",
-      "the address of the pages for browsers, if a proxy passes them on",
+      "the public URL of the web UI, behind a reverse proxy",
     ),
     new Option(
       "--metrics-token <FILE>",
@@ -33,12 +33,12 @@ export const ui: CommandDefinition<UiFlags> = {
     new Option("--background <TIME>").hideHelp(),
     ...[
       ...clusterOptions(WAIT_ONCE),
-      new Option("--allow-cancel", "let those who are signed in cancel jobs"),
+      new Option("--allow-cancel", "allow signed-in users to cancel jobs"),
     ].map((option) => option.helpGroup(ON_A_CLUSTER)),
   ],
   examples: `
 Examples:
-  Show the runs of this machine, those that have ended too:
+  Show current and past local runs:
     $ sheaf ui --open
 
   Show the jobs of a cluster:
@@ -55,7 +55,7 @@ Examples:
 
 The address that is printed works once. When a browser has used it, another one is printed. The
 pages change nothing, unless --allow-cancel is given. /metrics has metrics for Prometheus.
-Exit codes: 0 stopped by SIGTERM, 2 the call was wrong, 130 interrupted.
+Exit codes: 0 stopped by SIGTERM, 2 usage error, 130 interrupted.
 `,
   async run(_words, flags, dependencies) {
     const { uiCommand } = await import("../ui/ui-command.ts");

@@ -25,7 +25,7 @@ export const worker: CommandDefinition<WorkerFlags> = {
     ),
     new Option(
       "--slots <N>",
-      "number of tasks that run at once (default: the number of cores, as far as the memory allows)",
+      "number of concurrent tasks (default: the number of cores, limited by memory)",
     ),
     new Option(
       "--memory <SIZE>",
@@ -37,11 +37,11 @@ export const worker: CommandDefinition<WorkerFlags> = {
     ),
     new Option(
       "--advertise <HOST:PORT>",
-      "the address that other workers use, if it is not that of --listen",
+      "the address that other workers use, if different from --listen",
     ),
     new Option(
       "--name <NAME>",
-      "a name that no other worker has (default: the machine's name and the port)",
+      "a unique worker name (default: the machine's name and the port)",
     ),
     new Option(
       "--host <NAME>",
@@ -50,7 +50,7 @@ export const worker: CommandDefinition<WorkerFlags> = {
     new Option("--rack <NAME>", "the name of this machine's rack in located()"),
     new Option(
       "--fetch-timeout <TIME>",
-      `end a fetch that receives nothing for this time (default: ${durationInWords(FETCH_TIMEOUT_MS_DEFAULT)})`,
+      `idle timeout for shuffle fetches (default: ${durationInWords(FETCH_TIMEOUT_MS_DEFAULT)})`,
     ),
     new Option("--fetch-own", "fetch its own map outputs, too, to measure it").hideHelp(),
     new Option(
@@ -73,7 +73,7 @@ Examples:
 
 Anyone who can submit a job can run code on the workers, as the user who started them. SIGTERM and
 Ctrl-C stop the worker, which then removes its files; a second signal ends it at once.
-Exit codes: 0 stopped by SIGTERM, 1 the cluster refused it, 2 the call was wrong, 130 interrupted.
+Exit codes: 0 stopped by SIGTERM, 1 the cluster refused it, 2 usage error, 130 interrupted.
 `,
   async run(_words, flags, dependencies) {
     const { workerCommand } = await import("../node/worker-command.ts");

@@ -12,7 +12,7 @@ export const ON_A_CLUSTER = "On a cluster:";
 
 /** The exit codes of a command that asks the cluster and prints the answer. */
 export const CLUSTER_EXIT_CODES =
-  "Exit codes: 0 done, 2 the call was wrong, 3 the cluster is out of reach.";
+  "Exit codes: 0 done, 2 usage error, 3 cluster unreachable.";
 
 /** The default of `--wait` for a command that asks once. */
 export const WAIT_ONCE = durationInWords(DEFAULT_TIMEOUTS.answerMs);

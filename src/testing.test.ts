@@ -18,10 +18,10 @@ test.each([
   [undefined, "testJob takes options, such as { input: [...] } or { records: [...] }."],
   [{ inputs: ["a"] }, 'testJob has no option "inputs". Did you mean "input"?'],
   [{}, "testJob takes input, which is a list of values, or records, a list of [key, value]."],
-  [{ input: "a line" }, "testJob takes a list as its input, not one text: input: ['a line']."],
+  [{ input: "a line" }, "testJob takes a list as its input, not a string: input: ['a line']."],
   [{ input: 5 }, "testJob takes a list as its input, not 5."],
   [{ records: "ab" }, "testJob takes a list as its records, not 'ab'."],
-  [{ input: ["a"], partitions: 0 }, "partitions is 0; it must be a whole number, 1 or more."],
+  [{ input: ["a"], partitions: 0 }, "partitions is 0; it must be an integer, 1 or more."],
 ])("testJob refuses %o", async (options, message) => {
   await expect(testJob(job, options as never)).rejects.toThrow(
     expect.objectContaining({ code: "USAGE", message }),

@@ -190,7 +190,7 @@ function checkOptions(options: unknown): void {
     throw usage("testJob takes either input or records, not both.");
   if (typeof input === "string") {
     const list = `input: [${show(input)}]`;
-    throw usage(`testJob takes a list as its input, not one text: ${list}.`);
+    throw usage(`testJob takes a list as its input, not a string: ${list}.`);
   }
   for (const [name, list] of Object.entries({ input, records })) {
     const isList = typeof list === "object" && list !== null && Symbol.iterator in list;
@@ -198,7 +198,7 @@ function checkOptions(options: unknown): void {
     throw usage(`testJob takes a list as its ${name}, not ${show(list)}.`);
   }
   if (partitions !== undefined && !(Number.isSafeInteger(partitions) && Number(partitions) >= 1)) {
-    throw usage(`partitions is ${show(partitions)}; it must be a whole number, 1 or more.`);
+    throw usage(`partitions is ${show(partitions)}; it must be an integer, 1 or more.`);
   }
 }
 

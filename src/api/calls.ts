@@ -83,9 +83,9 @@ export function callSettings(options: CallOptions): CallSettings {
 function checkWhole(name: string, value: unknown, least: number, most: number): void {
   if (Number.isInteger(value) && (value as number) >= least && (value as number) <= most) return;
   const range = `from ${least} to ${most === 1000 ? "1,000" : most}`;
-  throw refuse(name, value, `a whole number ${range}`);
+  throw refuse(name, value, `an integer ${range}`);
 }
 
 function refuse(name: string, value: unknown, what: string): SheafError {
-  return jobInvalid(`calls cannot take ${name} ${show(value)}: it is ${what}.`);
+  return jobInvalid(`calls cannot take ${name} ${show(value)}: it must be ${what}.`);
 }

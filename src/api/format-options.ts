@@ -36,7 +36,7 @@ export function oneOf<T extends string>(
   if (value === undefined) return fallback!;
   if (values.includes(value)) return value;
   throw jobInvalid(
-    `${call} cannot take ${name} ${JSON.stringify(value)}: it is one of ` +
+    `${call} cannot take ${name} ${JSON.stringify(value)}: it must be one of ` +
       `${values.map((allowed) => `"${allowed}"`).join(", ")}.`,
   );
 }
@@ -44,14 +44,14 @@ export function oneOf<T extends string>(
 /** Returns the option, by default false. Throws if it is not a boolean. */
 export function flag(call: string, name: string, value: boolean | undefined): boolean {
   if (value === undefined || typeof value === "boolean") return value ?? false;
-  throw jobInvalid(`${call} cannot take ${name} ${JSON.stringify(value)}: it is true or false.`);
+  throw jobInvalid(`${call} cannot take ${name} ${JSON.stringify(value)}: it must be true or false.`);
 }
 
 /** Returns the option, if it is set. Throws if it is not a regular expression. */
 export function pattern(call: string, name: string, value: RegExp | undefined): RegExp | undefined {
   if (value === undefined || types.isRegExp(value)) return value;
   throw jobInvalid(
-    `${call} cannot take ${name} ${show(value)}: it is a regular expression, such as /ERROR/.`,
+    `${call} cannot take ${name} ${show(value)}: it must be a regular expression, such as /ERROR/.`,
   );
 }
 
@@ -63,7 +63,7 @@ export function someText(
 ): string | undefined {
   if (value === undefined || (typeof value === "string" && value !== "")) return value;
   throw jobInvalid(
-    `${call} cannot take ${name} ${show(value)}: it is a text of one character or more.`,
+    `${call} cannot take ${name} ${show(value)}: it must be a non-empty string.`,
   );
 }
 
@@ -77,7 +77,7 @@ export function byteCount(
   if (value === undefined) return fallback;
   if (Number.isInteger(value) && value >= 1 && value <= RECORD_BYTES_LIMIT) return value;
   throw jobInvalid(
-    `${call} cannot take ${name} ${String(value)}: it is a whole number of bytes, ` +
+    `${call} cannot take ${name} ${String(value)}: it must be an integer number of bytes, ` +
       `from 1 to ${withCommas(RECORD_BYTES_LIMIT)} (${sizeInWords(RECORD_BYTES_LIMIT)}).`,
   );
 }

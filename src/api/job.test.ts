@@ -65,9 +65,9 @@ describe("defineJob", () => {
   });
 
   test.each([
-    [{ concurrency: 0 }, "calls cannot take concurrency 0: it is a whole number from 1 to 1,000."],
-    [{ retries: -1 }, "calls cannot take retries -1: it is a whole number from 0 to 100."],
-    [{ perSecond: "5" }, "calls cannot take perSecond '5': it is a number, such as 50 or 0.5."],
+    [{ concurrency: 0 }, "calls cannot take concurrency 0: it must be an integer from 1 to 1,000."],
+    [{ retries: -1 }, "calls cannot take retries -1: it must be an integer from 0 to 100."],
+    [{ perSecond: "5" }, "calls cannot take perSecond '5': it must be a number, such as 50 or 0.5."],
     [{ rate: 5 }, 'calls has no option "rate". Its options are concurrency, retries, perSecond.'],
     [16, '"calls" must be an object, such as { concurrency: 8 }.'],
   ])("calls of %j are refused", (calls, message) => {
@@ -97,7 +97,7 @@ describe("defineJob", () => {
     ["params", { n: 1 }, '"params" must be a Standard Schema'],
     ["params", () => ({}), '"params" must be a Standard Schema'],
     ["input", "logs/", '"input" must be an input format such as text()'],
-    ["intermediate", undefined, '"intermediate.key" must be a codec that keeps order'],
+    ["intermediate", undefined, '"intermediate.key" must be an order-preserving codec'],
     ["intermediate", { key: json(), value: int() }, '"intermediate.key" must be a codec'],
     ["intermediate", { key: string() }, '"intermediate.value" must be a codec'],
     ["result", "string", '"result" must be a codec'],

@@ -220,7 +220,7 @@ function checkDefinition(definition: unknown): void {
     throw jobInvalid(`"${name}" is not a field of a job. ${advice}`);
   }
   if (fields.params !== undefined && !isSchema(fields.params)) {
-    throw jobInvalid('"params" must be a Standard Schema, such as one of valibot or zod.');
+    throw jobInvalid('"params" must be a Standard Schema, such as a valibot or zod schema.');
   }
   const intermediate = fields.intermediate as { key?: unknown; value?: unknown } | undefined;
   if (!isFormat(fields.input, "open")) {
@@ -230,7 +230,7 @@ function checkDefinition(definition: unknown): void {
   }
   if (!isCodec(intermediate?.key) || !hasField(intermediate.key, "ordered")) {
     throw jobInvalid(
-      '"intermediate.key" must be a codec that keeps order, such as string() or int().',
+      '"intermediate.key" must be an order-preserving codec, such as string() or int().',
     );
   }
   if (!isCodec(intermediate?.value)) {

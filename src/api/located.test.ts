@@ -25,7 +25,7 @@ test.each<[() => unknown, string]>([
   [() => located(undefined as never, () => []), "located() takes an input format such as text()"],
   [
     () => located(text(), ["h1"] as never),
-    "located(text(), ...) takes a function that returns names of hosts",
+    "located(text(), ...) takes a function that returns host names",
   ],
   [
     () => located(outputOf(lengths), () => []),

@@ -141,7 +141,7 @@ describe("bytesOutput", () => {
       'bytesOutput() has no option "only". Its options are gzip.',
     );
     expect(() => unchecked({ gzip: 1 })).toThrow(
-      "bytesOutput() cannot take gzip 1: it is true or false.",
+      "bytesOutput() cannot take gzip 1: it must be true or false.",
     );
   });
 });
@@ -174,10 +174,10 @@ describe.each([
       `${name} has no option "zip". Its options are gzip, only, ${field}.`,
     );
     expect(() => unchecked({ gzip: "yes" })).toThrow(
-      `${name} cannot take gzip "yes": it is true or false.`,
+      `${name} cannot take gzip "yes": it must be true or false.`,
     );
     expect(() => unchecked({ only: "value" })).toThrow(
-      `${name} cannot take only "value": it is one of "keys", "values".`,
+      `${name} cannot take only "value": it must be one of "keys", "values".`,
     );
     expect(() => unchecked({ [field]: "x" })).toThrow(`"${field}" must be a function`);
     expect(() => unchecked({ [field]: () => "", only: "keys" })).toThrow("cannot be used together");

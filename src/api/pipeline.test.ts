@@ -36,7 +36,7 @@ test.each<[string, (none: never) => unknown]>([
 
 test(".repeat() refuses options without a number of iterations", () => {
   const repeat = () => pipeline(job as AnyJob).repeat(job as AnyJob, undefined as never);
-  expect(repeat).toThrow(".repeat() takes how often the job runs: .repeat(job, { times: 10 }).");
+  expect(repeat).toThrow(".repeat() takes the number of iterations: .repeat(job, { times: 10 }).");
 });
 
 test("pipeline() accepts only one job", () => {

@@ -129,7 +129,7 @@ function extend<K1, V1, K, V, P>(steps: readonly PipelineStep[]): Pipeline<K1, V
     checkJob(".repeat()", job);
     if (typeof options !== "object" || options === null) {
       const example = ".repeat(job, { times: 10 })";
-      throw jobInvalid(`.repeat() takes how often the job runs: ${example}.`);
+      throw jobInvalid(`.repeat() takes the number of iterations: ${example}.`);
     }
     checkArity(".repeat()", arguments, 2);
     checkNames(".repeat()", options, ["times", "until"]);

@@ -45,23 +45,23 @@ describe("sheaf run: a wrong call exits with 2 and one message, and nothing runs
       'Standard input ("-") is on this machine, and the machines of a cluster cannot read it. ' +
         "Write it to a file that they all see, or to S3, and name that.",
     ],
-    [[...RUN, "-R", "0"], '-R (--partitions) takes a whole number from 1 to 100,000, not "0".'],
-    [[...RUN, "-R", "1e9"], '-R (--partitions) takes a whole number from 1 to 100,000, not "1e9".'],
+    [[...RUN, "-R", "0"], '-R (--partitions) takes an integer from 1 to 100,000, not "0".'],
+    [[...RUN, "-R", "1e9"], '-R (--partitions) takes an integer from 1 to 100,000, not "1e9".'],
     [
       [...RUN, "-R", "100001"],
-      '-R (--partitions) takes a whole number from 1 to 100,000, not "100001".',
+      '-R (--partitions) takes an integer from 1 to 100,000, not "100001".',
     ],
-    [[...RUN, "-R", "abc"], '-R (--partitions) takes a whole number from 1 to 100,000, not "abc".'],
-    [[...RUN, "-R", "-1"], '-R (--partitions) takes a whole number from 1 to 100,000, not "-1".'],
-    [[...RUN, "-R", "1.5"], '-R (--partitions) takes a whole number from 1 to 100,000, not "1.5".'],
-    [[...RUN, "-R", ""], '-R (--partitions) takes a whole number from 1 to 100,000, not "".'],
+    [[...RUN, "-R", "abc"], '-R (--partitions) takes an integer from 1 to 100,000, not "abc".'],
+    [[...RUN, "-R", "-1"], '-R (--partitions) takes an integer from 1 to 100,000, not "-1".'],
+    [[...RUN, "-R", "1.5"], '-R (--partitions) takes an integer from 1 to 100,000, not "1.5".'],
+    [[...RUN, "-R", ""], '-R (--partitions) takes an integer from 1 to 100,000, not "".'],
     [[...RUN, "-R"], "-R, --partitions takes a value: N."],
     [
       [...RUN, "-R", "2", "--reducers", "3"],
       "Option '--reducers <N>' cannot be used with option '-R, --partitions <N>'. See \"sheaf run --help\".",
     ],
-    [[...RUN, "--slots", "0"], '--slots takes a whole number from 1 to 1,024, not "0".'],
-    [[...RUN, "--slots", "many"], '--slots takes a whole number from 1 to 1,024, not "many".'],
+    [[...RUN, "--slots", "0"], '--slots takes an integer from 1 to 1,024, not "0".'],
+    [[...RUN, "--slots", "many"], '--slots takes an integer from 1 to 1,024, not "many".'],
     [[...RUN, "--memory", "1KB"], '--memory takes a size from 16 MB to 16 GB, not "1KB".'],
     [[...RUN, "--memory", "17GB"], '--memory takes a size from 16 MB to 16 GB, not "17GB".'],
     [
@@ -70,7 +70,7 @@ describe("sheaf run: a wrong call exits with 2 and one message, and nothing runs
     ],
     [
       [...RUN, "--map-tasks", "0"],
-      '--map-tasks takes a whole number from 1 to 1,000,000, not "0".',
+      '--map-tasks takes an integer from 1 to 1,000,000, not "0".',
     ],
     [[...RUN, "--split-size", "1"], '--split-size takes a size of 1 KB or more, not "1".'],
     [
@@ -82,7 +82,7 @@ describe("sheaf run: a wrong call exits with 2 and one message, and nothing runs
     [[...RUN, "--param", "a=1", "--param", "a=2"], "--param a was given twice; give it once."],
     [
       [...RUN, "--skip-bad-records", "-1"],
-      '--skip-bad-records takes a whole number of 0 or more, not "-1".',
+      '--skip-bad-records takes an integer of 0 or more, not "-1".',
     ],
     [
       [...RUN, "--task-timeout", "30"],
@@ -98,7 +98,7 @@ describe("sheaf run: a wrong call exits with 2 and one message, and nothing runs
     ],
     [
       [...RUN, "--max-attempts", "0"],
-      '--max-attempts takes a whole number from 1 to 100, not "0".',
+      '--max-attempts takes an integer from 1 to 100, not "0".',
     ],
     [[...RUN, "--work-dir", ""], "--work-dir takes a folder, not an empty name."],
     [[...RUN, "--partitons", "2"], "Unknown option '--partitons'. Did you mean --partitions?"],
@@ -131,7 +131,7 @@ describe("sheaf run: a wrong call exits with 2 and one message, and nothing runs
     ],
     [
       [...RUN, "--masters", "a:1", "--priority", "101"],
-      '--priority takes a whole number from -100 to 100, not "101".',
+      '--priority takes an integer from -100 to 100, not "101".',
     ],
     [
       [...RUN, "--masters", "a:1", "--slowstart", "2"],

@@ -122,7 +122,7 @@ function reportEarlyEnds(dependencies: Dependencies): Dependencies {
     isExplained = true;
     process.exitCode = EXIT_FAILED;
     const message =
-      "The job waits for ever: its code awaits a promise that can no longer be resolved. " +
+      "The job waits forever: its code awaits a promise that can no longer be resolved. " +
       "Nothing was written.";
     stderr.write(expectedErrorText(message, themeFor(stderr, env)));
   });

@@ -205,7 +205,7 @@ describe("a real process", () => {
     expect(exitCode).toBe(expected);
     expect(stderr).toBe(
       "engine: started\nCancelling... press Ctrl-C again to force.\nengine: cleaned up\n" +
-        "Cancelled. The output folder is as it was.\nengine: exit handler\n",
+        "Cancelled. The output folder is unchanged.\nengine: exit handler\n",
     );
   });
 
@@ -258,6 +258,6 @@ describe("a real process", () => {
   test("does not exit with 0 if Node ends it before the end of the run", async () => {
     const { exitCode, stderr } = await runJob("dry").ended;
     expect(exitCode).toBe(1);
-    expect(stderr).toContain("The job waits for ever");
+    expect(stderr).toContain("The job waits forever");
   });
 });

@@ -40,7 +40,7 @@ export function noMatch(glob: string, where?: string): SheafError {
   return new SheafError(
     "INPUT_MISSING",
     `Cannot find any input that matches "${glob}"${where === undefined ? "" : ` in ${where}`}. ` +
-      'Check the pattern; "*" stays within one folder, "**" goes down.',
+      'Check the pattern; "*" stays within one folder, "**" is recursive.',
     { data: { file: glob } },
   );
 }
@@ -111,7 +111,7 @@ export function linkToNowhere(path: string, target: string): SheafError {
   return new SheafError(
     "INPUT_UNREADABLE",
     `Cannot read ${path}: it is a link to "${target}", which is not there. ` +
-      "Remove the link, or bring back what it names.",
+      "Remove the link, or restore its target.",
     { data: { file: path } },
   );
 }
@@ -180,7 +180,7 @@ export function noMembers(file: InputFile): UnreadableContent {
   return new UnreadableContent(
     file,
     `Cannot find any input that matches "${file.members}" in ${file.path}. ` +
-      'Check the pattern; "*" stays within one folder, "**" goes down.',
+      'Check the pattern; "*" stays within one folder, "**" is recursive.',
   );
 }
 
@@ -189,7 +189,7 @@ export function expandsTooMuch(file: InputFile): UnreadableContent {
   return new UnreadableContent(
     file,
     `Cannot read ${file.path}: it unpacks to more than ${withCommas(EXPANSION_MAX)} times its ` +
-      "size. If it is meant to, unpack it first.",
+      "size. If that is expected, unpack it first.",
   );
 }
 
@@ -207,7 +207,8 @@ export function corrupt(
   file: InputFile,
   why: string,
   cause?: unknown,
-  advice = "It is cut or damaged, or was still written when the job began: fetch or write it again.",
+  advice = "It is truncated or damaged, or was still being written when the job began: fetch or write " +
+    "it again.",
 ): SheafError {
   const { path, compression } = file;
   // An archive, and a file in one, are not compressed themselves.
@@ -252,8 +253,8 @@ export function recordTooLarge(
   const canBeRaised = bytesMax < RECORD_BYTES_LIMIT;
   const most = sizeInWords(RECORD_BYTES_LIMIT);
   const advice = canBeRaised
-    ? `. If it is meant to be, raise the limit with ${option}, to ${most} at the most.`
-    : ", the most that a record may have.";
+    ? `. If that is expected, raise the limit with ${option}, to ${most} at the most.`
+    : ", the maximum record size.";
   // A binary file may look like one long line.
   const check = `${canBeRaised ? "If not, check" : "Check"} that the file is text whose lines end with LF.`;
   const more: Readonly<Record<string, string>> = {

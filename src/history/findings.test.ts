@@ -79,7 +79,7 @@ describe("findingsOf", () => {
     };
     const run = runRecord([stepRecord(maps, { counters })], { memoryBytes: 64 * MB });
     expect(told(run)).toEqual([
-      "spills | The memory of the slots was too small for the maps. | Maps filled their 64 MB 12 " +
+      "spills | The map tasks did not fit in slot memory. | Maps filled their 64 MB 12 " +
         "times, and 1.2 GB were written and read once more to merge them. | With --memory 256MB " +
         "the output of a map fits in memory.",
     ]);
@@ -104,7 +104,7 @@ describe("findingsOf", () => {
     const counters = { MAP_INPUT_BYTES: 60 * MB };
     expect(told(runRecord([stepRecord(maps, { counters })]))).toEqual([
       "few-tasks | The map phase used 1 of 4 slots. | It had 1 task, and a task runs in one slot. " +
-        "| With --split-size 15MB there is work for all of them, if the files can be cut: gzip " +
+        "| With --split-size 15MB there is work for all of them, if the files can be split: gzip " +
         "files cannot.",
     ]);
     const reduces = [attemptRow({ phase: "reduce", runMs: 9000 })];

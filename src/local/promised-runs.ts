@@ -81,8 +81,8 @@ export class PromisedRuns {
 function otherResult({ label }: StepPlan): SheafError {
   return new SheafError(
     "USER_CODE",
-    `Cannot go on: the cache had lost a result of step ${label.step + 1}, and its functions now ` +
-      "give another one. The cache has the new result. Run the command again.",
+    `Cannot continue: the cache had lost a result of step ${label.step + 1}, and its functions ` +
+      "now give another one. The cache has the new result. Run the command again.",
   );
 }
 

@@ -16,8 +16,8 @@ export async function runOnSpark(job: JobSource, given: SparkOptions): Promise<J
   const { submit = [], sparkLog, environment = {}, cwd = process.cwd() } = given;
   if (/(--deploy-mode[ =]|spark\.submit\.deployMode=)cluster\b/.test(submit.join(" "))) {
     throw usage(
-      "run() plans the job in this process, so Spark's driver must run here, too. For the deploy " +
-        "mode cluster, use the command: sheaf run --on spark",
+      "run() plans the job in this process, so Spark's driver must run here, too. For cluster " +
+        "deploy mode, use the command: sheaf run --on spark",
     );
   }
   const { start, stopWaiting } = sparkStart({

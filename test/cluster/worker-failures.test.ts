@@ -156,7 +156,7 @@ describe("an attempt is lost", () => {
     const ref = job.assignMap(worker, 0);
     const { failure } = await worker.hears("attempt-failed", isOf(ref));
     expect(failure).toMatchObject({ kind: "lost", code: "NOT_FOUND" });
-    expect(failure.message).toContain("another hash");
+    expect(failure.message).toContain("a different hash");
   });
 
   test("if the worker does not know its job", async () => {

@@ -80,11 +80,11 @@ describe("a wrong call exits with 2 before anything runs", () => {
     ],
     ["no such job", `jop.ts in ${OUT}`, /Cannot read the job jop.ts: no such file/],
     ["a flag mistyped", `job.ts in ${OUT} --partitons 3`, /Did you mean --partitions\?/],
-    ["-R 0", `job.ts in ${OUT} -R 0`, /-R .* a whole number from 1 to 100,000, not "0"/],
-    ["-R 1e9", `job.ts in ${OUT} -R 1e9`, /a whole number from 1 to 100,000, not "1e9"/],
+    ["-R 0", `job.ts in ${OUT} -R 0`, /-R .* an integer from 1 to 100,000, not "0"/],
+    ["-R 1e9", `job.ts in ${OUT} -R 1e9`, /an integer from 1 to 100,000, not "1e9"/],
     ["-R 1000000000", `job.ts in ${OUT} -R 1000000000`, /from 1 to 100,000/],
     ["--memory 1KB", `job.ts in ${OUT} --memory 1KB`, /--memory takes a size from 16 MB to 16 GB/],
-    ["--slots two", `job.ts in ${OUT} --slots two`, /--slots takes a whole number/],
+    ["--slots two", `job.ts in ${OUT} --slots two`, /--slots takes an integer/],
     [
       "a param of a job without any",
       `job.ts in ${OUT} --param a=1`,
@@ -152,7 +152,7 @@ describe("unreadable input exits with 1", () => {
   const damaged = Buffer.from(ZIPPED);
   damaged.fill("X", 60_000, 60_010);
   const DAMAGED =
-    "It is cut or damaged, or was still written when the job began: fetch or write it again.";
+    "It is truncated or damaged, or was still being written when the job began: fetch or write it again.";
 
   test.each([
     [

@@ -65,12 +65,12 @@ test("a damaged entry is a miss, and a cache that cannot be used costs no run", 
       0,
     ]);
     const started = again.events.find(({ type }) => type === "step-started");
-    const words = isHead ? "what the cache had of it is damaged" : "does not have all";
+    const words = isHead ? "its cache entry is damaged" : "does not have all";
     expect(started).toMatchObject({ cacheReason: expect.stringContaining(words) });
   }
   const without = await folder.run({ ...CACHED, cache: "job.ts" });
   expect(without.parts).toEqual(parts);
-  expect(warningsOf(without)).toEqual([expect.stringContaining("The run goes on without it")]);
+  expect(warningsOf(without)).toEqual([expect.stringContaining("The run continues without it")]);
   const inOutput = folder.run({ cache: "out/cache", output: folder.at("out") });
   await expect(inOutput).rejects.toThrow("each run replaces the output");
 });

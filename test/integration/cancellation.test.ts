@@ -185,7 +185,7 @@ describe("the command", () => {
     command.process.kill(signal);
     const ended = await command.ended();
     expect(ended.code).toBe(code);
-    expect(ended.stderr).toContain("The output folder is as it was.");
+    expect(ended.stderr).toContain("The output folder is unchanged.");
     expect(JSON.parse(ended.stdout.trimEnd().split("\n").at(-1)!)).toMatchObject({
       type: "job-ended",
       ok: false,

@@ -333,7 +333,7 @@ describe("sheaf run --masters: Ctrl-C", () => {
     const { code, stderr } = await command.ended();
     expect(code).toBe(130);
     expect(stderr).toMatch(
-      /Cancelling... press Ctrl-C again to force.\nwarning: The attempts are ending.\nCancelled. The output folder is as it was.\n$/,
+      /Cancelling... press Ctrl-C again to force.\nwarning: The attempts are ending.\nCancelled. The output folder is unchanged.\n$/,
     );
     expect(masters.job.state).toBe("cancelled");
   });
@@ -377,7 +377,7 @@ describe("sheaf run --masters: Ctrl-C", () => {
     const { code, stdout, stderr } = await command.ended();
     expect(code).toBe(130);
     expect(stdout).toContain('"error":{"code":"CANCELLED"');
-    expect(stderr).toMatch(/Cancelled. The output folder is as it was.\n$/);
+    expect(stderr).toMatch(/Cancelled. The output folder is unchanged.\n$/);
     expect(masters.jobs.size).toBe(0);
   });
 });

@@ -34,7 +34,7 @@ describe("a dataset", () => {
     expect((await run(folder, "-o", "-")).stdout).toBe(CSV);
     expect(await run(folder, "-o", "out.xlsx")).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining("names no format"),
+      stderr: expect.stringContaining("not a supported output format"),
     });
   });
 

@@ -116,7 +116,7 @@ describe("sheaf eval", () => {
   });
 
   test.each([
-    ["rows.filter((r) => r.status == 404)", "a.log", "a line has no field 'status'. Take it apart"],
+    ["rows.filter((r) => r.status == 404)", "a.log", "a line has no field 'status'. Parse it"],
     ['rows.groupBy("status").count()', "a.log", "a line has no field 'status'"],
     ['rows.filter((r) => r.day > "2024-01-01")', "a.csv", 'Write new Date("2024-01-01").'],
     ['rows.filter("day", (day) => "2024-01-02" == day)', "a.csv", "compare the getTime() of both"],

@@ -43,7 +43,7 @@ describe("a run in this thread", () => {
     using folder = new RunFolder({ "job.ts": waiting, "in/text.txt": "one\n" });
     const call = ["run", "job.ts", "in", "-o", "out", "--inline", "--work-dir", "work"];
     const { code, stderr } = await new Command(folder.path, call).ended();
-    expect(stderr).toMatch(/^error: The job waits for ever: .*\n$/m);
+    expect(stderr).toMatch(/^error: The job waits forever: .*\n$/m);
     expect(stderr).not.toMatch(/bug in Sheaf|dist\//);
     expect(code).toBe(1);
     expect(readdirSync(folder.path).sort()).toEqual(["in", "job.ts", "work"]);

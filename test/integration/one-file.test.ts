@@ -155,7 +155,7 @@ describe("one file", () => {
     ["in/new.csv", {}, 'the input "'],
     ["job.ts", { oneFile: true, overwrite: true }, "it is the job's code"],
     ["taken.csv", {}, "which holds something else (mine)"],
-    ["/dev/null", { oneFile: true, overwrite: true }, "it is no regular file"],
+    ["/dev/null", { oneFile: true, overwrite: true }, "it is not a regular file"],
     ["a/", { oneFile: true }, "which is the name of a folder"],
   ])("%s with %o is refused", async (output, options, message) => {
     using folder = folderWith(CSV);

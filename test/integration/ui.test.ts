@@ -77,7 +77,7 @@ describe("sheaf ui", () => {
       ["--listen", "7079"],
       /^error: --listen takes HOST:PORT, such as 127\.0\.0\.1:7077, not "7079"/,
     ],
-    [["--advertise", "example.com"], /^error: --advertise takes the address of the pages/],
+    [["--advertise", "example.com"], /^error: --advertise takes the URL of the web UI/],
     [["--metrics-token", "none"], /^error: Cannot read the token in .*none/],
     [["--allow-cancel"], /^error: --allow-cancel works only with --masters/],
     [["--masters", "nowhere"], /^error: --masters takes HOST:PORT/],

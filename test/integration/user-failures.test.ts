@@ -177,7 +177,7 @@ ${WORDS}
   ])("a partition function that returns %s", async (_what, partition, words) => {
     for (const inline of [false, true]) {
       for (const [partitions, range] of [
-        [2, "with R = 2 it must return a whole number from 0 to 1."],
+        [2, "with R = 2 it must return an integer from 0 to 1."],
         // Users try out jobs with R = 1, so the error in the function must be reported there too.
         [1, "with R = 1 it must return 0."],
       ] as const) {

@@ -41,7 +41,7 @@ test.each([
   ["-- --master yarn", "Add --on spark before them."],
   ["--spark-log log", "--spark-log works only with --on spark."],
   ["--on spark --slots 4", "--slots does not work with --on spark. Spark decides"],
-  ["--on spark -- --master yarn -o x", 'All words after "--" go to spark-submit.'],
+  ["--on spark -- --master yarn -o x", 'All arguments after "--" go to spark-submit.'],
   ["--on spark --json -- --deploy-mode=cluster", "--json does not work with --deploy-mode cluster"],
 ])("sheaf run refuses %s", async (flags, message) => {
   const call = ["run", "word-count.ts", "in", "-o", "out", ...flags.split(" ")];

@@ -308,7 +308,7 @@ describe("a job", () => {
     const { output } = await testJob(job, { ...lines, params: { n: 2 } });
     expect(output.map(([, line]) => line)).toEqual(["rome 3", "oslo 2"]);
     await expect(testJob(job, { ...lines, params: { n: 0 } })).rejects.toThrow(
-      "topN() takes a whole number from 1 to 100,000",
+      "topN() takes an integer from 1 to 100,000",
     );
   });
 
@@ -317,7 +317,7 @@ describe("a job", () => {
   it("may also name its aggregate as the combiner", () => {
     expect(() => defineJob({ ...job, combine: count, reduce: count })).not.toThrow();
     expect(() => defineJob({ ...job, combine: distinct, reduce: countDistinct })).toThrow(
-      '"reduce" is countDistinct, which combines its values by itself. Leave out "combine".',
+      '"reduce" is countDistinct, which has its own combiner. Leave out "combine".',
     );
     expect(() => defineJob({ ...job, combine: count, reduce: () => undefined })).toThrow(
       '"combine" is count, which works only together with the same "reduce".',

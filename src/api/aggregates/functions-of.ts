@@ -85,7 +85,7 @@ function checkPair(combine: unknown, reduce: unknown): void {
   if (combining === reducing && !combining?.startsWith("aggregate(")) return;
   if (reducing !== undefined) {
     throw jobInvalid(
-      `"reduce" is ${reducing}, which combines its values by itself. Leave out "combine".`,
+      `"reduce" is ${reducing}, which has its own combiner. Leave out "combine".`,
     );
   }
   throw jobInvalid(

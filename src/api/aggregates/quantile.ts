@@ -198,7 +198,8 @@ function bitsFor(error: number | undefined): number {
     return Math.ceil(-Math.log2(error));
   }
   throw jobInvalid(
-    `${NAME} cannot take error ${show(error)}: it is a number from 0.0001 to 0.5, such as 0.01 for 1%.`,
+    `${NAME} cannot take error ${show(error)}: it must be a number from 0.0001 to 0.5, such as ` +
+      "0.01 for 1%.",
   );
 }
 

@@ -93,7 +93,7 @@ export function topN<V, P>(
 function checkCount(n: unknown): number {
   if (typeof n === "number" && Number.isInteger(n) && n >= 1 && n <= COUNT_MAX) return n;
   throw jobInvalid(
-    `${NAME} takes a whole number from 1 to 100,000, or a function of the params that returns one; ` +
+    `${NAME} takes an integer from 1 to 100,000, or a function of the params that returns one; ` +
       `not ${show(n)}.`,
   );
 }
@@ -188,7 +188,7 @@ function scalarOf(rank: unknown): number | bigint {
   if (typeof rank === "boolean" || rank instanceof Date) return Number(rank);
   throw new SheafError(
     "USER_CODE",
-    `${NAME} cannot rank a value by ${show(rank)}. Rank all values by numbers, all by texts, or all ` +
-      "by dates.",
+    `${NAME} cannot rank a value by ${show(rank)}. Rank all values by numbers, all by strings, ` +
+      "or all by dates.",
   );
 }

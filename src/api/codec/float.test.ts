@@ -93,7 +93,7 @@ describe("float()", () => {
     expect(() => float({ NaN: true } as never)).toThrow(
       'float() has no option "NaN". Its options are nan.',
     );
-    expect(() => float({ nan: 1 } as never)).toThrow("it is true or false");
+    expect(() => float({ nan: 1 } as never)).toThrow("it must be true or false");
   });
 });
 

@@ -54,12 +54,12 @@ describe("int()", () => {
       2 ** 53,
       "9007199254740992 (a number). Past 2^53 - 1 a number is not exact: use bigint(), or float().",
     ],
-    ["1", '"1" (a string). Emit a whole number.'],
-    [1n, "1n (a bigint). Emit a whole number."],
-    [null, "null. Emit a whole number."],
-    [undefined, "undefined. Emit a whole number."],
-    [true, "true (a boolean). Emit a whole number."],
-    [new Date(0), "1970-01-01T00:00:00.000Z (a Date). Emit a whole number."],
+    ["1", '"1" (a string). Emit an integer.'],
+    [1n, "1n (a bigint). Emit an integer."],
+    [null, "null. Emit an integer."],
+    [undefined, "undefined. Emit an integer."],
+    [true, "true (a boolean). Emit an integer."],
+    [new Date(0), "1970-01-01T00:00:00.000Z (a Date). Emit an integer."],
   ])("refuses %s and says what to use", (value, rest) => {
     expect(() => lastForm(int(), value as never)).toThrow(
       expect.objectContaining({

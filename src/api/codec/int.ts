@@ -141,7 +141,7 @@ class IntCodec implements KeyCodec<number> {
 }
 
 function refuseInt(value: unknown): Error {
-  if (typeof value !== "number") return refused(NAME, value, "Emit a whole number.");
+  if (typeof value !== "number") return refused(NAME, value, "Emit an integer.");
   if (Number.isNaN(value))
     return refused(NAME, value, "The input that it came from is not a number.");
   if (!Number.isInteger(value)) return refused(NAME, value, "Use float() for it.");

@@ -48,7 +48,7 @@ class StructuredCodec extends FramedCodec<unknown> {
       packed = this.#packr.pack(value);
     } catch (cause) {
       const reason =
-        cause instanceof RangeError ? "it is too deep, or holds itself" : messageOf(cause);
+        cause instanceof RangeError ? "it is circular or too deeply nested" : messageOf(cause);
       throw refused(NAME, value, `The reason: ${reason}.`, cause);
     }
     writer.writeBytes(packed, 0, packed.length);

@@ -30,12 +30,12 @@ export function checkBy(call: string, given: unknown): Picker {
 export function checkFields(call: string, given: readonly unknown[]): string[] {
   const wrong = given.findIndex((name) => typeof name !== "string");
   if (given.length > 0 && wrong === -1) return [...new Set(given as string[])];
-  throw wrongArgument(call, "the names of fields, one after the other", given[wrong]);
+  throw wrongArgument(call, "field names as separate arguments", given[wrong]);
 }
 
 export function checkCount(call: string, given: unknown, least: number): number {
   if (Number.isSafeInteger(given) && (given as number) >= least) return given as number;
-  throw wrongArgument(call, `a whole number, ${least} or more`, given);
+  throw wrongArgument(call, `an integer, ${least} or more`, given);
 }
 
 export function checkOrders(given: readonly unknown[]): SortOrder[] {
@@ -57,8 +57,8 @@ export function nodeOf(call: string, given: unknown, wanted = "a dataset"): Data
   if (kind === "dataset" && node !== undefined) return node;
   if (kind === "groups") {
     throw jobInvalid(
-      `${call} takes ${wanted}, and groupBy() alone is none yet. Add .count(), .aggregate(), ` +
-        ".take() or .flatMap().",
+      `${call} takes ${wanted}, but groupBy() alone does not return one. Add .count(), ` +
+        ".aggregate(), .take() or .flatMap().",
     );
   }
   throw wrongArgument(

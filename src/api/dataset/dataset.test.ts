@@ -66,7 +66,7 @@ describe("the methods of datasets", () => {
   test.each([
     ["join", [customers, "id"], "takes a key for each side"],
     ["join", [[1], "id", "id"], "such as from([...])"],
-    ["concat", [orders.groupBy("id")], "groupBy() alone is none yet"],
+    ["concat", [orders.groupBy("id")], "groupBy() alone does not return one"],
     ["using", [{ customers }], "Add .asArray() or .asMap() to 'customers'"],
     ["aggregate", [(of: { count(): unknown }) => of.count()], "an object of measures"],
     ["aggregate", [() => ({ half: 0.5 })], "add a map() after it"],

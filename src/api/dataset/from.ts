@@ -124,7 +124,7 @@ export function withParams<P, R extends Output | AnyDataset>(
 ): R {
   checkArity("withParams()", arguments, 2);
   if ((schema as Partial<typeof schema> | null | undefined)?.["~standard"] === undefined) {
-    throw wrongArgument("withParams()", "a Standard Schema, such as one of valibot or zod", schema);
+    throw wrongArgument("withParams()", "a Standard Schema, such as a valibot or zod schema", schema);
   }
   const fields = { kind: "params", schema, build: checkFunction("withParams()", build) } as const;
   return datasetOf(withParams, fields) as AnyDataset as R;

@@ -36,7 +36,7 @@ export function writtenOf(given: unknown): Written {
   const hidden = partitionBy.find((name: string) => /^(?:[_.]|$)/.test(name));
   if (hidden !== undefined) {
     throw jobInvalid(
-      `partitionBy cannot take ${show(hidden)}: readers pass over a folder whose name begins with ` +
+      `partitionBy cannot take ${show(hidden)}: readers skip a folder whose name begins with ` +
         '"_", "." or "=". Give the field another name with map().',
     );
   }
@@ -55,7 +55,7 @@ function checkFormatOptions(options: WriteOptions<Record<string, string>>): void
   for (const name of ["columns", ...CSV_STYLE] as const) {
     if (options[name] === undefined || own.includes(name)) continue;
     const advice =
-      name === "columns" ? " It states the types of Parquet; select() picks fields." : "";
+      name === "columns" ? " It declares Parquet column types; select() picks fields." : "";
     throw jobInvalid(`write() cannot take "${name}" with the format "${format}".${advice}`);
   }
   csvDialect("write()", options);

@@ -23,7 +23,7 @@ test.each([
   ['{"a" 1}', 6, '":" was expected'],
   ['{"a": 1 "b"}', 9, '"," or "}" was expected'],
   ['"abc', 5, "the line ends within a string"],
-  ['"a\\x"', 3, "an escape that JSON does not have"],
+  ['"a\\x"', 3, "an invalid escape sequence"],
   ['"a\tb"', 3, "a control character within a string"],
   ["1 2", 3, "more follows its end"],
   ["01", 2, "more follows its end"],

@@ -103,7 +103,7 @@ class JsonScan {
       const next = this.#text[this.at];
       if (next === undefined) return "the line ends within a string";
       if (next === "\\") {
-        if (!this.#take(ESCAPE)) return "an escape that JSON does not have";
+        if (!this.#take(ESCAPE)) return "an invalid escape sequence";
       } else if (next < " ") {
         return "a control character within a string";
       } else {

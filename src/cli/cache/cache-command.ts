@@ -31,7 +31,7 @@ export async function cacheCommand(
   await checkUrls([], given);
   const location = isRemoteUrl(given) ? given : resolve(cwd, given);
   if (!isRemoteUrl(given) && !existsSync(location))
-    throw usage(`There is no folder ${given}. Name the folder that --cache has named.`);
+    throw usage(`There is no folder ${given}. Specify the folder that was passed to --cache.`);
   const limitBytes = flags.clear ? 0 : readSize("--trim", flags.trim, 0, Number.MAX_SAFE_INTEGER);
   const facts = await factsOf(location, limitBytes);
   if (flags.json === true) {

@@ -120,7 +120,7 @@ describe("sheaf cluster replace", () => {
       '"10.0.0.4:7077" does not say which master to replace: write the number of the old master, "=", and the address of the new one, such as 2=10.0.0.4:7077.',
     ],
     [" 2=10.0.0.4", 'The new master takes HOST:PORT, such as 127.0.0.1:7077, not "10.0.0.4".'],
-    [" 2=a:1 --id 0", '--id takes a whole number from 1 to 1,000,000, not "0".'],
+    [" 2=a:1 --id 0", '--id takes an integer from 1 to 1,000,000, not "0".'],
   ])("refuses%s", async (words, message) => {
     const { exitCode, stderr } = await call(`cluster replace${words}`);
     expect({ exitCode, stderr }).toEqual({ exitCode: 2, stderr: `error: ${message}\n` });
@@ -133,12 +133,12 @@ describe("a wrong call exits with 2", () => {
     ["status", "No job was given. Usage: sheaf status JOB [options]"],
     ["cancel", "No job was given. Usage: sheaf cancel JOB [options]"],
     ["logs", "No job was given. Usage: sheaf logs JOB [options]"],
-    ["status ../../etc", '"../../etc" is not the id of a job. To list the jobs: sheaf jobs'],
+    ["status ../../etc", '"../../etc" is not a job id. To list the jobs: sheaf jobs'],
     ["status j-404", "The cluster has no job j-404. To list the jobs: sheaf jobs"],
     ["status j-404 --follow", "The cluster has no job j-404. To list the jobs: sheaf jobs"],
     ["logs j-404", "The cluster has no job j-404. To list the jobs: sheaf jobs"],
     ["cancel j-404", "The cluster has no job j-404. To list the jobs: sheaf jobs"],
-    ["jobs --limit 0", '--limit takes a whole number of 1 or more, not "0".'],
+    ["jobs --limit 0", '--limit takes an integer of 1 or more, not "0".'],
     [
       "jobs --masters 10.0.0.1",
       '--masters takes HOST:PORT, such as 127.0.0.1:7077, not "10.0.0.1".',

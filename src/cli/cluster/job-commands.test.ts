@@ -362,7 +362,7 @@ describe("sheaf cancel", () => {
     expect(await call("cancel j-1")).toEqual({
       exitCode: 0,
       stdout: "",
-      stderr: "Cancelled j-1. Its output folder is as it was.\n",
+      stderr: "Cancelled j-1. Its output folder is unchanged.\n",
     });
     expect(job.state).toBe("cancelled");
   });

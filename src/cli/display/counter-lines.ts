@@ -51,13 +51,13 @@ const PASSED: Readonly<Record<LineCounter, (count: number) => readonly [string, 
   ],
   CSV_DOUBTFUL_ROWS: (count) => [
     "doubt",
-    `read ${counted(count, "row")} that may be a row of totals or a comment; say ` +
-      'csv({ totals: "skip" }) or "keep", csv({ comment: "#" }) or false',
+    `read ${counted(count, "row")} that may be a row of totals or a comment; use csv({ totals: ` +
+      '"skip" }) or "keep", csv({ comment: "#" }) or false',
   ],
   CSV_BACKSLASH_ROWS: (count) => [
     "doubt",
-    `kept the backslashes in ${counted(count, "row")}; if they are escapes, as databases write, ` +
-      'say csv({ quote: false, escape: "\\\\" }), else csv({ escape: false })',
+    `kept the backslashes in ${counted(count, "row")}; if they are escapes, as databases ` +
+      'write, use csv({ quote: false, escape: "\\\\" }), else csv({ escape: false })',
   ],
 };
 

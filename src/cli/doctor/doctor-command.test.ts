@@ -94,7 +94,7 @@ describe("sheaf doctor", () => {
   snapshot   of entry 2, 1.4 KB, voters 1, 2, 3, learners 4
   receiving  a snapshot of entry 9, 20 bytes of 1 KB
 
-All checksums are right: everything that this member acknowledged is there.
+All checksums match: everything that this member acknowledged is there.
 `);
   });
 
@@ -163,7 +163,7 @@ All checksums are right: everything that this member acknowledged is there.
     expect(exitCode).toBe(1);
     expect(stdout).toContain("snapshot   of the initial state");
     expect(stdout).toContain("It has no\nvote until then");
-    expect(stdout).not.toContain("All checksums are right");
+    expect(stdout).not.toContain("All checksums match");
     const { stdout: json } = await doctor(folder, "--json");
     expect(JSON.parse(json)).toMatchObject({ healthy: false, recovering: true });
   });
@@ -184,7 +184,7 @@ All checksums are right: everything that this member acknowledged is there.
       const whole = await doctor(output.path);
       expect(whole).toMatchObject({ exitCode: 0, stderr: "" });
       expect(whole.stdout).toMatch(/^ {2}parts {2}2 parts, \d records, 18 bytes$/m);
-      expect(whole.stdout).toContain("All sizes and checksums are right");
+      expect(whole.stdout).toContain("All sizes and checksums match");
       truncateSync(join(output.path, "part-00001"), 4);
       const cut = await doctor(output.path);
       expect(cut.exitCode).toBe(1);

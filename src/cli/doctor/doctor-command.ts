@@ -82,7 +82,7 @@ async function examine(path: string, bundlesPath: string): Promise<Examined> {
 function unreadable(path: string, cause: unknown): SheafError {
   return new SheafError(
     "INPUT_UNREADABLE",
-    `Cannot examine ${path}: ${messageOf(cause)}. Run it as the user of the master.`,
+    `Cannot examine ${path}: ${messageOf(cause)}. Run it as the user that runs the master.`,
     { data: { path }, cause },
   );
 }

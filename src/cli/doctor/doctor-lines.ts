@@ -24,7 +24,7 @@ export interface Examined extends Inspection {
 const FAULTS_MAX = 20;
 
 const HEALTHY: readonly Line[] = [
-  [span("All checksums are right: everything that this member acknowledged is there.", "good")],
+  [span("All checksums match: everything that this member acknowledged is there.", "good")],
 ];
 const COVERED = [
   "Nothing is lost: there is a second copy or a snapshot of the damaged data, and the master can start.",

@@ -23,7 +23,7 @@ import { EXIT_DONE, EXIT_FAILED } from "../exit-code.ts";
 /** How many problems are shown. The others are only counted; `--json` has them all. */
 const PROBLEMS_MAX = 20;
 
-const UNFINISHED = "A run has ended while it put this output in place, or its manifest was lost.";
+const UNFINISHED = "A run was interrupted while committing this output, or its manifest was lost.";
 const CHANGED = "Another program has changed it since the job wrote it, or the disk has lost data.";
 
 /** Whether the path is a job's output folder or output file; false if it cannot be read. */
@@ -74,7 +74,7 @@ function outputLines(folder: string, { manifest, problems }: CheckedOutput): Lin
   if (problems.length === 0) {
     return [
       ...facts,
-      [span("All sizes and checksums are right: this is what the job wrote.", "good")],
+      [span("All sizes and checksums match: this is what the job wrote.", "good")],
     ];
   }
   const more = problems.length - PROBLEMS_MAX;

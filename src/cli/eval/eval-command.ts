@@ -88,7 +88,7 @@ export async function evalCommand(
   };
   if (![...given.values()].flat().includes("-")) return await run();
   if (flags.masters !== undefined || flags.on !== undefined) {
-    throw usage("Other machines cannot read standard input. Write it to a file that they see.");
+    throw usage("Other machines cannot read standard input. Write it to a shared file.");
   }
   const { withStandardInput } = await import("../run/standard-input.ts");
   const copying = {
@@ -220,7 +220,7 @@ function fieldDoubts({ fields }: UnknownNames): Doubt[] {
 }
 
 function questionsOf(inputs: ReadonlyMap<string, EvalInput>): Doubt[] {
-  const way = "Options of a format need a job file, which --print-job writes.";
+  const way = "Format options need a job file, which --print-job writes.";
   return [...inputs.values()].flatMap(({ question, format }) =>
     question === undefined
       ? []

@@ -19,8 +19,8 @@ import { cellShape } from "./value-mistakes.ts";
 const DEPTH_MAX = 5;
 const UNFIT_CELL = /^Cannot read the row (.*?) of (.*?): the column (.*)/m;
 const FINAL_GUESS =
-  `The kinds of the columns are those of the first ${ROWS_TRIED} records. A later cell of another ` +
-  "kind is a bad record: with --skip-bad-records or --detach, the run does not start again.";
+  `Column types are inferred from the first ${ROWS_TRIED} records. A later cell of another ` +
+    "type is a bad record: with --skip-bad-records or --detach, the run does not start again.";
 
 type Declare = (columns: readonly PeekedColumn[]) => Pick<EvalInput, "call" | "record">;
 
@@ -70,7 +70,7 @@ export async function evalInput(
     return { format, question, ...declaring(inFolders, declare) };
   }
   if (format === "files") {
-    const notes = [`${name} is not a table or a text, so each file is one row.`];
+    const notes = [`${name} is neither a table nor a text file, so each file is one row.`];
     return { format, call, question, record: undefined, notes: call === "files()" ? [] : notes };
   }
   if (format === "parquet") return { format, question, ...declaring(columns!, declareParquet) };
@@ -182,7 +182,7 @@ export function mendGuess(input: EvalInput, failure: string) {
   const column = columns.find(({ name }) => rest.startsWith(`"${name}" is `));
   if (column === undefined || column.kind === "string?") return undefined;
   if (!paths.includes(path) || isAmbiguous({ message: rest })) return undefined;
-  const isFraction = column.kind.startsWith("int") && rest.includes("no whole number");
+  const isFraction = column.kind.startsWith("int") && rest.includes("not an integer");
   const kind = isFraction ? "number" : "string";
   const wider = columns.map((each) =>
     each === column ? { ...each, kind: `${kind}?`, possibleCode: undefined } : each,

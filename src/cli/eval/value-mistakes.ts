@@ -43,8 +43,8 @@ export function zoneWarning({ kind }: ValueShape, method: string): string | unde
 export function fieldMistake({ kind }: ValueShape, name: string): string | undefined {
   if (kind !== "line" || name in String.prototype || /^\d+$/.test(name)) return undefined;
   return (
-    `The rows of a log or a text are its lines, and a line has no field ${show(name)}. ` +
-    'Take it apart, as in rows.map((line) => ({ first: line.split(" ")[0] })).'
+    `The rows of a text file are its lines, and a line has no field ${show(name)}. ` +
+    'Parse it first, as in rows.map((line) => ({ first: line.split(" ")[0] })).'
   );
 }
 
@@ -57,7 +57,7 @@ export function comparisonMistake(
   const isStrict = /^[=!]==$/.test(operator);
   if (literal.type === "NumericLiteral" && kind === "string" && isStrict) {
     const { value } = literal;
-    return `A text never equals the number ${value}. Write "${value}" in quotes, or use Number().`;
+    return `A string never equals the number ${value}. Write "${value}" in quotes, or use Number().`;
   }
   if (literal.type === "NumericLiteral" && kind === "bigint" && isStrict)
     return `A bigint never equals the number ${literal.value}. Write ${literal.value}n, or use Number().`;
@@ -66,12 +66,12 @@ export function comparisonMistake(
   if (literal.type !== "StringLiteral") return undefined;
   const text = literal.value;
   if (kind === "boolean" && isStrict)
-    return `A boolean never equals the text ${show(text)}. Write true or false.`;
+    return `A boolean never equals the string ${show(text)}. Write true or false.`;
   if (kind === "number" && isStrict && String(Number(text)) === text && text !== "NaN")
-    return `A number never equals the text ${show(text)}. Write ${text} without quotes.`;
+    return `A number never equals the string ${show(text)}. Write ${text} without quotes.`;
   if (kind !== "date" || !/^([<>]=?|[=!]==?)$/.test(operator) || !/^\d/.test(text))
     return undefined;
   const date = `new Date(${JSON.stringify(text)})`;
   const advice = /^[<>]/.test(operator) ? date : `${date}, and compare the getTime() of both`;
-  return `A date cannot be compared with the text ${show(text)}. Write ${advice}.`;
+  return `A date cannot be compared with the string ${show(text)}. Write ${advice}.`;
 }

@@ -80,5 +80,5 @@ export function flagsInWords({ masters, certs, tokenFile }: ClusterFlags): strin
 export function readJobId(words: string | undefined, synopsis: string): JobId {
   if (words === undefined || words === "") throw usage(`No job was given. Usage: ${synopsis}`);
   if (isId(words)) return jobId(words);
-  throw usage(`"${words}" is not the id of a job. To list the jobs: sheaf jobs`);
+  throw usage(`"${words}" is not a job id. To list the jobs: sheaf jobs`);
 }

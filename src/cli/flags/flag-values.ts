@@ -22,7 +22,7 @@ export function readCount(
     most === Number.MAX_SAFE_INTEGER
       ? `of ${least} or more`
       : `from ${least} to ${withCommas(most)}`;
-  throw usage(`${flag} takes a whole number ${range}, not "${words}".`);
+  throw usage(`${flag} takes an integer ${range}, not "${words}".`);
 }
 
 /** A size in bytes. Throws `USAGE`. */

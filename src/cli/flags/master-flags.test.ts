@@ -37,7 +37,7 @@ describe("the flags of a master", () => {
     [{ peers: "1=a:1,1=b:1", id: "1" }, "--peers names master 1 twice."],
     [{ peers: "1=a:1,2=a:1", id: "1" }, "--peers names a:1 twice."],
     [{ join: true }, "--join needs --peers, the masters of the group to join."],
-    [{ id: "0" }, '--id takes a whole number from 1 to 1,000,000, not "0".'],
+    [{ id: "0" }, '--id takes an integer from 1 to 1,000,000, not "0".'],
   ])("%j are refused", (flags, message) => {
     expect(() => read(flags)).toThrow(expect.objectContaining({ code: "USAGE", message }));
   });

@@ -37,7 +37,7 @@ export function readSparkCall(
   if (flags.on === undefined) {
     if (flags.sparkLog !== undefined) throw usage("--spark-log works only with --on spark.");
     if (operands.includes("--master") && !existsSync("--master")) {
-      throw usage('The words after "--" are for Spark. Add --on spark before them.');
+      throw usage('Arguments after "--" are for Spark. Add --on spark before them.');
     }
     return undefined;
   }
@@ -57,7 +57,7 @@ export function readSparkCall(
   const inputs = operands.slice(0, operands.length - submit.length);
   const own = submit.find((word) => /^(-o|--output)$/.test(word));
   if (submit.length > operands.length || own !== undefined) {
-    throw usage('All words after "--" go to spark-submit. Name the job, INPUT and -o before it.');
+    throw usage('All arguments after "--" go to spark-submit. Name the job, INPUT and -o before it.');
   }
   const mode =
     sparkOption(submit, "--deploy-mode") ?? sparkSetting(submit, "spark.submit.deployMode");
@@ -81,7 +81,7 @@ function refuseInClusterMode(inputs: readonly string[], flags: RunFlags): void {
   if (flag === undefined) return;
   throw usage(
     `${flag} does not work with --deploy-mode cluster, in which Sheaf's client runs on the ` +
-      "cluster, too. Leave out one of the two.",
+      "cluster, too. Remove one of them.",
   );
 }
 

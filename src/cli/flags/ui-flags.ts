@@ -86,7 +86,7 @@ function readAdvertised(words: string | undefined): URL | undefined {
   const isPlain = url !== undefined && url.search === "" && url.hash === "" && url.username === "";
   if (isPlain && (url.protocol === "https:" || url.protocol === "http:")) return url;
   throw usage(
-    `--advertise takes the address of the pages, such as https://example.com/sheaf/, not "${words}".`,
+    `--advertise takes the URL of the web UI, such as https://example.com/sheaf/, not "${words}".`,
   );
 }
 

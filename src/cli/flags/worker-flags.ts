@@ -63,8 +63,9 @@ export function readWorkerFlags(
   if (advertise !== undefined) checkAdvertise(advertise, tls !== undefined);
   if (advertise === undefined && EVERY_ADDRESS.has(listen.host)) {
     throw usage(
-      `--listen ${flags.listen} is every address of this machine; say which one other workers are to ` +
-        "use: --advertise HOST:PORT (port 0 means the port that the worker listens on).",
+      `--listen ${flags.listen} is every address of this machine; specify which one other ` +
+        "workers should use: --advertise HOST:PORT (port 0 means the port that the worker " +
+        "listens on).",
     );
   }
   return {

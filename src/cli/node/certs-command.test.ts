@@ -140,23 +140,23 @@ describe("sheaf certs", () => {
   });
 
   test.each([
-    [["bad", "--days", "0"], '--days takes a whole number from 1 to 3650, not "0".'],
-    [["bad", "--days", "many"], '--days takes a whole number from 1 to 3650, not "many".'],
+    [["bad", "--days", "0"], '--days takes an integer from 1 to 3650, not "0".'],
+    [["bad", "--days", "many"], '--days takes an integer from 1 to 3650, not "many".'],
     [
       ["bad", "--hosts", "a b"],
-      '--hosts takes host names and IP addresses with commas between, not "a b".',
+      '--hosts takes comma-separated host names and IP addresses, not "a b".',
     ],
     [
       ["bad", "--hosts", "a,,b"],
-      '--hosts takes host names and IP addresses with commas between, not "a,,b".',
+      '--hosts takes comma-separated host names and IP addresses, not "a,,b".',
     ],
     [
       ["bad", "--hosts", "1.2.3.256"],
-      '--hosts takes host names and IP addresses with commas between, not "1.2.3.256".',
+      '--hosts takes comma-separated host names and IP addresses, not "1.2.3.256".',
     ],
     [
       ["bad", "--hosts", "x,URI:sheaf"],
-      '--hosts takes host names and IP addresses with commas between, not "x,URI:sheaf".',
+      '--hosts takes comma-separated host names and IP addresses, not "x,URI:sheaf".',
     ],
     [[], "No folder was given. Usage: sheaf certs DIR [options]"],
   ])("refuses %j", async (words, message) => {

@@ -76,14 +76,14 @@ function readDays(words: string | undefined): number {
   if (words === undefined) return CERTS_DAYS_DEFAULT;
   const days = /^\d+$/.test(words) ? Number(words) : Number.NaN;
   if (days >= 1 && days <= DAYS_MAX) return days;
-  throw usage(`--days takes a whole number from 1 to ${DAYS_MAX}, not "${words}".`);
+  throw usage(`--days takes an integer from 1 to ${DAYS_MAX}, not "${words}".`);
 }
 
 function readHosts(words: string): HostName[] {
   const hosts = words.split(",").map((word) => {
     const host = parseHostName(word.trim());
     if (host !== undefined) return host;
-    throw usage(`--hosts takes host names and IP addresses with commas between, not "${words}".`);
+    throw usage(`--hosts takes comma-separated host names and IP addresses, not "${words}".`);
   });
   if (hosts.length <= HOSTS_MAX) return hosts;
   throw usage(`--hosts takes at most ${HOSTS_MAX} hosts, not ${hosts.length}.`);

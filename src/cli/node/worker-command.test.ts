@@ -26,7 +26,7 @@ describe("sheaf worker refuses", () => {
     ["--masters nowhere", '--masters takes HOST:PORT, such as 127.0.0.1:7077, not "nowhere".'],
     ["--masters ,", "No masters were named. Usage: sheaf worker --masters HOST:PORT,..."],
     ["--masters 10.0.0.1:1", "Cannot call 10.0.0.1:1 without TLS"],
-    ["--masters 127.0.0.1:1 --slots 0", "--slots takes a whole number from 1 to 1,024"],
+    ["--masters 127.0.0.1:1 --slots 0", "--slots takes an integer from 1 to 1,024"],
     ["--masters 127.0.0.1:1 --memory 1MB", "--memory takes a size from 16 MB to 16 GB"],
     ["--masters 127.0.0.1:1 --name -x", '--name takes 1 to 128 letters, digits, "-", "_" and "."'],
     ["--masters 127.0.0.1:1 --listen here", "--listen takes HOST:PORT"],
@@ -49,7 +49,7 @@ describe("sheaf worker refuses", () => {
     const flags = ["--masters", "127.0.0.1:1", "--certs", "certs", "--listen", "0.0.0.0:0"];
     const { exitCode, stderr } = await worker(...flags);
     expect(exitCode).toBe(2);
-    expect(stderr).toContain("which one other workers are to use: --advertise HOST:PORT");
+    expect(stderr).toContain("which one other workers should use: --advertise HOST:PORT");
   });
 
   test("an address that another process uses, and leaves no folder", async () => {

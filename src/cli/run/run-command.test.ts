@@ -197,7 +197,7 @@ describe("sheaf run: interrupts", () => {
     expect(process.errorText).toContain("Cancelling... press Ctrl-C again to force.\n");
     cleanUp();
     expect(await ended).toBe(expected);
-    expect(process.errorText).toMatch(/Cancelled. The output folder is as it was.\n$/);
+    expect(process.errorText).toMatch(/Cancelled. The output folder is unchanged.\n$/);
     expect(process.exits).toEqual([]);
     expect(process.isQuiet).toBe(true);
   });

@@ -28,7 +28,7 @@ export async function showRecords(
       const { peekFile } = await import("../peek/peek-file.ts");
       const { columns, records = [] } = await peekFile(file).catch(() => ({}) as Partial<Findings>);
       if (columns === undefined) {
-        stderr.write(`The result is no text. To see its records: sheaf peek ${output}\n`);
+        stderr.write(`The result is not text. To see its records: sheaf peek ${output}\n`);
         return;
       }
       lines = records.slice(0, left).map((record) => jsonText(record));

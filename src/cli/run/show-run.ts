@@ -87,7 +87,7 @@ export async function showRun(run: ShownRun, dependencies: Dependencies): Promis
   const shown = readCount("--show", flags.show, 1, 1000);
   if (shown !== undefined && flags.output === "-") {
     throw usage(
-      "--show prints the first lines of a result, which -o - prints whole: leave out one.",
+      "--show prints the first lines of a result, which -o - already prints in full: use only one.",
     );
   }
   const restoreStdout = flags.output === "-" ? divertStdout(dependencies) : undefined;
@@ -210,7 +210,7 @@ function endEvent(error: unknown): JobEvent {
 /** What the interrupt did, in two sentences. */
 type InterruptWords = readonly [what: string, andNow: string];
 
-const CANCELLED: InterruptWords = ["Cancelled.", "The output folder is as it was."];
+const CANCELLED: InterruptWords = ["Cancelled.", "The output folder is unchanged."];
 const LEFT: InterruptWords = ["Stopped following.", "The job continues."];
 
 /** Prints why the run failed, and returns the exit code. */

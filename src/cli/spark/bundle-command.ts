@@ -72,7 +72,7 @@ function nodeOf({ node }: BundleFlags, cwd: string): string | undefined {
   if (node === undefined) {
     if (canSendOwnNode()) return process.execPath;
     throw usage(
-      "The Node of this machine does not run on Linux. Name one that does with --node FILE, or " +
+      "This machine's Node binary does not run on Linux. Name one that does with --node FILE, or " +
         "pass --no-node if all machines of the cluster have Node.",
     );
   }

@@ -66,7 +66,7 @@ export class Properties {
     const text = this.text(name)?.trim();
     if (text === undefined) return undefined;
     if (/^\d{1,15}$/.test(text) && Number(text) >= min) return Number(text);
-    throw usage(`${name} takes a whole number of at least ${min}, not "${text}".`);
+    throw usage(`${name} takes an integer of at least ${min}, not "${text}".`);
   }
 
   /** One of some words, or of some classes of Hadoop, which is returned without its package. */

@@ -58,8 +58,8 @@ export async function fetchFailedTask(
   if (record === undefined || !isInput) {
     throw notKept(
       job,
-      "only records of its input can run again here, and only if it is no dataset. Run the job " +
-        "on this machine, with a part of the input, to replay any failure",
+      "only records of its input can run again here, and only if it is not a dataset. Run the " +
+        "job on this machine, with a part of the input, to replay any failure",
     );
   }
   const file = await findFile(failed.inputs, record.file);
@@ -127,5 +127,5 @@ async function fetchBundle(cluster: Cluster, job: JobId, hash: string): Promise<
   const options = { deadlineMs: BUNDLE_MS };
   const bytes = await joinChunks(stub(workerService, leader).getBundle(hash, options));
   if (bundleHash(bytes) === hash) return bytes;
-  throw new SheafError("MESSAGE_INVALID", "The job's code was damaged on its way from the master.");
+  throw new SheafError("MESSAGE_INVALID", "The job's code was corrupted in transit from the master.");
 }

@@ -80,7 +80,7 @@ export function leaderOf(error: unknown): LeaderHint | undefined {
 /** The gRPC status for an error. */
 export function grpcStatusOf(thrown: unknown): StatusObject {
   if (!(thrown instanceof SheafError)) {
-    const details = "The server has a bug. Its log says more.";
+    const details = "The server has a bug. See its log for details.";
     return { code: status.INTERNAL, details, metadata: new Metadata() };
   }
   const { code, message } = thrown;

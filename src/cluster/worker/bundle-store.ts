@@ -157,6 +157,7 @@ function isRetryable(thrown: unknown): boolean {
 function bundleDamaged({ peer }: Channel, hash: string): SheafError {
   return new SheafError(
     "NOT_FOUND",
-    `Cannot use the bundle ${hash.slice(0, 16)} from ${peer}: the bytes that came have another hash.`,
+    `Cannot use the bundle ${hash.slice(0, 16)} from ${peer}: the received bytes have a ` +
+      "different hash.",
   );
 }

@@ -233,7 +233,7 @@ function adviseImport(path: string, notes: string[], importer: string, cwd: stri
   const name = PACKAGE.exec(path)?.[0];
   if (name === undefined) {
     const place = path.startsWith("#") ? '"imports" in package.json' : '"paths" in tsconfig.json';
-    return [`This is not the name of a package. If it is an alias, declare it under ${place}.`];
+    return [`This is not a package name. If it is an alias, declare it under ${place}.`];
   }
   return [`The package "${name}" is not installed. Run: npm install ${name}`];
 }

@@ -464,15 +464,15 @@ test.each([
   ['import x from "has/sub";', 'The path "./sub" is not exported by package "has".'],
   [
     'import x from "@/x";',
-    'This is not the name of a package. If it is an alias, declare it under "paths" in tsconfig.json.',
+    'This is not a package name. If it is an alias, declare it under "paths" in tsconfig.json.',
   ],
   [
     'import x from "~/x";',
-    'This is not the name of a package. If it is an alias, declare it under "paths" in tsconfig.json.',
+    'This is not a package name. If it is an alias, declare it under "paths" in tsconfig.json.',
   ],
   [
     'import x from "#x";',
-    'This is not the name of a package. If it is an alias, declare it under "imports" in package.json.',
+    'This is not a package name. If it is an alias, declare it under "imports" in package.json.',
   ],
   ['import x from "node:nope";', `Node ${process.versions.node} has no module "node:nope"`],
   ['import x from "sheaf/nope";', 'Sheaf has no module "sheaf/nope"'],

@@ -80,7 +80,7 @@ async function timesOf(
       : [times];
   if (Number.isSafeInteger(count) && count >= 1) return count;
   throw jobInvalid(
-    `Step ${index + 1} of the pipeline is to run ${String(count)} times; it must be a whole ` +
-      "number, 1 or more.",
+    `Step ${index + 1} of the pipeline is to run ${String(count)} times; it must be an ` +
+      "integer, 1 or more.",
   );
 }

@@ -73,7 +73,8 @@ export function checkRemoteOptions(given: object, place: keyof typeof OWN): RunO
     }
   }
   if (others.output === undefined) {
-    throw usage("A job on other machines needs an output that they all see, also for its records.");
+    throw usage("A job on other machines needs an output that they can all access, even to return " +
+      "records.");
   }
   for (const row of SETTINGS.filter(({ name }) => others[name] !== undefined)) {
     if (place === "cluster" ? "notOnCluster" in row : row.notOnSpark !== undefined) {

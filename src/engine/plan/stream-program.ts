@@ -35,8 +35,8 @@ export function streamProgram(job: StreamJob, bundle: JobBundle): Program {
       const { compression } = job;
       if (oneFile === true && /\.gz$/i.test(output) !== (compression === "gzip")) {
         throw usage(
-          `Cannot write ${output}: a name ends with .gz exactly if the output is compressed, by ` +
-            "-D mapreduce.output.fileoutputformat.compress=true.",
+          `Cannot write ${output}: the name must end with .gz if and only if the output is ` +
+            "compressed, by -D mapreduce.output.fileoutputformat.compress=true.",
         );
       }
       const format = textOutput({ gzip: compression === "gzip" });

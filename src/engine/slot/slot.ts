@@ -284,7 +284,7 @@ export class Slot {
       failureInWords(
         "failed",
         "TASK_TIMEOUT",
-        `No progress for ${seconds} s: the job's code loops or waits for ever. If one record may ` +
+        `No progress for ${seconds} s: the job's code loops or waits forever. If one record may ` +
           "take that long, raise --task-timeout.",
       ),
     );

@@ -218,7 +218,7 @@ class Script {
     this.#options.onAlive();
     if (this.#inputBytes <= UNNOTICED_BYTES || this.#options.job.mayLeaveInput) return;
     throw this.#failure(
-      "ended without reading all of its input. If that is meant, as with head, add " +
+      "ended without reading all of its input. If that is intended, as with head, add " +
         "-D stream.minRecWrittenToEnableSkip_=0.",
     );
   }

@@ -67,7 +67,7 @@ function userPartition(
       "USER_CODE",
       `The job's partition function put the key ${show(key)} into partition ` +
         `${String(index)}; with R = ${partitions} it must return ` +
-        `${partitions === 1 ? "0" : `a whole number from 0 to ${partitions - 1}`}.`,
+        `${partitions === 1 ? "0" : `an integer from 0 to ${partitions - 1}`}.`,
     );
   };
 }

@@ -81,7 +81,7 @@ function openEntry(file: InputFile, entry: ZipEntry, open: OpenRange): ByteSourc
   if (entry.isEncrypted) throw memberRefused(file, "it is encrypted");
   const compression = METHODS[entry.method];
   if (compression === undefined) {
-    throw memberRefused(file, `it is packed in a rare way (method ${entry.method})`);
+    throw memberRefused(file, `it uses an unsupported compression method (method ${entry.method})`);
   }
   const stored = new StoredEntry(file, entry, open);
   const content = compression === "none" ? stored : decompress({ ...file, compression }, stored);

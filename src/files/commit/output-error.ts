@@ -32,7 +32,7 @@ export function outputError(action: string, path: string, thrown: unknown): Shea
     case "EDQUOT":
       return new SheafError(
         "NO_SPACE",
-        `Cannot ${action} ${path}: your disk quota is used up. ` +
+        `Cannot ${action} ${path}: your disk quota is exceeded. ` +
           "Free some space, or choose an output folder elsewhere, and run the job again.",
         options,
       );
@@ -44,7 +44,7 @@ export function outputError(action: string, path: string, thrown: unknown): Shea
       return new SheafError(
         "OUTPUT_FAILED",
         `Cannot ${action} ${path}: ${messageOf(thrown)}.${rightsInWords(refused)} ` +
-          "Give this user the right to write there, or choose another output folder.",
+          "Give this user write permission, or choose another output folder.",
         options,
       );
     }
@@ -93,7 +93,7 @@ function nearestFolder(path: string): string | undefined {
 export function outputAppeared(output: string): SheafError {
   return new SheafError(
     "OUTPUT_EXISTS",
-    `Cannot put the output in place: something else wrote to ${output} while the job ran. ` +
+    `Cannot commit the output: something else wrote to ${output} while the job ran. ` +
       "Run the job again with another output folder.",
     { data: { path: output } },
   );

@@ -10,7 +10,7 @@ export function runWriteError(path: string, thrown: unknown): SheafError {
   const data = { path, systemCode: code };
   if (code === "ENOSPC" || code === "EDQUOT") {
     const reason =
-      code === "ENOSPC" ? "no space is left on the device" : "the disk quota is used up";
+      code === "ENOSPC" ? "no space is left on the device" : "the disk quota is exceeded";
     return new SheafError(
       "NO_SPACE",
       `Cannot write ${path}: ${reason}. Free some space, or choose a folder on a larger disk with --work-dir.`,

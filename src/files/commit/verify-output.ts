@@ -53,7 +53,7 @@ export function readManifest(folder: string): Manifest {
   }
   throw new SheafError(
     "INPUT_CORRUPT",
-    `Cannot read ${path}: it is not a manifest of Sheaf, or a power failure damaged it.`,
+    `Cannot read ${path}: it is not a Sheaf manifest, or a power failure damaged it.`,
   );
 }
 

@@ -28,8 +28,8 @@ export function encodingOption(call: string, value: string | undefined): string 
     return new TextDecoder(label).encoding;
   } catch {
     throw jobInvalid(
-      `${call} cannot take encoding ${JSON.stringify(value)}: it is a label that TextDecoder knows, such as ` +
-        '"utf-8", "windows-1252", "shift_jis" or "utf-16le".',
+      `${call} cannot take encoding ${JSON.stringify(value)}: it must be a TextDecoder label, ` +
+        'such as "utf-8", "windows-1252", "shift_jis" or "utf-16le".',
     );
   }
 }

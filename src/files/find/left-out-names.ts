@@ -70,7 +70,7 @@ export class LeftOutNames {
     const name = cut(this.#unended, EXAMPLE_CHARS_MAX);
     return [
       ...this.#notRead,
-      `${name} lacks the end of a tar archive. If it is cut, files are missing.`,
+      `${name} lacks the end of a tar archive. If it is truncated, files are missing.`,
     ];
   }
 

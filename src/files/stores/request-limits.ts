@@ -16,7 +16,7 @@ export function policyOf(variable: string, text: string | undefined): RetryPolic
   if (Number.isInteger(triesMax) && triesMax >= 1 && triesMax <= TRIES_LIMIT) {
     return { triesMax, firstWaitMs: 100, waitMsMax: 20_000 };
   }
-  throw usage(`${variable} is "${text}"; it must be a whole number from 1 to ${TRIES_LIMIT}.`);
+  throw usage(`${variable} is "${text}"; it must be an integer from 1 to ${TRIES_LIMIT}.`);
 }
 
 /** The retries before the first task runs, and after the last one. */

@@ -88,7 +88,7 @@ describe("a gzip file", () => {
     expect(await decompressed("damaged.gz", damaged)).toMatchObject({ code: "INPUT_CORRUPT" });
     const failure = (await decompressed("junk.gz", Buffer.from("\0\x01junk"))) as SheafError;
     expect(failure.message).toMatch(
-      /^Cannot decompress \S+junk\.gz as gzip: incorrect header check\. It is cut or damaged/,
+      /^Cannot decompress \S+junk\.gz as gzip: incorrect header check\. It is truncated or damaged/,
     );
   });
 

@@ -58,13 +58,13 @@ export function csvSettings(
     typeof header !== "boolean" &&
     !(Number.isInteger(header) && header > 0)
   ) {
-    throw refused("header", header, `it is true, false, "first", or the number of a line, from 1`);
+    throw refused("header", header, `it must be true, false, "first", or a 1-based line number`);
   }
   if (comment !== undefined && comment !== false && (typeof comment !== "string" || !comment)) {
-    throw refused("comment", comment, 'it is what a comment begins with, such as "#", or false');
+    throw refused("comment", comment, 'it must be a comment prefix, such as "#", or false');
   }
   if (skip !== undefined && skip !== false && !isRegExp(skip)) {
-    throw refused("skip", skip, "it is a regular expression, such as /^Source:/, or false");
+    throw refused("skip", skip, "it must be a regular expression, such as /^Source:/, or false");
   }
   const grammar = {
     separator: separator === "blanks" ? BLANK : characterOf("separator", separator),
@@ -96,20 +96,20 @@ export function csvSettings(
 
 function flagOf(name: string, value: boolean | undefined): boolean | undefined {
   if (value === undefined || typeof value === "boolean") return value;
-  throw refused(name, value, "it is true or false");
+  throw refused(name, value, "it must be true or false");
 }
 
 function spellingOf({ decimal, leadingZeros, dates, booleans, empty }: CsvOptions): Spelling {
   const [yes, no] = booleans ?? [];
   const areWords = [yes, no].every((word) => typeof word === "string" && word.trim() !== "");
   if (booleans !== undefined && (!areWords || booleans.length !== 2)) {
-    throw refused("booleans", booleans, 'it has the words for true and false, as ["yes", "no"]');
+    throw refused("booleans", booleans, 'it must list the words for true and false, such as ["yes", "no"]');
   }
   if (
     empty !== undefined &&
     !(Array.isArray(empty) && empty.every((text) => typeof text === "string"))
   ) {
-    throw refused("empty", empty, 'it is a list of texts, such as ["-", "n/a"]');
+    throw refused("empty", empty, 'it must be an array of strings, such as ["-", "n/a"]');
   }
   return {
     decimal: decimal && oneOf(CALL, "decimal", decimal, [".", ","]),
@@ -131,7 +131,7 @@ function characterOf(name: string, value: string | undefined): number | undefine
   if (value === undefined) return undefined;
   const code = typeof value === "string" && value.length === 1 ? value.charCodeAt(0) : -1;
   if (code >= 0 && code < 0x80 && code !== LF && code !== CR) return code;
-  throw refused(name, value, 'it is one ASCII character, such as ";" or "\\t"');
+  throw refused(name, value, 'it must be one ASCII character, such as ";" or "\\t"');
 }
 
 /** `csv()` reads "latin1" as browsers do, not byte for byte as `text()` does. */

@@ -62,7 +62,7 @@ describe("csv({ columns })", () => {
     [
       "a text for a number",
       "a,b\none,x\n2,z\n",
-      'the column "a" is \'one\', which is not a number. Correct it, or read the column as "string" and take the number out in map.',
+      'the column "a" is \'one\', which is not a number. Correct it, or read the column as "string" and parse it in map.',
     ],
     [
       "an empty cell",
@@ -82,7 +82,7 @@ describe("csv({ columns })", () => {
     [
       "text after a quote",
       'a,b\n1,"x" y\n2,z\n',
-      "text follows the closing quote of a field. A quote within quotes is written twice. If quotes are text in this file, say so: csv({ quote: false }).",
+      "text follows the closing quote of a field. A quote inside quotes must be doubled. If quotes are text in this file, use csv({ quote: false }).",
     ],
   ])("a bad row names its line and byte: %s", async (_name, text, message) => {
     const { rows, errors } = await readCsv(text, { columns: { a: "int", b: "string" } });
@@ -95,9 +95,9 @@ describe("csv({ columns })", () => {
     const { rows, errors } = await readCsv(text, { columns: { a: "int", b: "string" } });
     expect(rows).toEqual([1, 3, 4].map((a, index) => ({ a, b: "xyz"[index] })));
     expect(errors).toEqual([
-      "Cannot read the row in line 3 (byte 8) of a.csv: the quote that opens in line 3 (byte 10) is " +
-        "not closed before the file ends. Close it, write a quote within quotes twice, or say that " +
-        "quotes are text in this file: csv({ quote: false }).",
+      "Cannot read the row in line 3 (byte 8) of a.csv: the quote that opens in line 3 (byte " +
+        "10) is not closed before the file ends. Close it, double any quote inside quotes, or " +
+        "disable quoting: csv({ quote: false }).",
     ]);
   });
 
@@ -106,7 +106,7 @@ describe("csv({ columns })", () => {
     const { rows, errors } = await readCsv(text, { columns: { a: "int" }, rowBytesMax: 40 });
     expect(rows).toEqual([{ a: 2 }]);
     expect(errors).toEqual([
-      "Cannot read the row at byte 4 of a.csv: it is longer than 40 bytes. If it is meant to be, raise " +
+      "Cannot read the row at byte 4 of a.csv: it is longer than 40 bytes. If that is expected, raise " +
         "the limit with csv({ rowBytesMax }), to 256 MB at the most.",
     ]);
   });

@@ -238,7 +238,7 @@ function propertyValue(held: unknown, property: WantedProperty, record: object):
   const isLarge =
     typeof unwrapped(held, kind) === "bigint" && kind !== "string" && kind !== "boolean";
   return new PropertyFault(
-    `its "${column}" is ${show(held)}, which ${isLarge ? "a number would round" : `is no ${NAMES[kind]}`}`,
+    `its "${column}" is ${show(held)}, which ${isLarge ? "a number would round" : `is not ${NAMES[kind]}`}`,
     isLarge
       ? 'Read it as "bigint", or as "float" to round it.'
       : "Correct the record, or the type.",
@@ -247,13 +247,13 @@ function propertyValue(held: unknown, property: WantedProperty, record: object):
 
 /** The types that JSON has itself. */
 const NAMES: Partial<Record<TypeName, string>> = {
-  string: "text",
-  int: "whole number",
-  number: "number",
-  float: "number",
-  bigint: "whole number",
-  boolean: "boolean",
-  json: "value",
+  string: "a string",
+  int: "an integer",
+  number: "a number",
+  float: "a number",
+  bigint: "an integer",
+  boolean: "a boolean",
+  json: "a value",
 };
 
 /**

@@ -242,7 +242,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
   #parse(line: string): unknown {
     if (line.length > JSON_DEPTH_MAX && isTooDeep(line)) {
       const why = `it nests more than ${withCommas(JSON_DEPTH_MAX)} arrays and objects`;
-      throw this.#invalid(why, "Correct the record, or pass over it with --skip-bad-records.");
+      throw this.#invalid(why, "Correct the record, or skip it with --skip-bad-records.");
     }
     if (this.#expectsWords && hasWords(line)) return this.#parseExactly(line, true);
     let value: unknown;
@@ -283,7 +283,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     const isLine = this.#what === "line";
     return this.#invalid(
       `it is not JSON: ${what} at ${isLine ? "column" : "character"} ${column}`,
-      isLine ? "Each line has to hold one whole JSON value." : "Correct the record.",
+      isLine ? "Each line must contain one complete JSON value." : "Correct the record.",
     );
   }
 

@@ -196,8 +196,8 @@ export class JsonSource implements ByteSource {
       "JSON document",
       offset,
       what,
-      "The file may be cut, or hold something else: check its end. If each of its lines is a " +
-        'record, say so with ndjson({ each: "line" }).',
+      "The file may be truncated, or contain something else: check its end. If each of its " +
+        'lines is a record, use ndjson({ each: "line" }).',
     );
   }
 }

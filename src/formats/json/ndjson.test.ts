@@ -35,7 +35,7 @@ describe("ndjson", () => {
 
   test("reports the fault of a line and its position, and continues after it", async () => {
     const content = '{"ä": 1,}\n[1\n{"a":1} "b":2}\n7\n';
-    const advice = "Each line has to hold one whole JSON value.";
+    const advice = "Each line must contain one complete JSON value.";
     expect(await valuesOf(content, ndjson())).toEqual([
       `it is not JSON: a name in double quotes was expected at column 9. ${advice}`,
       `it is not JSON: the line ends where "," or "]" was expected at column 3. ${advice}`,
@@ -68,8 +68,8 @@ describe("ndjson", () => {
       v.checkAsync(() => Promise.reject(new Error("unheard"))),
     );
     expect(await valuesOf('"a"', ndjson(schema))).toEqual([
-      "ndjson(schema) needs a schema that validates at once, and this one gives a promise. " +
-        "Take its asynchronous checks out, or make them in map.",
+      "ndjson(schema) needs a synchronous schema, but this one returns a promise. Move its " +
+        "asynchronous checks to map.",
     ]);
   });
 
@@ -79,7 +79,7 @@ describe("ndjson", () => {
       "it is not valid UTF-8 (0xE9 at byte 4). " +
         "JSON is UTF-8: convert the file first, for example with iconv.",
       "it is longer than 10 bytes. " +
-        "If it is meant to be, raise the limit with ndjson({ lineBytesMax }), to 256 MB at the most. " +
+        "If that is expected, raise the limit with ndjson({ lineBytesMax }), to 256 MB at the most. " +
         "If not, check that the file is text whose lines end with LF.",
       1,
     ]);
@@ -169,7 +169,7 @@ describe("ndjson({ columns })", () => {
     expect(await valuesOf(content, ndjson({ columns: { bytes: "int" } }))).toEqual([
       'it has no "bytes". Did you mean "byte"? If it may be missing, write "int?" and get undefined.',
       'its "bytes" is null. If it may be null, write "int?" and get undefined.',
-      "its \"bytes\" is '5', which is no whole number. Correct the record, or the type.",
+      "its \"bytes\" is '5', which is not an integer. Correct the record, or the type.",
       'its "bytes" is 9007199254740993n, which a number would round. Read it as "bigint", or as "float" to round it.',
       "it is not an object. Leave out the columns to read any JSON value.",
       expect.stringMatching(/^it is not JSON/),

@@ -237,8 +237,8 @@ function columnsOf(options: AnyOptions): JsonColumns | undefined {
   if (columns === undefined) return undefined;
   if (bigIntegers === undefined) return new JsonColumns(columns, undefined, options);
   throw jobInvalid(
-    "ndjson() cannot take bigIntegers with columns. The type of a column says what becomes of its " +
-      'integers: "bigint", or "float" to round them.',
+    "ndjson() cannot take bigIntegers with columns. The type of a column determines how its " +
+      'integers are read: "bigint", or "float" to round them.',
   );
 }
 

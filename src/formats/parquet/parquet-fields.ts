@@ -127,7 +127,7 @@ function fieldOf(
   if (others.length > 0) {
     const count = others.length + 1;
     throw refused(
-      `has ${count} columns that "${field.column}" may mean: write the name as it stands there.`,
+      `has ${count} columns that "${field.column}" may mean: use the exact name.`,
     );
   }
   if (column !== undefined) {

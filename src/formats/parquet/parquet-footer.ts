@@ -11,7 +11,7 @@ import { contentKindOf, KIND_BYTES } from "../../files/read/content-kind.ts";
 import type { FileBytes } from "./pages/chunk-pages.ts";
 import { type Metadata, metadataOf, TAIL_BYTES } from "./parquet-metadata.ts";
 
-export const DAMAGED = "It may be cut or damaged: write or fetch it again.";
+export const DAMAGED = "It may be truncated or damaged: write or fetch it again.";
 export const ENCRYPTED = "Write it without encryption.";
 
 /** Most footers are within this many bytes of the end, so one read gets them. */
@@ -86,7 +86,7 @@ function requireParquet(file: InputFile, head: Buffer): void {
   if (magic === "PAR1") return;
   if (magic === "PARE") throw unreadable(file, "it is encrypted", ENCRYPTED);
   const content = contentKindOf(head, file.name);
-  const why = "and the columns of Parquet are read in any order";
+  const why = "and Parquet requires random access";
   if (content.kind === "packed") {
     const advice = "Decompress it first, and unpack it if it is an archive.";
     throw unreadable(file, `it is compressed with ${content.packing}, ${why}`, advice);

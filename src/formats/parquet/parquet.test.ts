@@ -180,7 +180,7 @@ describe("parquet()", () => {
       /"city" of .* as "int", because it holds texts\. Read it as "string" or "bytes"/,
     );
     await expect(read({}, "a.csv")).rejects.toThrow("it is not a Parquet file");
-    await expect(read({}, "cut")).rejects.toThrow("It may be cut or damaged");
+    await expect(read({}, "cut")).rejects.toThrow("It may be truncated or damaged");
     expect(() => parquet({ columns: { city: "text" } } as never)).toThrow('Types are "string"');
   });
 });

@@ -84,7 +84,7 @@ function valueText(field: string, value: unknown): string {
   // Spark cannot open a folder without a value, and writes an empty text as null too.
   if (kind === "null" || value === "") return HIVE_NULL;
   if (isNested(kind) || kind === "bytes") {
-    throw unwritable(value, field, "partitionBy takes texts, numbers, booleans and dates.");
+    throw unwritable(value, field, "partitionBy takes strings, numbers, booleans and dates.");
   }
   if (value instanceof Date) {
     return escaped(

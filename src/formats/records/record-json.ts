@@ -76,7 +76,7 @@ const NONE: readonly string[] = [];
 
 function textOf(value: unknown, field: string, depth: number): string {
   if (depth > DEPTH_MAX) {
-    throw unwritable(value, field, `it holds itself, or is more than ${DEPTH_MAX} levels deep.`);
+    throw unwritable(value, field, `it is circular, or more than ${DEPTH_MAX} levels deep.`);
   }
   switch (kindOf(value, field)) {
     case "null":

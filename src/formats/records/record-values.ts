@@ -45,7 +45,7 @@ export function kindOf(value: unknown, field: string): ValueKind {
     case "object":
       return value === null ? "null" : kindOfObject(value, field);
     default:
-      throw unwritable(value, field, "it is no data. Leave it out with map().");
+      throw unwritable(value, field, "it is not serializable. Remove it with map().");
   }
 }
 
@@ -54,7 +54,7 @@ function kindOfObject(value: object, field: string): ValueKind {
   if (Array.isArray(value)) return "list";
   if (value instanceof Date) {
     if (!Number.isNaN(value.getTime())) return "date";
-    throw unwritable(value, field, "it is no time. Correct it, or make it undefined, with map().");
+    throw unwritable(value, field, "it is an invalid date. Correct it, or make it undefined, with map().");
   }
   if (value instanceof Decimal) return "decimal";
   if (value instanceof Uint8Array) return "bytes";

@@ -73,7 +73,7 @@ class Shape {
     if (++this.#all.fields > FIELDS_MAX) {
       throw jobInvalid(
         `Cannot write records with more than ${withCommas(FIELDS_MAX)} different fields, such as ` +
-          `${show(name)}, as columns. Keep names that are data in a Map, or write NDJSON.`,
+          `${show(name)}, as columns. Store dynamic keys in a Map, or write NDJSON.`,
       );
     }
     shape = new Shape(this.#all);

@@ -21,8 +21,8 @@ export function checkRecord(
   if (result instanceof Promise) {
     result.catch(() => {});
     throw jobInvalid(
-      `${call} needs a schema that validates at once, and this one gives a promise. ` +
-        "Take its asynchronous checks out, or make them in map.",
+      `${call} needs a synchronous schema, but this one returns a promise. Move its ` +
+        "asynchronous checks to map.",
     );
   }
   if (result.issues === undefined) return { value: result.value };

@@ -74,7 +74,7 @@ export function sinkOutput<K, V>(options: SinkOutputOptions<K, V>): BuiltinOutpu
   const isCount = Number.isSafeInteger(batchRecords) && batchRecords >= 1;
   if (!isCount || batchRecords > BATCH_RECORDS_MAX) {
     throw invalid(
-      `cannot take batchRecords ${show(batchRecords)}: it is a whole number from 1 to 1,000,000.`,
+      `cannot take batchRecords ${show(batchRecords)}: it must be an integer from 1 to 1,000,000.`,
     );
   }
   return builtinOutput({

@@ -29,16 +29,16 @@ export function fileOfPiece(piece: unknown, index: number): InputFile {
   if (nonJson !== undefined) {
     throw jobInvalid(
       `source() cannot use piece ${index} of its list: ${nonJson}. A piece is sent to the ` +
-        "machine that reads it, so it is plain data: texts, numbers, booleans, null, and arrays " +
-        "and objects of them.",
+        "machine that reads it, so it must be plain data: strings, numbers, booleans, null, and " +
+        "arrays and objects of them.",
     );
   }
   const text = JSON.stringify(piece);
   if (text.length > PIECE_CHARS_MAX) {
     throw jobInvalid(
-      `source() cannot use piece ${index} of its list: as JSON it has ${withCommas(text.length)} ` +
-        `characters, and ${withCommas(PIECE_CHARS_MAX)} are the most. Let the piece say where the data ` +
-        "is, and let `read` fetch it.",
+      `source() cannot use piece ${index} of its list: as JSON it has ` +
+        `${withCommas(text.length)} characters, and ${withCommas(PIECE_CHARS_MAX)} is the limit. ` +
+        "Let the piece say where the data is, and let `read` fetch it.",
     );
   }
   const name = text.length > NAME_CHARS_MAX ? `${text.slice(0, NAME_CHARS_MAX)}...` : text;

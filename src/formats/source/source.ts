@@ -121,7 +121,7 @@ export function source(
       async versionOf(file) {
         const text: unknown = await version(pieceOf(file));
         if (typeof text === "string") return text;
-        throw jobInvalid(`it returned ${show(text)}, and must return a text`);
+        throw jobInvalid(`it returned ${show(text)}, but must return a string`);
       },
     }),
     open: (split) => new SourceReader(split, read, isBatched),

@@ -242,7 +242,7 @@ describe("text", () => {
       expect(bufferBytesMax).toBeLessThanOrEqual(1002);
       expect(failure?.message).toBe(
         "Cannot read the line at byte 2 of /data/a.txt: it is longer than 1000 bytes. " +
-          "If it is meant to be, raise the limit with text({ lineBytesMax }), to 256 MB at the most. " +
+          "If that is expected, raise the limit with text({ lineBytesMax }), to 256 MB at the most. " +
           "If not, check that the file is text whose lines end with LF.",
       );
     }
@@ -251,7 +251,7 @@ describe("text", () => {
   test("the error for a line over the highest limit does not suggest to raise it", () => {
     const { message } = recordTooLarge(inputFile(1), "line", 0, RECORD_BYTES_LIMIT, "text()");
     expect(message).toContain(
-      "256 MB, the most that a record may have. Check that the file is text whose lines end with LF.",
+      "256 MB, the maximum record size. Check that the file is text whose lines end with LF.",
     );
   });
 
@@ -310,16 +310,16 @@ describe("text", () => {
 
   test("refuses unknown options and contradictory ones", () => {
     const wrong: [unknown, string][] = [
-      [{ as: "buffer" }, 'text() cannot take as "buffer": it is one of "string", "bytes".'],
+      [{ as: "buffer" }, 'text() cannot take as "buffer": it must be one of "string", "bytes".'],
       [
         { encoding: "utf-7" },
-        'text() cannot take encoding "utf-7": it is a label that TextDecoder',
+        'text() cannot take encoding "utf-7": it must be a TextDecoder label',
       ],
-      [{ invalid: "skip" }, 'text() cannot take invalid "skip": it is one of "error", "replace".'],
+      [{ invalid: "skip" }, 'text() cannot take invalid "skip": it must be one of "error", "replace".'],
       [{ maxLine: 3 }, 'text() has no option "maxLine".'],
       [{ as: "bytes", encoding: "latin1" }, 'text({ as: "bytes" }) has no option "encoding".'],
-      [{ exact: "yes" }, 'text() cannot take exact "yes": it is true or false.'],
-      [{ lineBytesMax: 0 }, "text() cannot take lineBytesMax 0: it is a whole number of bytes"],
+      [{ exact: "yes" }, 'text() cannot take exact "yes": it must be true or false.'],
+      [{ lineBytesMax: 0 }, "text() cannot take lineBytesMax 0: it must be an integer number of bytes"],
       [{ lineBytesMax: 1e12 }, "from 1 to 268,435,456 (256 MB)."],
     ];
     for (const [options, message] of wrong) {

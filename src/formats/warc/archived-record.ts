@@ -137,13 +137,13 @@ export class ArchivedRecord implements WarcRecord {
         throw new SheafError(
           "RECORD_INVALID",
           `Cannot decode the body of ${this.url}: ${error.message}. ` +
-            "Pass over such pages with --skip-bad-records.",
+            "Skip such pages with --skip-bad-records.",
         );
       }
       throw new SheafError(
         "RECORD_TOO_LARGE",
         `Cannot decompress ${this.url}: it is longer than ${exactSizeInWords(this.#bytesMax)}. ` +
-          "If it is meant to be, raise the limit with warc({ recordBytesMax }).",
+          "If that is expected, raise the limit with warc({ recordBytesMax }).",
         { cause: error },
       );
     }

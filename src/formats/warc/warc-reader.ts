@@ -34,11 +34,11 @@ export interface WarcSettings {
 }
 
 const ADVICE =
-  "Check that the file is a whole WARC file, or pass over the record with --skip-bad-records.";
+  "Check that the file is a complete WARC file, or skip the record with --skip-bad-records.";
 
 /** The advice for a file that begins with something else, such as a page beside the archive. */
 const ADVICE_FOR_OTHERS =
-  "If it is no WARC file, name only the archives, with a pattern such as 'crawl/*.warc.gz'.";
+  "If it is not a WARC file, name only the archives, with a pattern such as 'crawl/*.warc.gz'.";
 
 export class WarcReader implements RecordReader<Position, WarcRecord> {
   readonly key = new MovingPosition();
@@ -82,7 +82,7 @@ export class WarcReader implements RecordReader<Position, WarcRecord> {
     if (cutCount === 0 || knowsCuts) return [];
     return [
       `The job got only the beginning of ${counted(cutCount, "page")}, such as ` +
-        `${excerptOf(cutUrl, 200)}: the archive has no more. page.isTruncated tells which are cut.`,
+        `${excerptOf(cutUrl, 200)}: the archive has no more. page.isTruncated identifies them.`,
     ];
   }
 

@@ -66,7 +66,7 @@ export function warc(options: WarcOptions = {}): InputFormat<Position, WarcRecor
     FILE_BYTES_MAX,
   );
   if (types !== undefined && !isListOfTexts(types)) {
-    throw jobInvalid(`warc() cannot take types ${show(types)}: it is a list such as ["response"].`);
+    throw jobInvalid(`warc() cannot take types ${show(types)}: it must be an array such as ["response"].`);
   }
   const settings = { types: types && new Set(types), recordBytesMax };
   return {

@@ -89,7 +89,7 @@ function adviceForMaps(facts: StepFacts): RichText {
       ? [
           "With ",
           { code: flag },
-          " there is work for all of them, if the files can be cut: gzip files cannot.",
+          " there is work for all of them, if the files can be split: gzip files cannot.",
         ]
       : [
           "With ",
@@ -120,6 +120,6 @@ function adviceForMaps(facts: StepFacts): RichText {
   return [
     "With ",
     { code: `--split-size ${size}` },
-    " there is work for all of them, if the files can be cut: gzip files cannot.",
+    " there is work for all of them, if the files can be split: gzip files cannot.",
   ];
 }

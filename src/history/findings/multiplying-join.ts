@@ -49,8 +49,8 @@ export function findMultiplyingJoin(step: StepRecord): Finding | undefined {
         ".",
       ],
       [
-        "If that is not meant, join by more fields, filter out placeholder keys, or first reduce " +
-          "one side to one record for each key.",
+        "If that is not intended, join by more fields, filter out placeholder keys, or first " +
+          "reduce one side to one record for each key.",
       ],
     ],
   };

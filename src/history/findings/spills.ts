@@ -57,7 +57,7 @@ export function findSpills(facts: StepFacts): Finding | undefined {
     costMs: ((rewrittenBytes / REWRITE_BYTES_PER_S) * 1000) / Math.max(1, slots),
     remark: "slow: little memory",
     sentences: [
-      [{ strong: "The memory of the slots was too small for the maps." }],
+      [{ strong: "The map tasks did not fit in slot memory." }],
       [
         `Maps filled their ${sizeInWords(run.memoryBytes)} ${counted(spills, "time")}, and ` +
           `${sizeInWords(rewrittenBytes)} were written and read once more to merge them.`,

@@ -31,7 +31,7 @@ export function abandonedRecord(record: RunRecord): RunRecord {
   const { progress, failingTasks, silentMs, remark, ...rest } = record;
   const error = {
     code: "THREAD_DIED",
-    message: "The process of the run has died: somebody killed it, or the machine stopped.",
+    message: "The process of the run has died: it was killed, or the machine stopped.",
   };
   const ended: RunRecord = {
     ...rest,

@@ -143,7 +143,7 @@ function countOf(parameters: Parameters, name: string, absent: number): number {
   const word = parameters.get(name);
   if (word === null || word === "") return absent;
   if (/^\d{1,9}$/.test(word)) return Number(word);
-  throw usage(`The parameter "${name}" takes a whole number.`);
+  throw usage(`The parameter "${name}" takes an integer.`);
 }
 
 function attemptOf(parameters: Parameters): AttemptName {

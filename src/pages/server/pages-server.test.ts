@@ -145,7 +145,7 @@ describe("the server of the pages", () => {
     ["GET", "/api/runs/..%2f..%2fetc", 400, '"..%2f..%2fetc" is not the id of a run.'],
     ["GET", "/api/runs/r-9", 404, "There is no run r-9, or it is no longer kept."],
     ["GET", "/api/runs/r-2/tasks?step=7", 404, "Run r-2 has no iteration 1 of step 7."],
-    ["GET", "/api/runs/r-2/tasks?page=-1", 400, 'The parameter "page" takes a whole number.'],
+    ["GET", "/api/runs/r-2/tasks?page=-1", 400, 'The parameter "page" takes an integer.'],
     [
       "GET",
       "/api/runs/r-2/log?task=all",

@@ -8,7 +8,7 @@ import { cut } from "../../base/wording/cut.ts";
 
 const LINES_MAX = 12;
 const LINE_CHARS_MAX = 600;
-const LOG_ADVICE = "To see all that Spark has printed, pass --spark-log FILE.";
+const LOG_ADVICE = "To see Spark's full output, pass --spark-log FILE.";
 
 /** Matches stack frames, and log lines of Spark that are not errors. */
 const NOISE =
@@ -38,7 +38,7 @@ export function noSparkSubmit(): SheafError {
 export function notStarted(printed: string): SheafError {
   // This line is followed by the whole help of spark-submit.
   const [, refusal] = /^Error: (.*)\n[\s\S]*^Usage: spark-submit/m.exec(printed) ?? [];
-  if (refusal !== undefined) return usage(`spark-submit refuses the words after "--": ${refusal}`);
+  if (refusal !== undefined) return usage(`spark-submit rejected the arguments after "--": ${refusal}`);
   const advice = MISSING.find(([pattern]) => pattern.test(printed))?.[1];
   if (advice !== undefined) return usage(withCause(advice, printed));
   const message = withCause("Cannot start Spark:", printed);

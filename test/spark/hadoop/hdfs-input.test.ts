@@ -138,7 +138,7 @@ test.each([
   ["hdfs:///private", { HADOOP_USER_NAME: "ann" }, 'Sheaf acts as "ann"'],
   ["hdfs:///private/file", { HADOOP_USER_NAME: "ann" }, "Permission denied: user=ann"],
   ["hdfs:///in", { HADOOP_CONF_DIR: "" }, "Cannot tell which NameNode hdfs:/// means"],
-  ["webhdfs://localhost:8020/in", {}, "that is the port for RPC"],
+  ["webhdfs://localhost:8020/in", {}, "that is the RPC port"],
   ["swebhdfs://localhost:9870/in", {}, "does not speak WebHDFS"],
   ["webhdfs://localhost:9871/in", {}, "no answer from http://localhost:9871 in 4 tries"],
 ])("%s with %j is refused with a reason", async (input, variables, words) => {

@@ -18,7 +18,7 @@ export function diskError(folder: string, action: string, thrown: unknown): Shea
   const systemCode = systemCodeOf(thrown);
   const options = { data: { path: folder, systemCode }, cause: thrown };
   if (isNoSpace(thrown)) {
-    const why = systemCode === "EDQUOT" ? "your disk quota is used up" : "its disk is full";
+    const why = systemCode === "EDQUOT" ? "your disk quota is exceeded" : "its disk is full";
     return new SheafError(
       "NO_SPACE",
       `Cannot ${action} in ${folder}: ${why}. Nothing that was acknowledged is lost. ` +

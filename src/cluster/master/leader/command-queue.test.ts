@@ -24,7 +24,7 @@ test("only a command that is too large for an entry of the log is refused", asyn
     onBug: (thrown) => bugs.push(thrown),
   });
   const before = queue.commit(cancel("a"));
-  const refusal = { code: "LIMIT_REACHED", message: expect.stringMatching(/are the most/) };
+  const refusal = { code: "LIMIT_REACHED", message: expect.stringMatching(/is the limit/) };
   await expect(queue.commit(tooLarge)).rejects.toMatchObject(refusal);
   expect(() => queue.propose(tooLarge)).toThrow(expect.objectContaining(refusal));
   await before;

@@ -122,8 +122,8 @@ function encodeWithinLimit(command: TimedCommand): Uint8Array {
   if (bytes.length <= proposalBytesMax) return bytes;
   throw new SheafError(
     "LIMIT_REACHED",
-    `Cannot put a command into the log of the masters: it takes ${sizeInWords(bytes.length)}, and ` +
-      `${sizeInWords(proposalBytesMax)} are the most.`,
+    `Cannot put a command into the log of the masters: it takes ${sizeInWords(bytes.length)}, ` +
+      `and ${sizeInWords(proposalBytesMax)} is the limit.`,
     { data: { command: command.type } },
   );
 }

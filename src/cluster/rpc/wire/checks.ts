@@ -25,7 +25,7 @@ export function count(
   least = 0,
 ): number {
   if (Number.isSafeInteger(value) && value >= least && value <= most) return value;
-  throw invalid(field, `is ${value}, which is not a whole number from ${least} to ${most}`);
+  throw invalid(field, `is ${value}, which is not an integer from ${least} to ${most}`);
 }
 
 /** Any safe integer. */
@@ -42,7 +42,7 @@ export function present<T>(field: string, value: T | undefined): T {
 /** A text of at most `charsMax` UTF-16 units. */
 export function text(field: string, value: string, charsMax = LINE_CHARS_MAX): string {
   if (value.length <= charsMax) return value;
-  throw invalid(field, `has ${value.length} characters, and ${charsMax} are the most`);
+  throw invalid(field, `has ${value.length} characters, and ${charsMax} is the limit`);
 }
 
 /** A path. It must not contain NUL, which would end it early in system calls. */
@@ -107,7 +107,7 @@ export function list<Wire, T>(
   take: (field: string, item: Wire) => T,
 ): T[] {
   if (items.length > most)
-    throw invalid(field, `has ${items.length} items, and ${most} are the most`);
+    throw invalid(field, `has ${items.length} items, and ${most} is the limit`);
   return items.map((item) => take(field, item));
 }
 

@@ -23,10 +23,10 @@ describe("the settings in a message", () => {
   });
 
   test.each([
-    [{ maxAttempts: "101" }, {}, "job.settings.maxAttempts is 101, which is not a whole number"],
+    [{ maxAttempts: "101" }, {}, "job.settings.maxAttempts is 101, which is not an integer"],
     [{ skipBadRecords: "" }, {}, "job.settings.skipBadRecords is NaN"],
     [{ backups: "1" }, {}, 'job.settings.backups is neither "true" nor "false"'],
-    [{}, { attemptsMax: 0 }, "job.attempts_max is 0, which is not a whole number from 1 to 100"],
+    [{}, { attemptsMax: 0 }, "job.attempts_max is 0, which is not an integer from 1 to 100"],
     [{}, { slowStart: 2 }, "job.slow_start is 2, which is not from 0 to 1"],
   ])("%o and %o are refused", (map, fields, message) => {
     expect(() => read(map, fields)).toThrow(message);

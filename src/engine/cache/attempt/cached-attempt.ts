@@ -93,7 +93,7 @@ class CachedAttempt {
     const isFinal = key !== undefined && !(journals.isUsed && result.skipped > 0);
     const trouble = (isFinal ? await this.#keep(key, result) : undefined) ?? journals.trouble;
     if (trouble === undefined) return result;
-    const warning = `Cannot keep all results in the cache ${ticket.location}: ${trouble}. The run goes on.`;
+    const warning = `Cannot keep all results in the cache ${ticket.location}: ${trouble}. The run continues.`;
     return { ...result, warnings: [...(result.warnings ?? []), warning] };
   }
 

@@ -158,7 +158,7 @@ export class CodeKeys {
   #refuseUnknown(reach: Reach): void {
     if (reach.dependencies.length > 0) return;
     if (reach.awaitsValue)
-      throw new NoKey("its functions use a promise without a value yet; await it at the top level");
+      throw new NoKey("its functions use a pending promise; await it at the top level");
     const load = surroundings.loadOfFile(reach.variables);
     const loading = reach.functions.filter(({ source }) => load.test(source));
     for (const { text, line } of codeLinesOf(loading)) {

@@ -99,7 +99,7 @@ export class RunCache {
       return new RunCache(run, entries);
     } catch (error) {
       const why = messageOf(error).replace(/\.$/, "");
-      warn(`Cannot use the cache ${location}: ${why}. The run goes on without it.`);
+      warn(`Cannot use the cache ${location}: ${why}. The run continues without it.`);
       return undefined;
     }
   }
@@ -174,7 +174,7 @@ export class RunCache {
     if (last?.whole !== now.whole) await write(now);
     return {
       changed: isDamaged
-        ? "what the cache had of it is damaged"
+        ? "its cache entry is damaged"
         : whatChanged(keys, now, last, this.#run.bundle.cwd),
       remember: async (reads: Reads): Promise<void> => {
         if (last?.reads !== undefined || !isEmpty(reads)) await write({ ...now, reads });

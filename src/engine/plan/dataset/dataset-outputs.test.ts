@@ -97,7 +97,7 @@ describe("planOutputs", () => {
 
   test.each([
     ["a.xlsx", undefined, "add a slash"],
-    ["a.gz", undefined, "names no format"],
+    ["a.gz", undefined, "not a supported output format"],
     ["a.parquet.gz", undefined, "Leave out .gz"],
     ["a.csv", { format: "parquet" }, "End the name with .parquet"],
     ["a.csv", { format: "csv", gzip: true }, "Name it a.csv.gz"],

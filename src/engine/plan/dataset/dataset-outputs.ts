@@ -80,14 +80,14 @@ export function planOutputs(stated: readonly StatedOutput[], named: NamedOutput)
     const plain = { name: output.name, partitionBy: [], schema: output.schema, needsShapes: false };
     if (named.asRecords === true && (output.name !== "" || output.how !== undefined)) {
       throw usage(
-        "There is no output, and the program says how to write one. Give run() an output.",
+        "The program calls write(), but no output was given. Give run() an output.",
       );
     }
     if (named.asRecords === true) return { ...plain, format: "records", isOneFile: false };
     if (output.name !== "" && name.isFile) {
       throw usage(
-        `Cannot write ${name.stream ? "standard output" : `the file ${name.output}`}: the program ` +
-          "has outputs with names, and each gets a folder. Name a folder, such as -o results/.",
+        `Cannot write ${name.stream ? "standard output" : `the file ${name.output}`}: the ` +
+          "program has named outputs, and each gets a folder. Name a folder, such as -o results/.",
       );
     }
     const { how } = output;
@@ -134,9 +134,9 @@ function formatOf(how: How | undefined, name: Name, isOnly: boolean) {
   if (name.isFile && !name.mustBeFile && name.format === undefined) {
     const endings = [...FORMATS_BY_ENDING.keys()].map((ending) => `.${ending}`).join(", ");
     throw usage(
-      `Cannot write ${output}: its ending names no format that a dataset writes (${endings}, and ` +
-        `.gz after one of them). For a folder of this name, add a slash: ${output}/. For one file ` +
-        `of ${stated ?? "ndjson"} under this name, add --one-file.`,
+      `Cannot write ${output}: its extension is not a supported output format (${endings}, and ` +
+        `.gz after one of them). For a folder of this name, add a slash: ${output}/. For one ` +
+        `file of ${stated ?? "ndjson"} under this name, add --one-file.`,
     );
   }
   if (isOnly && stated !== undefined && name.format !== undefined && name.format !== stated) {

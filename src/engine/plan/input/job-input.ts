@@ -52,7 +52,7 @@ async function listInput(
   if (list.length > SPLITS_MAX) {
     throw jobInvalid(
       `The function "pieces" of source() returned ${withCommas(list.length)} pieces, and ` +
-        `${withCommas(SPLITS_MAX)} are the most. Make them larger.`,
+        `${withCommas(SPLITS_MAX)} is the limit. Make them larger.`,
     );
   }
   return list.map(fileOfPiece);

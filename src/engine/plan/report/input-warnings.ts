@@ -5,7 +5,7 @@
 
 import { INPUT_WARNINGS_MAX } from "../../../base/limits.ts";
 
-const MORE = "Further map tasks have such warnings about their input, too.";
+const MORE = "More map tasks have similar warnings about their input.";
 
 /**
  * The warnings of a task that the run reports. `shown` has the earlier ones. The caller reports

@@ -141,7 +141,7 @@ describe("the files in a zip archive", () => {
     const good = { name: "a", content: "a" };
     const refused = {
       "x.zip/b: it is encrypted. Unpack the archive first": { flags: 1 },
-      "x.zip/b: it is packed in a rare way (method 14)": { method: 14 },
+      "x.zip/b: it uses an unsupported compression method (method 14)": { method: 14 },
       'x.zip/b: it is a link to "out", which is not in': { mode: 0o120777 },
       "x.zip/b: its content does not match its checksum": { crc: 1 },
     };
@@ -166,7 +166,7 @@ describe("the files in a zip archive", () => {
     const zip = zipFile(all);
     using cut = new InputFolder({ x: zip.subarray(0, -30) });
     await expect(read(text(), cut)).rejects.toThrow(
-      "x: the list of files at its end is missing. It is cut",
+      "x: the list of files at its end is missing. It is truncated",
     );
     using packed = new InputFolder({ "x.zip.gz": gzipSync(zip) });
     await expect(read(text(), packed)).rejects.toThrow(

@@ -107,7 +107,7 @@ export function fileExists(shown: string): SheafError {
 
 export function fileAppeared(shown: string): SheafError {
   return outputExists(
-    `Cannot put the output in place: ${shown} has appeared while the job ran. ` +
+    `Cannot commit the output: ${shown} has appeared while the job ran. ` +
       "Run the job again with another output.",
     shown,
   );

@@ -99,7 +99,7 @@ describe("OutputCommitter.check", () => {
     const error = errorOf(() => folder.committer({ output }).check([]));
     expect([error.code, error.message]).toEqual([
       "USAGE",
-      expect.stringContaining("a name on the way is not UTF-8"),
+      expect.stringContaining("a name in its path is not UTF-8"),
     ]);
     mkdirSync(join(folder.around, "caf\ufffd"));
     void folder.committer({ output }).check([]);

@@ -40,7 +40,7 @@ export function checkOutputFolder(options: OutputFolderOptions): void {
   }
   if (mayHaveLostBytes(missingPart(output))) {
     throw usage(
-      `Cannot write to ${shown}: a name on the way is not UTF-8. Rename that folder, or choose ` +
+      `Cannot write to ${shown}: a name in its path is not UTF-8. Rename that folder, or choose ` +
         "another output folder.",
     );
   }

@@ -195,8 +195,8 @@ export class FolderCommitter extends BaseCommitter implements OutputCommitter {
     const [first, second] = [a, b].map((path) => show(relative(this.#path(""), path)));
     throw new SheafError(
       "OUTPUT_FAILED",
-      `Cannot write the partitions ${first} and ${second}: this disk takes them for one folder. ` +
-        "Give their values one spelling with map(), for example with toLowerCase().",
+      `Cannot write the partitions ${first} and ${second}: this file system treats them as one ` +
+        "folder. Give their values one spelling with map(), for example with toLowerCase().",
     );
   }
 

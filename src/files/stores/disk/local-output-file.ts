@@ -47,7 +47,7 @@ export class LocalOutputFile implements OutputFile {
           `write ${shown}/ to get a folder of parts.`,
       );
     }
-    if (!found.isFile()) throw usage(`Cannot write to ${shown}: it is no regular file.`);
+    if (!found.isFile()) throw usage(`Cannot write to ${shown}: it is not a regular file.`);
     const isOutput = (path: string): boolean => canonicalPath(path) === output;
     if (inputs.some((path) => !isRemoteUrl(path) && isOutput(pathInText(path)))) {
       throw usage(`Cannot write to ${shown}: it is an input of the job. Choose another name.`);
@@ -64,7 +64,7 @@ export class LocalOutputFile implements OutputFile {
     const foreign = entriesOf(folder, this.#options.shown).find((name) => !isEntryBeside(name));
     if (foreign === undefined) return;
     throw usage(
-      `Cannot write to ${this.#options.shown}: its manifest belongs into ${folder}, which holds ` +
+      `Cannot write to ${this.#options.shown}: its manifest belongs in ${folder}, which holds ` +
         `something else (${foreign}). Choose another name.`,
     );
   }
@@ -86,7 +86,7 @@ export class LocalOutputFile implements OutputFile {
       if (this.#options.overwrite) renameWhenFree(path, output);
       else if (!linkIfAbsent(path, output) && !this.isPlaced(file)) throw fileAppeared(output);
     } catch (error) {
-      throw outputError("put the output in place at", output, error);
+      throw outputError("commit the output at", output, error);
     } finally {
       rmSync(path, { force: true });
     }

@@ -66,11 +66,11 @@ export function publish(publication: Publication): void {
     } catch (second) {
       rollBackProblem = messageOf(second);
     }
-    if (rollBackProblem === "") throw outputError("put the output in place at", output, error);
+    if (rollBackProblem === "") throw outputError("commit the output at", output, error);
     throw new SheafError(
       "OUTPUT_FAILED",
-      `Cannot put the output in place at ${output}: ${messageOf(error)} The earlier content ` +
-        `could not be restored: ${rollBackProblem}. It is kept in ${staging}; move it back by hand.`,
+      `Cannot commit the output at ${output}: ${messageOf(error)} The earlier content could ` +
+        `not be restored: ${rollBackProblem}. It is kept in ${staging}; move it back by hand.`,
       { data: { path: output, kept: staging }, cause: error },
     );
   }

@@ -168,7 +168,7 @@ describe.runIf(isRoot)("OutputCommitter with few permissions", () => {
       error = errorOf(() => job.commitJob(manifestOf(job)));
     });
     expect(error?.code).toBe("OUTPUT_FAILED");
-    expect(error?.message).toContain(`Cannot put the output in place at ${folder.path}: EACCES`);
+    expect(error?.message).toContain(`Cannot commit the output at ${folder.path}: EACCES`);
     expect(folder.text()).toBe("old");
     job.abort();
     expect(readdirSync(folder.around)).toEqual(["out"]);

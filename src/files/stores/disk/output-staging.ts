@@ -79,7 +79,7 @@ export function adoptStaging(output: string, jobId: string): Staging | undefined
     return undefined;
   } catch (error) {
     owner?.close();
-    throw outputError("go on with the output in", path, error);
+    throw outputError("resume the output in", path, error);
   }
 }
 

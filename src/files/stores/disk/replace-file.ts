@@ -17,7 +17,8 @@ export async function replaceFile(path: string, staged?: StagedFile): Promise<vo
   if (real !== folder && real.toLowerCase() === folder.toLowerCase()) {
     throw new SheafError(
       "OUTPUT_FAILED",
-      `Cannot write ${folder}: this disk takes it for ${real}. Give the values one spelling.`,
+      `Cannot write ${folder}: this file system treats it as ${real}. Give the values one ` +
+        "spelling.",
     );
   }
   try {

@@ -145,7 +145,7 @@ function refusalOf(status: number, json: unknown, text: string): Error {
   if (typeof exception === "string") {
     return new HdfsRefusal(status, exception, String(message ?? exception).replace(/\n.*/s, ""));
   }
-  if (text.includes("Hadoop IPC port")) return new NotWebHdfs("that is the port for RPC");
+  if (text.includes("Hadoop IPC port")) return new NotWebHdfs("that is the RPC port");
   if (status === 404) return new NotWebHdfs("it answers 404");
   // Hadoop's authentication filter answers with an HTML page.
   const [, title = ""] = /<title>(?:Error \d+ )?([^<]{1,300})/i.exec(text) ?? [];

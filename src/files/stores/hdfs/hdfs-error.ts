@@ -60,7 +60,7 @@ function explainNoAnswer({ settings, tries }: FailedRequest, thrown: unknown): E
   const code = systemCodeOf(thrown) ?? "";
   if (/CERT|SIGNATURE/.test(code)) {
     const why = `the certificate of ${node} is not trusted (${messageOf(thrown)})`;
-    return ["STORE_DENIED", why, "Set NODE_EXTRA_CA_CERTS to a file with its authority in PEM."];
+    return ["STORE_DENIED", why, "Set NODE_EXTRA_CA_CERTS to a PEM file with its CA certificate."];
   }
   if (thrown instanceof NotWebHdfs || /^(?:HPE_|EPROTO|ERR_SSL)/.test(code)) {
     const why = `${node} does not speak WebHDFS (${code || messageOf(thrown)})`;
@@ -97,7 +97,7 @@ function explainRefusal(
   }
   if (/^(?:AccessControl|Security|Authorization)Exception$/.test(exception)) {
     const who = hasToken
-      ? "The delegation token says who the user is."
+      ? "The delegation token determines the user."
       : `Sheaf acts as "${settings.user}"; HADOOP_USER_NAME sets another user.`;
     return ["STORE_DENIED", message, who];
   }

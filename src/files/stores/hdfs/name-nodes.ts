@@ -80,8 +80,8 @@ function givenUrl(text: string): string {
     return url.origin + url.pathname.replace(/(?:\/webhdfs\/v1)?\/*$/, "");
   }
   throw usage(
-    "SHEAF_HDFS_URL is not valid. It must be the HTTP address of the NameNode, without a user, such " +
-      "as http://namenode:9870, or those of all NameNodes with commas between them.",
+    "SHEAF_HDFS_URL is not valid. It must be the HTTP address of the NameNode, without a user, " +
+      "such as http://namenode:9870, or a comma-separated list of all NameNodes.",
   );
 }
 

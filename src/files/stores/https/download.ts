@@ -87,7 +87,7 @@ export class Download {
     const decoder = DECODERS.get(encoding);
     // The reader of the decoder gets the errors of both.
     if (decoder !== undefined) return pipeline(answer, decoder(), () => undefined);
-    const why = `Sheaf cannot undo its Content-Encoding ${JSON.stringify(encoding.slice(0, 40))}`;
+    const why = `Sheaf cannot decode its Content-Encoding ${JSON.stringify(encoding.slice(0, 40))}`;
     throw unusable(this.#url, `${why}. Download it first`);
   }
 
@@ -113,8 +113,8 @@ export class Download {
 function changedMeanwhile(url: string): SheafError {
   return new SheafError(
     "INPUT_CHANGED",
-    `Cannot trust what was read from ${url}: the server sent other bytes when it was asked again. ` +
-      "Run the job again when nothing changes its input.",
+    `Cannot trust what was read from ${url}: the server returned different bytes for a ` +
+      "repeated request. Run the job again when nothing changes its input.",
     { data: { file: url } },
   );
 }

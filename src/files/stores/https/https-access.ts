@@ -20,7 +20,7 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\])$/;
 export function checkWebUrl(words: string): URL {
   const shown = words.replace(/\/\/.*@/s, "//...@").replace(/\?.*/s, "?...");
   const refusal = (why: string) => usage(`Cannot use ${shown}: ${why}.`);
-  if (!URL.canParse(words)) throw refusal("it is no valid URL. Write https://HOST/PATH");
+  if (!URL.canParse(words)) throw refusal("it is not a valid URL. Write https://HOST/PATH");
   const url = new URL(words);
   const stored = "and the URLs of a job are stored and shown";
   if (url.username !== "" || url.password !== "") {

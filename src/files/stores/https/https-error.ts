@@ -59,14 +59,14 @@ export function webError(url: string, thrown: unknown, tries: number): SheafErro
 function explain(thrown: unknown, times: string): [ErrorCode, string] {
   const code = systemCodeOf(thrown) ?? "";
   if (UNTRUSTED.test(code)) {
-    const advice = "Set NODE_EXTRA_CA_CERTS to a file with its authority in PEM";
+    const advice = "Set NODE_EXTRA_CA_CERTS to a PEM file with its CA certificate";
     return ["STORE_DENIED", `the server's certificate is not trusted (${code}). ${advice}`];
   }
   if (!(thrown instanceof Refusal)) {
     const advice = OTHER_PROTOCOL.test(code)
       ? "Check the port, and whether it takes https:// or http://"
       : `Check the URL, and that this machine reaches the server${proxyAdvice()}`;
-    const why = `the server gives no complete answer (${code || messageOf(thrown)})${times}`;
+    const why = `the server sent no complete response (${code || messageOf(thrown)})${times}`;
     return ["STORE_UNREACHABLE", `${why}. ${advice}`];
   }
   const { status, message, hadSecret, retryAfterMs = 0 } = thrown;

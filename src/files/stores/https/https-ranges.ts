@@ -31,7 +31,7 @@ async function receive(range: MissingRange, watch: StallWatch): Promise<void> {
     // A cache that lacks the file may send all of it.
     let at = extentOf(answer).start;
     if (!(at <= start) || encodingOf(answer) !== undefined) {
-      throw new Error("it sent other bytes than were asked for");
+      throw new Error("it returned the wrong byte range");
     }
     for await (const chunk of answer as AsyncIterable<Buffer>) {
       watch.progressed();

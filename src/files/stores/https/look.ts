@@ -30,7 +30,7 @@ export async function look(url: string): Promise<FileFacts | undefined> {
   try {
     answer = await probe(url);
     if (url.endsWith("/") && isHtml(answer)) {
-      throw unusable(url, "it is the page of a folder, and Sheaf cannot list it. Name each file");
+      throw unusable(url, "it is a directory index, and Sheaf cannot list it. Name each file");
     }
     const facts = storedFacts(answer);
     if (facts === undefined) return await download(url, answer);

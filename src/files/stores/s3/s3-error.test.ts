@@ -33,14 +33,14 @@ test.each([
   const error = errorFor(code, status);
   expect(error.code).toBe("STORE_DENIED");
   expect(error.message).toContain(words);
-  expect(error.message).not.toContain("the right to");
+  expect(error.message).not.toContain("Grant these credentials");
 });
 
 test("s3Error: a refusal without a code is reported as missing rights", () => {
   for (const code of ["AccessDenied", "toString"]) {
     const error = errorFor(code);
     expect(error.code).toBe("STORE_DENIED");
-    expect(error.message).toContain(`denies access (${code}). Give the user of these credentials`);
+    expect(error.message).toContain(`denies access (${code}). Grant these credentials`);
   }
 });
 

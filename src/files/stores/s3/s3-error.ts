@@ -70,7 +70,7 @@ function noCredentials(): Meaning {
     return {
       code: "STORE_DENIED",
       why: `the profile "${AWS_PROFILE}" (AWS_PROFILE) gives no credentials`,
-      advice: "Check ~/.aws/credentials and ~/.aws/config; a profile of SSO may need a new login.",
+      advice: "Check ~/.aws/credentials and ~/.aws/config; an SSO profile may need a new login.",
     };
   }
   return {
@@ -117,7 +117,7 @@ function noAnswer({ endpoint, tries, role }: FailedRequest, thrown: unknown): Me
     };
   }
   const why = `${messageOf(thrown).replace(/\.$/, "")} (at ${endpoint})`;
-  return { code: genericCode(role), why, advice: "Check AWS_ENDPOINT_URL and the settings of S3." };
+  return { code: genericCode(role), why, advice: "Check AWS_ENDPOINT_URL and the S3 settings." };
 }
 
 function meaningOfRefusal(request: FailedRequest, thrown: unknown, status: number): Meaning {
@@ -152,7 +152,7 @@ function meaningOfRefusal(request: FailedRequest, thrown: unknown, status: numbe
     return {
       code: "STORE_DENIED",
       why: `${endpoint} denies access (${code ?? status})`,
-      advice: `Give the user of these credentials the right to ${right}.`,
+      advice: `Grant these credentials permission to ${right}.`,
     };
   }
   const answer = `${status}${code === undefined || code === String(status) ? "" : ` ${code}`}`;
@@ -166,7 +166,7 @@ function meaningOfRefusal(request: FailedRequest, thrown: unknown, status: numbe
   return {
     code: genericCode(role),
     why: `${endpoint} answered ${answer}`,
-    advice: "Check that it is an endpoint of S3.",
+    advice: "Check that it is an S3 endpoint.",
   };
 }
 

@@ -65,7 +65,7 @@ function checkAnswer({ etag, range }: ObjectBody, { file, start, end }: MissingR
   if (range === undefined && start === 0 && end === file.sizeBytes) return;
   const [, first, total] = /^bytes (\d+)-\d+\/(\d+|\*)$/.exec(range ?? "") ?? [];
   if (first !== String(start)) {
-    throw new Error("the endpoint does not answer requests for a range of bytes");
+    throw new Error("the endpoint does not support range requests");
   }
   if (total !== "*" && total !== String(file.sizeBytes)) throw changed(file, Number(total));
 }

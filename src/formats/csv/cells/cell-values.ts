@@ -222,12 +222,13 @@ function dateValue(text: string, spelling: Spelling, kind: TypeName): Date | Bad
     case "is no date":
       if (/^\d{5}$/.test(text.trim())) {
         return new BadCell(
-          `is ${show(text)}, which may be the number of a day in a spreadsheet`,
-          "Show the column as dates in the spreadsheet, and save the file again.",
+          `is ${show(text)}, which may be a spreadsheet date serial number`,
+          "Format the column as dates in the spreadsheet, and save the file again.",
         );
       }
       return new BadCell(
-        `is ${show(text)}, which is no date${order === undefined ? "" : ` as ${DATE_ORDER_NAMES[order]}`}`,
+        `is ${show(text)}, which is not a ` +
+          `date${order === undefined ? "" : ` as ${DATE_ORDER_NAMES[order]}`}`,
         'Correct it, or read the column as "string".',
       );
     case "is ambiguous":
@@ -237,7 +238,7 @@ function dateValue(text: string, spelling: Spelling, kind: TypeName): Date | Bad
       );
     case "has an unknown zone":
       return new BadCell(
-        `is ${show(text)}, and the name of its time zone does not tell the offset from UTC`,
+        `is ${show(text)}, and its time zone name has no definite UTC offset`,
         'Write the zone as in +01:00, or read the column as "string" and convert it in map.',
       );
     case "has an ambiguous year":
@@ -257,7 +258,7 @@ function booleanValue(text: string, { yes, no }: Spelling): boolean | BadCell {
   if (no.has(word)) return false;
   return new BadCell(
     `is ${show(text)}, which is neither true nor false`,
-    'Name the words of the file, as in csv({ booleans: ["open", "closed"] }).',
+    'Specify the file\'s values, as in csv({ booleans: ["open", "closed"] }).',
   );
 }
 
@@ -274,21 +275,22 @@ function noNumber(text: string, sign: DecimalSign): BadCell {
   if (numberParts(text, other) === undefined) {
     return new BadCell(
       `is ${show(text)}, which is not a number`,
-      'Correct it, or read the column as "string" and take the number out in map.',
+      'Correct it, or read the column as "string" and parse it in map.',
     );
   }
   return new BadCell(
     `is ${show(text)}, which is not a number with a decimal ${sign === "." ? "point" : "comma"}`,
-    `Correct it, or say how the file writes numbers: csv({ decimal: "${other}" }).`,
+    `Correct it, or specify the decimal separator: csv({ decimal: "${other}" }).`,
   );
 }
 
 function notWhole(text: string): BadCell {
   const advice =
     decimalSignIn(text) === "either"
-      ? `Read the column as "number", or say csv({ decimal: "${text.includes(".") ? "," : "."}" }).`
+      ? 'Read the column as "number", or use csv({ decimal: ' +
+        `"${text.includes(".") ? "," : "."}" }).`
       : 'Correct it, or read the column as "number".';
-  return new BadCell(`is ${show(text)}, which is no whole number`, advice);
+  return new BadCell(`is ${show(text)}, which is not an integer`, advice);
 }
 
 function tooManyDigits(text: string, kind: "int" | "number"): BadCell {
@@ -302,6 +304,6 @@ function tooManyDigits(text: string, kind: "int" | "number"): BadCell {
 function shortened(text: string): BadCell {
   return new BadCell(
     `is ${show(text)}: a spreadsheet has shortened it, and its last digits are lost`,
-    "Show the column as whole numbers in the spreadsheet, and save the file again.",
+    "Format the column as integers in the spreadsheet, and save the file again.",
   );
 }

@@ -6,7 +6,7 @@ import { readCsv, refusalOf } from "../../../../test/support/csv-rows.ts";
 describe("csv() detects", () => {
   const comma = '"," between fields, header in line';
   const semicolon = '";" between fields, header in line';
-  const doubt = "; if line 1 is data, say csv({ header: false })";
+  const doubt = "; if line 1 is data, use csv({ header: false })";
 
   test.each([
     ["commas", "a,b\n1,2\n", `${comma} 1`],
@@ -140,7 +140,7 @@ test.each([
   expect(await readCsv(Buffer.from(text, "utf16le"))).toEqual({
     facts:
       "tab between fields, header in line 1, utf-16le; " +
-      "if line 1 is data, say csv({ header: false })",
+      "if line 1 is data, use csv({ header: false })",
     rows: [
       { Name: "Jörg", Ort: "Köln\nDeutz" },
       { Name: "漢字", Ort: "東京" },
@@ -148,7 +148,7 @@ test.each([
     errors: [
       "Cannot read the row in line 5 of a.csv: it has 1 field, and the file has 2 columns. Correct " +
         "it. A field with a tab, or a line break, has to be in quotes. If rows may lack their last " +
-        "cells: csv({ ragged: true }). If the line is no data, such as units or a footer: csv({ skip: /^x/ }).",
+        "cells: csv({ ragged: true }). If the line is not data, such as units or a footer: csv({ skip: /^x/ }).",
     ],
   });
 });

@@ -125,7 +125,7 @@ export async function detectLayout(
     throw unreadableCsv(
       file,
       "it is an HTML page",
-      `${PAGE_ADVICE}. If it is a table, say csv({ header: false }).`,
+      `${PAGE_ADVICE}. If it is a table, use csv({ header: false }).`,
     );
   }
   const about = { file, head, settings, encoding, firstLayout };

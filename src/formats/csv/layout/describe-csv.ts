@@ -35,7 +35,7 @@ function doubtOf(layout: CsvLayout): string {
   if (headerLine !== undefined && firstRow !== undefined && mayBeHeader(firstRow, layout)) {
     return `; line ${firstRow.line} has no numbers: see csv({ header }) and csv({ skip })`;
   }
-  return isHeaderDoubtful ? `; if line ${headerLine} is data, say csv({ header: false })` : "";
+  return isHeaderDoubtful ? `; if line ${headerLine} is data, use csv({ header: false })` : "";
 }
 
 /** Whether a row has only texts, and some of them above numbers or dates. */

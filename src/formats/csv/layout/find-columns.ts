@@ -44,7 +44,7 @@ export interface FirstTable {
 const NAMES_SHOWN_MAX = 30;
 const ONE_COLUMN =
   'If it has several, name their separator: csv({ separator: ":" }), or "blanks". ' +
-  "If it is no table, leave it out of the input.";
+  "If it is not a table, leave it out of the input.";
 
 /**
  * `names` are the header's names, or empty strings without a header. `distinct` are the same names

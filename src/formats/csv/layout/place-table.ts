@@ -35,7 +35,7 @@ export async function placeTable(
   if (typeof option === "number") {
     const index = rows.findIndex(({ line }) => line === option);
     if (index !== -1) return { header: index, first: index + 1 };
-    const why = `line ${option}, which is to name the columns, is empty or far below`;
+    const why = `line ${option}, which should be the header, is empty or far below`;
     throw unreadableCsv(file, why, "Correct csv({ header }).");
   }
   const continues = option === "first" ? await firstLayout() : undefined;
@@ -90,13 +90,13 @@ function checked(file: InputFile, rows: readonly HeadRow[], place: HeaderPlace):
   const [{ line, cells }] = rows as [HeadRow];
   const other =
     cells.length === header.cells.length
-      ? "Else move the header to the top."
-      : "If the rows differ in their fields, split the file there, or say " +
-        `csv({ ragged: true }) with header: ${line} or header: false.`;
+      ? "Otherwise, move the header to the top."
+      : "If the rows differ in their fields, split the file there, or use csv({ ragged: true " +
+        `}) with header: ${line} or header: false.`;
   throw unreadableCsv(
     file,
     `${shown(header)} seems to name the columns, but the lines above it look like rows`,
-    `To leave them out, say csv({ header: ${header.line} }). ${other}`,
+    `To leave them out, use csv({ header: ${header.line} }). ${other}`,
   );
 }
 

@@ -167,7 +167,7 @@ export class RowDecoder {
       if (!(error instanceof TypeError)) throw error;
       return this.#fail(
         name,
-        "has bytes that are not of the encoding of the file",
+        "has bytes that are invalid in the file's encoding",
         `If the file has another encoding, name it, as in csv({ encoding: "windows-1252" }).`,
       );
     }

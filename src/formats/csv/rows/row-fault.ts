@@ -22,25 +22,25 @@ interface Table {
   readonly firstRow: HeadRow | undefined;
 }
 
-const NO_QUOTES = "If quotes are text in this file, say so: csv({ quote: false }).";
+const NO_QUOTES = "If quotes are text in this file, use csv({ quote: false }).";
 
 export const OTHER_HEADER: RowFault = {
   why: "it is a header, and its columns are not those of the file's first header",
   advice:
     "If files were joined, give them to the job one by one. " +
-    "If the line is a row, say so: csv({ skip: false }).",
+    "If the line is a row, use csv({ skip: false }).",
 };
 
 /** The advice for a row whose quotes do not pair; undefined if it has no escaped quote. */
 export function escapeAdvice(text: string, { quote, escaping }: CsvGrammar): string | undefined {
   if (escaping !== -1 || !text.includes(`\\${String.fromCharCode(quote)}`)) return undefined;
-  return 'If a backslash escapes quotes in this file, say so: csv({ escape: "\\\\" }).';
+  return 'If a backslash escapes quotes in this file, use csv({ escape: "\\\\" }).';
 }
 
 export function brokenQuote(text: string, grammar: CsvGrammar): RowFault {
   return {
     why: "text follows the closing quote of a field",
-    advice: escapeAdvice(text, grammar) ?? `A quote within quotes is written twice. ${NO_QUOTES}`,
+    advice: escapeAdvice(text, grammar) ?? `A quote inside quotes must be doubled. ${NO_QUOTES}`,
   };
 }
 
@@ -101,5 +101,5 @@ function wayToSkip(text: string, cells: readonly string[]): string | undefined {
   if (!/\p{L}/u.test(text) || !(isText || hasUnits)) return undefined;
   const start = /^.{0,20}/u.exec(isText ? text.replace(/(?<=\D{3})\d.*/s, "") : text)![0];
   const pattern = start.replace(/[$(-+./?[-^{-}]/g, "\\$&").replaceAll("\t", "\\t");
-  return `If the line is no data, such as units or a footer: csv({ skip: /^${pattern}/ }).`;
+  return `If the line is not data, such as units or a footer: csv({ skip: /^${pattern}/ }).`;
 }

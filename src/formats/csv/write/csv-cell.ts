@@ -86,8 +86,8 @@ function dateText(date: Date, { spreadsheet }: CellStyle): string {
 function notCell(cell: unknown): SheafError {
   return new SheafError(
     "VALUE_INVALID",
-    `csvOutput() cannot write ${show(cell)} into a cell: it must be text, a number, true or false, ` +
-      'a valid Date, or null. Say with "row" what the cells are, such as ' +
-      "row: (key, value) => [key, value.total].",
+    `csvOutput() cannot write ${show(cell)} into a cell: it must be text, a number, true or ` +
+      'false, a valid Date, or null. Use "row" to define the cells, such as row: (key, value) => ' +
+      "[key, value.total].",
   );
 }

@@ -139,7 +139,7 @@ describe("csvOutput", () => {
     [{ columns: ["a"], lineEnd: "\r" }, 'cannot take lineEnd "\\r"'],
     [{ columns: ["a"], row: ["a"] }, '"row" must be a function'],
     [{ columns: ["a"], spreadsheet: "yes" }, 'must be true, false or "formulas"'],
-    [{ columns: ["a"], gzip: 1 }, "it is true or false"],
+    [{ columns: ["a"], gzip: 1 }, "it must be true or false"],
   ])("refuses %o", (options, message) => {
     expect(() => (csvOutput as (options: unknown) => unknown)(options)).toThrow(message);
   });

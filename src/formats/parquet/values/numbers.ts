@@ -13,7 +13,7 @@ const BIG_INTEGER = new UnfitValue(
   'Read the column as "bigint" or "string", or as "float" to round it.',
 );
 const AS_NUMBER = 'Read the column as "number".';
-const NOT_WHOLE = new UnfitValue("is no whole number", AS_NUMBER);
+const NOT_WHOLE = new UnfitValue("is not an integer", AS_NUMBER);
 const ROUNDED = new UnfitValue("is too large to have been stored with all its digits", AS_NUMBER);
 
 export function safeNumber(stored: number | bigint): number | UnfitValue {

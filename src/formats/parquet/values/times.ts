@@ -17,7 +17,7 @@ const CYCLE_MS = 146_097n * DAY_MS;
 const EPOCH_DAY = 2_440_588n;
 
 const NO_DATE = new UnfitValue(
-  "is infinity, or further from today than a Date can be",
+  "is infinity, or outside the range of a Date",
   'Read the column as "string".',
 );
 

@@ -57,7 +57,7 @@ export function lostLineEnds(file: InputFile, offset: number): SheafError {
     "line",
     offset,
     "it holds many lines, which end in CR alone, while others in the file end in LF",
-    "Give the file one kind of line end, for example with tr '\\r' '\\n'. If the CRs are parts of " +
+    "Normalize the line endings, for example with tr '\\r' '\\n'. If the CRs are parts of " +
       "the line, read it with text({ exact: true }).",
   );
 }

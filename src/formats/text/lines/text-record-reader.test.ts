@@ -245,7 +245,7 @@ describe("text() with records of several lines", () => {
       [{ delimiter: "\n\n", firstLine: /^a/ }, "text() takes delimiter or firstLine, not both."],
       [
         { delimiter: "" },
-        "text() cannot take delimiter '': it is a text of one character or more.",
+        "text() cannot take delimiter '': it must be a non-empty string.",
       ],
       [{ delimiter: /a/ }, "text() cannot take delimiter"],
       [{ firstLine: "a" }, "text() cannot take firstLine"],

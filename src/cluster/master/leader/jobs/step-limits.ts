@@ -12,7 +12,7 @@ import type { ClusterJob } from "../../state/cluster-state.ts";
 
 /** The lists of files of a job's ended steps. A run between two steps takes about 30 bytes. */
 const FILES_BYTES_MAX = 128 * 1024 * 1024;
-const FEWER_ROUNDS = "Write the result of fewer rounds, and let another job go on from there.";
+const FEWER_ROUNDS = "Write the result of fewer rounds, and let another job continue from there.";
 
 /** Says why the masters cannot keep the outcome of a step. Undefined if they can. */
 export function whyNotKept({ steps }: ClusterJob, { files }: KeptOutcome): string | undefined {

@@ -285,7 +285,7 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
   #declaredDeadError(): SheafError {
     return new SheafError(
       "OUTPUT_FAILED",
-      `Cannot put the output in place at ${this.output}: this run was stopped for so long that ` +
+      `Cannot commit the output at ${this.output}: this run was stopped for so long that ` +
         "another run with the same output removed its parts. Run the job again.",
       { data: { path: this.output } },
     );

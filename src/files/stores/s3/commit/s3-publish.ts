@@ -57,7 +57,7 @@ export async function publishManifest(
   }
   const outcome = new SheafError(
     "OUTPUT_EXISTS",
-    `Cannot put the output in place: ${s3Url(layout.manifest)} was written by another run ` +
+    `Cannot commit the output: ${s3Url(layout.manifest)} was written by another run ` +
       "meanwhile. Run the job again with another output.",
     { data: { path: s3Url(layout.manifest) } },
   );

@@ -100,8 +100,8 @@ function tooLarge(location: S3Location, bytes: number): SheafError {
   const bytesMax = UPLOAD_PIECE_BYTES * UPLOAD_PIECES_MAX;
   return new SheafError(
     "OUTPUT_FAILED",
-    `Cannot write ${s3Url(location)}: it has ${exactSizeInWords(bytes)}, and a part on S3 may have ` +
-      `${exactSizeInWords(bytesMax)}. Cut the output into more parts, with a larger -R.`,
+    `Cannot write ${s3Url(location)}: it has ${exactSizeInWords(bytes)}, and a part on S3 may ` +
+      `have ${exactSizeInWords(bytesMax)}. Split the output into more parts, with a larger -R.`,
     { data: { bytes, bytesMax } },
   );
 }

@@ -104,7 +104,7 @@ function notOurs(bucket: string, folder: string): SheafError {
   const file = s3Url({ bucket, key: folder + SUCCESS_FILE });
   return new SheafError(
     "INPUT_CORRUPT",
-    `Cannot read ${file}: it is not a manifest of Sheaf. Check whether another tool wrote it.`,
+    `Cannot read ${file}: it is not a Sheaf manifest. Check whether another tool wrote it.`,
     { data: { file } },
   );
 }
@@ -113,7 +113,7 @@ function noManifest(bucket: string, folder: string): SheafError {
   return new SheafError(
     "INPUT_MISSING",
     `There is no complete output in ${s3Url({ bucket, key: folder })}: it holds parts and no ` +
-      `${SUCCESS_FILE}. Run the job again that writes it.`,
+      `${SUCCESS_FILE}. Rerun the job that writes it.`,
     { data: { file: s3Url({ bucket, key: folder }) } },
   );
 }

@@ -60,7 +60,7 @@ export interface TestResult<K, V> {
  * index of the record, from 0. A job that reads `files()` needs `records`, whose keys are the
  * paths.
  *
- * @throws SheafError `USAGE` for wrong options and for params that the job's schema refuses,
+ * @throws SheafError `USAGE` for invalid options and for params that the job's schema rejects,
  *   `VALUE_INVALID` for a key or a value that its codec cannot carry.
  * @example
  * ```ts
@@ -133,8 +133,8 @@ export async function testJob<K1, V1, K, V, P>(
  * clean up. It gives the records that `sheaf run` would write. Their order may differ, unless
  * `sortBy` promises one. An error that a function throws is passed on unchanged.
  *
- * @throws SheafError `USAGE` for wrong options and params, `VALUE_INVALID` for a value that is no
- *   record.
+ * @throws SheafError `USAGE` for invalid options and params, `VALUE_INVALID` for a value that is
+ * not a valid record.
  * @example
  * ```ts
  * import assert from "node:assert/strict";

@@ -5,13 +5,13 @@ import { show } from "../base/wording/show.ts";
 import { checkNames } from "./format-options.ts";
 
 /**
- * How `map` is called when it waits for something external, such as a server: for several records
- * at a time, again after an error, and not too often.
+ * How `map` is called when it waits for something external, such as a server: concurrency, retries
+ * and rate limiting.
  *
  * The output is the same as with sequential calls. A call's records and counter updates take effect
  * after the call has succeeded, in input order.
  *
- * `perSecond` holds for the whole run, and `concurrency` for each task. Files of up to 64 MB have a
+ * `perSecond` applies to the whole run, and `concurrency` to each task. Files of up to 64 MB have a
  * single map task, unless `--map-tasks` asks for more. With `partition: range()`, `map` is first
  * called for a sample of the records, one at a time.
  *
@@ -38,19 +38,19 @@ export interface CallOptions {
   /** The number of concurrent `map` calls, from 1 to 1,000; 8 by default. */
   readonly concurrency?: number;
   /**
-   * How often `map` is called again for a record after an error, from 0 to 100; 4 by default. When
-   * it has failed that often, the job fails, or leaves the record out with `--skip-bad-records`.
+   * The number of retries per record, from 0 to 100; 4 by default. After that, the job fails, or
+   * skips the record with `--skip-bad-records`.
    *
    * The first wait is up to 1 s, and each further one up to twice as long, at most 30 s. If the
-   * error has the response of a server, as `cause` or `response`, its `Retry-After` is waited for,
+   * error has the response of a server, as `cause` or `response`, its `Retry-After` is honoured,
    * up to an hour. A `retryAfter` of the error, in seconds, has the same effect.
    *
    * Permanent errors are not retried: a response with a status from 400 to 499, except 408, 425 and
-   * 429; a value that a codec refuses; and mistakes in the code, which throw a `ReferenceError`, or
+   * 429; a value that a codec rejects; and mistakes in the code, which throw a `ReferenceError`, or
    * a `TypeError` without a cause.
    */
   readonly retries?: number;
-  /** The most calls in a second, retries included; unlimited by default. */
+  /** The maximum number of calls per second, retries included; unlimited by default. */
   readonly perSecond?: number;
 }
 

@@ -26,7 +26,7 @@ export interface Context<P = unknown> {
   /** The job's params, as its schema returns them. */
   readonly params: P;
   /**
-   * Adds `amount`, 1 by default, to a user counter. Counters are whole numbers. The job sums them
+   * Adds `amount`, 1 by default, to a user counter. Counters are integers. The job sums them
    * over the successful attempts, so a retry counts nothing twice. Each step of a pipeline has its
    * own counters; a step that repeats keeps those of its last iteration. A job can have up to 1,000
    * counters.

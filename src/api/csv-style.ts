@@ -33,7 +33,7 @@ export interface CsvStyle {
    * - Text that would become a formula, a number or a date gets an apostrophe before it:
    *   `'=HYPERLINK(...)`, `'007`, `'2024-03`. Most spreadsheets show the apostrophe, and other
    *   programs that read the file get it, too.
-   * - Whole numbers of more than 15 digits become such text, because spreadsheets round them.
+   * - Integers of more than 15 digits become such text, because spreadsheets round them.
    *
    * With `"formulas"`, only formulas get the apostrophe: `007` becomes 7, and `2024-03` a date.
    *

@@ -24,12 +24,12 @@ export const dependencyListeners: Set<(on: Dependencies) => void> = oneInProcess
 );
 
 /**
- * Names what a function depends on besides its code and its arguments, and returns the function.
- * If one of these changes, a run with a cache computes the steps again that can reach the function.
+ * Declares what a function depends on besides its code and its arguments, and returns the function.
+ * If one of these changes, a run with a cache recomputes the steps that can reach the function.
  * With a `version`, these steps are cached even if they read the clock or ask a server.
  * Wrap the helper that reads, wherever the steps call it. Without a cache it has no effect.
  *
- * @throws SheafError `JOB_INVALID` for wrong arguments.
+ * @throws SheafError `JOB_INVALID` for invalid arguments.
  * @example
  * ```ts
  * import { dependsOn, from, text } from "sheaf";

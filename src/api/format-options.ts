@@ -44,7 +44,9 @@ export function oneOf<T extends string>(
 /** Returns the option, by default false. Throws if it is not a boolean. */
 export function flag(call: string, name: string, value: boolean | undefined): boolean {
   if (value === undefined || typeof value === "boolean") return value ?? false;
-  throw jobInvalid(`${call} cannot take ${name} ${JSON.stringify(value)}: it must be true or false.`);
+  throw jobInvalid(
+    `${call} cannot take ${name} ${JSON.stringify(value)}: it must be true or false.`,
+  );
 }
 
 /** Returns the option, if it is set. Throws if it is not a regular expression. */
@@ -62,9 +64,7 @@ export function someText(
   value: string | undefined,
 ): string | undefined {
   if (value === undefined || (typeof value === "string" && value !== "")) return value;
-  throw jobInvalid(
-    `${call} cannot take ${name} ${show(value)}: it must be a non-empty string.`,
-  );
+  throw jobInvalid(`${call} cannot take ${name} ${show(value)}: it must be a non-empty string.`);
 }
 
 /** Returns the option, by default `fallback`. Throws unless it is a size from 1 byte to 256 MB. */

@@ -180,10 +180,10 @@ function add(a: number, b: number): number {
  * decimals: 0.1 and 0.2 make 0.3.
  *
  * As `combine`, it adds fractions only if it is also the `reduce`. Another function would get sums
- * whose last digits depend on how the input was cut.
+ * whose last digits depend on how the input was split.
  *
  * Throws `VALUE_INVALID` for a sum of finite values above the largest number, 1.8e308. The sum of
- * `int()` values may be at most 2^53 - 1; the codec refuses a larger one.
+ * `int()` values may be at most 2^53 - 1; the codec rejects a larger one.
  *
  * @example
  * ```ts

@@ -67,7 +67,10 @@ describe("defineJob", () => {
   test.each([
     [{ concurrency: 0 }, "calls cannot take concurrency 0: it must be an integer from 1 to 1,000."],
     [{ retries: -1 }, "calls cannot take retries -1: it must be an integer from 0 to 100."],
-    [{ perSecond: "5" }, "calls cannot take perSecond '5': it must be a number, such as 50 or 0.5."],
+    [
+      { perSecond: "5" },
+      "calls cannot take perSecond '5': it must be a number, such as 50 or 0.5.",
+    ],
     [{ rate: 5 }, 'calls has no option "rate". Its options are concurrency, retries, perSecond.'],
     [16, '"calls" must be an object, such as { concurrency: 8 }.'],
   ])("calls of %j are refused", (calls, message) => {

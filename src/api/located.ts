@@ -56,7 +56,9 @@ export function located<K, V>(
     throw jobInvalid(`located() needs a format that reads files, and ${format.name} reads none.`);
   }
   if (format.pieces !== undefined) {
-    throw jobInvalid("located() applies only to files. Pass the function to source({ locate }) instead.");
+    throw jobInvalid(
+      "located() applies only to files. Pass the function to source({ locate }) instead.",
+    );
   }
   if (typeof locate !== "function") {
     throw jobInvalid(`located(${format.name}, ...) takes a function that returns host names.`);

@@ -55,7 +55,7 @@ export interface OutputCodecs<K, V> {
  * ```
  */
 export interface OutputFormat<K, V> {
-  /** The name that messages show: `textOutput()`. */
+  /** The name shown in messages: `textOutput()`. */
   readonly name: string;
   /** How parts are compressed; with gzip they are named `part-00000.gz`. */
   readonly compression: "none" | "gzip";
@@ -64,11 +64,11 @@ export interface OutputFormat<K, V> {
    */
   readonly frame?: FileFrame;
   /**
-   * Whether the output is one file, and not a folder of parts, if its name has an ending such as
+   * Whether the output is one file, and not a folder of parts, if its name has an extension such as
    * `.csv`. By default it is a folder, whatever its name.
    */
   readonly isFile?: boolean;
-  /** The ending of parts with `partEndings`, such as "csv"; "bin" by default. */
+  /** The file extension of parts with `partEndings`, such as "csv"; "bin" by default. */
   readonly ending?: string;
   /** Loads what the format needs. It is awaited before `formatter` is called. */
   load?(): Promise<void>;

@@ -18,7 +18,7 @@ export interface RangePartitioner {
 
 /**
  * How a job partitions its keys: `hash()`, `range()`, or a function of the key and R, the number of
- * reduce tasks. The function must return a whole number in [0, R); Sheaf checks that, even if R is
+ * reduce tasks. The function must return an integer in [0, R); Sheaf checks that, even if R is
  * 1. Its result must depend only on the key and R, or equal keys would go to different parts.
  */
 export type Partitioner<K> =
@@ -73,7 +73,7 @@ export function range(): RangePartitioner {
 }
 
 /**
- * The hash of a string, for your own partitioner: a whole number in [0, 2^31), the same on any
+ * The hash of a string, for your own partitioner: an integer in [0, 2^31), the same on any
  * machine and in any version of Sheaf.
  *
  * @example

@@ -145,8 +145,8 @@ function extend<K1, V1, K, V, P>(steps: readonly PipelineStep[]): Pipeline<K1, V
 /**
  * The input of a step: the output records of `job`, with their types. A job with this input can run
  * only in a pipeline, as the step after `job`. If another step stands between them, the pipeline is
- * refused, because a step always reads the step before it. A job that is repeated, with `repeat` or
- * by adding it again, names what its first run reads.
+ * rejected, because a step always reads the step before it. A job that is repeated, with `repeat`
+ * or by adding it again, names what its first run reads.
  *
  * @example
  * ```ts

@@ -44,7 +44,7 @@ export function checkSource(
   const named = steps.findIndex((each) => each.job === source.job);
   const warning = (what: string): string =>
     `${step} names outputOf(${what}), and reads the output of step ${index}, which precedes ` +
-      "it. If you mean that, name the job of that step.";
+    "it. If you mean that, name the job of that step.";
   if (named === -1) return warning("a job that is not in the pipeline");
   const last = earlier.findLastIndex((each) => each.job === source.job);
   const what = `the job of step ${(last === -1 ? named : last) + 1}`;

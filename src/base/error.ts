@@ -11,14 +11,14 @@
  * - `JOB_INVALID`: the job file cannot be loaded or does not define a job
  * - `INPUT_MISSING`: an input file does not exist, or a glob matches nothing
  * - `INPUT_UNREADABLE`: an input cannot be read, for example because the operating system, S3 or
- *   HDFS refuses it
+ *   HDFS rejects it
  * - `INPUT_CHANGED`: an input file was shortened, replaced or overwritten during the run
  * - `INPUT_CORRUPT`: an input file ends too early or fails its own checksum
  * - `RECORD_INVALID`: a record of the input cannot be decoded
  * - `RECORD_TOO_LARGE`: a line, a file, a key or a value is larger than its limit
  * - `OUTPUT_EXISTS`: the output folder already has data
  * - `OUTPUT_FAILED`: the output cannot be written, for example because the operating system, S3 or
- *   HDFS refuses it
+ *   HDFS rejects it
  * - `NO_SPACE`: the disk is full
  * - `STORE_DENIED`: S3 or HDFS denied access: the credentials are missing or wrong, or lack a
  *   permission

@@ -68,10 +68,7 @@ describe("sheaf run: a wrong call exits with 2 and one message, and nothing runs
       [...RUN, "--memory", "12 parsecs"],
       '--memory takes a size, not "12 parsecs": write a number and a unit, such as 64MB (B, KB, MB, GB or TB; 1KB is 1024B).',
     ],
-    [
-      [...RUN, "--map-tasks", "0"],
-      '--map-tasks takes an integer from 1 to 1,000,000, not "0".',
-    ],
+    [[...RUN, "--map-tasks", "0"], '--map-tasks takes an integer from 1 to 1,000,000, not "0".'],
     [[...RUN, "--split-size", "1"], '--split-size takes a size of 1 KB or more, not "1".'],
     [
       [...RUN, "--split-size", "big"],
@@ -96,10 +93,7 @@ describe("sheaf run: a wrong call exits with 2 and one message, and nothing runs
       [...RUN, "--task-timeout", "25h"],
       '--task-timeout takes a duration from 100 ms to 24 h, not "25h".',
     ],
-    [
-      [...RUN, "--max-attempts", "0"],
-      '--max-attempts takes an integer from 1 to 100, not "0".',
-    ],
+    [[...RUN, "--max-attempts", "0"], '--max-attempts takes an integer from 1 to 100, not "0".'],
     [[...RUN, "--work-dir", ""], "--work-dir takes a folder, not an empty name."],
     [[...RUN, "--partitons", "2"], "Unknown option '--partitons'. Did you mean --partitions?"],
     [[...RUN, "--frobnicate"], "Unknown option '--frobnicate'. See \"sheaf run --help\"."],

@@ -9,7 +9,7 @@ export const EXACT_DIGITS = 15;
 const SCALE_MAX = 2000;
 const DECIMAL = /^([-+]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([-+]?\d{1,3}))?$/i;
 
-/** What the methods of a {@link Decimal} accept. A number counts as the digits that it prints. */
+/** What the methods of a {@link Decimal} accept. Numbers convert via their decimal string. */
 export type DecimalLike = Decimal | string | number | bigint;
 
 /**

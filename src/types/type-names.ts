@@ -19,7 +19,7 @@ import { dateOf } from "./times.ts";
 /** The JavaScript value for each name without parameters. */
 export interface ColumnValues {
   string: string;
-  /** A whole number, up to 2^53 - 1. */
+  /** An integer, up to 2^53 - 1. */
   int: number;
   number: number;
   float: number;

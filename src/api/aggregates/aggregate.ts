@@ -26,7 +26,7 @@ import type { MakeTableFold } from "./table-fold.ts";
  * aggregate there too.
  */
 export interface Aggregate<V, R> {
-  /** The name that messages show. */
+  /** The name shown in messages. */
   readonly aggregate: string;
   /** For the engine. @internal */
   readonly partsFor: PartsFor;
@@ -84,8 +84,8 @@ const FIELDS = ["state", "start", "combine", "finish", "result"];
  * Makes an aggregate for the `reduce` of jobs. The job emits plain values, and gets plain results.
  * In between, the values are combined into partial results, called states.
  *
- * The result is the same for any division of the input if `combine` is associative and commutative.
- * The addition of fractions is not exactly associative, so the last digits of a sum may differ.
+ * The result is the same however the input is split if `combine` is associative and commutative.
+ * Floating-point addition is not exactly associative, so the last digits of a sum may differ.
  *
  * @throws SheafError `JOB_INVALID` when a field is missing, unknown or of the wrong type.
  * @example

@@ -150,5 +150,9 @@ function meanFold(start: (value: unknown) => number, mean: Mean): TableFold {
 }
 
 function tooLarge(value: number): Error {
-  return refused(NAME, value, "It adds numbers up to 1e292. Filter out placeholders for missing values.");
+  return refused(
+    NAME,
+    value,
+    "It adds numbers up to 1e292. Filter out placeholders for missing values.",
+  );
 }

@@ -84,9 +84,7 @@ function checkPair(combine: unknown, reduce: unknown): void {
   const reducing = nameOf(reduce);
   if (combining === reducing && !combining?.startsWith("aggregate(")) return;
   if (reducing !== undefined) {
-    throw jobInvalid(
-      `"reduce" is ${reducing}, which has its own combiner. Leave out "combine".`,
-    );
+    throw jobInvalid(`"reduce" is ${reducing}, which has its own combiner. Leave out "combine".`);
   }
   throw jobInvalid(
     `"combine" is ${combining}, which works only together with the same "reduce". Use it for ` +

@@ -93,8 +93,8 @@ export interface QuantileOptions {
  * If any value is NaN, which only `float({ nan: true })` allows, so is the result.
  *
  * The exact result takes 16 bytes of memory for each distinct value of a key, and a key may have 33
- * million of them. For more, set `error`: then a key takes some kilobytes, and the relative error
- * of the result is at most `error`. It is the same result for any division of the input.
+ * million of them. For more, set `error`: then a key takes a few kilobytes, and the relative error
+ * of the result is at most `error`. It is the same result however the input is split.
  *
  * @throws SheafError `JOB_INVALID` for a share that is not from 0 to 1, or an invalid option.
  * @example

@@ -45,7 +45,7 @@ const FIRST: Select = (_key, values, emit) => {
 };
 
 /**
- * The first value of a key, in the order of the input; for `reduce`, and for `combine`.
+ * The first value of a key, in input order; for `reduce`, and for `combine`.
  *
  * @example
  * ```ts
@@ -75,7 +75,7 @@ const LAST: Select = (_key, values, emit) => {
 };
 
 /**
- * The last value of a key, in the order of the input; for `reduce`, and for `combine`. Use it to
+ * The last value of a key, in input order; for `reduce`, and for `combine`. Use it to
  * keep only the newest version of each record.
  *
  * @example

@@ -34,12 +34,12 @@ const ITSELF = (value: unknown): Rank => value as Rank;
  * a value's rank: a number, a string, a date, or an array of these. Without `by`, each value is its
  * own rank. For the smallest, rank by the negative number.
  *
- * Values of equal rank come in the order of their codec: numbers rising, text from A to Z. So the
- * result does not depend on the order of the input.
+ * Values of equal rank come in the order of their codec: numbers ascending, text from A to Z. So
+ * the result does not depend on the order of the input.
  *
  * `n` may be a function of the job's params, and is at most 100,000.
  *
- * @throws SheafError `JOB_INVALID` when `n` is not a whole number from 1 to 100,000.
+ * @throws SheafError `JOB_INVALID` when `n` is not an integer from 1 to 100,000.
  * @example
  * ```ts
  * import { defineJob, json, ndjson, string, topN } from "sheaf";

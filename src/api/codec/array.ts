@@ -86,7 +86,7 @@ class ArrayKeyCodec extends ArrayCodec implements KeyCodec<unknown[], readonly u
  * Text outputs contain an array as JSON, with bigints as decimal strings, bytes in base64 and dates
  * in ISO 8601.
  *
- * @throws SheafError `VALUE_INVALID` when a value is not an array, or `codec` refuses an element.
+ * @throws SheafError `VALUE_INVALID` when a value is not an array, or `codec` rejects an element.
  * @example
  * ```ts
  * import { array, defineJob, string, text } from "sheaf";

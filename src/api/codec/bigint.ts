@@ -144,7 +144,7 @@ function invert(bytes: Buffer, start: number, end: number): void {
 const BIGINT = new BigintCodec();
 
 /**
- * Whole numbers of any size, for keys and values. They take the bytes of the number and 1 more, or
+ * Integers of any size, for keys and values. They take the bytes of the number and 1 more, or
  * 5 more from 127 bytes on. Text outputs contain them in decimal, without the `n`.
  *
  * @throws SheafError `VALUE_INVALID` when a value is not a bigint.

@@ -18,7 +18,7 @@ import type { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
  * it. The *last* form ends where the record's key or value ends, so it needs no end mark.
  */
 export interface Codec<Out, In = Out> {
-  /** The name that messages show: `tuple(string(), int())`. */
+  /** The name shown in messages: `tuple(string(), int())`. */
   readonly name: string;
   /**
    * Appends the inner form. Throws `VALUE_INVALID` for a value that the codec cannot encode. The
@@ -45,7 +45,7 @@ export interface Codec<Out, In = Out> {
   /**
    * Set if the engine can write the text of a value without calling `writeText`. With `"bytes"`,
    * the text is the last form itself; with `"string"` too, but each lone surrogate becomes U+FFFD;
-   * with `"int"`, it is the digits of a whole number.
+   * with `"int"`, it is the digits of an integer.
    */
   readonly textForm?: "bytes" | "string" | "int";
   /** Reads a value in its last form, and appends it as text for a text output. */

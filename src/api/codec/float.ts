@@ -150,9 +150,9 @@ export interface FloatOptions {
 /**
  * Any number, for keys and values, in 8 bytes. Keys sort by value, from -Infinity to Infinity.
  *
- * NaN is refused by default, because it often comes from text that is not a number, and a single
+ * NaN is rejected by default, because it often comes from text that is not a number, and a single
  * NaN makes a whole sum NaN. `float({ nan: true })` allows it; as a key, NaN sorts after Infinity.
- * Infinity and -Infinity are allowed. `sum` refuses a sum of finite numbers that would be infinite.
+ * Infinity and -Infinity are allowed. `sum` rejects a sum of finite numbers that would be infinite.
  *
  * As keys, -0 and 0 are equal, and `reduce` gets 0. As a value, -0 stays -0.
  *

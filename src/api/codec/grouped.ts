@@ -35,7 +35,7 @@ class GroupedCodec extends TupleKeyCodec {
  *
  * Text outputs contain the two fields with a tab between them.
  *
- * @throws SheafError `VALUE_INVALID` when a key is not an array of two fields, or a codec refuses
+ * @throws SheafError `VALUE_INVALID` when a key is not an array of two fields, or a codec rejects
  *   one of them.
  * @example
  * ```ts

@@ -151,11 +151,11 @@ function refuseInt(value: unknown): Error {
 const INT = new IntCodec();
 
 /**
- * Whole numbers from -(2^53 - 1) to 2^53 - 1, for keys and values. Numbers from -121 to 120 take 1
+ * Integers from -(2^53 - 1) to 2^53 - 1, for keys and values. Numbers from -121 to 120 take 1
  * byte, others up to 8. -0 becomes 0. Use `float()` for fractions, and `bigint()` for larger
  * numbers.
  *
- * @throws SheafError `VALUE_INVALID` when a value is not a whole number in this range.
+ * @throws SheafError `VALUE_INVALID` when a value is not an integer in this range.
  * @example
  * ```ts
  * import { defineJob, int, string, sum, text } from "sheaf";

@@ -37,7 +37,7 @@ const NOTHING = new NothingCodec();
 
 /**
  * Only `undefined`, which takes no bytes. Use it for the values of a job that needs only keys, or
- * for the key of a job that puts all records into one group. Text outputs contain an empty text.
+ * for the key of a job that puts all records into one group. Text outputs contain an empty string.
  *
  * @throws SheafError `VALUE_INVALID` when a value is not `undefined`.
  * @example

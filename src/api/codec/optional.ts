@@ -74,7 +74,7 @@ class OptionalKeyCodec extends OptionalCodec implements KeyCodec<unknown> {
  * one byte more than `codec`. `null` is not `undefined`: it is passed to `codec`, and only `json()`
  * and `structured()` accept it.
  *
- * Text outputs contain an empty text for `undefined`.
+ * Text outputs contain an empty string for `undefined`.
  *
  * @example
  * ```ts

@@ -152,7 +152,7 @@ export type EncodableFields<Fields extends readonly AnyCodec[]> = {
  * Text outputs contain the fields with tabs between them.
  *
  * @throws SheafError `VALUE_INVALID` when a value is not an array with this number of fields, or a
- *   codec refuses its field.
+ *   codec rejects its field.
  * @example
  * ```ts
  * import { defineJob, int, string, sum, text, tuple } from "sheaf";

@@ -26,7 +26,7 @@ export const INPUT_NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_.-]{0,99}$/u;
 /**
  * A dataset of the records that a format reads, or of records that the program has.
  *
- * @throws SheafError `JOB_INVALID` for wrong arguments.
+ * @throws SheafError `JOB_INVALID` for invalid arguments.
  * @example
  * ```ts
  * import { from, text, words } from "sheaf";
@@ -124,7 +124,11 @@ export function withParams<P, R extends Output | AnyDataset>(
 ): R {
   checkArity("withParams()", arguments, 2);
   if ((schema as Partial<typeof schema> | null | undefined)?.["~standard"] === undefined) {
-    throw wrongArgument("withParams()", "a Standard Schema, such as a valibot or zod schema", schema);
+    throw wrongArgument(
+      "withParams()",
+      "a Standard Schema, such as a valibot or zod schema",
+      schema,
+    );
   }
   const fields = { kind: "params", schema, build: checkFunction("withParams()", build) } as const;
   return datasetOf(withParams, fields) as AnyDataset as R;

@@ -67,7 +67,7 @@ export const TASK_COUNTERS = [
  * - `REDUCE_OUTPUT_RECORDS`, `REDUCE_OUTPUT_BYTES`: the records and bytes of the output's parts;
  *   of a dataset's step, all that it writes in either phase, also for later steps
  * - `CSV_TITLE_LINES`, `CSV_COMMENT_LINES`, `CSV_TOTAL_LINES`, `CSV_OTHER_LINES`: the lines that
- *   `csv()` passed over: those above a table, comments, rows of totals, and the others, such as
+ *   `csv()` skipped: those above a table, comments, rows of totals, and the others, such as
  *   repeated headers, units and footers
  * - `CSV_DOUBTFUL_ROWS`: rows that `csv()` read although they look like totals or comments
  * - `CSV_BACKSLASH_ROWS`: rows whose backslashes `csv()` kept although they look like escapes

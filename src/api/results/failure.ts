@@ -61,7 +61,7 @@ export interface RecordOrigin {
    * offset counts bytes, unless `JobStarted.offsetUnit` names another unit.
    */
   readonly offset: number;
-  /** The text of the record, or of the group's key, cut to 200 characters. */
+  /** The text of the record, or of the group's key, truncated to 200 characters. */
   readonly excerpt: string;
 }
 

@@ -6,8 +6,8 @@ import { distinctFinder } from "../../kernels/distinct-finder.ts";
 import { words } from "./words.ts";
 
 /**
- * The distinct words of a text, in the order of their first occurrence: the words of `words(text)`,
- * each once. This is more than twice as fast as `new Set(words(text))`.
+ * The distinct words of a string, in the order of their first occurrence: the words of
+ * `words(text)`, each once. This is more than twice as fast as `new Set(words(text))`.
  *
  * @example
  * ```ts

@@ -12,17 +12,14 @@ export const bundle: CommandDefinition<BundleFlags> = {
   summary: "package jobs for spark-submit",
   description:
     "Writes sheaf.zip and sheaf.py for spark-submit. The archive contains the jobs, Sheaf and " +
-      "Node, so the cluster needs only Spark.",
+    "Node, so the cluster needs only Spark.",
   usage: "JOB... --for spark -o DIR [options]",
   arguments: [["[JOB...]", "modules whose default export is a job"]],
   options: [
     new Option("--for <ENGINE>", "the target engine: spark"),
     new Option("-o, --output <DIR>", "the folder for the two files; older ones are replaced"),
     SETTING_FLAGS.find(({ name }) => name === "files")!.option,
-    new Option(
-      "--node <FILE>",
-      "the Node binary for the cluster (default: this one, on Linux)",
-    ),
+    new Option("--node <FILE>", "the Node binary for the cluster (default: this one, on Linux)"),
     new Option("--no-node", "omit Node, if every machine has it installed"),
   ],
   examples: `

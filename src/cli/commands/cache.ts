@@ -9,15 +9,14 @@ export const cache: CommandDefinition<CacheFlags> = {
   summary: "show or clear a result cache",
   description:
     "Shows the size and last use of a `sheaf run --cache` cache. Clearing removes only the " +
-      "cache's own files, and is safe while jobs run.",
+    "cache's own files, and is safe while jobs run.",
   usage: "DIR [options]",
   arguments: [["[DIR]", "the folder or URL passed to --cache"]],
   options: [
     new Option("--clear", "remove all entries"),
-    new Option(
-      "--trim <SIZE>",
-      "evict least recently used entries down to SIZE",
-    ).conflicts("clear"),
+    new Option("--trim <SIZE>", "evict least recently used entries down to SIZE").conflicts(
+      "clear",
+    ),
     new Option(
       "--json",
       "print one JSON object: entries, bytes, removedBytes, oldestUseMs, newestUseMs",

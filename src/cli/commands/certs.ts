@@ -11,7 +11,7 @@ export const certs: CommandDefinition<CertsFlags> = {
   summary: "generate certificates and a token for a cluster",
   description:
     "Generates a certificate authority, certificates for masters, workers and clients, and a " +
-      "client token. Overwrites nothing.",
+    "client token. Overwrites nothing.",
   usage: "DIR [options]",
   arguments: [["[DIR]", "a new folder for the certificates"]],
   options: [
@@ -20,10 +20,7 @@ export const certs: CommandDefinition<CertsFlags> = {
       "hosts of masters and workers (default: this machine's loopback)",
     ),
     new Option("--days <N>", "how long certificates are valid (default: 365)"),
-    new Option(
-      "--ca <DIR>",
-      "reuse the CA and token from an existing certificate folder",
-    ),
+    new Option("--ca <DIR>", "reuse the CA and token from an existing certificate folder"),
   ],
   examples: `
 Examples:

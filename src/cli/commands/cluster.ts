@@ -48,9 +48,7 @@ const replace: CommandDefinition<ReplaceFlags> = {
   summary: "replace a lost master with a new one",
   description: "Replaces a master that will not come back with a new one.",
   usage: "OLD_ID=HOST:PORT [options]",
-  arguments: [
-    ["[OLD_ID=HOST:PORT]", "the id of the old master, and the address of the new one"],
-  ],
+  arguments: [["[OLD_ID=HOST:PORT]", "the id of the old master, and the address of the new one"]],
   options: [
     new Option(
       "--id <N>",

@@ -10,7 +10,7 @@ export const evaluate: CommandDefinition<EvalFlags> = {
   summary: "query files with one line of TypeScript",
   description:
     "Evaluates an expression over rows, a dataset of the inputs. Infers the format and column " +
-      "types like `sheaf peek`, and accepts all `sheaf run` options.",
+    "types like `sheaf peek`, and accepts all `sheaf run` options.",
   usage: "EXPRESSION INPUT... [options]",
   arguments: [
     ["[EXPRESSION]", "a TypeScript expression that returns a dataset, in single quotes"],

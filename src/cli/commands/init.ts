@@ -7,8 +7,7 @@ import type { CommandDefinition } from "./command.ts";
 export const init: CommandDefinition = {
   name: "init",
   summary: "create a project with a job, a test and a tsconfig",
-  description:
-    "Creates a project with a word count, its test and a tsconfig. Overwrites nothing.",
+  description: "Creates a project with a word count, its test and a tsconfig. Overwrites nothing.",
   usage: "[DIR]",
   arguments: [["[DIR]", "the folder for the project (default: the current folder)"]],
   examples: `

@@ -13,8 +13,7 @@ import type { CommandDefinition } from "./command.ts";
 export const logs: CommandDefinition<LogsFlags> = {
   name: "logs",
   summary: "print a job's console output",
-  description:
-    "Prints the console output of a job's attempts. Long output is truncated.",
+  description: "Prints the console output of a job's attempts. Long output is truncated.",
   usage: "JOB [options]",
   group: ON_A_CLUSTER,
   arguments: [["[JOB]", "the job id, from `sheaf jobs`"]],

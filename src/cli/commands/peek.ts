@@ -9,13 +9,10 @@ export const peek: CommandDefinition<PeekFlags> = {
   summary: "preview files and print the TypeScript that reads them",
   description:
     "Shows the format, column types and first records of files, and a runnable dataset that " +
-      "reads them. The same reader works as the `input` of defineJob.",
+    "reads them. The same reader works as the `input` of defineJob.",
   usage: "FILE... [options]",
   arguments: [
-    [
-      "[FILE...]",
-      "files, folders and globs in quotes, as for `sheaf run`; - for standard input",
-    ],
+    ["[FILE...]", "files, folders and globs in quotes, as for `sheaf run`; - for standard input"],
   ],
   options: [new Option("-n, --records <N>", "how many records to show, up to 100 (default: 3)")],
   examples: `

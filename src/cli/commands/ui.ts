@@ -10,7 +10,7 @@ export const ui: CommandDefinition<UiFlags> = {
   summary: "show runs in the browser, live and past",
   description:
     "Serves the web UI for local runs or a cluster (--masters) until stopped. Prints a " +
-      "one-time sign-in link.",
+    "one-time sign-in link.",
   usage: "[options]",
   options: [
     new Option("--open", "open the web UI in the browser"),
@@ -18,10 +18,7 @@ export const ui: CommandDefinition<UiFlags> = {
       "--listen <HOST:PORT>",
       "the address to listen on (default: 127.0.0.1:7079, or the next free port)",
     ),
-    new Option(
-      "--advertise <URL>",
-      "the public URL of the web UI, behind a reverse proxy",
-    ),
+    new Option("--advertise <URL>", "the public URL of the web UI, behind a reverse proxy"),
     new Option(
       "--metrics-token <FILE>",
       "a file with the token for /metrics (default: metrics-token in --certs)",

@@ -39,10 +39,7 @@ export const worker: CommandDefinition<WorkerFlags> = {
       "--advertise <HOST:PORT>",
       "the address that other workers use, if different from --listen",
     ),
-    new Option(
-      "--name <NAME>",
-      "a unique worker name (default: the machine's name and the port)",
-    ),
+    new Option("--name <NAME>", "a unique worker name (default: the machine's name and the port)"),
     new Option(
       "--host <NAME>",
       "this machine's name in located(), which places tasks near their input",

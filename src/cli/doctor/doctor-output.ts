@@ -72,10 +72,7 @@ function wholeOutput(path: string): string {
 function outputLines(folder: string, { manifest, problems }: CheckedOutput): Line[] {
   const facts: Line[] = [[span(spellOneLine(folder), "strong")], [], ...manifestLines(manifest)];
   if (problems.length === 0) {
-    return [
-      ...facts,
-      [span("All sizes and checksums match: this is what the job wrote.", "good")],
-    ];
+    return [...facts, [span("All sizes and checksums match: this is what the job wrote.", "good")]];
   }
   const more = problems.length - PROBLEMS_MAX;
   return [

@@ -20,7 +20,7 @@ const DEPTH_MAX = 5;
 const UNFIT_CELL = /^Cannot read the row (.*?) of (.*?): the column (.*)/m;
 const FINAL_GUESS =
   `Column types are inferred from the first ${ROWS_TRIED} records. A later cell of another ` +
-    "type is a bad record: with --skip-bad-records or --detach, the run does not start again.";
+  "type is a bad record: with --skip-bad-records or --detach, the run does not start again.";
 
 type Declare = (columns: readonly PeekedColumn[]) => Pick<EvalInput, "call" | "record">;
 

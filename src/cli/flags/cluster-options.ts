@@ -11,8 +11,7 @@ import { DEFAULT_TIMEOUTS, STATUS_TIMEOUTS } from "../../cluster/client/leader-t
 export const ON_A_CLUSTER = "On a cluster:";
 
 /** The exit codes of a command that asks the cluster and prints the answer. */
-export const CLUSTER_EXIT_CODES =
-  "Exit codes: 0 done, 2 usage error, 3 cluster unreachable.";
+export const CLUSTER_EXIT_CODES = "Exit codes: 0 done, 2 usage error, 3 cluster unreachable.";
 
 /** The default of `--wait` for a command that asks once. */
 export const WAIT_ONCE = durationInWords(DEFAULT_TIMEOUTS.answerMs);

@@ -57,7 +57,9 @@ export function readSparkCall(
   const inputs = operands.slice(0, operands.length - submit.length);
   const own = submit.find((word) => /^(-o|--output)$/.test(word));
   if (submit.length > operands.length || own !== undefined) {
-    throw usage('All arguments after "--" go to spark-submit. Name the job, INPUT and -o before it.');
+    throw usage(
+      'All arguments after "--" go to spark-submit. Name the job, INPUT and -o before it.',
+    );
   }
   const mode =
     sparkOption(submit, "--deploy-mode") ?? sparkSetting(submit, "spark.submit.deployMode");

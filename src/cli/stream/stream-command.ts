@@ -130,8 +130,10 @@ function scriptOf(role: "mapper" | "combiner" | "reducer", flags: StreamFlags): 
   if (role !== "mapper" && /^org\.apache\.hadoop\..*\.IdentityReducer$/.test(command))
     return undefined;
   if (command === "aggregate")
-    throw usage("Sheaf does not support Hadoop's aggregate package. Name a script that adds up the " +
-      "values.");
+    throw usage(
+      "Sheaf does not support Hadoop's aggregate package. Name a script that adds up the " +
+        "values.",
+    );
   if (!JAVA_CLASS.test(command)) return command;
   const advice = command.endsWith(".IdentityMapper") ? "Write: -mapper cat" : "Name a command.";
   throw usage(`The ${role} ${command} is a Java class, which Sheaf cannot run. ${advice}`);

@@ -127,5 +127,8 @@ async function fetchBundle(cluster: Cluster, job: JobId, hash: string): Promise<
   const options = { deadlineMs: BUNDLE_MS };
   const bytes = await joinChunks(stub(workerService, leader).getBundle(hash, options));
   if (bundleHash(bytes) === hash) return bytes;
-  throw new SheafError("MESSAGE_INVALID", "The job's code was corrupted in transit from the master.");
+  throw new SheafError(
+    "MESSAGE_INVALID",
+    "The job's code was corrupted in transit from the master.",
+  );
 }

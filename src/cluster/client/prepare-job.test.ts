@@ -13,7 +13,7 @@ test("too many inputs are refused before anything is sent", async () => {
     code: "USAGE",
     message:
       "Cannot send the job's inputs to a cluster: there are 200,000 of them, and 100,000 is " +
-        "the limit. Name a folder or a glob instead.",
+      "the limit. Name a folder or a glob instead.",
   };
   await expect(prepare(inputs)).rejects.toMatchObject(error);
 });

@@ -15,7 +15,8 @@ export async function runOnMasters(job: JobSource, options: ClusterOptions): Pro
   refuseBundledSheaf();
   const cwd = options.cwd ?? process.cwd();
   const addresses = readMasterList("masters", [options.masters].flat().join());
-  if (addresses.length === 0) throw usage('masters is empty. Specify at least one, as "HOST:PORT".');
+  if (addresses.length === 0)
+    throw usage('masters is empty. Specify at least one, as "HOST:PORT".');
   const identity = readIdentity(options, process.env, cwd);
   const cluster = new Cluster({ addresses, ...identity, timeouts: DEFAULT_TIMEOUTS });
   let hasEnded = false;

@@ -40,7 +40,9 @@ export function endingOf(
 ): string | undefined {
   if (partEndings !== true || sink !== undefined) return undefined;
   if (/^(?!gz$)[a-z0-9]{1,16}$/.test(ending)) return ending;
-  throw usage(`An output format cannot have the extension "${ending}": write it as "csv" or "avro".`);
+  throw usage(
+    `An output format cannot have the extension "${ending}": write it as "csv" or "avro".`,
+  );
 }
 
 /** How the parts are joined. */

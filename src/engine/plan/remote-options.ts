@@ -11,9 +11,9 @@ export interface ClusterOptions
   extends Omit<RunOptions, "slots" | "inline" | "audit" | "workDirectory"> {
   /** Some or all masters, each as `HOST:PORT`. */
   readonly masters: string | readonly string[];
-  /** The folder with the client's certificate. By default that of `SHEAF_CERTS`. */
+  /** The folder with the client's certificate. Defaults to `SHEAF_CERTS`. */
   readonly certs?: string;
-  /** The file with the cluster's token. By default the token is that of `SHEAF_TOKEN`. */
+  /** The file with the cluster's token. The token defaults to `SHEAF_TOKEN`. */
   readonly tokenFile?: string;
   /** Variables for `process.env` in the job's tasks. */
   readonly environment?: Readonly<Record<string, string>>;
@@ -21,7 +21,7 @@ export interface ClusterOptions
   readonly priority?: number;
   /** The share of map tasks that complete before reduce tasks start. */
   readonly slowStart?: number;
-  /** With false, no second attempt runs beside a slow one. */
+  /** Set to false to disable speculative execution of slow tasks. */
   readonly backups?: boolean;
 }
 
@@ -73,8 +73,10 @@ export function checkRemoteOptions(given: object, place: keyof typeof OWN): RunO
     }
   }
   if (others.output === undefined) {
-    throw usage("A job on other machines needs an output that they can all access, even to return " +
-      "records.");
+    throw usage(
+      "A job on other machines needs an output that they can all access, even to return " +
+        "records.",
+    );
   }
   for (const row of SETTINGS.filter(({ name }) => others[name] !== undefined)) {
     if (place === "cluster" ? "notOnCluster" in row : row.notOnSpark !== undefined) {

@@ -103,7 +103,11 @@ function spellingOf({ decimal, leadingZeros, dates, booleans, empty }: CsvOption
   const [yes, no] = booleans ?? [];
   const areWords = [yes, no].every((word) => typeof word === "string" && word.trim() !== "");
   if (booleans !== undefined && (!areWords || booleans.length !== 2)) {
-    throw refused("booleans", booleans, 'it must list the words for true and false, such as ["yes", "no"]');
+    throw refused(
+      "booleans",
+      booleans,
+      'it must list the words for true and false, such as ["yes", "no"]',
+    );
   }
   if (
     empty !== undefined &&

@@ -4,7 +4,7 @@
 
 import type { ColumnValue, TypeName } from "../../types/type-names.ts";
 
-/** The type of a column. With a question mark, cells may be empty, and are `undefined` then. */
+/** The type of a column. With a question mark, cells may be empty, and are then `undefined`. */
 export type CsvColumnType = TypeName | `${TypeName}?`;
 
 /** A column of `csv({ columns })` that has a different name in the file. */
@@ -24,7 +24,7 @@ export type CsvValue<C> = ColumnValue<C>;
 export interface CsvOptions {
   /** The character between fields: `"\t"` for TSV; `"blanks"` for any number of blanks. */
   readonly separator?: string;
-  /** The character around fields, or false if quotes are text. */
+  /** The quote character, or false to disable quoting. */
   readonly quote?: string | false;
   /**
    * The character that escapes a quote inside a quoted field, if quotes are not doubled: `"\\"`;
@@ -38,30 +38,30 @@ export interface CsvOptions {
   readonly header?: boolean | number | "first";
   /** Whether each row begins with a cell that the header does not name, as R writes it. */
   readonly rowNames?: boolean;
-  /** If true, cells that a row lacks at its end are empty, and cells beyond the header are left. */
+  /** If true, missing trailing cells are empty, and extra cells are ignored. */
   readonly ragged?: boolean;
-  /** What the lines of comments begin with, such as `"#"`; false if there are none. */
+  /** The comment prefix, such as `"#"`; false if there are none. */
   readonly comment?: string | false;
-  /** Whether rows with a label such as `Total` or `North Total` are passed over or read. */
+  /** Whether rows with a label such as `Total` or `North Total` are skipped or read. */
   readonly totals?: "skip" | "keep";
   /**
-   * Further lines to pass over, such as `/^Printed by/`. With false, repeated headers, units, lines
+   * Additional lines to skip, such as `/^Printed by/`. With false, repeated headers, units, lines
    * of dashes and footers are read as rows.
    */
   readonly skip?: RegExp | false;
   /** The encoding of the files, as a `TextDecoder` label: `"windows-1252"`. */
   readonly encoding?: string;
-  /** The character before a fraction. */
+  /** The decimal separator. */
   readonly decimal?: "." | ",";
   /** If false, a cell such as `01067` is a bad record unless its column is a `"string"`. */
   readonly leadingZeros?: boolean;
   /** The order of the day and the month in dates such as 01/02/2024. */
   readonly dates?: "dd/mm/yyyy" | "mm/dd/yyyy" | "yy/mm/dd";
-  /** The zone of timestamps that name none, such as `"Europe/Berlin"`; UTC by default. */
+  /** The zone for timestamps without one, such as `"Europe/Berlin"`; UTC by default. */
   readonly timeZone?: string;
   /** The words for true and for false, in any case. */
   readonly booleans?: readonly [string, string];
-  /** The texts that stand for an empty cell, besides the empty text. */
+  /** Additional strings that represent a missing value. */
   readonly empty?: readonly string[];
   /** If true, rows also have the columns that `columns` does not name, as strings. */
   readonly others?: boolean;

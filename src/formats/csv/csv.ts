@@ -32,16 +32,16 @@ import { rowSchema } from "./rows/schema-rows.ts";
  * - `csv({ columns })` names the columns that the job needs, with their types, and gives them as
  *   values of these types. Other columns are not decoded.
  * - `csv(schema)` gives each row to a schema (any Standard Schema that validates synchronously:
- *   valibot, zod, arktype, ...) as texts by column name, and `map` gets what the schema returns.
- * - `csv()` gives all columns as texts. A column without a name has its number, from 1.
+ *   valibot, zod, arktype, ...) as strings by column name, and `map` gets what the schema returns.
+ * - `csv()` gives all columns as strings. A column without a name has its number, from 1.
  *
  * | type | cells |
  * | --- | --- |
  * | `"string"` | any text |
- * | `"int"` | whole numbers up to 2^53; larger ones are `"bigint"` or `"string"` |
+ * | `"int"` | integers up to 2^53; larger ones are `"bigint"` or `"string"` |
  * | `"number"` | `1234.5`, `1,234.50`, `1.234,5`, `-1`, `12-`, `(12)`, `1e5`, `$5`, `5,00 €` |
  * | `"float"` | the same |
- * | `"bigint"` | whole numbers of any size |
+ * | `"bigint"` | integers of any size |
  * | `"boolean"` | `true`/`false`, `yes`/`no`, `1`/`0`, `ja`/`nein`, `oui`/`non`, ... |
  * | `"date"` | `2024-03-15`, `15.03.2024`, `3/15/2024`, `15 Mar 2024`, `20240315` |
  * | any other {@link TypeName} | `"decimal(18,2)"` as numbers, `"day"` as dates, `"bytes"` as base64 |
@@ -49,12 +49,12 @@ import { rowSchema } from "./rows/schema-rows.ts";
  * A number that would lose digits is a bad record; only `"float"` rounds it, as JavaScript does. A
  * date may have a time, and is in `timeZone` or UTC unless it names a zone: `+01:00`, `CET`, `PDT`.
  *
- * With a question mark, as in `"int?"`, a cell may be empty and is `undefined` then. In other
+ * With a question mark, as in `"int?"`, a cell may be empty and is then `undefined`. In other
  * columns an empty cell is a bad record. `NULL`, `NA`, `n/a`, `NaN` and the like are empty cells
  * too; in a string column, only unquoted `NULL` and `\N` are. Amounts with a currency are numbers
  * if the whole column has the same currency.
  *
- * A column is found by its name, whatever the case, blanks and underscores: `orderDate` is `Order
+ * A column is found by its name, ignoring case, spaces and underscores: `orderDate` is `Order
  * Date`. `{ column: "Total (EUR)", type: "number" }` reads a column with another name in the file,
  * and `{ column: 3, type: "number" }` reads the third. The files of an input may have their columns
  * in different orders.
@@ -63,20 +63,21 @@ import { rowSchema } from "./rows/schema-rows.ts";
  * formats are detected from the first 64 KiB of each file, or from its first three rows if these
  * are longer. The run prints what it found in the first file. Options override the detection. If a
  * value is ambiguous, such as 01/02/2024, the run ends with a message that names the option. If
- * a file begins with ASCII only, its first other text shows the encoding. That text must be in the
- * first 1 GiB of an uncompressed file (64 MiB if it is remote); otherwise the file counts as UTF-8.
+ * a file begins with ASCII only, its first non-ASCII text determines the encoding. That text must
+ * be in the first 1 GiB of an uncompressed file (64 MiB if it is remote); otherwise the file counts
+ * as UTF-8.
  *
- * A file without a header has the columns of the first file, if it has as many. The name of a
- * folder, such as `day=2026-01-31`, gives a column to the files in it that do not have it.
+ * A file without a header has the columns of the first file, if it has as many. A Hive partition
+ * folder such as `day=2026-01-31` adds that column to files that lack it.
  *
  * Line breaks and separators within quotes belong to their field, and a file may still be cut into
- * splits of any size. Empty rows are passed over. So are titles, comments, repeated headers, units,
+ * splits of any size. Empty rows are skipped. So are titles, comments, repeated headers, units,
  * lines of dashes, footers and a row of totals; the run counts these (`CSV_TITLE_LINES` and
  * others), and its summary names the option that reads them.
  *
  * Bad records: `RECORD_INVALID` for a row with too many or too few fields, for a cell that is not
  * of its type, for a quote that is not closed, for a later header with other columns, and for a row
- * that the schema refuses;
+ * that the schema rejects;
  * `RECORD_TOO_LARGE` for a row longer than `rowBytesMax`.
  *
  * @throws SheafError `JOB_INVALID` for unknown or invalid options.

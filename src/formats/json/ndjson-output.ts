@@ -46,9 +46,9 @@ export interface NdjsonRecord<K, V> {
  *
  * Values that JSON cannot represent are converted: a bigint to a string of digits, a `Uint8Array`
  * to base64, a Date to ISO 8601, a Set and other typed arrays to an array, a Map to an array of
- * pairs, a RegExp and an Error to their texts; undefined, functions, NaN and the infinities to
+ * pairs, a RegExp and an Error to strings; undefined, functions, NaN and the infinities to
  * null. Fields that are undefined or functions are omitted. An object whose data JSON would not
- * show, such as a Promise or an instance whose fields are all private, is refused.
+ * show, such as a Promise or an instance whose fields are all private, is rejected.
  *
  * @throws SheafError `JOB_INVALID` for an unknown option, or for `only` together with `record`.
  * @example

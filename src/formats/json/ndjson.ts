@@ -37,9 +37,8 @@ export interface NdjsonOptions {
    */
   readonly each?: "line" | "value" | "element";
   /**
-   * The array that holds the records, if a file is an object: its name, or the names that lead to
-   * it from the outside in, such as `["response", "docs"]`. Not needed if there is only one such
-   * array.
+   * The array that holds the records, if a file is an object: its name, or its path, such as
+   * `["response", "docs"]`. Not needed if there is only one such array.
    */
   readonly array?: string | readonly string[];
   /**
@@ -73,11 +72,11 @@ type AnyOptions = NdjsonOptions & ColumnOptions & { readonly columns?: unknown }
  *
  * A file that is not NDJSON is read by one map task, as a stream, so it may have any size. A file
  * with a single line is NDJSON, unless its value is an array of objects and the file is not named
- * `.ndjson`, `.jsonl` or `part-...`. So an object on one line is one record, also if it holds an
+ * `.ndjson`, `.jsonl` or `part-...`. So an object on one line is one record, even if it contains an
  * array: `ndjson({ array: "data" })` reads the elements.
  *
- * Integers beyond 2^53 - 1, such as ids, come as bigint, because a number would round them; see
- * `bigIntegers`. `NaN`, `Infinity` and `-Infinity`, which Python writes, are numbers.
+ * Integers beyond 2^53 - 1, such as ids, are returned as bigint, because a number would round them;
+ * see `bigIntegers`. `NaN`, `Infinity` and `-Infinity`, which Python writes, are numbers.
  *
  * With a schema (any Standard Schema that validates synchronously: valibot, zod, arktype, ...) each
  * value is checked, and `map` gets the value that the schema returns. Without a schema,
@@ -85,13 +84,14 @@ type AnyOptions = NdjsonOptions & ColumnOptions & { readonly columns?: unknown }
  *
  * `ndjson({ columns })` names the properties that the job needs, with their types, and gives an
  * object with these. It is several times as fast, because the others are not decoded. Types are
- * `"string"`, `"int"` (a whole number), `"number"`, `"float"` (a number that may lose digits),
+ * `"string"`, `"int"` (an integer), `"number"`, `"float"` (a number that may lose digits),
  * `"bigint"`, `"boolean"`, and `"json"` for any value. With a question mark, as in `"int?"`, a
  * property that is missing or `null` is `undefined`, and so is `NaN` for a type that cannot hold
- * it. If a record lacks `userId`, another spelling counts, such as `user_id` or `User ID`, or else
- * a folder of the path, such as `user_id=7/`. `{ column: "uid", type: "int" }` reads exactly
- * this property, under another name. Values of `mongoexport` such as `{"$numberLong": "7"}`, `$oid`
- * and `$date` are read as the type says: a date is ISO 8601 as a string, or else milliseconds.
+ * it. If a record lacks `userId`, it falls back to another spelling, such as `user_id` or
+ * `User ID`, or else a folder of the path, such as `user_id=7/`. `{ column: "uid", type: "int" }`
+ * reads exactly this property, under another name. Values of `mongoexport` such as
+ * `{"$numberLong": "7"}`, `$oid` and `$date` are read as the type says: a date is ISO 8601 as a
+ * string, or else milliseconds.
  *
  * Dates, decimals and the other {@link TypeName}s are read from strings or numbers. A timestamp
  * without an offset is in `timeZone`, or else in UTC. With `others: true`, the records keep the

@@ -126,9 +126,7 @@ function fieldOf(
   const [column, ...others] = columnIndexes(field.column, names).map((index) => columns[index]!);
   if (others.length > 0) {
     const count = others.length + 1;
-    throw refused(
-      `has ${count} columns that "${field.column}" may mean: use the exact name.`,
-    );
+    throw refused(`has ${count} columns that "${field.column}" may mean: use the exact name.`);
   }
   if (column !== undefined) {
     const convert = conversionTo(field.kind, column.type);

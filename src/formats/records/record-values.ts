@@ -54,7 +54,11 @@ function kindOfObject(value: object, field: string): ValueKind {
   if (Array.isArray(value)) return "list";
   if (value instanceof Date) {
     if (!Number.isNaN(value.getTime())) return "date";
-    throw unwritable(value, field, "it is an invalid date. Correct it, or make it undefined, with map().");
+    throw unwritable(
+      value,
+      field,
+      "it is an invalid date. Correct it, or make it undefined, with map().",
+    );
   }
   if (value instanceof Decimal) return "decimal";
   if (value instanceof Uint8Array) return "bytes";

@@ -42,7 +42,7 @@ export interface SinkOutputOptions<K, V> {
  * the same records. So each record is written once if the sink does two things in one transaction:
  * it stores `part.id` beside the rows, and writes nothing if that id is there already.
  *
- * @throws SheafError `JOB_INVALID` for wrong options.
+ * @throws SheafError `JOB_INVALID` for invalid options.
  * @example
  * ```ts
  * import { defineJob, int, sinkOutput, string, sum, text, words } from "sheaf";

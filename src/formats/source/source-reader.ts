@@ -14,7 +14,7 @@ import { pieceOf } from "./piece.ts";
 export interface SourcePosition<P> extends Position {
   /** The piece that the record comes from. */
   readonly piece: P;
-  /** The piece as JSON, cut to 200 characters. */
+  /** The piece as JSON, truncated to 200 characters. */
   readonly path: string;
   /** The index of the piece in the list, from 0. */
   readonly fileIndex: number;

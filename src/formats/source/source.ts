@@ -35,7 +35,7 @@ export interface SourcePieces<P> {
    */
   readonly locate?: (piece: P) => readonly string[];
   /**
-   * A text that changes whenever the records of a piece do, such as the time of a table's last
+   * A string that changes whenever the records of a piece do, such as the time of a table's last
    * change. A run with a cache keeps a piece only if it has a version.
    */
   readonly version?: (piece: P) => string | Promise<string>;

@@ -315,11 +315,17 @@ describe("text", () => {
         { encoding: "utf-7" },
         'text() cannot take encoding "utf-7": it must be a TextDecoder label',
       ],
-      [{ invalid: "skip" }, 'text() cannot take invalid "skip": it must be one of "error", "replace".'],
+      [
+        { invalid: "skip" },
+        'text() cannot take invalid "skip": it must be one of "error", "replace".',
+      ],
       [{ maxLine: 3 }, 'text() has no option "maxLine".'],
       [{ as: "bytes", encoding: "latin1" }, 'text({ as: "bytes" }) has no option "encoding".'],
       [{ exact: "yes" }, 'text() cannot take exact "yes": it must be true or false.'],
-      [{ lineBytesMax: 0 }, "text() cannot take lineBytesMax 0: it must be an integer number of bytes"],
+      [
+        { lineBytesMax: 0 },
+        "text() cannot take lineBytesMax 0: it must be an integer number of bytes",
+      ],
       [{ lineBytesMax: 1e12 }, "from 1 to 268,435,456 (256 MB)."],
     ];
     for (const [options, message] of wrong) {

@@ -89,8 +89,8 @@ export interface TextBytesOptions {
  * A line ends with LF or CRLF, which are not part of the value; the last line may have no line
  * ending. If the first 64 KiB of a file have CRs and no LF, as old Macs and Excel for Mac write
  * text, each CR ends a line too. A UTF-8 byte order mark at the start of a file is not part of the
- * first line, unless the encoding is latin1. Lines in UTF-16 come as UTF-8. With `exact`, only LF
- * ends a line, and all other bytes are part of it.
+ * first line, unless the encoding is latin1. Lines in UTF-16 are returned as UTF-8. With `exact`,
+ * only LF ends a line, and all other bytes are part of it.
  *
  * The content of a file decides how it is read, not its name. Compressed files are decompressed
  * (gzip, zstd, bzip2, xz, lz4, snappy, brotli), and a tar or zip archive is read as the files in
@@ -102,16 +102,17 @@ export interface TextBytesOptions {
  *
  * With `matching`, `map` gets only the lines for which `matching.test(line)` is true. Each line is
  * searched from its beginning. With the flag `y`, a match must begin there. The option is several
- * times faster than a test in `map` if every match contains a fixed text, as for `/ERROR|FATAL/`
- * and `/status=5\d\d/`. Lines that cannot be decoded are bad records, because it is unknown whether
- * they match.
+ * times faster than a test in `map` if every match contains a literal string, as for
+ * `/ERROR|FATAL/` and `/status=5\d\d/`. Lines that cannot be decoded are bad records, because it is
+ * unknown whether they match.
  *
  * Records need not be lines. With `delimiter`, a record ends where this text is; an LF in it stands
  * for CRLF too. With `firstLine`, a record begins with each line in which the pattern is found, and
- * has all lines up to the next one: a log entry with its stack trace, a mail of a mailbox (`/^From
- * /`), a sequence in FASTA (`/^>/`). The lines before the first match are a record, too. Line ends
- * within a record come as LF, unless it is read as bytes. `matching` and `lineBytesMax` then apply
- * to whole records. With `exact`, nothing is left out or changed but the delimiter.
+ * has all lines up to the next one: a log entry with its stack trace, a message in an mbox file
+ * (`/^From /`), a sequence in FASTA (`/^>/`). The lines before the first match are a record, too.
+ * Line ends within a record are returned as LF, unless it is read as bytes. `matching` and
+ * `lineBytesMax` then apply to whole records. With `exact`, nothing is left out or changed but the
+ * delimiter.
  *
  * The lines of a WARC file are cut into splits between its records, so that a job may remember the
  * header of a record while it reads the content.
@@ -122,8 +123,8 @@ export interface TextBytesOptions {
  * Bad records: `RECORD_INVALID` for a line that is not valid in its encoding, `RECORD_TOO_LARGE`
  * for a line longer than `lineBytesMax`.
  *
- * @throws SheafError `JOB_INVALID` for unknown or invalid options, and for options that exclude
- *   each other.
+ * @throws SheafError `JOB_INVALID` for unknown or invalid options, and for mutually exclusive
+ * options.
  * @example
  * ```ts
  * import { defineJob, int, string, sum, text } from "sheaf";

@@ -23,7 +23,7 @@ export interface WarcRecord {
   /** The media type of the content, such as `text/html`: in lower case, without parameters. */
   readonly contentType: string;
   /**
-   * The content, without the compression and the chunks in which the server sent it. Throws
+   * The content, dechunked and decompressed. Throws
    * `RECORD_INVALID` if they are damaged.
    */
   readonly bytes: Uint8Array;

@@ -16,7 +16,7 @@ import type { WarcRecord } from "./warc-record.ts";
 export interface WarcOptions {
   /**
    * Read only records of these types, such as `["response"]`; all types by default. Other records
-   * are passed over without being held in memory.
+   * are skipped without being held in memory.
    */
   readonly types?: readonly string[];
   /**
@@ -35,7 +35,7 @@ export interface WarcOptions {
  * has many files.
  *
  * Bad records: `RECORD_INVALID` for a record without a valid header, for one of any type that is
- * cut at the end of its file, and for a damaged body whose `bytes` or `text` the job reads;
+ * truncated at the end of its file, and for a damaged body whose `bytes` or `text` the job reads;
  * `RECORD_TOO_LARGE` for one longer than `recordBytesMax`.
  *
  * @throws SheafError `JOB_INVALID` for unknown or invalid options.
@@ -66,7 +66,9 @@ export function warc(options: WarcOptions = {}): InputFormat<Position, WarcRecor
     FILE_BYTES_MAX,
   );
   if (types !== undefined && !isListOfTexts(types)) {
-    throw jobInvalid(`warc() cannot take types ${show(types)}: it must be an array such as ["response"].`);
+    throw jobInvalid(
+      `warc() cannot take types ${show(types)}: it must be an array such as ["response"].`,
+    );
   }
   const settings = { types: types && new Set(types), recordBytesMax };
   return {

@@ -62,8 +62,8 @@ export interface FilesBytesOptions {
  * Bad records: `RECORD_INVALID` for a file that is not valid UTF-8, `RECORD_TOO_LARGE` for one
  * larger than `fileBytesMax`.
  *
- * @throws SheafError `JOB_INVALID` for unknown or invalid options, and for options that exclude
- *   each other.
+ * @throws SheafError `JOB_INVALID` for unknown or invalid options, and for mutually exclusive
+ * options.
  * @example
  * ```ts
  * import { defineJob, files, identity, string } from "sheaf";

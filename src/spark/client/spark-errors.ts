@@ -38,7 +38,8 @@ export function noSparkSubmit(): SheafError {
 export function notStarted(printed: string): SheafError {
   // This line is followed by the whole help of spark-submit.
   const [, refusal] = /^Error: (.*)\n[\s\S]*^Usage: spark-submit/m.exec(printed) ?? [];
-  if (refusal !== undefined) return usage(`spark-submit rejected the arguments after "--": ${refusal}`);
+  if (refusal !== undefined)
+    return usage(`spark-submit rejected the arguments after "--": ${refusal}`);
   const advice = MISSING.find(([pattern]) => pattern.test(printed))?.[1];
   if (advice !== undefined) return usage(withCause(advice, printed));
   const message = withCause("Cannot start Spark:", printed);

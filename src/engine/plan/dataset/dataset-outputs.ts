@@ -79,9 +79,7 @@ export function planOutputs(stated: readonly StatedOutput[], named: NamedOutput)
   const destinations = stated.map((output): Destination => {
     const plain = { name: output.name, partitionBy: [], schema: output.schema, needsShapes: false };
     if (named.asRecords === true && (output.name !== "" || output.how !== undefined)) {
-      throw usage(
-        "The program calls write(), but no output was given. Give run() an output.",
-      );
+      throw usage("The program calls write(), but no output was given. Give run() an output.");
     }
     if (named.asRecords === true) return { ...plain, format: "records", isOneFile: false };
     if (output.name !== "" && name.isFile) {

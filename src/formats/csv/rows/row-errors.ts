@@ -35,8 +35,7 @@ export function unclosedQuote(row: BadRow, quote: number): SheafError {
     why: `the quote that opens ${placeOf(row, quote)} is not closed ${where}`,
     advice:
       escapeAdvice(buffer.toString("latin1", quote, Math.max(quote, row.end)), grammar) ??
-      "Close it, double any quote inside quotes, or disable quoting: " +
-        "csv({ quote: false }).",
+      "Close it, double any quote inside quotes, or disable quoting: " + "csv({ quote: false }).",
   });
 }
 

@@ -47,7 +47,7 @@ export interface CsvRows<K, V, Names extends readonly string[]> extends CsvStyle
  * A cell is text, a number, a boolean, a Date (ISO 8601, in UTC) or null, which leaves it empty.
  * With `spreadsheet: true`, the file can be opened in Excel, and no text in it becomes a formula.
  *
- * @throws SheafError `JOB_INVALID` for wrong options.
+ * @throws SheafError `JOB_INVALID` for invalid options.
  * @example
  * ```ts
  * import { csvOutput, defineJob, int, string, sum, text, tuple, words } from "sheaf";

@@ -32,12 +32,12 @@ export interface ParquetRows<K, V, Columns extends ParquetOutputColumns> {
 /**
  * Writes Parquet files, which DuckDB, pandas, Spark and others read. `columns` names the fields of
  * the key and then those of the value, and their codecs give the types: `int()` and `bigint()` are
- * whole numbers of 64 bits, `date()` is a time in UTC, and lists and objects are JSON.
+ * 64-bit integers, `date()` is a time in UTC, and lists and objects are JSON.
  *
  * For custom columns, `columns` gives the type of each, and `row` returns the values. Memory holds
  * one row group of at most 100,000 rows or 16 MB.
  *
- * @throws SheafError `JOB_INVALID` for wrong options.
+ * @throws SheafError `JOB_INVALID` for invalid options.
  * @example
  * ```ts
  * import { defineJob, int, parquetOutput, string, sum, text, tuple, words } from "sheaf";

@@ -243,10 +243,7 @@ describe("text() with records of several lines", () => {
   test("refuses contradictory options", () => {
     const wrong: [object, string][] = [
       [{ delimiter: "\n\n", firstLine: /^a/ }, "text() takes delimiter or firstLine, not both."],
-      [
-        { delimiter: "" },
-        "text() cannot take delimiter '': it must be a non-empty string.",
-      ],
+      [{ delimiter: "" }, "text() cannot take delimiter '': it must be a non-empty string."],
       [{ delimiter: /a/ }, "text() cannot take delimiter"],
       [{ firstLine: "a" }, "text() cannot take firstLine"],
       [{ delimiter: "é", encoding: "shift_jis" }, "text() cannot find the delimiter"],

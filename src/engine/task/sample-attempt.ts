@@ -17,7 +17,7 @@ import type { AttemptEnvironment } from "./map/map-attempt.ts";
 import { groupEndFunction } from "./partition.ts";
 import { openReader } from "./read/open-reader.ts";
 import { isCausedByRecord } from "./record-failure.ts";
-import type { SampleTaskSpec } from "./task-spec.ts";
+import type { SampleTaskSpec, SampleWindow } from "./task-spec.ts";
 
 /** The maximum number of records that are sampled from one window (a piece of the input). */
 const WINDOW_RECORDS_MAX = 1000;
@@ -62,12 +62,13 @@ export async function sampleKeys(
 ): Promise<Uint8Array[]> {
   const skip = new Set(spec.skip.map(({ ordinal }) => ordinal));
   let steps = 0;
-  for (const { split, stride } of spec.windows) {
+  /** Returns whether a record begins in the window. */
+  const read = async ({ split, stride }: SampleWindow, recordsMax: number): Promise<boolean> => {
+    let left = recordsMax * stride;
     const onAlive = split.sizeBytes <= CHECKED_BYTES_MAX ? () => progress.showAlive() : undefined;
     const reader = openReader(formatOf(split), split, { fetchRun, onAlive });
     const before = sample.count;
     try {
-      let left = WINDOW_RECORDS_MAX * stride;
       while (left > 0 && (await reader.fill())) {
         for (; left > 0; left--) {
           if (progress.pacer?.isDue()) await progress.pacer.pause();
@@ -91,8 +92,31 @@ export async function sampleKeys(
     } finally {
       reader.close();
     }
+    return left < recordsMax * stride;
+  };
+  const empty: number[] = [];
+  for (const [index, window] of spec.windows.entries())
+    if (!(await read(window, WINDOW_RECORDS_MAX))) empty.push(index);
+  // If records are larger than windows, the first one after each window stands for it.
+  for (const index of sample.count < spec.windows.length ? empty : []) {
+    const gap = gapAfter(spec.windows[index]!, spec.windows[index + 1]);
+    if (gap !== undefined) await read(gap, 1);
   }
   return sample.boundaries(spec.partitions);
+}
+
+/** The rest of a window's file, up to the next window. */
+function gapAfter(
+  { split }: SampleWindow,
+  next: SampleWindow | undefined,
+): SampleWindow | undefined {
+  const [own, other] = [split.segments.at(-1), next?.split.segments[0]];
+  if (own === undefined || own.run !== undefined || own.end === 0) return undefined;
+  const end = other?.file.index === own.file.index ? other.start : own.file.sizeBytes;
+  const segments = [{ ...own, start: own.end, end }];
+  return end > own.end
+    ? { split: { ...split, segments, sizeBytes: end - own.end }, stride: 1 }
+    : undefined;
 }
 
 /** Collects the emitted keys instead of writing map output. */

@@ -18,7 +18,7 @@ export type {
 } from "./api/dataset/dataset.ts";
 export type { By, FieldOf, Key, KeyPart, Order } from "./api/dataset/fields.ts";
 export { type FromOptions, from, resource, withParams } from "./api/dataset/from.ts";
-export type { Measure, Measures } from "./api/dataset/measures.ts";
+export type { Fold, Measure, Measures } from "./api/dataset/measures.ts";
 export { outputs } from "./api/dataset/write.ts";
 export type {
   Output,

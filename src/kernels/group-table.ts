@@ -28,6 +28,9 @@ const TRIAL_KEYS = 300_000;
 /** The list of codes takes at most 1 MiB, and a sixteenth of the table's room. */
 const CODES_MAX = 2 ** 18;
 
+/** From this size on, a table may be stale. Every so many keys are looked at for that. */
+const [STALE_BYTES_MIN, HIT_STRIDE] = [768 * 1024, 16];
+
 export class GroupTable {
   /** The address of the first entry. */
   readonly first: number;
@@ -41,6 +44,9 @@ export class GroupTable {
   keys = 0;
   /** Whether it was full, and nearly every key had a group of its own. */
   combinesLittle = false;
+  /** Of the keys that `noteHits` has looked at: all, and those whose entry was old. */
+  #hits = 0;
+  #oldHits = 0;
   readonly #bytes: Buffer;
   readonly #functions: Functions;
   readonly #numbers: Int32Array;
@@ -124,6 +130,22 @@ export class GroupTable {
     );
   }
 
+  /** Looks at the entries in `LIST.entries`, for `isStale`. */
+  noteHits(count: number): void {
+    const recent = this.end - SHRUNK_BYTES;
+    for (let i = 0; recent > this.first && i < count; i += HIT_STRIDE, this.#hits++)
+      if (this.#bytes.readInt32LE(LIST.entries + 4 * i) < recent) this.#oldHits++;
+  }
+
+  /**
+   * Whether keys repeat, but only soon, as in an input that is clustered by them. An empty table
+   * then combines as much, and stays in the processor's caches.
+   */
+  get isStale(): boolean {
+    const isLarge = this.end - this.first > STALE_BYTES_MIN;
+    return isLarge && this.count < 0.6 * this.keys && 1000 * this.#oldHits < this.#hits;
+  }
+
   #bitsFor(groups: number): number {
     return Math.max(32 - this.#numbers[SHIFT]!, 32 - Math.clz32(groups / LOAD_MAX));
   }
@@ -137,7 +159,7 @@ export class GroupTable {
   clear(bits: number = 32 - Math.clz32(Math.min(this.count, SHRUNK_BYTES / 16) / LOAD_MAX)): void {
     this.#numbers[END] = this.first;
     this.#numbers[COUNT] = 0;
-    this.keys = 0;
+    this.keys = this.#hits = this.#oldHits = 0;
     this.clears++;
     this.#freeSlots(Math.max(SLOT_BITS_MIN, bits));
   }

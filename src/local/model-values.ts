@@ -4,13 +4,8 @@ import { ExactSum } from "../api/aggregates/exact-sum.ts";
 import type { MeasureNode, Picker, SortOrder } from "../api/dataset/nodes.ts";
 import { compareUtf8 } from "../base/bytes/compare-utf8.ts";
 import { nanosOf } from "../base/fine-date.ts";
-import {
-  type Exact,
-  isExact,
-  plus,
-  totalOf,
-} from "../engine/query/operators/shuffle/exact-totals.ts";
-import { numberOf } from "../engine/query/operators/shuffle/fold.ts";
+import { numberOf } from "../engine/query/aggregates/aggregate.ts";
+import { type Exact, isExact, plus, totalOf } from "../engine/query/aggregates/exact/totals.ts";
 import { Decimal, decimalOf } from "../types/decimal.ts";
 
 export function picker(by: Picker): (record: unknown) => unknown {
@@ -165,5 +160,21 @@ export function measured(measure: MeasureNode, records: readonly unknown[]): unk
       return all.at(-1);
     case "list":
       return all;
+    case "minBy":
+    case "maxBy": {
+      const [keys, sign] = [records.map(picker(measure.key!)), measure.kind === "minBy" ? 1 : -1];
+      const rows = [...keys.keys()].filter((row) => !isMissing(keys[row]));
+      return all[rows.sort((a, b) => sign * compare(keys[a], keys[b]))[0] ?? -1];
+    }
+    case "fold": {
+      // Two halves are merged, so that a test also covers `merge`.
+      const [fold, half] = [measure.fold!, all.length >> 1];
+      const stateOf = (values: unknown[]) => values.reduce((a, b) => fold.add(a, b), fold.start());
+      const state =
+        half === 0
+          ? stateOf(all)
+          : fold.merge(stateOf(all.slice(0, half)), stateOf(all.slice(half)));
+      return fold.finish ? fold.finish(state) : state;
+    }
   }
 }

@@ -16,6 +16,7 @@ const LAYERS = [
     "shuffle",
     "task",
     "query/expressions",
+    "query/aggregates",
     "query/logical",
     "query/rules",
     "query/physical",
@@ -47,6 +48,7 @@ const PUBLIC = ["index.ts", "run.ts", "testing.ts"];
 /** Layers that take events and return effects: no clock, no randomness, no I/O. */
 const PURE = [
   "types",
+  "engine/query/aggregates",
   "engine/query/logical",
   "engine/query/rules",
   "engine/query/physical",
@@ -91,6 +93,16 @@ function layerOf(file: string): number {
 describe("the layers of src", () => {
   it("import only from lower layers", () => {
     const upward = internalImports().filter(({ from, to }) => layerOf(to) > layerOf(from));
+    expect(upward.map(({ from, to }) => `${from} -> ${to}`)).toEqual([]);
+  });
+
+  it("keep batches, vectors and the shuffle below the operators that use them", () => {
+    const order = ["encoding", "batches", "vectors", "shuffle"];
+    const rankOf = (file: string) => {
+      const folder = /^engine\/query\/operators\/([^/]+)\//.exec(file)?.[1];
+      return folder === undefined ? Number.NaN : [...order, folder].indexOf(folder);
+    };
+    const upward = internalImports().filter(({ from, to }) => rankOf(to) > rankOf(from));
     expect(upward.map(({ from, to }) => `${from} -> ${to}`)).toEqual([]);
   });
 

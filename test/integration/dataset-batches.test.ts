@@ -191,6 +191,9 @@ long("tables that are full, or that combine little, give the same bytes", async 
     "job.js": `${START} const one = table(); export default outputs({
       sums: table().groupBy("key").aggregate((of) => ({ v: of.sum("v"), n: of.countDistinct("id") })),
       ...Object.fromEntries([1, 2, 3, 4, 5, 6].map((n) => [\`ids\${n}\`, one.groupBy("id").count().filter((row) => row.count > 1)])),
+      // Its keys are clustered, so its table is emptied early.
+      runs: table().groupBy((row) => ({ run: Math.floor(row.id / 10) * 1e3 }))
+        .aggregate((of) => ({ n: of.countDistinct((row) => row.id % 9), v: of.sum("v") })).filter((row) => row.n !== 9),
       // Their states find no room for a table.
       wide: table().flatMap((row) => (row.id < 9000 ? [{ v: row.v }] : []))
         .aggregate((of) => Object.fromEntries(Array.from({ length: 250 }, (_, n) => [n, of.sum("v")]))),

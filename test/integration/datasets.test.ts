@@ -197,6 +197,47 @@ describe("--skip-bad-records", () => {
   });
 });
 
+describe("a user-defined aggregate", () => {
+  const folded = (add: string, finish = "(ids) => ids.size") =>
+    `orders.filter((it) => it.customer === 1).groupBy("customer").aggregate((of) => ({ n: of.fold("id", {
+      start: () => new Set(), add: ${add}, merge: (a, b) => new Set([...a, ...b]), finish: ${finish} }) }))`;
+
+  test("names or skips the record that it fails on", async () => {
+    const failing = folded("(ids, id) => ids.add(id === 50 ? id.no() : id)");
+    expect(await errorOf(failing)).toContain("50,1,12.5");
+    const { records } = await recordsOf(failing, { skipBadRecords: 1, mapTasks: 3 });
+    expect(records).toEqual([{ customer: 1, n: 14 }]);
+  });
+
+  test("must return its state, and names the group that it cannot finish", async () => {
+    expect(await errorOf(folded("(ids, id) => { ids.add(id); }"))).toContain("returned undefined");
+    expect(await errorOf(folded("(ids) => ids", "(ids) => ids.no()"))).toContain("the group 1");
+  });
+});
+
+describe("large records", () => {
+  test("are sorted into parts of similar sizes", async () => {
+    const lines = Array.from({ length: 24 }, (_, n) => `${(n * 7) % 24}`.padEnd(700_000 + n * 999));
+    using folder = folderOf(
+      'from(text(), { path: "a.txt" }).sortBy((it) => Number(it)).map((it) => it.trim())',
+      {
+        "a.txt": lines.join("\n"),
+      },
+    );
+    const { result } = await folder.run({ cwd: folder.path, inputs: [], partitions: 4 });
+    expect(result.parts.map(({ records }) => records)).toEqual([6, 6, 6, 6]);
+  });
+
+  test("of a top-k go to the shuffle early, and keep their order", async () => {
+    const { records, result } = await recordsOf(
+      'many(400).map((n) => ({ n, text: "x".repeat(1e5) })).sortBy((it) => -(it.n >> 2)).take(50).map((it) => it.n)',
+      { inputs: [] },
+    );
+    expect([records.length, ...records.slice(0, 5)]).toEqual([50, 396, 398, 397, 399, 392]);
+    expect(result.counters.task.MAP_OUTPUT_RECORDS).toBeGreaterThan(100);
+  });
+});
+
 describe("with little memory", () => {
   const options = { inputs: [], memoryBytes: MEMORY };
 

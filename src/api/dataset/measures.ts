@@ -1,6 +1,7 @@
 /**
  * Measures: what `aggregate` computes for each group. No result depends on how the input was
- * divided. This file has their types and their descriptions; `engine/query/operators/` computes them.
+ * divided. This file has their types and their descriptions; `engine/query/aggregates/` computes
+ * them.
  */
 
 import { show } from "../../base/wording/show.ts";
@@ -10,7 +11,7 @@ import { rememberDefinition } from "../defined-in.ts";
 import { checkNames } from "../format-options.ts";
 import { checkBy, checkFunction, wrongArgument } from "./arguments.ts";
 import type { By, Key, KeyPart, Missing, ValueOf } from "./fields.ts";
-import type { MeasureKind, MeasureNode } from "./nodes.ts";
+import type { FoldNode, MeasureKind, MeasureNode } from "./nodes.ts";
 
 /** One result for each group, as a method of {@link Measures} describes it. R is its type. */
 export interface Measure<R> {
@@ -30,7 +31,7 @@ type Present<V> = OrMissing<V, Exclude<V, Missing>>;
 
 /**
  * What `aggregate` hands to its function. As in SQL, `null` and `undefined` are passed over, except
- * by `first`, `last` and `list`. None is the result where there may be no record at all.
+ * by `first`, `last`, `list` and `fold`. None is the result where there may be no record at all.
  */
 export interface Measures<T, None = never> {
   /** The number of records, or of those for which `where` is true. */
@@ -65,6 +66,36 @@ export interface Measures<T, None = never> {
   last<const B extends By<T, unknown>>(by: B): Measure<ValueOf<T, B> | None>;
   /** The values of all records, in the order of the dataset; at most 32 MB for one group. */
   list<const B extends By<T, unknown>>(by: B): Measure<ValueOf<T, B>[]>;
+  /** The value of the first record with the least key. Records without a key are skipped. */
+  minBy<const B extends By<T, unknown>, const K extends By<T, Key>>(
+    value: B,
+    key: K,
+  ): Measure<OrMissing<ValueOf<T, K>, ValueOf<T, B>> | None>;
+  /** The same for the greatest key: `of.maxBy("status", "time")` is the latest status. */
+  maxBy<const B extends By<T, unknown>, const K extends By<T, Key>>(
+    value: B,
+    key: K,
+  ): Measure<OrMissing<ValueOf<T, K>, ValueOf<T, B>> | None>;
+  /** A user-defined aggregate of these values. */
+  fold<const B extends By<T, unknown>, State, R = State>(
+    by: B,
+    fold: Fold<ValueOf<T, B>, State, R>,
+  ): Measure<R>;
+}
+
+/**
+ * A user-defined aggregate, for `of.fold()`. Each task adds its values to a state, and the states
+ * are merged in the order of the dataset. Merging two states must equal adding all their values to
+ * one; otherwise the result depends on how the input was split, as a sum of fractions does. A state
+ * is anything that a record may be. `add` and `merge` may change it, but must have no other effect.
+ */
+export interface Fold<V, State, R = State> {
+  /** Returns a new state of no values. */
+  readonly start: () => State;
+  readonly add: (state: State, value: V) => State;
+  readonly merge: (earlier: State, later: State) => State;
+  /** Without it, the state is the result. */
+  readonly finish?: (state: State) => R;
 }
 
 interface MeasureObject extends Measure<unknown> {
@@ -73,27 +104,45 @@ interface MeasureObject extends Measure<unknown> {
 
 function method(kind: MeasureKind): (...given: unknown[]) => MeasureObject {
   const call = `of.${kind}()`;
-  return function measure(by, share, options) {
-    checkArity(call, arguments, kind === "quantile" ? 3 : 1);
+  return function measure(by, second, options) {
+    checkArity(
+      call,
+      arguments,
+      kind === "quantile" ? 3 : /^(minBy|maxBy|fold)$/.test(kind) ? 2 : 1,
+    );
     const site = {};
     rememberDefinition(site, measure);
     if (kind === "count") {
       const where = by === undefined ? undefined : checkFunction(call, by);
       return { kind: "measure", node: { kind, by: where, site } };
     }
-    if (kind !== "quantile")
-      return { kind: "measure", node: { kind, by: checkBy(call, by), site } };
+    const node = { kind, by: checkBy(call, by), site };
+    if (kind === "minBy" || kind === "maxBy")
+      return { kind: "measure", node: { ...node, key: checkBy(`The key of ${call}`, second) } };
+    if (kind === "fold") return { kind: "measure", node: { ...node, fold: checkFold(second) } };
+    if (kind !== "quantile") return { kind: "measure", node };
+    const share = second;
     if (typeof share !== "number" || !(share >= 0 && share <= 1)) {
       throw wrongArgument(call, "a share from 0 to 1, such as 0.5 for the median", share);
     }
     checkNames(call, options ?? {}, ["error"]);
-    return { kind: "measure", node: { kind, by: checkBy(call, by), share, site } };
+    return { kind: "measure", node: { ...node, share } };
   };
+}
+
+function checkFold(given: unknown): FoldNode {
+  const { start, add, merge, finish = start } = Object(given) as FoldNode;
+  if (![start, add, merge, finish].every((f) => typeof f === "function")) {
+    const wanted = "a value, and an object with the functions start, add, merge and perhaps finish";
+    throw wrongArgument("of.fold()", wanted, given);
+  }
+  checkNames("of.fold()", given as object, ["start", "add", "merge", "finish"]);
+  return given as FoldNode;
 }
 
 export const MEASURE_KINDS: readonly MeasureKind[] = [
   ...(["count", "countDistinct", "sum", "average", "standardDeviation", "quantile"] as const),
-  ...(["min", "max", "first", "last", "list"] as const),
+  ...(["min", "max", "first", "last", "list", "minBy", "maxBy", "fold"] as const),
 ];
 const OF = Object.freeze(Object.fromEntries(MEASURE_KINDS.map((kind) => [kind, method(kind)])));
 /** The shuffle numbers the measures of a group in one byte. */

@@ -32,7 +32,17 @@ export type MeasureKind =
   | "max"
   | "first"
   | "last"
-  | "list";
+  | "list"
+  | "minBy"
+  | "maxBy"
+  | "fold";
+
+export interface FoldNode {
+  readonly start: () => unknown;
+  readonly add: (state: unknown, value: unknown) => unknown;
+  readonly merge: (earlier: unknown, later: unknown) => unknown;
+  readonly finish?: (state: unknown) => unknown;
+}
 
 export interface MeasureNode {
   readonly name: string;
@@ -40,6 +50,9 @@ export interface MeasureNode {
   /** For `count`, its condition, if it has one. */
   readonly by: Picker | undefined;
   readonly share?: number;
+  /** For `minBy` and `maxBy`: what is compared. */
+  readonly key?: Picker;
+  readonly fold?: FoldNode;
   readonly site: Site;
 }
 

@@ -1,11 +1,12 @@
 /**
  * Folds a column of numbers into the states of its rows' groups (`groups.ts`), and writes states as
- * records of the shuffle (`aggregate-channel.ts`). NaN stands for a missing value.
+ * records of the shuffle (`aggregate/accumulators.ts`). NaN stands for a missing value.
  *
  *     count      [count]
  *     sum        [count][the rounded sum][what rounding has lost]        Knuth's two-sum
  *     squares    five doubles, each with what the one before has lost
  *     min, max   [the value, or NaN]
+ *     distinct   some different numbers, then zeros
  *     rests      [address of a sum, as f64][a value that its doubles cannot hold]...
  */
 
@@ -176,6 +177,29 @@ export function best(
     for (; at > first && !(value <= load<f64>(at - 8)); at -= 8) store<f64>(at, load<f64>(at - 8));
     store<f64>(at, value);
     store<u32>(chosen + (found++ << 2), load<u32>(rows + i));
+  }
+  return found;
+}
+
+/** Lists the rows whose number is 0 or finds no room in `left`, and returns how many these are. */
+export function distinct(
+  size: usize,
+  entries: usize,
+  offset: u32,
+  rows: usize,
+  values: usize,
+  kept: u32,
+  left: usize,
+): u32 {
+  let found: u32 = 0;
+  for (let i: usize = 0; i < size << 2; i += 4) {
+    const value = valueAt(values, rows + i);
+    if (Number.isNaN(value)) continue;
+    let at = load<u32>(entries + i) + offset;
+    const end = at + (kept << 3);
+    while (at < end && load<u64>(at) !== 0 && load<f64>(at) !== value) at += 8;
+    if (at < end && value !== 0) store<f64>(at, value);
+    else store<u32>(left + (found++ << 2), load<u32>(rows + i));
   }
   return found;
 }

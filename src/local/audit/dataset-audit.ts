@@ -4,7 +4,8 @@
  * record, so a function that changes a record which another branch reads shows as a difference.
  *
  * Parts cannot be read back, and a sink leaves no file. To compare their records, the task runs
- * once without those copies and once with them, and writes runs instead.
+ * once without those copies and once with them, and writes runs instead. Regions that differ are
+ * compared in the same way, since what a task combines depends on the sizes of its batches.
  */
 
 import { mkdtempSync, rmSync } from "node:fs";
@@ -56,18 +57,19 @@ export async function datasetDifference(task: DatasetTask): Promise<string | und
     const hasParts = task.files.some(isPart);
     const again = await repeat(hasSink && hasParts, true);
     if (typeof again === "string") return again;
-    const difference =
-      (await differenceInRegions(task.regions, again.regions)) ??
-      (await differenceInRuns({ ...task, work }, again));
+    const difference = await differenceInRuns({ ...task, work }, again);
     if (difference !== undefined) return difference;
+    const inRegions = await differenceInRegions(task.regions, again.regions);
     const isSame = again.work.writesRuns ? !hasParts : partsOf(task.files) === partsOf(again.files);
-    if (isSame) return undefined;
+    if (isSame && inRegions === undefined) return undefined;
     const first = await repeat(true, false);
     const second = again.work.writesRuns ? again : await repeat(true, true);
     if (typeof first === "string") return first;
     if (typeof second === "string") return second;
-    const inRecords = await differenceInRuns(first, second);
-    return inRecords ?? (again.work.writesRuns ? undefined : "its parts had other bytes");
+    const inRecords =
+      (await differenceInRegions(first.regions, second.regions)) ??
+      (await differenceInRuns(first, second));
+    return inRecords ?? (isSame || again.work.writesRuns ? undefined : "its parts had other bytes");
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

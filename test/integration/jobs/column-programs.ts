@@ -1,4 +1,6 @@
-/** Many short programs on a table with columns. Each has a `from` of its own, so it gets batches. */
+/**
+ * Many short programs on a table with columns. Each has a `from` of its own, so it gets batches.
+ */
 
 import process from "node:process";
 import { inspect } from "node:util";
@@ -42,10 +44,16 @@ const byEachKey = keys.flatMap((key) => [
       spread: of.standardDeviation("amount"),
       least: of.min("amount"),
       most: of.max("amount"),
+      amounts: of.countDistinct("amount"),
     })),
   table()
     .groupBy("few")
-    .aggregate((of) => ({ kinds: of.countDistinct(key), middle: of.quantile("amount", 0.5) })),
+    .aggregate((of) => ({
+      kinds: of.countDistinct(key),
+      middle: of.quantile("amount", 0.5),
+      least: of.minBy("id", key),
+      most: of.maxBy(key, "amount"),
+    })),
   table().select("id", key).sortBy({ descending: key }),
   table().distinct(key),
   table().distinct("few", key),

@@ -61,10 +61,10 @@ const inAnyOrder = (rows: DatasetOf<Row>): Rows => ({
 /** Keeps joins and rounds from multiplying the rows without end. */
 const few = (rows: Rows) => ordered(rows).take(40);
 /** Too large to be sent to every slot. None of it matches, and `isSmall` takes it out again. */
-const ballast = from([0, 1, 2, 3, 4, 5]).map(
-  (n): Row => ({ k: `ballast ${n}`, extra: "x".repeat(3e6) }),
+const ballast = from([0, 1, 2, 3]).flatMap((n): Row[] =>
+  Array(3).fill({ k: `ballast ${n}`, extra: "x".repeat(3e6) }),
 );
-const isSmall = (row: Row | undefined) => !String(row?.k).startsWith("ballast");
+const isSmall = (row: Row | undefined) => typeof row?.extra !== "string" || row.extra.length < 3e6;
 
 function called({ kind, n }: Call, a: Rows, b: Rows): Rows {
   const keep = (rows: DatasetOf<Row>): Rows => ({
@@ -160,11 +160,26 @@ function called({ kind, n }: Call, a: Rows, b: Rows): Rows {
     case "inOrder": {
       const groups = ordered(a).groupBy("k");
       return inAnyOrder(
-        (n % 2 === 0 ? groups : groups.sortBy("v")).aggregate((of) => ({
-          j: of.first("j"),
-          v: of.last("v"),
-          extra: of.list("v"),
-        })),
+        (n % 2 === 0 ? groups : groups.sortBy("v"))
+          .aggregate((of) => ({
+            j: of.first("j"),
+            v: of.last("v"),
+            list: of.list("v"),
+            least: of.minBy("v", "j"),
+            most: of.maxBy(
+              (row) => row.j,
+              (row) => row.v,
+            ),
+            ...(n > 5 && {
+              own: of.fold("j", {
+                start: () => "",
+                add: (text, j) => text + j,
+                merge: (earlier, later) => earlier + later,
+                finish: (text) => text.toUpperCase(),
+              }),
+            }),
+          }))
+          .map(({ k, j, v, ...extra }) => ({ k, j, v, extra })),
       );
     }
     case "groupTake":

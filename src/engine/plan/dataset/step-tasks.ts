@@ -10,6 +10,7 @@ import { type InputFile, type Segment, type Split, sizeOf } from "../../../api/i
 import type { StepLabel } from "../../../api/results/report.ts";
 import { KIB, MIB, SPLIT_BYTES_DEFAULT } from "../../../base/limits.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
+import { AGGREGATES } from "../../query/aggregates/registry.ts";
 import type { StoredSize } from "../../query/physical/join-choice.ts";
 import type { GraphStep } from "../../query/physical/next-steps.ts";
 import { BEST_MAX, type Operator } from "../../query/physical/operators.ts";
@@ -155,7 +156,7 @@ function folds(operator: Operator): boolean {
   if (operator.kind === "groups")
     return typeof operator.each === "number" && operator.each <= BEST_MAX;
   if (operator.kind !== "aggregate") return isOneGroup(operator);
-  return operator.measures.every(({ kind }) => kind !== "list");
+  return operator.measures.every(({ kind }) => AGGREGATES[kind].shuffles !== "inOrder");
 }
 
 function splitsOfRuns({ label, runs }: Stored, count: number): Split[] {

@@ -100,7 +100,7 @@ export function pickersOf(node: PlanNode, port = 0): Picker[] {
   const holders = [
     ...("key" in node && node.key ? [node.key] : []),
     ...("orders" in node ? node.orders : []),
-    ...("measures" in node ? node.measures : []),
+    ...("measures" in node ? node.measures.flatMap((it) => [it, { by: it.key }]) : []),
   ];
   return holders.flatMap(({ by }) => by ?? []);
 }

@@ -67,7 +67,12 @@ function wordsOf(node: PlanNode, properties: Properties): (string | undefined)[]
     case "aggregate": {
       const text = (by: Picker | undefined) =>
         by ? shown(properties.picked(by, node.parent)) : "";
-      const measures = node.measures.map(({ kind, by }) => `${kind}(${text(by)})`).join(", ");
+      const measures = node.measures
+        .map(
+          ({ kind, by, key }) =>
+            `${kind}(${(key === undefined ? [by] : [by, key]).map(text).join(", ")})`,
+        )
+        .join(", ");
       return ["aggregate", measures, node.key && `by ${[node.key.by].flat().map(text).join(", ")}`];
     }
     case "groups":

@@ -159,7 +159,7 @@ export class Properties {
 
 /** Whether a node runs code of the user's that is not among its pickers. */
 export function hasHiddenCode(node: PlanNode): boolean {
-  const hasCode = ({ by: _by, site: _site, ...others }: MeasureNode) =>
+  const hasCode = ({ by: _by, key: _key, site: _site, ...others }: MeasureNode) =>
     Object.values(others).some((value) => Object(value) === value);
   if (node.kind === "aggregate") return node.measures.some(hasCode);
   return node.kind === "groups" ? typeof node.each === "function" : node.kind === "calls";

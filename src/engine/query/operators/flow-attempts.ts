@@ -28,12 +28,12 @@ import type {
 } from "../../task/task-spec.ts";
 import type { WholeGraph } from "../physical/add-writers.ts";
 import { functionsAt } from "../physical/operators.ts";
+import { channelReducer, channelSink } from "./channels.ts";
 import { RecordEncoder } from "./encoding/record-encoder.ts";
 import { Flow } from "./flow.ts";
 import { FlowLoop } from "./flow-loop.ts";
 import type { FlowTask, Push, TakeBatch } from "./flow-task.ts";
 import { RecordUnits } from "./record-units.ts";
-import { channelReducer, channelSink } from "./shuffle/channels.ts";
 import { type ReducedChannel, ResultsReader } from "./shuffle/results-reader.ts";
 import { ShuffleGroups } from "./shuffle/shuffle-groups.ts";
 import { type ShuffleOutput, ShuffleWriter } from "./shuffle/shuffle-writer.ts";

@@ -11,7 +11,6 @@ import { ANY_EFFECTS, type Effects, interfere } from "../expressions/uses.ts";
 import { functionsAt, type Operator, type OperatorOf } from "../physical/operators.ts";
 import { recordsLoop } from "./batches/batch-loops.ts";
 import { BatchWays } from "./batches/batch-ways.ts";
-import { bestSink } from "./best.ts";
 import { Calls } from "./calls.ts";
 import { CollectingSink, takesBatches } from "./collect/collecting-sink.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
@@ -24,6 +23,7 @@ import { outputSink, shapesSink } from "./outputs.ts";
 import { PacedResults } from "./paced-results.ts";
 import type { RecordUnits } from "./record-units.ts";
 import { adviseOnSides, checkSides, sideValues } from "./sides.ts";
+import { bestSink } from "./sort/top-k.ts";
 import type { WorkLink } from "./work.ts";
 
 export interface FlowParts {
@@ -102,7 +102,13 @@ export class Flow {
 
   get #allowsBatches(): boolean {
     const { task, units } = this.#parts;
-    return !units.isGuarded && !task.watcher && !isSwitchedOff() && compiled([], "") !== undefined;
+    return (
+      !units.isGuarded &&
+      !task.watcher &&
+      !task.work.writesRuns &&
+      !isSwitchedOff() &&
+      compiled([], "") !== undefined
+    );
   }
 
   async #into(operator: Operator, port: number): Promise<Push> {

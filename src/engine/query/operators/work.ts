@@ -52,7 +52,10 @@ export interface Work {
   readonly outputs: readonly { readonly id: number; readonly location: string }[];
   /** R, if the step has reduce tasks. */
   readonly partitions?: number;
-  /** Set by an audit: the records of parts are written as runs, which it can read. */
+  /**
+   * Set by an audit: the records of parts are written as runs, which it can read. Tasks then take
+   * no batches, whose sizes depend on timing.
+   */
   readonly writesRuns?: boolean;
   /** The stored operators that each slot has whole. */
   readonly sides: readonly { readonly id: number; readonly runs: readonly RunRegion[] }[];

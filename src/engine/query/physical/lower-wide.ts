@@ -12,6 +12,7 @@ import type {
   Site,
   SortOrder,
 } from "../../../api/dataset/nodes.ts";
+import { AGGREGATES } from "../aggregates/registry.ts";
 import type { NodeOf } from "../logical/plan.ts";
 import { type GraphBuilder, PASSES } from "./graph-builder.ts";
 import { type Call, type Grouping, isFilter, type NamedSide, type Operator } from "./operators.ts";
@@ -108,17 +109,21 @@ async function lowerAggregate(lowerer: Lowerer, node: NodeOf<"aggregate">): Prom
   const keyPickers = key === undefined ? [] : keyPickersOf(key);
   let from = await lowerer.withFields(node.parent, keyPickers, key?.site ?? site);
   const fields = lowerer.declared.of(from);
-  for (const measure of measures) checkFieldNames([measure.by], fields, measure.site);
+  for (const measure of measures) checkFieldNames([measure.by, measure.key], fields, measure.site);
   checkFieldNames(pickersOf(orders), fields, site);
   // If all records are in this order, so are those of each group.
-  const seesOrder = measures.some(({ kind }) => ["first", "last", "list"].includes(kind));
+  const seesOrder = measures.some(({ kind }) => AGGREGATES[kind].isOrderSensitive);
   if (seesOrder && orders.length > 0) {
     from = lowerSort(lowerer, from, orders, undefined, {
       site,
       calls: [{ method: "sortBy", site }],
     });
   }
-  const pickers = [...keyPickers, ...measures.map(({ by }) => by)];
+  const pickers = [
+    ...keyPickers,
+    ...measures.flatMap((it) => it.key ?? []),
+    ...measures.map(({ by }) => by),
+  ];
   const { edge, picked } = lowerer.builder.pick(from, pickers, { record: "none", site });
   const aggregate = {
     kind: "aggregate",

@@ -17,6 +17,7 @@ import type {
 } from "../../../api/dataset/nodes.ts";
 import type { InputFormat } from "../../../api/input.ts";
 import type { DataType, ScalarType } from "../../../types/data-type.ts";
+import type { SumTyping } from "../aggregates/aggregate.ts";
 import type { Effects, FieldUses, Returned } from "../expressions/uses.ts";
 
 /** A call of a dataset's method. */
@@ -52,13 +53,9 @@ export type Cast =
   | { readonly to: "tuple"; readonly items: readonly (Cast | null)[] };
 
 /** What a measure needs to know about the type of its values. */
-export interface Typing {
-  /** For `min` and `max`: makes the key of a value. */
+export interface Typing extends SumTyping {
+  /** Makes the key of a value that the measure compares. */
   readonly order?: Cast | null;
-  /** For a sum of decimals, which gets them unscaled. */
-  readonly scale?: number;
-  /** No function gets the sum, so it need not be a number if that would lose digits. */
-  readonly mayWiden?: boolean;
 }
 
 /** A side in the scope of a function. A dataset's records are those of `stored`. */
@@ -113,7 +110,7 @@ export interface Sorting {
 
 /** Needs a shuffle. A join needs none if one side is small. */
 type Wide =
-  /** After the key, `picked` has a value for each measure. */
+  /** After the key, `picked` has the `key` of each measure with one, then a value for each. */
   | {
       readonly kind: "aggregate";
       readonly grouping: Grouping | undefined;

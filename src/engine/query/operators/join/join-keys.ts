@@ -74,6 +74,14 @@ class JoinKeys {
     return this;
   }
 
+  /** NaN unless the key equals a number. */
+  numberAt(row: number): number {
+    if (this.forms[row] !== DOUBLE) return this.forms[row] === INTEGER ? this.lows[row]! : NaN;
+    doubleWords[0] = this.lows[row]!;
+    doubleWords[1] = this.highs[row]!;
+    return double[0]!;
+  }
+
   hashAt(row: number): number {
     const low = this.lows[row]!;
     const high = this.highs[row]!;

@@ -19,6 +19,9 @@ export class KeyFilter {
   #bitmap = new Int32Array(1024);
   #bloom: Int32Array | undefined;
   #types = 0;
+  /** The range of the numbers in the Bloom filter. */
+  #min = Number.POSITIVE_INFINITY;
+  #max = Number.NEGATIVE_INFINITY;
 
   constructor(keys: number) {
     const bits = Math.max(BITMAP_BITS_MIN, BITMAP_BITS_PER_KEY * keys);
@@ -38,6 +41,9 @@ export class KeyFilter {
         this.#bitmap[low >> 5]! |= 1 << low;
       } else if (forms[row]! >= INTEGER) {
         const hash = keys.hashAt(row);
+        const number = keys.numberAt(row);
+        if (number < this.#min) this.#min = number;
+        if (number > this.#max) this.#max = number;
         this.#bloom ??= new Int32Array(this.#bloomWords);
         this.#bloom[hash & (this.#bloomWords - 1)]! |= maskOf(hash);
       }
@@ -52,14 +58,16 @@ export class KeyFilter {
     const low = keys.lows[row]!;
     if (form === INTEGER && low >>> 0 < this.#bitmapBits)
       return low >> 5 < this.#bitmap.length && ((this.#bitmap[low >> 5]! >> low) & 1) === 1;
-    if (this.#bloom === undefined) return false;
+    const number = keys.numberAt(row);
+    if (this.#bloom === undefined || number < this.#min || number > this.#max) return false;
     const hash = keys.hashAt(row);
     return (maskOf(hash) & ~this.#bloom[hash & (this.#bloomWords - 1)]!) === 0;
   }
 
   /** False only if no number from `min` to `max` passes. */
   mayHaveBetween(min: number, max: number): boolean {
-    if (this.#bloom !== undefined || !(min <= max)) return true;
+    const hasOtherType = this.#types !== 0 && (this.#types & KEY_TYPE.number) === 0;
+    if (hasOtherType || !(min <= max) || (min <= this.#max && max >= this.#min)) return true;
     const last = Math.min(this.#bitmap.length - 1, Math.floor(max / 32));
     for (let word = Math.max(0, Math.floor(min / 32)); word <= last; word++)
       if (this.#bitmap[word] !== 0) return true;

@@ -16,8 +16,9 @@ export class WholeGroups {
   /** For each record: where its order within the group begins, and what its channel has written. */
   readonly orders: Int32Array = new Int32Array(BATCH_RECORDS);
   readonly values: Int32Array = new Int32Array(BATCH_RECORDS);
-  /** Only `find` sets these: where each record's key ends, and about the size of all values. */
+  /** Only `find` sets these: where each record's key and value end, and the size of all values. */
   readonly keyEnds: Int32Array = new Int32Array(BATCH_RECORDS);
+  readonly valueEnds: Int32Array = new Int32Array(BATCH_RECORDS);
   valueBytes = 0;
   readonly #tasks = new Int32Array(BATCH_RECORDS);
   readonly #merge: BatchedMerge;
@@ -57,6 +58,7 @@ export class WholeGroups {
       if (record - starts[count]! === recordsMax) break;
       group = key;
       this.keyEnds[record] = places[at + 1]!;
+      this.valueEnds[record] = places[at + 3]!;
       this.valueBytes += places[at + 3]! - places[at + 2]!;
       this.#note(record, key + length, places[at + 2]!);
     }

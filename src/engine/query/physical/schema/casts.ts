@@ -18,6 +18,7 @@ import {
 import { Decimal, EXACT_DIGITS, unscaler } from "../../../../types/decimal.ts";
 import { scalarOf } from "../../../../types/scalars.ts";
 import { typeName } from "../../../../types/type-names.ts";
+import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { Cast, Getter, Operator, OperatorOf, Picked, Typing } from "../operators.ts";
 import type { Schemas } from "./schemas.ts";
 
@@ -97,15 +98,17 @@ function measureCasts(
 ): Casts {
   const values = types.map((): Cast | null => null);
   const first = types.length - operator.measures.length;
-  const measures = operator.measures.map(({ kind }, index): Typing => {
+  let nextKey = first - operator.measures.filter(({ key }) => key !== undefined).length;
+  const measures = operator.measures.map(({ kind, key }, index): Typing => {
     const type = types[first + index]!;
-    if (kind === "min" || kind === "max") return { order: orderCast(type) };
+    const { takes } = AGGREGATES[kind];
+    if (key !== undefined) return { order: orderCast(types[nextKey++]!) };
+    if (takes === "keys") return { order: orderCast(type) };
     if (kind === "sum" && type.kind === "decimal" && type.scale > 0) {
       values[first + index] = { to: "unscaled", scale: type.scale };
       return { scale: type.scale, mayWiden: isFinal };
     }
-    if (/^(sum|average|standardDeviation|quantile)$/.test(kind) && isWideDecimal(type))
-      values[first + index] = orderCast(type);
+    if (takes === "numbers" && isWideDecimal(type)) values[first + index] = orderCast(type);
     return kind === "sum" && /^(int|decimal)$/.test(type.kind) ? { mayWiden: isFinal } : {};
   });
   return { values, measures };

@@ -107,11 +107,14 @@ function recordOf({ recordIndex }: Picked, port: string): Origin {
 
 function aggregated({ grouping, measures, picked }: OperatorOf<"aggregate">): Origin {
   const values = picked.fields.map((field) => (field === undefined ? MISSING : input("0", field)));
-  const keys = values.splice(0, values.length - measures.length).map((origin, index) => {
-    return grouping?.names ? { name: grouping.names[index]!, origin } : { origin };
-  });
+  const inputs = values.splice(values.length - measures.length);
+  const keys = values
+    .slice(0, grouping ? (grouping.names?.length ?? 1) : 0)
+    .map((origin, index) => {
+      return grouping?.names ? { name: grouping.names[index]!, origin } : { origin };
+    });
   const results = measures.map(({ name, kind }, index): ObjectPart => {
-    return { name, origin: { kind: "measure", measure: kind, of: values[index]! } };
+    return { name, origin: { kind: "measure", measure: kind, of: inputs[index]! } };
   });
   return { kind: "object", parts: [...keys, ...results] };
 }

@@ -5,12 +5,9 @@
  * all values before it uses it.
  */
 
-import type { MeasureKind } from "../../../../api/dataset/nodes.ts";
 import {
   type DataType,
   type Field,
-  FLOAT64,
-  INT64,
   isScalar,
   memberOf,
   nullable,
@@ -19,9 +16,9 @@ import {
   tentative,
   UNKNOWN,
 } from "../../../../types/data-type.ts";
-import { DECIMAL_DIGITS_MAX } from "../../../../types/decimal.ts";
 import { scalarOf } from "../../../../types/scalars.ts";
 import { unify } from "../../../../types/unify.ts";
+import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { Path } from "../../expressions/uses.ts";
 import type { Operator } from "../operators.ts";
 import {
@@ -98,7 +95,7 @@ export function typeOf(origin: Origin, input: DataType): DataType {
     case "object":
       return objectType(origin.parts, input);
     case "measure":
-      return measureType(origin.measure, nullable(typeOf(origin.of, input)));
+      return AGGREGATES[origin.measure].resultType(nullable(typeOf(origin.of, input)));
   }
 }
 
@@ -135,31 +132,4 @@ export function spreadFields(type: DataType, except: readonly string[] = []): Fi
   return type.isRequired
     ? fields
     : fields.map((it) => ({ ...it, type: nullable(it.type), mayBeAbsent: true }));
-}
-
-function measureType(measure: MeasureKind, of: DataType): DataType {
-  switch (measure) {
-    case "count":
-    case "countDistinct":
-      return INT64;
-    case "average":
-    case "standardDeviation":
-    case "quantile":
-      return FLOAT64;
-    case "sum": {
-      const { isTentative } = of;
-      if (of.kind === "float") return { ...FLOAT64, isTentative };
-      // A sum of integers may need more than 64 bits.
-      if (of.kind !== "decimal") return of.kind === "int" ? tentative(INT64) : UNKNOWN;
-      const precision = of.precision > 38 ? DECIMAL_DIGITS_MAX : 38;
-      return { kind: "decimal", precision, scale: of.scale, isTentative };
-    }
-    case "list":
-      return { kind: "list", item: of };
-    case "min":
-    case "max":
-    case "first":
-    case "last":
-      return of;
-  }
 }

@@ -8,10 +8,10 @@ import { code } from "../../../../kernels/generated/measures.ts";
 import { ENTRY_HEAD_BYTES, GroupTable } from "../../../../kernels/group-table.ts";
 import { LIST } from "../../../../kernels/row-lists.ts";
 import { BEST_MAX } from "../../physical/operators.ts";
+import { KeyCodes } from "../batches/key-codes.ts";
+import { FORM, RowBytes, type RowPart } from "../batches/row-bytes.ts";
 import type { FlowTask } from "../flow-task.ts";
-import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
-import { KeyCodes } from "./key-codes.ts";
-import { FORM, RowBytes, type RowPart } from "./row-bytes.ts";
+import type { ChannelWriter } from "./shuffle-writer.ts";
 
 /** The parts of a record of the shuffle (`shuffle-writer.ts`). */
 export interface SentParts {

@@ -1,5 +1,5 @@
 /**
- * The fold of `quantile`. The state of a group is its values:
+ * `quantile`. The state of a group is its values:
  *
  *     [how many are NaN][how many others][these, as doubles]
  *
@@ -7,15 +7,20 @@
  * a group's values: in memory, or by their bits in some passes over a file.
  */
 
-import type { Column } from "../../../../api/batch.ts";
-import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
-import { viewOf } from "../../../../base/bytes/byte-views.ts";
-import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { grown } from "../../../../base/bytes/key-table.ts";
-import { readNumber } from "../encoding/record-decoder.ts";
-import { writeNumber } from "../encoding/record-encoder.ts";
-import { type Fold, type FoldRoom, numberOf, type SentStates } from "./fold.ts";
-import { KeptValues } from "./kept-values.ts";
+import type { Column } from "../../../api/batch.ts";
+import type { MeasureNode } from "../../../api/dataset/nodes.ts";
+import { viewOf } from "../../../base/bytes/byte-views.ts";
+import { grown } from "../../../base/bytes/key-table.ts";
+import { FLOAT64 } from "../../../types/data-type.ts";
+import {
+  type Accumulator,
+  type AggregateContext,
+  type AggregateFunction,
+  numberOf,
+  type Spill,
+  type StateReader,
+  type StateWriter,
+} from "./aggregate.ts";
 
 /** The most values in the states of one group, of all its measures together. */
 const SENT_VALUES_MAX = 32 * 1024;
@@ -26,9 +31,15 @@ const VALUE_BYTES = 20;
 /** A pass over the file finds this many bits of a value. */
 const DIGIT_BITS = 16;
 
-export class Quantile implements Fold {
+export const quantile: AggregateFunction = {
+  takes: "numbers",
+  resultType: () => FLOAT64,
+  accumulator: (measure, context) => new Quantile(measure, context),
+};
+
+class Quantile implements Accumulator {
   readonly #measure: MeasureNode;
-  readonly #room: FoldRoom;
+  readonly #context: AggregateContext;
   #values = new Float64Array(256);
   #count = 0;
   /** In a map task: the group of each value, and how many each group has. */
@@ -41,17 +52,17 @@ export class Quantile implements Fold {
   #ends: Int32Array | undefined;
   /** In a reduce task: how many values are NaN, and those that `#values` has no room for. */
   #nans = 0;
-  #kept: KeptValues | undefined;
+  #kept: Spill | undefined;
   #keptCount = 0;
 
-  constructor(measure: MeasureNode, room: FoldRoom) {
+  constructor(measure: MeasureNode, context: AggregateContext) {
     this.#measure = measure;
-    this.#room = room;
+    this.#context = context;
   }
 
   get extraBytes(): number {
     const isLarge =
-      this.#largest * this.#room.measures > SENT_VALUES_MAX || this.#count >= HELD_VALUES_MAX;
+      this.#largest * this.#context.measures > SENT_VALUES_MAX || this.#count >= HELD_VALUES_MAX;
     return isLarge ? Number.POSITIVE_INFINITY : VALUE_BYTES * this.#count;
   }
 
@@ -101,14 +112,15 @@ export class Quantile implements Fold {
     this.#largest = Math.max(this.#largest, ++this.#sizes[group]!);
   }
 
-  write(group: number, writer: ByteWriter): void {
+  write(group: number, to: StateWriter): void {
+    const writer = to.bytes;
     this.#ends ??= this.#sortByGroup();
     const [values, ends] = [this.#sorted, this.#ends];
     const [start, end] = [ends[group]! - this.#sizes[group]!, ends[group]!];
     let nans = 0;
     for (let i = start; i < end; i++) if (Number.isNaN(values[i])) nans++;
-    writeNumber(writer, nans);
-    writeNumber(writer, end - start - nans);
+    to.number(nans);
+    to.number(end - start - nans);
     writer.reserve(8 * (end - start));
     const view = viewOf(writer.bytes);
     for (let i = start; i < end; i++) {
@@ -128,13 +140,14 @@ export class Quantile implements Fold {
     return ends;
   }
 
-  merge({ value: reader }: SentStates): void {
-    this.#nans += readNumber(reader);
-    const count = readNumber(reader);
+  merge(from: StateReader): void {
+    const reader = from.bytes;
+    this.#nans += from.number();
+    const count = from.number();
     const { bytes, position } = reader;
     reader.position += 8 * count;
-    if (8 * (this.#count + count) > this.#room.bytes) {
-      this.#kept ??= new KeptValues(this.#room.path, 0);
+    if (8 * (this.#count + count) > this.#context.bytes) {
+      this.#kept ??= this.#context.openSpill();
       this.#kept.add(bytes, position, reader.position);
       this.#keptCount += count;
       return;
@@ -144,7 +157,7 @@ export class Quantile implements Fold {
     for (let i = 0; i < count; i++) values[this.#count++] = view.getFloat64(position + 8 * i, true);
   }
 
-  result(): number | undefined {
+  finish(): number | undefined {
     const count = this.#count + this.#keptCount + this.#nans;
     if (count === 0) return undefined;
     const at = this.#measure.share! * (count - 1);
@@ -182,7 +195,7 @@ export class Quantile implements Fold {
             same++;
           if (same === digit) counts[view.getUint16(at - 2 * digit, true)]!++;
         }
-        this.#room.onAlive();
+        this.#context.onAlive();
       };
       counts.fill(0);
       moveTo(new Uint8Array(this.#values.buffer), 0, 8 * this.#count);

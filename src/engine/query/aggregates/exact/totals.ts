@@ -3,7 +3,7 @@
 import { ExactSum } from "../../../../api/aggregates/exact-sum.ts";
 import { usualDecimal } from "../../../../formats/parquet/values/numbers.ts";
 import { Decimal, exactNumber } from "../../../../types/decimal.ts";
-import type { Typing } from "../../physical/operators.ts";
+import type { SumTyping } from "../aggregate.ts";
 
 export type Exact = bigint | Decimal;
 
@@ -26,7 +26,7 @@ function scaled(value: Exact, scale: number): Decimal {
 export function totalOf(
   parts: readonly number[],
   exact: Exact | undefined,
-  { scale, mayWiden }: Typing,
+  { scale, mayWiden }: SumTyping,
   onRounded: () => void,
 ): unknown {
   // The parts depend on the order of the addends, but their sum and its remainder do not.

@@ -9,7 +9,6 @@ import { SheafError } from "../../../../base/error.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { rowMaker } from "../../../../formats/rows/make-row.ts";
 import type { Grouping, OperatorOf, Picked } from "../../physical/operators.ts";
-import { BatchedSends } from "../batches/batched-sends.ts";
 import { fieldsOf } from "../batches/columns.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
 import { writeKey } from "../encoding/keys.ts";
@@ -17,11 +16,12 @@ import { RecordCopier } from "../encoding/record-decoder.ts";
 import { isPlainObject } from "../encoding/record-format.ts";
 import { type FlowTask, makerOf, refusedAt, type Sink } from "../flow-task.ts";
 import { iterableOf } from "../narrow.ts";
+import { BatchedSends } from "../shuffle/batched-sends.ts";
+import { type ChannelReducer, sendingSink } from "../shuffle/channel.ts";
+import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
+import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { sideValues } from "../sides.ts";
-import { type ChannelReducer, sendingSink } from "./channel.ts";
-import type { ShuffleGroups } from "./shuffle-groups.ts";
-import type { ChannelWriter } from "./shuffle-writer.ts";
-import { firstRecordsInBatches, orderParts, writeOrders } from "./sort-channel.ts";
+import { firstRecordsInBatches, orderParts, writeOrders } from "../sort/sort.ts";
 
 /** Appends the key of a row's group. */
 export function writeGroupKey(

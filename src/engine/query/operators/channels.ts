@@ -1,18 +1,19 @@
 /** Picks the two ends of an operator's shuffle. */
 
-import { AssertionError } from "../../../../base/assert.ts";
-import type { Operator } from "../../physical/operators.ts";
-import { shuffleProjection } from "../../physical/projections.ts";
-import { aggregateSink } from "../batches/batched-aggregate.ts";
-import type { FlowTask, Sink } from "../flow-task.ts";
-import { shuffleJoinReducer } from "../join/shuffle-join.ts";
-import { shuffleJoinSink } from "../join/shuffle-join-sink.ts";
-import { projected } from "../outputs.ts";
-import { aggregateReducer } from "./aggregate-channel.ts";
-import type { ChannelReducer } from "./channel.ts";
-import { groupReducer, groupSink } from "./group-channel.ts";
-import { ChannelWriter, type ShuffleOutput } from "./shuffle-writer.ts";
-import { distinctSink, firstRecords, sortSink } from "./sort-channel.ts";
+import { AssertionError } from "../../../base/assert.ts";
+import type { Operator } from "../physical/operators.ts";
+import { shuffleProjection } from "../physical/projections.ts";
+import { aggregateReducer } from "./aggregate/final-rows.ts";
+import { aggregateSink } from "./aggregate/partial-batches.ts";
+import { distinctSink } from "./distinct/distinct.ts";
+import type { FlowTask, Sink } from "./flow-task.ts";
+import { groupReducer, groupSink } from "./groups/groups.ts";
+import { shuffleJoinReducer } from "./join/shuffle-join.ts";
+import { shuffleJoinSink } from "./join/shuffle-join-sink.ts";
+import { projected } from "./outputs.ts";
+import type { ChannelReducer } from "./shuffle/channel.ts";
+import { ChannelWriter, type ShuffleOutput } from "./shuffle/shuffle-writer.ts";
+import { firstRecords, sortSink } from "./sort/sort.ts";
 
 export function channelSink(
   task: FlowTask,

@@ -1,5 +1,5 @@
 /**
- * The fast path of `aggregate` in a map task. It folds batches of columns.
+ * The batch form of the partial aggregate (`accumulators.ts`).
  * Of single records, a generated function first collects the keys and values.
  *
  * What always holds: the states of a group are sent in the order of its records. So from the first
@@ -12,29 +12,27 @@ import {
   type Column,
   type NumberColumn,
   rowRange,
-  valueAt,
 } from "../../../../api/batch.ts";
 import { assert } from "../../../../base/assert.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
-import { copyDate, FineDate } from "../../../../base/fine-date.ts";
 import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
+import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
+import { columnOf, listOf, pickedColumns, presentRows } from "../batches/columns.ts";
+import { ROW_BYTES_MAX, RowBytes } from "../batches/row-bytes.ts";
+import { keyParts, valueParts } from "../batches/row-parts.ts";
 import type { FlowTask, Push, Sink } from "../flow-task.ts";
-import { isOfDate } from "../frozen-values.ts";
-import { AggregateSink, keyLengthOf, SENDS_VALUES } from "../shuffle/aggregate-channel.ts";
-import { checkGroupKey, keyColumns } from "../shuffle/group-channel.ts";
+import { checkGroupKey, keyColumns } from "../groups/groups.ts";
+import { BatchedSends } from "../shuffle/batched-sends.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
-import { BatchedSends } from "./batched-sends.ts";
-import { pickedColumns, presentRows } from "./columns.ts";
-import { GroupStates, MAY_FOLD_PLAINLY } from "./group-states.ts";
-import { ROW_BYTES_MAX, RowBytes } from "./row-bytes.ts";
-import { keyParts, valueParts } from "./row-parts.ts";
+import { inputGettersOf, inputsOf, keyLengthOf } from "./accumulators.ts";
+import { accumulates, GroupStates } from "./group-states.ts";
+import { accumulatorTakes, heldPair, heldValue, truthsOf, UNHELD } from "./input-values.ts";
+import { AggregateSink } from "./partial-rows.ts";
 
 /** A longer value of `countDistinct` may have to be replaced by its hash. */
 const DISTINCT_STRIDE_MAX = 250;
-/** The measures for which a missing value is a value too. */
-const ALL_VALUES = /^(first|last)$/;
 const HELD_BYTES_MAX = SLOTS_BYTES - ROW_BYTES_MAX;
 
 export function aggregateSink(
@@ -43,8 +41,10 @@ export function aggregateSink(
   writer: ChannelWriter,
 ): Sink {
   const plain = new AggregateSink(task, operator, writer);
+  const functions = operator.measures.map(({ kind }) => AGGREGATES[kind]);
+  if (functions.some((it) => it.callsUser)) return plain;
   const rows = compiled([], "") === undefined ? undefined : RowBytes.current();
-  const shares = 1 + operator.measures.filter(({ kind }) => kind === "countDistinct").length;
+  const shares = 1 + functions.filter((it) => it.shuffles === "sorted").length;
   const states = rows && GroupStates.of(task, operator, writer, rows, shares);
   if (rows === undefined || states === undefined) return plain;
   return new BatchedAggregate({ task, operator, writer, plain, rows, states, shares });
@@ -58,6 +58,12 @@ interface Parts {
   readonly rows: RowBytes;
   readonly states: GroupStates;
   readonly shares: number;
+}
+
+/** The values of a measure in a batch: `add` takes each slice, and `send` shuffles the rest. */
+interface Sending {
+  readonly add?: (first: number, count: number) => void;
+  readonly send: () => void;
 }
 
 class BatchedAggregate implements Sink {
@@ -75,29 +81,31 @@ class BatchedAggregate implements Sink {
   };
   /** For each measure that has values, those of these records. */
   readonly #numbers: readonly (Float64Array | undefined)[];
-  /** For each measure whose fold may get values that are no numbers. */
+  /** For each measure whose accumulator may get values that are no numbers. */
   readonly #others: readonly (unknown[] | undefined)[];
   /** For each measure whose values go through the shuffle. */
   readonly #sends: readonly (BatchedSends | undefined)[];
+  /** For such a measure, the rows of a batch whose values its states have not taken. */
+  readonly #left: Int32Array[] = [];
 
   constructor(parts: Parts) {
     const { task, operator, writer, shares } = parts;
     const { measures } = operator;
     this.#parts = parts;
     this.#numbers = measures.map(({ kind, by }) =>
-      by === undefined || SENDS_VALUES.has(kind) || ALL_VALUES.test(kind)
+      by === undefined || AGGREGATES[kind].shuffles || AGGREGATES[kind].takes === "values"
         ? undefined
         : new Float64Array(SLICE_ROWS),
     );
     this.#others = measures.map(({ kind }) =>
-      kind !== "quantile" && MAY_FOLD_PLAINLY.test(kind)
+      AGGREGATES[kind].takes !== "numbers" && accumulates(kind)
         ? new Array(SLICE_ROWS).fill(undefined)
         : undefined,
     );
     let share = 0;
     this.#sends = measures.map(({ kind }) => {
-      if (kind !== "countDistinct")
-        return kind === "list" ? BatchedSends.of(task, writer) : undefined;
+      const { shuffles } = AGGREGATES[kind];
+      if (shuffles !== "sorted") return shuffles && BatchedSends.of(task, writer);
       return BatchedSends.of(task, writer, { kind: "repeated", share: [++share, shares] });
     });
     this.push = this.#generated();
@@ -110,16 +118,17 @@ class BatchedAggregate implements Sink {
   #generated(): Push {
     const { operator, plain, writer } = this.#parts;
     const { id, grouping, measures, site } = operator;
-    const getters = operator.picked.values;
     const keyLength = keyLengthOf(operator);
+    const getters = [...operator.picked.values.slice(0, keyLength), ...inputGettersOf(operator)];
     const values = getters.map((_, index) => `v${index}`);
-    const cells = measures.map(({ kind }, index) => {
+    const cells = measures.map(({ kind, key }, index) => {
       const [cell, value] = [`c${index}[held.count]`, values[keyLength + index]];
       const [other, refuse] = [`o${index}[held.count]`, "return refuse(row);"];
-      const hold = `if ((${other} = heldValue(${value}, held)) === UNHELD) ${refuse}`;
+      const copy = key === undefined ? "heldValue" : "heldPair";
+      const hold = `if ((${other} = ${copy}(${value}, held)) === UNHELD) ${refuse}`;
       if (this.#numbers[index] === undefined) return this.#others[index] ? hold : "";
       const taken =
-        kind === "count"
+        AGGREGATES[kind].takes === "conditions"
           ? `if (typeof ${value} === "boolean") ${cell} = ${value} ? 1 : NaN;`
           : `if (typeof ${value} === "number" && ${value} === ${value}) ${cell} = ${value};`;
       const others = this.#others[index] && `{ ${cell} = NaN; held.hasOthers = true; ${hold} }`;
@@ -144,7 +153,8 @@ class BatchedAggregate implements Sink {
       if (held.count === ${SLICE_ROWS} || bytes > ${HELD_BYTES_MAX}) foldHeld();
     };`;
     const given = {
-      ...{ held: this.#held, plain, encoder: writer.encoder, checkGroupKey, heldValue, UNHELD },
+      ...{ held: this.#held, plain, encoder: writer.encoder, checkGroupKey },
+      ...{ heldValue, heldPair, UNHELD },
       keySite: grouping?.site ?? site,
       foldHeld: () => this.#foldHeld(),
       refuse: (refused: unknown) => {
@@ -174,12 +184,13 @@ class BatchedAggregate implements Sink {
       rows.words[LIST.ends / 4 + row] = SLOTS + ends[row]!;
     }
     const [columns, others]: [(number | undefined)[], (Column | undefined)[]] = [[], []];
-    for (const [index, { kind }] of operator.measures.entries()) {
+    for (const [index, { kind, by }] of operator.measures.entries()) {
       const [values, list] = [this.#numbers[index]?.subarray(0, count), this.#others[index]];
       const isChosen = values !== undefined && list !== undefined;
       const isRefused = isChosen && !values.every(Number.isNaN) && !states.takes(index, "number");
-      if (kind === "quantile") others[index] = { kind: "number", values: values!, mayLack: true };
-      else if (values === undefined) columns[index] = kind === "count" ? 0 : undefined;
+      if (values && !AGGREGATES[kind].kernel)
+        others[index] = { kind: "number", values, mayLack: true };
+      else if (values === undefined) columns[index] = by === undefined ? 0 : undefined;
       else if (!isRefused) columns[index] = rows.placeRows(values);
       if (list === undefined || (isChosen && !held.hasOthers && !isRefused)) continue;
       const at = (row: number) =>
@@ -201,20 +212,23 @@ class BatchedAggregate implements Sink {
     if (groups === undefined) return false;
     this.#foldHeld();
     const [addresses, others]: [(number | undefined)[], (Column | undefined)[]] = [[], []];
-    const sends: (() => void)[] = [];
+    const sends: Sending[] = [];
+    const inputs = inputsOf(operator, values!, (a, b) => columnOf(listOf([a, b])));
     rows.enter(batch.rows);
     for (const [index, { kind, by }] of measures.entries()) {
-      const column = values![groups.length + index]!;
-      const numbers = kind === "count" && by !== undefined ? truthsOf(column, batch.rows) : column;
-      if (SENDS_VALUES.has(kind)) {
+      const column = inputs[index]!;
+      const { takes, shuffles } = AGGREGATES[kind];
+      const numbers =
+        takes === "conditions" && by !== undefined ? truthsOf(column, batch.rows) : column;
+      if (shuffles) {
         const send = this.#sendOf(index, groups, column, batch.rows);
         if (send === undefined) return false;
         sends.push(send);
       } else if (numbers !== undefined && this.#kernelTakes(index, numbers)) {
         addresses[index] = rows.placeRows(numbers.values);
         if (addresses[index] === undefined) return false;
-      } else if (by === undefined && kind === "count") addresses[index] = 0;
-      else if (foldTakes(kind, column)) others[index] = column;
+      } else if (by === undefined) addresses[index] = 0;
+      else if (accumulatorTakes(measures[index]!, column)) others[index] = column;
       else return false;
     }
     const parts = groups.flatMap((it) => valueParts(it, batch.rows, writer.encoder));
@@ -225,16 +239,17 @@ class BatchedAggregate implements Sink {
       states.makeRoom();
       find(first, count);
       states.fold(first, count, addresses, others);
+      for (const { add } of sends) add?.(first, count);
     });
-    for (const send of sends) send();
+    for (const { send } of sends) send();
     return true;
   }
 
   #kernelTakes(index: number, column: Column): column is NumberColumn {
-    const { kind } = this.#parts.operator.measures[index]!;
-    if (column.kind !== "number" && column.kind !== "date") return false;
-    if (kind === "min" || kind === "max") return this.#parts.states.takes(index, column.kind);
-    return column.kind === "number" && !MAY_FOLD_PLAINLY.test(kind);
+    const { kernel, takes } = AGGREGATES[this.#parts.operator.measures[index]!.kind];
+    if (!kernel || (column.kind !== "number" && column.kind !== "date")) return false;
+    if (takes === "keys") return this.#parts.states.takes(index, column.kind);
+    return column.kind === "number";
   }
 
   /** What sends the values of a measure; undefined if they must be sent as records. */
@@ -243,9 +258,10 @@ class BatchedAggregate implements Sink {
     keys: readonly Column[],
     column: Column,
     all: Int32Array,
-  ): (() => void) | undefined {
-    const { rows, operator, writer } = this.#parts;
-    const [sends, isList] = [this.#sends[index]!, operator.measures[index]!.kind === "list"];
+  ): Sending | undefined {
+    const { states, rows, operator, writer } = this.#parts;
+    const { shuffles, kernel } = AGGREGATES[operator.measures[index]!.kind];
+    const [sends, isList] = [this.#sends[index]!, shuffles === "inOrder"];
     if (!isList && column.kind === "values") return undefined;
     const parts = {
       group: keys.flatMap((key) => keyParts(key, all)),
@@ -255,7 +271,20 @@ class BatchedAggregate implements Sink {
     // What fits now fits when only some of the rows are entered.
     const isShort = (rows.plan(parts.order)?.stride ?? ROW_BYTES_MAX) <= DISTINCT_STRIDE_MAX;
     if (!isShort || sends.plan(parts) === undefined) return undefined;
-    return () => assert(sends.send(isList ? all : presentRows(column, all), parts), "it fits");
+    const send = (sent: Int32Array) => assert(!sent.length || sends.send(sent, parts), "it fits");
+    const values = kernel && column.kind === "number" ? rows.placeRows(column.values) : undefined;
+    if (values === undefined) return { send: () => send(isList ? all : presentRows(column, all)) };
+    this.#left[index] ??= new Int32Array(BATCH_ROWS_MAX);
+    const left = this.#left[index];
+    let leftCount = 0;
+    return {
+      add(first, count) {
+        const more = states.addDistinct(index, first, count, values);
+        left.set(more, leftCount);
+        leftCount += more.length;
+      },
+      send: () => send(left.subarray(0, leftCount)),
+    };
   }
 
   #send(): void {
@@ -267,34 +296,4 @@ class BatchedAggregate implements Sink {
     this.#send();
     this.#parts.plain.finish();
   }
-}
-
-/** Whether a measure's fold takes this column, and cannot refuse a value of it. */
-function foldTakes(kind: string, column: Column): boolean {
-  if (kind === "quantile") return column.kind === "number";
-  return MAY_FOLD_PLAINLY.test(kind) && (column.kind !== "values" || column.isPrimitive === true);
-}
-
-const UNHELD = Symbol("unheld");
-
-/** The value, or a copy that no function can change; `UNHELD` if a fold may refuse it. */
-function heldValue(value: unknown, held: { chars: number }): unknown {
-  if (typeof value === "string") held.chars += value.length;
-  if (typeof value === "function" || typeof value === "symbol") return UNHELD;
-  if (typeof value !== "object" || value === null) return value;
-  const isDate = isOfDate(Object.getPrototypeOf(value)) || value instanceof FineDate;
-  return isDate ? copyDate(value as Date) : UNHELD;
-}
-
-/** They are copied to the slot's memory at once. */
-const truths = new Float64Array(BATCH_ROWS_MAX);
-
-/** A column with a number for the rows that `count` counts; undefined if one may be a promise. */
-function truthsOf(column: Column, rows: Int32Array): Column | undefined {
-  for (let i = 0; i < rows.length; i++) {
-    const value = valueAt(column, rows[i]!);
-    if (typeof value === "object" && value instanceof Promise) return undefined;
-    truths[rows[i]!] = value ? 1 : Number.NaN;
-  }
-  return { kind: "number", values: truths, mayLack: true };
 }

@@ -1,18 +1,17 @@
-/** The shuffles of `sortBy`, `take` and `distinct`. */
+/** The shuffles of `sortBy` and `take`. */
 
 import { BATCH_ROWS_MAX, type Column, rowRange } from "../../../../api/batch.ts";
 import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { KeyTable } from "../../../../base/bytes/key-table.ts";
 import type { Operator, OperatorOf, Sorting } from "../../physical/operators.ts";
-import { BatchedSends } from "../batches/batched-sends.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
 import { asBatch } from "../batches/columns.ts";
 import type { RowPart } from "../batches/row-bytes.ts";
-import { keyParts, orderedKeyParts, valueParts } from "../batches/row-parts.ts";
-import { writeKey, writeSortKey } from "../encoding/keys.ts";
+import { orderedKeyParts, valueParts } from "../batches/row-parts.ts";
+import { writeSortKey } from "../encoding/keys.ts";
 import { type FlowTask, makerOf, type Sink } from "../flow-task.ts";
-import { type ChannelReducer, sendingSink, tableBytesOf } from "./channel.ts";
-import type { ChannelWriter } from "./shuffle-writer.ts";
+import { BatchedSends } from "../shuffle/batched-sends.ts";
+import { type ChannelReducer, sendingSink } from "../shuffle/channel.ts";
+import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 
 /** Appends what a row is sorted by. */
 export function writeOrders(key: ByteWriter, operator: Sorting & Operator, row: unknown): void {
@@ -84,47 +83,3 @@ export function firstRecordsInBatches(count: number): NonNullable<ChannelReducer
 }
 
 const chosen = new Int32Array(BATCH_ROWS_MAX);
-
-/** The keys that a map task has sent. It forgets them when they fill its memory. */
-export class SentKeys {
-  readonly #table = new KeyTable();
-  readonly #bytesMax: number;
-
-  constructor(task: FlowTask) {
-    this.#bytesMax = tableBytesOf(task);
-  }
-
-  /** Adds a key. False if it is known to have been sent. */
-  isNew(key: ByteWriter): boolean {
-    const table = this.#table;
-    if (table.sizeBytes > this.#bytesMax) table.clear();
-    const { count } = table;
-    return table.add(key.bytes, key.position) === count;
-  }
-}
-
-export function distinctSink(
-  task: FlowTask,
-  operator: OperatorOf<"distinct">,
-  writer: ChannelWriter,
-): Sink {
-  const { picked, site } = operator;
-  const [sent, maker] = [new SentKeys(task), makerOf(operator)];
-  const isWholeRecord = picked.values[0] === picked.record;
-  const keySite = isWholeRecord ? maker : site;
-  const sends = BatchedSends.of(task, writer, { kind: "repeated", share: [0, 1] });
-  const write = (row: unknown, isCheck: boolean): boolean => {
-    for (const keyOf of picked.values) writeKey(writer.key, keyOf(row), keySite);
-    writer.endGroup();
-    if (!isCheck && !sent.isNew(writer.key)) return false;
-    writer.encoder.write(writer.value, picked.record(row), maker);
-    return true;
-  };
-  return sendingSink(writer, picked, write, ({ values, record }, rows) =>
-    sends?.send(rows, {
-      group: (isWholeRecord ? [record] : values).flatMap((column) => keyParts(column, rows)),
-      order: [],
-      value: valueParts(record, rows, writer.encoder),
-    }),
-  );
-}

@@ -1,15 +1,15 @@
 /**
- * The states of an aggregate's groups in a table. Kernels fold columns into them, and write them as
- * the folds of `shuffle/folds.ts` do, which merge them in the reduce task. A group's key in the
- * table is its values as a record has them. What kernels cannot fold, such as the least text, goes
- * to these folds at once; the last state of an entry is then its number there, plus 1.
+ * The hash table of a partial aggregate. Kernels fold columns into its states, and write them as
+ * accumulators do. A group's key in the table is its values as a record has them. What kernels
+ * cannot fold, such as the least string, goes to the accumulators; the last state of an entry is
+ * then its number there, plus 1.
  */
 
 import { ExactSum } from "../../../../api/aggregates/exact-sum.ts";
 import { type Column, valueAt } from "../../../../api/batch.ts";
-import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
+import type { MeasureKind } from "../../../../api/dataset/nodes.ts";
 import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
+import { KeyTable } from "../../../../base/bytes/key-table.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
 import { code } from "../../../../kernels/generated/measures.ts";
 import { ENTRY_HEAD_BYTES, GroupTable } from "../../../../kernels/group-table.ts";
@@ -21,35 +21,43 @@ import {
   SLOTS,
   SLOTS_BYTES,
 } from "../../../../kernels/row-lists.ts";
+import type { Accumulator, Kernel, StateWriter } from "../../aggregates/aggregate.ts";
+import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
+import { KeyCodes } from "../batches/key-codes.ts";
+import type { RowBytes } from "../batches/row-bytes.ts";
 import { objectKeyOf, writeKey } from "../encoding/keys.ts";
 import { RecordDecoder } from "../encoding/record-decoder.ts";
 import { writeNumber } from "../encoding/record-encoder.ts";
 import { SHAPES, TAG } from "../encoding/record-format.ts";
 import type { FlowTask } from "../flow-task.ts";
-import { STATES } from "../shuffle/aggregate-channel.ts";
 import { tableBytesOf } from "../shuffle/channel.ts";
-import type { Fold } from "../shuffle/fold.ts";
-import { foldsOf } from "../shuffle/folds.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
-import { KeyCodes } from "./key-codes.ts";
-import type { RowBytes } from "./row-bytes.ts";
+import { accumulatorsOf, STATES, stateWriterOf } from "./accumulators.ts";
 
-type Kernel = (...numbers: number[]) => number;
-type Functions = Record<"count" | "least" | "most" | "sum" | "squares" | "writeRecords", Kernel> & {
+type Functions = Record<Kernel | "writeRecords", (...numbers: number[]) => number> & {
   readonly stopped: { readonly value: number };
 };
 
-/** The steps of the kernel's plan: a count, a value that may be missing, and sums of doubles. */
-const [COUNT, CHOSEN, SUM, SQUARES] = [1, -1, 2, 5];
-const STEPS: Record<MeasureNode["kind"], readonly number[]> = {
-  ...{ count: [COUNT], countDistinct: [COUNT], list: [COUNT], min: [CHOSEN], max: [CHOSEN] },
-  ...{ sum: [COUNT, SUM], average: [COUNT, SUM], standardDeviation: [COUNT, SUM, SQUARES] },
-  ...{ first: [], last: [], quantile: [] },
+/** The steps of the kernel's plan: a count, a value that may be missing, and lists of doubles. */
+const [COUNT, CHOSEN, SUM, SQUARES, DISTINCT] = [1, -1, 2, 5, 8];
+const STEPS: Record<Kernel, readonly number[]> = {
+  ...{ count: [COUNT], least: [CHOSEN], most: [CHOSEN], distinct: [DISTINCT] },
+  ...{ sum: [COUNT, SUM], squares: [COUNT, SUM, SQUARES] },
 };
-/** The measures that a fold may get values of. */
-export const MAY_FOLD_PLAINLY: RegExp = /^(min|max|first|last|quantile)$/;
-/** About the size of a fold's state for one group. */
+
+function stepsOf(kind: MeasureKind): readonly number[] {
+  const { kernel, shuffles } = AGGREGATES[kind];
+  return kernel ? STEPS[kernel] : shuffles ? STEPS.count : [];
+}
+
+/** Whether the accumulator of a measure may get values. */
+export function accumulates(kind: MeasureKind): boolean {
+  const { kernel, shuffles, takes } = AGGREGATES[kind];
+  return !shuffles && (!kernel || takes === "keys");
+}
+
+/** About the size of an accumulator's state for one group. */
 const STATE_BYTES = 32;
 const MEASURES_MAX = 256;
 /** Sums that doubles cannot hold take about 200 bytes each. */
@@ -64,6 +72,7 @@ export class GroupStates {
   readonly #task: FlowTask;
   readonly #operator: OperatorOf<"aggregate">;
   readonly #writer: ChannelWriter;
+  readonly #states: StateWriter;
   readonly #decoder: RecordDecoder;
   readonly #rows: RowBytes;
   readonly #functions: Functions;
@@ -73,18 +82,18 @@ export class GroupStates {
   readonly #offsets: number[] = [];
   /** By the address of a sum: what its doubles cannot hold. */
   readonly #rests = new Map<number, ExactSum>();
-  readonly #folds: readonly (Fold | undefined)[];
+  readonly #accumulators: readonly (Accumulator | undefined)[];
   /** For each `min` and `max`: what its state in the table is, once that has got a value. */
   readonly #kinds: ("number" | "date" | undefined)[] = [];
-  /** How many groups the folds have, and the group of each row of a slice. */
+  /** How many groups the accumulators have, and the group of each row of a slice. */
   #folded = 0;
   readonly #groups = new Int32Array(SLICE_ROWS);
   /**
    * Keys such as `null` and `undefined` are one group with two entries, whose records may take
-   * turns. So `last` has one state for both. These are the keys of the shuffle, and by an entry's
-   * number that of its key.
+   * turns. If their order matters, the first entry gets all values. These are the keys of the
+   * shuffle, the first entry's number for each, and that number for each entry.
    */
-  readonly #shared: { readonly keys: KeyTable; numbers: Int32Array } | undefined;
+  readonly #shared: { keys: KeyTable; firsts: number[]; numbers: number[] } | undefined;
 
   private constructor(
     task: FlowTask,
@@ -97,20 +106,23 @@ export class GroupStates {
     this.#task = task;
     this.#operator = operator;
     this.#writer = writer;
+    this.#states = stateWriterOf(writer);
     this.#decoder = new RecordDecoder(writer.encoder.shapes);
     this.#rows = rows;
     this.#functions = rows.memory.kernel<Functions>(code)!;
     this.#doubles = new Float64Array(rows.memory.buffer);
-    this.#steps = operator.measures.flatMap(({ kind }) => STEPS[kind]);
-    this.#folds = foldsOf(task, operator).map((fold, index) =>
-      MAY_FOLD_PLAINLY.test(operator.measures[index]!.kind) ? fold : undefined,
+    this.#steps = operator.measures.flatMap(({ kind }) => stepsOf(kind));
+    this.#accumulators = accumulatorsOf(task, operator).map((accumulator, index) =>
+      accumulates(operator.measures[index]!.kind) ? accumulator : undefined,
     );
-    if (operator.measures.some(({ kind }) => kind === "last"))
-      this.#shared = { keys: new KeyTable(), numbers: new Int32Array(16) };
+    // Entries are sent in the order of their first records, which is enough for `first`.
+    const others = operator.measures.filter(({ kind }) => kind !== "first" && accumulates(kind));
+    if (others.some(({ kind }) => AGGREGATES[kind].isOrderSensitive))
+      this.#shared = { keys: new KeyTable(), firsts: [], numbers: [] };
     let offset = ENTRY_HEAD_BYTES;
     for (const { kind } of operator.measures) {
       this.#offsets.push(offset);
-      offset += 8 * STEPS[kind].flatMap(initialOf).length;
+      offset += 8 * stepsOf(kind).flatMap(initialOf).length;
     }
   }
 
@@ -124,8 +136,8 @@ export class GroupStates {
   ): GroupStates | undefined {
     const { measures } = operator;
     if (measures.length > MEASURES_MAX) return undefined;
-    const initial = measures.flatMap(({ kind }) => STEPS[kind].flatMap(initialOf));
-    if (measures.some(({ kind }) => MAY_FOLD_PLAINLY.test(kind))) initial.push(0);
+    const initial = measures.flatMap(({ kind }) => stepsOf(kind).flatMap(initialOf));
+    if (measures.some(({ kind }) => accumulates(kind))) initial.push(0);
     const table = GroupTable.of(
       rows.memory,
       [writer.channel, task.work.shuffles.length, 0, shares],
@@ -143,15 +155,16 @@ export class GroupStates {
   /** Sends the states if the next rows might not fit. It overwrites the lists and the slots. */
   makeRoom(): void {
     let bytes = this.#shared && this.#folded > 0 ? this.#shared.keys.sizeBytes : 0;
-    for (const fold of this.#folded > 0 ? this.#folds : [])
-      if (fold !== undefined) bytes += fold.extraBytes + this.#folded * STATE_BYTES;
+    for (const accumulator of this.#folded > 0 ? this.#accumulators : [])
+      if (accumulator !== undefined) bytes += accumulator.extraBytes + this.#folded * STATE_BYTES;
     const isFull = this.#rests.size > RESTS_MAX || bytes > tableBytesOf(this.#task);
-    if (this.table.isFull() || isFull) this.send();
+    if (this.table.isFull() || this.table.isStale || isFull) this.send();
   }
 
   /**
    * Folds the rows that were just looked up. `columns` has the address of each measure's
-   * numbers: 0 to count all rows, and undefined for none. `others` has the columns for the folds.
+   * numbers: 0 to count all rows, and undefined for none. `others` has the columns for the
+   * accumulators.
    */
   fold(
     rows: number,
@@ -160,20 +173,28 @@ export class GroupStates {
     others: readonly (Column | undefined)[],
   ): void {
     const functions = this.#functions;
+    this.table.noteHits(count);
     if (others.some(Boolean)) this.#foldPlainly(rows, count, others);
     for (const [index, { kind }] of this.#operator.measures.entries()) {
       const [offset, values] = [this.#offsets[index]!, columns[index]];
       if (values === undefined) continue;
-      if (STEPS[kind].length === 1) {
-        const fold = kind === "min" ? "least" : kind === "max" ? "most" : "count";
-        functions[fold](count, LIST.entries, offset, rows, values);
+      const kernel = AGGREGATES[kind].kernel!;
+      if (STEPS[kernel].length === 1) {
+        functions[kernel](count, LIST.entries, offset, rows, values);
         continue;
       }
       this.#addRests(functions.sum(count, LIST.entries, offset, rows, values, RESTS));
-      if (kind !== "standardDeviation") continue;
+      if (kernel !== "squares") continue;
       const squares = offset + 8 * (COUNT + SUM);
       this.#addRests(functions.squares(count, LIST.entries, squares, rows, values, RESTS));
     }
+  }
+
+  /** Adds numbers to the sets of the rows that were just looked up. Returns the rows left over. */
+  addDistinct(measure: number, rows: number, count: number, values: number): Int32Array {
+    const places = [LIST.entries, this.#offsets[measure]!, rows, values, DISTINCT, LIST.chosen];
+    const left = this.#functions.distinct(count, ...places);
+    return this.#rows.words.subarray(LIST.chosen >> 2, (LIST.chosen >> 2) + left);
   }
 
   #foldPlainly(first: number, count: number, columns: readonly (Column | undefined)[]): void {
@@ -183,32 +204,28 @@ export class GroupStates {
       const entry = words[(LIST.entries >> 2) + i]!;
       const at = (entry + offset) >> 3;
       doubles[at] ||= this.#startGroup(entry);
-      groups[i] = doubles[at]! - 1;
+      groups[i] = this.#shared?.numbers[doubles[at]! - 1] ?? doubles[at]! - 1;
     }
     const rows = words.subarray(first >> 2, (first >> 2) + count);
     for (const [index, column] of columns.entries()) {
-      const fold = this.#folds[index];
-      if (column === undefined || fold!.addColumn?.(groups, column, rows)) continue;
-      const shared = this.#sharedBy(index);
-      for (let i = 0; i < count; i++)
-        fold!.add(shared ? shared[groups[i]!]! : groups[i]!, valueAt(column, rows[i]!));
+      const accumulator = this.#accumulators[index];
+      if (column === undefined || accumulator!.addColumn?.(groups, column, rows)) continue;
+      for (let i = 0; i < count; i++) accumulator!.add(groups[i]!, valueAt(column, rows[i]!));
     }
   }
 
   #startGroup(entry: number): number {
     const shared = this.#shared;
-    for (const fold of this.#folds) fold?.start(this.#folded);
+    for (const accumulator of this.#accumulators) accumulator?.start(this.#folded);
     if (shared !== undefined) {
       sharedKey.position = 0;
       this.#writeKey(sharedKey, entry);
-      shared.numbers = grown(shared.numbers, this.#folded + 1);
-      shared.numbers[this.#folded] = shared.keys.add(sharedKey.bytes, sharedKey.position);
+      const { count } = shared.keys;
+      const key = shared.keys.add(sharedKey.bytes, sharedKey.position);
+      if (key === count) shared.firsts[key] = this.#folded;
+      shared.numbers[this.#folded] = shared.firsts[key]!;
     }
     return ++this.#folded;
-  }
-
-  #sharedBy(measure: number): Int32Array | undefined {
-    return this.#operator.measures[measure]!.kind === "last" ? this.#shared!.numbers : undefined;
   }
 
   /** Appends an entry's key as the shuffle has it. Returns where it is in the entry. */
@@ -281,15 +298,15 @@ export class GroupStates {
     // A measure without steps has given each group a number.
     const group = this.#folded > 0 ? this.#doubles[start / 8 - 1]! - 1 : -1;
     for (const [index, { kind }] of this.#operator.measures.entries()) {
-      const [at, fold] = [(entry + this.#offsets[index]!) / 8, this.#folds[index]];
+      const [at, accumulator] = [(entry + this.#offsets[index]!) / 8, this.#accumulators[index]];
       const isDate = this.#kinds[index] === "date";
-      if (fold === undefined || group < 0) {
-        this.#writeSteps(at, STEPS[kind], isDate);
+      if (accumulator === undefined || group < 0) {
+        this.#writeSteps(at, stepsOf(kind), isDate);
         continue;
       }
-      const chosen = STEPS[kind].length > 0 ? this.#doubles[at]! : Number.NaN;
-      if (!Number.isNaN(chosen)) fold.add(group, isDate ? dateAt(chosen) : chosen);
-      fold.write(this.#sharedBy(index)?.[group] ?? group, writer.value, writer.encoder);
+      const chosen = stepsOf(kind).length > 0 ? this.#doubles[at]! : Number.NaN;
+      if (!Number.isNaN(chosen)) accumulator.add(group, isDate ? dateAt(chosen) : chosen);
+      accumulator.write(group, this.#states);
     }
     writer.send();
     return (end + 7) & -8;
@@ -302,7 +319,8 @@ export class GroupStates {
     for (const step of steps) {
       const parts: number[] = [];
       this.#rests.get(8 * at)?.eachPart((part) => parts.push(part));
-      for (const stop = at + Math.abs(step); at < stop; at++) parts.push(this.#doubles[at]!);
+      for (const stop = at + Math.abs(step); at < stop; at++)
+        if (step <= COUNT || this.#doubles[at] !== 0) parts.push(this.#doubles[at]!);
       if (step === CHOSEN && Number.isNaN(parts[0])) parts.pop();
       if (step === CHOSEN) value.writeByte(parts.length);
       else if (step !== COUNT) writeNumber(value, parts.length);

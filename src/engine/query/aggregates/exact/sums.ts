@@ -5,10 +5,8 @@
  */
 
 import { ADDEND_MAX, ExactSum } from "../../../../api/aggregates/exact-sum.ts";
-import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
-import { readNumber } from "../encoding/record-decoder.ts";
-import { writeNumber } from "../encoding/record-encoder.ts";
+import type { StateReader, StateWriter } from "../aggregate.ts";
 
 export class Sums {
   /** Its owner may keep other numbers between the sums. */
@@ -64,15 +62,15 @@ export class Sums {
     return parts;
   }
 
-  write(at: number, writer: ByteWriter): void {
+  write(at: number, writer: StateWriter): void {
     const parts = this.partsOf(at);
-    writeNumber(writer, parts.length);
-    for (const part of parts) writeNumber(writer, part);
+    writer.number(parts.length);
+    for (const part of parts) writer.number(part);
   }
 
   /** Reads what `write` has written, and adds it to the sum 0. */
-  merge(reader: ByteReader): void {
-    for (let left = readNumber(reader); left > 0; left--) this.add(0, readNumber(reader));
+  merge(reader: StateReader): void {
+    for (let left = reader.number(); left > 0; left--) this.add(0, reader.number());
   }
 
   /** The sum 0, rounded once. */

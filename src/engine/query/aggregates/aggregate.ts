@@ -1,0 +1,127 @@
+/**
+ * What an aggregate function defines. A map task adds values to a state for each group, and writes
+ * the states; a reduce task merges those of one group, in the order of the input, and finishes it.
+ *
+ * What always holds: a result does not depend on how the values were divided among states.
+ */
+
+import type { Column } from "../../../api/batch.ts";
+import type { MeasureNode, Site } from "../../../api/dataset/nodes.ts";
+import { errorAt } from "../../../api/defined-in.ts";
+import type { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
+import { SheafError } from "../../../base/error.ts";
+import { show } from "../../../base/wording/show.ts";
+import type { DataType } from "../../../types/data-type.ts";
+import { Decimal } from "../../../types/decimal.ts";
+export interface AggregateFunction {
+  /**
+   * Its input: whether to count a row; numbers; values that it compares; or any values, of which
+   * missing ones count too. If its measure has a `key`, each value is a pair `[value, key]`.
+   */
+  readonly takes: "conditions" | "numbers" | "keys" | "values";
+  /** Whether its result depends on the order of the rows. */
+  readonly isOrderSensitive?: boolean;
+  /** Set if its accumulator calls functions of the user's. It then gets one row at a time. */
+  readonly callsUser?: boolean;
+  /**
+   * Set if its values need not fit in memory. They go through the shuffle, sorted or in the order
+   * of the input, and `finish` gets them.
+   */
+  readonly shuffles?: "sorted" | "inOrder";
+  /** A kernel that adds columns of numbers to states, and writes them as the accumulator does. */
+  readonly kernel?: Kernel;
+  resultType(input: DataType): DataType;
+  accumulator(measure: MeasureNode & SumTyping, context: AggregateContext): Accumulator;
+}
+
+/** See `kernels/assembly/measures.ts`. */
+export type Kernel = "count" | "least" | "most" | "sum" | "squares" | "distinct";
+
+export interface SumTyping {
+  /** For a sum of decimals, which gets them unscaled. */
+  readonly scale?: number;
+  /** No function gets the sum, so it need not be a number if that would lose digits. */
+  readonly mayWiden?: boolean;
+}
+
+/** The states of many groups, by their numbers. */
+export interface Accumulator {
+  /** About how much memory its states take beyond some numbers for each group. */
+  readonly extraBytes: number;
+  /** Throws what `add` would throw. */
+  check(value: unknown): void;
+  /** Gives a group the state of no values. Groups start in order, and 0 ends all earlier ones. */
+  start(group: number): void;
+  add(group: number, value: unknown): void;
+  /** As `add`, for each of these rows and its group. False if it needs them one by one. */
+  addColumn?(groups: Int32Array, column: Column, rows: Int32Array): boolean;
+  write(group: number, to: StateWriter): void;
+  /** Reads a state, and adds it to that of group 0. */
+  merge(from: StateReader): void;
+  /** The result of group 0. */
+  finish(shuffled: ShuffledValues): unknown;
+  /** Removes its file. */
+  close?(): void;
+}
+
+export interface StateWriter {
+  readonly bytes: ByteWriter;
+  number(value: number): void;
+  value(value: unknown, site: Site): void;
+}
+
+export interface StateReader {
+  readonly bytes: ByteReader;
+  number(): number;
+  value(): unknown;
+}
+
+/** A cursor over a group's values, which must be read to its end. */
+export interface ShuffledValues {
+  next(): boolean;
+  /** The current value: as a key if they are sorted, and else as a record. */
+  readonly bytes: ByteReader;
+  /** Decodes such a record. */
+  value(): unknown;
+}
+
+/** What the engine provides for one measure. */
+export interface AggregateContext {
+  /** In the order of `sortBy`, but -0 is less than 0. @throws SheafError if one has no order. */
+  compare(a: unknown, b: unknown): number;
+  writeKey(to: ByteWriter, value: unknown): void;
+  /** Both methods refuse what is no record, and set `sizeBytes` to its encoded size. */
+  readonly copier: {
+    readonly sizeBytes: number;
+    check(value: unknown, site: Site): number;
+    copy(value: unknown, site: Site): unknown;
+  };
+  /** How many measures of this kind a group has, and the memory that each may use. */
+  readonly measures: number;
+  readonly bytes: number;
+  openSpill(): Spill;
+  warn(message: string): void;
+  onAlive(): void;
+}
+
+/** Pieces of bytes in a file, which can be read several times. */
+export interface Spill {
+  add(bytes: Buffer, start: number, end: number): void;
+  rewind(): void;
+  next(target: Pick<ByteReader, "reset">): boolean;
+  clear(): void;
+}
+
+/** The nearest number; undefined for a missing value. @throws SheafError if it is not numeric. */
+export function numberOf(value: unknown, { kind, site }: MeasureNode): number | undefined {
+  if (typeof value === "number") return value;
+  if (value === undefined || value === null) return undefined;
+  if (typeof value === "bigint") return Number(value);
+  if (value instanceof Decimal) return value.toNumber();
+  const advice =
+    typeof value === "string"
+      ? 'Give its column a type, as in columns: { amount: "number" }, or convert it with Number().'
+      : "Convert it with Number().";
+  const message = `of.${kind}() takes numbers, and got ${show(value)}. ${advice}`;
+  throw errorAt(site, new SheafError("VALUE_INVALID", message));
+}

@@ -1,0 +1,59 @@
+/** The state of the aggregates that keep one of their values. */
+
+import type { MeasureNode, Site } from "../../../api/dataset/nodes.ts";
+import type { Accumulator, AggregateContext, StateReader, StateWriter } from "./aggregate.ts";
+/** Stands for no value, where `undefined` can be one. */
+export const NONE: unique symbol = Symbol("none");
+
+/** Whether a later value replaces the one so far, which may be `NONE`. */
+type Replaces = (old: unknown, value: unknown) => boolean;
+
+export class Chosen implements Accumulator {
+  extraBytes = 0;
+  protected values: unknown[] = [];
+  readonly #site: Site;
+  readonly #copier: AggregateContext["copier"];
+  readonly #replaces: Replaces;
+
+  constructor({ site }: MeasureNode, { copier }: AggregateContext, replaces: Replaces) {
+    this.#site = site;
+    this.#copier = copier;
+    this.#replaces = replaces;
+  }
+
+  check(value: unknown): void {
+    this.#replaces(NONE, value);
+    this.#copier.check(value, this.#site);
+  }
+
+  start(group: number): void {
+    if (group === 0) this.extraBytes = 0;
+    if (group === 0 && this.values.length > 1) this.values = [];
+    this.values[group] = NONE;
+  }
+
+  add(group: number, value: unknown): void {
+    if (!this.#replaces(this.values[group], value)) return;
+    if (value === this.values[group] && typeof value === "string") return;
+    // A copy, because a string may be a slice that keeps a whole block of the input in memory.
+    const isSmall = typeof value === "number" || typeof value === "boolean";
+    this.values[group] = isSmall ? value : this.#copier.copy(value, this.#site);
+    if (!isSmall) this.extraBytes += 2 * this.#copier.sizeBytes;
+  }
+
+  write(group: number, to: StateWriter): void {
+    const value = this.values[group];
+    to.bytes.writeByte(value === NONE ? 0 : 1);
+    if (value !== NONE) to.value(value, this.#site);
+  }
+
+  merge(from: StateReader): void {
+    if (from.bytes.bytes[from.bytes.position++] === 0) return;
+    const value = from.value();
+    if (this.#replaces(this.values[0], value)) this.values[0] = value;
+  }
+
+  finish(): unknown {
+    return this.values[0] === NONE ? undefined : this.values[0];
+  }
+}

@@ -1,0 +1,89 @@
+/** `fold`: an aggregate of the user's. Its states travel as records. */
+
+import type { FoldNode, MeasureNode, Site } from "../../../api/dataset/nodes.ts";
+import { errorAt } from "../../../api/defined-in.ts";
+import { grown } from "../../../base/bytes/key-table.ts";
+import { SheafError } from "../../../base/error.ts";
+import { UNKNOWN } from "../../../types/data-type.ts";
+import type {
+  Accumulator,
+  AggregateContext,
+  AggregateFunction,
+  StateReader,
+  StateWriter,
+} from "./aggregate.ts";
+
+export const fold: AggregateFunction = {
+  takes: "values",
+  isOrderSensitive: true,
+  callsUser: true,
+  resultType: () => UNKNOWN,
+  accumulator: (measure, context) => new UserFold(measure, context),
+};
+
+/** A state takes more on the heap than encoded, and may double until it is measured again. */
+const SIZE_FACTOR = 4;
+
+class UserFold implements Accumulator {
+  extraBytes = 0;
+  readonly #fold: FoldNode;
+  readonly #site: Site;
+  readonly #copier: AggregateContext["copier"];
+  #states: unknown[] = [];
+  /** For each group: how many values it has, and the size of its state when that was measured. */
+  #counts = new Int32Array(16);
+  #sizes = new Int32Array(16);
+
+  constructor({ fold, site }: MeasureNode, { copier }: AggregateContext) {
+    this.#fold = fold!;
+    this.#site = site;
+    this.#copier = copier;
+  }
+
+  check(value: unknown): void {
+    this.#copier.check(this.#added(this.#fold.start(), value), this.#site);
+  }
+
+  start(group: number): void {
+    if (group === 0) [this.#states, this.extraBytes] = [[], 0];
+    this.#counts = grown(this.#counts, group + 1);
+    this.#sizes = grown(this.#sizes, group + 1);
+    this.#counts[group] = this.#sizes[group] = 0;
+    this.#states[group] = this.#fold.start();
+  }
+
+  /** The state may keep the value, so it gets a copy that is no slice of the input. */
+  #added(state: unknown, value: unknown): unknown {
+    const own = typeof value === "number" ? value : this.#copier.copy(value, this.#site);
+    return this.#returned("add", state, this.#fold.add(state, own));
+  }
+
+  #returned(name: string, before: unknown, state: unknown): unknown {
+    if (state !== undefined || before === undefined) return state;
+    const message = `The ${name}() of of.fold() returned undefined. Return the state, even if it was changed in place.`;
+    throw errorAt(this.#site, new SheafError("VALUE_INVALID", message));
+  }
+
+  add(group: number, value: unknown): void {
+    this.#states[group] = this.#added(this.#states[group], value);
+    const count = ++this.#counts[group]!;
+    if ((count & (count - 1)) !== 0) return;
+    const size = this.#copier.check(this.#states[group], this.#site);
+    this.extraBytes += SIZE_FACTOR * (size - this.#sizes[group]!);
+    this.#sizes[group] = size;
+  }
+
+  write(group: number, to: StateWriter): void {
+    to.value(this.#states[group], this.#site);
+  }
+
+  merge(from: StateReader): void {
+    const [old, state] = [this.#states[0], from.value()];
+    const isFirst = this.#counts[0]!++ === 0;
+    this.#states[0] = isFirst ? state : this.#returned("merge", old, this.#fold.merge(old, state));
+  }
+
+  finish(): unknown {
+    return this.#fold.finish ? this.#fold.finish(this.#states[0]) : this.#states[0];
+  }
+}

@@ -1,0 +1,71 @@
+/** `sum`: exact, and rounded once. Bigints and decimals are added apart from numbers. */
+
+import type { MeasureNode } from "../../../api/dataset/nodes.ts";
+import { FLOAT64, INT64, tentative, UNKNOWN } from "../../../types/data-type.ts";
+import { DECIMAL_DIGITS_MAX } from "../../../types/decimal.ts";
+import type { AggregateFunction, StateReader, StateWriter, SumTyping } from "./aggregate.ts";
+import { Moments, REST_BYTES } from "./exact/moments.ts";
+import { type Exact, isExact, plus, totalOf } from "./exact/totals.ts";
+export const sum: AggregateFunction = {
+  takes: "numbers",
+  kernel: "sum",
+  resultType(of) {
+    const { isTentative } = of;
+    if (of.kind === "float") return { ...FLOAT64, isTentative };
+    // A sum of integers may need more than 64 bits.
+    if (of.kind !== "decimal") return of.kind === "int" ? tentative(INT64) : UNKNOWN;
+    const precision = of.precision > 38 ? DECIMAL_DIGITS_MAX : 38;
+    return { kind: "decimal", precision, scale: of.scale, isTentative };
+  },
+  accumulator: (measure, context) => new Sum(measure, () => context.warn(ROUNDED)),
+};
+
+const ROUNDED =
+  'of.sum() has rounded a sum that has more digits than a number. Declare its column as "bigint" or "decimal(p,s)".';
+
+class Sum extends Moments {
+  /** By group: the sum of its bigints and decimals. A state that has one has a negative count. */
+  readonly #exact = new Map<number, Exact>();
+  readonly #factor: number;
+  readonly #onRounded: () => void;
+
+  constructor(measure: MeasureNode & SumTyping, onRounded: () => void) {
+    super(measure);
+    this.#factor = Number(`1e${measure.scale ?? 0}`);
+    this.#onRounded = onRounded;
+  }
+
+  override get extraBytes(): number {
+    return super.extraBytes + REST_BYTES * this.#exact.size;
+  }
+
+  override start(group: number): void {
+    if (group === 0 && this.#exact.size > 0) this.#exact.clear();
+    super.start(group);
+  }
+
+  override add(group: number, value: unknown): void {
+    if (typeof value === "number" || !isExact(value)) super.add(group, value);
+    else this.#exact.set(group, plus(this.#exact.get(group), value, this.measure.scale));
+  }
+
+  override write(group: number, to: StateWriter): void {
+    const exact = this.#exact.get(group);
+    if (exact !== undefined) this.counts[group] = -1;
+    super.write(group, to);
+    if (exact !== undefined) to.value(exact, this.measure.site);
+  }
+
+  override merge(from: StateReader): void {
+    const hasExact = from.number() < 0;
+    this.sums.merge(from);
+    if (hasExact) this.add(0, from.value());
+  }
+
+  finish(): unknown {
+    const { total } = this.sums;
+    const isPlain = Math.abs(total) < 1e15 && this.#factor <= 1e22 && this.#exact.size === 0;
+    if (isPlain) return total / this.#factor;
+    return totalOf(this.sums.partsOf(0), this.#exact.get(0), this.measure, this.#onRounded);
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * Connects the aggregate functions with a task. An aggregate has two phases, each with a row form
+ * and a batch form. The *partial* one folds a map task's rows into a hash table of states, which it
+ * sends when it is full. The *final* one merges them in a reduce task. The shuffle has:
+ *
+ *     [group][0]                  the group's key as a record has it, and a state of each measure
+ *     [group][measure + 1][...]   a value of a measure that `shuffles` them
+ */
+
+import { join } from "node:path";
+import type { Site } from "../../../../api/dataset/nodes.ts";
+import { type ByteReader, ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
+import { nanosOf } from "../../../../base/fine-date.ts";
+import type { Accumulator, StateReader, StateWriter } from "../../aggregates/aggregate.ts";
+import { AGGREGATES } from "../../aggregates/registry.ts";
+import type { Getter, OperatorOf } from "../../physical/operators.ts";
+import { converterOf } from "../../physical/schema/casts.ts";
+import { writeKey, writeOrderedKey } from "../encoding/keys.ts";
+import { RecordCopier, readNumber } from "../encoding/record-decoder.ts";
+import { writeNumber } from "../encoding/record-encoder.ts";
+import type { FlowTask } from "../flow-task.ts";
+import { tableBytesOf } from "../shuffle/channel.ts";
+import { KeptValues } from "../shuffle/kept-values.ts";
+import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
+
+type Aggregate = OperatorOf<"aggregate">;
+
+export const STATES = 0;
+
+/** How many of the picked values are those of the key. */
+export function keyLengthOf({ grouping }: Aggregate): number {
+  return grouping === undefined ? 0 : (grouping.names?.length ?? 1);
+}
+
+/** The input of each measure, among the picked values. `pair` joins a value and its `key`. */
+export function inputsOf<T>(
+  operator: Aggregate,
+  picked: readonly T[],
+  pair: (a: T, b: T) => T,
+): T[] {
+  const first = picked.length - operator.measures.length;
+  let next = keyLengthOf(operator);
+  return operator.measures.map(({ key }, at) =>
+    key === undefined ? picked[first + at]! : pair(picked[first + at]!, picked[next++]!),
+  );
+}
+
+export function inputGettersOf(operator: Aggregate): Getter[] {
+  return inputsOf(operator, operator.picked.values, (a, b) => (row) => [a(row), b(row)]);
+}
+
+export function accumulatorsOf(task: FlowTask, { id, measures }: Aggregate): Accumulator[] {
+  const [{ directory, fileName }, copier] = [task.spec, new RecordCopier()];
+  return measures.map((measure, index) => {
+    const { kind, site, order } = measure;
+    const [alike, keyOf] = [measures.filter((it) => it.kind === kind), order && converterOf(order)];
+    return AGGREGATES[kind].accumulator(measure, {
+      compare: (a, b) => (keyOf ? compare(keyOf(a), keyOf(b), site) : compare(a, b, site)),
+      writeKey: (to, value) => writeKey(to, value, site),
+      copier,
+      measures: alike.length,
+      bytes: tableBytesOf(task) / alike.length,
+      openSpill: () => new KeptValues(join(directory, `${fileName}.values-${id}-${index}`), 0),
+      warn: (message) => task.warn(site, message),
+      onAlive: () => task.progress.showAlive(),
+    });
+  });
+}
+
+export function stateWriterOf({ value: bytes, encoder }: ChannelWriter): StateWriter {
+  return {
+    bytes,
+    number: (value) => writeNumber(bytes, value),
+    value: (value, site) => encoder.write(bytes, value, site),
+  };
+}
+
+export class EncodedStates implements StateReader {
+  readonly bytes: ByteReader;
+  readonly value: () => unknown;
+
+  constructor(bytes: ByteReader, value: () => unknown) {
+    this.bytes = bytes;
+    this.value = value;
+  }
+
+  number(): number {
+    return readNumber(this.bytes);
+  }
+}
+
+const keys = [new ByteWriter(), new ByteWriter()] as const;
+
+function compare(a: unknown, b: unknown, site: Site): number {
+  if (typeof a === "number" && typeof b === "number" && !Number.isNaN(a - b))
+    return a === 0 && b === 0 ? Math.sign(1 / a) - Math.sign(1 / b) : a - b;
+  if (a instanceof Date && b instanceof Date && !Number.isNaN(a.getTime() - b.getTime()))
+    return a.getTime() - b.getTime() || nanosOf(a) - nanosOf(b);
+  if (typeof a === "string" && typeof b === "string") {
+    if (a === b) return 0;
+    let at = 0;
+    while (a.charCodeAt(at) === b.charCodeAt(at)) at++;
+    if (at === a.length || at === b.length) return a.length - b.length;
+    // Below the surrogates, units sort as their bytes do.
+    const [one, other] = [a.charCodeAt(at), b.charCodeAt(at)];
+    if (one < 0xd800 && other < 0xd800) return one - other;
+  }
+  const [first, second] = keys;
+  first.position = second.position = 0;
+  writeOrderedKey(first, a, site);
+  writeOrderedKey(second, b, site);
+  return compareBytes(first.bytes, 0, first.position, second.bytes, 0, second.position);
+}

@@ -7,7 +7,7 @@
 
 import type { Node } from "@babel/types";
 import { childrenOf } from "../../base/syntax.ts";
-import { nameOf } from "../../engine/query/expressions/function-code.ts";
+import { nameOf } from "../../engine/query/expressions/syntax/function-code.ts";
 
 const TYPES = /^(typeAnnotation|returnType|typeParameters|typeArguments)$/;
 const NAMES = /^(NaN|require|module|exports|arguments|eval|__dirname|__filename)$/;

@@ -11,7 +11,7 @@ import threads from "node:worker_threads";
 import type { ClassExpression, Identifier, Node } from "@babel/types";
 import { declaredBy, parseProgram } from "../bundle/program/syntax.ts";
 import { sourcesOf } from "../bundle/source-map.ts";
-import { isWritten, memberName } from "../query/expressions/function-code.ts";
+import { isWritten, memberName } from "../query/expressions/syntax/function-code.ts";
 import type { Captures, Scope } from "./captures.ts";
 import type { CopyContext } from "./copy-context.ts";
 import { FunctionSource, pathOf } from "./function-source.ts";

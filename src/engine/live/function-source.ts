@@ -8,8 +8,8 @@ import type { Identifier, Node } from "@babel/types";
 import MagicString from "magic-string";
 import type { SourceLocation } from "../bundle/source-map.ts";
 import type { FunctionPlace, Script } from "../cache/code/internals.ts";
-import { nameOf, treeOf } from "../query/expressions/function-code.ts";
-import { Variables } from "../query/expressions/variables.ts";
+import { nameOf, treeOf } from "../query/expressions/syntax/function-code.ts";
+import { Variables } from "../query/expressions/syntax/variables.ts";
 import { MARK, type ModuleWriter, NotCopyable, SUFFIX } from "./module-writer.ts";
 
 /** The nodes that have their own `this`. */

@@ -13,8 +13,8 @@ import {
   isWritten,
   memberName,
   partsOfPattern,
-} from "../query/expressions/function-code.ts";
-import type { Variables } from "../query/expressions/variables.ts";
+} from "../query/expressions/syntax/function-code.ts";
+import type { Variables } from "../query/expressions/syntax/variables.ts";
 import { isObject } from "./platform.ts";
 
 const GIVES_PRIMITIVE =

@@ -15,7 +15,7 @@ import type { Aspect } from "../../bundle/observe/file-access.ts";
 import { loadReadsOf } from "../../bundle/observe/load-reads.ts";
 import { filesOfUrls } from "../../bundle/shipped/named-urls.ts";
 import { sourcesOf } from "../../bundle/source-map.ts";
-import { splitBundle } from "../../query/expressions/function-code.ts";
+import { splitBundle } from "../../query/expressions/syntax/function-code.ts";
 import { digestOf } from "../digest.ts";
 import { stateOf } from "../reads.ts";
 import type { Waiver } from "../ticket.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { Identifier, Node } from "@babel/types";
-import { ownCodeOf } from "../../query/expressions/function-code.ts";
+import { ownCodeOf } from "../../query/expressions/syntax/function-code.ts";
 
 const DATASET_METHOD = /\.(map|flatMap|filter|mapAsync|mapBatches|groupBy|sortBy|distinct)$/;
 const DEFINE_JOB = /\bdefineJob\d*$/;

@@ -8,7 +8,9 @@
 import type { InputFormat, Split } from "../../../api/input.ts";
 import type { StepLabel } from "../../../api/results/report.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
+import { INPUT } from "../../query/expressions/expression.ts";
 import { fieldUsesOf } from "../../query/expressions/field-uses.ts";
+import { liftAlone } from "../../query/expressions/lift-alone.ts";
 import type { Work, WorkLink } from "../../query/operators/work.ts";
 import type { WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Operator } from "../../query/physical/operators.ts";
@@ -82,7 +84,7 @@ function partsOfJob({ definition, params }: StepJob, step: CachedStep): StepPart
   const { computed: _computed, ...shared } = others;
   const both = { ...shared, params, previous: step.previous };
   const format = input(params);
-  const read = fieldUsesOf(map);
+  const read = fieldUsesOf(liftAlone(map, [INPUT]));
   const keyFields =
     read && KEY_FIELDS.find((all) => [...read.keys()].every((name) => all.includes(name)));
   const isPart = step.output.kind === "part";

@@ -27,14 +27,10 @@ import {
 import { type EncodedPlan, encodePlan } from "../../query/logical/serialize.ts";
 import { addWriters, type WholeGraph } from "../../query/physical/add-writers.ts";
 import { lower } from "../../query/physical/lower.ts";
-import {
-  functionsAt,
-  type Graph,
-  type Operator,
-  type Source,
-} from "../../query/physical/operators.ts";
+import { functionsAt, type Graph, type Source } from "../../query/physical/operators.ts";
 import { castsOf } from "../../query/physical/schema/casts.ts";
-import { inputsOf, type Lineages } from "../../query/physical/schema/lineage.ts";
+import { lineagesOf } from "../../query/physical/schema/function-lineage.ts";
+import { inputsOf } from "../../query/physical/schema/lineage.ts";
 import { type Rewrites, rewrite } from "../../query/physical/schema/rewrite.ts";
 import { Schemas } from "../../query/physical/schema/schemas.ts";
 import { planTwins } from "../../query/physical/schema/verbatim.ts";
@@ -143,7 +139,7 @@ async function bind(
   const isUseful =
     own.some(({ schema }) => schema.kind !== "unknown") ||
     planned.destinations.some(({ format }) => /^[ct]sv$/.test(format));
-  const lineages = isUseful ? await lineagesOf(operators) : undefined;
+  const lineages = isUseful ? lineagesOf(lowered.expressions) : undefined;
   const schemas = new Schemas(operators, (source) => own[source]!.schema, lineages);
   const first = planned.destinations[0]!;
   const hasTwin = (source: number, type: DataType) =>
@@ -177,18 +173,6 @@ async function tableOf(
   const found = (await format.schemaOf?.(files, await deltaTypesByFile(files))) ?? UNKNOWN;
   const schema = found.kind === "unknown" ? declaredSchema(format.columns) : found;
   return withKeys ? { kind: "tuple", items: [UNKNOWN, schema] } : schema;
-}
-
-async function lineagesOf(operators: readonly Operator[]): Promise<Lineages> {
-  const functions = [...new Set(operators.flatMap(functionsAt))];
-  if (functions.length === 0) return new Map();
-  const texts = functions.map((f) => Function.prototype.toString.call(f));
-  const compute = async () =>
-    functions.map(
-      (await import("../../query/physical/schema/function-lineage.ts")).functionLineage,
-    );
-  const all = await remembered(`lineage ${JSON.stringify(texts)}`, compute);
-  return new Map(functions.map((f, index) => [f, all[index]!]));
 }
 
 /** What the program declares needs no proof, since the writer refuses a record that differs. */

@@ -1,4 +1,4 @@
-/** The warnings about variables that change from record to record (`expressions/changing-variables.ts`). */
+/** The warnings about variables that change from record to record (`syntax/changing-variables.ts`). */
 
 import { remembered } from "../../../base/cache/code-cache.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
@@ -27,7 +27,7 @@ export async function stateWarnings(
     .filter((source) => code.includes(source));
   if (sources.length === 0 || !MAY_CHANGE.test(code)) return [];
   const found = await remembered(`state ${bundle.hash} ${sources}`, async () =>
-    (await import("../../query/expressions/changing-variables.ts")).changingVariables(
+    (await import("../../query/expressions/syntax/changing-variables.ts")).changingVariables(
       sources,
       code,
     ),

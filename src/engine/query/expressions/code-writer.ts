@@ -38,7 +38,7 @@ export class CodeWriter {
     return `k${this.constants.indexOf(value)}`;
   }
 
-  protected line(code: string): string {
+  line(code: string): string {
     this.#lines.push(code);
     return "undefined";
   }
@@ -55,8 +55,13 @@ export class CodeWriter {
     return name;
   }
 
+  /** Evaluates `e` only for its failures and its counts. */
+  step(e: Expression): void {
+    this.value(e);
+  }
+
   /** Stands for `e` where only its truth counts. */
-  protected truth(e: Expression): string {
+  truth(e: Expression): string {
     return this.value(e);
   }
 
@@ -78,7 +83,8 @@ export class CodeWriter {
       case "array":
         return this.variable(`[${all(e.args)}]`);
       case "sequence":
-        return all(e.args).at(-1)!;
+        for (const step of e.args.slice(0, -1)) this.step(step);
+        return this.value(e.args.at(-1)!);
       case "operator":
         return SELECTS.test(e.name) ? this.#selection(e) : this.shared(this.#operation(e));
       case "call": {
@@ -135,8 +141,8 @@ export class CodeWriter {
 
   #operation({ name, args }: ExpressionOf<"operator">): string {
     if (name === "!") return `!${this.truth(args[0]!)}`;
-    const compares = /^([<>]=?|-)$/.test(name);
-    const [a, b] = args.map((it) => (compares ? this.numeric(it) : this.value(it)));
+    const isNumeric = /^([<>]=?|[-*/%])$/.test(name);
+    const [a, b] = args.map((it) => (isNumeric ? this.numeric(it) : this.value(it)));
     if (b === undefined) return `${name} ${a}`;
     if (name === "`") return `\`\${${a}}\${${b}}\``;
     return name === "[]" ? `${a}[${b}]` : `${a} ${name} ${b}`;

@@ -44,6 +44,8 @@ export type Expression =
       readonly args: readonly Expression[];
       /** Without them, it may do anything. */
       readonly effects?: Effects;
+      /** Set if it is its only argument: a new object that opaque code may change. */
+      readonly isAlias?: boolean;
     };
 
 export type ExpressionOf<Kind extends Expression["kind"]> = Extract<Expression, { kind: Kind }>;
@@ -74,6 +76,15 @@ export function call(name: string, ...args: Expression[]): Expression {
 export function sequence(steps: readonly Expression[], value: Expression): Expression {
   const args = [...steps, ...(value.kind === "sequence" ? value.args : [value])];
   return steps.length === 0 ? value : { kind: "sequence", args };
+}
+
+/** The value of a sequence, or else `e` itself. */
+export function resultOf(e: Expression): Expression {
+  return e.kind === "sequence" ? resultOf(e.args.at(-1)!) : e;
+}
+
+export function stepsOf(e: Expression): Expression[] {
+  return e.kind === "sequence" ? [...e.args.slice(0, -1), ...stepsOf(e.args.at(-1)!)] : [];
 }
 
 export function isObject(value: unknown): value is object {

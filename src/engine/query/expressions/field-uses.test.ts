@@ -1,11 +1,12 @@
 import { expect, test } from "vitest";
-import { fieldUsesOf } from "./field-uses.ts";
-import { returnedBy } from "./returned-values.ts";
+import { INPUT } from "./expression.ts";
+import { fieldUsesOf, returnedBy } from "./field-uses.ts";
+import { liftAlone } from "./lift-alone.ts";
 
 const plain = (use: unknown): unknown =>
   use instanceof Map ? Object.fromEntries([...use].map(([name, it]) => [name, plain(it)])) : use;
-const functionOf = (code: string) => new Function(`return ${code}`)();
-const usesOf = (code: string) => plain(fieldUsesOf(functionOf(code)));
+const expressionOf = (code: string) => liftAlone(new Function(`return ${code}`)(), [INPUT]);
+const usesOf = (code: string) => plain(fieldUsesOf(expressionOf(code)));
 
 test.each([
   ["() => 1", {}],
@@ -42,7 +43,7 @@ test.each([
 
 test.each([
   ["([l, { b }]) => ({ ...l, b, c: l.a * 2 })", "object", ["0", "1.b", undefined]],
-  ["(r) => [r.a.b, r?.c]", "list", ["a.b", undefined]],
+  ["(r) => [r.a.b, r?.c]", "list", ["a.b", "c"]],
   ["({ a }) => { a = 1; return { a }; }", "object", [undefined]],
   ["({ a }) => { var a = 1; return { a }; }", "object", [undefined]],
   ["({ a = 1 }) => ({ a })", "object", [undefined]],
@@ -50,7 +51,7 @@ test.each([
   ["(r) => ({ __proto__: r.a })", "value", [undefined]],
   ["async (r) => r.a", "value", [undefined]],
 ])("%s copies only these values", (code, kind, paths) => {
-  const returned = returnedBy(functionOf(code));
+  const returned = returnedBy(expressionOf(code));
   expect([returned?.kind, returned?.parts.map(({ path }) => path?.join("."))]).toEqual([
     kind,
     paths,

@@ -1,100 +1,126 @@
 /**
- * Finds out from a function's code which fields of its record it uses. Other columns then need not
- * be decoded, and the function can get a record of its own with only these fields.
+ * Finds the fields of its record that an expression uses. Other columns then need not be decoded,
+ * and the user's function can get a record of its own with only these fields.
  *
- * What always holds: there is an answer only if the function cannot tell such a record from the
- * whole one, and cannot change it.
+ * What always holds: the function cannot tell such a record from the whole one.
  */
 
-import type { Node } from "@babel/types";
-import { COMPARISON_NAMES } from "../../../base/quick-names.ts";
+import { type Expression, type ExpressionOf, resultOf, stepsOf } from "./expression.ts";
 import {
-  codeOf,
-  type FunctionCode,
-  isCall,
-  isOnlyRead,
-  memberName,
-  nameOf,
-  partsOfPattern,
-} from "./function-code.ts";
-import { AS_LIST, bothUses, type FieldUse, type FieldUses, NO_USES } from "./uses.ts";
+  AS_LIST,
+  bothUses,
+  type FieldUse,
+  type FieldUses,
+  NO_USES,
+  type Returned,
+} from "./uses.ts";
+import { isMissing, pathOf } from "./walk.ts";
 
-const TAKES_NUMBERS = new Set(["<", "<=", ">", ">=", "-", "*", "/", "%"]);
+/** Undefined for a value that is only evaluated. */
+type Wanted = FieldUse | undefined;
+
+const TAKES_NUMBERS = /^([<>]=?|[-*/%])$/;
 const READS_DATE =
   /^(get(UTC)?(FullYear|Month|Date|Day|Hours|Minutes|Seconds)|getTime|toISOString)$/;
+const LIST: FieldUses = new Map([[AS_LIST, NO_USES]]);
 
 /** Undefined if the function may use the record as a whole, or change it. */
-export function fieldUsesOf(f: object): FieldUses | undefined {
-  const code = codeOf(f);
-  return code && usesIn(code, new Set());
-}
-
-/** As `fieldUsesOf`. What happens to the values of the `ignored` expressions does not count. */
-export function usesIn(code: FunctionCode, ignored: ReadonlySet<Node>): FieldUses | undefined {
-  const { root, parents, mentionsOf } = code;
-  const declared = new Set<Node>();
-
-  const useOfPattern = (pattern: Node): FieldUse | undefined => {
-    if (declared.has(pattern)) return "kept";
-    declared.add(pattern);
-    if (pattern.type === "Identifier")
-      return mentionsOf(pattern).map(useOf).reduce(bothUses, undefined);
-    if (pattern.type === "AssignmentPattern") return bothUses(NO_USES, useOfPattern(pattern.left));
-    const parts = partsOfPattern(pattern);
-    return parts === undefined
-      ? "kept"
-      : parts
-          .map(([name, part]) => fieldUse(name, useOfPattern(part)))
-          .reduce(bothUses, pattern.type === "ArrayPattern" ? LIST : NO_USES);
-  };
-
-  const useOf = (value: Node): FieldUse | undefined => {
-    if (ignored.has(value)) return undefined;
-    const parent = parents.get(value)!;
-    const name = memberName(parent, value);
-    if (name !== undefined && isOnlyRead(parent, parents)) {
-      const isIndex = "property" in parent && parent.property.type === "NumericLiteral";
-      return bothUses(fieldUse(name, useOf(parent)), isIndex ? LIST : undefined);
-    }
-    if (parent.type === "VariableDeclarator" && parent.init === value)
-      return useOfPattern(parent.id);
-    if (parent.type !== "LogicalExpression") return plainUseOf(value, code);
-    if (parent.right === value) return useOf(parent);
-    // An object is not falsy, so it is never the result of `&&`.
-    return bothUses(NO_USES, parent.operator === "&&" ? undefined : useOf(parent));
-  };
-
-  const [record] = root.params;
-  const use = (record && useOfPattern(record)) ?? NO_USES;
+export function fieldUsesOf(e: Expression): FieldUses | undefined {
+  const use = inputUse(e, "kept") ?? NO_USES;
   return typeof use === "object" ? use : undefined;
 }
 
-const LIST: FieldUses = new Map([[AS_LIST, NO_USES]]);
+/** The use of the record, if the value of `e` has the use `wanted`. */
+export function inputUse(e: Expression, wanted: Wanted): Wanted {
+  switch (e.kind) {
+    case "input":
+      return wanted;
+    case "scope":
+    case "constant":
+      return undefined;
+    case "field": {
+      const use = wanted === undefined ? NO_USES : new Map([[e.name, wanted]]);
+      return inputUse(e.of, /^\d+$/.test(e.name) ? bothUses(LIST, use) : use);
+    }
+    case "object":
+      return together(e.parts.map(({ value }, at) => inputUse(value, useOfPart(e, at, wanted))));
+    case "array":
+      return together(e.args.map((it, at) => inputUse(it, fieldOf(wanted, String(at)))));
+    case "sequence":
+    case "orTrue":
+      return together(
+        e.args.map((it, at) => inputUse(it, at === e.args.length - 1 ? wanted : undefined)),
+      );
+    case "check":
+      return inputUse(e.args[0]!, e.name === "array" ? LIST : NO_USES);
+    case "operator":
+      return together(e.args.map((it, at) => inputUse(it, useOfOperand(e, at, wanted))));
+    default: {
+      const asks = e.kind === "call" && e.args.length === 1 && READS_DATE.test(e.name);
+      return together(e.args.map((it) => inputUse(it, asks ? "asked" : "kept")));
+    }
+  }
+}
 
-function fieldUse(name: string, use: FieldUse | undefined): FieldUses {
-  return use === undefined ? NO_USES : new Map([[name, use]]);
+function together(uses: readonly Wanted[]): Wanted {
+  return uses.reduce(bothUses, undefined);
+}
+
+export function fieldOf(use: Wanted, name: string): Wanted {
+  return typeof use === "object" ? use.get(name) : use && "kept";
+}
+
+function useOfPart({ parts }: ExpressionOf<"object">, at: number, wanted: Wanted): Wanted {
+  const { name, except } = parts[at]!;
+  if (name !== undefined) return fieldOf(wanted, name);
+  if (typeof wanted !== "object") return wanted && "kept";
+  const hidden = [...(except ?? []), ...parts.slice(at + 1).map((it) => it.name)];
+  return new Map([...wanted].filter(([each]) => !hidden.includes(each)));
 }
 
 /** A value of which the function only asks whether it is there has `NO_USES`. */
-function plainUseOf(value: Node, { parents }: FunctionCode): FieldUse {
-  const parent = parents.get(value)!;
-  if (isCall(parent)) {
-    const { callee } = parent;
-    return callee.type === "Identifier" && COMPARISON_NAMES.includes(callee.name)
-      ? "number"
-      : "kept";
-  }
-  if (parent.type === "BinaryExpression") {
-    if (TAKES_NUMBERS.has(parent.operator)) return "number";
-    // Two equal dates of one record are two objects.
-    const other = parent.left === value ? parent.right : parent.left;
-    const isMissing = other.type === "NullLiteral" || nameOf(other, false) === "undefined";
-    if (!/^[=!]=/.test(parent.operator)) return "kept";
-    return isMissing ? NO_USES : /Literal$|^Unary/.test(other.type) ? "looked at" : "kept";
-  }
-  if (parent.type === "UnaryExpression") return parent.operator === "!" ? NO_USES : "looked at";
-  if ("test" in parent && parent.test === value && parent.type !== "SwitchCase") return NO_USES;
-  const call = parents.get(parent)!;
-  const isCalled = isCall(call) && call.callee === parent;
-  return isCalled && READS_DATE.test(memberName(parent, value) ?? "") ? "asked" : "kept";
+function useOfOperand(
+  { name, args }: ExpressionOf<"operator">,
+  at: number,
+  wanted: Wanted,
+): Wanted {
+  // An object is not falsy, so it is never the result of `&&`.
+  if (name === "?:" || name === "&&" || name === "!") return at === 0 ? NO_USES : wanted;
+  if (name === "||" || name === "??") return at === 0 ? bothUses(NO_USES, wanted) : wanted;
+  if (TAKES_NUMBERS.test(name)) return "number";
+  if (args.length === 1) return "looked at";
+  // Two equal dates of one record are two objects.
+  const other = args[1 - at]!;
+  if (!/^[=!]=/.test(name) || other.kind !== "constant") return "kept";
+  return isMissing(other) ? NO_USES : "looked at";
+}
+
+/**
+ * The values that a function only copies into its result. Their columns can go on as they are, even
+ * if it has to be called for the others. Undefined if it may change its record, or uses all of it.
+ */
+export function returnedBy(e: Expression): Returned | undefined {
+  const [steps, result] = [stepsOf(e), resultOf(e)];
+  const isSpelt =
+    result.kind === "object" &&
+    result.parts.every(
+      ({ name, value, except }) => name !== undefined || (pathOf(value) && !except?.length),
+    );
+  const all = isSpelt
+    ? result.parts
+    : result.kind === "array"
+      ? result.args.map((value, at) => ({ name: String(at), value }))
+      : [{ value: result }];
+  const uses =
+    together([
+      inputUse(e, undefined),
+      ...all.map(({ value }) => (pathOf(value) ? undefined : inputUse(value, "kept"))),
+    ]) ?? NO_USES;
+  if (typeof uses !== "object") return undefined;
+  return {
+    kind: isSpelt ? "object" : result.kind === "array" ? "list" : "value",
+    parts: all.map(({ value, ...part }) => ({ ...part, path: pathOf(value) })),
+    uses,
+    isAll: steps.length === 0,
+  };
 }

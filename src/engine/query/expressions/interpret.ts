@@ -1,4 +1,6 @@
-/** Defines what an expression means. It folds constants, and runs where Node forbids generated code. */
+/**
+ * Defines what an expression means. It folds constants, and runs where Node forbids generated code.
+ */
 
 import type { Expression, ExpressionOf } from "./expression.ts";
 import { BINARY, globalNamed, isMethod, UNARY } from "./standard.ts";

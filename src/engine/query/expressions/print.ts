@@ -1,8 +1,8 @@
 /** Shows expressions in plans. The text is short, and is not meant to be parsed. */
 
-import { type Expression, type ExpressionOf, isObject } from "./expression.ts";
+import { type Expression, type ExpressionOf, INPUT, isObject } from "./expression.ts";
 import { isMethod } from "./standard.ts";
-import { nodesOf } from "./walk.ts";
+import { field, has, nodesOf, pathsOf } from "./walk.ts";
 
 const CHARS_MAX = 240;
 const STRING_CHARS_MAX = 40;
@@ -65,8 +65,17 @@ function wholeText(e: Expression, outer: number): string {
     }
     case "array":
       return `[${list(e.args)}]`;
-    case "sequence":
-      return textOf(e.args.at(-1)!, outer);
+    case "sequence": {
+      const shown = [
+        ...e.args.slice(0, -1).filter((it) => has(it, "count", "throw")),
+        e.args.at(-1)!,
+      ];
+      return shown.length === 1 ? textOf(shown[0]!, outer) : `(${list(shown)})`;
+    }
+    case "opaque": {
+      const paths = pathsOf(e).map((path) => path.reduce(field, INPUT));
+      return `opaque(${list(paths)})`;
+    }
     case "orTrue":
       return textOf(e.args[0]!, outer);
     case "operator":

@@ -1,10 +1,22 @@
-/** What the optimizer does with expressions: it composes and simplifies them, and asks what may move. */
+/**
+ * What the optimizer does with expressions: it composes and simplifies them, and asks what may
+ * move.
+ */
 
 import { type Expression, type ExpressionOf, operator, sequence, UNDEFINED } from "./expression.ts";
 import { SELECTS } from "./standard.ts";
 import { infer, typeOf } from "./typing.ts";
 import { ANY, type ValueType } from "./value-type.ts";
-import { childrenOf, field, has, isMissing, isSame, transform } from "./walk.ts";
+import {
+  childrenOf,
+  field,
+  has,
+  isMissing,
+  isSame,
+  nodesOf,
+  sharedObjects,
+  transform,
+} from "./walk.ts";
 
 export { childrenOf, field, isSame, pathOf, pathsOf, withChildren } from "./walk.ts";
 
@@ -16,7 +28,7 @@ export function substitute(e: Expression, input: Expression, inputType: ValueTyp
   const value = simplify(input, inputType);
   const composed = transform(e, (it) => {
     if (it.kind === "input") return value;
-    const of = resultOf(childrenOf(it)[0] ?? it);
+    const of = withoutSteps(childrenOf(it)[0] ?? it);
     if (of.kind !== "array" && of.kind !== "object") return it;
     if (it.kind === "field") return partOf(of, it.name, inputType) ?? it;
     return it.kind === "check" && (it.name === "present" || of.kind === "array") ? UNDEFINED : it;
@@ -24,9 +36,9 @@ export function substitute(e: Expression, input: Expression, inputType: ValueTyp
   return simplify(composed, inputType);
 }
 
-function resultOf(e: Expression): Expression {
+function withoutSteps(e: Expression): Expression {
   return e.kind === "sequence" && !has(e, "opaque", "count", "throw")
-    ? resultOf(e.args.at(-1)!)
+    ? withoutSteps(e.args.at(-1)!)
     : e;
 }
 
@@ -53,9 +65,12 @@ export function partOf(
   return name in Object.prototype ? undefined : (optional ?? UNDEFINED);
 }
 
-/** The same values and failures, without needless steps, and with `&&` and `||` for early returns. */
-export function simplify(root: Expression, inputType: ValueType): Expression {
-  const { failing, types } = infer(root, inputType);
+/**
+ * The same values and failures, without needless steps, and with `&&` and `||` for early returns.
+ */
+export function simplify(root: Expression, inputType: ValueType, scopeType = ANY): Expression {
+  const { failing, types } = infer(root, inputType, scopeType);
+  const shared = sharedObjects(root);
   const hasOpaque = has(root, "opaque");
   const isBoolean: IsBoolean = (e) => {
     const type = types.get(e) ?? typeOf(e, hasOpaque ? ANY : inputType);
@@ -78,7 +93,8 @@ export function simplify(root: Expression, inputType: ValueType): Expression {
     if (e.kind !== "sequence") return e;
     const value = e.args.at(-1)!;
     const isNeeded = (step: Expression, at: number) =>
-      failing.has(before[at]!) && (has(step, "opaque", "count") || !evaluates(value, step));
+      nodesOf(before[at]!).some((it) => shared.has(it)) ||
+      (failing.has(before[at]!) && (has(step, "opaque", "count") || !evaluates(value, step)));
     return sequence(e.args.slice(0, -1).filter(isNeeded), value);
   });
 }

@@ -40,12 +40,12 @@ export function mayFail(e: Expression, inputType: ValueType): boolean {
 }
 
 /** Code that may change a part of the input leaves nothing known about that part. */
-export function infer(e: Expression, inputType: ValueType): Inference {
-  const first = new Inference(e, inputType);
+export function infer(e: Expression, inputType: ValueType, scopeType = ANY): Inference {
+  const first = new Inference(e, inputType, scopeType);
   const { changeable } = first;
   return changeable.length === 0
     ? first
-    : new Inference(e, changeable.reduce(forgetting, inputType));
+    : new Inference(e, changeable.reduce(forgetting, inputType), scopeType);
 }
 
 function forgetting(type: ValueType, [name, ...rest]: Path): ValueType {
@@ -54,7 +54,9 @@ function forgetting(type: ValueType, [name, ...rest]: Path): ValueType {
   if (type.kind === "tuple")
     return { ...type, items: type.items.map((it, at) => (String(at) === name ? inner : it)) };
   if (type.kind !== "object") return isPrimitive(type) ? type : ANY;
-  return type.fields.has(name) ? { ...type, fields: new Map(type.fields).set(name, inner) } : type;
+  return type.fields.has(name)
+    ? { ...type, fields: new Map(type.fields).set(name, inner) }
+    : { ...type, others: ANY };
 }
 
 const constantTypes = new WeakMap<Expression, ValueType>();
@@ -67,11 +69,13 @@ export class Inference {
   /** Whether it may run a getter, a method or an iterator that it does not show. */
   hasHiddenCode = false;
   readonly #input: ValueType;
+  readonly #scope: ValueType;
   readonly #escaped = new Set<Expression>();
   #isImpure = false;
   #failures = 0;
 
-  constructor(e: Expression, input: ValueType) {
+  constructor(e: Expression, input: ValueType, scope: ValueType) {
+    this.#scope = scope;
     this.#input = input;
     this.type = this.#visit(e, []);
   }
@@ -116,7 +120,7 @@ export class Inference {
 
   #typeOf(e: Expression, facts: readonly Fact[]): ValueType {
     if (e.kind === "input") return this.#input;
-    if (e.kind === "scope") return nullable(ANY, false);
+    if (e.kind === "scope") return nullable(this.#scope, false);
     if (e.kind === "constant") {
       if (!constantTypes.has(e)) constantTypes.set(e, typeOfValue(e.value));
       return constantTypes.get(e)!;
@@ -168,7 +172,7 @@ export class Inference {
 
   #object({ parts }: ExpressionOf<"object">, facts: readonly Fact[]): ValueType {
     const fields = new Map<string, ValueType>();
-    let isOpen = false;
+    let others: ValueType | undefined;
     for (const { name, value, except } of parts) {
       const type = this.#visit(value, facts);
       if (name !== undefined) {
@@ -178,7 +182,7 @@ export class Inference {
       if (type.kind === "any") this.#hidden([value]);
       const isSure = type.kind === "object" && !type.isNullable;
       if (!isSure || type.isOpen) {
-        isOpen = true;
+        others = isPlain(type) ? (others ?? DATA) : ANY;
         for (const [each, old] of fields) {
           const added = fieldType(type, each);
           if (added !== MISSING || (type.kind === "object" && type.fields.has(each)))
@@ -188,7 +192,7 @@ export class Inference {
       for (const [each, inner] of isSure ? type.fields : [])
         if (!except?.includes(each)) fields.set(each, inner);
     }
-    return { kind: "object", fields, ...(isOpen && { isOpen }) };
+    return { kind: "object", fields, ...(others && { isOpen: true, others }) };
   }
 
   #selection({ name, args }: ExpressionOf<"operator">, facts: readonly Fact[]): ValueType {

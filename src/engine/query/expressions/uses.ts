@@ -1,6 +1,6 @@
 /**
  * What the planner knows about a user's function: what it does with its record, what it returns,
- * and what it may do outside itself. `function-facts.ts` finds that in the function's code.
+ * and what it may do outside itself. All of it follows from the function's expression.
  */
 
 import type { LookedAt } from "../../../api/batch.ts";
@@ -23,7 +23,9 @@ export type Path = readonly string[];
 /** What a function returns: an object or a list that its code spells out, or any one value. */
 export interface Returned {
   readonly kind: "object" | "list" | "value";
-  /** A part with a `path` is that value of the record. One of an object without a name is spread. */
+  /**
+   * A part with a `path` is that value of the record. One of an object without a name is spread.
+   */
   readonly parts: readonly { readonly name?: string; readonly path?: Path | undefined }[];
   /** What it does with its record, apart from these paths. */
   readonly uses: FieldUses;
@@ -81,14 +83,6 @@ export const NO_EFFECTS: Effects = { isPure: true, changes: false, reads: false 
 export const READS: Effects = { isPure: true, changes: false, reads: true };
 /** Those of reading an object that may have getters, or methods with standard names. */
 export const READS_ACTIVE: Effects = { isPure: true, changes: true, reads: true };
-
-/** What functions get from Sheaf that could change, and that their code does not show. */
-export interface Given {
-  /** For each function, whether its scope has a resource. The other sides are frozen. */
-  readonly haveResource: readonly boolean[];
-  /** The params that are objects, and whether each is a date or a list of primitives. */
-  readonly objectParams: readonly (readonly [name: string, isFlat: boolean])[];
-}
 
 /** Whether one of these functions may change what another of them reads. */
 export function interfere(all: readonly Effects[]): boolean {

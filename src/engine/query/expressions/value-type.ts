@@ -19,6 +19,8 @@ export type ValueType = {
       readonly kind: "object";
       readonly fields: ReadonlyMap<string, ValueType>;
       readonly isOpen?: boolean;
+      /** The type of those others, if more is known. */
+      readonly others?: ValueType;
     }
   | { readonly kind: "tuple"; readonly items: readonly ValueType[] }
   /** Whatever a reader or a decoder makes. It has no getters and no methods of the user's. */
@@ -75,7 +77,10 @@ export function isCoercible(type: ValueType): boolean {
 
 /** Whether no part of the value can run code of the user's. */
 export function isPlain(type: ValueType): boolean {
-  if (type.kind === "object") return !type.isOpen && [...type.fields.values()].every(isPlain);
+  if (type.kind === "object")
+    return (
+      (!type.isOpen || isPlain(type.others ?? ANY)) && [...type.fields.values()].every(isPlain)
+    );
   return type.kind === "tuple" ? type.items.every(isPlain) : type.kind !== "any";
 }
 
@@ -116,7 +121,10 @@ function presentUnion(one: ValueType, other: ValueType): ValueType {
 export function fieldType(type: ValueType, name: string): ValueType {
   if (name === "length" && /^(string|array)$/.test(formOf(type))) return NUMBER;
   if (type.kind === "object")
-    return type.fields.get(name) ?? (type.isOpen ? ANY : name in Object.prototype ? DATA : MISSING);
+    return (
+      type.fields.get(name) ??
+      (type.isOpen ? (type.others ?? ANY) : name in Object.prototype ? DATA : MISSING)
+    );
   if (!/^(0|[1-9]\d*)$/.test(name)) return type.kind === "any" ? ANY : DATA;
   if (type.kind === "tuple") return type.items[Number(name)] ?? MISSING;
   return nullable(type.kind === "string" ? STRING : elementOf(type));

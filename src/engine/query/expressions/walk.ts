@@ -117,3 +117,24 @@ export function isSame(a: Expression, b: Expression): boolean {
 export function isMissing(e: Expression): boolean {
   return e.kind === "constant" && (e.value === undefined || e.value === null);
 }
+
+/** The new objects that go to several places. A step makes each before the branches that use it. */
+export function sharedObjects(root: Expression): Set<Expression> {
+  const [placed, shared] = [new Set<Expression>(), new Set<Expression>()];
+  for (const e of nodesOf(root)) {
+    const compares =
+      "name" in e && /^([=!]==?|Object\.is|includes|has|indexOf|lastIndexOf)$/.test(e.name);
+    for (const it of e.kind === "field" || e.kind === "check"
+      ? []
+      : compares
+        ? childrenOf(e)
+        : sourcesOf(e)) {
+      const isNew =
+        it.kind === "call"
+          ? !givesPrimitive(it.name) && !/^(slice|get|at)$/.test(it.name)
+          : /^(array|object)$/.test(it.kind);
+      if (isNew) (placed.has(it) ? shared : placed).add(it);
+    }
+  }
+  return shared;
+}

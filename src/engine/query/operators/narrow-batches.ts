@@ -2,6 +2,7 @@
 
 import type { Batch, Column } from "../../../api/batch.ts";
 import type { Picker } from "../../../api/dataset/nodes.ts";
+import { type Expression, INPUT, UNDEFINED } from "../expressions/expression.ts";
 import {
   bothUses,
   type FieldUse,
@@ -10,11 +11,14 @@ import {
   type Path,
   useAt,
 } from "../expressions/uses.ts";
-import type { Graph, Operator, OperatorOf } from "../physical/operators.ts";
+import { has, transform } from "../expressions/walk.ts";
+import { functionsAt, type Graph, type Operator, type OperatorOf } from "../physical/operators.ts";
 import { filterLoop } from "./batches/batch-loops.ts";
 import type { ChangeBatch } from "./batches/batch-ways.ts";
 import { BatchedMap, type MappedFunction } from "./batches/batched-map.ts";
 import { asBatch, columnOf, listOf, NO_COLUMN } from "./batches/columns.ts";
+import { compiledFilter } from "./compiled/compiled-filter.ts";
+import { compiledMap } from "./compiled/compiled-map.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { settled } from "./narrow.ts";
 
@@ -22,6 +26,64 @@ type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
 
 /** `isLast` says that no function follows in the task, which could see what this one has done. */
 export function narrowBatches(
+  task: FlowTask,
+  operator: Narrow,
+  scope: object,
+  isLast: boolean,
+): ChangeBatch | undefined {
+  const asWritten = callingBatches(task, operator, scope, isLast);
+  const e = expressionOf(task.graph, operator);
+  if (e === undefined || task.graph.isOptimized === false) return asWritten;
+  const host = { progress: task.progress, scope };
+  const compiled =
+    operator.kind === "filter" ? compiledFilter(e, host) : compiledMap(e, host, isLast);
+  return (batch, base) => compiled(batch, base) ?? asWritten?.(batch, base);
+}
+
+/** Compiled loops are kept by expression, so all tasks of a thread must get the same one. */
+const expressions = new WeakMap<Operator, Expression | undefined>();
+
+/** All that an operator computes of a record; undefined if a function must run as written. */
+function expressionOf(graph: Graph, operator: Narrow): Expression | undefined {
+  const isClear = (f: object) =>
+    graph.effects.get(f)?.reads === false && !has(graph.expressions.get(f)!, "opaque");
+  if (!expressions.has(operator)) {
+    const functions = functionsAt(operator);
+    const mayCompile =
+      operator.kind !== "flatMap" && functions.length > 0 && functions.every(isClear);
+    expressions.set(operator, mayCompile ? combined(graph, operator) : undefined);
+  }
+  return expressions.get(operator);
+}
+
+function combined(
+  { expressions }: Graph,
+  { f, field, pickers, getters }: Narrow,
+): Expression | undefined {
+  const named = (name: string): Expression => ({
+    kind: "field",
+    of: INPUT,
+    name,
+    isOptional: true,
+  });
+  if (field !== undefined)
+    return transform(expressions.get(f)!, (it) => (it.kind === "input" ? named(field) : it));
+  if (pickers === undefined) return expressions.get(f);
+  const values = pickers.map((by) =>
+    typeof by === "string" ? named(by) : by ? expressions.get(by)! : UNDEFINED,
+  );
+  const row: Expression = {
+    kind: "array",
+    args: getters!.length > pickers.length ? [...values, INPUT] : values,
+  };
+  // A picker gets no second argument.
+  return has(row, "count")
+    ? undefined
+    : transform(row, (it) => (it.kind === "scope" ? UNDEFINED : it));
+}
+
+/** Calls the user's functions in a loop. */
+function callingBatches(
   { graph, progress }: FlowTask,
   operator: Narrow,
   scope: object,

@@ -5,8 +5,9 @@
 
 import type { LookedAt } from "../../../api/batch.ts";
 import type { Destination } from "../../../formats/records/destination.ts";
-import { twinOf } from "../../../formats/rows/twins.ts";
+import { isTwin, twinOf } from "../../../formats/rows/twins.ts";
 import { fieldNames } from "../../../types/data-type.ts";
+import { fieldOf, inputUse } from "../expressions/field-uses.ts";
 import {
   AS_LIST,
   bothUses,
@@ -14,7 +15,6 @@ import {
   type FieldUses,
   lookedAtOf,
   NO_USES,
-  type Returned,
   useAt,
 } from "../expressions/uses.ts";
 import { GraphBuilder, PASSES, READS_ALL } from "./graph-builder.ts";
@@ -67,7 +67,11 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
     const source = graph.sources[operator.source]!;
     const { format: stated, withKeys } = source;
     const use = withKeys || stated.only === undefined ? "kept" : used[operator.id]!;
-    const fields = typeof use === "object" && !use.has(AS_LIST) ? [...use.keys()] : undefined;
+    // After a spread of several records, each is asked for the fields of all.
+    const mayHave = (name: string) =>
+      !stated.columns || Object.hasOwn(stated.columns, name) || isTwin(name);
+    const fields =
+      typeof use === "object" && !use.has(AS_LIST) ? [...use.keys()].filter(mayHave) : undefined;
     // Operators and the getters of a Date see only its milliseconds.
     const kept = fields?.filter((name) => fieldOf(use, name) === "kept");
     const format = stated.withFineTimes?.(kept) ?? stated;
@@ -87,7 +91,7 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
  */
 export function usedFields(
   operators: readonly Operator[],
-  { uses, returns }: Graph,
+  { uses, expressions }: Graph,
   needed: ReadonlyMap<Operator, readonly string[]>,
 ): FieldUse[] {
   const used: FieldUse[] = operators.map(() => NO_USES);
@@ -98,31 +102,18 @@ export function usedFields(
     for (const { id } of stored) used[id] = "kept";
     const wanted = used[operator.id]!;
     const makesPairs = operator.kind === "join" && !isFilter(operator.how);
-    const returned = operator.kind === "map" ? returns.get(operator.f) : undefined;
+    const mapped = operator.kind === "map" ? expressions.get(operator.f) : undefined;
     for (const [port, { id }] of operator.parents.entries()) {
       const { fields, others, functions = [] } = operator.reads[port]!;
       const passed = makesPairs ? fieldOf(wanted, String(port)) : wanted;
       used[id] = [
         ...fields.map((name) => useAt([name], "kept")),
-        ...(returned ? usesFor(wanted, returned) : functions.map((f) => uses.get(f) ?? "kept")),
+        ...(mapped ? [inputUse(mapped, wanted)] : functions.map((f) => uses.get(f) ?? "kept")),
         others === "none" ? undefined : others === "passed" ? passed : "kept",
       ].reduce<FieldUse | undefined>(bothUses, used[id])!;
     }
   }
   return used;
-}
-
-function fieldOf(use: FieldUse, name: string): FieldUse | undefined {
-  return typeof use === "object" ? use.get(name) : "kept";
-}
-
-/** What a map needs of its records, if only this is wanted of its results. */
-function usesFor(wanted: FieldUse, { parts, uses }: Returned): FieldUse[] {
-  const ofParts = parts.map(({ name, path }) => {
-    const use = name === undefined ? wanted : fieldOf(wanted, name);
-    return path && (use === undefined ? useAt(path.slice(0, -1), NO_USES) : useAt(path, use));
-  });
-  return [uses, ...ofParts.filter((use) => use !== undefined)];
 }
 
 /** The fields that are used of an operator's records for as long as they need not be whole. */

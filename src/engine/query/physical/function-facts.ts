@@ -1,99 +1,49 @@
-/** Looks into the functions that pick keys and values, and into all that may get batches. */
+/** Lifts the functions of a graph's operators, and derives what operators ask about them. */
 
-import type { Effects, FieldUses, Given, Returned } from "../expressions/uses.ts";
-import { functionsAt, type Graph, isWide, type Operator, type Source } from "./operators.ts";
+import { effectsOf } from "../expressions/effects.ts";
+import type { Expression } from "../expressions/expression.ts";
+import { fieldUsesOf, returnedBy } from "../expressions/field-uses.ts";
+import { type BundleText, liftAll, type Remember } from "../expressions/lift.ts";
+import type { Effects, FieldUses, Returned } from "../expressions/uses.ts";
+import { functionsAt, type Operator } from "./operators.ts";
 
-/** May give what `compute` has given for the same text before, which spares a thread the parser. */
-export type Remember = <T>(text: string, compute: () => Promise<T>) => Promise<T>;
+export type { BundleText, Remember };
 
-/** The module that holds the functions and their helpers. */
-export interface BundleText {
-  readonly code: string;
-  readonly hash: string;
+/** See `Graph`. */
+export interface Facts {
+  readonly expressions: Map<object, Expression>;
+  readonly uses: Map<object, FieldUses>;
+  readonly returns: Map<object, Returned>;
+  readonly effects: Map<object, Effects>;
 }
 
-interface Facts {
-  readonly uses: FieldUses | undefined;
-  readonly returned: Returned | undefined;
-  readonly effects: Effects;
-}
-
-/** `params` has what each function of `withParams` was given. */
 export async function factsOf(
   operators: readonly Operator[],
-  sources: readonly Source[],
   remember: Remember,
   bundle: BundleText,
-  params: readonly unknown[],
-): Promise<Pick<Graph, "uses" | "returns" | "effects">> {
-  const functions = functionsOf(operators, sources);
-  const withResource = operators
-    .filter((it) => "sides" in it && it.sides.some(({ node }) => node.kind === "resource"))
-    .flatMap(functionsAt);
-  const isPrimitive = (value: unknown) => Object(value) !== value;
-  const given: Given = {
-    haveResource: functions.map((f) => withResource.includes(f)),
-    objectParams: params
-      .flatMap((each) => Object.entries(each ?? {}))
-      .filter(([, it]) => !isPrimitive(it))
-      .map(([name, it]) => [
-        name,
-        it instanceof Date || (Array.isArray(it) && it.every(isPrimitive)),
-      ]),
+): Promise<Facts> {
+  const facts: Facts = {
+    expressions: new Map(),
+    uses: new Map(),
+    returns: new Map(),
+    effects: new Map(),
   };
-  // The facts depend on this and on the bundle alone.
-  const texts = JSON.stringify([given, functions.map((f) => Function.prototype.toString.call(f))]);
-  const compute = () => jsonOf(functions, bundle.code, given);
-  const json = functions.length === 0 ? "[]" : await remember(bundle.hash + texts, compute);
-  const all: Facts[] = JSON.parse(json, (_, value) =>
-    value?.pairs ? new Map(value.pairs) : value,
-  );
-  const [uses, returns] = [new Map<object, FieldUses>(), new Map<object, Returned>()];
-  for (const [index, facts] of all.entries()) {
-    if (facts.uses !== undefined) uses.set(functions[index]!, facts.uses);
-    if (facts.returned !== undefined) returns.set(functions[index]!, facts.returned);
-  }
-  const effects = new Map(functions.map((f, index) => [f, all[index]!.effects]));
-  return { uses, returns, effects };
-}
-
-/** A function is listed for each of its uses, since one use may change what another reads. */
-function functionsOf(operators: readonly Operator[], sources: readonly Source[]): object[] {
-  const hasBatches = new Set<Operator>();
-  const functions: object[] = [];
-  // A shuffle takes the records of these faster if it knows that they are literals.
-  const picked = new Set(
-    operators.flatMap((it) =>
-      it.kind === "map" && it.getters?.length !== it.pickers?.length ? it.parents : [],
-    ),
-  );
+  const resources = new Map<object, string[]>();
   for (const operator of operators) {
-    const format = operator.kind === "source" ? sources[operator.source]!.format : undefined;
-    const getsBatches = operator.parents.some((parent) => hasBatches.has(parent));
-    const isStored = isWide(operator) || ["join", "before", "repeat"].includes(operator.kind);
-    if (getsBatches || isStored || format?.only || format?.lookingAt) hasBatches.add(operator);
-    const picks = operator.kind === "map" && operator.pickers !== undefined;
-    if (getsBatches || picks || (operator.kind === "map" && picked.has(operator)))
-      functions.push(...functionsAt(operator));
+    const sides = "sides" in operator ? operator.sides : [];
+    const names = sides.filter(({ node }) => node.kind === "resource").map(({ name }) => name);
+    for (const f of functionsAt(operator))
+      resources.set(f, [...(resources.get(f) ?? []), ...names]);
   }
-  return functions;
+  for (const [f, e] of await liftAll([...resources.keys()], { remember, bundle }))
+    addFacts(facts, f, e, effectsOf(e, resources.get(f)));
+  return facts;
 }
 
-async function jsonOf(
-  functions: readonly object[],
-  bundleCode: string,
-  given: Given,
-): Promise<string> {
-  const { fieldUsesOf } = await import("../expressions/field-uses.ts");
-  const { returnedBy } = await import("../expressions/returned-values.ts");
-  const { effectsOf } = await import("../expressions/effects.ts");
-  const effects = effectsOf(functions, bundleCode, given);
-  const all = functions.map(
-    (f, index): Facts => ({
-      uses: fieldUsesOf(f),
-      returned: returnedBy(f),
-      effects: effects[index]!,
-    }),
-  );
-  return JSON.stringify(all, (_, value) => (value instanceof Map ? { pairs: [...value] } : value));
+export function addFacts(facts: Facts, f: object, e: Expression, effects: Effects): void {
+  const [uses, returned] = [fieldUsesOf(e), returnedBy(e)];
+  facts.expressions.set(f, e);
+  facts.effects.set(f, effects);
+  if (uses) facts.uses.set(f, uses);
+  if (returned) facts.returns.set(f, returned);
 }

@@ -39,7 +39,7 @@ export async function lower(
   for (const output of plan.outputs) outputs.push(await lowering.output(output));
   const { builder, sources, ids } = lowering;
   const { operators } = builder;
-  const facts = await factsOf(operators, sources, remember, bundle, plan.params);
+  const facts = await factsOf(operators, remember, bundle);
   return { operators, sources, outputs, ids, ...facts };
 }
 

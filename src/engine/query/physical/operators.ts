@@ -18,6 +18,7 @@ import type {
 import type { InputFormat } from "../../../api/input.ts";
 import type { DataType, ScalarType } from "../../../types/data-type.ts";
 import type { SumTyping } from "../aggregates/aggregate.ts";
+import type { Expression } from "../expressions/expression.ts";
 import type { Effects, FieldUses, Returned } from "../expressions/uses.ts";
 
 /** A call of a dataset's method. */
@@ -222,7 +223,9 @@ export interface Graph {
   readonly isOptimized?: boolean;
   /** The estimated rows of operators, by their ids. Only the planner has them. */
   readonly estimates?: ReadonlyMap<number, number>;
-  /** The fields that functions use, where that is known and they may get batches. */
+  /** What each function computes that gets single records. */
+  readonly expressions: ReadonlyMap<object, Expression>;
+  /** The fields that they use, where that is known. */
   readonly uses: ReadonlyMap<object, FieldUses>;
   /** What such functions return. */
   readonly returns: ReadonlyMap<object, Returned>;

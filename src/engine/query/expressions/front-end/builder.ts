@@ -4,7 +4,7 @@
  */
 
 import type { Node } from "@babel/types";
-import { constant, type Expression, isObject, sequence } from "../expression.ts";
+import { constant, type Expression, type ExpressionOf, isObject, sequence } from "../expression.ts";
 import { interpret } from "../interpret.ts";
 import { givesPrimitive } from "../standard.ts";
 import { partOf } from "../tree.ts";
@@ -28,7 +28,9 @@ export class Builder {
   /** Opaque objects that the function has made, and so may change without an effect. */
   readonly own: Set<Expression> = new Set();
 
-  /** `escaping` has the syntax whose objects reach opaque code. If it grows, the pass is repeated. */
+  /**
+   * `escaping` has the syntax whose objects reach opaque code. If it grows, the pass is repeated.
+   */
   constructor(escaping: Set<Node>) {
     this.#escaping = escaping;
   }
@@ -57,7 +59,11 @@ export class Builder {
   }
 
   /** `reason` continues "it ...". It is empty for a consequence of another opaque part. */
-  opaque(reason: string, args: readonly Expression[], effects: Effects = NO_EFFECTS): Expression {
+  opaque(
+    reason: string,
+    args: readonly Expression[],
+    effects: Effects = NO_EFFECTS,
+  ): ExpressionOf<"opaque"> {
     this.escape(args);
     return { kind: "opaque", reason, args, effects };
   }
@@ -101,7 +107,9 @@ export class Builder {
     if (known) this.#closed.add(made);
     if (!maker || isPart || (e.kind === "call" && givesPrimitive(e.name))) return made;
     this.#makers.set(made, maker);
-    return this.#escaping.has(maker) ? this.owned(this.opaque("", [made])) : made;
+    return this.#escaping.has(maker)
+      ? this.owned({ ...this.opaque("", [made]), isAlias: true })
+      : made;
   }
 
   #isClosed(e: Expression): boolean {

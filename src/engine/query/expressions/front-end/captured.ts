@@ -7,7 +7,7 @@ import { types } from "node:util";
 import { contentsOf } from "../../../../base/contents.ts";
 import { isObject } from "../expression.ts";
 import { ANY_EFFECTS, type Effects, type Path, READS, READS_ACTIVE } from "../uses.ts";
-import { ANY_KEY, below, MAP_ENTRY } from "./parsed.ts";
+import { ANY_KEY, below, MAP_ENTRY } from "./changeable.ts";
 
 /** An object or a function from outside. `name` is how the code reaches it. */
 export interface Captured {

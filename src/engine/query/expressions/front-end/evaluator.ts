@@ -6,19 +6,22 @@
 import type { Node } from "@babel/types";
 import { constant, type Expression, operator, sequence, UNDEFINED } from "../expression.ts";
 import { globalNamed } from "../standard.ts";
-import { ANY_EFFECTS, READS } from "../uses.ts";
+import { ANY_EFFECTS, NO_EFFECTS, READS } from "../uses.ts";
 import { sizeOf } from "../walk.ts";
 import { bind, captured, nameIn, read } from "./bindings.ts";
 import { Builder } from "./builder.ts";
 import { callStandard } from "./calls.ts";
 import { type Captured, effectsOfReading, propertyOf } from "./captured.ts";
 import {
+  CALLBACK,
   type Closure,
   type Frame,
   Inexact,
   isExpression,
+  LAZY,
   type Machine,
   type Program,
+  UNKNOWN_CALL,
   UNROLLED_MAX,
   Unreadable,
   type Value,
@@ -68,6 +71,8 @@ class Evaluator implements Machine {
   readonly #findings: Findings;
   /** The functions that are being called. */
   readonly #stack: object[] = [];
+  /** Two functions may have the same syntax, and other variables. */
+  #recursing: object | undefined;
   #visits = 0;
 
   constructor(program: Program, findings: Findings) {
@@ -113,7 +118,7 @@ class Evaluator implements Machine {
     }
     const unknown = value.node.params.map(() => build.opaque("", []));
     const result = build.region(() => this.settle(this.#apply(value, unknown, value.node, false)));
-    return build.opaque("passes on a function", [result]);
+    return build.opaque(CALLBACK, [result]);
   }
 
   member(of: Value, key: Expression): Value {
@@ -161,7 +166,7 @@ class Evaluator implements Machine {
     const given = args.map((it) => this.settle(it));
     if (callee.kind !== "field" || callee.of.kind !== "scope" || callee.name !== "count")
       return this.build.opaque(
-        callee.kind === "opaque" ? "" : "calls a function that is not known",
+        callee.kind === "opaque" ? "" : UNKNOWN_CALL,
         [callee, ...given],
         ANY_EFFECTS,
       );
@@ -175,7 +180,17 @@ class Evaluator implements Machine {
     try {
       if (parsed) {
         const frame = { locals: new Map(), outer: undefined, f, parsed, isExact: true };
-        return this.#apply({ kind: "closure", node: parsed.root, frame }, args, f);
+        const closure = { kind: "closure", node: parsed.root, frame } as const;
+        if (!this.#stack.includes(f)) return this.#apply(closure, args, f);
+        // One more call, with unknown arguments, shows the effects of all deeper ones.
+        const deeper = this.#stack.includes(parsed.root) ? [] : [closure];
+        const isCovered = this.#recursing === undefined || this.#recursing === f;
+        this.#recursing = f;
+        return this.build.opaque(
+          `calls "${name}", which is recursive`,
+          [...args, ...deeper].map((it) => this.settle(it)),
+          isCovered ? NO_EFFECTS : ANY_EFFECTS,
+        );
       }
     } catch (error) {
       if (!(error instanceof Unreadable)) throw error;
@@ -196,13 +211,7 @@ class Evaluator implements Machine {
       throw new Unreadable("is recursive");
     const { inexact, isLarge } = this.#findings;
     const isLazy = node.async || node.generator;
-    const reason = isLazy
-      ? node.async
-        ? "is async"
-        : "is a generator"
-      : isLarge
-        ? TOO_LARGE
-        : inexact.get(node);
+    const reason = isLazy ? LAZY : isLarge ? TOO_LARGE : inexact.get(node);
     const frame = { ...closure.frame, locals: new Map(), outer: closure.frame, isExact: !reason };
     this.#stack.push(identity);
     try {

@@ -69,3 +69,9 @@ export interface Machine {
 
 /** Loops and callbacks over constants are unrolled up to this length. */
 export const UNROLLED_MAX = 64;
+
+/** The reason of an opaque call, whose first argument is the callee. */
+export const UNKNOWN_CALL = "calls a function that is not known";
+/** The reason of an inner function that other code may call at any time. */
+export const CALLBACK = "passes on a function";
+export const LAZY = "is async or a generator";

@@ -20,15 +20,3 @@ export interface Name extends Identifier {
     readonly isShared: boolean;
   };
 }
-
-/** In a path: any property or element. A last step such as "push()" is a call of that method. */
-export const ANY_KEY = "*";
-/** In a path: any key or value of a `Map`. */
-export const MAP_ENTRY = "@";
-
-/** What may change of the part `name`, if these paths of the whole may. */
-export function below(paths: readonly Path[], name: string): Path[] {
-  const leadsTo = (key: string | undefined) =>
-    key === undefined || key === name || key === ANY_KEY || name === ANY_KEY || key.endsWith("()");
-  return paths.filter(([key]) => leadsTo(key)).map((path) => path.slice(1));
-}

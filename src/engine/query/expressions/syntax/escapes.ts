@@ -7,25 +7,25 @@
  * What always holds: a value that goes to other code, or comes from there, may change.
  */
 
-import type {
-  CallExpression,
-  Function as FunctionNode,
-  NewExpression,
-  Node,
-  OptionalCallExpression,
-} from "@babel/types";
-import { ANY_KEY, below, MAP_ENTRY } from "../front-end/parsed.ts";
-import { isCall, isWritten, memberName, nameOf, treeOf } from "../function-code.ts";
+import type { Function as FunctionNode, Node } from "@babel/types";
+import {
+  ALL,
+  ANY_KEY,
+  below,
+  ifAny,
+  inside,
+  itemOf,
+  iterated,
+  NONE,
+  PARTS,
+  type Paths,
+} from "../front-end/changeable.ts";
 import { givesPrimitive, ITERATES, MUTATES } from "../standard.ts";
-import type { Path } from "../uses.ts";
+
+import { type Call, CallGraph } from "./call-graph.ts";
+import { isCall, isWritten, memberName, nameOf, treeOf } from "./function-code.ts";
 import type { Variable, Variables } from "./variables.ts";
 
-type Paths = readonly Path[];
-type Call = CallExpression | OptionalCallExpression | NewExpression;
-
-const NONE: Paths = [];
-const ALL: Paths = [[]];
-const PARTS: Paths = [[ANY_KEY]];
 const PATHS_MAX = 64;
 const ONLY_LOOKS =
   /^((Unary|Binary)Expression|(If|While|DoWhile|For|ForIn|Switch|Expression)Statement|SwitchCase|ExportSpecifier)$/;
@@ -37,28 +37,15 @@ const KEEPS_ELEMENTS = /^(slice|filter|toSorted|toReversed)$/;
 const GIVES_ELEMENT = /^(get|at|find|findLast)$/;
 const REARRANGES = /^(keys|values|entries|concat|flat)$/;
 
-const inside = (name: string, paths: Paths): Paths => paths.map((path) => [name, ...path]);
-const ifAny = (paths: Paths): Paths => (paths.length > 0 ? PARTS : NONE);
-/** The items of a map are pairs, so a path of an item has two readings. */
-const iterated = (ofItem: Paths): Paths => [
-  ...inside(ANY_KEY, ofItem),
-  ...inside(
-    MAP_ENTRY,
-    ofItem.map((it) => it.slice(1)),
-  ),
-];
-const itemOf = (paths: Paths): Paths => {
-  const ofValue = below(paths, ANY_KEY);
-  return [...ofValue, ...inside(ANY_KEY, ofValue)];
-};
-
 export class Escapes {
   readonly #variables: Variables;
+  readonly #calls: CallGraph;
   readonly #uses = new Map<object, Paths>();
   readonly #origins = new Map<object, Paths>();
 
   constructor(variables: Variables) {
     this.#variables = variables;
+    this.#calls = new CallGraph(variables);
   }
 
   /** Whether all assignments are in the code that declares it, which has ended before tasks run. */
@@ -93,7 +80,7 @@ export class Escapes {
     const [variable, value] = [this.#variables.named.get(node), this.#variables.fixedValueOf(node)];
     if (!variable || !value || !this.#isInSetup(node, variable)) return false;
     if (value.type === "NewExpression")
-      return /^(Set|Map|Date)$/.test(this.#globalName(value.callee));
+      return /^(Set|Map|Date)$/.test(this.#calls.globalName(value.callee));
     return value.type === "ArrayExpression" || value.type === "ObjectExpression";
   }
 
@@ -158,7 +145,7 @@ export class Escapes {
         : undefined;
     if (!ITERATES.test(name)) return given ? inside(ANY_KEY, given) : [[`${name}()`]];
     // A further parameter gets the container itself.
-    const { params } = (around.arguments[0] && this.#functionOf(around.arguments[0])) ?? {};
+    const { params } = (around.arguments[0] && this.#calls.functionOf(around.arguments[0])) ?? {};
     if (!params || params.length > (name === "reduce" ? 3 : 2)) return ALL;
     if (name === "reduce") return PARTS;
     return inside(ANY_KEY, [...(given ?? NONE), ...params.flatMap((it) => this.#bound(it))]);
@@ -166,18 +153,18 @@ export class Escapes {
 
   #argument(node: Node, call: Call): Paths {
     if (call.callee === node) return NONE;
-    const [name, isOnly] = [this.#globalName(call.callee), call.arguments.length === 1];
+    const [name, isOnly] = [this.#calls.globalName(call.callee), call.arguments.length === 1];
     if (DETACHES.test(name) || (givesPrimitive(name) && (isOnly || name !== "JSON.stringify")))
       return NONE;
     if (COPIES.test(name)) return isOnly ? ifAny(this.#used(call)) : PARTS;
     if (name === "Object.freeze") return this.#used(call);
-    const f = isCall(call) && !hasSpread(call) ? this.#functionOf(call.callee) : undefined;
+    const f = isCall(call) && !hasSpread(call) ? this.#calls.functionOf(call.callee) : undefined;
     const parameter = f?.params[call.arguments.indexOf(node as never)];
     return parameter ? this.#bound(parameter) : f ? NONE : ALL;
   }
 
   #returned(f: FunctionNode): Paths {
-    const calls = f.generator ? undefined : this.#callsOf(f);
+    const calls = f.generator ? undefined : this.#calls.callsOf(f);
     const isAwaited = (call: Node) => this.#parent(call).type === "AwaitExpression";
     return calls && (!f.async || calls.every(isAwaited))
       ? calls.flatMap((it) => this.#used(it))
@@ -221,12 +208,12 @@ export class Escapes {
           ? itemOf(this.#made(loop.right))
           : ALL;
     }
-    const f = this.#functionOf(parent);
+    const f = this.#calls.functionOf(parent);
     const index = f?.params.indexOf(pattern as never) ?? -1;
     if (!f || index < 0) return ALL;
-    if (this.#getsParams(f)) return NONE;
+    if (this.#calls.getsParams(f)) return NONE;
     const argumentOf = ({ arguments: all }: Call) => (all[index] ? this.#made(all[index]) : NONE);
-    return this.#callsOf(f)?.flatMap((it) => (hasSpread(it) ? ALL : argumentOf(it))) ?? ALL;
+    return this.#calls.callsOf(f)?.flatMap((it) => (hasSpread(it) ? ALL : argumentOf(it))) ?? ALL;
   }
 
   /** What others may change of the value of this expression. */
@@ -270,7 +257,7 @@ export class Escapes {
       callee,
       arguments: [first, second],
     } = call;
-    const name = this.#globalName(callee);
+    const name = this.#calls.globalName(callee);
     if (DETACHES.test(name) || (name === "JSON.parse" && !second)) return NONE;
     if (COPIES.test(name)) return second ? PARTS : ifAny(first ? this.#made(first) : NONE);
     if (name === "Object.freeze" && first) return this.#made(first);
@@ -281,7 +268,7 @@ export class Escapes {
         ? PARTS
         : ALL;
     }
-    const f = isCall(call) ? this.#functionOf(callee) : undefined;
+    const f = isCall(call) ? this.#calls.functionOf(callee) : undefined;
     if (!f || f.generator) return ALL;
     return once(this.#origins, f, () => {
       if (f.body.type !== "BlockStatement") return this.#made(f.body);
@@ -291,55 +278,6 @@ export class Escapes {
           : NONE,
       );
     });
-  }
-
-  /** The function that a node stands for, if each argument reaches it as one parameter. */
-  #functionOf(node: Node): FunctionNode | undefined {
-    const f = this.#variables.fixedValueOf(node);
-    if (!f || !/^(Arrow)?Function/.test(f.type)) return undefined;
-    const { params } = f as FunctionNode;
-    const isVariadic =
-      params.at(-1)?.type === "RestElement" ||
-      treeOf(f).variables.some(({ name }) => name === "arguments");
-    return isVariadic ? undefined : (f as FunctionNode);
-  }
-
-  /** Undefined if other code may call it too. */
-  #callsOf(f: FunctionNode): Call[] | undefined {
-    const parent = this.#parent(f);
-    const mentionsOf = (id: Node) => this.#variables.named.get(id)?.mentions ?? [f];
-    const outer =
-      parent.type === "VariableDeclarator"
-        ? mentionsOf(parent.id)
-        : f.type === "FunctionDeclaration"
-          ? []
-          : [f];
-    const calls: Call[] = [];
-    for (const mention of [...outer, ...("id" in f && f.id ? mentionsOf(f.id) : [])]) {
-      const call = this.#parent(mention);
-      if (isCall(call) && call.callee === mention) calls.push(call);
-      else if (call.type !== "ExportSpecifier") return undefined;
-    }
-    return calls;
-  }
-
-  /** Whether it is the function of Sheaf's `withParams`, which gets new values. */
-  #getsParams(f: Node): boolean {
-    const call = this.#parent(f);
-    const variable = isCall(call) ? this.#variables.named.get(call.callee) : undefined;
-    const specifier = variable && this.#parent(variable.id);
-    if (specifier?.type !== "ImportSpecifier" || nameOf(specifier.imported, false) !== "withParams")
-      return false;
-    const from = this.#parent(specifier);
-    return from.type === "ImportDeclaration" && from.source.value.startsWith("sheaf-runtime:");
-  }
-
-  /** Such as "Set" or "Object.keys". Empty for anything but a global and its members. */
-  #globalName(node: Node): string {
-    if (node.type === "Identifier")
-      return node.name in globalThis && !this.#variables.named.get(node) ? node.name : "";
-    const owner = node.type === "MemberExpression" && this.#globalName(node.object);
-    return owner ? `${owner}.${memberName(node, node.object)}` : "";
   }
 }
 

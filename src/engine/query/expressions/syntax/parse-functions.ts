@@ -2,10 +2,10 @@
 
 import type { Identifier, Node } from "@babel/types";
 import type { Name, ParsedFunction } from "../front-end/parsed.ts";
-import { functionTree, ownCodeOf } from "../function-code.ts";
 import { STANDARD_GLOBALS } from "../standard.ts";
 import type { Path } from "../uses.ts";
 import { Escapes } from "./escapes.ts";
+import { functionTree, ownCodeOf } from "./function-code.ts";
 import { Variables } from "./variables.ts";
 
 const LAYOUT = new Set(["start", "end", "loc", "extra", "errors", "comments"]);

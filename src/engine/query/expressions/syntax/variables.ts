@@ -2,7 +2,7 @@
 
 import type { Identifier, Node } from "@babel/types";
 import { analyze } from "eslint-scope";
-import { type CodeTree, isWritten, type Parents } from "../function-code.ts";
+import { type CodeTree, isWritten, type Parents } from "./function-code.ts";
 
 export interface Variable {
   readonly id: Identifier;

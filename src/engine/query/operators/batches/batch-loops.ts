@@ -81,7 +81,7 @@ class RecordCode {
  * A loop takes so many rows in one call, and shows progress between calls. So V8 compiles it once,
  * and not also for a call that is still running, or again after the watcher's first request.
  */
-const CALL_ROWS = 512;
+export const CALL_ROWS = 512;
 const PARAMETERS = [
   "first",
   "end",

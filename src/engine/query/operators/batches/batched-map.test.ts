@@ -4,7 +4,9 @@ import { expect, test } from "vitest";
 import { type Batch, rowRange, valueAt } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { ProgressCells } from "../../../task/progress.ts";
-import { returnedBy } from "../../expressions/returned-values.ts";
+import { INPUT } from "../../expressions/expression.ts";
+import { returnedBy } from "../../expressions/field-uses.ts";
+import { liftAlone } from "../../expressions/lift-alone.ts";
 import { RecordDecoder } from "../encoding/record-decoder.ts";
 import { RecordEncoder } from "../encoding/record-encoder.ts";
 import { BatchedMap } from "./batched-map.ts";
@@ -20,7 +22,10 @@ test.each([
   const columns = [{ kind: "number", values, mayLack: false } as const];
   const batch: Batch = { names: ["size"], columns, rows: ROWS };
   const options = { progress: new ProgressCells(), id: 0, scope: undefined, isLast: true };
-  const map = new BatchedMap([{ f, returned: returnedBy(f)!, isPure: true }], options);
+  const map = new BatchedMap(
+    [{ f, returned: returnedBy(liftAlone(f, [INPUT]))!, isPure: true }],
+    options,
+  );
   expect(map.columnsOf(batch, 0)!.rows).toEqual(rowRange(0, 5));
 });
 

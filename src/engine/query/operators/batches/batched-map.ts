@@ -1,7 +1,7 @@
 /**
- * Makes columns of what functions return for the rows of a batch. A value that a function only
- * copies from its record stays the column that it is. One generated loop calls the functions for
- * the other values, and gives them records without the copied ones.
+ * Makes columns of what opaque functions return for the rows of a batch. A value that a function
+ * only copies from its record stays the column that it is. One generated loop calls the functions
+ * for the other values, and gives them records without the copied ones.
  */
 
 import type { Batch, Column } from "../../../../api/batch.ts";
@@ -49,7 +49,7 @@ interface Plan {
 /** With more, the records have no common shape. */
 const PLANS_MAX = 16;
 /** When the results so far take more, they go on before the next row is mapped. */
-const HELD_BYTES_MAX = 4 * 1024 * 1024;
+export const HELD_BYTES_MAX: number = 4 * 1024 * 1024;
 
 export class BatchedMap {
   readonly #functions: readonly MappedFunction[];
@@ -142,7 +142,7 @@ export class BatchedMap {
 }
 
 /** Whether two of these columns stand for the same objects. */
-function repeatsObject(columns: readonly Column[]): boolean {
+export function repeatsObject(columns: readonly Column[]): boolean {
   const objects = columns
     .filter(hasObjects)
     .map((it) => (it.kind === "values" ? (it.inner?.columns ?? it.at) : it));

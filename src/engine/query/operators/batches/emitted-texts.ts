@@ -5,40 +5,40 @@
  * What always holds: `map` cannot tell such a view from a string, and cannot keep it.
  */
 
-import type { Node } from "@babel/types";
 import type { TextColumn, ValueColumn } from "../../../../api/batch.ts";
 import type { AnyCodec } from "../../../../api/codec/codec.ts";
 import type { ErasedDefinition } from "../../../../api/job.ts";
 import { ByteView } from "../../../../base/bytes/byte-view.ts";
-import type { FunctionCode } from "../../expressions/function-code.ts";
+import { type Expression, SCOPE, UNDEFINED } from "../../expressions/expression.ts";
+import { CALLBACK, LAZY, UNKNOWN_CALL } from "../../expressions/front-end/machine.ts";
+import { field, nodesOf, pathOf, transform } from "../../expressions/walk.ts";
 
-/** The expressions of `map` whose values go to `string()` and nowhere else. */
-export function emittedTexts(code: FunctionCode, job: ErasedDefinition): Set<Node> {
-  const { root, parents, mentionsOf } = code;
-  const found = new Set<Node>();
-  const emit = root.params[2];
-  if (emit?.type !== "Identifier" || root.async || root.generator) return found;
-  const add = (node: Node | null | undefined, { takesText, fields }: AnyCodec): void => {
-    if (node && takesText) found.add(node);
-    if (node?.type !== "ArrayExpression" || node.elements.length !== fields?.length) return;
-    if (node.elements.some((part) => part?.type === "SpreadElement")) return;
-    for (const [index, part] of node.elements.entries()) add(part, fields[index]!);
-  };
-  for (const mention of mentionsOf(emit)) {
-    const call = parents.get(mention)!;
-    // Otherwise the name may stand for another function.
-    if (call.type !== "CallExpression" || call.callee !== mention) return new Set();
-    // An inner function may be called during a later record.
-    let around: Node = call;
-    while (around !== root && !/Function|Method|^Class/.test(around.type))
-      around = parents.get(around)!;
-    const [key, value] = call.arguments;
-    if (around !== root || key?.type === "SpreadElement") continue;
-    add(key, job.key);
+export const EMIT: Expression = field(SCOPE, "emit");
+
+/** The expression of `map`, without the fields in places where they go to `string()`. */
+export function withoutEmittedTexts(map: Expression, job: ErasedDefinition): Expression {
+  const opaque = nodesOf(map).filter((it) => it.kind === "opaque");
+  if (opaque.some(({ reason }) => reason === LAZY)) return map;
+  // An inner function may be called during a later record.
+  const late = new Set(opaque.filter(({ reason }) => reason === CALLBACK).flatMap(nodesOf));
+  return transform(map, (e, original) => {
+    if (e.kind !== "opaque" || e.reason !== UNKNOWN_CALL || late.has(original)) return e;
+    const [callee, key = UNDEFINED, value = UNDEFINED, ...more] = e.args;
+    if (callee !== EMIT) return e;
     // The functions of an aggregate get the emitted value itself.
-    if (job.start === undefined && job.fold === undefined) add(value, job.value);
-  }
-  return found;
+    const isEncoded = job.start === undefined && job.fold === undefined;
+    return {
+      ...e,
+      args: [without(key, job.key), isEncoded ? without(value, job.value) : value, ...more],
+    };
+  });
+}
+
+function without(e: Expression, { takesText, fields }: AnyCodec): Expression {
+  if (takesText && pathOf(e)?.length === 1) return UNDEFINED;
+  const list = e.kind === "opaque" && e.isAlias ? e.args[0]! : e;
+  if (list.kind !== "array" || list.args.length !== fields?.length) return e;
+  return { ...list, args: list.args.map((it, at) => without(it, fields[at]!)) };
 }
 
 /** The column with one view that moves from text to text. */

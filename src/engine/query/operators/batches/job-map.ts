@@ -14,13 +14,15 @@ import type { EmitGate } from "../../../task/emit/emit-gate.ts";
 import { isPromise } from "../../../task/is-promise.ts";
 import type { JobBatches, MapRows } from "../../../task/map/map-loop.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
-import { usesIn } from "../../expressions/field-uses.ts";
-import { codeOf } from "../../expressions/function-code.ts";
+import { INPUT, SCOPE } from "../../expressions/expression.ts";
+import { fieldUsesOf } from "../../expressions/field-uses.ts";
+import { liftAlone } from "../../expressions/lift-alone.ts";
 import { type FieldUses, lookedAtOf } from "../../expressions/uses.ts";
+import { field } from "../../expressions/walk.ts";
 import { batchChannel } from "./batch-channel.ts";
 import { hasAll, loopOf } from "./batch-loops.ts";
 import { isWhole } from "./columns.ts";
-import { emittedTexts, TextViews } from "./emitted-texts.ts";
+import { EMIT, TextViews, withoutEmittedTexts } from "./emitted-texts.ts";
 
 /** What changes from batch to batch. */
 interface Call {
@@ -91,14 +93,10 @@ export function jobBatches(
 }
 
 function recordUsesOf(job: ErasedDefinition): RecordUses {
-  const code = codeOf(job.map);
-  if (code === undefined || code.root.params[0]?.type === "RestElement")
-    return { uses: undefined, emitted: new Set(), usesPosition: true };
-  const ofRecord = { ...code, root: { ...code.root, params: code.root.params.slice(1) } };
-  const uses = usesIn(ofRecord, new Set());
-  const others = usesIn(ofRecord, emittedTexts(code, job));
+  const e = liftAlone(job.map, [field(SCOPE, "position"), INPUT, EMIT]);
+  const [uses, others] = [fieldUsesOf(e), fieldUsesOf(withoutEmittedTexts(e, job))];
   const names = uses && others ? [...uses.keys()].filter((name) => !others.has(name)) : [];
   const emitted = new Set(names.filter((name) => uses!.get(name) === "kept"));
-  const ofPosition = usesIn(code, new Set());
+  const ofPosition = fieldUsesOf(liftAlone(job.map, [INPUT]));
   return { uses, emitted, usesPosition: ofPosition === undefined || ofPosition.size > 0 };
 }

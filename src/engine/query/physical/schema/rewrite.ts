@@ -6,14 +6,16 @@
 import type { UserFunction } from "../../../../api/dataset/nodes.ts";
 import type { Row } from "../../../../formats/rows/make-row.ts";
 import { twinOf } from "../../../../formats/rows/twins.ts";
+import { functionOf } from "../../expressions/compile.ts";
 import {
-  type Effects,
-  type FieldUses,
-  NO_USES,
-  type Path,
-  type Returned,
-  useAt,
-} from "../../expressions/uses.ts";
+  type Expression,
+  INPUT,
+  resultOf,
+  sequence,
+  stepsOf,
+} from "../../expressions/expression.ts";
+import { NO_EFFECTS, type Path } from "../../expressions/uses.ts";
+import { addFacts, type Facts } from "../function-facts.ts";
 import { getterOf, rowMakerOf, selectorOf } from "../graph-builder.ts";
 import type { Getter, Graph, Operator, OperatorOf } from "../operators.ts";
 import { type Casts, withCasts } from "./casts.ts";
@@ -28,17 +30,15 @@ export interface Rewrites {
 type MapOperator = OperatorOf<"map" | "flatMap" | "filter">;
 
 /** A graph that is being changed. */
-interface Draft {
+interface Draft extends Facts {
   readonly operators: Operator[];
-  readonly uses: Map<object, FieldUses>;
-  readonly returns: Map<object, Returned>;
-  readonly effects: Map<object, Effects>;
 }
 
 /** The operators keep their ids and their links. */
 export function rewrite(graph: Graph, { casts, twins }: Rewrites): Graph {
   const draft: Draft = {
     operators: graph.operators.map((it) => (casts[it.id] ? withCasts(it, casts[it.id]!) : it)),
+    expressions: new Map(graph.expressions),
     uses: new Map(graph.uses),
     returns: new Map(graph.returns),
     effects: new Map(graph.effects),
@@ -84,31 +84,34 @@ function twinPath({ from }: TwinCopy): Path {
   return [...from.slice(0, -1), twinOf(from.at(-1)!)];
 }
 
-function pathGetter(path: Path): Getter {
-  return path
-    .map((name) => getterOf(name))
-    .reduce((outer, inner) => (record) => inner(outer(record)));
+function valueAt(path: Path): Expression {
+  return path.reduce<Expression>(
+    (of, name) => ({ kind: "field", of, name, isOptional: true }),
+    INPUT,
+  );
 }
 
 function copyInMap(draft: Draft, map: MapOperator, copies: readonly TwinCopy[]): Operator {
   const [{ f: own }, reads] = [map, map.reads[0]!];
-  const parts = copies.map((copy) => ({ name: twinOf(copy.name), path: twinPath(copy) }));
+  const parts = copies.map((copy) => ({ name: twinOf(copy.name), value: valueAt(twinPath(copy)) }));
   const names = parts.map(({ name }) => name);
   if (map.selects !== undefined) {
     const selects = [...map.selects, ...names];
     return { ...map, f: selectorOf(selects), selects, reads: [{ ...reads, fields: selects }] };
   }
-  const getters = parts.map(({ path }) => pathGetter(path));
+  const getters = parts.map(({ value }) => functionOf(value));
   // The function returns a literal, which no other code has.
   const f: UserFunction = (record, scope) => {
-    const result = own(record, scope) as Row;
+    const result = own(record, scope) as Row | undefined;
+    if (!result) return result;
     for (let i = 0; i < names.length; i++) result[names[i]!] = getters[i]!(record);
     return result;
   };
-  const returned = draft.returns.get(own);
-  if (returned?.kind === "object") {
-    draft.returns.set(f, { ...returned, parts: [...returned.parts, ...parts] });
-    draft.effects.set(f, draft.effects.get(own)!);
+  const e = draft.expressions.get(own)!;
+  const literal = resultOf(e);
+  if (literal.kind === "object") {
+    const extended = sequence(stepsOf(e), { ...literal, parts: [...literal.parts, ...parts] });
+    addFacts(draft, f, extended, draft.effects.get(own)!);
   }
   return { ...map, f, reads: [{ ...reads, functions: [f] }] };
 }
@@ -147,11 +150,8 @@ function copyInAggregate(
 /** Appends the values at these paths to the rows that a map makes for an aggregate. */
 function pickMore(draft: Draft, map: MapOperator, paths: readonly Path[]): void {
   const added = paths.map((path) => {
-    const get = pathGetter(path);
-    const f: Getter = (record) => get(record);
-    draft.uses.set(f, useAt(path, "kept") as FieldUses);
-    draft.returns.set(f, { kind: "value", parts: [{ path }], uses: NO_USES, isAll: true });
-    draft.effects.set(f, { isPure: true, changes: false, reads: false });
+    const f: Getter = functionOf(valueAt(path));
+    addFacts(draft, f, valueAt(path), NO_EFFECTS);
     return f;
   });
   const [getters, reads] = [[...map.getters!, ...added], map.reads[0]!];

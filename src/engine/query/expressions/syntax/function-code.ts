@@ -4,16 +4,8 @@
  */
 
 import { type ParserOptions, parse, parseExpression } from "@babel/parser";
-import type {
-  ArrowFunctionExpression,
-  CallExpression,
-  FunctionExpression,
-  Identifier,
-  Node,
-  ObjectMethod,
-  OptionalCallExpression,
-} from "@babel/types";
-import { childrenOf } from "../../../base/syntax.ts";
+import type { CallExpression, Identifier, Node, OptionalCallExpression } from "@babel/types";
+import { childrenOf } from "../../../../base/syntax.ts";
 
 /** They reach a variable without its name. */
 const HIDING = new Set(["arguments", "eval"]);
@@ -31,25 +23,11 @@ export interface CodeTree {
   readonly variables: readonly Identifier[];
 }
 
-export interface FunctionCode extends CodeTree {
-  readonly root: ArrowFunctionExpression | FunctionExpression | ObjectMethod;
-  /** All other places with the name of a variable, also those that mean another of that name. */
-  readonly mentionsOf: (declared: Identifier) => Node[];
-}
-
 /** Undefined if the code is not known, or may reach its parameters without their names. */
-export function codeOf(f: object): FunctionCode | undefined {
-  return functionTree(Function.prototype.toString.call(f));
-}
-
-export function functionTree(text: string): FunctionCode | undefined {
+export function functionTree(text: string): CodeTree | undefined {
   const root = functionIn(text);
-  if (root === undefined) return undefined;
-  const { parents, variables } = treeOf(root);
-  if (variables.some(({ name }) => HIDING.has(name))) return undefined;
-  const mentionsOf = ({ name, start }: Identifier) =>
-    variables.filter((node) => node.name === name && node.start !== start);
-  return { root, parents, variables, mentionsOf };
+  const tree = root && treeOf(root);
+  return tree?.variables.some(({ name }) => HIDING.has(name)) ? undefined : tree;
 }
 
 /** A bundle without its packages, which are large and cannot name the program's variables. */
@@ -77,7 +55,7 @@ export function treeOf(root: Node): CodeTree {
 }
 
 /** Undefined for a class or a native function. */
-function functionIn(text: string): FunctionCode["root"] | undefined {
+function functionIn(text: string): Node | undefined {
   const node = parsed(text) ?? parsed(`{${text}}`);
   if (node?.type === "ArrowFunctionExpression" || node?.type === "FunctionExpression") return node;
   const [method] = node?.type === "ObjectExpression" ? node.properties : [];
@@ -121,13 +99,6 @@ export function memberName(node: Node, object: Node): string | undefined {
     : undefined;
 }
 
-/** False if the field is written or deleted, or is called as a method, which gets the record. */
-export function isOnlyRead(member: Node, parents: Parents): boolean {
-  const parent = parents.get(member)!;
-  if (isCall(parent)) return parent.callee !== member;
-  return parent.type !== "TaggedTemplateExpression" && !isWritten(member, parents);
-}
-
 /** Whether a variable or a field may be assigned or deleted here. */
 export function isWritten(node: Node, parents: Parents): boolean {
   const parent = parents.get(node)!;
@@ -156,17 +127,9 @@ export function partsOfPattern(pattern: Node): (readonly [string, Node])[] | und
   return parts.length === pattern.properties.length ? parts : undefined;
 }
 
-/** The expression that a function returns, if it ends with its only `return`. */
-export function resultOf({ root, parents }: FunctionCode): Node | undefined {
-  const { body } = root;
-  if (root.generator || root.async) return undefined;
-  if (body.type !== "BlockStatement") return body;
-  const last = body.body.at(-1);
-  const returns = [...parents.keys()].filter(({ type }) => type === "ReturnStatement");
-  return (last?.type === "ReturnStatement" && returns.length === 1 && last.argument) || undefined;
-}
-
-/** The user's own code, and that of packages with a gap for each own file. Each character is in one. */
+/**
+ * The user's own code, and that of packages with a gap for each own file. Each character is in one.
+ */
 export function splitBundle(code: string): { own: string; packages: string[] } {
   // esbuild begins each file with its path. Its annotations begin with "@__".
   const files = code.split(/^(?=\/\/ (?!@__))/m);

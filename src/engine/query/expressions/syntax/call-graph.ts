@@ -1,0 +1,74 @@
+/** Tells which function a call in a module means, and which calls a function has. */
+
+import type {
+  CallExpression,
+  Function as FunctionNode,
+  NewExpression,
+  Node,
+  OptionalCallExpression,
+} from "@babel/types";
+import { isCall, memberName, nameOf, treeOf } from "./function-code.ts";
+import type { Variables } from "./variables.ts";
+
+export type Call = CallExpression | OptionalCallExpression | NewExpression;
+
+export class CallGraph {
+  readonly #variables: Variables;
+
+  constructor(variables: Variables) {
+    this.#variables = variables;
+  }
+
+  #parent(node: Node): Node {
+    return this.#variables.parents.get(node)!;
+  }
+
+  /** The function that a node stands for, if each argument reaches it as one parameter. */
+  functionOf(node: Node): FunctionNode | undefined {
+    const f = this.#variables.fixedValueOf(node);
+    if (!f || !/^(Arrow)?Function/.test(f.type)) return undefined;
+    const { params } = f as FunctionNode;
+    const isVariadic =
+      params.at(-1)?.type === "RestElement" ||
+      treeOf(f).variables.some(({ name }) => name === "arguments");
+    return isVariadic ? undefined : (f as FunctionNode);
+  }
+
+  /** Undefined if other code may call it too. */
+  callsOf(f: FunctionNode): Call[] | undefined {
+    const parent = this.#parent(f);
+    const mentionsOf = (id: Node) => this.#variables.named.get(id)?.mentions ?? [f];
+    const outer =
+      parent.type === "VariableDeclarator"
+        ? mentionsOf(parent.id)
+        : f.type === "FunctionDeclaration"
+          ? []
+          : [f];
+    const calls: Call[] = [];
+    for (const mention of [...outer, ...("id" in f && f.id ? mentionsOf(f.id) : [])]) {
+      const call = this.#parent(mention);
+      if (isCall(call) && call.callee === mention) calls.push(call);
+      else if (call.type !== "ExportSpecifier") return undefined;
+    }
+    return calls;
+  }
+
+  /** Whether it is the function of Sheaf's `withParams`, which gets new values. */
+  getsParams(f: Node): boolean {
+    const call = this.#parent(f);
+    const variable = isCall(call) ? this.#variables.named.get(call.callee) : undefined;
+    const specifier = variable && this.#parent(variable.id);
+    if (specifier?.type !== "ImportSpecifier" || nameOf(specifier.imported, false) !== "withParams")
+      return false;
+    const from = this.#parent(specifier);
+    return from.type === "ImportDeclaration" && from.source.value.startsWith("sheaf-runtime:");
+  }
+
+  /** Such as "Set" or "Object.keys". Empty for anything but a global and its members. */
+  globalName(node: Node): string {
+    if (node.type === "Identifier")
+      return node.name in globalThis && !this.#variables.named.get(node) ? node.name : "";
+    const owner = node.type === "MemberExpression" && this.globalName(node.object);
+    return owner ? `${owner}.${memberName(node, node.object)}` : "";
+  }
+}

@@ -1,0 +1,308 @@
+/**
+ * Writes expressions as code for one `row` of columns. No record is made, a date stays a number,
+ * and a text stays bytes for as long as possible. Where the user's function would throw, this code
+ * throws too, but any value.
+ */
+
+import type { Column, NumberColumn, TextColumn } from "../../../../api/batch.ts";
+import { isWellFormed } from "../../../../api/codec/wtf8.ts";
+import { dateAt } from "../../../../base/fine-date.ts";
+import { CodeWriter } from "../../expressions/code-writer.ts";
+import {
+  constant,
+  type Expression,
+  type ExpressionOf,
+  operator,
+} from "../../expressions/expression.ts";
+import type { Inference } from "../../expressions/typing.ts";
+import { ANY, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
+import { childrenOf, isMissing, sharedObjects } from "../../expressions/walk.ts";
+import { innerOf } from "../batches/columns.ts";
+import { isAbsent, type Slot, slotOf } from "./layout.ts";
+import {
+  CLOCK,
+  DAY_MS,
+  DAYS,
+  DayMemo,
+  type Dependency,
+  dependenciesOf,
+  EntryMemo,
+} from "./memos.ts";
+import { decimalAt, MATCHES, SLICE_CHARS_MAX, Slicer } from "./text-functions.ts";
+
+/** An expression that is simplified and typed for a layout. */
+export interface Bound {
+  readonly e: Expression;
+  readonly input: Slot;
+  readonly inference: Inference;
+}
+
+/** A list of up to so many constants is searched by comparing with each. */
+const COMPARED_MAX = 8;
+
+export class ColumnWriter extends CodeWriter {
+  /** By their names in the code: what a loop needs of the flattened columns of each batch. */
+  readonly cells: Map<string, (columns: readonly Column[]) => unknown> = new Map();
+  /** For each, `counts` has the number of calls, and the sum. */
+  readonly counters: string[] = [];
+  readonly #bound: Bound;
+  readonly #sharedObjects: ReadonlySet<Expression>;
+  readonly #dependencies: ReadonlyMap<Expression, Dependency>;
+
+  constructor(bound: Bound) {
+    super();
+    this.#bound = bound;
+    this.#sharedObjects = sharedObjects(bound.e);
+    this.#dependencies = dependenciesOf(bound.e, bound.input);
+  }
+
+  override step(e: Expression): void {
+    if (this.#slot(e)) this.#isOrphan(e);
+    else if ((e.kind === "array" || e.kind === "object") && !this.#sharedObjects.has(e))
+      for (const each of childrenOf(e)) this.step(each);
+    else this.value(e);
+  }
+
+  override truth(e: Expression): string {
+    const kind = this.#slot(e)?.kind;
+    if (kind === "text") return this.shared(`${this.#length(e)} > 0`);
+    if (kind === "number") return this.#number(e);
+    return kind === "record" || kind === "date"
+      ? this.shared(`!${this.#isMissing(e)}`)
+      : this.value(e);
+  }
+
+  /** NaN stands for undefined, which arithmetic turns into NaN anyway. */
+  protected override numeric(e: Expression): string {
+    const kind = this.#slot(e)?.kind;
+    if (kind === "date") return this.shared(`Math.floor(${this.#number(e)})`);
+    if (kind === "number") return this.#number(e);
+    return isPrimitive(this.#type(e)) ? this.value(e) : super.numeric(e);
+  }
+
+  protected override write(e: Expression): string {
+    const slot = this.#slot(e);
+    if (slot) return this.#load(e, slot);
+    if (isAbsent(this.#bound.input, e)) {
+      this.#isOrphan(e);
+      return "undefined";
+    }
+    const dependency = this.#dependencies.get(e);
+    if (dependency && isPrimitive(this.#type(e)))
+      return dependency.key === "entry" ? this.#byEntry(e, dependency) : this.#byDay(e, dependency);
+    if (e.kind === "check" && this.#slot(e.args[0]!)) return this.#require(e.args[0]!);
+    if (e.kind === "count") return this.#count(e);
+    return (
+      (e.kind === "operator" ? this.#operator(e) : e.kind === "call" ? this.#call(e) : undefined) ??
+      super.write(e)
+    );
+  }
+
+  #slot(e: Expression): Slot | undefined {
+    return slotOf(this.#bound.input, e);
+  }
+
+  #type(e: Expression): ValueType {
+    return this.#bound.inference.types.get(e) ?? ANY;
+  }
+
+  #cell<Of extends Column>(e: Expression, part: string, get: (column: Of) => unknown): string {
+    const { index } = this.#slot(e)!;
+    this.cells.set(`${part}${index}`, (columns) => get(columns[index] as Of));
+    return `${part}${index}`;
+  }
+
+  #column(e: Expression): string {
+    return this.#cell(e, "column", (it) => it);
+  }
+
+  #require(e: Expression): string {
+    const isMissing = this.#isMissing(e);
+    return isMissing === "false" ? "undefined" : this.line(`if (${isMissing}) throw row;`);
+  }
+
+  /** Whether the owner of a field is missing. Its column has no value in such a row. */
+  #isOrphan(e: Expression): string {
+    if (e.kind !== "field") return "false";
+    if (e.isOptional) return this.#isMissing(e.of);
+    this.#require(e.of);
+    return "false";
+  }
+
+  #unlessOrphan(e: Expression, otherwise: string, code: string): string {
+    const isOrphan = this.#isOrphan(e);
+    return this.shared(isOrphan === "false" ? code : `${isOrphan} ? ${otherwise} : ${code}`);
+  }
+
+  #isMissing(e: Expression): string {
+    const { kind, type } = this.#slot(e)!;
+    if (!type.isNullable) return this.#isOrphan(e);
+    if (kind === "record")
+      return this.#unlessOrphan(
+        e,
+        "true",
+        `${this.#cell(e, "present", (it) => innerOf(it)!.present)}[row] < 0`,
+      );
+    if (kind === "text") return this.shared(`${this.#length(e)} < 0`);
+    if (kind !== "number" && kind !== "date") return this.shared(`${this.value(e)} == null`);
+    const number = this.#number(e);
+    return this.shared(`${number} !== ${number}`);
+  }
+
+  #number(e: Expression): string {
+    return this.#unlessOrphan(
+      e,
+      "NaN",
+      `${this.#cell<NumberColumn>(e, "values", (it) => it.values)}[row]`,
+    );
+  }
+
+  #code(e: Expression): string {
+    return this.#slot(e)!.dictionary
+      ? `${this.#cell<TextColumn>(e, "codes", (it) => it.codes)}[row]`
+      : "row";
+  }
+
+  #place(e: Expression, offset: number): string {
+    return `${this.#cell<TextColumn>(e, "places", (it) => it.places)}[2 * ${this.#code(e)} + ${offset}]`;
+  }
+
+  #length(e: Expression): string {
+    return this.#unlessOrphan(e, "-1", this.#place(e, 1));
+  }
+
+  /** The first arguments of the functions in `text-functions.ts`. */
+  #bytes(e: Expression): string {
+    return `${this.#cell<TextColumn>(e, "bytes", (it) => it.bytes)}, ${this.#unlessOrphan(e, "0", this.#place(e, 0))}, ${this.#length(e)}`;
+  }
+
+  #load(e: Expression, { kind }: Slot): string {
+    if (kind !== "number" && kind !== "date" && kind !== "bigint")
+      return this.#unlessOrphan(e, "undefined", `${this.#column(e)}.at(row)`);
+    const [isMissing, number] = [this.#isMissing(e), this.#number(e)];
+    const value = kind === "date" ? `${this.constant(dateAt)}(${number})` : number;
+    return this.shared(isMissing === "false" ? value : `${isMissing} ? undefined : ${value}`);
+  }
+
+  #byEntry(e: Expression, dependency: Dependency): string {
+    const [{ path }, type] = [dependency, this.#type(e)];
+    const isBoolean = type.kind === "boolean" && !type.isNullable;
+    const memo = new EntryMemo(e, dependency, isBoolean);
+    const name = this.constant(memo);
+    const table = this.#cell<TextColumn>(path, `${name}table`, (it) => memo.tableOf(it));
+    const [known, fill] = [
+      `${table}[${this.#code(path)}]`,
+      `${name}.fill(${table}, ${this.#column(path)}, row)`,
+    ];
+    const code = isBoolean
+      ? `(${known} || ${fill}) === 2`
+      : `${known} === ${name} ? ${fill} : ${known}`;
+    return this.#unlessOrphan(path, `${name}.compute()`, code);
+  }
+
+  #byDay(e: Expression, dependency: Dependency): string {
+    const [memo, time] = [new DayMemo(e, dependency), this.#number(dependency.path)];
+    const day = this.shared(`Math.floor(${time} / ${DAY_MS})`);
+    const [place, key] = [
+      this.shared(`${day} & ${DAYS - 1}`),
+      dependency.key === "day" ? day : time,
+    ];
+    const [name, keys, results] = [memo, memo.keys, memo.results].map((it) => this.constant(it));
+    return this.variable(
+      `${keys}[${place}] === ${key} ? ${results}[${place}] : ${name}.fill(${place}, ${key}, ${time})`,
+    );
+  }
+
+  #count({ args: [name, given] }: ExpressionOf<"count">): string {
+    const at = 2 * (this.counters.push((name as ExpressionOf<"constant">).value as string) - 1);
+    const amount = given ? this.value(given) : "1";
+    if (given) this.line(`if ((${amount} | 0) !== ${amount}) throw row;`);
+    return this.line(`counts[${at}]++; counts[${at + 1}] += ${amount};`);
+  }
+
+  #operator({ name, args }: ExpressionOf<"operator">): string | undefined {
+    if (name === "+" && args.length === 2 && args.every((it) => this.#type(it).kind === "number"))
+      return this.shared(args.map((it) => this.numeric(it)).join(" + "));
+    if (name === "&&" && this.#slot(args[0]!)?.kind === "record")
+      return this.value(operator("?:", args[0]!, args[1]!, constant(undefined)));
+    if (!/^[=!]==?$/.test(name)) return undefined;
+    const [e, other] = (args[0]!.kind === "constant" ? args.toReversed() : args) as [
+      Expression,
+      Expression,
+    ];
+    const isEqual = this.#equals(
+      e,
+      name.length === 2 && isMissing(other) ? constant(undefined) : other,
+    );
+    return isEqual && (name[0] === "=" ? isEqual : this.shared(`!${isEqual}`));
+  }
+
+  #equals(e: Expression, other: Expression): string | undefined {
+    const kind = this.#slot(e)?.kind;
+    if (other.kind !== "constant" || !kind || kind === "primitives" || kind === "objects")
+      return undefined;
+    if (other.value === undefined) return this.#isMissing(e);
+    if (kind === "number" && typeof other.value === "number")
+      return this.shared(`${this.#number(e)} === ${this.value(other)}`);
+    return kind === "text" ? this.#match("===", e, other.value) : undefined;
+  }
+
+  #match(name: string, e: Expression, part: unknown): string | undefined {
+    if (typeof part !== "string" || !isWellFormed.call(part)) return undefined;
+    return this.shared(
+      `${this.constant(MATCHES[name])}(${this.#bytes(e)}, ${this.constant(new TextEncoder().encode(part))})`,
+    );
+  }
+
+  #call({ name, args }: ExpressionOf<"call">): string | undefined {
+    const [e, ...rest] = args;
+    if (e?.kind === "constant" && rest.length === 1) return this.#search(name, e.value, rest[0]!);
+    const kind = e && this.#slot(e)?.kind;
+    const values = rest.flatMap((it) => (it.kind === "constant" ? [it.value] : []));
+    if (!e || values.length < rest.length) return undefined;
+    if (kind === "text") return this.#ofText(name, e, values);
+    if (
+      kind !== "date" ||
+      !(name === "getTime" || name === "valueOf" || Object.hasOwn(CLOCK, name))
+    )
+      return undefined;
+    this.#require(e);
+    const time = this.numeric(e);
+    if (!Object.hasOwn(CLOCK, name)) return time;
+    const [unit, range] = CLOCK[name]!;
+    return this.shared(
+      `((${time} - Math.floor(${time} / ${DAY_MS}) * ${DAY_MS}) / ${unit} | 0) % ${range}`,
+    );
+  }
+
+  #ofText(name: string, e: Expression, values: readonly unknown[]): string | undefined {
+    if (name === "Number" || name === "parseFloat") {
+      const number = this.shared(`${this.constant(decimalAt)}(${this.#bytes(e)})`);
+      const text = `${this.#isMissing(e)} ? undefined : ${this.#column(e)}.at(row)`;
+      return this.shared(`${number} === ${number} ? ${number} : ${name}(${text})`);
+    }
+    if (Object.hasOwn(MATCHES, name) && values.length === 1) {
+      this.#require(e);
+      return this.#match(name, e, values[0]);
+    }
+    const [from, to] = values as [number, number];
+    const isShort =
+      [from, to].every(Number.isInteger) && from >= 0 && from < to && to - from <= SLICE_CHARS_MAX;
+    if ((name !== "slice" && name !== "substring") || !isShort) return undefined;
+    this.#require(e);
+    return this.variable(
+      `${this.constant(new Slicer(from, to))}.at(${this.#bytes(e)}, ${this.#column(e)}, row)`,
+    );
+  }
+
+  #search(name: string, list: unknown, e: Expression): string | undefined {
+    if (!(name === "includes" && Array.isArray(list)) && !(name === "has" && list instanceof Set))
+      return undefined;
+    const all = list instanceof Set ? list : new Set(list as unknown[]);
+    if (all.size === 0 || all.size > COMPARED_MAX || all.has(Number.NaN) || !this.#slot(e))
+      return this.shared(`${this.constant(all)}.has(${this.value(e)})`);
+    return this.shared(
+      `(${Array.from(all, (it) => this.value(operator("===", e, constant(it)))).join(" | ")}) > 0`,
+    );
+  }
+}

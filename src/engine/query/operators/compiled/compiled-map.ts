@@ -1,0 +1,225 @@
+/**
+ * A map from its expression. Literals become nested columns, and a copied value stays the column
+ * that it is. One loop computes all other values, and what they have in common only once.
+ */
+
+import { BATCH_ROWS_MAX, type Column } from "../../../../api/batch.ts";
+import {
+  type Expression,
+  type ExpressionOf,
+  resultOf,
+  stepsOf,
+} from "../../expressions/expression.ts";
+import { isPrimitive } from "../../expressions/value-type.ts";
+import { field, isSame, nodesOf, sourcesOf } from "../../expressions/walk.ts";
+import type { ChangeBatch } from "../batches/batch-ways.ts";
+import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
+import { asBatch, columnOf, listOf, NO_COLUMN, withNested } from "../batches/columns.ts";
+import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
+import { type Bound, ColumnWriter } from "./column-writer.ts";
+import { isAbsent, Layout, slotOf } from "./layout.ts";
+import { ResultDictionary } from "./result-dictionary.ts";
+import { bind, type LoopHost, RowLoop } from "./row-loop.ts";
+
+/** Makes a column of the result from the flattened columns of the input, and the computed ones. */
+type Assemble = (input: readonly Column[], computed: readonly Column[]) => Column;
+type Encoding = "flags" | "dictionary" | "dates" | "any";
+type Result = Uint8Array | ResultDictionary | ResultColumn;
+
+const plansByExpression = new WeakMap<Expression, Map<string, MapPlan | undefined>>();
+
+/**
+ * `isLast` says that no function gets the results in this task, and could tell objects from copies.
+ */
+export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): ChangeBatch {
+  const plans = plansByExpression.get(e) ?? new Map<string, MapPlan | undefined>();
+  plansByExpression.set(e, plans);
+  const held: HeldResults = { bytes: 0, hasChangeable: false };
+  const buffers = new Map<string, Result>();
+  /** The computed values that have too many different texts for a dictionary. */
+  const varied: number[] = [];
+  const resultAt = (encoding: Encoding, at: number): Result => {
+    if (!buffers.has(encoding + at)) buffers.set(encoding + at, resultFor(encoding, held));
+    return buffers.get(encoding + at)!;
+  };
+  const change: ChangeBatch = (batch, base) => {
+    const layout = new Layout(batch);
+    const plan = layout.planIn(
+      plans,
+      (input) => {
+        const bound = bind(e, input);
+        return bound && new MapPlan(bound, isLast, varied);
+      },
+      `${isLast} ${varied}`,
+    );
+    if (!plan?.isPossible) return undefined;
+    const { columns } = layout;
+    if (!isLast && repeatsObject(plan.passedOn.flatMap((at) => withNested(columns[at]!))))
+      return undefined;
+    const results = plan.encodings.map(resultAt);
+    if (held.bytes > 0)
+      for (const it of buffers.values()) if (it instanceof ResultColumn) it.clear();
+    held.bytes = 0;
+    const arrays = results.map((it) =>
+      it instanceof Uint8Array ? it : "codes" in it ? it.codes : it.numbers,
+    );
+    const count = plan.loop
+      ? plan.loop.run(host, columns, batch.rows, base, [held, ...results, ...arrays])
+      : batch.rows.length;
+    if (count === undefined) {
+      buffers.clear();
+      const full = results.findIndex((it) => it instanceof ResultDictionary && it.isFull);
+      if (full >= 0) varied.push(full);
+      return full >= 0 ? change(batch, base) : undefined;
+    }
+    const rows = batch.rows.subarray(0, count);
+    const computed = results.map(
+      (it): Column =>
+        it instanceof Uint8Array
+          ? { kind: "values", at: (row) => it[row] === 1, isPrimitive: true }
+          : it.take(rows),
+    );
+    return { ...asBatch(plan.assemble(columns, computed), rows), left: batch.rows.subarray(count) };
+  };
+  return change;
+}
+
+function resultFor(encoding: Encoding, held: HeldResults): Result {
+  if (encoding === "flags") return new Uint8Array(BATCH_ROWS_MAX);
+  return encoding === "dictionary"
+    ? new ResultDictionary()
+    : new ResultColumn(encoding === "dates", held);
+}
+
+class MapPlan {
+  readonly assemble: Assemble;
+  readonly loop: RowLoop | undefined;
+  /** For each computed value. */
+  readonly encodings: Encoding[] = [];
+  /** The input's columns whose objects may be in the result, once for each place. */
+  readonly passedOn: number[] = [];
+  isPossible: boolean;
+  readonly #bound: Bound;
+  readonly #writer: ColumnWriter;
+  readonly #isLast: boolean;
+  readonly #varied: readonly number[];
+  readonly #computed: Expression[] = [];
+  /** The new objects that are in the result. */
+  readonly #placed = new Set<Expression>();
+
+  constructor(bound: Bound, isLast: boolean, varied: readonly number[]) {
+    const writer = new ColumnWriter(bound);
+    this.#bound = bound;
+    this.#writer = writer;
+    this.#isLast = isLast;
+    this.#varied = varied;
+    this.isPossible = true;
+    this.assemble = this.#place(bound.e);
+    // Whole records gain nothing from waiting in a column.
+    if (this.#computed.includes(resultOf(bound.e)) && !isPrimitive(bound.inference.type))
+      this.isPossible = false;
+    if (writer.statements === "") return;
+    writer.line(`kept++; if (held.bytes > ${HELD_BYTES_MAX}) break;`);
+    const names = ["result", "out"].flatMap((stem) => this.encodings.map((_, at) => stem + at));
+    this.loop = new RowLoop(writer, ["held", ...names]);
+  }
+
+  #place(whole: Expression): Assemble {
+    const [e, { input }] = [resultOf(whole), this.#bound];
+    for (const step of stepsOf(whole)) this.#writer.step(step);
+    const slot = slotOf(input, e);
+    if (isAbsent(input, e) || (e.kind === "constant" && e.value === undefined)) {
+      this.#writer.step(e);
+      return () => NO_COLUMN;
+    }
+    if (slot && !this.#mayBeOrphan(e)) {
+      this.#writer.step(e);
+      this.passedOn.push(slot.index);
+      return (columns) => columns[slot.index]!;
+    }
+    const parts =
+      e.kind === "array" ? { ...e.args } : e.kind === "object" ? this.#fieldsOf(e) : undefined;
+    const names = Object.keys(parts ?? {});
+    if (names.length === 0) return this.#compute(e);
+    this.#noteObject(e);
+    const inner = (Object.values(parts!) as Expression[]).map((it) => this.#place(it));
+    return (given, computed) => {
+      const columns = inner.map((assemble) => assemble(given, computed));
+      return columnOf(e.kind === "array" ? listOf(columns) : { names, columns });
+    };
+  }
+
+  #mayBeOrphan(path: Expression): boolean {
+    if (path.kind !== "field" || !path.isOptional) return false;
+    return (
+      slotOf(this.#bound.input, path.of)!.type.isNullable === true || this.#mayBeOrphan(path.of)
+    );
+  }
+
+  /** In the order of an object's keys. Undefined if the fields of a spread are not known. */
+  #fieldsOf(e: ExpressionOf<"object">): Record<string, Expression> | undefined {
+    const all: (readonly [string, Expression])[] = [];
+    for (const { name, value, except } of e.parts) {
+      const spread = name === undefined ? this.#spread(value) : [[name, value] as const];
+      if (spread === undefined) return undefined;
+      all.push(...spread.filter(([each]) => !except?.includes(each)));
+    }
+    // A value that a later one replaces may still fail.
+    if (this.#bound.inference.failing.has(e)) this.#writer.step(e);
+    return Object.fromEntries(all);
+  }
+
+  #spread(e: Expression): (readonly [string, Expression])[] | undefined {
+    const literal = e.kind === "object" && this.#fieldsOf(e);
+    if (literal) return Object.entries(literal);
+    if (isAbsent(this.#bound.input, e)) return [];
+    const type = slotOf(this.#bound.input, e)?.type;
+    if (type?.kind !== "object" || type.isOpen || type.isNullable || this.#mayBeOrphan(e))
+      return undefined;
+    return Array.from(type.fields.keys(), (name) => [name, field(e, name)]);
+  }
+
+  /** Each column makes objects of its own, so one object cannot be in two. */
+  #noteObject(e: Expression): void {
+    if (this.#placed.has(e) && !this.#isLast) this.isPossible = false;
+    this.#placed.add(e);
+  }
+
+  #compute(e: Expression): Assemble {
+    const { input, inference } = this.#bound;
+    const type = inference.types.get(e)!;
+    const reached = new Set([e]);
+    for (const each of reached) {
+      const slot = slotOf(input, each);
+      if (isPrimitive(inference.types.get(each)!) || /^(constant|scope)$/.test(each.kind)) continue;
+      if (slot) this.passedOn.push(slot.index);
+      else for (const source of sourcesOf(each)) reached.add(source);
+      if (/^(array|object)$/.test(each.kind) || isNewDate(each)) this.#noteObject(each);
+    }
+    const counts = nodesOf(e).some(({ kind }) => kind === "count");
+    const known =
+      isPrimitive(type) && !counts ? this.#computed.findIndex((it) => isSame(it, e)) : -1;
+    if (known >= 0) return (_, computed) => computed[known]!;
+    const [at, value] = [this.#computed.push(e) - 1, this.#writer.value(e)];
+    if (type.kind === "boolean" && !type.isNullable)
+      this.#store("flags", `out${at}[row] = ${value} & 1;`);
+    else if (type.kind === "string" && !this.#varied.includes(at))
+      this.#store("dictionary", `out${at}[row] = result${at}.codeOf(${value});`);
+    else
+      this.#store(
+        this.#isLast || isNewDate(e) ? "dates" : "any",
+        `if (typeof ${value} === "number" && ${value} === ${value}) out${at}[row] = ${value};
+        else result${at}.keep(row, ${value});`,
+      );
+    return (_, computed) => computed[at]!;
+  }
+
+  #store(encoding: Encoding, code: string): void {
+    this.encodings.push(encoding);
+    this.#writer.line(code);
+  }
+}
+
+function isNewDate(e: Expression): boolean {
+  return e.kind === "call" && e.name === "new Date";
+}

@@ -1,0 +1,128 @@
+/**
+ * The layout of a batch: the names and the encodings of its nested columns. A loop is compiled for
+ * one layout, and serves all batches that have it, in all tasks of a thread.
+ */
+
+import type { Batch, Column, Fields } from "../../../../api/batch.ts";
+import type { Expression } from "../../expressions/expression.ts";
+import {
+  ANY,
+  BIGINT,
+  DATA,
+  nullable,
+  STRING,
+  type ValueType,
+} from "../../expressions/value-type.ts";
+import { asColumn, innerOf, isWhole } from "../batches/columns.ts";
+
+export interface Slot {
+  /** Its place among the flattened columns. */
+  readonly index: number;
+  readonly kind: "number" | "date" | "bigint" | "text" | "record" | "primitives" | "objects";
+  readonly type: ValueType;
+  readonly fields: ReadonlyMap<string, Slot>;
+  /** For texts with codes. A "small" dictionary has room for a result per entry. */
+  readonly dictionary?: "small" | "large" | undefined;
+}
+
+const ENTRIES_MAX = 65_536;
+const LAYOUTS_MAX = 32;
+
+function dictionaryOf(column: Column): Slot["dictionary"] {
+  if (column.kind !== "text" || column.codes === undefined) return undefined;
+  return column.places.length <= 2 * ENTRIES_MAX ? "small" : "large";
+}
+
+export class Layout {
+  /** The records themselves, and then all columns, depth first. */
+  readonly columns: Column[] = [];
+  readonly #batch: Batch;
+  #key = "";
+
+  constructor(batch: Batch) {
+    this.#batch = batch;
+    this.#add(asColumn(batch));
+  }
+
+  /** What `make` has given for an equal layout. */
+  planIn<Plan>(plans: Map<string, Plan>, make: (root: Slot) => Plan, variant = ""): Plan {
+    const key = this.#key + variant;
+    if (!plans.has(key)) {
+      if (plans.size === LAYOUTS_MAX) plans.clear();
+      plans.set(key, make(this.#slot({ next: 0 })));
+    }
+    return plans.get(key)!;
+  }
+
+  /** The records of a batch may have more fields than it has columns. */
+  #fieldsAt(index: number): Fields | undefined {
+    return (
+      innerOf(this.columns[index]!) ??
+      (index === 0 && this.#batch.names.length > 0 ? this.#batch : undefined)
+    );
+  }
+
+  #add(column: Column): void {
+    const fields = this.#fieldsAt(this.columns.push(column) - 1);
+    if (column.kind === "values")
+      this.#key += `${column.isPrimitive} ${!column.at.json} ${column.inner && !column.inner.present},`;
+    else
+      this.#key += `${column.kind} ${column.kind === "text" ? dictionaryOf(column) : "mayLack" in column && column.mayLack},`;
+    if (fields === undefined) return;
+    this.#key += fields.isList ? `${fields.columns.length}:` : JSON.stringify(fields.names);
+    for (const each of fields.columns) this.#add(each);
+  }
+
+  #slot(cursor: { next: number }): Slot {
+    const index = cursor.next++;
+    const [column, inner] = [this.columns[index]!, this.#fieldsAt(index)];
+    const fields = new Map(inner?.names.map((name) => [name, this.#slot(cursor)]));
+    if (column.kind === "text")
+      return {
+        index,
+        fields,
+        kind: "text",
+        type: nullable(STRING),
+        dictionary: dictionaryOf(column),
+      };
+    if (column.kind === "bigint") return { index, fields, kind: "bigint", type: BIGINT };
+    if (column.kind !== "values")
+      return {
+        index,
+        fields,
+        kind: column.kind,
+        type: { kind: column.kind, isNullable: column.mayLack },
+      };
+    // Other objects may come from a user's function, and have getters or methods.
+    if (inner === undefined)
+      return {
+        index,
+        fields,
+        kind: column.isPrimitive ? "primitives" : "objects",
+        type: column.isPrimitive || column.at.json ? DATA : ANY,
+      };
+    const types = new Map(Array.from(fields, ([name, { type }]) => [name, type]));
+    const type: ValueType = inner.isList
+      ? { kind: "tuple", items: [...types.values()] }
+      : { kind: "object", fields: types, isOpen: index === 0 && !isWhole(this.#batch) };
+    return {
+      index,
+      fields,
+      kind: "record",
+      type: nullable(type, column.inner?.present !== undefined),
+    };
+  }
+}
+
+/** The column that a path of the input stands for. */
+export function slotOf(root: Slot, e: Expression): Slot | undefined {
+  if (e.kind === "input") return root;
+  return e.kind === "field" ? slotOf(root, e.of)?.fields.get(e.name) : undefined;
+}
+
+/** Whether it is a field that the columns show the record not to have. */
+export function isAbsent(root: Slot, e: Expression): boolean {
+  const owner = e.kind === "field" ? slotOf(root, e.of) : undefined;
+  if (e.kind !== "field" || owner?.kind !== "record" || owner.fields.has(e.name)) return false;
+  return owner.type.kind === "object" ? !owner.type.isOpen && !(e.name in {}) : !(e.name in []);
+}

@@ -1,0 +1,196 @@
+/** For random source code, all that is derived from the expression agrees with the function. */
+
+import { subscribe } from "node:diagnostics_channel";
+import { inspect } from "node:util";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { lifted } from "../../../../../test/support/lifted.ts";
+import { MODULE, randomSource } from "../../../../../test/support/random-source.ts";
+import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
+import type { UserFunction } from "../../../../api/dataset/nodes.ts";
+import { ProgressCells } from "../../../task/progress.ts";
+import { functionOf, orTrue } from "../../expressions/compile.ts";
+import { type Expression, INPUT, isObject } from "../../expressions/expression.ts";
+import { fieldUsesOf } from "../../expressions/field-uses.ts";
+import { interpret } from "../../expressions/interpret.ts";
+import { isMovable, isReadOnly, simplify, substitute } from "../../expressions/tree.ts";
+import { infer } from "../../expressions/typing.ts";
+import type { FieldUse } from "../../expressions/uses.ts";
+import { formOf, mayBeNull, type ValueType } from "../../expressions/value-type.ts";
+import { has } from "../../expressions/walk.ts";
+import { asBatch, asColumn, columnOf, listOf } from "../batches/columns.ts";
+import { compiledFilter } from "./compiled-filter.ts";
+import { compiledMap } from "./compiled-map.ts";
+import { Layout } from "./layout.ts";
+
+const ROUNDS = Number(process.env.SHEAF_TEST_TABLES ?? 1) * 6;
+const FUNCTIONS = 50;
+const ROWS = rowRange(0, 10);
+const TEXTS = [undefined, "", "a", "a", "ab", "é", "aé😀", "😀b", "-0", "2", "1.50", "constructor"];
+const TIMES = [0, -1, 1583020800000, 1583020800000.5, 1583060400123, 4096 * 86_400_000];
+
+function randomRecords(next: () => number): Column {
+  const some = <T>(all: readonly T[]) =>
+    Array.from(ROWS, () => all[Math.floor(next() * all.length)]!);
+  const numbers = (kind: "number" | "date", mayLack: boolean): Column => {
+    const all = kind === "date" ? TIMES : [0, -0, 1, 2, 2.5, -3, Infinity];
+    return { kind, mayLack, values: Float64Array.from(some(mayLack ? [...all, NaN] : all)) };
+  };
+  const texts = (isCoded: boolean): Column => {
+    const entries = isCoded ? TEXTS : some(TEXTS);
+    const codes = isCoded ? Int32Array.from(some([...TEXTS.keys()])) : undefined;
+    const places = entries.flatMap((it, at) => [
+      Buffer.byteLength(entries.slice(0, at).join("")),
+      it === undefined ? -1 : Buffer.byteLength(it),
+    ]);
+    return {
+      kind: "text",
+      bytes: Buffer.from(entries.join("")),
+      places: Int32Array.from(places),
+      codes,
+      at: (row) => entries[codes?.[row] ?? row],
+    };
+  };
+  const record = (fields: Record<string, Column>, present?: Int32Array) =>
+    columnOf({ names: Object.keys(fields), columns: Object.values(fields), present });
+  const others = some([null, undefined, NaN, true, false, 1, "a", 1n]);
+  return record({
+    ...{ n: numbers("number", false), m: numbers("number", true), s: texts(false), c: texts(true) },
+    ...{ d: numbers("date", false), e: numbers("date", true) },
+    big: { kind: "bigint", values: BigInt64Array.from(some([0n, 2n, 2n ** 62n])) },
+    v: { kind: "values", at: (row) => others[row], isPrimitive: true },
+    o: record(
+      { n: numbers("number", false), c: texts(next() < 0.5), d: numbers("date", false) },
+      Int32Array.from(some([0, 0, -1])),
+    ),
+    pair: columnOf(listOf([numbers("number", false), texts(false)])),
+  });
+}
+
+const shown = (value: unknown) => inspect(value, { depth: 9 });
+
+function outcome(run: (scope: object) => unknown) {
+  const counts = { a: 0, b: 0 };
+  try {
+    const value = run({
+      count: (name: "a" | "b", amount = 1) => {
+        counts[name] += amount;
+      },
+    });
+    return { value, text: shown([value, counts.a, counts.b]), fails: false };
+  } catch {
+    return { value: undefined, text: "fails", fails: true };
+  }
+}
+
+function pruned(value: unknown, use: FieldUse | undefined): unknown {
+  if (value instanceof Date) return use === "number" ? value.getTime() : value;
+  if (!isObject(value) || typeof use !== "object") return use && value;
+  if (Array.isArray(value)) return value.map((it, at) => pruned(it, use.get(String(at))));
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([name, it]) =>
+      use.has(name) ? [[name, pruned(it, use.get(name))]] : [],
+    ),
+  );
+}
+
+function fits(value: unknown, type: ValueType): boolean {
+  if (value === undefined || value === null)
+    return value === null ? mayBeNull(type) : type.isNullable === true;
+  if (type.kind === "object")
+    return [...type.fields].every(
+      ([name, it]) => Object.hasOwn(value, name) && fits(Reflect.get(value, name), it),
+    );
+  if (type.kind === "tuple")
+    return Array.isArray(value) && type.items.every((it, at) => fits(value[at], it));
+  if (type.kind === "date")
+    return value instanceof Date && (type.mayBeInvalid === true || !Number.isNaN(+value));
+  return (
+    type.kind === "any" ||
+    (type.kind === "data" ? formOf(type) !== "missing" : typeof value === type.kind)
+  );
+}
+
+const seen = { exact: 0, opaque: 0, total: 0, filtered: 0, mapped: 0, loops: 0 };
+subscribe("sheaf:compiled", () => seen.loops++);
+
+function check(f: UserFunction, e: Expression, records: Column): void {
+  const same = (what: string, actual: unknown, expected: unknown) => {
+    if (actual !== expected) expect(actual, `${what} of ${f}`).toBe(expected);
+  };
+  const { type } = new Layout(asBatch(records, ROWS)).planIn(new Map(), (root) => root);
+  const inference = infer(e, type);
+  const isExact = !has(e, "opaque") && !inference.hasHiddenCode;
+  const [uses, isUnchanged] = [fieldUsesOf(e), isReadOnly(e, type)];
+  const copy: Expression = { kind: "object", parts: [{ value: INPUT }] };
+  const twins: UserFunction[] = isExact
+    ? [
+        (it, scope) => interpret(e, it, scope),
+        ...[e, simplify(e, type), substitute(e, copy, type)].map(functionOf),
+      ]
+    : [];
+  if (uses) twins.push((it, scope) => f(pruned(it, uses), scope));
+  seen[isExact ? "exact" : "opaque"]++;
+  if (!inference.failing.has(e)) seen.total++;
+  const good = ROWS.filter((row) => {
+    const record = valueAt(records, row);
+    const { value, text, fails } = outcome((scope) => f(record, scope));
+    same(
+      fails ? "mayFail" : "the type",
+      fails ? inference.failing.has(e) : fits(value, inference.type),
+      true,
+    );
+    if (isUnchanged && !isExact) same("the record", shown(record), shown(valueAt(records, row)));
+    for (const [at, twin] of twins.entries())
+      same(`twin ${at}`, outcome((scope) => twin(valueAt(records, row), scope)).text, text);
+    return !fails;
+  });
+  if (!isExact) return;
+  const progress = new ProgressCells();
+  for (const rows of good.length < ROWS.length ? [good, ROWS] : [ROWS]) {
+    const batch = asBatch(records, rows);
+    const filtered = outcome((scope) => compiledFilter(e, { progress, scope })(batch, 0)!.rows);
+    same(
+      "the filter",
+      filtered.text,
+      outcome((scope) => rows.filter((row) => f(valueAt(records, row), scope))).text,
+    );
+    const mapped = outcome((scope) => {
+      const column = asColumn(compiledMap(e, { progress, scope }, false)(batch, 0)!);
+      return Array.from(rows, (row) => valueAt(column, row));
+    });
+    if (!filtered.fails) seen.filtered++;
+    // A map may leave a batch to the function.
+    if (mapped.fails) continue;
+    seen.mapped++;
+    same(
+      "the map",
+      mapped.text,
+      outcome((scope) => Array.from(rows, (row) => f(valueAt(records, row), scope))).text,
+    );
+  }
+  const simple = simplify(e, type);
+  if (!isMovable(simple, type)) return;
+  const kept = compiledFilter(orTrue(simple), { progress, scope: {} })(asBatch(records, ROWS), 0);
+  same(
+    "orTrue",
+    String(kept?.rows),
+    String(ROWS.filter((row) => !good.includes(row) || f(valueAt(records, row), {}))),
+  );
+}
+
+test("expressions, types, used fields and compiled loops agree with the function", async () => {
+  for (let state of fc.sample(fc.noBias(fc.integer()), ROUNDS)) {
+    const next = () => {
+      state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
+      return state / 2 ** 32;
+    };
+    const sources = Array.from({ length: FUNCTIONS }, () => randomSource(next));
+    const { functions, expressions } = await lifted(MODULE, ...sources, "bump");
+    functions.pop()!();
+    for (const [at, f] of functions.entries()) check(f, expressions[at]!, randomRecords(next));
+  }
+  const { opaque, total, ...others } = seen;
+  expect(Math.min(opaque, total)).toBeGreaterThan(0.03 * ROUNDS * FUNCTIONS);
+  expect(Math.min(...Object.values(others))).toBeGreaterThan(0.5 * ROUNDS * FUNCTIONS);
+});

@@ -1,0 +1,106 @@
+/**
+ * Compiles the code of one row into a loop over a batch.
+ *
+ * What always holds: a loop that throws has had no effect. The batch then goes to the user's own
+ * function, which throws the real error at the real line.
+ */
+
+import { type Channel, channel } from "node:diagnostics_channel";
+import type { Column } from "../../../../api/batch.ts";
+import { compiled } from "../../../../base/compiled.ts";
+import type { ProgressCells } from "../../../task/progress.ts";
+import type { Expression } from "../../expressions/expression.ts";
+import { simplify } from "../../expressions/tree.ts";
+import { infer } from "../../expressions/typing.ts";
+import { DATA } from "../../expressions/value-type.ts";
+import { nodesOf } from "../../expressions/walk.ts";
+import { CALL_ROWS } from "../batches/batch-loops.ts";
+import type { Bound, ColumnWriter } from "./column-writer.ts";
+import type { Slot } from "./layout.ts";
+
+/** Gets the number of rows whenever a compiled loop has run. Nothing else shows that. */
+const compiledChannel: Channel = channel("sheaf:compiled");
+
+export interface LoopHost {
+  readonly progress: ProgressCells;
+  /** It has no resource that the expression reads. */
+  readonly scope: object;
+}
+
+/** Undefined if the values of this layout may run code of the user's. */
+export function bind(given: Expression, input: Slot): Bound | undefined {
+  const e = simplify(given, input.type, DATA);
+  const inference = infer(e, input.type, DATA);
+  const isFixed = ([name, , more]: readonly Expression[]) =>
+    name?.kind === "constant" && typeof name.value === "string" && !more;
+  const hasFixedCounters = nodesOf(e).every((it) => it.kind !== "count" || isFixed(it.args));
+  return hasFixedCounters && !inference.hasHiddenCode ? { e, input, inference } : undefined;
+}
+
+type Run = (first: number, end: number, kept: number, ...given: unknown[]) => number;
+
+export class RowLoop {
+  readonly #run: Run | undefined;
+  readonly #cells: readonly ((columns: readonly Column[]) => unknown)[];
+  readonly #counters: readonly string[];
+  readonly #counts: Float64Array;
+
+  /** The writer's code may use `kept`, `break`, and the names in `outputs`. */
+  constructor(writer: ColumnWriter, outputs: readonly string[]) {
+    this.#cells = [...writer.cells.values()];
+    this.#counters = writer.counters;
+    this.#counts = new Float64Array(2 * writer.counters.length);
+    // A watcher names the record at which a regular expression hangs.
+    const mayHang = /\.(test|exec|match|search|replace|replaceAll|split|fill)\(/.test(
+      writer.statements,
+    );
+    const make = compiled<(...constants: unknown[]) => Run>(
+      ["counts", ...writer.constants.map((_, index) => `k${index}`)],
+      `return function compiledLoop(first, end, kept, rows, base, ordinal, scope, ${[...outputs, ...writer.cells.keys()]}) {
+        let i = first | 0;
+        end |= 0;
+        kept |= 0;
+        for (; i < end; i++) {
+          const row = rows[i];
+          ${mayHang ? "ordinal[0] = base + row;" : ""}
+          ${writer.statements}
+        }
+        return i < end ? ~kept : kept;
+      };`,
+    );
+    this.#run = make?.(this.#counts, ...writer.constants);
+  }
+
+  /** Returns `kept`, which begins as 0; undefined if a row has failed. */
+  run(
+    { progress, scope }: LoopHost,
+    columns: readonly Column[],
+    rows: Int32Array,
+    base: number,
+    outputs: readonly unknown[],
+  ): number | undefined {
+    const given = [
+      rows,
+      base,
+      progress.ordinal,
+      scope,
+      ...outputs,
+      ...this.#cells.map((get) => get(columns)),
+    ];
+    const counts = this.#counts.fill(0);
+    let kept = 0;
+    for (let first = 0; first < rows.length && kept >= 0; first += CALL_ROWS) {
+      progress.blame(base + rows[first]!);
+      try {
+        kept = this.#run!(first, Math.min(rows.length, first + CALL_ROWS), kept, ...given);
+      } catch {
+        return undefined;
+      }
+    }
+    for (const [at, name] of this.#counters.entries())
+      if (counts[2 * at]! > 0)
+        (scope as { count(name: string, amount: number): void }).count(name, counts[2 * at + 1]!);
+    compiledChannel.publish(rows.length);
+    return kept < 0 ? ~kept : kept;
+  }
+}

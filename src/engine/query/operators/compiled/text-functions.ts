@@ -1,0 +1,87 @@
+/**
+ * What compiled loops do with the UTF-8 bytes of a text, without making its string. Both sides are
+ * well-formed, so bytes match exactly where strings do. A length of -1 stands for `undefined`.
+ */
+
+import type { TextColumn } from "../../../../api/batch.ts";
+
+type Match = (bytes: Uint8Array, start: number, length: number, part: Uint8Array) => boolean;
+
+function isAt(bytes: Uint8Array, start: number, part: Uint8Array): boolean {
+  for (let i = 0; i < part.length; i++) if (bytes[start + i] !== part[i]) return false;
+  return true;
+}
+
+/** Node's search takes longer to call, and less for each byte. */
+const SEARCHED_BYTES_MAX = 200;
+
+export const MATCHES: Readonly<Record<string, Match>> = {
+  "===": (bytes, start, length, part) => length === part.length && isAt(bytes, start, part),
+  startsWith: (bytes, start, length, part) => length >= part.length && isAt(bytes, start, part),
+  endsWith: (bytes, start, length, part) =>
+    length >= part.length && isAt(bytes, start + length - part.length, part),
+  includes(bytes, start, length, part) {
+    if (part.length === 0) return true;
+    if (length > SEARCHED_BYTES_MAX)
+      return Buffer.from(bytes.buffer, bytes.byteOffset + start, length).indexOf(part) >= 0;
+    const first = part[0];
+    for (let at = start, last = start + length - part.length; at <= last; at++)
+      if (bytes[at] === first && isAt(bytes, at, part)) return true;
+    return false;
+  },
+};
+
+/**
+ * NaN unless it is a plain decimal. Up to 15 digits are exact, so one division rounds correctly.
+ */
+export function decimalAt(bytes: Uint8Array, start: number, length: number): number {
+  if (length < 1 || length > 15) return Number.NaN;
+  const first = length > 1 && bytes[start] === 45 ? 1 : 0;
+  let digits = 0;
+  let scale = 0;
+  for (let i = first; i < length; i++) {
+    const digit = bytes[start + i]! - 48;
+    if (digit >= 0 && digit <= 9) {
+      digits = digits * 10 + digit;
+      scale *= 10;
+    } else if (digit === -2 && scale === 0 && i > first) scale = 1;
+    else return Number.NaN;
+  }
+  return (first === 1 ? -digits : digits) / (scale || 1);
+}
+
+/** V8 copies a slice of this length, so it does not keep its whole text in memory. */
+export const SLICE_CHARS_MAX = 12;
+const SLICES = 1024;
+
+/** Gives `text.slice(from, to)`, and the same string again for the same bytes. */
+export class Slicer {
+  readonly #from: number;
+  readonly #to: number;
+  readonly #known: string[] = new Array<string>(SLICES).fill("");
+
+  constructor(from: number, to: number) {
+    this.#from = from;
+    this.#to = to;
+  }
+
+  at(bytes: Uint8Array, start: number, length: number, column: TextColumn, row: number): string {
+    const from = this.#from;
+    const to = Math.min(this.#to, length);
+    let bits = 0;
+    let hash = 0;
+    for (let i = 0; i < to; i++) {
+      const byte = bytes[start + i]!;
+      bits |= byte;
+      if (i >= from) hash = (hash * 31 + byte) & (SLICES - 1);
+    }
+    const known = this.#known[hash]!;
+    let isSame = bits < 0x80 && known.length === to - from;
+    for (let i = from; isSame && i < to; i++)
+      isSame = known.charCodeAt(i - from) === bytes[start + i];
+    if (isSame) return known;
+    const slice = column.at(row)!.slice(from, this.#to);
+    this.#known[hash] = slice;
+    return slice;
+  }
+}

@@ -1,0 +1,75 @@
+/** Writes random functions of a record, in the styles that people use, and with their mistakes. */
+
+/** What the functions may capture. `bump` changes all of it that can change. */
+export const MODULE = `
+var LIMIT = 2, DAY = new Date("2020-03-01"), WORDS = ["a", "é", ""], SET = new Set([1, "ab", NaN]);
+var RATES = { a: 2, ab: -0 }, NAMES = new Map([[1, "one"], ["a", null]]), WORD = /^a|😀/, ALL = /a/g;
+var TIERS = [{ from: 2, name: "high" }, { from: 0, name: "low" }], tools = { twice: (v) => v * 2 };
+let moving = 1;
+var seen = [], clock = new Date(0), box = { n: 0 }, alias = box, lazy = { get n() { return moving; } };
+var bump = () => { moving++; seen.push(1); clock.setTime(1e13); alias.n++; };
+var between = (v, low = 0, high = LIMIT) => v >= low && v <= high;
+var above = (least) => (v) => v > least, isLarge = above(1), isLate = above(new Date(1e12));
+var net = ({ n, m = 1 }) => n * (1 - m), ignore = (v, w) => w, total = (...all) => all.reduce((a, b) => a + b, 0);
+function must(v) { if (!v) throw new Error("missing"); return v; }
+function touch(o) { o.n = "touched"; return 1; }
+function tier(v) { for (const { from, name } of TIERS) if (v >= from) return name; }
+`;
+
+/** `<N>` stands for a number, `<S>` a string, `<D>` a date, `<B>` a test, `<A>` anything, `<T>` a statement. */
+const LEAVES: Record<string, string> = {
+  N: "r.n § r.m § r.n § r.m § x § r.o?.n § r.pair[0] § 0 § -0 § 1 § 2.5 § NaN § LIMIT § net(r) § r.o.n",
+  S: 'r.s § r.c § r.s § r.c § r.o?.c § r.pair[1] § "a" § "" § "é" § "ab" § "\\ud83d" § "2"',
+  D: 'r.d § r.e § r.d § r.o?.d § DAY § new Date("2020-03-01")',
+  B: "r.o § r.s § r.n § r.e § r.v § true § false",
+  A: "r.v § r.big § r.none § r.o § y § null § void 0 § 2n § r.s § r.m § r.e § r.c",
+  T: 'x++; § x += r.n; § y = r.s; § count("a"); § ;',
+};
+const BRANCHES: Record<string, string> = {
+  N: `<N> + <N> § <N> - <N> § <N> * <N> § <N> / <N> § <N> % <N> § - <N> § + <S> § <N> | 0 § <N> ** 2 § <D> - <D> §
+    <N> ?? <N> § <N> || <N> § <B> ? <N> : <N> § Math.max(<N>, <N>) § Math.round(<N>) § Number(<S>) § parseFloat(<S>) §
+    <S>.length § <S>?.length § <S>.indexOf(<S>) § <D>.getTime() § <D>.getUTCFullYear() § <D>?.getUTCMonth() § <D>.getDay() §
+    <D>.getUTCHours() § <D>.getUTCSeconds() § RATES[<S>] § tools.twice(<N>) § total(<N>, <N>) § ignore(<A>, <N>) §
+    x = <N> § x ||= <N> § must(<N>) § ({ a: <A>, b: <N> }).b § [1, 2][<N>] § TIERS.findIndex((t) => t.from < r.m)`,
+  S: `<S> + <A> § \`\${<A>}-\${<N>}\` § <S>.slice(0, 2) § <S>?.slice(1, 3) § <S>.toUpperCase() § <S> || <S> § <S> ?? <S> §
+    <B> ? <S> : <S> § <D>.toISOString().slice(0, 7) § <D>.toISOString().slice(5, 13) § <D>?.toISOString().split("T")[0] §
+    <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § tier(<N>) § <S>.replace(ALL, "b") §
+    <S>[0] § <S>.match(/(a)|(b)/)?.[2] § ({ a: "x" })[<S>] § TIERS.find((t) => r.n >= t.from)?.name`,
+  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D>",
+  B: `<N> < <N> § <N> >= <N> § <N> === <N> § <S> === <S> § <S> != <S> § <S> < <S> § <D> <= <D> § <D> === <D> § <A> == <A> §
+    <A> !== undefined § <A> === null § <A> != null § ! <B> § <B> && <B> § <B> && <B> && <B> § <B> || <B> § <S>.includes(<S>) §
+    <S>?.startsWith(<S>) § <S>.endsWith(<S>) § WORDS.includes(<S>) § [0, 2.5].includes(<N>) § SET.has(<A>) § WORD.test(<S>) §
+    between(<N>) § between(<N>, <A>, 3) § isLarge(<N>) § isLate(<D>) § WORDS.some((w) => w === r.c) § <S> in RATES §
+    [<A>, <A>].every(Boolean) § r.v !== undefined && r.v.length § r.s !== undefined && r.s.length > 1 § r.o && r.o.n > 0 §
+    typeof r.v === "string" && r.v.trim() § <B> ? false : <B> § <B> ? <B> : true § <B> ? true : <A> § count("b", 2), <B>`,
+  A: `<N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
+    { a: { b: r.s, d: <D> } } § <A> && <A> § <A> ?? <A> § y ??= <A> § (({ n, ...rest }) => rest)(r) § r.big * 2n`,
+  T: `x = <N>; § y = <A>; § if (<B>) <T> § if (<B>) { <T> <T> } else <T> § if (<B>) return <A>; § if (<B>) return false; §
+    { const unused = <A>; } § { const [a, b = <S>] = r.pair; y = b; } § { const { n: x } = r.o ?? {}; y = x; } §
+    switch (<S>) { case "a": <T> default: <T> break; case <S>: <T> } § for (let i = 0; i < 2; i++) { if (<B>) continue; <T> } §
+    for (const w of WORDS) { if (w === r.s) break; x += w.length; } § { const o = [r.n]; y = (<B> ? o : []) === o; }`,
+};
+/** What cannot be an expression, or only seems to be a constant. */
+const TRAPS: Record<string, string> = {
+  N: "moving § seen.length § box.n § lazy.n § touch(r) § touch(r.o) § r.d.setTime(5) § ({ get a() { return r.m; } }).a",
+  S: "[...<S>].reverse().join() § <S>.replace(/a/, () => r.c) § (([first]) => first)(<S>)",
+  D: "clock",
+  B: '<D> instanceof Date § "s" in r § r.hasOwnProperty("m") § r.pair.some((it) => it === r.n)',
+  A: "r[<S>] § { [<S>]: <A> } § Object.keys(r) § JSON.stringify(r.o)",
+  T: `r.n = <S>; § delete r.m; § { const o = { n: r.n }; touch(o); y = o.n; } § { const all = [1]; all.pop(); y = all[0]; } §
+    try { <T> } catch { <T> } § for (const it of r.pair) <T> § r.pair.forEach(() => x++); § { const o = { r }; touch(o.r); }`,
+};
+
+/** `next` gives a number in [0, 1). */
+export function randomSource(next: () => number): string {
+  const pick = (all: readonly string[]) => all[Math.floor(next() * all.length)]!.trim();
+  const fill = (text: string, depth: number): string =>
+    text.replace(/<([NSDBAT])>/g, (_, wanted: string) => {
+      const kind = wanted !== "T" && next() < 0.05 ? "A" : wanted;
+      const table = depth <= 0 || next() < 0.2 ? LEAVES : next() < 0.04 ? TRAPS : BRANCHES;
+      const code = fill(pick(table[kind]!.split("§")), depth - 1);
+      return kind === "T" ? code : `(${code})`;
+    });
+  const body = `${pick(["", "", "<T>", "<T> <T>"])} return ${pick(["<A>", "<B>", "[<N>, <S>]", "{ x, y }"])};`;
+  return `(r, { count }) => { let x = 0, y; ${fill(body, 1 + Math.floor(next() * 3))} }`;
+}

@@ -21,7 +21,7 @@ import type { BatchReader, DecodeChunk, LookedAt } from "./batch.ts";
 import type { AnyCodec } from "./codec/codec.ts";
 import type { InputFile } from "./input-file.ts";
 import type { LineCounts } from "./results/counters.ts";
-import type { FileStatistics, RecordGuarantee } from "./scan.ts";
+import type { FileStatistics, RecordGuarantee, ScanFilter } from "./scan.ts";
 
 export * from "./input-file.ts";
 
@@ -219,6 +219,8 @@ export interface InputFormat<K, V> {
   readonly guarantee?: RecordGuarantee | undefined;
   /** Set if files have metadata about their rows. @internal */
   readonly statisticsOf?: (file: InputFile) => Promise<FileStatistics>;
+  /** Returns a format that may skip the records which a filter rules out. @internal */
+  readonly pruning?: (filter: ScanFilter) => InputFormat<K, V>;
   /** Set if the format can carry columns to an output as they are stored. @internal */
   readonly verbatim?: {
     /** Whether the values of a column lose something that this format of output can hold. */

@@ -31,3 +31,14 @@ export interface FileStatistics {
   /** About how many bytes it takes to read these fields of a few rows. */
   readonly seekBytes: number;
 }
+
+/** Which of some rows may pass a predicate. It is "some" wherever that is not known. */
+export type Verdict = "none" | "some" | "all";
+
+/** Lets a reader skip rows. The rows that it gives need not pass the predicate. */
+export interface ScanFilter {
+  readonly fields: readonly string[];
+  judge(zones: ReadonlyMap<string, Zone | undefined>): Verdict;
+  /** The reader adds to these during `fill`. A row group counts in the split where it begins. */
+  readonly counts: { skippedRows: number; skippedGroups: number; groups: number };
+}

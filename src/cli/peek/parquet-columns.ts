@@ -5,7 +5,9 @@
 
 import type { InputFile } from "../../api/input.ts";
 import { parquet } from "../../formats/parquet/parquet.ts";
-import type { ColumnStatistics, ParquetFile } from "../../formats/parquet/parquet-file.ts";
+import type { ParquetFile } from "../../formats/parquet/parquet-file.ts";
+import type { StoredColumn } from "../../formats/parquet/parquet-schema.ts";
+import { storedNumber } from "../../formats/parquet/pruning/zones.ts";
 import { ALL_COLUMNS } from "../../formats/parquet/selection.ts";
 import { tableSchema } from "../../formats/parquet/table-schema.ts";
 import { DATE_DAYS_MAX } from "../../formats/parquet/values/times.ts";
@@ -17,6 +19,12 @@ import { DAY_MS, TICKS_PER_MS } from "../../types/times.ts";
 import { findKinds } from "./column-kinds.ts";
 import { partitionColumns } from "./partition-columns.ts";
 import type { PeekedColumn, PeekedFile } from "./peeked-file.ts";
+
+interface ColumnStatistics {
+  readonly mayHaveNulls: boolean;
+  /** The greatest absolute value among the stored integers; NaN if that is not known. */
+  readonly magnitude: number;
+}
 
 /** What the footers say about a column, and the kinds that can read it, the best first. */
 interface Stored extends ColumnStatistics {
@@ -52,7 +60,7 @@ function note(file: ParquetFile, stored: Map<string, Stored>): void {
   const seen = new Set<string>();
   for (const column of file.columns) {
     const { name, type } = column;
-    const [own, known] = [file.statisticsOf(column), stored.get(name)];
+    const [own, known] = [statisticsOf(file, column), stored.get(name)];
     const isVoid =
       ((own.mayHaveNulls || file.rows === 0) && file.hasNoValues(column)) || type === nullType;
     const kinds = Object.keys(type.kinds).filter((kind) => kind !== "float");
@@ -69,6 +77,23 @@ function note(file: ParquetFile, stored: Map<string, Stored>): void {
     });
     seen.add(name);
   }
+}
+
+function statisticsOf(file: ParquetFile, column: StoredColumn): ColumnStatistics {
+  const { node, type } = column;
+  const hasIntegers = node.element.type === "INT32" || node.element.type === "INT64";
+  let [mayHaveNulls, magnitude] = [false, hasIntegers ? 0 : Number.NaN];
+  for (const group of file.groups) {
+    const { nulls, min, max, isLegacy } = file.statisticsIn(group, column);
+    const bound = (bytes?: Buffer) =>
+      Number(bytes && !isLegacy ? storedNumber(bytes, column) : undefined);
+    const [least, greatest] = [bound(min), bound(max)];
+    const isWrapped = type.meaning?.name === "unsigned" && greatest < 0;
+    mayHaveNulls ||= nulls !== 0;
+    if (nulls !== group.rows)
+      magnitude = Math.max(magnitude, -least, isWrapped ? 2 ** 64 : greatest);
+  }
+  return { mayHaveNulls, magnitude };
 }
 
 /** The kind that reads every value, if the footers prove that. */

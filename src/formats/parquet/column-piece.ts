@@ -15,7 +15,7 @@ import { UnfitValue } from "./values/unfit-value.ts";
 
 export type Piece = NumberColumn | BigintColumn | TextPiece | ValuePiece;
 
-/** A column of a row group. Its rows are taken in order, without gaps. */
+/** A column of a row group. Its rows are taken in order, and without gaps if it is nested. */
 export interface GroupColumn {
   /**
    * Reads as far as this row, and returns the end of the rows that are then in memory. No row from

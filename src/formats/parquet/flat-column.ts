@@ -55,6 +55,8 @@ export class FlatColumn implements GroupColumn {
   /** The page has either indices into the dictionary, or values. Nulls have neither. */
   #indices: Int32Array | undefined;
   #stored: StoredValues = [];
+  /** The row after the last piece, and the index of its value in the page. */
+  #nextRow = 0;
   #nextValue = 0;
 
   constructor(pages: ChunkPages, { convert, kind, isFine, isZoned }: Conversion, rooms: Rooms) {
@@ -77,6 +79,10 @@ export class FlatColumn implements GroupColumn {
     const { definitions, firstRow } = this.#page!;
     const rows = end - row;
     const all = definitions?.subarray(row - firstRow, end - firstRow);
+    const gap = row - this.#nextRow;
+    if (gap > 0)
+      this.#nextValue += countOf(definitions?.subarray(this.#nextRow - firstRow), 1, gap);
+    this.#nextRow = end;
     const from = this.#nextValue;
     const count = countOf(all, 1, rows);
     this.#nextValue += count;
@@ -108,7 +114,8 @@ export class FlatColumn implements GroupColumn {
     const page = await this.#pages.next(row);
     if (page === undefined) throw columnEndsEarly();
     this.#page = page;
-    this.#nextValue = countOf(page.definitions, 1, row - page.firstRow);
+    this.#nextValue = 0;
+    this.#nextRow = page.firstRow;
     const room = this.#rooms.indices;
     if (hasIndices(page)) {
       this.#dictionary ??= this.#dictionaryOf(this.#pages.valuesOf(await this.#pages.dictionary()));

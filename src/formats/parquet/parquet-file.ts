@@ -17,7 +17,7 @@ import { type Chunk, ChunkPages, type FileBytes, HEADER_BYTES } from "./pages/ch
 import { UnknownEncoding } from "./pages/decode-values.ts";
 import { hasCodec } from "./pages/decompress-page.ts";
 import { PlannedRanges } from "./pages/planned-ranges.ts";
-import { FileRooms } from "./pages/rooms.ts";
+import { FileRooms, type Rooms } from "./pages/rooms.ts";
 import {
   bytesInMemory,
   DAMAGED,
@@ -34,7 +34,8 @@ import {
   statisticsAt,
 } from "./parquet-metadata.ts";
 import { leavesOf, type SchemaNode, type StoredColumn } from "./parquet-schema.ts";
-import { constantZone, storedNumber, zoneOf } from "./pruning/zones.ts";
+import { readPageIndex } from "./pruning/page-index.ts";
+import { constantZone, zoneOf } from "./pruning/zones.ts";
 import { textOf } from "./values/texts.ts";
 import type { Convert } from "./values/unfit-value.ts";
 import { bytesType, unmarkedType } from "./values/value-types.ts";
@@ -54,12 +55,6 @@ export type ParquetField = {
       readonly isInFolder: boolean;
     }
 );
-
-export interface ColumnStatistics {
-  readonly mayHaveNulls: boolean;
-  /** The greatest absolute value among the stored integers; NaN if that is not known. */
-  readonly magnitude: number;
-}
 
 /** Rows that are stored together, and the bytes of the file that hold them. */
 export interface RowGroup {
@@ -142,21 +137,27 @@ export class ParquetFile {
     return zoneOf(field, this.statisticsIn(group, field.column), group.rows, this.schema.writer);
   }
 
-  statisticsOf(column: StoredColumn): ColumnStatistics {
-    const { node, type } = column;
-    const hasIntegers = node.element.type === "INT32" || node.element.type === "INT64";
-    let [mayHaveNulls, magnitude] = [false, hasIntegers ? 0 : Number.NaN];
-    for (const group of this.groups) {
-      const { nulls, min, max, isLegacy } = this.statisticsIn(group, column);
-      const bound = (bytes?: Buffer) =>
-        Number(bytes && !isLegacy ? storedNumber(bytes, column) : undefined);
-      const [least, greatest] = [bound(min), bound(max)];
-      const isWrapped = type.meaning?.name === "unsigned" && greatest < 0;
-      mayHaveNulls ||= nulls !== 0;
-      if (nulls !== group.rows)
-        magnitude = Math.max(magnitude, -least, isWrapped ? 2 ** 64 : greatest);
-    }
-    return { mayHaveNulls, magnitude };
+  /** Undefined if the file has none. Over the network, only a page index is worth reading. */
+  async pageStatistics(group: RowGroup, { node }: StoredColumn): Promise<Chunk["statistics"]> {
+    const chunk = this.#chunkOf(group, node);
+    chunk.statistics ??= await readPageIndex(
+      this.#bytes,
+      group.chunks[node.firstLeaf]!,
+      group.rows,
+    );
+    if (chunk.statistics === undefined && !isRemote(this.#file))
+      chunk.statistics = await this.#withPages(chunk, (pages) => pages.headerStatistics());
+    return chunk.statistics?.at(-1)?.end === group.rows ? chunk.statistics : undefined;
+  }
+
+  async #withPages<T>(chunk: Chunk, use: (pages: ChunkPages, rooms: Rooms) => Promise<T>) {
+    const all = this.borrowRooms();
+    const pages = new ChunkPages(this.#bytes, chunk, 0, 0, all.at(0));
+    const result = await use(pages, all.at(0)).catch((error) =>
+      Promise.reject(this.failure(error)),
+    );
+    all.giveBack();
+    return result;
   }
 
   /**
@@ -167,15 +168,9 @@ export class ParquetFile {
     const [group] = this.groups;
     if (column.type !== unmarkedType || group === undefined) return column.type.usual;
     if (!this.#unmarked.has(column)) {
-      const all = this.borrowRooms();
-      const rooms = all.at(0);
-      const chunk = this.#chunkOf(group, column.node);
-      const pages = new ChunkPages(this.#bytes, chunk, 0, 0, rooms);
-      const texts = new FlatColumn(pages, { convert: textOf, kind: "string" }, rooms);
-      const hasBytes = await texts.beginsWithUnfit().catch((error) => {
-        throw this.failure(error);
-      });
-      all.giveBack();
+      const hasBytes = await this.#withPages(this.#chunkOf(group, column.node), (pages, rooms) =>
+        new FlatColumn(pages, { convert: textOf, kind: "string" }, rooms).beginsWithUnfit(),
+      );
       this.#unmarked.set(column, hasBytes ? bytesType.usual : unmarkedType.usual);
     }
     return this.#unmarked.get(column)!;
@@ -189,13 +184,15 @@ export class ParquetFile {
     fields: readonly ParquetField[],
     first: number,
     end: number,
+    isSkipped: (group: RowGroup) => boolean,
   ): PlannedRanges | undefined {
     if (!isRemote(this.#file) || first >= end) return undefined;
     const leaves = fields.flatMap(({ column }) => (column ? leavesOf(column.node) : []));
-    const extents = this.groups.flatMap(({ firstRow, rows, chunks }) => {
+    const extents = this.groups.flatMap((group) => {
+      const { firstRow, rows, chunks } = group;
       const endRow = firstRow + rows;
       const share = (Math.min(end, endRow) - Math.max(first, firstRow)) / rows;
-      if (share <= 0) return [];
+      if (share <= 0 || isSkipped(group)) return [];
       const chunkBytesMax = Math.max(2 * MIB, share * AHEAD_BYTES.remote);
       // Each read of a page includes room for the next header, also at the end of a chunk.
       const padded = (at: number) => Math.min(at + 2 * HEADER_BYTES[0]!, this.#file.sizeBytes);
@@ -213,7 +210,7 @@ export class ParquetFile {
     return new PlannedRanges(this.#bytes, extents);
   }
 
-  /** Opens the fields for the rows [first, end) of a group, counted within the group. */
+  /** Opens the fields at the row `first` of a group. They read ahead about as far as `end`. */
   openGroup(
     group: RowGroup,
     [first, end]: readonly [number, number],

@@ -36,6 +36,8 @@ export interface StoredChunk {
   isEncrypted: boolean;
   /** Undefined if these facts are encrypted. */
   data: ChunkData | undefined;
+  /** The offset and the length of its offset index, and then those of its column index. */
+  pageIndex: number[] | undefined;
 }
 
 interface ChunkData {
@@ -104,11 +106,19 @@ function groupOf(thrift: ThriftCursor): StoredGroup {
 }
 
 function chunkOf(thrift: ThriftCursor): StoredChunk {
-  const chunk: StoredChunk = { isElsewhere: false, isEncrypted: false, data: undefined };
+  const chunk: StoredChunk = {
+    isElsewhere: false,
+    isEncrypted: false,
+    data: undefined,
+    pageIndex: undefined,
+  };
   for (let id = thrift.field(0); id !== 0; id = thrift.field(id)) {
     const { at } = thrift;
     if (id === 3) chunk.data = dataOf(thrift);
-    else thrift.skip();
+    else if (id >= 4 && id <= 7) {
+      chunk.pageIndex ??= [0, 0, 0, 0];
+      chunk.pageIndex[id - 4] = thrift.int();
+    } else thrift.skip();
     // An empty path takes one byte.
     if (id === 1) chunk.isElsewhere = thrift.at > at + 1;
     if (id === 8) chunk.isEncrypted = true;

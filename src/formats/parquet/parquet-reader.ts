@@ -8,7 +8,6 @@ import type { Position, RecordReader, Segment, Split } from "../../api/input.ts"
 import { jsonText } from "../../api/json/json-text.ts";
 import { MovingPosition } from "../../api/moving-position.ts";
 import { knownField, noteFieldTexts } from "../../api/words/known-field.ts";
-import { SheafError } from "../../base/error.ts";
 import { excerptOf } from "../../files/encodings/decode-text.ts";
 import type { Reading } from "../../files/read/byte-source.ts";
 import { type MakeRowOfColumns, type Row, rowOfColumnsMaker } from "../rows/make-row.ts";
@@ -16,8 +15,9 @@ import { findFaults, type GroupColumn, isFault, type Piece } from "./column-piec
 import type { PlannedRanges } from "./pages/planned-ranges.ts";
 import type { FileRooms } from "./pages/rooms.ts";
 import type { ParquetField, ParquetFile } from "./parquet-file.ts";
+import type { Pruner, RowRange } from "./pruning/pruner.ts";
 import type { Selection } from "./selection.ts";
-import { UnfitValue } from "./values/unfit-value.ts";
+import { refusedValue } from "./values/unfit-value.ts";
 
 /** The file that is being read. */
 interface OpenFile {
@@ -26,6 +26,7 @@ interface OpenFile {
   readonly fields: readonly ParquetField[];
   readonly rooms: FileRooms;
   readonly ranges: PlannedRanges | undefined;
+  readonly pruner: Pruner | undefined;
   /** The rows of the segment. */
   readonly first: number;
   readonly end: number;
@@ -44,9 +45,12 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
   #open: OpenFile | undefined;
   /** The columns of the current row group, by field. */
   #columns: readonly GroupColumn[] = [];
-  /** The first row of the group. */
+  /** The first row of the group, and the end of the segment's rows in it. */
   #groupStart = 0;
-  /** The next rows of the segment in this group: [#row, #rowsEnd). */
+  #groupEnd = 0;
+  /** The later rows of the group that are not skipped, the last ones first. */
+  #wanted: RowRange[] = [];
+  /** The next rows to read: [#row, #rowsEnd). */
   #row = 0;
   #rowsEnd = 0;
   #names: readonly string[] = [];
@@ -212,13 +216,13 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
     const refused = this.#open!.fields.findLast((field) =>
       isFault(this.value[field.name], field.isOptional),
     );
-    throw this.#refused(refused!, this.value);
+    throw refusedValue(refused!, this.value, this.#open!.segment.file, this.key.at);
   }
 
   async #openMore(): Promise<boolean> {
     while (this.#open !== undefined || (await this.#openNext())) {
-      if (this.#openGroup()) return await this.#readPieces();
       const { segment } = this.#open!;
+      if (await this.#openRange()) return await this.#readPieces();
       this.#finishedBytes += segment.end - segment.start;
       this.#closeFile();
     }
@@ -236,52 +240,70 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
     const parquet = await ParquetFile.open(file, this.#reading);
     const fields = await selectedFields(file, parquet, this.#selection);
     const rows = parquet.rowsOf(start, end);
-    const ranges = parquet.planRanges(fields, rows.first, rows.end);
-    this.#open = { segment, parquet, fields, ranges, rooms: parquet.borrowRooms(), ...rows };
+    const { filter } = this.#selection;
+    const pruner =
+      filter && new (await import("./pruning/pruner.ts")).Pruner(parquet, fields, filter);
+    const ranges = parquet.planRanges(
+      fields,
+      rows.first,
+      rows.end,
+      (it) => pruner?.verdictOn(it) === "none",
+    );
+    this.#open = {
+      segment,
+      parquet,
+      fields,
+      ranges,
+      pruner,
+      rooms: parquet.borrowRooms(),
+      ...rows,
+    };
     const names = fields.map(({ name }) => name);
     if (jsonText(names) !== jsonText(this.#names)) this.#names = names;
     this.#makeRow = undefined;
     this.#row = rows.first;
     this.#rowsEnd = rows.first;
+    this.#groupEnd = rows.first;
     this.#pieceEnd = rows.first;
     this.#goodEnd = rows.first;
     this.key.moveToBlock(file, 0);
     return true;
   }
 
-  /** Opens the next row group of the segment; false if there is none. */
-  #openGroup(): boolean {
-    const { parquet, fields, rooms, ranges, end } = this.#open!;
-    const start = this.#rowsEnd;
-    const group = parquet.groups.find(({ firstRow, rows }) => start < firstRow + rows);
-    if (start >= end || group === undefined) return false;
-    const { firstRow, rows } = group;
-    const groupEnd = Math.min(end, firstRow + rows);
-    this.#columns = parquet.openGroup(
-      group,
-      [start - firstRow, groupEnd - firstRow],
-      fields,
-      rooms,
-      ranges,
-    );
-    this.#groupStart = firstRow;
-    this.#rowsEnd = groupEnd;
+  /** Moves to the next rows of the segment that are not skipped; false if there are none. */
+  async #openRange(): Promise<boolean> {
+    const open = this.#open!;
+    while (this.#wanted.length === 0) {
+      this.#skipTo(this.#groupEnd);
+      if (this.#row >= open.end || this.#open !== open) return false;
+      await this.#openGroup(open);
+    }
+    const [start, end] = this.#wanted.pop()!;
+    this.#skipTo(this.#groupStart + start);
+    this.#rowsEnd = this.#groupStart + end;
     return true;
   }
 
-  /** The error for a value that is missing, or not of its kind. */
-  #refused({ name, kind }: ParquetField, row: Row): SheafError {
-    const found = row[name];
-    delete row[name];
-    const { file } = this.#open!.segment;
-    const { why, advice } =
-      found instanceof UnfitValue
-        ? found
-        : { why: "has no value", advice: `If that is right, read the column as "${kind}?".` };
-    return new SheafError(
-      "RECORD_INVALID",
-      `Cannot read row ${this.key.at} of ${file.path}: its "${name}" ${why}. ${advice}`,
-      { data: { file: file.path, offset: this.key.at } },
-    );
+  #skipTo(row: number): void {
+    const { filter } = this.#selection;
+    if (filter !== undefined) filter.counts.skippedRows += row - this.#row;
+    this.#row = row;
+  }
+
+  async #openGroup({ parquet, fields, rooms, ranges, pruner, end }: OpenFile): Promise<void> {
+    const group = parquet.groups.find(({ firstRow, rows }) => this.#row < firstRow + rows)!;
+    const { firstRow } = group;
+    const own: RowRange = [this.#row - firstRow, Math.min(end - firstRow, group.rows)];
+    const wanted = pruner ? await pruner.rangesIn(group, own) : [own];
+    if (this.#open === undefined) return;
+    if (pruner !== undefined && own[0] === 0) {
+      const { counts } = this.#selection.filter!;
+      counts.groups++;
+      if (pruner.verdictOn(group) === "none") counts.skippedGroups++;
+    }
+    if (wanted[0]) this.#columns = parquet.openGroup(group, wanted[0], fields, rooms, ranges);
+    this.#wanted = wanted.reverse();
+    this.#groupStart = firstRow;
+    this.#groupEnd = firstRow + own[1];
   }
 }

@@ -125,6 +125,7 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
     schemaOf: async (files, logs) =>
       (await import("./table-schema.ts")).tableSchema(files, selection, logs),
     only: (only) => parquetFormat({ ...selection, only }),
+    pruning: (filter) => parquetFormat({ ...selection, filter }),
     withFineTimes: (fine = wanted.map(({ name }) => name)) => parquetFormat({ ...selection, fine }),
     verbatim: {
       isNeeded: (type, output) =>

@@ -1,5 +1,6 @@
 /** The columns that a job selects with the options of `parquet()`. */
 
+import type { ScanFilter } from "../../api/scan.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { parseColumnType, type TypeName } from "../../types/type-names.ts";
@@ -24,6 +25,7 @@ export interface Selection {
   readonly timeZone?: string | undefined;
   /** If set, rows get no other fields. */
   readonly only?: readonly string[];
+  readonly filter?: ScanFilter;
   /** The "date" fields that keep their digits after the millisecond. */
   readonly fine?: readonly string[];
   /** The fields that get a twin, in which JSON and variants stay encoded and a map is a Map. */

@@ -8,6 +8,7 @@
 import { crc32 } from "node:zlib";
 import type { CompressionCodec } from "hyparquet";
 import type { Room } from "../../../kernels/page-memory.ts";
+import { type Statistics, statisticsAt } from "../parquet-metadata.ts";
 import type { SchemaNode } from "../parquet-schema.ts";
 import { countOf, type DataPage, dataPageOf } from "./data-page.ts";
 import { decodeRuns } from "./decode-runs.ts";
@@ -41,6 +42,14 @@ export interface Chunk {
   readonly entries: number;
   /** The page that this thread read last. Its next split looks for its rows from there on. */
   lastPage: PageStart;
+  /** Set when they have been looked for; empty if the file has none. */
+  statistics?: readonly PageStatistics[] | undefined;
+}
+
+/** Of the page with the rows [start, end) of its group. */
+export interface PageStatistics extends Statistics {
+  readonly start: number;
+  readonly end: number;
 }
 
 /** A data page, in which the rows [firstRow, endRow) of the group begin. */
@@ -118,6 +127,23 @@ export class ChunkPages {
       if (page !== undefined && endRow > row) return { ...page, firstRow: at.row, endRow };
     }
     return undefined;
+  }
+
+  /** Reads all headers of a flat column. Empty if one has no statistics. */
+  async headerStatistics(): Promise<PageStatistics[]> {
+    const pages: PageStatistics[] = [];
+    for (let offset = this.#chunk.start; offset < this.#chunk.end; ) {
+      const found = await this.#find(offset, 0);
+      const { entries = 0, statisticsOffset = 0 } = found.header.data ?? {};
+      if (entries > 0) {
+        if (statisticsOffset === 0) return [];
+        const header = Buffer.from(await this.#bytes(offset, found.start, 0));
+        const start = pages.at(-1)?.end ?? 0;
+        pages.push({ ...statisticsAt(header, statisticsOffset), start, end: start + entries });
+      }
+      offset = found.end;
+    }
+    return pages;
   }
 
   /** Reads the dictionary, which is the first page. Not all pages need it. */

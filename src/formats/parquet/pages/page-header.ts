@@ -21,6 +21,8 @@ export interface DataHeader {
   readonly definitions: Encoding | number | undefined;
   /** Version 1 compresses all of a page. */
   readonly compressed: "all" | "values" | "nothing";
+  /** Where its statistics begin, counted from the start of the header; 0 if it has none. */
+  readonly statisticsOffset: number;
 }
 
 export function readPageHeader(thrift: ThriftCursor): PageHeader {
@@ -53,6 +55,7 @@ function firstVersion(fields: readonly (number | undefined)[]): DataHeader {
     repetitions: Encodings[fields[4]!],
     definitions: Encodings[fields[3]!],
     compressed: "all",
+    statisticsOffset: fields[5] ?? 0,
   };
 }
 
@@ -63,5 +66,6 @@ function secondVersion(fields: readonly (number | undefined)[]): DataHeader {
     repetitions: fields[6],
     definitions: fields[5],
     compressed: fields[7] === 0 ? "nothing" : "values",
+    statisticsOffset: fields[8] ?? 0,
   };
 }

@@ -57,10 +57,22 @@ export class ThriftCursor {
     return byte >> 4 === LONG_LIST ? this.#varint() : byte >> 4;
   }
 
-  /** The integers and booleans of a structure, by their ids. */
+  /** Reads a list. */
+  items<T>(read: () => T): T[] {
+    const items: T[] = [];
+    for (let left = this.list(); left > 0; left--) items.push(read());
+    return items;
+  }
+
+  listedBoolean(): boolean {
+    return this.#byte() === TRUE;
+  }
+
+  /** The integers and booleans of a structure, by their ids, and where inner structures begin. */
   numbers(): (number | undefined)[] {
     const numbers: (number | undefined)[] = [];
     for (let id = this.field(0); id !== 0; id = this.field(id)) {
+      if (this.#type === STRUCT) numbers[id] = this.at;
       if (this.#type > I64 || this.#type === BYTE) this.skip();
       else numbers[id] = this.#type < BYTE ? Number(this.boolean()) : this.int();
     }

@@ -230,6 +230,7 @@ export type {
   StepEnded,
   StepInput,
   StepLabel,
+  StepOperator,
   StepStarted,
   Warning,
 } from "./api/results/report.ts";

@@ -23,6 +23,20 @@ export interface Zone {
   readonly mayBeNaN: boolean;
 }
 
+export const ALL_MISSING: Zone = { bounds: undefined, mayBeMissing: true, mayBeNaN: false };
+
+/** The zone of a field that has this value in all rows. */
+export function constantZone(value: unknown): Zone | undefined {
+  if (value === undefined) return ALL_MISSING;
+  if (!isBound(value)) return undefined;
+  return { bounds: [value, value], mayBeMissing: false, mayBeNaN: false };
+}
+
+export function isBound(value: unknown): value is Bound {
+  if (typeof value === "number" || value instanceof Date) return !Number.isNaN(Number(value));
+  return /^(bigint|string|boolean)$/.test(typeof value);
+}
+
 /** What a file's metadata says about its rows, and about some of its fields. */
 export interface FileStatistics {
   readonly rows: number;

@@ -246,6 +246,26 @@ describe("findingsOf a dataset", () => {
     expect(findingsOf(runRecord([one]))).toMatchObject([{ rule: "few-tasks" }]);
   });
 
+  it("names an opaque function that takes most of a step, with its line and the reason", () => {
+    const { description, ...step } = described(2);
+    const scan = { id: 0, name: "scan", place: "" };
+    const map = { id: 1, name: "map", place: "rank.ts:3", opaque: "it calls parse()" };
+    const taking = (micros: number) => {
+      const operators = [
+        { id: 0, rows: 9, micros: 2e6 },
+        { id: 1, rows: 9, micros },
+      ];
+      const more = {
+        elapsedMs: 5000,
+        description: { ...description, operators: [scan, map] },
+        operators,
+      };
+      return told(runRecord([stepRecord([], { ...step, ...more })]));
+    };
+    expect(taking(8e6)[0]).toMatch(/rank.ts:3 map took 80 % of its step, about 4.0 s.*parse\(\)/);
+    expect(taking(1e6)).toEqual([]);
+  });
+
   it("names a join that multiplies records and its keys, however quick it was", () => {
     const joined = (JOIN_INPUT_RECORDS: number, JOIN_OUTPUT_RECORDS: number): string[] => {
       const counters = { MAP_INPUT_RECORDS: 4000, JOIN_INPUT_RECORDS, JOIN_OUTPUT_RECORDS };

@@ -9,6 +9,7 @@ import type { Finding } from "./finding.ts";
 import { findFailing, findFailure } from "./findings/failure.ts";
 import { findFewTasks } from "./findings/few-tasks.ts";
 import { findMultiplyingJoin } from "./findings/multiplying-join.ts";
+import { findOpaqueFunction } from "./findings/opaque-function.ts";
 import { findSkew } from "./findings/skew.ts";
 import { findSlowRecord } from "./findings/slow-record.ts";
 import { findSlowWorker } from "./findings/slow-worker.ts";
@@ -16,7 +17,14 @@ import { findSpills } from "./findings/spills.ts";
 import { elapsedMsOf, type StepFacts, stepFacts } from "./findings/step-facts.ts";
 import type { RunRecord, StepRecord } from "./run-record.ts";
 
-const STEP_RULES = [findSkew, findSpills, findFewTasks, findSlowRecord, findSlowWorker];
+const STEP_RULES = [
+  findSkew,
+  findSpills,
+  findFewTasks,
+  findSlowRecord,
+  findSlowWorker,
+  findOpaqueFunction,
+];
 /**
  * A finding is shown only if its cost reaches both this share of the run's time and `COST_MS_MIN`.
  */
@@ -73,7 +81,7 @@ function costliestFirst(a: Finding, b: Finding): number {
 
 /** Names the user's line after the first sentence, if the step is one of a dataset. */
 function withLine(finding: Finding, { name, description }: StepRecord): Finding {
-  if (description === undefined) return finding;
+  if (description === undefined || finding.rule === "opaque-function") return finding;
   const [first = [], ...rest] = finding.sentences;
   return { ...finding, sentences: [[...first, " That is at ", { code: name }, "."], ...rest] };
 }

@@ -8,6 +8,7 @@ import type { Counters } from "../api/results/counters.ts";
 import type { Failure, RecordOrigin } from "../api/results/failure.ts";
 import type { StepDescription, StepLabel } from "../api/results/report.ts";
 import type { RunSummary } from "../api/results/run-summary.ts";
+import type { OperatorMetrics } from "../engine/task/attempt-metrics.ts";
 import type { Finding } from "./finding.ts";
 import type { Amount } from "./step-graph.ts";
 
@@ -72,6 +73,8 @@ export interface StepRecord extends StepLabel {
   readonly counters: Counters["task"];
   /** The summed counters of the failed attempts. `counters` does not include them. */
   readonly failedCounters?: Counters["task"];
+  /** For a dataset: summed over the attempts that have succeeded. */
+  readonly operators?: readonly OperatorMetrics[];
   /** The reduce input of each partition. Empty if no map has ended. */
   readonly partitions: {
     readonly records: readonly number[];

@@ -10,6 +10,7 @@ import {
   zeroTaskCounters,
 } from "../api/results/counters.ts";
 import type { AttemptEnded, Progress, StepLabel, StepStarted } from "../api/results/report.ts";
+import { addOperatorMetrics } from "../engine/task/attempt-metrics.ts";
 import type { KeyCount } from "../engine/task/task-spec.ts";
 import type { EndedAttempt, StartedAttempt } from "./attempt-recorder.ts";
 import { type AttemptRow, packAttempts } from "./attempt-table.ts";
@@ -33,6 +34,7 @@ export interface StepSums {
   readonly failedCounters?: Counters["task"] | undefined;
   /** The records and bytes of each partition. */
   readonly partitions?: StepRecord["partitions"] | undefined;
+  readonly operators?: StepRecord["operators"] | undefined;
   readonly slowest?: StepRecord["slowestRecord"] | undefined;
 }
 
@@ -63,6 +65,7 @@ export class StepRecorder {
   #bytes: number[] = [];
   readonly #failures = new FailureGroups();
   #keys: readonly HotKey[] = [];
+  #operators: StepRecord["operators"];
   #progress: Progress | undefined;
   #slowest: StepRecord["slowestRecord"];
   #ended: StepRecord | undefined;
@@ -100,11 +103,14 @@ export class StepRecorder {
     if (counters !== undefined && this.#pendingCounters.push(counters) >= PENDING_COUNTERS_MAX) {
       this.#addPendingCounters();
     }
+    const operators = ended.metrics?.operators;
+    if (operators !== undefined) this.#operators = addOperatorMetrics(this.#operators, operators);
     if (regions !== undefined) this.#addRegions(regions);
     if (keys !== undefined && keys.length > 0) this.#addKeys(task, keys);
   }
 
-  setTotals({ counters, failedCounters, partitions, slowest }: StepSums): void {
+  setTotals({ counters, failedCounters, partitions, slowest, operators }: StepSums): void {
+    this.#operators = operators ?? this.#operators;
     this.#failedCounters = failedCounters ?? this.#failedCounters;
     this.#slowest = slowest ?? this.#slowest;
     if (counters !== undefined) this.#setCounters(counters);
@@ -192,6 +198,7 @@ export class StepRecorder {
       ...(this.#failedCounters !== undefined && { failedCounters: this.#failedCounters }),
       partitions: { records: [...this.#records], bytes: [...this.#bytes] },
       keys: this.#keys,
+      ...(this.#operators !== undefined && { operators: this.#operators }),
       ...(this.#slowest !== undefined && { slowestRecord: this.#slowest }),
       failures: this.#failures.read(),
     };

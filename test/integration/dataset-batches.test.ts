@@ -320,6 +320,43 @@ long("a filter sees what a later function has changed", async () => {
   expect(fast).toEqual(plain);
 });
 
+test.each([
+  [
+    "bad records",
+    'rows.map(risky).join(side, "n", "n").groupBy(([it]) => ({ n: it.n })).aggregate((of) => ({ sum: of.sum(([it]) => it.id === 700 ? "x" : it.id) }))',
+    5,
+  ],
+  ["counts of bad records", 'rows.map((r, { count }) => (count("n"), r)).map(risky)', 4],
+  ["calls", "rows.mapAsync(async (r) => risky(r), { retries: 0 })", 4],
+  ["a limit before a bad record", "rows.map(risky).take(150)", 0],
+])("a task with %s keeps its batches", async (_, dataset, skipped) => {
+  const lines = Array.from(
+    { length: 1500 },
+    (_, id) => `${id === 901 ? "x" : id},${id % 500 === 310 ? "" : "abc"}\n`,
+  );
+  using folder = new RunFolder({
+    "table.csv": `id,text\n${lines.join("")}`,
+    "job.js": `import { csv, from } from "sheaf";
+      const rows = from(csv({ columns: { id: "int", text: "string?" } }), { path: "table.csv" })
+        .filter((r) => r.id % 2 === 0);
+      const side = from([{ n: 3 }]);
+      const risky = (r) => ({ id: r.id, n: r.text.length });
+      export default ${dataset}.write({ format: "ndjson" });`,
+  });
+  const flags = ["--skip-bad-records", String(skipped)];
+  const [fast, plain] = await bothWays(folder, "job.js", "table.csv", ...flags);
+  expect(plain!.parts.length, plain!.printed).toBeGreaterThan(0);
+  expect(fast).toEqual(plain);
+  const all = (readdirSync(folder.path, { recursive: true }) as string[]).sort();
+  const [bad, plainBad] = ["on", "off"].map((kernels) =>
+    all
+      .filter((path) => new RegExp(`csv.${kernels}.*_bad.`).test(path))
+      .flatMap((path) => folder.read(path).trim().split("\n"))
+      .sort(),
+  );
+  expect([bad, bad!.length]).toEqual([plainBad, skipped]);
+});
+
 const SIDE = `const side = from([0, 1, 2]).map((n) => ({
     n, day: new Date(n * 864e5), inner: { days: [new Date(n)] }, numbers: [n, 1],
     bytes: new Uint8Array(3), map: new Map([[1, { n }]]), set: new Set([n]),

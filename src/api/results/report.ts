@@ -101,6 +101,8 @@ export interface StepDescription {
   readonly name: StepCall;
   /** The calls that it runs, each after those that it reads; at most 100. */
   readonly calls: readonly StepCall[];
+  /** Its operators after optimization, in the same order; at most 100. */
+  readonly operators?: readonly StepOperator[];
   readonly inputs: readonly StepInput[];
   /** The outputs of the run that it writes, by name; an only output has the empty name. */
   readonly outputs: readonly string[];
@@ -108,6 +110,18 @@ export interface StepDescription {
   readonly round?: { readonly number: number; readonly times: number };
   /** How many steps the run is now expected to have. The steps of a round count once. */
   readonly steps: number;
+}
+
+/** An operator of a dataset's step. */
+export interface StepOperator {
+  /** It is the same in all steps of a run. */
+  readonly id: number;
+  /** `scan sales.csv`, `filter`, `broadcast join`. */
+  readonly name: string;
+  /** `revenue.ts:14`; empty if it has no line. */
+  readonly place: string;
+  /** Why the optimizer cannot analyze its function; absent if it can. */
+  readonly opaque?: string;
 }
 
 /** A call of a dataset's method. */

@@ -8,6 +8,7 @@ import type { Cluster } from "../../cluster/client/cluster.ts";
 import { clusterRuns } from "../../cluster/client/cluster-runs.ts";
 import type { Finding } from "../../history/finding.ts";
 import { RUN_MS_MIN } from "../../history/findings.ts";
+import type { RunRecord } from "../../history/run-record.ts";
 
 /** A summary waits at most this time for its findings. */
 const FINDINGS_MS = 3000;
@@ -22,10 +23,12 @@ export async function findingsOfJob(
   elapsedMs: number,
 ): Promise<readonly Finding[]> {
   if (elapsedMs < RUN_MS_MIN) return [];
-  try {
-    const record = await clusterRuns(cluster).read(job, AbortSignal.timeout(FINDINGS_MS));
-    return record?.findings ?? [];
-  } catch {
-    return [];
-  }
+  return (await recordOfJob(cluster, job))?.findings ?? [];
+}
+
+/** Undefined if the masters do not give it in time. */
+export function recordOfJob(cluster: Cluster, job: JobId): Promise<RunRecord | undefined> {
+  return clusterRuns(cluster)
+    .read(job, AbortSignal.timeout(FINDINGS_MS))
+    .catch(() => undefined);
 }

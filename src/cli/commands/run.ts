@@ -69,6 +69,10 @@ export const run: CommandDefinition<TypedRunFlags & { watch?: true; watched?: tr
       "--show <N>",
       "print the first N lines of the result on standard output, up to 1,000",
     ).conflicts(["json", "detach"]),
+    new Option(
+      "--analyze",
+      "after the run of a dataset, print the rows and the time of each operator",
+    ).conflicts(["detach", "inline"]),
     ...WATCH_OPTIONS,
     new Option("--ui", "open the run in the web UI: see sheaf ui"),
     new Option(

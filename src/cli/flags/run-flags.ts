@@ -22,6 +22,7 @@ export interface RunFlags {
   readonly json?: boolean;
   readonly quiet?: boolean;
   readonly show?: string;
+  readonly analyze?: boolean;
   readonly ui?: boolean;
   readonly report?: string;
   /** Leaves records, keys and console output out of the history and the report. */

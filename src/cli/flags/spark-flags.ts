@@ -12,6 +12,7 @@ import { givenSettings } from "./setting-flags.ts";
 const CLIENT_MODE_FLAGS = [
   ["ui", "--ui"],
   ["report", "--report"],
+  ["analyze", "--analyze"],
   ["show", "--show"],
   ["json", "--json"],
 ] as const satisfies readonly (readonly [keyof RunFlags, string])[];

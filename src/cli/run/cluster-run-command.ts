@@ -17,7 +17,7 @@ import { type JobModule, pathOrName } from "../../engine/bundle/module-text.ts";
 import { allPathsOf } from "../../engine/plan/input/given-inputs.ts";
 import { canReplay, replayCommandLine } from "../../history/replay-command.ts";
 import { typedCommand } from "../../history/typed-command.ts";
-import { findingsOfJob } from "../cluster/job-findings.ts";
+import { findingsOfJob, recordOfJob } from "../cluster/job-findings.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { EXIT_DONE } from "../exit-code.ts";
 import {
@@ -61,6 +61,7 @@ export async function clusterRunCommand(
         facts: async ({ elapsedMs }) => ({
           findings: await findingsOfJob(cluster, submitted!, elapsedMs),
         }),
+        record: () => recordOfJob(cluster, submitted!),
         async start({ signal, onEvent, note, aroundLoad, beforeOutput }) {
           const pages = await openPages(flags, dependencies, { note, signal });
           let lastFailure: AttemptEnded | undefined;

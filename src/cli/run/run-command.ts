@@ -88,6 +88,7 @@ export async function runCommand(
         audited,
         findings: recorded?.recorder.read().findings,
       }),
+      record: async () => recorded?.recorder.read(),
       async start(hooks) {
         const { signal, onEvent, aroundLoad, beforeOutput } = hooks;
         const run = await dependencies.loadRun();

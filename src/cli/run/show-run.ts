@@ -10,6 +10,7 @@ import { messageOf, usage } from "../../base/error.ts";
 import { cancelled } from "../../engine/plan/cancellation.ts";
 import type { AroundLoad } from "../../engine/plan/resolve-job.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
+import type { RunRecord } from "../../history/run-record.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { CacheSummary } from "../display/cache-summary.ts";
 import { type Display, QUIET_DISPLAY } from "../display/display.ts";
@@ -39,6 +40,8 @@ export interface ShownRun {
   readonly atInterrupt: "cancel" | "leave";
   /** Returns more data for the summary. */
   readonly facts?: (result: JobResult) => MoreFacts | Promise<MoreFacts>;
+  /** Reads the record of the run, for `--analyze`. */
+  readonly record?: () => Promise<RunRecord | undefined>;
   /** Starts the run, or begins to follow it. */
   readonly start: (hooks: DisplayHooks) => Promise<JobResult>;
 }
@@ -49,6 +52,7 @@ type MoreFacts = Pick<SummaryFacts, "canReplay" | "audited" | "findings">;
 export interface ShownFlags {
   readonly output?: string;
   readonly json?: boolean;
+  readonly analyze?: boolean;
   readonly quiet?: boolean;
   /**
    * Turns off the progress bars: they would disturb a debugger, and stay on the screen after an
@@ -127,6 +131,7 @@ export async function showRun(run: ShownRun, dependencies: Dependencies): Promis
     if (flags.json !== true && flags.quiet !== true) {
       await printSummary(result, run, reported, dependencies);
     }
+    if (flags.analyze === true) await printOperators(run, dependencies);
     if (shown !== undefined) {
       const { showRecords } = await import("./show-records.ts");
       await showRecords(result, shown, dependencies);
@@ -198,6 +203,12 @@ async function printSummary(
   const isStream = result.output === "-";
   const lines = isStream ? incidentLines(result, facts) : summaryLines(result, facts, theme);
   for (const line of lines) stderr.write(`${paintLine(line, theme)}\n`);
+}
+
+async function printOperators({ record }: ShownRun, { stderr, env }: Dependencies): Promise<void> {
+  const { operatorLines } = await import("../display/operator-lines.ts");
+  for (const line of operatorLines((await record?.())?.steps ?? []))
+    stderr.write(`${paintLine(line, themeFor(stderr, env))}\n`);
 }
 
 function endEvent(error: unknown): JobEvent {

@@ -48,7 +48,7 @@ export class AttemptMeter {
     keys: readonly KeyCount[] = [],
     counters?: Counters["task"],
   ): ReportedMetrics {
-    const { fetchMs, gcMs, writeMs, memoryBytes, spills } = inThread;
+    const { fetchMs, gcMs, writeMs, memoryBytes, spills, operators } = inThread;
     return {
       slot: this.#slot,
       elapsedMs: Math.round(this.#clock.nowMs() - this.#beganMs),
@@ -60,6 +60,7 @@ export class AttemptMeter {
       spills,
       endedAgoMs: 0,
       keys,
+      ...(operators && { operators }),
       ...(counters && { counters: rounded(counters) }),
     };
   }

@@ -213,9 +213,13 @@ function loadFlowAhead(): void {
   import("../query/operators/flow-code.ts").catch(() => undefined);
 }
 
+/** Those of the current attempt, once it has succeeded. */
+let operators: MeasuredInThread["operators"];
+
 async function runTask(spec: AnyTaskSpec): Promise<SlotReport> {
   progress.reset();
   attemptUse.reset();
+  operators = undefined;
   garbage.begin(monotonicMs());
   let counters: Counters["task"] | undefined;
   let watch: NondeterminismWatch | undefined;
@@ -264,7 +268,14 @@ async function watchNondeterminism(watched: JobBundle): Promise<NondeterminismWa
 function measuredSoFar(): MeasuredInThread {
   const { fetchMs, writeMs, memoryBytes } = attemptUse;
   const gcMs = garbage.read(monotonicMs());
-  return { fetchMs, gcMs, writeMs, memoryBytes, spills: progress.read().spills };
+  return {
+    fetchMs,
+    gcMs,
+    writeMs,
+    memoryBytes,
+    spills: progress.read().spills,
+    ...(operators && { operators }),
+  };
 }
 
 async function attempt(
@@ -279,6 +290,9 @@ async function attempt(
     fetchRun: (run) => whileFetching(fetchRun(run, spec, () => progress.showAlive())),
     onFailure,
     onResource,
+    onOperators(measured) {
+      operators = measured;
+    },
   };
   if (spec.kind === "sample") {
     const boundaries = await sampler!.boundaries(code, spec, host);

@@ -38,6 +38,7 @@ export class AttemptContext implements Context {
     if (!this.#user.has(name) && this.#user.size >= USER_COUNTERS_MAX) {
       throw tooManyCounters(name);
     }
+    if (this.#user === this.#saved) this.#user = new Map(this.#user);
     this.#user.set(name, sum);
   }
 
@@ -56,14 +57,14 @@ export class AttemptContext implements Context {
     for (const [name, amount] of other.#user) this.count(name, amount);
   }
 
-  /** Remembers the user's counts, for `rollback`. */
+  /** Remembers the user's counts, for `rollback`. The next count copies them. */
   save(): void {
-    this.#saved = new Map(this.#user);
+    this.#saved = this.#user;
   }
 
   /** Restores the user's counts to their values at `save`. */
   rollback(): void {
-    if (this.#saved !== undefined) this.#user = new Map(this.#saved);
+    if (this.#saved !== undefined) this.#user = this.#saved;
   }
 
   counters(): Counters {

@@ -5,6 +5,7 @@
 
 import type { InputFormat, Split } from "../../api/input.ts";
 import type { ErasedDefinition } from "../../api/job.ts";
+import type { OperatorMetrics } from "./attempt-metrics.ts";
 import { type AttemptEnvironment, runMapAttempt } from "./map/map-attempt.ts";
 import { runReduceAttempt } from "./reduce/reduce-attempt.ts";
 import { runSampleAttempt } from "./sample-attempt.ts";
@@ -21,6 +22,8 @@ import type {
 export type AttemptHost = Omit<AttemptEnvironment, "job" | "params"> & {
   /** Says that the job opens a resource. The thread calls `close` before it ends. */
   readonly onResource?: (close: () => Promise<void>) => void;
+  /** Receives what an attempt of a dataset has measured, if it succeeds. */
+  readonly onOperators?: (operators: readonly OperatorMetrics[]) => void;
 };
 
 /** A job of `defineJob`, with the params that its schema has returned. */

@@ -4,7 +4,7 @@
  */
 
 import { contentKey, type InputFile, isRemote } from "../../api/input.ts";
-import type { Zone } from "../../api/scan.ts";
+import { constantZone, type Zone } from "../../api/scan.ts";
 import { messageOf, SheafError } from "../../base/error.ts";
 import type { Reading } from "../../files/read/byte-source.ts";
 import type { TypeName } from "../../types/type-names.ts";
@@ -35,7 +35,7 @@ import {
 } from "./parquet-metadata.ts";
 import { leavesOf, type SchemaNode, type StoredColumn } from "./parquet-schema.ts";
 import { readPageIndex } from "./pruning/page-index.ts";
-import { constantZone, zoneOf } from "./pruning/zones.ts";
+import { zoneOf } from "./pruning/zones.ts";
 import { textOf } from "./values/texts.ts";
 import type { Convert } from "./values/unfit-value.ts";
 import { bytesType, unmarkedType } from "./values/value-types.ts";

@@ -79,7 +79,8 @@ export class InProcessSlot implements PooledSlot {
     const startMs = performance.now();
     this.runningSpec = spec;
     this.#progress.reset();
-    const answering = this.#answer(spec);
+    const measured: { operators?: SlotAnswer["metrics"]["operators"] } = {};
+    const answering = this.#answer(spec, (operators) => Object.assign(measured, { operators }));
     this.#running = answering;
     const answer = await answering;
     // A timer may cancel the run after a long call. Two turns of the event loop include the timers.
@@ -90,7 +91,7 @@ export class InProcessSlot implements PooledSlot {
     const { spills } = this.progress();
     return {
       ...answer,
-      metrics: { ...unmeasured, elapsedMs: performance.now() - startMs, spills },
+      metrics: { ...unmeasured, ...measured, elapsedMs: performance.now() - startMs, spills },
     };
   }
 
@@ -105,13 +106,17 @@ export class InProcessSlot implements PooledSlot {
     );
   }
 
-  async #answer(spec: AnyTaskSpec): Promise<AttemptAnswer> {
+  async #answer(
+    spec: AnyTaskSpec,
+    onOperators: Required<AttemptHost>["onOperators"],
+  ): Promise<AttemptAnswer> {
     const progress = this.#progress;
     let counters: Counters["task"] = zeroTaskCounters();
     const host: AttemptHost = {
       progress,
       fetchRun: (run) => fetchRun(run, spec, () => progress.showAlive()),
       onResource: this.#resources.add,
+      onOperators,
       onFailure({ task }) {
         counters = task;
       },

@@ -1,13 +1,13 @@
 /** Optimizes queries, given as source code, with statistics that a test states. */
 
 import { from } from "../../../src/api/dataset/from.ts";
-import { recordTypeOf } from "../../../src/engine/plan/dataset/table-statistics.ts";
 import { type LiftContext, liftAll } from "../../../src/engine/query/expressions/lift.ts";
 import { Cardinality, type StatisticsOf } from "../../../src/engine/query/logical/cardinality.ts";
 import { functionsOf, inputsOf, nodesOf } from "../../../src/engine/query/logical/plan.ts";
 import { Properties } from "../../../src/engine/query/logical/properties.ts";
 import { resolvePlan } from "../../../src/engine/query/logical/resolve.ts";
 import { decodePlan, encodePlan } from "../../../src/engine/query/logical/serialize.ts";
+import { recordTypeOf } from "../../../src/engine/query/physical/schema/record-type.ts";
 import {
   COST_BASED_RULES,
   HEURISTIC_RULES,

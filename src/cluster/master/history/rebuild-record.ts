@@ -99,8 +99,8 @@ class RecordBuilder {
       const { label, journal } = step;
       if (event.type === "job-ended") await this.#sumTasks(step);
       else this.recorder.setTotals(label, { partitions: receivedIn(step) });
-      const { slowest, failedCounters } = journal ?? {};
-      this.recorder.setTotals(label, { slowest, failedCounters });
+      const { slowest, failedCounters, operators } = journal ?? {};
+      this.recorder.setTotals(label, { slowest, failedCounters, operators });
       this.#open.delete(labelKey(label));
     }
     this.recorder.event(event);
@@ -114,7 +114,8 @@ class RecordBuilder {
       await this.#sumTasks(step);
       const { label, journal } = step;
       const { slowest } = running.find(({ progress }) => isSameStep(progress, label)) ?? {};
-      this.recorder.setTotals(label, { slowest, failedCounters: journal?.failedCounters });
+      const { failedCounters, operators } = journal ?? {};
+      this.recorder.setTotals(label, { slowest, failedCounters, operators });
     }
     this.#nowMs = Math.max(this.#nowMs, nowMs);
     for (const { progress } of running) this.recorder.event(progress);

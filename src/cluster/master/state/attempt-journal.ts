@@ -20,6 +20,7 @@ import type {
   Phase,
   WorkerState,
 } from "../../../engine/scheduler/state.ts";
+import { addOperatorMetrics, type OperatorMetrics } from "../../../engine/task/attempt-metrics.ts";
 import type { KeyCount } from "../../../engine/task/task-spec.ts";
 import type { ReportedMetrics } from "../../rpc/wire/metrics.ts";
 import type { Measured, StepTotals } from "./cluster-command.ts";
@@ -37,6 +38,8 @@ export interface AttemptJournal {
   bytes: number;
   /** The keys with the most records, the largest first. */
   keys: readonly JournalKey[];
+  /** Summed over the attempts that have succeeded, also those whose output was lost later. */
+  operators?: readonly OperatorMetrics[];
   /** The summed counters of the attempts that have failed. */
   failedCounters?: Counters["task"];
   /** The record that took longest, once the step has ended. */
@@ -131,12 +134,14 @@ export function attemptEnded(
   journal: AttemptJournal,
   { attempt }: AttemptEndEffect,
   timeMs: number,
-  { measures = [], keys = [], failedCounters }: Measured,
+  { measures = [], keys = [], failedCounters, operators }: Measured,
 ): void {
   append(journal, attempt, timeMs, [measures.length, ...measures]);
   if (failedCounters !== undefined) {
     journal.failedCounters = addTaskCounters(journal.failedCounters, failedCounters);
   }
+  if (operators !== undefined && attempt.state === "succeeded")
+    journal.operators = addOperatorMetrics(journal.operators, operators);
   if (keys.length === 0 || attempt.state !== "succeeded") return;
   const added = keys.map((key) => ({ ...key, partition: attempt.task }));
   const sorted = [...journal.keys, ...added].sort((a, b) => b.records - a.records);

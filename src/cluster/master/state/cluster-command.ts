@@ -14,6 +14,7 @@ import type {
   SubmitJob,
   SucceedAttempt,
 } from "../../../engine/scheduler/command.ts";
+import type { OperatorMetrics } from "../../../engine/task/attempt-metrics.ts";
 import type { KeyCount } from "../../../engine/task/task-spec.ts";
 import type { JobSpec } from "../../rpc/wire/job.ts";
 
@@ -47,6 +48,7 @@ export interface Measured {
   readonly measures?: readonly number[];
   /** For a reduce: its keys with the most records, if they rank among the step's largest so far. */
   readonly keys?: readonly KeyCount[];
+  readonly operators?: readonly OperatorMetrics[];
   /** For a failed attempt: the engine's counters up to the failure. */
   readonly failedCounters?: Counters["task"];
   /** When the attempt ended. */

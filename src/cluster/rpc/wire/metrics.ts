@@ -4,7 +4,7 @@
 
 import type { Counters } from "../../../api/results/counters.ts";
 import { SLOTS_MAX } from "../../../base/limits.ts";
-import type { AttemptMetrics } from "../../../engine/task/attempt-metrics.ts";
+import { type AttemptMetrics, OPERATORS_MAX } from "../../../engine/task/attempt-metrics.ts";
 import type { KeyCount } from "../../../engine/task/task-spec.ts";
 import type { MachineLoad as WireLoad } from "../generated/sheaf/v1/machine.ts";
 import type { AttemptMetrics as WireMetrics } from "../generated/sheaf/v1/worker.ts";
@@ -57,6 +57,14 @@ export function metricsToWire(metrics: ReportedMetrics | undefined): WireMetrics
     endedAgoMs,
     keys,
     counters,
+    operators: (metrics.operators ?? []).map(
+      ({ groups = 0, skippedGroups = 0, skippedRows = 0, ...rest }) => ({
+        ...rest,
+        groups,
+        skippedGroups,
+        skippedRows,
+      }),
+    ),
   };
 }
 
@@ -80,6 +88,18 @@ export function metricsFromWire(wire: WireMetrics | undefined): {
       key: key === undefined ? undefined : text(`${name}.key`, key),
       records: count(`${name}.records`, records),
     })),
+    ...(wire.operators.length > 0 && {
+      operators: list("metrics.operators", wire.operators, OPERATORS_MAX, (name, it) => ({
+        id: it.id,
+        rows: count(`${name}.rows`, it.rows),
+        micros: count(`${name}.micros`, it.micros),
+        ...(it.groups + it.skippedRows > 0 && {
+          groups: count(`${name}.groups`, it.groups),
+          skippedGroups: count(`${name}.skipped_groups`, it.skippedGroups),
+          skippedRows: count(`${name}.skipped_rows`, it.skippedRows),
+        }),
+      })),
+    }),
     ...(wire.counters && { counters: countersFromWire("metrics.counters", wire.counters).task }),
   };
   return { metrics };

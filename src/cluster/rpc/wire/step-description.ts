@@ -15,6 +15,7 @@ export function descriptionToWire(description: StepDescription): wire.StepDescri
   return {
     ...description,
     calls: [...calls],
+    operators: [...(description.operators ?? [])],
     inputs: inputs.map(inputToWire),
     outputs: [...outputs],
   };
@@ -34,12 +35,19 @@ function inputToWire(input: StepInput): wire.StepInput {
 
 export function descriptionFromWire(field: string, sent: wire.StepDescription): StepDescription {
   const { round } = sent;
+  const operators = list(`${field}.operators`, sent.operators, MESSAGE_CHARS_MAX, (name, it) => ({
+    id: it.id,
+    name: anyText(`${name}.name`, it.name),
+    place: anyText(`${name}.place`, it.place),
+    ...(it.opaque !== undefined && { opaque: anyText(`${name}.opaque`, it.opaque) }),
+  }));
   return {
     name: callFromWire(`${field}.name`, sent.name),
     calls: list(`${field}.calls`, sent.calls, MESSAGE_CHARS_MAX, callFromWire),
     inputs: list(`${field}.inputs`, sent.inputs, MESSAGE_CHARS_MAX, inputFromWire),
     outputs: list(`${field}.outputs`, sent.outputs, MESSAGE_CHARS_MAX, anyText),
     ...(round !== undefined && { round: { number: round.number, times: round.times } }),
+    ...(operators.length > 0 && { operators }),
     steps: sent.steps,
   };
 }

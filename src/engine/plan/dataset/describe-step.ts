@@ -8,6 +8,7 @@ import { userLineOf } from "../../bundle/user-line.ts";
 import type { WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Call, Operator } from "../../query/physical/operators.ts";
 import { type LabelledStep, planGraph } from "../../query/physical/plan-graph.ts";
+import { describeOperators } from "./describe-operators.ts";
 import type { GraphInput } from "./graph-inputs.ts";
 import type { Stored } from "./step-tasks.ts";
 
@@ -64,6 +65,7 @@ export function describeStep(
   return {
     name: callsOf(shuffles)[0] ?? calls.at(-1) ?? unnamed,
     calls: calls.slice(0, CALLS_MAX),
+    operators: describeOperators({ graph, bundle }, step, read),
     inputs: [...read, ...usersSides.map((side) => ofStep("side", stored.get(side)!))],
     outputs: outputs.flatMap((each) =>
       each.kind === "write" ? graph.outputs[each.output]!.name : [],

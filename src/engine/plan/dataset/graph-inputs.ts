@@ -1,6 +1,8 @@
 /** The files that each input of a graph reads: all, but for folders that a filter rules out. */
 
 import { asStored, type InputFile, mayBeCut, sizeOf } from "../../../api/input.ts";
+import { constantZone, type Zone } from "../../../api/scan.ts";
+import { inParallel } from "../../../base/in-parallel.ts";
 import { MIB } from "../../../base/limits.ts";
 import type { ReadSource, WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Operator } from "../../query/physical/operators.ts";
@@ -17,6 +19,7 @@ export interface GraphInput extends ReadSource {
 export const RECORD_BYTES = 100;
 export const PIECE_BYTES = 4 * MIB;
 const COMPRESSION_FACTOR = 4;
+const FILES_AT_ONCE = 16;
 
 /**
  * `listed` has the files of each source. With `sharesInstance`, tasks call the very functions that
@@ -46,13 +49,15 @@ export function unpackedBytes(files: readonly InputFile[]): number {
 }
 
 async function withoutRuledOut(
-  { operators, effects }: WholeGraph,
-  { format, withKeys, operator: source }: ReadSource,
+  graph: WholeGraph,
+  read: ReadSource,
   files: readonly InputFile[],
   sharesInstance: boolean,
 ): Promise<readonly InputFile[]> {
+  const [{ operators, effects }, { format, withKeys, operator: source }] = [graph, read];
   const { folderValue } = format;
-  if (folderValue === undefined || withKeys) return files;
+  if (folderValue === undefined || withKeys || !files.some(({ path }) => path.includes("=")))
+    return files;
   const readersOf = (operator: Operator) =>
     operators.filter(({ parents }) => parents.includes(operator));
   const isWhole = (operator: Operator) =>
@@ -61,7 +66,7 @@ async function withoutRuledOut(
         each.needs.includes(operator) || (each.kind === "repeat" && each.after === operator),
     );
 
-  /** Whether every branch begins with filters, of which one drops all records of the file. */
+  /** Whether each branch has a `filter(field, f)` that drops the file. Here `f` may be opaque. */
   async function isRuledOut(file: InputFile, operator: Operator): Promise<boolean> {
     if (isWhole(operator)) return false;
     for (const reader of readersOf(operator)) {
@@ -75,9 +80,28 @@ async function withoutRuledOut(
     return true;
   }
 
-  const kept: InputFile[] = [];
-  for (const file of files) if (!(await isRuledOut(file, source))) kept.push(file);
-  return kept;
+  const { scanFilter } = await import("../../query/physical/pruning/scan-predicate.ts");
+  const filter = scanFilter(graph, read, (it) => (isWhole(it) ? undefined : readersOf(it)));
+  // To ask for a value opens its file, so only the partition columns of one file are asked for.
+  const model =
+    files.find(({ path, sizeBytes }) => path.includes("=") && sizeBytes > 0) ?? files[0]!;
+  const zonesOf = async (file: InputFile, fields: Iterable<string>) => {
+    const zones = new Map<string, Zone | undefined>();
+    for (const field of fields) {
+      const known = await folderValue(file, field);
+      if (known !== undefined) zones.set(field, constantZone(known.value));
+    }
+    return zones;
+  };
+  const partitions = await zonesOf(model, filter?.fields ?? []);
+  const areOut = await inParallel(
+    files,
+    FILES_AT_ONCE,
+    async (file) =>
+      (partitions.size > 0 && filter!.judge(await zonesOf(file, partitions.keys())) === "none") ||
+      (await isRuledOut(file, source)),
+  );
+  return files.filter((_, index) => !areOut[index]);
 }
 
 /** A function that throws or counts gets its records, so that its task reports what it does. */

@@ -21,13 +21,14 @@ import {
 } from "../../query/logical/plan.ts";
 import { Properties } from "../../query/logical/properties.ts";
 import type { Source } from "../../query/physical/operators.ts";
+import { recordTypeOf } from "../../query/physical/schema/record-type.ts";
 import {
   COST_BASED_RULES,
   HEURISTIC_RULES,
   type Optimized,
   optimize,
 } from "../../query/rules/optimize.ts";
-import { recordTypeOf, tableStatistics } from "./table-statistics.ts";
+import { tableStatistics } from "./table-statistics.ts";
 
 /** An input with its files. */
 export interface Table {

@@ -6,7 +6,8 @@ import { csv } from "../../../formats/csv/csv.ts";
 import { ndjson } from "../../../formats/json/ndjson.ts";
 import { parquet } from "../../../formats/parquet/parquet.ts";
 import { UNKNOWN } from "../../../types/data-type.ts";
-import { recordTypeOf, tableStatistics } from "./table-statistics.ts";
+import { recordTypeOf } from "../../query/physical/schema/record-type.ts";
+import { tableStatistics } from "./table-statistics.ts";
 
 const ids = Array.from({ length: 50_000 }, (_, index) => 100_000 + index);
 const lastId = (sample: unknown[]) => (sample.at(-1) as { id: number }).id;

@@ -34,6 +34,7 @@ import { Flow } from "./flow.ts";
 import { FlowLoop } from "./flow-loop.ts";
 import type { FlowTask, Push, TakeBatch } from "./flow-task.ts";
 import { RecordUnits } from "./record-units.ts";
+import { prunedFormat } from "./scan.ts";
 import { type ReducedChannel, ResultsReader } from "./shuffle/results-reader.ts";
 import { ShuffleGroups } from "./shuffle/shuffle-groups.ts";
 import { type ShuffleOutput, ShuffleWriter } from "./shuffle/shuffle-writer.ts";
@@ -87,7 +88,7 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
   const shuffle = spec.partitions > 0 ? new ShuffleWriter(spec, hasGroups, progress) : undefined;
   // Kernels work in the slot's memory, which otherwise only the shuffle borrows.
   const memory = shuffle ? undefined : borrowSlotMemory(arenaBytesFor(spec.memoryBytes));
-  const { links } = work.inputs[split.input ?? 0]!;
+  const { links, root } = work.inputs[split.input ?? 0]!;
   const flow = new Flow({
     task,
     links,
@@ -111,15 +112,28 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
   try {
     const take = await entryOf(task, split, flow);
     const onAlive = loop.units.isGuarded ? () => progress.showAlive() : undefined;
-    reader = openReader(formatOf(graph, work, split), split, { fetchRun, onAlive, counts: lines });
+    const { profile } = flow;
+    const source = split.segments.length === 0 ? undefined : sourceOf(graph, work, split);
+    const format = source
+      ? await prunedFormat(task, source, links, profile.scan)
+      : formatOf(graph, work, split);
+    reader = openReader(format, split, { fetchRun, onAlive, counts: lines });
     await loop.run(reader, flow, take, start);
     const { records: end } = loop.read;
     // If attempts share a split, each reads it from its start. The last counts its lines.
     const hasEndedSplit = end >= start && !progress.isBeyondEnd(end);
     if (hasEndedSplit) for (const name of LINE_COUNTERS) context.task[name] = lines[name];
-    const output = (await shuffle?.finish(progress.pacer)) ?? { path: "", regions: [] };
+    const sorter = profile.edge(
+      -1,
+      links.find(([, to]) => work.shuffles.includes(to))?.[1] ?? root,
+    );
+    const output = (await profile.during(sorter, () => shuffle?.finish(progress.pacer))) ?? {
+      path: "",
+      regions: [],
+    };
     const written = await files.finish(() => progress.showAlive());
     countFiles(context.task, written);
+    task.onOperators?.(profile.metrics([root]));
     const warnings = hasEndedSplit ? reader.warnings : undefined;
     const spills = shuffle?.collector.spills ?? 0;
     return {
@@ -203,6 +217,7 @@ export async function runFlowReduce(
     await loop.run(reader, flow, takes.size === 0 ? entry : Object.assign(entry, { takeBatch }));
     const written = await files.finish(() => progress.showAlive());
     countFiles(sums, written);
+    task.onOperators?.(flow.profile.metrics(work.shuffles));
     const facts = {
       files: written,
       keys: reader.largest,

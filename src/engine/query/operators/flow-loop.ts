@@ -3,6 +3,7 @@
  * that has no record while calls have to begin, and none at all once the flow needs no more.
  */
 
+import { BATCH_ROWS_MAX, type BatchReader } from "../../../api/batch.ts";
 import type { RecordReader, Split } from "../../../api/input.ts";
 import { withAll } from "../../task/emit/emit-all.ts";
 import { MapLoop } from "../../task/map/map-loop.ts";
@@ -15,6 +16,7 @@ import { RecordUnits } from "./record-units.ts";
 
 /** How many bytes of a record that waits for a call are kept for `_bad/`. */
 const CONTENT_BYTES_MAX = 1024 * 1024;
+const ORIGINS_MAX = 64;
 const NOTHING = (): void => undefined;
 
 type Reader = RecordReader<unknown, unknown>;
@@ -26,6 +28,11 @@ export class FlowLoop {
   readonly #split: Split;
   #reader: Reader | undefined;
   #loop: MapLoop | undefined;
+  /** The ordinal of row 0 while the flow has a batch, and how many origins it has asked for. */
+  #base: number | undefined;
+  #origins = 0;
+  /** Batches shrink while many of their rows wait for calls, since these are held as records. */
+  #rowsMax = ORIGINS_MAX;
 
   constructor(task: FlowTask, spec: MapTaskSpec | ReduceTaskSpec) {
     const { context, progress } = task;
@@ -44,7 +51,10 @@ export class FlowLoop {
     });
     const guard = maySkipRecords(spec) ? this.guard : undefined;
     const current = () => {
-      const origin = originOf(this.#reader!, this.#split, progress.read().ordinal);
+      const { ordinal } = progress.read();
+      if (this.#base !== undefined) batchesOf(this.#reader!)!.showRow(ordinal - this.#base);
+      this.#origins++;
+      const origin = originOf(this.#reader!, this.#split, ordinal);
       return guard ? { ...origin, content: reader.content(CONTENT_BYTES_MAX) } : origin;
     };
     this.units = new RecordUnits(context, { guard, current });
@@ -52,7 +62,8 @@ export class FlowLoop {
 
   /** How many records were read, and the bytes of those that were the attempt's own. */
   get read(): { readonly records: number; readonly bytes: number } {
-    return this.#loop ?? { records: 0, bytes: 0 };
+    const { records = 0, bytes = 0 } = this.#loop ?? {};
+    return { records: Math.min(records, this.units.neededRecords), bytes };
   }
 
   /**
@@ -71,11 +82,12 @@ export class FlowLoop {
     this.#loop = new MapLoop({
       split: this.#split,
       start,
-      reader: flow.mayPause ? pausing(reader, units, flow) : reader,
+      reader: flow.mayPause ? pausing(reader, units, flow, () => this.#rowsMax) : reader,
       map: units.isGuarded
         ? (key, value) => units.run(() => take(key, value), undefined)
         : (flow.paced?.around(take) ?? take),
-      mapBatch: entry.takeBatch,
+      mapBatch: entry.takeBatch && this.#withOrigins(entry.takeBatch),
+      pruned: flow.profile.scan,
       emitThrough: () => withAll(NOTHING),
       context,
       progress,
@@ -84,10 +96,33 @@ export class FlowLoop {
     await this.#loop.run();
     await flow.finish();
   }
+
+  #withOrigins(take: TakeBatch): TakeBatch {
+    return (batch, base) => {
+      const last = batch.rows.at(-1)!;
+      [this.#base, this.#origins] = [base, 0];
+      take(batch, base);
+      this.#base = undefined;
+      if (this.#origins > 0) batchesOf(this.#reader!)!.showRow(last);
+      const growth = Math.min(2, ORIGINS_MAX / this.#origins);
+      this.#rowsMax = Math.min(BATCH_ROWS_MAX, Math.ceil(growth * this.#rowsMax));
+    };
+  }
 }
 
-function pausing(reader: Reader, units: RecordUnits, flow: Flow): Reader {
+function batchesOf(reader: Reader): BatchReader | undefined {
+  return (reader.inner ?? reader).batches;
+}
+
+function pausing(reader: Reader, units: RecordUnits, flow: Flow, rowsMax: () => number): Reader {
   return {
+    batches: {
+      nextBatch: (most) =>
+        units.mustWait || units.isDone
+          ? undefined
+          : batchesOf(reader)?.nextBatch(Math.min(most, rowsMax())),
+      showRow: (row) => batchesOf(reader)!.showRow(row),
+    },
     next: () => !units.mustWait && !units.isDone && reader.next(),
     async fill() {
       if (units.isDone) return false;

@@ -6,11 +6,12 @@
 
 import { compiled } from "../../../base/compiled.ts";
 import { isSwitchedOff } from "../../../kernels/slot-memory.ts";
+import { STORE_ID } from "../../task/attempt-metrics.ts";
 import type { TaskFiles } from "../../task/task-files.ts";
 import { ANY_EFFECTS, type Effects, interfere } from "../expressions/uses.ts";
 import { functionsAt, type Operator, type OperatorOf } from "../physical/operators.ts";
-import { recordsLoop } from "./batches/batch-loops.ts";
 import { BatchWays } from "./batches/batch-ways.ts";
+import { checkedTaker, leavesNoTrace } from "./batches/careful-batches.ts";
 import { Calls } from "./calls.ts";
 import { CollectingSink, takesBatches } from "./collect/collecting-sink.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
@@ -21,6 +22,7 @@ import { FieldWatch, narrowPush } from "./narrow.ts";
 import { narrowBatches, usesOf } from "./narrow-batches.ts";
 import { outputSink, shapesSink } from "./outputs.ts";
 import { PacedResults } from "./paced-results.ts";
+import { type Edge, Profile } from "./profile.ts";
 import type { RecordUnits } from "./record-units.ts";
 import { adviseOnSides, checkSides, sideValues } from "./sides.ts";
 import { bestSink } from "./sort/top-k.ts";
@@ -40,16 +42,26 @@ export interface FlowParts {
 type Ending = Pick<Sink, "finish" | "discard">;
 
 export class Flow {
+  readonly profile = new Profile();
   readonly #parts: FlowParts;
   /** Each comes before those that push into it. */
   readonly #endings: Ending[] = [];
+  readonly #edges = new Map<Ending, Edge>();
+  /** The function that each measuring one calls. */
+  readonly #unmeasured = new Map<Push, Push>();
   readonly #ways: BatchWays;
+  /** See `batches/careful-batches.ts`. */
+  readonly #isCareful: boolean;
   #hasBranches = false;
   #paced: PacedResults | undefined;
 
   constructor(parts: FlowParts) {
     this.#parts = parts;
-    this.#ways = new BatchWays(parts.task.progress);
+    this.#isCareful = parts.units.isGuarded || this.mayPause;
+    this.#ways = new BatchWays(
+      parts.task.progress,
+      this.#isCareful ? parts.units.eachOf : undefined,
+    );
   }
 
   /**
@@ -62,10 +74,13 @@ export class Flow {
     const output = isStored ? -1 : task.work.outputs.findIndex(({ id }) => id === operator.id);
     if (output !== -1 && files !== undefined) {
       const open = () => files.open(output, task.work.outputs[output]!.location);
-      pushes.push(this.#entryOf(await outputSink(task, operator, open)));
+      const to = operator.id + (operator.kind === "write" ? 0 : STORE_ID);
+      const connect = async () => this.#entryOf(await outputSink(task, operator, open));
+      pushes.push(await this.#measured(operator.id, to, connect));
     }
     for (const [from, to, port] of links) {
-      if (from === operator.id) pushes.push(await this.#into(task.graph.operators[to]!, port));
+      const connect = () => this.#into(task.graph.operators[to]!, port);
+      if (from === operator.id) pushes.push(await this.#measured(from, to, connect));
     }
     if (pushes.length === 1) return pushes[0]!;
     this.#hasBranches = true;
@@ -75,7 +90,8 @@ export class Flow {
     const branches: Push = (record) => {
       for (const push of pushes) push(copier ? copier.copyIfFit(record) : record);
     };
-    if (copier || !pushes.some((push) => this.#ways.takerOf(push))) return branches;
+    if (copier || this.#isCareful || !pushes.some((push) => this.#ways.takerOf(push)))
+      return branches;
     const takes = pushes.map((push) => this.#ways.into(push, operator));
     return this.#ways.add(branches, (batch, base) => {
       for (const take of takes) take(batch, base);
@@ -83,9 +99,24 @@ export class Flow {
     });
   }
 
+  /** Connects an operator, and counts its rows and its time. */
+  async #measured(from: number, to: number, connect: () => Promise<Push>): Promise<Push> {
+    const { profile } = this;
+    const edge = profile.edge(from, to);
+    const push = await profile.during(edge, connect);
+    for (const it of this.#endings) if (!this.#edges.has(it)) this.#edges.set(it, edge);
+    const last = this.#endings.at(-1);
+    // Collected records are counted as batches.
+    if (last instanceof CollectingSink && last.push === push && this.#edges.get(last) === edge)
+      return push;
+    const [counting, take] = [profile.pushing(edge, push), this.#ways.takerOf(push)];
+    this.#unmeasured.set(counting, push);
+    return this.#ways.add(counting, take && profile.taking(edge, take));
+  }
+
   /** The way of an operator's batches into `push`. Undefined if the task needs single records. */
   batchesInto(push: Push, operator: Operator): TakeBatch | undefined {
-    if (this.mayPause || !this.#allowsBatches) return undefined;
+    if (!this.#allowsBatches) return undefined;
     return interfere(this.#effectsAfter(operator)) ? undefined : this.#ways.into(push, operator);
   }
 
@@ -102,12 +133,10 @@ export class Flow {
 
   get #allowsBatches(): boolean {
     const { task, units } = this.#parts;
+    // A reduce skips whole groups, and a record that has crashed a thread is known by its ordinal.
+    if (units.isGuarded && (task.spec.kind !== "map" || task.spec.skip.length > 0)) return false;
     return (
-      !units.isGuarded &&
-      !task.watcher &&
-      !task.work.writesRuns &&
-      !isSwitchedOff() &&
-      compiled([], "") !== undefined
+      !task.watcher && !task.work.writesRuns && !isSwitchedOff() && compiled([], "") !== undefined
     );
   }
 
@@ -143,6 +172,7 @@ export class Flow {
         const join = await BroadcastJoin.open(task, operator, port);
         const takeNext = this.#ways.into(next, operator);
         this.#endings.push(join);
+        if (this.#isCareful && join.repeats) return join.joining(next);
         return this.#ways.add(join.joining(next), (it, base) => join.joinBatch(it, base, takeNext));
       }
       case "limit":
@@ -165,7 +195,9 @@ export class Flow {
     // An aggregate takes no batches without WebAssembly, or without room for its table.
     const mayCollect = task.spec.kind === "map" && this.#allowsBatches && "picked" in operator;
     const collects = mayCollect && takesBatches(sink);
-    const next = this.#entryOf(collects ? new CollectingSink(sink, operator, port) : sink);
+    const next = this.#entryOf(
+      collects ? new CollectingSink(this.profile.sink(operator, port, sink), operator, port) : sink,
+    );
     const hasFilter = operator.kind === "join" && isFiltered(task.work, operator, port);
     return hasFilter ? await this.#filterPush(operator, port, next) : next;
   }
@@ -180,14 +212,17 @@ export class Flow {
     const scope = { count: task.context.count, ...(await sideValues(task, operator.sides)) };
     const last = this.#endings.at(-1);
     const sink = last instanceof CollectingSink ? last : undefined;
-    const takeWords = sink?.entry === next ? sink.takeWords : undefined;
+    const takeWords =
+      sink && sink.entry === (this.#unmeasured.get(next) ?? next) ? sink.takeWords : undefined;
     const { pacer } = task.progress;
     if (pacer && operator.kind === "flatMap") this.#paced ??= new PacedResults(pacer);
     const plain = narrowPush(operator, scope, next, takeWords, this.#paced);
     const picks = operator.getters && sink?.push === next;
     const push = picks ? sink.picking(task.graph, operator, plain) : plain;
     const uses = usesOf(task.graph, operator);
-    const asRecords = recordsLoop(task.progress, operator.id, push, uses);
+    const asRecords = ways.asRecords(operator.id, push, uses);
+    if (this.#isCareful && !leavesNoTrace(task.graph, operator))
+      return ways.add(push, uses && asRecords);
     const mayPay = operator.kind === "filter" || ways.takerOf(next) !== undefined;
     const change = mayPay && narrowBatches(task, operator, scope, this.#isLastFunction(operator));
     const taker = change ? ways.changing(operator, change, next, asRecords) : uses && asRecords;
@@ -220,26 +255,38 @@ export class Flow {
       check: (record) => void copier.check(record, makerOf(operator)),
       push: (record) => {
         if (left-- > 0) next(record);
-        if (left <= 0 && !this.#hasBranches && task.spec.kind === "map") units.isDone = true;
+        if (left > 0 || this.#hasBranches || task.spec.kind !== "map") return;
+        units.isDone = true;
+        if (!this.#runs("calls"))
+          units.neededRecords = task.progress.read().ordinal + 1 || Infinity;
       },
     };
   }
 
   #entryOf(sink: Sink): Push {
     this.#endings.push(sink);
-    return this.#ways.add(this.#parts.units.entryOf(sink), sink.takeBatch?.bind(sink));
+    const [{ units }, take] = [this.#parts, sink.takeBatch?.bind(sink)];
+    return this.#ways.add(
+      units.entryOf(sink),
+      take && units.isGuarded ? checkedTaker(sink, take) : take,
+    );
   }
 
   /** Whether the loop may have to wait for calls, or may end before its input does. */
   get mayPause(): boolean {
+    return this.#runs("calls") || this.#runs("limit");
+  }
+
+  #runs(kind: Operator["kind"]): boolean {
     const { links, task } = this.#parts;
-    return links.some(([, to]) => ["calls", "limit"].includes(task.graph.operators[to]!.kind));
+    return links.some(([, to]) => task.graph.operators[to]!.kind === kind);
   }
 
   /** Begins the calls that records are waiting for. */
   async beginCalls(): Promise<void> {
     for (const ending of [...this.#endings].reverse())
-      if (ending instanceof Calls) await ending.begin();
+      if (ending instanceof Calls)
+        await this.profile.during(this.#edges.get(ending)!, () => ending.begin());
     this.#parts.units.mustWait = false;
   }
 
@@ -248,7 +295,7 @@ export class Flow {
     for (const ending of [...this.#endings].reverse()) {
       // No record is to blame for what fails from here on, unless a call names it.
       this.#parts.task.progress.skipRecord();
-      await ending.finish?.();
+      await this.profile.during(this.#edges.get(ending)!, () => ending.finish?.());
     }
     checkSides(this.#parts.task);
   }

@@ -35,6 +35,8 @@ export class RecordUnits {
   mustWait = false;
   /** Whether no further record can change the task's output. */
   isDone = false;
+  /** How many records were read until then. */
+  neededRecords = Number.POSITIVE_INFINITY;
   readonly #context: AttemptContext;
   readonly #source: UnitSource;
   /** Sinks and their records, in turn; undefined if sinks get their records at once. */
@@ -73,6 +75,27 @@ export class RecordUnits {
     } catch (error) {
       throw isCausedByRecord(error) ? new SharedFailure(error) : error;
     }
+  }
+
+  /** Wraps a function that gets the rows of a batch, at most one for each input record. */
+  readonly eachOf =
+    (push: Push): Push =>
+    (record) => {
+      const { guard, current } = this.#source;
+      if (this.isDone) return;
+      if (guard === undefined) return push(record);
+      for (let tries = 1; ; tries++) {
+        this.#context.save();
+        try {
+          return this.run(push, record);
+        } catch (error) {
+          if (!guard.mayRetry(error, tries, () => this.#placeOf(current()))) return;
+        }
+      }
+    };
+
+  #placeOf({ content: _, ...origin }: Origin): RecordOrigin {
+    return origin;
   }
 
   /** The input record from which the record that is being pushed comes. */

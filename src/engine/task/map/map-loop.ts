@@ -50,6 +50,8 @@ export interface MapLoopParts {
   readonly mapBatch?: ((batch: Batch, base: number) => void) | undefined;
   /** Calls `map` for the rows of such batches, if there is no `mapBatch`. */
   readonly mapRows?: MapRows | undefined;
+  /** The reader adds the records that it prunes. They keep their ordinals, and count as read. */
+  readonly pruned?: { readonly skippedRows: number };
   readonly emitThrough: EmitFactory;
   readonly context: AttemptContext;
   readonly progress: ProgressCells;
@@ -72,6 +74,7 @@ export class MapLoop {
   /** The bytes before the first record to map; undefined until that record is reached. */
   #bytesBefore: number | undefined;
   #batchRows = 1;
+  #pruned = 0;
   /** The rows of a batch that follow one for which map has returned a promise. */
   #rest: Batch | undefined;
 
@@ -88,15 +91,15 @@ export class MapLoop {
     await progress.follow(
       () => this.bytes,
       async () => {
-        if (!(await this.#skip())) return;
         try {
+          if (!(await this.#skip())) return;
           do {
             progress.setReading(false);
             await (guard.isActive ? this.#mapGuarded() : this.#mapAll());
             progress.setReading(true);
             // `fill` is called outside the loops, because the error of an unreadable file belongs
             // to no record.
-          } while (await reader.fill());
+          } while (this.#afterFill(await reader.fill()));
           this.#done.finish();
         } catch (error) {
           if (!(error instanceof EndOfShare)) throw error;
@@ -104,6 +107,16 @@ export class MapLoop {
         }
       },
     );
+  }
+
+  #afterFill(hasMore: boolean): boolean {
+    const { pruned, progress } = this.#parts;
+    const count = (pruned?.skippedRows ?? 0) - this.#pruned;
+    const own = Math.max(0, progress.recordsFrom(this.records));
+    if (count > own) throw new EndOfShare(this.records + own);
+    this.#pruned += count;
+    this.records += count;
+    return hasMore;
   }
 
   /** The input size of the records that were mapped so far. */
@@ -125,9 +138,9 @@ export class MapLoop {
         // The attempt that maps this record reports that it cannot be decoded.
         this.records++;
       }
-      if (this.records === start) break;
+      if (this.records >= start) break;
       progress.showAlive();
-      if (!(await reader.fill())) return false;
+      if (!this.#afterFill(await reader.fill())) return false;
     }
     // Forces a progress report at the first record to map. The report reads `bytes`, which sets
     // `#bytesBefore`.
@@ -264,6 +277,10 @@ export class MapLoop {
     const { reader, context, progress, guard } = this.#parts;
     for (;;) {
       if (progress.pacer?.isDue()) await progress.pacer.pause();
+      // `mapBatch` skips the bad records of its batches itself.
+      const batches = this.#parts.mapBatch && (reader.inner ?? reader).batches;
+      this.#gate.isOpen = batches !== undefined;
+      if (batches) await this.#mapBatches(batches, reader.key);
       const ordinal = this.records;
       if (progress.isBeyondEnd(ordinal)) throw new EndOfShare(ordinal);
       try {

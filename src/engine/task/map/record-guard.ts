@@ -110,13 +110,18 @@ export class RecordGuard implements RecordSink {
         if (waiting !== undefined) await waiting;
         break;
       } catch (error) {
-        this.#context.rollback();
-        if (!isCausedByRecord(error)) throw error;
-        if (tries < this.#tries) continue;
-        return this.skipFailed(originNow(), error);
+        if (!this.mayRetry(error, tries, originNow)) return;
       }
     }
     this.#held.releaseTo(this.#sink);
+  }
+
+  /** Undoes the counts of a try that has failed. After the last try, it skips the record. */
+  mayRetry(error: unknown, tries: number, originNow: () => RecordOrigin): boolean {
+    this.#context.rollback();
+    if (!isCausedByRecord(error)) throw error;
+    if (tries >= this.#tries) this.skipFailed(originNow(), error);
+    return tries < this.#tries;
   }
 
   collect(

@@ -5,7 +5,7 @@
  * values. Bounds need not be values of the column, so truncated statistics serve as well.
  */
 
-import type { Bound, Zone } from "../../../api/scan.ts";
+import { ALL_MISSING, type Bound, isBound, type Zone } from "../../../api/scan.ts";
 import { EXACT_DIGITS } from "../../../types/decimal.ts";
 import { DAY_MS } from "../../../types/times.ts";
 import type { Conversion } from "../flat-column.ts";
@@ -17,17 +17,9 @@ import { textType } from "../values/value-types.ts";
 type StoredField = Conversion & { readonly column: StoredColumn };
 type Bounds = NonNullable<Zone["bounds"]>;
 
-const ALL_MISSING: Zone = { bounds: undefined, mayBeMissing: true, mayBeNaN: false };
 /** Other writers, and earlier versions, may have compared decimals as signed bytes. */
 const ORDERS_BINARY_DECIMALS =
   /^(parquet-cpp-arrow|parquet-mr|parquet-rs version [5-9]\d|DuckDB|sheaf)/;
-
-/** The zone of a field that has this value in all rows. */
-export function constantZone(value: unknown): Zone | undefined {
-  if (value === undefined) return ALL_MISSING;
-  if (!isBound(value)) return undefined;
-  return { bounds: [value, value], mayBeMissing: false, mayBeNaN: false };
-}
 
 /** `writer` names the program that wrote the file. */
 export function zoneOf(
@@ -66,11 +58,6 @@ function boundsOf(field: StoredField, { min, max, isLegacy }: Statistics, writer
   if (!field.isZoned) return [least, greatest] as const;
   // A change of the clocks breaks the order, by a day at most.
   return [new Date(Number(least) - DAY_MS), new Date(Number(greatest) + DAY_MS)] as const;
-}
-
-function isBound(value: unknown): value is Bound {
-  if (typeof value === "number" || value instanceof Date) return !Number.isNaN(Number(value));
-  return /^(bigint|string|boolean)$/.test(typeof value);
 }
 
 /** Whether all values between two converted numbers have their type, and their order. */

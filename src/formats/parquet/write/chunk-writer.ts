@@ -1,27 +1,33 @@
 /**
- * Encodes the cells of a flat column as a chunk: a dictionary if the values repeat, and one data
- * page of version 1.
+ * Encodes the cells of a flat column as a chunk: a dictionary if the values repeat, and data pages
+ * of version 1.
  *
  * What always holds: the bytes follow from the values alone, with and without kernels.
  */
 
-import type { ColumnChunk, PageHeader, SchemaElement } from "hyparquet";
+import type { ColumnChunk, SchemaElement } from "hyparquet";
 import { ByteWriter as ParquetBytes } from "hyparquet-writer";
-import { writePageHeader } from "hyparquet-writer/src/datapage.js";
+import { serializeTCompactProtocol } from "hyparquet-writer/src/thrift.js";
+import { unconvertStatistics } from "hyparquet-writer/src/unconvert.js";
 import { assert } from "../../../base/assert.ts";
-import { viewOf } from "../../../base/bytes/byte-views.ts";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
 import { writeShared } from "../../../base/bytes/write-shared.ts";
 import { kernelOf, type PageMemory, Room } from "../../../kernels/page-memory.ts";
 import { CELL_BYTES, LENGTH_BYTES, type NumberCells, TextCells } from "./cells.ts";
 import { boundsOf } from "./chunk-statistics.ts";
+import { STATED_BYTES_MAX } from "./footer.ts";
+import { endOfTexts, type PageCells, pagesOf } from "./page-cells.ts";
 import { compressPage, writeVarint } from "./snappy.ts";
 
 /** A column with more distinct values, or with fewer than two rows for each, has no dictionary. */
 const ENTRIES_MAX = 2 ** 15;
 /** The most bytes of a length, a width and the header of a run. */
 const RUN_HEAD_BYTES = 16;
+
+/** From `parquet.thrift`, as are the ids in a page's header. The library would omit its statistics. */
+const [DATA_PAGE, DICTIONARY_PAGE] = [0, 2];
+const ENCODINGS = { PLAIN: 0, RLE: 3, RLE_DICTIONARY: 8 } as const;
 
 interface Dictionary {
   readonly size: number;
@@ -59,29 +65,42 @@ export class ChunkWriter {
     const dictionary = type === "BOOLEAN" ? undefined : this.#dictionaryOf(cells);
     const distinct = dictionary?.entries ?? cells.values;
     const bounds = boundsOf(distinct, element, this.#table);
-    const plain = this.#plain(distinct, type);
     let sizeBytes = 0;
     if (dictionary !== undefined) {
-      const dictionary_page_header = { num_values: dictionary.size, encoding: "PLAIN" } as const;
-      sizeBytes += this.#writePage(part, [plain], {
-        type: "DICTIONARY_PAGE",
-        dictionary_page_header,
-      });
+      const header = {
+        field_1: DICTIONARY_PAGE,
+        field_7: { field_1: dictionary.size, field_2: ENCODINGS.PLAIN },
+      };
+      sizeBytes += this.#writePage(part, [this.#plain(distinct, type)], header);
     }
     const dataOffset = offset + part.position - start;
     const encoding = dictionary === undefined ? "PLAIN" : "RLE_DICTIONARY";
-    const values = dictionary === undefined ? plain : this.#indicesOf(dictionary);
     const isRequired = element.repetition_type === "REQUIRED";
     assert(!isRequired || cells.count === cells.rows, "a required column has no null");
-    sizeBytes += this.#writePage(part, isRequired ? [values] : [this.#levelsOf(cells), values], {
-      type: "DATA_PAGE",
-      data_page_header: {
-        num_values: cells.rows,
-        encoding,
-        definition_level_encoding: "RLE",
-        repetition_level_encoding: "RLE",
-      },
-    });
+    // If the last value is not the newest of the dictionary, the values are not sorted.
+    const mayBeSorted = dictionary === undefined || dictionary.codes.at(-1) === dictionary.size - 1;
+    const pages = pagesOf(cells, mayBeSorted);
+    for (const page of pages) {
+      const rows = page.levels.length;
+      const own = mayBeSorted &&
+        pages.length > 1 && {
+          null_count: BigInt(rows - page.count),
+          ...boundsOf(page.values, element, this.#table),
+        };
+      const values = dictionary
+        ? this.#indicesOf(dictionary, page)
+        : this.#plain(page.values, type);
+      sizeBytes += this.#writePage(part, isRequired ? [values] : [this.#levelsOf(page), values], {
+        field_1: DATA_PAGE,
+        field_5: {
+          field_1: rows,
+          field_2: ENCODINGS[encoding],
+          field_3: ENCODINGS.RLE,
+          field_4: ENCODINGS.RLE,
+          field_5: own ? unconvertStatistics(own, element, STATED_BYTES_MAX) : undefined,
+        },
+      });
+    }
     const null_count = BigInt(cells.rows - cells.count);
     return {
       file_offset: BigInt(offset),
@@ -123,10 +142,7 @@ export class ChunkWriter {
         bits,
       ) ?? codePlainly(values, areTexts, codes, room, most);
     if (size < 0) return undefined;
-    let end = areTexts ? 0 : CELL_BYTES * size;
-    const view = viewOf(room);
-    for (let left = areTexts ? size : 0; left > 0; left--)
-      end += LENGTH_BYTES + view.getInt32(end, true);
+    const end = areTexts ? endOfTexts(room, 0, size) : CELL_BYTES * size;
     return { size, entries: room.subarray(0, end), codes };
   }
 
@@ -159,20 +175,26 @@ export class ChunkWriter {
     return bytes.subarray(0, end);
   }
 
-  #indicesOf({ size, codes }: Dictionary): Buffer {
+  #indicesOf({ size, codes: all }: Dictionary, { first, count }: PageCells): Buffer {
+    const codes = all.subarray(first, first + count);
     const bits = 32 - Math.clz32(size - 1 || 1);
     const bytes = this.#values.bytes(RUN_HEAD_BYTES + 2 * (codes.length + 8));
     bytes[0] = bits;
-    return bytes.subarray(0, writePackedRun(codes, bits, bytes, 1));
+    // The kernel overwrites the number after its last one.
+    const next = all[first + count];
+    const end = count === 0 ? 1 : writePackedRun(codes, bits, bytes, 1);
+    if (next !== undefined) all[first + count] = next;
+    return bytes.subarray(0, end);
   }
 
-  #levelsOf({ levels, rows, count }: NumberCells | TextCells): Buffer {
+  #levelsOf({ levels, count }: PageCells): Buffer {
+    const rows = levels.length;
     const bytes = this.#levels.bytes(RUN_HEAD_BYTES + (rows >> 3));
     let end: number;
     if (count === rows || count === 0) {
       end = bytes.writeUInt8(levels[0]!, writeVarint(bytes, LENGTH_BYTES, 2 * rows));
     } else {
-      end = writePackedRun(levels.subarray(0, rows), 1, bytes, LENGTH_BYTES);
+      end = writePackedRun(levels, 1, bytes, LENGTH_BYTES);
     }
     bytes.writeInt32LE(end - LENGTH_BYTES);
     return bytes.subarray(0, end);
@@ -182,17 +204,18 @@ export class ChunkWriter {
   #writePage(
     part: ByteWriter,
     pieces: readonly Buffer[],
-    facts: Omit<PageHeader, "compressed_page_size" | "uncompressed_page_size">,
+    { field_1, ...rest }: { field_1: number; field_5?: object; field_7?: object },
   ): number {
     const size = pieces.reduce((sum, { length }) => sum + length, 0);
     const page = compressPage(pieces, this.#compressed);
     const header = this.#header;
     header.index = 0;
-    writePageHeader(header, {
-      ...facts,
-      uncompressed_page_size: size,
-      compressed_page_size: page.length,
-    });
+    serializeTCompactProtocol(header, {
+      field_1,
+      field_2: size,
+      field_3: page.length,
+      ...rest,
+    } as never);
     part.writeBytes(header.getBytes(), 0, header.index);
     writeShared(part, page);
     return header.index + size;

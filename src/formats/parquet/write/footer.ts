@@ -11,6 +11,8 @@ import { serializeTCompactProtocol, ThriftStruct } from "hyparquet-writer/src/th
 import { viewOf } from "../../../base/bytes/byte-views.ts";
 
 export const MAGIC: Uint8Array = Buffer.from("PAR1");
+/** Longer bounds are truncated. URLs and paths often differ only after some dozen bytes. */
+export const STATED_BYTES_MAX = 64;
 const VARIANT_VERSION = 1;
 const [TRUE, FALSE, BYTE] = [1, 2, 3] as const;
 
@@ -25,7 +27,11 @@ export interface Footer {
 
 export function footerOf(metadata: Omit<FileMetaData, "version" | "metadata_length">): Footer {
   const writer = new ByteWriter();
-  writeMetadata(writer, { version: 2, created_by: "sheaf", metadata_length: 0, ...metadata });
+  writeMetadata(
+    writer,
+    { version: 2, created_by: "sheaf", metadata_length: 0, ...metadata },
+    STATED_BYTES_MAX,
+  );
   return decodeFooter(writer.getBytes());
 }
 

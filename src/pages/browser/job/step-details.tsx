@@ -20,6 +20,7 @@ import { Failures } from "./failures.tsx";
 import { Flow } from "./flow.tsx";
 import { HotKeys } from "./hot-keys.tsx";
 import { HowItRan } from "./how-it-ran.tsx";
+import { Operators } from "./operators.tsx";
 import { Partitions } from "./partitions.tsx";
 import { SLOWEST_MAX, SlowestTasks } from "./slowest-tasks.tsx";
 import { StepCalls } from "./step-calls.tsx";
@@ -47,6 +48,7 @@ export function StepDetails({
       {run.state === "running" && failures}
       <Steps run={run} shown={step} />
       <StepCalls step={step} of={of} />
+      <Operators step={step} of={of} />
       <Flow view={view} of={of} />
       {step.cacheReason !== undefined && step.state === "succeeded" && (
         <Section name="cache" title={`Cache${of}`}>

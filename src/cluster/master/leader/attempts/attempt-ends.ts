@@ -111,6 +111,7 @@ export class AttemptEnds {
       measures,
       timeMs,
       ...(keys.length > 0 && { keys }),
+      ...(metrics.operators && { operators: metrics.operators }),
       ...(failedCounters && { failedCounters }),
     };
   }

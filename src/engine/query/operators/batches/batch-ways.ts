@@ -6,6 +6,8 @@
 
 import type { Batch } from "../../../../api/batch.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
+import { isCausedByRecord } from "../../../task/record-failure.ts";
+import type { FieldUses } from "../../expressions/uses.ts";
 import type { Operator } from "../../physical/operators.ts";
 import type { Push, TakeBatch } from "../flow-task.ts";
 import { batchChannel } from "./batch-channel.ts";
@@ -27,7 +29,14 @@ export class BatchWays {
   readonly #progress: ProgressCells;
   readonly #takers = new Map<Push, Taker>();
 
-  constructor(progress: ProgressCells) {
+  /**
+   * Set if the task may skip a record, or stop at one. Rows that become records then pass it,
+   * and so do those of a batch in which a function has thrown.
+   */
+  readonly #eachOf: ((push: Push) => Push) | undefined;
+
+  constructor(progress: ProgressCells, eachOf?: (push: Push) => Push) {
+    this.#eachOf = eachOf;
     this.#progress = progress;
   }
 
@@ -41,10 +50,15 @@ export class BatchWays {
     return push;
   }
 
+  /** Gives the rows of batches to `push` one by one. With `uses`, they may have only these fields. */
+  asRecords(id: number, push: Push, uses?: FieldUses): Taker {
+    return recordsLoop(this.#progress, id, this.#eachOf?.(push) ?? push, uses);
+  }
+
   /** The way of an operator's batches into `push`. */
   into(push: Push, { id }: Operator): TakeBatch {
     const take = this.#takers.get(push);
-    const asRecords = recordsLoop(this.#progress, id, push);
+    const asRecords = this.asRecords(id, push);
     return (batch, base) => {
       if (batch.rows.length === 0) return;
       if (take !== undefined) batchChannel.publish(batch.rows.length);
@@ -60,7 +74,12 @@ export class BatchWays {
     const takeNext = this.into(next, operator);
     return (whole, base) => {
       for (let batch = whole; ; ) {
-        const result = change(batch, base);
+        let result: ReturnType<ChangeBatch>;
+        try {
+          result = change(batch, base);
+        } catch (error) {
+          if (this.#eachOf === undefined || !isCausedByRecord(error)) throw error;
+        }
         if (result === undefined) return otherwise?.(batch, base) === true;
         const { left, ...changed } = result;
         takeNext(changed, base);

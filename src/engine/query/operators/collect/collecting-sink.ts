@@ -26,7 +26,7 @@ const BATCH_COST = 256;
 /** It stops collecting when that has cost so much more than it has saved. */
 const LOSS_MAX = 64 * BATCH_COST;
 
-type BatchSink = Sink & Required<Pick<Sink, "takeBatch">>;
+export type BatchSink = Sink & Required<Pick<Sink, "takeBatch">>;
 
 export function takesBatches(sink: Sink): sink is BatchSink {
   return sink.takeBatch !== undefined;

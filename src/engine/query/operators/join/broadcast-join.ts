@@ -46,6 +46,11 @@ export class BroadcastJoin {
     return new BroadcastJoin(task, join, port, table);
   }
 
+  /** Whether a row may give several results. */
+  get repeats(): boolean {
+    return !isFilter(this.#join.how) && this.#table.index.nexts !== undefined;
+  }
+
   finish(): void {
     this.#types.finish(this.#task, this.#join);
   }
@@ -80,7 +85,7 @@ export class BroadcastJoin {
     const { context, progress } = this.#task;
     const columns = pickedColumns(batch, picked[this.#port]!);
     if (columns === undefined) return false;
-    const repeats = !isFilter(how) && table.index.nexts !== undefined;
+    const { repeats } = this;
     const own = repeats ? this.#projector.column(columns.record) : columns.record;
     if (repeats && sharesObjects(own)) return false;
     if (!joinKeys.ofColumn(columns.values[0]!, batch.rows).areValid) return false;

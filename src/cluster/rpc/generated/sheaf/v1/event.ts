@@ -144,6 +144,20 @@ export interface StepDescription {
     | undefined;
   /** How many steps the job is now expected to have. The steps of a round count once. */
   steps: number;
+  /** Its operators after optimization, each after those that it reads. */
+  operators: StepOperator[];
+}
+
+/** An operator of a dataset's step. */
+export interface StepOperator {
+  /** It is the same in all steps of a job. */
+  id: number;
+  /** Such as "broadcast join". */
+  name: string;
+  /** Such as "revenue.ts:14"; empty if it has no line. */
+  place: string;
+  /** Why the optimizer cannot analyze its function; unset if it can. */
+  opaque?: string | undefined;
 }
 
 /** A call of a dataset's method. */
@@ -958,7 +972,7 @@ export const StepStarted: MessageFns<StepStarted> = {
 };
 
 function createBaseStepDescription(): StepDescription {
-  return { name: undefined, calls: [], inputs: [], outputs: [], round: undefined, steps: 0 };
+  return { name: undefined, calls: [], inputs: [], outputs: [], round: undefined, steps: 0, operators: [] };
 }
 
 export const StepDescription: MessageFns<StepDescription> = {
@@ -980,6 +994,9 @@ export const StepDescription: MessageFns<StepDescription> = {
     }
     if (message.steps !== 0) {
       writer.uint32(48).uint32(message.steps);
+    }
+    for (const v of message.operators) {
+      StepOperator.encode(v!, writer.uint32(58).fork()).join();
     }
     return writer;
   },
@@ -1043,6 +1060,93 @@ export const StepDescription: MessageFns<StepDescription> = {
             }
 
             message.steps = reader.uint32();
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.operators.push(StepOperator.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseStepOperator(): StepOperator {
+  return { id: 0, name: "", place: "", opaque: undefined };
+}
+
+export const StepOperator: MessageFns<StepOperator> = {
+  encode(message: StepOperator, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== 0) {
+      writer.uint32(8).uint32(message.id);
+    }
+    if (message.name !== "") {
+      writer.uint32(18).string(message.name);
+    }
+    if (message.place !== "") {
+      writer.uint32(26).string(message.place);
+    }
+    if (message.opaque !== undefined) {
+      writer.uint32(34).string(message.opaque);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): StepOperator {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseStepOperator();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.id = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.name = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.place = reader.string();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.opaque = reader.string();
             continue;
           }
         }

@@ -334,7 +334,27 @@ export interface AttemptMetrics {
    */
   keys: KeyCount[];
   /** The engine's counters at the time of the failure; unset unless the attempt has failed. */
-  counters?: Counters | undefined;
+  counters?:
+    | Counters
+    | undefined;
+  /** Set if an attempt of a dataset has succeeded; at most 100. */
+  operators: OperatorMetrics[];
+}
+
+/** What an operator of a dataset has done in an attempt. */
+export interface OperatorMetrics {
+  /** See `StepOperator.id`. */
+  id: number;
+  /** The rows that it gave. */
+  rows: number;
+  /** Its time, without that of the operators which it feeds. */
+  micros: number;
+  /** For a scan with a filter: the row groups that begin in its split. */
+  groups: number;
+  /** Those of them that it has skipped. */
+  skippedGroups: number;
+  /** The rows of the row groups and pages that it has skipped. */
+  skippedRows: number;
 }
 
 /** A key, and how many records a reduce has received for it. */
@@ -1663,6 +1683,7 @@ function createBaseAttemptMetrics(): AttemptMetrics {
     endedAgoMs: 0,
     keys: [],
     counters: undefined,
+    operators: [],
   };
 }
 
@@ -1700,6 +1721,9 @@ export const AttemptMetrics: MessageFns<AttemptMetrics> = {
     }
     if (message.counters !== undefined) {
       Counters.encode(message.counters, writer.uint32(90).fork()).join();
+    }
+    for (const v of message.operators) {
+      OperatorMetrics.encode(v!, writer.uint32(98).fork()).join();
     }
     return writer;
   },
@@ -1803,6 +1827,115 @@ export const AttemptMetrics: MessageFns<AttemptMetrics> = {
             }
 
             message.counters = Counters.decode(reader, reader.uint32());
+            continue;
+          }
+          case 12: {
+            if (tag !== 98) {
+              break;
+            }
+
+            message.operators.push(OperatorMetrics.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseOperatorMetrics(): OperatorMetrics {
+  return { id: 0, rows: 0, micros: 0, groups: 0, skippedGroups: 0, skippedRows: 0 };
+}
+
+export const OperatorMetrics: MessageFns<OperatorMetrics> = {
+  encode(message: OperatorMetrics, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.id !== 0) {
+      writer.uint32(8).uint32(message.id);
+    }
+    if (message.rows !== 0) {
+      writer.uint32(16).uint64(message.rows);
+    }
+    if (message.micros !== 0) {
+      writer.uint32(24).uint64(message.micros);
+    }
+    if (message.groups !== 0) {
+      writer.uint32(32).uint64(message.groups);
+    }
+    if (message.skippedGroups !== 0) {
+      writer.uint32(40).uint64(message.skippedGroups);
+    }
+    if (message.skippedRows !== 0) {
+      writer.uint32(48).uint64(message.skippedRows);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): OperatorMetrics {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseOperatorMetrics();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.id = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.rows = longToNumber(reader.uint64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.micros = longToNumber(reader.uint64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.groups = longToNumber(reader.uint64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.skippedGroups = longToNumber(reader.uint64());
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.skippedRows = longToNumber(reader.uint64());
             continue;
           }
         }

@@ -1,0 +1,66 @@
+/** Lets the reader of a map task skip the rows that the task's first operators would drop. */
+
+import type { InputFormat } from "../../../api/input.ts";
+import type { ScanFilter } from "../../../api/scan.ts";
+import { MIB } from "../../../base/limits.ts";
+import type { ReadSource } from "../physical/add-writers.ts";
+import type { Operator, OperatorOf } from "../physical/operators.ts";
+import type { KeyProbe } from "../physical/pruning/scan-predicate.ts";
+import type { FlowTask } from "./flow-task.ts";
+import { keepsUnmatched } from "./join/join-table.ts";
+import { isFiltered, keyFilterOf } from "./join/runtime-filter.ts";
+import { sideRecords } from "./sides.ts";
+import type { WorkLink } from "./work.ts";
+
+/** To build a key filter for a broadcast join pays for a small side and a large file. */
+const [SIDE_ROWS_MAX, FILE_BYTES_MIN] = [32_768, MIB];
+
+export async function prunedFormat(
+  task: FlowTask,
+  source: ReadSource,
+  links: readonly WorkLink[],
+  counts: ScanFilter["counts"],
+): Promise<InputFormat<unknown, unknown>> {
+  const [{ graph, work }, { format }] = [task, source];
+  if (format.pruning === undefined || graph.isOptimized === false) return format;
+  const readersOf = ({ id }: Operator) =>
+    work.outputs.some((output) => output.id === id)
+      ? undefined
+      : links.flatMap(([from, to]) => (from === id ? graph.operators[to]! : []));
+  const probes = new Map<Operator, KeyProbe>();
+  const chain = [source.operator];
+  for (const parent of chain) {
+    for (const reader of readersOf(parent) ?? []) {
+      const probe = reader.kind === "join" && (await probeOf(task, reader, parent));
+      if (probe) probes.set(reader, probe);
+      if (reader.kind === "filter" || (probe && reader.isRuntimeFilter)) chain.push(reader);
+    }
+  }
+  if (chain.length === 1 && probes.size === 0) return format;
+  const { scanFilter } = await import("../physical/pruning/scan-predicate.ts");
+  const filter = scanFilter(graph, source, readersOf, probes);
+  return filter ? format.pruning({ ...filter, counts }) : format;
+}
+
+async function probeOf(
+  task: FlowTask,
+  join: OperatorOf<"join">,
+  parent: Operator,
+): Promise<KeyProbe | undefined> {
+  const [{ work, spec }, port] = [task, join.parents.indexOf(parent)];
+  const [{ fields, recordIndex, casts }, side] = [join.picked[port]!, join.parents[1 - port]!];
+  const isColumn = fields[0] !== undefined && recordIndex === undefined && !casts?.[0];
+  if (!isColumn || side === parent || keepsUnmatched(join.how, port)) return undefined;
+  const isLarge =
+    spec.kind === "map" && spec.split.segments.some(({ file }) => file.sizeBytes >= FILE_BYTES_MIN);
+  const hasFilter = work.shuffles.includes(join.id)
+    ? isFiltered(work, join, port)
+    : join.isRuntimeFilter || (isLarge && sideRecords(task, side) <= SIDE_ROWS_MAX);
+  if (!hasFilter) return undefined;
+  const keys = await keyFilterOf(task, join, port);
+  return {
+    field: fields[0]!,
+    overlaps: (min, max) =>
+      !/^(number|bigint)$/.test(typeof min) || keys.mayHaveBetween(Number(min), Number(max)),
+  };
+}

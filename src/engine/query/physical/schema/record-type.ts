@@ -1,0 +1,47 @@
+/** What the reader of a table guarantees about the JavaScript values of its records. */
+
+import type { InputFormat } from "../../../../api/input.ts";
+import { type DataType, memberOf } from "../../../../types/data-type.ts";
+import { EXACT_DIGITS } from "../../../../types/decimal.ts";
+import { parseColumnType, typeNamed } from "../../../../types/type-names.ts";
+import { ANY, DATA, type ValueType } from "../../expressions/value-type.ts";
+
+/** `schema` is the table's, or a tuple of the key and that. */
+export function recordTypeOf(format: InputFormat<unknown, unknown>, schema: DataType): ValueType {
+  if (schema.kind === "tuple")
+    return { kind: "tuple", items: [ANY, recordTypeOf(format, schema.items[1]!)] };
+  const { guarantee } = format;
+  if (guarantee === undefined) return ANY;
+  if (typeof guarantee === "string") return guarantee === "data" ? DATA : { kind: guarantee };
+  const { columns, others } = guarantee;
+  const stored = others === "stored" && schema.kind === "struct" ? schema.fields : undefined;
+  const fields = new Map<string, ValueType>();
+  for (const { name, type, mayBeAbsent } of stored ?? [])
+    if (!mayBeAbsent) fields.set(name, storedType(type));
+  for (const [name, declared] of Object.entries(columns))
+    fields.set(name, declaredValueType(declared, memberOf(schema, name)));
+  const isOpen = stored?.some(({ mayBeAbsent }) => mayBeAbsent) ?? others !== undefined;
+  return { kind: "object", fields, isOpen };
+}
+
+function declaredValueType(declared: string, stored: DataType): ValueType {
+  const { kind: name, isOptional: isNullable } = parseColumnType(declared)!;
+  const { family, type } = typeNamed(name);
+  if (name === "json") return DATA;
+  // The keys of a wide decimal that is read as a string get casts.
+  const isDecimal = type.kind === "decimal" || (stored.kind === "decimal" && family === "string");
+  if (isDecimal) return { kind: "data", isNullable };
+  if (/^(bigint|u?int64)$/.test(name)) return { kind: "bigint", isNullable };
+  return { kind: type.kind === "time" ? "string" : (family ?? "data"), isNullable };
+}
+
+/** Undeclared, a large integer is a bigint, invalid text is bytes, and infinity is a string. */
+function storedType(type: DataType): ValueType {
+  const isNullable = !type.isRequired;
+  if (type.isTentative || /^(json|encoded|unknown|null)$/.test(type.kind)) return DATA;
+  const isNumber =
+    type.kind === "float" ||
+    (type.kind === "int" && type.bits <= 32) ||
+    (type.kind === "decimal" && type.precision <= EXACT_DIGITS);
+  return { kind: isNumber ? "number" : type.kind === "boolean" ? "boolean" : "data", isNullable };
+}

@@ -1,0 +1,56 @@
+/** What a scan skips, and what `--analyze` says about it and about the other operators. */
+
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import process from "node:process";
+import { promisify } from "node:util";
+import { expect, test } from "vitest";
+import { tableOf } from "../support/typed-tables.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+const SHEAF = join(import.meta.dirname, "../../bin/sheaf");
+
+async function analyzed(folder: RunFolder, ...flags: string[]) {
+  const words = [SHEAF, "run", "job.js", "-o", "-", "--analyze", "--slots", "1", ...flags];
+  const env = { ...process.env, NO_COLOR: "1" };
+  return await promisify(execFile)(process.execPath, words, { cwd: folder.path, env });
+}
+
+const rows = Array.from({ length: 120_000 }, (_, id) => ({
+  id,
+  tag: id % 7 === 0 ? undefined : `t${id % 5}`,
+  note: id % 3 === 0 ? undefined : `note ${id}`,
+}));
+const table = await tableOf({ id: "int", tag: "string", note: "string" }, rows);
+
+test("a filter skips row groups and pages, but no row that another branch needs", async () => {
+  using folder = new RunFolder({
+    "t.parquet": table,
+    "job.js": `import { from, parquet } from "sheaf";
+      const all = from(parquet(), { path: "t.parquet" });
+      const near = (id, to) => id >= to - 1 && id <= to;
+      export default all.filter((row) => near(row.id, 16384))
+        .concat(all.filter("id", (id) => id === 90001));`,
+  });
+  const { stdout, stderr } = await analyzed(folder, "--map-tasks", "3");
+  expect(stdout).toBe("id,tag,note\n16383,t3,\n16384,t4,note 16384\n90001,t1,note 90001\n");
+  expect(stderr).toMatch(/scan t.parquet +49,152 .* skipped 1 of 2 row groups, 70,848 rows/);
+  expect(stderr).toMatch(/filter +job.js:4 +2 /);
+  const whole = await analyzed(folder, "--no-optimize");
+  expect(whole.stderr).toMatch(/scan t.parquet +120,000 /);
+});
+
+test("a filter skips partitions, and a function that is opaque gets all records", async () => {
+  using folder = new RunFolder({
+    "t/year=2023/a.csv": "id\n1\n",
+    "t/year=2024/a.csv": "id\n2\n3\n",
+    "job.js": `import { csv, from } from "sheaf";
+      const read = (name) => from(csv({ columns: { id: "int", year: "int" } }), { name, path: "t" });
+      const isLeap = (row) => row.id > 0 && row.year % 4 === 0;
+      export default read("a").filter(isLeap)
+        .concat(read("b").filter(() => Math.random() < 1).filter(isLeap)).select("id");`,
+  });
+  const { stdout, stderr } = await analyzed(folder);
+  expect(stdout).toBe("id\n2\n3\n2\n3\n");
+  expect(stderr).toMatch(/scan a +2 .*scan b +3 .*job.js:5 +3 [^\n]*opaque: [^\n]*random/s);
+});

@@ -12,6 +12,7 @@ export type {
   Dataset,
   DatasetOf,
   Groups,
+  MapCallOptions,
   QueryOptions,
   Scope,
   Side,

@@ -66,11 +66,14 @@ export interface CallSettings {
  *
  * @throws SheafError `JOB_INVALID` for unknown or invalid ones.
  */
-export function callSettings(options: CallOptions): CallSettings {
+export function callSettings(
+  options: CallOptions,
+  otherNames: readonly string[] = [],
+): CallSettings {
   if (typeof options !== "object" || options === null) {
     throw jobInvalid(`"calls" must be an object, such as { concurrency: 8 }.`);
   }
-  checkNames("calls", options, ["concurrency", "retries", "perSecond"]);
+  checkNames("calls", options, ["concurrency", "retries", "perSecond", ...otherNames]);
   const { concurrency = 8, retries = 4, perSecond = Number.POSITIVE_INFINITY } = options;
   checkWhole("concurrency", concurrency, 1, 1000);
   checkWhole("retries", retries, 0, 100);

@@ -7,8 +7,10 @@
 import { nodeOf } from "../api/dataset/arguments.ts";
 import type { DatasetNode, GroupKey, SideNode, Sides, Site } from "../api/dataset/nodes.ts";
 import { type RawParams, validateParams } from "../api/params.ts";
+import { SheafError } from "../base/error.ts";
 import { unconverged } from "../engine/plan/report/unconverged.ts";
 import { checkBatch } from "../engine/query/operators/calls.ts";
+import { priorities } from "../engine/query/operators/draw.ts";
 import { RecordCopier } from "../engine/query/operators/encoding/record-decoder.ts";
 import { freezeAll } from "../engine/query/operators/frozen-values.ts";
 import { checkGroupKey } from "../engine/query/operators/groups/groups.ts";
@@ -116,6 +118,14 @@ export class DatasetModel {
       }
       case "take":
         return (await this.shuffled(node.parent)).slice(0, node.count);
+      case "sample": {
+        const draw = priorities(node.seed);
+        const drawn = (await this.shuffled(node.parent)).map((it) => [draw(), it] as const);
+        return drawn
+          .sort(([a], [b]) => a - b)
+          .slice(0, node.count)
+          .map(([, record]) => record);
+      }
       case "distinct": {
         const groups = grouped(await this.shuffled(node.parent), (record) =>
           node.by.length === 0 ? record : node.by.map((by) => picker(by)(record)),
@@ -143,8 +153,11 @@ export class DatasetModel {
             : [...iterableOf(each(this.#copier.copy(key, site), group.values(), scope), site)],
         );
       }
-      case "join":
-        return joined(node, await this.records(node.left), await this.records(node.right));
+      case "join": {
+        const all = joined(node, await this.records(node.left), await this.records(node.right));
+        const { as } = node;
+        return as ? (all as object[][]).map(([left, right]) => ({ ...left, [as]: right })) : all;
+      }
       case "repeat":
         return await this.#repeated(node);
     }
@@ -164,12 +177,19 @@ export class DatasetModel {
     if (node.kind !== "calls")
       return records.flatMap((record) => [...iterableOf(f(record, scope), site)]);
     const results: unknown[] = [];
-    const { batchRecords: size } = node;
-    for (let at = 0; at < records.length; at += size ?? 1) {
-      const batch = records.slice(at, at + (size ?? 1));
-      const called = size === undefined ? [await f(batch[0], scope)] : await f([...batch], scope);
-      for (const result of checkBatch(called, batch.length, site)) results.push(result);
-    }
+    const { batchRecords: size, otherwise } = node;
+    const call = async (batch: unknown[]): Promise<void> => {
+      try {
+        const called = size === undefined ? [await f(batch[0], scope)] : await f([...batch], scope);
+        for (const result of checkBatch(called, batch.length, site)) results.push(result);
+      } catch (error) {
+        if (otherwise === undefined || error instanceof SheafError) throw error;
+        if (batch.length > 1) for (const record of batch) await call([record]);
+        else results.push(settled(otherwise(batch[0], error), "otherwise", site));
+      }
+    };
+    for (let at = 0; at < records.length; at += size ?? 1)
+      await call(records.slice(at, at + (size ?? 1)));
     return results;
   }
 

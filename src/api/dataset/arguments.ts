@@ -5,6 +5,7 @@
 
 import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import { type CallOptions, callSettings } from "../calls.ts";
 import { checkNames } from "../format-options.ts";
 import type { DatasetNode, Picker, SortOrder, UserFunction } from "./nodes.ts";
 
@@ -66,4 +67,24 @@ export function nodeOf(call: string, given: unknown, wanted = "a dataset"): Data
     Array.isArray(given) ? `${wanted}, such as from([...])` : wanted,
     given,
   );
+}
+
+/** The options of `mapAsync` and `mapBatches`. */
+export function callsOf(options: CallOptions & { readonly otherwise?: unknown }) {
+  const calls = callSettings(options, ["otherwise"]);
+  const { otherwise } = options;
+  return {
+    calls,
+    otherwise: otherwise === undefined ? otherwise : checkFunction("otherwise", otherwise),
+  };
+}
+
+/** The name in the options of a join. */
+export function joinName(call: string, options: unknown): string | undefined {
+  if (options === undefined) return undefined;
+  const name = (options as { as?: unknown } | null)?.as;
+  if (typeof name !== "string" || name === "")
+    throw wrongArgument(call, 'options such as { as: "order" }', options);
+  checkNames(call, options as object, ["as"]);
+  return name;
 }

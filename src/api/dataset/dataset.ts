@@ -36,12 +36,25 @@ export interface QueryOptions {
   readonly memoryBytes?: number;
   readonly maxAttempts?: number;
   readonly skipBadRecords?: number;
+  readonly optimize?: boolean;
   readonly taskTimeoutMs?: number;
   readonly cache?: string;
   readonly workDirectory?: string;
   readonly signal?: CancelSignal;
   readonly onEvent?: (event: JobEvent) => void;
 }
+
+/** The options of `mapAsync` and `mapBatches`. */
+export interface MapCallOptions<T, E> extends CallOptions {
+  /**
+   * Turns a failure into a record, after the last retry. If a batch fails, each of its records is
+   * first tried alone. `--cache` does not keep such results, so the next run tries them again.
+   */
+  readonly otherwise?: (record: T, error: unknown) => E;
+}
+
+/** A record with one more field, as a named join returns it. */
+type With<T, Name extends string, V> = Flat<Omit<T, Name> & Record<Name, V>>;
 
 /** A dataset of any records. */
 export interface AnyDataset {
@@ -73,7 +86,7 @@ export interface Groups<K, T, Used> {
 /**
  * Records of type T, in an order. Nothing is read or computed until a run needs it.
  *
- * A record needs no codec. Where it is shuffled, stored or written, it must be made of texts,
+ * A record needs no codec. Where it is shuffled, stored or written, it must be made of strings,
  * numbers, bigints, booleans, dates, bytes, `null` and `undefined`, arrays, plain objects, maps and
  * sets. A function may not change a record that it is given if another branch reads the same
  * dataset.
@@ -114,25 +127,30 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   /** Records with only these fields. */
   select<Names extends keyof T & string>(...names: Names[]): Dataset<Flat<Pick<T, Names>>, Used>;
   /** As `map`, for a function that waits: it is called for several records at a time. */
-  mapAsync<U>(
+  mapAsync<U, E = never>(
     f: (record: T, scope: Scope<Used>) => Promise<U>,
-    options?: CallOptions,
-  ): Dataset<U, Used>;
+    options?: MapCallOptions<T, E>,
+  ): Dataset<U | NoInfer<E>, Used>;
   /**
    * For a model or an API that takes many records at once. `f` gets up to `size` records, and
    * returns one result for each. By default, each task makes one call at a time.
    */
-  mapBatches<U>(
+  mapBatches<U, E = never>(
     size: number,
     f: (records: T[], scope: Scope<Used>) => readonly U[] | Promise<readonly U[]>,
-    options?: CallOptions,
-  ): Dataset<U, Used>;
+    options?: MapCallOptions<T, E>,
+  ): Dataset<U | NoInfer<E>, Used>;
   /** Gives these values to the functions that follow, for as long as `Used` stays in the type. */
   using<S extends Record<string, Side<unknown>>>(sides: S): Dataset<T, Used & Values<S>>;
   /** These records, and then those of the others. */
   concat(...others: DatasetOf<T>[]): Dataset<T>;
+  concat<U>(...others: DatasetOf<U>[]): Dataset<T | U>;
   /** The first records. After `sortBy`, each task keeps only that many, and sorts no others. */
   take(count: number): Dataset<T>;
+  /** A uniform random sample without replacement. The same input and seed give the same records. */
+  sample(count: number, options?: { readonly seed?: number }): Dataset<T>;
+  /** One record with the number of records. */
+  count(): Dataset<{ count: number }>;
 
   /** Groups the records by the fields of the object that `key` returns. */
   groupBy<K extends Record<string, KeyPart>>(key: (record: T) => K): Groups<K, T, Used>;
@@ -144,7 +162,7 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   ): Dataset<Flat<Results<M>>>;
   /** The first record of each combination of keys; without a key, of each value. */
   distinct(...keys: (By<T, Key> | undefined)[]): Dataset<T>;
-  /** Sorts, and keeps the order of equal records. Texts by their UTF-8; missing values last. */
+  /** Sorts, and keeps the order of equal records. Strings by their UTF-8; missing values last. */
   sortBy(...orders: Order<T>[]): Dataset<T>;
   /** A pair for each two records with equal keys. A key with a missing part matches nothing. */
   join<U, const B extends By<T, Key>>(
@@ -152,12 +170,25 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
     key: B,
     otherKey: By<U, SameKey<T, B>>,
   ): Dataset<[T, U]>;
+  /** A named join: each result is a copy of this record, with its match in the field `as`. */
+  join<U, const B extends By<T, Key>, const Name extends string>(
+    other: Dataset<U>,
+    key: B,
+    otherKey: By<U, SameKey<T, B>>,
+    options: { readonly as: Name },
+  ): Dataset<With<T, Name, U>>;
   /** As `join`, and a pair with `undefined` for each record of this dataset without a match. */
   leftJoin<U, const B extends By<T, Key>>(
     other: Dataset<U>,
     key: B,
     otherKey: By<U, SameKey<T, B>>,
   ): Dataset<[T, U | undefined]>;
+  leftJoin<U, const B extends By<T, Key>, const Name extends string>(
+    other: Dataset<U>,
+    key: B,
+    otherKey: By<U, SameKey<T, B>>,
+    options: { readonly as: Name },
+  ): Dataset<With<T, Name, U | undefined>>;
   /** As `join`, and a pair with `undefined` for each record of either dataset without a match. */
   fullJoin<U, const B extends By<T, Key>>(
     other: Dataset<U>,
@@ -203,8 +234,9 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
     key: B,
   ): Side<ReadonlyMap<ValueOf<T, B>, T>>;
 
-  /** Says how to write it. Without this, the output's name decides, and a folder gets NDJSON. */
-  write(options: WriteOptions<T>): Output;
-  /** Hands the records to a `sinkOutput()`, each as the value of the key `undefined`. */
-  write(sink: OutputFormat<undefined, T>): Output;
+  /**
+   * Sets the output format. Without this, the output's name decides, and a folder gets NDJSON. A
+   * `sinkOutput()` receives each record as the value of the key `undefined`.
+   */
+  write(how: WriteOptions<T> | OutputFormat<undefined, T>): Output;
 }

@@ -175,3 +175,8 @@ export function measuresOf(describe: unknown): MeasureNode[] {
 function isMeasure(value: unknown): value is MeasureObject {
   return (value as Partial<MeasureObject> | null | undefined)?.kind === "measure";
 }
+
+/** The measures of `count()`. */
+export function counting(site: MeasureNode["site"]): MeasureNode[] {
+  return [{ name: "count", kind: "count", by: undefined, site }];
+}

@@ -6,19 +6,21 @@
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { checkMethodArity } from "../arity.ts";
-import { type CallOptions, callSettings } from "../calls.ts";
+import type { CallOptions } from "../calls.ts";
 import { rememberDefinition, sameDefinition } from "../defined-in.ts";
 import { checkNames } from "../format-options.ts";
 import {
+  callsOf,
   checkBy,
   checkCount,
   checkFields,
   checkFunction,
   checkOrders,
+  joinName,
   nodeOf,
   wrongArgument,
 } from "./arguments.ts";
-import { measuresOf } from "./measures.ts";
+import { counting, measuresOf } from "./measures.ts";
 import type {
   DatasetNode,
   GroupKey,
@@ -92,7 +94,7 @@ export class DatasetObject {
 
   mapAsync(f: unknown, options: CallOptions = {}): DatasetObject {
     checkMethodArity("mapAsync()", arguments, 2);
-    const calls = { batchRecords: undefined, calls: callSettings(options) };
+    const calls = { batchRecords: undefined, ...callsOf(options) };
     const fields = { ...this.#withFunction("mapAsync()", f), ...calls };
     return datasetOf(this.mapAsync, { kind: "calls", ...fields }, this.#sides);
   }
@@ -100,8 +102,9 @@ export class DatasetObject {
   mapBatches(size: unknown, f: unknown, options: CallOptions = {}): DatasetObject {
     checkMethodArity("mapBatches()", arguments, 3);
     const batchRecords = checkCount("mapBatches()", size, 1);
-    const calls = { ...callSettings(options), concurrency: options.concurrency ?? 1 };
-    const fields = { ...this.#withFunction("mapBatches()", f), batchRecords, calls };
+    const { calls: settings, otherwise } = callsOf(options);
+    const calls = { ...settings, concurrency: options.concurrency ?? 1 };
+    const fields = { ...this.#withFunction("mapBatches()", f), batchRecords, calls, otherwise };
     return datasetOf(this.mapBatches, { kind: "calls", ...fields }, this.#sides);
   }
 
@@ -141,6 +144,24 @@ export class DatasetObject {
     checkMethodArity("take()", arguments, 1);
     const count = checkCount("take()", given, 0);
     return datasetOf(this.take, { kind: "take", parent: this.node, count });
+  }
+
+  sample(given: unknown, options: { seed?: unknown } = {}): DatasetObject {
+    checkMethodArity("sample()", arguments, 2);
+    checkNames("sample()", options, ["seed"]);
+    const count = checkCount("sample()", given, 0);
+    const seed = checkCount('"seed" of sample()', options.seed ?? 0, 0);
+    return datasetOf(this.sample, { kind: "sample", parent: this.node, count, seed });
+  }
+
+  count(): DatasetObject {
+    checkMethodArity("count()", arguments, 0);
+    const fields = { parent: this.node, key: undefined, orders: [] };
+    return datasetOf(this.count, {
+      kind: "aggregate",
+      ...fields,
+      measures: counting(siteOf(this.count)),
+    });
   }
 
   groupBy(...given: unknown[]): GroupsObject {
@@ -186,7 +207,7 @@ export class DatasetObject {
 
   #joined(how: JoinKind, [other, ...keys]: readonly unknown[]): NodeFields {
     const call = `${how}()`;
-    checkMethodArity(call, [other, ...keys], 3);
+    checkMethodArity(call, [other, ...keys], how === "join" || how === "leftJoin" ? 4 : 3);
     const right = nodeOf(call, other);
     if (keys.length < 2) {
       throw jobInvalid(
@@ -194,7 +215,15 @@ export class DatasetObject {
       );
     }
     const [key, otherKey] = [checkBy(call, keys[0]), checkBy(call, keys[1])];
-    return { kind: "join", how, left: this.node, right, key, otherKey };
+    return {
+      kind: "join",
+      how,
+      left: this.node,
+      right,
+      key,
+      otherKey,
+      as: joinName(call, keys[2]),
+    };
   }
 
   repeat(round: unknown, options: { times?: unknown; while?: unknown }): DatasetObject {
@@ -259,13 +288,8 @@ class GroupsObject {
 
   count(): DatasetObject {
     checkMethodArity("count()", arguments, 0);
-    const count = {
-      name: "count",
-      kind: "count",
-      by: undefined,
-      site: siteOf(this.count),
-    } as const;
-    return datasetOf(this.count, { kind: "aggregate", ...this.#fields, measures: [count] });
+    const measures = counting(siteOf(this.count));
+    return datasetOf(this.count, { kind: "aggregate", ...this.#fields, measures });
   }
 
   sortBy(...given: unknown[]): GroupsObject {

@@ -95,8 +95,11 @@ type Unary = { readonly parent: DatasetNode } & (
       /** The records of one call of `mapBatches`; undefined for `mapAsync`. */
       readonly batchRecords: number | undefined;
       readonly calls: CallSettings;
+      /** Makes the result of a record whose last call has failed. */
+      readonly otherwise?: UserFunction | undefined;
     }
   | { readonly kind: "take"; readonly count: number }
+  | { readonly kind: "sample"; readonly count: number; readonly seed: number }
   | { readonly kind: "distinct"; readonly by: readonly Picker[] }
   | { readonly kind: "sort"; readonly orders: readonly SortOrder[] }
   | {
@@ -143,6 +146,10 @@ export type NodeFields =
       readonly right: DatasetNode;
       readonly key: Picker;
       readonly otherKey: Picker;
+      /**
+       * The field of the left record that gets the right one. The logical plan has a map for it.
+       */
+      readonly as?: string | undefined;
       /** Set by the optimizer on a `semiJoin` that may also pass rows without a match. */
       readonly isRuntimeFilter?: boolean | undefined;
     }

@@ -82,15 +82,21 @@ class CachedAttempt {
     if (taken !== undefined) return taken;
     const journals = new CallJournals(this.#entries, ticket, this.#slot.reads);
     let result: TaskResult;
+    let failedCalls = 0;
+    const onFailedCall = () => void failedCalls++;
     try {
-      result = await this.#slot.compute(spec, { ...this.#slot.host, journalOf: journals.of });
+      result = await this.#slot.compute(spec, {
+        ...this.#slot.host,
+        journalOf: journals.of,
+        onFailedCall,
+      });
     } finally {
       await journals.close();
     }
     const task = { ...result.counters.task, CACHED_CALLS: journals.taken };
     result = { ...result, counters: { ...result.counters, task } };
     // A call that has failed is made again in the next run. The others are in their journal.
-    const isFinal = key !== undefined && !(journals.isUsed && result.skipped > 0);
+    const isFinal = key !== undefined && !(journals.isUsed && result.skipped + failedCalls > 0);
     const trouble = (isFinal ? await this.#keep(key, result) : undefined) ?? journals.trouble;
     if (trouble === undefined) return result;
     const warning = `Cannot keep all results in the cache ${ticket.location}: ${trouble}. The run continues.`;

@@ -72,6 +72,7 @@ export function tasksOf(
   const showsBorders = (operator: Operator): boolean =>
     operator.kind === "calls" ||
     operator.kind === "limit" ||
+    operator.kind === "draw" ||
     (outputs.includes(operator) && !shuffles.includes(operator));
   const mayDivide = !mapped.flat().some(showsBorders);
   // One slot gains nothing from more tasks, and a program that reads the records sees no parts.

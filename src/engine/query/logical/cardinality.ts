@@ -62,6 +62,7 @@ export class Cardinality {
       case "concat":
         return inputs.reduce((sum, each) => sum + each);
       case "take":
+      case "sample":
         return Math.min(rows, node.count);
       case "aggregate": {
         const key = this.#properties.keyOf(node.key?.by ?? [], node.parent);

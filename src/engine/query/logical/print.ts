@@ -52,7 +52,8 @@ function wordsOf(node: PlanNode, properties: Properties): (string | undefined)[]
     case "select":
       return ["select", node.names.join(", ")];
     case "take":
-      return ["take", String(node.count)];
+    case "sample":
+      return [node.kind, String(node.count)];
     case "sort": {
       const keys = evaluated().map((it, at) =>
         node.orders[at]!.isDescending ? `${it} descending` : it,

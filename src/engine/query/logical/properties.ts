@@ -109,6 +109,7 @@ export class Properties {
       case "filter":
       case "sort":
       case "take":
+      case "sample":
       case "distinct":
       case "groups":
         return this.#passed(node);

@@ -7,6 +7,9 @@ import type { OutputNode } from "../../../api/dataset/nodes.ts";
 import { outputNodeOf } from "../../../api/dataset/write.ts";
 import { type RawParams, validateParams } from "../../../api/params.ts";
 import { jobInvalid } from "../../../base/error.ts";
+import { functionOf } from "../expressions/compile.ts";
+import { INPUT } from "../expressions/expression.ts";
+import { field } from "../expressions/walk.ts";
 import {
   type LogicalPlan,
   mapInputs,
@@ -42,7 +45,7 @@ export async function resolvePlan(exported: object, given: RawParams): Promise<L
       const result =
         node.kind === "params"
           ? await resolve(nodeOf("withParams()", await build(node), wanted))
-          : mapInputs(node, (input) => resolved.get(input)!);
+          : withPairs(mapInputs(node, (input) => resolved.get(input)!));
       resolved.set(node, result);
     }
     return resolved.get(root)!;
@@ -63,4 +66,12 @@ export async function resolvePlan(exported: object, given: RawParams): Promise<L
   await add(outputNodeOf("run()", exported), undefined);
   if (built.size === 0) await validateParams(undefined, given);
   return { outputs, params };
+}
+
+/** A named join is a join and a projection, so that no rule or operator needs to know it. */
+function withPairs(node: PlanNode): PlanNode {
+  if (!("left" in node) || node.as === undefined) return node;
+  const parts = [{ value: field(INPUT, "0") }, { name: node.as, value: field(INPUT, "1") }];
+  const [parent, f] = [{ ...node, as: undefined }, functionOf({ kind: "object", parts })];
+  return { kind: "map", method: "", site: node.site, parent, f, sides: new Map() };
 }

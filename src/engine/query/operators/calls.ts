@@ -8,6 +8,7 @@
 
 import { setTimeout } from "node:timers/promises";
 import type { Site } from "../../../api/dataset/nodes.ts";
+import { SheafError } from "../../../base/error.ts";
 import { show } from "../../../base/wording/show.ts";
 import type { AttemptContext } from "../../task/attempt-context.ts";
 import type { CallJournal, JournalCall } from "../../task/call-journal.ts";
@@ -16,6 +17,7 @@ import { callAgain } from "../../task/map/retry-wait.ts";
 import { FinalFailure, isCausedByRecord } from "../../task/record-failure.ts";
 import type { OperatorOf } from "../physical/operators.ts";
 import { type FlowTask, type Push, refusedAt, type Sink } from "./flow-task.ts";
+import { settled } from "./narrow.ts";
 import type { Origin, RecordUnits } from "./record-units.ts";
 
 /** At most `concurrency` times this many calls are running, or waiting for an earlier one. */
@@ -177,7 +179,16 @@ export class Calls implements Sink {
     const { error } = end!;
     const { origin } = records[0]!;
     if (!isCausedByRecord(error)) throw error;
-    if (!units.isGuarded) {
+    // What Sheaf itself refuses is a mistake in the program.
+    const otherwise = error instanceof SheafError ? undefined : this.#operator.otherwise;
+    if (otherwise !== undefined && records.length === 1) {
+      this.#task.onFailedCall?.();
+      const { site } = this.#operator;
+      const next: Push = (record) =>
+        this.#next(settled(otherwise(record, error), "otherwise", site));
+      return units.resume(origin, next, records[0]!.record);
+    }
+    if (!units.isGuarded && otherwise === undefined) {
       const batch =
         records.length === 1 ? "" : `one of a batch of ${records.length}, whose first is `;
       throw new FinalFailure({ ...origin, excerpt: batch + origin.excerpt }, error, tries);

@@ -14,6 +14,7 @@ import { BatchWays } from "./batches/batch-ways.ts";
 import { checkedTaker, leavesNoTrace } from "./batches/careful-batches.ts";
 import { Calls } from "./calls.ts";
 import { CollectingSink, takesBatches } from "./collect/collecting-sink.ts";
+import { drawSink } from "./draw.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
 import { type FlowTask, makerOf, type Push, type Sink, type TakeBatch } from "./flow-task.ts";
 import { BroadcastJoin } from "./join/broadcast-join.ts";
@@ -175,6 +176,8 @@ export class Flow {
         if (this.#isCareful && join.repeats) return join.joining(next);
         return this.#ways.add(join.joining(next), (it, base) => join.joinBatch(it, base, takeNext));
       }
+      case "draw":
+        return this.#entryOf(drawSink(task, operator.seed, next));
       case "limit":
         return this.#entryOf(this.#limitSink(operator.count, operator, next));
       case "best": {

@@ -13,6 +13,8 @@ import type {
   SortOrder,
 } from "../../../api/dataset/nodes.ts";
 import { AGGREGATES } from "../aggregates/registry.ts";
+import { functionOf } from "../expressions/compile.ts";
+import { constant } from "../expressions/expression.ts";
 import type { NodeOf } from "../logical/plan.ts";
 import { type GraphBuilder, PASSES } from "./graph-builder.ts";
 import { type Call, type Grouping, isFilter, type NamedSide, type Operator } from "./operators.ts";
@@ -38,7 +40,7 @@ export interface Lowerer {
 
 export async function lowerWide(
   lowerer: Lowerer,
-  node: NodeOf<"take" | "sort" | "distinct" | "aggregate" | "groups" | "join">,
+  node: NodeOf<"take" | "sample" | "sort" | "distinct" | "aggregate" | "groups" | "join">,
 ): Promise<Operator> {
   const { builder } = lowerer;
   const { site } = node;
@@ -46,6 +48,11 @@ export async function lowerWide(
   switch (node.kind) {
     case "take":
       return await lowerTake(lowerer, node);
+    case "sample": {
+      const orders = [{ by: functionOf(constant(0)), isDescending: false }];
+      const from = await lowerer.operator(node.parent);
+      return lowerSort(lowerer, from, orders, node.count, { ...origin, seed: node.seed });
+    }
     case "sort": {
       const from = await lowerer.withFields(node.parent, pickersOf(node.orders), site);
       return lowerSort(lowerer, from, node.orders, undefined, origin);
@@ -80,18 +87,21 @@ async function lowerTake(lowerer: Lowerer, node: NodeOf<"take">): Promise<Operat
   return lowerSort(lowerer, first, [], count, { site, calls: callsOf(node) });
 }
 
+/** With a `seed`, the order is random. */
 function lowerSort(
   lowerer: Lowerer,
   from: Operator,
   orders: readonly SortOrder[],
   count: number | undefined,
-  origin: { readonly site: Site; readonly calls?: readonly Call[] },
+  origin: { readonly site: Site; readonly calls?: readonly Call[]; readonly seed?: number },
 ): Operator {
-  const { site } = origin;
-  const { edge, picked } = lowerer.builder.pick(from, pickersOf(orders), {
+  const { site, seed } = origin;
+  let { edge, picked } = lowerer.builder.pick(from, pickersOf(orders), {
     record: "passed",
     site,
   });
+  if (seed !== undefined)
+    edge = { from: lowerer.builder.add({ kind: "draw", seed }, [edge], { site }), reads: PASSES };
   const sorting = { picked, descending: orders.map(({ isDescending }) => isDescending) };
   if (count === undefined || count > BEST_RECORDS_MAX || orders.length === 0) {
     return lowerer.builder.add({ kind: "sort", count, ...sorting }, [edge], origin);

@@ -111,7 +111,14 @@ class Lowering implements Lowerer {
               : { ...(node.kind === "filter" ? PASSES : READS_NONE), functions: [f] };
         const fields =
           node.kind === "calls"
-            ? { kind: node.kind, f, sides, batchRecords: node.batchRecords, settings: node.calls }
+            ? {
+                kind: node.kind,
+                f,
+                sides,
+                batchRecords: node.batchRecords,
+                settings: node.calls,
+                otherwise: node.otherwise,
+              }
             : { kind: node.kind, f, sides, field };
         return builder.add(fields, [{ from, reads }], { ...origin, needs });
       }
@@ -131,6 +138,7 @@ class Lowering implements Lowerer {
         return builder.add({ kind: "concat" }, edges, origin);
       }
       case "take":
+      case "sample":
       case "sort":
       case "distinct":
       case "aggregate":

@@ -93,9 +93,12 @@ type Narrow =
       readonly sides: readonly NamedSide[];
       readonly batchRecords: number | undefined;
       readonly settings: CallSettings;
+      readonly otherwise?: UserFunction | undefined;
     }
   /** Passes on the first records of each task. */
   | { readonly kind: "limit"; readonly count: number }
+  /** Puts a random priority in the place of the first value of each row. */
+  | { readonly kind: "draw"; readonly seed: number }
   /** Passes on those records of each task that sort first. */
   | ({ readonly kind: "best"; readonly count: number } & Sorting)
   /** Gives one record for each task: the shapes that it has seen, for an output's schema. */

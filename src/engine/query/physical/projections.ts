@@ -26,7 +26,7 @@ function ofRow(values: number, record: Projection): Projection {
 
 /** What later steps read of an operator's stored records. */
 export function storedProjection({ used }: WholeGraph, operator: Operator): Projection {
-  if (operator.kind === "write" || operator.kind === "best") return "all";
+  if (/^(write|best|draw)$/.test(operator.kind)) return "all";
   const record = projectionOf(used[operator.id]!);
   const pickers = operator.kind === "map" ? operator.pickers : undefined;
   return pickers ? ofRow(pickers.length, record) : record;

@@ -42,6 +42,8 @@ export interface AttemptEnvironment {
   readonly fetchRun?: FetchRun;
   /** In a run with a cache: the journal of `map`, or of the operator with this id. */
   readonly journalOf?: (name: string) => CallJournal | undefined;
+  /** A call has failed and the task goes on, so its result must not be cached. */
+  readonly onFailedCall?: () => void;
   /** Loads the code that maps batches. Without it, the job gets its records one by one. */
   readonly loadBatches?: () => Promise<
     (

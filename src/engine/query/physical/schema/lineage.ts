@@ -73,6 +73,7 @@ function resultOf(operator: Operator, call: (by: Picker | undefined, at?: Path) 
       if (selects === undefined) return call(f);
       return { kind: "object", parts: selects.map((name) => ({ name, origin: call(name) })) };
     }
+    case "draw":
     case "limit":
     case "best":
     case "repeat":

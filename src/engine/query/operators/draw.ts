@@ -1,0 +1,39 @@
+/**
+ * The priorities of `sample`, which takes the records with the lowest. A priority depends on the
+ * record's position and not on its value, so equal records are drawn independently.
+ *
+ * What always holds: a position follows from the data alone, and a task's cache key covers it.
+ */
+
+import { hashBytes } from "../../../base/bytes/hash.ts";
+import type { FlowTask, Push, Sink } from "./flow-task.ts";
+
+/** Returns the function that gives the priority of each next record of a stream. */
+export function priorities(seed: number, stream = ""): () => number {
+  const bytes = Buffer.from(`${seed} ${stream}`);
+  const start = hashBytes(bytes, 0, bytes.length);
+  let position = 0;
+  return () => {
+    const high = mix(mix(position++) ^ start);
+    return high * 2 ** 20 + (mix(high + start) >>> 12);
+  };
+}
+
+/** The finalizer of MurmurHash3. */
+function mix(value: number): number {
+  let bits = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
+  bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35);
+  return (bits ^ (bits >>> 16)) >>> 0;
+}
+
+export function drawSink({ spec }: FlowTask, seed: number, next: Push): Sink {
+  // A path may differ between machines, but not its last part.
+  const stream =
+    spec.kind === "map"
+      ? spec.split.segments.map(
+          ({ file, start, run }) => run?.records ?? [file.name.split(/[/\\]/).at(-1), start],
+        )
+      : spec.task;
+  const draw = priorities(seed, String(stream));
+  return { check: () => undefined, push: (row) => next([draw(), (row as unknown[])[1]]) };
+}

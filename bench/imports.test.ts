@@ -9,6 +9,8 @@ const PARTS = [
   ...[
     "jobs/",
     "datasets/",
+    "tpch/",
+    "rides/",
     "data/",
     "measure/",
     "suite.ts",

@@ -53,7 +53,7 @@ async function bench(options: Options): Promise<boolean> {
 
   const results: SuiteResult[] = [];
   for (const maker of options.cases.flatMap((name) => CASES[name]!)) {
-    const suite = maker.make({ ...options, data, tools, isPresent });
+    const suite = maker.make({ ...options, root: ROOT, data, tools, isPresent });
     say(`\n${suite.title}: ${suite.input}`);
     const facts = { machine: thisMachine(), startedAt: new Date(), sizeBytes };
     const result = await runSuite(suite, { roster, rounds, scratch: SCRATCH, timeoutMs, say });

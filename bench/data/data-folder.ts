@@ -77,8 +77,8 @@ export class DataFolder {
   }
 
   /** A folder, which `write` fills. */
-  tpch(rows: number, write: (folder: string) => void): string {
-    return this.#once(`tpch-${rows}`, (folder) => {
+  folder(name: string, write: (folder: string) => void): string {
+    return this.#once(name, (folder) => {
       mkdirSync(folder);
       write(folder);
     });

@@ -4,7 +4,7 @@
  * needs it. Users of Sheaf never install it.
  */
 
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import type { Contender, FoundTool, Tool } from "../suite.ts";
 import { compilePeer, installPackage, type PeerFolders } from "./packages.ts";
 
@@ -47,6 +47,11 @@ export class Duckdb implements Tool {
       }),
       output: ({ output }) => [output],
     };
+  }
+
+  /** Runs statements in a folder, without a measurement. */
+  run(cwd: string, sql: readonly string[]): void {
+    execFileSync(process.execPath, [this.#script, String(this.#slots), cwd, ...sql], { cwd });
   }
 
   #install(): FoundTool {

@@ -135,9 +135,9 @@ export class Tpchgen extends PythonPackage {
   protected readonly printVersion =
     "import importlib.metadata as m; print(m.version('tpchgen-cli'))";
 
-  /** Writes the tables that the benchmark needs as Parquet. `rows` are those of lineitem. */
+  /** Writes the tables as Parquet. `rows` are those of lineitem. */
   write(folder: string, rows: number): void {
-    const flags = ["-s", String(rows / TPCH_ROWS), "--tables", "customer,orders,lineitem"];
+    const flags = ["-s", String(rows / TPCH_ROWS)];
     const program = path.join(path.dirname(this.python), "tpchgen-cli");
     execFileSync(program, ["parquet", ...flags], { cwd: folder, stdio: "pipe" });
   }

@@ -15,6 +15,7 @@ import type { SuiteMaker } from "./setting.ts";
 import { sortLines } from "./sort-lines.ts";
 import { sortRecords } from "./sort-records.ts";
 import { startup } from "./startup.ts";
+import { everyday, tpch, windows } from "./untuned.ts";
 import { wordCount } from "./word-count.ts";
 
 /** The suites by the names that `--cases` takes. */
@@ -27,6 +28,9 @@ export const CASES: Readonly<Record<string, readonly SuiteMaker[]>> = {
   ndjson: [ndjsonSum],
   log: [logByRegex],
   datasets: [datasets],
+  tpch: [tpch],
+  everyday: [everyday],
+  windows: [windows],
   startup: [startup],
   cache: [cachedFold, cachedSort, cachedSteps],
   memory: [manyKeys, oneKey],

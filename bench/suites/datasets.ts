@@ -7,7 +7,7 @@ import { DATASET_CASES, type DatasetCase } from "./dataset-cases.ts";
 import type { Setting, SuiteMaker } from "./setting.ts";
 
 /** The rows of `DATASET_CASES` are those for this `--size`. */
-const USUAL_BYTES = 500_000_000;
+export const USUAL_BYTES = 500_000_000;
 
 /** How DuckDB writes each format, and how it is compared. The order of rows never counts. */
 const FORMATS = {
@@ -26,7 +26,7 @@ export const datasets: SuiteMaker = {
     const folders = cases.map(({ data: [tables, usualRows] }) => {
       const rows = Math.round(usualRows * scale);
       return tables === "tpch"
-        ? data.tpch(rows, (folder) => tools.tpchgen.write(folder, rows))
+        ? data.folder(`tpch-tables-${rows}`, (folder) => tools.tpchgen.write(folder, rows))
         : data.publicTables(tables, rows);
     });
     const input = data.words(sizeBytes);
@@ -49,10 +49,12 @@ export const datasets: SuiteMaker = {
   },
 };
 
-function contendersOf(
-  { id, name, format: stated, select, before = [] }: DatasetCase,
+/** `programs` is the folder of the dataset. polars has queries only for those of this suite. */
+export function contendersOf(
+  { id, name, format: stated, select, before = [] }: Omit<DatasetCase, "data">,
   cwd: string,
   { tools: { sheaf, duckdb, polars } }: Setting,
+  programs = "datasets",
 ): Contender[] {
   const format = stated ?? "tsv";
   const { copy, answer } = FORMATS[format];
@@ -66,9 +68,9 @@ function contendersOf(
   ];
   const fileOf = ({ output }: RunFolder) => `${output}.${format}`;
   return [
-    sheaf.contender({ id: "sheaf", label: "Sheaf", job: `../datasets/${id}` }),
+    sheaf.contender({ id: "sheaf", label: "Sheaf", job: `../${programs}/${id}` }),
     duckdb.contender({ id: "duckdb", label: "DuckDB", sql }),
-    polars.query(id),
+    ...(programs === "datasets" ? [polars.query(id)] : []),
   ].map((each) => ({
     ...each,
     id: `${id} ${each.id}`,

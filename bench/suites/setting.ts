@@ -6,6 +6,8 @@ import type { Toolbox } from "../peers/toolbox.ts";
 import type { Suite, Tool } from "../suite.ts";
 
 export interface Setting {
+  /** The folder of the repository. */
+  readonly root: string;
   /** The size of the input, for most suites. */
   readonly sizeBytes: number;
   /** How many threads each contender may use, unless its label says otherwise. */

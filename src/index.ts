@@ -20,6 +20,7 @@ export type {
 export type { By, FieldOf, Key, KeyPart, Order } from "./api/dataset/fields.ts";
 export { type FromOptions, from, resource, withParams } from "./api/dataset/from.ts";
 export type { Fold, Measure, Measures } from "./api/dataset/measures.ts";
+export type { Distance, FrameMeasures, WindowMeasures } from "./api/dataset/windows.ts";
 export { outputs } from "./api/dataset/write.ts";
 export type {
   Output,

@@ -5,7 +5,6 @@
 
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { tableRows } from "../measure/answers.ts";
 import type { Suite } from "../suite.ts";
 import { contendersOf, USUAL_BYTES } from "./datasets.ts";
 import { NO_CONTENDERS, type Setting, type SuiteMaker } from "./setting.ts";

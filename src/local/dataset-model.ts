@@ -16,8 +16,10 @@ import { freezeAll } from "../engine/query/operators/frozen-values.ts";
 import { checkGroupKey } from "../engine/query/operators/groups/groups.ts";
 import { iterableOf, settled } from "../engine/query/operators/narrow.ts";
 import { recordsByKey } from "../engine/query/operators/sides.ts";
+import { checkWindowed } from "../engine/query/operators/window/window.ts";
 import { AttemptContext } from "../engine/task/attempt-context.ts";
 import { grouped, identityOf, isMissing, measured, picker, sorted } from "./model-values.ts";
+import { joinedAsOf, windowed } from "./model-windows.ts";
 
 type NodeOf<Kind> = Extract<DatasetNode, { readonly kind: Kind }>;
 type Results = Map<DatasetNode | SideNode, unknown>;
@@ -143,6 +145,19 @@ export class DatasetModel {
           return this.#copier.copy({ ...key, ...Object.fromEntries(results) }, node.site);
         });
       }
+      case "window": {
+        const { key, orders, measures, site } = node;
+        const records = sorted(await this.shuffled(node.parent), orders);
+        return (key ? groupsOf(records, key).map(([, group]) => group) : [records]).flatMap(
+          (group) => {
+            const columns = measures.map((measure) => windowed(measure, group, orders));
+            return group.map((record, at) => {
+              const results = measures.map(({ name }, index) => [name, columns[index]![at]]);
+              return { ...checkWindowed(record, site), ...Object.fromEntries(results) };
+            });
+          },
+        );
+      }
       case "groups": {
         const { each, site } = node;
         const groups = groupsOf(sorted(await this.shuffled(node.parent), node.orders), node.key);
@@ -234,6 +249,7 @@ function joined(
   left: readonly unknown[],
   right: readonly unknown[],
 ): unknown[] {
+  if (how === "asOfJoin") return joinedAsOf([key, otherKey], left, right);
   const isWhole = (record: unknown) => ![picker(otherKey)(record)].flat().some(isMissing);
   const index = grouped(right.filter(isWhole), picker(otherKey));
   const keys = left.map((record) => identityOf(picker(key)(record)));

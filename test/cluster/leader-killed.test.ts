@@ -3,6 +3,8 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { Command } from "../integration/support/command.ts";
+import { shopParts, writeShopQuery } from "../optimizer/support/shop-query.ts";
+import { partsIn } from "../spark/support/spark-run.ts";
 import { kill } from "./support/cluster-processes.ts";
 import { GatedGraph } from "./support/gated-graph.ts";
 import { GatedJob } from "./support/gated-job.ts";
@@ -47,6 +49,27 @@ test("a dataset loses no ended step if the leader and the workers are killed in 
   expect(ended.stderr).not.toContain("still running");
   await expect.poll(() => graph.notes("opened") - graph.notes("closed")).toBe(lost);
   expect(parts).toEqual(await graph.expected());
+});
+
+test("a new leader makes the same optimized plan", async () => {
+  const cluster = await kept.get(3, { masters: 3, pingTimeout: "10s" });
+  const { folder } = kept;
+  const output = folder.freshOutput();
+  const command = new Command(folder.path, [
+    "run",
+    writeShopQuery(folder),
+    "-o",
+    output,
+    "--masters",
+    cluster.address,
+  ]);
+  await expect.poll(() => folder.has("shop-reached")).toBe(true);
+  await kill((await cluster.leader()).command);
+  const expected = await shopParts(folder);
+  const { code, stderr } = await command.ended();
+  expect(code, stderr).toBe(0);
+  expect(stderr).not.toMatch(/restart/i);
+  expect(partsIn(output)).toEqual(expected);
 });
 
 test("scripts go on if the leader and the workers are killed, and none of them stays", async () => {

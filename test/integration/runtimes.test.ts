@@ -3,6 +3,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
+import { shopParts, writeShopQuery } from "../optimizer/support/shop-query.ts";
+import { partsIn } from "../spark/support/spark-run.ts";
 import { install } from "../support/other-nodes.ts";
 import { Command, SHEAF_PROGRAM, sheaf } from "./support/command.ts";
 import { runFromProgram } from "./support/program.ts";
@@ -44,6 +46,12 @@ describe.skipIf(`${process.platform} ${process.arch}` !== "linux x64")("other ru
     expect(readFileSync(folder.at("other.parquet"))).toEqual(
       readFileSync(folder.at("node.parquet")),
     );
+
+    const optimized = ["run", writeShopQuery(folder), "-q", "-o", "shop"];
+    const expected = await shopParts(folder);
+    const shop = new Command(folder.path, optimized, false, env, program);
+    expect(await shop.ended()).toMatchObject({ code: 0, stderr: "" });
+    expect(partsIn(folder.at("shop"))).toEqual(expected);
 
     const options = { inputs: ["a.csv"], partitions: 1, splitBytes: 16_384 };
     await runFromProgram(folder, WORD_COUNT, { ...options, output: "node" });

@@ -1,5 +1,6 @@
 /**
- * Jobs on a real Spark with two executors. All tests share one application, so they are in one file.
+ * Jobs on a real Spark with two executors. All tests share one application, so they are in one
+ * file.
  */
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -19,6 +20,7 @@ import { foundAt, whole } from "../cluster/support/s3-output.ts";
 import { Command, SHEAF_PROGRAM } from "../integration/support/command.ts";
 import { runFromProgram } from "../integration/support/program.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
+import { shopParts, writeShopQuery } from "../optimizer/support/shop-query.ts";
 import { TestBucket } from "../support/s3/bucket.ts";
 import { whyNoSpark } from "./support/pyspark.ts";
 import { isRunning, type SparkRun } from "./support/spark-run.ts";
@@ -331,6 +333,12 @@ onSpark("a failure of Spark's machines", () => {
 });
 
 onSpark("a dataset on Spark", () => {
+  test("runs an optimized plan", async () => {
+    const job = writeShopQuery(folder);
+    const expected = await shopParts(folder);
+    expect((await spark.run(folder, [job]).succeeded()).parts).toEqual(expected);
+  });
+
   test("has the bytes of a local run, runs branches at once, and closes its resources", async () => {
     const graph = new GatedGraph(folder);
     graph.open();

@@ -12,6 +12,7 @@ import type { RawParams } from "../params.ts";
 import type { JobEvent } from "../results/report.ts";
 import type { By, FieldOf, Flat, Key, KeyPart, Order, SameKey, ValueOf } from "./fields.ts";
 import type { Measure, Measures, Results } from "./measures.ts";
+import type { WindowMeasures } from "./windows.ts";
 import type { Output, WriteOptions } from "./write-options.ts";
 
 /** The second argument of your functions: `count`, and what `using` has named. */
@@ -75,6 +76,10 @@ export interface Groups<K, T, Used> {
   ): Dataset<Flat<Omit<K, keyof M> & Results<M>>>;
   /** One record for each group: the fields of its key, and `count`. */
   count(): Dataset<Flat<Omit<K, "count"> & { count: number }>>;
+  /** Each record, with the results of window functions over its group as further fields. */
+  window<M extends Record<string, Measure<unknown>>>(
+    measures: (of: WindowMeasures<T>) => M,
+  ): Dataset<Flat<Omit<T, keyof M> & Results<M>>>;
   /** Orders the records within each group: a secondary sort. */
   sortBy(...orders: Order<T>[]): Groups<K, T, Used>;
   /** The first records of each group. */
@@ -160,6 +165,10 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   aggregate<M extends Record<string, Measure<unknown>>>(
     measures: (of: Measures<T, undefined>) => M,
   ): Dataset<Flat<Results<M>>>;
+  /** Window functions over the whole dataset, in one task. It keeps the order of the records. */
+  window<M extends Record<string, Measure<unknown>>>(
+    measures: (of: WindowMeasures<T>) => M,
+  ): Dataset<Flat<Omit<T, keyof M> & Results<M>>>;
   /** The first record of each combination of keys; without a key, of each value. */
   distinct(...keys: (By<T, Key> | undefined)[]): Dataset<T>;
   /** Sorts, and keeps the order of equal records. Strings by their UTF-8; missing values last. */
@@ -195,6 +204,21 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
     key: B,
     otherKey: By<U, SameKey<T, B>>,
   ): Dataset<[T | undefined, U | undefined]>;
+  /**
+   * Pairs each record with the latest record of `other` whose key is at or before its own, or with
+   * `undefined`. If the keys are arrays, that applies to the last item, and the others are equal.
+   */
+  asOfJoin<U, const B extends By<T, Key>>(
+    other: Dataset<U>,
+    key: B,
+    otherKey: By<U, SameKey<T, B>>,
+  ): Dataset<[T, U | undefined]>;
+  asOfJoin<U, const B extends By<T, Key>, const Name extends string>(
+    other: Dataset<U>,
+    key: B,
+    otherKey: By<U, SameKey<T, B>>,
+    options: { readonly as: Name },
+  ): Dataset<With<T, Name, U | undefined>>;
   /** The records that have a match, each once. */
   semiJoin<U, const B extends By<T, Key>>(
     other: Dataset<U>,

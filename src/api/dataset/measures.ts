@@ -30,7 +30,7 @@ type Total<V> = V extends Missing ? 0 : V extends bigint ? bigint : V extends nu
 type Present<V> = OrMissing<V, Exclude<V, Missing>>;
 
 /**
- * What `aggregate` hands to its function. As in SQL, `null` and `undefined` are passed over, except
+ * What `aggregate` hands to its function. As in SQL, `null` and `undefined` are skipped, except
  * by `first`, `last`, `list` and `fold`. None is the result where there may be no record at all.
  */
 export interface Measures<T, None = never> {
@@ -130,6 +130,16 @@ function method(kind: MeasureKind): (...given: unknown[]) => MeasureObject {
   };
 }
 
+/** A measure that is shown with the line which called `method`. */
+export function measureOf(
+  method: (...given: never[]) => unknown,
+  node: Omit<MeasureNode, "name" | "site">,
+): MeasureObject {
+  const site = {};
+  rememberDefinition(site, method);
+  return { kind: "measure", node: { ...node, site } };
+}
+
 function checkFold(given: unknown): FoldNode {
   const { start, add, merge, finish = start } = Object(given) as FoldNode;
   if (![start, add, merge, finish].every((f) => typeof f === "function")) {
@@ -144,31 +154,37 @@ export const MEASURE_KINDS: readonly MeasureKind[] = [
   ...(["count", "countDistinct", "sum", "average", "standardDeviation", "quantile"] as const),
   ...(["min", "max", "first", "last", "list", "minBy", "maxBy", "fold"] as const),
 ];
-const OF = Object.freeze(Object.fromEntries(MEASURE_KINDS.map((kind) => [kind, method(kind)])));
+export const OF = Object.freeze(
+  Object.fromEntries(MEASURE_KINDS.map((kind) => [kind, method(kind)])),
+);
 /** The shuffle numbers the measures of a group in one byte. */
 const MEASURES_MAX = 250;
 
-/** Calls the function that `aggregate` was given. @throws SheafError `JOB_INVALID`. */
-export function measuresOf(describe: unknown): MeasureNode[] {
+/** Calls the function that describes measures. @throws SheafError `JOB_INVALID`. */
+export function measuresOf(
+  describe: unknown,
+  call = "aggregate()",
+  of: object = OF,
+): MeasureNode[] {
   const example = "(of) => ({ orders: of.count() })";
   if (typeof describe !== "function") {
-    throw wrongArgument("aggregate()", `a function such as ${example}`, describe);
+    throw wrongArgument(call, `a function such as ${example}`, describe);
   }
-  const described: unknown = describe(OF);
+  const described: unknown = describe(of);
   if (typeof described !== "object" || described === null || isMeasure(described)) {
     const wanted = `a function that returns an object of measures, such as ${example}`;
-    throw wrongArgument("aggregate()", wanted, isMeasure(described) ? "one measure" : described);
+    throw wrongArgument(call, wanted, isMeasure(described) ? "one measure" : described);
   }
   const entries = Object.entries(described);
   if (entries.length > MEASURES_MAX) {
-    throw wrongArgument("aggregate()", `at most ${MEASURES_MAX} measures`, entries.length);
+    throw wrongArgument(call, `at most ${MEASURES_MAX} measures`, entries.length);
   }
   return entries.map(([name, measure]) => {
     if (isMeasure(measure)) return { name, ...measure.node };
     const wanted =
       `a measure for ${show(name)}, such as of.sum("amount"). To compute with measures, add a ` +
       "map() after it. It was given";
-    throw wrongArgument("aggregate()", wanted, measure, "");
+    throw wrongArgument(call, wanted, measure, "");
   });
 }
 

@@ -31,6 +31,7 @@ import type {
   Site,
   SortOrder,
 } from "./nodes.ts";
+import { windowMeasuresOf } from "./windows.ts";
 import { writtenOf } from "./write.ts";
 
 const NO_SIDES: Sides = new Map();
@@ -176,6 +177,14 @@ export class DatasetObject {
     return datasetOf(this.aggregate, { kind: "aggregate", key: undefined, ...fields });
   }
 
+  window(describe: unknown): DatasetObject {
+    checkMethodArity("window()", arguments, 1);
+    const { node } = this;
+    const { parent, orders } = node.kind === "sort" ? node : { parent: node, orders: [] };
+    const measures = windowMeasuresOf(describe, orders);
+    return datasetOf(this.window, { kind: "window", parent, key: undefined, orders, measures });
+  }
+
   distinct(...given: unknown[]): DatasetObject {
     const by = given.filter((key) => key !== undefined).map((key) => checkBy("distinct()", key));
     return datasetOf(this.distinct, { kind: "distinct", parent: this.node, by });
@@ -205,9 +214,13 @@ export class DatasetObject {
     return datasetOf(this.antiJoin, this.#joined("antiJoin", given));
   }
 
+  asOfJoin(...given: unknown[]): DatasetObject {
+    return datasetOf(this.asOfJoin, this.#joined("asOfJoin", given));
+  }
+
   #joined(how: JoinKind, [other, ...keys]: readonly unknown[]): NodeFields {
     const call = `${how}()`;
-    checkMethodArity(call, [other, ...keys], how === "join" || how === "leftJoin" ? 4 : 3);
+    checkMethodArity(call, [other, ...keys], /^(join|leftJoin|asOfJoin)$/.test(how) ? 4 : 3);
     const right = nodeOf(call, other);
     if (keys.length < 2) {
       throw jobInvalid(
@@ -290,6 +303,12 @@ class GroupsObject {
     checkMethodArity("count()", arguments, 0);
     const measures = counting(siteOf(this.count));
     return datasetOf(this.count, { kind: "aggregate", ...this.#fields, measures });
+  }
+
+  window(describe: unknown): DatasetObject {
+    checkMethodArity("window()", arguments, 1);
+    const measures = windowMeasuresOf(describe, this.#fields.orders);
+    return datasetOf(this.window, { kind: "window", ...this.#fields, measures });
   }
 
   sortBy(...given: unknown[]): GroupsObject {

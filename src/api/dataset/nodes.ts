@@ -44,6 +44,17 @@ export interface FoldNode {
   readonly finish?: (state: unknown) => unknown;
 }
 
+/** The rows of its group that a window's measure covers. A rank counts its own way. */
+export type Frame =
+  | "running"
+  | "rows"
+  | "range"
+  | "duration"
+  | "lag"
+  | "lead"
+  | "rank"
+  | "denseRank";
+
 export interface MeasureNode {
   readonly name: string;
   readonly kind: MeasureKind;
@@ -53,6 +64,9 @@ export interface MeasureNode {
   /** For `minBy` and `maxBy`: what is compared. */
   readonly key?: Picker;
   readonly fold?: FoldNode;
+  /** In a window; without it, the whole group. A duration is in milliseconds. */
+  readonly frame?: Frame;
+  readonly distance?: number;
   readonly site: Site;
 }
 
@@ -62,7 +76,7 @@ export interface GroupKey {
   readonly site: Site;
 }
 
-export type JoinKind = "join" | "leftJoin" | "fullJoin" | "semiJoin" | "antiJoin";
+export type JoinKind = "join" | "leftJoin" | "fullJoin" | "semiJoin" | "antiJoin" | "asOfJoin";
 
 export type SideNode =
   | { readonly kind: "array"; readonly of: DatasetNode; readonly site: Site }
@@ -109,6 +123,13 @@ type Unary = { readonly parent: DatasetNode } & (
       readonly measures: readonly MeasureNode[];
       /** The order within a group, which `first`, `last` and `list` see. */
       readonly orders: readonly SortOrder[];
+    }
+  /** In the logical plan it gives pairs of a record and its results, which a map merges. */
+  | {
+      readonly kind: "window";
+      readonly key: GroupKey | undefined;
+      readonly orders: readonly SortOrder[];
+      readonly measures: readonly MeasureNode[];
     }
   | {
       readonly kind: "groups";

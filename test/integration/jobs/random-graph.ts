@@ -22,7 +22,17 @@ export const KINDS = [
   ...["map", "flatMap", "filter", "filterByName", "select", "mapAsync", "mapBatches", "types"],
   ...["concat", "take", "top", "sort", "distinct", "distinctBy", "count", "measures", "total"],
   ...["inOrder", "groupTake", "groupFlatMap", "array", "map side", "repeat", "repeatWhile"],
-  ...["join", "leftJoin", "fullJoin", "semiJoin", "antiJoin"],
+  ...[
+    "join",
+    "leftJoin",
+    "fullJoin",
+    "semiJoin",
+    "antiJoin",
+    "asOfJoin",
+    "named",
+    "window",
+    "sample",
+  ],
 ] as const;
 
 /** A call on the datasets with the indices `a` and `b`, counted back from the latest. */
@@ -197,6 +207,35 @@ function called({ kind, n }: Call, a: Rows, b: Rows): Rows {
             let seen = 0;
             for (const { k } of group) if (seen++ <= n) yield { j, k, v: seen };
           }),
+      );
+    case "window":
+      return inAnyOrder(
+        few(a)
+          .groupBy("k")
+          .sortBy("v")
+          .window((of) => ({
+            j: of.rank(),
+            extra: of.preceding({ rows: n }).sum("v"),
+            v: of.lead("v"),
+          })),
+      );
+    case "asOfJoin":
+      return inAnyOrder(
+        rows.asOfJoin(
+          few(b),
+          (row) => [row.k, row.v],
+          (row) => [row.k, row.v],
+          { as: "extra" },
+        ),
+      );
+    case "named":
+      return inAnyOrder(few(a).leftJoin(few(b), "k", "k", { as: "extra" }));
+    case "sample":
+      return inOrder(
+        rows
+          .sample(n)
+          .count()
+          .map(({ count }) => ({ v: count })),
       );
     case "array":
       return keep(

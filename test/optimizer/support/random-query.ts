@@ -148,6 +148,9 @@ export function randomQuery(below: (count: number) => number): string {
     const same = (call: string) => ({ ...query, code: query.code + call });
     const rare = [
       () => same(".distinct()"),
+      () =>
+        flat(`${table().code}.groupBy("k").window((of) => ({ n: of.sum("n") }))`, "k", "n", "s"),
+      () => flat(`${table().code}.asOfJoin(a, "k", "id", { as: "o" })`, "k", "o?.n", "s"),
       () => same(`.concat(${filter(query).code})`),
       () => same(".sortBy((r) => JSON.stringify(r)).map((r) => r).take(20)"),
       () => ({

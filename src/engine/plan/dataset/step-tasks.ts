@@ -126,7 +126,7 @@ export function tasksOf(
 function isOneGroup(operator: Operator): boolean {
   return operator.kind === "sort"
     ? operator.count !== undefined
-    : operator.kind === "aggregate" && operator.grouping === undefined;
+    : "grouping" in operator && operator.grouping === undefined;
 }
 
 /** `free` is set if the splits may suit the slots. Otherwise there are about `count`. */
@@ -156,7 +156,7 @@ function splitsOfInput(
 function folds(operator: Operator): boolean {
   if (operator.kind === "groups")
     return typeof operator.each === "number" && operator.each <= BEST_MAX;
-  if (operator.kind !== "aggregate") return isOneGroup(operator);
+  if (operator.kind !== "aggregate") return operator.kind === "sort" && isOneGroup(operator);
   return operator.measures.every(({ kind }) => AGGREGATES[kind].shuffles !== "inOrder");
 }
 

@@ -55,6 +55,8 @@ export interface Accumulator {
   add(group: number, value: unknown): void;
   /** As `add`, for each of these rows and its group. False if it needs them one by one. */
   addColumn?(groups: Int32Array, column: Column, rows: Int32Array): boolean;
+  /** For a moving window: takes a value out of group 0 again. False if that would not be exact. */
+  remove?(value: unknown): boolean;
   write(group: number, to: StateWriter): void;
   /** Reads a state, and adds it to that of group 0. */
   merge(from: StateReader): void;

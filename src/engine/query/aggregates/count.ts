@@ -40,6 +40,11 @@ class Count implements Accumulator {
     if (value || this.#measure.by === undefined) this.#counts[group]!++;
   }
 
+  remove(value: unknown): boolean {
+    if (value || this.#measure.by === undefined) this.#counts[0]!--;
+    return true;
+  }
+
   write(group: number, to: StateWriter): void {
     to.number(this.#counts[group]!);
   }

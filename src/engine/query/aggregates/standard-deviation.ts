@@ -34,6 +34,12 @@ class StandardDeviation extends Moments {
     if (number !== undefined) this.#squares.addProduct(2 * group, number, number);
   }
 
+  override remove(value: unknown): boolean {
+    const number = numberOf(value, this.measure);
+    if (number !== undefined) this.#squares.addProduct(0, -number, number);
+    return super.remove(number);
+  }
+
   override write(group: number, to: StateWriter): void {
     super.write(group, to);
     this.#squares.write(2 * group, to);

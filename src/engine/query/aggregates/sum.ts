@@ -26,6 +26,8 @@ const ROUNDED =
 class Sum extends Moments {
   /** By group: the sum of its bigints and decimals. A state that has one has a negative count. */
   readonly #exact = new Map<number, Exact>();
+  /** How many such addends there are. Without any, the sum is a number. */
+  #exactCount = 0;
   readonly #factor: number;
   readonly #onRounded: () => void;
 
@@ -41,12 +43,21 @@ class Sum extends Moments {
 
   override start(group: number): void {
     if (group === 0 && this.#exact.size > 0) this.#exact.clear();
+    this.#exactCount = 0;
     super.start(group);
   }
 
   override add(group: number, value: unknown): void {
-    if (typeof value === "number" || !isExact(value)) super.add(group, value);
-    else this.#exact.set(group, plus(this.#exact.get(group), value, this.measure.scale));
+    if (typeof value === "number" || !isExact(value)) return super.add(group, value);
+    this.#exactCount++;
+    this.#exact.set(group, plus(this.#exact.get(group), value, this.measure.scale));
+  }
+
+  override remove(value: unknown): boolean {
+    if (typeof value === "number" || !isExact(value)) return super.remove(value);
+    const negated = typeof value === "bigint" ? -value : value.times(-1);
+    this.#exact.set(0, plus(this.#exact.get(0), negated, this.measure.scale));
+    return --this.#exactCount > 0;
   }
 
   override write(group: number, to: StateWriter): void {

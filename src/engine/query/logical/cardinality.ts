@@ -84,6 +84,7 @@ export class Cardinality {
 
   #joined(join: NodeOf<"join">): number {
     const { how, left, right } = join;
+    if (how === "asOfJoin") return this.rowsOf(left);
     const [rows, others] = [this.#unfiltered(left, right), this.#unfiltered(right, left)];
     const matches = others / this.keysOf(join);
     if (how === "join") return rows * matches;

@@ -65,16 +65,17 @@ function wordsOf(node: PlanNode, properties: Properties): (string | undefined)[]
         node.isRuntimeFilter ? "runtime filter" : node.how,
         `on ${evaluated()} = ${evaluated(1)}`,
       ];
+    case "window":
     case "aggregate": {
       const text = (by: Picker | undefined) =>
         by ? shown(properties.picked(by, node.parent)) : "";
       const measures = node.measures
         .map(
-          ({ kind, by, key }) =>
-            `${kind}(${(key === undefined ? [by] : [by, key]).map(text).join(", ")})`,
+          ({ kind, frame, by, key }) =>
+            `${frame ? `${frame} ` : ""}${kind}(${(key === undefined ? [by] : [by, key]).map(text).join(", ")})`,
         )
         .join(", ");
-      return ["aggregate", measures, node.key && `by ${[node.key.by].flat().map(text).join(", ")}`];
+      return [node.kind, measures, node.key && `by ${[node.key.by].flat().map(text).join(", ")}`];
     }
     case "groups":
       return [node.method, "in groups by", evaluated().join(", ")];

@@ -119,6 +119,11 @@ export class Properties {
         return this.#joined(node);
       case "aggregate":
         return this.#aggregated(node);
+      case "window":
+        return {
+          kind: "tuple",
+          items: [this.#passed(node), this.#aggregated({ ...node, key: undefined })],
+        };
       default:
         return ANY;
     }
@@ -142,7 +147,7 @@ export class Properties {
     return { kind: "tuple", items };
   }
 
-  #aggregated(node: NodeOf<"aggregate">): ValueType {
+  #aggregated(node: NodeOf<"aggregate" | "window">): ValueType {
     const [{ key, measures, parent }, input] = [node, this.#passed(node)];
     const keys = typeOf(this.keyOf(key?.by ?? [], parent), input);
     if (keys.kind !== "object" || hasHiddenCode(node)) return DATA;

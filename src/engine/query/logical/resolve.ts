@@ -68,10 +68,11 @@ export async function resolvePlan(exported: object, given: RawParams): Promise<L
   return { outputs, params };
 }
 
-/** A named join is a join and a projection, so that no rule or operator needs to know it. */
+/** A window and a named join give pairs, which a projection merges. Rules see through that. */
 function withPairs(node: PlanNode): PlanNode {
-  if (!("left" in node) || node.as === undefined) return node;
-  const parts = [{ value: field(INPUT, "0") }, { name: node.as, value: field(INPUT, "1") }];
-  const [parent, f] = [{ ...node, as: undefined }, functionOf({ kind: "object", parts })];
-  return { kind: "map", method: "", site: node.site, parent, f, sides: new Map() };
+  const name = node.kind === "join" ? node.as : undefined;
+  if (name === undefined && node.kind !== "window") return node;
+  const parts = [{ value: field(INPUT, "0") }, { ...(name && { name }), value: field(INPUT, "1") }];
+  const f = functionOf({ kind: "object", parts });
+  return { kind: "map", method: "", site: node.site, parent: node, f, sides: new Map() };
 }

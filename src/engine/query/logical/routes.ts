@@ -42,6 +42,11 @@ export function routesOf(node: PlanNode, of: Expression, properties: Properties)
       const isKey = (name: string | undefined) => node.measures.every((it) => it.name !== name);
       return readsOnly(key.parts.map(({ name }) => name).filter(isKey)) ? via(0, key) : [];
     }
+    case "window": {
+      const keys: readonly unknown[] = [node.key?.by ?? []].flat();
+      const readsKeys = pathsOf(of).every(([item, name]) => item === "0" && keys.includes(name));
+      return readsKeys ? via(0, { kind: "array", args: [INPUT] }) : [];
+    }
     case "join": {
       if (node.how === "semiJoin" || node.how === "antiJoin") return via(0);
       const port = [0, 1].find((side) => readsOnly([String(side)]));
@@ -54,7 +59,7 @@ export function routesOf(node: PlanNode, of: Expression, properties: Properties)
 
 /** Whether an outer join gives `undefined` for this input where it has no match. */
 export function isPadded(node: PlanNode, port: number): boolean {
-  return node.kind === "join" && (node.how === "fullJoin" || (node.how === "leftJoin" && port > 0));
+  return node.kind === "join" && (node.how === "fullJoin" || (node.how !== "join" && port > 0));
 }
 
 /** The values that a join compares: its keys, or the items of keys that are both array literals. */

@@ -8,12 +8,14 @@ import { aggregateSink } from "./aggregate/partial-batches.ts";
 import { distinctSink } from "./distinct/distinct.ts";
 import type { FlowTask, Sink } from "./flow-task.ts";
 import { groupReducer, groupSink } from "./groups/groups.ts";
+import { asOfReducer, asOfSink } from "./join/as-of-join.ts";
 import { shuffleJoinReducer } from "./join/shuffle-join.ts";
 import { shuffleJoinSink } from "./join/shuffle-join-sink.ts";
 import { projected } from "./outputs.ts";
 import type { ChannelReducer } from "./shuffle/channel.ts";
 import { ChannelWriter, type ShuffleOutput } from "./shuffle/shuffle-writer.ts";
 import { firstRecords, sortSink } from "./sort/sort.ts";
+import { windowReducer, windowSink } from "./window/window.ts";
 
 export function channelSink(
   task: FlowTask,
@@ -32,8 +34,15 @@ export function channelSink(
       return projecting(distinctSink(task, operator, writer));
     case "sort":
       return projecting(sortSink(task, operator, writer));
+    case "window":
+      return projecting(windowSink(task, operator, writer));
     case "join":
-      return shuffleJoinSink(task, operator, port, writer);
+      return (operator.how === "asOfJoin" ? asOfSink : shuffleJoinSink)(
+        task,
+        operator,
+        port,
+        writer,
+      );
     default:
       throw new AssertionError("only a wide operator has a channel");
   }
@@ -49,8 +58,12 @@ export async function channelReducer(task: FlowTask, operator: Operator): Promis
       return firstRecords(1);
     case "sort":
       return firstRecords(operator.count ?? Number.POSITIVE_INFINITY);
+    case "window":
+      return windowReducer(task, operator);
     case "join":
-      return shuffleJoinReducer(task, operator);
+      return operator.how === "asOfJoin"
+        ? asOfReducer(operator)
+        : shuffleJoinReducer(task, operator);
     default:
       throw new AssertionError("only a wide operator has a channel");
   }

@@ -101,7 +101,8 @@ export function usedFields(
       operator.kind === "repeat" ? [...operator.needs, operator.after] : operator.needs;
     for (const { id } of stored) used[id] = "kept";
     const wanted = used[operator.id]!;
-    const makesPairs = operator.kind === "join" && !isFilter(operator.how);
+    const makesPairs =
+      operator.kind === "join" ? !isFilter(operator.how) : operator.kind === "window";
     const mapped = operator.kind === "map" ? expressions.get(operator.f) : undefined;
     for (const [port, { id }] of operator.parents.entries()) {
       const { fields, others, functions = [] } = operator.reads[port]!;

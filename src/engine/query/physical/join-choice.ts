@@ -112,7 +112,7 @@ export class SizeGuesses {
 
   choose({ how, parents, isRuntimeFilter }: OperatorOf<"join">): JoinChoice {
     if (isRuntimeFilter) return { kind: "broadcast", side: 1 };
-    if (how === "fullJoin") return { kind: "shuffle" };
+    if (how === "fullJoin" || how === "asOfJoin") return { kind: "shuffle" };
     const [left, right] = ([0, 1] as const).map((side) => {
       const guess = this.of(parents[side]!);
       const weight = Math.max(guess.records, guess.bytes / WIDE_RECORD_BYTES);

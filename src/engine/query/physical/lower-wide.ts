@@ -40,7 +40,9 @@ export interface Lowerer {
 
 export async function lowerWide(
   lowerer: Lowerer,
-  node: NodeOf<"take" | "sample" | "sort" | "distinct" | "aggregate" | "groups" | "join">,
+  node: NodeOf<
+    "take" | "sample" | "sort" | "distinct" | "aggregate" | "window" | "groups" | "join"
+  >,
 ): Promise<Operator> {
   const { builder } = lowerer;
   const { site } = node;
@@ -68,6 +70,8 @@ export async function lowerWide(
     }
     case "aggregate":
       return await lowerAggregate(lowerer, node);
+    case "window":
+      return await lowerWindow(lowerer, node);
     case "groups":
       return await lowerGroups(lowerer, node);
     case "join":
@@ -142,6 +146,26 @@ async function lowerAggregate(lowerer: Lowerer, node: NodeOf<"aggregate">): Prom
     measures,
   } as const;
   return lowerer.builder.add(aggregate, [edge], { site, calls: groupCalls(key, node) });
+}
+
+async function lowerWindow(lowerer: Lowerer, node: NodeOf<"window">): Promise<Operator> {
+  const { key, orders, measures, site } = node;
+  const pickers = [
+    ...(key ? keyPickersOf(key) : []),
+    ...pickersOf(orders),
+    ...measures.map(({ by }) => by),
+  ];
+  const from = await lowerer.withFields(node.parent, pickers, site);
+  const { edge, picked } = lowerer.builder.pick(from, pickers, { record: "passed", site });
+  const descending = orders.map(({ isDescending }) => isDescending);
+  const fields = {
+    kind: "window",
+    grouping: key && groupingOf(key),
+    measures,
+    picked,
+    descending,
+  } as const;
+  return lowerer.builder.add(fields, [edge], { site, calls: groupCalls(key, node) });
 }
 
 async function lowerGroups(lowerer: Lowerer, node: NodeOf<"groups">): Promise<Operator> {

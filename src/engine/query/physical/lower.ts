@@ -142,6 +142,7 @@ class Lowering implements Lowerer {
       case "sort":
       case "distinct":
       case "aggregate":
+      case "window":
       case "groups":
       case "join":
         return await lowerWide(this, node);

@@ -128,6 +128,12 @@ type Wide =
       readonly each: UserFunction | number;
       readonly sides: readonly NamedSide[];
     } & Sorting)
+  /** `picked` has the key, the orders, and a value for each measure. It gives pairs. */
+  | ({
+      readonly kind: "window";
+      readonly grouping: Grouping | undefined;
+      readonly measures: readonly (MeasureNode & Typing)[];
+    } & Sorting)
   | { readonly kind: "distinct"; readonly picked: Picked }
   /** With a `count`, only that many records are passed on, by one reduce task. */
   | ({ readonly kind: "sort"; readonly count: number | undefined } & Sorting)
@@ -239,7 +245,13 @@ export interface Graph {
 /** A map task keeps up to so many records of each group. With more, sending all costs less. */
 export const BEST_MAX = 16;
 
-const WIDE: ReadonlySet<Operator["kind"]> = new Set(["aggregate", "groups", "distinct", "sort"]);
+const WIDE: ReadonlySet<Operator["kind"]> = new Set([
+  "aggregate",
+  "groups",
+  "distinct",
+  "sort",
+  "window",
+]);
 
 /** Whether an operator always needs a shuffle. */
 export function isWide({ kind }: Operator): boolean {

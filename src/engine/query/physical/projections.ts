@@ -49,7 +49,12 @@ export function shuffleProjection({ used }: WholeGraph, operator: Operator): Pro
   if (!("picked" in operator) || operator.kind === "join") return "all";
   if (operator.reads[0]!.others !== "passed") return "all";
   const { fields, recordIndex } = operator.picked;
-  if (recordIndex !== undefined) return ofRow(recordIndex, projectionOf(used[operator.id]!));
+  const result = used[operator.id]!;
+  const record =
+    operator.kind === "window" && typeof result === "object"
+      ? (result.get("0") ?? NO_USES)
+      : result;
+  if (recordIndex !== undefined) return ofRow(recordIndex, projectionOf(record));
   const keys = fields.map((name) => (name === undefined ? NO_USES : useAt([name], "kept")));
-  return projectionOf(keys.reduce<FieldUse | undefined>(bothUses, used[operator.id])!);
+  return projectionOf(keys.reduce<FieldUse | undefined>(bothUses, record)!);
 }

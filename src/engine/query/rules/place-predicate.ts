@@ -60,7 +60,7 @@ export function pushedBelow(
     if (how === undefined) return undefined;
     node = { ...node, how };
   }
-  const hasKeys = /^(aggregate|distinct|groups)$/.test(node.kind);
+  const hasKeys = /^(aggregate|distinct|groups|window)$/.test(node.kind);
   if (hasKeys && !treatsKeysAlike(predicate.expression, properties.typeOf(node))) return undefined;
   const inputs = new Map<number, PlanNode>();
   for (const route of routes) {

@@ -25,7 +25,14 @@ const PASSED_SHARE_MAX = 0.5;
 const SAVED_ROWS_MIN = 100_000;
 
 /** The sides whose keys may filter the other side. */
-const PRODUCERS = { join: [1, 0], semiJoin: [1, 0], leftJoin: [0], antiJoin: [0], fullJoin: [] };
+const PRODUCERS = {
+  join: [1, 0],
+  semiJoin: [1, 0],
+  leftJoin: [0],
+  antiJoin: [0],
+  fullJoin: [],
+  asOfJoin: [],
+};
 
 const AS_FILTER = { how: "semiJoin", method: "", isRuntimeFilter: true } as const;
 
@@ -84,7 +91,7 @@ function isScalar(key: Expression, input: PlanNode, { properties }: RuleContext)
 function storedRows(node: PlanNode, port: number, { cardinality }: RuleContext): number {
   const rows = inputsOf(node).map((input) => cardinality.rowsOf(input));
   if (node.kind !== "join")
-    return /^(aggregate|distinct|groups|sort)$/.test(node.kind) ? rows[0]! : 0;
+    return /^(aggregate|distinct|groups|sort|window)$/.test(node.kind) ? rows[0]! : 0;
   const build = node.how === "join" && rows[0]! < rows[1]! ? 0 : 1;
   const isShuffled = !node.isRuntimeFilter && rows[build]! > BROADCAST_RECORDS_MAX;
   return port === build || isShuffled ? rows[port]! : 0;

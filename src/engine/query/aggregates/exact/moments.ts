@@ -43,6 +43,14 @@ export abstract class Moments implements Accumulator {
     this.sums.add(2 * group, number);
   }
 
+  remove(value: unknown): boolean {
+    const number = numberOf(value, this.measure);
+    if (number === undefined) return true;
+    this.counts[0]!--;
+    this.sums.add(0, -number);
+    return Number.isFinite(number * number);
+  }
+
   write(group: number, to: StateWriter): void {
     to.number(this.counts[group]!);
     this.sums.write(2 * group, to);

@@ -49,7 +49,10 @@ export function inputGettersOf(operator: Aggregate): Getter[] {
   return inputsOf(operator, operator.picked.values, (a, b) => (row) => [a(row), b(row)]);
 }
 
-export function accumulatorsOf(task: FlowTask, { id, measures }: Aggregate): Accumulator[] {
+export function accumulatorsOf(
+  task: FlowTask,
+  { id, measures }: Pick<Aggregate, "id" | "measures">,
+): Accumulator[] {
   const [{ directory, fileName }, copier] = [task.spec, new RecordCopier()];
   return measures.map((measure, index) => {
     const { kind, site, order } = measure;

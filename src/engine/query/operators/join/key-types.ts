@@ -15,7 +15,7 @@ export const KEY_TYPE = {
   array: 16,
   empty: 32,
 } as const;
-const EMPTY = KEY_TYPE.empty;
+export const EMPTY = KEY_TYPE.empty;
 
 export function typesOfKey(key: unknown): number {
   if (typeof key === "string") return KEY_TYPE.string | (key === "" ? EMPTY : 0);

@@ -105,10 +105,15 @@ export class ShuffleGroups {
   next(): boolean {
     const { source } = this;
     if (!source.next()) return false;
-    this.#progress.showAlive();
-    this.value.reset(source.valueBytes, source.valueStart, source.valueEnd);
-    this.#decoder = this.#decoders[readNumber(this.value)];
+    this.reset(source.valueBytes, source.valueStart, source.valueEnd);
     return true;
+  }
+
+  /** Makes a value the current one. It may be a copy of an earlier one. */
+  reset(bytes: Buffer, start: number, end: number): void {
+    this.#progress.showAlive();
+    this.value.reset(bytes, start, end);
+    this.#decoder = this.#decoders[readNumber(this.value)];
   }
 
   /** Decodes the next thing in the current value. */

@@ -41,6 +41,15 @@ export function castsOf(operator: Operator, schemas: Schemas, isFinal: boolean):
     return fields.map((name) => (name === undefined ? UNKNOWN : memberOf(row, name)));
   });
   if (operator.kind === "aggregate") return measureCasts(operator, types, isFinal);
+  if (operator.kind === "window") {
+    const casts = measureCasts(operator, types, false);
+    const end = types.length - operator.measures.length;
+    const isOrder = (at: number) => at < end && at >= end - operator.descending.length;
+    return {
+      ...casts,
+      values: casts.values.map((it, at) => (isOrder(at) ? orderCast(types[at]!) : it)),
+    };
+  }
   const values =
     operator.kind === "join"
       ? [joinCast(operator, types[0]!, others[0]!)]
@@ -72,6 +81,7 @@ function joinCast(join: OperatorOf<"join">, left: DataType, right: DataType): Ca
     return tupleCast(left.items.map((it, at) => joinCast(join, it, right.items[at] ?? UNKNOWN)));
   const wide = [left, right].find(isWideDecimal);
   if (wide !== undefined) return orderCast(wide);
+  if (join.how === "asOfJoin" && orderCast(left) && orderCast(right)) return orderCast(left);
   const [one, other] = [left, right].map(
     (it) => isScalar(it) && !it.isTentative && scalarOf(it).family,
   );
@@ -92,7 +102,7 @@ export function keyNames({ keys }: OperatorOf<"join">): string[] {
 }
 
 function measureCasts(
-  operator: OperatorOf<"aggregate">,
+  operator: OperatorOf<"aggregate" | "window">,
   types: readonly DataType[],
   isFinal: boolean,
 ): Casts {
@@ -124,7 +134,7 @@ export function withCasts(operator: Operator, { values: casts, measures }: Casts
   };
   if (operator.kind === "join")
     return { ...operator, picked: [cast(operator.picked[0]), cast(operator.picked[1])] };
-  if (operator.kind !== "aggregate")
+  if (!("measures" in operator))
     return "picked" in operator ? { ...operator, picked: cast(operator.picked) } : operator;
   const typed = operator.measures.map((measure, index) => ({ ...measure, ...measures?.[index] }));
   return { ...operator, picked: cast(operator.picked), measures: typed };

@@ -95,6 +95,11 @@ function resultOf(operator: Operator, call: (by: Picker | undefined, at?: Path) 
       ];
       return isFilter(how) ? left : { kind: "tuple", items };
     }
+    case "window":
+      return {
+        kind: "tuple",
+        items: [recordOf(operator.picked, "0"), aggregated({ ...operator, grouping: undefined })],
+      };
     case "aggregate":
       return aggregated(operator);
     default:
@@ -106,7 +111,7 @@ function recordOf({ recordIndex }: Picked, port: string): Origin {
   return recordIndex === undefined ? input(port) : input(port, String(recordIndex));
 }
 
-function aggregated({ grouping, measures, picked }: OperatorOf<"aggregate">): Origin {
+function aggregated({ grouping, measures, picked }: OperatorOf<"aggregate" | "window">): Origin {
   const values = picked.fields.map((field) => (field === undefined ? MISSING : input("0", field)));
   const inputs = values.splice(values.length - measures.length);
   const keys = values

@@ -1,0 +1,89 @@
+/**
+ * `asOfJoin`: both sides are sorted together by the last part of their keys, right records first.
+ * Each left record then matches the latest right one, which is all that a task keeps.
+ *
+ *     key     [the other parts][last part][side]
+ *     value   [the type of the last part, and the side][record]
+ */
+
+import { valueAt } from "../../../../api/batch.ts";
+import type { OperatorOf } from "../../physical/operators.ts";
+import { joinProjection } from "../../physical/projections.ts";
+import { keyNames } from "../../physical/schema/casts.ts";
+import { fieldsOf, listOf, presentRows } from "../batches/columns.ts";
+import { orderedKeyParts, valueParts } from "../batches/row-parts.ts";
+import { writeOrderedKey } from "../encoding/keys.ts";
+import { type FlowTask, makerOf, refusedAt, type Sink } from "../flow-task.ts";
+import { BatchedSends } from "../shuffle/batched-sends.ts";
+import { type ChannelReducer, sendingSink } from "../shuffle/channel.ts";
+import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
+import { Projector } from "../vectors/projector.ts";
+import { ResultBatches } from "../vectors/result-batches.ts";
+import { EMPTY, typesOfKey } from "./key-types.ts";
+
+type Join = OperatorOf<"join">;
+
+/** The tag of a left record whose key has a missing part. */
+const UNMATCHED = 0;
+
+export function asOfSink(task: FlowTask, join: Join, port: number, writer: ChannelWriter): Sink {
+  const [picked, maker] = [join.picked[port]!, makerOf(join.parents[port]!)];
+  const projector = new Projector(joinProjection(task.graph, join, port));
+  const [sends, counters] = [BatchedSends.of(task, writer), task.context.task];
+  const tagOf = (last: unknown) => ((typesOfKey(last) & ~EMPTY) << 1) | port;
+  const write = (row: unknown, isCheck: boolean): boolean => {
+    const key = picked.values[0]!(row);
+    const parts: unknown[] = Array.isArray(key) ? key : [key];
+    let isWhole = true;
+    for (const part of parts.slice(0, -1))
+      isWhole = writeOrderedKey(writer.key, part, join.site) && isWhole;
+    writer.endGroup();
+    isWhole = writeOrderedKey(writer.key, parts.at(-1), join.site) && isWhole;
+    writer.key.writeByte(1 - port);
+    writer.value.writeByte(isWhole ? tagOf(parts.at(-1)) : UNMATCHED);
+    if (!isCheck) counters.JOIN_INPUT_RECORDS++;
+    if (!isWhole && port === 1) return false;
+    writer.encoder.write(writer.value, projector.value(picked.record(row)), maker);
+    return true;
+  };
+  return sendingSink(writer, picked, write, ({ values, record }, rows) => {
+    const list = fieldsOf(values[0]!);
+    const parts = list?.isList ? list.columns : values;
+    const isPlain = parts.length > 0 && parts.every(({ kind }) => kind !== "values");
+    if (!isPlain || presentRows(values[0]!, rows).length < rows.length) return false;
+    const tag = Uint8Array.of(tagOf(valueAt(parts.at(-1)!, rows[0]!)));
+    const isSent = sends?.send(rows, {
+      group: parts.slice(0, -1).flatMap((column) => orderedKeyParts(column, rows)),
+      order: [...orderedKeyParts(parts.at(-1)!, rows), Uint8Array.of(1 - port)],
+      value: [tag, ...valueParts(projector.column(record), rows, writer.encoder)],
+    });
+    if (isSent) counters.JOIN_INPUT_RECORDS += rows.length;
+    return isSent;
+  });
+}
+
+export function asOfReducer(join: Join): ChannelReducer {
+  const pairs = new ResultBatches(2, listOf);
+  return {
+    givesBatches: true,
+    finish: () => pairs.take(),
+    *reduce(groups) {
+      const { value } = groups;
+      let latest: unknown;
+      for (let type = 0; groups.next(); ) {
+        const tag = value.bytes[value.position++]!;
+        type ||= tag >> 1;
+        if (tag !== UNMATCHED && tag >> 1 !== type) {
+          const message = `asOfJoin() cannot order values of different types: check ${keyNames(join).join(" and ")}.`;
+          throw refusedAt(join.site, message);
+        }
+        if (tag & 1) latest = groups.read();
+        else {
+          pairs.vectors[0]!.add(groups.read());
+          pairs.vectors[1]!.add(tag === UNMATCHED ? undefined : latest);
+          if (pairs.isFull) yield* pairs.take();
+        }
+      }
+    },
+  };
+}

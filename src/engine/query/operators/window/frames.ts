@@ -1,0 +1,192 @@
+/**
+ * The window functions. Each takes amortized constant time for a row, however wide its frame is.
+ */
+
+import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
+import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
+import { timeValue } from "../../../../base/fine-date.ts";
+import { show } from "../../../../base/wording/show.ts";
+import type { Accumulator, ShuffledValues } from "../../aggregates/aggregate.ts";
+import type { Getter, OperatorOf } from "../../physical/operators.ts";
+import { refusedAt } from "../flow-task.ts";
+import { writeOrders } from "../sort/sort.ts";
+import type { GroupRows } from "./group-rows.ts";
+
+type Window = OperatorOf<"window">;
+
+/** One measure over the rows of a group. */
+export interface WindowFunction {
+  /** The first position that it may still read. */
+  oldest: number;
+  /** Begins a group. */
+  readonly start: () => void;
+  /** Called for each position in turn. */
+  readonly resultAt: (position: number) => unknown;
+  /** Set if it needs all rows before its first result. */
+  readonly scan: ((row: unknown) => void) | undefined;
+}
+
+/** No aggregate of a window shuffles its values. */
+const UNUSED = undefined as unknown as ShuffledValues;
+
+/** The window with the picked values of its key and its order alone. */
+export function sortingOf(window: Window): Window {
+  const { picked, measures } = window;
+  const values = picked.values.slice(0, picked.values.length - measures.length);
+  return { ...window, picked: { ...picked, values } };
+}
+
+export function frameOf(
+  window: Window,
+  index: number,
+  state: Accumulator,
+  rows: GroupRows,
+): WindowFunction {
+  const measure = window.measures[index]!;
+  const { frame, distance = 0 } = measure;
+  const get = window.picked.values.at(index - window.measures.length)!;
+  const start = () => state.start(0);
+  switch (frame) {
+    case undefined: {
+      let total: unknown;
+      const resultAt = (position: number): unknown => {
+        if (position === 0) total = state.finish(UNUSED);
+        return total;
+      };
+      return windowFunction(start, resultAt, (row) => state.add(0, get(row)));
+    }
+    case "running":
+      return windowFunction(start, (position) => {
+        state.add(0, get(rows.at(position)));
+        return state.finish(UNUSED);
+      });
+    case "lag":
+    case "lead": {
+      const shifted = windowFunction(start, (position) => {
+        const other = frame === "lag" ? position - distance : position + distance;
+        shifted.oldest = other;
+        return other >= 0 && rows.has(other) ? get(rows.at(other)) : undefined;
+      });
+      return shifted;
+    }
+    case "rank":
+    case "denseRank":
+      return ranks(sortingOf(window), frame === "denseRank", rows);
+    default:
+      return moving(sortingOf(window), measure, get, state, rows);
+  }
+}
+
+function windowFunction(
+  start: () => void,
+  resultAt: WindowFunction["resultAt"],
+  scan?: WindowFunction["scan"],
+): WindowFunction {
+  return { oldest: Number.POSITIVE_INFINITY, start, resultAt, scan };
+}
+
+function ranks(sorting: Window, isDense: boolean, rows: GroupRows): WindowFunction {
+  const keys = [new ByteWriter(), new ByteWriter()];
+  let rank = 0;
+  return windowFunction(
+    () => undefined,
+    (position) => {
+      const key = keys[position & 1]!;
+      const before = keys[~position & 1]!;
+      key.position = 0;
+      writeOrders(key, sorting, rows.at(position));
+      if (position === 0) rank = 1;
+      else if (compareBytes(key.bytes, 0, key.position, before.bytes, 0, before.position) !== 0)
+        rank = 1 + (isDense ? rank : position);
+      return rank;
+    },
+  );
+}
+
+/** Where a sort key lies on the axis of a range; NaN if it is missing. */
+export function positionOf(key: unknown, { frame, site }: MeasureNode): number {
+  if (key === undefined || key === null) return Number.NaN;
+  if (frame === "range" && typeof key === "number" && !Number.isNaN(key)) return key;
+  if (frame === "duration" && key instanceof Date && !Number.isNaN(key.getTime()))
+    return timeValue(key);
+  const wanted = frame === "range" ? "numbers" : "dates";
+  throw refusedAt(
+    site,
+    `A ${frame} in of.preceding() needs ${wanted} as sort keys, but got ${show(key)}.`,
+  );
+}
+
+function moving(
+  sorting: Window,
+  measure: MeasureNode,
+  get: Getter,
+  state: Accumulator,
+  rows: GroupRows,
+): WindowFunction {
+  const { frame, distance = 0 } = measure;
+  const [keyOf, sign] = [sorting.picked.values.at(-1)!, sorting.descending[0] ? -1 : 1];
+  const axis = (at: number) =>
+    frame === "rows" ? at : sign * positionOf(keyOf(rows.at(at)), measure);
+  const valueAt = (at: number) => get(rows.at(at));
+  const slide = state.remove ? subtracting(state, valueAt) : stacking(state, valueAt);
+  let [low, high] = [0, 0];
+  let result: unknown;
+  const start = (): void => {
+    low = high = 0;
+  };
+  const own = windowFunction(start, (position) => {
+    // Peers have one frame. Missing keys come last, and are peers of each other alone.
+    if (position < high) return result;
+    const [here, isFirst] = [axis(position), high === 0];
+    const isMissing = Number.isNaN(here);
+    do high++;
+    while (frame !== "rows" && rows.has(high) && (isMissing || axis(high) === here));
+    while (low < position && !(axis(low) >= here - distance)) low++;
+    own.oldest = low;
+    result = slide(low, high, isFirst);
+    return result;
+  });
+  return own;
+}
+
+/** Gives the result for the positions [low, high). Within a group, neither end moves back. */
+type Slide = (low: number, high: number, isFirst: boolean) => unknown;
+
+/** For counts and exact sums, from which a value can be taken out again. */
+function subtracting(state: Accumulator, valueAt: (position: number) => unknown): Slide {
+  let [first, end] = [0, 0];
+  return (low, high, isFirst) => {
+    while (!isFirst && first < low && state.remove!(valueAt(first))) first++;
+    if (isFirst || first < low) {
+      state.start(0);
+      first = end = low;
+    }
+    for (; end < high; end++) state.add(0, valueAt(end));
+    return state.finish(UNUSED);
+  };
+}
+
+/** For aggregates that choose one of their values: a queue made of two stacks. */
+function stacking(state: Accumulator, valueAt: (position: number) => unknown): Slide {
+  const choose = (earlier: unknown, later: unknown): unknown => {
+    state.start(0);
+    state.add(0, earlier);
+    state.add(0, later);
+    return state.finish(UNUSED);
+  };
+  /** The result of each suffix of the rows before `middle`, and that of those from there on. */
+  const suffixes: unknown[] = [];
+  let recent: unknown;
+  let [middle, end] = [0, 0];
+  return (low, high, isFirst) => {
+    if (isFirst || low >= middle) {
+      middle = end = high;
+      suffixes.length = 0;
+      for (let at = high - 1; at >= low; at--)
+        suffixes.push(choose(valueAt(at), at === high - 1 ? valueAt(at) : suffixes.at(-1)));
+    }
+    for (; end < high; end++) recent = end === middle ? valueAt(end) : choose(recent, valueAt(end));
+    const older = suffixes[middle - 1 - low];
+    return end === middle ? older : choose(older, recent);
+  };
+}

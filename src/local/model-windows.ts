@@ -1,0 +1,55 @@
+/** The meaning of windows and of `asOfJoin`, for `dataset-model.ts`. */
+
+import type { MeasureNode, Picker, SortOrder } from "../api/dataset/nodes.ts";
+import { positionOf } from "../engine/query/operators/window/frames.ts";
+import { grouped, identityOf, isMissing, measured, picker, sorted } from "./model-values.ts";
+
+/** The result of a measure for each record of a sorted group. */
+export function windowed(
+  measure: MeasureNode,
+  group: readonly unknown[],
+  orders: readonly SortOrder[],
+): unknown[] {
+  const { frame, distance = 0 } = measure;
+  const keys = group.map((record) => orders.map(({ by }) => picker(by)(record)));
+  const identities = keys.map(identityOf);
+  const isInFrame = (at: number, other: number): boolean => {
+    if (frame === undefined) return true;
+    if (frame === "lag" || frame === "lead")
+      return other === at + (frame === "lag" ? -distance : distance);
+    if (frame === "running" || frame === "rows")
+      return other <= at && (frame === "running" || other >= at - distance);
+    const [here, there] = [at, other].map(
+      (it) => (orders[0]!.isDescending ? -1 : 1) * positionOf(keys[it]![0], measure),
+    );
+    return Object.is(here, there) || (there! <= here! && there! >= here! - distance);
+  };
+  return identities.map((identity, at) => {
+    if (frame === "rank") return identities.indexOf(identity) + 1;
+    if (frame === "denseRank") return new Set(identities.slice(0, at + 1)).size;
+    return measured(
+      measure,
+      group.filter((_, other) => isInFrame(at, other)),
+    );
+  });
+}
+
+export function joinedAsOf(
+  keys: readonly [Picker, Picker],
+  left: readonly unknown[],
+  right: readonly unknown[],
+): unknown[] {
+  const keyed = (records: readonly unknown[], by: Picker) =>
+    records.map((record) => ({ record, parts: [picker(by)(record)].flat() }));
+  type Keyed = ReturnType<typeof keyed>[number];
+  const whole = keyed(right, keys[1]).filter(({ parts }) => !parts.some(isMissing));
+  const index = grouped(whole, (it) => (it as Keyed).parts.slice(0, -1));
+  const order = { by: (it: unknown) => (it as Keyed).parts.at(-1), isDescending: false };
+  return keyed(left, keys[0]).map((own) => {
+    const candidates = own.parts.some(isMissing)
+      ? []
+      : index.get(identityOf(own.parts.slice(0, -1)));
+    const all = sorted([...(candidates ?? []), own], [order]) as Keyed[];
+    return [own.record, all[all.indexOf(own) - 1]?.record];
+  });
+}

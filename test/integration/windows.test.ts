@@ -1,0 +1,144 @@
+/** Windows, as-of joins, samples and failures as records, against the array model. */
+
+import fc from "fast-check";
+import { csv, type Dataset, type FrameMeasures, from, sinkOutput } from "sheaf";
+import { testDataset } from "sheaf/testing";
+import { expect, expectTypeOf, test } from "vitest";
+import { RunFolder } from "./support/run-folder.ts";
+
+const columns = { id: "int", k: "int?", t: "int?", v: "number?" } as const;
+type Row = { id: number; k: number | undefined; t: number | undefined; v: number | undefined };
+const maybe = (values: fc.Arbitrary<number>) => fc.option(values, { nil: undefined, freq: 12 });
+const amounts = fc.integer({ min: -99, max: 99 }).map((n) => (n === 99 ? 1e200 : n / 10));
+const tables = fc
+  .array(fc.tuple(maybe(fc.nat(2)), maybe(fc.nat(20)), maybe(amounts)), {
+    maxLength: 60,
+    size: "max",
+  })
+  .map((all) => all.map(([k, t, v], id): Row => ({ id, k, t, v })));
+const range = (length: number) => Array.from({ length }, (_, id) => id);
+
+/** A file gives batches, and an array single records. */
+async function expectModel<T extends Row>(rows: Row[], query: (rows: Dataset<Row>) => Dataset<T>) {
+  const lines = rows.map((row) => `${Object.values(row).join()}\n`);
+  using folder = new RunFolder({ "a.csv": `id,k,t,v\n${lines.join("")}` });
+  const { output } = await testDataset(
+    query(from(rows)).sortBy(({ id }) => id),
+    {},
+  );
+  for (const input of [from(rows), from(csv({ columns }), { path: folder.at("a.csv") })])
+    expect(
+      await query(input)
+        .sortBy(({ id }) => id)
+        .toArray({ partitions: 2 }),
+    ).toEqual(output);
+}
+
+test("each window function over each frame equals the model", async () => {
+  const over = (name: string, of: FrameMeasures<Row>) => ({
+    [`${name} count`]: of.count((row) => (row.v ?? 0) > 0),
+    [`${name} exact`]: of.sum((row) => (row.k ? BigInt(row.id) : undefined)),
+    ...Object.fromEntries(
+      (["sum", "average", "min", "max", "first", "last"] as const).map((kind) => [
+        `${name} ${kind}`,
+        of[kind as "min"]("v"),
+      ]),
+    ),
+  });
+  await fc.assert(
+    fc.asyncProperty(
+      tables,
+      fc.nat(6),
+      fc.boolean(),
+      fc.boolean(),
+      (all, n, isGrouped, isDescending) =>
+        expectModel(all, (rows) =>
+          ((isGrouped ? rows.groupBy("k") : rows) as Dataset<Row>)
+            .sortBy(isDescending ? { descending: "t" } : "t")
+            .window((of) => ({
+              ...{ number: of.rowNumber(), rank: of.rank(), dense: of.denseRank() },
+              ...{ lag: of.lag("v", n), lead: of.lead("v", n) },
+              ...{ ...over("all", of), ...over("running", of.running()) },
+              ...{
+                ...over("rows", of.preceding({ rows: n })),
+                ...over("range", of.preceding({ range: n })),
+              },
+            })),
+        ),
+    ),
+    { numRuns: 12 },
+  );
+});
+
+test("asOfJoin equals the model, with and without equal parts", async () => {
+  await fc.assert(
+    fc.asyncProperty(tables, fc.boolean(), fc.boolean(), (all, isComposite, isComplete) => {
+      const key = (row: Row) => (isComposite ? [row.k, row.t] : [row.t]);
+      const kept = all.filter((row) => !isComplete || !key(row).includes(undefined));
+      return expectModel(kept, (rows) =>
+        rows.asOfJoin(
+          rows.filter(({ id }) => id % 3 === 0),
+          key,
+          key,
+          { as: "latest" },
+        ),
+      );
+    }),
+    { numRuns: 12 },
+  );
+});
+
+test("a group may exceed the memory, and a frame that does is refused", async () => {
+  const rows = from(range(3000)).map((id) => ({ id, text: "x".repeat(7000) }));
+  const options = { memoryBytes: 16 * 2 ** 20, maxAttempts: 1 };
+  const totals = rows.window((of) => ({ all: of.sum("id"), before: of.lag("id") }));
+  expect(await totals.map((it) => [it.all, it.before, it.text.length]).toArray(options)).toEqual(
+    range(3000).map((id) => [4_498_500, id ? id - 1 : undefined, 7000]),
+  );
+  const wide = rows.window((of) => ({ far: of.lead("text", 2999) }));
+  await expect(wide.toArray(options)).rejects.toThrow("does not fit in 16 MB");
+});
+
+test("misuse is named", async () => {
+  const rows = from([{ n: 1, at: new Date(0) }]);
+  expect(() => rows.window((of) => ({ rank: of.rank() }))).toThrow("needs an order");
+  const days = rows.sortBy("n").window((of) => ({ n: of.preceding({ days: 1 }).count() }));
+  await expect(days.toArray()).rejects.toThrow("needs dates as sort keys, but got 1");
+  await expect(
+    from([1])
+      .window((of) => ({ n: of.count() }))
+      .toArray(),
+  ).rejects.toThrow("adds fields to objects");
+  await expect(rows.asOfJoin(rows, "n", "at" as "n").toArray()).rejects.toThrow("different types");
+});
+
+test("a sample is uniform among equal records, and repeats with any number of slots", async () => {
+  const rows = from(range(20_000)).map((id) => id % 4);
+  const sample = await rows.sample(2000).toArray({ slots: 1 });
+  for (const value of range(4))
+    expect(sample.filter((it) => it === value).length / 2000).toBeCloseTo(0.25, 1);
+  expect(await rows.sample(2000).toArray({ slots: 2 })).toEqual(sample);
+  expect(await rows.sample(2000, { seed: 1 }).toArray()).not.toEqual(sample);
+  expect(await from(range(12_000)).distinct().sample(11_000).distinct().count().toArray()).toEqual([
+    { count: 11_000 },
+  ]);
+});
+
+test("otherwise turns only the failing records of a batch into results", async () => {
+  const halves = from([2, 3, 4]).mapBatches(
+    3,
+    (all) => all.map((n) => (n % 2 === 0 ? n / 2 : JSON.parse("odd") + 0) as number),
+    { retries: 0, otherwise: (n, error) => `${n}: ${(error as Error).name}` },
+  );
+  expectTypeOf(halves).toEqualTypeOf<Dataset<number | string>>();
+  expect(await halves.toArray()).toEqual([1, "3: SyntaxError", 2]);
+  expect((await testDataset(halves, {})).output).toEqual([1, "3: SyntaxError", 2]);
+  halves.write(
+    sinkOutput({
+      async write(batches) {
+        for await (const batch of batches)
+          expectTypeOf(batch[0]![1]).toEqualTypeOf<number | string>();
+      },
+    }),
+  );
+});

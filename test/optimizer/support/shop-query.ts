@@ -1,0 +1,55 @@
+/**
+ * A query on which the cost-based rules fire, with a window, an as-of join and a sample. Its step
+ * with the last aggregate waits for the file `shop-gate`, and notes that in `shop-reached`.
+ */
+
+import { expect } from "vitest";
+import { sheaf } from "../../integration/support/command.ts";
+import type { RunFolder } from "../../integration/support/run-folder.ts";
+import { partsIn } from "../../spark/support/spark-run.ts";
+
+export function writeShopQuery(folder: RunFolder, least = 3): string {
+  const path = (name: string) => JSON.stringify(folder.at(name));
+  const table = (name: string, length: number, header: string, row: (id: number) => unknown[]) => {
+    if (!folder.has(name))
+      folder.write(name, [header, ...Array.from({ length }, (_, id) => row(id))].join("\n"));
+  };
+  table("sales.csv", 150_000, "shop,amount", (id) => [(id * 7) % 5000, (id % 97) / 10]);
+  table("shops.csv", 5000, "id,town", (id) => [id, id % 50]);
+  folder.write(
+    "shop.ts",
+    `import { existsSync, writeFileSync } from "node:fs";
+import { csv, from } from "sheaf";
+const sales = from(csv({ columns: { shop: "int", amount: "number" } }), { path: ${path("sales.csv")} });
+const shops = from(csv({ columns: { id: "int", town: "int" } }), { path: ${path("shops.csv")} });
+const towns = from(Array.from({ length: 50 }, (_, id) => ({ id, name: "town " + id })));
+const WANTED = new Set(["town 1", "town 2"]);
+const atLeast = (least) => ({ amount }) => amount >= least;
+export default sales
+  .join(shops, "shop", "id", { as: "store" })
+  .join(towns, ({ store }) => store.town, "id", { as: "town" })
+  .join(sales.groupBy("shop").aggregate((of) => ({ mean: of.average("amount") })), "shop", "shop")
+  .filter(([sale, { mean }]) => WANTED.has(sale.town.name) && atLeast(${least})(sale) && sale.amount < mean)
+  .groupBy(([{ shop, town }]) => ({ shop, town: town.name }))
+  .aggregate((of) => ({ total: of.sum(([{ amount }]) => amount) }))
+  .map((row) => {
+    if (row.shop === 1 && !existsSync(${path("shop-gate")})) writeFileSync(${path("shop-reached")}, "");
+    while (row.shop === 1 && !existsSync(${path("shop-gate")}));
+    return row;
+  })
+  .asOfJoin(towns.sample(9), "total", "id", { as: "near" })
+  .sortBy("shop")
+  .window((of) => ({ running: of.running().sum("total") }));
+`,
+  );
+  return "shop.ts";
+}
+
+/** Opens the gate, and gives the parts of a local run. */
+export async function shopParts(folder: RunFolder, ...flags: string[]): Promise<string[]> {
+  folder.write("shop-gate", "");
+  const output = folder.freshOutput();
+  const { code, stderr } = await sheaf(folder.path, "run", "shop.ts", "-o", output, ...flags);
+  expect(code, stderr).toBe(0);
+  return partsIn(output);
+}

@@ -31,6 +31,8 @@ export class KeyIndex {
   #bitmap: Int32Array | undefined;
   /** The first row plus 1: by rank, or in a hash table with linear probing. */
   #heads: Int32Array = NONE;
+  /** A Bloom filter with one bit for each key, which answers most misses from the caches. */
+  #hints: Int32Array = NONE;
 
   constructor(capacity: number) {
     this.#keys = new Int32Array(3 * capacity);
@@ -71,6 +73,7 @@ export class KeyIndex {
       const distinct = countBits(this.#bitmap);
       if (this.#ascending < count) this.#heads = new Int32Array(distinct);
     } else this.#heads = new Int32Array(hasWords ? 2 << (32 - Math.clz32(count)) : 1);
+    if (!this.#bitmap && this.#forms < 1 << TEXT) this.#hints = hintsOf(this.#keys, count);
     this.#internedHeads = this.#interned.map((table) => new Int32Array(table.count));
     if (this.#heads !== NONE) this.#link();
     if (this.#bitmap || !hasWords) this.#keys = NONE;
@@ -111,6 +114,31 @@ export class KeyIndex {
    */
   find(keys: JoinKeys, rows: Int32Array, firsts: Int32Array, matched: Int32Array): number {
     if (this.#bitmap !== undefined) return this.#findRanked(keys, rows, firsts, matched);
+    if (this.#hints === NONE) return this.#findAny(keys, rows, firsts, matched);
+    const likely = selectHinted(this.#hints, keys, rows, firsts, matched);
+    return this.#findWords(keys, likely, firsts, matched);
+  }
+
+  /** Keeps those of the first `length` rows that match. Neighbours often have the same key. */
+  #findWords(keys: JoinKeys, length: number, firsts: Int32Array, rows: Int32Array): number {
+    const { forms, lows, highs } = keys;
+    let count = 0;
+    for (let i = 0, form = -1, low = 0, high = 0, first = -1; i < length; i++) {
+      const row = rows[i]!;
+      if (lows[row] !== low || highs[row] !== high || forms[row] !== form) {
+        form = forms[row]!;
+        low = lows[row]!;
+        high = highs[row]!;
+        first = this.#heads[this.#slotOf(form, low, high)]! - 1;
+      }
+      firsts[row] = first;
+      rows[count] = row;
+      count += ~first >>> 31;
+    }
+    return count;
+  }
+
+  #findAny(keys: JoinKeys, rows: Int32Array, firsts: Int32Array, matched: Int32Array): number {
     const { forms, lows, highs, bytes } = keys;
     let count = 0;
     for (let i = 0; i < rows.length; i++) {
@@ -148,6 +176,34 @@ export class KeyIndex {
     }
     return count;
   }
+}
+
+function hintOf(low: number, high: number, shift: number): number {
+  return ((Math.imul(low, 0x9e3779b1) + Math.imul(high, 0x85ebca6b)) >>> shift) | 0;
+}
+
+function hintsOf(keys: Int32Array, count: number): Int32Array {
+  const hints = new Int32Array(1 << (32 - Math.clz32(Math.min(count >> 2, 2 ** 22))));
+  const shift = Math.clz32(hints.length) - 4;
+  for (let at = 0; at < 3 * count; at += 3) {
+    const bit = hintOf(keys[at + 1]!, keys[at + 2]!, shift);
+    hints[bit >> 5]! |= 1 << bit;
+  }
+  return hints;
+}
+
+/** It has no branch, which would often be mispredicted. */
+function selectHinted(hints: Int32Array, { lows, highs }: JoinKeys, rows: Int32Array, firsts: Int32Array, to: Int32Array): number {
+  const shift = Math.clz32(hints.length) - 4;
+  let count = 0;
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i]!;
+    const bit = hintOf(lows[row]!, highs[row]!, shift);
+    firsts[row] = -1;
+    to[count] = row;
+    count += (hints[bit >> 5]! >> bit) & 1;
+  }
+  return count;
 }
 
 function setBits(bitmap: Int32Array, keys: Int32Array, count: number, least: number): void {

@@ -42,9 +42,7 @@ export class NumberStore implements Store {
     if (column.kind !== this.layout) return false;
     this.#values = grown(this.#values, length + rows.length);
     this.#isNullable ||= column.mayLack;
-    const [first, end] = [rows[0]!, rows[rows.length - 1]! + 1];
-    if (end - first === rows.length) this.#values.set(column.values.subarray(first, end), length);
-    else copyRows(column.values, rows, this.#values, length);
+    copyRows(column.values, rows, this.#values, length);
     return true;
   }
 

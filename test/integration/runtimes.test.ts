@@ -25,7 +25,11 @@ const RUNTIMES = {
 const WORD_COUNT = join(import.meta.dirname, "../../examples/word-count.ts");
 const ROWS = Array.from({ length: 5000 }, (_, n) => `wörd ${"abcdefg"[n % 7]},${n / 8 + 0.1}\n`);
 const SUMS = `import { csv, from } from "sheaf";
+const LEAST = 3, isLarge = (row) => Math.floor(row.amount) > LEAST;
+const below = (LEAST) => (row) => row.amount < LEAST;
 export default from(csv({ columns: { name: "string", amount: "number" } }))
+  .filter((row) => isLarge(row))
+  .filter(below(500))
   .groupBy("name")
   .aggregate((of) => ({ sum: of.sum("amount"), median: of.quantile("amount", 0.5) }))
   .sortBy({ descending: "sum" });`;
@@ -52,6 +56,8 @@ describe.skipIf(`${process.platform} ${process.arch}` !== "linux x64")("other ru
     const shop = new Command(folder.path, optimized, false, env, program);
     expect(await shop.ended()).toMatchObject({ code: 0, stderr: "" });
     expect(partsIn(folder.at("shop"))).toEqual(expected);
+    const plan = new Command(folder.path, ["explain", "sums.ts", "a.csv"], false, env, program);
+    expect((await plan.ended()).stdout).toContain("Math.floor(amount) > 3");
 
     const options = { inputs: ["a.csv"], partitions: 1, splitBytes: 16_384 };
     await runFromProgram(folder, WORD_COUNT, { ...options, output: "node" });

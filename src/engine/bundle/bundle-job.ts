@@ -8,6 +8,7 @@ import { createRequire } from "node:module";
 import { dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BuildOptions, BuildResult, Message, Metafile, Plugin } from "esbuild";
+import { splitBundle } from "../../base/bundle-files.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { JOB_CODE_BYTES_MAX } from "../../base/limits.ts";
 import { noteUsedPaths } from "../../base/used-paths.ts";
@@ -156,14 +157,15 @@ interface BuildOutput {
 const MAKES_DATASET = /^import \{[^}]*\bfrom\b[^}]*\} from "sheaf-runtime:index"/m;
 const MAY_BE_SLOW = /\{\s*\.\.\.| [<>]=? [^\d"-]|\b(Number|parseFloat)\(/;
 const SLOW_IN_JOB = /\bnew Date\(|\b(Number|parseFloat)\(|\.split\(["']/;
-/** Parsing a larger bundle would delay the start by more than a quarter of a second. */
+/** Parsing more own code would delay the start by more than a quarter of a second. */
 const REWRITTEN_CHARS_MAX = 512 * 1024;
 
 async function withQuickCode(output: BuildOutput): Promise<BuildOutput> {
   const { code, map } = output;
   const makesDataset = MAKES_DATASET.test(code);
   const mayBeSlow = makesDataset ? MAY_BE_SLOW : SLOW_IN_JOB;
-  if (code.length > REWRITTEN_CHARS_MAX || !mayBeSlow.test(code)) return output;
+  const { own } = splitBundle(code);
+  if (own.length > REWRITTEN_CHARS_MAX || !mayBeSlow.test(own)) return output;
   const { quickCode } = await import("./quick-code.ts");
   const isOwn = (source: number) => !map.sources[source]!.includes("node_modules");
   const quick = quickCode({ code, mappings: map.mappings }, isOwn, makesDataset);

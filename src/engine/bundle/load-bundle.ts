@@ -15,6 +15,12 @@ import { importModule, noteUseOfCode } from "../../base/cache/code-cache.ts";
 import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { JOB_LOAD_TIMEOUT_MS } from "../../base/limits.ts";
 import { setShippedFolder } from "../../base/shipped-folder.ts";
+import {
+  type LoadedModule,
+  loadedModules,
+  READ_EXPORT,
+  SEALED_EXPORT,
+} from "../query/expressions/loaded-modules.ts";
 import { type JobBundle, MODULE_ADDRESS, type RuntimeModules, scriptUrl } from "./job-bundle.ts";
 import { displayPath } from "./job-name.ts";
 import { missingExport } from "./missing-export.ts";
@@ -79,7 +85,7 @@ export async function loadBundle(bundle: JobBundle, options: LoadOptions = {}): 
   noteUseOfCode(String(bundle.code.match(RUNTIME_IMPORTS)));
   const ending = options.isForSamples ? "\n// for samples" : "";
   const evaluated = await inTurn(bundle.hash + ending, async (isAgain) => {
-    const code = withRuntime(await withFiles(bundle), runtime) + ending;
+    const code = withRuntime(await withFiles(bundle), runtime) + READER + ending;
     // Node would give the variables of the earlier run.
     const again = isAgain ? (await import("./program/as-function.ts")).asFunction(code) : undefined;
     const address = moduleAddress(again ?? code, bundle, inlineMap);
@@ -91,14 +97,25 @@ export async function loadBundle(bundle: JobBundle, options: LoadOptions = {}): 
     const load = () => inTime(() => evaluateCopy(address, evaluate), bundle, runtime, timeoutMs);
     return await noteReads(bundle, load);
   });
-  const exports = "runs" in evaluated ? { default: evaluated.runs } : evaluated.exports;
+  const exports: Exports = "runs" in evaluated ? { default: evaluated.runs } : evaluated.exports;
   const definition = definitionIn(exports, bundle);
+  if (!options.isForSamples)
+    loadedModules.set(bundle, {
+      isSealed: exports[SEALED_EXPORT] === true,
+      read: exports[READ_EXPORT] as LoadedModule["read"],
+    });
   const index = options.definitionIndex;
   if (index !== undefined && index !== definitionIndex(definition.exported)) {
     throw invalid(bundle, ANOTHER_JOB);
   }
   return { ...definition, bundle };
 }
+
+/** In Bun and Deno, `base/inspector.ts` cannot read closures. */
+const READER =
+  process.versions.bun || process.versions.deno
+    ? `\nconst ${READ_EXPORT} = (__sheafName) => eval(__sheafName); export { ${READ_EXPORT} };`
+    : "";
 
 const RUNTIME_IMPORTS = /^import \{[^}]*\} from "sheaf-runtime:index"/gm;
 
@@ -109,7 +126,9 @@ const ANOTHER_JOB =
 /** The end of the latest load of each bundle in this thread, by the bundle's hash. */
 const loads = new Map<string, Promise<void>>();
 
-/** Calls `load` when the earlier loads of the same bundle have ended, and says if there were any. */
+/**
+ * Calls `load` when the earlier loads of the same bundle have ended, and says if there were any.
+ */
 function inTurn<T>(hash: string, load: (isAgain: boolean) => Promise<T>): Promise<T> {
   const before = loads.get(hash);
   const loaded = before === undefined ? load(false) : before.then(() => load(true));

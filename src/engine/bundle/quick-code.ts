@@ -1,5 +1,5 @@
 /**
- * Rewrites four things that people write in datasets and jobs, and that V8 runs slowly:
+ * Rewrites four things that V8 runs slowly, for functions that get no compiled loop:
  *
  *     { ...row, x }     { ...null, ...row, x }         1,200 ns on Node 20, and then 170
  *     day <= last       __sheafAtMost(day, last)       147 ns for dates, and then 5
@@ -13,6 +13,7 @@
 
 import type { Node } from "@babel/types";
 import { decode, encode, type SourceMapLine } from "@jridgewell/sourcemap-codec";
+import { splitBundle, withoutPackages } from "../../base/bundle-files.ts";
 import { COMPARISONS, DECIMAL } from "../../base/quick-names.ts";
 import { childrenOf } from "../../base/syntax.ts";
 import { declaredBy, isFunction, parseProgram } from "./program/syntax.ts";
@@ -30,9 +31,9 @@ const PRIMITIVE =
 export type Edit = readonly [start: number, end: number, text: string];
 
 /**
- * The nearest function: a job's `map`, one that is given to a method that datasets have, or another.
- * A "sent" one may go elsewhere as text, as with `page.evaluate`, where the added functions are
- * unknown. So may all that it contains.
+ * The nearest function: a job's `map`, one that is given to a method that datasets have, or
+ * another. A "sent" one may go elsewhere as text, as with `page.evaluate`, where the added
+ * functions are unknown. So may all that it contains.
  */
 type Place = "top" | "map" | "argument" | "other" | "sent";
 
@@ -84,8 +85,12 @@ export function quickCode(
     }
   };
   try {
-    const program = parseProgram(code, "bundle.mjs");
+    const program = parseProgram(withoutPackages(code), "bundle.mjs");
     mayCompare = !program.body.flatMap(declaredBy).some((name) => /^(Date|Symbol)$/.test(name));
+    // A package may hide a global too.
+    const packages = splitBundle(code).packages.join("");
+    mayCompare &&= !/^(var|let|const|class|function) (Date|Symbol)\b/m.test(packages);
+    mayParse = !/^(var|let|const|class|function) (Number|parseFloat)\b/m.test(packages);
     if (makesDataset) addHandedOn(program, handedOn);
     visit(program, "top");
   } catch {

@@ -1,9 +1,10 @@
 /**
- * Copies a job that `run()` got as a value into a bundle, for other threads and machines. The bundle
- * rebuilds the caller's functions and the values that they have captured. No statement of the
- * program or of its imports runs again. docs/internals/live-jobs.md has the design.
+ * Copies a job that `run()` got as a value into a bundle, for other threads and machines. The
+ * bundle rebuilds the caller's functions and the values that they have captured. No statement of
+ * the program or of its imports runs again. docs/internals/live-jobs.md has the design.
  */
 
+import { remembered } from "../../base/cache/code-cache.ts";
 import { messageOf, SheafError } from "../../base/error.ts";
 import { Pacer } from "../../base/pacer.ts";
 import { type BundleOptions, bundleJob } from "../bundle/bundle-job.ts";
@@ -12,6 +13,8 @@ import { displayPath } from "../bundle/job-name.ts";
 import { sourcesOf } from "../bundle/source-map.ts";
 import { patches } from "../cache/code/globals.ts";
 import { Internals } from "../cache/code/internals.ts";
+import { isSealed } from "../query/expressions/lift.ts";
+import { SEALED_EXPORT } from "../query/expressions/loaded-modules.ts";
 import { validatedParams } from "./call-copier.ts";
 import { CopyContext, type Guarantee } from "./copy-context.ts";
 import type { LiveJob } from "./live-job.ts";
@@ -45,6 +48,7 @@ export async function moduleOf(
   guarantee: Guarantee,
 ): Promise<string | Obstacle> {
   const validated = await validatedParams(value, params);
+  const isProven = guarantee !== "equal" || (await isSealed({ bundle, remember: remembered }));
   // The copy is a snapshot, so it cannot pause later.
   await new Pacer().pause();
   let internals: Internals | undefined;
@@ -56,6 +60,7 @@ export async function moduleOf(
     const name = copier.refer(value);
     copier.finish();
     context.writer.add(`export default ${name};`);
+    if (isProven) context.writer.add(`export const ${SEALED_EXPORT} = true;`);
     return context.writer.finish((file) => sourcesOf(bundle).textOf(file));
   } catch (error) {
     // The runtime may have no inspector, and values may be nested deeper than the stack.

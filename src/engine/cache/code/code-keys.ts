@@ -8,6 +8,7 @@
 import { resolve } from "node:path";
 import { inspect } from "node:util";
 import type { RawParams } from "../../../api/params.ts";
+import { splitBundle } from "../../../base/bundle-files.ts";
 import { messageOf } from "../../../base/error.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { displayPath } from "../../bundle/job-name.ts";
@@ -15,7 +16,6 @@ import type { Aspect } from "../../bundle/observe/file-access.ts";
 import { loadReadsOf } from "../../bundle/observe/load-reads.ts";
 import { filesOfUrls } from "../../bundle/shipped/named-urls.ts";
 import { sourcesOf } from "../../bundle/source-map.ts";
-import { splitBundle } from "../../query/expressions/syntax/function-code.ts";
 import { digestOf } from "../digest.ts";
 import { stateOf } from "../reads.ts";
 import type { Waiver } from "../ticket.ts";
@@ -90,7 +90,10 @@ export class CodeKeys {
     };
   }
 
-  /** `root` holds functions, and any data that belongs with them. See `Part.identity`. @throws NoKey. */
+  /**
+   * `root` holds functions, and any data that belongs with them. See `Part.identity`. @throws
+   * NoKey.
+   */
   of(root: unknown, identity: unknown): CodeKey {
     const reach = this.#reach([root, this.#patches]);
     this.#refuseUnknown(reach);

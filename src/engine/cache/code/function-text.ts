@@ -7,6 +7,8 @@ import { type ParserOptions, parse } from "@babel/parser";
 import type { Node } from "@babel/types";
 import { COMPARISONS, DECIMAL } from "../../../base/quick-names.ts";
 import { childrenOf } from "../../../base/syntax.ts";
+import { treeOf } from "../../query/expressions/syntax/function-code.ts";
+import { Variables } from "../../query/expressions/syntax/variables.ts";
 import { digestOf } from "../digest.ts";
 
 export interface FunctionText {
@@ -42,10 +44,13 @@ export function functionText(source: string): FunctionText {
   const node = functionIn(source);
   if (node === undefined) return { ...plainText(source), seesMore: true };
   const names = new Set<string>();
+  const { named } = new Variables(treeOf(node));
+  // In the module, the name of a declaration may be assigned.
+  const isFree = (id: Node) => !named.get(id) || ("id" in node && named.get(id)!.id === node.id);
   let [inherits, usesSuper] = [false, false];
   const visit = (given: Node, hasOwnThis: boolean): void => {
     const each = asWritten(given);
-    if (each.type === "Identifier") names.add(each.name);
+    if (each.type === "Identifier" && isFree(each)) names.add(each.name);
     const isArguments = each.type === "Identifier" && each.name === "arguments";
     inherits ||= !hasOwnThis && (isArguments || INHERITED.test(each.type));
     usesSuper ||= each.type === "Super" && node.type === "ObjectMethod";
@@ -104,8 +109,8 @@ function treeDigest(node: Node): string {
 }
 
 /**
- * Undoes what `bundle/quick-code.ts` may have done to a node. Whether it rewrites a function depends
- * on the rest of the bundle, and the function means the same either way.
+ * Undoes what `bundle/quick-code.ts` may have done to a node. Whether it rewrites a function
+ * depends on the rest of the bundle, and the function means the same either way.
  */
 function asWritten(node: Node): Node {
   if (node.type === "ObjectExpression") {

@@ -3,8 +3,9 @@
  * hands to a step has not: it runs in the tasks of that step, whose reach has its text.
  */
 
-import type { Identifier, Node } from "@babel/types";
+import type { Node } from "@babel/types";
 import { ownCodeOf } from "../../query/expressions/syntax/function-code.ts";
+import { Variables } from "../../query/expressions/syntax/variables.ts";
 
 const DATASET_METHOD = /\.(map|flatMap|filter|mapAsync|mapBatches|groupBy|sortBy|distinct)$/;
 const DEFINE_JOB = /\bdefineJob\d*$/;
@@ -13,7 +14,8 @@ const DEFINE_JOB = /\bdefineJob\d*$/;
 export function loadedCode(code: string, functions: readonly unknown[]): string {
   const module = ownCodeOf(code);
   if (module === undefined) return code;
-  const { parents, variables, text } = module;
+  const { parents, text } = module;
+  const { named } = new Variables(module);
   const textOf = ({ start, end }: Node): string => text.slice(start!, end!);
   const isArgument = (node: Node, callee: RegExp): boolean => {
     const call = parents.get(node)!;
@@ -24,11 +26,10 @@ export function loadedCode(code: string, functions: readonly unknown[]): string 
     if (!/^Object(Method|Property)$/.test(field.type)) return isArgument(node, DATASET_METHOD);
     return isArgument(parents.get(field)!, DEFINE_JOB);
   };
-  const usesOf = (f: Node): Node[] => {
+  const usesOf = (f: Node): readonly Node[] => {
     const owner = f.type === "FunctionDeclaration" ? f : parents.get(f)!;
     if (owner.type !== "FunctionDeclaration" && owner.type !== "VariableDeclarator") return [f];
-    const { name } = owner.id as Identifier;
-    return variables.filter((each) => each.name === name && each !== owner.id);
+    return named.get(owner.id!)?.mentions ?? [];
   };
   const sources = new Set(
     functions.flatMap((f) => (typeof f === "function" ? Function.prototype.toString.call(f) : [])),

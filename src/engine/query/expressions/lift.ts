@@ -4,10 +4,12 @@
  */
 
 import { generatedFrom } from "./compile.ts";
+import { effectsOf } from "./effects.ts";
 import { type Expression, INPUT, SCOPE, UNDEFINED } from "./expression.ts";
 import { Closures } from "./front-end/closures.ts";
 import { evaluateFunction } from "./front-end/evaluator.ts";
 import type { ParsedFunction } from "./front-end/parsed.ts";
+import { loadedModules } from "./loaded-modules.ts";
 import type { FunctionParser } from "./syntax/parse-functions.ts";
 import { nodesOf } from "./walk.ts";
 
@@ -24,13 +26,13 @@ export interface LiftContext {
   readonly remember: Remember;
   /** Results are kept for this object, since a later run may find other values in a closure. */
   readonly bundle: BundleText;
-  readonly params?: readonly unknown[];
 }
 
 interface Known {
   readonly expressions: WeakMap<object, Expression>;
   /** By the source of a function. */
   readonly parsed: Map<string, ParsedFunction | null>;
+  readonly isSealed: boolean;
   parser?: FunctionParser;
 }
 
@@ -39,7 +41,9 @@ interface Owner {
   readonly nodes: readonly Expression[];
 }
 
-const byBundle = new WeakMap<BundleText, Known>();
+const byBundle = new WeakMap<BundleText, Promise<Known>>();
+/** A helper may lead into a large package. */
+const HELPERS_MAX = 200;
 const owners = new WeakMap<Expression, Owner>();
 
 /** Every function gets an expression, at worst an opaque one. */
@@ -47,13 +51,37 @@ export async function liftAll(
   functions: readonly object[],
   context: LiftContext,
 ): Promise<Map<object, Expression>> {
-  const known: Known = byBundle.get(context.bundle) ?? {
-    expressions: new WeakMap(),
-    parsed: new Map(),
-  };
-  byBundle.set(context.bundle, known);
+  return await liftWith(await knownOf(context), functions, context);
+}
+
+/** See `LoadedModule`. */
+export async function isSealed(context: LiftContext): Promise<boolean> {
+  return (await knownOf(context)).isSealed;
+}
+
+function knownOf(context: LiftContext): Promise<Known> {
+  if (!byBundle.has(context.bundle)) byBundle.set(context.bundle, begin(context));
+  return byBundle.get(context.bundle)!;
+}
+
+/** If no function changes anything while all captured values are constant, then they all are. */
+async function begin(context: LiftContext): Promise<Known> {
+  const { isSealed = false, functions } = loadedModules.get(context.bundle) ?? {};
+  const known: Known = { expressions: new WeakMap(), parsed: new Map(), isSealed };
+  const all = functions?.();
+  if (all === undefined) return known;
+  const sealed = { ...known, expressions: new WeakMap(), isSealed: true };
+  const lifted = await liftWith(sealed, all, context);
+  return [...lifted.values()].some((e) => effectsOf(e).changes) ? known : sealed;
+}
+
+async function liftWith(
+  known: Known,
+  functions: readonly object[],
+  context: LiftContext,
+): Promise<Map<object, Expression>> {
   const expressionOf = (f: object) => generatedFrom(f) ?? known.expressions.get(f);
-  const closures = new Closures();
+  const closures = new Closures(loadedModules.get(context.bundle)?.read);
   try {
     // Each round finds the helpers of the functions that the round before has parsed.
     for (;;) {
@@ -71,14 +99,17 @@ export async function liftAll(
 /** Returns the sources that must be parsed first. */
 function lift(f: object, known: Known, { lookUp }: Closures): string[] {
   const missing: string[] = [];
+  const helpers = new Set<object>();
   const parsed = (each: object) => {
+    if (!helpers.has(each) && helpers.size === HELPERS_MAX) return undefined;
+    helpers.add(each);
     const text = Function.prototype.toString.call(each);
     if (!known.parsed.has(text)) missing.push(text);
     return known.parsed.get(text) ?? undefined;
   };
   const e =
     parsed(f) || missing.length === 0
-      ? evaluateFunction(f, [INPUT, SCOPE], { parsed, lookUp })
+      ? evaluateFunction(f, [INPUT, SCOPE], { parsed, lookUp, isSealed: known.isSealed })
       : UNDEFINED;
   if (missing.length > 0) return missing;
   known.expressions.set(f, e);
@@ -93,10 +124,17 @@ async function parse(
   known: Known,
   { remember, bundle }: LiftContext,
 ): Promise<void> {
-  const all = await remember(`syntax ${bundle.hash} ${JSON.stringify(texts)}`, async () => {
-    known.parser ??= new (await import("./syntax/parse-functions.ts")).FunctionParser(bundle.code);
-    return texts.map((text) => known.parser!.parse(text));
-  });
+  const isByName = loadedModules.get(bundle)?.read !== undefined;
+  const all = await remember(
+    `syntax ${isByName} ${bundle.hash} ${JSON.stringify(texts)}`,
+    async () => {
+      known.parser ??= new (await import("./syntax/parse-functions.ts")).FunctionParser(
+        bundle.code,
+        isByName,
+      );
+      return texts.map((text) => known.parser!.parse(text));
+    },
+  );
   for (const [at, text] of texts.entries()) known.parsed.set(text, all[at]!);
 }
 

@@ -66,6 +66,8 @@ function wholeText(e: Expression, outer: number): string {
     case "array":
       return `[${list(e.args)}]`;
     case "sequence": {
+      if (e.args.slice(0, -1).some((it) => has(it, "opaque")))
+        return print({ ...e, kind: "opaque", reason: "" });
       const shown = [
         ...e.args.slice(0, -1).filter((it) => has(it, "count", "throw")),
         e.args.at(-1)!,

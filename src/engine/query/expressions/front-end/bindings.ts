@@ -28,13 +28,14 @@ export function read(
       if (at.locals.has(local.id)) return at.locals.get(local.id)!;
     throw new Unreadable(`may use "${name}" before it has a value`);
   }
-  const found = name === "undefined" ? "global" : program.lookUp(frame.f, name);
+  const found = name === "undefined" ? "global" : program.lookUp(frame, name);
   if (found === "global") {
     if (/^(undefined|NaN|Infinity)$/.test(name)) return constant(globalNamed(name));
     if (STANDARD_GLOBALS.has(name) || /^(process|\w+(8|16|32|64)Array)$/.test(name))
       return { kind: "standard", name };
   }
   if (typeof found !== "object") return build.opaque(`uses "${name}"`, [], READS_ACTIVE);
+  if (program.isSealed) return captured(name, found.value, []);
   const { fixed } = frame.parsed;
   if (Object.hasOwn(fixed, name)) return captured(name, found.value, fixed[name]!);
   if (typeof found.value === "function")

@@ -43,7 +43,8 @@ export function propertyOf(
   of: Captured,
   name: string,
 ): { value: unknown; changeable: Path[] } | undefined {
-  if (!keepsProperties(of) || (name in of.value && !Object.hasOwn(of.value, name)))
+  const isModule = types.isModuleNamespaceObject(of.value) && of.changeable.length === 0;
+  if (!(isModule || keepsProperties(of)) || (name in of.value && !Object.hasOwn(of.value, name)))
     return undefined;
   const changeable = of.changeable.filter(
     ([key]) => Array.isArray(of.value) || !key?.endsWith("()") || key === "valueOf()",

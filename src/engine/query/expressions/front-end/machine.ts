@@ -41,9 +41,11 @@ export interface Frame {
 
 /** What is known about real functions. */
 export interface Program {
+  /** Set if no captured value changes, whatever `ParsedFunction.fixed` says. */
+  readonly isSealed?: boolean;
   parsed(f: object): ParsedFunction | undefined;
-  /** The present value of a name that `f` does not declare; undefined if it cannot be found out. */
-  lookUp(f: object, name: string): { readonly value: unknown } | "global" | undefined;
+  /** The present value of a name that the function does not declare; undefined if unknown. */
+  lookUp(frame: Frame, name: string): { readonly value: unknown } | "global" | undefined;
 }
 
 /** The call must be surveyed. The message continues "it ...". */

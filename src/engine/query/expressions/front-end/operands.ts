@@ -9,7 +9,7 @@ import type {
   UnaryExpression,
 } from "@babel/types";
 import { COMPARISONS, DECIMAL } from "../../../../base/quick-names.ts";
-import { childrenOf } from "../../../../base/syntax.ts";
+
 import { constant, type Expression, operator, type Property, UNDEFINED } from "../expression.ts";
 import { BINARY, SELECTS } from "../standard.ts";
 import { typeOf } from "../typing.ts";
@@ -121,12 +121,10 @@ export class Operands {
           [...owner, node.tag, ...node.quasi.expressions].map((it) => this.#value(it)),
         );
       }
-      case "AwaitExpression":
       case "YieldExpression":
-        return this.#unknown(
-          "",
-          childrenOf(node).map((it) => this.#value(it)),
-        );
+        return build.opaque("", node.argument ? [this.#expression(node.argument)] : []);
+      case "AwaitExpression":
+        return this.#unknown("", [this.#value(node.argument)]);
       case "ThisExpression":
       case "MetaProperty":
       case "Import":

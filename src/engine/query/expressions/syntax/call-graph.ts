@@ -53,6 +53,16 @@ export class CallGraph {
     return calls;
   }
 
+  /** Whether a class or an object of the program has a function of this name. */
+  definesMethod(name: string): boolean {
+    return [...this.#variables.parents.keys()].some(
+      (it) =>
+        "key" in it &&
+        nameOf(it.key, false) === name &&
+        "params" in (("value" in it && it.value && this.#variables.fixedValueOf(it.value)) || it),
+    );
+  }
+
   /** Whether it is the function of Sheaf's `withParams`, which gets new values. */
   getsParams(f: Node): boolean {
     const call = this.#parent(f);

@@ -7,7 +7,7 @@
  * What always holds: a value that goes to other code, or comes from there, may change.
  */
 
-import type { Function as FunctionNode, Node } from "@babel/types";
+import type { Function as FunctionNode, Node, ObjectExpression } from "@babel/types";
 import {
   ALL,
   ANY_KEY,
@@ -20,7 +20,7 @@ import {
   PARTS,
   type Paths,
 } from "../front-end/changeable.ts";
-import { givesPrimitive, ITERATES, MUTATES } from "../standard.ts";
+import { givesPrimitive, ITERATES, isMethod, MUTATES } from "../standard.ts";
 
 import { type Call, CallGraph } from "./call-graph.ts";
 import { isCall, isWritten, memberName, nameOf, treeOf } from "./function-code.ts";
@@ -28,7 +28,7 @@ import type { Variable, Variables } from "./variables.ts";
 
 const PATHS_MAX = 64;
 const ONLY_LOOKS =
-  /^((Unary|Binary)Expression|(If|While|DoWhile|For|ForIn|Switch|Expression)Statement|SwitchCase|ExportSpecifier)$/;
+  /^((Unary|Binary)Expression|(ForIn|Switch|Expression)Statement|ExportSpecifier)$/;
 /** These keep nothing of their arguments, and their result is new throughout. */
 const DETACHES = /^(Date|RegExp|structuredClone|Object\.keys|console\.\w+)$/;
 /** These make a new container for the parts of their argument. */
@@ -132,7 +132,7 @@ export class Escapes {
     const [name = ANY_KEY, around] = [memberName(member, node), this.#parent(member)];
     if (around.type === "TaggedTemplateExpression") return ALL;
     if (isWritten(member, this.#variables.parents))
-      return this.#isBeingBuilt(node) ? [[name]] : ALL;
+      return this.#isBeingBuilt(node) && !isReading(name) ? [[name]] : ALL;
     if (!isCall(around) || around.callee !== member) return inside(name, this.#used(member));
     // It may also be a method of the program's, which the real value shows.
     if (givesPrimitive(name) || name === "hasOwnProperty") return NONE;
@@ -190,6 +190,7 @@ export class Escapes {
   /** What others may change of the value that this pattern gets. */
   #given(pattern: Node): Paths {
     const parent = this.#parent(pattern);
+    if (parent.type === "RestElement") return PARTS;
     if (parent.type === "ArrayPattern") return itemOf(this.#given(parent));
     if (parent.type === "AssignmentPattern")
       return [...this.#given(parent), ...this.#made(parent.right)];
@@ -263,7 +264,14 @@ export class Escapes {
     if (name === "Object.freeze" && first) return this.#made(first);
     if ("object" in callee && isCall(call)) {
       const method = memberName(callee, callee.object) ?? "";
-      if (this.#made(callee.object).some(([key]) => key === method)) return ALL;
+      const owner = this.#made(callee.object);
+      if (
+        owner.some(([key]) =>
+          key === undefined ? this.#calls.definesMethod(method) : key === method,
+        )
+      )
+        return ALL;
+      if (method === "sort" || method === "reverse") return [...PARTS, ...owner];
       return /^(split|map|flatMap|concat)$/.test(method) || KEEPS_ELEMENTS.test(method)
         ? PARTS
         : ALL;
@@ -281,9 +289,22 @@ export class Escapes {
   }
 }
 
-/** Whether a method or a getter of a literal may reach its other properties. */
-function hasThis(literal: Node): boolean {
-  return [...treeOf(literal).parents.keys()].some(({ type }) => type === "ThisExpression");
+/** Whether a call of this method counts as one that only reads. */
+function isReading(name: string): boolean {
+  return isMethod(name) || ITERATES.test(name) || REARRANGES.test(name);
+}
+
+/** Whether code may reach the properties of a literal through `this`, when it is only read. */
+function hasThis(literal: ObjectExpression): boolean {
+  const mayPose = literal.properties.some(
+    (it) =>
+      it.type === "ObjectProperty" &&
+      isReading(nameOf(it.key, it.computed) ?? "") &&
+      !/Literal$|^Arr/.test(it.value.type),
+  );
+  return (
+    mayPose || [...treeOf(literal).parents.keys()].some(({ type }) => type === "ThisExpression")
+  );
 }
 
 function hasSpread(call: Call): boolean {

@@ -5,13 +5,14 @@
 
 import { type ParserOptions, parse, parseExpression } from "@babel/parser";
 import type { CallExpression, Identifier, Node, OptionalCallExpression } from "@babel/types";
+import { FILE_START, splitBundle } from "../../../../base/bundle-files.ts";
 import { childrenOf } from "../../../../base/syntax.ts";
 
 /** They reach a variable without its name. */
 const HIDING = new Set(["arguments", "eval"]);
 const WRITING = new Set(["UpdateExpression", "ArrayPattern", "RestElement"]);
-/** A larger one takes too long to parse. */
-const MODULE_CHARS_MAX = 200_000;
+/** More takes too long to parse. A large file is usually data, and is left out like a package. */
+const CHARS_MAX = { file: 200_000, module: 1_000_000 };
 
 export type Parents = ReadonlyMap<Node, Node>;
 
@@ -21,6 +22,8 @@ export interface CodeTree {
   readonly parents: Parents;
   /** Each place that has the name of a variable. */
   readonly variables: readonly Identifier[];
+  /** The names that may be used by own files which were left out. */
+  readonly foreign?: ReadonlySet<string>;
 }
 
 /** Undefined if the code is not known, or may reach its parameters without their names. */
@@ -34,15 +37,20 @@ export function functionTree(text: string): CodeTree | undefined {
 export function ownCodeOf(
   bundleCode: string,
 ): (CodeTree & { readonly text: string; readonly unread: string }) | undefined {
-  const { own: text, packages } = splitBundle(bundleCode);
+  const { own, packages } = splitBundle(bundleCode);
+  const isLarge = (file: string) => file.length > CHARS_MAX.file;
+  const [files, foreign] = [own.split(FILE_START), new Set<string>()];
+  const [text, large] = [files.filter((it) => !isLarge(it)).join(""), files.filter(isLarge)];
+  for (const file of large.filter((it) => !/^.*\.json\n/.test(it)))
+    for (const [word] of file.matchAll(/[\p{ID_Continue}$]{1,1000}/gu)) foreign.add(word);
   const root =
-    text.length > MODULE_CHARS_MAX
+    text.length > CHARS_MAX.module
       ? undefined
       : parsed(text, (...given) => parse(...given).program);
   const tree = root && treeOf(root);
-  return tree?.variables.every(({ name }) => name !== "eval")
-    ? { ...tree, text, unread: packages.join("") }
-    : undefined;
+  if (!tree || foreign.has("eval") || tree.variables.some(({ name }) => name === "eval"))
+    return undefined;
+  return { ...tree, text, foreign, unread: [...packages, ...large].join("") };
 }
 
 export function treeOf(root: Node): CodeTree {
@@ -125,17 +133,4 @@ export function partsOfPattern(pattern: Node): (readonly [string, Node])[] | und
     return name === undefined ? [] : [[name, part.value] as const];
   });
   return parts.length === pattern.properties.length ? parts : undefined;
-}
-
-/**
- * The user's own code, and that of packages with a gap for each own file. Each character is in one.
- */
-export function splitBundle(code: string): { own: string; packages: string[] } {
-  // esbuild begins each file with its path. Its annotations begin with "@__".
-  const files = code.split(/^(?=\/\/ (?!@__))/m);
-  const isPackage = (file: string) => /^\/\/ .*node_modules\//.test(file);
-  return {
-    own: files.filter((file) => !isPackage(file)).join(""),
-    packages: files.map((file) => (isPackage(file) ? file : "")),
-  };
 }

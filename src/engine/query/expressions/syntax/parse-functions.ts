@@ -6,16 +6,21 @@ import { STANDARD_GLOBALS } from "../standard.ts";
 import type { Path } from "../uses.ts";
 import { Escapes } from "./escapes.ts";
 import { functionTree, ownCodeOf } from "./function-code.ts";
-import { Variables } from "./variables.ts";
+import { type Variable, Variables } from "./variables.ts";
 
 const LAYOUT = new Set(["start", "end", "loc", "extra", "errors", "comments"]);
 
 export class FunctionParser {
   readonly #code: string;
+  readonly #isByName: boolean;
   #module: Module | undefined;
 
-  /** `code` is the bundle. It is parsed only for a function that captures something. */
-  constructor(code: string) {
+  /**
+   * `code` is the bundle. It is parsed only for a function that captures something. `isByName` is
+   * for a runtime that reprints functions, so that the bundle does not have their texts.
+   */
+  constructor(code: string, isByName = false) {
+    this.#isByName = isByName;
     this.#code = code;
   }
 
@@ -38,12 +43,20 @@ export class FunctionParser {
           isAssigned,
           isShared,
         };
+      } else if (this.#isByName) {
+        this.#module ??= new Module(this.#code);
+        if (this.#module.isOutermost(id.name))
+          fixed.set(id.name, this.#module.changeableNamed(id.name));
       } else if (!STANDARD_GLOBALS.has(id.name) && !fixed.has(id.name)) {
         this.#module ??= new Module(this.#code);
         fixed.set(id.name, this.#module.changeable(text, id.start! - tree.root.start!));
       }
     }
-    const parsed = { root: tree.root, fixed: Object.fromEntries(fixed) };
+    const parsed = {
+      root: tree.root,
+      fixed: Object.fromEntries(fixed),
+      outermost: this.#isByName ? [...fixed.keys()] : [],
+    };
     const isLayout = (holder: Node, key: string) =>
       typeof holder.type === "string" && LAYOUT.has(key);
     return JSON.parse(
@@ -65,6 +78,23 @@ class Module {
     this.#variables = this.#own && new Variables(this.#own);
     this.#escapes = this.#variables && new Escapes(this.#variables);
     this.#byOffset = new Map(this.#own?.variables.map((it) => [it.start!, it]));
+  }
+
+  isOutermost(name: string): boolean {
+    return (
+      this.#own !== undefined && this.#declared(name).every(({ scope }) => scope.type === "Program")
+    );
+  }
+
+  changeableNamed(name: string): readonly Path[] | undefined {
+    const [variable] = this.#declared(name);
+    return variable && this.#escapes!.isFixed(variable)
+      ? this.#escapes!.changeable(variable)
+      : undefined;
+  }
+
+  #declared(name: string): Variable[] {
+    return [...this.#variables!.named.values()].flatMap((it) => (it?.id.name === name ? it : []));
   }
 
   /**

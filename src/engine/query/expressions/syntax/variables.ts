@@ -24,7 +24,7 @@ export class Variables {
   /** What each name in the code means; undefined if the code does not declare it. */
   readonly named: Map<Node, Variable | undefined> = new Map();
 
-  constructor({ root, parents }: CodeTree) {
+  constructor({ root, parents, foreign }: CodeTree) {
     this.parents = parents;
     const body = root.type === "Program" ? root.body : [root];
     const program = { type: "Program", body: asEstree(body), original: root };
@@ -34,7 +34,7 @@ export class Variables {
       for (const { identifier } of references) this.named.set(originalOf(identifier), undefined);
     for (const { identifiers, references, defs, scope } of scopes.flatMap((it) => it.variables)) {
       const [id, ...again] = identifiers.map(originalOf);
-      if (id === undefined) continue;
+      if (id === undefined || (scope.type === "module" && foreign?.has(id.name))) continue;
       // A class has a second variable for the mentions in its body.
       const outer = this.named.get(id);
       const used = references.map(({ identifier }) => originalOf(identifier));

@@ -1,0 +1,158 @@
+import { expect, test } from "vitest";
+import { lifted } from "../../../../test/support/lifted.ts";
+import { functionOf } from "./compile.ts";
+import { constant, operator } from "./expression.ts";
+import { opaqueReasons, print } from "./print.ts";
+import { decodeExpression, encodeExpression } from "./serialize.ts";
+import { isMovable, simplify, substitute } from "./tree.ts";
+import { mayFail } from "./typing.ts";
+import { ANY, NUMBER, nullable, STRING, type ValueType } from "./value-type.ts";
+
+const objectOf = (fields: Record<string, ValueType>): ValueType => ({
+  kind: "object",
+  fields: new Map(Object.entries(fields)),
+});
+const ROW = objectOf({ n: NUMBER, s: STRING, o: nullable(STRING), d: { kind: "date" } });
+const LARGE = `// node_modules/a/a.js\nvar a = "${"x".repeat(2e6)}";\n// b.js\nvar b = "${"y ".repeat(2e5)}";\n// c.js\n`;
+
+test.each(
+  [
+    [
+      "var since = (from) => (r) => r.d >= new Date(from);",
+      "since('2024-01-01')",
+      "d >= 2024-01-01",
+    ],
+    [
+      "var among = (key, all) => (r) => all.includes(r[key]);",
+      "among('s', ['a'])",
+      '["a"].includes(s)',
+    ],
+    ["var among = (...all) => (r) => all.includes(r.n);", "among(1, 2)", "[1, 2].includes(n)"],
+    [
+      "var all = (...fs) => (r) => fs.every((f) => f(r));",
+      "all((r) => r.n > 1, (r) => r.n < 5)",
+      "n > 1 && n < 5",
+    ],
+    [
+      "",
+      "({ n, s }) => { if (s !== 'a') return false; const m = n * 2; return m > 1; }",
+      's === "a" && n * 2 > 1',
+    ],
+    ["", "(r) => { let k = 'a'; if (r.n > 1) k = 'b'; return k; }", 'n > 1 ? "b" : "a"'],
+    [
+      "",
+      "(r) => { switch (r.n) { case 1: return 'a'; default: return r.s; } }",
+      'n === 1 ? "a" : s',
+    ],
+    ["", "(r) => r.o !== void 0 && r.o.length > 3", "o !== undefined && o.length > 3"],
+    ["", "(r) => r.o?.trim()", "o == null ? undefined : o.trim()"],
+    ["", "(r) => r.d.toISOString().slice(0, 7)", "d.toISOString().slice(0, 7)"],
+    [
+      "var { round } = Math, RATES = { a: 1 };",
+      "(r) => round(r.n * (RATES[r.s] ?? 1))",
+      "Math.round(n * ({...}[s] ?? 1))",
+    ],
+    [
+      "var config = { path: 'a', day: new Date(0) }; [].push(config.path);",
+      "(r) => r.d > config.day",
+      "d > 1970-01-01",
+    ],
+    [
+      "function load() { const all = new Set(); all.add(1); return all; } var IDS = load();",
+      "(r) => IDS.has(r.n)",
+      "Set(1).has(n)",
+    ],
+    [
+      "var day = new Date(0); day.setUTCDate(2); let n = 1; n++;",
+      "(r) => r.d < day || r.n < n",
+      "d < 1970-01-02 || n < 2",
+    ],
+    [
+      "",
+      "withParams({ all: ['a'] }, (p) => (r) => (!p.n || r.n > p.n) && p.all.includes(r.s))",
+      '["a"].includes(s)',
+    ],
+    [
+      "var TIERS = [[5, 'a']];",
+      "(r) => { for (const [n, s] of TIERS) if (r.n > n) return s; }",
+      'n > 5 ? "a" : undefined',
+    ],
+    ["var RULES = [{ is: (r) => r.n > 1 }];", "(r) => RULES.some((it) => it.is(r))", "n > 1"],
+    [
+      "var byLength = (a, b) => a.length - b.length, ALL = ['a'].sort(byLength);",
+      "(r) => ALL.includes(r.s)",
+      '["a"].includes(s)',
+    ],
+    [`${LARGE}var twice = (r) => r.n * 2;`, "(r) => twice(r)", "n * 2"],
+  ].map(([module, source, text]) => [source!, text!, module!]),
+)("%s is %s, which may move and cannot fail", async (source, text, module) => {
+  const e = simplify((await lifted(module, source)).e, ROW);
+  expect([print(e), opaqueReasons(e), isMovable(e, ROW), mayFail(e, ROW)]).toEqual([
+    text,
+    [],
+    true,
+    false,
+  ]);
+});
+
+test.each(
+  [
+    "let x = [1]; var f = () => { x = []; };",
+    "var x = [1], y = { x }, f = () => y.x.pop();",
+    "var y = { x: [1] }, { x } = y, f = (key) => y[key].pop();",
+    "var x = [1], get = () => x, f = () => get().pop();",
+    "var y = [1], same = (it) => it, x = same(y), f = () => y.pop();",
+    "var x = [1], y = new Map([[1, x]]), f = () => { for (const [, it] of y) it.pop(); };",
+    "var x = [1], y = { x, has() { this.x.pop(); } }, f = () => y.has();",
+    "var x = [1], y = { x, has: pop }, f = () => y.has(); function pop() { this.x.pop(); }",
+    "var y = { x: [1], has: pop }, { x } = y, f = () => y.has(); function pop() { this.x.pop(); }",
+    "var x = [1], y = { x }, f = () => y.has(); y.has = function () { this.x.pop(); };",
+    "var y = [1], x = new (class { filter() { return y; } })().filter(), f = () => y.pop();",
+    "var y = [[1]], z = [...y], x = z[0], f = () => y[0].pop();",
+    "var x = [1], f = () => Array.prototype.pop.call(x);",
+    "var x = [1], f = () => x.valueOf().pop();",
+    "var x = [1]; class A { n = x.pop(); }",
+    "var x = [1], f = async () => x; f().then(() => {});",
+    "var x = new Proxy([1], {});",
+    "var x = new Uint8Array(1);",
+    "var y = [1], x = ((it) => it)(y), f = () => y.pop();",
+    `var x = [1];\n// b.js\nvar f = () => x.pop("${"y ".repeat(2e5)}");`,
+  ].map((it) => [it.slice(0, 90), it]),
+)("x is no constant after %s", async (_, module) => {
+  expect(isMovable((await lifted(module, "(r) => x.includes(r.n)")).e)).toBe(false);
+});
+
+test("a method of an unknown value proves nothing", async () => {
+  expect(isMovable((await lifted("", "(r) => r.s.trim()")).e, objectOf({ s: ANY }))).toBe(false);
+});
+
+test("a field is found through spreads, by the types", async () => {
+  const { e, expressions } = await lifted(
+    "",
+    "({ n, k }) => n > k",
+    "([a, b]) => ({ ...a, ...b })",
+  );
+  const pair: ValueType = { kind: "tuple", items: [ROW, nullable(objectOf({ k: NUMBER }))] };
+  expect(print(substitute(e, expressions[1]!, pair))).toBe("[0].n > [1]?.k");
+});
+
+test("a constant does not travel: each thread takes its own", async () => {
+  const load = (key: string) => lifted(`var KEY = "${key}";`, "(r) => KEY && r.s === KEY");
+  const [planner, slot, odd] = [await load("secret"), await load("other"), await load("")];
+  const json = JSON.stringify(
+    encodeExpression(operator("&&", planner.e, constant(-0)), planner.functions),
+  );
+  const decode = ({ functions, context }: typeof slot) =>
+    decodeExpression(JSON.parse(json), functions, context);
+  expect(json).not.toContain("secret");
+  expect(functionOf(await decode(slot))({ s: "other" })).toBe(-0);
+  await expect(decode(odd)).rejects.toThrow("in every thread");
+});
+
+test("a function with too many paths is opaque, and still shows its fields", async () => {
+  const { e } = await lifted(
+    "",
+    `(r) => { let n = 0; ${"if (r.n > n) n += 2;".repeat(60)} return n; }`,
+  );
+  expect([print(e), opaqueReasons(e)]).toEqual(["opaque(n)", ["is too large to inline"]]);
+});

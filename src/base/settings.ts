@@ -50,7 +50,7 @@ const TABLE = {
   inputs: {
     kind: "inputs",
     flag: "--input <NAME=PATH>",
-    help: "read PATH as the dataset's input NAME; can be given several times, also for one name",
+    help: "read PATH as the dataset's input NAME; repeatable, also for one name",
   },
   output: {
     kind: "output",
@@ -101,20 +101,20 @@ const TABLE = {
     min: 1,
     max: limits.SPLITS_MAX,
     flag: "--map-tasks <N>",
-    help: "cut the input into at least N map tasks; for few lines that each take long",
+    help: "split the input into at least N map tasks; useful for a few slow records",
     travels: true,
   },
   params: {
     kind: "params",
     flag: "--param <NAME=VALUE>",
-    help: "set a param of the job; can be given several times",
+    help: "set a param of the job; repeatable",
   },
   files: {
     kind: "files",
     flag: "--file <PATH[#NAME]>",
     help:
-      "send a file or a folder with the job, which opens it by its relative path or by NAME; can be " +
-      "given several times",
+      "send a file or a folder with the job, which opens it by its relative path or by NAME; " +
+      "repeatable",
   },
   environment: {
     kind: "variables",
@@ -149,7 +149,7 @@ const TABLE = {
   oneFile: {
     kind: "switch",
     flag: "--one-file",
-    help: "write the parts into one file, one after the other, for any format",
+    help: "concatenate the parts into one file, for any format",
     travels: true,
   },
   partEndings: {
@@ -182,7 +182,7 @@ const TABLE = {
     max: limits.ATTEMPTS_MAX_LIMIT,
     default: limits.ATTEMPTS_MAX_DEFAULT,
     flag: "--max-attempts <N>",
-    help: "attempts of a task (default: {default})",
+    help: "the maximum number of attempts for each task (default: {default})",
     travels: true,
     // Its name in gRPC and in the masters' logs.
     storedAs: "attemptsMax",
@@ -191,7 +191,7 @@ const TABLE = {
     kind: "percentage",
     of: "tasks",
     flag: "--audit <SHARE>",
-    help: "run some of the tasks twice, such as 5%, and warn of those that give other results",
+    help: "run some of the tasks twice, such as 5%, and warn if their results differ",
     notOnCluster: "Run the job here, on a part of its input: leave out --masters.",
     notOnSpark: "Run the job here, on a part of its input: leave out --on.",
   },
@@ -199,8 +199,8 @@ const TABLE = {
     kind: "folder",
     flag: "--cache <DIR>",
     help:
-      "keep the results of tasks in this folder, s3://BUCKET/PREFIX or hdfs:///PATH, and take those " +
-      "of earlier runs that still hold",
+      "keep the results of tasks in this folder, s3://BUCKET/PREFIX or hdfs:///PATH, and reuse " +
+      "those that are still valid",
     travels: true,
   },
   cacheBytes: {
@@ -209,13 +209,13 @@ const TABLE = {
     max: ANY,
     default: limits.CACHE_BYTES_DEFAULT,
     flag: "--cache-size <SIZE>",
-    help: "the limit of --cache; what was not used for longest is removed (default: {default})",
+    help: "the size limit of --cache; the least recently used results are evicted (default: {default})",
     travels: true,
   },
   recompute: {
     kind: "switch",
     flag: "--recompute",
-    help: "take nothing from --cache, and replace its results",
+    help: "recompute everything, and replace the results in --cache",
     travels: true,
   },
   workDirectory: {

@@ -32,6 +32,8 @@ export interface RunHooks {
   readonly aroundLoad?: AroundLoad;
   /** Set by `toArray()`: a small input means little work. */
   readonly expectsQuick?: boolean;
+  /** Set if nobody has named the output. It is thrown unless all results go to sinks. */
+  readonly noOutput?: Error | undefined;
   /** Called before the output is written to standard output. */
   readonly beforeOutput?: () => void;
   /** Gets all events and attempts, for the history. */

@@ -79,6 +79,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       : request.resolved;
     const files = await unlessCancelled(listInputs(stated, found), signal);
     const program = await stated.writingTo({ ...options, asRecords: resolved.asRecords });
+    if (request.noOutput && !program.hasOnlySinks) throw request.noOutput;
     const { join, compression, ending, table } = program;
     const { output } = options;
     const isFile = join !== undefined;

@@ -138,7 +138,7 @@ describe("sheaf eval", () => {
 
   test.each([
     [JOIN.replace("address.country", "address.county"), "Did you mean 'country'?"],
-    ["rows.count()", "A dataset has no method 'count'. Write aggregate("],
+    ["rows.sum()", "A dataset has no method 'sum'. Write aggregate("],
     ["rows.length", "A dataset has no method 'length'. Write aggregate("],
     ['rows.aggregate((of) => ({ m: of.median("a") }))', "no measure 'median'. Write of.quantile("],
     ["rows.groupBy(customer).count()", 'customer is a field. Write "customer" in quotes'],

@@ -4,7 +4,7 @@ import { Option } from "commander";
 import type { PeekFlags } from "../peek/peek-command.ts";
 import type { CommandDefinition } from "./command.ts";
 
-export const peek: CommandDefinition<PeekFlags> = {
+export const peek: CommandDefinition<PeekFlags & { readonly stats?: true }> = {
   name: "peek",
   summary: "preview files and print the TypeScript that reads them",
   description:
@@ -14,10 +14,14 @@ export const peek: CommandDefinition<PeekFlags> = {
   arguments: [
     ["[FILE...]", "files, folders and globs in quotes, as for `sheaf run`; - for standard input"],
   ],
-  options: [new Option("-n, --records <N>", "how many records to show, up to 100 (default: 3)")],
+  options: [
+    new Option("-n, --records <N>", "how many records to show, up to 100 (default: 3)"),
+    new Option("--stats", "read all records, and summarize each column").conflicts("records"),
+  ],
   examples: `
 Examples:
   $ sheaf peek sales.csv
+  $ sheaf peek --stats sales.csv
   $ sheaf peek -n 1 "exports/*.parquet" s3://logs/2024/
   $ unzip -p export.zip | sheaf peek -
 
@@ -26,6 +30,10 @@ is a bad record for the job. Files may be compressed or in archives.
 Exit codes: 0 done; 2 usage error, or no matching file.
 `,
   async run(files, flags, dependencies) {
+    if (flags.stats && files.length > 0) {
+      const { statsCommand } = await import("../eval/column-stats.ts");
+      return await statsCommand(files, dependencies);
+    }
     const { peekCommand } = await import("../peek/peek-command.ts");
     return await peekCommand(files, flags, dependencies);
   },

@@ -297,6 +297,7 @@ class Finder implements UnknownNames {
       this.codes.join(keys[0], keys[1]);
       this.#join(keys[0], keys[1]);
       this.#join(keys[1], keys[0]);
+      if (given.length > 3) return void this.codes.use(object, other);
       return KEEPS_RECORDS.includes(method) ? object : { record: { items: [record, right] } };
     }
     if (method === "aggregate" && first !== undefined && isFunction(first)) {
@@ -326,9 +327,9 @@ class Finder implements UnknownNames {
     if (method === "map" || method === "mapAsync") return { record: picked[0] };
     if (method === "select") return { record: named() };
     if (method === "groupBy") return { record, key: named() ?? picked[0] ?? { items: [] } };
-    if (method === "count" && key)
-      return { record: merged(key, COUNT) ?? void this.codes.use(key) };
-    if (method === "take") return { record };
+    if (method === "count" && !object.isMeasures)
+      return { record: merged(key ?? NO_KEY, COUNT) ?? void this.codes.use(key) };
+    if (method === "take" || method === "sample") return { record };
     if (KEEPS_RECORDS.includes(method)) return object;
     const isEnd = object.isMeasures ? given.length > 0 || method === "count" : method === "write";
     return isEnd ? undefined : void this.codes.use(object);

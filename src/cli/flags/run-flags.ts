@@ -78,14 +78,16 @@ export function readRunCall(
   if (flags.output === "-" && flags.json === true) {
     throw usage("--json prints events on standard output, where -o - writes the result.");
   }
-  if (flags.output === undefined) {
-    throw usage(`No output folder was given: add -o DIR. Usage: ${RUN_USAGE}`);
-  }
+  if (flags.output === undefined) throw noOutputError();
   const given = givenSettings(flags).filter(
     ({ kind, only }) => only !== "command" && kind !== "inputs",
   );
   const values = Object.fromEntries(given.map((row) => [row.name, readValue(row, row.words)]));
   return { job, options: { ...values, inputs: [...inputs, ...named], output: flags.output } };
+}
+
+export function noOutputError(): Error {
+  return usage(`No output folder was given: add -o DIR. Usage: ${RUN_USAGE}`);
 }
 
 /** Reads the words of `--input NAME=PATH`. */

@@ -3,8 +3,9 @@
  * shows the run.
  */
 
-import { existsSync } from "node:fs";
-import { basename } from "node:path";
+import { existsSync, mkdtempSync, readdirSync, rmdirSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join, resolve } from "node:path";
 import { type SheafError, usage } from "../../base/error.ts";
 import { mayHaveLostBytes } from "../../base/paths/path-bytes.ts";
 import { type JobModule, pathOrName } from "../../engine/bundle/module-text.ts";
@@ -19,6 +20,7 @@ import type { Dependencies } from "../dependencies.ts";
 import type { SummaryFacts } from "../display/summary.ts";
 import { noHistory } from "../flags/no-history.ts";
 import {
+  noOutputError,
   readEnvironment,
   readRunCall,
   refuseClusterFlags,
@@ -53,7 +55,14 @@ export async function runCommand(
     return await clusterRunCommand(job, inputs, { ...flags, environment }, dependencies);
   }
   refuseClusterFlags(flags);
-  const call = readRunCall(job, inputs, flags);
+  // Only the loaded job shows whether it writes to sinks alone, and so needs no -o.
+  const mayBeSink =
+    flags.output === undefined &&
+    !spark &&
+    typeof job === "string" &&
+    existsSync(resolve(cwd, job.replace(/#\w+$/, "")));
+  const noOutput = mayBeSink ? noOutputError() : undefined;
+  const call = readRunCall(job, inputs, mayBeSink ? { ...flags, output: sinkFolder() } : flags);
   const path = pathOrName(call.job);
   const onSpark = spark && { ...call, spark, flags, environment };
   if (onSpark?.spark.isClusterMode === true) {
@@ -106,7 +115,16 @@ export async function runCommand(
           await run(
             call.job,
             { ...options, ...changes },
-            { aroundLoad, beforeOutput, recorder, failedTasks, onAudit, remote, environment },
+            {
+              aroundLoad,
+              beforeOutput,
+              recorder,
+              failedTasks,
+              onAudit,
+              remote,
+              environment,
+              noOutput,
+            },
           );
         try {
           if (!hasStandardInput) return await runOn({});
@@ -133,6 +151,15 @@ export async function runCommand(
     await report.writeReport(flags.report!, record, flags, place, dependencies);
   }
   return exitCode;
+}
+
+/** A private place for the manifest, the logs and the skipped records of a run without -o. */
+function sinkFolder(): string {
+  const parent = mkdtempSync(join(tmpdir(), "sheaf-sink-"));
+  process.once("exit", () => {
+    if (existsSync(parent) && readdirSync(parent).length === 0) rmdirSync(parent);
+  });
+  return join(parent, "output");
 }
 
 /**

@@ -45,6 +45,7 @@ export async function pipelineProgram(loaded: LoadedJob, params: RawParams): Pro
       return {
         join: !asRecords && isOneFile(output, format, oneFile) ? joinOf(format) : undefined,
         sinks: format.sink && { step: steps.length - 1 },
+        hasOnlySinks: format.sink !== undefined,
         compression: format.compression,
         ending: asRecords ? undefined : endingOf(format, partEndings),
         functions: loaded.steps.flatMap(({ job }) => {

@@ -25,6 +25,8 @@ export type SinkSteps = { readonly step: number } | { readonly outputs: readonly
 /** A program whose output is decided. */
 export interface BoundProgram extends Steps {
   readonly sinks?: SinkSteps | undefined;
+  /** Whether all results go to sinks, so that the output has only a manifest and logs. */
+  readonly hasOnlySinks?: boolean;
   /** Set if the output is one file. */
   readonly join: JoinParts | undefined;
   readonly compression: "none" | "gzip";

@@ -59,6 +59,7 @@ export async function datasetProgram(
       return {
         bind,
         sinks: sinks.length > 0 ? { outputs: sinks.map(({ name }) => name) } : undefined,
+        hasOnlySinks: sinks.length === stated.outputs.length,
         join,
         table: outputs.table,
         compression,

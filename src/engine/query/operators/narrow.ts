@@ -141,7 +141,7 @@ export class FieldWatch {
     for (const name of this.#hasRecords ? this.#unseen.filter((it) => !isTwin(it)) : []) {
       const advice =
         sample === undefined || Array.isArray(sample)
-          ? "The records are no objects with fields: give a function instead of a name."
+          ? "These records have no fields. Pass a function instead of a name."
           : spellingAdvice(nearest(name, Object.keys(sample)));
       task.warn(
         this.#site,

@@ -224,7 +224,7 @@ export function recordsByKey(
     const isObject = typeof key === "object" && key !== null;
     if (isObject || map.has(key)) {
       const message = isObject
-        ? `asMap() cannot take the key ${show(key)}: a Map finds only texts, numbers and bigints.`
+        ? `asMap() cannot take the key ${show(key)}: a Map finds only strings, numbers and bigints.`
         : `asMap() has two records with the key ${show(key)}: ${show(map.get(key))} and ` +
           `${show(record)}. To keep the first, add distinct(). To get both, use join().`;
       throw errorAt(site, new SheafError("VALUE_INVALID", message));

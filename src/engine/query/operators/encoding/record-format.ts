@@ -99,7 +99,7 @@ function hasHoles(array: readonly unknown[]): boolean {
 }
 
 const ALLOWED =
-  "A record is made of texts, numbers, bigints, booleans, dates, bytes, null and undefined, " +
+  "A record is made of strings, numbers, bigints, booleans, dates, bytes, null and undefined, " +
   "arrays, plain objects, maps and sets.";
 
 /** The error for a record that cannot be encoded. It names the field, and shows the line. */

@@ -1,0 +1,50 @@
+/** `peek --stats`, the methods for a first look in `eval`, and a sink without an output folder. */
+
+import { expect, test } from "vitest";
+import { sheaf } from "./support/command.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+test("peek --stats summarizes more columns than one aggregate takes, and nested JSON", async () => {
+  const more = Array.from({ length: 60 }, (_, index) => index);
+  using folder = new RunFolder({
+    "a.csv": `"a ""b""",n,${more.map((it) => `c${it}`)}\nx,1,${more}\ny,,${more}\nx,4,${more}\n`,
+    "b.ndjson": '{"tags":[1],"n":2}\n{"tags":[1],"n":null}\n',
+  });
+  const lines = async (file: string) =>
+    (await sheaf(folder.path, "peek", "--stats", file)).stdout.trim().split("\n");
+  const wide = await lines("a.csv");
+  expect([...wide.slice(0, 3), wide.at(-1)]).toEqual([
+    "column,rows,missing,distinct,min,max,mean",
+    '"a ""b""",3,0,2,x,y,',
+    "n,3,1,2,1,4,2.5",
+    "c59,3,0,1,59,59,59",
+  ]);
+  expect((await lines("b.ndjson")).slice(1)).toEqual(["tags,2,0,1,,,", "n,2,1,1,2,2,2"]);
+});
+
+test("eval knows named joins, windows, sample and count", async () => {
+  using folder = new RunFolder({ "a.csv": "id,n\n1,5\n2,7\n" });
+  const query = `rows.join(rows, "id", "id", { as: "same" }).sortBy("id")
+    .window((of) => ({ sum: of.running().sum((row) => row.same.n) })).filter(({ sum }) => sum === 12).sample(5).count()`;
+  expect(await sheaf(folder.path, "eval", query, "a.csv", "-q")).toMatchObject({
+    stdout: "count\n1\n",
+    stderr: "",
+  });
+});
+
+test("only a job that writes to sinks alone runs without -o", async () => {
+  using folder = new RunFolder({
+    "job.ts": `import { appendFileSync } from "node:fs";
+import { from, outputs, sinkOutput } from "sheaf";
+export const sunk = from([7]).write(sinkOutput({
+  async write(batches) { for await (const batch of batches) appendFileSync("seen", String(batch[0][1])); },
+}));
+export default outputs({ sunk, kept: from([1]) });`,
+  });
+  expect(await sheaf(folder.path, "run", "job.ts")).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("add -o DIR"),
+  });
+  expect(await sheaf(folder.path, "run", "job.ts#sunk")).toMatchObject({ code: 0 });
+  expect(folder.read("seen")).toBe("7");
+});

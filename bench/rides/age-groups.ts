@@ -10,5 +10,9 @@ function ageGroup(born: number | undefined): string {
 }
 const WEEKEND = new Set([0, 6]);
 
-export default riders.join(rides, "id", "rider").filter(([, ride]) => WEEKEND.has(ride.started.getUTCDay()))
-.groupBy(([rider]) => ({ group: ageGroup(rider.born) })).aggregate((of) => ({ minutes: of.average(([, ride]) => ride.seconds / 60) })).sortBy("group");
+export default riders
+  .join(rides, "id", "rider")
+  .filter(([, ride]) => WEEKEND.has(ride.started.getUTCDay()))
+  .groupBy(([rider]) => ({ group: ageGroup(rider.born) }))
+  .aggregate((of) => ({ minutes: of.average(([, ride]) => ride.seconds / 60) }))
+  .sortBy("group");

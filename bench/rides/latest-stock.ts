@@ -2,4 +2,10 @@
 
 import { rides, stock } from "./tables.ts";
 
-export default rides.asOfJoin(stock, (ride) => [ride.origin, ride.started], (it) => [it.station, it.counted]).map(([{ id }, latest]) => ({ id, bikes: latest?.bikes }));
+export default rides
+  .asOfJoin(
+    stock,
+    (ride) => [ride.origin, ride.started],
+    (it) => [it.station, it.counted],
+  )
+  .map(([{ id }, latest]) => ({ id, bikes: latest?.bikes }));

@@ -2,5 +2,12 @@
 
 import { rides } from "./tables.ts";
 
-export default rides.groupBy("rider").sortBy("started").window((of) => ({ number: of.rowNumber(), before: of.lag("fare"), total: of.running().sum("seconds") }))
-.select("id", "number", "before", "total");
+export default rides
+  .groupBy("rider")
+  .sortBy("started")
+  .window((of) => ({
+    number: of.rowNumber(),
+    before: of.lag("fare"),
+    total: of.running().sum("seconds"),
+  }))
+  .select("id", "number", "before", "total");

@@ -16,5 +16,11 @@ export default suppliers
   .join(sales, "s_suppkey", "l_suppkey")
   .using({ best: best.asArray() })
   .filter(([, { total }], { best }) => total === best[0]!.total)
-  .map(([{ s_suppkey, s_name, s_address, s_phone }, { total }]) => ({ s_suppkey, s_name, s_address, s_phone, total }))
+  .map(([{ s_suppkey, s_name, s_address, s_phone }, { total }]) => ({
+    s_suppkey,
+    s_name,
+    s_address,
+    s_phone,
+    total,
+  }))
   .sortBy("s_suppkey");

@@ -8,7 +8,12 @@ const blamed = suppliers.filter((supplier) => /Customer.*Complaints/.test(suppli
 export default offers
   .join(parts, "ps_partkey", "p_partkey")
   .antiJoin(blamed, ([offer]) => offer.ps_suppkey, "s_suppkey")
-  .filter(([, part]) => part.p_brand !== "Brand#45" && !part.p_type.startsWith("MEDIUM POLISHED") && SIZES.includes(part.p_size))
+  .filter(
+    ([, part]) =>
+      part.p_brand !== "Brand#45" &&
+      !part.p_type.startsWith("MEDIUM POLISHED") &&
+      SIZES.includes(part.p_size),
+  )
   .groupBy(([, part]) => ({ brand: part.p_brand, type: part.p_type, size: part.p_size }))
   .aggregate((of) => ({ suppliers: of.countDistinct(([offer]) => offer.ps_suppkey) }))
   .sortBy({ descending: "suppliers" }, "brand", "type", "size");

@@ -8,8 +8,15 @@ const shipped = items
   .aggregate((of) => ({ quantity: of.sum("l_quantity") }));
 const surplus = offers
   .join(parts, "ps_partkey", "p_partkey")
-  .join(shipped, ([offer]) => [offer.ps_partkey, offer.ps_suppkey], (sum) => [sum.l_partkey, sum.l_suppkey])
-  .filter(([[offer, part], sum]) => part.p_name.startsWith("forest") && offer.ps_availqty > 0.5 * sum.quantity);
+  .join(
+    shipped,
+    ([offer]) => [offer.ps_partkey, offer.ps_suppkey],
+    (sum) => [sum.l_partkey, sum.l_suppkey],
+  )
+  .filter(
+    ([[offer, part], sum]) =>
+      part.p_name.startsWith("forest") && offer.ps_availqty > 0.5 * sum.quantity,
+  );
 
 export default suppliers
   .semiJoin(surplus, "s_suppkey", ([[offer]]) => offer.ps_suppkey)

@@ -13,8 +13,14 @@ export default suppliers
   .join(orders, ([, item]) => item.l_orderkey, "o_orderkey")
   .join(involved, ([, order]) => order.o_orderkey, "l_orderkey")
   .join(nations, ([[[supplier]]]) => supplier.s_nationkey, "n_nationkey")
-  .filter(([[[[, item], order], { all, late }], nation]) =>
-    order.o_orderstatus === "F" && isLate(item) && all > 1 && late === 1 && nation.n_name === "SAUDI ARABIA")
+  .filter(
+    ([[[[, item], order], { all, late }], nation]) =>
+      order.o_orderstatus === "F" &&
+      isLate(item) &&
+      all > 1 &&
+      late === 1 &&
+      nation.n_name === "SAUDI ARABIA",
+  )
   .groupBy(([[[[supplier]]]]) => ({ name: supplier.s_name }))
   .count()
   .sortBy({ descending: "count" }, "name")

@@ -12,7 +12,10 @@ const usual = customers
 export default customers
   .antiJoin(orders, "c_custkey", "o_custkey")
   .using({ usual: usual.asArray() })
-  .filter((customer, { usual }) => CODES.includes(codeOf(customer.c_phone)) && customer.c_acctbal > (usual[0]!.balance ?? 0))
+  .filter(
+    (customer, { usual }) =>
+      CODES.includes(codeOf(customer.c_phone)) && customer.c_acctbal > (usual[0]!.balance ?? 0),
+  )
   .groupBy((customer) => ({ code: codeOf(customer.c_phone) }))
   .aggregate((of) => ({ customers: of.count(), balance: of.sum("c_acctbal") }))
   .sortBy("code");

@@ -15,8 +15,13 @@ export default suppliers
     year: item.l_shipdate.getUTCFullYear(),
     volume: revenue(item),
   }))
-  .filter(({ seller, buyer, year }) =>
-    ((seller === "FRANCE" && buyer === "GERMANY") || (seller === "GERMANY" && buyer === "FRANCE")) && year >= 1995 && year <= 1996)
+  .filter(
+    ({ seller, buyer, year }) =>
+      ((seller === "FRANCE" && buyer === "GERMANY") ||
+        (seller === "GERMANY" && buyer === "FRANCE")) &&
+      year >= 1995 &&
+      year <= 1996,
+  )
   .groupBy("seller", "buyer", "year")
   .aggregate((of) => ({ revenue: of.sum("volume") }))
   .sortBy("seller", "buyer", "year");

@@ -15,10 +15,22 @@ export default parts
   .map(([[[[[part, item], order]]], region]) => ({ part, item, order, region }))
   .join(suppliers, ({ item }) => item.l_suppkey, "s_suppkey")
   .join(nations, ([, supplier]) => supplier.s_nationkey, "n_nationkey")
-  .filter(([[{ part, order, region }]]) =>
-    region.r_name === "AMERICA" && order.o_orderdate >= FIRST && order.o_orderdate < AFTER && part.p_type === "ECONOMY ANODIZED STEEL")
-  .map(([[{ item, order }], nation]) => ({ year: order.o_orderdate.getUTCFullYear(), volume: revenue(item), nation: nation.n_name }))
+  .filter(
+    ([[{ part, order, region }]]) =>
+      region.r_name === "AMERICA" &&
+      order.o_orderdate >= FIRST &&
+      order.o_orderdate < AFTER &&
+      part.p_type === "ECONOMY ANODIZED STEEL",
+  )
+  .map(([[{ item, order }], nation]) => ({
+    year: order.o_orderdate.getUTCFullYear(),
+    volume: revenue(item),
+    nation: nation.n_name,
+  }))
   .groupBy("year")
-  .aggregate((of) => ({ brazil: of.sum((row) => (row.nation === "BRAZIL" ? row.volume : 0)), all: of.sum("volume") }))
+  .aggregate((of) => ({
+    brazil: of.sum((row) => (row.nation === "BRAZIL" ? row.volume : 0)),
+    all: of.sum("volume"),
+  }))
   .map(({ year, brazil, all }) => ({ year, share: brazil / all }))
   .sortBy("year");

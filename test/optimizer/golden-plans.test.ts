@@ -31,6 +31,7 @@ const QUERIES = {
     .filter(([sale, shop], { count }) => isLarge(sale) && (count("large"), shop.town > 3))`,
   "a disjunction implies a predicate for each side": `sold
     .filter(([a, b]) => (a.product === 1 && b.town === 2) || (a.product === 3 && b.town === 4))`,
+  "a key function that reads a column becomes its name": `sales.join(shops, (it) => it.shop, "id")`,
   "a limit reaches its sort": `sales.sortBy("amount").map((it) => it.amount * 2).take(5)`,
   "an aggregate that is spelt twice runs once": `totals().concat(totals().take(1))`,
   "small tables are joined first": `sold

@@ -5,6 +5,7 @@ import { inputsOf, type LogicalPlan, mapInputs, nodesOf, type PlanNode } from ".
 import type { Properties } from "../logical/properties.ts";
 import { disjunctionPushdown } from "./disjunction-pushdown.ts";
 import { joinOrder } from "./join-order.ts";
+import { keySimplification } from "./key-simplification.ts";
 import { limitPushdown } from "./limit-pushdown.ts";
 import { partialAggregation } from "./partial-aggregation.ts";
 import { predicatePushdown } from "./predicate-pushdown.ts";
@@ -15,6 +16,7 @@ import { subplanReuse } from "./subplan-reuse.ts";
 
 /** These always pay. They run first, and so decide which statistics are needed. */
 export const HEURISTIC_RULES: readonly Rule[] = [
+  keySimplification,
   separateScans,
   predicatePushdown,
   disjunctionPushdown,

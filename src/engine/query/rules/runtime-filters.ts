@@ -23,6 +23,10 @@ import type { Rule, RuleContext } from "./rule.ts";
 /** A filter must pass at most this share of the rows, and keep this many from being stored. */
 const PASSED_SHARE_MAX = 0.5;
 const SAVED_ROWS_MIN = 100_000;
+/**
+ * What it costs to probe with a composite key, if storing a row costs 1. Other keys cost little.
+ */
+const COMPOSITE_PROBE_COST = 0.25;
 
 /** The sides whose keys may filter the other side. */
 const PRODUCERS = {
@@ -60,7 +64,8 @@ export const runtimeFilters: Rule = {
       isShared: (it: PlanNode) => given.isShared(it) || producers.includes(it),
     };
     let best: Placement = { node: join, rows: SAVED_ROWS_MIN };
-    for (const pair of keyPairsOf(join, properties)) {
+    const pairs = keyPairsOf(join, properties);
+    for (const pair of pairs) {
       const keys = commonKeys(pair.map((key, port) => cardinality.domainOf(inputs[port]!, key)));
       for (const port of PRODUCERS[join.how]) {
         const [right, other] = [inputs[port]!, 1 - port];
@@ -68,7 +73,9 @@ export const runtimeFilters: Rule = {
         if (!(share <= PASSED_SHARE_MAX)) continue;
         const otherKey = properties.pickerOf(pair[port]!);
         const filter: Join = { ...join, ...AS_FILTER, right, otherKey };
-        const start = { node: inputs[other]!, rows: storedRows(join, other, context) };
+        const probed =
+          pairs.length > 1 ? COMPOSITE_PROBE_COST * cardinality.rowsOf(inputs[other]!) : 0;
+        const start = { node: inputs[other]!, rows: storedRows(join, other, context) || probed };
         const found = placed(start, pair[other]!, filter, context);
         const rows = found.rows * (1 - share) - cardinality.rowsOf(right);
         if (rows > best.rows)

@@ -193,7 +193,13 @@ function hintsOf(keys: Int32Array, count: number): Int32Array {
 }
 
 /** It has no branch, which would often be mispredicted. */
-function selectHinted(hints: Int32Array, { lows, highs }: JoinKeys, rows: Int32Array, firsts: Int32Array, to: Int32Array): number {
+function selectHinted(
+  hints: Int32Array,
+  { lows, highs }: JoinKeys,
+  rows: Int32Array,
+  firsts: Int32Array,
+  to: Int32Array,
+): number {
   const shift = Math.clz32(hints.length) - 4;
   let count = 0;
   for (let i = 0; i < rows.length; i++) {

@@ -107,6 +107,25 @@ test.each(Object.entries(THREE_STEPS))(
   },
 );
 
+test("a cached join serves another R, but not a function that reads other fields", async () => {
+  const job = `${IMPORTS}const rows = () => s.from(s.csv(), { path: "in/a.csv" }).distinct();
+export default rows().fullJoin(rows(), "k", "k").map(([one, other]) => one.a + other.k);`;
+  const lines = Array.from({ length: 40 }, (_, n) => `${n % 17},a${n},b${n}\n`);
+  using folder = new RunFolder({ "in/a.csv": `k,a,b\n${lines.join("")}` });
+  const cachedMaps = async (program: string, partitions: number) => {
+    folder.write("job.ts", program);
+    const own = { partitions, inputs: [], cwd: folder.path };
+    const { parts, result } = await folder.run({ ...CACHED, ...own });
+    expect(parts).toEqual((await folder.run({ ...FRESH, ...own })).parts);
+    return result.steps.at(-1)!.counters.task.CACHED_MAP_TASKS;
+  };
+  await cachedMaps(job, 2);
+  expect(await cachedMaps(job.replace("one.a", "one.b"), 2)).toBe(0);
+  const direct = job.replace(".distinct()", "");
+  await cachedMaps(direct, 2);
+  expect(await cachedMaps(direct, 3)).toBeGreaterThan(0);
+});
+
 test("a lost result that comes out differently stops the run once", async () => {
   using folder = new RunFolder({ "in/a": "a\n", word: "a" });
   const word = unseen(folder.at("word"));

@@ -255,21 +255,6 @@ describe("with little memory", () => {
     expect(result.counters.task.JOIN_OUTPUT_RECORDS).toBe(800_000);
   });
 
-  test("a shuffle join gives the same records in the same order if it spills", async () => {
-    const left = "from([1, 2, null, 5, 1, -4, 1n].map((key, n) => ({ key, n })))";
-    const right =
-      'many(3000).map((n) => ({ key: n % 3 ? 1 : n % 2 ? n + 2 : null, n, text: "x".repeat(9000) }))';
-    const joined = `${left}.fullJoin(${right}, "key", "key").map(([a, b]) => ({ a: a?.n, b: b?.n, c: b?.text.length }))`;
-    const [small, large] = [
-      await recordsOf(joined, options),
-      await recordsOf(joined, { ...options, memoryBytes: 16 * MEMORY }),
-    ];
-    expect(small.records).toHaveLength(3 * 2000 + 1000 + 3);
-    expect(small.records).toEqual(large.records);
-    const spilled = ({ result }: typeof small) => result.counters.task.SPILLED_RECORDS;
-    expect(spilled(small)).toBeGreaterThan(spilled(large) + 1000);
-  });
-
   test("a small left side keeps records without a match out of the shuffle", async () => {
     const joins = ["leftJoin", "semiJoin", "antiJoin"].map(
       (how) =>

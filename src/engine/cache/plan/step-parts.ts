@@ -212,8 +212,8 @@ class DatasetParts {
 
   #fieldsOf(operator: Operator): unknown {
     const { id: own, parents, needs, calls: _calls, site: _site, ...fields } = operator;
-    const { sides, destinations, shuffles, sieved = [] } = this.#work;
-    const hasSide = sieved.includes(own) || (operator.kind === "join" && !shuffles.includes(own));
+    const { sides, destinations, shuffles, filtered = [] } = this.#work;
+    const hasSide = filtered.includes(own) || (operator.kind === "join" && !shuffles.includes(own));
     const whole = (hasSide ? [...parents, ...needs] : needs).map(({ id }) =>
       sides.find((side) => side.id === id)?.runs.map(this.#keyOf),
     );

@@ -141,7 +141,7 @@ export class GraphRun {
         links: linksOf(links),
       })),
       shuffles: step.shuffles.map(({ id }) => id),
-      ...(step.sieved.length > 0 && { sieved: step.sieved.map(({ id }) => id) }),
+      ...(step.filtered.length > 0 && { filtered: step.filtered.map(({ id }) => id) }),
       reduced: linksOf(step.reduced),
       outputs: step.outputs.map((output) => ({ id: output.id, location: locationOf(output) })),
       sides: step.sides.map((side) => ({ id: side.id, runs: stored.get(side)!.runs })),

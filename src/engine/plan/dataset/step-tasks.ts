@@ -156,6 +156,10 @@ function splitsOfInput(
 function folds(operator: Operator): boolean {
   if (operator.kind === "groups")
     return typeof operator.each === "number" && operator.each <= BEST_MAX;
+  const [parent] = operator.parents;
+  // The values of a few selected columns mostly repeat, whereas whole records mostly do not.
+  if (operator.kind === "distinct")
+    return parent?.kind === "map" && parent.selects !== undefined && parent.selects.length <= 4;
   if (operator.kind !== "aggregate") return operator.kind === "sort" && isOneGroup(operator);
   return operator.measures.every(({ kind }) => AGGREGATES[kind].shuffles !== "inOrder");
 }

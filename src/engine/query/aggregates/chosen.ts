@@ -1,6 +1,7 @@
 /** The state of the aggregates that keep one of their values. */
 
 import type { MeasureNode, Site } from "../../../api/dataset/nodes.ts";
+import { grown } from "../../../base/bytes/key-table.ts";
 import type { Accumulator, AggregateContext, StateReader, StateWriter } from "./aggregate.ts";
 /** Stands for no value, where `undefined` can be one. */
 export const NONE: unique symbol = Symbol("none");
@@ -11,6 +12,7 @@ type Replaces = (old: unknown, value: unknown) => boolean;
 export class Chosen implements Accumulator {
   extraBytes = 0;
   protected values: unknown[] = [];
+  #sizes = new Int32Array(16);
   readonly #site: Site;
   readonly #copier: AggregateContext["copier"];
   readonly #replaces: Replaces;
@@ -29,6 +31,8 @@ export class Chosen implements Accumulator {
   start(group: number): void {
     if (group === 0) this.extraBytes = 0;
     if (group === 0 && this.values.length > 1) this.values = [];
+    if (group === this.#sizes.length) this.#sizes = grown(this.#sizes, group + 1);
+    this.#sizes[group] = 0;
     this.values[group] = NONE;
   }
 
@@ -38,7 +42,9 @@ export class Chosen implements Accumulator {
     // A copy, because a string may be a slice that keeps a whole block of the input in memory.
     const isSmall = typeof value === "number" || typeof value === "boolean";
     this.values[group] = isSmall ? value : this.#copier.copy(value, this.#site);
-    if (!isSmall) this.extraBytes += 2 * this.#copier.sizeBytes;
+    if (isSmall) return;
+    this.extraBytes += 2 * (this.#copier.sizeBytes - this.#sizes[group]!);
+    this.#sizes[group] = this.#copier.sizeBytes;
   }
 
   write(group: number, to: StateWriter): void {

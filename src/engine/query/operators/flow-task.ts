@@ -2,9 +2,10 @@
  * What the operators of one attempt share.
  *
  * This folder is what the tasks of a dataset run. `flow.ts` connects the operators of a task, and
- * `flow-attempts.ts` runs records through them. `shuffle/` has the two ends of each kind of
- * shuffle, `join/` what joins need beyond that, `encoding/` the bytes of records and keys, and
- * `batches/` the same work on columns, which `collect/` makes of single records.
+ * `flow-attempts.ts` runs records through them. Operators such as `join/` and `aggregate/` have a
+ * folder each, with their row form and their batch form. They build on `shuffle/`, on `vectors/`
+ * (columns that own their values), `batches/` (columns in flight) and `encoding/` (records and keys
+ * as bytes). `collect/` makes batches of single records.
  */
 
 import type { Batch } from "../../../api/batch.ts";

@@ -44,8 +44,8 @@ export interface Work {
    * The operators that get their records through the shuffle. Each has the *channel* of its index.
    */
   readonly shuffles: readonly number[];
-  /** Those joins among them whose left side is small, so that it sieves the right one. */
-  readonly sieved?: readonly number[];
+  /** Those joins among them with a stored side, whose keys are a runtime filter for the other. */
+  readonly filtered?: readonly number[];
   /** The links in the reduce tasks. */
   readonly reduced: readonly WorkLink[];
   /** By `TaskFile.output`: an operator that writes parts or is stored, and where its files go. */

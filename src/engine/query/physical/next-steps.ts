@@ -22,8 +22,8 @@ export interface GraphStep {
   readonly outputs: readonly Operator[];
   /** For each of its joins without a shuffle, the side that every slot has. */
   readonly broadcasts: ReadonlyMap<Operator, 0 | 1>;
-  /** Those of its shuffles that are joins, and whose left side sieves the right one. */
-  readonly sieved: readonly Operator[];
+  /** Those of its shuffles that are joins with a runtime filter. */
+  readonly filtered: readonly Operator[];
   /** The stored operators that its tasks have whole. */
   readonly sides: readonly Operator[];
   /** Whether it stores records only because one of their readers has to wait for a side. */
@@ -149,6 +149,6 @@ function stepOf(
   const operators = [...all].sort((a, b) => a.id - b.id);
   const broadcasts = new Map([...remaining.broadcasts].filter(([join]) => all.has(join)));
   const sides = [...new Set(operators.flatMap((operator) => remaining.needsOf(operator)))];
-  const sieved = shuffles.filter((operator) => remaining.filtered.has(operator));
-  return { inputs, shuffles, reduced, operators, outputs, broadcasts, sieved, sides, isEarly };
+  const filtered = shuffles.filter((operator) => remaining.filtered.has(operator));
+  return { inputs, shuffles, reduced, operators, outputs, broadcasts, filtered, sides, isEarly };
 }

@@ -31,7 +31,9 @@ async function graphOf(exported: object) {
   );
 }
 
-/** The waves, with each step as the methods that it runs. What is stored has `bytes`, or its guess. */
+/**
+ * The waves, with each step as the methods that it runs. What is stored has `bytes`, or its guess.
+ */
 async function wavesOf(exported: object, bytes?: number): Promise<string[][]> {
   const graph = await graphOf(exported);
   const waves = planGraph<StoredSize>(
@@ -104,7 +106,7 @@ describe("planGraph", () => {
   test("sends a small side of a join to every slot, in both directions", async () => {
     expect(await wavesOf(big.join(small, "key", "id"))).toEqual([["small (0)"], ["big join (0)"]]);
     expect(await wavesOf(small.join(big, "id", "key"))).toEqual([["small (0)"], ["big join (0)"]]);
-    // The small side only sieves the other, whose matches go through a shuffle.
+    // The small side only filters the other, whose matches go through a shuffle.
     expect(await wavesOf(small.leftJoin(big, "id", "key"))).toEqual([
       ["small (0)"],
       ["big leftJoin (1)"],

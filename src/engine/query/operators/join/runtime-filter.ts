@@ -18,8 +18,8 @@ import { KeyFilter } from "./key-filter.ts";
 type Join = OperatorOf<"join">;
 
 /** Whether the rows of this parent of a shuffle join pass a runtime filter. */
-export function isFiltered({ sieved, sides }: Work, join: Join, port: number): boolean {
-  if (!sieved?.includes(join.id) || keepsUnmatched(join.how, port)) return false;
+export function isFiltered({ filtered, sides }: Work, join: Join, port: number): boolean {
+  if (!filtered?.includes(join.id) || keepsUnmatched(join.how, port)) return false;
   return sides.some(({ id }) => id === join.parents[1 - port]!.id);
 }
 

@@ -72,7 +72,7 @@ export interface InnerColumns extends Fields {
 export type Column = NumberColumn | BigintColumn | TextColumn | ValueColumn;
 
 export interface Batch extends Fields {
-  /** The rows of the columns that are records, in ascending order. A reader's follow each other. */
+  /** The rows of the columns that are records, in ascending order. */
   readonly rows: Int32Array;
   /**
    * Set if the records are not just these columns: they may have more fields, and lack those that
@@ -88,6 +88,11 @@ export interface BatchReader {
    * is none, or if the next one may be bad: then the caller calls `next` once, and may ask again.
    */
   nextBatch(rowsMax: number): Batch | undefined;
+  /**
+   * The consecutive rows that the latest batch stands for, if a scan filter may have ruled out some
+   * of them. Otherwise its own rows are consecutive.
+   */
+  readonly span?: Int32Array | undefined;
   /** Makes a row of the latest batch the current record, for a message. It does not move on. */
   showRow(row: number): void;
   /** Gives the reader's key the position of such a row. If absent, `showRow` does no more. */

@@ -53,6 +53,20 @@ export type Verdict = "none" | "some" | "all";
 export interface ScanFilter {
   readonly fields: readonly string[];
   judge(zones: ReadonlyMap<string, Zone | undefined>): Verdict;
+  /** They apply to the rows of batches. */
+  readonly tests?: () => readonly ColumnTest[];
   /** The reader adds to these during `fill`. A row group counts in the split where it begins. */
   readonly counts: { skippedRows: number; skippedGroups: number; groups: number };
+}
+
+/** Rules out rows by one field. It has one of the two functions, and never throws. */
+export interface ColumnTest {
+  readonly field: string;
+  readonly passes?: (value: unknown) => boolean;
+  /** Lists the rows that pass in `to`, which may be `rows`. Undefined if it cannot tell. */
+  readonly selectNumbers?: (
+    values: Float64Array,
+    rows: Int32Array,
+    to: Int32Array,
+  ) => number | undefined;
 }

@@ -18,10 +18,15 @@ async function analyzed(folder: RunFolder, ...flags: string[]) {
 
 const rows = Array.from({ length: 120_000 }, (_, id) => ({
   id,
+  size: id % 11 === 0 ? undefined : id % 100,
+  weight: id % 13,
   tag: id % 7 === 0 ? undefined : `t${id % 5}`,
   note: id % 3 === 0 ? undefined : `note ${id}`,
 }));
-const table = await tableOf({ id: "int", tag: "string", note: "string" }, rows);
+const table = await tableOf(
+  { id: "int", tag: "string", note: "string", size: "int", weight: "int" },
+  rows,
+);
 
 test("a filter skips row groups and pages, but no row that another branch needs", async () => {
   using folder = new RunFolder({
@@ -30,7 +35,7 @@ test("a filter skips row groups and pages, but no row that another branch needs"
       const all = from(parquet(), { path: "t.parquet" });
       const near = (id, to) => id >= to - 1 && id <= to;
       export default all.filter((row) => near(row.id, 16384))
-        .concat(all.filter("id", (id) => id === 90001));`,
+        .concat(all.filter("id", (id) => id === 90001)).select("id", "tag", "note");`,
   });
   const { stdout, stderr } = await analyzed(folder, "--map-tasks", "3");
   expect(stdout).toBe("id,tag,note\n16383,t3,\n16384,t4,note 16384\n90001,t1,note 90001\n");
@@ -53,4 +58,26 @@ test("a filter skips partitions, and a function that is opaque gets all records"
   const { stdout, stderr } = await analyzed(folder);
   expect(stdout).toBe("id\n2\n3\n2\n3\n");
   expect(stderr).toMatch(/scan a +2 .*scan b +3 .*job.js:5 +3 [^\n]*opaque: [^\n]*random/s);
+});
+
+test("a scan drops rows by their dictionary codes and by the keys of a join", async () => {
+  const job = (result: string) => `import { from, parquet } from "sheaf";
+    const columns = { id: "int", tag: "string?", size: "int?", weight: "int" };
+    const all = from(parquet({ columns }), { path: "t.parquet" });
+    const some = all.filter((row) => row.tag === "t1" && !(row.size >= 10));
+    export default ${result};`;
+  using folder = new RunFolder({
+    "t.parquet": table,
+    "job.js": job("some.aggregate((of) => ({ sum: of.sum((row) => row.id * row.weight) }))"),
+  });
+  const some = rows.filter((row) => row.tag === "t1" && !(row.size! >= 10));
+  const { stdout, stderr } = await analyzed(folder);
+  expect(stdout).toBe(`sum\n${some.reduce((sum, row) => sum + row.id * row.weight, 0)}\n`);
+  expect(stderr).toMatch(new RegExp(`scan t.parquet +${some.length.toLocaleString("en")} `));
+  folder.write("job.js", job("some.map((row) => ({ n: row.id === 50006 ? row.no.such : 1 }))"));
+  await expect(analyzed(folder)).rejects.toThrow(/"id":50006.*row 50,?006/s);
+  folder.write("job.js", job('all.semiJoin(from([{ k: 110001 }]), "id", "k")'));
+  const joined = await analyzed(folder, "--map-tasks", "1");
+  expect(joined.stdout).toBe("id,tag,size,weight\n110001,t1,1,8\n");
+  expect(joined.stderr).toMatch(/scan t.parquet +1 .* skipped 1 of 2 row groups/);
 });

@@ -10,6 +10,7 @@ import {
   type ValueColumn,
 } from "../../api/batch.ts";
 import { copyDate, FineDate } from "../../base/fine-date.ts";
+import { kernelOf } from "../../kernels/page-memory.ts";
 import { TextPiece, Texts } from "./text-piece.ts";
 import { UnfitValue } from "./values/unfit-value.ts";
 
@@ -24,6 +25,45 @@ export interface GroupColumn {
   load(row: number, rowsEnd: number): number | Promise<number>;
   /** The rows [row, end), which are in memory. They are valid until the next call of any method. */
   take(row: number, end: number): Piece;
+}
+
+/** Numbers of a dictionary. `values` has them only for the rows that were decoded. */
+export class CodedNumbers implements NumberColumn {
+  readonly kind: NumberColumn["kind"];
+  readonly values: Float64Array;
+  readonly mayLack: boolean;
+  readonly #entries: Float64Array;
+  readonly #codes: Int32Array;
+  #isComplete = false;
+
+  /** A kernel must be able to work on all three arrays. */
+  constructor({ kind, values, mayLack }: NumberColumn, entries: Float64Array, codes: Int32Array) {
+    this.kind = kind;
+    this.values = values;
+    this.mayLack = mayLack;
+    this.#entries = entries;
+    this.#codes = codes;
+  }
+
+  get entries(): Float64Array {
+    return this.#entries;
+  }
+
+  get codes(): Int32Array {
+    return this.#codes;
+  }
+
+  /** Decodes at least these rows, or else all. */
+  decode(rows?: Int32Array): void {
+    if (this.#isComplete) return;
+    const codes = this.#codes;
+    const from = this.#entries.byteOffset;
+    const to = this.values.byteOffset;
+    const sparse = rows && 1.5 * rows.length < codes.length && kernelOf(codes, rows);
+    if (sparse) sparse.gatherRows(from, codes.byteOffset, rows.byteOffset, rows.length, to);
+    else kernelOf(codes, this.values)!.gather(from, codes.byteOffset, to, codes.length);
+    this.#isComplete = !sparse;
+  }
 }
 
 /** Values that were converted one by one. A missing one is undefined. */
@@ -62,6 +102,7 @@ export function findFaults(
     for (let row = 0; row < rows; row++)
       if (isFault(piece.values[row], isOptional)) faults.add(row);
   } else if (piece.kind !== "bigint" && piece.mayLack && !isOptional) {
+    if (piece instanceof CodedNumbers) piece.decode();
     for (let row = 0; row < rows; row++) {
       if (piece.kind === "text" ? piece.lacks(row) : Number.isNaN(piece.values[row]))
         faults.add(row);

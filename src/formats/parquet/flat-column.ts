@@ -6,7 +6,7 @@
 
 import { kernelOf } from "../../kernels/page-memory.ts";
 import type { TypeName } from "../../types/type-names.ts";
-import { type GroupColumn, type Piece, ValuePiece } from "./column-piece.ts";
+import { CodedNumbers, type GroupColumn, type Piece, ValuePiece } from "./column-piece.ts";
 import {
   type ChunkPages,
   columnEndsEarly,
@@ -179,8 +179,11 @@ export class FlatColumn implements GroupColumn {
       if (!this.#fill(stored, 0, size, numbers)) return dictionary(oneByOne);
       numbers[size] = Number.NaN;
       return dictionary((codes, mayLack) => {
-        const values = gather(numbers, codes);
-        return values === undefined ? oneByOne(codes) : { kind, values, mayLack };
+        const values = room.float64s(codes.length);
+        const hasKernel = kernelOf(numbers, codes) && kernelOf(codes, values);
+        return hasKernel
+          ? new CodedNumbers({ kind, values, mayLack }, numbers, codes)
+          : oneByOne(codes);
       });
     }
     if (stored instanceof FixedValues && this.#isBigint) {

@@ -11,11 +11,12 @@ import { knownField, noteFieldTexts } from "../../api/words/known-field.ts";
 import { excerptOf } from "../../files/encodings/decode-text.ts";
 import type { Reading } from "../../files/read/byte-source.ts";
 import { type MakeRowOfColumns, type Row, rowOfColumnsMaker } from "../rows/make-row.ts";
-import { findFaults, type GroupColumn, isFault, type Piece } from "./column-piece.ts";
+import { CodedNumbers, findFaults, type GroupColumn, isFault, type Piece } from "./column-piece.ts";
 import type { PlannedRanges } from "./pages/planned-ranges.ts";
 import type { FileRooms } from "./pages/rooms.ts";
 import type { ParquetField, ParquetFile } from "./parquet-file.ts";
 import type { Pruner, RowRange } from "./pruning/pruner.ts";
+import type { RowSelector } from "./pruning/row-selector.ts";
 import type { Selection } from "./selection.ts";
 import { refusedValue } from "./values/unfit-value.ts";
 
@@ -37,6 +38,7 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
   readonly key = new MovingPosition();
   readonly position = this.key;
   value: Row = {};
+  span: Int32Array | undefined;
   readonly #segments: readonly Segment[];
   readonly #selection: Selection;
   readonly #reading: Reading;
@@ -56,6 +58,8 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
   #names: readonly string[] = [];
   /** The values of the rows [#pieceStart, #pieceEnd), by field. */
   #pieces: readonly Piece[] = [];
+  #areDecoded = false;
+  #selector: RowSelector | undefined;
   #pieceStart = 0;
   #pieceEnd = 0;
   /** The next rows of the pieces that are bad records, the last one first. */
@@ -98,7 +102,10 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
     if (row >= end) return undefined;
     this.#row = end;
     this.key.at = end - 1;
-    const rows = rowRange(row - this.#pieceStart, end - this.#pieceStart);
+    const all = rowRange(row - this.#pieceStart, end - this.#pieceStart);
+    if (this.#selector === undefined) this.#decode();
+    this.span = this.#selector && all;
+    const rows = this.#selector?.select(this.#pieces, all[0]!, end - this.#pieceStart) ?? all;
     return { names: this.#names, columns: this.#pieces, rows };
   }
 
@@ -108,6 +115,7 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
 
   showRow(row: number): void {
     this.moveTo(row);
+    if (!this.#areDecoded) this.#decode();
     this.value = (this.#makeRow ?? this.#prepareRows())(this.#pieces, row);
   }
 
@@ -177,11 +185,17 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
     this.#faults = [...faults].sort((a, b) => b - a);
     const before = this.#pieces;
     this.#pieces = pieces;
+    this.#areDecoded = false;
     this.#pieceStart = this.#row;
     this.#pieceEnd = this.#row + rows;
     this.#findFault();
     if (pieces.some(({ kind }, index) => kind !== before[index]?.kind)) this.#makeRow = undefined;
     if (this.#makeRow !== undefined) this.#noteTexts();
+  }
+
+  #decode(): void {
+    for (const piece of this.#pieces) if (piece instanceof CodedNumbers) piece.decode();
+    this.#areDecoded = true;
   }
 
   #prepareRows(): MakeRowOfColumns {
@@ -258,6 +272,7 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
       rooms: parquet.borrowRooms(),
       ...rows,
     };
+    this.#selector = pruner?.selector(this.#open.rooms);
     const names = fields.map(({ name }) => name);
     if (jsonText(names) !== jsonText(this.#names)) this.#names = names;
     this.#makeRow = undefined;

@@ -17,4 +17,5 @@ export {
   scale,
 } from "./parquet/numbers";
 export { decodeRuns } from "./parquet/runs";
+export { gatherRows, selectCodes } from "./parquet/selection";
 export { compress, uncompress } from "./parquet/snappy";

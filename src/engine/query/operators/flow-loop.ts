@@ -86,7 +86,10 @@ export class FlowLoop {
       map: units.isGuarded
         ? (key, value) => units.run(() => take(key, value), undefined)
         : (flow.paced?.around(take) ?? take),
-      mapBatch: entry.takeBatch && this.#withOrigins(entry.takeBatch),
+      mapBatch:
+        entry.takeBatch && (units.isGuarded || flow.mayPause)
+          ? this.#withOrigins(entry.takeBatch)
+          : entry.takeBatch,
       pruned: flow.profile.scan,
       emitThrough: () => withAll(NOTHING),
       context,
@@ -100,7 +103,8 @@ export class FlowLoop {
   #withOrigins(take: TakeBatch): TakeBatch {
     return (batch, base) => {
       const last = batch.rows.at(-1)!;
-      [this.#base, this.#origins] = [base, 0];
+      this.#base = base;
+      this.#origins = 0;
       take(batch, base);
       this.#base = undefined;
       if (this.#origins > 0) batchesOf(this.#reader!)!.showRow(last);
@@ -121,6 +125,9 @@ function pausing(reader: Reader, units: RecordUnits, flow: Flow, rowsMax: () => 
         units.mustWait || units.isDone
           ? undefined
           : batchesOf(reader)?.nextBatch(Math.min(most, rowsMax())),
+      get span() {
+        return batchesOf(reader)?.span;
+      },
       showRow: (row) => batchesOf(reader)!.showRow(row),
     },
     next: () => !units.mustWait && !units.isDone && reader.next(),

@@ -59,7 +59,8 @@ export class Profile {
   }
 
   sample(edge: Edge, push: Push, record: unknown): void {
-    const [wasSampling, calledMs] = [this.isSampling, this.#calledMs];
+    const wasSampling = this.isSampling;
+    const calledMs = this.#calledMs;
     this.isSampling = true;
     const clockMs = monotonicMs();
     const beganMs = monotonicMs();
@@ -82,7 +83,8 @@ export class Profile {
 
   taking(edge: Edge, take: Taker): Taker {
     return (batch, base) => {
-      const [{ length }, end] = [batch.rows, this.#begin(edge)];
+      const { length } = batch.rows;
+      const end = this.#begin(edge);
       const isTaken = take(batch, base);
       end();
       if (isTaken) edge.rows += length;
@@ -110,7 +112,9 @@ export class Profile {
 
   /** Times some work exactly, until the returned function is called. */
   #begin(edge: Edge): () => void {
-    const [beganMs, attributedMs, calledMs] = [monotonicMs(), this.#attributedMs, this.#calledMs];
+    const beganMs = monotonicMs();
+    const attributedMs = this.#attributedMs;
+    const calledMs = this.#calledMs;
     return () => {
       const tookMs = monotonicMs() - beganMs;
       this.#charge(edge, tookMs - (this.#attributedMs - attributedMs));

@@ -2,7 +2,7 @@
 
 import type { InputFormat } from "../../../api/input.ts";
 import type { ScanFilter } from "../../../api/scan.ts";
-import { MIB } from "../../../base/limits.ts";
+import { KIB } from "../../../base/limits.ts";
 import type { ReadSource } from "../physical/add-writers.ts";
 import type { Operator, OperatorOf } from "../physical/operators.ts";
 import type { KeyProbe } from "../physical/pruning/scan-predicate.ts";
@@ -12,8 +12,8 @@ import { isFiltered, keyFilterOf } from "./join/runtime-filter.ts";
 import { sideRecords } from "./sides.ts";
 import type { WorkLink } from "./work.ts";
 
-/** To build a key filter for a broadcast join pays for a small side and a large file. */
-const [SIDE_ROWS_MAX, FILE_BYTES_MIN] = [32_768, MIB];
+/** To build a key filter for a broadcast join pays for a small side and a large split. */
+const [SPLIT_BYTES_MIN, SPLIT_BYTES_PER_KEY] = [256 * KIB, 256];
 
 export async function prunedFormat(
   task: FlowTask,
@@ -51,15 +51,16 @@ async function probeOf(
   const [{ fields, recordIndex, casts }, side] = [join.picked[port]!, join.parents[1 - port]!];
   const isColumn = fields[0] !== undefined && recordIndex === undefined && !casts?.[0];
   if (!isColumn || side === parent || keepsUnmatched(join.how, port)) return undefined;
-  const isLarge =
-    spec.kind === "map" && spec.split.segments.some(({ file }) => file.sizeBytes >= FILE_BYTES_MIN);
+  const bytes = spec.kind === "map" ? spec.split.sizeBytes : 0;
   const hasFilter = work.shuffles.includes(join.id)
     ? isFiltered(work, join, port)
-    : join.isRuntimeFilter || (isLarge && sideRecords(task, side) <= SIDE_ROWS_MAX);
+    : join.isRuntimeFilter ||
+      bytes >= Math.max(SPLIT_BYTES_MIN, SPLIT_BYTES_PER_KEY * sideRecords(task, side));
   if (!hasFilter) return undefined;
   const keys = await keyFilterOf(task, join, port);
   return {
     field: fields[0]!,
+    selectNumbers: (values, rows, to) => keys.selectNumbers(values, rows, to),
     overlaps: (min, max) =>
       !/^(number|bigint)$/.test(typeof min) || keys.mayHaveBetween(Number(min), Number(max)),
   };

@@ -237,8 +237,8 @@ export class MapLoop {
       const rowsMax = Math.min(this.#batchRows, progress.recordsFrom(first));
       const batch = rowsMax > 0 ? (this.#rest ?? reader.nextBatch(rowsMax)) : undefined;
       if (batch === undefined) return undefined;
-      const { length } = batch.rows;
-      const base = first - batch.rows[0]!;
+      const { length, 0: firstRow } = reader.span ?? batch.rows;
+      const base = first - firstRow!;
       const began = monotonicMs();
       const stop = (): void => {
         const { ordinal } = progress.read();

@@ -124,7 +124,8 @@ export class ChunkPages {
       const endRow = at.row + countOf(page?.repetitions, 0, entries);
       chunk.lastPage = at;
       this.#next = { offset: found.end, row: endRow };
-      if (page !== undefined && endRow > row) return { ...page, firstRow: at.row, endRow };
+      if (page !== undefined && endRow > row)
+        return Object.assign(page, { firstRow: at.row, endRow });
     }
     return undefined;
   }
@@ -166,7 +167,8 @@ export class ChunkPages {
   }
 
   async #dataPage(found: FoundPage): Promise<DataPage> {
-    const [chunk, rooms] = [this.#chunk, this.#rooms];
+    const chunk = this.#chunk;
+    const rooms = this.#rooms;
     const { header, start } = found;
     if (rooms.held?.chunk === chunk && rooms.held.start === start) return rooms.held.page;
     rooms.held = undefined;

@@ -34,7 +34,8 @@ export function dataPageOf(
   leaf: SchemaNode,
   rooms: { readonly page: Room; readonly levels: Room },
 ): DataPage {
-  const { entries, encoding, compressed, ...given } = header.data!;
+  const given = header.data!;
+  const { entries, encoding, compressed } = given;
   const size = header.sizeBytes;
   let bytes = compressed === "all" ? decompressPage(stored, size, codec, rooms.page) : stored;
   const take = (length: number): Buffer => {

@@ -21,6 +21,8 @@ export class Rooms {
   /** The current piece. */
   readonly codes: Room;
   readonly values: Room;
+  /** For the column test with the index of these rooms: the entries that pass. */
+  readonly passes: Room;
   /** The page that the rooms hold. DuckDB writes pages of up to 100 MB, which splits share. */
   held: { readonly chunk: object; readonly start: number; readonly page: DataPage } | undefined;
 
@@ -32,6 +34,7 @@ export class Rooms {
     this.dictionary = new Room(memory);
     this.entries = new Room(memory);
     this.codes = new Room(memory);
+    this.passes = new Room(memory);
     this.values = new Room(memory);
   }
 }
@@ -44,6 +47,8 @@ export class FileRooms {
   readonly #memory = new PageMemory();
   readonly #rooms: Rooms[] = [];
   #file: object | undefined;
+  /** For lists of rows. */
+  rows: Room = new Room(this.#memory);
 
   /** For the same file as before, the rooms still hold their pages. */
   static borrow(file: object): FileRooms {
@@ -53,6 +58,7 @@ export class FileRooms {
       rooms.#file = file;
       rooms.#rooms.length = 0;
       rooms.#memory.clear();
+      rooms.rows = new Room(rooms.#memory);
     }
     return rooms;
   }

@@ -79,22 +79,8 @@ export class ThriftCursor {
     return numbers;
   }
 
-  skip(depth = 0): void {
-    const type = this.#type;
-    if (depth > DEPTH_MAX) throw wrongType();
-    if (type === STRUCT) {
-      while (this.field(1) !== 0) this.skip(depth + 1);
-    } else if (type === LIST || type === SET) {
-      const size = this.list();
-      // In a list, a boolean takes a byte.
-      const inner = this.#type <= FALSE ? BYTE : this.#type;
-      for (let index = 0; index < size; index++) {
-        this.#type = inner;
-        this.skip(depth + 1);
-      }
-    } else if (type === BINARY) this.#pass(this.#varint());
-    else if (type === DOUBLE || type === BYTE) this.#pass(type === BYTE ? 1 : 8);
-    else if (type > FALSE) this.int();
+  skip(): void {
+    this.#pass(endOf(this.#bytes, this.at, this.#type, 0) - this.at);
   }
 
   #zigzag(): number {
@@ -120,6 +106,36 @@ export class ThriftCursor {
     this.at += count;
     if (!(this.at <= this.#bytes.length)) throw endsEarly();
   }
+}
+
+/** The end of a value. A footer is parsed before V8 has optimized anything, so calls are few. */
+function endOf(bytes: Buffer, start: number, type: number, depth: number): number {
+  let at = start;
+  if (depth > DEPTH_MAX) throw wrongType();
+  if (type === STRUCT) {
+    for (let head = bytes[at++]!; (head & 15) !== 0; head = bytes[at++]!) {
+      const inner = head & 15;
+      if (head < 16) while (bytes[at++]! >= 0x80);
+      if (inner > BYTE && inner <= I64) while (bytes[at++]! >= 0x80);
+      else if (inner === BINARY && bytes[at]! < 0x80) at += 1 + bytes[at]!;
+      else if (inner > FALSE) at = endOf(bytes, at, inner, depth + 1);
+    }
+    return at;
+  }
+  if (type <= BYTE || type === DOUBLE) return at + (type === DOUBLE ? 8 : type === BYTE ? 1 : 0);
+  if (type > SET) throw wrongType();
+  const head = type >= LIST ? bytes[at++]! : LONG_LIST << 4;
+  let size = head >> 4;
+  if (size === LONG_LIST) {
+    size = bytes[at]! & 0x7f;
+    for (let weight = 0x80; bytes[at++]! >= 0x80; weight *= 0x80)
+      size += (bytes[at]! & 0x7f) * weight;
+  }
+  if (type < LIST) return type === BINARY ? at + size : at;
+  // In a list, a boolean takes a byte.
+  const inner = Math.max(BYTE, head & 15);
+  for (; size > 0 && at <= bytes.length; size--) at = endOf(bytes, at, inner, depth + 1);
+  return at;
 }
 
 function endsEarly(): Error {

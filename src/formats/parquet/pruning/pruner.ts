@@ -6,7 +6,9 @@
  */
 
 import type { ScanFilter, Verdict, Zone } from "../../../api/scan.ts";
+import type { FileRooms } from "../pages/rooms.ts";
 import type { ParquetField, ParquetFile, RowGroup } from "../parquet-file.ts";
+import { RowSelector } from "./row-selector.ts";
 import { zoneOf } from "./zones.ts";
 
 /** The rows [start, end) of a row group. */
@@ -14,6 +16,8 @@ export type RowRange = readonly [start: number, end: number];
 
 /** In a smaller group, the statistics of pages cost about as much as they can save. */
 const PAGED_BYTES_MIN = 32 * 1024;
+/** For a smaller file, it does not pay to compile tests of columns. */
+const SELECTED_ROWS_MIN = 16_384;
 
 export class Pruner {
   readonly #file: ParquetFile;
@@ -27,6 +31,17 @@ export class Pruner {
     this.#fields = fields;
     this.#tested = fields.filter(({ name }) => filter.fields.includes(name));
     this.#filter = filter;
+  }
+
+  selector(rooms: FileRooms): RowSelector | undefined {
+    const tests = this.#file.rows < SELECTED_ROWS_MIN ? undefined : this.#filter.tests?.();
+    return tests?.length
+      ? new RowSelector(
+          tests,
+          this.#fields.map(({ name }) => name),
+          rooms,
+        )
+      : undefined;
   }
 
   verdictOn(group: RowGroup): Verdict {

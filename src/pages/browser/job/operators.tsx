@@ -32,7 +32,7 @@ export function Operators({
         <tbody>
           {all.map(({ id, name, place, rows, ms, share, note }) => (
             <tr key={id}>
-              <td class="reason">
+              <td class="operator">
                 {name} <span class="dim mono">{place}</span>
                 {note !== "" && <div class="dim small">{note}</div>}
               </td>

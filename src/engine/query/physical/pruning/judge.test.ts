@@ -8,8 +8,11 @@ import { InputFolder } from "../../../../../test/support/input-folder.ts";
 import type { InputFile, InputFormat, Position } from "../../../../api/input.ts";
 import type { Bound, Verdict } from "../../../../api/scan.ts";
 import { parquet } from "../../../../formats/parquet/parquet.ts";
+import { UNKNOWN } from "../../../../types/data-type.ts";
 import { liftAll } from "../../expressions/lift.ts";
 import { DATA } from "../../expressions/value-type.ts";
+import { recordTypeOf } from "../schema/record-type.ts";
+import { columnTests } from "./column-tests.ts";
 import { judge } from "./judge.ts";
 
 type Predicate = (row: unknown, scope: object) => unknown;
@@ -149,7 +152,7 @@ async function outcomes(
     { file, start: cut, end: file.sizeBytes },
   ];
   const reader = format.only!(NAMES).open({ index: 0, segments, sizeBytes: file.sizeBytes });
-  const seen: unknown[] = [];
+  const seen: [what: string, offset: number, row: unknown][] = [];
   let rows = 0;
   while (await reader.fill()) {
     for (; reader.next(); rows++) {
@@ -196,4 +199,30 @@ test("a scan skips no row that passes, throws or counts", async () => {
     { numRuns: 80 },
   );
   expect(Math.min(skipped.groups, skipped.rowsOfPages)).toBeGreaterThan(100);
+});
+
+test("the tests of single columns keep each row that passes, throws or counts", async () => {
+  using folder = new InputFolder({ table: tableOf(1) });
+  const format = FORMATS[1]!;
+  const { seen } = await outcomes(format, folder.file("table"), 0, () => true);
+  const conjunctions = filled(
+    oneOf('($1) && ($2) && ($3);($1) && !count("n") && ($3)'),
+    atom,
+    predicates,
+    atom,
+  );
+  let dropped = 0;
+  await fc.assert(
+    fc.asyncProperty(conjunctions, async (source) => {
+      const { f, expression } = await lifted(source);
+      const tests = columnTests(expression, recordTypeOf(format, UNKNOWN));
+      const gone = seen.filter(([, , row]) =>
+        tests.some((it) => !it.passes!(Object(row)[it.field])),
+      );
+      expect(gone.filter(([, , row]) => f(row, { count: expect.unreachable }))).toEqual([]);
+      dropped += gone.length;
+    }),
+    { numRuns: 200 },
+  );
+  expect(dropped).toBeGreaterThan(1000);
 });

@@ -5,7 +5,13 @@
  * What always holds: the verdict is "some" if any row could throw, count, or reach opaque code.
  */
 
-import type { Bound, Verdict, Zone } from "../../../../api/scan.ts";
+import {
+  type Bound,
+  type ColumnTest,
+  isBound,
+  type Verdict,
+  type Zone,
+} from "../../../../api/scan.ts";
 import {
   constant,
   type Expression,
@@ -13,7 +19,7 @@ import {
   INPUT,
 } from "../../expressions/expression.ts";
 import { interpret } from "../../expressions/interpret.ts";
-import { SELECTS } from "../../expressions/standard.ts";
+import { BINARY, SELECTS } from "../../expressions/standard.ts";
 import { infer } from "../../expressions/typing.ts";
 import { BOOLEAN, DATA, typeOfValue, union, type ValueType } from "../../expressions/value-type.ts";
 import { childrenOf, field, withChildren } from "../../expressions/walk.ts";
@@ -33,8 +39,10 @@ class Unknown {
 /** As the receiver of `has`, it stands for the keys of a join's other side. It never fails. */
 export class KeySet {
   readonly overlaps: (min: Bound, max: Bound) => boolean;
+  readonly selectNumbers: Required<ColumnTest>["selectNumbers"];
 
-  constructor(overlaps: KeySet["overlaps"]) {
+  constructor({ overlaps, selectNumbers }: KeySet) {
+    this.selectNumbers = selectNumbers;
     this.overlaps = overlaps;
   }
 }
@@ -153,7 +161,11 @@ function applied(e: Expression, args: readonly unknown[]): unknown {
     const { min, max } = second instanceof Interval ? second : { min: second, max: second };
     return second !== undefined && first.overlaps(min as Bound, max as Bound) && ANY_BOOLEAN;
   }
-  const apply = (...values: unknown[]) => interpret(withChildren(e, values.map(constant)));
+  const binary = e.kind === "operator" && args.length === 2 ? BINARY[e.name] : undefined;
+  const apply = (...values: unknown[]) =>
+    binary
+      ? binary(...(values as [number, number]))
+      : interpret(withChildren(e, values.map(constant)));
   const name = e.kind === "operator" || e.kind === "call" ? e.name : "";
   try {
     if (args.every(isExact)) return apply(...args);
@@ -162,6 +174,8 @@ function applied(e: Expression, args: readonly unknown[]): unknown {
       if (name === "typeof") return apply((first as Interval).min);
       const result = INTERVAL_RULES.get(name)?.(args, apply);
       if (result !== undefined) return result;
+      const isScalar = (it: unknown) => it instanceof Interval || isBound(it);
+      if (/^([<>]=?|[=!]==?)$/.test(name) && args.every(isScalar)) return ANY_BOOLEAN;
     }
   } catch {
     return MAY_THROW;

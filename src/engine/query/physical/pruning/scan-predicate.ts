@@ -1,12 +1,13 @@
 /** Derives from the filters above a source the predicate by which its scan may skip rows. */
 
-import type { ScanFilter } from "../../../../api/scan.ts";
+import type { ColumnTest, ScanFilter } from "../../../../api/scan.ts";
 import { UNKNOWN } from "../../../../types/data-type.ts";
 import { call, constant, type Expression, INPUT, operator } from "../../expressions/expression.ts";
 import { field, pathsOf, transform } from "../../expressions/walk.ts";
 import type { ReadSource } from "../add-writers.ts";
 import type { Graph, Operator } from "../operators.ts";
 import { recordTypeOf } from "../schema/record-type.ts";
+import { columnTests } from "./column-tests.ts";
 import { judge, KeySet } from "./judge.ts";
 
 /** Undefined if all records of the operator are needed, as when they are stored. */
@@ -31,7 +32,7 @@ export function scanFilter(
     const branches = readersOf(of)?.map((reader) => {
       const probe = probes.get(reader);
       const own = probe
-        ? call("has", constant(new KeySet(probe.overlaps)), field(INPUT, probe.field))
+        ? call("has", constant(new KeySet(probe)), field(INPUT, probe.field))
         : conditionOf(graph, reader);
       if (probe && !(reader.kind === "join" && reader.isRuntimeFilter)) return own!;
       return own ? operator("&&", own, isNeeded(reader)) : TRUE;
@@ -43,7 +44,9 @@ export function scanFilter(
     graph.isOptimized === false || source.withKeys ? TRUE : isNeeded(source.operator);
   if (predicate === TRUE) return undefined;
   const record = recordTypeOf(source.format, UNKNOWN);
+  let tests: ColumnTest[] | undefined;
   return {
+    tests: () => (tests ??= columnTests(predicate, record)),
     fields: [...new Set(pathsOf(predicate).flatMap((path) => path.slice(0, 1)))],
     judge: (zones) => judge(predicate, zones, record),
   };

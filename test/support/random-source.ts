@@ -44,10 +44,11 @@ const BRANCHES: Record<string, string> = {
     typeof r.v === "string" && r.v.trim() § <B> ? false : <B> § <B> ? <B> : true § <B> ? true : <A> § count("b", 2), <B>`,
   A: `<N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
     { a: { b: r.s, d: <D> } } § <A> && <A> § <A> ?? <A> § y ??= <A> § (({ n, ...rest }) => rest)(r) § r.big * 2n`,
-  T: `x = <N>; § y = <A>; § if (<B>) <T> § if (<B>) { <T> <T> } else <T> § if (<B>) return <A>; § if (<B>) return false; §
+  T: `{ const o = { ...r.o, s: <S> }; if (<B>) o.n = <N>; o.s += <S>; y = o.n; if (<B>) return o; } §
+    { const o = {}; y = [<B> ? o : 1].includes(o); } § x = <N>; § y = <A>; § if (<B>) <T> § if (<B>) { <T> <T> } else <T> § if (<B>) return <A>; § if (<B>) return false; §
     { const unused = <A>; } § { const [a, b = <S>] = r.pair; y = b; } § { const { n: x } = r.o ?? {}; y = x; } §
     switch (<S>) { case "a": <T> default: <T> break; case <S>: <T> } § for (let i = 0; i < 2; i++) { if (<B>) continue; <T> } §
-    for (const w of WORDS) { if (w === r.s) break; x += w.length; } § { const o = [r.n]; y = (<B> ? o : []) === o; }`,
+    for (const w of WORDS) { if (w === r.s) break; x += w.length; } § { const o = [<N>]; y = (<B> ? o : []) === o; }`,
 };
 /** What cannot be an expression, or only seems to be a constant. */
 const TRAPS: Record<string, string> = {
@@ -56,7 +57,8 @@ const TRAPS: Record<string, string> = {
   D: "clock",
   B: '<D> instanceof Date § "s" in r § r.hasOwnProperty("m") § r.pair.some((it) => it === r.n)',
   A: "r[<S>] § { [<S>]: <A> } § Object.keys(r) § JSON.stringify(r.o)",
-  T: `r.n = <S>; § delete r.m; § { const o = { n: r.n }; touch(o); y = o.n; } § { const all = [1]; all.pop(); y = all[0]; } §
+  T: `{ const o = { a: {} }; if (<B>) o.b = { n: 1 }; o.c = 2; touch(o.b ?? o.a); return o; } §
+    r.n = <S>; § delete r.m; § { const o = { n: r.n }; touch(o); y = o.n; } § { const all = [1]; all.pop(); y = all[0]; } §
     try { <T> } catch { <T> } § for (const it of r.pair) <T> § r.pair.forEach(() => x++); § { const o = { r }; touch(o.r); }`,
 };
 

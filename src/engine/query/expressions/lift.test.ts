@@ -45,6 +45,11 @@ test.each(
       'n === 1 ? "a" : s',
     ],
     ["", "(r) => r.o !== void 0 && r.o.length > 3", "o !== undefined && o.length > 3"],
+    [
+      "",
+      "(r) => { const all = new Set([1]), it = { ...r }; it.k = all.has(it.n); return it; }",
+      "{ ...record, k: Set(1).has(n) }",
+    ],
     ["", "(r) => r.o?.trim()", "o == null ? undefined : o.trim()"],
     ["", "(r) => r.d.toISOString().slice(0, 7)", "d.toISOString().slice(0, 7)"],
     [

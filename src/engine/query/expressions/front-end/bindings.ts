@@ -105,11 +105,19 @@ export function bind(machine: Machine, target: Node, value: Value, frame: Frame)
     case "MemberExpression":
     case "OptionalMemberExpression": {
       const owner = machine.expression(target.object, frame);
-      const args = [
-        owner,
+      const [key, stored] = [
         keyOf(machine, target.property, target.computed, frame),
         machine.settle(value),
       ];
+      const { local } = target.object as Name;
+      if (local?.isDraft && frame.isExact && owner.kind !== "opaque") {
+        // Nothing can tell the changed object from a changed copy.
+        const before = owner.kind === "object" ? owner.parts : [{ value: owner }];
+        const parts = [...before, { name: nameIn(key)!, value: stored }];
+        frame.locals.set(local.id, build.make({ kind: "object", parts }, target));
+        return;
+      }
+      const args = [owner, key, stored];
       build.step(
         build.opaque("changes an object", args, build.own.has(owner) ? NO_EFFECTS : ANY_EFFECTS),
       );

@@ -10,7 +10,15 @@ import { givesPrimitive } from "../standard.ts";
 import { partOf } from "../tree.ts";
 import { type Effects, NO_EFFECTS } from "../uses.ts";
 import { ANY } from "../value-type.ts";
-import { childrenOf, field, sourcesOf, withChildren } from "../walk.ts";
+import {
+  childrenOf,
+  field,
+  nodesOf,
+  sharedObjects,
+  sourcesOf,
+  transform,
+  withChildren,
+} from "../walk.ts";
 import { isFlat } from "./captured.ts";
 
 /** These give a part of their first operand. */
@@ -37,8 +45,7 @@ export class Builder {
 
   /** Notes that `e` is evaluated here, even if nothing uses its value. */
   step(e: Expression): Expression {
-    if (!/^(input|scope)$/.test(e.kind) && !this.#isClosed(e) && !this.#steps.includes(e))
-      this.#steps.push(e);
+    if (!/^(input|scope|constant)$/.test(e.kind) && !this.#steps.includes(e)) this.#steps.push(e);
     return e;
   }
 
@@ -56,6 +63,21 @@ export class Builder {
   region(evaluate: () => Expression): Expression {
     const [steps, value] = this.apart(evaluate);
     return sequence(steps.at(-1) === value ? steps.slice(0, -1) : steps, value);
+  }
+
+  /** Drops the steps that make objects of constants, unless their identity may matter. */
+  finish(root: Expression): Expression {
+    const shared = sharedObjects(root);
+    const isIdle = (step: Expression) =>
+      this.#closed.has(step) && !nodesOf(step).some((it) => shared.has(it));
+    return transform(root, (e) =>
+      e.kind === "sequence"
+        ? sequence(
+            e.args.slice(0, -1).filter((it) => !isIdle(it)),
+            e.args.at(-1)!,
+          )
+        : e,
+    );
   }
 
   /** `reason` continues "it ...". It is empty for a consequence of another opaque part. */

@@ -91,7 +91,9 @@ class Evaluator implements Machine {
     const given = isUnary ? args.slice(0, 1) : [...args, ...more];
     if (callee.kind === "standard" && !isUnary)
       return this.build.opaque(`is ${callee.name}`, args, ANY_EFFECTS);
-    return this.build.region(() => this.settle(this.invoke(callee, given, { type: "Noop" })));
+    return this.build.finish(
+      this.build.region(() => this.settle(this.invoke(callee, given, { type: "Noop" }))),
+    );
   }
 
   value(node: Node, frame: Frame): Value {

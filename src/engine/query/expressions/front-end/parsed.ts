@@ -20,5 +20,7 @@ export interface Name extends Identifier {
     readonly isAssigned: boolean;
     /** Set if it is assigned, and an inner function has it. */
     readonly isShared: boolean;
+    /** Set if it holds an object literal that nothing else refers to until it is returned. */
+    readonly isDraft: boolean;
   };
 }

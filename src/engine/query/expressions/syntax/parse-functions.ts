@@ -5,7 +5,7 @@ import type { Name, ParsedFunction } from "../front-end/parsed.ts";
 import { STANDARD_GLOBALS } from "../standard.ts";
 import type { Path } from "../uses.ts";
 import { Escapes } from "./escapes.ts";
-import { functionTree, ownCodeOf } from "./function-code.ts";
+import { functionTree, memberName, ownCodeOf } from "./function-code.ts";
 import { type Variable, Variables } from "./variables.ts";
 
 const LAYOUT = new Set(["start", "end", "loc", "extra", "errors", "comments"]);
@@ -42,6 +42,7 @@ export class FunctionParser {
           isConstant: variable.keyword === "const",
           isAssigned,
           isShared,
+          isDraft: isDraft(variable, variables),
         };
       } else if (this.#isByName) {
         this.#module ??= new Module(this.#code);
@@ -65,6 +66,22 @@ export class FunctionParser {
       }),
     );
   }
+}
+
+function isDraft({ id, scope, mentions }: Variable, variables: Variables): boolean {
+  const { parents } = variables;
+  const staysHere = (mention: Node) => {
+    const parent = parents.get(mention)!;
+    const around = parents.get(parent)!;
+    if (variables.ownerOf(mention) !== variables.ownerOf(scope)) return false;
+    if (parent.type === "ReturnStatement") return true;
+    const isReceiver = ("callee" in around && around.callee === parent) || "tag" in around;
+    const isDeleted = around.type === "UnaryExpression" && around.operator === "delete";
+    return (
+      !isReceiver && !isDeleted && (memberName(parent, mention) ?? "__proto__") !== "__proto__"
+    );
+  };
+  return variables.fixedValueOf(id)?.type === "ObjectExpression" && mentions.every(staysHere);
 }
 
 class Module {

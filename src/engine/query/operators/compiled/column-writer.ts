@@ -56,6 +56,15 @@ export class ColumnWriter extends CodeWriter {
     this.#dependencies = dependenciesOf(bound.e, bound.input);
   }
 
+  /** The code of the entry, or the day, on which alone `e` depends. */
+  keyOf(e: Expression): string | undefined {
+    const { key, path } = this.#dependencies.get(e) ?? {};
+    if (path === undefined) return undefined;
+    return key === "entry"
+      ? this.#code(path)
+      : this.shared(`Math.floor(${this.#number(path)} / ${DAY_MS})`);
+  }
+
   override step(e: Expression): void {
     if (this.#slot(e)) this.#isOrphan(e);
     else if ((e.kind === "array" || e.kind === "object") && !this.#sharedObjects.has(e))
@@ -202,7 +211,7 @@ export class ColumnWriter extends CodeWriter {
 
   #byDay(e: Expression, dependency: Dependency): string {
     const [memo, time] = [new DayMemo(e, dependency), this.#number(dependency.path)];
-    const day = this.shared(`Math.floor(${time} / ${DAY_MS})`);
+    const day = this.keyOf(e)!;
     const [place, key] = [
       this.shared(`${day} & ${DAYS - 1}`),
       dependency.key === "day" ? day : time,

@@ -203,9 +203,11 @@ class MapPlan {
     const [at, value] = [this.#computed.push(e) - 1, this.#writer.value(e)];
     if (type.kind === "boolean" && !type.isNullable)
       this.#store("flags", `out${at}[row] = ${value} & 1;`);
-    else if (type.kind === "string" && !this.#varied.includes(at))
-      this.#store("dictionary", `out${at}[row] = result${at}.codeOf(${value});`);
-    else
+    else if (type.kind === "string" && !this.#varied.includes(at)) {
+      const key = this.#writer.keyOf(e);
+      const code = key ? `codeBy(${key}, ${value})` : `codeOf(${value})`;
+      this.#store("dictionary", `out${at}[row] = result${at}.${code};`);
+    } else
       this.#store(
         this.#isLast || isNewDate(e) ? "dates" : "any",
         `if (typeof ${value} === "number" && ${value} === ${value}) out${at}[row] = ${value};

@@ -7,6 +7,7 @@ import { BATCH_ROWS_MAX, type TextColumn } from "../../../../api/batch.ts";
 import { isWellFormed } from "../../../../api/codec/wtf8.ts";
 
 const ENTRIES_MAX = 4096;
+const PLACES = 4096;
 const CHARS_MAX = 64;
 
 export class ResultDictionary {
@@ -14,11 +15,23 @@ export class ResultDictionary {
   /** Set once a value did not fit. */
   isFull = false;
   readonly #byText = new Map<unknown, number>();
+  readonly #lastTexts: unknown[] = new Array(PLACES).fill("");
+  readonly #lastCodes = new Int32Array(PLACES).fill(-1);
   #column: TextColumn | undefined;
 
   /** Throws if the value does not fit. */
   codeOf(text: unknown): number {
     return this.#byText.get(text) ?? this.#add(text);
+  }
+
+  /** The same without hashing, for a text that mostly follows from `key`. */
+  codeBy(key: number, text: unknown): number {
+    const place = key & (PLACES - 1);
+    if (this.#lastTexts[place] !== text || this.#lastCodes[place]! < 0) {
+      this.#lastCodes[place] = this.codeOf(text);
+      this.#lastTexts[place] = text;
+    }
+    return this.#lastCodes[place]!;
   }
 
   #add(text: unknown): number {

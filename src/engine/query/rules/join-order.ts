@@ -139,7 +139,11 @@ function treeOf(
   const joined = (sets: readonly [probe: number, build: number]): Tree => {
     const trees = sets.map(build);
     const linking = graph.classes.filter((it) => sets.every((set) => relationsOf(it) & set));
-    const keys = sets.map((set) => linking.map((it) => it.keys.find((key) => key.set & set)!));
+    const keys = sets.map((set) => {
+      // A composite key that comes from one table has the better estimate.
+      const from = linking.reduce((all, it) => all & relationsOf(it), set);
+      return linking.map((it) => it.keys.find((key) => key.set & (from & -from || set))!);
+    });
     const [key, otherKey] = trees.map((tree, port) => {
       const args = keys[port]!.map(({ expression }) => within(tree, expression, context));
       return context.properties.pickerOf(args.length === 1 ? args[0]! : { kind: "array", args });

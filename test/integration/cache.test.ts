@@ -120,7 +120,8 @@ export default rows().fullJoin(rows(), "k", "k").map(([one, other]) => one.a + o
     return result.steps.at(-1)!.counters.task.CACHED_MAP_TASKS;
   };
   await cachedMaps(job, 2);
-  expect(await cachedMaps(job.replace("one.a", "one.b"), 2)).toBe(0);
+  // Only the right side sends the same fields as before.
+  expect(await cachedMaps(job.replace("one.a", "one.b"), 2)).toBe(1);
   const direct = job.replace(".distinct()", "");
   await cachedMaps(direct, 2);
   expect(await cachedMaps(direct, 3)).toBeGreaterThan(0);

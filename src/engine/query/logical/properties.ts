@@ -16,6 +16,7 @@ export class Properties {
   readonly #expressions: Map<object, Expression>;
   readonly #typeOfScan: (scan: NodeOf<"files">) => ValueType;
   readonly #types = new WeakMap<PlanNode, ValueType>();
+  readonly #simplified = new WeakMap<ValueType, Map<object, Expression>>();
   /** The functions that rules have made. */
   readonly generated = new Map<object, Expression>();
 
@@ -43,7 +44,11 @@ export class Properties {
   /** What a picker computes from the records of `input`. */
   picked(by: Picker, input: PlanNode): Expression {
     const type = this.typeOf(input);
-    if (typeof by === "function") return simplify(this.#expressions.get(by)!, type);
+    if (typeof by === "function") {
+      const known = this.#simplified.get(type) ?? new Map<object, Expression>();
+      if (!known.has(by)) this.#simplified.set(type, known.set(by, simplify(this.#expressions.get(by)!, type)));
+      return known.get(by)!;
+    }
     return { kind: "field", of: INPUT, name: by, ...(type.isNullable && { isOptional: true }) };
   }
 
@@ -57,8 +62,7 @@ export class Properties {
 
   /** `outer`, applied to what `inner` computes from the records of `input`. */
   composed(outer: Expression, inner: Expression, input: PlanNode): Expression {
-    const type = this.typeOf(input);
-    return simplify(substitute(outer, inner, type), type);
+    return substitute(outer, inner, this.typeOf(input));
   }
 
   keyOf(by: GroupKey["by"], input: PlanNode): Expression {

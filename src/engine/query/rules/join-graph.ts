@@ -5,7 +5,7 @@
  */
 
 import { type Expression, INPUT } from "../expressions/expression.ts";
-import { field, isSame, pathsOf, simplify, substitute } from "../expressions/tree.ts";
+import { field, isSame, pathsOf, substitute } from "../expressions/tree.ts";
 import { mayFail, typeOf } from "../expressions/typing.ts";
 import type { ValueType } from "../expressions/value-type.ts";
 import type { NodeOf, PlanNode } from "../logical/plan.ts";
@@ -65,7 +65,7 @@ export class JoinGraph {
   #add(node: PlanNode, isRoot = false): Expression {
     const { properties } = this.#context;
     const on = (row: Expression, it: Expression) =>
-      simplify(substitute(it, row, this.#type), this.#type);
+      substitute(it, row, this.#type);
     if (!this.#isInner(node, isRoot)) return field(INPUT, String(this.relations.push(node) - 1));
     if (node.kind === "join") {
       this.#joinsLeft--;

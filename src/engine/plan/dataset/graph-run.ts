@@ -8,6 +8,7 @@ import { countersOfRuns, sumCounters } from "../../../api/results/counters.ts";
 import { MIB } from "../../../base/limits.ts";
 import { taskFilePath } from "../../../files/commit/step-runs.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
+import { has } from "../../query/expressions/walk.ts";
 import { flowCode, hashOf } from "../../query/operators/flow-code.ts";
 import { plannedArrays } from "../../query/operators/planned-arrays.ts";
 import type { Work, WorkLink } from "../../query/operators/work.ts";
@@ -85,7 +86,8 @@ export class GraphRun {
     await commitOutputs(committer, this.#outputs, this.#parts);
   }
 
-  async #runWave({ steps, stored, kept }: Wave<Stored>): Promise<Map<Operator, Stored>> {
+  async #runWave(wave: Wave<Stored>): Promise<Map<Operator, Stored>> {
+    const { steps, stored, kept } = wave;
     for (const [location, all] of this.#folders) {
       if (all.some((each) => kept.has(each))) continue;
       this.#folders.delete(location);
@@ -94,7 +96,7 @@ export class GraphRun {
     this.#steps = Math.max(this.#steps, ...steps.map(({ label }) => label.step + 1));
     const works = steps.map((step) => this.#workOf(step, stored));
     const plans = await Promise.all(
-      steps.map((step, index) => this.#planOf(step, stored, works[index]!)),
+      steps.map((step, index) => this.#planOf(step, wave, works[index]!)),
     );
     const outcomes = await this.#runner.run(plans);
     // Every call of `count` counts, in every round.
@@ -150,13 +152,13 @@ export class GraphRun {
 
   async #planOf(
     step: LabelledStep,
-    stored: ReadonlyMap<Operator, Stored>,
+    { stored, guess }: Wave<Stored>,
     work: Work,
   ): Promise<PlannedStep> {
     const { bundle, options } = this.#run;
     const [graph, inputs] = [this.#graph, this.#inputs];
     const roots = rootsOf(step, stored, inputs);
-    const tasks = tasksOf(step, roots, options);
+    const tasks = tasksOf(step, roots, options, isPredictable(graph) ? guess : undefined);
     const locate = await this.#locateOf(roots.filter((root) => "files" in root));
     return {
       label: step.label,
@@ -182,6 +184,18 @@ export class GraphRun {
     }
     return byPath.size === 0 ? undefined : (piece) => byPath.get(piece.path)?.(piece) ?? [];
   }
+}
+
+/** Whether estimates of rows also tell how long a task takes. */
+function isPredictable({ estimates, operators, expressions }: WholeGraph): boolean {
+  const isOpen = (it: Operator) =>
+    /^(calls|draw|flatMap|repeat)$/.test(it.kind) ||
+    (it.kind === "groups" && typeof it.each === "function");
+  return (
+    Boolean(estimates?.size) &&
+    !operators.some(isOpen) &&
+    ![...expressions.values()].some((it) => has(it, "opaque"))
+  );
 }
 
 function storedOf(label: Stored["label"], files: readonly WrittenFile[]): Stored {

@@ -42,6 +42,9 @@ const TASKS_MAX = 1024;
 /** The least input of such a task: less is not worth its start, unless a model gets the records. */
 const TASK_BYTES_MIN = 2 * MIB;
 const BATCHES_TASK_BYTES_MIN = 32 * KIB;
+/** The same without opaque functions. More tasks cost joins of TPC-H a tenth of their time. */
+const CHEAP_TASK_BYTES = 16 * MIB;
+const CHEAP_TASK_RECORDS = 200_000;
 /** The sample of a sort takes at most this many records of a split, and this many in all. */
 const WINDOW_RECORDS = 1000;
 const SAMPLE_RECORDS = 50_000;
@@ -61,11 +64,24 @@ export function taskCountOf(bytes: number, operators: readonly Operator[] = []):
   return Math.max(forData, Math.min(BUSY_TASKS, Math.ceil(bytes / leastBytes)));
 }
 
-/** `roots` has what each input of the step reads. */
+/**
+ * Fewer tasks than `usual`, for so many units of cheap work. Powers of two divide evenly among
+ * slots. The floor bounds the harm of a wrong estimate.
+ */
+function fewerTasks(usual: number, units: number, bytes: number): number {
+  const wanted = Math.max(1, units, bytes / SPLIT_BYTES_DEFAULT / 2);
+  return Math.min(usual, 2 ** Math.ceil(Math.log2(wanted)));
+}
+
+/**
+ * `roots` has what each input of the step reads. `guess` is set if the run has estimates, and no
+ * opaque function that could make a few records take long.
+ */
 export function tasksOf(
   step: GraphStep,
   roots: readonly (GraphInput | Stored)[],
   options: ResolvedOptions,
+  guess?: (operator: Operator) => StoredSize,
 ): StepTasks {
   const { shuffles, reduced, outputs } = step;
   const mapped = step.inputs.map(({ root, links }) => [root, ...links.map(({ to }) => to)]);
@@ -90,7 +106,17 @@ export function tasksOf(
       "files" in root && root.records !== undefined && !needsOneTask
         ? Math.min(root.records, BUSY_TASKS) * TASK_BYTES_MIN
         : 0;
-    const usual = taskCountOf(Math.max(bytes, weights[input]!), operators);
+    let usual = taskCountOf(Math.max(bytes, weights[input]!), operators);
+    if (guess && !writesParts) {
+      const made = Math.max(...operators.map((it) => (it.kind === "join" ? guess(it).records : 0)));
+      const weight = weights[input]!;
+      const units = Math.max(
+        weight / CHEAP_TASK_BYTES,
+        made / CHEAP_TASK_RECORDS,
+        weight > 2 * TASK_BYTES_MIN ? 2 : 1,
+      );
+      usual = fewerTasks(usual, units, 0);
+    }
     const count = Math.max(
       (writesParts ? options.partitions : undefined) ?? usual,
       options.mapTasks ?? 1,
@@ -113,14 +139,29 @@ export function tasksOf(
   }
   if (shuffles.length === 0) return { splits, windows: [], partitions: 0, mayDivide };
   const bytes = weights.reduce((sum, each) => sum + each, 0);
-  const usual = taskCountOf(
+  let usual = taskCountOf(
     bytes,
     reduced.map(({ to }) => to),
   );
+  if (guess && !reduced.some(({ to }) => to.kind === "write")) {
+    // A map task sends one state for each group, unless a measure needs all values.
+    const sent = shuffles.flatMap((it) => (sendsStates(it) ? it : [it, ...it.parents]));
+    const records = Math.max(
+      ...[...sent, ...reduced.map(({ to }) => to)].map((it) => guess(it).records),
+    );
+    usual = fewerTasks(usual, records / CHEAP_TASK_RECORDS, bytes);
+  }
   const partitions = shuffles.every(isOneGroup) ? 1 : (options.partitions ?? usual);
   const isRange =
     partitions > 1 && shuffles.some((each) => each.kind === "sort" && each.count === undefined);
   return { splits, windows: isRange ? windowsOf(roots[0]!, splits) : [], partitions, mayDivide };
+}
+
+function sendsStates(operator: Operator): boolean {
+  return (
+    operator.kind === "aggregate" &&
+    operator.measures.every(({ kind }) => AGGREGATES[kind].kernel && !AGGREGATES[kind].shuffles)
+  );
 }
 
 function isOneGroup(operator: Operator): boolean {

@@ -65,6 +65,31 @@ test("the next leader has the 100,000 files of an ended step, if it plans the sa
   expect(jobOf(bench).steps).toEqual([]);
 });
 
+test("the next leader has the summed rows and times of a step's operators", async () => {
+  const bench = new LeaderBench();
+  const worker = await BenchWorker.register(bench, "a", { slots: 2, partitions: 0 });
+  await bench.accept();
+  const [label, sizes] = [
+    { step: 0, iteration: 1 },
+    { mapTasks: 2, reduceTasks: 0, inputBytes: 0 },
+  ];
+  say(bench, { type: "step-started", ...label, ...sizes, description: DESCRIPTION });
+  planMaps(bench, 2, 0);
+  const times = { elapsedMs: 1, waitMs: 0, fetchMs: 0, gcMs: 0, writeMs: 0, endedAgoMs: 0 };
+  const operators = [{ id: 3, rows: 5, micros: 70, groups: 2, skippedGroups: 1, skippedRows: 9 }];
+  const metrics = { ...times, slot: 0, memoryBytes: 0, spills: 0, keys: [], operators };
+  for (const task of [0, 1]) worker.succeeds(await worker.assigned("map", task), 1, [], 0, metrics);
+  await bench.hears("step-done");
+  say(bench, { type: "step-ended", ...label, counters: COUNTERS, elapsedMs: 0 });
+  await turn();
+  await bench.elect(5000);
+  const job = jobOf(bench);
+  const run = { job, inputs: [], command: [], steps: job.steps, unended: [] };
+  expect((await rebuildRecord(run, newSlice())).steps[0]!.operators).toEqual([
+    { id: 3, rows: 10, micros: 140, groups: 4, skippedGroups: 2, skippedRows: 18 },
+  ]);
+});
+
 test("a long repeat keeps its first and last rounds, and its end reaches clients", async () => {
   const bench = new LeaderBench();
   await bench.accept();

@@ -23,6 +23,11 @@ import type { AnyAttemptRef } from "../../../src/cluster/rpc/wire/attempt.ts";
 import type { FromMaster, MasterMessage } from "../../../src/cluster/rpc/wire/from-master.ts";
 import type { Register } from "../../../src/cluster/rpc/wire/from-worker.ts";
 import type { JobSpec } from "../../../src/cluster/rpc/wire/job.ts";
+import {
+  metricsFromWire,
+  metricsToWire,
+  type ReportedMetrics,
+} from "../../../src/cluster/rpc/wire/metrics.ts";
 import { columnsOf } from "../../../src/cluster/rpc/wire/region.ts";
 import type { ReportedOutput } from "../../../src/cluster/rpc/wire/result.ts";
 import type { TaskFile } from "../../../src/files/commit/part/written.ts";
@@ -281,7 +286,13 @@ export class BenchWorker {
   }
 
   /** Reports the success of an attempt that has read this many records. */
-  succeeds(attempt: AnyAttemptRef, records = 1, files?: readonly TaskFile[], skipped = 0): void {
+  succeeds(
+    attempt: AnyAttemptRef,
+    records = 1,
+    files?: readonly TaskFile[],
+    skipped = 0,
+    metrics?: ReportedMetrics,
+  ): void {
     const name = attempt.phase === "map" ? "MAP_INPUT_RECORDS" : "REDUCE_INPUT_RECORDS";
     const task = { ...zeroTaskCounters(), [name]: records };
     const counters: Counters = { task, user: { seen: records } };
@@ -293,7 +304,12 @@ export class BenchWorker {
         : { kind: "part", part: { records, bytes: records, crc32: "00000000" } };
     const nothing = { bad: [], skipped, lastSkipped: undefined, log: "", leftRunning: [] };
     const result = { counters, spills: 0, output, files, ...nothing };
-    this.#bench.leader.receive(this.#session!, { type: "attempt-succeeded", attempt, result });
+    this.#bench.leader.receive(this.#session!, {
+      type: "attempt-succeeded",
+      attempt,
+      result,
+      ...metricsFromWire(metricsToWire(metrics)),
+    });
   }
 
   /** Reports that it cannot load the job. */

@@ -16,9 +16,9 @@ import type { BatchSink } from "./collect/collecting-sink.ts";
 import type { Push } from "./flow-task.ts";
 
 /** An operator is sampled about once in this much of its time. */
-const SAMPLE_MS = 0.1;
+const SAMPLE_MS = 0.25;
 /** A prime, so that samples do not fall in step with the batches that a later operator collects. */
-const STRIDE_MAX = 509;
+const STRIDE_MAX = 4093;
 
 /** Of the records that one operator gives to another. The time is that of the receiver. */
 export class Edge {
@@ -29,6 +29,10 @@ export class Edge {
   /** How many records the next sample stands for, and how many of them have yet to come. */
   stride = 1;
   left = 1;
+  /** Of the timed record: its start, the cost of reading the clock, and the calls until then. */
+  beganMs = 0;
+  readingMs = 0;
+  calledMs = 0;
 
   constructor(from: number, to: number) {
     this.from = from;
@@ -41,8 +45,8 @@ export class Edge {
 }
 
 export class Profile {
-  /** Set while a record is timed. Later operators must then report their time too. */
-  isSampling = false;
+  /** The edge whose record is being timed. Later operators must then report their time too. */
+  sampling: Edge | undefined;
   readonly scan: ScanFilter["counts"] = { skippedRows: 0, skippedGroups: 0, groups: 0 };
   readonly #edges: Edge[] = [];
   readonly #beganMs = monotonicMs();
@@ -58,27 +62,25 @@ export class Profile {
     return ownCopy(`${edge.from} ${edge.to}`, counting)(this, edge, push);
   }
 
-  sample(edge: Edge, push: Push, record: unknown): void {
-    const wasSampling = this.isSampling;
-    const calledMs = this.#calledMs;
-    this.isSampling = true;
+  /** If the record throws, `leave` is not called, and the edge's next record is timed. */
+  enter(edge: Edge): void {
+    this.sampling ??= edge;
+    edge.calledMs = this.#calledMs;
     const clockMs = monotonicMs();
-    const beganMs = monotonicMs();
-    try {
-      push(record);
-    } finally {
-      const tookMs = monotonicMs() - beganMs;
-      const readingMs = beganMs - clockMs;
-      const ownMs = Math.max(0, tookMs - readingMs - (this.#calledMs - calledMs));
-      this.#calledMs = calledMs + tookMs + 2 * readingMs;
-      this.isSampling = wasSampling;
-      if (edge.left === 0) {
-        this.#charge(edge, ownMs * edge.stride);
-        edge.rows += edge.stride;
-        edge.stride = Math.min(2 * edge.stride + 1, STRIDE_MAX, Math.ceil(SAMPLE_MS / ownMs)) | 0;
-        edge.left = edge.stride;
-      }
-    }
+    edge.beganMs = monotonicMs();
+    edge.readingMs = edge.beganMs - clockMs;
+  }
+
+  leave(edge: Edge): void {
+    const tookMs = monotonicMs() - edge.beganMs;
+    const ownMs = Math.max(0, tookMs - edge.readingMs - (this.#calledMs - edge.calledMs));
+    this.#calledMs = edge.calledMs + tookMs + 2 * edge.readingMs;
+    if (this.sampling === edge) this.sampling = undefined;
+    if (edge.left > 0) return;
+    this.#charge(edge, ownMs * edge.stride);
+    edge.rows = edge.allRows;
+    edge.stride = Math.min(2 * edge.stride + 1, STRIDE_MAX, Math.ceil(SAMPLE_MS / ownMs)) | 0;
+    edge.left = edge.stride;
   }
 
   taking(edge: Edge, take: Taker): Taker {
@@ -152,9 +154,12 @@ export class Profile {
   }
 }
 
+/** Only `push` gets the record, so V8 need not allocate one that an inlined function makes. */
 function counting(profile: Profile, edge: Edge, push: Push): Push {
   return (record) => {
-    if (--edge.left === 0 || profile.isSampling) profile.sample(edge, push, record);
-    else push(record);
+    const isTimed = --edge.left <= 0 || profile.sampling !== undefined;
+    if (isTimed) profile.enter(edge);
+    push(record);
+    if (isTimed) profile.leave(edge);
   };
 }

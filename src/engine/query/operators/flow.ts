@@ -80,7 +80,7 @@ export class Flow {
       pushes.push(await this.#measured(operator.id, to, connect));
     }
     for (const [from, to, port] of links) {
-      const connect = () => this.#into(task.graph.operators[to]!, port);
+      const connect = (edge: Edge) => this.#into(task.graph.operators[to]!, port, edge);
       if (from === operator.id) pushes.push(await this.#measured(from, to, connect));
     }
     if (pushes.length === 1) return pushes[0]!;
@@ -101,16 +101,15 @@ export class Flow {
   }
 
   /** Connects an operator, and counts its rows and its time. */
-  async #measured(from: number, to: number, connect: () => Promise<Push>): Promise<Push> {
+  async #measured(from: number, to: number, connect: (edge: Edge) => Promise<Push>): Promise<Push> {
     const { profile } = this;
     const edge = profile.edge(from, to);
-    const push = await profile.during(edge, connect);
+    const push = await profile.during(edge, () => connect(edge));
     for (const it of this.#endings) if (!this.#edges.has(it)) this.#edges.set(it, edge);
-    const last = this.#endings.at(-1);
-    // Collected records are counted as batches.
-    if (last instanceof CollectingSink && last.push === push && this.#edges.get(last) === edge)
-      return push;
-    const [counting, take] = [profile.pushing(edge, push), this.#ways.takerOf(push)];
+    const [counting, take] = [
+      edge.isCounted ? push : profile.pushing(edge, push),
+      this.#ways.takerOf(push),
+    ];
     this.#unmeasured.set(counting, push);
     return this.#ways.add(counting, take && profile.taking(edge, take));
   }
@@ -141,8 +140,8 @@ export class Flow {
     );
   }
 
-  async #into(operator: Operator, port: number): Promise<Push> {
-    const push = await this.#operatorPush(operator, port);
+  async #into(operator: Operator, port: number, edge: Edge): Promise<Push> {
+    const push = await this.#operatorPush(operator, port, edge);
     const { fields } = operator.reads[port]!;
     if (fields.length === 0 || (operator.kind === "join" && operator.isRuntimeFilter)) return push;
     const watch = new FieldWatch(fields, operator.calls[0]?.site ?? operator.site);
@@ -154,16 +153,17 @@ export class Flow {
     );
   }
 
-  async #operatorPush(operator: Operator, port: number): Promise<Push> {
+  async #operatorPush(operator: Operator, port: number, edge: Edge): Promise<Push> {
     const { task, units } = this.#parts;
-    if (task.work.shuffles.includes(operator.id)) return await this.#shufflePush(operator, port);
+    if (task.work.shuffles.includes(operator.id))
+      return await this.#shufflePush(operator, port, edge);
     const readers = await this.from(operator);
     const next = task.watcher?.after(operator, readers) ?? readers;
     switch (operator.kind) {
       case "map":
       case "flatMap":
       case "filter":
-        return await this.#narrowPush(operator, next);
+        return await this.#narrowPush(operator, next, edge);
       case "calls":
         return this.#entryOf(
           new Calls(task, operator, await sideValues(task, operator.sides), units, next),
@@ -192,16 +192,17 @@ export class Flow {
     }
   }
 
-  async #shufflePush(operator: Operator, port: number): Promise<Push> {
+  async #shufflePush(operator: Operator, port: number, edge: Edge): Promise<Push> {
     const { task, shuffleSink } = this.#parts;
     const sink = shuffleSink!(operator, port);
     // An aggregate takes no batches without WebAssembly, or without room for its table.
     const mayCollect = task.spec.kind === "map" && this.#allowsBatches && "picked" in operator;
     const collects = mayCollect && takesBatches(sink);
     const next = this.#entryOf(
-      collects ? new CollectingSink(this.profile.sink(operator, port, sink), operator, port) : sink,
+      collects ? new CollectingSink(this.profile.sink(edge, sink), operator, port) : sink,
     );
     const hasFilter = operator.kind === "join" && isFiltered(task.work, operator, port);
+    edge.isCounted = collects && !hasFilter;
     return hasFilter ? await this.#filterPush(operator, port, next) : next;
   }
 
@@ -210,7 +211,11 @@ export class Flow {
     return this.#ways.add(push, this.#ways.changing(join, change, next));
   }
 
-  async #narrowPush(operator: OperatorOf<"map" | "flatMap" | "filter">, next: Push): Promise<Push> {
+  async #narrowPush(
+    operator: OperatorOf<"map" | "flatMap" | "filter">,
+    next: Push,
+    edge: Edge,
+  ): Promise<Push> {
     const [{ task }, ways] = [this.#parts, this.#ways];
     const scope = { count: task.context.count, ...(await sideValues(task, operator.sides)) };
     const last = this.#endings.at(-1);
@@ -219,7 +224,14 @@ export class Flow {
       sink && sink.entry === (this.#unmeasured.get(next) ?? next) ? sink.takeWords : undefined;
     const { pacer } = task.progress;
     if (pacer && operator.kind === "flatMap") this.#paced ??= new PacedResults(pacer);
-    const plain = narrowPush(operator, scope, next, takeWords, this.#paced);
+    const plain = narrowPush(
+      operator,
+      scope,
+      next,
+      { profile: this.profile, edge },
+      takeWords,
+      this.#paced,
+    );
     const picks = operator.getters && sink?.push === next;
     const push = picks ? sink.picking(task.graph, operator, plain) : plain;
     const uses = usesOf(task.graph, operator);

@@ -13,17 +13,20 @@ import { getterOf } from "../physical/graph-builder.ts";
 import type { Getter, OperatorOf } from "../physical/operators.ts";
 import { type FlowTask, type Push, refusedAt } from "./flow-task.ts";
 import type { PacedResults } from "./paced-results.ts";
+import type { Meter } from "./profile.ts";
 
 export function narrowPush(
   { id, kind, f, field, site, calls }: OperatorOf<"map" | "flatMap" | "filter">,
   scope: object,
   next: Push,
+  meter: Meter,
   takeAll: TakeAll = () => false,
   paced?: PacedResults,
 ): Push {
   if (calls.length === 0) return ownCopy(id, planned)(f, next);
   const call = { f, scope, next, check: (result: unknown) => settled(result, kind, site) };
-  if (kind === "map") return ownCopy(id, mapping)(call);
+  meter.edge.isCounted = kind !== "flatMap";
+  if (kind === "map") return ownCopy(id, mapping)(call, meter);
   if (kind === "flatMap" && paced !== undefined) {
     return (record) => {
       const results = f(record, scope);
@@ -36,7 +39,7 @@ export function narrowPush(
       { ...call, check: (results) => iterableOf(results, site) },
       takeAll,
     );
-  return ownCopy(id, filtering)(call, field === undefined ? undefined : getterOf(field));
+  return ownCopy(id, filtering)(call, meter, field === undefined ? undefined : getterOf(field));
 }
 
 /** May take all results of a `flatMap` at once, in the place of `next`; false if it has not. */
@@ -54,8 +57,14 @@ function planned(f: UserFunction, next: Push): Push {
   return (record) => next(f(record));
 }
 
-function mapping({ f, scope, next, check }: Call): Push {
-  return (record) => next(check(f(record, scope)));
+/** It measures itself, as does a filter. One more closure would cost 5 ns for each record. */
+function mapping({ f, scope, next, check }: Call, { profile, edge }: Meter): Push {
+  return (record) => {
+    const isTimed = --edge.left <= 0 || profile.sampling !== undefined;
+    if (isTimed) profile.enter(edge);
+    next(check(f(record, scope)));
+    if (isTimed) profile.leave(edge);
+  };
 }
 
 function flattening({ f, scope, next, check }: Call<Iterable<unknown>>, takeAll: TakeAll): Push {
@@ -66,10 +75,17 @@ function flattening({ f, scope, next, check }: Call<Iterable<unknown>>, takeAll:
   };
 }
 
-function filtering({ f, scope, next, check }: Call, get: Getter | undefined): Push {
+function filtering(
+  { f, scope, next, check }: Call,
+  { profile, edge }: Meter,
+  get: Getter | undefined,
+): Push {
   return (record) => {
+    const isTimed = --edge.left <= 0 || profile.sampling !== undefined;
+    if (isTimed) profile.enter(edge);
     const verdict = f(get === undefined ? record : get(record), scope);
     if (verdict === true || (verdict !== false && check(verdict))) next(record);
+    if (isTimed) profile.leave(edge);
   };
 }
 

@@ -10,20 +10,23 @@ import type { ScanFilter } from "../../../api/scan.ts";
 import { ownCopy } from "../../../base/compiled.ts";
 import { monotonicMs } from "../../../base/monotonic-ms.ts";
 import { OPERATORS_MAX, type OperatorMetrics, STORE_ID } from "../../task/attempt-metrics.ts";
-import type { Operator } from "../physical/operators.ts";
 import type { Taker } from "./batches/batch-ways.ts";
 import type { BatchSink } from "./collect/collecting-sink.ts";
 import type { Push } from "./flow-task.ts";
 
 /** An operator is sampled about once in this much of its time. */
 const SAMPLE_MS = 0.25;
+/** A sample may include a garbage collection, or a time in which the thread did not run. */
+const EXTRAPOLATED_MS_MAX = 8 * SAMPLE_MS;
 /** A prime, so that samples do not fall in step with the batches that a later operator collects. */
-const STRIDE_MAX = 4093;
+const STRIDE_MAX = 1021;
 
 /** Of the records that one operator gives to another. The time is that of the receiver. */
 export class Edge {
   readonly from: number;
   readonly to: number;
+  /** Set if the receiver measures its single records itself. */
+  isCounted = false;
   rows = 0;
   ms = 0;
   /** How many records the next sample stands for, and how many of them have yet to come. */
@@ -42,6 +45,11 @@ export class Edge {
   get allRows(): number {
     return this.rows + this.stride - this.left;
   }
+}
+
+export interface Meter {
+  readonly profile: Profile;
+  readonly edge: Edge;
 }
 
 export class Profile {
@@ -77,7 +85,7 @@ export class Profile {
     this.#calledMs = edge.calledMs + tookMs + 2 * edge.readingMs;
     if (this.sampling === edge) this.sampling = undefined;
     if (edge.left > 0) return;
-    this.#charge(edge, ownMs * edge.stride);
+    this.#charge(edge, ownMs + Math.min(ownMs * (edge.stride - 1), EXTRAPOLATED_MS_MAX));
     edge.rows = edge.allRows;
     edge.stride = Math.min(2 * edge.stride + 1, STRIDE_MAX, Math.ceil(SAMPLE_MS / ownMs)) | 0;
     edge.left = edge.stride;
@@ -85,18 +93,18 @@ export class Profile {
 
   taking(edge: Edge, take: Taker): Taker {
     return (batch, base) => {
-      const { length } = batch.rows;
+      const rowsAfter = edge.allRows + batch.rows.length;
       const end = this.#begin(edge);
       const isTaken = take(batch, base);
       end();
-      if (isTaken) edge.rows += length;
+      if (isTaken) edge.rows += rowsAfter - edge.allRows;
       return isTaken;
     };
   }
 
-  /** Measures the sink of an operator's parent `port`, but for its ending. */
-  sink({ id, parents }: Operator, port: number, sink: BatchSink): BatchSink {
-    const edge = this.edge(parents[port]!.id, id);
+  /** Measures the sink at the end of an edge, but for its ending. */
+  sink({ from, to }: Edge, sink: BatchSink): BatchSink {
+    const edge = this.edge(from, to);
     return {
       check: (record) => sink.check(record),
       push: this.pushing(edge, sink.push),

@@ -1,7 +1,8 @@
 /** The disks of this machine as a store. */
 
-import { realpathSync } from "node:fs";
+import { realpathSync, statSync } from "node:fs";
 import { copyFile, readdir, rename, stat } from "node:fs/promises";
+import { setImmediate } from "node:timers/promises";
 import { systemPath, textOfBytes } from "../../../base/paths/path-bytes.ts";
 import { withSlashes } from "../../../base/paths/slashes.ts";
 import { removeQuietly } from "../../commit/folders.ts";
@@ -15,6 +16,8 @@ import { replaceFile } from "./replace-file.ts";
 export const store: Store = {
   find: findLocalFiles,
   async *list(folder) {
+    // Each folder of a table is searched for a log, and a failing `readdir` is slow.
+    if (!statSync(systemPath(folder), { throwIfNoEntry: false })) return await setImmediate();
     for (const name of await readdir(systemPath(folder))) {
       yield { name, facts: async () => factsOf(await stat(systemPath(`${folder}/${name}`))) };
     }

@@ -5,7 +5,8 @@
  */
 
 import type { Stats } from "node:fs";
-import { access, constants, lstat, readdir, readlink, stat } from "node:fs/promises";
+import { accessSync } from "node:fs";
+import { constants, lstat, readdir, readlink, stat } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { compressionOf } from "../../../api/input.ts";
 import { compareUtf8 } from "../../../base/bytes/compare-utf8.ts";
@@ -123,7 +124,8 @@ async function statsOf(path: string): Promise<Stats> {
   let stats: Stats;
   try {
     stats = await stat(systemName);
-    if (stats.isFile()) await access(systemName, constants.R_OK);
+    // After `stat`, the system has the answer at hand.
+    if (stats.isFile()) accessSync(systemName, constants.R_OK);
   } catch (error) {
     const target = systemCodeOf(error) === "ENOENT" ? await targetOf(path) : undefined;
     if (target !== undefined) throw linkToNowhere(portablePath(path), target);

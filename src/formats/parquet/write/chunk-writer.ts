@@ -78,8 +78,10 @@ export class ChunkWriter {
     const isRequired = element.repetition_type === "REQUIRED";
     assert(!isRequired || cells.count === cells.rows, "a required column has no null");
     // If the last value is not the newest of the dictionary, the values are not sorted.
-    const mayBeSorted = dictionary === undefined || dictionary.codes.at(-1) === dictionary.size - 1;
-    const pages = pagesOf(cells, mayBeSorted);
+    const mayBeSorted = dictionary
+      ? dictionary.codes.at(-1) === dictionary.size - 1
+      : bounds !== undefined;
+    const pages = pagesOf(cells, mayBeSorted || dictionary === undefined);
     for (const page of pages) {
       const rows = page.levels.length;
       const own = mayBeSorted &&

@@ -187,7 +187,7 @@ function scale(
 ): boolean {
   for (let i = 0; i < rows.length; i++) {
     const value = numbers[rows[i]!]!;
-    const whole = Math.round((value * factor) / divisor);
+    const whole = Math.floor((value * factor) / divisor + 0.5);
     const fits = (whole * divisor) / factor === value && Math.abs(whole) < end;
     if (!fits && !Number.isNaN(value)) return false;
     numbers[rows[i]!] = whole;

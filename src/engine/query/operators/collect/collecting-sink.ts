@@ -148,13 +148,14 @@ export class CollectingSink implements Sink {
  * array for other properties costs more than to copy it.
  */
 function getsBareLists(
-  { operators, returns, effects }: Graph,
+  { operators, expressions, returns, effects }: Graph,
   map: OperatorOf<"map" | "flatMap" | "filter">,
 ): boolean {
   const maker = map.parents[0]!;
+  const made = maker.kind === "map" ? expressions.get(maker.f) : undefined;
   return (
     maker.kind === "map" &&
-    returns.get(maker.f)?.kind === "list" &&
+    (made?.kind === "array" || returns.get(maker.f)?.kind === "list") &&
     operators.every(
       ({ id, parents }) => id === map.id || parents.every((it) => it.id !== maker.id),
     ) &&

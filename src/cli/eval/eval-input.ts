@@ -11,7 +11,7 @@ import { columnsCall, isAmbiguous, ROWS_TRIED } from "../peek/column-kinds.ts";
 import { withLaterColumns } from "../peek/later-columns.ts";
 import { partitionColumns } from "../peek/partition-columns.ts";
 import { filesToPeek, peekFile } from "../peek/peek-file.ts";
-import type { PeekedColumn } from "../peek/peeked-file.ts";
+import { type PeekedColumn, suggestedKind } from "../peek/peeked-file.ts";
 import type { RecordShape, Shape } from "./shapes.ts";
 import { cellShape } from "./value-mistakes.ts";
 
@@ -79,7 +79,8 @@ export async function evalInput(
     return { format, call, question, record: undefined };
   }
   // A file without a header has numbers as names, which its call replaces.
-  const hasHeader = call === columnsCall(format, columns);
+  const suggested = columns.map((it) => ({ ...it, kind: suggestedKind(it) }));
+  const hasHeader = call === columnsCall(format, suggested);
   const isGuess = !isWhole;
   const rows = records as Record<string, string>[];
   // The names of folders give columns too, and those of all files are known already.

@@ -161,3 +161,12 @@ test("a function with too many paths is opaque, and still shows its fields", asy
   );
   expect([print(e), opaqueReasons(e)]).toEqual(["opaque(n)", ["is too large to inline"]]);
 });
+
+test.each([
+  ["var ON = process.pid > 0;", "(r) => (ON ? r.n : r.s)"],
+  ["var { pid } = process, config = { pid };", "(r) => (config.pid > 0 ? r.n : r.s)"],
+  ["let on = false; if (Date.now()) on = true;", "(r) => (on ? r.n : r.s)"],
+  ["var by = (on) => (r) => (on ? r.n : r.s);", "by(Math.random() < 1)"],
+])("a test that may differ between threads keeps both branches: %s", async (module, source) => {
+  expect(print((await lifted(module, source)).e)).toBe("true ? n : s");
+});

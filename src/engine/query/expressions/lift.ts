@@ -44,6 +44,9 @@ interface Owner {
 const byBundle = new WeakMap<BundleText, Promise<Known>>();
 /** A helper may lead into a large package. */
 const HELPERS_MAX = 200;
+/** A program may run the same functions in many small queries. */
+let withoutModule: Known["parsed"] = new Map();
+const KEPT_MAX = 1000;
 const owners = new WeakMap<Expression, Owner>();
 
 /** Every function gets an expression, at worst an opaque one. */
@@ -67,7 +70,9 @@ function knownOf(context: LiftContext): Promise<Known> {
 /** If no function changes anything while all captured values are constant, then they all are. */
 async function begin(context: LiftContext): Promise<Known> {
   const { isSealed = false, functions } = loadedModules.get(context.bundle) ?? {};
-  const known: Known = { expressions: new WeakMap(), parsed: new Map(), isSealed };
+  if (withoutModule.size > KEPT_MAX) withoutModule = new Map();
+  const parsed = context.bundle.code === "" ? withoutModule : new Map();
+  const known: Known = { expressions: new WeakMap(), parsed, isSealed };
   const all = functions?.();
   if (all === undefined) return known;
   const sealed = { ...known, expressions: new WeakMap(), isSealed: true };

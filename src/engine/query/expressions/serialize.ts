@@ -71,7 +71,8 @@ export async function decodeExpression(
 
 const DIFFERS =
   "A function of the job does not take the same branches in every thread. The constants that it " +
-  "tests may depend on params, but not on the time, on chance or on the machine.";
+  "tests may depend on params, but not on the time, on chance or on the machine. To run it as " +
+  "it is, pass --no-optimize.";
 
 function survivesJson(value: unknown): boolean {
   if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);

@@ -36,7 +36,8 @@ export function read(
   }
   if (typeof found !== "object") return build.opaque(`uses "${name}"`, [], READS_ACTIVE);
   if (program.isSealed) return captured(name, found.value, []);
-  const { fixed } = frame.parsed;
+  const { fixed, varying } = frame.parsed;
+  if (varying.includes(name)) return build.varying(captured(name, found.value, fixed[name]!));
   if (Object.hasOwn(fixed, name)) return captured(name, found.value, fixed[name]!);
   if (typeof found.value === "function")
     return build.opaque(`calls "${name}", whose code is not followed`, [], ANY_EFFECTS);

@@ -33,6 +33,8 @@ export class Builder {
   readonly #makers = new Map<Expression, Node>();
   /** New objects that do not depend on the record. */
   readonly #closed = new Set<Expression>();
+  /** Constants that may have other values in other threads, and so decide no branch. */
+  readonly #varying = new Set<object>();
   /** Opaque objects that the function has made, and so may change without an effect. */
   readonly own: Set<Expression> = new Set();
 
@@ -98,6 +100,12 @@ export class Builder {
     }
   }
 
+  /** Marks a value as varying; with `sources`, only if one of them is. */
+  varying<T extends object>(value: T, sources?: readonly object[]): T {
+    if (sources?.some((it) => this.#varying.has(it)) ?? true) this.#varying.add(value);
+    return value;
+  }
+
   owned(e: Expression): Expression {
     this.own.add(e);
     return e;
@@ -113,6 +121,10 @@ export class Builder {
 
   /** For a literal, a field, a call, or an operator that evaluates all its operands. */
   make(e: Expression, maker?: Node): Expression {
+    return this.varying(this.#fold(e, maker), childrenOf(e));
+  }
+
+  #fold(e: Expression, maker: Node | undefined): Expression {
     const children = childrenOf(e);
     const isPart = e.kind === "field" || ("name" in e && LOOKS_UP.test(e.name));
     const known = children.every((it) => this.#isClosed(it)) ? valueIfAny(e) : undefined;
@@ -153,7 +165,7 @@ export class Builder {
 
   /** The value of `e` as far as tests can tell, if it is the same for all records. */
   known(e: Expression): { value: unknown } | undefined {
-    return this.#isClosed(e) ? valueIfAny(e) : undefined;
+    return this.#isClosed(e) && !this.#varying.has(e) ? valueIfAny(e) : undefined;
   }
 }
 

@@ -116,7 +116,7 @@ class Evaluator implements Machine {
       const why = effects === READS ? "which may change" : "which is not plain data";
       return effects
         ? build.opaque(`reads "${value.name}", ${why}`, [], effects)
-        : constant(value.value);
+        : build.varying(constant(value.value), [value]);
     }
     const unknown = value.node.params.map(() => build.opaque("", []));
     const result = build.region(() => this.settle(this.#apply(value, unknown, value.node, false)));
@@ -135,7 +135,11 @@ class Evaluator implements Machine {
       return { kind: "standard", name: path.replace(/^Number\.(?=parse)/, "") };
     }
     const property = of.kind === "captured" && propertyOf(of, name);
-    if (property) return captured(`${of.name}.${name}`, property.value, property.changeable);
+    if (property)
+      return this.build.varying(
+        captured(`${of.name}.${name}`, property.value, property.changeable),
+        [of],
+      );
     const owner = this.settle(of);
     const hasState = name === "lastIndex" && owner.kind === "constant";
     return hasState

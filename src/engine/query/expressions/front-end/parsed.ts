@@ -7,6 +7,8 @@ export interface ParsedFunction {
   readonly root: FunctionNode;
   /** By name, the variables around it that keep their values: the parts of each that may change. */
   readonly fixed: Readonly<Record<string, readonly Path[]>>;
+  /** Those of them that may have other values in other threads. */
+  readonly varying: readonly string[];
   /** Its free names that no inner scope of the module declares, if they were asked for. */
   readonly outermost: readonly string[];
 }

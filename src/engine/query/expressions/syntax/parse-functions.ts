@@ -7,6 +7,7 @@ import type { Path } from "../uses.ts";
 import { Escapes } from "./escapes.ts";
 import { functionTree, memberName, ownCodeOf } from "./function-code.ts";
 import { type Variable, Variables } from "./variables.ts";
+import { mayVary } from "./varying.ts";
 
 const LAYOUT = new Set(["start", "end", "loc", "extra", "errors", "comments"]);
 
@@ -56,6 +57,7 @@ export class FunctionParser {
     const parsed = {
       root: tree.root,
       fixed: Object.fromEntries(fixed),
+      varying: [...fixed.keys()].filter((name) => fixed.get(name) && this.#module!.mayVary(name)),
       outermost: this.#isByName ? [...fixed.keys()] : [],
     };
     const isLayout = (holder: Node, key: string) =>
@@ -95,6 +97,10 @@ class Module {
     this.#variables = this.#own && new Variables(this.#own);
     this.#escapes = this.#variables && new Escapes(this.#variables);
     this.#byOffset = new Map(this.#own?.variables.map((it) => [it.start!, it]));
+  }
+
+  mayVary(name: string): boolean {
+    return [...new Set(this.#declared(name))].some((it) => mayVary(it, this.#variables!));
   }
 
   isOutermost(name: string): boolean {

@@ -60,3 +60,10 @@ test("the rules make the golden plans, and each has one", async () => {
   const fired = new Set(plans.flatMap(({ optimized }) => optimized.rules ?? []));
   expect(fired).toEqual(new Set(RULES.map(({ name }) => name)));
 });
+
+test("projections that double an expression sixty times stop the rules", async () => {
+  const doubled = `sold.map(([{ shop }]) => ({ x: shop }))${".map(({ x }) => ({ x: x + x }))".repeat(60)}`;
+  const queries = [`${doubled}.filter(({ x }) => x > 2)`, `${doubled}.join(towns, "x", "id")`];
+  const plans = await plansOf(PRELUDE, queries, () => undefined);
+  expect(plans.map(({ optimized }) => optimized.rules)).toEqual([undefined, undefined]);
+});

@@ -46,7 +46,8 @@ export class Properties {
     const type = this.typeOf(input);
     if (typeof by === "function") {
       const known = this.#simplified.get(type) ?? new Map<object, Expression>();
-      if (!known.has(by)) this.#simplified.set(type, known.set(by, simplify(this.#expressions.get(by)!, type)));
+      if (!known.has(by))
+        this.#simplified.set(type, known.set(by, simplify(this.#expressions.get(by)!, type)));
       return known.get(by)!;
     }
     return { kind: "field", of: INPUT, name: by, ...(type.isNullable && { isOptional: true }) };

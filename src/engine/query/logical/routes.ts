@@ -4,7 +4,7 @@
  */
 
 import { type Expression, INPUT } from "../expressions/expression.ts";
-import { isSame, pathsOf } from "../expressions/tree.ts";
+import { childrenOf, isSame, pathsOf } from "../expressions/tree.ts";
 import { inputsOf, type NodeOf, type PlanNode } from "./plan.ts";
 import type { Properties } from "./properties.ts";
 
@@ -14,12 +14,22 @@ export interface Route {
   readonly expression: Expression;
 }
 
+const TREE_NODES_MAX = 2000;
+
+/** Each projection that reads a column twice doubles what is composed with it. */
+export function isTooLarge(root: Expression): boolean {
+  const tree = [root];
+  for (const each of tree) if (tree.push(...childrenOf(each)) > TREE_NODES_MAX) return true;
+  return false;
+}
+
 /** None if the node computes the value from several records. Only `concat` has more than one. */
 export function routesOf(node: PlanNode, of: Expression, properties: Properties): Route[] {
   const inputs = inputsOf(node);
   const via = (port: number, result?: Expression): Route[] => {
     const input = inputs[port]!;
-    return [{ port, input, expression: result ? properties.composed(of, result, input) : of }];
+    const expression = result ? properties.composed(of, result, input) : of;
+    return result && isTooLarge(expression) ? [] : [{ port, input, expression }];
   };
   const readsOnly = (names: readonly unknown[]) =>
     pathsOf(of).every(([name]) => name !== undefined && names.includes(name));

@@ -10,7 +10,7 @@ import { mayFail, typeOf } from "../expressions/typing.ts";
 import type { ValueType } from "../expressions/value-type.ts";
 import type { NodeOf, PlanNode } from "../logical/plan.ts";
 import { conjunctsOf } from "../logical/predicates.ts";
-import { keyPairsOf } from "../logical/routes.ts";
+import { isTooLarge, keyPairsOf } from "../logical/routes.ts";
 import type { Predicate } from "./place-predicate.ts";
 import type { RuleContext } from "./rule.ts";
 
@@ -31,6 +31,8 @@ export class JoinGraph {
   /** `isKey` is set if a class has the same condition. */
   readonly predicates: (Predicate & { set: number; isKey: boolean })[] = [];
   classes: KeyClass[] = [];
+  /** Set if it has given up composing its expressions. It must not be used then. */
+  isTooLarge = false;
   /** The record that the tree gives. */
   readonly result: Expression;
   readonly #context: RuleContext;
@@ -64,8 +66,11 @@ export class JoinGraph {
   /** Returns the record of the node. */
   #add(node: PlanNode, isRoot = false): Expression {
     const { properties } = this.#context;
-    const on = (row: Expression, it: Expression) =>
-      substitute(it, row, this.#type);
+    const on = (row: Expression, it: Expression): Expression => {
+      const composed = this.isTooLarge ? row : substitute(it, row, this.#type);
+      this.isTooLarge ||= isTooLarge(composed);
+      return composed;
+    };
     if (!this.#isInner(node, isRoot)) return field(INPUT, String(this.relations.push(node) - 1));
     if (node.kind === "join") {
       this.#joinsLeft--;

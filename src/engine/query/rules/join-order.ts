@@ -30,7 +30,8 @@ export const joinOrder: Rule = {
     settled.set(context, done);
     if (node.kind !== "join" || done.has(node)) return undefined;
     const graph = new JoinGraph(node, context);
-    if (graph.relations.length < 3 || !hasOwnKeys(graph, context)) return undefined;
+    if (graph.isTooLarge || graph.relations.length < 3 || !hasOwnKeys(graph, context))
+      return undefined;
     for (const join of graph.joins) done.add(join.node);
     const rows = cardinalities(graph, context);
     const written = graph.joins.reduce((sum, it) => sum + costOf(rows, it.left, it.right), 0);

@@ -23,7 +23,7 @@ export async function loadedStep(
   if (work !== undefined) {
     const { codeOfWork } = await import("../query/operators/flow-code.ts");
     const placeOf = (site: Site) => userLineOf(site, bundle).place;
-    return await codeOfWork(exported, params, work, placeOf, undefined, bundle);
+    return await codeOfWork(exported, params, work, placeOf, bundle);
   }
   const definition = steps[step]?.job.definition;
   assert(definition !== undefined, "the step of a task exists in its job");

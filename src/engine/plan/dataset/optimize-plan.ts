@@ -60,7 +60,7 @@ export class Optimizer {
     tables: ReadonlyMap<Site, Table>,
     bundle: JobBundle,
   ): Promise<Optimizer> {
-    const context = { remember: remembered, bundle, params: written.params };
+    const context = { remember: remembered, bundle };
     const expressions = await liftAll(functionsOf(nodesOf(written)), context);
     const properties = new Properties(expressions, ({ format, site }) =>
       recordTypeOf(format, tables.get(site)!.schema),

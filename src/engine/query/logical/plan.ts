@@ -24,8 +24,6 @@ export interface PlanOutput {
 
 export interface LogicalPlan {
   readonly outputs: readonly PlanOutput[];
-  /** What each function of `withParams` was given. */
-  readonly params: readonly unknown[];
 }
 
 /** The nodes that a node reads. The index of one is its *port*. Sides come last. */

@@ -26,15 +26,11 @@ import {
  */
 export async function resolvePlan(exported: object, given: RawParams): Promise<LogicalPlan> {
   const outputs: PlanOutput[] = [];
-  const params: unknown[] = [];
   const built = new Map<PlanNode, unknown>();
   const resolved = new Map<PlanNode, PlanNode>();
 
   async function build(node: NodeOf<"params">): Promise<unknown> {
-    if (!built.has(node)) {
-      params.push(await validateParams(node.schema, given));
-      built.set(node, node.build(params.at(-1)));
-    }
+    if (!built.has(node)) built.set(node, node.build(await validateParams(node.schema, given)));
     return built.get(node);
   }
 
@@ -65,7 +61,7 @@ export async function resolvePlan(exported: object, given: RawParams): Promise<L
 
   await add(outputNodeOf("run()", exported), undefined);
   if (built.size === 0) await validateParams(undefined, given);
-  return { outputs, params };
+  return { outputs };
 }
 
 /** A window and a named join give pairs, which a projection merges. Rules see through that. */

@@ -45,14 +45,13 @@ export async function codeOfWork(
   params: RawParams,
   text: string,
   placeOf: PlaceOf,
-  watcher?: FlowWatcher,
   bundle?: BundleText,
 ): Promise<StepCode> {
   const work = parseWork(text);
   if (!graphs.has(exported)) graphs.set(exported, graphOf(exported, params, work, bundle));
   const graph = await graphs.get(exported);
   if (graph !== undefined && hashOf(graph) === work.graph && adoptArrays(graph, work))
-    return flowCode(graph, work, placeOf, watcher);
+    return flowCode(graph, work, placeOf);
   throw jobInvalid(
     "The job's module does not define the same dataset in every thread. What it defines may " +
       "depend on params, but not on the time, on chance or on the machine.",
@@ -67,7 +66,7 @@ export async function graphOf(
   bundle: BundleText = { code: "", hash: "" },
 ): Promise<WholeGraph | undefined> {
   const written = await resolvePlan(exported, params);
-  const context = { remember: remembered, bundle, params: written.params };
+  const context = { remember: remembered, bundle };
   const plan = work.plan ? await decodePlan(work.plan, written, context) : written;
   if (plan?.outputs.length !== work.destinations.length) return undefined;
   const graph = {

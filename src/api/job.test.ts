@@ -101,7 +101,11 @@ describe("defineJob", () => {
     ["params", () => ({}), '"params" must be a Standard Schema'],
     ["input", "logs/", '"input" must be an input format such as text()'],
     ["intermediate", undefined, '"intermediate.key" must be an order-preserving codec'],
-    ["intermediate", { key: json(), value: int() }, '"intermediate.key" must be a codec'],
+    [
+      "intermediate",
+      { key: json(), value: int() },
+      '"intermediate.key" must be an order-preserving codec',
+    ],
     ["intermediate", { key: string() }, '"intermediate.value" must be a codec'],
     ["result", "string", '"result" must be a codec'],
     ["map", undefined, '"map" must be a function'],

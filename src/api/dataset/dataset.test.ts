@@ -74,7 +74,7 @@ describe("the methods of datasets", () => {
     ["take", [10, 20], "takes one argument, so it cannot use 20"],
     ["filter", [Boolean, Boolean], "takes one argument"],
     ["asMap", ["id", "note"], "takes one argument"],
-    ["join", [customers, "id", "id", "left"], "at most 3 arguments"],
+    ["join", [customers, "id", "id", "left"], "takes options such as"],
     ["sortBy", [{ descending: "id", nulls: "first" }], 'no option "nulls"'],
     ["mapAsync", [Boolean, {}, 4], "at most 2 arguments"],
     ["take", [-1], "0 or more"],

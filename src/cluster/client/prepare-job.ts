@@ -135,8 +135,8 @@ function inputsOf(names: readonly string[], cwd: string): string[] {
           `${sizeInWords(limits.INPUTS_BYTES_MAX)} is`,
         ];
   throw usage(
-    `Cannot send the job's inputs to a cluster: ${much}, and ${most} the most. Name a folder or a ` +
-      "glob instead.",
+    `Cannot send the job's inputs to a cluster: ${much}, and ${most} the limit. Name a folder or ` +
+      "a glob instead.",
   );
 }
 

@@ -171,7 +171,7 @@ test("source: a piece is plain data of a limited size", () => {
   expect(refusal([{ id: 5n }])).toContain("the piece[0].id is 5n");
   expect(refusal(undefined)).toContain("the piece is undefined");
   expect(refusal({ n: Number.NaN })).toContain("the piece.n is NaN");
-  expect(refusal("x".repeat(8000))).toContain("as JSON it has 8,002 characters, and 8,000 are");
+  expect(refusal("x".repeat(8000))).toContain("as JSON it has 8,002 characters, and 8,000 is");
 });
 
 test("source: refuses fields that are not functions, and values that are not records", async () => {

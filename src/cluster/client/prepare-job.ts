@@ -129,7 +129,7 @@ function inputsOf(names: readonly string[], cwd: string): string[] {
   if (count <= limits.INPUTS_MAX && sizeBytes <= limits.INPUTS_BYTES_MAX) return inputs;
   const [much, most] =
     count > limits.INPUTS_MAX
-      ? [`there are ${withCommas(count)} of them`, `${withCommas(limits.INPUTS_MAX)} are`]
+      ? [`there are ${withCommas(count)} of them`, `${withCommas(limits.INPUTS_MAX)} is`]
       : [
           `their names take ${sizeInWords(sizeBytes)}`,
           `${sizeInWords(limits.INPUTS_BYTES_MAX)} is`,

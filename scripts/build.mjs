@@ -27,6 +27,7 @@ import { commonJsPlugin, DEFINES } from "./commonjs-chunks.mjs";
 import { copiedPackagesPlugin, copyPackages } from "./copied-packages.mjs";
 import { buildPages } from "./pages.mjs";
 import { addPublicModules } from "./public-modules.mjs";
+import { splitDeclarationsPlugin } from "./split-declarations.mjs";
 import { thirdPartyNotices } from "./third-party.mjs";
 
 const PUBLIC = ["index", "testing"];
@@ -123,6 +124,7 @@ const SOURCES = [
   "scripts/copied",
   "scripts/pages.mjs",
   "scripts/public-modules.mjs",
+  "scripts/split-declarations.mjs",
   "scripts/third-party.mjs",
   "tsconfig.json",
   "tsconfig.build.json",
@@ -179,7 +181,13 @@ async function writeCode() {
       // Unused code of ES modules is left out.
       resolve: { mainFields: ["module", "main"] },
       preserveEntrySignatures: "allow-extension",
-      plugins: [chunksPlugin(chunks), copiedPackagesPlugin, commonJsPlugin, noProtoLoaderPlugin()],
+      plugins: [
+        chunksPlugin(chunks),
+        copiedPackagesPlugin,
+        splitDeclarationsPlugin,
+        commonJsPlugin,
+        noProtoLoaderPlugin(),
+      ],
     });
     // The code is not minified, because stack traces would lose the names of functions.
     const { output } = await code.write({

@@ -10,7 +10,17 @@ import { dateAt } from "../base/fine-date.ts";
 import type { NodeBuffer } from "../base/platform-types.ts";
 
 /** The most rows that the columns of a batch have. */
-export const BATCH_ROWS_MAX = 8192;
+export const BATCH_ROWS_MAX = 32_768;
+/**
+ * Batches have at most so many rows, unless their columns are few. Each batch costs each operator
+ * some microseconds, but its columns should stay in the processor's caches.
+ */
+export const BATCH_ROWS_USUAL = 8192;
+
+/** The rows of a batch that has so many columns. */
+export function batchRowsFor(columns: number): number {
+  return columns <= 8 ? BATCH_ROWS_MAX : BATCH_ROWS_USUAL;
+}
 
 /** Numbers, or the `timeValue` of dates. NaN stands for `undefined`, and never for NaN. */
 export interface NumberColumn {
@@ -106,11 +116,17 @@ export type DecodeChunk = (
 ) => { readonly batch: Batch; at(row: number): unknown } | undefined;
 
 const ALL_ROWS = new Int32Array(BATCH_ROWS_MAX);
-for (let row = 0; row < BATCH_ROWS_MAX; row++) ALL_ROWS[row] = row;
+let filled = 0;
 
 /** The rows [start, end). */
 export function rowRange(start: number, end: number): Int32Array {
+  for (; filled < end; filled++) ALL_ROWS[filled] = filled;
   return ALL_ROWS.subarray(start, end);
+}
+
+/** The same columns with other rows. A spread would give batches many hidden classes. */
+export function withRows({ names, columns, isList, recordAt }: Batch, rows: Int32Array): Batch {
+  return { names, columns, isList, rows, recordAt };
 }
 
 /** The value of a row, as a record has it. */

@@ -43,7 +43,7 @@ export const GATHERED_TEXTS_SCRATCH: Scratch = area(128);
 /** The bytes of a batch's rows, and lists with a number for each row. */
 export const ROWS_SCRATCH: Scratch = area(1024);
 /** Columns that a reader has outside of this memory; dictionaries come last. */
-export const COLUMNS_SCRATCH: Scratch = area(4096);
+export const COLUMNS_SCRATCH: Scratch = area(16384);
 export const DICTIONARIES_SCRATCH: Scratch = area(8192);
 /** The lines of CSV or NDJSON that are written from a batch. */
 export const WRITTEN_LINES_SCRATCH: Scratch = area(512);

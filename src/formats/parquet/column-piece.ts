@@ -134,6 +134,9 @@ function constantPieces(value: unknown): (rows: number) => Piece {
   if (value instanceof Buffer) {
     return (length) => new ValuePiece(Array.from({ length }, () => Buffer.from(value)));
   }
-  const piece = new ValuePiece(new Array(BATCH_ROWS_MAX).fill(value));
-  return () => piece;
+  let piece = new ValuePiece([]);
+  return (rows) => {
+    if (piece.values.length < rows) piece = new ValuePiece(new Array(rows).fill(value));
+    return piece;
+  };
 }

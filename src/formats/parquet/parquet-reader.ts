@@ -3,7 +3,7 @@
  * them as batches or as records.
  */
 
-import { BATCH_ROWS_MAX, type Batch, type BatchReader, rowRange } from "../../api/batch.ts";
+import { type Batch, type BatchReader, batchRowsFor, rowRange } from "../../api/batch.ts";
 import type { Position, RecordReader, Segment, Split } from "../../api/input.ts";
 import { jsonText } from "../../api/json/json-text.ts";
 import { MovingPosition } from "../../api/moving-position.ts";
@@ -159,7 +159,7 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
     const take = (all: readonly number[]): boolean => {
       this.#isLoading = false;
       if (this.#open === undefined) return false;
-      const most = Math.min(rowsEnd, first + BATCH_ROWS_MAX);
+      const most = Math.min(rowsEnd, first + batchRowsFor(all.length));
       const end = all.reduce((least, each) => Math.min(least, each), most);
       try {
         this.#setPieces(

@@ -14,7 +14,7 @@ import {
 import { has, transform } from "../expressions/walk.ts";
 import { functionsAt, type Graph, type Operator, type OperatorOf } from "../physical/operators.ts";
 import { filterLoop } from "./batches/batch-loops.ts";
-import type { ChangeBatch } from "./batches/batch-ways.ts";
+import { type ChangeBatch, mappedOf } from "./batches/batch-ways.ts";
 import { BatchedMap, type MappedFunction } from "./batches/batched-map.ts";
 import { asBatch, columnOf, listOf, NO_COLUMN } from "./batches/columns.ts";
 import { compiledFilter } from "./compiled/compiled-filter.ts";
@@ -104,7 +104,7 @@ function callingBatches(
   return (batch, base) => {
     const { columns, rows } = map.columnsOf(batch, base) ?? {};
     if (columns === undefined || rows === undefined) return undefined;
-    return { ...mapping.batchOf(columns, rows), left: batch.rows.subarray(rows.length) };
+    return mappedOf(mapping.batchOf(columns, rows), batch.rows);
   };
 }
 

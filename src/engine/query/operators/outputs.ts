@@ -1,6 +1,6 @@
 /** The sinks that write files: runs for later steps, and parts of the run's outputs. */
 
-import { BATCH_ROWS_MAX, valueAt } from "../../../api/batch.ts";
+import { BATCH_ROWS_USUAL, valueAt } from "../../../api/batch.ts";
 import type { Site } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
 import type { ErasedDefinition } from "../../../api/job.ts";
@@ -89,7 +89,7 @@ export function projected(projection: Projection, sink: Sink): Sink {
 }
 
 /** Twice this, and a record of the greatest size, fit a block of a run. */
-const CHUNK_SIZE = { rowsMax: BATCH_ROWS_MAX, bytes: 384 * KIB };
+const CHUNK_SIZE = { rowsMax: BATCH_ROWS_USUAL, bytes: 384 * KIB };
 
 /** Writes a run of column chunks, for later steps. */
 function runSink({ progress }: FlowTask, operator: Operator, file: OpenFile): Sink {

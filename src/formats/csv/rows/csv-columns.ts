@@ -6,7 +6,7 @@
  */
 
 import { isAscii, isUtf8 } from "node:buffer";
-import { BATCH_ROWS_MAX, type Column, type TextColumn as Texts } from "../../../api/batch.ts";
+import { BATCH_ROWS_USUAL, type Column, type TextColumn as Texts } from "../../../api/batch.ts";
 import { copyDate, restNanos, timeValue } from "../../../base/fine-date.ts";
 import { code } from "../../../kernels/generated/csv-columns.ts";
 import { CSV_COLUMNS_SCRATCH } from "../../../kernels/scratch.ts";
@@ -41,7 +41,7 @@ type ReadColumn = FoundColumn | TextColumn;
 const CONSTANTS = CSV_COLUMNS_SCRATCH.offset;
 const MARKS = CONSTANTS + 1024;
 const ODD = MARKS + 256;
-const FILTER = ODD + 4 * BATCH_ROWS_MAX;
+const FILTER = ODD + 4 * BATCH_ROWS_USUAL;
 const COLUMNS = FILTER + 33 * 1024;
 const DECODED = COLUMNS + 8 * ROWS_NUMBERS + 32;
 const DECODED_END = CONSTANTS + CSV_COLUMNS_SCRATCH.bytes;
@@ -57,7 +57,7 @@ export class CsvColumns {
   readonly names: readonly string[];
   columns: Column[] = [];
   /** 1 for each row that the columns do not have. */
-  readonly #isLeft = new Uint8Array(BATCH_ROWS_MAX);
+  readonly #isLeft = new Uint8Array(BATCH_ROWS_USUAL);
   #leftRows = 0;
   readonly #read: readonly ReadColumn[];
   readonly #layout: CsvLayout;
@@ -87,7 +87,7 @@ export class CsvColumns {
     this.#decoder = decoder;
     this.#block = memory.block;
     this.#whole = Buffer.from(memory.buffer, 0, memory.arenaOffset);
-    this.#odd = new Int32Array(memory.buffer, ODD, BATCH_ROWS_MAX);
+    this.#odd = new Int32Array(memory.buffer, ODD, BATCH_ROWS_USUAL);
     this.#functions = memory.kernel<Functions>(code)!;
     this.#functions.prepare(CONSTANTS);
     this.#whole.set(layout.otherLines.filter.tables, FILTER);

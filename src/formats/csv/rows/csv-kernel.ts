@@ -5,7 +5,7 @@
  *     [rows, lines][table of `findRows`][cells][even rows][texts]      see `assembly/csv.ts`
  */
 
-import { BATCH_ROWS_MAX } from "../../../api/batch.ts";
+import { BATCH_ROWS_USUAL } from "../../../api/batch.ts";
 import { code } from "../../../kernels/generated/csv.ts";
 import { KnownTexts } from "../../../kernels/known-texts.ts";
 import { CSV_SCRATCH } from "../../../kernels/scratch.ts";
@@ -174,5 +174,5 @@ export class CsvKernel {
 }
 
 function rowsFor(stride: number): number {
-  return Math.min(BATCH_ROWS_MAX, Math.floor(ROWS_NUMBERS / stride));
+  return Math.min(BATCH_ROWS_USUAL, Math.floor(ROWS_NUMBERS / stride));
 }

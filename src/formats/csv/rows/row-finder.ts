@@ -4,7 +4,7 @@
  * `findRows` handles rows with quotes in other places.
  */
 
-import { BATCH_ROWS_MAX } from "../../../api/batch.ts";
+import { BATCH_ROWS_USUAL } from "../../../api/batch.ts";
 import { type CsvGrammar, isBackslashed } from "../csv-grammar.ts";
 import { CsvKernel, ROWS_NUMBERS } from "./csv-kernel.ts";
 import { FIELD_ENDS, type FoundRows, findRows, NEXT } from "./find-rows.ts";
@@ -51,10 +51,10 @@ export class RowFinder implements FoundRows {
     for (let from = this.end; from < limit; ) {
       this.kernel.findRows(from, limit, end, grammar, this.stride, this);
       const stopped = this.end;
-      if (stopped >= limit || this.count === BATCH_ROWS_MAX) return;
+      if (stopped >= limit || this.count === BATCH_ROWS_USUAL) return;
       this.#plainBytes = stopped === from ? this.#plainBytes * 2 : 1;
       const plainLimit = Math.min(limit, stopped + this.#plainBytes);
-      const table = this.table.subarray(0, BATCH_ROWS_MAX * this.stride);
+      const table = this.table.subarray(0, BATCH_ROWS_USUAL * this.stride);
       findRows(buffer, stopped, plainLimit, end, grammar, columns, table, this);
       from = this.end;
       // The next row is incomplete or too long, or the table is full.

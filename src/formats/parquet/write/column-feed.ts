@@ -3,7 +3,7 @@
  * of the cells, where kernels append their rows.
  */
 
-import { BATCH_ROWS_MAX, type Column, type TextColumn, valueAt } from "../../../api/batch.ts";
+import { type Column, type TextColumn, valueAt } from "../../../api/batch.ts";
 import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
 import { kernelOf, type PageMemory, Room } from "../../../kernels/page-memory.ts";
 import { type DataType, isScalar } from "../../../types/data-type.ts";
@@ -95,7 +95,7 @@ export class ColumnFeed {
   }
 
   #oneByOne(cells: NumberCells | TextCells, source: Column, all: Int32Array): Feeding | undefined {
-    const stored = new Array<unknown>(BATCH_ROWS_MAX);
+    const stored = new Array<unknown>(all.at(-1)! + 1);
     try {
       for (const row of all) stored[row] = this.#store(valueAt(source, row));
     } catch {

@@ -1,11 +1,11 @@
 /** Cuts the cells of a chunk into data pages, which a reader can skip by their statistics. */
 
-import { BATCH_ROWS_MAX } from "../../../api/batch.ts";
+import { BATCH_ROWS_USUAL } from "../../../api/batch.ts";
 import { viewOf } from "../../../base/bytes/byte-views.ts";
 import { CELL_BYTES, LENGTH_BYTES, type NumberCells, TextCells } from "./cells.ts";
 
 /** A reader's batch ends with a page. */
-const PAGE_ROWS = 2 * BATCH_ROWS_MAX;
+const PAGE_ROWS = 2 * BATCH_ROWS_USUAL;
 
 export interface PageCells {
   /** One for each row. */

@@ -4,7 +4,13 @@
  * appear in the code only as string literals.
  */
 
-import { BATCH_ROWS_MAX, type Batch, type Column, type Fields } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Batch,
+  type Column,
+  type Fields,
+  withRows,
+} from "../../../../api/batch.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
 import { literal } from "../../../../formats/rows/make-row.ts";
@@ -194,6 +200,6 @@ export function filterLoop(
   const loop = loopOf(progress, { id, given: { ...filter, passed }, body }, uses);
   return (batch, base) =>
     hasAll(batch, uses) && changeableColumns(batch, uses).length === 0
-      ? { ...batch, rows: passed.subarray(0, loop(batch, base)) }
+      ? withRows(batch, passed.subarray(0, loop(batch, base)))
       : undefined;
 }

@@ -4,7 +4,7 @@
  * batch for as long as the operators can take one, and from there on as records.
  */
 
-import type { Batch } from "../../../../api/batch.ts";
+import { type Batch, withRows } from "../../../../api/batch.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import { isCausedByRecord } from "../../../task/record-failure.ts";
 import type { FieldUses } from "../../expressions/uses.ts";
@@ -24,6 +24,12 @@ export type ChangeBatch = (
   batch: Batch,
   base: number,
 ) => (Batch & { readonly left?: Int32Array }) | undefined;
+
+/** The result of a map, which may have come only to the first of these rows. */
+export function mappedOf(result: Batch, rows: Int32Array): ReturnType<ChangeBatch> {
+  const count = result.rows.length;
+  return count === rows.length ? result : { ...result, left: rows.subarray(count) };
+}
 
 export class BatchWays {
   readonly #progress: ProgressCells;
@@ -81,10 +87,10 @@ export class BatchWays {
           if (this.#eachOf === undefined || !isCausedByRecord(error)) throw error;
         }
         if (result === undefined) return otherwise?.(batch, base) === true;
-        const { left, ...changed } = result;
-        takeNext(changed, base);
-        if (!left?.length) return true;
-        batch = { ...whole, rows: left };
+        const { left } = result;
+        takeNext(left ? withRows(result, result.rows) : result, base);
+        if (left === undefined) return true;
+        batch = withRows(whole, left);
       }
     };
   }

@@ -24,7 +24,7 @@ export interface HeldResults {
 export class ResultColumn {
   /** NaN in the rows of other values. */
   readonly numbers: Float64Array = new Float64Array(BATCH_ROWS_MAX);
-  readonly #others: unknown[] = new Array(BATCH_ROWS_MAX).fill(undefined);
+  readonly #others: unknown[] = [];
   readonly #held: HeldResults | undefined;
   readonly #hasEffects: boolean;
   readonly #takesDates: boolean;
@@ -48,6 +48,7 @@ export class ResultColumn {
 
   keep(row: number, value: unknown): void {
     this.numbers[row] = Number.NaN;
+    while (this.#others.length < row) this.#others.push(undefined);
     this.#others[row] = value;
     this.#count++;
     if (typeof value === "string") {

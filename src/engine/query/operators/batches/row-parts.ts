@@ -83,5 +83,5 @@ function partOf(
 }
 
 /** More would not fit the room that `RowBytes` has for columns. */
-const ENCODED_BYTES_MAX = 1024 * 1024;
+const ENCODED_BYTES_MAX = 4 * 1024 * 1024;
 const NOT_READ = (): undefined => undefined;

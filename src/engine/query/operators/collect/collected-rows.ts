@@ -3,7 +3,7 @@
  * change a record that it has given.
  */
 
-import { BATCH_ROWS_MAX, type Batch, type Column, rowRange } from "../../../../api/batch.ts";
+import { BATCH_ROWS_USUAL, type Batch, type Column, rowRange } from "../../../../api/batch.ts";
 import type { FoundWords } from "../../../../api/words/found-words.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import type { Getter } from "../../physical/operators.ts";
@@ -96,14 +96,14 @@ export class CollectedRows {
     const texts = this.#texts;
     const length = words.textLength ?? Number.POSITIVE_INFINITY;
     const isShort = texts.length > 0 && length * texts.length <= ROW_CHARS_MAX;
-    const first = isShort && this.count + length < BATCH_ROWS_MAX ? words.find() : -1;
+    const first = isShort && this.count + length < BATCH_ROWS_USUAL ? words.find() : -1;
     if (first === -1) return false;
     const row = this.count;
     for (let i = 0; i < texts.length; i++) this.count = texts[i]!.addWords(row, words, first);
     words.return();
     this.chars += length * texts.length;
     // It leaves room for the words of a longer text.
-    if (this.chars > BATCH_CHARS_MAX || this.count + 2 * length >= BATCH_ROWS_MAX) this.#onFull();
+    if (this.chars > BATCH_CHARS_MAX || this.count + 2 * length >= BATCH_ROWS_USUAL) this.#onFull();
     return true;
   }
 
@@ -141,15 +141,15 @@ function codeOf(layout: Layout, refusal: string, areLiterals?: readonly boolean[
     if (chars > ${ROW_CHARS_MAX}) ${refusal}
     const row = held.count++;
     ${leaves.map(([leaf, it], index) => storeOf(leaf, it, `c${index}`)).join("\n")}
-    if ((held.chars += chars) > ${BATCH_CHARS_MAX} || row === ${BATCH_ROWS_MAX - 1}) onFull();
+    if ((held.chars += chars) > ${BATCH_CHARS_MAX} || row === ${BATCH_ROWS_USUAL - 1}) onFull();
     else if (chars >= ${SLICED_CHARS_MIN} && ++held.slicedRows === ${SLICED_ROWS_MAX})
       held.encode();`;
 }
 
 function cellsOf(leaf: Leaf): Cells {
   if (leaf === "text") return new JoinedTexts();
-  if (leaf === "flag") return new Array(BATCH_ROWS_MAX).fill(undefined);
-  return leaf === "nothing" ? undefined : new Float64Array(BATCH_ROWS_MAX);
+  if (leaf === "flag") return new Array(BATCH_ROWS_USUAL).fill(undefined);
+  return leaf === "nothing" ? undefined : new Float64Array(BATCH_ROWS_USUAL);
 }
 
 /** The code that stores the variable `it` in the `row` of these cells. */

@@ -3,7 +3,7 @@
  * characters of each takes 1.4 times as long for words. A text of `words` has its bytes already.
  */
 
-import { BATCH_ROWS_MAX, type Column } from "../../../../api/batch.ts";
+import { BATCH_ROWS_USUAL, type Column } from "../../../../api/batch.ts";
 import { isWellFormed, readWtf8, writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { FoundWords } from "../../../../api/words/found-words.ts";
 import { type KnownText, lastWord } from "../../../../api/words/known-text.ts";
@@ -19,7 +19,7 @@ export class JoinedTexts {
   /** The texts that are not encoded yet. */
   #joined = "";
   /** As those of a `TextColumn`. Of a text in `#joined`, it has only the length, in characters. */
-  readonly #places = new Int32Array(2 * BATCH_ROWS_MAX);
+  readonly #places = new Int32Array(2 * BATCH_ROWS_USUAL);
   readonly #writer = new ByteWriter();
   #encodedRows = 0;
   #isWellFormed = true;

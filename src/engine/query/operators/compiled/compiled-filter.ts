@@ -4,22 +4,22 @@
  * comparisons where `&&` takes 11.
  */
 
-import { BATCH_ROWS_MAX } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, withRows } from "../../../../api/batch.ts";
 import { type Expression, operator } from "../../expressions/expression.ts";
 import { mayFail } from "../../expressions/typing.ts";
 import { childrenOf, has } from "../../expressions/walk.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { type Bound, ColumnWriter } from "./column-writer.ts";
-import { Layout, type Slot, slotOf } from "./layout.ts";
+import { Layout, type Plans, type Slot, slotOf } from "./layout.ts";
 import { bind, type LoopHost, RowLoop } from "./row-loop.ts";
 
-const plansByExpression = new WeakMap<Expression, Map<string, RowLoop[] | undefined>>();
+const plansByExpression = new WeakMap<Expression, Plans<RowLoop[] | undefined>>();
 /** More comparisons cost more than the branches that would skip them. */
 const CHEAP_NODES_MAX = 16;
 
 /** The result gives undefined for a batch that the user's function must take. */
 export function compiledFilter(e: Expression, host: LoopHost): ChangeBatch {
-  const plans = plansByExpression.get(e) ?? new Map<string, RowLoop[] | undefined>();
+  const plans = plansByExpression.get(e) ?? [];
   plansByExpression.set(e, plans);
   const passed = new Int32Array(BATCH_ROWS_MAX);
   return (batch, base) => {
@@ -31,7 +31,7 @@ export function compiledFilter(e: Expression, host: LoopHost): ChangeBatch {
       if (kept === undefined) return undefined;
       rows = passed.subarray(0, kept);
     }
-    return loops && { ...batch, rows };
+    return loops && withRows(batch, rows);
   };
 }
 

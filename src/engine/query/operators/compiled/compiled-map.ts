@@ -12,50 +12,48 @@ import {
 } from "../../expressions/expression.ts";
 import { isPrimitive } from "../../expressions/value-type.ts";
 import { field, isSame, nodesOf, sourcesOf } from "../../expressions/walk.ts";
-import type { ChangeBatch } from "../batches/batch-ways.ts";
+import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
 import { asBatch, columnOf, listOf, NO_COLUMN, withNested } from "../batches/columns.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
 import { type Bound, ColumnWriter } from "./column-writer.ts";
-import { isAbsent, Layout, slotOf } from "./layout.ts";
+import { isAbsent, Layout, type Plans, slotOf } from "./layout.ts";
 import { ResultDictionary } from "./result-dictionary.ts";
 import { bind, type LoopHost, RowLoop } from "./row-loop.ts";
 
 /** Makes a column of the result from the flattened columns of the input, and the computed ones. */
 type Assemble = (input: readonly Column[], computed: readonly Column[]) => Column;
-type Encoding = "flags" | "dictionary" | "dates" | "any";
+const ENCODINGS = ["flags", "dictionary", "dates", "any"] as const;
+type Encoding = (typeof ENCODINGS)[number];
 type Result = Uint8Array | ResultDictionary | ResultColumn;
 
-const plansByExpression = new WeakMap<Expression, Map<string, MapPlan | undefined>>();
+const plansByExpression = new WeakMap<Expression, Plans<MapPlan | undefined>>();
 
 /**
  * `isLast` says that no function gets the results in this task, and could tell objects from copies.
  */
 export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): ChangeBatch {
-  const plans = plansByExpression.get(e) ?? new Map<string, MapPlan | undefined>();
+  const plans = plansByExpression.get(e) ?? [];
   plansByExpression.set(e, plans);
   const held: HeldResults = { bytes: 0, hasChangeable: false };
-  const buffers = new Map<string, Result>();
+  const buffers = new Map<number, Result>();
   /** The computed values that have too many different texts for a dictionary. */
   const varied: number[] = [];
+  let variant = `${isLast}`;
   const resultAt = (encoding: Encoding, at: number): Result => {
-    if (!buffers.has(encoding + at)) buffers.set(encoding + at, resultFor(encoding, held));
-    return buffers.get(encoding + at)!;
+    const key = ENCODINGS.length * at + ENCODINGS.indexOf(encoding);
+    if (!buffers.has(key)) buffers.set(key, resultFor(encoding, held));
+    return buffers.get(key)!;
   };
   const change: ChangeBatch = (batch, base) => {
-    const layout = new Layout(batch);
-    const plan = layout.planIn(
-      plans,
-      (input) => {
-        const bound = bind(e, input);
-        return bound && new MapPlan(bound, isLast, varied);
-      },
-      `${isLast} ${varied}`,
-    );
+    const layout = new Layout(batch, variant);
+    const plan = layout.planIn(plans, (input) => {
+      const bound = bind(e, input);
+      return bound && new MapPlan(bound, isLast, varied);
+    });
     if (!plan?.isPossible) return undefined;
     const { columns } = layout;
-    if (!isLast && repeatsObject(plan.passedOn.flatMap((at) => withNested(columns[at]!))))
-      return undefined;
+    if (!isLast && plan.repeatsObjectOf(columns)) return undefined;
     const results = plan.encodings.map(resultAt);
     if (held.bytes > 0)
       for (const it of buffers.values()) if (it instanceof ResultColumn) it.clear();
@@ -69,8 +67,10 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
     if (count === undefined) {
       buffers.clear();
       const full = results.findIndex((it) => it instanceof ResultDictionary && it.isFull);
-      if (full >= 0) varied.push(full);
-      return full >= 0 ? change(batch, base) : undefined;
+      if (full < 0) return undefined;
+      varied.push(full);
+      variant += ` ${full}`;
+      return change(batch, base);
     }
     const rows = batch.rows.subarray(0, count);
     const computed = results.map(
@@ -79,7 +79,7 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
           ? { kind: "values", at: (row) => it[row] === 1, isPrimitive: true }
           : it.take(rows),
     );
-    return { ...asBatch(plan.assemble(columns, computed), rows), left: batch.rows.subarray(count) };
+    return mappedOf(asBatch(plan.assemble(columns, computed), rows), batch.rows);
   };
   return change;
 }
@@ -97,7 +97,7 @@ class MapPlan {
   /** For each computed value. */
   readonly encodings: Encoding[] = [];
   /** The input's columns whose objects may be in the result, once for each place. */
-  readonly passedOn: number[] = [];
+  readonly #passedOn: number[] = [];
   isPossible: boolean;
   readonly #bound: Bound;
   readonly #writer: ColumnWriter;
@@ -124,6 +124,12 @@ class MapPlan {
     this.loop = new RowLoop(writer, ["held", ...names]);
   }
 
+  /** Whether two columns of the result would stand for the same objects. */
+  repeatsObjectOf(columns: readonly Column[]): boolean {
+    if (this.#passedOn.length < 2) return false;
+    return repeatsObject(this.#passedOn.flatMap((at) => withNested(columns[at]!)));
+  }
+
   #place(whole: Expression): Assemble {
     const [e, { input }] = [resultOf(whole), this.#bound];
     for (const step of stepsOf(whole)) this.#writer.step(step);
@@ -134,7 +140,7 @@ class MapPlan {
     }
     if (slot && !this.#mayBeOrphan(e)) {
       this.#writer.step(e);
-      this.passedOn.push(slot.index);
+      this.#passedOn.push(slot.index);
       return (columns) => columns[slot.index]!;
     }
     const parts =
@@ -192,7 +198,7 @@ class MapPlan {
     for (const each of reached) {
       const slot = slotOf(input, each);
       if (isPrimitive(inference.types.get(each)!) || /^(constant|scope)$/.test(each.kind)) continue;
-      if (slot) this.passedOn.push(slot.index);
+      if (slot) this.#passedOn.push(slot.index);
       else for (const source of sourcesOf(each)) reached.add(source);
       if (/^(array|object)$/.test(each.kind) || isNewDate(each)) this.#noteObject(each);
     }

@@ -33,25 +33,32 @@ function dictionaryOf(column: Column): Slot["dictionary"] {
   return column.places.length <= 2 * ENTRIES_MAX ? "small" : "large";
 }
 
+/** The plans of one expression, each with the signature of its layout. */
+export type Plans<Plan> = { readonly signature: readonly unknown[]; readonly plan: Plan }[];
+
 export class Layout {
   /** The records themselves, and then all columns, depth first. */
   readonly columns: Column[] = [];
   readonly #batch: Batch;
-  #key = "";
+  /** Primitives that are equal for equal layouts. A string would take long to build and hash. */
+  readonly #signature: unknown[];
 
-  constructor(batch: Batch) {
+  /** `variant` is whatever else decides a plan. */
+  constructor(batch: Batch, variant = "") {
     this.#batch = batch;
+    this.#signature = [variant];
     this.#add(asColumn(batch));
   }
 
   /** What `make` has given for an equal layout. */
-  planIn<Plan>(plans: Map<string, Plan>, make: (root: Slot) => Plan, variant = ""): Plan {
-    const key = this.#key + variant;
-    if (!plans.has(key)) {
-      if (plans.size === LAYOUTS_MAX) plans.clear();
-      plans.set(key, make(this.#slot({ next: 0 })));
-    }
-    return plans.get(key)!;
+  planIn<Plan>(plans: Plans<Plan>, make: (root: Slot) => Plan): Plan {
+    const signature = this.#signature;
+    for (let i = plans.length - 1; i >= 0; i--)
+      if (areEqual(plans[i]!.signature, signature)) return plans[i]!.plan;
+    if (plans.length === LAYOUTS_MAX) plans.length = 0;
+    const plan = make(this.#slot({ next: 0 }));
+    plans.push({ signature, plan });
+    return plan;
   }
 
   /** The records of a batch may have more fields than it has columns. */
@@ -64,13 +71,19 @@ export class Layout {
 
   #add(column: Column): void {
     const fields = this.#fieldsAt(this.columns.push(column) - 1);
+    const signature = this.#signature;
+    signature.push(column.kind);
     if (column.kind === "values")
-      this.#key += `${column.isPrimitive} ${!column.at.json} ${column.inner && !column.inner.present},`;
-    else
-      this.#key += `${column.kind} ${column.kind === "text" ? dictionaryOf(column) : "mayLack" in column && column.mayLack},`;
+      signature.push(column.isPrimitive, !column.at.json, column.inner && !column.inner.present);
+    else if (column.kind === "text") signature.push(dictionaryOf(column));
+    else if (column.kind !== "bigint") signature.push(column.mayLack);
     if (fields === undefined) return;
-    this.#key += fields.isList ? `${fields.columns.length}:` : JSON.stringify(fields.names);
-    for (const each of fields.columns) this.#add(each);
+    const { names, columns } = fields;
+    signature.push(columns.length, fields.isList === true);
+    for (let i = 0; i < columns.length; i++) {
+      signature.push(names[i]);
+      this.#add(columns[i]!);
+    }
   }
 
   #slot(cursor: { next: number }): Slot {
@@ -112,6 +125,12 @@ export class Layout {
       type: nullable(type, column.inner?.present !== undefined),
     };
   }
+}
+
+function areEqual(one: readonly unknown[], other: readonly unknown[]): boolean {
+  if (one.length !== other.length) return false;
+  for (let i = 0; i < one.length; i++) if (one[i] !== other[i]) return false;
+  return true;
 }
 
 /** The column that a path of the input stands for. */

@@ -1,6 +1,6 @@
 /** The join without a shuffle: each thread has the build side as a table, for all its tasks. */
 
-import type { Batch, Column } from "../../../../api/batch.ts";
+import { type Batch, type Column, withRows } from "../../../../api/batch.ts";
 import { FinalSharedFailure, isCausedByRecord } from "../../../task/record-failure.ts";
 import { isFilter, type OperatorOf } from "../../physical/operators.ts";
 import { joinProjection } from "../../physical/projections.ts";
@@ -93,7 +93,7 @@ export class BroadcastJoin {
     context.task.JOIN_INPUT_RECORDS += batch.rows.length;
     const rows = probe.find(table, joinKeys, batch.rows);
     const isSame = isFilter(how) && picked[this.#port]!.recordIndex === undefined;
-    for (const results of isSame ? [{ ...batch, rows }] : probe.results(table, own, rows)) {
+    for (const results of isSame ? [withRows(batch, rows)] : probe.results(table, own, rows)) {
       context.task.JOIN_OUTPUT_RECORDS += results.rows.length;
       try {
         if (repeats) progress.blame(base);

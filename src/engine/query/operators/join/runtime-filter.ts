@@ -3,7 +3,7 @@
  * before a shuffle join, and as a semi join that the optimizer has added. It never fails.
  */
 
-import { BATCH_ROWS_MAX } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, withRows } from "../../../../api/batch.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { asBatch, pickedColumns } from "../batches/columns.ts";
@@ -61,7 +61,7 @@ export async function runtimeFilter(
       const rows = passed.subarray(0, count);
       if (feedsShuffle) counters.JOIN_INPUT_RECORDS += all.length - count;
       const isSame = feedsShuffle || picked.recordIndex === undefined;
-      return isSame ? { ...batch, rows } : asBatch(columns.record, rows);
+      return isSame ? withRows(batch, rows) : asBatch(columns.record, rows);
     },
   };
 }

@@ -1,6 +1,6 @@
 /** Keeps those records of a task that sort first, for `sortBy().take()`. */
 
-import { BATCH_ROWS_MAX, type NumberColumn } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type NumberColumn, withRows } from "../../../../api/batch.ts";
 import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { timeValue } from "../../../../base/fine-date.ts";
 import { MIB } from "../../../../base/limits.ts";
@@ -72,7 +72,7 @@ export function bestSink(
       let left = 0;
       for (let i = 0; i < rows.length; i++)
         if (!(sign * values[rows[i]!]! > sign * limit)) passed[left++] = rows[i]!;
-      return { ...batch, rows: passed.subarray(0, left) };
+      return withRows(batch, passed.subarray(0, left));
     },
     check(row) {
       writeKeyOf(row);

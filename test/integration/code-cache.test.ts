@@ -20,3 +20,29 @@ test("it gets the functions of a new kind of job, and stays as it is for a known
   expect(forBoth.size).toBeGreaterThan(forText.size);
   expect(await savedAfter("a.log")).toEqual(forBoth);
 });
+
+test("a job with a large package runs from it as it does without it", async () => {
+  using folder = new RunFolder({
+    "a.log": "one\ntwo\n",
+    "node_modules/large/index.js": `export const TEXT = "${"x".repeat(70_000)}";
+      export const separator = async () => (await import("node:path")).posix.sep;`,
+    "job.ts": `import { basename } from "node:path";
+      import { separator, TEXT } from "large";
+      import { from, text } from "sheaf";
+      const sep = await separator();
+      export default from(text()).map((line) => {
+        if (line === process.env.BAD) throw new Error("bad line");
+        return [basename("a/" + line), TEXT.length, typeof globalThis.sep].join(sep);
+      });`,
+  });
+  const run = (more: NodeJS.ProcessEnv) => {
+    const env = { ...process.env, SHEAF_CACHE: folder.at("code"), ...more };
+    return new Command(folder.path, ["run", "job.ts", "a.log", "-o", "-"], false, env).ended();
+  };
+  const { stdout } = await run({ SHEAF_CACHE: "off" });
+  expect(stdout).toContain("two/70000/undefined");
+  expect((await run({})).stdout).toBe(stdout);
+  expect(readdirSync(folder.at("code")).some((name) => name.startsWith("slot-job-"))).toBe(true);
+  expect((await run({})).stdout).toBe(stdout);
+  expect((await run({ BAD: "two" })).stderr).toContain("job.ts:6");
+});

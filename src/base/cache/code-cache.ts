@@ -101,18 +101,35 @@ export function importModule(address: string): Promise<Readonly<Record<string, u
   return import(address);
 }
 
+export function hasCodeCache(): boolean {
+  return cache !== undefined;
+}
+
+/** Runs a script that is not Sheaf's. `hash` and Sheaf's code must determine its text. */
+export function runCached(source: string, filename: string, hash: string): unknown {
+  const stem = `${ownRole}-job-${hash}-${source.length}-${crc32(`${buildTime()} ${filename}`)}`;
+  const { isNew, ...compiled } = compile(source, filename, stem);
+  if (isNew) unsaved.set(stem, compiled);
+  return compiled.script.runInThisContext();
+}
+
+function compile(source: string, filename: string, stem: string) {
+  const name = nameFor(stem);
+  const cachedData = cache?.read(name);
+  const script = new Script(source, { filename, ...(cachedData && { cachedData }) });
+  return { name, script, isNew: cachedData === undefined };
+}
+
 function load(module: NodeJS.Module, path: string, role: string): void {
   const bytes = readFileSync(path);
   const stem = `${role}-${basename(path, ".cjs")}-${bytes.length}-${crc32(bytes, crc32(path))}`;
   const source = `(function (exports, require, module, __filename, __dirname) {${bytes.toString()}\n})`;
-  const name = nameFor(stem);
-  const cachedData = cache?.read(name);
-  const script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });
-  scripts.set(stem, { name, script });
+  const { isNew, ...compiled } = compile(source, path, stem);
+  scripts.set(stem, compiled);
   // A file that has never run calls further functions of the others.
-  if (cachedData === undefined) unsaved = new Map(scripts);
-  else if (unsaved.size > 0) unsaved.set(stem, { name, script });
-  const define = script.runInThisContext() as (...of: unknown[]) => void;
+  if (isNew) unsaved = new Map(scripts);
+  else if (unsaved.size > 0) unsaved.set(stem, compiled);
+  const define = compiled.script.runInThisContext() as (...of: unknown[]) => void;
   const folder = dirname(path);
   const require = path.endsWith(".cjs") ? requireIn(folder, role) : createRequire(path);
   define.call(module.exports, module.exports, require, module, path, folder);

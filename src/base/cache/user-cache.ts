@@ -45,12 +45,14 @@ export class UserCache {
     }
   }
 
-  /** `content` is not called if the cache cannot be written. */
-  write(name: string, content: () => Uint8Array): void {
+  /** `content` is not called if the cache cannot be written. It may give nothing to write. */
+  write(name: string, content: () => Uint8Array | undefined): void {
     try {
       makeFolders(this.#folder, 0o700);
       if (!this.#isPrivate()) return;
-      const file = Buffer.concat([Buffer.alloc(CHECKSUM_BYTES), content()]);
+      const bytes = content();
+      if (bytes === undefined) return;
+      const file = Buffer.concat([Buffer.alloc(CHECKSUM_BYTES), bytes]);
       file.writeUInt32LE(crc32(file.subarray(CHECKSUM_BYTES)));
       const path = this.#pathOf(name);
       writeWhole(path, `${path}.${Math.random().toString(36).slice(2)}`, file);

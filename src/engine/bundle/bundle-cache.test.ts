@@ -1,5 +1,5 @@
-import { rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { JobFolder } from "../../../test/support/job-folder.ts";
 import { BundleCache } from "./bundle-cache.ts";
@@ -14,6 +14,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   vi.unstubAllEnvs();
+  vi.restoreAllMocks();
   await root.remove();
 });
 
@@ -44,5 +45,45 @@ test.each<[string, (lib: string) => void]>([
   expect(read()?.bundled.code).toBe(code);
   expect(read()?.paths.sort()).toEqual(Object.keys(FILES).map((name) => join(path, name)));
   change(join(path, "lib"));
+  expect(read()).toBeUndefined();
+});
+
+const WITH_PACKAGES = {
+  "src/job.ts": 'import { a } from "@s/a";\nimport c from "c";\nexport default [a, c];\n',
+  "node_modules/@s/a/package.json": '{ "exports": "./lib/a.js", "type": "module" }',
+  "node_modules/@s/a/lib/a.js": 'export { b as a } from "./b";\n',
+  "node_modules/@s/a/lib/b.js": 'export const b = "old";\n',
+  "node_modules/c/package.json": '{ "main": "dist/c.js" }',
+  "node_modules/c/dist/other.js": "",
+  "node_modules/c/index.js": 'try { module.exports = require("optional"); } catch {}\n',
+};
+
+test.each([
+  ["a file is rewritten with its size and its time", "node_modules/@s/a/lib/b.js"],
+  ["a file with a better ending appears", "node_modules/@s/a/lib/b.ts"],
+  ["a manifest changes", "node_modules/@s/a/package.json"],
+  ["a nearer copy appears", "src/node_modules/c/index.js"],
+  ["a missing main file appears", "node_modules/c/dist/c.js"],
+  ["an optional package is installed", "node_modules/optional/index.js"],
+  ["an alias is declared", "tsconfig.json"],
+])("the bundle of a job with packages is kept until %s", async (_, name) => {
+  const { path } = await root.folder(WITH_PACKAGES);
+  const read = () => new BundleCache(join(path, "src/job.ts")).read();
+  const now = Date.now();
+  const clock = vi.spyOn(Date, "now").mockReturnValue(now);
+  await bundleJob("src/job.ts", path);
+  // So soon after an installation, another change could leave the same stamps.
+  expect(read()).toBeUndefined();
+  clock.mockReturnValue(now + 60_000);
+  const { code, map } = await bundleJob("src/job.ts", path);
+  clock.mockRestore();
+  writeFileSync(join(path, "output.csv"), "");
+  expect(read()?.bundled).toMatchObject({ code, map });
+
+  const file = join(path, name);
+  const before = statSync(file, { throwIfNoEntry: false });
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, 'export const b = "new";\n');
+  if (before) utimesSync(file, before.atime, before.mtime);
   expect(read()).toBeUndefined();
 });

@@ -1,27 +1,36 @@
 /**
- * Keeps the bundle of a job, so that its next run need not start esbuild. A job that imports
- * packages is bundled each time: which file such an import means depends on too much.
+ * Keeps the bundle of a job, so that its next run need not start esbuild.
  *
- * What always holds: a bundle is used only if all texts that it was made from are still the same,
- * and each import can still mean only the same file.
+ *     entry   [JSON of what it was made from]\n[source map]\n[code]
+ *
+ * What always holds: a bundle is used only if all files that it was made from are still the same,
+ * and each import can still mean only the same file. The job's own files are compared by their
+ * texts, and packages by `package-stamps.ts`.
  */
 
+import { isAscii } from "node:buffer";
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { crc32 } from "node:zlib";
 import type { Metafile } from "esbuild";
-import { userCache } from "../../base/cache/user-cache.ts";
+import { CACHE_BYTES_MAX, userCache } from "../../base/cache/user-cache.ts";
+import { packageOf } from "./bundle-plugin.ts";
 import { type JobBundle, RUNTIME_TOKENS } from "./job-bundle.ts";
+import { CONFIG_FILES, PackageStamps, type Stamps, stampsHold } from "./package-stamps.ts";
 
-/** esbuild looks for these files in the folder of a file and in all folders above it. */
-const CONFIG_FILES = ["package.json", "tsconfig.json", "jsconfig.json"];
 /** With these properties, a tsconfig depends on further files. */
 const NAMES_OTHERS = /"(extends|references)"\s*:/;
+/** With these, the name of a package may mean another file. */
+const HAS_ALIASES = /"(paths|baseUrl)"\s*:/;
 /** esbuild tries these endings for an import, also in the place of `.js`. */
 const ENDINGS = ["", ".tsx", ".ts", ".mts", ".cts", ".jsx", ".js", ".css", ".json"];
+/** Imports that esbuild and `addressPlugin` add. They mean no file. */
+const [HELPERS, ADDRESS_NAMESPACE] = ["<runtime>", "sheaf-address:"];
 const FILE_BYTES_MAX = 1024 * 1024;
-const IMPORTS_MAX = 64;
+const IMPORTS_MAX = 256;
+/** A larger bundle would push all else out of the cache. */
+const BUNDLE_CHARS_MAX = CACHE_BYTES_MAX / 4;
 
 /** The part of a bundle that depends only on its sources. */
 export type BundledCode = Pick<JobBundle, "code" | "map" | "hash">;
@@ -29,8 +38,18 @@ export type BundledCode = Pick<JobBundle, "code" | "map" | "hash">;
 /** An absolute path as an import spells it, the file that it means, and the text of that file. */
 type Import = readonly [spelled: string, path: string, text: string];
 
+interface Origin {
+  readonly sources: string;
+  readonly hash: string;
+  readonly imports: readonly Import[];
+  readonly stamps: Stamps;
+  /** Of all files in the bundle. */
+  readonly paths: string[];
+}
+
 export class BundleCache {
   readonly #cache = userCache();
+  readonly #startMs = Date.now();
   readonly #entry: string;
   readonly #name: string;
   /** The job's own file and its settings before bundling; undefined if it cannot be cached. */
@@ -39,7 +58,7 @@ export class BundleCache {
   /** `entry` is the absolute path of the job's file. */
   constructor(entry: string) {
     this.#entry = entry;
-    this.#name = `bundle-${crc32(entry)}`;
+    this.#name = `job-${crc32(entry)}`;
     this.#sources = this.#cache && sourcesOf(entry);
   }
 
@@ -47,22 +66,29 @@ export class BundleCache {
   read(): { bundled: BundledCode; paths: string[] } | undefined {
     const bytes = this.#sources === undefined ? undefined : this.#cache?.read(this.#name);
     if (bytes === undefined) return undefined;
-    const [sources, bundled, imports] = JSON.parse(bytes.toString()) as [
-      string,
-      BundledCode,
-      Import[],
-    ];
-    if (sources !== this.#sources || !this.#holds(imports)) return undefined;
-    return { bundled, paths: [this.#entry, ...imports.map(([, path]) => path)] };
+    const mapAt = bytes.indexOf("\n") + 1;
+    const codeAt = bytes.indexOf("\n", mapAt) + 1;
+    const origin = JSON.parse(textIn(bytes, 0, mapAt)) as Origin;
+    const { sources, hash, imports, stamps, paths } = origin;
+    if (sources !== this.#sources || !this.#holds(imports) || !stampsHold(stamps)) return undefined;
+    const [map, code] = [textIn(bytes, mapAt, codeAt - 1), textIn(bytes, codeAt, bytes.length)];
+    return { bundled: { code, map, hash }, paths };
   }
 
   /** Stores the bundle if its imports allow it, and nothing has changed while it was made. */
-  write(bundled: BundledCode, metafile: Metafile): void {
-    const sources = this.#sources;
+  write({ code, map, hash }: BundledCode, metafile: Metafile): void {
+    const [sources, folder] = [this.#sources, dirname(this.#entry)];
     if (sources === undefined || sources !== sourcesOf(this.#entry)) return;
-    const imports = importsOf(metafile, dirname(this.#entry), bundled.map);
-    if (imports === undefined || !this.#holds(imports)) return;
-    this.#cache?.write(this.#name, () => Buffer.from(JSON.stringify([sources, bundled, imports])));
+    if (code.length + map.length > BUNDLE_CHARS_MAX) return;
+    this.#cache?.write(this.#name, () => {
+      const packages = new PackageStamps();
+      const imports = importsOf(metafile, this.#entry, map, packages);
+      const stamps = packages.unchangedSince(this.#startMs);
+      if (imports === undefined || stamps === undefined || !this.#holds(imports)) return undefined;
+      const paths = Object.keys(metafile.inputs).map((path) => resolve(folder, path));
+      const origin: Origin = { sources, hash, imports, stamps, paths };
+      return Buffer.from(`${JSON.stringify(origin)}\n${asAscii(map)}\n${code}`);
+    });
   }
 
   #holds(imports: readonly Import[]): boolean {
@@ -81,23 +107,59 @@ export class BundleCache {
   }
 }
 
-/** Undefined if an import is no relative path. The texts are those that esbuild has read. */
-function importsOf({ inputs }: Metafile, folder: string, map: string): Import[] | undefined {
+/** ASCII needs no decoding, and takes half the memory in each thread. */
+function asAscii(json: string): string {
+  const escaped = (char: string) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return json.replace(/[\u0080-\uffff]/g, escaped);
+}
+
+function textIn(bytes: Buffer, start: number, end: number): string {
+  const part = bytes.subarray(start, end);
+  return part.toString(isAscii(part) ? "latin1" : "utf8");
+}
+
+/**
+ * The imports among the job's own files, with the texts that esbuild has read. All others are added
+ * to `packages`. Undefined if the meaning of one depends on more.
+ */
+function importsOf(
+  { inputs }: Metafile,
+  entry: string,
+  map: string,
+  packages: PackageStamps,
+): Import[] | undefined {
   const { sources, sourcesContent } = JSON.parse(map) as Record<
     "sources" | "sourcesContent",
     string[]
   >;
+  const folder = dirname(entry);
   const isOfSheaf = (path: string): boolean => [...RUNTIME_TOKENS].flat().includes(path);
+  const hasAliases = configsAbove(entry).some((path) => HAS_ALIASES.test(textOf(path)));
+  const byPath = new Map(Object.entries(inputs).map(([path, it]) => [resolve(folder, path), it]));
   const found = new Map<string, Import>();
-  for (const [importer, { imports }] of Object.entries(inputs)) {
-    for (const { path: target, original = "", external } of imports) {
-      if (external && (isBuiltin(target) || isOfSheaf(target))) continue;
-      const path = resolve(folder, target);
-      const text = sourcesContent[sources.indexOf(path)];
-      if (external || !/^\.\.?\/[^*]+$/.test(original) || typeof text !== "string")
-        return undefined;
-      const spelled = resolve(folder, importer, "..", original);
-      found.set(spelled, [spelled, path, text]);
+  // Both loops also visit the files that are added meanwhile.
+  const [own, foreign] = [new Set([entry]), new Set<string>()];
+  for (const files of [own, foreign]) {
+    for (const importer of files) {
+      for (const { path: target, original = target, external } of byPath.get(importer)!.imports) {
+        if (external && (isBuiltin(target) || isOfSheaf(target) || target === HELPERS)) continue;
+        if (target.startsWith(ADDRESS_NAMESPACE)) continue;
+        const path = resolve(folder, target);
+        const isRelative = /^\.\.?(\/|$)/.test(original);
+        if (original.includes("*") || !(external || existsSync(path))) return undefined;
+        if (files === foreign || !isRelative) {
+          if (hasAliases && !isRelative && packageOf(importer) === undefined) return undefined;
+          if (!packages.add(importer, original, external ? undefined : path)) return undefined;
+          if (!external) foreign.add(path);
+          continue;
+        }
+        // The map lacks a file of which nothing is used.
+        const text = sourcesContent[sources.indexOf(path)];
+        if (external || typeof text !== "string") return undefined;
+        const spelled = resolve(importer, "..", original);
+        found.set(spelled, [spelled, path, text]);
+        own.add(path);
+      }
     }
   }
   return found.size > IMPORTS_MAX ? undefined : [...found.values()];

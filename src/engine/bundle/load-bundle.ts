@@ -11,7 +11,13 @@ import { definitionIndex } from "../../api/defined-in.ts";
 import type { AnyJob } from "../../api/job.ts";
 import type { PipelineStep } from "../../api/pipeline.ts";
 import { type Evaluated, type Exports, evaluateCopy } from "../../api/program-copy.ts";
-import { importModule, noteUseOfCode } from "../../base/cache/code-cache.ts";
+import {
+  hasCodeCache,
+  importModule,
+  noteUseOfCode,
+  remembered,
+  runCached,
+} from "../../base/cache/code-cache.ts";
 import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { JOB_LOAD_TIMEOUT_MS } from "../../base/limits.ts";
 import { setShippedFolder } from "../../base/shipped-folder.ts";
@@ -25,6 +31,7 @@ import { type JobBundle, MODULE_ADDRESS, type RuntimeModules, scriptUrl } from "
 import { displayPath } from "./job-name.ts";
 import { missingExport } from "./missing-export.ts";
 import { noteReads } from "./observe/load-reads.ts";
+import { asFunction, asScript, importBinders, type Outline } from "./program/as-function.ts";
 import { describeUserError, formatUserError } from "./user-error.ts";
 
 /** A job that is ready to run; a single job is a pipeline of one step. */
@@ -82,17 +89,13 @@ export function loadRuntimeAhead(): void {
 export async function loadBundle(bundle: JobBundle, options: LoadOptions = {}): Promise<LoadedJob> {
   const runtime = options.runtime ?? runningSheaf();
   const inlineMap = options.inlineSourceMap ?? inspectorUrl() !== undefined;
-  noteUseOfCode(String(bundle.code.match(RUNTIME_IMPORTS)));
   const ending = options.isForSamples ? "\n// for samples" : "";
   const evaluated = await inTurn(bundle.hash + ending, async (isAgain) => {
-    const code = withRuntime(await withFiles(bundle), runtime) + READER + ending;
-    // Node would give the variables of the earlier run.
-    const again = isAgain ? (await import("./program/as-function.ts")).asFunction(code) : undefined;
-    const address = moduleAddress(again ?? code, bundle, inlineMap);
-    const evaluate = async (): Promise<Exports> => {
-      const exports = await importModule(address);
-      return isAgain ? await (exports.default as () => Promise<Exports>)() : exports;
-    };
+    const code = await withFiles(bundle);
+    const mayCache = !isAgain && !inlineMap && code === bundle.code;
+    const { address, evaluate } =
+      (mayCache && (await cachedScript(bundle, runtime, ending))) ||
+      (await moduleOf(withRuntime(code, runtime) + READER + ending, bundle, isAgain, inlineMap));
     const { timeoutMs = JOB_LOAD_TIMEOUT_MS } = options;
     const load = () => inTime(() => evaluateCopy(address, evaluate), bundle, runtime, timeoutMs);
     return await noteReads(bundle, load);
@@ -109,6 +112,55 @@ export async function loadBundle(bundle: JobBundle, options: LoadOptions = {}): 
     throw invalid(bundle, ANOTHER_JOB);
   }
   return { ...definition, bundle };
+}
+
+interface Evaluation {
+  /** The file name of its code. */
+  readonly address: string;
+  evaluate(): Promise<Exports>;
+}
+
+async function moduleOf(
+  code: string,
+  bundle: JobBundle,
+  isAgain: boolean,
+  inlineMap: boolean,
+): Promise<Evaluation> {
+  // Node would give the variables of the earlier run.
+  const again = isAgain ? asFunction(code, await outlineOf(code)) : undefined;
+  const address = moduleAddress(again ?? code, bundle, inlineMap);
+  const evaluate = async (): Promise<Exports> => {
+    const exports = await importModule(address);
+    return isAgain ? await (exports.default as () => Promise<Exports>)() : exports;
+  };
+  return { address, evaluate };
+}
+
+/** A smaller bundle is compiled sooner than the cache is read. */
+const CACHED_CHARS_MIN = 64 * 1024;
+
+async function cachedScript(
+  bundle: JobBundle,
+  runtime: RuntimeModules,
+  ending: string,
+): Promise<Evaluation | undefined> {
+  const { code, hash } = bundle;
+  if (code.length < CACHED_CHARS_MIN || READER !== "" || !hasCodeCache()) return undefined;
+  // Node may know syntax that the parser does not.
+  const outline = await remembered(`outline ${hash}`, () => outlineOf(code).catch(() => null));
+  if (outline?.calls === undefined) return undefined;
+  const { script, imports } = asScript(code, outline);
+  const address = scriptUrl(bundle);
+  const importing = moduleAddress(withRuntime(imports, runtime), bundle, false);
+  const evaluate = async (): Promise<Exports> => {
+    const run = runCached(script + ending, address, hash) as (...of: unknown[]) => Promise<Exports>;
+    return await run((await importModule(importing)).default, importBinders);
+  };
+  return { address, evaluate };
+}
+
+async function outlineOf(code: string): Promise<Outline> {
+  return (await import("./program/outline.ts")).outlineOf(code);
 }
 
 /** In Bun and Deno, `base/inspector.ts` cannot read closures. */
@@ -147,6 +199,7 @@ async function withFiles({ code, shipment, cwd }: JobBundle): Promise<string> {
 }
 
 function withRuntime(code: string, runtime: RuntimeModules): string {
+  noteUseOfCode(String(code.match(RUNTIME_IMPORTS)));
   return code.replace(
     /^((?:.* from|import) )"sheaf-runtime:(index|testing)"/gm,
     (_, before: string, name: keyof RuntimeModules) => before + JSON.stringify(runtime[name]),

@@ -4,11 +4,12 @@
  */
 
 import { readFileSync } from "node:fs";
-import { SourceMap, type SourceMapPayload } from "node:module";
+import type { SourceMapPayload } from "node:module";
 import { sep } from "node:path";
 import { packageFacts } from "../../base/package-facts.ts";
 import { pathsLike } from "../../base/paths/slashes.ts";
 import type { JobBundle } from "./job-bundle.ts";
+import { Mappings } from "./mappings.ts";
 
 /** A place in a source file; line and column count from 1, columns in UTF-16 units. */
 export interface SourceLocation {
@@ -20,7 +21,8 @@ export interface SourceLocation {
 
 /** The sources of one bundle. Those of a live job are the files on the disk. */
 export class BundleSources {
-  readonly #map: SourceMap | undefined;
+  readonly #map: Mappings | undefined;
+  readonly #files: readonly string[] = [];
   readonly #texts = new Map<string, string>();
   readonly #folder: string;
   readonly #entry: string;
@@ -30,7 +32,8 @@ export class BundleSources {
     this.#folder = pathsLike(bundle.entry).dirname(bundle.entry);
     if (bundle.isLive) return;
     const payload = JSON.parse(bundle.map) as SourceMapPayload;
-    this.#map = new SourceMap(payload);
+    this.#map = new Mappings(payload.mappings);
+    this.#files = payload.sources;
     for (const [index, file] of payload.sources.entries()) {
       this.#texts.set(file, payload.sourcesContent?.[index] ?? "");
     }
@@ -40,11 +43,10 @@ export class BundleSources {
    * The source of a line and column (from 1) in the bundle; undefined for code that esbuild added.
    */
   locate(line: number, column: number): SourceLocation | undefined {
-    const entry = this.#map?.findEntry(line - 1, column - 1);
-    // For a line without a mapping, the lookup returns the mapping of an earlier line.
-    if (!entry || !("originalSource" in entry) || entry.generatedLine !== line - 1)
-      return undefined;
-    const { originalSource: file, originalLine, originalColumn } = entry;
+    const origin = this.#map?.originOf(line - 1, column - 1);
+    if (origin === undefined) return undefined;
+    const [source, originalLine, originalColumn] = origin;
+    const file = this.#files[source] ?? "";
     if (!pathsLike(this.#folder).isAbsolute(file)) return undefined;
     return { file, line: originalLine + 1, column: originalColumn + 1 };
   }

@@ -7,6 +7,7 @@ import type { InputFile } from "../../api/input.ts";
 import { STANDARD_STREAM } from "../../files/commit/one-file/standard-output.ts";
 import type { OutputCommitter } from "../../files/commit/output-committer.ts";
 import { refuseOutputInInput } from "../../files/commit/output-in-input.ts";
+import { packageOf } from "../bundle/bundle-plugin.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { sourcesOf } from "../bundle/source-map.ts";
 import { unlessCancelled } from "./cancellation.ts";
@@ -37,8 +38,14 @@ export interface OutputToCheck {
 export async function checkOutput(checked: OutputToCheck): Promise<void> {
   const { committer, output, inputs, files, bundle, partName, cwd, signal } = checked;
   const paths = files.map((file) => file.path);
-  const checking = Promise.resolve(committer.check(paths, () => sourcesOf(bundle).files));
+  const checking = Promise.resolve(committer.check(paths, () => codeFiles(bundle)));
   await unlessCancelled(checking, signal);
   if (output === STANDARD_STREAM) return;
   await refuseOutputInInput({ output, partName, patterns: inputs, cwd });
+}
+
+/** One file stands for its package, which may have thousands. */
+function codeFiles(bundle: JobBundle): Iterable<string> {
+  const { files } = sourcesOf(bundle);
+  return new Map(Array.from(files, (file) => [packageOf(file) ?? file, file])).values();
 }

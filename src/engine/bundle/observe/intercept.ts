@@ -6,6 +6,7 @@
 
 import { promisify } from "node:util";
 import { standIns } from "../../../base/shipped-folder.ts";
+import { importBinders } from "../program/as-function.ts";
 
 export type AnyFunction = (...args: unknown[]) => unknown;
 
@@ -48,7 +49,6 @@ let isMuted = false;
  * as fast as ever, but what code adds to it is lost at the end.
  */
 export function intercept(code: string, isForRecords: boolean, listener: Listener): () => void {
-  const { syncBuiltinESMExports } = process.getBuiltinModule("node:module");
   if (listeners.size === 0) {
     wrapVolatile();
     wrapDate(isForRecords);
@@ -56,13 +56,18 @@ export function intercept(code: string, isForRecords: boolean, listener: Listene
   }
   // To load this module prints a warning.
   if (code.includes("node:sqlite")) wrap("file", "", builtin("sqlite"), ["DatabaseSync"]);
-  syncBuiltinESMExports();
+  syncImports();
   listeners.add(listener);
   return () => {
     if (!listeners.delete(listener) || listeners.size > 0) return;
     for (const restore of undo.splice(0).reverse()) restore();
-    syncBuiltinESMExports();
+    syncImports();
   };
+}
+
+function syncImports(): void {
+  process.getBuiltinModule("node:module").syncBuiltinESMExports();
+  for (const bind of importBinders) bind();
 }
 
 /** Whether this is `Math.random` or the like, as a module has kept it. */

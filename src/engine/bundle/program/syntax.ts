@@ -54,15 +54,3 @@ function varsIn(node: Node): string[] {
   if (node.type === "VariableDeclaration") return node.kind === "var" ? declaredBy(node) : [];
   return isFunction(node) ? [] : childrenOf(node).flatMap(varsIn);
 }
-
-/** The source with `;` or `0` in the place of these nodes. All other code stays where it is. */
-export function without(source: string, nodes: readonly Node[]): string {
-  let result = "";
-  for (const { type, start, end } of nodes.toSorted((a, b) => a.start! - b.start!)) {
-    if (start! < result.length) continue;
-    const blank = source.slice(start! + 1, end!).replace(/[^\r\n]/g, " ");
-    const filler = /Statement$|Declaration$|Directive$/.test(type) ? ";" : "0";
-    result += source.slice(result.length, start!) + filler + blank;
-  }
-  return result + source.slice(result.length);
-}

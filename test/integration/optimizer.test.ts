@@ -41,3 +41,34 @@ export default people.semiJoin(from(csv({ columns: { id: "int" } })), "id", "id"
   expect(stderr).toContain("job.ts:4");
   expect(stderr).toContain("2,,1");
 });
+
+test("constants of a thread or a machine give what they give as written, and are not shown", async () => {
+  using folder = new RunFolder({
+    "a.csv": "id,x,y\n1,ann,bob\n2,cy,ann\n3,ann,ann\n4,secret,dan\n",
+    "b.csv": "id,n\n1,5\n2,6\n3,7\n4,8\n",
+    "token.txt": "secret",
+    "job.ts": `import { readFileSync } from "node:fs";
+import { isMainThread } from "node:worker_threads";
+import { csv, from } from "sheaf";
+const TOKEN = readFileSync("token.txt", "utf8");
+const [KEY, NAME] = isMainThread ? ["x", undefined] : ["y", " ann "];
+const CONFIG = JSON.parse(isMainThread ? "null" : '{ "ids": [1, 2, 3, 4], "least": "6" }');
+let skipped = null;
+if (!isMainThread) skipped = new Set([7]);
+const a = from(csv({ columns: { id: "int", x: "string", y: "string" } }), { path: "a.csv" });
+const b = from(csv({ columns: { id: "int", n: "int" } }), { path: "b.csv" });
+export default a.join(b, "id", "id")
+  .filter(([l, r]) => l.x !== TOKEN && r.n >= Number(CONFIG?.least ?? 0))
+  .filter(([l, r]) => (!NAME || l.y === NAME.trim()) && r.n < 100 && r.n !== skipped?.size)
+  .filter(([l]) => CONFIG === null || CONFIG.ids.some((id) => id === l.id))
+  .sortBy(([l]) => l.id)
+  .map(([l, r]) => ({ [KEY]: l[KEY], n: r.n }));`,
+  });
+  for (const flags of [[], ["--no-optimize"]]) {
+    const { stdout, stderr } = await sheaf(folder.path, "run", "job.ts", "-o", "-", "-q", ...flags);
+    expect(stdout + stderr).toBe("y,n\nann,6\nann,7\n");
+  }
+  const { stdout } = await sheaf(folder.path, "explain", "job.ts");
+  expect(stdout).toMatch(/filter x !== TOKEN.*\n.*scan a.csv/);
+  expect(stdout).not.toContain("secret");
+});

@@ -109,7 +109,7 @@ export function hasCodeCache(): boolean {
 export function runCached(source: string, filename: string, hash: string): unknown {
   const stem = `${ownRole}-job-${hash}-${source.length}-${crc32(`${buildTime()} ${filename}`)}`;
   const { isNew, ...compiled } = compile(source, filename, stem);
-  if (isNew) unsaved.set(stem, compiled);
+  if (isNew) for (const all of [scripts, unsaved]) all.set(stem, compiled);
   return compiled.script.runInThisContext();
 }
 

@@ -46,7 +46,7 @@ export async function datasetReplay(
   const placeOf = (site: object): string => userLineOf(site, loaded.bundle).place;
   const tracer = new Tracer(watcher, ordinal, placeOf);
   const { exported, steps, bundle } = loaded;
-  const graph = steps.length === 0 && (await graphOf(exported, params, work, bundle));
+  const graph = steps.length === 0 && (await graphOf(exported, params, work, bundle, true));
   if (!graph || !adoptArrays(graph, work)) {
     throw jobInvalid(
       "Cannot replay the task with this code: calls of the dataset were added, removed or moved " +

@@ -12,9 +12,11 @@ import { has } from "../../query/expressions/walk.ts";
 import { flowCode, hashOf } from "../../query/operators/flow-code.ts";
 import { plannedArrays } from "../../query/operators/planned-arrays.ts";
 import type { Work, WorkLink } from "../../query/operators/work.ts";
+import { exchangedBy } from "../../query/operators/work.ts";
 import type { WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Operator } from "../../query/physical/operators.ts";
 import { type LabelledStep, planGraph, type Wave } from "../../query/physical/plan-graph.ts";
+import { projectionsHash } from "../../query/physical/projections.ts";
 import type { Link } from "../../query/physical/remaining.ts";
 import { unlessCancelled } from "../cancellation.ts";
 import { placesOf } from "../input/input-places.ts";
@@ -132,7 +134,7 @@ export class GraphRun {
       roots,
       ARRAYS_BYTES_MAX[executor.isLocal ? "local" : "remote"],
     );
-    return {
+    const work: Work = {
       ...(arrays.length > 0 && { arrays }),
       graph: this.#hash,
       ...this.#changes,
@@ -148,6 +150,7 @@ export class GraphRun {
       outputs: step.outputs.map((output) => ({ id: output.id, location: locationOf(output) })),
       sides: step.sides.map((side) => ({ id: side.id, runs: stored.get(side)!.runs })),
     };
+    return { ...work, projections: projectionsHash(this.#graph, exchangedBy(work)) };
   }
 
   async #planOf(

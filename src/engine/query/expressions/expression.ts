@@ -10,7 +10,11 @@ export type Expression =
   /** The function's arguments: its record, and the object with `count` and the sides. */
   | { readonly kind: "input" }
   | { readonly kind: "scope" }
-  | { readonly kind: "constant"; readonly value: unknown }
+  /**
+   * With `source` it is *varying*: it may have another value in another thread, and may be a
+   * secret. So its value decides nothing about a plan, and is never shown.
+   */
+  | { readonly kind: "constant"; readonly value: unknown; readonly source?: Source }
   /** `of[name]`, or `of?.[name]` if it is optional. The items of an array are "0", "1", ... */
   | {
       readonly kind: "field";
@@ -49,6 +53,9 @@ export type Expression =
     };
 
 export type ExpressionOf<Kind extends Expression["kind"]> = Extract<Expression, { kind: Kind }>;
+
+/** Which of the inlined functions has captured it, the variable, and the fields of that. */
+export type Source = readonly [f: number, variable: string, ...fields: string[]];
 
 /** A property of an object literal, or without a name a spread, which omits `except`. */
 export interface Property {

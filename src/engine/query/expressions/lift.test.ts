@@ -166,7 +166,16 @@ test.each([
   ["var ON = process.pid > 0;", "(r) => (ON ? r.n : r.s)"],
   ["var { pid } = process, config = { pid };", "(r) => (config.pid > 0 ? r.n : r.s)"],
   ["let on = false; if (Date.now()) on = true;", "(r) => (on ? r.n : r.s)"],
+  [
+    "var config = { pid: 0 }; for (const n of [process.pid]) config.pid = n;",
+    "(r) => (config.pid > 0 ? r.n : r.s)",
+  ],
+  [
+    "// node_modules/a.js\nvar read = () => 1;\n// own.js\nvar ON = read();",
+    "(r) => (ON ? r.n : r.s)",
+  ],
+  ["", "[process.pid].map((on) => (r) => (on ? r.n : r.s))[0]"],
   ["var by = (on) => (r) => (on ? r.n : r.s);", "by(Math.random() < 1)"],
 ])("a test that may differ between threads keeps both branches: %s", async (module, source) => {
-  expect(print((await lifted(module, source)).e)).toBe("true ? n : s");
+  expect(print((await lifted(module, source)).e)).toMatch(/^(ON|on|config.pid > 0) \? n : s$/);
 });

@@ -8,6 +8,7 @@ import { effectsOf } from "./effects.ts";
 import { type Expression, INPUT, SCOPE, UNDEFINED } from "./expression.ts";
 import { Closures } from "./front-end/closures.ts";
 import { evaluateFunction } from "./front-end/evaluator.ts";
+import type { Program } from "./front-end/machine.ts";
 import type { ParsedFunction } from "./front-end/parsed.ts";
 import { loadedModules } from "./loaded-modules.ts";
 import type { FunctionParser } from "./syntax/parse-functions.ts";
@@ -26,6 +27,8 @@ export interface LiftContext {
   readonly remember: Remember;
   /** Results are kept for this object, since a later run may find other values in a closure. */
   readonly bundle: BundleText;
+  /** Set in a replay, whose functions may have been edited since the plan was made. */
+  readonly mayBeEdited?: boolean;
 }
 
 interface Known {
@@ -36,9 +39,15 @@ interface Known {
   parser?: FunctionParser;
 }
 
-interface Owner {
+/** What a function's expression was made from. */
+export interface Origin {
   readonly f: object;
   readonly nodes: readonly Expression[];
+  /** The inlined functions, each with the variables that it has captured. */
+  readonly captures: ReadonlyMap<object, ReadonlyMap<string, unknown>>;
+  readonly hasVarying: boolean;
+  /** See `LoadedModule`. It is not known then where the constants come from. */
+  readonly isSealed: boolean;
 }
 
 const byBundle = new WeakMap<BundleText, Promise<Known>>();
@@ -47,7 +56,8 @@ const HELPERS_MAX = 200;
 /** A program may run the same functions in many small queries. */
 let withoutModule: Known["parsed"] = new Map();
 const KEPT_MAX = 1000;
-const owners = new WeakMap<Expression, Owner>();
+const SHARED = [UNDEFINED, INPUT, SCOPE];
+const origins = new WeakMap<Expression, Origin>();
 
 /** Every function gets an expression, at worst an opaque one. */
 export async function liftAll(
@@ -102,12 +112,20 @@ async function liftWith(
 }
 
 /** Returns the sources that must be parsed first. */
-function lift(f: object, known: Known, { lookUp }: Closures): string[] {
+function lift(f: object, known: Known, closures: Closures): string[] {
   const missing: string[] = [];
-  const helpers = new Set<object>();
+  const helpers = new Map<object, Map<string, unknown>>();
+  let hasVarying = false;
+  const lookUp: Program["lookUp"] = (frame, name) => {
+    const found = closures.lookUp(frame, name);
+    if (typeof found !== "object") return found;
+    helpers.get(frame.f)!.set(name, found.value);
+    hasVarying ||= frame.parsed.varying.includes(name);
+    return { ...found, source: [[...helpers.keys()].indexOf(frame.f), name] };
+  };
   const parsed = (each: object) => {
     if (!helpers.has(each) && helpers.size === HELPERS_MAX) return undefined;
-    helpers.add(each);
+    if (!helpers.has(each)) helpers.set(each, new Map());
     const text = Function.prototype.toString.call(each);
     if (!known.parsed.has(text)) missing.push(text);
     return known.parsed.get(text) ?? undefined;
@@ -118,9 +136,10 @@ function lift(f: object, known: Known, { lookUp }: Closures): string[] {
       : UNDEFINED;
   if (missing.length > 0) return missing;
   known.expressions.set(f, e);
-  const nodes = nodesOf(e);
-  for (const node of nodes)
-    if (node.kind === "constant" && node !== UNDEFINED) owners.set(node, { f, nodes });
+  const origin = { f, nodes: nodesOf(e), captures: helpers, hasVarying, isSealed: known.isSealed };
+  for (const node of origin.nodes)
+    if ((node.kind === "constant" || node === e) && !SHARED.includes(node))
+      origins.set(node, origin);
   return [];
 }
 
@@ -143,7 +162,7 @@ async function parse(
   for (const [at, text] of texts.entries()) known.parsed.set(text, all[at]!);
 }
 
-/** The function from which a constant comes, and the nodes of its expression. */
-export function ownerOf(constant: Expression): Owner | undefined {
-  return owners.get(constant);
+/** For a constant, or for the whole expression of a function. */
+export function originOf(e: Expression): Origin | undefined {
+  return origins.get(e);
 }

@@ -49,7 +49,7 @@ function wholeText(e: Expression, outer: number): string {
     case "scope":
       return "scope";
     case "constant":
-      return valueText(e.value);
+      return e.source?.slice(1).join(".") ?? valueText(e.value);
     case "field": {
       const of = e.of.kind === "input" ? "" : textOf(e.of, TIGHT + 1);
       const dot = of && e.isOptional ? "?." : "";

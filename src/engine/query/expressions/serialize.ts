@@ -1,20 +1,35 @@
 /**
  * Expressions as JSON, for the plan that goes to slots. A constant of a user's function may be
- * large or secret, or differ between threads. So only its place in that function travels, and each
+ * large or secret, or differ between threads. So its place in that function travels, and each
  * thread takes its own value.
  */
 
 import { deserialize, serialize } from "node:v8";
 import { crc32 } from "node:zlib";
 import { jobInvalid } from "../../../base/error.ts";
-import { constant, type Expression, INPUT } from "./expression.ts";
-import { type LiftContext, liftAll, ownerOf } from "./lift.ts";
+import { constant, type Expression, INPUT, type Source } from "./expression.ts";
+import { type LiftContext, liftAll, type Origin, originOf } from "./lift.ts";
 import { childrenOf, labelOf, nodesOf, withChildren } from "./walk.ts";
 
 type EncodedNode =
   | { readonly node: Expression; readonly children: readonly number[] }
-  | { readonly f: number; readonly index: number; readonly shape: number }
+  | Place
   | { readonly bytes: string };
+
+/** A constant of the function `f`. */
+interface Place {
+  readonly f: number;
+  /** Of the texts of the inlined functions. */
+  readonly code: number;
+  /** It finds a varying constant, whatever the expression around it is in another thread. */
+  readonly source?: Source;
+  readonly index: number;
+  readonly shape: number;
+  /** A small constant that is not varying. It serves where the shape is another. */
+  readonly value?: string;
+}
+
+const VALUE_CHARS_MAX = 4096;
 
 /** Each node comes after its children. */
 export type EncodedExpression = readonly EncodedNode[];
@@ -26,11 +41,17 @@ export function encodeExpression(
 ): EncodedExpression {
   const nodes = nodesOf(root);
   return nodes.map((e) => {
-    const owner = ownerOf(e);
-    const f = owner ? functions.indexOf(owner.f) : -1;
-    if (owner && f >= 0) return { f, index: owner.nodes.indexOf(e), shape: shapeOf(owner.nodes) };
-    if (e.kind === "constant" && !survivesJson(e.value))
-      return { bytes: serialize(e.value).toString("base64") };
+    if (e.kind === "constant") {
+      const origin = originOf(e);
+      const f = origin ? functions.indexOf(origin.f) : -1;
+      if (origin && f >= 0) {
+        const [index, shape] = [origin.nodes.indexOf(e), shapeOf(origin.nodes)];
+        const value = e.source || origin.isSealed ? undefined : smallBytesOf(e.value);
+        const own = e.source ? { source: e.source } : value && { value };
+        return { f, code: codeOf(origin), index, shape, ...own };
+      }
+      if (!survivesJson(e.value)) return { bytes: serialize(e.value).toString("base64") };
+    }
     const children = childrenOf(e).map((it) => nodes.indexOf(it));
     return {
       node: withChildren(
@@ -59,20 +80,52 @@ export async function decodeExpression(
           it.children.map((at) => nodes[at]!),
         ),
       );
-    else if ("bytes" in it) nodes.push(constant(deserialize(Buffer.from(it.bytes, "base64"))));
-    else {
-      const own = nodesOf(lifted.get(functions[it.f]!) ?? INPUT);
-      if (shapeOf(own) !== it.shape) throw jobInvalid(DIFFERS);
-      nodes.push(own[it.index]!);
-    }
+    else if ("bytes" in it) nodes.push(constantIn(it.bytes));
+    else nodes.push(constantAt(it, originOf(lifted.get(functions[it.f]!) ?? INPUT), context));
   }
   return nodes.at(-1)!;
 }
 
+function constantAt(place: Place, origin: Origin | undefined, context: LiftContext): Expression {
+  const { source, value } = place;
+  const isSameCode = origin !== undefined && codeOf(origin) === place.code;
+  if (!isSameCode && !context.mayBeEdited) throw jobInvalid(DIFFERS);
+  const variables = [...(origin?.captures.values() ?? [])];
+  if (source) {
+    const [f, name, ...fields] = source;
+    if (!variables[f]?.has(name)) throw jobInvalid(DIFFERS);
+    const member = (of: unknown, field: string) => Reflect.get(Object(of), field);
+    return { kind: "constant", value: fields.reduce(member, variables[f].get(name)), source };
+  }
+  if (origin && shapeOf(origin.nodes) === place.shape) return origin.nodes[place.index]!;
+  // A varying object is a constant in one thread, and may be opaque in another.
+  if (value === undefined || !(context.mayBeEdited || origin!.hasVarying))
+    throw jobInvalid(DIFFERS);
+  return constantIn(value);
+}
+
 const DIFFERS =
-  "A function of the job does not take the same branches in every thread. The constants that it " +
-  "tests may depend on params, but not on the time, on chance or on the machine. To run it as " +
+  "A function of the job does not have the same code in every thread. The functions that it " +
+  "calls may depend on params, but not on the time, on chance or on the machine. To run it as " +
   "it is, pass --no-optimize.";
+
+function constantIn(base64: string): Expression {
+  return constant(deserialize(Buffer.from(base64, "base64")));
+}
+
+function smallBytesOf(value: unknown): string | undefined {
+  try {
+    const bytes = serialize(value).toString("base64");
+    return bytes.length <= VALUE_CHARS_MAX ? bytes : undefined;
+  } catch {
+    // It has a symbol.
+    return undefined;
+  }
+}
+
+function codeOf({ captures }: Origin): number {
+  return crc32([...captures.keys()].map((f) => Function.prototype.toString.call(f)).join());
+}
 
 function survivesJson(value: unknown): boolean {
   if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);

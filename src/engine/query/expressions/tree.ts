@@ -11,8 +11,10 @@ import {
   childrenOf,
   field,
   has,
+  isConstant as is,
   isMissing,
   isSame,
+  isVarying,
   nodesOf,
   sharedObjects,
   transform,
@@ -85,7 +87,8 @@ export function simplify(root: Expression, inputType: ValueType, scopeType = ANY
         isLiteral && !hasOpaque && !failing.has(original)
           ? partOf(e.of, e.name, inputType)
           : undefined;
-      return part ?? (e.isOptional && !first!.isNullable ? field(e.of, e.name) : e);
+      const isPresent = e.isOptional && !first!.isNullable && !nodesOf(e).some(isVarying);
+      return part ?? (isPresent ? field(e.of, e.name) : e);
     }
     if (e.kind === "operator" && e.name === "?:" && !has(e, "count"))
       return asLogical(e, isBoolean);
@@ -117,7 +120,6 @@ type IsBoolean = (e: Expression) => boolean;
 function asLogical(e: ExpressionOf<"operator">, isBoolean: IsBoolean): Expression {
   const not = (it: Expression) => negation(it, isBoolean);
   const [test, yes, no] = e.args as [Expression, Expression, Expression];
-  const is = (it: Expression, value: boolean) => it.kind === "constant" && it.value === value;
   if (is(yes, false)) return is(no, true) ? not(test) : operator("&&", not(test), no);
   if (is(no, true)) return operator("||", not(test), yes);
   const truth = isBoolean(test) ? test : not(not(test));

@@ -214,7 +214,9 @@ export class Inference {
       this.#hidden(e.args);
       return on === undefined && isPrimitive(type) ? type : ANY;
     }
-    const values = e.args.map((it) => (it.kind === "constant" ? it.value : undefined));
+    const values = e.args.map((it) =>
+      it.kind === "constant" && !it.source ? it.value : undefined,
+    );
     this.#require(signature?.isTotal(args, values) === true && !(on && args[0]!.isNullable));
     return type;
   }
@@ -287,7 +289,8 @@ function factsOf(test: Expression, holds: boolean): Fact[] {
     Expression,
     Expression,
   ];
-  if (other.kind !== "constant" || isMissing(other) === (name.startsWith("=") === holds)) return [];
+  if (other.kind !== "constant" || other.source) return [];
+  if (isMissing(other) === (name.startsWith("=") === holds)) return [];
   if (value.kind === "operator" && value.name === "typeof") {
     const type = [NUMBER, STRING, BOOLEAN, BIGINT].find(({ kind }) => kind === other.value);
     return type ? withOwners(value.args[0]!, type) : [];

@@ -1,6 +1,6 @@
 /** The structure of expressions, without their types. */
 
-import type { Expression } from "./expression.ts";
+import type { Expression, ExpressionOf, Source } from "./expression.ts";
 import { givesPrimitive, SELECTS } from "./standard.ts";
 import type { Path } from "./uses.ts";
 
@@ -108,14 +108,24 @@ export function labelOf(e: Expression): string {
 export function isSame(a: Expression, b: Expression): boolean {
   if (a === b) return true;
   if (a.kind !== b.kind || a.kind === "opaque" || labelOf(a) !== labelOf(b)) return false;
-  if (a.kind === "constant" && b.kind === "constant") return Object.is(a.value, b.value);
+  if (a.kind === "constant" && b.kind === "constant")
+    return !a.source && !b.source && Object.is(a.value, b.value);
   const [ones, others] = [childrenOf(a), childrenOf(b)];
   return ones.length === others.length && ones.every((it, at) => isSame(it, others[at]!));
 }
 
 /** Whether it is the constant null or undefined. */
 export function isMissing(e: Expression): boolean {
-  return e.kind === "constant" && (e.value === undefined || e.value === null);
+  return isConstant(e, undefined) || isConstant(e, null);
+}
+
+/** Whether it has this value in every thread. */
+export function isConstant(e: Expression, value: unknown): boolean {
+  return e.kind === "constant" && e.value === value && !e.source;
+}
+
+export function isVarying(e: Expression): e is ExpressionOf<"constant"> & { source: Source } {
+  return e.kind === "constant" && e.source !== undefined;
 }
 
 /** The new objects that go to several places. A step makes each before the branches that use it. */

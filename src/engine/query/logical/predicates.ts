@@ -1,6 +1,7 @@
 /** Boolean algebra on expressions of which only the truthiness counts. */
 
 import { type Expression, operator } from "../expressions/expression.ts";
+import { isConstant as is } from "../expressions/walk.ts";
 
 export function allOf(conjuncts: readonly Expression[]): Expression {
   return conjuncts.reduce((all, next) => operator("&&", all, next));
@@ -26,7 +27,6 @@ function not(it: Expression): Expression {
 /** `neutral` is the value that an operand can have without deciding the result. */
 function operandsOf(it: Expression, neutral: boolean): Expression[] {
   if (it.kind !== "operator") return [it];
-  const is = (each: Expression, value: boolean) => each.kind === "constant" && each.value === value;
   const split = (first: Expression, second: Expression) =>
     operandsOf(first, neutral).concat(is(second, neutral) ? [] : operandsOf(second, neutral));
   const [a, b, c] = it.args as [Expression, Expression, Expression];

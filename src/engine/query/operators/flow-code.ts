@@ -13,6 +13,7 @@ import { decodePlan } from "../logical/serialize.ts";
 import { addWriters, type WholeGraph } from "../physical/add-writers.ts";
 import type { BundleText } from "../physical/function-facts.ts";
 import { lower } from "../physical/lower.ts";
+import { projectionsHash } from "../physical/projections.ts";
 import { rewrite } from "../physical/schema/rewrite.ts";
 import {
   formatOf,
@@ -24,7 +25,7 @@ import {
 import type { FlowTask, FlowWatcher } from "./flow-task.ts";
 import { adoptArrays } from "./planned-arrays.ts";
 import type { Work } from "./work.ts";
-import { parseWork } from "./work.ts";
+import { exchangedBy, parseWork } from "./work.ts";
 
 /** Returns `job.ts:14` for a line of the program; empty if that is not known. */
 export type PlaceOf = (site: Site) => string;
@@ -50,8 +51,11 @@ export async function codeOfWork(
   const work = parseWork(text);
   if (!graphs.has(exported)) graphs.set(exported, graphOf(exported, params, work, bundle));
   const graph = await graphs.get(exported);
-  if (graph !== undefined && hashOf(graph) === work.graph && adoptArrays(graph, work))
-    return flowCode(graph, work, placeOf);
+  const isSame =
+    graph !== undefined &&
+    hashOf(graph) === work.graph &&
+    projectionsHash(graph, exchangedBy(work)) === work.projections;
+  if (isSame && adoptArrays(graph, work)) return flowCode(graph, work, placeOf);
   throw jobInvalid(
     "The job's module does not define the same dataset in every thread. What it defines may " +
       "depend on params, but not on the time, on chance or on the machine.",
@@ -64,9 +68,10 @@ export async function graphOf(
   params: RawParams,
   work: Work,
   bundle: BundleText = { code: "", hash: "" },
+  mayBeEdited = false,
 ): Promise<WholeGraph | undefined> {
   const written = await resolvePlan(exported, params);
-  const context = { remember: remembered, bundle };
+  const context = { remember: remembered, bundle, mayBeEdited };
   const plan = work.plan ? await decodePlan(work.plan, written, context) : written;
   if (plan?.outputs.length !== work.destinations.length) return undefined;
   const graph = {

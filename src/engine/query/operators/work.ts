@@ -33,6 +33,8 @@ export interface Work {
   readonly arrays?: readonly PlannedArray[];
   /** The kinds of all operators, as a hash. It shows whether the slot has the same graph. */
   readonly graph: number;
+  /** The `projectionsHash` of `exchangedBy`. */
+  readonly projections?: number;
   readonly destinations: readonly Destination[];
   readonly rewrites: Rewrites;
   /** Set if the optimizer has changed the logical plan. */
@@ -59,6 +61,12 @@ export interface Work {
   readonly writesRuns?: boolean;
   /** The stored operators that each slot has whole. */
   readonly sides: readonly { readonly id: number; readonly runs: readonly RunRegion[] }[];
+}
+
+/** The operators whose records pass between threads in this step. */
+export function exchangedBy({ inputs, shuffles, outputs, sides }: Work): number[] {
+  const stored = inputs.flatMap(({ root, isStored }) => (isStored ? root : []));
+  return [...stored, ...shuffles, ...[...outputs, ...sides].map(({ id }) => id)];
 }
 
 /** In the work of an earlier version, a destination has declared types in place of a schema. */

@@ -3,6 +3,7 @@
 import { effectsOf } from "../expressions/effects.ts";
 import type { Expression } from "../expressions/expression.ts";
 import { fieldUsesOf, returnedBy } from "../expressions/field-uses.ts";
+import { foldVarying } from "../expressions/fold-varying.ts";
 import { type BundleText, liftAll, type Remember } from "../expressions/lift.ts";
 import type { Effects, FieldUses, Returned } from "../expressions/uses.ts";
 import { functionsAt, type Operator } from "./operators.ts";
@@ -35,8 +36,10 @@ export async function factsOf(
     for (const f of functionsAt(operator))
       resources.set(f, [...(resources.get(f) ?? []), ...names]);
   }
-  for (const [f, e] of await liftAll([...resources.keys()], { remember, bundle }))
+  for (const [f, lifted] of await liftAll([...resources.keys()], { remember, bundle })) {
+    const e = foldVarying(lifted);
     addFacts(facts, f, e, effectsOf(e, resources.get(f)));
+  }
   return facts;
 }
 

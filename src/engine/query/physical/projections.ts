@@ -3,6 +3,7 @@
  * or kept in a join's table.
  */
 
+import { hashBytes } from "../../../base/bytes/hash.ts";
 import { AS_LIST, bothUses, type FieldUse, NO_USES, useAt } from "../expressions/uses.ts";
 import type { WholeGraph } from "./add-writers.ts";
 import { isFilter, type Operator, type OperatorOf } from "./operators.ts";
@@ -16,6 +17,12 @@ function projectionOf(use: FieldUse): Projection {
   // An inherited method may read any field.
   if (names.some((name) => name in Object.prototype)) return "all";
   return names.map((name) => [name, projectionOf(use.get(name)!)]);
+}
+
+/** Of what these operators store, shuffle or keep in a table. Threads that exchange it must agree. */
+export function projectionsHash(graph: WholeGraph, ids: readonly number[]): number {
+  const bytes = Buffer.from(JSON.stringify(ids.map((id) => projectionOf(graph.used[id]!))));
+  return hashBytes(bytes, 0, bytes.length);
 }
 
 /** For a row of `Picked`: the picked values, and this much of the record after them. */

@@ -1,7 +1,14 @@
 /** Reads and binds variables, also by destructuring. */
 
 import type { ArrayPattern, Node, ObjectPattern } from "@babel/types";
-import { constant, type Expression, isObject, operator, UNDEFINED } from "../expression.ts";
+import {
+  constant,
+  type Expression,
+  isObject,
+  operator,
+  type Source,
+  UNDEFINED,
+} from "../expression.ts";
 import { globalNamed, isMethod, SIGNATURES, STANDARD_GLOBALS } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS, type Path, READS, READS_ACTIVE } from "../uses.ts";
 import { effectsOfReading } from "./captured.ts";
@@ -37,8 +44,10 @@ export function read(
   if (typeof found !== "object") return build.opaque(`uses "${name}"`, [], READS_ACTIVE);
   if (program.isSealed) return captured(name, found.value, []);
   const { fixed, varying } = frame.parsed;
-  if (varying.includes(name)) return build.varying(captured(name, found.value, fixed[name]!));
-  if (Object.hasOwn(fixed, name)) return captured(name, found.value, fixed[name]!);
+  const source = varying.includes(name) ? found.source : undefined;
+  // Another thread may have chosen another function.
+  if (Object.hasOwn(fixed, name) && !(source && typeof found.value === "function"))
+    return captured(name, found.value, fixed[name]!, source);
   if (typeof found.value === "function")
     return build.opaque(`calls "${name}", whose code is not followed`, [], ANY_EFFECTS);
   // A variable without a value is about to get any.
@@ -46,14 +55,21 @@ export function read(
   return build.opaque(`reads "${name}", which may change`, [], effects);
 }
 
-export function captured(name: string, value: unknown, changeable: readonly Path[]): Value {
+export function captured(
+  name: string,
+  value: unknown,
+  changeable: readonly Path[],
+  source?: Source,
+): Value {
+  if (source && effectsOfReading(value, changeable) === undefined)
+    return { kind: "constant", value, source };
   if (!isObject(value)) return constant(value);
   const standard =
     typeof value === "function" &&
     [...SIGNATURES.keys()].find((it) => !isMethod(it) && globalNamed(it) === value);
   return standard
     ? { kind: "standard", name: standard.replace("new ", "") }
-    : { kind: "captured", name, value, changeable };
+    : { kind: "captured", name, value, changeable, source };
 }
 
 /** The key of a member or of a property. */
@@ -64,7 +80,7 @@ export function keyOf(machine: Machine, key: Node, isComputed: boolean, frame: F
 }
 
 export function nameIn(key: Expression): string | undefined {
-  return key.kind === "constant" && /^(string|number)$/.test(typeof key.value)
+  return key.kind === "constant" && !key.source && /^(string|number)$/.test(typeof key.value)
     ? String(key.value)
     : undefined;
 }

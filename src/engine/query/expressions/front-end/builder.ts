@@ -33,15 +33,15 @@ export class Builder {
   readonly #makers = new Map<Expression, Node>();
   /** New objects that do not depend on the record. */
   readonly #closed = new Set<Expression>();
-  /** Constants that may have other values in other threads, and so decide no branch. */
-  readonly #varying = new Set<object>();
+  readonly #foldsVarying: boolean;
   /** Opaque objects that the function has made, and so may change without an effect. */
   readonly own: Set<Expression> = new Set();
 
   /**
    * `escaping` has the syntax whose objects reach opaque code. If it grows, the pass is repeated.
    */
-  constructor(escaping: Set<Node>) {
+  constructor(escaping: Set<Node>, foldsVarying = false) {
+    this.#foldsVarying = foldsVarying;
     this.#escaping = escaping;
   }
 
@@ -100,12 +100,6 @@ export class Builder {
     }
   }
 
-  /** Marks a value as varying; with `sources`, only if one of them is. */
-  varying<T extends object>(value: T, sources?: readonly object[]): T {
-    if (sources?.some((it) => this.#varying.has(it)) ?? true) this.#varying.add(value);
-    return value;
-  }
-
   owned(e: Expression): Expression {
     this.own.add(e);
     return e;
@@ -121,10 +115,6 @@ export class Builder {
 
   /** For a literal, a field, a call, or an operator that evaluates all its operands. */
   make(e: Expression, maker?: Node): Expression {
-    return this.varying(this.#fold(e, maker), childrenOf(e));
-  }
-
-  #fold(e: Expression, maker: Node | undefined): Expression {
     const children = childrenOf(e);
     const isPart = e.kind === "field" || ("name" in e && LOOKS_UP.test(e.name));
     const known = children.every((it) => this.#isClosed(it)) ? valueIfAny(e) : undefined;
@@ -147,7 +137,7 @@ export class Builder {
   }
 
   #isClosed(e: Expression): boolean {
-    return e.kind === "constant" || this.#closed.has(e);
+    return e.kind === "constant" ? !e.source || this.#foldsVarying : this.#closed.has(e);
   }
 
   /** One object can serve all records if `user` neither keeps it nor compares its identity. */
@@ -165,7 +155,7 @@ export class Builder {
 
   /** The value of `e` as far as tests can tell, if it is the same for all records. */
   known(e: Expression): { value: unknown } | undefined {
-    return this.#isClosed(e) && !this.#varying.has(e) ? valueIfAny(e) : undefined;
+    return this.#isClosed(e) ? valueIfAny(e) : undefined;
   }
 }
 

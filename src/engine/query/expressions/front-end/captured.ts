@@ -5,7 +5,7 @@
 
 import { types } from "node:util";
 import { contentsOf } from "../../../../base/contents.ts";
-import { isObject } from "../expression.ts";
+import { isObject, type Source } from "../expression.ts";
 import { ANY_EFFECTS, type Effects, type Path, READS, READS_ACTIVE } from "../uses.ts";
 import { ANY_KEY, below, MAP_ENTRY } from "./changeable.ts";
 
@@ -15,6 +15,8 @@ export interface Captured {
   readonly name: string;
   readonly value: object;
   readonly changeable: readonly Path[];
+  /** Set if it is varying. */
+  readonly source?: Source | undefined;
 }
 
 const DEPTH_MAX = 8;

@@ -4,10 +4,17 @@
  */
 
 import type { Node } from "@babel/types";
-import { constant, type Expression, operator, sequence, UNDEFINED } from "../expression.ts";
+import {
+  constant,
+  type Expression,
+  operator,
+  type Source,
+  sequence,
+  UNDEFINED,
+} from "../expression.ts";
 import { globalNamed } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS, READS } from "../uses.ts";
-import { sizeOf } from "../walk.ts";
+import { has, sizeOf } from "../walk.ts";
 import { bind, captured, nameIn, read } from "./bindings.ts";
 import { Builder } from "./builder.ts";
 import { callStandard } from "./calls.ts";
@@ -116,7 +123,7 @@ class Evaluator implements Machine {
       const why = effects === READS ? "which may change" : "which is not plain data";
       return effects
         ? build.opaque(`reads "${value.name}", ${why}`, [], effects)
-        : build.varying(constant(value.value), [value]);
+        : constant(value.value);
     }
     const unknown = value.node.params.map(() => build.opaque("", []));
     const result = build.region(() => this.settle(this.#apply(value, unknown, value.node, false)));
@@ -135,13 +142,12 @@ class Evaluator implements Machine {
       return { kind: "standard", name: path.replace(/^Number\.(?=parse)/, "") };
     }
     const property = of.kind === "captured" && propertyOf(of, name);
-    if (property)
-      return this.build.varying(
-        captured(`${of.name}.${name}`, property.value, property.changeable),
-        [of],
-      );
+    if (property) {
+      const source: Source | undefined = of.source && [...of.source, name];
+      return captured(`${of.name}.${name}`, property.value, property.changeable, source);
+    }
     const owner = this.settle(of);
-    const hasState = name === "lastIndex" && owner.kind === "constant";
+    const hasState = name === "lastIndex" && has(owner, "constant");
     return hasState
       ? this.build.opaque("reads the state of a pattern", [], READS)
       : this.build.field(owner, name);
@@ -161,7 +167,8 @@ class Evaluator implements Machine {
       Object.keys(list).length !== list.length
     )
       return undefined;
-    if (value.kind === "captured" && !propertyOf(value, "length")) return undefined;
+    if (value.kind === "captured" && (value.source || !propertyOf(value, "length")))
+      return undefined;
     return list.map((_, at) => this.member(value, constant(at)));
   }
 
@@ -262,14 +269,14 @@ class Evaluator implements Machine {
   }
 
   branch(test: Value, frame: Frame, yes: () => Value, no: () => Value): Value {
-    const known = isExpression(test) ? this.build.known(test) : { value: true };
+    const known = this.#known(test);
     if (known) return known.value ? yes() : no();
     const condition = this.settle(test);
     return operator("?:", condition, ...this.#fork(condition, frame, yes, no));
   }
 
   logical(name: string, left: Value, frame: Frame, right: () => Value): Value {
-    const known = isExpression(left) ? this.build.known(left) : { value: true };
+    const known = this.#known(left);
     if (known)
       return (name === "??" ? known.value == null : Boolean(known.value) === (name === "&&"))
         ? right()
@@ -288,6 +295,11 @@ class Evaluator implements Machine {
     return assigns
       ? this.build.step(operator("?:", test, second, first))
       : operator(name, first, second);
+  }
+
+  #known(test: Value): { value: unknown } | undefined {
+    if (isExpression(test)) return this.build.known(test);
+    return test.kind === "captured" && test.source ? undefined : { value: true };
   }
 
   #fork(

@@ -5,7 +5,7 @@
  */
 
 import type { Function as FunctionNode, Node } from "@babel/types";
-import type { Expression } from "../expression.ts";
+import type { Expression, Source } from "../expression.ts";
 import type { Builder } from "./builder.ts";
 import type { Captured } from "./captured.ts";
 import type { ParsedFunction } from "./parsed.ts";
@@ -45,7 +45,10 @@ export interface Program {
   readonly isSealed?: boolean;
   parsed(f: object): ParsedFunction | undefined;
   /** The present value of a name that the function does not declare; undefined if unknown. */
-  lookUp(frame: Frame, name: string): { readonly value: unknown } | "global" | undefined;
+  lookUp(
+    frame: Frame,
+    name: string,
+  ): { readonly value: unknown; readonly source?: Source } | "global" | undefined;
 }
 
 /** The call must be surveyed. The message continues "it ...". */

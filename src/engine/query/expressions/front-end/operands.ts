@@ -258,8 +258,9 @@ export class Operands {
   }
 
   #ifPresent(value: Value, then: () => Value): Value {
-    if (!isExpression(value)) return then();
-    const test = this.#machine.build.make(operator("==", value, constant(null)));
+    if (!isExpression(value) && !(value.kind === "captured" && value.source)) return then();
+    const settled = this.#machine.settle(value);
+    const test = this.#machine.build.make(operator("==", settled, constant(null)));
     return this.#machine.branch(test, this.#frame, () => UNDEFINED, then);
   }
 

@@ -1,46 +1,93 @@
 /**
- * Finds the constants that come from the environment, the clock or chance. They may differ between
- * threads, so a branch on one is not folded: all threads then agree on the plan and its columns.
+ * Finds the constants that may differ between threads and machines, such as those from the
+ * environment, a file or the clock. Only one that follows from literals, standard functions and
+ * params is the same everywhere.
  */
 
-import type { Node } from "@babel/types";
-import { memberName, treeOf } from "./function-code.ts";
+import type { Identifier, Node } from "@babel/types";
+import { childrenOf } from "../../../../base/syntax.ts";
+import { MUTATES, STANDARD_GLOBALS } from "../standard.ts";
+import { CallGraph } from "./call-graph.ts";
+import { isCall, isWritten, memberName, treeOf } from "./function-code.ts";
 import type { Variable, Variables } from "./variables.ts";
 
-const OF_MACHINE = /^(node:)?(os|process|worker_threads|crypto)$/;
+const STABLE_GLOBALS = new Set([...STANDARD_GLOBALS, "Set", "Map", "Object", "Array", "Symbol"]);
 
 export function mayVary(variable: Variable, variables: Variables): boolean {
   const { parents, named } = variables;
+  // The constants of a function are judged when it is inlined.
+  if (isCode(variables.fixedValueOf(variable.id), variables)) return false;
   const reached = new Set([variable]);
-  for (const { id, writes } of reached) {
-    for (const source of [id, ...writes].flatMap((it) => sourcesOf(it, variables))) {
-      if (source.type === "ImportDeclaration" && OF_MACHINE.test(source.source.value)) return true;
-      for (const each of treeOf(source).variables) {
-        const other = named.get(each);
+  for (const each of reached) {
+    for (const source of sourcesOf(each, variables)) {
+      if (source.type === "ImportDeclaration") {
+        if (!source.source.value.startsWith("sheaf-runtime:")) return true;
+        continue;
+      }
+      for (const id of each === variable ? namesInData(source) : treeOf(source).variables) {
+        const other = named.get(id);
         if (other) reached.add(other);
-        else if (isVolatile(each.name, each, parents.get(each)!)) return true;
+        else if (named.has(id) && !isStable(id, parents.get(id)!)) return true;
       }
     }
   }
   return false;
 }
 
-function isVolatile(name: string, node: Node, parent: Node): boolean {
-  if (name === "Date" && "arguments" in parent) return parent.arguments.length === 0;
-  return /^((process|performance|crypto|Bun|Deno)\.|Date\.now|Math\.random)/.test(
-    `${name}.${memberName(parent, node)}`,
+/** A function, or the call of a factory that ends with one. */
+function isCode(value: Node | undefined, variables: Variables): boolean {
+  if (value === undefined || !isCall(value)) return value !== undefined && "params" in value;
+  const body = new CallGraph(variables).functionOf(value.callee)?.body;
+  if (body?.type !== "BlockStatement") return body !== undefined && "params" in body;
+  const [only, other] = [...treeOf(body).parents.keys()].filter(
+    (it) => it.type === "ReturnStatement" && variables.ownerOf(it) === variables.ownerOf(body),
   );
+  return !other && only?.type === "ReturnStatement" && "params" in (only.argument ?? {});
 }
 
-/** The code that gives a variable its value here. For a parameter, these are the calls. */
-function sourcesOf(id: Node, { parents, named }: Variables): Node[] {
+/** Without those in the methods of a literal or of a class, which have not run yet. */
+function namesInData(node: Node): readonly Identifier[] {
+  if (/^(Object|Class)Method$/.test(node.type)) return [];
+  if (node.type === "ObjectProperty" && "params" in node.value && !node.computed) return [];
+  const isLiteral = /^(VariableDeclarator|Object(Expression|Property)|Class(Body|Expression))$/;
+  return isLiteral.test(node.type) ? childrenOf(node).flatMap(namesInData) : treeOf(node).variables;
+}
+
+function isStable(id: Identifier, parent: Node): boolean {
+  if (id.name === "Date" && "callee" in parent && parent.callee === id)
+    return parent.type === "NewExpression" && parent.arguments.length > 0;
+  return STABLE_GLOBALS.has(id.name) && !/^(now|random)$/.test(memberName(parent, id) ?? "");
+}
+
+/** The code that gives a variable its value, or fills its object. */
+function sourcesOf({ id, mentions }: Variable, variables: Variables): Node[] {
+  const { parents } = variables;
+  const mayChange = (mention: Node): boolean => {
+    const parent = parents.get(mention)!;
+    if (isWritten(mention, parents)) return true;
+    if ("object" in parent && parent.object === mention)
+      return MUTATES.test(memberName(parent, mention) ?? "") || mayChange(parent);
+    // As in `fill(table);`.
+    const isArgument = isCall(parent) && parent.callee !== mention;
+    return isArgument && parents.get(parent)!.type === "ExpressionStatement";
+  };
+  return [id, ...mentions.filter(mayChange)].flatMap((it) => codeAround(it, variables));
+}
+
+/** For a parameter, these are the calls of its function, or the call that gets the function. */
+function codeAround(id: Node, variables: Variables): Node[] {
+  const { parents, named } = variables;
   let node = id;
   while (!/Declarat|Function|Method|Statement$/.test(node.type)) node = parents.get(node)!;
-  // An assignment also depends on the tests around it.
-  while (/Statement$/.test(node.type) && /Statement$|^SwitchCase$/.test(parents.get(node)!.type))
-    node = parents.get(node)!;
-  if (!("params" in node) || ("id" in node && node.id === id)) return [node];
+  const isParameter = "params" in node && (node.params as Node[]).some((it) => it.end! >= id.end!);
+  if (!isParameter || ("id" in node && node.id === id)) {
+    // It also depends on the tests and the loops around it.
+    for (let at = node; at !== variables.ownerOf(node); at = parents.get(at)!)
+      if (/^(If|For\w*|\w*While|Switch|Try)Statement$/.test(at.type)) node = at;
+    return "params" in node && node.type !== "FunctionDeclaration" ? [parents.get(node)!] : [node];
+  }
+  if (new CallGraph(variables).getsParams(node)) return [];
   const owner = node.type === "FunctionDeclaration" ? node : parents.get(node)!;
-  const mentions = ("id" in owner && owner.id && named.get(owner.id)?.mentions) || [];
-  return mentions.map((it) => parents.get(it)!);
+  const uses = ("id" in owner && owner.id && named.get(owner.id)?.mentions) || [node];
+  return uses.map((it) => parents.get(it)!);
 }

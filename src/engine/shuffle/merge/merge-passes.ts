@@ -8,7 +8,7 @@
 
 import { join } from "node:path";
 import type { Pacer, Sliced } from "../../../base/pacer.ts";
-import { mergeRoom } from "../../../kernels/slot-memory.ts";
+import { type MemoryArea, mergeRoom } from "../../../kernels/slot-memory.ts";
 import type { MapOutput } from "../map-output.ts";
 import type { RecordSource } from "../record-source.ts";
 import { RunFiles } from "../run-file/run-files.ts";
@@ -26,6 +26,8 @@ export interface MergePassesOptions {
   readonly fileName: string;
   readonly memoryBytes: number;
   readonly filler: RunFiller;
+  /** Set if the merge kernel may not be used. */
+  readonly isPlain?: boolean;
 }
 
 export class MergePasses {
@@ -48,7 +50,7 @@ export class MergePasses {
 
   /** Merges neighbouring runs until the remaining ones can be read at once. */
   *limitRuns(runs: readonly MapOutput[], pacer?: Pacer): Sliced<MapOutput[]> {
-    const { memoryBytes, directory, fileName, filler } = this.#options;
+    const { memoryBytes, directory, fileName, filler, isPlain } = this.#options;
     const left = [...runs];
     for (;;) {
       const fanIn = fanInFor(memoryBytes, blockBytesMaxOf(left));
@@ -60,7 +62,7 @@ export class MergePasses {
       this.own(path);
       const run = new RunWriter(path);
       try {
-        yield* mergeInto(run, group, filler, pacer);
+        yield* mergeInto(run, group, filler, pacer, isPlain);
         left.splice(step.from, step.count, run.finish());
       } catch (error) {
         run.discard();
@@ -88,9 +90,10 @@ export function* mergeInto(
   runs: readonly MapOutput[],
   filler: RunFiller,
   pacer?: Pacer,
+  isPlain = false,
 ): Sliced<void> {
   const partitions = runs[0]!.regions.length;
-  const sources = new RunSources(runs);
+  const sources = new RunSources(runs, isPlain ? undefined : mergeRoom());
   try {
     for (let partition = 0; partition < partitions; partition++) {
       const merged = sources.of(partition);
@@ -107,12 +110,13 @@ export function* mergeInto(
 /** Reads the regions of runs, partition by partition. */
 class RunSources {
   readonly #runs: readonly MapOutput[];
-  readonly #room = mergeRoom();
+  readonly #room: MemoryArea | undefined;
   readonly #files = new RunFiles();
   /** A reader for each run. They are opened when the merge kernel first cannot be used. */
   readonly #readers: RunReader[] = [];
 
-  constructor(runs: readonly MapOutput[]) {
+  constructor(runs: readonly MapOutput[], room: MemoryArea | undefined) {
+    this.#room = room;
     this.#runs = runs;
   }
 

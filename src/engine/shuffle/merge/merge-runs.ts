@@ -16,7 +16,10 @@ import { MergePasses } from "./merge-passes.ts";
 /** The memory and folder of a merge. */
 export interface MergeRunsOptions {
   readonly memoryBytes: number;
-  /** The part of the slot's memory that the WebAssembly merge kernel may use. */
+  /**
+   * The part of the slot's memory that the WebAssembly merge kernel may use. The kernel has the
+   * state of one merge, so a merge that runs while another is open gets no area.
+   */
   readonly area?: MemoryArea;
   /** The folder for intermediate runs, if any are needed. */
   readonly directory: string;
@@ -44,7 +47,7 @@ export interface MergedRuns {
  */
 export function mergeRuns(regions: readonly RunRegion[], options: MergeRunsOptions): MergedRuns {
   const { area } = options;
-  const passes = new MergePasses({ ...options, filler: new RunFiller(undefined) });
+  const passes = new MergePasses({ ...options, filler: new RunFiller(undefined), isPlain: !area });
   const filled = regions.filter(({ records }) => records > 0);
   try {
     const byKernel = (runs: readonly RunRegion[]) => {

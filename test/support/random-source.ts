@@ -38,7 +38,7 @@ const BRANCHES: Record<string, string> = {
   D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D>",
   B: `<N> < <N> § <N> >= <N> § <N> === <N> § <S> === <S> § <S> != <S> § <S> < <S> § <D> <= <D> § <D> === <D> § <A> == <A> §
     <A> !== undefined § <A> === null § <A> != null § ! <B> § <B> && <B> § <B> && <B> && <B> § <B> || <B> § <S>.includes(<S>) §
-    <S>?.startsWith(<S>) § <S>.endsWith(<S>) § WORDS.includes(<S>) § [0, 2.5].includes(<N>) § SET.has(<A>) § WORD.test(<S>) §
+    <S>?.startsWith(<S>) § <S>.endsWith(<S>) § WORDS.includes(<S>) § [0, 2.5].includes(<N>) § SET.has(<A>) § WORD.test(<S>) § /aé|b$|fine/.test(<S>) § <S>.includes("é😀") §
     between(<N>) § between(<N>, <A>, 3) § isLarge(<N>) § isLate(<D>) § WORDS.some((w) => w === r.c) § <S> in RATES §
     [<A>, <A>].every(Boolean) § r.v !== undefined && r.v.length § r.s !== undefined && r.s.length > 1 § r.o && r.o.n > 0 §
     typeof r.v === "string" && r.v.trim() § <B> ? false : <B> § <B> ? <B> : true § <B> ? true : <A> § count("b", 2), <B>`,

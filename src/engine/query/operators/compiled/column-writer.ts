@@ -7,6 +7,7 @@
 import type { Column, NumberColumn, TextColumn } from "../../../../api/batch.ts";
 import { isWellFormed } from "../../../../api/codec/wtf8.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
+import { requiredTexts } from "../../../../formats/text/lines/required-texts.ts";
 import { CodeWriter } from "../../expressions/code-writer.ts";
 import {
   constant,
@@ -258,14 +259,26 @@ export class ColumnWriter extends CodeWriter {
 
   #match(name: string, e: Expression, part: unknown): string | undefined {
     if (typeof part !== "string" || !isWellFormed.call(part)) return undefined;
-    return this.shared(
-      `${this.constant(MATCHES[name])}(${this.#bytes(e)}, ${this.constant(new TextEncoder().encode(part))})`,
-    );
+    const match = MATCHES[name]!(new TextEncoder().encode(part));
+    return this.shared(`${this.constant(match)}(${this.#bytes(e)})`);
+  }
+
+  /** Only a text with one of the pattern's literals becomes a string. */
+  #test(pattern: RegExp, e: Expression): string | undefined {
+    const texts = this.#slot(e)?.kind === "text" ? requiredTexts(pattern) : undefined;
+    const found = texts?.map((text) => this.#match("includes", e, text));
+    if (found === undefined || found.includes(undefined)) return undefined;
+    const test = (text: string) => `${this.constant(pattern)}.test(${text})`;
+    const whole = `(${found.join(" || ")}) && ${test(`${this.#column(e)}.at(row)`)}`;
+    return this.shared(`${this.#isMissing(e)} ? ${test("undefined")} : ${whole}`);
   }
 
   #call({ name, args }: ExpressionOf<"call">): string | undefined {
     const [e, ...rest] = args;
-    if (e?.kind === "constant" && rest.length === 1) return this.#search(name, e.value, rest[0]!);
+    if (e?.kind === "constant" && rest.length === 1) {
+      const isTest = name === "test" && e.value instanceof RegExp && !e.value.sticky;
+      return isTest ? this.#test(e.value, rest[0]!) : this.#search(name, e.value, rest[0]!);
+    }
     const kind = e && this.#slot(e)?.kind;
     const values = rest.flatMap((it) => (it.kind === "constant" ? [it.value] : []));
     if (!e || values.length < rest.length) return undefined;

@@ -5,7 +5,7 @@
 
 import type { TextColumn } from "../../../../api/batch.ts";
 
-type Match = (bytes: Uint8Array, start: number, length: number, part: Uint8Array) => boolean;
+type Match = (bytes: Uint8Array, start: number, length: number) => boolean;
 
 function isAt(bytes: Uint8Array, start: number, part: Uint8Array): boolean {
   for (let i = 0; i < part.length; i++) if (bytes[start + i] !== part[i]) return false;
@@ -15,20 +15,28 @@ function isAt(bytes: Uint8Array, start: number, part: Uint8Array): boolean {
 /** Node's search takes longer to call, and less for each byte. */
 const SEARCHED_BYTES_MAX = 200;
 
-export const MATCHES: Readonly<Record<string, Match>> = {
-  "===": (bytes, start, length, part) => length === part.length && isAt(bytes, start, part),
-  startsWith: (bytes, start, length, part) => length >= part.length && isAt(bytes, start, part),
-  endsWith: (bytes, start, length, part) =>
-    length >= part.length && isAt(bytes, start + length - part.length, part),
-  includes(bytes, start, length, part) {
-    if (part.length === 0) return true;
+/** Horspool's search: the last byte of a window says how far the next one may be. */
+function searchFor(part: Uint8Array): Match {
+  if (part.length === 0) return () => true;
+  const last = part.length - 1;
+  const skips = new Int32Array(256).fill(part.length);
+  for (let i = 0; i < last; i++) skips[part[i]!] = last - i;
+  return (bytes, start, length) => {
     if (length > SEARCHED_BYTES_MAX)
       return Buffer.from(bytes.buffer, bytes.byteOffset + start, length).indexOf(part) >= 0;
-    const first = part[0];
-    for (let at = start, last = start + length - part.length; at <= last; at++)
-      if (bytes[at] === first && isAt(bytes, at, part)) return true;
+    for (let at = start + last; at < start + length; at += skips[bytes[at]!]!)
+      if (bytes[at] === part[last] && isAt(bytes, at - last, part)) return true;
     return false;
-  },
+  };
+}
+
+/** For each operation, what makes its test for these bytes. */
+export const MATCHES: Readonly<Record<string, (part: Uint8Array) => Match>> = {
+  "===": (part) => (bytes, start, length) => length === part.length && isAt(bytes, start, part),
+  startsWith: (part) => (bytes, start, length) => length >= part.length && isAt(bytes, start, part),
+  endsWith: (part) => (bytes, start, length) =>
+    length >= part.length && isAt(bytes, start + length - part.length, part),
+  includes: searchFor,
 };
 
 /**

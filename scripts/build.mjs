@@ -66,6 +66,7 @@ const CHUNKS = {
 /** Slots need these, and would load all of `local` or `flow` for them. */
 const ALSO_IN_ENGINE = [
   "base/fine-date",
+  "engine/task/attempt-metrics",
   "engine/task/task-files",
   "base/package-facts",
   "base/paths/rename",

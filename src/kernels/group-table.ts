@@ -5,6 +5,7 @@
  *     [the table's numbers][states of a new group][entries ...            ... slots][codes]
  */
 
+import { clearBytes } from "../base/bytes/copy-bytes.ts";
 import { code } from "./generated/groups.ts";
 import { LIST, SLICE_ROWS, SLOTS_BYTES } from "./row-lists.ts";
 import type { SlotMemory } from "./slot-memory.ts";
@@ -153,7 +154,7 @@ export class GroupTable {
   #freeSlots(bits: number): void {
     this.#numbers[SHIFT] = 32 - bits;
     this.#numbers[SLOTS] = this.#limit - (SLOT_BYTES << bits);
-    this.#bytes.fill(0, this.#numbers[SLOTS], this.#limit + SLOT_BYTES);
+    clearBytes(this.#bytes, this.#numbers[SLOTS], this.#limit + SLOT_BYTES);
   }
 
   clear(bits: number = 32 - Math.clz32(Math.min(this.count, SHRUNK_BYTES / 16) / LOAD_MAX)): void {

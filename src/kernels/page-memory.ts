@@ -6,6 +6,7 @@
  * Without WebAssembly, and beyond 2 GiB, it gives plain buffers, on which no kernel works.
  */
 
+import { bytesOf, copyBytes } from "../base/bytes/copy-bytes.ts";
 import { code } from "./generated/parquet.ts";
 import { isSwitchedOff, READ_BEYOND_BYTES } from "./slot-memory.ts";
 import { type WebAssemblyMemory, webAssembly } from "./web-assembly.ts";
@@ -152,10 +153,10 @@ export class Room {
     return new Float64Array(buffer, byteOffset, count);
   }
 
-  copyOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Buffer {
-    const copy = this.bytes(byteLength);
-    // Unlike `set`, `fill` copies shared memory at full speed.
-    return byteLength === 0 ? copy : copy.fill(new Uint8Array(buffer, byteOffset, byteLength));
+  copyOf(view: ArrayBufferView): Buffer {
+    const copy = this.bytes(view.byteLength);
+    copyBytes(bytesOf(view), 0, view.byteLength, copy, 0);
+    return copy;
   }
 
   #take(count: number): Buffer {

@@ -10,22 +10,46 @@ import { viewOf } from "./byte-views.ts";
 const LOOP_BYTES_MAX = 48;
 /** Above this length, the native copy is faster than a loop over four bytes at a time. */
 const WORD_LOOP_BYTES_MAX = 128;
+/**
+ * In shared memory, such as a slot's, V8 copies and fills word by word, or even byte by byte. Node's
+ * `fill` with bytes as its value runs at full speed, but takes longer to call.
+ */
+const FILLED_BYTES_MIN = 512;
+const fill: (value: Uint8Array, start: number, end: number) => unknown = Buffer.prototype.fill;
+const ZEROS = new Uint8Array(256);
 
 /** Copies source[start, end) to `target` at `position`; returns the position after it. */
 export function copyBytes(
   source: Uint8Array,
   start: number,
   end: number,
-  target: Buffer,
+  target: Uint8Array,
   position: number,
 ): number {
   const length = end - start;
   if (length < LOOP_BYTES_MAX) {
     for (let i = 0; i < length; i++) target[position + i] = source[start + i]!;
-  } else {
+  } else if (length < FILLED_BYTES_MIN || overlaps(source, start, target, position, length)) {
     target.set(source.subarray(start, end), position);
+  } else {
+    fill.call(target, source.subarray(start, end), position, position + length);
   }
   return position + length;
+}
+
+function overlaps(one: Uint8Array, at: number, other: Uint8Array, otherAt: number, length: number) {
+  const distance = one.byteOffset + at - other.byteOffset - otherAt;
+  return Math.abs(distance) < length && one.buffer === other.buffer;
+}
+
+/** The bytes of any array. */
+export function bytesOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8Array {
+  return new Uint8Array(buffer, byteOffset, byteLength);
+}
+
+/** Sets bytes[start, end) to 0. */
+export function clearBytes(bytes: Buffer, start: number, end: number): void {
+  bytes.fill(ZEROS, start, end);
 }
 
 /** Copies to one target. It is faster while the source stays the same. */

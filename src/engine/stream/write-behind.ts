@@ -10,7 +10,6 @@ import { write } from "node:fs";
 import { promisify } from "node:util";
 import { attemptUse } from "../../base/attempt-use.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
-import { writeShared } from "../../base/bytes/write-shared.ts";
 import { MIB } from "../../base/limits.ts";
 import { outputError } from "../../files/commit/output-error.ts";
 
@@ -31,7 +30,7 @@ export class WriteBehind {
   /** For `PartWriter.send`. The caller must await `ready` before it has added much. */
   readonly add = (file: number, block: Uint8Array): void => {
     this.#file = file;
-    writeShared(this.#filling, block);
+    this.#filling.writeBytes(block, 0, block.length);
   };
 
   /** Undefined if there is nothing to wait for. Rejects as `PartWriter` throws. */

@@ -5,7 +5,6 @@
 
 import { BATCH_ROWS_MAX, type Batch, type Column, valueAt } from "../../api/batch.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
-import { writeShared } from "../../base/bytes/write-shared.ts";
 import { code } from "../../kernels/generated/lines.ts";
 import { WRITTEN_LINES_SCRATCH as SCRATCH } from "../../kernels/scratch.ts";
 import type { BatchRoom, PlacedColumns } from "./record-encoder.ts";
@@ -97,7 +96,7 @@ export class BatchLines {
         cell += 4 * CELL_NUMBERS;
         if (lines.position < 2 * MOVED_BYTES && lines.bytes === room) continue;
       }
-      writeShared(part, lines.written());
+      part.writeBytes(lines.bytes, 0, lines.position);
       lines.bytes = room;
       lines.position = 0;
       if (isBetweenLines) blocks.flushIfLarge();

@@ -12,7 +12,6 @@ import { unconvertStatistics } from "hyparquet-writer/src/unconvert.js";
 import { assert } from "../../../base/assert.ts";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
-import { writeShared } from "../../../base/bytes/write-shared.ts";
 import { kernelOf, type PageMemory, Room } from "../../../kernels/page-memory.ts";
 import { CELL_BYTES, LENGTH_BYTES, type NumberCells, TextCells } from "./cells.ts";
 import { boundsOf } from "./chunk-statistics.ts";
@@ -219,7 +218,7 @@ export class ChunkWriter {
       ...rest,
     } as never);
     part.writeBytes(header.getBytes(), 0, header.index);
-    writeShared(part, page);
+    part.writeBytes(page, 0, page.length);
     return header.index + size;
   }
 }

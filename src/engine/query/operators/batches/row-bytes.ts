@@ -4,7 +4,7 @@
  */
 
 import type { Column, TextColumn } from "../../../../api/batch.ts";
-import { ByteCopier } from "../../../../base/bytes/copy-bytes.ts";
+import { ByteCopier, bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { code } from "../../../../kernels/generated/rows.ts";
 import { LIST, type List, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
 import { COLUMNS_SCRATCH, DICTIONARIES_SCRATCH } from "../../../../kernels/scratch.ts";
@@ -121,10 +121,8 @@ export class RowBytes {
     return at && at - first * all.BYTES_PER_ELEMENT;
   }
 
-  #copy({ buffer, byteOffset, byteLength }: ArrayBufferView, at: number): number {
-    // `set` copies to shared memory word by word, or even byte by byte.
-    if (byteLength > 0)
-      this.bytes.fill(new Uint8Array(buffer, byteOffset, byteLength), at, at + byteLength);
+  #copy(view: ArrayBufferView, at: number): number {
+    copyBytes(bytesOf(view), 0, view.byteLength, this.bytes, at);
     return at;
   }
 

@@ -5,7 +5,7 @@
 
 import { BATCH_ROWS_MAX, type Column, rowRange } from "../../../../api/batch.ts";
 import { isWellFormed, readWtf8, writeWtf8 } from "../../../../api/codec/wtf8.ts";
-import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { ByteReader, type ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { ByteCopier } from "../../../../base/bytes/copy-bytes.ts";
 import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
@@ -26,13 +26,14 @@ const lengths = new Int32Array(BATCH_ROWS_MAX);
 
 class ByteStore {
   protected readonly budget: Budget;
-  protected readonly data: ByteWriter = new ByteWriter();
+  protected readonly data: ByteWriter;
   /** The start and the length of each value, as in a `TextColumn`. */
   protected places: Int32Array;
 
   constructor(budget: Budget) {
     this.budget = budget;
-    this.places = new Int32Array(2 * budget.capacity);
+    this.data = budget.takeWriter();
+    this.places = new Int32Array(budget.takeBuffer());
   }
 
   /** Ends the value that was written from `start` on. */

@@ -20,9 +20,9 @@ export class NumberStore implements Store {
   #isNullable = false;
   #gathered: Float64Array | undefined;
 
-  constructor(layout: "number" | "date", { capacity }: Budget) {
+  constructor(layout: "number" | "date", budget: Budget) {
     this.layout = layout;
-    this.#values = new Float64Array(capacity);
+    this.#values = new Float64Array(budget.takeBuffer());
   }
 
   add(value: unknown, length: number): boolean {

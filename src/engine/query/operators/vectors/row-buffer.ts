@@ -7,6 +7,7 @@
 
 import type { Column } from "../../../../api/batch.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
+import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { SheafError } from "../../../../base/error.ts";
 import { VALUE_BYTES_MAX } from "../../../../base/limits.ts";
 import { valueTooLarge } from "../../../task/emit/emitted-size.ts";
@@ -23,6 +24,37 @@ export interface BufferSize {
   readonly bytes: number;
 }
 
+/**
+ * Gives stores the memory of the vector before. New memory would cost page faults, and a full garbage
+ * collection for each 64 MB. Stores are made in the same order, so each gets what suits it.
+ */
+class ReusingBudget extends Budget {
+  readonly #buffers: ArrayBuffer[] = [];
+  readonly #writers: ByteWriter[] = [];
+  readonly #spareBuffers: ArrayBuffer[];
+  readonly #spareWriters: ByteWriter[];
+
+  constructor(capacity: number, before?: Budget) {
+    super(capacity);
+    this.#spareBuffers = before instanceof ReusingBudget ? before.#buffers : [];
+    this.#spareWriters = before instanceof ReusingBudget ? before.#writers : [];
+  }
+
+  override takeBuffer(): ArrayBuffer {
+    const spare = this.#spareBuffers.shift();
+    const buffer = spare && spare.byteLength >= 8 * this.capacity ? spare : super.takeBuffer();
+    this.#buffers.push(buffer);
+    return buffer;
+  }
+
+  override takeWriter(): ByteWriter {
+    const writer = this.#spareWriters.shift() ?? super.takeWriter();
+    writer.position = 0;
+    this.#writers.push(writer);
+    return writer;
+  }
+}
+
 export class RowBuffer {
   readonly #size: BufferSize;
   readonly #onFull: (vector: Vector) => void;
@@ -30,6 +62,7 @@ export class RowBuffer {
   #rows = FIRST_ROWS;
   #vector = new Vector(new Budget(FIRST_ROWS));
 
+  /** A vector is valid only while `onFull` runs. */
   constructor(size: BufferSize, onFull: (vector: Vector) => void) {
     this.#size = size;
     this.#onFull = onFull;
@@ -83,7 +116,7 @@ export class RowBuffer {
     if (vector.length === 0) return;
     if (vector.budget.bytes > OVERSHOOT_MAX * this.#size.bytes)
       this.#rows = Math.ceil(vector.length / OVERSHOOT_MAX);
-    this.#vector = new Vector(new Budget(this.#rows));
+    this.#vector = new Vector(new ReusingBudget(this.#rows, vector.budget));
     this.#onFull(vector);
   }
 }

@@ -1,7 +1,8 @@
 /** The storage of a `Vector` whose values have one type. */
 
 import type { Column } from "../../../../api/batch.ts";
-import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { type ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 
 /** The type of a store, as a chunk's header has it. */
 export type Layout =
@@ -46,6 +47,15 @@ export class Budget {
     this.capacity = capacity;
   }
 
+  /** At least 8 bytes for each value of the capacity. They may hold anything. */
+  takeBuffer(): ArrayBuffer {
+    return new ArrayBuffer(8 * this.capacity);
+  }
+
+  takeWriter(): ByteWriter {
+    return new ByteWriter();
+  }
+
   spend(bytes: number): void {
     this.bytes += bytes;
     if (this.bytes > this.bytesMax) throw new OverBudget();
@@ -60,8 +70,7 @@ export function writeArray(to: ByteWriter, array: ArrayBufferView, bytes: number
 
 /** Copies, because the reader's bytes are not aligned. */
 export function readArray(from: ByteReader, array: ArrayBufferView, bytes: number): void {
-  const target = new Uint8Array(array.buffer, array.byteOffset, bytes);
-  from.position += from.bytes.copy(target, 0, from.position, from.position + bytes);
+  from.position += copyBytes(from.bytes, from.position, from.position + bytes, bytesOf(array), 0);
 }
 
 export function gatherInts(

@@ -59,7 +59,7 @@ const NEEDS_PROCESS = new RegExp(
 
 /** Tests of what kernels do, which run a second time without kernels. */
 const KERNELS = new RegExp(
-  "^src/(kernels|engine/(shuffle|task(?!/read/archive)|stream)|files/commit/part|api/words|formats/(csv|json))/|" +
+  "^src/(kernels|engine/(shuffle|task(?!/read/archive)|stream|query/operators/hash-shuffle)|files/commit/part|api/words|formats/(csv|json))/|" +
     "^test/integration/(combiner-results|dataset-equality|equality|secondary-sort)",
 );
 

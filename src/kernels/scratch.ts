@@ -45,6 +45,8 @@ export const ROWS_SCRATCH: Scratch = area(1024);
 /** Columns that a reader has outside of this memory; dictionaries come last. */
 export const COLUMNS_SCRATCH: Scratch = area(16384);
 export const DICTIONARIES_SCRATCH: Scratch = area(8192);
+/** The packs of a hash shuffle, one for each bucket. */
+export const PACKS_SCRATCH: Scratch = area(8192 + 192);
 /** The lines of CSV or NDJSON that are written from a batch. */
 export const WRITTEN_LINES_SCRATCH: Scratch = area(512);
 export const JSON_SCRATCH: Scratch = area(1024);

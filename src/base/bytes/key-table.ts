@@ -62,8 +62,7 @@ export class KeyTable {
     const slots = this.#slots;
     const keys = this.keys.bytes;
     const mask = slots.length - 2;
-    // The low bits have chosen the partition, so the keys of one may all share them.
-    for (let slot = (hash >>> 5) & mask; ; slot = (slot + 2) & mask) {
+    for (let slot = mixed(hash) & mask; ; slot = (slot + 2) & mask) {
       const found = slots[slot + 1]!;
       if (found === 0) return slot;
       if (slots[slot] !== hash) continue;
@@ -81,7 +80,7 @@ export class KeyTable {
     const mask = slots.length - 2;
     for (let from = 0; from < old.length; from += 2) {
       if (old[from + 1] === 0) continue;
-      let slot = (old[from]! >>> 5) & mask;
+      let slot = mixed(old[from]!) & mask;
       while (slots[slot + 1] !== 0) slot = (slot + 2) & mask;
       slots[slot] = old[from]!;
       slots[slot + 1] = old[from + 1]!;
@@ -89,6 +88,11 @@ export class KeyTable {
     this.#slots = slots;
     this.#starts = grown(this.#starts, slots.length / 2);
   }
+}
+
+/** The low bits of a hash have chosen the partition, so the keys of one may all share them. */
+function mixed(hash: number): number {
+  return hash ^ (hash >>> 11);
 }
 
 /** The array itself if it has this length, or else a longer copy. */

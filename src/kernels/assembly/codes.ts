@@ -4,6 +4,7 @@
  *     rows      the index of each row of a slice in the columns                           i32
  *     codes     for each of these rows, the number of its key                             u32
  *     known     by code, the address of its entry, or 0                                   u32
+ *     marks     for each of these rows, 1 if its key differs from the one before, or 0      u32
  *     entries   for each of these rows, the address of its entry                          u32
  */
 
@@ -101,4 +102,43 @@ export function readAhead(count: usize, entries: usize, statesBytes: usize): voi
     all ^= load<u32>(entry, 8) ^ load<u32>(entry + statesBytes);
   }
   touched = all;
+}
+
+/** Sets the mark of each row whose number differs from that of the row before. */
+export function markNumbers(count: usize, rows: usize, values: usize, marks: usize): void {
+  let before: u64 = 0;
+  for (let i: usize = 0; i < count << 2; i += 4) {
+    const value = load<u64>(values + (load<u32>(rows + i) << 3));
+    store<u32>(marks + i, load<u32>(marks + i) | u32(value !== before));
+    before = value;
+  }
+}
+
+/** As `markNumbers`, for the indices of a dictionary's texts. */
+export function markIndices(count: usize, rows: usize, indices: usize, marks: usize): void {
+  let before: u32 = 0;
+  for (let i: usize = 0; i < count << 2; i += 4) {
+    const index = load<u32>(indices + (load<u32>(rows + i) << 2));
+    store<u32>(marks + i, load<u32>(marks + i) | u32(index !== before));
+    before = index;
+  }
+}
+
+/** Lists the marked rows, each of which begins a run of equal keys, and returns their number. */
+export function listRuns(count: usize, rows: usize, marks: usize, firstRows: usize): usize {
+  let runs: usize = 0;
+  for (let i: usize = 0; i < count << 2; i += 4) {
+    store<u32>(firstRows + (runs << 2), load<u32>(rows + i));
+    runs += load<u32>(marks + i);
+  }
+  return runs;
+}
+
+/** `entries` has one for each run. Gives each row that of its run. */
+export function spreadEntries(count: usize, runs: usize, marks: usize, entries: usize): void {
+  for (let i = count << 2; i > 0; ) {
+    i -= 4;
+    store<u32>(entries + i, load<u32>(entries + ((runs - 1) << 2)));
+    runs -= load<u32>(marks + i);
+  }
 }

@@ -9,6 +9,7 @@ import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import { hashBytes } from "../../../base/bytes/hash.ts";
 import { readNumber } from "../../query/operators/encoding/record-decoder.ts";
 import { writeNumber } from "../../query/operators/encoding/record-encoder.ts";
+import { partitionOfPack } from "../../query/operators/hash-shuffle/packs.ts";
 import { partitionOfBucket } from "../../query/operators/shuffle/buckets.ts";
 import { MapOutputCollector } from "../../shuffle/collect/map-output-collector.ts";
 import type { MapOutput } from "../../shuffle/map-output.ts";
@@ -62,6 +63,7 @@ export class DatasetPartitioning {
     if (this.#reader.position === groupEnd) return 0;
     const { partitions } = this.#spec;
     return (
+      partitionOfPack(bytes, this.#reader.position, partitions) ??
       partitionOfBucket(bytes, this.#reader.position, partitions) ??
       (hashBytes(bytes, start, groupEnd) >>> 0) % partitions
     );

@@ -199,7 +199,7 @@ class DatasetParts {
     );
     const hasCalls = links.some(([, to]) => this.#graph.operators[to]!.kind === "calls");
     return {
-      root: [described, placed, shuffles.length],
+      root: [described, placed, shuffles.length, this.#work.isHashed],
       identity: this.#identityOf(ids),
       hasCalls,
       hasSink,

@@ -26,7 +26,7 @@ import type { BoundGraph } from "./bind-tables.ts";
 import { commitOutputs, type OutputsPlan, type WrittenFile } from "./dataset-outputs.ts";
 import { describeStep, expectedSteps, rootsOf } from "./describe-step.ts";
 import { type GraphInput, graphInputs } from "./graph-inputs.ts";
-import { type Stored, tasksOf } from "./step-tasks.ts";
+import { hashesRecords, type Stored, tasksOf } from "./step-tasks.ts";
 
 type Locate = InputFormat<unknown, unknown>["locate"];
 
@@ -156,12 +156,14 @@ export class GraphRun {
   async #planOf(
     step: LabelledStep,
     { stored, guess }: Wave<Stored>,
-    work: Work,
+    planned: Work,
   ): Promise<PlannedStep> {
     const { bundle, options } = this.#run;
     const [graph, inputs] = [this.#graph, this.#inputs];
     const roots = rootsOf(step, stored, inputs);
     const tasks = tasksOf(step, roots, options, isPredictable(graph) ? guess : undefined);
+    const isHashed = hashesRecords(step, tasks.partitions);
+    const work = { ...planned, ...(isHashed && { isHashed }) };
     const locate = await this.#locateOf(roots.filter((root) => "files" in root));
     return {
       label: step.label,

@@ -11,6 +11,7 @@ import type { StepLabel } from "../../../api/results/report.ts";
 import { KIB, MIB, SPLIT_BYTES_DEFAULT } from "../../../base/limits.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
 import { AGGREGATES } from "../../query/aggregates/registry.ts";
+import { BUCKETS, HASHED_CHANNELS_MAX } from "../../query/operators/hash-shuffle/packs.ts";
 import type { StoredSize } from "../../query/physical/join-choice.ts";
 import type { GraphStep } from "../../query/physical/next-steps.ts";
 import { BEST_MAX, type Operator } from "../../query/physical/operators.ts";
@@ -155,6 +156,18 @@ export function tasksOf(
   const isRange =
     partitions > 1 && shuffles.some((each) => each.kind === "sort" && each.count === undefined);
   return { splits, windows: isRange ? windowsOf(roots[0]!, splits) : [], partitions, mayDivide };
+}
+
+/**
+ * Whether a step's shuffle hashes its records. One reduce task gets few, and sorts them, so that a
+ * small result is in the order of its keys.
+ */
+export function hashesRecords({ shuffles }: GraphStep, partitions: number): boolean {
+  const needsNoOrder = (it: Operator) =>
+    it.kind === "distinct" ||
+    (it.kind === "aggregate" && !it.measures.some(({ kind }) => AGGREGATES[kind].shuffles));
+  const fits = partitions > 1 && partitions <= BUCKETS && shuffles.length <= HASHED_CHANNELS_MAX;
+  return fits && shuffles.every(needsNoOrder);
 }
 
 function sendsStates(operator: Operator): boolean {

@@ -1,6 +1,7 @@
 /** Picks the two ends of an operator's shuffle. */
 
 import { AssertionError } from "../../../base/assert.ts";
+import { currentSlotMemory } from "../../../kernels/slot-memory.ts";
 import type { Operator } from "../physical/operators.ts";
 import { shuffleProjection } from "../physical/projections.ts";
 import { aggregateReducer } from "./aggregate/final-rows.ts";
@@ -8,6 +9,7 @@ import { aggregateSink } from "./aggregate/partial-batches.ts";
 import { distinctSink } from "./distinct/distinct.ts";
 import type { FlowTask, Sink } from "./flow-task.ts";
 import { groupReducer, groupSink } from "./groups/groups.ts";
+import { BucketPacker } from "./hash-shuffle/bucket-packer.ts";
 import { asOfReducer, asOfSink } from "./join/as-of-join.ts";
 import { shuffleJoinReducer } from "./join/shuffle-join.ts";
 import { shuffleJoinSink } from "./join/shuffle-join-sink.ts";
@@ -23,7 +25,21 @@ export function channelSink(
   port: number,
   shuffle: ShuffleOutput,
 ): Sink {
-  const writer = new ChannelWriter(shuffle, task.work.shuffles.indexOf(operator.id), operator);
+  const { shuffles, isHashed } = task.work;
+  const channel = shuffles.indexOf(operator.id);
+  if (!isHashed) return sinkOf(task, operator, port, new ChannelWriter(shuffle, channel, operator));
+  const packer = new BucketPacker(shuffle, currentSlotMemory()!, channel, shuffles.length);
+  const sink = sinkOf(task, operator, port, new ChannelWriter(packer, channel, operator));
+  const finish = sink.finish?.bind(sink);
+  sink.finish = () => {
+    // The sinks of channels never wait.
+    void finish?.();
+    packer.finish();
+  };
+  return sink;
+}
+
+function sinkOf(task: FlowTask, operator: Operator, port: number, writer: ChannelWriter): Sink {
   const projecting = (sink: Sink) => projected(shuffleProjection(task.graph, operator), sink);
   switch (operator.kind) {
     case "aggregate":

@@ -33,6 +33,7 @@ import { RecordEncoder } from "./encoding/record-encoder.ts";
 import { Flow } from "./flow.ts";
 import { FlowLoop } from "./flow-loop.ts";
 import type { FlowTask, Push, TakeBatch } from "./flow-task.ts";
+import { HashedRecords } from "./hash-shuffle/hashed-records.ts";
 import { RecordUnits } from "./record-units.ts";
 import { prunedFormat } from "./scan.ts";
 import { type ReducedChannel, ResultsReader } from "./shuffle/results-reader.ts";
@@ -172,6 +173,7 @@ export async function runFlowReduce(
   const flow = new Flow({ task, links: work.reduced, units: loop.units, files });
   const sums = context.task;
   let merged: MergedRuns | undefined;
+  let hashed: HashedRecords | undefined;
   let groups: ShuffleGroups | undefined;
   let reader: ResultsReader | undefined;
   const counters = (): Counters => {
@@ -205,7 +207,9 @@ export async function runFlowReduce(
     }
     merged = mergeRuns(regions, { memoryBytes, directory, fileName, area: memory.forMerge });
     sums.SPILLED_RECORDS += merged.spilledRecords;
-    groups = new ShuffleGroups(merged, progress);
+    hashed = work.isHashed ? new HashedRecords(merged, task) : undefined;
+    const grouped = hashed && { records: hashed, batches: merged.batches && hashed };
+    groups = new ShuffleGroups(grouped ?? merged, progress);
     const { isGuarded } = loop.units;
     reader = new ResultsReader(groups, channels, {
       progress,
@@ -232,6 +236,7 @@ export async function runFlowReduce(
     throw error;
   } finally {
     reader?.close();
+    hashed?.close();
     merged?.close();
     memory.return();
   }

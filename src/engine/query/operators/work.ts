@@ -46,6 +46,8 @@ export interface Work {
    * The operators that get their records through the shuffle. Each has the *channel* of its index.
    */
   readonly shuffles: readonly number[];
+  /** Set if the shuffle hashes its records instead of sorting them (`hash-shuffle/packs.ts`). */
+  readonly isHashed?: boolean;
   /** Those joins among them with a stored side, whose keys are a runtime filter for the other. */
   readonly filtered?: readonly number[];
   /** The links in the reduce tasks. */

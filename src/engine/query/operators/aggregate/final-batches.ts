@@ -3,11 +3,10 @@
  * each measure becomes a column. `final-rows.ts` defines the result.
  */
 
-import { type Column, rowRange } from "../../../../api/batch.ts";
+import { BATCH_ROWS_USUAL, type Column, rowRange } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { LIST_BYTES_MAX } from "../../../../base/limits.ts";
-import { BATCH_RECORDS } from "../../../shuffle/merge/batched-merge.ts";
 import type { Accumulator, ShuffledValues, StateReader } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { Grouping } from "../../physical/operators.ts";
@@ -97,9 +96,9 @@ function mergeAll(
 
 /** The records that belong to one part of each group: its states, or the values of a measure. */
 class GroupParts implements ShuffledValues {
-  readonly records = new Int32Array(BATCH_RECORDS);
+  readonly records = new Int32Array(BATCH_ROWS_USUAL);
   /** For each group, the index of its first in `records`; then that after the last. */
-  readonly starts = new Int32Array(BATCH_RECORDS + 1);
+  readonly starts = new Int32Array(BATCH_ROWS_USUAL + 1);
   readonly bytes = new ByteReader();
   readonly #part: number;
   readonly #isSorted: boolean;

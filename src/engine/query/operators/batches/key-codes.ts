@@ -1,9 +1,11 @@
 /**
  * Finds the groups of rows without writing and hashing each key. If all columns of a key are codes
  * of a dictionary or small whole numbers, they make one small number, and a list has the table's
- * entry for each. Only a number that is not in the list yet is looked up.
+ * entry for each. Only a number that is not in the list yet is looked up. Otherwise, if the input is
+ * clustered by its keys, only the first row of each run of equal keys is.
  */
 
+import { clearBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { code } from "../../../../kernels/generated/codes.ts";
 import type { GroupTable } from "../../../../kernels/group-table.ts";
 import { LIST, RESTS } from "../../../../kernels/row-lists.ts";
@@ -11,7 +13,8 @@ import type { RowBytes, RowPart, RowPlan } from "./row-bytes.ts";
 
 type Kernel = (...numbers: number[]) => number;
 type Functions = Record<
-  "bitsOf" | "addNumbers" | "addIndices" | "findEntries" | "learnEntries" | "readAhead",
+  | ("bitsOf" | "addNumbers" | "addIndices" | "findEntries" | "learnEntries" | "readAhead")
+  | ("markNumbers" | "markIndices" | "listRuns" | "spreadEntries"),
   Kernel
 >;
 
@@ -19,6 +22,8 @@ type Functions = Record<
 const CACHED_BYTES = 128 * 1024;
 /** Writing and looking up keys leaves these lists alone. */
 const [CODES, MISSED_CODES, MISSED_ROWS] = [LIST.groupEnds, LIST.keyEnds, LIST.partitions];
+/** With more runs for each row, so many slices are not searched for runs. */
+const [RUNS_SHARE_MAX, REST_SLICES] = [0.7, 32];
 
 /** What a part of the keys has to be for the list to hold. */
 interface Known {
@@ -37,6 +42,7 @@ export class KeyCodes {
   #clears = -1;
   /** Set once a number was no code. Most later ones would be none either. */
   #isOff = false;
+  #resting = 0;
 
   constructor(table: GroupTable, rows: RowBytes) {
     this.#table = table;
@@ -50,10 +56,30 @@ export class KeyCodes {
    */
   finder(parts: readonly RowPart[], keys: RowPlan): (first: number, count: number) => void {
     if (this.#hasCodes(parts, keys)) return (first, count) => this.#find(keys, first, count);
+    const mayHaveRuns = parts.every((it, index) => it instanceof Uint8Array || keys.columns[index]);
     return (first, count) => {
+      if (mayHaveRuns && this.#resting-- <= 0) return this.#findRuns(parts, keys, first, count);
       keys.write(first, count);
       this.#table.lookUp(count);
     };
+  }
+
+  #findRuns(parts: readonly RowPart[], keys: RowPlan, first: number, count: number): void {
+    const [functions, marks, firstRows] = [this.#functions, CODES, MISSED_ROWS];
+    clearBytes(this.#rows.bytes, marks, marks + 4 * count);
+    this.#rows.words[marks / 4] = 1;
+    for (let index = 0; index < parts.length; index++) {
+      const part = parts[index]!;
+      if (typeof part !== "object" || !("column" in part)) continue;
+      const mark = part.column.kind === "text" ? functions.markIndices : functions.markNumbers;
+      mark(count, first, keys.columns[index]!, marks);
+    }
+    const runs = functions.listRuns(count, first, marks, firstRows);
+    keys.write(firstRows, runs);
+    this.#table.lookUp(runs);
+    this.#table.keys += count - runs;
+    functions.spreadEntries(count, runs, marks, LIST.entries);
+    this.#resting = runs > RUNS_SHARE_MAX * count ? REST_SLICES : 0;
   }
 
   #hasCodes(parts: readonly RowPart[], keys: RowPlan): boolean {
@@ -97,14 +123,14 @@ export class KeyCodes {
   #find(keys: RowPlan, first: number, count: number): void {
     const [table, functions, { bytes }] = [this.#table, this.#functions, this.#rows];
     let all = 1;
-    bytes.fill(0, CODES, CODES + 4 * count);
+    clearBytes(bytes, CODES, CODES + 4 * count);
     for (let index = 0; index < this.#known.length; index++) {
       const { size, source } = this.#known[index]!;
       const add = source === undefined ? functions.addNumbers : functions.addIndices;
       if (size > 1) add(count, first, keys.columns[index]!, all, CODES, RESTS);
       all *= size;
     }
-    if (this.#clears !== table.clears) bytes.fill(0, table.codes, table.codes + 4 * all);
+    if (this.#clears !== table.clears) clearBytes(bytes, table.codes, table.codes + 4 * all);
     this.#clears = table.clears;
     const lists = [count, first, CODES, table.codes, LIST.entries, MISSED_ROWS, MISSED_CODES];
     const misses = functions.findEntries(...lists);

@@ -5,14 +5,19 @@
 import { readInt } from "../../../../api/codec/int.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { GroupedSource } from "../../../shuffle/groups/group.ts";
-import type { BatchedMerge } from "../../../shuffle/merge/batched-merge.ts";
-import type { MergedRuns } from "../../../shuffle/merge/merge-runs.ts";
 import { PLACE_WORDS } from "../../../shuffle/record-batches.ts";
+import type { RecordSource } from "../../../shuffle/record-source.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import { RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
 import type { ChunkReader } from "../vectors/chunks.ts";
 import type { Vector } from "../vectors/vector.ts";
-import { WholeGroups } from "./whole-groups.ts";
+import { type GroupedBatches, WholeGroups } from "./whole-groups.ts";
+
+/** A merge, or the records of a hash shuffle. `batches` are the same records. */
+interface GroupedRecords {
+  readonly records: RecordSource;
+  readonly batches: GroupedBatches | undefined;
+}
 
 export class ShuffleGroups {
   /** The channel of the current group. */
@@ -28,10 +33,10 @@ export class ShuffleGroups {
   readonly #decoders: RecordDecoder[] = [];
   #decoder: RecordDecoder | undefined;
   #shapeRecords = 0;
-  readonly #merge: BatchedMerge | undefined;
+  readonly #merge: GroupedBatches | undefined;
   readonly #whole: WholeGroups | undefined;
 
-  constructor({ records, batches }: MergedRuns, progress: ProgressCells) {
+  constructor({ records, batches }: GroupedRecords, progress: ProgressCells) {
     this.#merge = batches;
     this.#whole = batches && new WholeGroups(batches, this.#decoders);
     this.source = new GroupedSource(records, (bytes, start, end) => start + bytes[end - 1]!);

@@ -3,30 +3,37 @@
  * channel can reduce them all at once. `shuffle-writer.ts` has the layout of a record.
  */
 
+import { BATCH_ROWS_USUAL } from "../../../../api/batch.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
-import { BATCH_RECORDS, type BatchedMerge } from "../../../shuffle/merge/batched-merge.ts";
+import type { BatchedMerge } from "../../../shuffle/merge/batched-merge.ts";
 import { PLACE_WORDS } from "../../../shuffle/record-batches.ts";
 import { type RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
+
+/** Records in the slot's memory, in which those of each group follow each other. */
+export type GroupedBatches = Pick<
+  BatchedMerge,
+  "bytes" | "places" | "records" | "unread" | "skipTo"
+>;
 
 export class WholeGroups {
   count = 0;
   /** For each group, the index of its first record; then that after the last group. */
-  readonly starts: Int32Array = new Int32Array(BATCH_RECORDS + 1);
+  readonly starts: Int32Array = new Int32Array(BATCH_ROWS_USUAL + 1);
   readonly bytes: Buffer;
   /** For each record: where its order within the group begins, and what its channel has written. */
-  readonly orders: Int32Array = new Int32Array(BATCH_RECORDS);
-  readonly values: Int32Array = new Int32Array(BATCH_RECORDS);
+  readonly orders: Int32Array = new Int32Array(BATCH_ROWS_USUAL);
+  readonly values: Int32Array = new Int32Array(BATCH_ROWS_USUAL);
   /** Only `find` sets these: where each record's key and value end, and the size of all values. */
-  readonly keyEnds: Int32Array = new Int32Array(BATCH_RECORDS);
-  readonly valueEnds: Int32Array = new Int32Array(BATCH_RECORDS);
+  readonly keyEnds: Int32Array = new Int32Array(BATCH_ROWS_USUAL);
+  readonly valueEnds: Int32Array = new Int32Array(BATCH_ROWS_USUAL);
   valueBytes = 0;
-  readonly #tasks = new Int32Array(BATCH_RECORDS);
-  readonly #merge: BatchedMerge;
+  readonly #tasks = new Int32Array(BATCH_ROWS_USUAL);
+  readonly #merge: GroupedBatches;
   readonly #decoders: readonly RecordDecoder[];
   readonly #reader: ByteReader;
 
   /** `decoders` has one for each map task. */
-  constructor(merge: BatchedMerge, decoders: readonly RecordDecoder[]) {
+  constructor(merge: GroupedBatches, decoders: readonly RecordDecoder[]) {
     this.#merge = merge;
     this.#decoders = decoders;
     this.bytes = merge.bytes;
@@ -38,11 +45,11 @@ export class WholeGroups {
    * of another channel. The first `headBytes` of a key say the channel.
    */
   find(recordsMax: number, headBytes: number): void {
-    const { starts, bytes } = this;
+    const { starts, bytes, orders, keyEnds, valueEnds } = this;
     const { places } = this.#merge;
     const [first, end] = this.#merge.unread;
     let count = 0;
-    this.valueBytes = 0;
+    let valueBytes = 0;
     let group = places[first]!;
     for (let at = first, record = 0; at < end; at += PLACE_WORDS, record++) {
       const key = places[at]!;
@@ -50,19 +57,20 @@ export class WholeGroups {
       const isSame = record === 0 || places[at + 4] !== 0;
       if (
         !isSame &&
-        !(length === this.orders[record - 1]! - group && areEqual(bytes, key, group, length))
+        !(length === orders[record - 1]! - group && areEqual(bytes, key, group, length))
       ) {
         starts[++count] = record;
         if (!areEqual(bytes, key, group, headBytes)) break;
       }
       if (record - starts[count]! === recordsMax) break;
       group = key;
-      this.keyEnds[record] = places[at + 1]!;
-      this.valueEnds[record] = places[at + 3]!;
-      this.valueBytes += places[at + 3]! - places[at + 2]!;
+      keyEnds[record] = places[at + 1]!;
+      valueEnds[record] = places[at + 3]!;
+      valueBytes += places[at + 3]! - places[at + 2]!;
       this.#note(record, key + length, places[at + 2]!);
     }
     this.count = count;
+    this.valueBytes = valueBytes;
   }
 
   /** Finds the records after the current one that are in its group, as if they were one. */

@@ -75,6 +75,7 @@ export type { TypeName } from "./types/type-names.ts";
 
 // Inputs with columns
 
+export { arrow } from "./formats/arrow/arrow.ts";
 export { csv } from "./formats/csv/csv.ts";
 export type {
   CsvColumn,
@@ -98,6 +99,7 @@ export {
   type ParquetValue,
   parquet,
 } from "./formats/parquet/parquet.ts";
+export { type XlsxOptions, xlsx } from "./formats/xlsx/xlsx.ts";
 
 // Bytes instead of text
 

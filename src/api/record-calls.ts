@@ -26,7 +26,7 @@ const BUILDERS: ReadonlySet<string> = new Set([
     "range",
   ],
   ...["bytesOutput", "csvOutput", "jsonOutput", "ndjsonOutput", "parquetOutput", "sinkOutput"],
-  "textOutput",
+  ...["textOutput", "arrow", "xlsx"],
 ]);
 /** The methods of datasets that call their functions at once, to build more of the dataset. */
 const CALL_BACK: ReadonlySet<string> = new Set(["aggregate", "window", "repeat"]);

@@ -46,7 +46,9 @@ test("sheaf run loads neither gRPC nor src/cluster/rpc nor the code of other com
     expect(sources.some((path) => path.endsWith("src/engine/slot/slot-thread.ts"))).toBe(true);
     expect(sources.filter((path) => /src\/cluster\/rpc\/|@grpc|protobuf/.test(path))).toEqual([]);
     const stores = sources.filter((path) =>
-      /stores\/(?!disk\/)[\w-]+\/|htmlparser2/.test(path.replace(/.*src\//, "")),
+      /stores\/(?!disk\/)[\w-]+\/|htmlparser2|flechette|formats\/(xlsx\/(sheet|work)|arrow\/arrow-)/.test(
+        path.replace(/.*src\//, ""),
+      ),
     );
     expect(stores.filter((path) => !/\/(s3|hdfs)-url\.ts$/.test(path))).toEqual([]);
     expect(loaded).toContain("NativeModule zlib");

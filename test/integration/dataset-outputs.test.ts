@@ -32,7 +32,7 @@ describe("a dataset", () => {
     await run(folder, "-o", "out.csv");
     expect(folder.read("out.csv")).toBe(CSV);
     expect((await run(folder, "-o", "-")).stdout).toBe(CSV);
-    expect(await run(folder, "-o", "out.xlsx")).toMatchObject({
+    expect(await run(folder, "-o", "out.avro")).toMatchObject({
       code: 2,
       stderr: expect.stringContaining("not a supported output format"),
     });

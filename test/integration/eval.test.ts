@@ -162,7 +162,7 @@ describe("sheaf eval infers the types of a table", async () => {
     "codes.csv": "code,n\n7,1\nX,2\n",
     "ended.csv": "id, name;\n1, a;\n2, b;\n",
     "cut.ndjson": '{"n":1}\n{"n\n{"n":2}\n',
-    "a.arrow": "ARROW1\0\0",
+    "a.npy": Buffer.from("\x93NUMPY\x01\0", "latin1"),
   };
 
   test.each([
@@ -192,8 +192,8 @@ describe("sheaf eval infers the types of a table", async () => {
 
   test("and names a format that it cannot read", async () => {
     using folder = new RunFolder(files);
-    const { code, stderr } = await sheaf(folder.path, "eval", "rows", "a.arrow");
-    expect([code, stderr]).toEqual([2, expect.stringContaining("Arrow")]);
+    const { code, stderr } = await sheaf(folder.path, "eval", "rows", "a.npy");
+    expect([code, stderr]).toEqual([2, expect.stringContaining("NumPy")]);
   });
 });
 

@@ -4,8 +4,17 @@ import type { TypeName } from "../../types/type-names.ts";
 import type { CsvStyle } from "../csv-style.ts";
 import type { FieldOf, KeyPart } from "./fields.ts";
 
-/** The formats that a dataset writes. */
-export type WriteFormat = "csv" | "tsv" | "ndjson" | "json" | "parquet" | "text";
+/** The formats that a dataset writes. `"arrow"` is an Arrow IPC file, and `"arrows"` a stream. */
+export type WriteFormat =
+  | "csv"
+  | "tsv"
+  | "ndjson"
+  | "json"
+  | "parquet"
+  | "text"
+  | "xlsx"
+  | "arrow"
+  | "arrows";
 
 /**
  * A type of Parquet. `"int"` and `"bigint"` have 64 bits, `"number"` and `"float"` are doubles,
@@ -28,7 +37,7 @@ export interface WriteOptions<T> extends CsvStyle {
   readonly partitionBy?: readonly FieldOf<T, KeyPart>[];
   /** Replaces only the partitions that get records, and keeps the others. Needs `partitionBy`. */
   readonly replace?: "partitions";
-  /** For Parquet, the types of some columns. The others keep theirs, or follow their values. */
+  /** For Parquet and Arrow, the types of some columns. The others keep theirs, or follow their values. */
   readonly columns?: {
     readonly [Name in T extends KeyPart | Uint8Array
       ? "value"

@@ -13,7 +13,17 @@ import type { AnyDataset } from "./dataset.ts";
 import type { DatasetNode, OutputNode, Written } from "./nodes.ts";
 import type { Output, WriteOptions } from "./write-options.ts";
 
-const FORMATS = ["csv", "tsv", "ndjson", "json", "parquet", "text"] as const;
+const FORMATS = [
+  "csv",
+  "tsv",
+  "ndjson",
+  "json",
+  "parquet",
+  "text",
+  "xlsx",
+  "arrow",
+  "arrows",
+] as const;
 
 /** Checks the argument of `write`. @throws SheafError `JOB_INVALID`. */
 export function writtenOf(given: unknown): Written {
@@ -51,11 +61,15 @@ export function writtenOf(given: unknown): Written {
 function checkFormatOptions(options: WriteOptions<Record<string, string>>): void {
   const { format, columns } = options;
   const isCsv = format === "csv" || format === "tsv";
-  const own: readonly string[] = isCsv ? CSV_STYLE : format === "parquet" ? ["columns"] : ["gzip"];
+  const isTyped = /^(parquet|arrows?)$/.test(format);
+  const other = isTyped ? ["columns"] : format === "xlsx" ? [] : ["gzip"];
+  const own: readonly string[] = isCsv ? CSV_STYLE : other;
   for (const name of ["columns", ...CSV_STYLE] as const) {
     if (options[name] === undefined || own.includes(name)) continue;
     const advice =
-      name === "columns" ? " It declares Parquet column types; select() picks fields." : "";
+      name === "columns"
+        ? " It declares Parquet and Arrow column types; select() picks fields."
+        : "";
     throw jobInvalid(`write() cannot take "${name}" with the format "${format}".${advice}`);
   }
   csvDialect("write()", options);

@@ -3,6 +3,7 @@
 import { Option } from "commander";
 import type { EvalFlags } from "../eval/eval-command.ts";
 import type { CommandDefinition } from "./command.ts";
+import { readOptions } from "./peek.ts";
 import { unlistedRunOptions } from "./run.ts";
 
 export const evaluate: CommandDefinition<EvalFlags> = {
@@ -18,6 +19,7 @@ export const evaluate: CommandDefinition<EvalFlags> = {
   ],
   options: [
     new Option("--print-job", "print the equivalent job file without running it"),
+    ...readOptions(),
     ...unlistedRunOptions(["--input", "--output"]),
   ],
   examples: `

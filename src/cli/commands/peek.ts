@@ -4,6 +4,15 @@ import { Option } from "commander";
 import type { PeekFlags } from "../peek/peek-command.ts";
 import type { CommandDefinition } from "./command.ts";
 
+/** `sheaf eval` has them too. */
+export function readOptions(): Option[] {
+  return [
+    new Option("--sheet <NAME>", "the sheet to read in Excel workbooks"),
+    new Option("--header", "CSV files and sheets have a header (default: detected)"),
+    new Option("--no-header", "they have no header"),
+  ];
+}
+
 export const peek: CommandDefinition<PeekFlags & { readonly stats?: true }> = {
   name: "peek",
   summary: "preview files and print the TypeScript that reads them",
@@ -17,6 +26,7 @@ export const peek: CommandDefinition<PeekFlags & { readonly stats?: true }> = {
   options: [
     new Option("-n, --records <N>", "how many records to show, up to 100 (default: 3)"),
     new Option("--stats", "read all records, and summarize each column").conflicts("records"),
+    ...readOptions(),
   ],
   examples: `
 Examples:
@@ -32,7 +42,7 @@ Exit codes: 0 done; 2 usage error, or no matching file.
   async run(files, flags, dependencies) {
     if (flags.stats && files.length > 0) {
       const { statsCommand } = await import("../eval/column-stats.ts");
-      return await statsCommand(files, dependencies);
+      return await statsCommand(files, flags, dependencies);
     }
     const { peekCommand } = await import("../peek/peek-command.ts");
     return await peekCommand(files, flags, dependencies);

@@ -2,6 +2,7 @@
 
 import { usage } from "../../base/error.ts";
 import type { Dependencies } from "../dependencies.ts";
+import { givenOptions, type ReadFlags } from "../peek/peeked-file.ts";
 import { withStandardInput } from "../run/standard-input.ts";
 import { evalCommand } from "./eval-command.ts";
 import { evalInput } from "./eval-input.ts";
@@ -12,6 +13,7 @@ const STATS = ["missing", "distinct", "min", "max", "mean"] as const;
 
 export async function statsCommand(
   paths: readonly string[],
+  given: ReadFlags,
   dependencies: Dependencies,
 ): Promise<number> {
   if (paths.includes("-")) {
@@ -19,11 +21,12 @@ export async function statsCommand(
     return await withStandardInput(copying, dependencies, ({ url }) =>
       statsCommand(
         paths.map((path) => (path === "-" ? url : path)),
+        given,
         dependencies,
       ),
     );
   }
-  const { record, declared, question } = await evalInput(paths, dependencies.cwd, false);
+  const { record, declared, question } = await evalInput(paths, dependencies.cwd, false, given);
   const names = record && "fields" in record ? [...record.fields.keys()] : [];
   if (names.length === 0)
     throw usage(question ?? "--stats needs a table with columns, such as CSV, JSON or Parquet.");
@@ -31,7 +34,12 @@ export async function statsCommand(
   const parts: string[] = [];
   while (names.length > 0) parts.push(summaryOf(names.splice(0, COLUMNS_PER_AGGREGATE), types));
   const expression = parts.length === 1 ? parts[0] : `${parts.shift()}.concat(${parts})`;
-  return await evalCommand(expression, paths, { quiet: true, records: true }, dependencies);
+  return await evalCommand(
+    expression,
+    paths,
+    { ...givenOptions("xlsx", given).options, quiet: true, records: true },
+    dependencies,
+  );
 }
 
 function summaryOf(names: readonly string[], types: ReadonlyMap<string, string>): string {

@@ -19,13 +19,17 @@ import { EXIT_DONE } from "../exit-code.ts";
 import { readNamedInputs, type TypedRunFlags, toRunFlags } from "../flags/run-flags.ts";
 import { readSparkCall } from "../flags/spark-flags.ts";
 import { ROWS_TRIED } from "../peek/column-kinds.ts";
+import type { ReadFlags } from "../peek/peeked-file.ts";
 import { runCommand } from "../run/run-command.ts";
 import { codeWarning } from "./code-columns.ts";
 import { type EvalInput, evalInput, mendGuess, retyped } from "./eval-input.ts";
 import { type UnknownNames, unknownNames } from "./expression-names.ts";
 import { isPlain } from "./plain-expression.ts";
 
-export type EvalFlags = TypedRunFlags & { readonly printJob?: true; readonly workDir?: string };
+export type EvalFlags = TypedRunFlags & {
+  readonly printJob?: true;
+  readonly workDir?: string;
+} & ReadFlags;
 
 const ROWS = "rows";
 const JOB_NAME = "eval.ts";
@@ -48,8 +52,9 @@ export async function evalCommand(
     const readable = (path: string) => (path === "-" ? copy! : path);
     const inputs = new Map<string, EvalInput>();
     for (const [name, paths] of given) {
-      inputs.set(name, await evalInput(paths.map(readable), dependencies.cwd, isFinal));
+      inputs.set(name, await evalInput(paths.map(readable), dependencies.cwd, isFinal, flags));
     }
+    for (const { format } of inputs.values()) if (inputs.has(format)) throw nameTaken(format);
     const unknown = checkedNames(syntax, inputs);
     const imports = importsOf(unknown, expression, [...given.keys()]);
     const text = () => jobText(expression, inputs, given, imports);
@@ -130,11 +135,15 @@ function pathsByName(operands: readonly string[], flags: EvalFlags, words: reado
   const given = new Map<string, string[]>(unnamed.length > 0 ? [[ROWS, [...unnamed]]] : []);
   for (const [name, path] of namedOf(readNamedInputs(flags.input ?? []))) {
     if (!/^\p{L}[\p{L}\p{N}_]*$/u.test(name) || TAKEN.test(name)) {
-      throw usage(`The input ${show(name)} cannot be a variable of the expression. Rename it.`);
+      throw nameTaken(name);
     }
     given.set(name, [...(given.get(name) ?? []), path]);
   }
   return given;
+}
+
+function nameTaken(name: string): Error {
+  return usage(`The input ${show(name)} cannot be a variable of the expression. Rename it.`);
 }
 
 /** The names that the job file itself may need. */
@@ -220,11 +229,19 @@ function fieldDoubts({ fields }: UnknownNames): Doubt[] {
 }
 
 function questionsOf(inputs: ReadonlyMap<string, EvalInput>): Doubt[] {
-  const way = "Format options need a job file, which --print-job writes.";
+  const way = (question: string) =>
+    question.includes("xlsx({ sheet:")
+      ? "Here, use --sheet NAME."
+      : /Say which: \w+\(\{ header: true/.test(question)
+        ? "Here, use --header or --no-header."
+        : "Format options need a job file, which --print-job writes.";
   return [...inputs.values()].flatMap(({ question, format }) =>
     question === undefined
       ? []
-      : { message: format === "files" ? question : `${question} ${way}`, isRefused: true },
+      : {
+          message: format === "files" ? question : `${question} ${way(question)}`,
+          isRefused: true,
+        },
   );
 }
 

@@ -2,7 +2,8 @@
 
 import { usage } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
-import { isCode, isEmptyWord } from "../../formats/csv/cells/cell-values.ts";
+import { isCode, isEmptyWord, isNumberOrDate } from "../../formats/csv/cells/cell-values.ts";
+import { amountIn } from "../../formats/csv/cells/currencies.ts";
 import { columnIndexes } from "../../formats/rows/columns.ts";
 import { partitionTexts } from "../../formats/rows/partition-values.ts";
 import { type DataType, isScalar } from "../../types/data-type.ts";
@@ -11,7 +12,12 @@ import { columnsCall, isAmbiguous, ROWS_TRIED } from "../peek/column-kinds.ts";
 import { withLaterColumns } from "../peek/later-columns.ts";
 import { partitionColumns } from "../peek/partition-columns.ts";
 import { filesToPeek, peekFile } from "../peek/peek-file.ts";
-import { type PeekedColumn, suggestedKind } from "../peek/peeked-file.ts";
+import {
+  givenOptions,
+  type PeekedColumn,
+  type ReadFlags,
+  suggestedKind,
+} from "../peek/peeked-file.ts";
 import type { RecordShape, Shape } from "./shapes.ts";
 import { cellShape } from "./value-mistakes.ts";
 
@@ -49,12 +55,17 @@ export async function evalInput(
   paths: readonly string[],
   cwd: string,
   isFinal: boolean,
+  given: ReadFlags = {},
 ): Promise<EvalInput> {
   const files = await filesToPeek(paths, cwd);
   if (files[0] === undefined) {
     throw usage(`Cannot tell the format of ${paths.join(", ")}: there are only empty files.`);
   }
-  const { name, format, call, columns, records, question } = await peekFile(files[0], files);
+  const { name, format, call, columns, records, question } = await peekFile(files[0], {
+    table: files,
+    given,
+  });
+  const options = givenOptions(format, given).text;
   const isWhole = files.length === 1 && name === files[0].name && records.length < ROWS_TRIED;
   if (format === "ndjson") {
     const record = shapeOf(records, isWhole ? undefined : name);
@@ -73,14 +84,25 @@ export async function evalInput(
     const notes = [`${name} is neither a table nor a text file, so each file is one row.`];
     return { format, call, question, record: undefined, notes: call === "files()" ? [] : notes };
   }
-  if (format === "parquet") return { format, question, ...declaring(columns!, declareParquet) };
+  if (format === "parquet" || format === "arrow")
+    return { format, question, ...declaring(columns!, (all) => declareTyped(format, all)) };
+  if (format === "xlsx" && columns !== undefined) {
+    const all = columns.map((it) => (isWhole ? it : { ...it, kind: it.kind.replace(/\??$/, "?") }));
+    const declare: Declare = (each) => ({
+      call: columnsCall(format, each, options),
+      record: recordOf(each),
+    });
+    const guessedFiles = isWhole ? undefined : files.map(({ path }) => path);
+    const notesOnUse = columns.flatMap((it) => textNote(it, records as Record<string, unknown>[]));
+    return { format, question, guessedFiles, notesOnUse, ...declaring(all, declare) };
+  }
   if (format === "text") return { format, call, question, record: { kind: "line" } };
   if (columns === undefined || columns.length === 0 || !call.includes("columns:")) {
     return { format, call, question, record: undefined };
   }
   // A file without a header has numbers as names, which its call replaces.
   const suggested = columns.map((it) => ({ ...it, kind: suggestedKind(it) }));
-  const hasHeader = call === columnsCall(format, suggested);
+  const hasHeader = call === columnsCall(format, suggested, options);
   const isGuess = !isWhole;
   const rows = records as Record<string, string>[];
   // The names of folders give columns too, and those of all files are known already.
@@ -105,7 +127,10 @@ export async function evalInput(
     ...{ format, question, notes },
     notesOnUse: columns.flatMap((column) => strayNote(column, rows)),
     guessedFiles: isGuess ? files.map(({ path }) => path) : undefined,
-    ...declaring(widened, (each) => ({ call: csvCall(each, isGuess), record: recordOf(each) })),
+    ...declaring(widened, (each) => ({
+      call: csvCall(each, isGuess, options),
+      record: recordOf(each),
+    })),
   };
 }
 
@@ -122,12 +147,12 @@ export function retyped(input: EvalInput, kinds: ReadonlyMap<PeekedColumn, strin
   return { ...input, ...declaring(columns, input.declared.declare) };
 }
 
-function declareParquet(columns: readonly PeekedColumn[]): ReturnType<Declare> {
+function declareTyped(format: string, columns: readonly PeekedColumn[]): ReturnType<Declare> {
   const sure = columns.filter(({ isUnsure }) => !isUnsure);
   // With `others`, the columns keep the file's order, also those whose names are integers.
   const hasOthers = sure.length < columns.length || columns.some(({ name }) => /^\d+$/.test(name));
   const call =
-    sure.length === 0 ? "parquet()" : columnsCall("parquet", sure, hasOthers ? "others: true" : "");
+    sure.length === 0 ? `${format}()` : columnsCall(format, sure, hasOthers ? "others: true" : "");
   return { call, record: columns.length === 0 ? undefined : recordOf(columns) };
 }
 
@@ -147,12 +172,12 @@ function nestedShape(type: DataType): Shape {
 }
 
 /** A later code such as 01067 must contradict a column of numbers, as any other text does. */
-function csvCall(columns: readonly PeekedColumn[], isGuess: boolean): string {
+function csvCall(columns: readonly PeekedColumn[], isGuess: boolean, given: string): string {
   const arePlain = columns.every(
     ({ name, kind }) => kind.startsWith("string") && !/^\d+$/.test(name),
   );
   const options = isGuess ? "leadingZeros: false, keepText: true" : "keepText: true";
-  return columnsCall("csv", columns, arePlain ? "" : options);
+  return columnsCall("csv", columns, [given, arePlain ? "" : options].filter(Boolean).join(", "));
 }
 
 /** Says why a column that has mostly numbers is read as text, and so sorts as text. */
@@ -164,6 +189,16 @@ function strayNote({ name, kind }: PeekedColumn, rows: readonly Record<string, s
   if (strays.length === 0 || strays.length > cells.length / 2) return [];
   const note = `The column ${show(name)} is read as text, because ${show(strays[0])} is not a number.`;
   return [[name, note] as const];
+}
+
+/** Says why a column of a workbook that seems to hold numbers or dates is read as text. */
+function textNote(column: PeekedColumn, rows: readonly Record<string, unknown>[]) {
+  const cells = rows.flatMap((row) => row[column.name] ?? []);
+  const isValue = (cell: string) => isNumberOrDate(amountIn(cell)?.number ?? cell);
+  const areValues = cells.length > 0 && cells.map(String).every(isValue);
+  if (!areValues || !column.kind.startsWith("string")) return [];
+  const note = `The column ${show(column.name)} is read as text, because the workbook stores it so.`;
+  return [[column.name, note] as const];
 }
 
 /** Says why a column that has only numbers is read as text. */
@@ -184,7 +219,8 @@ export function mendGuess(input: EvalInput, failure: string) {
   if (column === undefined || column.kind === "string?") return undefined;
   if (!paths.includes(path) || isAmbiguous({ message: rest })) return undefined;
   const isFraction = column.kind.startsWith("int") && rest.includes("not an integer");
-  const kind = isFraction ? "number" : "string";
+  const hasTime = column.kind.startsWith("day") && rest.includes("midnight");
+  const kind = isFraction ? "number" : hasTime ? "date" : "string";
   const wider = columns.map((each) =>
     each === column ? { ...each, kind: `${kind}?`, possibleCode: undefined } : each,
   );

@@ -22,6 +22,7 @@ import {
 import {
   type Findings,
   firstRecords,
+  givenOptions,
   type PeekedColumn,
   type PeekedFile,
   type PeekFormat,
@@ -32,6 +33,8 @@ import {
 /** The first one that accepts a file is used. The last one accepts any file. */
 export const FORMATS: readonly PeekFormat[] = [
   peekParquet,
+  peekArrow,
+  peekWorkbook,
   peekWarc,
   peekJson,
   peekPage,
@@ -52,6 +55,26 @@ async function peekParquet(peeked: PeekedFile): Promise<Findings | undefined> {
   const { parquetColumns } = await import("./parquet-columns.ts");
   const columns = await parquetColumns(peeked, table ?? [file]);
   return { format: "parquet", facts: [], columns, records, call: columnsCall("parquet", columns) };
+}
+
+async function peekArrow(peeked: PeekedFile): Promise<Findings | undefined> {
+  // A stream begins with the size of its schema, which is a multiple of 8.
+  const isArrow = /^(4152524f57310000|ffffffff.[08]....00)/.test(peeked.head.toString("hex", 0, 8));
+  return isArrow ? await (await import("./arrow-columns.ts")).arrowFindings(peeked) : undefined;
+}
+
+/** Whether a file is a workbook, or is named like one. `xlsx()` says why it cannot read some. */
+export function isWorkbook(name: string, head: Buffer): boolean {
+  if (!/^(504b0304|d0cf11e0)/.test(head.toString("hex", 0, 4))) return false;
+  return (
+    /\.(xls[xmb]?|xlt[xm]|ods)$/i.test(name) ||
+    /^PK.*\0xl\/(work|_rels)/s.test(head.toString("latin1"))
+  );
+}
+
+async function peekWorkbook(peeked: PeekedFile): Promise<Findings | undefined> {
+  if (!isWorkbook(peeked.name, peeked.head)) return undefined;
+  return await (await import("./sheet-columns.ts")).workbookFindings(peeked);
 }
 
 async function peekWarc(peeked: PeekedFile): Promise<Findings | undefined> {
@@ -119,7 +142,8 @@ async function peekPage(peeked: PeekedFile): Promise<Findings | undefined> {
 }
 
 async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
-  const format = csv();
+  const { options, text: option } = givenOptions("csv", peeked.given);
+  const format = csv(options);
   const { file, name, head } = peeked;
   let description: string;
   try {
@@ -150,7 +174,7 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
     const columns = wanted.map(({ name, kind }) => {
       return [name, { column: hasNames ? name : Number(name), type: kind as "string" }] as const;
     });
-    return csv({ columns: Object.fromEntries(columns) });
+    return csv({ ...options, columns: Object.fromEntries(columns) });
   };
   const cellsOf = (name: string) =>
     (records as Record<string, string>[]).map((row) => row[name] ?? "");
@@ -175,7 +199,14 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
     name: hasNames ? it.name : `column${it.name}`,
     kind: suggestedKind(it),
   }));
-  return { format: "csv", facts, columns, records, call: columnsCall("csv", named), question };
+  return {
+    format: "csv",
+    facts,
+    columns,
+    records,
+    call: columnsCall("csv", named, option),
+    question,
+  };
 }
 
 function isTableName(name: string): boolean {
@@ -202,7 +233,6 @@ async function peekText(peeked: PeekedFile): Promise<Findings | undefined> {
 /** These beginnings tell a format only in a file that is known not to be text. */
 const BINARY_TABLES = [
   [/^ORC/, "an ORC file"],
-  [/^\xff{4}/, "an Arrow stream"],
   [/^.{8}DUCK/s, "a DuckDB database"],
 ] as const;
 

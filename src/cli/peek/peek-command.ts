@@ -18,10 +18,10 @@ import { tableLines, writeLines } from "../display/table.ts";
 import { EXIT_DONE } from "../exit-code.ts";
 import { readCount } from "../flags/flag-values.ts";
 import { filesToPeek, peekFile } from "./peek-file.ts";
-import type { Findings } from "./peeked-file.ts";
+import type { Findings, ReadFlags } from "./peeked-file.ts";
 import { suggestedKind } from "./peeked-file.ts";
 
-export interface PeekFlags {
+export interface PeekFlags extends ReadFlags {
   readonly records?: string;
 }
 
@@ -39,17 +39,23 @@ export async function peekCommand(
   dependencies: Dependencies,
 ): Promise<number> {
   const count = readCount("--records", flags.records, 0, 100) ?? RECORDS_DEFAULT;
+  const shown = { count, given: flags };
   if (patterns.length === 0) throw usage("Name a file to look at: sheaf peek FILE...");
-  if (!patterns.includes("-")) return await showFiles(patterns, count, dependencies);
+  if (!patterns.includes("-")) return await showFiles(patterns, shown, dependencies);
   const { withStandardInput } = await import("../run/standard-input.ts");
   const copying = {
     onWait: () => dependencies.stderr.write("Reading standard input, to its end.\n"),
     example: "unzip -p FILE | sheaf peek -",
   };
-  return await withStandardInput(copying, dependencies, async ({ url, shown }) => {
-    const inputs = patterns.map((pattern) => (pattern === "-" ? url : pattern));
-    return await showFiles(inputs, count, dependencies, { url, shown });
+  return await withStandardInput(copying, dependencies, async (copy) => {
+    const inputs = patterns.map((pattern) => (pattern === "-" ? copy.url : pattern));
+    return await showFiles(inputs, shown, dependencies, copy);
   });
+}
+
+interface Shown {
+  readonly count: number;
+  readonly given: ReadFlags;
 }
 
 /** The temporary copy of standard input. `shown` replaces its path in a message. */
@@ -60,7 +66,7 @@ interface InputCopy {
 
 async function showFiles(
   patterns: readonly string[],
-  count: number,
+  shown: Shown,
   { cwd, stdout, env }: Dependencies,
   copy?: InputCopy,
 ): Promise<number> {
@@ -70,7 +76,7 @@ async function showFiles(
     // What was typed may also choose among the files of an archive.
     const isOnly = patterns.length === 1 && files.length === 1 && copy === undefined;
     const path = isOnly ? patterns[0] : pathOf(file, cwd, copy);
-    const { lines, text, findings } = await shownFile(file, count, path);
+    const { lines, text, findings } = await shownFile(file, shown, path);
     found.push(findings);
     writeLines(stdout, env, index === 0 ? lines : [[], ...lines]);
     stdout.write(copy?.shown(text) ?? text);
@@ -83,14 +89,14 @@ async function showFiles(
       [],
       [span(`all ${counted(files.length, "file")} as one table`, "strong")],
     ]);
-    stdout.write(indented(await tableProgram(patterns[0]!, cwd).catch(messageOf)));
+    stdout.write(indented(await tableProgram(patterns[0]!, cwd, shown.given).catch(messageOf)));
   }
   return EXIT_DONE;
 }
 
 /** Whether the files have one format with declared columns, and share most of these. */
 function areOneTable([first, ...others]: readonly (Findings | undefined)[]): boolean {
-  if (first?.columns === undefined || !/^(csv|parquet)$/.test(first.format)) return false;
+  if (first?.columns === undefined || !/^(csv|parquet|arrow)$/.test(first.format)) return false;
   const names = new Set(first.columns.map(({ name }) => name));
   return others.every((it) => {
     const shared = it?.columns?.filter(({ name }) => names.has(name)) ?? [];
@@ -99,9 +105,9 @@ function areOneTable([first, ...others]: readonly (Findings | undefined)[]): boo
 }
 
 /** Reads all files as `sheaf eval` does. */
-async function tableProgram(path: string, cwd: string): Promise<string> {
+async function tableProgram(path: string, cwd: string, given: ReadFlags): Promise<string> {
   const { evalInput } = await import("../eval/eval-input.ts");
-  return programOf(await evalInput([path], cwd, false), path);
+  return programOf(await evalInput([path], cwd, false, given), path);
 }
 
 function programOf(
@@ -129,11 +135,15 @@ interface ShownFile {
   readonly findings?: Findings;
 }
 
-async function shownFile(file: InputFile, count: number, path?: string): Promise<ShownFile> {
+async function shownFile(
+  file: InputFile,
+  { count, given }: Shown,
+  path?: string,
+): Promise<ShownFile> {
   const title = [span(spellOneLine(file.name), "strong"), span(`  ${sizeInWords(file.sizeBytes)}`)];
   let findings: Findings & { readonly name: string };
   try {
-    findings = await peekFile(file);
+    findings = await peekFile(file, { given });
   } catch (error) {
     return { lines: [title], text: indented(messageOf(error)) };
   }

@@ -7,7 +7,7 @@ import { findInputFiles } from "../../files/find/find-input-files.ts";
 import { withFingerprints } from "../../files/read/fingerprint.ts";
 import { openHead } from "../../files/read/open-head.ts";
 import { findCurrentFiles } from "../../formats/tables/current-files.ts";
-import { FORMATS, isParquet } from "./formats.ts";
+import { FORMATS, isParquet, isWorkbook } from "./formats.ts";
 import type { Findings, PeekedFile } from "./peeked-file.ts";
 
 /** The files that the patterns name, without the empty ones. */
@@ -24,9 +24,9 @@ export async function filesToPeek(patterns: readonly string[], cwd: string): Pro
 /** `name` is that of the file or, for an archive, of its first file. */
 export async function peekFile(
   file: InputFile,
-  table?: readonly InputFile[],
+  { table, given }: Pick<PeekedFile, "table" | "given"> = {},
 ): Promise<Findings & { readonly name: string }> {
-  const peeked = { ...(await open(file)), table };
+  const peeked = { ...(await open(file)), table, given };
   for (const peek of FORMATS) {
     const findings = await peek(peeked);
     if (findings !== undefined) return { ...findings, name: peeked.name };
@@ -34,14 +34,14 @@ export async function peekFile(
   throw new Error("The last format takes any file.");
 }
 
-/** A Parquet file is read as it is stored, although its content may look like a broken archive. */
+/** Parquet files and workbooks are read as they are stored, although they are no text. */
 async function open(file: InputFile): Promise<PeekedFile> {
   try {
     const { file: found, head } = await openHead(file);
     return { file, name: found.name, head };
   } catch (error) {
     const head = await storedHead(file);
-    if (isParquet(head)) return { file, name: file.name, head };
+    if (isParquet(head) || isWorkbook(file.name, head)) return { file, name: file.name, head };
     throw error;
   }
 }

@@ -18,6 +18,23 @@ export interface PeekedFile {
   readonly head: Buffer;
   /** Set if it stands for a table: all files, of which it is the first. No records are shown. */
   readonly table?: readonly InputFile[] | undefined;
+  readonly given?: ReadFlags | undefined;
+}
+
+/** The flags that answer what a file leaves open. */
+export interface ReadFlags {
+  readonly sheet?: string;
+  readonly header?: boolean;
+}
+
+/** The options of a format that the flags give, and their TypeScript. */
+export function givenOptions(format: string, { sheet, header }: ReadFlags = {}) {
+  const options = {
+    ...(sheet !== undefined && format === "xlsx" && { sheet }),
+    ...(header !== undefined && { header }),
+  };
+  const texts = Object.entries(options).map(([name, it]) => `${name}: ${JSON.stringify(it)}`);
+  return { options, text: texts.join(", ") };
 }
 
 /** The result of inspecting a file. */

@@ -70,14 +70,15 @@ function documentOf(paths: ReadonlySet<string>): Pick<Unreadable, "format" | "ad
   const isOpenDocument = paths.has("mimetype") && paths.has("content.xml");
   if (!paths.has("[Content_Types].xml") && !isOpenDocument) return undefined;
   if (!paths.has("xl/workbook.xml") && !paths.has("xl/workbook.bin")) {
-    return { format: "a document of an office program", advice: "Save it as text or CSV first" };
+    const advice = "Save it as text or CSV first, or a spreadsheet as .xlsx";
+    return { format: "a document of an office program", advice };
   }
-  const advice =
-    'Save its sheets as CSV first, or read it with files({ as: "bytes" }) and a package for workbooks';
-  return { format: "an Excel workbook", advice };
+  if (paths.has("xl/workbook.bin"))
+    return { format: "a binary Excel workbook (.xlsb)", advice: "Save it as .xlsx first" };
+  return { format: "an Excel workbook", advice: "Read it with xlsx()" };
 }
 
-function openEntry(file: InputFile, entry: ZipEntry, open: OpenRange): ByteSource {
+export function openEntry(file: InputFile, entry: ZipEntry, open: OpenRange): ByteSource {
   if (entry.isEncrypted) throw memberRefused(file, "it is encrypted");
   const compression = METHODS[entry.method];
   if (compression === undefined) {

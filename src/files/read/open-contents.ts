@@ -152,7 +152,7 @@ type Format = Pick<Unreadable, "format" | "advice">;
 
 function innerZip({ path }: InputFile): Format {
   return /\.xls[bmx]$/i.test(path)
-    ? { format: "an Excel workbook", advice: "Save its sheets as CSV first" }
+    ? { format: "an Excel workbook", advice: "Unpack it first, and read it with xlsx()" }
     : { format: "a zip archive within another file", advice: "Unpack what holds it first" };
 }
 

@@ -29,8 +29,8 @@ const FORMATS: readonly (readonly [magic: string, format: string, advice: string
   // A text could begin with "PAR1" or "Obj", so these two include the byte that follows.
   ["5041523115", "a Parquet file", `Read it with parquet() or, for sheaf stream, ${AS_CSV}`],
   ["4f626a01", "an Avro file", "Convert it to NDJSON first"],
-  ["4152524f57310000", "an Arrow (Feather) file", AS_PARQUET],
-  ["4645413100000000", "a Feather file", AS_PARQUET],
+  ["4152524f57310000", "an Arrow (Feather) file", "Read it with arrow()"],
+  ["4645413100000000", "a file of Feather version 1", AS_PARQUET],
   ["894844460d0a1a0a", "an HDF5 file", AS_PARQUET],
   ["934e554d5059", "a NumPy array", AS_PARQUET],
   ["53514c69746520666f726d6174203300", "an SQLite database", "Read it with source(), or export it"],

@@ -8,6 +8,7 @@ import * as arrow from "@uwdata/flechette";
 import type { DataType, Field } from "../../types/data-type.ts";
 import { leafOf } from "./parquet-types.ts";
 
+export const EXTENSION = "ARROW:extension:name";
 const UNITS = { ms: 1, us: 2, ns: 3 } as const;
 
 /** Adds their entries to the columns of a file, where these say more than the types. */
@@ -26,18 +27,22 @@ export function withArrowTypes(columns: readonly Field[], encoded: string): read
   });
 }
 
-export function encodeArrowSchema(columns: readonly Field[]): string {
+export function arrowFields(columns: readonly Field[]): arrow.Field[] {
   let dictionaries = 0;
   const revive = (key: string, value: [string, string][]) => {
     if (key === "id") return dictionaries++;
     return key === "metadata" ? new Map(value) : value;
   };
-  const fields = columns.map(
+  return columns.map(
     (column): arrow.Field => ({
       ...fieldOf(column),
       ...JSON.parse(column.type.arrow ?? "{}", revive),
     }),
   );
+}
+
+export function encodeArrowSchema(columns: readonly Field[]): string {
+  const fields = arrowFields(columns);
   const stream = arrow.tableToIPC(new arrow.Table({ fields }, []), { format: "stream" })!;
   // The last 8 bytes mark the end of a stream.
   return Buffer.from(stream.subarray(0, -8)).toString("base64");
@@ -51,7 +56,9 @@ function jsonOf({ type, metadata }: arrow.Field): string {
 }
 
 function fieldOf({ name, type }: Field): arrow.Field {
-  return arrow.field(name, arrowTypeOf(type), !type.isRequired);
+  const isExtension = type.kind === "uuid" || type.kind === "json";
+  const metadata = isExtension ? new Map([[EXTENSION, `arrow.${type.kind}`]]) : null;
+  return arrow.field(name, arrowTypeOf(type), !type.isRequired, metadata as Map<string, string>);
 }
 
 /** The type that Arrow's readers derive from the Parquet schema. */

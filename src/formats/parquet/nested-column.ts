@@ -138,7 +138,7 @@ export class NestedColumn implements GroupColumn {
 type Pair = readonly [key: unknown, value: unknown];
 
 /** An object; a Map if a key has no text that tells it from the others, as a structure has none. */
-function mapOf(pairs: readonly Pair[]): unknown {
+export function mapOf(pairs: readonly Pair[]): unknown {
   const named = pairs.map(([key, value]): Pair => [nameOf(key), value]);
   const haveNames = named.every(([name]) => typeof name === "string");
   return haveNames ? Object.fromEntries(named) : new Map(pairs);

@@ -20,6 +20,15 @@ import type { Selection, WantedField } from "./selection.ts";
 import type { Convert } from "./values/unfit-value.ts";
 import { conversionTo, unmarkedType } from "./values/value-types.ts";
 
+/** The columns of a Parquet file, or of an Arrow file that presents its own as such. */
+export type FileColumns = Pick<
+  ParquetFile,
+  "columns" | "schema" | "hasNoValues" | "usualConversion"
+> & {
+  /** Undefined if the metadata does not tell. */
+  readonly rows?: number;
+};
+
 /** The next file mostly has the same columns, and so the same fields in them. */
 let last: { columns: object; wanted: object; names: string[]; named: ParquetField[] } | undefined;
 
@@ -30,7 +39,7 @@ let last: { columns: object; wanted: object; names: string[]; named: ParquetFiel
  */
 export async function fieldsOf(
   file: InputFile,
-  parquet: ParquetFile,
+  parquet: FileColumns,
   selection: Selection,
 ): Promise<ParquetField[]> {
   const { wanted, hasOthers } = selection;
@@ -86,7 +95,7 @@ function withTimes(field: ParquetField, { fine, timeZone }: Selection): ParquetF
 
 async function withOthers(
   file: InputFile,
-  parquet: ParquetFile,
+  parquet: FileColumns,
   named: readonly ParquetField[],
 ): Promise<ParquetField[]> {
   const fields = new Map<string, ParquetField>();
@@ -112,7 +121,7 @@ async function withOthers(
 
 function fieldOf(
   file: InputFile,
-  parquet: ParquetFile,
+  parquet: FileColumns,
   field: WantedField,
   wanted: readonly WantedField[],
   names: readonly string[],

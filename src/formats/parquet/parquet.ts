@@ -1,7 +1,6 @@
 /** `parquet()`: the rows of Parquet files. */
 
 import { checkArity } from "../../api/arity.ts";
-import { checkNames, flag, timeZoneOption } from "../../api/format-options.ts";
 import type { InputFile, InputFormat, Position } from "../../api/input.ts";
 import { counted } from "../../base/wording/numbers.ts";
 import { excerptOf } from "../../files/encodings/decode-text.ts";
@@ -12,7 +11,7 @@ import { typesOf } from "../rows/columns.ts";
 import { certainValue } from "../rows/partition-values.ts";
 import type { ParquetField } from "./parquet-file.ts";
 import { ParquetReader } from "./parquet-reader.ts";
-import { type Selection, wantedField } from "./selection.ts";
+import { type Selection, selectionOf } from "./selection.ts";
 
 /**
  * The type of a column. With a question mark it may have no value in some rows, and is `undefined`
@@ -105,13 +104,7 @@ export function parquet(
   } = {},
 ): InputFormat<Position, unknown> {
   checkArity("parquet()", arguments, 1);
-  checkNames("parquet()", options, ["columns", "others", "timeZone"]);
-  const { columns, others, timeZone } = options;
-  return parquetFormat({
-    wanted: Object.entries(columns ?? {}).map(([name, given]) => wantedField(name, given)),
-    hasOthers: flag("parquet()", "others", others) === true || !columns,
-    timeZone: timeZoneOption("parquet()", timeZone),
-  });
+  return parquetFormat(selectionOf("parquet()", options));
 }
 
 function parquetFormat(selection: Selection): InputFormat<Position, unknown> {

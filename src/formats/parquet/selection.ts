@@ -1,5 +1,6 @@
-/** The columns that a job selects with the options of `parquet()`. */
+/** The columns that a job selects with the options of `parquet()` and `arrow()`. */
 
+import { checkNames, flag, timeZoneOption } from "../../api/format-options.ts";
 import type { ScanFilter } from "../../api/scan.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
@@ -34,8 +35,25 @@ export interface Selection {
 
 export const ALL_COLUMNS: Selection = { wanted: [], hasOthers: true };
 
-/** Checks the type that a job gives to a column. */
-export function wantedField(name: string, given: unknown): WantedField {
+/** Checks the options. */
+export function selectionOf(
+  call: string,
+  options: {
+    readonly columns?: object | undefined;
+    readonly others?: boolean;
+    readonly timeZone?: string;
+  },
+): Selection {
+  checkNames(call, options, ["columns", "others", "timeZone"]);
+  const { columns, others, timeZone } = options;
+  return {
+    wanted: Object.entries(columns ?? {}).map(([name, given]) => wantedField(call, name, given)),
+    hasOthers: flag(call, "others", others) || !columns,
+    timeZone: timeZoneOption(call, timeZone),
+  };
+}
+
+function wantedField(call: string, name: string, given: unknown): WantedField {
   const isObject = typeof given === "object" && given !== null;
   const { column = name, type } = isObject
     ? (given as { readonly column?: string; readonly type?: unknown })
@@ -43,7 +61,7 @@ export function wantedField(name: string, given: unknown): WantedField {
   const parsed = parseColumnType(type);
   if (parsed !== undefined) return { name, column, ...parsed };
   throw jobInvalid(
-    `parquet() cannot read the column "${name}" as ${show(type)}. ` +
+    `${call} cannot read the column "${name}" as ${show(type)}. ` +
       columnTypeAdvice(type, "values may be missing"),
   );
 }

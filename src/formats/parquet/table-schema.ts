@@ -20,7 +20,7 @@ import { type TypeName, typeName, typeNamed } from "../../types/type-names.ts";
 import { unify } from "../../types/unify.ts";
 import { columnIndexes, declaredType } from "../rows/columns.ts";
 import { GEO, withGeoEntries } from "./geo-metadata.ts";
-import { fieldsOf, selectedFields } from "./parquet-fields.ts";
+import { type FileColumns, fieldsOf, selectedFields } from "./parquet-fields.ts";
 import { type ParquetField, ParquetFile } from "./parquet-file.ts";
 import { ARROW_SCHEMA, type FileSchema } from "./parquet-metadata.ts";
 import { dataTypeOf } from "./parquet-schema.ts";
@@ -30,11 +30,24 @@ const FOOTERS_AT_ONCE = 16;
 const NULL: DataType = { kind: "null" };
 
 /** The schema of the records that a selection gives; `unknown` if no file can be read. */
-export async function tableSchema(
+export function tableSchema(
   files: readonly InputFile[],
   selection: Selection,
   logs: ReadonlyMap<InputFile, ReadonlyMap<string, TypeName>> | undefined,
   onFooter?: (file: ParquetFile) => void,
+): Promise<DataType> {
+  return unitedSchema(files, selection, logs, async (file) => {
+    const parquet = await ParquetFile.open(file, READING);
+    onFooter?.(parquet);
+    return parquet;
+  });
+}
+
+export async function unitedSchema(
+  files: readonly InputFile[],
+  selection: Selection,
+  logs: ReadonlyMap<InputFile, ReadonlyMap<string, TypeName>> | undefined,
+  open: (file: InputFile) => Promise<FileColumns>,
 ): Promise<DataType> {
   // Most files have the same schema, of which one copy is kept.
   const distinct = new Map<string, DataType>();
@@ -47,9 +60,8 @@ export async function tableSchema(
   const found = await inParallel(files, FOOTERS_AT_ONCE, async (file) => {
     if (file.sizeBytes === 0) return [];
     try {
-      const parquet = await ParquetFile.open(file, READING);
+      const parquet = await open(file);
       const [fields, log] = [await fieldsOf(file, parquet, selection), logs?.get(file)];
-      onFooter?.(parquet);
       // The type of a folder's value depends on the value only if a log states one.
       const places = fields.map((it) =>
         it.column ? it.name : [it.name, it.isInFolder, log && String(it.value)],
@@ -67,7 +79,7 @@ export async function tableSchema(
     }
   });
   // A file without rows may have any columns, as pandas writes it for an empty table.
-  const filled = found.flat().filter(({ rows }) => rows > 0);
+  const filled = found.flat().filter(({ rows }) => rows !== 0);
   const schemas = new Set((filled.length > 0 ? filled : found.flat()).map(({ schema }) => schema));
   const union = schemas.size === 0 ? UNKNOWN : [...schemas].reduce(unify);
   if (union.kind !== "struct") return union;

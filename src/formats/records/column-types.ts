@@ -17,6 +17,8 @@ export interface WrittenColumn extends Field {
   readonly isStated?: boolean;
   /** Whether the values come as they were stored: JSON as its bytes. */
   readonly isVerbatim?: boolean | undefined;
+  /** Arrow takes the physical values of `Scalar.store`, which Parquet may pack into bytes. */
+  readonly format?: "arrow";
 }
 
 /** The fields that the plan expects the records to have. */

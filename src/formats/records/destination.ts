@@ -36,6 +36,16 @@ export interface Destination {
   readonly style?: CsvStyle;
 }
 
+/** Whether each column of a format has one type. */
+export function isTyped(format: Destination["format"]): boolean {
+  return format === "parquet" || format === "arrow" || format === "arrows";
+}
+
+/** Whether a format names its columns before its first record. */
+export function isTabular(format: Destination["format"]): boolean {
+  return isTyped(format) || format === "csv" || format === "tsv" || format === "xlsx";
+}
+
 /** The maximum number of files of a run's outputs. */
 export const OUTPUT_FILES_MAX = 100_000;
 

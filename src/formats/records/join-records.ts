@@ -20,7 +20,7 @@ export function hasSizedHead({ format, isOneFile }: Destination): boolean {
 
 /** `columns` is the width of the terminal, for a table. */
 export function joinRecords(destination: Destination, columns = TERMINAL_COLUMNS): JoinParts {
-  const rewrites = destination.format === "table" || hasSizedHead(destination);
+  const rewrites = /^(table|xlsx|arrows)$/.test(destination.format) || hasSizedHead(destination);
   return Object.assign(joinOf(destination, columns), { rewrites });
 }
 
@@ -30,6 +30,16 @@ function joinOf(destination: Destination, columns: number): JoinParts {
   if (format === "table") {
     return async function* (parts) {
       yield* (await import("./terminal-table.ts")).joinTable(parts, columns);
+    };
+  }
+  if (format === "xlsx") {
+    return async function* (parts) {
+      yield* (await import("../xlsx/xlsx-records.ts")).joinXlsx(parts);
+    };
+  }
+  if (format === "arrow" || format === "arrows") {
+    return async function* (parts) {
+      yield* (await import("../arrow/arrow-records.ts")).joinArrow(parts, format === "arrows");
     };
   }
   if (format === "parquet") {

@@ -9,7 +9,7 @@ import { type Conversion, scalarOf } from "../../types/scalars.ts";
 import { type Row, rowMaker, rowValues } from "../rows/make-row.ts";
 import { twinOf } from "../rows/twins.ts";
 import { plannedFields } from "./column-types.ts";
-import type { Destination } from "./destination.ts";
+import { type Destination, isTyped } from "./destination.ts";
 import type { RecordEncoder } from "./record-encoder.ts";
 
 /** Without `usesTwins`, the twins are only left out. */
@@ -20,7 +20,9 @@ export function projected<Encoded>(
 ): RecordEncoder<Encoded> {
   const { format, schema, verbatim = [] } = destination;
   const printers = new Map<string, Conversion>();
-  for (const { name, type } of format === "parquet" ? [] : plannedFields(destination)) {
+  for (const { name, type } of isTyped(format) || format === "xlsx"
+    ? []
+    : plannedFields(destination)) {
     const print = isScalar(type) && scalarOf(type).print;
     if (print) printers.set(name, (value) => print(value) ?? value);
   }

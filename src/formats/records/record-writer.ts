@@ -9,7 +9,13 @@ import { frameBytes } from "../../files/commit/part/file-frame.ts";
 import { PartWriter } from "../../files/commit/part/part-writer.ts";
 import { fieldNames } from "../../types/data-type.ts";
 import { isTwin } from "../rows/twins.ts";
-import { type Destination, OUTPUT_FILES_MAX, tooManyFiles } from "./destination.ts";
+import {
+  type Destination,
+  isTabular,
+  isTyped,
+  OUTPUT_FILES_MAX,
+  tooManyFiles,
+} from "./destination.ts";
 import { hasSizedHead, SIZE_DIGITS } from "./join-records.ts";
 import { PartitionFolders } from "./partition-folder.ts";
 import { projected } from "./projection.ts";
@@ -58,7 +64,7 @@ export async function openRecordWriter(options: RecordWriterOptions): Promise<Re
 }
 
 async function encoderOf(
-  { format, style = {} }: Destination,
+  { format, isOneFile, style = {} }: Destination,
   shapes: AllShapes,
   without: readonly string[],
 ): Promise<RecordEncoder<unknown>> {
@@ -69,12 +75,18 @@ async function encoderOf(
   if (format === "ndjson" || (format === "piped" && !shapes.isFlat)) return ndjsonEncoder(without);
   const names = shapes.names().filter((name) => !without.includes(name));
   if (names.length === 0 && without.length > 0 && shapes.hasFields) throw nothingLeft();
-  if (format !== "parquet") {
+  if (format === "xlsx")
+    return (await import("../xlsx/xlsx-records.ts")).xlsxEncoder(names, isOneFile);
+  if (!isTyped(format)) {
     return csvEncoder(names, format === "tsv" ? { separator: "\t", ...style } : style);
   }
-  const { footerMetadata, parquetEncoder } = await import("../parquet/write/parquet-records.ts");
   // Readers refuse a file without columns.
   const columns = shapes.columns(names.length === 0 ? ["value"] : names);
+  if (format !== "parquet") {
+    const { arrowEncoder } = await import("../arrow/arrow-records.ts");
+    return arrowEncoder(columns, format === "arrows" && !isOneFile);
+  }
+  const { footerMetadata, parquetEncoder } = await import("../parquet/write/parquet-records.ts");
   return parquetEncoder(columns, await footerMetadata(columns));
 }
 
@@ -103,7 +115,7 @@ class PartsWriter implements RecordWriter {
     emptyEncoder: RecordEncoder<unknown>,
   ) {
     const { partitionBy, format, schema, needsShapes } = options.destination;
-    const hasColumns = /^(csv|tsv|parquet|piped)$/.test(format) && !needsShapes;
+    const hasColumns = (isTabular(format) || format === "piped") && !needsShapes;
     this.#names = hasColumns ? fieldNames(schema) : undefined;
     this.#options = options;
     this.#encoder = encoder;

@@ -16,7 +16,7 @@ import { typeNamed } from "../../types/type-names.ts";
 import type { Row } from "../rows/make-row.ts";
 import { isTwin } from "../rows/twins.ts";
 import { fitTest, givenTypes, plannedFields, type WrittenColumn } from "./column-types.ts";
-import type { Destination } from "./destination.ts";
+import { type Destination, isTyped } from "./destination.ts";
 import { isNested, kindOf, rowOf, unwritable, type ValueKind } from "./record-values.ts";
 
 /** More fields than this are data, such as the words of a text. */
@@ -122,7 +122,7 @@ export class Shapes {
     this.#format = destination.format;
     this.#hasTwins = (destination.verbatim?.length ?? 0) > 0;
     this.#settled = new Set([...givenTypes(destination).keys(), ...destination.partitionBy]);
-    for (const { name, type } of this.#format === "parquet" ? plannedFields(destination) : []) {
+    for (const { name, type } of isTyped(this.#format) ? plannedFields(destination) : []) {
       if (this.#settled.has(name) || !isComplete(type)) continue;
       // The keys of maps and of JSON are data, and may be too many to note as fields.
       const isOpaque = someType(type, ({ kind }) => kind === "map" || kind === "json");
@@ -157,7 +157,7 @@ export class Shapes {
     for (const name in row) {
       if (this.#hasTwins && isTwin(name)) continue;
       const shape = root?.field(name);
-      if (this.#format !== "parquet") kindOf(row[name], name);
+      if (!isTyped(this.#format)) kindOf(row[name], name);
       else if (!this.#settled.has(name)) visit(row[name], shape, name, 0);
     }
     for (const { name, fits, isOpaque } of this.#tentative) {
@@ -201,9 +201,9 @@ function visit(value: unknown, shape: Shape | undefined, field: string, depth: n
 }
 
 /** The call that states the type of a column, for advice. */
-export function statement(field: string, type: string): string {
+export function statement(field: string, type: string, format = "parquet"): string {
   const key = /^[A-Za-z_$][\w$]*$/.test(field) ? field : JSON.stringify(field);
-  return `write({ format: "parquet", columns: { ${key}: "${type}" } })`;
+  return `write({ format: "${format}", columns: { ${key}: "${type}" } })`;
 }
 
 /** What all tasks have seen together. */
@@ -254,7 +254,9 @@ export class AllShapes {
     const types = new Map([...fitting, ...givenTypes(this.#destination)]);
     const stated = new Map(this.#destination.columns);
     return names.map((name) => {
-      const type = types.get(name) ?? typeOf(this.#root.fields.get(name), name, name);
+      const type =
+        types.get(name) ??
+        typeOf(this.#root.fields.get(name), { name, format: this.#destination.format }, name);
       return {
         name,
         type,
@@ -280,17 +282,21 @@ export function nothingLeft(): Error {
   );
 }
 
-function typeOf(shape: Shape | undefined, field: string, path: string): DataType {
+function typeOf(
+  shape: Shape | undefined,
+  field: { name: string; format: string },
+  path: string,
+): DataType {
   const examples = new Map(shape?.examples);
   if (examples.has("float") || examples.has("bigint") || examples.has("decimal"))
     examples.delete("int");
   const [kind = "null", other] = examples.keys();
   if (other !== undefined) {
-    const way = isNested(kind) || isNested(other) || path !== field ? "json" : "string";
+    const way = isNested(kind) || isNested(other) || path !== field.name ? "json" : "string";
     throw jobInvalid(
-      `Cannot write the field ${show(path)} to Parquet, where a column has one type: it holds ` +
+      `Cannot write the field ${show(path)} to ${field.format === "parquet" ? "Parquet" : "Arrow"}, where a column has one type: it holds ` +
         `both ${examples.get(kind)} and ${examples.get(other)}. Convert its values with map(), ` +
-        `or state its type: ${statement(field, way)}.`,
+        `or state its type: ${statement(field.name, way, field.format)}.`,
     );
   }
   switch (kind) {

@@ -88,6 +88,8 @@ describe("planOutputs", () => {
     ["a.txt", "text", true, "none"],
     ["a.csv/", "csv", false, "none"],
     ["a.xlsx/", "ndjson", false, "none"],
+    ["a.xlsx", "xlsx", true, "none"],
+    ["a.feather", "arrow", true, "none"],
     ["v1.2", "ndjson", false, "none"],
     ["/a/.sheaf-output-12ab", "piped", true, "none"],
     ["/a/.sheaf-output-12ab-terminal-80", "table", true, "none"],
@@ -96,7 +98,7 @@ describe("planOutputs", () => {
   });
 
   test.each([
-    ["a.xlsx", undefined, "add a slash"],
+    ["a.avro", undefined, "add a slash"],
     ["a.gz", undefined, "not a supported output format"],
     ["a.parquet.gz", undefined, "Leave out .gz"],
     ["a.csv", { format: "parquet" }, "End the name with .parquet"],

@@ -18,6 +18,8 @@ import { NDJSON_ENDING } from "../../../formats/json/ndjson-output.ts";
 import { givenTypes } from "../../../formats/records/column-types.ts";
 import {
   type Destination,
+  isTabular,
+  isTyped,
   OUTPUT_FILES_MAX,
   tooManyFiles,
 } from "../../../formats/records/destination.ts";
@@ -59,6 +61,14 @@ const FORMATS_BY_ENDING = new Map<string, WriteFormat>([
   ["json", "json"],
   ["parquet", "parquet"],
   ["txt", "text"],
+]);
+/** These extensions select a format only for a file. A folder of such a name has the default. */
+const FILE_FORMATS = new Map<string, WriteFormat>([
+  ["xlsx", "xlsx"],
+  ["arrow", "arrow"],
+  ["feather", "arrow"],
+  ["ipc", "arrow"],
+  ["arrows", "arrows"],
 ]);
 
 /** What the name of an output says. */
@@ -113,9 +123,10 @@ function nameOf({ output, oneFile }: NamedOutput): Name {
     throw usage(`Cannot write one file to ${output}, which is the name of a folder.`);
   }
   const [, ending = "", gzip] = /[^/\\](?:\.([a-z]+))??(\.gz)?[/\\]*$/i.exec(output) ?? [];
-  const format = FORMATS_BY_ENDING.get(ending.toLowerCase());
   const mustBeFile = stream !== undefined || oneFile === true;
   const isFile = mustBeFile || (oneFile === undefined && hasEnding(output));
+  const key = ending.toLowerCase();
+  const format = FORMATS_BY_ENDING.get(key) ?? (isFile ? FILE_FORMATS.get(key) : undefined);
   return { output, format, isGzip: gzip !== undefined, isFile, mustBeFile, stream };
 }
 
@@ -130,14 +141,17 @@ function formatOf(how: How | undefined, name: Name, isOnly: boolean) {
     );
   }
   if (name.isFile && !name.mustBeFile && name.format === undefined) {
-    const endings = [...FORMATS_BY_ENDING.keys()].map((ending) => `.${ending}`).join(", ");
+    const endings = [...FORMATS_BY_ENDING.keys(), ...FILE_FORMATS.keys()]
+      .map((ending) => `.${ending}`)
+      .join(", ");
     throw usage(
       `Cannot write ${output}: its extension is not a supported output format (${endings}, and ` +
         `.gz after one of them). For a folder of this name, add a slash: ${output}/. For one ` +
         `file of ${stated ?? "ndjson"} under this name, add --one-file.`,
     );
   }
-  if (isOnly && stated !== undefined && name.format !== undefined && name.format !== stated) {
+  const isFree = name.mustBeFile && [...FILE_FORMATS.values()].some((it) => it === name.format);
+  if (isOnly && stated && name.format !== undefined && name.format !== stated && !isFree) {
     throw usage(
       `Cannot write ${output}: the program says write({ format: "${stated}" }). End the name with ` +
         `.${stated === "text" ? "txt" : stated}, or change the program.`,
@@ -164,8 +178,8 @@ function gzipOf(
   { output, isGzip, stream }: Name,
   isOneFile: boolean,
 ): boolean {
-  if (isGzip && (format === "parquet" || stated === false)) {
-    const why = stated === false ? "the program says gzip: false" : "Parquet compresses itself";
+  if (isGzip && (isTyped(format) || format === "xlsx" || stated === false)) {
+    const why = stated === false ? "the program says gzip: false" : "gzip is for text formats";
     throw usage(`Cannot write ${output}: ${why}. Leave out .gz.`);
   }
   if (stated === true && !isGzip && isOneFile && stream === undefined) {
@@ -200,11 +214,7 @@ export function withSchema(stated: Destination, given: DataType): Destination {
   const schema = given.kind === "struct" ? { ...given, fields: given.fields.map(written) } : given;
   const destination = { ...stated, schema };
   const [{ format, partitionBy }, names] = [destination, fieldNames(schema)];
-  if (
-    /^(csv|tsv|parquet)$/.test(format) &&
-    names?.length &&
-    names.every((name) => partitionBy.includes(name))
-  )
+  if (isTabular(format) && names?.length && names.every((name) => partitionBy.includes(name)))
     throw nothingLeft();
   const types = givenTypes(destination);
   // Standard output is CSV only if no value is a list or an object.
@@ -213,8 +223,8 @@ export function withSchema(stated: Destination, given: DataType): Destination {
     (format !== "piped" || (isScalar(type) && !/json|interval/.test(type.kind)));
   const areTyped =
     names?.every((name) => isSettled(types.get(name)) || partitionBy.includes(name)) === true;
-  const isTable = format === "csv" || format === "tsv";
-  const needsTypes = format === "parquet" || format === "piped";
+  const isTable = isTabular(format) && !isTyped(format);
+  const needsTypes = isTyped(format) || format === "piped";
   return { ...destination, needsShapes: isTable ? names === undefined : needsTypes && !areTyped };
 }
 

@@ -158,7 +158,7 @@ describe("the files in a zip archive", () => {
     const zip = zipFile(names.map((name) => ({ name, content: "<a/>" })));
     using folder = new InputFolder({ "x.xlsx": zip });
     await expect(read(text(), folder)).rejects.toThrow(
-      "x.xlsx: it is an Excel workbook. Save its sheets as CSV first",
+      "x.xlsx: it is an Excel workbook. Read it with xlsx()",
     );
   });
 
@@ -174,7 +174,7 @@ describe("the files in a zip archive", () => {
     );
     using workbook = new InputFolder({ "x.zip": zipFile([{ name: "a/w.xlsx", content: zip }]) });
     await expect(read(text(), workbook)).rejects.toThrow(
-      "x.zip/a/w.xlsx: it is an Excel workbook. Save its sheets as CSV first",
+      "x.zip/a/w.xlsx: it is an Excel workbook. Unpack it first, and read it with xlsx()",
     );
   });
 });

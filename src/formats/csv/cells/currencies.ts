@@ -50,7 +50,7 @@ export function withoutCurrency(text: string, currency: string | undefined): str
 
 /** Maps column names to currencies, for the columns in which exactly one currency occurs. */
 export function currenciesIn(
-  rows: readonly HeadRow[],
+  rows: readonly Pick<HeadRow, "cells">[],
   columns: readonly FoundColumn[],
 ): ReadonlyMap<string, string> {
   const currencies = new Map<string, string>();

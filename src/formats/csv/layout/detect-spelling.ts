@@ -24,6 +24,8 @@ import { unreadableCsv } from "../unreadable-csv.ts";
 import type { FoundColumn } from "./find-columns.ts";
 import type { HeadRow } from "./head-rows.ts";
 
+type SpeltRow = Pick<HeadRow, "line" | "cells" | "quoted">;
+
 /** The pattern of an empty cell or a whole number. */
 export const WHOLE = "-?\\d*";
 /** That of an empty cell, a whole number, or a fraction whose point cannot group thousands. */
@@ -32,7 +34,7 @@ export const CLEAR_POINT = "(?:-?\\d+(?:\\.(?:\\d{4,}|\\d\\d?))?)?";
 /** Detects how a file spells its values. The job's options take precedence. */
 export function detectSpelling(
   file: InputFile,
-  rows: readonly HeadRow[],
+  rows: readonly SpeltRow[],
   columns: readonly FoundColumn[],
   options: Spelling,
   grammar: CsvGrammar,
@@ -80,7 +82,7 @@ interface Cell {
 
 /** The cells of the columns that are not empty. */
 function cellsOf(
-  rows: readonly HeadRow[],
+  rows: readonly SpeltRow[],
   columns: readonly FoundColumn[],
   options: Spelling,
 ): Cell[] {
@@ -136,7 +138,7 @@ function refuseUnclear(file: InputFile, [first]: readonly Cell[], spelling: Spel
 }
 
 /** Whether a cell without quotes is no number, date or boolean, and is not empty. */
-export function hasBareText(rows: readonly HeadRow[], { yes, no }: Spelling): boolean {
+export function hasBareText(rows: readonly SpeltRow[], { yes, no }: Spelling): boolean {
   const isOther = (cell: string): boolean => {
     const word = cell.trim().toLowerCase();
     return isEmptyWord(word) || yes.has(word) || no.has(word) || isNumberOrDate(word);

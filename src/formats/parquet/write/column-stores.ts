@@ -79,9 +79,13 @@ export function storeOf(column: WrittenColumn, size: { bytes: number }, type = c
     if (stored !== undefined) return stored;
     const isFraction = typeof value === "number" && /int|decimal/.test(type.kind);
     const other = isFraction ? "float" : typeof value === "object" ? "json" : "string";
-    const way = statement(name, type === column.type ? other : "json");
+    const way = statement(name, type === column.type ? other : "json", column.format);
     const advice = `Convert it with map(), or state another type: ${way}.`;
-    throw unwritable(value, name, `its column in Parquet holds ${words}. ${advice}`);
+    throw unwritable(
+      value,
+      name,
+      `its column in ${column.format ? "Arrow" : "Parquet"} holds ${words}. ${advice}`,
+    );
   };
 }
 
@@ -123,15 +127,15 @@ function conversionOf(
 }
 
 function scalarStore(
-  { name, isStated, isVerbatim, type: outer }: WrittenColumn,
+  { name, isStated, isVerbatim, format, type: outer }: WrittenColumn,
   type: ScalarType,
 ): Conversion {
   if (type.kind === "json" && !isVerbatim) return (value) => recordJson(value, name);
-  const store = leafStore(type);
+  const store = format === "arrow" ? scalarOf(type).store : leafStore(type);
   if (type.kind === "string")
     return (value) => (isStated ? undefined : store(value)) ?? plainText(value, name);
   const physical = leafOf(type).type;
-  if (type === outer || (physical !== "INT32" && physical !== "INT64")) return store;
+  if (format || type === outer || (physical !== "INT32" && physical !== "INT64")) return store;
   // The library, which encodes nested columns, takes signed integers of one JavaScript type.
   return (value) => {
     const whole = store(value) as number | bigint | undefined;

@@ -1,0 +1,203 @@
+/**
+ * Writes the records of a dataset as an Arrow file or stream, without compression, so that readers
+ * can map it into memory. A slot holds one record batch. Dictionaries are written as their values,
+ * because a file cannot replace a dictionary from batch to batch.
+ */
+
+import * as arrow from "@uwdata/flechette";
+import type { ByteWriter } from "../../base/bytes/bytes.ts";
+import { MIB } from "../../base/limits.ts";
+import { readPart } from "../../files/commit/one-file/join-parts.ts";
+import type { StoredPart } from "../../files/commit/one-file/output-file.ts";
+import { DAY_MS } from "../../types/times.ts";
+import { arrowFields } from "../parquet/arrow-schema.ts";
+import { storeOf } from "../parquet/write/column-stores.ts";
+import type { WrittenColumn } from "../records/column-types.ts";
+import type { RecordEncoder } from "../records/record-encoder.ts";
+import { rowOf, unwritable } from "../records/record-values.ts";
+import { type Row, rowMaker, rowValues } from "../rows/make-row.ts";
+import {
+  type Block,
+  END_MARK,
+  encodeFooter,
+  encodeSchema,
+  MAGIC,
+  readFooter,
+} from "./arrow-frames.ts";
+import { childrenOf, countsSeconds, mapField } from "./arrow-types.ts";
+
+const { Type } = arrow;
+const BATCH_ROWS_MAX = 64 * 1024;
+const BATCH_BYTES_MAX = 16 * MIB;
+
+type Adapt = (stored: never) => unknown;
+
+/** The parts of a stream that is one file are Arrow files, whose footers tell the join their batches. */
+export function arrowEncoder(
+  columns: readonly WrittenColumn[],
+  isStream: boolean,
+): RecordEncoder<unknown[]> {
+  const start = encodeSchema({ fields: arrowFields(columns).map(buildable) });
+  // The types have travelled as JSON, and decoding gives them their typed arrays again.
+  const { schema } = arrow.tableFromIPC(start);
+  const size = { bytes: 0 };
+  const stores = columns.map((column, index) => {
+    const store = storeOf({ ...column, format: "arrow" }, size);
+    const adapt = adapter(schema.fields[index]!.type, column.name);
+    return (value: unknown) => adapt(store(value) as never);
+  });
+  const valuesOf = rowValues(columns.map(({ name }) => name));
+  return {
+    encode(record) {
+      size.bytes = 0;
+      return valuesOf(rowOf(record)).map((value, index) => stores[index]!(value));
+    },
+    open() {
+      const blocks: Block[] = [];
+      let [rows, bytes, offset] = [[] as unknown[][], 0, 0];
+      const write = (part: ByteWriter, piece: Uint8Array) => {
+        part.writeBytes(piece, 0, piece.length);
+        offset += piece.length;
+      };
+      const flush = (part: ByteWriter) => {
+        if (offset === 0) write(part, isStream ? start : Buffer.concat([MAGIC, start]));
+        if (rows.length === 0) return;
+        const message = encodeBatch(schema, rows).subarray(start.length, -END_MARK.length);
+        const metadataLength = 8 + Buffer.from(message.subarray(4, 8)).readInt32LE();
+        blocks.push({ offset, metadataLength, bodyLength: message.length - metadataLength });
+        write(part, message);
+        [rows, bytes] = [[], 0];
+      };
+      return {
+        append(part, values) {
+          bytes += size.bytes;
+          if (rows.push(values) === BATCH_ROWS_MAX || bytes >= BATCH_BYTES_MAX) flush(part);
+        },
+        finish(part) {
+          flush(part);
+          write(part, isStream ? END_MARK : encodeFooter(schema, blocks));
+        },
+      };
+    },
+  };
+}
+
+/** Copies the record batches of the parts. */
+export async function* joinArrow(
+  parts: readonly StoredPart[],
+  isStream: boolean,
+): AsyncGenerator<Uint8Array> {
+  const blocks: Block[] = [];
+  let [schema, offset] = [undefined as arrow.Schema | undefined, 0];
+  for (const part of parts) {
+    const footer = await readFooter(async (start, end) => {
+      const pieces: Buffer[] = [];
+      for await (const piece of readPart(part, start, end)) pieces.push(Buffer.from(piece));
+      return Buffer.concat(pieces);
+    }, part.bytes);
+    if (schema === undefined) {
+      schema = footer.schema;
+      const start = Buffer.concat([MAGIC, encodeSchema(schema)]);
+      yield isStream ? start.subarray(MAGIC.length) : start;
+      offset = start.length;
+    }
+    const first = footer.batches[0]?.offset;
+    const before = offset;
+    for (const block of footer.batches) {
+      blocks.push({ ...block, offset });
+      offset += block.metadataLength + block.bodyLength;
+    }
+    if (first !== undefined) yield* readPart(part, first, first + offset - before);
+  }
+  yield isStream ? END_MARK : encodeFooter(schema!, blocks);
+}
+
+/** A stream with the schema and one record batch. */
+function encodeBatch(schema: arrow.Schema, rows: readonly (readonly unknown[])[]): Uint8Array {
+  const columns = schema.fields.map(({ type }, index) => {
+    const visit = (add: (value: unknown) => void) => {
+      for (const row of rows) add(row[index]);
+    };
+    return arrow.columnFromValues(visit, type);
+  });
+  return arrow.tableToIPC(new arrow.Table(schema, columns), { format: "stream" })!;
+}
+
+/** Replaces the types that Flechette cannot build by others with the same values. */
+function buildable(top: arrow.Field): arrow.Field {
+  return mapField(top, (field) => {
+    const { type, name, nullable } = field;
+    // The metadata of a dictionary describes its categories.
+    if (type.typeId === Type.Dictionary) return arrow.field(name, type.dictionary, nullable);
+    if (type.typeId === Type.Utf8View) return { ...field, type: arrow.utf8() };
+    if (type.typeId === Type.BinaryView) return { ...field, type: arrow.binary() };
+    if (!("children" in type)) return field;
+    const children = type.children.map((it) =>
+      it.type.typeId === Type.Null ? { ...it, type: arrow.utf8() } : it,
+    );
+    // For a null list of a fixed size, it skips the items, which only numbers allow.
+    const hasNumbers = [Type.Int, Type.Float].some((id) => id === children[0]?.type.typeId);
+    if (type.typeId === Type.FixedSizeList && !hasNumbers)
+      return { ...field, type: arrow.list(children[0]!) };
+    return { ...field, type: { ...type, children } as arrow.DataType };
+  });
+}
+
+/** From the form that `storeOf` gives to the one that Flechette's builders take. */
+function adapter(type: arrow.DataType, column: string): Adapt {
+  const adapt = presentAdapter(type, column);
+  return (stored) => (stored === null ? null : adapt(stored));
+}
+
+function presentAdapter(type: arrow.DataType, column: string): Adapt {
+  const inner = (of: arrow.DataType) => childrenOf(of).map((it) => adapter(it.type, column));
+  const changed = (value: unknown) =>
+    unwritable(value, column, "it does not fit the Arrow type of its input. Declare the column.");
+  if (countsSeconds(type)) {
+    return (ms: number | bigint) => {
+      if (BigInt(ms) % 1000n !== 0n) throw changed(ms);
+      return type.typeId === Type.Time ? Number(ms) / 1000 : BigInt(ms) / 1000n;
+    };
+  }
+  switch (type.typeId) {
+    case Type.List:
+    case Type.LargeList:
+    case Type.FixedSizeList: {
+      const [item] = inner(type);
+      return (items: never[]) => {
+        if ("stride" in type && items.length !== type.stride) throw changed(items);
+        return items.map(item!);
+      };
+    }
+    case Type.Map: {
+      const [key, item] = inner(type.children[0]!.type);
+      return (all: { key: never; value: never }[]) =>
+        all.map((it) => [key!(it.key), item!(it.value)]);
+    }
+    case Type.Struct: {
+      const [names, adapters] = [type.children.map(({ name }) => name), inner(type)];
+      const [make, valuesOf] = [rowMaker(names), rowValues(names)];
+      return (row: Row) => make(valuesOf(row).map((it, index) => adapters[index]!(it as never)));
+    }
+    case Type.Date:
+      return (days: number | bigint) => Number(days) * DAY_MS;
+    case Type.Decimal:
+    case Type.Timestamp:
+      return BigInt;
+    case Type.Int:
+    case Type.Time:
+      return type.bitWidth === 64 ? BigInt : Number;
+    case Type.Utf8:
+    case Type.LargeUtf8:
+      return (text: string | Uint8Array) => {
+        if (typeof text === "string") return text;
+        throw unwritable(text, column, "a string in Arrow is valid UTF-8. Read it as bytes.");
+      };
+    case Type.Binary:
+    case Type.LargeBinary:
+    case Type.FixedSizeBinary:
+      return (bytes: Uint8Array) => new Uint8Array(bytes);
+    default:
+      return (stored) => stored;
+  }
+}

@@ -1,0 +1,195 @@
+/**
+ * Streams the rows of a sheet. The merged ranges come after the cells, so a first pass searches the
+ * sheet for them. That pass also verifies the checksum before any row is read.
+ */
+
+import { withCommas } from "../../base/wording/numbers.ts";
+import { type Cell, numberCell } from "./sheet-cells.ts";
+import type { Sheet, Workbook } from "./workbook.ts";
+import {
+  columnIndex,
+  SHEET_COLUMNS_MAX,
+  SHEET_ROWS_MAX,
+  unreadableWorkbook,
+} from "./xlsx-settings.ts";
+import { type Attributes, readXml, unescaped, type XmlHandler } from "./xml-part.ts";
+
+export interface SheetRow {
+  /** From 1. */
+  readonly number: number;
+  /** By column. An empty cell is a hole, and some cell is not. */
+  readonly cells: (Cell | undefined)[];
+  /** Whether a formula in it adds up the cells above itself. */
+  readonly isSum: boolean;
+  /** The merged ranges that begin in it. */
+  readonly merged: readonly MergedRange[];
+}
+
+export interface MergedRange {
+  readonly name: string;
+  readonly left: number;
+  readonly right: number;
+  readonly bottom: number;
+}
+
+/** By the row in which they begin. */
+type MergedRanges = ReadonlyMap<number, readonly MergedRange[]>;
+
+const SEARCH_BYTES = 1024 * 1024;
+/** A tag that straddles two blocks is shorter than this. */
+const OVERLAP_BYTES = 256;
+const MERGED = /<(?:\w+:)?mergeCell\s+ref\s*=\s*["'](([A-Z]+)(\d+):([A-Z]+)(\d+))["']/g;
+/** A total of one column, such as `SUM(C2:C9)`. */
+const SUM = /^(?:SUM\(|SUBTOTAL\(\d+,\s*)\$?([A-Z]+)\$?\d+:\$?\1\$?(\d+)\)$/i;
+/** The formula that Excel puts in the total row of a table. */
+const TABLE_TOTAL = /^SUBTOTAL\(1\d\d,\s*[\w.]*\[[^@#]+\]\)$/i;
+const NONE: readonly MergedRange[] = [];
+
+const searched = new WeakMap<Sheet, MergedRanges>();
+
+/** Yields the rows that have a value, some at a time, with the offset in the stored file. */
+export async function* sheetRows(
+  book: Workbook,
+  sheet: Sheet,
+): AsyncGenerator<{ readonly rows: SheetRow[]; readonly offset: number }, void> {
+  const merged = searched.get(sheet) ?? (await mergedRanges(book, sheet));
+  searched.set(sheet, merged);
+  const handler = new RowsHandler(book, sheet, merged);
+  for await (const offset of readXml(book.file, book.openPart(sheet.part), handler))
+    yield { rows: handler.rows.splice(0), offset };
+}
+
+async function mergedRanges(book: Workbook, sheet: Sheet): Promise<MergedRanges> {
+  const found = new Map<number, MergedRange[]>();
+  const source = book.openPart(sheet.part);
+  const block = Buffer.allocUnsafe(SEARCH_BYTES);
+  let ranges = 0;
+  try {
+    for (let kept = 0; ; ) {
+      const count = await source.read(block, kept, block.length);
+      if (count === 0) return found;
+      const bytes = block.subarray(0, kept + count);
+      const text = bytes.includes("mergeCell") ? bytes.toString("latin1") : "";
+      for (const match of text.matchAll(MERGED)) {
+        if (match.index + match[0].length <= kept) continue;
+        if (++ranges > SHEET_ROWS_MAX) throw beyond(book, sheet, SHEET_ROWS_MAX, "merged ranges");
+        const [, name = "", left = "", top, right = "", bottom] = match;
+        const row = found.get(Number(top)) ?? [];
+        row.push({
+          name,
+          left: columnIndex(left),
+          right: columnIndex(right),
+          bottom: Number(bottom),
+        });
+        found.set(Number(top), row);
+      }
+      kept = bytes.copy(block, 0, Math.max(0, bytes.length - OVERLAP_BYTES));
+    }
+  } finally {
+    source.close();
+  }
+}
+
+function beyond({ file }: Workbook, { name }: Sheet, most: number, what: string): Error {
+  const why = `the sheet "${name}" has more than ${withCommas(most)} ${what}`;
+  return unreadableWorkbook(file, why, "Write it as CSV or Parquet.");
+}
+
+class RowsHandler implements XmlHandler {
+  readonly rows: SheetRow[] = [];
+  readonly #book: Workbook;
+  readonly #sheet: Sheet;
+  readonly #merged: MergedRanges;
+  /** The values of the merged ranges that reach into later rows. */
+  #carried: { readonly range: MergedRange; readonly cell: Cell }[] = [];
+  #isInData = false;
+  #number = 0;
+  #cells: (Cell | undefined)[] = [];
+  #isSum = false;
+  #column = -1;
+  #attributes: Attributes = {};
+  #stored: string | undefined;
+  #hasFormula = false;
+  #isPhonetic = false;
+
+  constructor(book: Workbook, sheet: Sheet, merged: MergedRanges) {
+    this.#book = book;
+    this.#sheet = sheet;
+    this.#merged = merged;
+  }
+
+  /** A row or a cell without a reference follows the one before. */
+  open(tag: string, attributes: Attributes): void {
+    if (tag === "c") {
+      this.#column = attributes.r === undefined ? this.#column + 1 : columnIndex(attributes.r);
+      if (this.#column >= SHEET_COLUMNS_MAX)
+        throw beyond(this.#book, this.#sheet, SHEET_COLUMNS_MAX, "columns");
+      this.#attributes = attributes;
+      this.#stored = undefined;
+      this.#hasFormula = false;
+    } else if (tag === "row" && this.#isInData) {
+      this.#number = attributes.r === undefined ? this.#number + 1 : Number(attributes.r);
+      if (!(this.#number <= SHEET_ROWS_MAX))
+        throw beyond(this.#book, this.#sheet, SHEET_ROWS_MAX, "rows");
+      this.#column = -1;
+    } else if (tag === "rPh") this.#isPhonetic = true;
+    else if (tag === "sheetData") this.#isInData = true;
+  }
+
+  close(tag: string, content: string): void {
+    if (!this.#isInData) return;
+    if (tag === "v") this.#stored = content;
+    else if (tag === "c") {
+      const cell = this.#cell();
+      if (cell !== undefined) this.#cells[this.#column] = cell;
+    } else if (tag === "t" && !this.#isPhonetic) this.#stored = (this.#stored ?? "") + content;
+    else if (tag === "row") this.#endRow();
+    else if (tag === "f") this.#noteFormula(content);
+    else if (tag === "rPh") this.#isPhonetic = false;
+    else if (tag === "sheetData") this.#isInData = false;
+  }
+
+  #noteFormula(formula: string): void {
+    this.#hasFormula = true;
+    const [, letters = "", last] = SUM.exec(formula) ?? [];
+    const addsAbove = columnIndex(letters) === this.#column && Number(last) < this.#number;
+    this.#isSum ||= addsAbove || TABLE_TOTAL.test(formula);
+  }
+
+  #cell(): Cell | undefined {
+    const { strings, styles, is1904, isUncomputed } = this.#book;
+    const [{ t: type = "n", s: style = "0" }, stored] = [this.#attributes, this.#stored];
+    const isBare =
+      type === "n" ? !stored || (isUncomputed && stored === "0") : stored === undefined;
+    if (this.#hasFormula && isBare) return { type: "uncomputed", text: "=" };
+    if (!stored) return undefined;
+    if (type === "n") {
+      const number = Number(stored);
+      if (!Number.isFinite(number)) return { type: "error", text: stored };
+      return numberCell(number, styles[Number(style)] ?? "number", is1904);
+    }
+    if (type === "b") return { type: "boolean", text: String(/^(1|true)$/.test(stored)) };
+    if (type === "e") return { type: "error", text: stored };
+    if (type === "d") return { type: /^\d{4}-/.test(stored) ? "date" : "time", text: stored };
+    const text = type === "s" ? strings[Number(stored)] : unescaped(stored);
+    if (text === undefined) return { type: "error", text: "a string that the workbook lacks" };
+    return text === "" ? undefined : { type: "text", text };
+  }
+
+  #endRow(): void {
+    const [number, cells, isSum] = [this.#number, this.#cells, this.#isSum];
+    this.#cells = [];
+    this.#isSum = false;
+    if (cells.length === 0) return;
+    const merged = this.#merged.get(number) ?? NONE;
+    if (this.#carried.length > 0)
+      this.#carried = this.#carried.filter(({ range }) => range.bottom >= number);
+    for (const { range, cell } of this.#carried) cells[range.left] = cell;
+    for (const range of merged) {
+      const cell = cells[range.left];
+      if (cell && range.bottom > number)
+        this.#carried.push({ range, cell: { ...cell, mergedIn: range.name } });
+    }
+    this.rows.push({ number, cells, isSum, merged });
+  }
+}

@@ -1,0 +1,218 @@
+/** Workbooks as spreadsheets and libraries save them, and those that Sheaf writes. */
+
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { readFormat } from "../../../test/support/read-format.ts";
+import { zipFile } from "../../../test/support/zip-file.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
+import { Decimal } from "../../types/decimal.ts";
+import { xlsx } from "./xlsx.ts";
+import { xlsxEncoder } from "./xlsx-records.ts";
+import { columnLetters } from "./xlsx-settings.ts";
+
+/** A string that begins with a blank is the rest of a cell's XML. */
+type Rows = readonly (readonly (string | number | undefined)[])[];
+type Sheet = { name?: string; state?: string; rows: Rows; merged?: string[] };
+
+const FORMATS = ["dd.mm.yyyy", "00000", "[h]:mm", "0.0 &quot;days&quot;;[Red]0"];
+const [DATE, ZIP, DURATION, DAYS, BUILT_IN_DATE, TIME] = [1, 2, 3, 4, 5, 6];
+const styled = (style: number, value: number) => ` s="${style}"><v>${value}</v>`;
+const formula = (text: string, value: number | "") => ` ><f>${text}</f><v>${value}</v>`;
+
+function workbook(sheets: Sheet | Sheet[], { settings = "", strings = "" } = {}): Buffer {
+  const all = [sheets].flat();
+  const relation = (id: string, type: string, target: string) =>
+    `<Relationship Id="${id}" Type="a/${type}" Target="${target}"/>`;
+  const cell = (value: string | number) =>
+    typeof value === "number"
+      ? `><v>${value}</v>`
+      : value.startsWith(" ")
+        ? value
+        : ` t="inlineStr"><is><t>${value}</t></is>`;
+  const xmlOf = ({ rows, merged = [] }: Sheet) => {
+    const lines = rows.map((row, y) => {
+      const cells = row.map((it, x) =>
+        it === undefined ? "" : `<c r="${columnLetters(x)}${y + 1}"${cell(it)}</c>`,
+      );
+      return `<x:row>${cells.join("")}</x:row>`;
+    });
+    const ranges = merged.map((range) => `<mergeCell ref="${range}"/>`);
+    return `<worksheet><sheetData>${lines.join("")}</sheetData>${ranges.join("")}</worksheet>`;
+  };
+  const formats = FORMATS.map((code, i) => `<numFmt numFmtId="${164 + i}" formatCode="${code}"/>`);
+  const styles = [0, 164, 165, 166, 167, 14, 21].map((id) => `<xf numFmtId="${id}"/>`);
+  const listed = all.map(
+    ({ name = "S", state = "visible" }, i) =>
+      `<sheet name="${name}" state="${state}" r:id="${i}"/>`,
+  );
+  const parts = {
+    "_rels/.rels": relation("a", "officeDocument", "xl/workbook.xml"),
+    "xl/workbook.xml": `<workbook>${settings}${listed.join("")}</workbook>`,
+    "xl/_rels/workbook.xml.rels": [
+      relation("a", "styles", "styles.xml"),
+      relation("b", "sharedStrings", "/xl/strings.xml"),
+      ...all.map((_, i) => relation(`${i}`, "worksheet", `${i}.xml`)),
+    ].join(""),
+    "xl/styles.xml": `<numFmts>${formats.join("")}</numFmts><cellXfs>${styles.join("")}</cellXfs>`,
+    "xl/strings.xml": `<sst>${strings}</sst>`,
+    ...Object.fromEntries(all.map((sheet, i) => [`xl/${i}.xml`, xmlOf(sheet)])),
+  };
+  return zipFile(Object.entries(parts).map(([name, content]) => ({ name, content })));
+}
+
+/** The values of a column of these cells. */
+async function column(cells: Rows[number], type?: "string", options = {}, book = {}) {
+  const rows = [["id", "v"], ...cells.map((it, index) => [index, it])];
+  const format = xlsx({ ...options, ...(type && { columns: { id: "int", v: type } }) } as object);
+  const { records } = await readFormat(format, workbook({ rows }, book));
+  return records.map((it) => (typeof it === "string" ? { bad: it } : (it as { v: unknown }).v));
+}
+
+const bad = (words: string) => ({ bad: expect.stringContaining(words) });
+const TABLE = [["k", "n"], ...[1, 2, 4].map((n) => [`k${n}`, n])];
+const RECORDS = [1, 2, 4].map((n) => ({ k: `k${n}`, n }));
+
+describe("xlsx()", () => {
+  test("gives a number the meaning of its format", async () => {
+    const cells = [
+      ...[styled(DATE, 45_293.4375), styled(BUILT_IN_DATE, 59), styled(DATE, 61), styled(DATE, 60)],
+      ...[styled(TIME, 0.4375), styled(DURATION, 1.5), styled(ZIP, 1067), styled(DAYS, 3)],
+    ];
+    expect(await column(cells)).toEqual([
+      ...["2024-01-02T10:30Z", "1900-02-28", "1900-03-01"].map((it) => new Date(it)),
+      ...[bad("60 formatted as a date"), "10:30:00", "36:00:00", "01067", 3],
+    ]);
+    const settings = '<workbookPr date1904="true"/>';
+    expect(await column([styled(DATE, 45_293 - 1462)], undefined, {}, { settings })).toEqual([
+      new Date("2024-01-02"),
+    ]);
+  });
+
+  test("keeps text as it is, from runs, entities and escapes", async () => {
+    const strings = "<si><r><t>a </t></r><r><t>&#128512;_x000D_</t></r><rPh><t>no</t></rPh></si>";
+    const cells = [' t="s"><v>0</v>', "NULL", "007", '="1"', "a\r\nb"];
+    expect(await column(cells, "string", {}, { strings })).toEqual([
+      ...["a 😀\r", "NULL", "007", '="1"', "a\nb"],
+    ]);
+  });
+
+  test("reads numbers that are stored as text, whose spelling changes no number cell", async () => {
+    expect(await column([1.234, "1.234,5", "2,5"], "number" as never)).toEqual([
+      1.234, 1234.5, 2.5,
+    ]);
+    await expect(column([1.5, "1.234"], "number" as never)).rejects.toThrow("xlsx({ decimal:");
+    expect(await column([3.3000000000000003, 1e19], "decimal(38,2)" as never)).toEqual([
+      Decimal.from("3.30"),
+      bad("keeps only 15 digits"),
+    ]);
+  });
+
+  test("takes the saved result of a formula, and refuses errors and missing results", async () => {
+    const errors = ["#N/A", "#REF!"].map((error) => ` t="e"><v>${error}</v>`);
+    const cells = [formula("1-1", 0), formula("1+1", ""), ...errors];
+    const unsaved = bad("without a saved result");
+    expect(await column(cells)).toEqual([0, unsaved, undefined, bad("(cell B5)")]);
+    const settings = '<calcPr fullCalcOnLoad="1"/>';
+    expect(await column(cells, undefined, { empty: ["#REF!"] }, { settings })).toEqual([
+      ...[unsaved, unsaved, undefined, undefined],
+    ]);
+  });
+
+  test("skips titles, empty rows, totals and footers, and names them", async () => {
+    const body = [...TABLE.slice(0, 2), [], ...TABLE.slice(2), ["Both", formula("SUM(C4:C7)", 7)]];
+    const rows = [["Report"], [], ...body.map((row) => [undefined, ...row]), ["Made by hand"]];
+    const { records, offsets, warnings } = await readFormat(xlsx(), workbook({ rows }));
+    expect([records, offsets]).toEqual([RECORDS, [4, 6, 7]]);
+    expect(warnings.join()).toMatch(/row 1 above.*row 8 as totals.*row 9 as/);
+    const labelled = workbook({ rows: [...TABLE, ["Total", 7]] });
+    expect((await readFormat(xlsx(), labelled)).records).toEqual(RECORDS);
+    expect((await readFormat(xlsx({ totals: "keep" }), labelled)).records).toHaveLength(4);
+  });
+
+  test("refuses a second table below the first", async () => {
+    const { records } = await readFormat(xlsx(), workbook({ rows: [...TABLE, [], ["a", "b"]] }));
+    expect(records[3]).toContain("the header of another table");
+  });
+
+  test("repeats merged text, asks about merged numbers, and joins a header of two rows", async () => {
+    const top = [
+      ["shop", 2023, undefined, 2024],
+      [undefined, "Q1", "Q2", "Q1", "Q2"],
+    ];
+    const rows = [...top, ["a", 1, 2, 3, 4], [undefined, 5, 6, 7]];
+    const book = workbook({ rows, merged: ["A1:A2", "B1:C1", "D1:E1", "A3:A4", "E3:E4"] });
+    const last = { shop: "a", "2023 Q1": 5, "2023 Q2": 6, "2024 Q1": 7 };
+    const second = async (options = {}) => (await readFormat(xlsx(options), book)).records[1];
+    expect(await second()).toContain("merged across E3:E4");
+    expect(await second({ merged: "repeat" })).toEqual({ ...last, "2024 Q2": 4 });
+    expect(await second({ merged: "first" })).toEqual({ ...last, shop: undefined });
+  });
+
+  test("reads the only sheet with the table, and else asks for one", async () => {
+    const notes = { name: "Notes", rows: [["Read me"]] };
+    const old = { name: "Old", state: "hidden", rows: TABLE.slice(0, 2) };
+    const [may, june] = ["May", "June"].map((name) => ({ name, rows: TABLE }));
+    for (const format of [xlsx(), xlsx({ columns: { k: "string", n: "int" } })]) {
+      const { records, warnings } = await readFormat(format, workbook([notes, old, may!]));
+      expect(records).toEqual(RECORDS);
+      expect(warnings[0]).toContain('skipped "Notes", "Old" (hidden)');
+      await expect(readFormat(format, workbook([may!, june!]))).rejects.toThrow("several sheets");
+    }
+    const count = async (sheet: string | RegExp) =>
+      (await readFormat(xlsx({ sheet }), workbook([old, may!, june!]))).records.length;
+    expect([await count("old"), await count(/./)]).toEqual([1, 6]);
+    await expect(count("Jume")).rejects.toThrow('Did you mean "June"?');
+  });
+
+  const zipOf = (name: string) => zipFile([{ name, content: "" }]);
+  test.each([
+    ["old format of Excel (.xls), or encrypted", Buffer.from("d0cf11e0a1b11ae100", "hex")],
+    ["(.xlsb)", zipOf("xl/workbook.bin")],
+    ["(.ods)", zipOf("content.xml")],
+    ["read it with csv()", Buffer.from("a,b\n")],
+    ["truncated", workbook({ rows: TABLE }).subarray(0, 500)],
+    ["zip bomb", workbook({ rows: TABLE }, { strings: " ".repeat(34_000_000) })],
+    ["nested too deeply", workbook({ rows: TABLE }, { strings: "<a>".repeat(100) })],
+    ["more than 16,384 columns", workbook({ rows: [[' /><c r="XFE1"><v>1</v>']] })],
+    ["more than 1,048,576 rows", workbook({ rows: [[' /></x:row><x:row r="1048577"><c>']] })],
+  ])("refuses a file with the words %s", async (words, content) => {
+    await expect(readFormat(xlsx(), content)).rejects.toThrow(words);
+  });
+});
+
+describe("a written workbook", () => {
+  async function again(values: readonly unknown[]): Promise<unknown[]> {
+    const [encoder, out] = [xlsxEncoder(["id", "v"], false), new ByteWriter()];
+    const part = encoder.open();
+    for (const [id, v] of values.entries()) part.append(out, encoder.encode({ id, v }));
+    part.finish!(out);
+    const format = xlsx({ header: 1, skip: false, totals: "keep" });
+    return (await readFormat(format, out.written())).records.map((it) => (it as { v: unknown }).v);
+  }
+
+  test("gives back strings, numbers, booleans and dates", async () => {
+    const unit = fc.constantFrom(...'=<&"\r\n\0 1é😀', "\ud800", "_x0041_", "\uffff");
+    const value = fc.oneof(
+      fc.string({ unit, minLength: 1 }),
+      fc.double({ min: -1e14, max: 1e14, noNaN: true }).map((it) => it + 0),
+      fc.boolean(),
+      fc.date({ min: new Date("1900-03-01"), max: new Date("9999-12-31"), noInvalidDate: true }),
+    );
+    const values = fc.sample(value, { numRuns: 5000, seed: 1 });
+    expect(await again(values)).toEqual(values);
+  });
+
+  test("has text where a spreadsheet would lose digits", async () => {
+    const wide = ["1234567890123456", "1234567890123.456", "1899-01-01T00:00:00.000Z"];
+    const values = [1234567890123456n, Decimal.from(wide[1]!), new Date(wide[2]!), 5n];
+    expect(await again([...values, Decimal.from("1.50")])).toEqual([...wide, 5, 1.5]);
+  });
+
+  test("refuses what a sheet cannot hold", () => {
+    const [encoder, out] = [xlsxEncoder(["v"], true), new ByteWriter()];
+    expect(() => encoder.encode({ v: "x".repeat(32_768) })).toThrow("32,767 characters");
+    const part = encoder.open();
+    for (let row = 1; row < 1_048_576; row++) part.append(out, "");
+    expect(() => part.append(out, "")).toThrow("1,048,575 records");
+  });
+});

@@ -8,14 +8,15 @@ import type { DatasetOf } from "./api/dataset/dataset.ts";
 import { runner } from "./api/dataset/methods.ts";
 import { noteRun } from "./api/program-copy.ts";
 import type { JobResult } from "./api/results/report.ts";
+import { withCodeCache } from "./base/cache/code-cache.ts";
 import type { FileUrl } from "./base/platform-types.ts";
 import type { RunOptions } from "./engine/plan/options.ts";
 import type { ClusterOptions, SparkOptions } from "./engine/plan/remote-options.ts";
 import type { JobSource } from "./engine/plan/resolve-job.ts";
 import type { DatasetRecords, JobRecords, RecordsOptions } from "./local/run-for-records.ts";
 
-runner.toArray = async (dataset, options) =>
-  (await import("./local/run-for-records.ts")).toArray(dataset, options);
+runner.toArray = (dataset, options) =>
+  withCodeCache(async () => (await import("./local/run-for-records.ts")).toArray(dataset, options));
 
 /** A job or pipeline whose results have keys of type K and values of type V. */
 type JobOf<K, V> = {
@@ -79,11 +80,13 @@ export async function run(
     const { runOnMasters } = await import("./cluster/client/run-from-program.ts");
     return runOnMasters(job, options as ClusterOptions);
   }
-  const isDataset = (job as { kind?: unknown } | null)?.kind === "dataset";
-  if (options?.output === undefined && (isDataset || options?.inputs !== undefined)) {
-    const { runForRecords } = await import("./local/run-for-records.ts");
-    return runForRecords(job, (options ?? {}) as RecordsOptions);
-  }
-  const local = await import("./local/run.ts");
-  return local.run(job, options as RunOptions);
+  return withCodeCache(async () => {
+    const isDataset = (job as { kind?: unknown } | null)?.kind === "dataset";
+    if (options?.output === undefined && (isDataset || options?.inputs !== undefined)) {
+      const { runForRecords } = await import("./local/run-for-records.ts");
+      return runForRecords(job, (options ?? {}) as RecordsOptions);
+    }
+    const local = await import("./local/run.ts");
+    return local.run(job, options as RunOptions);
+  });
 }

@@ -48,6 +48,20 @@ export function useCodeCache(role: string): void {
 }
 
 /**
+ * For a run in a user's program, which has loaded only the exports of Sheaf so far. The planner and
+ * the parser then come from the cache, which halves the time of the first small query.
+ */
+export async function withCodeCache<T>(run: () => Promise<T>): Promise<T> {
+  // The sources, and a bundle that includes Sheaf, have no files of the build.
+  const isBuilt = (import.meta.url as string | undefined)?.endsWith("/chunks/launch.cjs");
+  const isNode = !process.versions.bun && !process.versions.deno;
+  if (ownRole === "" && isBuilt && isNode) useCodeCache("program");
+  const result = await run();
+  if (ownRole === "program") saveCodeCache();
+  return result;
+}
+
+/**
  * Says which parts of Sheaf this thread will use, such as its formats. A cache file has only the
  * functions that had run when it was saved, so it is saved again after each new use.
  */

@@ -6,9 +6,11 @@
  * What always holds: a field is reported only if the calls before it show all fields of its record.
  */
 
-import type { CallExpression, Function as FunctionNode, Node } from "@babel/types";
+import type { CallExpression, Function as FunctionNode, Identifier, Node } from "@babel/types";
 import { childrenOf } from "../../base/syntax.ts";
-import { declaredBy, isFunction } from "../../engine/bundle/program/syntax.ts";
+import { isFunction } from "../../engine/bundle/program/syntax.ts";
+import { treeOf } from "../../engine/query/expressions/syntax/function-code.ts";
+import { type Variable, Variables } from "../../engine/query/expressions/syntax/variables.ts";
 import type { PeekedColumn } from "../peek/peeked-file.ts";
 import { COPIES, CodeUses, codesIn } from "./code-columns.ts";
 import {
@@ -20,8 +22,6 @@ import {
   type Shape,
 } from "./shapes.ts";
 import { comparisonMistake, fieldMistake, reconciled, zoneWarning } from "./value-mistakes.ts";
-
-type Scope = Map<string, Shape>;
 
 export interface UnknownNames {
   readonly variables: Set<string>;
@@ -39,8 +39,8 @@ export interface UnknownNames {
 
 /** `inputs` has the shape of each input's records. */
 export function unknownNames(expression: Node, inputs: ReadonlyMap<string, Shape>): UnknownNames {
-  const finder = new Finder();
-  finder.follow(expression, new Map([...inputs].map(([name, record]) => [name, { record }])));
+  const finder = new Finder(expression, inputs);
+  finder.follow(expression);
   // A column that is about to change may still change the other key of its join.
   for (const column of finder.retyped.size === 0 ? codesIn(inputs.values()) : [])
     if (!finder.codes.isUsed(column)) finder.retyped.set(column, "string");
@@ -61,84 +61,85 @@ class Finder implements UnknownNames {
   readonly #read = new Set<Shape>();
   readonly retyped = new Map<PeekedColumn, string>();
   readonly codes = new CodeUses();
+  readonly #named: Variables["named"];
+  /** By variable, and by name for the inputs. */
+  readonly #shapes: Map<Variable | string, Shape>;
+
+  constructor(expression: Node, inputs: ReadonlyMap<string, Shape>) {
+    this.#named = new Variables(treeOf(expression)).named;
+    this.#shapes = new Map([...inputs].map(([name, record]) => [name, { record }]));
+  }
+
+  #variableOf(id: Identifier): Variable | string {
+    return this.#named.get(id) ?? id.name;
+  }
 
   /** For a value with which the expression may do anything. */
-  shapeOf(node: Node, scope: Scope): Shape {
-    const shape = this.follow(node, scope);
+  shapeOf(node: Node): Shape {
+    const shape = this.follow(node);
     this.codes.use(shape);
     return shape;
   }
 
   /** For a value whose further uses the caller accounts for. */
-  follow(node: Node, scope: Scope): Shape {
-    if (isFunction(node)) return void this.codes.use(this.#call(node, undefined, scope));
+  follow(node: Node): Shape {
+    if (isFunction(node)) return void this.codes.use(this.#call(node, undefined));
     switch (node.type) {
-      case "Identifier":
-        if (!scope.has(node.name)) this.variables.add(node.name);
-        return scope.get(node.name);
+      case "Identifier": {
+        const variable = this.#variableOf(node);
+        if (variable === node.name && this.#named.has(node) && !this.#shapes.has(variable))
+          this.variables.add(node.name);
+        return this.#shapes.get(variable);
+      }
       case "TSNonNullExpression":
-        return this.follow(node.expression, scope);
+        return this.follow(node.expression);
       case "MemberExpression":
       case "OptionalMemberExpression":
-        return this.#field(this.follow(node.object, scope), this.#name(node, scope));
+        return this.#field(this.follow(node.object), this.#name(node));
       case "AssignmentExpression": {
-        this.shapeOf(node.right, scope);
+        this.shapeOf(node.right);
         const { left } = node;
-        if (left.type === "Identifier") this.codes.use(scope.get(left.name));
-        if (left.type === "Identifier") scope.set(left.name, undefined);
+        if (left.type === "Identifier") {
+          this.codes.use(this.#shapes.get(this.#variableOf(left)));
+          this.#bind(left, undefined);
+        }
         if (left.type !== "MemberExpression") return undefined;
-        const [object, name] = [this.shapeOf(left.object, scope), this.#name(left, scope)];
+        const [object, name] = [this.shapeOf(left.object), this.#name(left)];
         if (object && "fields" in object && name !== undefined) object.fields.set(name, undefined);
         return undefined;
       }
       case "BinaryExpression": {
         const { left, operator, right } = node;
-        this.#compare(this.shapeOf(left, scope), operator, right);
-        return void this.#compare(this.shapeOf(right, scope), operator, left);
+        this.#compare(this.shapeOf(left), operator, right);
+        return void this.#compare(this.shapeOf(right), operator, left);
       }
       case "TemplateLiteral":
-        for (const each of node.expressions) this.#asText(this.shapeOf(each, scope), true);
+        for (const each of node.expressions) this.#asText(this.shapeOf(each), true);
         return undefined;
       case "ArrayExpression": {
-        const items = node.elements.map((each) => (each ? this.follow(each, scope) : undefined));
+        const items = node.elements.map((each) => (each ? this.follow(each) : undefined));
         return node.elements.some((each) => each?.type === "SpreadElement")
           ? void this.codes.use(...items)
           : { items };
       }
       case "ObjectExpression":
-        return this.#object(node.properties, scope);
+        return this.#object(node.properties);
       case "CallExpression":
-        return this.#method(node, scope);
+        return this.#method(node);
       case "VariableDeclarator":
-        return void this.#bind(
-          node.id,
-          node.init ? this.shapeOf(node.init, scope) : undefined,
-          scope,
-        );
-      case "VariableDeclaration":
-        for (const each of node.declarations) this.shapeOf(each, scope);
+        return void this.#bind(node.id, node.init ? this.shapeOf(node.init) : undefined);
+      default:
+        for (const child of childrenOf(node)) this.shapeOf(child);
         return undefined;
-      case "CatchClause": {
-        const inner = new Map(scope);
-        if (node.param) this.#bind(node.param, undefined, inner);
-        return this.shapeOf(node.body, inner);
-      }
-      default: {
-        const inner = new Map(scope);
-        const children = childrenOf(node);
-        for (const name of children.flatMap(declaredBy)) inner.set(name, undefined);
-        for (const child of children) this.shapeOf(child, inner);
-        return undefined;
-      }
     }
   }
 
   /** The name of a member or a property, if it is written out. */
-  #name(node: { computed: boolean } & ({ key: Node } | { property: Node }), scope: Scope) {
+  #name(node: { computed: boolean } & ({ key: Node } | { property: Node })) {
     const name = "key" in node ? node.key : node.property;
     if (name.type === "StringLiteral" || name.type === "NumericLiteral") return String(name.value);
     if (name.type === "Identifier" && !node.computed) return name.name;
-    return void this.shapeOf(name, scope);
+    return void this.shapeOf(name);
   }
 
   #field(shape: Shape, name: string | undefined): Shape {
@@ -191,14 +192,14 @@ class Finder implements UnknownNames {
     else if (key === undefined) this.methods.add(name);
   }
 
-  #object(properties: (Node & { type: "ObjectExpression" })["properties"], scope: Scope): Shape {
+  #object(properties: (Node & { type: "ObjectExpression" })["properties"]): Shape {
     const fields = new Map<string, Shape>();
     const parts: Shape[] = [];
     let sampleOf: string | undefined;
     let areAllKnown = true;
     for (const property of properties) {
       if (property.type === "SpreadElement") {
-        const spread = this.follow(property.argument, scope);
+        const spread = this.follow(property.argument);
         parts.push(spread);
         if (spread === undefined || !("fields" in spread)) areAllKnown = false;
         else {
@@ -211,8 +212,8 @@ class Finder implements UnknownNames {
         }
         continue;
       }
-      const name = this.#name(property, scope);
-      const shape = this.follow("value" in property ? property.value : property, scope);
+      const name = this.#name(property);
+      const shape = this.follow("value" in property ? property.value : property);
       parts.push(shape);
       if (name === undefined) areAllKnown = false;
       else fields.set(name, shape);
@@ -220,64 +221,62 @@ class Finder implements UnknownNames {
     return areAllKnown ? { fields, sampleOf } : void this.codes.use(...parts);
   }
 
-  #bind(pattern: Node, shape: Shape, scope: Scope): void {
+  #bind(pattern: Node, shape: Shape): void {
     if (
       [pattern, ...childrenOf(pattern)].some(({ type }) =>
         /^(RestElement|AssignmentPattern)$/.test(type),
       )
     )
       this.codes.use(shape);
-    if (pattern.type === "Identifier") scope.set(pattern.name, shape);
-    else if (pattern.type === "RestElement") this.#bind(pattern.argument, undefined, scope);
+    if (pattern.type === "Identifier") this.#shapes.set(this.#variableOf(pattern), shape);
+    else if (pattern.type === "RestElement") this.#bind(pattern.argument, undefined);
     else if (pattern.type === "AssignmentPattern") {
-      this.shapeOf(pattern.right, scope);
-      this.#bind(pattern.left, shape, scope);
+      this.shapeOf(pattern.right);
+      this.#bind(pattern.left, shape);
     } else if (pattern.type === "ArrayPattern") {
       const items = shape && "items" in shape ? shape.items : [];
       for (const [index, each] of pattern.elements.entries()) {
-        if (each) this.#bind(each, items[index], scope);
+        if (each) this.#bind(each, items[index]);
       }
     } else if (pattern.type === "ObjectPattern") {
       for (const each of pattern.properties) {
-        if (each.type === "RestElement") this.#bind(each, undefined, scope);
-        else this.#bind(each.value, this.#field(shape, this.#name(each, scope)), scope);
+        if (each.type === "RestElement") this.#bind(each, undefined);
+        else this.#bind(each.value, this.#field(shape, this.#name(each)));
       }
     }
   }
 
   /** The shape of a function's result, if its first argument has this shape. */
-  #call(f: FunctionNode, argument: Shape, scope: Scope): Shape {
-    const inner = new Map(scope);
-    if ("id" in f && f.id) inner.set(f.id.name, undefined);
+  #call(f: FunctionNode, argument: Shape): Shape {
     for (const [index, param] of f.params.entries()) {
-      this.#bind(param, index === 0 ? argument : undefined, inner);
+      this.#bind(param, index === 0 ? argument : undefined);
     }
     if (f.type !== "ArrowFunctionExpression") this.codes.use(argument);
-    return this.follow(f.body, inner);
+    return this.follow(f.body);
   }
 
   /** The shape of what an argument picks from a record: a name, a function, or `{ descending }`. */
-  #pick(by: Node | undefined, record: Shape, scope: Scope): Shape {
+  #pick(by: Node | undefined, record: Shape): Shape {
     if (by === undefined) return undefined;
     if (by.type === "StringLiteral") return this.#field(record, by.value);
-    if (isFunction(by)) return this.#call(by, record, scope);
+    if (isFunction(by)) return this.#call(by, record);
     const [order] = by.type === "ObjectExpression" ? by.properties : [];
-    if (order?.type === "ObjectProperty" && this.#name(order, scope) === "descending") {
-      return this.#pick(order.value, record, scope);
+    if (order?.type === "ObjectProperty" && this.#name(order) === "descending") {
+      return this.#pick(order.value, record);
     }
     if (by.type !== "NumericLiteral") this.codes.use(record);
-    return void this.shapeOf(by, scope);
+    return void this.shapeOf(by);
   }
 
-  #method({ callee, arguments: given }: CallExpression, scope: Scope): Shape {
+  #method({ callee, arguments: given }: CallExpression): Shape {
     const isMember = callee.type === "MemberExpression";
-    const object = this.follow(isMember ? callee.object : callee, scope);
-    const method = isMember ? this.#name(callee, scope) : undefined;
+    const object = this.follow(isMember ? callee.object : callee);
+    const method = isMember ? this.#name(callee) : undefined;
     if (method === undefined || object === undefined || !("record" in object)) {
       this.codes.use(object);
       const isSearch =
         /^(includes|has|indexOf|test)$/.test(method ?? "") && !hasOtherLiterals(callee);
-      for (const shape of given.map((each) => this.shapeOf(each, scope))) {
+      for (const shape of given.map((each) => this.shapeOf(each))) {
         const isCast = callee.type === "Identifier" && callee.name === "String";
         if (isSearch || isCast) this.#asText(shape, isCast);
       }
@@ -291,9 +290,9 @@ class Finder implements UnknownNames {
     this.#member(object, method);
     const [first, second, third] = given;
     if (/join$/i.test(method) && first !== undefined) {
-      const other = this.follow(first, scope);
+      const other = this.follow(first);
       const right = other && "record" in other ? other.record : undefined;
-      const keys = [this.#pick(second, record, scope), this.#pick(third ?? second, right, scope)];
+      const keys = [this.#pick(second, record), this.#pick(third ?? second, right)];
       this.codes.join(keys[0], keys[1]);
       this.#join(keys[0], keys[1]);
       this.#join(keys[1], keys[0]);
@@ -301,7 +300,7 @@ class Finder implements UnknownNames {
       return KEEPS_RECORDS.includes(method) ? object : { record: { items: [record, right] } };
     }
     if (method === "aggregate" && first !== undefined && isFunction(first)) {
-      const result = merged(key ?? NO_KEY, this.#call(first, { record, isMeasures: true }, scope));
+      const result = merged(key ?? NO_KEY, this.#call(first, { record, isMeasures: true }));
       return { record: result ?? void this.codes.use(key) };
     }
     // The folder of a partition should have the word NO, not the boolean that it may stand for.
@@ -312,11 +311,10 @@ class Finder implements UnknownNames {
     }
     const isOther = OTHER_ARGUMENTS.includes(method) || (method === "flatMap" && "key" in object);
     const picked = given.map((each, index) => {
-      if (method !== "filter" || index === 0)
-        return this.#pick(each, isOther ? undefined : record, scope);
+      if (method !== "filter" || index === 0) return this.#pick(each, isOther ? undefined : record);
       const fields = record && "fields" in record ? record.fields : undefined;
       const value = first?.type === "StringLiteral" ? fields?.get(first.value) : undefined;
-      return this.#pick(each, value && "kind" in value ? value : undefined, scope);
+      return this.#pick(each, value && "kind" in value ? value : undefined);
     });
     const areNames = given.every((it) => it.type === "StringLiteral");
     if (!COPIES.includes(method) || (picked.length > 1 && !areNames)) this.codes.use(...picked);

@@ -153,7 +153,7 @@ interface BuildOutput {
   readonly ownTsconfig?: TsconfigPluginMaker | undefined;
 }
 
-/** What `quick-code.ts` may rewrite. The parser is loaded only for a bundle that has it. */
+/** A bundle without any of these is not parsed. That may cost speed, and never changes a result. */
 const MAKES_DATASET = /^import \{[^}]*\bfrom\b[^}]*\} from "sheaf-runtime:index"/m;
 const MAY_BE_SLOW = /\{\s*\.\.\.| [<>]=? [^\d"-]|\b(Number|parseFloat)\(/;
 const SLOW_IN_JOB = /\bnew Date\(|\b(Number|parseFloat)\(|\.split\(["']/;
@@ -168,7 +168,7 @@ async function withQuickCode(output: BuildOutput): Promise<BuildOutput> {
   if (own.length > REWRITTEN_CHARS_MAX || !mayBeSlow.test(own)) return output;
   const { quickCode } = await import("./quick-code.ts");
   const isOwn = (source: number) => !map.sources[source]!.includes("node_modules");
-  const quick = quickCode({ code, mappings: map.mappings }, isOwn, makesDataset);
+  const quick = quickCode({ code, mappings: map.mappings }, isOwn);
   return { ...output, code: quick.code, map: { ...map, mappings: quick.mappings } };
 }
 

@@ -5,11 +5,14 @@ import { expect, test } from "vitest";
 import { quickCode } from "./quick-code.ts";
 
 function rewritten(source: string, makesDataset = true) {
-  const { code, map } = transformSync(source, { sourcemap: true });
+  const names = makesDataset ? "defineJob, from, withParams" : "defineJob";
+  const imports = `import { ${names} } from "sheaf-runtime:index";\n`;
+  const { code, map } = transformSync(imports + source, { sourcemap: true });
   const payload = JSON.parse(map);
-  const quick = quickCode({ code, mappings: payload.mappings }, () => true, makesDataset);
+  const quick = quickCode({ code, mappings: payload.mappings }, () => true);
   const maps = [payload, { ...payload, mappings: quick.mappings }].map((it) => new SourceMap(it));
-  return { before: code, after: quick.code, maps };
+  const [before, after] = [code, quick.code].map((it) => it.replace(imports, "\n"));
+  return { before: before!, after: after!, maps };
 }
 
 const SOURCE = `const f = { filter: (it) => it }.filter((a, b, log) => [
@@ -74,10 +77,12 @@ test("of a job's functions, only map gets other comparisons", () => {
 });
 
 test("a job's map splits as `split` does", () => {
-  const { before, after } = rewritten(`const defineJob = (it) => it.map, f = defineJob({
+  const { before, after } = rewritten(`const f = defineJob({
     map: (it) => [it.split(","), it.split(",,", 2), it.split("\\t", 0), it.split('"') < it] });`);
   expect(after.match(/__sheafSplit\(it/g)).toHaveLength(4);
-  const [plain, quick] = [before, after].map((code) => new Function(`${code}; return f;`)());
+  const [plain, quick] = [before, after].map((code) =>
+    new Function("defineJob", `${code}; return f;`)((it: { map: unknown }) => it.map),
+  );
   const values = fc.oneof(fc.stringMatching(/^[a,"\t]{0,9}$/), fc.constant({ split: String }));
   fc.assert(fc.property(values, (it) => void expect(quick(it)).toEqual(plain(it))));
   expect(() => quick(1)).toThrow("it.split is not a function");
@@ -98,7 +103,7 @@ test("each name keeps its place in the user's file", () => {
 
 test("a comparison that begins with a parenthesis keeps its line", () => {
   const { after, maps } = rewritten("rows.filter((r) => r.id &&\n(r.v ?? odd) < r.day);");
-  expect(maps[1]!.findEntry(0, after.indexOf("__sheaf"))).toMatchObject({ originalLine: 1 });
+  expect(maps[1]!.findEntry(1, after.indexOf("__sheaf") - 1)).toMatchObject({ originalLine: 2 });
 });
 
 test.each([
@@ -108,11 +113,17 @@ test.each([
   "const f = (xs) => xs.map((x) => Number(x)); rows.map(() => run(String(f)));",
   "const all = { f: (xs) => xs.map((x) => Number(x)) };",
   "rows.map(() => evaluate((xs) => xs.map((x) => Number(x))));",
-  "rows.map((row, Number) => Number(row));",
-  "const Date = 1; rows.filter((row) => row.a < b);",
 ])("leaves code that could not reach its functions: %s", (source) => {
   const { before, after } = rewritten(source);
   expect(after).toBe(before);
+});
+
+test("a program may have its own Number and Date", () => {
+  const { after } = rewritten(`const Date = 1, Number = (it) => typeof it;
+    const f = { map: (it) => it }.map((text, a, b) => [Number(text), a < b]);`);
+  expect(after).toContain("Number(__sheaf");
+  const f = new Function(`${after}; return f;`)();
+  expect(f("1", new Date(0), new Date(1))).toEqual(["string", true]);
 });
 
 test("of other functions, looks only into those that may make a dataset", () => {

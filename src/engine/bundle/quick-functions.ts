@@ -1,5 +1,6 @@
 /**
  * The functions that rewritten code calls (`quick-code.ts`), as the text that ends its bundle.
+ * They reach globals through `globalThis`, since the program may declare the same names.
  */
 
 import { COMPARISONS, DECIMAL } from "../../base/quick-names.ts";
@@ -11,9 +12,11 @@ import { COMPARISONS, DECIMAL } from "../../base/quick-names.ts";
  */
 const COMPARISONS_CODE = `
 function __sheafIsDate(value) {
-  return typeof value === "object" && value !== null && value.valueOf === Date.prototype.valueOf &&
-    value.getTime === Date.prototype.getTime &&
-    value[Symbol.toPrimitive] === Date.prototype[Symbol.toPrimitive];
+  return typeof value === "object" && value !== null &&
+    value.valueOf === globalThis.Date.prototype.valueOf &&
+    value.getTime === globalThis.Date.prototype.getTime &&
+    value[globalThis.Symbol.toPrimitive] ===
+      globalThis.Date.prototype[globalThis.Symbol.toPrimitive];
 }
 ${Array.from(
   COMPARISONS,
@@ -25,8 +28,9 @@ ${Array.from(
 `,
 ).join("")}`;
 /** Up to 15 digits and their power of ten are exact, so one division rounds as V8 does. */
-const DECIMAL_CODE = `function ${DECIMAL}(text) {
+const DECIMAL_CODE = `function ${DECIMAL}(text, parse) {
   if (typeof text !== "string" || text.length > 15) return text;
+  if (parse !== globalThis.Number && parse !== globalThis.parseFloat) return text;
   const first = text.charCodeAt(0) === 45 ? 1 : 0;
   let digits = 0, scale = 0;
   for (let i = first; i < text.length; i++) {

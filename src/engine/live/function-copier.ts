@@ -9,7 +9,7 @@ import { pathToFileURL } from "node:url";
 import { types } from "node:util";
 import threads from "node:worker_threads";
 import type { ClassExpression, Identifier, Node } from "@babel/types";
-import { declaredBy, parseProgram } from "../bundle/program/syntax.ts";
+import { importedBy, parseProgram } from "../bundle/program/syntax.ts";
 import { sourcesOf } from "../bundle/source-map.ts";
 import { isWritten, memberName } from "../query/expressions/syntax/function-code.ts";
 import type { Captures, Scope } from "./captures.ts";
@@ -181,7 +181,7 @@ export class FunctionCopier {
       (it) =>
         it.type === "ImportDeclaration" &&
         /^(node:)?worker_threads$/.test(it.source.value) &&
-        declaredBy(it).includes(name),
+        importedBy(it).includes(name),
     );
   }
 

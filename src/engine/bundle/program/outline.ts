@@ -4,7 +4,7 @@ import type { Identifier, Node, StringLiteral } from "@babel/types";
 import { withoutPackages } from "../../../base/bundle-files.ts";
 import { childrenOf } from "../../../base/syntax.ts";
 import type { Outline } from "./as-function.ts";
-import { declaredBy, parseProgram } from "./syntax.ts";
+import { importedBy, parseProgram } from "./syntax.ts";
 
 /** `code` is what esbuild wrote: its exports are a list of names, or one default expression. */
 export function outlineOf(code: string): Outline {
@@ -33,7 +33,7 @@ export function outlineOf(code: string): Outline {
       .map(({ start, end }) => [start!, end!] as const)
       .sort(([a], [b]) => a - b),
     imports: imports.map(textOf),
-    names: imports.flatMap(declaredBy),
+    names: imports.flatMap(importedBy),
     fields,
     calls: needsModule ? undefined : calls,
   };

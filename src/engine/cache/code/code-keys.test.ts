@@ -138,7 +138,7 @@ test("a comment within a function is no edit", async () => {
 
 test("the bundler's rewriting, which other code may turn on, is no edit", () => {
   const code = "rows.map((r) => ({ ...r, a: Number(Number(r.a)) < r.b, c: (r.c >= r.d) <= r.e }));";
-  const quick = quickCode({ code, mappings: "AAAA" }, () => true, true).code;
+  const quick = quickCode({ code, mappings: "AAAA" }, () => true).code;
   const read = (text: string) => functionText(text.slice("rows.map(".length, text.indexOf(");")));
   expect(quick).toMatch(/null.*Less.*Decimal.*Decimal.*AtLeast/);
   expect(read(quick)).toEqual(read(code));

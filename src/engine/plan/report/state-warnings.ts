@@ -5,7 +5,7 @@ import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { displayPath } from "../../bundle/job-name.ts";
 import { sourcesOf } from "../../bundle/source-map.ts";
 
-/** Code without any of these needs no parser. */
+/** Code without any of these is not parsed, and gets no warning. */
 const MAY_CHANGE =
   /\+\+|--|[-+*/|?]=|\.(add|set|push|unshift)\(|(?<!\b(var|let|const) [^=\n]{1,200}) = /;
 const WARNINGS_MAX = 3;

@@ -19,7 +19,7 @@ function projectionOf(use: FieldUse): Projection {
   return names.map((name) => [name, projectionOf(use.get(name)!)]);
 }
 
-/** Of what these operators store, shuffle or keep in a table. Threads that exchange it must agree. */
+/** Of what these operators store or shuffle. The threads that exchange it must agree. */
 export function projectionsHash(graph: WholeGraph, ids: readonly number[]): number {
   const bytes = Buffer.from(JSON.stringify(ids.map((id) => projectionOf(graph.used[id]!))));
   return hashBytes(bytes, 0, bytes.length);

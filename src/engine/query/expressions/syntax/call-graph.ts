@@ -66,12 +66,18 @@ export class CallGraph {
   /** Whether it is the function of Sheaf's `withParams`, which gets new values. */
   getsParams(f: Node): boolean {
     const call = this.#parent(f);
-    const variable = isCall(call) ? this.#variables.named.get(call.callee) : undefined;
+    return isCall(call) && this.sheafName(call.callee) === "withParams";
+  }
+
+  /** The export of Sheaf that a node names, if it does. */
+  sheafName(node: Node): string | undefined {
+    const variable = this.#variables.named.get(node);
     const specifier = variable && this.#parent(variable.id);
-    if (specifier?.type !== "ImportSpecifier" || nameOf(specifier.imported, false) !== "withParams")
-      return false;
+    if (specifier?.type !== "ImportSpecifier") return undefined;
     const from = this.#parent(specifier);
-    return from.type === "ImportDeclaration" && from.source.value.startsWith("sheaf-runtime:");
+    const isSheaf =
+      from.type === "ImportDeclaration" && from.source.value === "sheaf-runtime:index";
+    return isSheaf ? nameOf(specifier.imported, false) : undefined;
   }
 
   /** Such as "Set" or "Object.keys". Empty for anything but a global and its members. */

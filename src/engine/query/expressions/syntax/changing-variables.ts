@@ -6,6 +6,7 @@
  */
 
 import type { Identifier, Node } from "@babel/types";
+import { CallGraph } from "./call-graph.ts";
 import { isCall, isWritten, memberName, nameOf, ownCodeOf, treeOf } from "./function-code.ts";
 import { isWithin, Variables } from "./variables.ts";
 
@@ -29,7 +30,6 @@ interface Access {
 
 const ADDS = /\.(add|set|push|unshift)$/;
 const ASKS = /\.(has|size|length|includes|indexOf|some|at)$/;
-const ONLY_PRINTS = /^(if \(.*\)\s*\{?\s*)?(console|process\.std\w+)\.\w+\(.*\);\s*\}?$/;
 
 /** `sources` are those of the functions that get records. */
 export function changingVariables(
@@ -40,13 +40,14 @@ export function changingVariables(
   if (module === undefined) return [];
   const textOf = ({ start, end }: Node): string => module.text.slice(start!, end!);
   const variables = new Variables(module);
+  const calls = new CallGraph(variables);
   const roots = new Set(
     [...module.parents.keys()].filter((it) => "params" in it && sources.includes(textOf(it))),
   );
   const statementOf = (node: Node): Node =>
     /Statement$|Declaration$/.test(node.type) ? node : statementOf(module.parents.get(node)!);
   return [...accessesFrom(roots, variables)].flatMap((all) => {
-    const accesses = all.filter(({ node }) => !ONLY_PRINTS.test(textOf(statementOf(node))));
+    const accesses = all.filter(({ node }) => !onlyPrints(statementOf(node), calls));
     const change = accesses.find((each) => carriesState(each, accesses, variables));
     if (change === undefined) return [];
     const { id, root, path } = change;
@@ -60,6 +61,14 @@ export function changingVariables(
       isCollection: ADDS.test(path) || path.endsWith("]"),
     };
   });
+}
+
+function onlyPrints(node: Node, calls: CallGraph): boolean {
+  if (node.type === "IfStatement") return !node.alternate && onlyPrints(node.consequent, calls);
+  if (node.type === "BlockStatement")
+    return node.body.length > 0 && node.body.every((it) => onlyPrints(it, calls));
+  if (node.type !== "ExpressionStatement" || !isCall(node.expression)) return false;
+  return /^(console|process\.std\w+)\./.test(calls.globalName(node.expression.callee));
 }
 
 /** For each variable outside the functions and their helpers, its accesses inside them. */

@@ -5,7 +5,7 @@
 
 import type { Expression, ExpressionOf } from "./expression.ts";
 import { check } from "./interpret.ts";
-import { givesPrimitive, isMethod, SELECTS } from "./standard.ts";
+import { givesPrimitive, isMethod, OWN_FUNCTIONS, SELECTS } from "./standard.ts";
 
 /** A variable that has its value wherever these conditions hold. */
 interface Computed {
@@ -89,9 +89,10 @@ export class CodeWriter {
         return SELECTS.test(e.name) ? this.#selection(e) : this.shared(this.#operation(e));
       case "call": {
         const args = all(e.args);
+        const own = OWN_FUNCTIONS.get(e.name);
         const code = isMethod(e.name)
           ? `${args[0]}.${e.name}(${args.slice(1)})`
-          : `${e.name}(${args})`;
+          : `${own ? this.constant(own) : e.name}(${args})`;
         return givesPrimitive(e.name) ? this.shared(code) : this.variable(code);
       }
       case "check":

@@ -179,3 +179,36 @@ test.each([
 ])("a test that may differ between threads keeps both branches: %s", async (module, source) => {
   expect(print((await lifted(module, source)).e)).toMatch(/^(ON|on|config.pid > 0) \? n : s$/);
 });
+
+const MONEY = `var M = class _M { static RATE = 2; static net(r) { return r.n * _M.RATE; }
+  static gross(r) { return this.net(r) + this.RATE; } `;
+const RANGE = "var R = class { constructor(hi) { this.hi = hi; } has(n) { return n < this.hi; } ";
+const ENUM = `var E = ((E2) => { E2[E2["A"] = 0] = "A"; return E2; })(E || {});`;
+const SPACE = `var S; ((S2) => { S2.MIN = 3; function big(r) { return r.n > S2.MIN; } S2.big = big; })(S || (S = {}));`;
+
+test.each([
+  [`${MONEY} };`, "M.gross(r)", "n * 2 + 2"],
+  [`${RANGE} }, low = new R(5);`, "low.has(r.n)", "n < 5"],
+  [ENUM, "E[r.n] + E.A", "{...}[n] + 0"],
+  [SPACE, "S.big(r)", "n > 3"],
+])("with %s, %s is inlined", async (module, body, expected) => {
+  expect(print(simplify((await lifted(module, `(r) => ${body}`)).e, ROW))).toBe(expected);
+});
+
+test.each([
+  [`${MONEY} static bump() { this.RATE++; } };`, "M.gross(r)"],
+  [`${MONEY} static bump = () => _M.RATE++; };`, "M.gross(r)"],
+  [`${MONEY} bump() { this.constructor.RATE++; } };`, "M.gross(r)"],
+  [`${MONEY} static bump = bump; }; function bump() { this.RATE++; }`, "M.gross(r)"],
+  [`${MONEY} }; var N = class extends M { static f() { M.RATE = 1; } };`, "M.gross(r)"],
+  [`${MONEY} static get x() { return 1; } };`, "M.x"],
+  [`${RANGE} grow() { this.hi++; } }, low = new R(5);`, "low.has(r.n)"],
+  [`${RANGE} leak(all) { all.push(this); } }, low = new R(5);`, "low.has(r.n)"],
+  [`${RANGE} }, low = new R(5), f = () => { low.hi = 1; };`, "low.has(r.n)"],
+  [`${RANGE} }, low = new R(5), f = () => { R.prototype.has = f; };`, "low.has(r.n)"],
+  [`${ENUM} var f = () => { E.A = 1; };`, "E[r.n]"],
+  [`${SPACE} var f = () => { S.MIN++; };`, "S.big(r)"],
+  [SPACE.replace("S2.big =", "S2.f = () => S2.MIN++; S2.big ="), "S.big(r)"],
+])("with %s, %s may change", async (module, body) => {
+  expect(opaqueReasons((await lifted(module, `(r) => ${body}`)).e)).not.toEqual([]);
+});

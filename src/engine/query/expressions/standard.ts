@@ -3,6 +3,7 @@
  * deterministic, and change nothing. To add one, add its name to a line below.
  */
 
+import { dayIn, monthIn, weekIn } from "../../../api/calendar.ts";
 import {
   arrayOf,
   BIGINT,
@@ -85,6 +86,18 @@ for (const name of ["Set", "Map", "RegExp", "Error", "TypeError", "RangeError"])
 signatures.set("new Date", [
   { on: undefined, result: { kind: "date", mayBeInvalid: true }, isTotal: coercible },
 ]);
+/** The exports of Sheaf that functions call for each record. */
+export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
+  Object.entries({ dayIn, weekIn, monthIn }),
+);
+define(undefined, [...OWN_FUNCTIONS.keys()].join(" "), STRING, ([, at, more], [zone]) => {
+  const isDate = at?.kind === "date" && !at.isNullable && !at.mayBeInvalid;
+  try {
+    return isDate && !more && typeof zone === "string" && dayIn(zone, new Date(0)) !== "";
+  } catch {
+    return false;
+  }
+});
 
 define("string", "includes startsWith endsWith", BOOLEAN);
 define("string", "indexOf lastIndexOf charCodeAt", NUMBER);
@@ -135,7 +148,7 @@ export function isMethod(name: string): boolean {
 export const STANDARD_GLOBALS: ReadonlySet<string> = new Set([
   ...["undefined", "NaN", "Infinity"],
   ...[...signatures.keys()]
-    .filter((it) => !isMethod(it))
+    .filter((it) => !isMethod(it) && !OWN_FUNCTIONS.has(it))
     .map((it) => it.replace(/^new |\..*/g, "")),
 ]);
 
@@ -147,6 +160,7 @@ export function givesPrimitive(name: string): boolean {
 
 /** The function of a name such as "Math.abs" or "new Date". */
 export function globalNamed(name: string): unknown {
+  if (OWN_FUNCTIONS.has(name)) return OWN_FUNCTIONS.get(name);
   const path = name.replace("new ", "").split(".");
   return path.reduce<unknown>((owner, key) => Object(owner)[key], globalThis);
 }
@@ -157,6 +171,8 @@ export const ITERATES =
 /** The methods that change their receiver and nothing else. */
 export const MUTATES =
   /^(add|set([A-Z]\w+)?|delete|clear|push|pop|shift|unshift|splice|fill|sort|reverse)$/;
+/** The methods that give the parts of their receiver in another container. */
+export const REARRANGES = /^(keys|values|entries|concat|flat)$/;
 /** The operators whose value is one of their operands, which they may not all evaluate. */
 export const SELECTS = /^(&&|\|\||\?\?|\?:)$/;
 

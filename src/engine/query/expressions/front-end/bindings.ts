@@ -11,7 +11,7 @@ import {
 } from "../expression.ts";
 import { globalNamed, isMethod, SIGNATURES, STANDARD_GLOBALS } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS, type Path, READS, READS_ACTIVE } from "../uses.ts";
-import { effectsOfReading } from "./captured.ts";
+import { effectsOfReading, isClass } from "./captured.ts";
 import {
   type Frame,
   isExpression,
@@ -46,7 +46,8 @@ export function read(
   const { fixed, varying } = frame.parsed;
   const source = varying.includes(name) ? found.source : undefined;
   // Another thread may have chosen another function.
-  if (Object.hasOwn(fixed, name) && !(source && typeof found.value === "function"))
+  const isChosen = source && typeof found.value === "function" && !isClass(found.value);
+  if (Object.hasOwn(fixed, name) && !isChosen)
     return captured(name, found.value, fixed[name]!, source);
   if (typeof found.value === "function")
     return build.opaque(`calls "${name}", whose code is not followed`, [], ANY_EFFECTS);

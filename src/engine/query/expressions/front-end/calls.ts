@@ -2,7 +2,14 @@
 
 import type { Node } from "@babel/types";
 import { call, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
-import { globalNamed, ITERATES, isMethod, MUTATES, SIGNATURES } from "../standard.ts";
+import {
+  globalNamed,
+  ITERATES,
+  isMethod,
+  MUTATES,
+  OWN_FUNCTIONS,
+  SIGNATURES,
+} from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS, READS_ACTIVE } from "../uses.ts";
 import { has, sourcesOf } from "../walk.ts";
 import { propertyOf } from "./captured.ts";
@@ -36,7 +43,11 @@ export function callStandard(
     return args.some((it) => has(it, "opaque", "scope")) ? made : build.owned(made);
   }
   const readsClock = name === "new Date" && args.length === 0;
-  if (!SIGNATURES.has(name) || readsClock || isReplaced(globalNamed(name)))
+  if (
+    !SIGNATURES.has(name) ||
+    readsClock ||
+    (isReplaced(globalNamed(name)) && !OWN_FUNCTIONS.has(name))
+  )
     return build.opaque(`calls ${name}()`, args, ANY_EFFECTS);
   if (name === "new RegExp" && args[1] && hasFlag(args[1], /y/))
     return build.owned(build.opaque("has a sticky pattern", args));
@@ -58,7 +69,7 @@ export function callMethod(
   const { build } = machine;
   const isOwn = of.kind === "captured" && typeof propertyOf(of, name)?.value === "function";
   if (isOwn || of.kind === "standard" || of.kind === "scope")
-    return machine.invoke(machine.member(of, constant(name)), values, maker);
+    return machine.invoke(machine.member(of, constant(name)), values, maker, of);
   if (PROTOTYPES.some((it) => isReplaced(Object.getOwnPropertyDescriptor(it, name)?.value)))
     return build.opaque(
       `calls .${name}(), which the program has replaced`,

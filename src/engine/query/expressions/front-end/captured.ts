@@ -7,7 +7,7 @@ import { types } from "node:util";
 import { contentsOf } from "../../../../base/contents.ts";
 import { isObject, type Source } from "../expression.ts";
 import { ANY_EFFECTS, type Effects, type Path, READS, READS_ACTIVE } from "../uses.ts";
-import { ANY_KEY, below, MAP_ENTRY } from "./changeable.ts";
+import { ANY_KEY, below, MAP_ENTRY, OWN_CLASS } from "./changeable.ts";
 
 /** An object or a function from outside. `name` is how the code reaches it. */
 export interface Captured {
@@ -40,11 +40,45 @@ function keepsProperties({ value, changeable }: Captured): boolean {
   return changeable.every(([key]) => key !== undefined && (isRecord || !key.endsWith("()")));
 }
 
-/** An own property of an object or an array; undefined if it may change. */
+/** Of a class whose code the escape analysis has seen: the members, also those of an instance. */
+function membersOf({ value, changeable }: Captured): PropertyDescriptorMap | undefined {
+  const keys = changeable.map(([key]) => key);
+  if (!keys.includes(OWN_CLASS) || keys.includes(undefined) || types.isProxy(value))
+    return undefined;
+  const prototype: object | null = typeof value === "function" ? {} : Object.getPrototypeOf(value);
+  const members: PropertyDescriptorMap = {
+    ...Object.getOwnPropertyDescriptors(prototype ?? {}),
+    ...Object.getOwnPropertyDescriptors(value),
+  };
+  const owner: unknown = typeof value === "function" ? value : prototype?.constructor;
+  const text = isClass(owner) ? Function.prototype.toString.call(owner) : undefined;
+  // A function from elsewhere, or an inherited method, might change it through `this`.
+  const isSeen = (it: unknown) =>
+    typeof it !== "function" || text?.includes(Function.prototype.toString.call(it));
+  const isOwn = (key = "") => !key.endsWith("()") || Object.hasOwn(members, key.slice(0, -2));
+  const areSeen = Object.values(members).every((it) => isSeen(it.value));
+  return text && areSeen && keys.every(isOwn) ? members : undefined;
+}
+
+export function isClass(value: unknown): boolean {
+  return (
+    typeof value === "function" &&
+    Object.getOwnPropertyDescriptor(value, "prototype")?.writable === false &&
+    Object.getPrototypeOf(value) === Function.prototype
+  );
+}
+
+/** An own property of an object or an array, or a member of a class; undefined if it may change. */
 export function propertyOf(
   of: Captured,
   name: string,
 ): { value: unknown; changeable: Path[] } | undefined {
+  const members = membersOf(of);
+  if (members !== undefined) {
+    const paths = of.changeable.filter(([key]) => !key!.endsWith("()"));
+    const isData = Object.hasOwn(members, name) && "value" in members[name]!;
+    return isData ? { value: members[name]!.value, changeable: below(paths, name) } : undefined;
+  }
   const isModule = types.isModuleNamespaceObject(of.value) && of.changeable.length === 0;
   if (!(isModule || keepsProperties(of)) || (name in of.value && !Object.hasOwn(of.value, name)))
     return undefined;

@@ -7,10 +7,17 @@ export const ANY_KEY = "*";
 /** In a path: any key or value of a `Map`. */
 export const MAP_ENTRY = "@";
 
+/** As a whole path: it is a class or an instance, and the paths cover what its methods change. */
+export const OWN_CLASS = "#";
+
 /** What may change of the part `name`, if these paths of the whole may. */
 export function below(paths: readonly Path[], name: string): Path[] {
   const leadsTo = (key: string | undefined) =>
-    key === undefined || key === name || key === ANY_KEY || name === ANY_KEY || key.endsWith("()");
+    key === undefined ||
+    key === name ||
+    key === ANY_KEY ||
+    (name === ANY_KEY && key !== OWN_CLASS) ||
+    key.endsWith("()");
   return paths.filter(([key]) => leadsTo(key)).map((path) => path.slice(1));
 }
 
@@ -34,3 +41,15 @@ export const itemOf = (paths: Paths): Paths => {
   const ofValue = below(paths, ANY_KEY);
   return [...ofValue, ...inside(ANY_KEY, ofValue)];
 };
+
+const PATHS_MAX = 64;
+
+/** A value that depends on itself may change. */
+export function once(known: Map<object, Paths>, key: object, find: () => Paths): Paths {
+  if (!known.has(key)) {
+    known.set(key, ALL);
+    const paths = [...new Map(find().map((it) => [JSON.stringify(it), it])).values()];
+    known.set(key, paths.length > PATHS_MAX ? ALL : paths);
+  }
+  return known.get(key)!;
+}

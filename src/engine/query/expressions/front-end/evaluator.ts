@@ -172,10 +172,10 @@ class Evaluator implements Machine {
     return list.map((_, at) => this.member(value, constant(at)));
   }
 
-  invoke(callee: Value, args: readonly Value[], maker: Node): Value {
+  invoke(callee: Value, args: readonly Value[], maker: Node, self?: Value): Value {
     if (callee.kind === "standard") return callStandard(this, callee.name, args, maker);
     if (callee.kind === "closure") return this.#apply(callee, args, callee.node);
-    if (callee.kind === "captured") return this.#inline(callee, args);
+    if (callee.kind === "captured") return this.#inline(callee, args, self);
     const given = args.map((it) => this.settle(it));
     if (callee.kind !== "field" || callee.of.kind !== "scope" || callee.name !== "count")
       return this.build.opaque(
@@ -187,12 +187,13 @@ class Evaluator implements Machine {
     return UNDEFINED;
   }
 
-  #inline({ name, value: f }: Captured, args: readonly Value[]): Value {
+  #inline({ name, value: f }: Captured, args: readonly Value[], owner?: Value): Value {
     const parsed = typeof f === "function" ? this.#program.parsed(f) : undefined;
     let reason = `calls "${name}", whose code is not followed`;
     try {
       if (parsed) {
-        const frame = { locals: new Map(), outer: undefined, f, parsed, isExact: true };
+        const self = parsed.root.type === "ArrowFunctionExpression" ? undefined : owner;
+        const frame = { locals: new Map(), outer: undefined, f, parsed, isExact: true, self };
         const closure = { kind: "closure", node: parsed.root, frame } as const;
         if (!this.#stack.includes(f)) return this.#apply(closure, args, f);
         // One more call, with unknown arguments, shows the effects of all deeper ones.
@@ -225,7 +226,10 @@ class Evaluator implements Machine {
     const { inexact, isLarge } = this.#findings;
     const isLazy = node.async || node.generator;
     const reason = isLazy ? LAZY : isLarge ? TOO_LARGE : inexact.get(node);
-    const frame = { ...closure.frame, locals: new Map(), outer: closure.frame, isExact: !reason };
+    const outer = closure.frame;
+    const hasSelf = identity === outer.f || node.type === "ArrowFunctionExpression";
+    const self = hasSelf ? outer.self : undefined;
+    const frame = { ...outer, locals: new Map(), outer, isExact: !reason, self };
     this.#stack.push(identity);
     try {
       const [steps, result] = build.apart(() => {

@@ -37,6 +37,8 @@ export interface Frame {
   readonly f: object;
   readonly parsed: ParsedFunction;
   readonly isExact: boolean;
+  /** The value of `this`, if it is known. */
+  readonly self?: Value | undefined;
 }
 
 /** What is known about real functions. */
@@ -66,7 +68,7 @@ export interface Machine {
   /** The elements of a short array whose length is known. */
   itemsOf(value: Value): Value[] | undefined;
   /** `maker` is the call, for a function that makes an object. */
-  invoke(callee: Value, args: readonly Value[], maker: Node): Value;
+  invoke(callee: Value, args: readonly Value[], maker: Node, self?: Value): Value;
   /** `test ? yes() : no()`. Variables that a branch assigns become conditional too. */
   branch(test: Value, frame: Frame, yes: () => Value, no: () => Value): Value;
   logical(name: string, left: Value, frame: Frame, right: () => Value): Value;

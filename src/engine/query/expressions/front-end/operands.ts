@@ -126,9 +126,10 @@ export class Operands {
       case "AwaitExpression":
         return this.#unknown("", [this.#value(node.argument)]);
       case "ThisExpression":
+        return frame.self ?? this.#unknown('uses "this"', []);
       case "MetaProperty":
       case "Import":
-        return this.#unknown(node.type === "ThisExpression" ? 'uses "this"' : 'uses "import"', []);
+        return this.#unknown('uses "import"', []);
       default:
         throw new Unreadable("has syntax that is not followed");
     }

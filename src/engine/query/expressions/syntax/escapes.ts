@@ -7,7 +7,7 @@
  * What always holds: a value that goes to other code, or comes from there, may change.
  */
 
-import type { Function as FunctionNode, Node, ObjectExpression } from "@babel/types";
+import type { Function as FunctionNode, Node } from "@babel/types";
 import {
   ALL,
   ANY_KEY,
@@ -17,16 +17,26 @@ import {
   itemOf,
   iterated,
   NONE,
+  OWN_CLASS,
+  once,
   PARTS,
   type Paths,
 } from "../front-end/changeable.ts";
-import { givesPrimitive, ITERATES, isMethod, MUTATES } from "../standard.ts";
+import { givesPrimitive, ITERATES, MUTATES, REARRANGES } from "../standard.ts";
 
 import { type Call, CallGraph } from "./call-graph.ts";
 import { isCall, isWritten, memberName, nameOf, treeOf } from "./function-code.ts";
+import {
+  hasThis,
+  instancesIn,
+  isClosedClass,
+  isReading,
+  namespaceOf,
+  selvesIn,
+  setsUp,
+} from "./own-objects.ts";
 import type { Variable, Variables } from "./variables.ts";
 
-const PATHS_MAX = 64;
 const ONLY_LOOKS =
   /^((Unary|Binary)Expression|(ForIn|Switch|Expression)Statement|ExportSpecifier)$/;
 /** These keep nothing of their arguments, and their result is new throughout. */
@@ -35,7 +45,6 @@ const DETACHES = /^(Date|RegExp|structuredClone|Object\.keys|console\.\w+)$/;
 const COPIES = /^(Set|Map|Array\.from|Object\.(values|entries|fromEntries))$/;
 const KEEPS_ELEMENTS = /^(slice|filter|toSorted|toReversed)$/;
 const GIVES_ELEMENT = /^(get|at|find|findLast)$/;
-const REARRANGES = /^(keys|values|entries|concat|flat)$/;
 
 export class Escapes {
   readonly #variables: Variables;
@@ -50,16 +59,43 @@ export class Escapes {
 
   /** Whether all assignments are in the code that declares it, which has ended before tasks run. */
   isFixed(variable: Variable): boolean {
+    if (this.#calls.sheafName(variable.id) !== undefined) return true;
     const isImport = this.#parent(variable.id).type.startsWith("Import");
     return !isImport && variable.writes.every((it) => this.#isInSetup(it, variable));
   }
 
   changeable(variable: Variable): Paths {
-    if (variable.writes.length > 0) return ALL;
-    return once(this.#origins, variable, () => [
-      ...this.#bound(variable.id),
-      ...this.#given(variable.id),
-    ]);
+    return once(this.#origins, variable, () => {
+      const namespace = namespaceOf(variable, this.#variables);
+      if (namespace) return namespace.flatMap((it) => this.#used(it));
+      if (variable.writes.length > 0) return ALL;
+      const declarer = this.#parent(variable.id);
+      if (declarer.type.startsWith("Class")) return this.#ofClass(declarer);
+      return [...this.#bound(variable.id), ...this.#given(variable.id)];
+    });
+  }
+
+  #ofClass(node: Node): Paths {
+    if (!isClosedClass(node, this.#variables)) return ALL;
+    return [
+      [OWN_CLASS],
+      ...(node.id ? this.#bound(node.id) : NONE),
+      ...(node.type === "ClassExpression" ? this.#used(node) : NONE),
+      ...selvesIn(node, true).flatMap((it) => this.#used(it)),
+      ...node.body.body.flatMap((it) =>
+        it.type === "ClassProperty" && it.static && it.value
+          ? inside(nameOf(it.key, it.computed) ?? ANY_KEY, this.#made(it.value))
+          : NONE,
+      ),
+    ];
+  }
+
+  /** Others may have the objects in its fields. */
+  #ofInstance(node: Node | undefined): Paths {
+    const selves = isClosedClass(node, this.#variables) && instancesIn(node, this.#variables);
+    if (!selves || this.#ofClass(node).some(([key = ANY_KEY]) => /^(\*|prototype)$/.test(key)))
+      return ALL;
+    return [[OWN_CLASS], ...PARTS, ...selves.flatMap((it) => this.#used(it))];
   }
 
   #parent(node: Node): Node {
@@ -76,7 +112,10 @@ export class Escapes {
 
   /** Whether a change of this object is over before tasks run. */
   #isBeingBuilt(node: Node): boolean {
-    if (this.#variables.ownerOf(node).type === "Program") return true;
+    const owner = this.#variables.ownerOf(node);
+    const call = this.#parent(owner);
+    const isCalled = setsUp(call, this.#variables) && isCall(call) && call.callee === owner;
+    if (owner.type === "Program" || isCalled) return true;
     const [variable, value] = [this.#variables.named.get(node), this.#variables.fixedValueOf(node)];
     if (!variable || !value || !this.#isInSetup(node, variable)) return false;
     if (value.type === "NewExpression")
@@ -225,6 +264,8 @@ export class Escapes {
         const variable = this.#variables.named.get(node);
         return variable ? this.changeable(variable) : ALL;
       }
+      case "ClassExpression":
+        return this.#ofClass(node);
       case "MemberExpression":
       case "OptionalMemberExpression":
         return below(this.#made(node.object), memberName(node, node.object) ?? ANY_KEY);
@@ -267,7 +308,9 @@ export class Escapes {
       const owner = this.#made(callee.object);
       if (
         owner.some(([key]) =>
-          key === undefined ? this.#calls.definesMethod(method) : key === method,
+          key === undefined || key === OWN_CLASS
+            ? this.#calls.definesMethod(method)
+            : key === method,
         )
       )
         return ALL;
@@ -276,7 +319,8 @@ export class Escapes {
         ? PARTS
         : ALL;
     }
-    const f = isCall(call) ? this.#calls.functionOf(callee) : undefined;
+    if (!isCall(call)) return this.#ofInstance(this.#variables.fixedValueOf(callee));
+    const f = this.#calls.functionOf(callee);
     if (!f || f.generator) return ALL;
     return once(this.#origins, f, () => {
       if (f.body.type !== "BlockStatement") return this.#made(f.body);
@@ -289,34 +333,6 @@ export class Escapes {
   }
 }
 
-/** Whether a call of this method counts as one that only reads. */
-function isReading(name: string): boolean {
-  return isMethod(name) || ITERATES.test(name) || REARRANGES.test(name);
-}
-
-/** Whether code may reach the properties of a literal through `this`, when it is only read. */
-function hasThis(literal: ObjectExpression): boolean {
-  const mayPose = literal.properties.some(
-    (it) =>
-      it.type === "ObjectProperty" &&
-      isReading(nameOf(it.key, it.computed) ?? "") &&
-      !/Literal$|^Arr/.test(it.value.type),
-  );
-  return (
-    mayPose || [...treeOf(literal).parents.keys()].some(({ type }) => type === "ThisExpression")
-  );
-}
-
 function hasSpread(call: Call): boolean {
   return call.arguments.some(({ type }) => type === "SpreadElement");
-}
-
-/** A value that depends on itself may change. */
-function once(known: Map<object, Paths>, key: object, find: () => Paths): Paths {
-  if (!known.has(key)) {
-    known.set(key, ALL);
-    const paths = [...new Map(find().map((it) => [JSON.stringify(it), it])).values()];
-    known.set(key, paths.length > PATHS_MAX ? ALL : paths);
-  }
-  return known.get(key)!;
 }

@@ -1,0 +1,118 @@
+/** Recognizes the syntax of objects that have code: classes, enums, namespaces and methods. */
+
+import type { Class, Node, ObjectExpression } from "@babel/types";
+import { ITERATES, isMethod, REARRANGES } from "../standard.ts";
+import { isWritten, memberName, nameOf, treeOf } from "./function-code.ts";
+import type { Variable, Variables } from "./variables.ts";
+
+/**
+ * For either name of an enum or a namespace, which esbuild writes as
+ * `((inner) => { ... })(outer || {})`: all places that use its object.
+ */
+export function namespaceOf(variable: Variable, variables: Variables): Node[] | undefined {
+  const { parents, named } = variables;
+  const candidates = [variable.id, ...variable.mentions].map((it) => parents.get(parents.get(it)!));
+  const call = candidates.find((it) => it !== undefined && setsUp(it, variables));
+  if (call?.type !== "CallExpression" || !("params" in call.callee)) return undefined;
+  const [argument] = call.arguments;
+  if (argument?.type !== "LogicalExpression") return undefined;
+  const [outer, inner] = [named.get(argument.left), named.get(call.callee.params[0]!)];
+  if (!outer || !inner || (variable !== outer && variable !== inner)) return undefined;
+  const declarator = parents.get(outer.id)!;
+  if (declarator.type !== "VariableDeclarator") return undefined;
+  const { right } = argument;
+  // An enum is the result of the call. A namespace is assigned in its argument.
+  const isEnum = declarator.init === call && right.type === "ObjectExpression";
+  const isNamespace =
+    !declarator.init &&
+    parents.get(call)!.type === "ExpressionStatement" &&
+    right.type === "AssignmentExpression" &&
+    named.get(right.left) === outer &&
+    right.right.type === "ObjectExpression";
+  const { body } = call.callee;
+  const last = body.type === "BlockStatement" ? body.body.at(-1) : undefined;
+  const result = last?.type === "ReturnStatement" ? last.argument : undefined;
+  const inBody = [...treeOf(body).parents.keys()];
+  const returns = inBody.filter(({ type }) => type === "ReturnStatement").length;
+  if (isEnum ? !result || named.get(result) !== inner || returns > 1 : !isNamespace)
+    return undefined;
+  const own = treeOf(argument).parents;
+  const isEmpty = [...own.keys()].every((it) => !("properties" in it) || !it.properties.length);
+  if (!isEmpty || [...outer.writes, ...inner.writes].some((it) => !own.has(it))) return undefined;
+  const all = [...outer.mentions, ...inner.mentions];
+  return all.filter((it) => !own.has(it) && !(isEnum && it === result));
+}
+
+/** Whether it calls an arrow function of one parameter at once, while the module is loaded. */
+export function setsUp(call: Node, variables: Variables): boolean {
+  if (call.type !== "CallExpression" || call.callee.type !== "ArrowFunctionExpression")
+    return false;
+  const { params, async } = call.callee;
+  const isUnary = params.length === 1 && call.arguments.length === 1;
+  return isUnary && !async && variables.ownerOf(call).type === "Program";
+}
+
+/** Whether only its own code and its variables can reach a class and its prototype. */
+export function isClosedClass(node: Node | undefined, { parents }: Variables): node is Class {
+  if (node?.type !== "ClassExpression" && node?.type !== "ClassDeclaration") return false;
+  const reaches = (it: Node) =>
+    (it.type === "MetaProperty" && it.meta.name === "new") ||
+    ("object" in it && /^(constructor|__proto__|getPrototypeOf)$/.test(memberName(it, it.object)!));
+  return !node.superClass && ![...parents.keys()].some(reaches);
+}
+
+/** Each `this` in the static members of a class, or in the others. */
+export function selvesIn({ body }: Class, isStatic: boolean): Node[] {
+  return body.body
+    .filter((it) => !isNaming(it))
+    .filter((it) => (it.type === "StaticBlock" || ("static" in it && it.static)) === isStatic)
+    .flatMap((it) => [...treeOf(it).parents.keys()])
+    .filter(({ type }) => type === "ThisExpression");
+}
+
+/** Without those that the constructor fills. Undefined if it may return another object. */
+export function instancesIn(node: Class, variables: Variables): Node[] | undefined {
+  const { parents } = variables;
+  const isInConstructor = (it: Node) => {
+    const owner = variables.ownerOf(it);
+    return owner.type === "ClassMethod" && owner.kind === "constructor";
+  };
+  const returns = (it: Node) => it.type === "ReturnStatement" && isInConstructor(it);
+  const isFilled = (it: Node) => isInConstructor(it) && isWritten(parents.get(it)!, parents);
+  if ([...treeOf(node).parents.keys()].some(returns)) return undefined;
+  return selvesIn(node, false).filter((it) => !isFilled(it));
+}
+
+/** The bundler restores a name with `static { Object.defineProperty(this, "name", ...); }`. */
+function isNaming(member: Node): boolean {
+  const [only, other] = member.type === "StaticBlock" ? member.body : [];
+  const call = only?.type === "ExpressionStatement" && !other ? only.expression : undefined;
+  if (call?.type !== "CallExpression" || call.callee.type !== "MemberExpression") return false;
+  const selves = [...treeOf(call).parents.keys()].filter(({ type }) => type === "ThisExpression");
+  const [callee, [self, key]] = [call.callee, call.arguments];
+  return (
+    callee.object.type === "Identifier" &&
+    `${callee.object.name}.${memberName(callee, callee.object)}` === "Object.defineProperty" &&
+    selves.every((it) => it === self) &&
+    key?.type === "StringLiteral" &&
+    key.value === "name"
+  );
+}
+
+/** Whether a call of this method counts as one that only reads. */
+export function isReading(name: string): boolean {
+  return isMethod(name) || ITERATES.test(name) || REARRANGES.test(name);
+}
+
+/** Whether code may reach the properties of a literal through `this`, when it is only read. */
+export function hasThis(literal: ObjectExpression): boolean {
+  const mayPose = literal.properties.some(
+    (it) =>
+      it.type === "ObjectProperty" &&
+      isReading(nameOf(it.key, it.computed) ?? "") &&
+      !/Literal$|^Arr/.test(it.value.type),
+  );
+  return (
+    mayPose || [...treeOf(literal).parents.keys()].some(({ type }) => type === "ThisExpression")
+  );
+}

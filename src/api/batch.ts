@@ -64,6 +64,18 @@ export interface ValueColumn {
   readonly isPrimitive?: boolean | undefined;
   /** Set if the values are records or lists whose fields are columns too. */
   readonly inner?: InnerColumns | undefined;
+  /** Set if the values are booleans: the index of each in `FLAGS`. */
+  readonly flags?: Int32Array | undefined;
+  /** Set if the values are such decimals. */
+  readonly decimals?: Decimals | undefined;
+}
+
+export const FLAGS: readonly (boolean | undefined)[] = [false, true, undefined];
+
+/** Instances of `Decimal` with one scale, of at most 22, and at most 15 digits. */
+export interface Decimals {
+  readonly unscaled: NumberColumn;
+  readonly scale: number;
 }
 
 /** The fields of records. Those of lists are named "0", "1" and so on. */

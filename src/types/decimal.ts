@@ -6,6 +6,10 @@ import { show } from "../base/wording/show.ts";
 export const DECIMAL_DIGITS_MAX = 76;
 /** A JavaScript number keeps any decimal with this many significant digits. */
 export const EXACT_DIGITS = 15;
+/** The powers of ten that are exact numbers. */
+export const EXACT_POWERS: readonly number[] = Array.from({ length: 23 }, (_, n) =>
+  Number(`1e${n}`),
+);
 const SCALE_MAX = 2000;
 const DECIMAL = /^([-+]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([-+]?\d{1,3}))?$/i;
 
@@ -76,6 +80,8 @@ export class Decimal {
 
   /** -1, 0 or 1 if this value is less than, equal to or greater than the other. */
   compare(other: DecimalLike): number {
+    if (other instanceof Decimal && other.scale === this.scale)
+      return Number(this.unscaled > other.unscaled) - Number(this.unscaled < other.unscaled);
     return Math.sign(Number(this.minus(other).unscaled));
   }
 
@@ -85,6 +91,9 @@ export class Decimal {
 
   /** The nearest number. */
   toNumber(): number {
+    const [digits, power] = [Number(this.unscaled), EXACT_POWERS[this.scale]];
+    // A division of two exact numbers is rounded as the decimal's text is.
+    if (power !== undefined && Number.isSafeInteger(digits)) return digits / power;
     return Number(`${this.unscaled}e-${this.scale}`);
   }
 
@@ -159,8 +168,7 @@ export function exactNumber(decimal: Decimal): number | undefined {
 
 /** Returns the function that gives the digits of a numeric value at a scale, if exact. */
 export function unscaler(scale: number): (value: unknown) => number | bigint | undefined {
-  // Up to 10^22, a power of ten is an exact number.
-  const factor = scale <= 22 ? Number(`1e${scale}`) : Number.NaN;
+  const factor = EXACT_POWERS[scale] ?? Number.NaN;
   return (value) => {
     if (typeof value === "number") {
       const unscaled = Math.round(value * factor);

@@ -417,3 +417,45 @@ long("an aggregate does not hold a slice of long texts", async () => {
   // All texts together have 200 MiB.
   expect(Number(folder.read("heap.txt"))).toBeLessThan(120 * 2 ** 20);
 });
+
+const TYPED = `import { csv, from, outputs, parquet } from "sheaf";
+  const columns = { key: "int", name: "string", paid: "decimal(18,2)?", sure: "boolean?", at: "date?" };
+  const path = process.env.TABLE;
+  const rows = from((/parquet/.test(path) ? parquet : csv)({ columns }), { path });
+  const measures = (of) => ({
+    sum: of.sum("paid"), min: of.min("paid"), max: of.max("paid"), mean: of.average("paid"),
+    median: of.quantile("paid", 0.5), sure: of.count((it) => it.sure), first: of.min("at"),
+  });
+  export default outputs({
+    parquet: rows.write({ format: "parquet" }),
+    runs: rows.groupBy("key").aggregate((of) => ({ last: of.max("at"), sum: of.sum("paid") })),
+    flags: rows.groupBy("sure").aggregate(measures),
+    scales: rows.map((it) => ({ ...it, paid: it.key % 7000 < 3500 ? it.paid : it.paid?.times("1.0") })).aggregate(measures),
+    joined: rows.join(rows.distinct("name").select("name", "key"), "name", "name").filter(([a, b]) => a.key !== b.key).count(),
+    latest: rows.groupBy("sure").sortBy({ descending: "at" }).take(2),
+  });`;
+
+long("decimals, booleans and keys that come in runs give the same bytes", async () => {
+  const money = fc.integer({ min: -1e9, max: 1e9 }).map((cents) => (cents / 100).toFixed(2));
+  const rest = fc.tuple(
+    fc.nat(20_000).map((n) => `n${n}`),
+    mostly(money, fc.constantFrom("", "9999999999999.99", "-0.00")),
+    fc.constantFrom("true", "false", ""),
+    mostly(
+      fc.nat(2 ** 40).map((ms) => new Date(ms).toISOString()),
+      fc.constant(""),
+    ),
+  );
+  const rows = fc.sample(fc.noBias(rest), { numRuns: 30_000, seed: 1 });
+  const lines = rows.map((row, at) => `${1e9 + (at >> 2)},${row}`);
+  // A number cannot hold these digits, so one batch takes another way than the others.
+  lines.splice(29_000, 0, "0,n0,1234567890123456.78,true,");
+  const table = ["key,name,paid,sure,at", ...lines].join("\n");
+  using folder = new RunFolder({ "table.csv": table, "job.js": TYPED });
+  const [fast, plain] = await bothWays(folder, "job.js", "table.csv", "-R", "2");
+  expect(plain!.parts.length, plain!.printed).toBeGreaterThan(6);
+  expect(fast).toEqual(plain);
+  const [batched, single] = await bothWays(folder, "job.js", "table.csv.on/parquet", "-R", "2");
+  expect(single!.parts.length, single!.printed).toBeGreaterThan(6);
+  expect(batched).toEqual(single);
+});

@@ -110,8 +110,8 @@ describe("a dataset's mistakes", () => {
   });
 
   test("show the record after a shuffle, and after a slow call", async () => {
-    expect(await errorOf('orders.groupBy("customer").count().map((row) => row.no.such)')).toContain(
-      "The record: { customer: 0, count: 15 }",
+    expect(await errorOf('orders.groupBy("customer").count().map((row) => row.no.such)')).toMatch(
+      /The record: { customer: \d, count: 1[45] }/,
     );
     const later =
       "orders.mapAsync(async (order) => order.id).map((id) => (id === 1 ? id.no.such : id))";

@@ -8,6 +8,10 @@ import { ByteWriter } from "./bytes.ts";
 import { hashBytes } from "./hash.ts";
 
 const SLOTS_INITIAL = 256;
+/** A table with more keys does not stay in the processor's caches. */
+const CACHED_KEYS = 8192;
+const BLOCK_KEYS = 256;
+const [hashes, likely] = [new Int32Array(BLOCK_KEYS), new Int32Array(BLOCK_KEYS)];
 
 export class KeyTable {
   /** The number of keys. */
@@ -31,6 +35,29 @@ export class KeyTable {
   /** The number of the key bytes[start, end), or -1. */
   find(bytes: Uint8Array, start: number, end: number): number {
     return this.#slots[this.#slotOf(bytes, start, end, hashBytes(bytes, start, end)) + 1]! - 1;
+  }
+
+  /**
+   * As `find`, for the keys [starts[row], ends[row]) of these rows. Each stage runs over a block of
+   * keys before the next begins, so that their cache misses overlap.
+   */
+  findAll(
+    bytes: Uint8Array,
+    starts: Int32Array,
+    ends: Int32Array,
+    rows: Int32Array,
+    to: Int32Array,
+  ): void {
+    for (let first = 0; first < rows.length; first += BLOCK_KEYS) {
+      const count = Math.min(BLOCK_KEYS, rows.length - first);
+      for (let i = 0; i < count; i++)
+        hashes[i] = hashBytes(bytes, starts[rows[first + i]!]!, ends[rows[first + i]!]!);
+      if (this.count > CACHED_KEYS) readAhead(this.#slots, this.#starts, this.keys.bytes, count);
+      for (let i = 0; i < count; i++) {
+        const row = rows[first + i]!;
+        to[row] = this.#slots[this.#slotOf(bytes, starts[row]!, ends[row]!, hashes[i]!) + 1]! - 1;
+      }
+    }
   }
 
   /** The number of the key bytes[start, end). A new key gets the number that `count` had. */
@@ -88,6 +115,18 @@ export class KeyTable {
     this.#slots = slots;
     this.#starts = grown(this.#starts, slots.length / 2);
   }
+}
+
+/** Reads the likely slot, start and key of each hash. The results are stored, or V8 would drop them. */
+function readAhead(slots: Int32Array, starts: Int32Array, keys: Uint8Array, count: number): void {
+  const mask = slots.length - 2;
+  for (let i = 0; i < count; i++) {
+    const slot = mixed(hashes[i]!) & mask;
+    const isOther = Number(slots[slot] !== hashes[i]);
+    likely[i] = slots[((slot + 2 * isOther) & mask) + 1]!;
+  }
+  for (let i = 0; i < count; i++) likely[i] = starts[Math.max(0, likely[i]! - 1)]!;
+  for (let i = 0; i < count; i++) likely[i] = keys[likely[i]!]!;
 }
 
 /** The low bits of a hash have chosen the partition, so the keys of one may all share them. */

@@ -6,15 +6,19 @@
 import {
   BATCH_ROWS_MAX,
   type BigintColumn,
+  type Decimals,
+  FLAGS,
   type NumberColumn,
   type ValueColumn,
+  valueAt,
 } from "../../api/batch.ts";
 import { copyDate, FineDate } from "../../base/fine-date.ts";
 import { kernelOf } from "../../kernels/page-memory.ts";
+import { Decimal } from "../../types/decimal.ts";
 import { TextPiece, Texts } from "./text-piece.ts";
 import { UnfitValue } from "./values/unfit-value.ts";
 
-export type Piece = NumberColumn | BigintColumn | TextPiece | ValuePiece;
+export type Piece = NumberColumn | BigintColumn | TextPiece | ValuePiece | FlagPiece | DecimalPiece;
 
 /** A column of a row group. Its rows are taken in order, and without gaps if it is nested. */
 export interface GroupColumn {
@@ -86,6 +90,41 @@ export class ValuePiece implements ValueColumn {
   }
 }
 
+export class FlagPiece implements ValueColumn {
+  readonly kind = "values";
+  readonly isPrimitive = true;
+  readonly flags: Int32Array;
+  readonly mayLack: boolean;
+
+  constructor(flags: Int32Array, mayLack: boolean) {
+    this.flags = flags;
+    this.mayLack = mayLack;
+  }
+
+  at(row: number): boolean | undefined {
+    return FLAGS[this.flags[row]!];
+  }
+}
+
+/** A `Decimal` is made when somebody asks for it. */
+export class DecimalPiece implements ValueColumn {
+  readonly kind = "values";
+  readonly decimals: Decimals;
+  readonly mayLack: boolean;
+
+  constructor(unscaled: NumberColumn, scale: number) {
+    if (unscaled instanceof CodedNumbers) unscaled.decode();
+    this.decimals = { unscaled, scale };
+    this.mayLack = unscaled.mayLack;
+  }
+
+  at(row: number): Decimal | undefined {
+    const { unscaled, scale } = this.decimals;
+    const digits = unscaled.values[row]!;
+    return Number.isNaN(digits) ? undefined : new Decimal(BigInt(digits), scale);
+  }
+}
+
 /** Whether a row with this value is a bad record. */
 export function isFault(value: unknown, isOptional: boolean): boolean {
   return value === undefined ? !isOptional : value instanceof UnfitValue;
@@ -98,15 +137,14 @@ export function findFaults(
   rows: number,
   faults: Set<number>,
 ): void {
-  if (piece.kind === "values") {
+  if (piece instanceof ValuePiece) {
     for (let row = 0; row < rows; row++)
       if (isFault(piece.values[row], isOptional)) faults.add(row);
   } else if (piece.kind !== "bigint" && piece.mayLack && !isOptional) {
     if (piece instanceof CodedNumbers) piece.decode();
-    for (let row = 0; row < rows; row++) {
-      if (piece.kind === "text" ? piece.lacks(row) : Number.isNaN(piece.values[row]))
+    for (let row = 0; row < rows; row++)
+      if (piece.kind === "text" ? piece.lacks(row) : valueAt(piece, row) === undefined)
         faults.add(row);
-    }
   }
 }
 

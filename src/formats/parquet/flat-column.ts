@@ -1,12 +1,20 @@
 /**
- * Reads a column that is not nested, page by page. Numbers, dates and texts become pieces without
+ * Reads a column that is not nested, page by page. Numbers, dates, texts and booleans become pieces without
  * an object for any value. Other values, pieces with an unusual one, and numbers without kernels
  * are converted one by one.
  */
 
+import { FLAGS, type NumberColumn } from "../../api/batch.ts";
 import { kernelOf } from "../../kernels/page-memory.ts";
 import type { TypeName } from "../../types/type-names.ts";
-import { CodedNumbers, type GroupColumn, type Piece, ValuePiece } from "./column-piece.ts";
+import {
+  CodedNumbers,
+  DecimalPiece,
+  FlagPiece,
+  type GroupColumn,
+  type Piece,
+  ValuePiece,
+} from "./column-piece.ts";
 import {
   type ChunkPages,
   columnEndsEarly,
@@ -107,7 +115,7 @@ export class FlatColumn implements GroupColumn {
           false,
         )
       : this.take(0, end);
-    return piece.kind === "values" && piece.values.some((value) => value instanceof UnfitValue);
+    return piece instanceof ValuePiece && piece.values.some((value) => value instanceof UnfitValue);
   }
 
   async #openPage(row: number): Promise<number> {
@@ -137,8 +145,14 @@ export class FlatColumn implements GroupColumn {
       const values = room.float64s(rows);
       if (this.#fill(stored, from, count, values)) {
         if (mayLack) spread(values, count, levels);
-        return { kind: this.#rule.kind, values, mayLack };
+        return this.#typed({ kind: this.#rule.kind, values, mayLack });
       }
+    } else if (this.#convert === Boolean) {
+      const flags = room.int32s(2 * rows);
+      for (let i = 0; i < count; i++) flags[i] = stored.at(from + i) as number;
+      if (!mayLack) return new FlagPiece(flags.subarray(0, rows), false);
+      spreadCodes(flags, levels, FLAGS.indexOf(undefined), flags.subarray(rows));
+      return new FlagPiece(flags.subarray(rows), true);
     } else if (stored instanceof FixedValues && this.#isBigint && !mayLack) {
       return bigintsOf(room.copyOf(stored.bytes.subarray(8 * from, 8 * (from + rows))));
     } else if (stored instanceof ByteArrays && this.#isText) {
@@ -153,6 +167,11 @@ export class FlatColumn implements GroupColumn {
       values[row] = levels?.[row] === 0 ? undefined : this.#convert(stored.at(index++));
     }
     return new ValuePiece(values);
+  }
+
+  #typed(numbers: NumberColumn): Piece {
+    const { scale } = this.#rule!;
+    return scale === undefined ? numbers : new DecimalPiece(numbers, scale);
   }
 
   /** Converts values to the first of these numbers; false if that cannot be done at once. */
@@ -182,7 +201,7 @@ export class FlatColumn implements GroupColumn {
         const values = room.float64s(codes.length);
         const hasKernel = kernelOf(numbers, codes) && kernelOf(codes, values);
         return hasKernel
-          ? new CodedNumbers({ kind, values, mayLack }, numbers, codes)
+          ? this.#typed(new CodedNumbers({ kind, values, mayLack }, numbers, codes))
           : oneByOne(codes);
       });
     }

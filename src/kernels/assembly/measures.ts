@@ -275,16 +275,18 @@ export function writeObjectKey(from: usize, object: usize, start: usize): usize 
 
 /** The steps of a plan. A number above these stands for a sum of so many doubles. */
 const LAST_STEP = 0;
-const CHOSEN_STEP = -1;
+/** The other negative step is that of a chosen number. */
+const CHOSEN_DATE_STEP = -2;
 const COUNT_STEP = 1;
 
 /** Writes the states at `states` as `plan`, a list of i32, says. Returns their end. */
 export function writeStates(states: usize, plan: usize, start: usize): usize {
   let end = start;
   for (let step = load<i32>(plan); step !== LAST_STEP; plan += 4, step = load<i32>(plan)) {
-    if (step === COUNT_STEP || step === CHOSEN_STEP) {
+    if (step <= COUNT_STEP) {
       const value = load<f64>(states);
-      if (step === CHOSEN_STEP) store<u8>(end++, i32(!Number.isNaN(value)));
+      if (step < 0) store<u8>(end++, i32(!Number.isNaN(value)));
+      if (step === CHOSEN_DATE_STEP && !Number.isNaN(value)) store<u8>(end++, DATE);
       if (!Number.isNaN(value)) end = writeNumber(end, value);
       states += 8;
       continue;

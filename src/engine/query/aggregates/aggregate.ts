@@ -30,6 +30,11 @@ export interface AggregateFunction {
   readonly shuffles?: "sorted" | "inOrder";
   /** A kernel that adds columns of numbers to states, and writes them as the accumulator does. */
   readonly kernel?: Kernel;
+  /**
+   * Set if its result of decimals is a decimal. Its kernel then gets their digits. Others that take
+   * numbers get the nearest ones.
+   */
+  readonly keepsDecimals?: boolean;
   resultType(input: DataType): DataType;
   accumulator(measure: MeasureNode & SumTyping, context: AggregateContext): Accumulator;
 }

@@ -9,6 +9,7 @@ function extreme(kernel: "least" | "most"): AggregateFunction {
   return {
     takes: "keys",
     kernel,
+    keepsDecimals: true,
     resultType: (input) => input,
     accumulator: (measure, context) =>
       new Chosen(measure, context, (old, value) => {

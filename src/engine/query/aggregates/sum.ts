@@ -9,6 +9,7 @@ import { type Exact, isExact, plus, totalOf } from "./exact/totals.ts";
 export const sum: AggregateFunction = {
   takes: "numbers",
   kernel: "sum",
+  keepsDecimals: true,
   resultType(of) {
     const { isTentative } = of;
     if (of.kind === "float") return { ...FLOAT64, isTentative };

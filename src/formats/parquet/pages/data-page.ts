@@ -81,7 +81,7 @@ export function dataPageOf(
 export function countOf(levels: Int32Array | undefined, level: number, end: number): number {
   if (levels === undefined) return end;
   let count = 0;
-  for (let i = 0; i < end; i++) if (levels[i] === level) count++;
+  for (let i = 0; i < end; i++) count += Number(levels[i] === level);
   return count;
 }
 

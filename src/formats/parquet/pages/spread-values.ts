@@ -27,7 +27,11 @@ export function spreadCodes(
   none: number,
   codes: Int32Array,
 ): void {
+  const last = Math.max(0, indices.length - 1);
   for (let row = 0, next = 0; row < levels.length; row++) {
-    codes[row] = levels[row] === 0 ? none : indices[next++]!;
+    // Without a branch, which nulls at random would mislead.
+    const level = levels[row]!;
+    codes[row] = none + (((indices[Math.min(next, last)] ?? 0) - none) & -level);
+    next += level;
   }
 }

@@ -8,6 +8,7 @@
 import type { ParquetKernel } from "../../../kernels/page-memory.ts";
 import { EXACT_DIGITS } from "../../../types/decimal.ts";
 import type { TypeName } from "../../../types/type-names.ts";
+import { declaredType } from "../../rows/columns.ts";
 import type { SchemaNode } from "../parquet-schema.ts";
 import { DATE_DAYS_MAX, DAY_MS } from "./times.ts";
 
@@ -17,6 +18,8 @@ type Fill = (kernel: ParquetKernel, at: number, to: number, count: number) => nu
 export interface NumberRule {
   readonly kind: "number" | "date";
   readonly fill: Fill;
+  /** Set if the numbers are the digits of a `Decimal` with this scale. */
+  readonly scale?: number;
 }
 
 /** Up to 10 to this power, a JavaScript number is exact. */
@@ -24,40 +27,55 @@ const EXACT_POWER_MAX = 22;
 
 /** The rule for a leaf that a job reads as `kind`; undefined if there is none. */
 export function numberRuleOf(leaf: SchemaNode, kind: TypeName | undefined): NumberRule | undefined {
-  const name = leaf.type!.meaning?.name;
+  const [{ meaning }, declared] = [leaf.type!, kind && declaredType(kind)];
+  if (meaning?.name === "decimal" && declared?.kind === "decimal") {
+    const [digits, { precision, scale }] = [digitsOf(leaf), declared];
+    if (digits === undefined || scale !== meaning.scale || scale > EXACT_POWER_MAX) return;
+    const most = 10 ** Math.min(precision, EXACT_DIGITS) - 1;
+    return { kind: "number", fill: scaled(digits, most, 1, 1), scale };
+  }
+  const name = meaning?.name;
   const isDate = name === "day" || name === "time";
   const kinds = isDate ? ["date", ...(name === "day" ? ["day"] : [])] : ["number", "float", "int"];
   const fill = kind === undefined || kinds.includes(kind) ? fillOf(leaf, kind) : undefined;
   return fill && { kind: isDate ? "date" : "number", fill };
 }
 
-function fillOf(leaf: SchemaNode, kind: TypeName | undefined): Fill | undefined {
-  const { meaning } = leaf.type!;
+function wholesOf({ element: { type } }: SchemaNode, isSigned: boolean): Fill | undefined {
+  if (type === "INT32") return (kernel, ...range) => kernel.fromInt32(...range, isSigned);
+  if (type === "INT64") return (kernel, ...range) => kernel.fromInt64(...range, isSigned);
+  return undefined;
+}
+
+/** The unscaled values of decimals. */
+function digitsOf(leaf: SchemaNode): Fill | undefined {
   const { type, type_length: width = 0 } = leaf.element;
-  const wholes = (isSigned: boolean): Fill | undefined => {
-    if (type === "INT32") return (kernel, ...range) => kernel.fromInt32(...range, isSigned);
-    if (type === "INT64") return (kernel, ...range) => kernel.fromInt64(...range, isSigned);
-    return undefined;
-  };
+  if (type !== "FIXED_LEN_BYTE_ARRAY" || width <= 0) return wholesOf(leaf, true);
+  return (kernel, ...range) => kernel.fromBigEndian(...range, width);
+}
+
+function fillOf(leaf: SchemaNode, kind: TypeName | undefined): Fill | undefined {
+  const [{ meaning }, { type }] = [leaf.type!, leaf.element];
   switch (meaning?.name) {
     case undefined:
       return undefined;
     case "signed":
     case "unsigned":
-      return wholes(meaning.name === "signed");
+      return wholesOf(leaf, meaning.name === "signed");
     case "float":
       return (kernel, ...range) =>
         kernel.fromFloat(...range, type === "FLOAT" ? 4 : 8, kind === "int");
     case "decimal": {
       const { scale } = meaning;
       if (scale < 0 || scale > EXACT_POWER_MAX || (kind === "int" && scale > 0)) return undefined;
-      const bytes: Fill = (kernel, ...range) => kernel.fromBigEndian(...range, width);
-      const digits = type === "FIXED_LEN_BYTE_ARRAY" && width > 0 ? bytes : wholes(true);
+      const digits = digitsOf(leaf);
       // A division of two exact numbers is rounded as the decimal's text is.
       return digits && scaled(digits, 10 ** EXACT_DIGITS - 1, 1, Number(`1e${scale}`));
     }
     case "day":
-      return type === "INT32" ? scaled(wholes(true)!, DATE_DAYS_MAX, Number(DAY_MS), 1) : undefined;
+      return type === "INT32"
+        ? scaled(wholesOf(leaf, true)!, DATE_DAYS_MAX, Number(DAY_MS), 1)
+        : undefined;
     case "time": {
       // The kind "date" gives the millisecond in which a time lies.
       const mayRound = kind === "date";

@@ -21,6 +21,7 @@ import {
   SLOTS,
   SLOTS_BYTES,
 } from "../../../../kernels/row-lists.ts";
+import { Decimal } from "../../../../types/decimal.ts";
 import type { Accumulator, Kernel, StateWriter } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
@@ -40,7 +41,7 @@ type Functions = Record<Kernel | "writeRecords", (...numbers: number[]) => numbe
 };
 
 /** The steps of the kernel's plan: a count, a value that may be missing, and lists of doubles. */
-const [COUNT, CHOSEN, SUM, SQUARES, DISTINCT] = [1, -1, 2, 5, 8];
+const [COUNT, CHOSEN, CHOSEN_DATE, SUM, SQUARES, DISTINCT] = [1, -1, -2, 2, 5, 8];
 const STEPS: Record<Kernel, readonly number[]> = {
   ...{ count: [COUNT], least: [CHOSEN], most: [CHOSEN], distinct: [DISTINCT] },
   ...{ sum: [COUNT, SUM], squares: [COUNT, SUM, SQUARES] },
@@ -77,7 +78,6 @@ export class GroupStates {
   readonly #rows: RowBytes;
   readonly #functions: Functions;
   readonly #doubles: Float64Array;
-  readonly #steps: readonly number[];
   /** Where the states of each measure begin in an entry. */
   readonly #offsets: number[] = [];
   /** By the address of a sum: what its doubles cannot hold. */
@@ -85,6 +85,10 @@ export class GroupStates {
   readonly #accumulators: readonly (Accumulator | undefined)[];
   /** For each `min` and `max`: what its state in the table is, once that has got a value. */
   readonly #kinds: ("number" | "date" | undefined)[] = [];
+  /** For each measure whose states are the digits of decimals, their scale. */
+  #scales: readonly (number | undefined)[] = [];
+  /** They write such states. */
+  #ofDecimals: readonly Accumulator[] | undefined;
   /** How many groups the accumulators have, and the group of each row of a slice. */
   #folded = 0;
   readonly #groups = new Int32Array(SLICE_ROWS);
@@ -111,7 +115,6 @@ export class GroupStates {
     this.#rows = rows;
     this.#functions = rows.memory.kernel<Functions>(code)!;
     this.#doubles = new Float64Array(rows.memory.buffer);
-    this.#steps = operator.measures.flatMap(({ kind }) => stepsOf(kind));
     this.#accumulators = accumulatorsOf(task, operator).map((accumulator, index) =>
       accumulates(operator.measures[index]!.kind) ? accumulator : undefined,
     );
@@ -152,13 +155,18 @@ export class GroupStates {
     return this.#kinds[measure] === kind;
   }
 
-  /** Sends the states if the next rows might not fit. It overwrites the lists and the slots. */
-  makeRoom(): void {
+  /**
+   * Sends the states if the next rows might not fit, or are decimals of other `scales`, by measure.
+   * It overwrites the lists and the slots.
+   */
+  makeRoom(scales: readonly (number | undefined)[] = []): void {
+    const hasOtherScales = this.#offsets.some((_, at) => scales[at] !== this.#scales[at]);
     let bytes = this.#shared && this.#folded > 0 ? this.#shared.keys.sizeBytes : 0;
     for (const accumulator of this.#folded > 0 ? this.#accumulators : [])
       if (accumulator !== undefined) bytes += accumulator.extraBytes + this.#folded * STATE_BYTES;
     const isFull = this.#rests.size > RESTS_MAX || bytes > tableBytesOf(this.#task);
-    if (this.table.isFull() || this.table.isStale || isFull) this.send();
+    if (this.table.isFull() || this.table.isStale || isFull || hasOtherScales) this.send();
+    this.#scales = scales;
   }
 
   /**
@@ -255,12 +263,15 @@ export class GroupStates {
     counters.COMBINE_OUTPUT_RECORDS += table.count;
     rows.bytes.set(keyHead, HEADS);
     rows.bytes.set(valueHead, HEADS + 16);
-    rows.words.set([...this.#steps, 0], PLAN / 4);
+    const steps = this.#operator.measures.flatMap(({ kind }, index) =>
+      this.#kinds[index] === "date" ? [CHOSEN_DATE] : stepsOf(kind),
+    );
+    rows.words.set([...steps, 0], PLAN / 4);
     const layout = [table.statesBytes, PLAN, HEADS, keyHead.length, valueHead.length];
     const room = [SLOTS, SLOTS + SLOTS_BYTES, LIST.starts, SLICE_ROWS];
     const object = this.#operator.grouping?.names === undefined ? this.#placeObject() : 0;
     const isPlain =
-      object === undefined || this.#kinds.includes("date") || this.#rests.size + this.#folded > 0;
+      object === undefined || this.#scales.length > 0 || this.#rests.size + this.#folded > 0;
     for (let entry = table.first; entry < table.end; ) {
       const count = isPlain
         ? 0
@@ -299,7 +310,11 @@ export class GroupStates {
     const group = this.#folded > 0 ? this.#doubles[start / 8 - 1]! - 1 : -1;
     for (const [index, { kind }] of this.#operator.measures.entries()) {
       const [at, accumulator] = [(entry + this.#offsets[index]!) / 8, this.#accumulators[index]];
-      const isDate = this.#kinds[index] === "date";
+      const [isDate, scale] = [this.#kinds[index] === "date", this.#scales[index]];
+      if (scale !== undefined) {
+        this.#writeDecimal(index, at, scale);
+        continue;
+      }
       if (accumulator === undefined || group < 0) {
         this.#writeSteps(at, stepsOf(kind), isDate);
         continue;
@@ -310,6 +325,20 @@ export class GroupStates {
     }
     writer.send();
     return (end + 7) & -8;
+  }
+
+  #writeDecimal(measure: number, at: number, scale: number): void {
+    this.#ofDecimals ??= accumulatorsOf(this.#task, this.#operator);
+    const [accumulator, doubles] = [this.#ofDecimals[measure]!, this.#doubles];
+    const isChosen = stepsOf(this.#operator.measures[measure]!.kind)[0] === CHOSEN;
+    accumulator.start(0);
+    if (isChosen ? !Number.isNaN(doubles[at]) : doubles[at]! > 0) {
+      const parts = isChosen ? [doubles[at]!] : [doubles[at + 1]!, doubles[at + 2]!];
+      if (!isChosen) this.#rests.get(8 * (at + COUNT))?.eachPart((part) => parts.push(part));
+      const digits = parts.reduce((sum, part) => sum + BigInt(part), 0n);
+      accumulator.add(0, new Decimal(digits, scale));
+    }
+    accumulator.write(0, this.#states);
   }
 
   /** As the kernel does, and with the rests. `first` is the index of the first double. */

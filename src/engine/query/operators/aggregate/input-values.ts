@@ -1,8 +1,15 @@
 /** Prepares the inputs of measures for the batch form, which cannot name a record that fails. */
 
-import { BATCH_ROWS_MAX, type Column, valueAt } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  type Decimals,
+  FLAGS,
+  valueAt,
+} from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { copyDate, FineDate } from "../../../../base/fine-date.ts";
+import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { innerOf } from "../batches/columns.ts";
 import { isOfDate } from "../frozen-values.ts";
@@ -33,14 +40,49 @@ export function heldPair(pair: readonly unknown[], held: { chars: number }): unk
 }
 
 /** They are copied to the slot's memory at once. */
-const truths = new Float64Array(BATCH_ROWS_MAX);
+const scratch = new Float64Array(BATCH_ROWS_MAX);
 
 /** A column with a number for the rows that `count` counts; undefined if one may be a promise. */
 export function truthsOf(column: Column, rows: Int32Array): Column | undefined {
+  const flags = column.kind === "values" ? column.flags : undefined;
+  if (flags !== undefined) return numbersOfFlags(flags, rows);
   for (let i = 0; i < rows.length; i++) {
     const value = valueAt(column, rows[i]!);
     if (typeof value === "object" && value instanceof Promise) return undefined;
-    truths[rows[i]!] = value ? 1 : Number.NaN;
+    scratch[rows[i]!] = value ? 1 : Number.NaN;
   }
-  return { kind: "number", values: truths, mayLack: true };
+  return { kind: "number", values: scratch, mayLack: true };
+}
+
+const COUNTED = Float64Array.from(FLAGS, (flag) => (flag ? 1 : Number.NaN));
+
+function numbersOfFlags(flags: Int32Array, rows: Int32Array): Column {
+  for (let i = 0; i < rows.length; i++) scratch[rows[i]!] = COUNTED[flags[rows[i]!]!]!;
+  return { kind: "number", values: scratch, mayLack: true };
+}
+
+/** Undefined unless the values of these rows are such decimals, or missing. */
+export function decimalsOf(column: Column, rows: Int32Array): Decimals | undefined {
+  if (column.kind !== "values" || column.isPrimitive) return undefined;
+  if (column.decimals !== undefined) return column.decimals;
+  let scale: number | undefined;
+  for (let i = 0; i < rows.length; i++) {
+    const value = column.at(rows[i]!);
+    scratch[rows[i]!] = Number.NaN;
+    if (value === undefined || value === null) continue;
+    if (!(value instanceof Decimal) || value.scale !== (scale ?? value.scale)) return undefined;
+    const digits = Number(value.unscaled);
+    if (Math.abs(digits) >= 10 ** EXACT_DIGITS) return undefined;
+    scratch[rows[i]!] = digits;
+    scale = value.scale;
+  }
+  if (scale === undefined || scale >= EXACT_POWERS.length) return undefined;
+  return { unscaled: { kind: "number", values: scratch, mayLack: true }, scale };
+}
+
+/** The nearest numbers, in an array of their own. */
+export function nearestOf({ unscaled, scale }: Decimals, rows: Int32Array): Column {
+  const [values, power] = [new Float64Array(rows.at(-1)! + 1), EXACT_POWERS[scale]!];
+  for (let i = 0; i < rows.length; i++) values[rows[i]!] = unscaled.values[rows[i]!]! / power;
+  return { kind: "number", values, mayLack: unscaled.mayLack };
 }

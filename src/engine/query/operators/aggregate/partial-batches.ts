@@ -28,7 +28,15 @@ import { BatchedSends } from "../shuffle/batched-sends.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { inputGettersOf, inputsOf, keyLengthOf } from "./accumulators.ts";
 import { accumulates, GroupStates } from "./group-states.ts";
-import { accumulatorTakes, heldPair, heldValue, truthsOf, UNHELD } from "./input-values.ts";
+import {
+  accumulatorTakes,
+  decimalsOf,
+  heldPair,
+  heldValue,
+  nearestOf,
+  truthsOf,
+  UNHELD,
+} from "./input-values.ts";
 import { AggregateSink } from "./partial-rows.ts";
 
 /** A longer value of `countDistinct` may have to be replaced by its hash. */
@@ -213,13 +221,22 @@ class BatchedAggregate implements Sink {
     this.#foldHeld();
     const [addresses, others]: [(number | undefined)[], (Column | undefined)[]] = [[], []];
     const sends: Sending[] = [];
+    const scales: (number | undefined)[] = [];
     const inputs = inputsOf(operator, values!, (a, b) => columnOf(listOf([a, b])));
     rows.enter(batch.rows);
     for (const [index, { kind, by }] of measures.entries()) {
-      const column = inputs[index]!;
-      const { takes, shuffles } = AGGREGATES[kind];
+      const { takes, shuffles, keepsDecimals } = AGGREGATES[kind];
+      let column = inputs[index]!;
+      const mayBeDecimal = keepsDecimals || takes === "numbers";
+      const decimals = mayBeDecimal ? decimalsOf(column, batch.rows) : undefined;
+      if (decimals && !keepsDecimals) column = nearestOf(decimals, batch.rows);
+      if (decimals && keepsDecimals) scales[index] = decimals.scale;
       const numbers =
-        takes === "conditions" && by !== undefined ? truthsOf(column, batch.rows) : column;
+        takes === "conditions" && by !== undefined
+          ? truthsOf(column, batch.rows)
+          : decimals && keepsDecimals
+            ? decimals.unscaled
+            : column;
       if (shuffles) {
         const send = this.#sendOf(index, groups, column, batch.rows);
         if (send === undefined) return false;
@@ -236,7 +253,7 @@ class BatchedAggregate implements Sink {
     if (keys === undefined) return false;
     const find = states.codes.finder(parts, keys);
     rows.slices(keys.rowsMax, (first, count) => {
-      states.makeRoom();
+      states.makeRoom(scales);
       find(first, count);
       states.fold(first, count, addresses, others);
       for (const { add } of sends) add?.(first, count);

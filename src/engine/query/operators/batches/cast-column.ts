@@ -24,7 +24,7 @@ export function castColumn(
 }
 
 function isUnchanged(column: Column, cast: Cast | null | undefined): boolean {
-  if (!cast) return true;
+  if (!cast || (column.kind === "values" && column.decimals !== undefined)) return true;
   if (cast.to === "unscaled") return false;
   if (cast.to === "order") return column.kind !== "text" && column.kind !== "values";
   const items = column.kind === "values" ? column.inner?.columns : undefined;

@@ -4,7 +4,13 @@
  * column stays one part, for which `RowBytes` has no plan; then the plain path names its record.
  */
 
-import type { Column } from "../../../../api/batch.ts";
+import {
+  type Column,
+  FLAGS,
+  rowRange,
+  type TextColumn,
+  type ValueColumn,
+} from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { LIST_KEY, objectKeyOf, writeKey, writeSortKey } from "../encoding/keys.ts";
 import type { RecordEncoder } from "../encoding/record-encoder.ts";
@@ -63,6 +69,26 @@ function partOf(
   write: (to: ByteWriter, value: unknown) => void,
 ): RowPart {
   if (column.kind !== "values") return { column, form };
+  if (column.flags !== undefined) {
+    flagBytes[form] ??= encoded({ kind: "values", at: (at) => FLAGS[at] }, rowRange(0, 3), write)!;
+    const { bytes, places } = flagBytes[form];
+    return {
+      column: { kind: "text", bytes, places, codes: column.flags, at: NOT_READ },
+      form: FORM.raw,
+    };
+  }
+  const texts = encoded(column, rows, write);
+  return texts ? { column: texts, form: FORM.raw } : { column, form };
+}
+
+/** For each form, a dictionary of the bytes of booleans. */
+const flagBytes: TextColumn[] = [];
+
+function encoded(
+  column: ValueColumn,
+  rows: Int32Array,
+  write: (to: ByteWriter, value: unknown) => void,
+): TextColumn | undefined {
   const writer = new ByteWriter(16 * rows.length);
   const places = new Int32Array(2 * ((rows.at(-1) ?? 0) + 1));
   try {
@@ -73,13 +99,10 @@ function partOf(
       places[2 * row + 1] = writer.position - start;
     }
   } catch {
-    return { column, form };
+    return undefined;
   }
-  if (writer.position > ENCODED_BYTES_MAX) return { column, form };
-  return {
-    column: { kind: "text", bytes: writer.written(), places, at: NOT_READ },
-    form: FORM.raw,
-  };
+  if (writer.position > ENCODED_BYTES_MAX) return undefined;
+  return { kind: "text", bytes: writer.written(), places, at: NOT_READ };
 }
 
 /** More would not fit the room that `RowBytes` has for columns. */

@@ -25,7 +25,7 @@ import { bind, type LoopHost, RowLoop } from "./row-loop.ts";
 type Assemble = (input: readonly Column[], computed: readonly Column[]) => Column;
 const ENCODINGS = ["flags", "dictionary", "dates", "any"] as const;
 type Encoding = (typeof ENCODINGS)[number];
-type Result = Uint8Array | ResultDictionary | ResultColumn;
+type Result = Int32Array | ResultDictionary | ResultColumn;
 
 const plansByExpression = new WeakMap<Expression, Plans<MapPlan | undefined>>();
 
@@ -59,7 +59,7 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
       for (const it of buffers.values()) if (it instanceof ResultColumn) it.clear();
     held.bytes = 0;
     const arrays = results.map((it) =>
-      it instanceof Uint8Array ? it : "codes" in it ? it.codes : it.numbers,
+      it instanceof Int32Array ? it : "codes" in it ? it.codes : it.numbers,
     );
     const count = plan.loop
       ? plan.loop.run(host, columns, batch.rows, base, [held, ...results, ...arrays])
@@ -75,8 +75,8 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
     const rows = batch.rows.subarray(0, count);
     const computed = results.map(
       (it): Column =>
-        it instanceof Uint8Array
-          ? { kind: "values", at: (row) => it[row] === 1, isPrimitive: true }
+        it instanceof Int32Array
+          ? { kind: "values", at: (row) => it[row] === 1, isPrimitive: true, flags: it }
           : it.take(rows),
     );
     return mappedOf(asBatch(plan.assemble(columns, computed), rows), batch.rows);
@@ -85,7 +85,7 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
 }
 
 function resultFor(encoding: Encoding, held: HeldResults): Result {
-  if (encoding === "flags") return new Uint8Array(BATCH_ROWS_MAX);
+  if (encoding === "flags") return new Int32Array(BATCH_ROWS_MAX);
   return encoding === "dictionary"
     ? new ResultDictionary()
     : new ResultColumn(encoding === "dates", held);

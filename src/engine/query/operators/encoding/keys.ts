@@ -20,7 +20,13 @@ import { SheafError } from "../../../../base/error.ts";
 import { restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { RECORD_DEPTH_MAX } from "../../../../base/limits.ts";
 import { show } from "../../../../base/wording/show.ts";
-import { Decimal, exactNumber, powerOfTen } from "../../../../types/decimal.ts";
+import {
+  Decimal,
+  EXACT_DIGITS,
+  EXACT_POWERS,
+  exactNumber,
+  powerOfTen,
+} from "../../../../types/decimal.ts";
 import { isPlainObject, Unfit, unfitRecord } from "./record-format.ts";
 
 /** The first byte of a key. A usual number has `zero` plus or minus the count of its bytes. */
@@ -172,6 +178,8 @@ function writeBigint(writer: ByteWriter, value: bigint, mark = WHOLE): void {
 
 /** A decimal that equals no number has the key below it, and then the digits of its fraction. */
 function writeDecimal(writer: ByteWriter, value: Decimal): void {
+  const isShort = Math.abs(Number(value.unscaled)) < 10 ** EXACT_DIGITS;
+  if (isShort && value.scale < EXACT_POWERS.length) return writeNumber(writer, value.toNumber());
   const one = powerOfTen(value.scale);
   const fraction = ((value.unscaled % one) + one) % one;
   const floor = (value.unscaled - fraction) / one;

@@ -114,6 +114,8 @@ export class KeyIndex {
    */
   find(keys: JoinKeys, rows: Int32Array, firsts: Int32Array, matched: Int32Array): number {
     if (this.#bitmap !== undefined) return this.#findRanked(keys, rows, firsts, matched);
+    if (this.#forms >> INTEGER === 1 << (TEXT - INTEGER) && rows.length > 1)
+      return this.#findTexts(keys, rows, firsts, matched);
     if (this.#hints === NONE) return this.#findAny(keys, rows, firsts, matched);
     const likely = selectHinted(this.#hints, keys, rows, firsts, matched);
     return this.#findWords(keys, likely, firsts, matched);
@@ -135,6 +137,25 @@ export class KeyIndex {
       rows[count] = row;
       count += ~first >>> 31;
     }
+    return count;
+  }
+
+  /** For a table whose keys are all strings. */
+  #findTexts(keys: JoinKeys, rows: Int32Array, firsts: Int32Array, matched: Int32Array): number {
+    const [{ forms, lows, highs, bytes }, heads] = [keys, this.#internedHeads[0]!];
+    let length = 0;
+    for (let i = 0; i < rows.length; i++) {
+      firsts[rows[i]!] = -1;
+      if (forms[rows[i]!] === TEXT) matched[length++] = rows[i]!;
+    }
+    this.#interned[0]!.findAll(bytes, lows, highs, matched.subarray(0, length), firsts);
+    let count = 0;
+    for (let i = 0; i < length; i++) {
+      const row = matched[i]!;
+      matched[count] = row;
+      count += ~firsts[row]! >>> 31;
+    }
+    for (let i = 0; i < count; i++) firsts[matched[i]!] = heads[firsts[matched[i]!]!]! - 1;
     return count;
   }
 

@@ -23,7 +23,7 @@ export interface SentParts {
 /** Which rows are dropped. */
 export type Dropping =
   | { readonly kind: "repeated"; readonly share: readonly [index: number, of: number] }
-  /** All but `count` of a group, by the first order if that is a number. */
+  /** All but `count` of a group, by the first order if that is a number or a date. */
   | { readonly kind: "beaten"; readonly count: number };
 
 const GROUP_LENGTH = Uint8Array.of(0);
@@ -122,7 +122,8 @@ function numbersOf(
   part: RowPart | undefined,
   rows: RowBytes,
 ): readonly [number, number] | undefined {
-  if (typeof part !== "object" || !("column" in part) || part.column.kind !== "number") return;
+  if (typeof part !== "object" || !("column" in part)) return undefined;
+  if (part.column.kind !== "number" && part.column.kind !== "date") return undefined;
   const values = rows.placeRows(part.column.values);
   return values === undefined ? undefined : [values, part.form === FORM.descending ? 1 : -1];
 }

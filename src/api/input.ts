@@ -240,9 +240,9 @@ export interface InputFormat<K, V> {
   readonly withFineTimes?: (fields: readonly string[] | undefined) => InputFormat<K, V>;
   /**
    * Returns a format that gives the same records, but may leave out all other fields than these,
-   * and then does not decode them. @internal
+   * and then does not decode them. The same holds for the inner fields that `inner` lacks. @internal
    */
-  readonly only?: (fields: readonly string[]) => InputFormat<K, V>;
+  readonly only?: (fields: readonly string[], inner?: LookedAt) => InputFormat<K, V>;
   /**
    * For a format without columns: returns one that gives the same records, and whose batches have
    * these fields as columns. @internal

@@ -1,6 +1,7 @@
 /** What a scan skips, and what `--analyze` says about it and about the other operators. */
 
 import { execFile } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
@@ -80,4 +81,27 @@ test("a scan drops rows by their dictionary codes and by the keys of a join", as
   const joined = await analyzed(folder, "--map-tasks", "1");
   expect(joined.stdout).toBe("id,tag,size,weight\n110001,t1,1,8\n");
   expect(joined.stderr).toMatch(/scan t.parquet +1 .* skipped 1 of 2 row groups/);
+});
+
+test("only the used fields of a struct are read, also after an edit with a cache", async () => {
+  const job = (...functions: string[]) => `import { from, parquet } from "sheaf";
+    export default from(parquet(), { path: "t.parquet" }).sortBy("id").map((row) => ({ ${functions} }));`;
+  using folder = new RunFolder({
+    "write.js": `import { from } from "sheaf";
+      export default from([0, 1, 2]).map((id) => ({
+        id,
+        at: id === 1 ? undefined : { tags: ["a"], geo: id ? { city: "Oslo", zip: "0150" } : undefined, n: id },
+      }));`,
+    "job.js": job("city: row.at?.geo?.city", "none: row.at?.other"),
+    "fails.js": job("a: row.at?.geo?.zip?.no.such").replace('.sortBy("id")', ""),
+  });
+  const run = (...words: string[]) =>
+    promisify(execFile)(process.execPath, [SHEAF, "run", ...words], { cwd: folder.path });
+  await run("write.js", "-o", "t.parquet");
+  expect((await analyzed(folder, "--cache", "cache")).stdout).toBe("city,none\n,\n,\nOslo,\n");
+  writeFileSync(folder.at("job.js"), job("n: row.at?.n", "has: row.at?.geo !== undefined"));
+  expect((await analyzed(folder, "--cache", "cache")).stdout).toBe(
+    "n,has\n0,false\n,false\n2,true\n",
+  );
+  await expect(run("fails.js", "-o", "-")).rejects.toThrow('{"at":{"geo":{"zip":"0150"}}}');
 });

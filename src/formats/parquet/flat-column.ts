@@ -149,7 +149,9 @@ export class FlatColumn implements GroupColumn {
       }
     } else if (this.#convert === Boolean) {
       const flags = room.int32s(2 * rows);
-      for (let i = 0; i < count; i++) flags[i] = stored.at(from + i) as number;
+      // The `at` of a typed array takes 40 ns.
+      if (stored instanceof Int32Array) flags.set(stored.subarray(from, from + count));
+      else for (let i = 0; i < count; i++) flags[i] = stored.at(from + i) as number;
       if (!mayLack) return new FlagPiece(flags.subarray(0, rows), false);
       spreadCodes(flags, levels, FLAGS.indexOf(undefined), flags.subarray(rows));
       return new FlagPiece(flags.subarray(rows), true);

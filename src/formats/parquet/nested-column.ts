@@ -4,17 +4,15 @@
  * https://github.com/apache/parquet-format/blob/master/LogicalTypes.md
  */
 
+import { BATCH_ROWS_USUAL } from "../../api/batch.ts";
 import { rowMaker } from "../rows/make-row.ts";
 import { type GroupColumn, type Piece, ValuePiece } from "./column-piece.ts";
 import { LeafCursor, levelsDisagree } from "./leaf-cursor.ts";
 import type { ChunkPages } from "./pages/chunk-pages.ts";
-import type { SchemaNode } from "./parquet-schema.ts";
-import { groupOf } from "./parquet-schema.ts";
+import { groupOf, leavesOf, type SchemaNode } from "./parquet-schema.ts";
 import { textOf } from "./values/texts.ts";
 import { type StoredVariant, variantOf } from "./values/variant.ts";
 
-/** How many rows are assembled at once, at most. */
-const PIECE_ROWS = 2048;
 /** A piece ends after this many entries of all leaves, so that long lists take bounded memory. */
 const PIECE_ENTRIES = 32 * 1024;
 
@@ -22,7 +20,7 @@ const PIECE_ENTRIES = 32 * 1024;
 type Read = () => unknown;
 
 export class NestedColumn implements GroupColumn {
-  readonly #node: SchemaNode;
+  readonly #byLeaf: ReadonlyMap<SchemaNode, LeafCursor>;
   readonly #cursors: readonly LeafCursor[];
   readonly #read: Read;
   /** An object would reorder keys that are integers, and a decoded variant loses its types. */
@@ -34,8 +32,8 @@ export class NestedColumn implements GroupColumn {
   /** `leaves` has the pages of each leaf of the column. */
   constructor(node: SchemaNode, leaves: readonly ChunkPages[], isVerbatim = false) {
     this.#isVerbatim = isVerbatim;
-    this.#node = node;
     this.#cursors = leaves.map((pages) => new LeafCursor(pages, isVerbatim));
+    this.#byLeaf = new Map(leaves.map(({ leaf }, at) => [leaf, this.#cursors[at]!]));
     this.#read = this.#field(node);
   }
 
@@ -50,7 +48,7 @@ export class NestedColumn implements GroupColumn {
 
   async #assemble(row: number, rowsEnd: number): Promise<number> {
     const ends = await Promise.all(this.#cursors.map((cursor) => cursor.load(row)));
-    const end = ends.reduce((a, b) => Math.min(a, b), Math.min(rowsEnd, row + PIECE_ROWS));
+    const end = ends.reduce((a, b) => Math.min(a, b), Math.min(rowsEnd, row + BATCH_ROWS_USUAL));
     const values: unknown[] = [];
     const passedMax = this.#passedAtRow() + PIECE_ENTRIES;
     do values.push(this.#read());
@@ -130,8 +128,8 @@ export class NestedColumn implements GroupColumn {
     return isDecoded ? () => variantOf(read() as unknown as StoredVariant) : read;
   }
 
-  #cursorsOf({ firstLeaf, endLeaf }: SchemaNode): readonly LeafCursor[] {
-    return this.#cursors.slice(firstLeaf - this.#node.firstLeaf, endLeaf - this.#node.firstLeaf);
+  #cursorsOf(node: SchemaNode): readonly LeafCursor[] {
+    return leavesOf(node).map((leaf) => this.#byLeaf.get(leaf)!);
   }
 }
 

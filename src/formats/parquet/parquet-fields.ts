@@ -14,7 +14,7 @@ import { columnIndexes } from "../rows/columns.ts";
 import { partitionTexts, partitionValue } from "../rows/partition-values.ts";
 import { twinOf } from "../rows/twins.ts";
 import type { ParquetField, ParquetFile } from "./parquet-file.ts";
-import type { StoredColumn } from "./parquet-schema.ts";
+import { projectedNode, type StoredColumn } from "./parquet-schema.ts";
 import { typeOfLeaf } from "./parquet-types.ts";
 import type { Selection, WantedField } from "./selection.ts";
 import type { Convert } from "./values/unfit-value.ts";
@@ -62,7 +62,12 @@ export async function selectedFields(
   selection: Selection,
 ): Promise<ParquetField[]> {
   const all = parquet.rows === 0 ? [] : await fieldsOf(file, parquet, selection);
-  return all.filter(({ name }) => selection.only?.includes(name) ?? true);
+  const selected = all.filter(({ name }) => selection.only?.includes(name) ?? true);
+  return selected.map((field) => {
+    if (field.column === undefined || !field.column.isNested) return field;
+    const node = projectedNode(field.column.node, selection.inner?.get(field.name));
+    return { ...field, column: { ...field.column, node } };
+  });
 }
 
 function twinField(field: ParquetField): ParquetField {

@@ -4,6 +4,7 @@
  */
 
 import { type FileMetaData, parquetSchema, type SchemaElement, type SchemaTree } from "hyparquet";
+import type { LookedAt } from "../../api/batch.ts";
 import { type DataType, required, structOf } from "../../types/data-type.ts";
 import { typeOfLeaf } from "./parquet-types.ts";
 import { geometryType, nestedType, type ValueType, valueTypeOf } from "./values/value-types.ts";
@@ -57,6 +58,16 @@ export function columnsOf(metadata: Pick<FileMetaData, "schema" | "created_by">)
 /** The leaves at or below a node, in the order of their chunks. */
 export function leavesOf(node: SchemaNode): SchemaNode[] {
   return node.children.length === 0 ? [node] : node.children.flatMap(leavesOf);
+}
+
+/** A struct with only these fields. It keeps at least one, which tells where it is missing. */
+export function projectedNode(node: SchemaNode, fields: LookedAt | string | undefined): SchemaNode {
+  const isStruct =
+    node.children.length > 0 && node.repetition === 0 && groupOf(node).kind === "struct";
+  if (!isStruct || typeof fields !== "object") return node;
+  const kept = node.children.filter(({ element }) => fields.has(element.name));
+  const children = kept.map((it) => projectedNode(it, fields.get(it.element.name)));
+  return { ...node, children: kept.length > 0 ? children : node.children.slice(0, 1) };
 }
 
 type Group =

@@ -117,7 +117,7 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
       (await import("./table-schema.ts")).fileStatistics(file, selection),
     schemaOf: async (files, logs) =>
       (await import("./table-schema.ts")).tableSchema(files, selection, logs),
-    only: (only) => parquetFormat({ ...selection, only }),
+    only: (only, inner) => parquetFormat({ ...selection, only, inner }),
     pruning: (filter) => parquetFormat({ ...selection, filter }),
     withFineTimes: (fine = wanted.map(({ name }) => name)) => parquetFormat({ ...selection, fine }),
     verbatim: {

@@ -1,5 +1,6 @@
 /** The columns that a job selects with the options of `parquet()` and `arrow()`. */
 
+import type { LookedAt } from "../../api/batch.ts";
 import { checkNames, flag, timeZoneOption } from "../../api/format-options.ts";
 import type { ScanFilter } from "../../api/scan.ts";
 import { jobInvalid } from "../../base/error.ts";
@@ -26,6 +27,8 @@ export interface Selection {
   readonly timeZone?: string | undefined;
   /** If set, rows get no other fields. */
   readonly only?: readonly string[];
+  /** If set, structs get no other fields. */
+  readonly inner?: LookedAt | undefined;
   readonly filter?: ScanFilter;
   /** The "date" fields that keep their digits after the millisecond. */
   readonly fine?: readonly string[];

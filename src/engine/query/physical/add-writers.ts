@@ -80,7 +80,8 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
       const looking = looked?.size ? format.lookingAt!(looked) : format;
       return [{ ...source, operator, fields, format: looking }];
     }
-    return [{ ...source, operator, fields, format: format.only!(fields) }];
+    const inner = lookedAtOf(use as FieldUses, true);
+    return [{ ...source, operator, fields, format: format.only!(fields, inner) }];
   });
   return { ...graph, operators, sources, writers, used };
 }

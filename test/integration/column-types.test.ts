@@ -243,6 +243,13 @@ describe("keys and measures", async () => {
     expect((await outputOf(expression, files)).warnings.join()).toContain(warning);
   });
 
+  test.each([
+    'rows.join(from([1, 2]).map((n) => ({ n: String(n) })), "id", "n")',
+    'rows.map((r) => ({ id: JSON.parse(r.id > 1 ? "2" : \'"1"\') })).antiJoin(rows, "id", "id")',
+  ])("%s fails, since only the types keep its keys apart", async (expression) => {
+    await expect(outputOf(expression, files, "ndjson")).rejects.toThrow(/'id' has .*strings/);
+  });
+
   test("a join of strings with numbers fails, and names both columns", async () => {
     await expect(
       outputOf('rows.antiJoin(read(csv(), "a.csv"), "id", "amount")', files),
@@ -284,7 +291,7 @@ test("a Delta table has the types of its log, and its folders still give strings
     [`in/_delta_log/${"0".repeat(20)}.json`]: log.map((it) => JSON.stringify(it)).join("\n"),
     ...Object.fromEntries(paths.map((path) => [`in/${path}`, table])),
   };
-  expect(await typesIn("rows", files)).toBe("id int64; k int32; d day");
+  expect(await typesIn("rows", files)).toBe("id int64; k int32; d day; late int16");
   const declared = 'read(parquet({ columns: { k: "int", d: "date?", late: "int?" } }), "in")';
   expect(await typesIn(declared, files)).toBe("k int32; d day; late int16");
   expect(await typesIn('rows.map((r) => Object.assign(r, { k: "x" })).select("k")', files)).toBe(
@@ -294,8 +301,23 @@ test("a Delta table has the types of its log, and its folders still give strings
   expect(text).toBe('{"id":1,"k":"10","d":"2026-01-31"}\n');
   const { bytes } = await outputOf('rows.sortBy("k")', files, "parquet");
   expect((await outputOf("rows", { "in/a.parquet": bytes })).text).toBe(
-    "id,k,d\n1,9,\n1,10,2026-01-31T00:00:00.000Z\n",
+    "id,k,d,late\n1,9,,\n1,10,2026-01-31T00:00:00.000Z,\n",
   );
+});
+
+test.each([
+  ["(r) => [r, r]", "id int32; d day"],
+  ["(r) => (r.id > 0 ? [{ e: r.d }] : [])", "e day"],
+  ["(r) => String(r.id).split('').map((c) => ({ ...r, c }))", "id int32; d day; c string"],
+  ["function* (r) { yield { n: r.id }; }", "n int32"],
+  ["(r) => { r.id /= 2; return [r]; }", "id float64; d day"],
+])("flatMap(%s) gives %s", async (f, expected) => {
+  const columns = [
+    { name: "id", type: { kind: "int", bits: 32, isSigned: true } },
+    { name: "d", type: { kind: "day" } },
+  ] as const;
+  const files = { in: await tableOf(columns, [{ id: 1, d: new Date(0) }]) };
+  expect(await typesIn(`rows.flatMap(${f})`, files)).toBe(expected);
 });
 
 describe("csv({ keepText })", () => {
@@ -305,6 +327,7 @@ describe("csv({ keepText })", () => {
 
   test.each([
     [".filter((r) => r[2024] > 3).distinct()", "n,ok,2024 +1,NO,3.10"],
+    [".filter((r) => Object.keys(r).length === 3).take(1)", "n,ok,2024 +1,NO,3.10"],
     ['.sortBy({ descending: "n" }).take(1).select("ok")', "ok SI"],
     [".map((r) => ({ ...r, n: r.n + 1, was: r.n })).take(1)", "n,ok,2024,was 2,NO,3.10,+1"],
     ['.groupBy("ok").count().sortBy("ok")', "ok,count NO,50 SI,50"],

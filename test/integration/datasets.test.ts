@@ -151,12 +151,10 @@ describe("a dataset's mistakes", () => {
     expect((await recordsOf(`${untyped}.groupBy("costumer").count()`)).warnings).toEqual([
       "job.ts:5: No record of a task has a field 'costumer', so it counts as missing. Did you mean 'customer'?",
     ]);
-    for (const join of ["join", "fullJoin"]) {
-      const { warnings } = await recordsOf(`${untyped}.${join}(names, "customer", "id")`);
-      expect(warnings).toEqual([
-        expect.stringContaining("key 'customer' has strings, and the right key 'id' has numbers"),
-      ]);
-    }
+    for (const join of ["join", "fullJoin"])
+      expect(await errorOf(`${untyped}.${join}(names, "customer", "id")`)).toContain(
+        "key 'customer' has strings, and the right key 'id' has numbers",
+      );
   });
 });
 

@@ -89,7 +89,13 @@ export async function unitedSchema(
     const kind = type.kind === "null" || type.kind === "unknown" ? kinds.get(name) : undefined;
     return kind === undefined ? field : { name, type: declaredType(kind) };
   });
-  return required(structOf(fields));
+  if (!selection.hasOthers) return required(structOf(fields));
+  // A column that was added to a table is only in its log, until a file is written.
+  const names = [...fields.map(({ name }) => name), ...selection.wanted.map((it) => it.column)];
+  const added = [...new Map([...new Set(logs?.values())].flatMap((log) => [...log]))]
+    .filter(([name]) => columnIndexes(name, names).length === 0)
+    .map(([name, type]) => ({ name, type: loggedType(type) ?? NULL, mayBeAbsent: true }));
+  return required(structOf([...fields, ...added]));
 }
 
 export async function fileStatistics(

@@ -50,6 +50,8 @@ export type Expression =
       readonly effects?: Effects;
       /** Set if it is its only argument: a new object that opaque code may change. */
       readonly isAlias?: boolean;
+      /** Set if a generator yields its only argument. */
+      readonly isYield?: boolean;
     };
 
 export type ExpressionOf<Kind extends Expression["kind"]> = Extract<Expression, { kind: Kind }>;
@@ -78,6 +80,11 @@ export function operator(name: string, ...args: Expression[]): Expression {
 
 export function call(name: string, ...args: Expression[]): Expression {
   return { kind: "call", name, args };
+}
+
+/** The reason of an opaque call of a method. Its arguments begin with the receiver. */
+export function callOf(method: string): string {
+  return `calls .${method}()`;
 }
 
 export function sequence(steps: readonly Expression[], value: Expression): Expression {

@@ -1,7 +1,7 @@
 /** Evaluates calls of standard functions and methods. */
 
 import type { Node } from "@babel/types";
-import { call, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
+import { call, callOf, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
 import {
   globalNamed,
   ITERATES,
@@ -88,10 +88,7 @@ export function callMethod(
       at === calledAt ? callback(machine, it, maker) : machine.settle(it),
     ),
   ];
-  const [reason, isNew] = [
-    `calls .${name}()`,
-    /^(split|map|flatMap|filter|concat|toSorted)$/.test(name),
-  ];
+  const [reason, isNew] = [callOf(name), /^(split|map|flatMap|filter|concat|toSorted)$/.test(name)];
   if (MUTATES.test(name) && build.own.has(receiver)) {
     const changed = build.opaque(reason, args);
     return /^(fill|sort|reverse)$/.test(name) ? build.owned(changed) : changed;

@@ -121,8 +121,10 @@ export class Operands {
           [...owner, node.tag, ...node.quasi.expressions].map((it) => this.#value(it)),
         );
       }
-      case "YieldExpression":
-        return build.opaque("", node.argument ? [this.#expression(node.argument)] : []);
+      case "YieldExpression": {
+        const args = node.argument ? [this.#expression(node.argument)] : [];
+        return { ...build.opaque("", args), isYield: !node.delegate };
+      }
       case "AwaitExpression":
         return this.#unknown("", [this.#value(node.argument)]);
       case "ThisExpression":

@@ -52,7 +52,7 @@ export class BroadcastJoin {
   }
 
   finish(): void {
-    this.#types.finish(this.#task, this.#join);
+    this.#types.finish(this.#task, this.#join, 1 - this.#port);
   }
 
   /** Passes on the results of the join. */

@@ -15,7 +15,7 @@ import { fieldsOf, presentRows } from "../batches/columns.ts";
 import { RowBytes } from "../batches/row-bytes.ts";
 import { orderedKeyParts } from "../batches/row-parts.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
-import { KEY_TYPE, typesOfKey } from "./key-types.ts";
+import { areDigits, KEY_TYPE, typesOfKey } from "./key-types.ts";
 
 /** The key or a part of it is missing, so it has no match. */
 export const MISSING = 0;
@@ -139,8 +139,14 @@ class JoinKeys {
       const length = places[at + 1]!;
       const types = KEY_TYPE.string | (length === 0 ? KEY_TYPE.empty : 0);
       if (length < 0) this.#set(row, MISSING, 0, 0, 0);
-      else this.#set(row, TEXT, types, places[at]!, places[at]! + length);
+      else this.#setText(row, types, places[at]!, places[at]! + length);
     }
+  }
+
+  #setText(row: number, types: number, start: number, end: number): void {
+    this.#set(row, TEXT, types, start, end);
+    if (this.allTypes < KEY_TYPE.digits && areDigits(this.bytes, start, end))
+      this.allTypes |= KEY_TYPE.digits;
   }
 
   /** False if they must be taken one by one. */
@@ -187,7 +193,8 @@ class JoinKeys {
     const start = this.#writer.position;
     if (typeof key === "string") {
       writeWtf8(this.#writer, key);
-      return this.#setWritten(row, TEXT, typesOfKey(key), start);
+      this.bytes = this.#writer.bytes;
+      return this.#setText(row, typesOfKey(key), start, this.#writer.position);
     }
     const number = numberOf(key);
     if (!Number.isNaN(number)) return this.#setNumber(row, number);

@@ -1,12 +1,14 @@
-/** Warns of join keys whose types suggest a mistake. */
+/** Refuses join keys whose types would lose matches, and warns of those that suggest a mistake. */
 
+import { errorAt } from "../../../../api/defined-in.ts";
+import { jobInvalid } from "../../../../base/error.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { keyNames } from "../../physical/schema/casts.ts";
 import type { FlowTask } from "../flow-task.ts";
 
 const TYPES = ["strings", "numbers", "booleans", "dates", "arrays"];
-/** A bit for each of `TYPES`, and one for a key that is an empty string. */
+/** A bit for each of `TYPES`, one for an empty string, and one for a string of digits. */
 export const KEY_TYPE = {
   string: 1,
   number: 2,
@@ -14,8 +16,16 @@ export const KEY_TYPE = {
   date: 8,
   array: 16,
   empty: 32,
+  digits: 64,
 } as const;
 export const EMPTY = KEY_TYPE.empty;
+
+const HINTS = EMPTY | KEY_TYPE.digits;
+
+export function areDigits(bytes: Uint8Array, start: number, end: number): boolean {
+  for (let at = start; at < end; at++) if ((bytes[at]! - 48) >>> 0 > 9) return false;
+  return end > start;
+}
 
 export function typesOfKey(key: unknown): number {
   if (typeof key === "string") return KEY_TYPE.string | (key === "" ? EMPTY : 0);
@@ -31,7 +41,12 @@ export function typesOfKey(key: unknown): number {
 export class KeyTypes {
   readonly sides: [left: number, right: number] = [0, 0];
 
-  finish(task: FlowTask, join: OperatorOf<"join">): void {
+  /**
+   * A task has seen all keys of the side `built` that may match, so the splits decide nothing.
+   *
+   * @throws SheafError `JOB_INVALID`.
+   */
+  finish(task: FlowTask, join: OperatorOf<"join">, built = 1): void {
     const [{ how, site }, [first, second]] = [join, keyNames(join)];
     if (this.sides[0] & this.sides[1] & EMPTY) {
       task.warn(
@@ -40,15 +55,20 @@ export class KeyTypes {
           'these are missing values, declare the columns as "string?", or filter them out.',
       );
     }
-    const [left = 0, right = 0] = this.sides.map((bits) => bits & ~EMPTY);
+    const [left = 0, right = 0] = this.sides.map((bits) => bits & ~HINTS);
     // The parts of arrays may have any types.
     const isOneType = (left & (left - 1)) === 0 || left >= 16;
     if (left === 0 || right === 0 || (left === right && isOneType)) return;
     const words = (bits: number) => TYPES.filter((_, bit) => (bits >> bit) & 1).join(" and ");
-    task.warn(
-      site,
+    const message =
       `${how}() finds no match between keys of different types: ${first} has ${words(left)}, and ${second} has ` +
-        `${words(right)}. Give both the same type, as with columns: { id: "int" }.`,
-    );
+      `${words(right)}. Give both the same type, as with columns: { id: "int" }, or convert one in a key function.`;
+    const [table, probes] = [this.sides[built]! & ~EMPTY, this.sides[1 - built]!];
+    const losesRows =
+      table === KEY_TYPE.number
+        ? probes & KEY_TYPE.digits
+        : table === (KEY_TYPE.string | KEY_TYPE.digits) && probes & KEY_TYPE.number;
+    if (losesRows) throw errorAt(site, jobInvalid(message));
+    task.warn(site, message);
   }
 }

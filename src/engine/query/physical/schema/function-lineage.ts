@@ -1,19 +1,30 @@
 /** The lineage of an expression. It follows paths, literals, spreads, `?:` and `??`. */
 
-import { type Expression, resultOf } from "../../expressions/expression.ts";
+import { effectsOf } from "../../expressions/effects.ts";
+import { callOf, type Expression, resultOf } from "../../expressions/expression.ts";
 import { inputUse } from "../../expressions/field-uses.ts";
 import { type FieldUse, NO_USES, type Path } from "../../expressions/uses.ts";
-import { isMissing, pathOf } from "../../expressions/walk.ts";
-import { COMPUTED, input, type Lineage, type Lineages, MISSING, type Origin } from "./lineage.ts";
+import { has, isMissing, nodesOf, pathOf } from "../../expressions/walk.ts";
+import {
+  COMPUTED,
+  type FunctionLineage,
+  input,
+  type Lineages,
+  MISSING,
+  type Origin,
+} from "./lineage.ts";
 
 export function lineagesOf(expressions: ReadonlyMap<object, Expression>): Lineages {
   return new Map(Array.from(expressions, ([f, e]) => [f, functionLineage(e)]));
 }
 
-function functionLineage(root: Expression): Lineage {
+function functionLineage(root: Expression): FunctionLineage {
   const escaped = escapedIn(inputUse(root, undefined) ?? NO_USES, []);
+  const exposed = effectsOf(root).changes || has(root, "scope") ? escaped : [];
+  let isGuess = false;
   const originOf = (whole: Expression): Origin => {
     const e = resultOf(whole);
+    if (isGuess && e.kind === "opaque" && e.isAlias) return originOf(e.args[0]!);
     const path = pathOf(e);
     if (path) return input(...path);
     if (isMissing(e)) return MISSING;
@@ -34,11 +45,36 @@ function functionLineage(root: Expression): Lineage {
         parts: Object.values(Object.fromEntries(parts.map((it) => [it.name!, it]))),
       };
     }
+    if (isGuess) return COMPUTED;
     escaped.push(...escapedIn(inputUse(e, "kept") ?? NO_USES, []));
     // What it has copied has escaped, so the writer checks the types.
     return isChangedCopy(e) ? originOf(e.args[0]!) : COMPUTED;
   };
-  return { result: originOf(root), escaped };
+  const item = (): Origin => {
+    isGuess = true;
+    const yields = nodesOf(root).flatMap((it) =>
+      it.kind === "opaque" && it.isYield ? it.args : [],
+    );
+    const items = (yields.length > 0 ? yields : itemsOf(root))?.map(originOf) ?? [];
+    return items.length > 1 ? { kind: "either", items } : (items[0] ?? COMPUTED);
+  };
+  return { result: originOf(root), escaped, exposed, item };
+}
+
+/** The values that an array may have as its items. Undefined if they are not known. */
+function itemsOf(whole: Expression): readonly Expression[] | undefined {
+  const e = resultOf(whole);
+  if (e.kind === "array") return e.args;
+  if (e.kind === "operator" && e.name === "?:") {
+    const [one, other] = e.args.slice(1).map(itemsOf);
+    return one && other && [...one, ...other];
+  }
+  if (e.kind !== "opaque") return e.kind === "throw" ? [] : undefined;
+  const [receiver, callback] = e.args;
+  if (e.isAlias || e.reason === callOf("filter")) return itemsOf(receiver!);
+  const given = callback?.kind === "opaque" ? callback.args[0] : undefined;
+  if (given && e.reason === callOf("flatMap")) return itemsOf(given);
+  return given && e.reason === callOf("map") ? [given] : undefined;
 }
 
 /** Whether it is a copy of a part of the record, which opaque code has got. */

@@ -32,8 +32,15 @@ export interface Lineage {
   readonly escaped: readonly Path[];
 }
 
+export interface FunctionLineage extends Lineage {
+  /** Those of `escaped` that may change even if the result is dropped. */
+  readonly exposed: readonly Path[];
+  /** Where the items of the result seem to come from. It is a guess, which a writer must check. */
+  item(): Origin;
+}
+
 /** By function. Paths begin at its first argument. One that is not listed is taken to only read. */
-export type Lineages = ReadonlyMap<object, Lineage>;
+export type Lineages = ReadonlyMap<object, FunctionLineage>;
 
 export const COMPUTED: Origin = { kind: "computed" };
 export const MISSING: Origin = { kind: "missing" };
@@ -52,8 +59,18 @@ export function inputsOf(operator: Operator): readonly Operator[] {
 }
 
 export function lineageOf(operator: Operator, lineages: Lineages): Lineage {
+  if (operator.kind === "filter") {
+    const at = operator.field === undefined ? ["0"] : ["0", operator.field];
+    const { exposed = [] } = lineages.get(operator.f) ?? {};
+    return { result: input("0"), escaped: exposed.map((path) => [...at, ...path]) };
+  }
+  if (operator.kind === "flatMap") {
+    const item = lineages.get(operator.f)?.item() ?? COMPUTED;
+    return { result: below(["0"], item), escaped: [["0"]] };
+  }
   const escaped: Path[] = [];
-  const call = (by: Picker | undefined, at: Path = ["0"]): Origin => {
+  const call = (by: Picker | undefined): Origin => {
+    const at = ["0"];
     if (typeof by !== "function") return by === undefined ? MISSING : input(...at, by);
     const lineage = lineages.get(by);
     for (const path of lineage?.escaped ?? []) escaped.push([...at, ...path]);
@@ -62,11 +79,8 @@ export function lineageOf(operator: Operator, lineages: Lineages): Lineage {
   return { result: resultOf(operator, call), escaped };
 }
 
-function resultOf(operator: Operator, call: (by: Picker | undefined, at?: Path) => Origin): Origin {
+function resultOf(operator: Operator, call: (by: Picker | undefined) => Origin): Origin {
   switch (operator.kind) {
-    case "filter":
-      call(operator.f, operator.field === undefined ? ["0"] : ["0", operator.field]);
-      return input("0");
     case "map": {
       const { f, selects, pickers } = operator;
       if (pickers) return { kind: "tuple", items: [...pickers.map((by) => call(by)), input("0")] };

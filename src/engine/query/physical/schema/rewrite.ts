@@ -15,11 +15,12 @@ import {
   stepsOf,
 } from "../../expressions/expression.ts";
 import { NO_EFFECTS, type Path } from "../../expressions/uses.ts";
+import { transform } from "../../expressions/walk.ts";
 import { addFacts, type Facts } from "../function-facts.ts";
 import { getterOf, rowMakerOf, selectorOf } from "../graph-builder.ts";
 import type { Getter, Graph, Operator, OperatorOf } from "../operators.ts";
 import { type Casts, withCasts } from "./casts.ts";
-import type { TwinCopy } from "./verbatim.ts";
+import { getsCopies, type TwinCopy } from "./verbatim.ts";
 
 export interface Rewrites {
   /** By the ids of operators. */
@@ -53,6 +54,9 @@ export function rewrite(graph: Graph, { casts, twins }: Rewrites): Graph {
     } else if (operator.kind === "aggregate") copyInAggregate(draft, operator, copies);
     else draft.operators[id] = copyInMap(draft, operator as MapOperator, copies);
   }
+  const hidden = [...new Set(twins.map(({ name }) => twinOf(name)))];
+  for (const it of hidden.length > 0 ? graph.operators : [])
+    if (getsCopies(it, graph)) draft.operators[it.id] = hiding(draft, it as MapOperator, hidden);
   const operators = relinked(draft.operators);
   const outputs = graph.outputs.map((output) => ({ ...output, of: operators[output.of.id]! }));
   return { ...graph, ...draft, operators, sources, outputs };
@@ -78,6 +82,16 @@ function relinked(changed: readonly Operator[]): Operator[] {
     operators.push({ ...it, ...links });
   }
   return operators;
+}
+
+function hiding(draft: Draft, filter: MapOperator, except: readonly string[]): Operator {
+  const { f: own, reads } = filter;
+  const copy: Expression = { kind: "object", parts: [{ value: INPUT, except }] };
+  const copyOf = functionOf(copy);
+  const f: UserFunction = (record, scope) => own(copyOf(record), scope);
+  const e = transform(draft.expressions.get(own)!, (it) => (it.kind === "input" ? copy : it));
+  addFacts(draft, f, e, draft.effects.get(own)!);
+  return { ...filter, f, reads: [{ ...reads[0]!, functions: [f] }] };
 }
 
 function twinPath({ from }: TwinCopy): Path {

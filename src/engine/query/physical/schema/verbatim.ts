@@ -8,6 +8,7 @@
 
 import { type DataType, fieldNames, isProven, memberOf } from "../../../../types/data-type.ts";
 import type { Path } from "../../expressions/uses.ts";
+import { has } from "../../expressions/walk.ts";
 import { usedFields } from "../add-writers.ts";
 import { PASSES } from "../graph-builder.ts";
 import type { Graph, Operator, OperatorOf } from "../operators.ts";
@@ -34,7 +35,7 @@ export function planTwins(
   const all = graph.outputs.length === 1 ? (fieldNames(schemas.of(of)) ?? []) : [];
   // `distinct()` may compare twins: records that are written differently are different.
   const operators = graph.operators.map((it) =>
-    it.kind === "distinct" ? { ...it, reads: [PASSES] } : it,
+    it.kind === "distinct" || getsCopies(it, graph) ? { ...it, reads: [PASSES] } : it,
   );
   const used = usedFields(operators, graph, new Map([[of, all]]));
   const traced = all.flatMap((name) => {
@@ -56,6 +57,15 @@ export function planTwins(
     traced.flatMap((it) => it.copies).map((it) => [`${it.id} ${it.name}`, it]),
   );
   return { names: traced.map(({ name }) => name), copies: [...copies.values()] };
+}
+
+/** Whether it is a filter that reads whole rows of a source, and can get them without twins. */
+export function getsCopies(filter: Operator, { uses, effects, expressions }: Graph): boolean {
+  if (filter.kind !== "filter" || filter.field !== undefined || uses.has(filter.f)) return false;
+  let parent = filter.parents[0]!;
+  while (parent.kind === "filter") parent = parent.parents[0]!;
+  const onlyReads = effects.get(filter.f)?.changes === false;
+  return parent.kind === "source" && onlyReads && !has(expressions.get(filter.f)!, "scope");
 }
 
 /** Follows a field back to the sources. False if it may be anything but their unchanged column. */

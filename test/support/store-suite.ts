@@ -12,6 +12,7 @@ import { TaskFiles } from "../../src/engine/task/task-files.ts";
 import { joinFramed } from "../../src/files/commit/one-file/join-parts.ts";
 import { type OpenOptions, openCommitter } from "../../src/files/commit/open-committer.ts";
 import type { AdoptedPart, OutputCommitter } from "../../src/files/commit/output-committer.ts";
+import { manifestOfTable } from "../../src/files/commit/partitions/stored-table.ts";
 import { uploadPart } from "../../src/files/commit/run-transfer.ts";
 import { taskFilePath } from "../../src/files/commit/step-runs.ts";
 import { findInputFiles } from "../../src/files/find/find-input-files.ts";
@@ -151,6 +152,15 @@ export function storeSuite(target: StoreUnderTest): void {
     }
     await (await partitioned({ 5: "e" }, { overwrite: true })).commit();
     expect(await names(`${top}/out`)).toHaveLength(2);
+  });
+
+  test("lists all partitions of runs that commit at the same time", async () => {
+    await (await partitioned({ 0: "a" }, { table })).commit();
+    const runs = [];
+    for (const key of [1, 2, 3]) runs.push(await partitioned({ [key]: `${key}` }, { table }));
+    await Promise.all(runs.map(({ commit }) => commit()));
+    const manifest = await manifestOfTable(await storeOf(top), `${top}/out`);
+    expect([manifest?.parts.length, await textAt("out")]).toEqual([4, "a123"]);
   });
 
   test.each(["a new run", "a new leader"])(

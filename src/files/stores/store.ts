@@ -47,6 +47,11 @@ export interface StoreWriter {
    * its folders. A process that takes over may repeat it.
    */
   replace(path: string, staged?: StagedFile): Promise<void>;
+  /**
+   * Creates a file unless it exists, and says whether it has. Missing if the store's committer
+   * needs no lock, because it writes a manifest only if that has not changed.
+   */
+  claim?(path: string): boolean | Promise<boolean>;
   /** The name of the part in a new partition, without its ending; `part-00000` by default. */
   readonly partitionStem?: string;
   /** Makes a folder that only its owner can enter. Missing if `write` needs no folder. */

@@ -7,6 +7,7 @@
  * file, whenever the process dies. The table as a whole does not change atomically.
  */
 
+import { setTimeout } from "node:timers/promises";
 import { type Manifest, PART_NAME, SUCCESS_FILE } from "../../../api/results/manifest.ts";
 import type { Part } from "../../../api/results/report.ts";
 import { assert } from "../../../base/assert.ts";
@@ -27,6 +28,10 @@ import type { SideFiles } from "../side-files.ts";
 import { filesOfTable, folderOf, manifestOfTable } from "./stored-table.ts";
 
 type Committer = OutputCommitter;
+
+const LOCK_POLL_MS = 100;
+const LOCK_HELD_MS_MAX = 15_000;
+const LOCK_TRIES_MAX = 3000;
 
 export class PartitionsCommitter implements OutputCommitter {
   readonly output: string;
@@ -101,13 +106,34 @@ export class PartitionsCommitter implements OutputCommitter {
       await inParallel(this.parts, REQUESTS_AT_ONCE, ({ name, bytes }) =>
         this.#writer.replace(`${this.output}/${name}`, { path: this.#staged.get(name)!, bytes }),
       );
-      await this.#beside.commitJob({ ...manifest, parts: [] });
+      await this.#inTurn(() => this.#beside.commitJob({ ...manifest, parts: [] }));
       await this.#markComplete();
     } catch (error) {
       if (!(error instanceof SheafError)) throw error;
       const { code, message, data } = error;
       const state = "Some partitions may be replaced already. Run the job again to replace all.";
       throw new SheafError(code, `${message} ${state}`, { data, cause: error });
+    }
+  }
+
+  /**
+   * Runs publish the manifest one at a time, because each builds on the last. A lock that stays
+   * the same for long is that of a dead run. Breaking a live one can lose entries, but no data.
+   */
+  async #inTurn(publish: () => void | Promise<void>): Promise<void> {
+    const [writer, lock] = [this.#writer, `${this.folderBeside}.lock`];
+    if (writer.claim === undefined) return await publish();
+    let [holder, sinceMs] = ["", 0];
+    for (let tries = 0; tries < LOCK_TRIES_MAX && !(await writer.claim(lock)); tries++) {
+      const found = JSON.stringify(await this.#store.look(lock));
+      if (found !== holder) [holder, sinceMs] = [found, performance.now()];
+      if (performance.now() - sinceMs > LOCK_HELD_MS_MAX) await writer.remove(lock);
+      else await setTimeout(LOCK_POLL_MS);
+    }
+    try {
+      await publish();
+    } finally {
+      await writer.remove(lock);
     }
   }
 

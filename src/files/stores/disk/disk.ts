@@ -12,6 +12,7 @@ import { findLocalFiles } from "./find-local-files.ts";
 import { FolderCommitter } from "./folder-committer.ts";
 import { LocalOutputFile } from "./local-output-file.ts";
 import { replaceFile } from "./replace-file.ts";
+import { writeIfAbsent } from "./write-if-absent.ts";
 
 export const store: Store = {
   find: findLocalFiles,
@@ -42,6 +43,7 @@ export const store: Store = {
       await rename(`${path}.partial`, path);
     },
     replace: replaceFile,
+    claim: (path) => writeIfAbsent(path, Buffer.alloc(0)),
     remove: removeQuietly,
     committer: (options) => new FolderCommitter(options),
     outputFile: (path, options) => new LocalOutputFile(path, options),

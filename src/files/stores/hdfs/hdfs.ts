@@ -38,6 +38,14 @@ export const store: Store = {
       await store.setPermission(location.path, "700");
     },
     replace: replaceHdfsFile,
+    async claim(url) {
+      const location = parseHdfsUrl(url);
+      const store = new HdfsStore(location, { role: "write" });
+      const { path } = await store.upload(location.path, () => []);
+      if ((await store.rename(path, location.path)) === "done") return true;
+      await store.remove(path);
+      return false;
+    },
     remove: removeFolder,
     committer: (options) => new HdfsCommitter(options),
     outputFile: (url, options) => new HdfsOutputFile(url, options),

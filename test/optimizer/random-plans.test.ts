@@ -3,11 +3,21 @@
 import process from "node:process";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import type { DatasetNode } from "../../src/api/dataset/nodes.ts";
 import { DatasetModel } from "../../src/local/dataset-model.ts";
 import { plansOf, RULES } from "./support/plans.ts";
 import { PRELUDE, randomQuery, randomRows, TABLES } from "./support/random-query.ts";
 
 const QUERIES = Number(process.env.SHEAF_TEST_GRAPHS ?? 400);
+
+/** In a resolved plan, a named join and a window give pairs, which a projection then merges. */
+class PlanModel extends DatasetModel {
+  override async records(node: DatasetNode): Promise<unknown[]> {
+    if (node.kind === "join" && node.as) return await super.records({ ...node, as: undefined });
+    const records = await super.records(node);
+    return node.kind === "window" ? records.map((merged) => [merged, merged]) : records;
+  }
+}
 
 test("optimized plans give the records, counters and failures of the array model", async () => {
   const numbers = fc.sample(fc.noBias(fc.nat()), 100_003);
@@ -26,7 +36,7 @@ test("optimized plans give the records, counters and failures of the array model
   for (const [index, { written, optimized, inSlot }] of plans.entries()) {
     const tables = Object.fromEntries(TABLES.map((name) => [name, randomRows(below)]));
     const outcomeOf = async ({ outputs }: typeof optimized) => {
-      const model = new DatasetModel(({ name }) => structuredClone(tables[name!]!), {});
+      const model = new PlanModel(({ name }) => structuredClone(tables[name!]!), {});
       const records = await model.records(outputs[0]!.of).catch(() => undefined);
       const lines = records?.map((it) => JSON.stringify(it, (_, value) => value ?? String(value)));
       return lines && { lines: lines.sort(), counters: model.context.counters().user };

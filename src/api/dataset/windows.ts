@@ -19,13 +19,14 @@ const KINDS = [
   "max",
   "first",
   "last",
+  "fold",
 ] as const;
 const UNIT_MS = { seconds: 1e3, minutes: 6e4, hours: 36e5, days: 864e5 } as const;
 
 /** The aggregates that a window offers. */
 export type FrameMeasures<T> = Pick<
   Measures<T>,
-  "count" | "sum" | "average" | "standardDeviation" | "min" | "max" | "first" | "last"
+  "count" | "sum" | "average" | "standardDeviation" | "min" | "max" | "first" | "last" | "fold"
 >;
 
 /**

@@ -215,7 +215,18 @@ function called({ kind, n }: Call, a: Rows, b: Rows): Rows {
           .sortBy("v")
           .window((of) => ({
             j: of.rank(),
-            extra: of.preceding({ rows: n }).sum("v"),
+            extra:
+              n % 2 === 0
+                ? of.preceding({ rows: n }).sum("v")
+                : [of, of.running(), of.preceding({ rows: n })][n % 3]!.fold("v", {
+                    start: (): unknown[] => [],
+                    add(all, v) {
+                      all.push(v);
+                      return all;
+                    },
+                    merge: (earlier, later) => earlier.concat(later),
+                    finish: (all) => all.reverse().slice(0, 4),
+                  }),
             v: of.lead("v"),
           })),
       );

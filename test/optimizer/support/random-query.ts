@@ -131,6 +131,8 @@ export function randomQuery(below: (count: number) => number): string {
       `count((r) => ${x} > 0)`,
       `max((r) => ${x})`,
       `sum((r) => ${x})`,
+      `minBy((r) => ${x}, (r) => ${x})`,
+      `fold((r) => ${x}, { start: () => 0, add: (n, x) => n + (x > 1), merge: (a, b) => a + b })`,
     ]);
     const keys = below(2)
       ? query
@@ -148,6 +150,13 @@ export function randomQuery(below: (count: number) => number): string {
     const same = (call: string) => ({ ...query, code: query.code + call });
     const rare = [
       () => same(".distinct()"),
+      () => flat(`${table().code}.join(${table().code}, "k", "id", { as: "o" })`, "k", "o.n", "s"),
+      () =>
+        flat(
+          `${query.code}.sample(4).count().map(({ count }) => ({ k: count, s: "x" }))`,
+          "k",
+          "s",
+        ),
       () =>
         flat(`${table().code}.groupBy("k").window((of) => ({ n: of.sum("n") }))`, "k", "n", "s"),
       () => flat(`${table().code}.asOfJoin(a, "k", "id", { as: "o" })`, "k", "o?.n", "s"),

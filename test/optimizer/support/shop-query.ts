@@ -1,5 +1,5 @@
 /**
- * A query on which the cost-based rules fire, with a window, an as-of join and a sample. Its step
+ * A query on which the cost-based rules fire, with windows, folds, an as-of join and a sample. Its step
  * with the last aggregate waits for the file `shop-gate`, and notes that in `shop-reached`.
  */
 
@@ -24,6 +24,7 @@ const sales = from(csv({ columns: { shop: "int", amount: "number" } }), { path: 
 const shops = from(csv({ columns: { id: "int", town: "int" } }), { path: ${path("shops.csv")} });
 const towns = from(Array.from({ length: 50 }, (_, id) => ({ id, name: "town " + id })));
 const WANTED = new Set(["town 1", "town 2"]);
+const COUNT = { start: () => 0, add: (n) => n + 1, merge: (a, b) => a + b };
 const atLeast = (least) => ({ amount }) => amount >= least;
 export default sales
   .join(shops, "shop", "id", { as: "store" })
@@ -31,7 +32,11 @@ export default sales
   .join(sales.groupBy("shop").aggregate((of) => ({ mean: of.average("amount") })), "shop", "shop")
   .filter(([sale, { mean }]) => WANTED.has(sale.town.name) && atLeast(${least})(sale) && sale.amount < mean)
   .groupBy(([{ shop, town }]) => ({ shop, town: town.name }))
-  .aggregate((of) => ({ total: of.sum(([{ amount }]) => amount) }))
+  .aggregate((of) => ({
+    total: of.sum(([{ amount }]) => amount),
+    mean: of.minBy(([, { mean }]) => mean, ([{ amount }]) => amount),
+    folded: of.fold(() => 1, COUNT),
+  }))
   .map((row) => {
     if (row.shop === 1 && !existsSync(${path("shop-gate")})) writeFileSync(${path("shop-reached")}, "");
     while (row.shop === 1 && !existsSync(${path("shop-gate")}));
@@ -39,7 +44,8 @@ export default sales
   })
   .asOfJoin(towns.sample(9), "total", "id", { as: "near" })
   .sortBy("shop")
-  .window((of) => ({ running: of.running().sum("total") }));
+  .window((of) => ({ running: of.running().sum("total"), n: of.running().fold("shop", COUNT) }))
+  .concat(shops.count());
 `,
   );
   return "shop.ts";

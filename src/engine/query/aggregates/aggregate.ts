@@ -67,6 +67,8 @@ export interface Accumulator {
   merge(from: StateReader): void;
   /** The result of group 0. */
   finish(shuffled: ShuffledValues): unknown;
+  /** For a running window: as `finish`, but later values cannot change the result. */
+  snapshot?(): unknown;
   /** Removes its file. */
   close?(): void;
 }

@@ -84,6 +84,14 @@ class UserFold implements Accumulator {
   }
 
   finish(): unknown {
-    return this.#fold.finish ? this.#fold.finish(this.#states[0]) : this.#states[0];
+    return this.#finished(this.#states[0]);
+  }
+
+  snapshot(): unknown {
+    return this.#finished(this.#copier.copy(this.#states[0], this.#site));
+  }
+
+  #finished(state: unknown): unknown {
+    return this.#fold.finish ? this.#fold.finish(state) : state;
   }
 }

@@ -1,5 +1,6 @@
 /**
  * The window functions. Each takes amortized constant time for a row, however wide its frame is.
+ * Only a moving `fold` starts again for each frame.
  */
 
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
@@ -58,7 +59,7 @@ export function frameOf(
     case "running":
       return windowFunction(start, (position) => {
         state.add(0, get(rows.at(position)));
-        return state.finish(UNUSED);
+        return state.snapshot ? state.snapshot() : state.finish(UNUSED);
       });
     case "lag":
     case "lead": {
@@ -128,7 +129,8 @@ function moving(
   const axis = (at: number) =>
     frame === "rows" ? at : sign * positionOf(keyOf(rows.at(at)), measure);
   const valueAt = (at: number) => get(rows.at(at));
-  const slide = state.remove ? subtracting(state, valueAt) : stacking(state, valueAt);
+  const way = measure.fold ? refolding : state.remove ? subtracting : stacking;
+  const slide = way(state, valueAt);
   let [low, high] = [0, 0];
   let result: unknown;
   const start = (): void => {
@@ -162,6 +164,14 @@ function subtracting(state: Accumulator, valueAt: (position: number) => unknown)
       first = end = low;
     }
     for (; end < high; end++) state.add(0, valueAt(end));
+    return state.finish(UNUSED);
+  };
+}
+
+function refolding(state: Accumulator, valueAt: (position: number) => unknown): Slide {
+  return (low, high) => {
+    state.start(0);
+    for (let at = low; at < high; at++) state.add(0, valueAt(at));
     return state.finish(UNUSED);
   };
 }

@@ -1,11 +1,14 @@
 /** Options of `testJob` that the compiler would refuse, and wrong ones that it cannot find. */
 
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { int } from "./api/codec/int.ts";
 import { string } from "./api/codec/string.ts";
+import { from } from "./api/dataset/from.ts";
 import { type AnyJob, defineJob } from "./api/job.ts";
+import { csv } from "./formats/csv/csv.ts";
 import { text } from "./formats/text/text.ts";
-import { testJob } from "./testing.ts";
+import { testDataset, testJob } from "./testing.ts";
+import { Decimal } from "./types/decimal.ts";
 
 const job = defineJob({
   input: text(),
@@ -32,4 +35,17 @@ test.each([undefined, {}, text()])("testJob refuses %o as a job", async (none) =
   await expect(testJob(none as unknown as AnyJob, { input: [] } as never)).rejects.toThrow(
     "testJob takes what defineJob or pipeline returns.",
   );
+});
+
+test("testDataset warns of records that its columns rule out, and still runs", async () => {
+  using warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  const columns = { user: "int", ts: "date", price: "decimal(9,2)?", note: "string" } as const;
+  const rows = from(csv({ columns }));
+  await testDataset(rows, { input: [{ user: 1, ts: new Date(), price: Decimal.from("1.5") }, {}] });
+  expect(warn).not.toHaveBeenCalled();
+  const { output } = await testDataset(rows, { input: [{ usr: 1, ts: "2024-01-02", price: 1.5 }] });
+  expect([output.length, warn.mock.calls.join("\n")]).toEqual([
+    1,
+    expect.stringMatching(/Did you mean "user"\?\n.*in "ts".*\n.*in "price"/),
+  ]);
 });

@@ -131,7 +131,11 @@ export async function testJob<K1, V1, K, V, P>(
 /**
  * Runs a dataset, or the outputs of a run, on records in memory: no files, no threads, nothing to
  * clean up. It gives the records that `sheaf run` would write. Their order may differ, unless
- * `sortBy` promises one. An error that a function throws is passed on unchanged.
+ * `sortBy` promises one. `sample` draws other records than a run, in which their places in the files
+ * decide. An error that a function throws is passed on unchanged.
+ *
+ * A record may leave out columns. If it has a value of another type than its input's `columns`
+ * declare, or a misspelt name, the process emits a warning.
  *
  * @throws SheafError `USAGE` for invalid options and params, `VALUE_INVALID` for a value that is
  * not a valid record.

@@ -9,6 +9,7 @@ import { nearest } from "../base/wording/suggest.ts";
 import type { ProgramInput } from "../engine/plan/input/given-inputs.ts";
 import { resolvePlan } from "../engine/query/logical/resolve.ts";
 import { lower } from "../engine/query/physical/lower.ts";
+import { columnWarnings } from "./column-warnings.ts";
 import { DatasetModel } from "./dataset-model.ts";
 
 /** Options of `testDataset`. Records are given as the dataset gets them: with `withKeys`, as pairs. */
@@ -69,7 +70,10 @@ export async function runModel(
   const model = new DatasetModel((source) => {
     const key = keyOf(source);
     const records = lists.get(key);
-    if (records !== undefined) return records;
+    if (records !== undefined) {
+      for (const warning of columnWarnings(source, records)) process.emitWarning(warning);
+      return records;
+    }
     const wanted =
       key === "" ? "input: [...]" : `inputs: { ${source.name ?? JSON.stringify(key)}: [...] }`;
     throw usage(`testDataset() needs records: add ${wanted}.`);

@@ -6,6 +6,7 @@
 import { checkMethodArity } from "./api/arity.ts";
 import type { DatasetOf } from "./api/dataset/dataset.ts";
 import { runner } from "./api/dataset/methods.ts";
+import type { Output } from "./api/dataset/write-options.ts";
 import { noteRun } from "./api/program-copy.ts";
 import type { JobResult } from "./api/results/report.ts";
 import { withCodeCache } from "./base/cache/code-cache.ts";
@@ -17,6 +18,10 @@ import type { DatasetRecords, JobRecords, RecordsOptions } from "./local/run-for
 
 runner.toArray = (dataset, options) =>
   withCodeCache(async () => (await import("./local/run-for-records.ts")).toArray(dataset, options));
+
+type WithoutOutput<Options> = Options extends unknown
+  ? Omit<Options, "output" | "overwrite"> & { readonly output?: undefined }
+  : never;
 
 /** A job or pipeline whose results have keys of type K and values of type V. */
 type JobOf<K, V> = {
@@ -57,6 +62,12 @@ export function run(
   job: JobSource,
   options: RunOptions | ClusterOptions | SparkOptions,
 ): Promise<JobResult>;
+/** Runs a job whose results all go to a `sinkOutput()`, and which so needs no output. */
+export function run(job: Output, options?: RecordsOptions): Promise<JobResult>;
+export function run(
+  job: JobSource,
+  options: WithoutOutput<ClusterOptions | SparkOptions>,
+): Promise<JobResult>;
 /** Runs a dataset without an output. Its records can then be read, with their types. */
 export function run<T>(dataset: DatasetOf<T>, options?: RecordsOptions): Promise<DatasetRecords<T>>;
 export function run<K = unknown, V = unknown>(
@@ -65,7 +76,12 @@ export function run<K = unknown, V = unknown>(
 ): Promise<JobRecords<K, V>>;
 export async function run(
   job: JobSource,
-  options?: RunOptions | ClusterOptions | SparkOptions | RecordsOptions,
+  options?:
+    | RunOptions
+    | ClusterOptions
+    | SparkOptions
+    | RecordsOptions
+    | WithoutOutput<ClusterOptions | SparkOptions>,
 ): Promise<JobResult> {
   checkMethodArity("run()", arguments, 2);
   // A slot thread loads the program only to get its job, so the program must not continue after
@@ -81,7 +97,8 @@ export async function run(
     return runOnMasters(job, options as ClusterOptions);
   }
   return withCodeCache(async () => {
-    const isDataset = (job as { kind?: unknown } | null)?.kind === "dataset";
+    const { kind } = (job ?? {}) as { kind?: unknown };
+    const isDataset = kind === "dataset" || kind === "output";
     if (options?.output === undefined && (isDataset || options?.inputs !== undefined)) {
       const { runForRecords } = await import("./local/run-for-records.ts");
       return runForRecords(job, (options ?? {}) as RecordsOptions);

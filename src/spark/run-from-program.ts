@@ -6,12 +6,20 @@ import { usage } from "../base/error.ts";
 import { settingOf } from "../base/settings.ts";
 import { checkRemoteOptions, type SparkOptions } from "../engine/plan/remote-options.ts";
 import type { JobSource } from "../engine/plan/resolve-job.ts";
+import { withSinkFolder } from "../engine/plan/sink-folder.ts";
 import { run } from "../local/run.ts";
 import { connectToDriver, DRIVER_VARIABLE } from "./client/spark-driver.ts";
 import { sparkStart } from "./client/spark-start.ts";
 import { SparkEngine } from "./spark-engine.ts";
 
 export async function runOnSpark(job: JobSource, given: SparkOptions): Promise<JobResult> {
+  if (given.output !== undefined) return await runWith(job, given);
+  return await withSinkFolder(given.cwd, (output, noOutput) =>
+    runWith(job, { ...given, output }, noOutput),
+  );
+}
+
+async function runWith(job: JobSource, given: SparkOptions, noOutput?: Error): Promise<JobResult> {
   const options = checkRemoteOptions(given, "Spark");
   const { submit = [], sparkLog, environment = {}, cwd = process.cwd() } = given;
   if (/(--deploy-mode[ =]|spark\.submit\.deployMode=)cluster\b/.test(submit.join(" "))) {
@@ -42,7 +50,7 @@ export async function runOnSpark(job: JobSource, given: SparkOptions): Promise<J
     onStarted: stopWaiting,
   });
   try {
-    return await run(job, options, { remote, environment });
+    return await run(job, options, { remote, environment, noOutput });
   } finally {
     stopWaiting();
     await remote.close();

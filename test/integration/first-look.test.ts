@@ -1,6 +1,9 @@
 /** `peek --stats`, the methods for a first look in `eval`, and a sink without an output folder. */
 
+import { readdirSync } from "node:fs";
+import { run } from "sheaf";
 import { expect, test } from "vitest";
+import { ClusterProcesses } from "../cluster/support/cluster-processes.ts";
 import { sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
@@ -33,18 +36,30 @@ test("eval knows named joins, windows, sample and count", async () => {
 });
 
 test("only a job that writes to sinks alone runs without -o", async () => {
-  using folder = new RunFolder({
-    "job.ts": `import { appendFileSync } from "node:fs";
+  using folder = new RunFolder({});
+  const seen = folder.at("seen");
+  folder.write(
+    "job.ts",
+    `import { appendFileSync } from "node:fs";
 import { from, outputs, sinkOutput } from "sheaf";
 export const sunk = from([7]).write(sinkOutput({
-  async write(batches) { for await (const batch of batches) appendFileSync("seen", String(batch[0][1])); },
+  async write(batches) { for await (const batch of batches) appendFileSync(${JSON.stringify(seen)}, String(batch[0][1])); },
 }));
+export const both = outputs({ a: sunk, b: sunk });
 export default outputs({ sunk, kept: from([1]) });`,
-  });
+  );
   expect(await sheaf(folder.path, "run", "job.ts")).toMatchObject({
     code: 2,
     stderr: expect.stringContaining("add -o DIR"),
   });
   expect(await sheaf(folder.path, "run", "job.ts#sunk")).toMatchObject({ code: 0 });
   expect(folder.read("seen")).toBe("7");
+  await using cluster = await ClusterProcesses.start(folder, 1);
+  const onCluster = (job: string) => sheaf(folder.path, "run", job, "--masters", cluster.address);
+  expect((await onCluster("job.ts")).stderr).toContain("add -o DIR");
+  expect(await onCluster("job.ts#sunk")).toMatchObject({ code: 0 });
+  await run(folder.at("job.ts#sunk"), { masters: cluster.address, cwd: folder.path });
+  await run(folder.at("job.ts#both"), { inputs: [] });
+  expect(folder.read("seen")).toBe("77777");
+  expect(readdirSync(folder.path).filter((name) => name.includes("sink"))).toEqual([]);
 });

@@ -36,6 +36,7 @@ import { showRun } from "./show-run.ts";
 /** The flags, and the values of the variables in `--env`. */
 export type ClusterRunFlags = RunFlags & {
   readonly environment: Readonly<Record<string, string>>;
+  readonly noOutput?: Error | undefined;
 };
 
 /** Runs the command and returns the exit code. Throws `USAGE` for a wrong call. */
@@ -127,7 +128,10 @@ function readClusterRunCall(
     if (!("notOnCluster" in row)) continue;
     throw usage(`${row.option.long} works only on this machine. ${row.notOnCluster}`);
   }
-  return { path, options: { ...options, cwd, environment: flags.environment } };
+  return {
+    path,
+    options: { ...options, cwd, environment: flags.environment, noOutput: flags.noOutput },
+  };
 }
 
 async function detach(

@@ -11,6 +11,7 @@ import { mayHaveLostBytes } from "../../base/paths/path-bytes.ts";
 import { type JobModule, pathOrName } from "../../engine/bundle/module-text.ts";
 import { allPathsOf } from "../../engine/plan/input/given-inputs.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
+import { sharedSinkFolder } from "../../engine/plan/sink-folder.ts";
 import { compileInPlace } from "../../engine/slot/v8-settings.ts";
 import { checkUrls } from "../../files/stores/remote-stores.ts";
 import { historyPlace } from "../../history/history-folder.ts";
@@ -50,19 +51,22 @@ export async function runCommand(
   // The job's module may read these variables while it is loaded, so they are set before.
   const environment = readEnvironment(flags.env, dependencies.env);
   Object.assign(dependencies.env, environment);
-  if (flags.masters !== undefined) {
-    const { clusterRunCommand } = await import("./cluster-run-command.ts");
-    return await clusterRunCommand(job, inputs, { ...flags, environment }, dependencies);
-  }
-  refuseClusterFlags(flags);
   // Only the loaded job shows whether it writes to sinks alone, and so needs no -o.
   const mayBeSink =
     flags.output === undefined &&
-    !spark &&
+    flags.detach !== true &&
+    spark?.isClusterMode !== true &&
     typeof job === "string" &&
     existsSync(resolve(cwd, job.replace(/#\w+$/, "")));
   const noOutput = mayBeSink ? noOutputError() : undefined;
-  const call = readRunCall(job, inputs, mayBeSink ? { ...flags, output: sinkFolder() } : flags);
+  const isShared = flags.masters !== undefined || spark !== undefined;
+  const named = mayBeSink ? { ...flags, output: sinkFolder(isShared ? cwd : undefined) } : flags;
+  if (flags.masters !== undefined) {
+    const { clusterRunCommand } = await import("./cluster-run-command.ts");
+    return await clusterRunCommand(job, inputs, { ...named, environment, noOutput }, dependencies);
+  }
+  refuseClusterFlags(flags);
+  const call = readRunCall(job, inputs, named);
   const path = pathOrName(call.job);
   const onSpark = spark && { ...call, spark, flags, environment };
   if (onSpark?.spark.isClusterMode === true) {
@@ -153,8 +157,13 @@ export async function runCommand(
   return exitCode;
 }
 
-/** A private place for the manifest, the logs and the skipped records of a run without -o. */
-function sinkFolder(): string {
+/** A place for the manifest, the logs and the skipped records of a run without -o. */
+function sinkFolder(shared: string | undefined): string {
+  if (shared !== undefined) {
+    const { output, remove } = sharedSinkFolder(shared);
+    process.once("exit", remove);
+    return output;
+  }
   const parent = mkdtempSync(join(tmpdir(), "sheaf-sink-"));
   process.once("exit", () => {
     if (existsSync(parent) && readdirSync(parent).length === 0) rmdirSync(parent);

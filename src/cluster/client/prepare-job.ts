@@ -37,6 +37,8 @@ export interface ClusterJobOptions
   /** Environment variables for the job's code, in addition to the few that nodes pass on. */
   readonly environment?: Readonly<Record<string, string>>;
   readonly aroundLoad?: AroundLoad;
+  /** Set if nobody has named the output. It is thrown unless all results go to sinks. */
+  readonly noOutput?: Error | undefined;
   /** The command that submits the job, without secrets, for the history. */
   readonly command?: readonly string[];
 }
@@ -84,6 +86,7 @@ export async function prepareJob(
     const environment = { ...stores, ...options.environment };
     refuseLargeEnvironment(environment);
     const program = await stated.writingTo(options);
+    if (options.noOutput && !program.hasOnlySinks) throw options.noOutput;
     const isFile = program.join !== undefined;
     const bundle = packBundle(loaded.bundle);
     refuseTooLarge("bundle", bundle.bytes.length, limits.BUNDLE_BYTES_MAX);

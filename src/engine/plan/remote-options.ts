@@ -72,12 +72,6 @@ export function checkRemoteOptions(given: object, place: keyof typeof OWN): RunO
       throw usage(`${name} is ${show(value)}; it must be ${words}.`);
     }
   }
-  if (others.output === undefined) {
-    throw usage(
-      "A job on other machines needs an output that they can all access, even to return " +
-        "records.",
-    );
-  }
   for (const row of SETTINGS.filter(({ name }) => others[name] !== undefined)) {
     if (place === "cluster" ? "notOnCluster" in row : row.notOnSpark !== undefined) {
       throw usage(`The option ${row.name} works only for a run on this machine.`);

@@ -4,9 +4,10 @@
  */
 
 import { renameSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { type Manifest, manifestText, SUCCESS_FILE } from "../../api/results/manifest.ts";
 import { BaseCommitter, type PartMove, type SettledAttempt } from "./base-committer.ts";
+import { makeFolder } from "./folders.ts";
 import type { OutputCommitter, StepRuns } from "./output-committer.ts";
 import { outputError } from "./output-error.ts";
 import type { SideFiles } from "./side-files.ts";
@@ -38,7 +39,11 @@ export class RecordsCommitter extends BaseCommitter implements OutputCommitter {
   }
 
   protected moveParts(moves: readonly PartMove[]): void {
-    for (const { from, name } of moves) renameSync(from, join(this.output, name));
+    for (const { from, name } of moves) {
+      // Named outputs, which can only be sinks here, have folders.
+      if (name.includes("/")) makeFolder(dirname(join(this.output, name)));
+      renameSync(from, join(this.output, name));
+    }
   }
 
   commitJob(manifest: Manifest): void {

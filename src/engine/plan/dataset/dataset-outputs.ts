@@ -88,6 +88,9 @@ export function planOutputs(stated: readonly StatedOutput[], named: NamedOutput)
   const name = nameOf(named);
   const destinations = stated.map((output): Destination => {
     const plain = { name: output.name, partitionBy: [], schema: output.schema, needsShapes: false };
+    const { how } = output;
+    if (named.asRecords === true && how !== undefined && "sink" in how)
+      return { ...plain, format: "sink", isOneFile: false };
     if (named.asRecords === true && (output.name !== "" || output.how !== undefined)) {
       throw usage("The program calls write(), but no output was given. Give run() an output.");
     }
@@ -98,7 +101,6 @@ export function planOutputs(stated: readonly StatedOutput[], named: NamedOutput)
           "program has named outputs, and each gets a folder. Name a folder, such as -o results/.",
       );
     }
-    const { how } = output;
     if (how !== undefined && "sink" in how)
       return { ...plain, format: "sink", isOneFile: name.mustBeFile };
     return checked({ ...plain, ...formatOf(how, name, output.name === "") });

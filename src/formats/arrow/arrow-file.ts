@@ -8,7 +8,6 @@ import { decodeMessage } from "@uwdata/flechette/src/decode/message.js";
 import { contentKey, type InputFile, type Segment } from "../../api/input.ts";
 import { messageOf, SheafError } from "../../base/error.ts";
 import { inParallel } from "../../base/in-parallel.ts";
-import { MIB } from "../../base/limits.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import { UnreadableContent } from "../../files/input-error.ts";
 import type { ByteSource } from "../../files/read/byte-source.ts";
@@ -32,8 +31,8 @@ import {
 } from "./arrow-frames.ts";
 import { dataTypeOf, plainField } from "./arrow-types.ts";
 
-const BATCH_BYTES_MAX = 1024 * MIB;
-const METADATA_BYTES_MAX = 64 * MIB;
+const BATCH_BYTES_MAX = 1024 ** 3;
+const METADATA_BYTES_MAX = 64 * 1024 ** 2;
 const READS_AT_ONCE = 16;
 const CONTINUATION = -1;
 

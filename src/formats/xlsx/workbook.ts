@@ -8,7 +8,6 @@
 
 import { posix } from "node:path";
 import { contentKey, type InputFile } from "../../api/input.ts";
-import { MIB } from "../../base/limits.ts";
 import { sizeInWords } from "../../base/wording/size.ts";
 import { openEntry } from "../../files/archives/zip.ts";
 import { entriesOf, findDirectory, type ZipEntry } from "../../files/archives/zip-directory.ts";
@@ -20,11 +19,11 @@ import { unreadableWorkbook } from "./xlsx-settings.ts";
 import { type Attributes, readXml, unescaped, type XmlHandler } from "./xml-part.ts";
 
 /** For the parts that are held in memory. */
-const HELD_BYTES_MAX = 256 * MIB;
-const SHEET_BYTES_MAX = 4096 * MIB;
+const HELD_BYTES_MAX = 256 * 1024 ** 2;
+const SHEET_BYTES_MAX = 4 * 1024 ** 3;
 /** A real sheet shrinks at most some fifty times. Apache POI has the same limit. */
 const EXPANSION_MAX = 100;
-const EXPANDED_BYTES_FREE = 32 * MIB;
+const EXPANDED_BYTES_FREE = 32 * 1024 ** 2;
 const PARTS_MAX = 65_535;
 const SAVE_AS = "Save it as .xlsx first.";
 

@@ -26,7 +26,7 @@ export type { DatasetTestOptions, DatasetTestResult };
 
 /**
  * The input records of `testJob`. `records` gives keys and values. `input` gives only values, such
- * as the lines of a text, and `testJob` makes a `Position` as the key of each; so it fits jobs
+ * as the lines of a file, and `testJob` makes a `Position` as the key of each; so it fits jobs
  * whose input has positions as keys.
  */
 export type TestInput<K1, V1> =

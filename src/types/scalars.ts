@@ -63,7 +63,7 @@ const SCALARS: { readonly [Kind in ScalarKind]: (type: ScalarType<Kind>) => Scal
     };
     return {
       name: `${isSigned ? "" : "u"}int${bits}`,
-      words: `${isSigned ? "" : "unsigned "}whole numbers of ${bits} bits`,
+      words: `${isSigned ? "" : "unsigned "}integers of ${bits} bits`,
       family: "number",
       store,
       parse: chain(

@@ -87,9 +87,7 @@ test("a value that does not fit is an error of its record", async () => {
   const row = "row: ([id]) => ({ id: id === 2 ? 1.5 : id })";
   folder.write("job.ts", job(`parquetOutput({ columns: { id: "int" }, ${row} })`));
   const { error } = await folder.fail({ partitions: 1 });
-  expect(error.message).toContain(
-    'cannot write 1.5 into the column "id", which holds whole numbers',
-  );
+  expect(error.message).toContain('cannot write 1.5 into the column "id", which holds integers');
   const { result } = await folder.run({ partitions: 1, skipBadRecords: 1 });
   expect(await rowsOf(join(result.output, "part-00000"))).toEqual([{ id: 1n }]);
   folder.write("job.ts", job('parquetOutput({ columns: ["a", "b"] as never })'));

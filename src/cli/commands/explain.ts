@@ -21,13 +21,13 @@ export const explain: CommandDefinition<RunFlags> = {
   summary: "print the steps of a job, without running it",
   description:
     "Prints the steps of a job: the lines that each runs, its inputs with the columns that are " +
-    "read, and the kind of each join. For a dataset it adds the optimized plan with estimates, and " +
+    "read, and the strategy of each join. For a dataset it adds the optimized plan with estimates, and " +
     "the functions that are opaque to the optimizer. With --cache, it says what a run would take " +
     "from there. It runs nothing, and writes nothing.",
   usage: "JOB [INPUT...] [options]",
   arguments: [
     ["[JOB]", "a module whose default export is a dataset, a job or a pipeline"],
-    ["[INPUT...]", "as `sheaf run` takes them; their sizes decide the kind of each join"],
+    ["[INPUT...]", "as `sheaf run` takes them; their sizes decide the strategy of each join"],
   ],
   options: [
     // The other flags are accepted, so that the word "run" of any command can be replaced.

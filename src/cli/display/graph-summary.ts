@@ -70,7 +70,7 @@ export class GraphSummary {
   whyEmpty({ steps }: JobResult): string {
     const { records, bytes } = this.#input.sum;
     if (records === 0 && this.#files > 0) {
-      if (bytes === 0) return "the input holds no record";
+      if (bytes === 0) return "the input has no records";
       return `no record was found in ${sizeInWords(bytes)} of input`;
     }
     for (const { step, counters } of steps) {

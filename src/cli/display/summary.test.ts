@@ -49,7 +49,7 @@ describe("summaryLines", () => {
   });
 
   test.each([
-    [{}, "the input holds no record"],
+    [{}, "the input has no records"],
     // As for a job that reads only matching lines.
     [{ MAP_INPUT_BYTES: 2048 }, "no record was found in 2 KB of input"],
     [{ MAP_INPUT_RECORDS: 2000 }, "map emitted nothing for 2,000 records"],

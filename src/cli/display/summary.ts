@@ -143,7 +143,7 @@ function whyEmpty({ steps }: JobResult): string {
     first.counters.task;
   const where = steps.length > 1 ? ` in step ${first.step + 1}` : "";
   if (MAP_INPUT_RECORDS === 0) {
-    if (MAP_INPUT_BYTES === 0) return `the input holds no record${where}`;
+    if (MAP_INPUT_BYTES === 0) return `the input has no records${where}`;
     return `no record was found in ${sizeInWords(MAP_INPUT_BYTES)} of input${where}`;
   }
   if (MAP_OUTPUT_RECORDS === 0) {

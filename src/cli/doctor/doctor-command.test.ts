@@ -174,7 +174,7 @@ All checksums match: everything that this member acknowledged is there.
     writeFileSync(join(other, "notes.txt"), "mine");
     const { exitCode, stdout } = await doctor("other");
     expect(exitCode).toBe(0);
-    expect(stdout).toContain("This folder holds no data of a master");
+    expect(stdout).toContain("This folder has no master data");
   });
 
   test("says whether the output of a job is complete", async () => {

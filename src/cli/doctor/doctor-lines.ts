@@ -47,7 +47,7 @@ const LOST_CODE = [
   "it ends the unfinished jobs among them: run these again. In both cases, check the disk.",
 ];
 const NEW = [
-  "This folder holds no data of a master. If a master used it before, all its data is lost. A master of a",
+  "This folder has no master data. If a master used it before, all its data is lost. A master of a",
   "group can start here again with the same number: the others send it everything, and it has no vote until",
   "then. A master without others starts empty, without its earlier jobs.",
 ];

@@ -229,7 +229,7 @@ export function mendGuess(input: EvalInput, failure: string) {
       ? ["is empty", "string?"]
       : rest.includes("which begins with a zero")
         ? ["begins with a zero", kind]
-        : [`is no "${column.kind.replace("?", "")}"`, kind];
+        : [`is not of type "${column.kind.replace("?", "")}"`, kind];
   return {
     input: { ...input, ...declaring(wider, input.declared!.declare) },
     note:

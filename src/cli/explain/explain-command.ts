@@ -112,7 +112,7 @@ function linesOf(
   if (steps.some(({ calls }) => calls.some(({ join }) => join !== undefined))) {
     const basis = hasSizes ? "the sizes of the inputs" : "small inputs, because not all were named";
     lines.push(
-      `The kinds of the joins are those expected for ${basis}.`,
+      `The join strategies are those expected for ${basis}.`,
       `A run broadcasts a side if it turns out to have at most ${sizeInWords(BROADCAST_BYTES_MAX)}.`,
     );
   }

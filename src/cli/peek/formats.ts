@@ -246,7 +246,7 @@ async function peekBytes({ name, head }: PeekedFile): Promise<Findings> {
     ? `${name} is ${format}, which Sheaf cannot read. ${advice}.`
     : undefined;
   const call = 'files({ as: "bytes" })';
-  return { format: "files", facts: ["no text"], records: [bytes], call, question };
+  return { format: "files", facts: ["binary"], records: [bytes], call, question };
 }
 
 const DEPTH_MAX = 5;

@@ -174,7 +174,7 @@ function shownRecords({ columns, records }: Findings, count: number): Line[] {
   const hasTypes = columns.some(({ type }) => type !== undefined);
   const titles = [
     "column",
-    "kind",
+    "type",
     ...shown.map((_, index) => `record ${index + 1}`),
     ...(hasTypes ? ["stored as"] : []),
   ];

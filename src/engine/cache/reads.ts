@@ -64,7 +64,7 @@ export function contentOf(path: string, depth = 0): string {
     const names = readdirSync(path).sort();
     return digestOf(names.map((name) => [name, contentOf(join(path, name), depth + 1)]));
   }
-  if (!stats.isFile()) throw new Error(`${path} is no plain file`);
+  if (!stats.isFile()) throw new Error(`${path} is not a regular file`);
   if (stats.size > CONTENT_BYTES_MAX) return identityOf(path);
   const hash = createHash("sha256");
   for (const block of blocksOf(path)) hash.update(block);

@@ -51,7 +51,7 @@ describe("the options of a run", () => {
     }
     for (const value of [min - 1, max + 1, min + 0.5, Number.NaN, "2" as unknown as number]) {
       expect(refusalOf({ [name]: value })).toBe(
-        `${name} is ${value}; it must be a whole number ${range}.`,
+        `${name} is ${value}; it must be an integer ${range}.`,
       );
     }
   });

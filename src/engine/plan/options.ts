@@ -58,7 +58,7 @@ export interface RunOptions {
    * missing or empty, unless `overwrite` is set. It must not be in a place where the next run would
    * read it as input.
    *
-   * With `csvOutput()`, `jsonOutput()` and `parquetOutput()`, a name with an ending, such as
+   * With `csvOutput()`, `jsonOutput()` and `parquetOutput()`, a name with an extension, such as
    * `report.csv`, is one file. With any format, `"-"` is the standard output of this process.
    */
   readonly output: string;
@@ -249,6 +249,6 @@ export function checkBounds(row: NamedSetting, given: unknown): void {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return;
   const inWords = (bound: number): string =>
     kind === "size" ? `${withCommas(bound)} (${sizeInWords(bound)})` : withCommas(bound);
-  if (max === Number.MAX_SAFE_INTEGER) throw wrong(`a whole number of ${inWords(min)} or more`);
-  throw wrong(`a whole number from ${inWords(min)} to ${inWords(max)}`);
+  if (max === Number.MAX_SAFE_INTEGER) throw wrong(`an integer of ${inWords(min)} or more`);
+  throw wrong(`an integer from ${inWords(min)} to ${inWords(max)}`);
 }

@@ -200,7 +200,7 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
 
   #prepareRows(): MakeRowOfColumns {
     const areWhole = this.#open!.fields.map(
-      ({ kind, column }) => kind === "int" || column?.type.words === "whole numbers",
+      ({ kind, column }) => kind === "int" || column?.type.words === "integers",
     );
     const kinds = this.#pieces.map(({ kind }) => kind);
     this.#makeRow = rowOfColumnsMaker(this.#names, kinds, areWhole);

@@ -95,7 +95,7 @@ describe("parquet()", () => {
     expect((await rowsOf(format, split))[0]).toEqual([0, { Share: 0.5, n: 1n }]);
     const { file } = split.segments[0]!;
     expect(await format.inspect?.(file, new Uint8Array())).toBe(
-      "a.parquet: 3 rows, visits (whole numbers), share (numbers)",
+      "a.parquet: 3 rows, visits (integers), share (numbers)",
     );
   });
 
@@ -177,7 +177,7 @@ describe("parquet()", () => {
       /has no column "citty"\. Did you mean "city"\? It has city, visits, share, tags/,
     );
     await expect(read({ columns: { city: "int" } } as never)).rejects.toThrow(
-      /"city" of .* as "int", because it holds texts\. Read it as "string" or "bytes"/,
+      /"city" of .* as "int", because it holds strings\. Read it as "string" or "bytes"/,
     );
     await expect(read({}, "a.csv")).rejects.toThrow("it is not a Parquet file");
     await expect(read({}, "cut")).rejects.toThrow("It may be truncated or damaged");

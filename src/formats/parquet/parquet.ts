@@ -48,21 +48,21 @@ export type ParquetValue<T> = ColumnValue<T>;
  * Reads Parquet files: one record for each row. Only the columns that are named are read. The key
  * is the position of the row, whose `offset` is the number of the row in its file, from 0.
  *
- * A column is read as `"string"`, `"int"` (a whole number), `"number"`, `"float"` (a number that
+ * A column is read as `"string"`, `"int"` (an integer), `"number"`, `"float"` (a number that
  * may lose digits), `"bigint"`, `"boolean"`, `"date"`, `"bytes"`, or `"json"` for JSON, lists, maps
- * and structures, or as any other {@link TypeName}, such as `"decimal(18,2)"`. In a dataset,
+ * and structs, or as any other {@link TypeName}, such as `"decimal(18,2)"`. In a dataset,
  * `"date"` keeps micro- and nanoseconds; in a job, it gives the millisecond in which a time lies. A
  * time without a zone is taken as UTC, unless `timeZone` is set.
  *
  * Without `columns`, a row has all columns, as `unknown`. There, and within lists, maps and
- * structures, no value is rounded: whole numbers beyond 2^53 - 1 come as `bigint`, and decimal
- * numbers with more than 15 digits as texts. A time is a Date whose `toJSON()` has all its digits,
- * or a text such as `"infinity"` if no Date can hold it. A time of day is the stored number of
- * milli-, micro- or nanoseconds. Within lists, maps and structures, every integer of 64 bits is a
+ * structs, no value is rounded: integers beyond 2^53 - 1 are `bigint`s, and decimals with more
+ * than 15 digits are strings. A time is a Date whose `toJSON()` has all its digits,
+ * or a string such as `"infinity"` if no Date can hold it. A time of day is the stored number of
+ * milli-, micro- or nanoseconds. Within lists, maps and structs, every integer of 64 bits is a
  * `bigint`. A map is an object, or a Map if its keys have no text.
  *
  * A folder is a table. A column may be in the names of folders, as in `day=2026-01-31/`. Without
- * `columns`, rows get those below the input folder, as texts. A column with a question mark may be
+ * `columns`, rows get those below the input folder, as strings. A column with a question mark may be
  * missing in some files. Of a Delta table the current version is read; Iceberg and Hudi tables are
  * refused. A file that is compressed as a whole, or in an archive, must be unpacked first.
  *
@@ -146,7 +146,7 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
   };
 }
 
-/** `sales.parquet: 5,000 rows, country (texts), amount (numbers)`. */
+/** `sales.parquet: 5,000 rows, country (strings), amount (numbers)`. */
 async function describeParquet(file: InputFile, selection: Selection): Promise<string> {
   const { ParquetFile } = await import("./parquet-file.ts");
   const { fieldsOf } = await import("./parquet-fields.ts");

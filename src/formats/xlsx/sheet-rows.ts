@@ -100,8 +100,8 @@ class RowsHandler implements XmlHandler {
   readonly #book: Workbook;
   readonly #sheet: Sheet;
   readonly #merged: MergedRanges;
-  /** The values of the merged ranges that reach into later rows. */
-  #carried: { readonly range: MergedRange; readonly cell: Cell }[] = [];
+  /** The values of the merged ranges that reach into later rows, by column. */
+  readonly #carried = new Map<number, { readonly bottom: number; readonly cell: Cell }>();
   #isInData = false;
   #number = 0;
   #cells: (Cell | undefined)[] = [];
@@ -182,13 +182,14 @@ class RowsHandler implements XmlHandler {
     this.#isSum = false;
     if (cells.length === 0) return;
     const merged = this.#merged.get(number) ?? NONE;
-    if (this.#carried.length > 0)
-      this.#carried = this.#carried.filter(({ range }) => range.bottom >= number);
-    for (const { range, cell } of this.#carried) cells[range.left] = cell;
-    for (const range of merged) {
-      const cell = cells[range.left];
-      if (cell && range.bottom > number)
-        this.#carried.push({ range, cell: { ...cell, mergedIn: range.name } });
+    for (const [column, { bottom, cell }] of this.#carried) {
+      if (bottom < number) this.#carried.delete(column);
+      else cells[column] = cell;
+    }
+    for (const { name, left, bottom } of merged) {
+      const cell = cells[left];
+      if (cell && bottom > number)
+        this.#carried.set(left, { bottom, cell: { ...cell, mergedIn: name } });
     }
     this.rows.push({ number, cells, isSum, merged });
   }

@@ -112,7 +112,7 @@ function unrecoverable(
   const why =
     voters.length === 1
       ? "this master is the only one of its group"
-      : `the other masters are no majority of ${voters.join(" and ")}`;
+      : `the other masters are not a majority of ${voters.join(" and ")}`;
   return new SheafError(
     "DATA_FAILED",
     `Cannot start with the data in ${path}: ${what}, and ${why}, so the lost data cannot be fetched. ` +

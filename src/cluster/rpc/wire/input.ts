@@ -46,7 +46,7 @@ export function splitFromWire(field: string, wire: WireSplit | undefined): Split
   const { cacheKey } = wire!;
   // The key becomes the name of a folder.
   if (cacheKey !== undefined && !/^[0-9a-f]{40}$/.test(cacheKey))
-    throw invalid(`${field}.cache_key`, "is no key");
+    throw invalid(`${field}.cache_key`, "is not a key");
   const files = list(`${field}.files`, wireFiles, SPLIT_SEGMENTS_MAX, fileFromWire);
   return {
     index: count(`${field}.index`, index, SPLITS_MAX - 1),

@@ -97,7 +97,7 @@ export function unusable(url: string, why: string): SheafError {
 }
 
 export function missing(url: string): SheafError {
-  const advice = /[*{]/.test(url) ? "A URL is no glob: name each file" : "Check the URL";
+  const advice = /[*{]/.test(url) ? "URLs do not support globs: name each file" : "Check the URL";
   const message = `Cannot find the input "${url}": the server has no such file. ${advice}.`;
   return new SheafError("INPUT_MISSING", message, { data: { file: url } });
 }

@@ -140,7 +140,7 @@ test("a query is no glob, and no part of the name", async () => {
   const file = await find(server.url("a%20b.txt?page=[1]&q=*#top"));
   expect(file.name).toBe("a b.txt");
   expect(server.requests[0]!.url).toBe("/a%20b.txt?page=[1]&q=*");
-  expect((await errorFrom(find(server.url("*.txt")))).message).toContain("A URL is no glob");
+  expect((await errorFrom(find(server.url("*.txt")))).message).toContain("do not support globs");
 });
 
 test("the page of a folder and an unknown encoding are refused", async () => {

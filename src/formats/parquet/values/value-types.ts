@@ -60,13 +60,13 @@ const usualInteger = either(safeNumber, BigInt);
 
 /** Lists, maps and structures, whose values are complete when they are assembled. */
 export const nestedType: ValueType = {
-  words: "lists or structures",
+  words: "lists or structs",
   kinds: { json: same },
   usual: same,
 };
 
 export const textType: ValueType = {
-  words: "texts",
+  words: "strings",
   kinds: { string: textOf, bytes: (stored: Buffer) => Buffer.from(stored) },
   usual: usualText,
 };
@@ -86,7 +86,7 @@ export const unmarkedType: ValueType = {
 };
 
 const integerType: ValueType = {
-  words: "whole numbers",
+  words: "integers",
   kinds: { int: safeNumber, bigint: BigInt, number: safeNumber, float: Number, string: String },
   usual: usualInteger,
   nested: same,
@@ -123,7 +123,7 @@ const jsonType: ValueType = {
 };
 
 const uuidType: ValueType = {
-  words: "texts",
+  words: "strings",
   kinds: { string: uuidOf, bytes: bytesOf },
   usual: uuidOf,
 };
@@ -216,7 +216,7 @@ function decimalType(scale: number): ValueType {
   const fractions = { number: decimalNumber, float: Number, string: same };
   const wholes = { int: decimalInt, bigint: decimalBigint };
   const type = after((stored: Buffer) => decimalText(stored, scale), {
-    words: scale === 0 ? "whole numbers" : "numbers",
+    words: scale === 0 ? "integers" : "numbers",
     kinds: scale === 0 ? { ...wholes, ...fractions } : { ...fractions, ...wholes },
     usual: usualDecimal,
   });

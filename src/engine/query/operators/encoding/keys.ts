@@ -111,7 +111,7 @@ function writeInverted(writer: ByteWriter, part: unknown): boolean {
 
 function noOrder(key: unknown, site: Site): SheafError {
   const message =
-    `Cannot sort or join by ${show(key)}. A key is a text, a number, a bigint, a boolean, a date, ` +
+    `Cannot sort or join by ${show(key)}. A key is a string, a number, a bigint, a boolean, a date, ` +
     "or an array of these.";
   return errorAt(site, new SheafError("VALUE_INVALID", message));
 }

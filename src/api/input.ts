@@ -69,7 +69,7 @@ export interface Split {
 
 /**
  * The position of a record in the input. It is the key of records of `text()`, `csv()`, `ndjson()`,
- * `parquet()`, `warc()` and `fixedRecords()`.
+ * `parquet()`, `arrow()`, `xlsx()`, `warc()` and `fixedRecords()`.
  *
  * All records share one object, which changes with each record: read its fields during the call of
  * `map`, and do not keep the object.
@@ -156,8 +156,8 @@ export interface RecordReader<K, V> {
 
 /**
  * An input format for records with keys of type K and values of type V: what `text()`, `csv()`,
- * `ndjson()`, `parquet()`, `warc()`, `files()`, `fixedRecords()`, `source()` and `outputOf()`
- * return. Only the engine calls its methods.
+ * `ndjson()`, `parquet()`, `arrow()`, `xlsx()`, `warc()`, `files()`, `fixedRecords()`, `source()`
+ * and `outputOf()` return. Only the engine calls its methods.
  */
 export interface InputFormat<K, V> {
   /** The name that messages show: `text()`. */

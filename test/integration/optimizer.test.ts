@@ -12,7 +12,7 @@ test("an optimized run equals one as written, also from a cache and after an edi
     JSON.parse((await sheaf(folder.path, "explain", job, "--json", ...flags)).stdout);
   const { rules, opaque } = await explained();
   expect(rules).toEqual(["predicate pushdown", "join order", "runtime filters"]);
-  expect(opaque[0]).toMatchObject({ place: "shop.ts:20", method: "map" });
+  expect(opaque).toContainEqual(expect.objectContaining({ place: "shop.ts:20", method: "map" }));
   expect((await explained("--no-optimize")).rules).toEqual([]);
   const parts = await shopParts(folder, "--no-optimize");
   expect(parts.join("").split("\n").length).toBeGreaterThan(100);

@@ -11,6 +11,7 @@ const PARTS = [
     "datasets/",
     "tpch/",
     "rides/",
+    "pipelines/",
     "data/",
     "measure/",
     "suite.ts",

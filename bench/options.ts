@@ -48,7 +48,7 @@ export interface Options {
 }
 
 /** Peers whose download is too large for a smoke run. */
-const LARGE_PEERS = ["spark", "clickhouse", "polars", "tpchgen"];
+const LARGE_PEERS = ["spark", "duckdb-python", "clickhouse", "polars", "tpchgen"];
 const SMOKE_BYTES = 2_000_000;
 const FULL_BYTES = 500_000_000;
 const SMOKE_WORKERS = 2;

@@ -5,6 +5,7 @@
 
 import { copyFileSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { PIPELINE_INPUTS } from "./pipeline-inputs.ts";
 import { PUBLIC_TABLES } from "./public-tables.ts";
 import { Random } from "./random.ts";
 import { writeDistinctKeys, writeRecords, writeValues } from "./records.ts";
@@ -73,6 +74,13 @@ export class DataFolder {
     return this.#once(`${name}-${rows}`, (folder) => {
       mkdirSync(folder);
       PUBLIC_TABLES[name](folder, rows, new Random(SEED + 7));
+    });
+  }
+
+  /** A folder with the input of a pipeline. */
+  pipeline(name: keyof typeof PIPELINE_INPUTS, rows: number): string {
+    return this.folder(`${name}-${rows}`, (folder) => {
+      PIPELINE_INPUTS[name](folder, rows, new Random(SEED + 8), this.vocabulary);
     });
   }
 

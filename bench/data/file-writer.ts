@@ -42,8 +42,6 @@ export class FileWriter {
   }
 }
 
-const ROW_BYTES_MAX = 1024;
-
 /** Writes a line for each index. `rowOf` may end the file early with undefined. */
 export function writeRows(
   path: string,
@@ -56,7 +54,7 @@ export function writeRows(
   for (let index = 0; index < count; index++) {
     const row = rowOf(index, writer.sizeBytes);
     if (row === undefined) break;
-    writer.room(ROW_BYTES_MAX);
+    writer.room(3 * row.length + 1);
     writer.used += writer.block.write(`${row}\n`, writer.used);
   }
   writer.close();

@@ -39,6 +39,10 @@ export class Vocabulary {
     this.#sampler = new AliasSampler(weights);
   }
 
+  draw(random: Random): string {
+    return this.words[this.#sampler.draw(random)]!;
+  }
+
   /** Writes a random word at `offset`, and returns the offset after it. */
   write(random: Random, target: Uint8Array, offset: number): number {
     const rank = this.#sampler.draw(random);

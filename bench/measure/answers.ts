@@ -41,15 +41,17 @@ export async function linesInAnyOrder(files: readonly string[]): Promise<string>
   return `${lines}-${sum.toString(16).padStart(16, "0")}`;
 }
 
-/** The rows of one file with a header and without quotes, in any order. */
+/** The rows of files with a header and without quotes, in any order. */
 export function tableRows(separator: string): Answer {
-  return async ([file]) => {
+  return async (files) => {
     const rows = new RowDigest();
-    const input = createReadStream(file!, { encoding: "latin1", highWaterMark: 1024 * 1024 });
-    let isHeader = true;
-    for await (const line of createInterface({ input })) {
-      if (!isHeader) rows.add(line.split(separator));
-      isHeader = false;
+    for (const file of files) {
+      const input = createReadStream(file, { encoding: "latin1", highWaterMark: 1024 * 1024 });
+      let isHeader = true;
+      for await (const line of createInterface({ input })) {
+        if (!isHeader) rows.add(line.split(separator));
+        isHeader = false;
+      }
     }
     return rows.text();
   };

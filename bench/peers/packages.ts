@@ -40,6 +40,8 @@ export function compilePeer(name: string, { root, dataRoot }: PeerFolders): stri
   buildSync({
     entryPoints: [path.join(root, "bench", "peers", `${name}.ts`)],
     outfile: script,
+    bundle: true,
+    packages: "external",
     platform: "node",
     format: "esm",
     target: "node20",

@@ -12,6 +12,7 @@ export const PEER_NAMES = [
   "grep",
   "rg",
   "duckdb",
+  "duckdb-python",
   "clickhouse",
   "polars",
   "tpchgen",
@@ -22,9 +23,9 @@ export class PeerTools {
   readonly #chosen: ReadonlySet<string>;
   readonly #found = new Map<string, FoundTool>();
 
-  /** @param chosen names of peers. Sheaf and its containers are no peers, and are always used. */
+  /** @param chosen names of peers. Sheaf, its containers and plain Node are always used. */
   constructor(chosen: Iterable<string>) {
-    this.#chosen = new Set(["sheaf", "containers", ...chosen]);
+    this.#chosen = new Set(["sheaf", "containers", "node", ...chosen]);
   }
 
   look(tool: Tool): FoundTool {

@@ -1,11 +1,11 @@
 /**
- * Peers that are packages of Python: ClickHouse (as chdb) and polars, and the generator of TPC-H.
+ * Peers that are packages of Python: ClickHouse (as chdb), polars, DuckDB, the generator of TPC-H.
  * The benchmark installs each in a virtual environment of its own when it needs it.
  * A run is a few lines of Python.
  */
 
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Contender, FoundTool, Tool } from "../suite.ts";
 import { sqlText } from "./duckdb.ts";
@@ -14,9 +14,9 @@ import { firstLineOf } from "./program.ts";
 
 type PythonOptions = PeerFolders & { readonly slots: number };
 
-abstract class PythonPackage implements Tool {
+export abstract class PythonPackage implements Tool {
   abstract readonly name: string;
-  /** What pip installs. */
+  /** What pip installs, with spaces between the packages. */
   protected abstract readonly requirement: string;
   /** Python that prints the version. */
   protected abstract readonly printVersion: string;
@@ -35,7 +35,7 @@ abstract class PythonPackage implements Tool {
   }
 
   find(): FoundTool {
-    const absent = existsSync(this.#environment) ? undefined : this.#install();
+    const absent = this.#install();
     if (absent !== undefined) {
       rmSync(this.#environment, { recursive: true, force: true });
       return { absent };
@@ -46,15 +46,42 @@ abstract class PythonPackage implements Tool {
 
   /** Returns the reason if it fails. */
   #install(): string | undefined {
-    const { say } = this.options;
-    say(`installing ${this.requirement} into the benchmark's data folder`);
+    const [{ say }, { requirement }] = [this.options, this];
+    const installed = path.join(this.#environment, "installed.txt");
+    if (existsSync(installed) && readFileSync(installed, "utf8") === requirement) return undefined;
+    say(`installing ${requirement} into the benchmark's data folder`);
     const venv = spawnSync("python3", ["-m", "venv", this.#environment]);
     if (venv.status !== 0) return "Python 3 with venv is not here";
     const flags = ["-m", "pip", "install", "--quiet", "--disable-pip-version-check"];
-    const pip = spawnSync(this.python, [...flags, this.requirement], { encoding: "utf8" });
-    if (pip.status === 0) return undefined;
-    say(pip.stderr.split("\n").slice(0, 4).join("\n"));
-    return `pip could not install ${this.requirement}`;
+    const pip = spawnSync(this.python, [...flags, ...requirement.split(" ")], { encoding: "utf8" });
+    if (pip.status !== 0) {
+      say(pip.stderr.split("\n").slice(0, 4).join("\n"));
+      return `pip could not install ${requirement}`;
+    }
+    writeFileSync(installed, requirement);
+    return undefined;
+  }
+}
+
+/** What `pipeline_functions.py` needs. */
+export const FUNCTION_PACKAGES =
+  "numpy==2.4.6 pyarrow==27.0.0 selectolax==1.0.2 ua-parser[regex]==1.0.2";
+
+export class DuckdbPython extends PythonPackage {
+  readonly name = "duckdb-python";
+  protected readonly requirement = `duckdb==2.0.1 ${FUNCTION_PACKAGES}`;
+  protected readonly printVersion = "import duckdb; print('DuckDB ' + duckdb.__version__)";
+
+  pipeline(name: string): Contender {
+    const { root, slots } = this.options;
+    const script = path.join(root, "bench", "peers", "duckdb-pipelines.py");
+    return {
+      id: this.name,
+      label: `DuckDB with Python, ${slots} threads`,
+      tool: this,
+      command: ({ output }) => ({ argv: [this.python, script, name, String(slots), output] }),
+      output: ({ output }) => [output],
+    };
   }
 }
 

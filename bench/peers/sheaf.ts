@@ -1,6 +1,6 @@
 /** Sheaf as a contender: `./bin/sheaf run` as a user types it, with a job of bench/jobs. */
 
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import type { Contender, FoundTool, RunFolder, Tool } from "../suite.ts";
 import { firstLineOf } from "./program.ts";
@@ -63,8 +63,9 @@ export class Sheaf implements Tool {
   }
 }
 
-/** The parts in an output folder, in order. Those of Spark have similar names. */
+/** The parts in an output folder, in order, or the single file. Spark's have similar names. */
 export function partFiles({ output }: RunFolder): string[] {
+  if (statSync(output).isFile()) return [output];
   const names = readdirSync(output).filter((name) => name.startsWith("part-"));
   return names.sort().map((name) => path.join(output, name));
 }

@@ -6,7 +6,7 @@ are an order of magnitude slower. OUT becomes a folder of part files, in order w
 
 import sys
 
-from pyspark.sql import SparkSession, functions as f
+from pyspark.sql import SparkSession, Window, functions as f
 
 
 def word_count(spark, out, source):
@@ -32,6 +32,52 @@ def inverted_index(spark, out, source):
     ).write.text(out)
 
 
+def user_agents(spark, out):
+    import pipeline_functions as functions
+
+    clients = f.arrow_udf(functions.clients, "browser string, version string, system string")
+    requests = spark.read.json("requests.ndjson", "account int, bytes long, agent string")
+    accounts = spark.read.csv("accounts.csv", "id int, name string, plan string", header=True)
+    joined = requests.join(f.broadcast(accounts), f.col("account") == f.col("id"))
+    parsed = joined.select("plan", "bytes", clients("agent").alias("client"))
+    groups = parsed.groupBy("plan", "client.browser", "client.version", "client.system")
+    write_table(groups.agg(f.count("*"), f.sum("bytes")), out)
+
+
+def html_text(spark, out):
+    import pipeline_functions as functions
+
+    # Otherwise the filter would call the function a second time.
+    prose = f.arrow_udf(functions.prose, "string").asNondeterministic()
+    pages = spark.read.json("pages.ndjson", "url string, html string")
+    write_table(pages.select("url", prose("html").alias("text")).dropna(), out)
+
+
+def minhash(spark, out):
+    import pipeline_functions as functions
+
+    bands = f.arrow_udf(functions.bands, "array<binary>").asNondeterministic()
+    documents = spark.read.json("documents.ndjson", "id int, text string")
+    banded = documents.select("id", bands("text").alias("bands"))
+    banded = banded.select("id", f.explode("bands").alias("band"))
+    first = f.min("id").over(Window.partitionBy("band"))
+    copies = banded.select("id", first.alias("first")).where("id > first").select("id")
+    write_table(documents.join(f.broadcast(copies), "id", "anti"), out)
+
+
+def sessions(spark, out):
+    import pipeline_functions as functions
+
+    clicks = spark.read.csv("clicks.csv", "user int, time int, action string, cents int", header=True)
+    ordered = clicks.repartition("user").sortWithinPartitions("user", "time")
+    columns = "user long, start long, clicks long, paid long, cart long"
+    write_table(ordered.mapInArrow(functions.visits, columns), out)
+
+
+def write_table(rows, out):
+    rows.write.csv(out, sep="\t", header=True)
+
+
 def lines(spark, source):
     return spark.read.text(source)
 
@@ -41,6 +87,10 @@ CASES = {
     "sort-lines": sort_lines,
     "grep": grep,
     "inverted-index": inverted_index,
+    "user-agents": user_agents,
+    "html-text": html_text,
+    "minhash": minhash,
+    "sessions": sessions,
 }
 
 

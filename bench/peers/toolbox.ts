@@ -2,8 +2,9 @@
 
 import type { Tool } from "../suite.ts";
 import { Duckdb } from "./duckdb.ts";
+import { PlainNode } from "./plain-node.ts";
 import { programTool } from "./program.ts";
-import { Clickhouse, Polars, Tpchgen } from "./python-package.ts";
+import { Clickhouse, DuckdbPython, Polars, Tpchgen } from "./python-package.ts";
 import { Sheaf } from "./sheaf.ts";
 import { Spark } from "./spark.ts";
 
@@ -14,6 +15,8 @@ export interface Toolbox {
   readonly grep: Tool;
   readonly ripgrep: Tool;
   readonly duckdb: Duckdb;
+  readonly duckdbPython: DuckdbPython;
+  readonly node: PlainNode;
   readonly clickhouse: Clickhouse;
   readonly polars: Polars;
   readonly tpchgen: Tpchgen;
@@ -38,6 +41,8 @@ export function makeToolbox(options: ToolboxOptions): Toolbox {
     grep: programTool("grep", ["--version"], "GNU grep"),
     ripgrep: programTool("rg", ["--version"], "ripgrep"),
     duckdb: new Duckdb(options),
+    duckdbPython: new DuckdbPython(options),
+    node: new PlainNode(options),
     clickhouse: new Clickhouse(options),
     polars: new Polars(options),
     tpchgen: new Tpchgen(options),

@@ -11,6 +11,7 @@ import { logByRegex } from "./log-by-regex.ts";
 import { manyKeys, oneKey } from "./memory.ts";
 import { ndjsonSum } from "./ndjson-sum.ts";
 import { sparkMemory, sparkSteps, sparkWordCount } from "./on-spark.ts";
+import { htmlText, minhash, sessions, userAgents } from "./pipelines.ts";
 import type { SuiteMaker } from "./setting.ts";
 import { sortLines } from "./sort-lines.ts";
 import { sortRecords } from "./sort-records.ts";
@@ -31,6 +32,10 @@ export const CASES: Readonly<Record<string, readonly SuiteMaker[]>> = {
   tpch: [tpch],
   everyday: [everyday],
   windows: [windows],
+  "user-agents": [userAgents],
+  "html-text": [htmlText],
+  minhash: [minhash],
+  sessions: [sessions],
   startup: [startup],
   cache: [cachedFold, cachedSort, cachedSteps],
   memory: [manyKeys, oneKey],

@@ -66,16 +66,19 @@ export function contendersOf(
     ...before,
     `COPY (${select}) TO ${output} (${copy})`,
   ];
-  const fileOf = ({ output }: RunFolder) => `${output}.${format}`;
   return [
     sheaf.contender({ id: "sheaf", label: "Sheaf", job: `../${programs}/${id}` }),
     duckdb.contender({ id: "duckdb", label: "DuckDB", sql }),
     ...(programs === "datasets" ? [polars.query(id)] : []),
-  ].map((each) => ({
-    ...each,
-    id: `${id} ${each.id}`,
-    task,
-    command: (run) => ({ ...each.command({ ...run, output: fileOf(run) }), cwd }),
-    output: (run) => [fileOf(run)],
-  }));
+  ].map((each) => ({ ...inFolder(each, cwd, format), id: `${id} ${each.id}`, task }));
+}
+
+/** The contender that runs in this folder, and whose output has this extension. */
+export function inFolder(contender: Contender, cwd: string, extension: string): Contender {
+  const named = (run: RunFolder) => ({ ...run, output: `${run.output}.${extension}` });
+  return {
+    ...contender,
+    command: (run) => ({ ...contender.command(named(run)), cwd }),
+    output: (run) => contender.output(named(run)),
+  };
 }

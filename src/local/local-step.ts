@@ -20,6 +20,7 @@ import {
 } from "../engine/plan/report/failure-message.ts";
 import { shownWarnings } from "../engine/plan/report/input-warnings.ts";
 import { sampleBoundaries } from "../engine/plan/sample-boundaries.ts";
+import { isSkewed } from "../engine/query/operators/shuffle/skew.ts";
 import type { AssignTask } from "../engine/scheduler/command.ts";
 import {
   hasEnded,
@@ -97,8 +98,8 @@ export class LocalStep implements ScheduledStep {
     const shares = new MapShares(stepPlan.splits);
     // Only running threads get a share: most such tasks end before a new one has started. A cache
     // has keys only for whole tasks.
-    const { mayDivide, graph, cache } = stepPlan;
-    if (mayDivide && graph !== undefined && cache === undefined)
+    const { mayDivide, graph, cache, windows } = stepPlan;
+    if (mayDivide && graph !== undefined && cache === undefined && windows.length === 0)
       shares.spread(options.pool.started);
     this.#shares = shares;
     this.#slowMaps = new SlowMaps(shares);
@@ -199,6 +200,11 @@ export class LocalStep implements ScheduledStep {
     this.#scheduler.assign();
   }
 
+  get #mayDivide(): boolean {
+    const { mayDivide, graph } = this.#plan;
+    return mayDivide && !(graph !== undefined && isSkewed(this.#specs.boundaries));
+  }
+
   launch(command: AssignTask): void {
     const spec = this.#specs.of(command);
     const { slot, index, answer } = this.#options.pool.run(spec);
@@ -206,7 +212,7 @@ export class LocalStep implements ScheduledStep {
     this.#options.recorder?.attemptStarted(this.#plan.label, { slot: index, phase, task, attempt });
     // Records that crash threads are identified by their
     // task and ordinal, so a task with such records stays whole.
-    if (phase === "map" && this.#plan.mayDivide && skipListOf(this.#job.map, task).length === 0) {
+    if (phase === "map" && this.#mayDivide && skipListOf(this.#job.map, task).length === 0) {
       this.#slowMaps.began(task, slot);
     }
     answer

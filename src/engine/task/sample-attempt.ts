@@ -22,7 +22,7 @@ import type { SampleTaskSpec, SampleWindow } from "./task-spec.ts";
 /** The maximum number of records that are sampled from one window (a piece of the input). */
 const WINDOW_RECORDS_MAX = 1000;
 /** The limit of keys in the sample, because map may emit any number of them. */
-const KEYS_MAX = 100_000;
+export const SAMPLE_KEYS_MAX = 100_000;
 /** A compressed file up to this size is first read to its end, to check that it is intact. */
 const CHECKED_BYTES_MAX = 1024 * 1024;
 
@@ -44,22 +44,26 @@ export async function runSampleAttempt(
     await Promise.all([setTimeout(intervalMs), call(key, value)]);
   };
   const map = intervalMs === 0 ? call : spaced;
-  return await sampleKeys(spec, environment, { sample, formatOf: () => job.input(params), map });
+  await sampleKeys(spec, environment, { sample, formatOf: () => job.input(params), map });
+  return sample.boundaries(spec.partitions);
 }
 
 /** How the records of a sample are read, and how their keys get into `sample`. */
 export interface Sampling {
-  readonly sample: KeySample;
+  /** A lower `count` drops the latest keys. */
+  readonly sample: { count: number };
+  /** Called before the records of each window. */
+  readonly begin?: (window: SampleWindow) => void;
   readonly formatOf: (split: Split) => InputFormat<unknown, unknown>;
   readonly map: (key: unknown, value: unknown) => void | Promise<void>;
 }
 
-/** Maps the records of the windows. Returns the boundaries of the partitions. */
+/** Maps the records of the windows. */
 export async function sampleKeys(
-  spec: Pick<SampleTaskSpec, "windows" | "partitions" | "skip">,
+  spec: Pick<SampleTaskSpec, "windows" | "skip">,
   { progress, fetchRun }: Pick<AttemptEnvironment, "progress" | "fetchRun">,
-  { sample, formatOf, map }: Sampling,
-): Promise<Uint8Array[]> {
+  { sample, begin, formatOf, map }: Sampling,
+): Promise<void> {
   const skip = new Set(spec.skip.map(({ ordinal }) => ordinal));
   let steps = 0;
   /** Returns whether a record begins in the window. */
@@ -68,6 +72,7 @@ export async function sampleKeys(
     const onAlive = split.sizeBytes <= CHECKED_BYTES_MAX ? () => progress.showAlive() : undefined;
     const reader = openReader(formatOf(split), split, { fetchRun, onAlive });
     const before = sample.count;
+    begin?.({ split, stride });
     try {
       while (left > 0 && (await reader.fill())) {
         for (; left > 0; left--) {
@@ -102,7 +107,6 @@ export async function sampleKeys(
     const gap = gapAfter(spec.windows[index]!, spec.windows[index + 1]);
     if (gap !== undefined) await read(gap, 1);
   }
-  return sample.boundaries(spec.partitions);
 }
 
 /** The rest of a window's file, up to the next window. */
@@ -120,7 +124,7 @@ function gapAfter(
 }
 
 /** Collects the emitted keys instead of writing map output. */
-export class KeySample implements RecordSink {
+class KeySample implements RecordSink {
   readonly #keys: Uint8Array[] = [];
   readonly #groupEnd: GroupEnd | undefined;
 
@@ -129,7 +133,7 @@ export class KeySample implements RecordSink {
   }
 
   collect(bytes: Buffer, start: number, end: number): void {
-    if (this.#keys.length >= KEYS_MAX) return;
+    if (this.#keys.length >= SAMPLE_KEYS_MAX) return;
     const keyEnd = this.#groupEnd === undefined ? end : this.#groupEnd(bytes, start, end);
     this.#keys.push(Uint8Array.prototype.slice.call(bytes, start, keyEnd));
   }

@@ -11,6 +11,7 @@ import { readNumber } from "../../query/operators/encoding/record-decoder.ts";
 import { writeNumber } from "../../query/operators/encoding/record-encoder.ts";
 import { partitionOfPack } from "../../query/operators/hash-shuffle/packs.ts";
 import { partitionOfBucket } from "../../query/operators/shuffle/buckets.ts";
+import { isSkewed } from "../../query/operators/shuffle/skew.ts";
 import { MapOutputCollector } from "../../shuffle/collect/map-output-collector.ts";
 import type { MapOutput } from "../../shuffle/map-output.ts";
 import { type PartitionOf, rangePartitionOf } from "../../shuffle/partition-of.ts";
@@ -31,7 +32,8 @@ export class DatasetPartitioning {
   constructor(spec: MapTaskSpec) {
     const { partitions, boundaries, memoryBytes, directory, fileName } = spec;
     this.#spec = spec;
-    this.#byRange = boundaries && rangePartitionOf(boundaries);
+    if (isSkewed(boundaries)) throw new Error("the order of the records decides their partitions");
+    this.#byRange = boundaries?.length ? rangePartitionOf(boundaries) : undefined;
     this.#isUsed = new Uint8Array(partitions);
     const partitionOf = partitions > 1 ? () => this.#partition : undefined;
     const options = { partitions, memoryBytes, directory, fileName, partitionOf };

@@ -173,6 +173,8 @@ export class StepKeys {
   ): Promise<Piece[][] | undefined> {
     const { versions, entries, slots, hasGivenSplits, remembersCuts, isReadOnly } = this.#keying;
     if (!this.#step.mayDivide || this.mayRound) return undefined;
+    // The splits decide the partitions of a hot key.
+    if (this.#step.graph !== undefined && this.#step.windows.length > 0) return undefined;
     if (format === undefined || format.pieces !== undefined) return undefined;
     // `UsualBadRecords` needs offsets in bytes, and a new leader would not have what it holds.
     if (this.#keying.maySkip && (format.offsetUnit !== undefined || !remembersCuts))

@@ -29,6 +29,7 @@ export interface CachedStep {
   readonly graph?: WholeGraph | undefined;
   readonly splits: readonly Split[];
   readonly mayDivide: boolean;
+  readonly windows: readonly unknown[];
   readonly partitions: number;
   readonly runs: readonly RunRegion[] | undefined;
   readonly inputBytes: number;

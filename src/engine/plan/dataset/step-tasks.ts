@@ -3,7 +3,8 @@
  *
  * What always holds: where the borders between tasks show in a result, they follow from the size of
  * the data, `-R` and `--map-tasks` alone. They show in the parts and runs that tasks write, and in
- * the batches of `mapBatches`. Map tasks that only feed a shuffle are cut to suit the slots.
+ * the batches of `mapBatches`, and in the partitions of a hot key. Other map tasks that only feed a
+ * shuffle are cut to suit the slots.
  */
 
 import { type InputFile, type Segment, type Split, sizeOf } from "../../../api/input.ts";
@@ -14,14 +15,14 @@ import { AGGREGATES } from "../../query/aggregates/registry.ts";
 import { BUCKETS, HASHED_CHANNELS_MAX } from "../../query/operators/hash-shuffle/packs.ts";
 import type { StoredSize } from "../../query/physical/join-choice.ts";
 import type { GraphStep } from "../../query/physical/next-steps.ts";
-import { BEST_MAX, type Operator } from "../../query/physical/operators.ts";
+import { BEST_MAX, isRangeSort, type Operator } from "../../query/physical/operators.ts";
 import type { SampleWindow } from "../../task/task-spec.ts";
 import { splitsByCost } from "../input/file-splits.ts";
 import { planSplits } from "../input/plan-splits.ts";
-import { fileWindows, pieceWindows } from "../input/sample-windows.ts";
 import { firstAdder } from "../input/step-input.ts";
 import type { ResolvedOptions } from "../options.ts";
 import type { GraphInput } from "./graph-inputs.ts";
+import { feedsJoin, joinWindows, sortWindows } from "./step-sample.ts";
 
 /** The records of an operator that a step has stored. */
 export interface Stored extends StoredSize {
@@ -46,9 +47,8 @@ const BATCHES_TASK_BYTES_MIN = 32 * KIB;
 /** The same without opaque functions. More tasks cost joins of TPC-H a tenth of their time. */
 const CHEAP_TASK_BYTES = 16 * MIB;
 const CHEAP_TASK_RECORDS = 200_000;
-/** The sample of a sort takes at most this many records of a split, and this many in all. */
-const WINDOW_RECORDS = 1000;
-const SAMPLE_RECORDS = 50_000;
+/** A sort gets a split for each partition, so that it can divide hot keys, if each has this much. */
+const SORT_SPLIT_BYTES_MIN = 64 * KIB;
 
 /** How many tasks run these operators on this much data. */
 export function taskCountOf(bytes: number, operators: readonly Operator[] = []): number {
@@ -84,7 +84,13 @@ export function tasksOf(
   options: ResolvedOptions,
   guess?: (operator: Operator) => StoredSize,
 ): StepTasks {
-  const { shuffles, reduced, outputs } = step;
+  const { shuffles, outputs } = step;
+  const weights = roots.map((root) => ("files" in root ? root.weightBytes : root.bytes));
+  const allBytes = weights.reduce((sum, each) => sum + each, 0);
+  const partitions = partitionsOf(step, allBytes, options, guess);
+  const isSort = shuffles.some(isRangeSort);
+  const sampled = step.inputs.map((feed) => partitions > 1 && (isSort || feedsJoin(feed, step)));
+  const hasSample = sampled.includes(true);
   const mapped = step.inputs.map(({ root, links }) => [root, ...links.map(({ to }) => to)]);
   const showsBorders = (operator: Operator): boolean =>
     operator.kind === "calls" ||
@@ -96,8 +102,8 @@ export function tasksOf(
   const needsOneTask =
     options.asRecords === true &&
     options.slots === 1 &&
+    !hasSample &&
     mapped.flat().every((it) => it.kind === "write" || !showsBorders(it));
-  const weights = roots.map((root) => ("files" in root ? root.weightBytes : root.bytes));
   const splits: Split[] = [];
   for (const [input, root] of roots.entries()) {
     const operators = mapped[input]!;
@@ -118,6 +124,8 @@ export function tasksOf(
       );
       usual = fewerTasks(usual, units, 0);
     }
+    if (isSort)
+      usual = Math.max(usual, Math.min(partitions, Math.floor(allBytes / SORT_SPLIT_BYTES_MIN)));
     const count = Math.max(
       (writesParts ? options.partitions : undefined) ?? usual,
       options.mapTasks ?? 1,
@@ -131,15 +139,29 @@ export function tasksOf(
               isGiven: count !== usual,
               hasCalls: operators.some(({ kind }) => kind === "calls"),
             },
-            mayDivide ? { step, options } : undefined,
+            mayDivide && !hasSample ? { step, options } : undefined,
           )
         : splitsOfRuns(root, count);
     // An output and a measure of no records are written too.
     for (const split of own.length > 0 ? own : [{ segments: [], sizeBytes: 0 }])
       splits.push({ ...split, index: splits.length, input });
   }
-  if (shuffles.length === 0) return { splits, windows: [], partitions: 0, mayDivide };
-  const bytes = weights.reduce((sum, each) => sum + each, 0);
+  const windows = roots.flatMap((root, input) => {
+    const own = splits.filter((split) => split.input === input);
+    const files = "files" in root ? root : undefined;
+    return sampled[input] ? (isSort ? sortWindows : joinWindows)(files, own) : [];
+  });
+  return { splits, windows, partitions, mayDivide };
+}
+
+/** R for a step that reads so many bytes. */
+function partitionsOf(
+  { shuffles, reduced }: GraphStep,
+  bytes: number,
+  options: ResolvedOptions,
+  guess: ((operator: Operator) => StoredSize) | undefined,
+): number {
+  if (shuffles.length === 0) return 0;
   let usual = taskCountOf(
     bytes,
     reduced.map(({ to }) => to),
@@ -152,10 +174,7 @@ export function tasksOf(
     );
     usual = fewerTasks(usual, records / CHEAP_TASK_RECORDS, bytes);
   }
-  const partitions = shuffles.every(isOneGroup) ? 1 : (options.partitions ?? usual);
-  const isRange =
-    partitions > 1 && shuffles.some((each) => each.kind === "sort" && each.count === undefined);
-  return { splits, windows: isRange ? windowsOf(roots[0]!, splits) : [], partitions, mayDivide };
+  return shuffles.every(isOneGroup) ? 1 : (options.partitions ?? usual);
 }
 
 /**
@@ -246,21 +265,4 @@ function packed(
   return [...groups.values()].map((own, index) => {
     return { index, segments: own, sizeBytes: own.reduce((sum, { end }) => sum + end, 0) };
   });
-}
-
-function windowsOf(root: GraphInput | Stored, splits: readonly Split[]): SampleWindow[] {
-  if ("files" in root) {
-    const { format, files } = root;
-    const withFirst = firstAdder(format, files);
-    const windows =
-      format.pieces === undefined ? fileWindows(files, format.splittable) : pieceWindows(splits);
-    return windows.map(({ split, stride }) => ({ split: withFirst(split), stride }));
-  }
-  const counts = splits.map(({ segments }) =>
-    segments.reduce((sum, { run }) => sum + run!.records, 0),
-  );
-  const stride = Math.ceil(
-    Math.max(1, Math.max(...counts) / WINDOW_RECORDS, root.records / SAMPLE_RECORDS),
-  );
-  return splits.map((split) => ({ split, stride }));
 }

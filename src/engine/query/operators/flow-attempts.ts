@@ -16,7 +16,6 @@ import { arenaBytesFor } from "../../shuffle/merge/merge-plan.ts";
 import { type MergedRuns, mergeRuns } from "../../shuffle/merge/merge-runs.ts";
 import { openReader } from "../../task/read/open-reader.ts";
 import { ReduceMemory } from "../../task/reduce/reduce-memory.ts";
-import { KeySample, sampleKeys } from "../../task/sample-attempt.ts";
 import { TaskFiles } from "../../task/task-files.ts";
 import type {
   Attempted,
@@ -24,21 +23,18 @@ import type {
   MapTaskSpec,
   ReduceResult,
   ReduceTaskSpec,
-  SampleTaskSpec,
 } from "../../task/task-spec.ts";
 import type { WholeGraph } from "../physical/add-writers.ts";
-import { functionsAt } from "../physical/operators.ts";
 import { channelReducer, channelSink } from "./channels.ts";
-import { RecordEncoder } from "./encoding/record-encoder.ts";
 import { Flow } from "./flow.ts";
 import { FlowLoop } from "./flow-loop.ts";
 import type { FlowTask, Push, TakeBatch } from "./flow-task.ts";
 import { HashedRecords } from "./hash-shuffle/hashed-records.ts";
-import { RecordUnits } from "./record-units.ts";
+import { broadcastBytes } from "./join/broadcast-table.ts";
 import { prunedFormat } from "./scan.ts";
 import { type ReducedChannel, ResultsReader } from "./shuffle/results-reader.ts";
 import { ShuffleGroups } from "./shuffle/shuffle-groups.ts";
-import { type ShuffleOutput, ShuffleWriter } from "./shuffle/shuffle-writer.ts";
+import { ShuffleWriter } from "./shuffle/shuffle-writer.ts";
 import { storedFormat } from "./vectors/stored-chunks.ts";
 import type { Work } from "./work.ts";
 
@@ -52,7 +48,12 @@ export function formatOf(
   return source?.format ?? storedFormat();
 }
 
-function sourceOf({ sources }: WholeGraph, { inputs }: Work, { input = 0 }: Split) {
+/** Undefined if the split has stored records. */
+export function sourceOf(
+  { sources }: WholeGraph,
+  { inputs }: Work,
+  { input = 0 }: Pick<Split, "input">,
+): WholeGraph["sources"][number] | undefined {
   const { root, isStored } = inputs[input]!;
   return isStored ? undefined : sources.find(({ operator }) => operator.id === root);
 }
@@ -60,7 +61,11 @@ function sourceOf({ sources }: WholeGraph, { inputs }: Work, { input = 0 }: Spli
 /**
  * Connects the operators of a split's input. Returns the function that takes a reader's records.
  */
-async function entryOf({ graph, work }: FlowTask, split: Split, flow: Flow) {
+export async function entryOf(
+  { graph, work }: FlowTask,
+  split: Split,
+  flow: Flow,
+): Promise<Parameters<FlowLoop["run"]>[2]> {
   const { root, isStored } = work.inputs[split.input ?? 0]!;
   const push = await flow.from(graph.operators[root]!, isStored);
   const source = sourceOf(graph, work, split);
@@ -86,7 +91,10 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
     .some((it) =>
       it.kind === "groups" ? typeof it.each === "number" : /^(aggregate|distinct)$/.test(it.kind),
     );
-  const shuffle = spec.partitions > 0 ? new ShuffleWriter(spec, hasGroups, progress) : undefined;
+  const shuffle =
+    spec.partitions > 0
+      ? new ShuffleWriter(spec, hasGroups, progress, broadcastBytes(task))
+      : undefined;
   // Kernels work in the slot's memory, which otherwise only the shuffle borrows.
   const memory = shuffle ? undefined : borrowSlotMemory(arenaBytesFor(spec.memoryBytes));
   const { links, root } = work.inputs[split.input ?? 0]!;
@@ -254,41 +262,4 @@ function skipsOf({
   guard,
 }: FlowLoop): Pick<Attempted<MapResult>, "bad" | "skipped" | "lastFailure"> {
   return { bad: guard.bad.list, skipped: guard.failedCount, lastFailure: guard.lastFailure };
-}
-
-/** Whether the reader and the functions before a sort change nothing outside themselves. */
-export function isSamplePure(graph: WholeGraph, work: Work): boolean {
-  const source = sourceOf(graph, work, { index: 0, segments: [], sizeBytes: 0 });
-  if (source?.format.pieces !== undefined && source.records === undefined) return false;
-  return work.inputs[0]!.links.flatMap(([, to]) => functionsAt(graph.operators[to]!)).every(
-    (f) => graph.effects.get(f)?.changes === false,
-  );
-}
-
-/** Samples the keys of a sort, which is its step's only shuffle, and has one input. */
-export async function runFlowSample(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Array[]> {
-  const { graph, work, context } = task;
-  const sample = new KeySample(undefined);
-  const shuffle: ShuffleOutput = {
-    spec: { ...spec, boundaries: undefined },
-    encoder: new RecordEncoder(),
-    recordBytesMax: Number.POSITIVE_INFINITY,
-    collect: (_partition, key, start, end) => sample.collect(key, start, end),
-  };
-  const current = () => ({ ordinal: 0, file: "", offset: 0, excerpt: "" });
-  const units = new RecordUnits(context, { guard: undefined, current });
-  const { links } = work.inputs[0]!;
-  const flow = new Flow({
-    task,
-    links,
-    units,
-    files: undefined,
-    shuffleSink: (operator, port) => channelSink(task, operator, port, shuffle),
-  });
-  const take = await entryOf(task, spec.windows[0]!.split, flow);
-  return await sampleKeys(spec, task, {
-    sample,
-    formatOf: (split) => formatOf(graph, work, split),
-    map: take,
-  });
 }

@@ -15,13 +15,8 @@ import type { BundleText } from "../physical/function-facts.ts";
 import { lower } from "../physical/lower.ts";
 import { projectionsHash } from "../physical/projections.ts";
 import { rewrite } from "../physical/schema/rewrite.ts";
-import {
-  formatOf,
-  isSamplePure,
-  runFlowMap,
-  runFlowReduce,
-  runFlowSample,
-} from "./flow-attempts.ts";
+import { formatOf, runFlowMap, runFlowReduce } from "./flow-attempts.ts";
+import { isSamplePure, runFlowSample } from "./flow-sample.ts";
 import type { FlowTask, FlowWatcher } from "./flow-task.ts";
 import { adoptArrays } from "./planned-arrays.ts";
 import type { Work } from "./work.ts";

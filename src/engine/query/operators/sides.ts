@@ -132,17 +132,23 @@ export async function keptSide<V>(
   return side.value as V;
 }
 
-function forgetIdle({ work }: FlowTask, own: HeldSides): void {
+/** What this thread has made of the sides of the task's step so far. */
+export function sidesInUse(task: FlowTask): unknown[] {
+  const used = new Set(task.work.sides.map(({ runs }) => runs[0]?.path));
+  return heldBy(task).loaded.flatMap(({ path, value }) => (used.has(path) ? [value] : []));
+}
+
+function forgetIdle({ work, spec }: FlowTask, own: HeldSides): void {
   const used = new Set(work.sides.map(({ runs }) => runs[0]?.path));
   let idleBytes = 0;
   const isKept = ({ path, bytes }: Loaded): boolean => {
     if (!used.has(path)) idleBytes += bytes;
-    return used.has(path) || idleBytes <= IDLE_BYTES_MAX;
+    return used.has(path) || idleBytes <= Math.min(IDLE_BYTES_MAX, spec.memoryBytes / 4);
   };
   own.loaded = own.loaded.reverse().filter(isKept).reverse();
 }
 
-function runsOf({ work }: FlowTask, { id }: Operator): readonly RunRegion[] {
+export function runsOf({ work }: FlowTask, { id }: Operator): readonly RunRegion[] {
   return work.sides.find((side) => side.id === id)!.runs;
 }
 

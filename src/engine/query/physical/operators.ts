@@ -268,3 +268,19 @@ export function functionsAt(operator: Operator): readonly object[] {
 export function isFilter(how: JoinKind): boolean {
   return how === "semiJoin" || how === "antiJoin";
 }
+
+/** Whether it is a sort whose partitions are ranges of keys. */
+export function isRangeSort(operator: Operator): boolean {
+  return operator.kind === "sort" && operator.count === undefined;
+}
+
+/** Whether it is a join that finds equal keys in a hash table. */
+export function isHashJoin(operator: Operator): operator is OperatorOf<"join"> {
+  return operator.kind === "join" && operator.how !== "asOfJoin";
+}
+
+/** Whether the sample of a join may run it. Calls and resources are slow, and may fail at times. */
+export function isCheapToRepeat(operator: Operator): boolean {
+  const sides = "sides" in operator ? operator.sides : [];
+  return operator.kind !== "calls" && sides.every(({ node }) => node.kind !== "resource");
+}

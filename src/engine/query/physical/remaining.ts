@@ -4,7 +4,7 @@
  */
 
 import { type InputSizes, SizeGuesses, type StoredSize } from "./join-choice.ts";
-import { isWide, type Operator } from "./operators.ts";
+import { isRangeSort, isWide, type Operator } from "./operators.ts";
 
 /** Records flow from one operator to another. `port` is the index among the latter's parents. */
 export interface Link {
@@ -137,5 +137,5 @@ export class Remaining {
  * its order, and a sort to sample its keys.
  */
 export function ownsInputs(operator: Operator): boolean {
-  return operator.kind === "concat" || (operator.kind === "sort" && operator.count === undefined);
+  return operator.kind === "concat" || isRangeSort(operator);
 }

@@ -1,36 +1,32 @@
 /** The join without a shuffle: each thread has the build side as a table, for all its tasks. */
 
 import { type Batch, type Column, withRows } from "../../../../api/batch.ts";
-import { FinalSharedFailure, isCausedByRecord } from "../../../task/record-failure.ts";
 import { isFilter, type OperatorOf } from "../../physical/operators.ts";
 import { joinProjection } from "../../physical/projections.ts";
-import { NO_COLUMN, pickedColumns } from "../batches/columns.ts";
+import { pickedColumns } from "../batches/columns.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import type { FlowTask, Push, TakeBatch } from "../flow-task.ts";
-import { keptSide, sideRecords } from "../sides.ts";
 import { Projector } from "../vectors/projector.ts";
-import { readBuildSide } from "./build-side.ts";
+import { broadcastTable } from "./broadcast-table.ts";
+import { DiskTable } from "./disk-table.ts";
 import { joinKeys } from "./join-keys.ts";
-import { JoinTable, Probe } from "./join-table.ts";
+import { type JoinTable, Probe } from "./join-table.ts";
 import { KeyTypes } from "./key-types.ts";
 
 type Join = OperatorOf<"join">;
-
-/** The table serves many probes, most of which may miss, so 4 MiB for a bitmap pay off. */
-const BITMAP_RANGE_MIN = 2 ** 24;
 
 /** Looks up the rows of the parent `port` in the other side, which is stored. */
 export class BroadcastJoin {
   readonly #task: FlowTask;
   readonly #join: Join;
   readonly #port: number;
-  readonly #table: JoinTable;
+  readonly #table: JoinTable | DiskTable;
   readonly #probe: Probe;
   readonly #projector: Projector;
   readonly #types = new KeyTypes();
   readonly #copier = new RecordCopier();
 
-  private constructor(task: FlowTask, join: Join, port: number, table: JoinTable) {
+  private constructor(task: FlowTask, join: Join, port: number, table: JoinTable | DiskTable) {
     this.#task = task;
     this.#join = join;
     this.#port = port;
@@ -41,14 +37,13 @@ export class BroadcastJoin {
   }
 
   static async open(task: FlowTask, join: Join, port: number): Promise<BroadcastJoin> {
-    const build = () => buildTable(task, join, 1 - port);
-    const table = await keptSide(task, join, join.parents[1 - port]!, build);
-    return new BroadcastJoin(task, join, port, table);
+    return new BroadcastJoin(task, join, port, await broadcastTable(task, join, 1 - port));
   }
 
   /** Whether a row may give several results. */
   get repeats(): boolean {
-    return !isFilter(this.#join.how) && this.#table.index.nexts !== undefined;
+    const table = this.#table;
+    return !isFilter(this.#join.how) && (table instanceof DiskTable || !!table.index.nexts);
   }
 
   finish(): void {
@@ -65,15 +60,17 @@ export class BroadcastJoin {
       next(result);
     };
     return (row) => {
-      const first = this.#probe.findOne(table, joinKeys.ofValue(keyOf(row)).check(site));
+      const key = joinKeys.ofValue(keyOf(row)).check(site);
+      const first = table instanceof DiskTable ? table.first(key) : this.#probe.findOne(table, key);
       const record = recordOf(row);
       this.#types.sides[port]! |= joinKeys.allTypes;
       counters.JOIN_INPUT_RECORDS++;
       if (isFilter(how)) return first >= 0 === (how === "semiJoin") ? give(record) : undefined;
       if (first < 0) return how === "leftJoin" ? give([record, undefined]) : undefined;
-      for (let match = first; match !== -1; match = table.after(match)) {
-        const own = table.after(match) === -1 ? record : this.#copier.copyIfFit(record);
-        const other = table.records.at(match);
+      for (let match = first; match !== -1; ) {
+        const other = table.recordAt(match);
+        match = table.after(match);
+        const own = match === -1 ? record : this.#copier.copyIfFit(record);
         give(port === 0 ? [own, other] : [other, own]);
       }
     };
@@ -83,6 +80,7 @@ export class BroadcastJoin {
   joinBatch(batch: Batch, base: number, next: TakeBatch): boolean {
     const [{ how, picked }, table, probe] = [this.#join, this.#table, this.#probe];
     const { context, progress } = this.#task;
+    if (table instanceof DiskTable) return false;
     const columns = pickedColumns(batch, picked[this.#port]!);
     if (columns === undefined) return false;
     const { repeats } = this;
@@ -105,21 +103,6 @@ export class BroadcastJoin {
     }
     return true;
   }
-}
-
-async function buildTable(task: FlowTask, join: Join, port: number): Promise<JoinTable> {
-  const table = new JoinTable(sideRecords(task, join.parents[port]!));
-  const projector = new Projector(joinProjection(task.graph, join, port));
-  try {
-    await readBuildSide(task, join, port, (keys, records, rows) => {
-      const kept = isFilter(join.how) ? NO_COLUMN : projector.column(records);
-      table.add(keys.check(join.site), kept, rows);
-    });
-  } catch (error) {
-    throw isCausedByRecord(error) ? new FinalSharedFailure(error) : error;
-  }
-  table.index.finish(BITMAP_RANGE_MIN);
-  return table;
 }
 
 /** Whether a row that is read twice may give the same object. */

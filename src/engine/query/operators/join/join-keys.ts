@@ -6,7 +6,7 @@
 import { BATCH_ROWS_MAX, type Column, type TextColumn, valueAt } from "../../../../api/batch.ts";
 import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
-import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { hashBytes, mixHash } from "../../../../base/bytes/hash.ts";
 import { restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { LIST } from "../../../../kernels/row-lists.ts";
@@ -86,6 +86,24 @@ class JoinKeys {
     const low = this.lows[row]!;
     const high = this.highs[row]!;
     return this.forms[row]! >= TEXT ? hashBytes(this.bytes, low, high) : hashWords(low, high);
+  }
+
+  /** Appends `[form][the two words, or the bytes]`, which are the same for equal keys. */
+  writeTo(to: ByteWriter, row: number): void {
+    const [form, low, high] = [this.forms[row]!, this.lows[row]!, this.highs[row]!];
+    to.writeByte(form);
+    if (form >= TEXT) return to.writeBytes(this.bytes, low, high);
+    to.reserve(8);
+    to.position = to.bytes.writeInt32LE(high, to.bytes.writeInt32LE(low, to.position));
+  }
+
+  /** Whether `writeTo` would write these bytes. */
+  equals(row: number, key: Buffer): boolean {
+    const low = this.lows[row]!;
+    const high = this.highs[row]!;
+    if (this.forms[row] !== key[0]) return false;
+    if (key[0]! < TEXT) return key.readInt32LE(1) === low && key.readInt32LE(5) === high;
+    return compareBytes(this.bytes, low, high, key, 1, key.length) === 0;
   }
 
   #begin(): void {

@@ -33,6 +33,15 @@ export class JoinTable {
     return this.index.sizeBytes + this.records.budget.bytes;
   }
 
+  /** What it takes once its index is finished. */
+  get finishedBytes(): number {
+    return this.index.finishedBytes + this.records.budget.bytes;
+  }
+
+  recordAt(row: number): unknown {
+    return this.records.at(row);
+  }
+
   add(keys: JoinKeys, records: Column, rows: Int32Array): void {
     this.types |= keys.allTypes;
     this.index.add(keys, rows);

@@ -42,6 +42,15 @@ export class KeyIndex {
     return this.#interned.reduce((sum, it) => sum + it.sizeBytes, ROW_BYTES * this.count);
   }
 
+  get finishedBytes(): number {
+    const arrays = [this.#keys, this.#bitmap, this.#heads, this.#hints, this.nexts];
+    const interned = this.#interned.reduce((sum, it) => sum + it.sizeBytes, 0);
+    return [...arrays, ...this.#internedHeads].reduce(
+      (sum, it) => sum + (it?.byteLength ?? 0),
+      interned,
+    );
+  }
+
   add({ forms, lows, highs, bytes }: JoinKeys, rows: Int32Array): void {
     const keys = grown(this.#keys, 3 * (this.count + rows.length));
     let at = 3 * this.count;

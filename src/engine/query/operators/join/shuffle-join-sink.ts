@@ -6,22 +6,28 @@
 import { BATCH_ROWS_MAX, rowRange, valueAt } from "../../../../api/batch.ts";
 import { copyDate } from "../../../../base/fine-date.ts";
 import { KIB, MIB } from "../../../../base/limits.ts";
-import type { OperatorOf } from "../../physical/operators.ts";
+import { isFilter, type OperatorOf } from "../../physical/operators.ts";
 import { joinProjection } from "../../physical/projections.ts";
 import { columnOf, fieldsOf, listOf, pickedColumns, presentRows } from "../batches/columns.ts";
 import { type FlowTask, makerOf, type Sink } from "../flow-task.ts";
-import { bucketBitsFor, writeBucket } from "../shuffle/buckets.ts";
+import { bucketBitsFor, writeBucket, writeHotGroup } from "../shuffle/buckets.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { writeChunk } from "../vectors/chunks.ts";
 import { Projector } from "../vectors/projector.ts";
 import { RowBuffer } from "../vectors/row-buffer.ts";
 import type { Vector } from "../vectors/vector.ts";
+import { type HotKey, HotKeys } from "./hot-keys.ts";
 import { type JoinKeys, joinKeys, MISSING } from "./join-keys.ts";
 import { keepsUnmatched } from "./join-table.ts";
 
 /** The byte after the bucket. 0 and 1 mark the single records that earlier versions sent. */
 export const BUILD_CHUNK = 2;
-export const PROBE_CHUNK = 3;
+const PROBE_CHUNK = 3;
+/** The same two in the later slices of a hot key, by the side that is dealt; see `hot-keys.ts`. */
+export const SLICE_CHUNKS = [
+  { build: 4, probe: 5 },
+  { build: 6, probe: 7 },
+] as const;
 
 const BUFFER_BYTES_MAX = 4 * MIB;
 /** A merge holds a chunk of each map task. */
@@ -39,8 +45,10 @@ export function shuffleJoinSink(
   const [keepsAll, counters] = [keepsUnmatched(join.how, port), task.context.task];
   const projector = new Projector(joinProjection(task.graph, join, port));
   const bytes = Math.min(BUFFER_BYTES_MAX, task.spec.memoryBytes / 16 / task.work.shuffles.length);
+  const boundaries = task.spec.kind === "map" ? task.spec.boundaries : undefined;
+  const sender = new Sender(writer, join, port, new HotKeys(boundaries ?? [], writer.channel));
   const buffer = new RowBuffer({ bytes, rowsMax: Number.POSITIVE_INFINITY }, (vector) =>
-    sendBuckets(writer, vector, port === 0 ? PROBE_CHUNK : BUILD_CHUNK),
+    sender.send(vector),
   );
   const entryOf = (row: unknown): unknown[] | undefined => {
     const key = picked.values[0]!(row);
@@ -86,32 +94,89 @@ function plainKey(key: unknown): unknown {
   return key instanceof Date ? copyDate(key) : Array.isArray(key) ? Array.from(key, plainKey) : key;
 }
 
-function sendBuckets(writer: ChannelWriter, entries: Vector, side: number): void {
-  const [{ length }, bits] = [entries, bucketBitsFor(writer.partitions)];
-  const [buckets, ends] = [new Int32Array(length), new Int32Array(2 ** bits + 1)];
-  for (let start = 0; start < length; start += BATCH_ROWS_MAX) {
-    const end = Math.min(length, start + BATCH_ROWS_MAX);
-    const keys = joinKeys.ofColumn(entries.field(0).slice(start, end), rowRange(0, end - start));
-    findBuckets(keys, bits, buckets.subarray(start, end), ends);
+/** Sorts buffered rows into the buckets, which the slices of hot keys follow, and sends them. */
+class Sender {
+  readonly #writer: ChannelWriter;
+  readonly #port: number;
+  readonly #isFilter: boolean;
+  readonly #hot: HotKeys;
+  readonly #bits: number;
+  /** How many rows of each hot key the task has had. */
+  readonly #counts: Float64Array;
+
+  constructor(writer: ChannelWriter, join: OperatorOf<"join">, port: number, hot: HotKeys) {
+    this.#writer = writer;
+    this.#port = port;
+    this.#isFilter = isFilter(join.how);
+    this.#hot = hot;
+    this.#bits = bucketBitsFor(writer.partitions);
+    this.#counts = new Float64Array(hot.all.length);
   }
-  for (let bucket = 1; bucket < ends.length; bucket++) ends[bucket]! += ends[bucket - 1]!;
-  toTargets(buckets, ends);
-  entries.scatter(buckets);
-  const bytesMax = CHUNK_BYTES_MAX + Buffer.byteLength(JSON.stringify(entries.layout));
-  const send = (bucket: number, start: number, end: number): void => {
-    writer.begin();
-    writeBucket(writer.key, bits, bucket);
-    writer.endGroup();
-    writer.key.writeByte(side);
-    const fits = end - start <= BATCH_ROWS_MAX;
-    if (fits) writeChunk(writer.value, entries, start, end);
-    if (end - start === 1 || (fits && writer.value.position <= bytesMax))
-      return writer.send(end - start);
-    send(bucket, start, (start + end) >> 1);
-    send(bucket, (start + end) >> 1, end);
-  };
-  for (let bucket = 0, start = 0; start < length; start = ends[bucket++]!)
-    if (ends[bucket]! > start) send(bucket, start, ends[bucket]!);
+
+  send(entries: Vector): void {
+    const [writer, bits, { all }, { length }] = [this.#writer, this.#bits, this.#hot, entries];
+    const slices = all.reduce((sum, hot) => sum + hot.slices, 0);
+    // The last bucket has the rows that are not sent.
+    const [buckets, ends] = [new Int32Array(length), new Int32Array(2 ** bits + slices + 2)];
+    for (let start = 0; start < length; start += BATCH_ROWS_MAX) {
+      const end = Math.min(length, start + BATCH_ROWS_MAX);
+      const keys = joinKeys.ofColumn(entries.field(0).slice(start, end), rowRange(0, end - start));
+      findBuckets(keys, bits, buckets.subarray(start, end), ends);
+      if (slices > 0) this.#findSlices(keys, buckets.subarray(start, end), ends);
+    }
+    for (let bucket = 1; bucket < ends.length; bucket++) ends[bucket]! += ends[bucket - 1]!;
+    toTargets(buckets, ends);
+    entries.scatter(buckets);
+    const bytesMax = CHUNK_BYTES_MAX + Buffer.byteLength(JSON.stringify(entries.layout));
+    const send = (bucket: number, start: number, end: number, hot?: HotKey, slice = 0): void => {
+      if (start === end) return;
+      writer.begin();
+      if (hot) writeHotGroup(writer.key, hot.index);
+      else writeBucket(writer.key, bits, bucket);
+      writer.endGroup();
+      writer.key.writeByte(this.#sideOf(slice > 0 ? hot : undefined));
+      const fits = end - start <= BATCH_ROWS_MAX;
+      if (fits) writeChunk(writer.value, entries, start, end);
+      if (end - start === 1 || (fits && writer.value.position <= bytesMax))
+        return writer.send(end - start, hot && (hot.slicesBefore + slice) % writer.partitions);
+      send(bucket, start, (start + end) >> 1, hot, slice);
+      send(bucket, (start + end) >> 1, end, hot, slice);
+    };
+    for (let bucket = 0, start = 0; start < length && bucket < 2 ** bits; start = ends[bucket++]!)
+      send(bucket, start, ends[bucket]!);
+    for (const hot of all) {
+      for (let slice = 0; slice < hot.slices; slice++) {
+        const bucket = 2 ** bits + hot.slicesBefore + (this.#deals(hot) ? slice : 0);
+        send(bucket, ends[bucket - 1]!, ends[bucket]!, hot, slice);
+      }
+    }
+  }
+
+  #sideOf(sliced: HotKey | undefined): number {
+    const chunks = sliced && !sliced.isMissing ? SLICE_CHUNKS[sliced.port]! : undefined;
+    return this.#port === 0 ? (chunks?.probe ?? PROBE_CHUNK) : (chunks?.build ?? BUILD_CHUNK);
+  }
+
+  #deals({ port, isMissing }: HotKey): boolean {
+    return port === this.#port || isMissing;
+  }
+
+  /** Moves the rows of hot keys out of their buckets. Rows that are copied wait in slice 0. */
+  #findSlices(keys: JoinKeys, buckets: Int32Array, sizes: Int32Array): void {
+    const first = 2 ** this.#bits;
+    for (let row = 0; row < buckets.length; row++) {
+      const hot = this.#hot.find(keys, row);
+      if (hot === undefined) continue;
+      const count = this.#counts[hot.index]!++;
+      let bucket = first + hot.slicesBefore;
+      if (this.#deals(hot)) bucket += count % hot.slices;
+      // One right row is enough to show that a key exists.
+      else if (this.#isFilter && count > 0) bucket = sizes.length - 2;
+      sizes[buckets[row]! + 1]!--;
+      sizes[bucket + 1]!++;
+      buckets[row] = bucket;
+    }
+  }
 }
 
 /** The hash is multiplied, because the tables in a bucket use its bits too. */

@@ -19,6 +19,8 @@ import type { FlowTask } from "../flow-task.ts";
 import { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
 import { ChannelWriter, ShuffleWriter } from "../shuffle/shuffle-writer.ts";
 import { storedReader } from "../vectors/stored-chunks.ts";
+import { JoinSample } from "./hot-keys.ts";
+import { joinKeys } from "./join-keys.ts";
 import { shuffleJoinReducer } from "./shuffle-join.ts";
 import { shuffleJoinSink } from "./shuffle-join-sink.ts";
 
@@ -28,31 +30,62 @@ type Send = (task: FlowTask, join: OperatorOf<"join">, writer: ChannelWriter) =>
 const directory = mkdtempSync(joinPath(tmpdir(), "sheaf-join-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Runs a shuffle join whose operators have so much memory. */
-async function joined(how: JoinKind, memoryBytes: number, send: Send) {
-  const [progress, counters] = [new ProgressCells(), zeroTaskCounters()];
-  const spec = { task: 0, partitions: 1, memoryBytes: 2 ** 24, directory, fileName: "map" };
+function joinOf(how: JoinKind): OperatorOf<"join"> {
   const picked = { values: [(row: Row) => row.k], record: (row: Row) => row, fields: ["k"] };
   const parent = { parents: [], calls: [] };
   const sides = { picked: [picked, picked], parents: [parent, parent], keys: ["k", "k"] };
-  const join = { id: 0, how, ...sides } as unknown as OperatorOf<"join">;
+  return { id: 0, kind: "join", how, ...sides } as unknown as OperatorOf<"join">;
+}
+
+/** Runs a shuffle join whose operators have so much memory. `sizes` count each partition's results. */
+async function joined(
+  how: JoinKind,
+  memoryBytes: number,
+  send: Send,
+  { partitions = 1, boundaries = [] as Uint8Array[] } = {},
+) {
+  const [progress, counters, join] = [new ProgressCells(), zeroTaskCounters(), joinOf(how)];
+  const spec = { task: 0, partitions, memoryBytes: 2 ** 24, directory, fileName: "map" };
   const task = {
-    ...{ spec: { ...spec, memoryBytes }, progress, context: { task: counters } },
-    ...{ graph: { used: ["kept"] }, work: { shuffles: [0] } },
+    ...{ spec: { ...spec, kind: "map", memoryBytes, boundaries }, progress },
+    ...{ context: { task: counters }, graph: { used: ["kept"] }, work: { shuffles: [0] } },
   } as unknown as FlowTask;
   const shuffle = new ShuffleWriter(spec as MapTaskSpec, false, progress);
   send(task, join, new ChannelWriter(shuffle, 0, join));
   const { path, regions } = await shuffle.finish(undefined);
-  const merged = mergeRuns([{ path, ...regions[0]! }], spec);
-  const [groups, reducer] = [new ShuffleGroups(merged, progress), shuffleJoinReducer(task, join)];
   const results: string[] = [];
-  while (groups.nextGroup())
-    for (const batch of reducer.reduce(groups) as Iterable<Batch>)
-      for (const row of batch.rows) results.push(JSON.stringify(valueAt(asColumn(batch), row)));
-  merged.close();
+  const sizes = regions.map((region) => {
+    const [merged, before] = [mergeRuns([{ path, ...region }], spec), results.length];
+    const [groups, reducer] = [new ShuffleGroups(merged, progress), shuffleJoinReducer(task, join)];
+    while (groups.nextGroup())
+      for (const batch of reducer.reduce(groups) as Iterable<Batch>)
+        for (const row of batch.rows) results.push(JSON.stringify(valueAt(asColumn(batch), row)));
+    merged.close();
+    return results.length - before;
+  });
   rmSync(path, { force: true });
   expect(readdirSync(directory)).toEqual([]);
-  return { results, spilled: counters.SPILLED_RECORDS };
+  return { results, sizes, spilled: counters.SPILLED_RECORDS };
+}
+
+/** Each list of rows goes through a sink of its own, as in a map task. */
+function sending(...sides: (readonly (readonly Row[])[])[]): Send {
+  return (task, join, writer) => {
+    for (const [port, pieces] of sides.entries()) {
+      for (const piece of pieces) {
+        const sink = shuffleJoinSink(task, join, port, writer);
+        for (const row of piece) sink.push(row);
+        void sink.finish!();
+      }
+    }
+  };
+}
+
+function hotKeys(how: JoinKind, partitions: number, ...sides: (readonly Row[])[]) {
+  const sample = new JoinSample(joinOf(how));
+  for (const [port, side] of sides.entries())
+    for (const { k } of side) sample.add(port, joinKeys.ofValue(k));
+  return { partitions, boundaries: sample.boundaries(0, 1, partitions) };
 }
 
 function nestedLoops(how: JoinKind, left: readonly Row[], right: readonly Row[]): string[] {
@@ -78,21 +111,59 @@ it.each(KINDS)("%s gives the same rows in the same order if it spills", async (h
   let spilled = 0;
   await fc.assert(
     fc.asyncProperty(fc.noBias(rows), fc.noBias(rows), async (left, right) => {
-      const send: Send = (task, join, writer) => {
-        for (const [port, side] of [left, right].entries()) {
-          const sink = shuffleJoinSink(task, join, port, writer);
-          for (const row of side) sink.push(row);
-          void sink.finish!();
-        }
-      };
+      const send = sending([left], [right]);
       const [small, large] = [await joined(how, 600, send), await joined(how, 2 ** 24, send)];
-      expect(large).toEqual({ results: small.results, spilled: 0 });
+      expect(large).toEqual({ ...small, spilled: 0 });
       expect(large.results.sort()).toEqual(nestedLoops(how, left, right));
       spilled += small.spilled;
     }),
     { numRuns: 10 },
   );
   expect(spilled).toBeGreaterThan(0);
+});
+
+const repeated = (k: unknown, length: number) => Array.from({ length }, (_, n) => ({ k, n }));
+
+it.each(KINDS)("%s gives the same rows whichever keys a sample takes for hot", async (how) => {
+  const heavy = fc.tuple(
+    fc.constantFrom<unknown>("hot", 0, null, 7, 99),
+    fc.integer({ min: 8, max: 30 }),
+  );
+  const sampled = fc
+    .array(heavy, { maxLength: 3 })
+    .map((all) => all.flatMap((it) => repeated(...it)));
+  const pieces = fc.array(rows, { maxLength: 2 });
+  let [hot, spilled] = [0, 0];
+  await fc.assert(
+    fc.asyncProperty(pieces, pieces, sampled, sampled, async (left, right, ...sample) => {
+      const [send, keys] = [sending(left, right), hotKeys(how, 5, ...sample)];
+      const small = await joined(how, 600, send, keys);
+      const large = await joined(how, 2 ** 24, send, keys);
+      expect(large).toEqual({ ...small, spilled: 0 });
+      expect(large.results.sort()).toEqual(nestedLoops(how, left.flat(), right.flat()));
+      hot += keys.boundaries.length;
+      spilled += small.spilled;
+    }),
+    { numRuns: 12 },
+  );
+  expect(Math.min(hot, spilled)).toBeGreaterThan(0);
+});
+
+it.each([
+  ["join", "a", 400, 1],
+  ["join", "a", 1, 400],
+  ["join", 5, 20, 20],
+  ["leftJoin", null, 400, 0],
+  ["leftJoin", "a", 1, 400],
+  ["fullJoin", "a", 0, 400],
+  ["fullJoin", null, 200, 200],
+  ["semiJoin", "a", 400, 900],
+  ["antiJoin", "a", 400, 0],
+] as const)("%s divides the key %s of %i and %i rows evenly", async (how, k, ...lengths) => {
+  const [left, right] = lengths.map((length) => repeated(k, length));
+  const keys = hotKeys(how, 4, left!, right!);
+  const { sizes } = await joined(how, 2 ** 24, sending([left!], [right!]), keys);
+  expect(sizes).toEqual([100, 100, 100, 100]);
 });
 
 it("reads the shuffle and the stored runs of earlier versions, which have single records", async () => {

@@ -17,7 +17,7 @@ import { Vector } from "../vectors/vector.ts";
 import { BucketTable, recordsOf } from "./bucket-table.ts";
 import { Probe, pairsOf } from "./join-table.ts";
 import { KeyTypes } from "./key-types.ts";
-import { BUILD_CHUNK } from "./shuffle-join-sink.ts";
+import { BUILD_CHUNK, SLICE_CHUNKS } from "./shuffle-join-sink.ts";
 import { SpilledJoin } from "./spilled-join.ts";
 
 export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): ChannelReducer {
@@ -42,11 +42,15 @@ export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): Ch
       sideOf() < BUILD_CHUNK ? oldRecord(groups) : groups.readChunk(readers[sideOf() % 2]!);
     let hasMore = groups.next();
     spilled = hottest = undefined;
+    // A slice of a hot key that has only copies gives nothing; see `hot-keys.ts`.
+    const firstSide = hasMore ? sideOf() : BUILD_CHUNK;
+    if (firstSide === SLICE_CHUNKS[1].probe) return;
     for (; hasMore && sideOf() % 2 === 0; hasMore = groups.next()) {
       if (table.sizeBytes > bytesMax) spilled ??= new SpilledJoin(task, join, bytesMax, endTable);
       if (spilled) spilled.add(1, chunkOf());
       else table.addChunk(chunkOf());
     }
+    if (firstSide === SLICE_CHUNKS[0].build && !hasMore) return spilled?.close();
     capacity = Math.ceil(1.1 * table.index.count);
     table.finish();
     for (; hasMore; hasMore = groups.next()) {

@@ -20,7 +20,15 @@ export function writeBucket(key: ByteWriter, bits: number, bucket: number): void
   for (const byte of [BUCKET, bits, bucket >> 16, bucket >> 8, bucket]) key.writeByte(byte);
 }
 
-/** Undefined if the key that begins here is no bucket. Throws if R calls for other buckets. */
+/** The group of a hot key. It sorts before all buckets, and the sink chooses its partitions. */
+export function writeHotGroup(key: ByteWriter, index: number): void {
+  writeBucket(key, 0, index);
+}
+
+/**
+ * Undefined if the key that begins here is no bucket. Throws if R calls for other buckets, and for
+ * a hot key.
+ */
 export function partitionOfBucket(key: Buffer, at: number, partitions: number): number | undefined {
   if (key[at] !== BUCKET) return undefined;
   if (key[at + 1] !== bucketBitsFor(partitions)) throw new Error("R calls for other buckets");

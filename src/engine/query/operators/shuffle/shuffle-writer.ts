@@ -24,14 +24,15 @@ import {
   spillBytesFor,
 } from "../../../shuffle/collect/record-limit.ts";
 import type { MapOutput } from "../../../shuffle/map-output.ts";
-import { type PartitionOf, rangePartitionOf } from "../../../shuffle/partition-of.ts";
+import type { PartitionOf } from "../../../shuffle/partition-of.ts";
 import { keyTooLarge, valueTooLarge } from "../../../task/emit/emitted-size.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import type { MapTaskSpec } from "../../../task/task-spec.ts";
-import type { Operator } from "../../physical/operators.ts";
+import { isRangeSort, type Operator } from "../../physical/operators.ts";
 import type { RowBytes } from "../batches/row-bytes.ts";
 import { NO_KEY_BYTE, writeKey } from "../encoding/keys.ts";
 import { RecordEncoder, writeNumber } from "../encoding/record-encoder.ts";
+import { sortPartitionOf } from "../sort/key-ranges.ts";
 import { partitionOfBucket } from "./buckets.ts";
 
 /**
@@ -69,8 +70,8 @@ export class ChannelWriter {
     this.#channelEnd = this.key.position;
     this.#groupEnd = this.#channelEnd;
     this.#taskEnd = this.value.position;
-    const isRange = operator.kind === "sort" && operator.count === undefined;
-    this.#byRange = isRange ? rangePartitionOf(shuffle.spec.boundaries ?? []) : undefined;
+    const { boundaries = [], split } = shuffle.spec;
+    if (isRangeSort(operator)) this.#byRange = sortPartitionOf(boundaries, split?.index ?? 0);
   }
 
   /** Begins a record. The key of its group is written next. */
@@ -132,15 +133,16 @@ export class ChannelWriter {
     return this.#shuffle.spec.partitions;
   }
 
-  /** `rows` is how many records the value stands for. */
-  send(rows = 1): void {
+  /** `rows` is how many records the value stands for. The key decides, unless `chosen` is set. */
+  send(rows = 1, chosen?: number): void {
     const { key, value } = this;
     const { partitions } = this.#shuffle.spec;
     const groupEnd = this.#groupEnd;
     this.checkSize();
     key.writeByte(groupEnd);
     let partition = 0;
-    if (this.#byRange !== undefined) partition = this.#byRange(key.bytes, 0, key.position);
+    if (chosen !== undefined) partition = chosen;
+    else if (this.#byRange !== undefined) partition = this.#byRange(key.bytes, 0, key.position);
     else if (partitions > 1 && groupEnd > this.#channelEnd) {
       partition =
         partitionOfBucket(key.bytes, this.#channelEnd, partitions) ??
@@ -197,7 +199,8 @@ export class ChannelWriter {
 
 /** Takes the records of all channels. */
 export interface ShuffleOutput {
-  readonly spec: Pick<MapTaskSpec, "task" | "partitions" | "boundaries" | "memoryBytes">;
+  readonly spec: Pick<MapTaskSpec, "task" | "partitions" | "boundaries" | "memoryBytes"> &
+    Partial<Pick<MapTaskSpec, "split">>;
   readonly encoder: RecordEncoder;
   readonly recordBytesMax: number;
   collect(
@@ -228,7 +231,8 @@ export class ShuffleWriter implements ShuffleOutput {
   /** The collector asks for a record's partition while it takes the record. */
   #partition = 0;
 
-  constructor(spec: MapTaskSpec, hasGroups: boolean, progress: ProgressCells) {
+  /** `takenBytes` of the memory belong to the tables of joins. */
+  constructor(spec: MapTaskSpec, hasGroups: boolean, progress: ProgressCells, takenBytes = 0) {
     const { partitions, memoryBytes, directory, fileName } = spec;
     this.spec = spec;
     this.recordBytesMax = recordBytesMaxFor(memoryBytes);
@@ -239,7 +243,10 @@ export class ShuffleWriter implements ShuffleOutput {
       memoryBytes,
       recordsBytesMax: progress.pacer
         ? PACED_SPILL_BYTES
-        : spillBytesFor(memoryBytes, hasGroups ? "groups" : "records"),
+        : Math.min(
+            memoryBytes - takenBytes,
+            spillBytesFor(memoryBytes, hasGroups ? "groups" : "records"),
+          ),
       directory,
       fileName,
       partitionOf,

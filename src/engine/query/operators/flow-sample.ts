@@ -1,0 +1,127 @@
+/**
+ * The sample of a dataset's step. It runs a few records up to the shuffle, and gives the boundaries
+ * of a sort or the hot keys of joins. A sort is its step's only shuffle, and has one input.
+ */
+
+import { SheafError } from "../../../base/error.ts";
+import { FinalSharedFailure } from "../../task/record-failure.ts";
+import { type Sampling, sampleKeys } from "../../task/sample-attempt.ts";
+import type { SampleTaskSpec, SampleWindow } from "../../task/task-spec.ts";
+import type { WholeGraph } from "../physical/add-writers.ts";
+import { functionsAt, isCheapToRepeat, isHashJoin, isRangeSort } from "../physical/operators.ts";
+import { channelSink } from "./channels.ts";
+import { RecordEncoder } from "./encoding/record-encoder.ts";
+import { Flow, type FlowParts } from "./flow.ts";
+import { entryOf, formatOf, sourceOf } from "./flow-attempts.ts";
+import type { FlowTask } from "./flow-task.ts";
+import { JoinSample } from "./join/hot-keys.ts";
+import { joinKeys } from "./join/join-keys.ts";
+import { RecordUnits } from "./record-units.ts";
+import type { ShuffleOutput } from "./shuffle/shuffle-writer.ts";
+import { SortSample } from "./sort/key-ranges.ts";
+import type { Work, WorkLink } from "./work.ts";
+
+/** A `flatMap` may make any number of rows of one record. The sample of a join stops it here. */
+const WINDOW_KEYS_MAX = 4000;
+const ENOUGH = new SheafError("USER_CODE", "The sample has enough keys.");
+
+function isSort({ operators }: WholeGraph, { shuffles }: Work): boolean {
+  return shuffles.some((id) => isRangeSort(operators[id]!));
+}
+
+/** The links of an input that lead to a sampled shuffle. */
+function sampledLinks(graph: WholeGraph, work: Work, input: number): WorkLink[] {
+  const { links } = work.inputs[input]!;
+  if (isSort(graph, work)) return [...links];
+  const leads = ([, to]: WorkLink): boolean => {
+    const operator = graph.operators[to]!;
+    if (work.shuffles.includes(to)) return isHashJoin(operator);
+    return isCheapToRepeat(operator) && links.some((next) => next[0] === to && leads(next));
+  };
+  return links.filter(leads);
+}
+
+/** Whether the readers and the functions of a sample change nothing outside themselves. */
+export function isSamplePure(graph: WholeGraph, work: Work): boolean {
+  return work.inputs.every((_, input) => {
+    const source = sourceOf(graph, work, { input });
+    // A join never samples such a source.
+    if (source?.format.pieces !== undefined && source.records === undefined)
+      return !isSort(graph, work);
+    return sampledLinks(graph, work, input)
+      .flatMap(([, to]) => functionsAt(graph.operators[to]!))
+      .every((f) => graph.effects.get(f)?.changes === false);
+  });
+}
+
+export async function runFlowSample(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Array[]> {
+  return await (isSort(task.graph, task.work) ? sampleSort : sampleJoins)(task, spec);
+}
+
+async function sampleSort(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Array[]> {
+  const sample = new SortSample();
+  let current: SampleWindow;
+  const shuffle: ShuffleOutput = {
+    spec: { ...spec, boundaries: undefined },
+    encoder: new RecordEncoder(),
+    recordBytesMax: Number.POSITIVE_INFINITY,
+    collect: (_partition, key, start, end) => sample.add(key.subarray(start, end), current),
+  };
+  await sampleInput(task, spec, (operator, port) => channelSink(task, operator, port, shuffle), {
+    sample,
+    begin(window) {
+      current = window;
+    },
+  });
+  return sample.boundaries(spec.partitions);
+}
+
+async function sampleJoins(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Array[]> {
+  const { graph, work } = task;
+  const joins = work.shuffles.map((id) => graph.operators[id]!).filter(isHashJoin);
+  const samples = joins.map((join) => new JoinSample(join));
+  for (const input of work.inputs.keys()) {
+    const windows = spec.windows.filter(({ split }) => (split.input ?? 0) === input);
+    const sample = { count: 0 };
+    let countMax = 0;
+    const sinkOf: FlowParts["shuffleSink"] = (operator, port) => {
+      const index = joins.findIndex(({ id }) => id === operator.id);
+      const keyOf = joins[index]!.picked[port]!.values[0]!;
+      const push = (row: unknown): void => {
+        if (sample.count >= countMax) throw ENOUGH;
+        sample.count++;
+        samples[index]!.add(port, joinKeys.ofValue(keyOf(row)));
+      };
+      return { check: () => undefined, push };
+    };
+    const begin = (): void => {
+      countMax = sample.count + WINDOW_KEYS_MAX;
+    };
+    try {
+      if (windows.length > 0)
+        await sampleInput(task, { ...spec, windows }, sinkOf, { sample, begin });
+    } catch (error) {
+      // The map tasks fail in the same way, and report it.
+      if (!(error instanceof FinalSharedFailure)) throw error;
+    }
+  }
+  return joins.flatMap(({ id }, index) =>
+    samples[index]!.boundaries(work.shuffles.indexOf(id), joins.length, spec.partitions),
+  );
+}
+
+/** All windows are of one input. */
+async function sampleInput(
+  task: FlowTask,
+  spec: SampleTaskSpec,
+  shuffleSink: NonNullable<FlowParts["shuffleSink"]>,
+  sampling: Pick<Sampling, "sample" | "begin">,
+): Promise<void> {
+  const [{ graph, work, context }, { split }] = [task, spec.windows[0]!];
+  const current = () => ({ ordinal: 0, file: "", offset: 0, excerpt: "" });
+  const units = new RecordUnits(context, { guard: undefined, current });
+  const links = sampledLinks(graph, work, split.input ?? 0);
+  const flow = new Flow({ task, links, units, files: undefined, shuffleSink });
+  const map = await entryOf(task, split, flow);
+  await sampleKeys(spec, task, { ...sampling, formatOf: (it) => formatOf(graph, work, it), map });
+}

@@ -1,0 +1,107 @@
+/**
+ * Builds the table of a broadcast join, once in each thread. The tables of a step count within the
+ * slot's memory. One that does not fit goes to a file, so memory never changes the plan or a result.
+ */
+
+import { join as joinPath } from "node:path";
+import type { Column } from "../../../../api/batch.ts";
+import { sizeInWords } from "../../../../base/wording/size.ts";
+import { FinalSharedFailure, isCausedByRecord } from "../../../task/record-failure.ts";
+import { isFilter, type Operator, type OperatorOf } from "../../physical/operators.ts";
+import { joinProjection } from "../../physical/projections.ts";
+import { NO_COLUMN } from "../batches/columns.ts";
+import type { FlowTask } from "../flow-task.ts";
+import { keptSide, runsOf, sideRecords, sidesInUse } from "../sides.ts";
+import { Projector } from "../vectors/projector.ts";
+import { readBuildSide } from "./build-side.ts";
+import { DiskTable } from "./disk-table.ts";
+import type { JoinKeys } from "./join-keys.ts";
+import { JoinTable } from "./join-table.ts";
+
+type Join = OperatorOf<"join">;
+
+/** The table serves many probes, most of which may miss, so 4 MiB for a bitmap pay off. */
+const BITMAP_RANGE_MIN = 2 ** 24;
+/** The rest is left for the largest record of a shuffle. */
+const TABLES_SHARE = 3 / 4;
+/** While it is built, a table takes about twice its stored size, and this much for each row. */
+const INDEX_ROW_BYTES = 24;
+
+function expectedBytes(task: FlowTask, side: Operator): number {
+  const runs = runsOf(task, side);
+  return runs.reduce((sum, run) => sum + 2 * run.lengthBytes + INDEX_ROW_BYTES * run.records, 0);
+}
+
+/** How much of the slot's memory the tables of a step may take. */
+export function broadcastBytes(task: FlowTask): number {
+  const { graph, work, spec } = task;
+  let bytes = 0;
+  for (const [, id, port] of work.inputs.flatMap(({ links }) => links)) {
+    const join = graph.operators[id]!;
+    if (join.kind === "join" && !join.isRuntimeFilter && !work.shuffles.includes(id))
+      bytes += expectedBytes(task, join.parents[1 - port]!);
+  }
+  return Math.floor(Math.min(bytes, TABLES_SHARE * spec.memoryBytes));
+}
+
+/** The table of the parent `port`, which is stored. */
+export async function broadcastTable(
+  task: FlowTask,
+  join: Join,
+  port: number,
+): Promise<JoinTable | DiskTable> {
+  const side = join.parents[port]!;
+  const table = await keptSide<JoinTable | DiskTable>(task, join, side, () => {
+    const others = sidesInUse(task).filter((it) => it instanceof JoinTable);
+    const bytes = others.reduce((sum, it) => sum + it.finishedBytes, expectedBytes(task, side));
+    return (bytes > TABLES_SHARE * task.spec.memoryBytes ? onDisk : inMemory)(task, join, port);
+  });
+  if (table instanceof DiskTable) {
+    const size = sizeInWords(expectedBytes(task, side));
+    task.warn(
+      join.site,
+      `The hash table of this join (about ${size}) does not fit in memory, so lookups read it ` +
+        "from disk. More --memory makes the join faster.",
+    );
+  }
+  return table;
+}
+
+async function inMemory(task: FlowTask, join: Join, port: number): Promise<JoinTable> {
+  const table = new JoinTable(sideRecords(task, join.parents[port]!));
+  await readRows(task, join, port, (keys, records, rows) => table.add(keys, records, rows));
+  table.index.finish(BITMAP_RANGE_MIN);
+  return table;
+}
+
+async function onDisk(task: FlowTask, join: Join, port: number): Promise<DiskTable> {
+  const { directory, fileName, memoryBytes } = task.spec;
+  const path = joinPath(directory, `${fileName}.table-${join.id}`);
+  const table = new DiskTable(path, sideRecords(task, join.parents[port]!));
+  try {
+    await readRows(task, join, port, (keys, records, rows) =>
+      table.add(keys, records, rows, join.site),
+    );
+    await table.finish(memoryBytes * (1 - TABLES_SHARE), task.progress);
+  } finally {
+    table.removeUnsorted();
+  }
+  return table;
+}
+
+async function readRows(
+  task: FlowTask,
+  join: Join,
+  port: number,
+  add: (keys: JoinKeys, records: Column, rows: Int32Array) => void,
+): Promise<void> {
+  const projector = new Projector(joinProjection(task.graph, join, port));
+  try {
+    await readBuildSide(task, join, port, (keys, records, rows) => {
+      const kept = isFilter(join.how) ? NO_COLUMN : projector.column(records);
+      add(keys.check(join.site), kept, rows);
+    });
+  } catch (error) {
+    throw isCausedByRecord(error) ? new FinalSharedFailure(error) : error;
+  }
+}

@@ -1,0 +1,83 @@
+/** Hot keys use all partitions, large tables of joins keep to the memory, and no byte changes. */
+
+import { expect, test } from "vitest";
+import { type Changes, RunFolder } from "./support/run-folder.ts";
+
+const MIB = 2 ** 20;
+const HEAD = `import { csv, from } from "sheaf";
+const table = (path: string) => from(csv({ columns: { k: "int?", n: "int", text: "string" } }), { path });
+const slowly = (row: { n: number }) => {
+  if (row.n % 2000 === 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+  return true;
+};
+export default `;
+
+function tableOf(length: number, keyOf: (n: number) => number | undefined, text = "") {
+  const rows = Array.from({ length }, (_, n) => ({ k: keyOf(n), n }));
+  return {
+    rows,
+    csv: `k,n,text\n${rows.map(({ k, n }) => `${k ?? ""},${n},t${text}\n`).join("")}`,
+  };
+}
+
+/** The strings in each part, which has the same bytes in all these ways to run. */
+async function partsOf(folder: RunFolder, partitions: number, ...ways: Changes[]) {
+  const usual = { inputs: [], partitions, memoryBytes: 256 * MIB };
+  const { parts } = await folder.run({ ...usual, slots: 1, splitBytes: 64 * MIB });
+  for (const way of ways) expect((await folder.run({ ...usual, ...way })).parts).toEqual(parts);
+  return parts.map((part) => part.split("\n").slice(0, -1).map((line) => JSON.parse(line) as string));
+}
+
+function expectEven(parts: readonly string[][]): void {
+  const sizes = parts.map(({ length }) => length);
+  expect(Math.max(...sizes)).toBeLessThan((1.6 * parts.flat().length) / parts.length);
+}
+
+test.each([
+  ["a file", 40_000, "", 'table("a.csv").filter(slowly)'],
+  ["large records", 96, "x".repeat(40_000), 'table("a.csv")'],
+  ["one stored run", 9000, "", 'table("a.csv").take(9000)'],
+])("a stable sort divides three keys among all partitions: %s", async (_, length, text, rows) => {
+  const { rows: all, csv } = tableOf(length, (n) => (n * n + (n >> 3)) % 3, text.padEnd(10));
+  const sorted = `${rows}.sortBy({ descending: "k" }).map((it) => it.n + it.text.slice(0, 0));`;
+  using folder = new RunFolder({ "a.csv": csv, "job.ts": HEAD + sorted });
+  const parts = await partsOf(folder, 8, { slots: 3, memoryBytes: 16 * MIB });
+  expect(parts.flat()).toEqual(all.sort((a, b) => b.k! - a.k!).map(({ n }) => String(n)));
+  expectEven(parts);
+});
+
+test("a shuffle join divides hot keys of both sides, and missing keys", async () => {
+  const left = tableOf(20_000, (n) => [7, 7, undefined, n + 10][n % 4]);
+  const right = tableOf(20_000, (n) => (n % 2 === 0 ? 13 : n));
+  const pairs = `table("a.csv").filter(slowly).fullJoin(table("b.csv"), "k", "k")
+    .map(([a, b]) => a?.n + " " + b?.n);`;
+  using folder = new RunFolder({ "a.csv": left.csv, "b.csv": right.csv, "job.ts": HEAD + pairs });
+  const cache = { cache: folder.at("cache") };
+  await folder.run({ inputs: [], partitions: 3, ...cache });
+  const parts = await partsOf(folder, 8, { slots: 3, memoryBytes: 16 * MIB }, cache, {
+    inline: true,
+  });
+  const byKey = new Map<number | undefined, number[]>();
+  for (const { k, n } of right.rows) byKey.get(k)?.push(n) ?? byKey.set(k, [n]);
+  const keys = new Set(left.rows.map(({ k }) => k));
+  const expected = [
+    ...left.rows.flatMap(({ k, n }) => (byKey.get(k) ?? [undefined]).map((it) => `${n} ${it}`)),
+    ...right.rows.filter(({ k }) => !keys.has(k)).map(({ n }) => `undefined ${n}`),
+  ];
+  expect(parts.flat().sort()).toEqual(expected.sort());
+  expectEven(parts);
+});
+
+test("a broadcast table that exceeds the memory is read from disk, with the same bytes", async () => {
+  const left = tableOf(3000, (n) => (n % 9 === 0 ? undefined : 7 * n));
+  const right = tableOf(40_000, (n) => n >> 1, "x".repeat(150));
+  const pairs = `table("a.csv").leftJoin(table("b.csv"), "k", "k").map(([a, b]) => ({ a, b }));`;
+  using folder = new RunFolder({ "a.csv": left.csv, "b.csv": right.csv, "job.ts": HEAD + pairs });
+  const run = async (memoryBytes: number) => {
+    const { parts, events } = await folder.run({ inputs: [], memoryBytes });
+    return { parts, isOnDisk: JSON.stringify(events).includes("does not fit in memory") };
+  };
+  const ample = await run(256 * MIB);
+  expect(ample.isOnDisk).toBe(false);
+  expect(await run(16 * MIB)).toEqual({ parts: ample.parts, isOnDisk: true });
+});

@@ -52,6 +52,8 @@ export async function runSampleAttempt(
 export interface Sampling {
   /** A lower `count` drops the latest keys. */
   readonly sample: { count: number };
+  /** How many records of a window are mapped at most, if fewer than usual. */
+  readonly recordsMax?: number;
   /** Called before the records of each window. */
   readonly begin?: (window: SampleWindow) => void;
   readonly formatOf: (split: Split) => InputFormat<unknown, unknown>;
@@ -62,7 +64,7 @@ export interface Sampling {
 export async function sampleKeys(
   spec: Pick<SampleTaskSpec, "windows" | "skip">,
   { progress, fetchRun }: Pick<AttemptEnvironment, "progress" | "fetchRun">,
-  { sample, begin, formatOf, map }: Sampling,
+  { sample, recordsMax: wanted = WINDOW_RECORDS_MAX, begin, formatOf, map }: Sampling,
 ): Promise<void> {
   const skip = new Set(spec.skip.map(({ ordinal }) => ordinal));
   let steps = 0;
@@ -101,7 +103,7 @@ export async function sampleKeys(
   };
   const empty: number[] = [];
   for (const [index, window] of spec.windows.entries())
-    if (!(await read(window, WINDOW_RECORDS_MAX))) empty.push(index);
+    if (!(await read(window, Math.min(wanted, WINDOW_RECORDS_MAX)))) empty.push(index);
   // If records are larger than windows, the first one after each window stands for it.
   for (const index of sample.count < spec.windows.length ? empty : []) {
     const gap = gapAfter(spec.windows[index]!, spec.windows[index + 1]);

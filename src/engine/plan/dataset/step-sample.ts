@@ -17,9 +17,9 @@ import type { GraphInput } from "./graph-inputs.ts";
 const WINDOW_RECORDS = 1000;
 const SAMPLE_RECORDS = 50_000;
 /** A sample runs before all tasks, and most joins have no hot key. So theirs is small. */
-const JOIN_WINDOWS = { least: 4, most: 16, ofRowGroups: 4 };
+const JOIN_WINDOWS = { least: 4, most: 12, ofRowGroups: 4 };
 /** It is prime, so that it does not follow a period of the data. */
-const JOIN_STRIDE = 17;
+const JOIN_STRIDE = 7;
 
 /** `splits` are those of the input. Each window has the index of the split in which it begins. */
 export function sortWindows(

@@ -21,6 +21,8 @@ import type { ShuffleOutput } from "./shuffle/shuffle-writer.ts";
 import { SortSample } from "./sort/key-ranges.ts";
 import type { Work, WorkLink } from "./work.ts";
 
+/** So many records of each input show a key that has half of a partition's share. */
+const RECORDS_PER_PARTITION = 80;
 /** A `flatMap` may make any number of rows of one record. The sample of a join stops it here. */
 const WINDOW_KEYS_MAX = 4000;
 const ENOUGH = new SheafError("USER_CODE", "The sample has enough keys.");
@@ -97,9 +99,10 @@ async function sampleJoins(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8A
     const begin = (): void => {
       countMax = sample.count + WINDOW_KEYS_MAX;
     };
+    const recordsMax = Math.ceil((RECORDS_PER_PARTITION * spec.partitions) / windows.length);
     try {
       if (windows.length > 0)
-        await sampleInput(task, { ...spec, windows }, sinkOf, { sample, begin });
+        await sampleInput(task, { ...spec, windows }, sinkOf, { sample, recordsMax, begin });
     } catch (error) {
       // The map tasks fail in the same way, and report it.
       if (!(error instanceof FinalSharedFailure)) throw error;
@@ -115,7 +118,7 @@ async function sampleInput(
   task: FlowTask,
   spec: SampleTaskSpec,
   shuffleSink: NonNullable<FlowParts["shuffleSink"]>,
-  sampling: Pick<Sampling, "sample" | "begin">,
+  sampling: Pick<Sampling, "sample" | "recordsMax" | "begin">,
 ): Promise<void> {
   const [{ graph, work, context }, { split }] = [task, spec.windows[0]!];
   const current = () => ({ ordinal: 0, file: "", offset: 0, excerpt: "" });

@@ -34,34 +34,21 @@ export interface HotKey {
   readonly slices: number;
   /** The slices of all keys before it. Its own go to the partitions that follow theirs. */
   readonly slicesBefore: number;
+  readonly hash: number;
   /** See `JoinKeys.writeTo`. */
   readonly key: Buffer;
 }
 
-/** The hot keys of one join, in a map task. */
-export class HotKeys {
-  readonly all: HotKey[] = [];
-  readonly #byHash = new Map<number, HotKey>();
-
-  constructor(boundaries: readonly Uint8Array[], channel: number) {
-    let slicesBefore = 0;
-    for (const boundary of boundaries) {
-      const bytes = Buffer.from(boundary);
-      if (bytes.readUInt16BE(0) !== channel) continue;
-      const [port, slices] = [bytes[2]!, bytes.readUInt32BE(3)];
-      const key = bytes.subarray(HEADER_BYTES, -1);
-      const isMissing = key[0] === MISSING;
-      const hot = { index: this.all.length, port, isMissing, slices, slicesBefore, key };
-      this.all.push(hot);
-      this.#byHash.set(bytes.readInt32BE(7), hot);
-      slicesBefore += slices;
-    }
-  }
-
-  find(keys: JoinKeys, row: number): HotKey | undefined {
-    const hot = this.#byHash.get(keys.hashAt(row) | 0);
-    return hot !== undefined && keys.equals(row, hot.key) ? hot : undefined;
-  }
+/** The hot keys of the join that has this channel. */
+export function hotKeysOf(boundaries: readonly Uint8Array[], channel: number): HotKey[] {
+  const own = boundaries.map((it) => Buffer.from(it)).filter((it) => it.readUInt16BE(0) === channel);
+  let allSlices = 0;
+  return own.map((bytes, index) => {
+    const [port, slices, hash] = [bytes[2]!, bytes.readUInt32BE(3), bytes.readInt32BE(7)];
+    const [key, slicesBefore] = [bytes.subarray(HEADER_BYTES, -1), allSlices];
+    allSlices += slices;
+    return { index, port, isMissing: key[0] === MISSING, slices, slicesBefore, hash, key };
+  });
 }
 
 /** Counts the keys of one join in a sample. */

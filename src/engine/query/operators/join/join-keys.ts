@@ -102,7 +102,7 @@ class JoinKeys {
     const low = this.lows[row]!;
     const high = this.highs[row]!;
     if (this.forms[row] !== key[0]) return false;
-    if (key[0]! < TEXT) return key.readInt32LE(1) === low && key.readInt32LE(5) === high;
+    if (key[0]! < TEXT) return wordAt(key, 1) === low && wordAt(key, 5) === high;
     return compareBytes(this.bytes, low, high, key, 1, key.length) === 0;
   }
 
@@ -240,6 +240,11 @@ export const joinKeys: JoinKeys = new JoinKeys();
 
 export function hashWords(low: number, high: number): number {
   return mixHash(Math.imul(high, 0x9e3779b1) ^ low);
+}
+
+/** `readInt32LE` without its checks. */
+function wordAt(bytes: Uint8Array, at: number): number {
+  return bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
 }
 
 function toIntegers(values: Float64Array, rows: Int32Array, to: Int32Array): boolean {

@@ -16,7 +16,7 @@ import { writeChunk } from "../vectors/chunks.ts";
 import { Projector } from "../vectors/projector.ts";
 import { RowBuffer } from "../vectors/row-buffer.ts";
 import type { Vector } from "../vectors/vector.ts";
-import { type HotKey, HotKeys } from "./hot-keys.ts";
+import { type HotKey, hotKeysOf } from "./hot-keys.ts";
 import { type JoinKeys, joinKeys, MISSING } from "./join-keys.ts";
 import { keepsUnmatched } from "./join-table.ts";
 
@@ -46,7 +46,7 @@ export function shuffleJoinSink(
   const projector = new Projector(joinProjection(task.graph, join, port));
   const bytes = Math.min(BUFFER_BYTES_MAX, task.spec.memoryBytes / 16 / task.work.shuffles.length);
   const boundaries = task.spec.kind === "map" ? task.spec.boundaries : undefined;
-  const sender = new Sender(writer, join, port, new HotKeys(boundaries ?? [], writer.channel));
+  const sender = new Sender(writer, join, port, hotKeysOf(boundaries ?? [], writer.channel));
   const buffer = new RowBuffer({ bytes, rowsMax: Number.POSITIVE_INFINITY }, (vector) =>
     sender.send(vector),
   );
@@ -99,22 +99,29 @@ class Sender {
   readonly #writer: ChannelWriter;
   readonly #port: number;
   readonly #isFilter: boolean;
-  readonly #hot: HotKeys;
+  readonly #hot: readonly HotKey[];
+  /** The hot keys that hash to each bucket. */
+  readonly #hotIn: (HotKey[] | undefined)[];
   readonly #bits: number;
-  /** How many rows of each hot key the task has had. */
-  readonly #counts: Float64Array;
+  /** For each hot key, the bucket of its next row. */
+  readonly #next: Int32Array;
 
-  constructor(writer: ChannelWriter, join: OperatorOf<"join">, port: number, hot: HotKeys) {
+  constructor(writer: ChannelWriter, join: OperatorOf<"join">, port: number, hot: readonly HotKey[]) {
     this.#writer = writer;
     this.#port = port;
     this.#isFilter = isFilter(join.how);
     this.#hot = hot;
     this.#bits = bucketBitsFor(writer.partitions);
-    this.#counts = new Float64Array(hot.all.length);
+    this.#next = Int32Array.from(hot, ({ slicesBefore }) => 2 ** this.#bits + slicesBefore);
+    this.#hotIn = Array.from({ length: 2 ** this.#bits }, () => undefined);
+    for (const it of hot) {
+      const bucket = bucketOf(it.hash, this.#bits);
+      this.#hotIn[bucket] = [...(this.#hotIn[bucket] ?? []), it];
+    }
   }
 
   send(entries: Vector): void {
-    const [writer, bits, { all }, { length }] = [this.#writer, this.#bits, this.#hot, entries];
+    const [writer, bits, all, { length }] = [this.#writer, this.#bits, this.#hot, entries];
     const slices = all.reduce((sum, hot) => sum + hot.slices, 0);
     // The last bucket has the rows that are not sent.
     const [buckets, ends] = [new Int32Array(length), new Int32Array(2 ** bits + slices + 2)];
@@ -163,15 +170,15 @@ class Sender {
 
   /** Moves the rows of hot keys out of their buckets. Rows that are copied wait in slice 0. */
   #findSlices(keys: JoinKeys, buckets: Int32Array, sizes: Int32Array): void {
-    const first = 2 ** this.#bits;
+    const [first, next, hotIn] = [1 << this.#bits, this.#next, this.#hotIn];
     for (let row = 0; row < buckets.length; row++) {
-      const hot = this.#hot.find(keys, row);
+      const hot = matchIn(hotIn[buckets[row]!], keys, row);
       if (hot === undefined) continue;
-      const count = this.#counts[hot.index]!++;
-      let bucket = first + hot.slicesBefore;
-      if (this.#deals(hot)) bucket += count % hot.slices;
+      const bucket = next[hot.index]!;
+      const home = first + hot.slicesBefore;
+      if (this.#deals(hot)) next[hot.index] = bucket + 1 < home + hot.slices ? bucket + 1 : home;
       // One right row is enough to show that a key exists.
-      else if (this.#isFilter && count > 0) bucket = sizes.length - 2;
+      else if (this.#isFilter) next[hot.index] = sizes.length - 2;
       sizes[buckets[row]! + 1]!--;
       sizes[bucket + 1]!++;
       buckets[row] = bucket;
@@ -179,10 +186,20 @@ class Sender {
   }
 }
 
+function matchIn(all: HotKey[] | undefined, keys: JoinKeys, row: number): HotKey | undefined {
+  if (all === undefined) return undefined;
+  for (let i = 0; i < all.length; i++) if (keys.equals(row, all[i]!.key)) return all[i];
+  return undefined;
+}
+
 /** The hash is multiplied, because the tables in a bucket use its bits too. */
+function bucketOf(hash: number, bits: number): number {
+  return Math.imul(hash, 0x7feb352d) >>> (32 - bits);
+}
+
 function findBuckets(keys: JoinKeys, bits: number, buckets: Int32Array, sizes: Int32Array): void {
   for (let row = 0; row < buckets.length; row++) {
-    const bucket = Math.imul(keys.hashAt(row), 0x7feb352d) >>> (32 - bits);
+    const bucket = bucketOf(keys.hashAt(row), bits);
     buckets[row] = bucket;
     sizes[bucket + 1]!++;
   }

@@ -18,7 +18,7 @@ import { JoinSample } from "./join/hot-keys.ts";
 import { joinKeys } from "./join/join-keys.ts";
 import { RecordUnits } from "./record-units.ts";
 import type { ShuffleOutput } from "./shuffle/shuffle-writer.ts";
-import { SortSample } from "./sort/key-ranges.ts";
+import { SortSample } from "./shuffle/sort-ranges.ts";
 import type { Work, WorkLink } from "./work.ts";
 
 /** So many records of each input show a key that has half of a partition's share. */

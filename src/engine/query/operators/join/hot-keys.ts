@@ -41,7 +41,9 @@ export interface HotKey {
 
 /** The hot keys of the join that has this channel. */
 export function hotKeysOf(boundaries: readonly Uint8Array[], channel: number): HotKey[] {
-  const own = boundaries.map((it) => Buffer.from(it)).filter((it) => it.readUInt16BE(0) === channel);
+  const own = boundaries
+    .map((it) => Buffer.from(it))
+    .filter((it) => it.readUInt16BE(0) === channel);
   let allSlices = 0;
   return own.map((bytes, index) => {
     const [port, slices, hash] = [bytes[2]!, bytes.readUInt32BE(3), bytes.readInt32BE(7)];

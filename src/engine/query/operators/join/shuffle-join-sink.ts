@@ -106,7 +106,12 @@ class Sender {
   /** For each hot key, the bucket of its next row. */
   readonly #next: Int32Array;
 
-  constructor(writer: ChannelWriter, join: OperatorOf<"join">, port: number, hot: readonly HotKey[]) {
+  constructor(
+    writer: ChannelWriter,
+    join: OperatorOf<"join">,
+    port: number,
+    hot: readonly HotKey[],
+  ) {
     this.#writer = writer;
     this.#port = port;
     this.#isFilter = isFilter(join.how);

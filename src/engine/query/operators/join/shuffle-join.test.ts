@@ -159,10 +159,10 @@ it.each([
   ["fullJoin", null, 200, 200],
   ["semiJoin", "a", 400, 900],
   ["antiJoin", "a", 400, 0],
-] as const)("%s divides the key %s of %i and %i rows evenly", async (how, k, ...lengths) => {
-  const [left, right] = lengths.map((length) => repeated(k, length));
-  const keys = hotKeys(how, 4, left!, right!);
-  const { sizes } = await joined(how, 2 ** 24, sending([left!], [right!]), keys);
+] as const)("%s divides the key %s of %i and %i rows evenly", async (how, k, lefts, rights) => {
+  const [left, right] = [repeated(k, lefts), repeated(k, rights)];
+  const keys = hotKeys(how, 4, left, right);
+  const { sizes } = await joined(how, 2 ** 24, sending([left], [right]), keys);
   expect(sizes).toEqual([100, 100, 100, 100]);
 });
 

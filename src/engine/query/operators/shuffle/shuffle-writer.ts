@@ -32,8 +32,8 @@ import { isRangeSort, type Operator } from "../../physical/operators.ts";
 import type { RowBytes } from "../batches/row-bytes.ts";
 import { NO_KEY_BYTE, writeKey } from "../encoding/keys.ts";
 import { RecordEncoder, writeNumber } from "../encoding/record-encoder.ts";
-import { sortPartitionOf } from "../sort/key-ranges.ts";
 import { partitionOfBucket } from "./buckets.ts";
+import { sortPartitionOf } from "./sort-ranges.ts";
 
 /**
  * A longer key is replaced by its hash. So a document can be a key, and one byte holds its length.

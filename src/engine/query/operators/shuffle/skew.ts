@@ -1,6 +1,6 @@
 /**
  * Skew: one key has so many records that several partitions must share them. A sample finds such
- * keys, and marks the boundaries that name them (`sort/key-ranges.ts`, `join/hot-keys.ts`).
+ * keys, and marks the boundaries that name them (`sort-ranges.ts`, `join/hot-keys.ts`).
  *
  * What always holds: the partition of such a record follows from its split and its position in it.
  * So the splits of a step with a sample do not depend on the slots, and a map task with marked

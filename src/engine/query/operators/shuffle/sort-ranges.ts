@@ -9,7 +9,7 @@ import { compareBytes } from "../../../../base/bytes/bytes.ts";
 import { rangePartitionOf } from "../../../shuffle/partition-of.ts";
 import { SAMPLE_KEYS_MAX } from "../../../task/sample-attempt.ts";
 import type { SampleWindow } from "../../../task/task-spec.ts";
-import { isHot, isMarked, SKEW_MARK } from "../shuffle/skew.ts";
+import { isHot, isMarked, SKEW_MARK } from "./skew.ts";
 
 const POSITION_BYTES = 9;
 

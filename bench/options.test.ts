@@ -2,10 +2,11 @@ import { describe, expect, test } from "vitest";
 import { readOptions } from "./options.ts";
 
 describe("options of the benchmark", () => {
-  test("a full benchmark has every case, every peer and 500 MB", () => {
+  test("a full benchmark has the usual cases, every peer and 500 MB", () => {
     const options = readOptions([]);
     expect(options).toMatchObject({ sizeBytes: 500_000_000, rounds: 5, slots: 2, isFull: true });
     expect(options.peers).toContain("spark");
+    expect(options.cases).not.toContain("size");
   });
 
   test("a smoke run is small and does not install Spark", () => {

@@ -2,7 +2,7 @@
 
 import { parseArgs } from "node:util";
 import { PEER_NAMES } from "./peers/peer-tools.ts";
-import { CASES } from "./suites/cases.ts";
+import { CASES, USUAL_CASES } from "./suites/cases.ts";
 
 const INDENT = `\n${" ".repeat(18)}`;
 /** The names of all cases, in lines of about 60 characters. */
@@ -14,7 +14,8 @@ export const USAGE = `Usage: npm run bench -- [flags]
 
   --size SIZE     size of each input, in decimal units (500MB)
   --runs N        rounds: each contender runs once in each (5)
-  --cases A,B     ${CASE_NAMES} (all)
+  --cases A,B     ${CASE_NAMES}
+                  (all but those of size)
   --peers A,B     ${PEER_NAMES.join(", ")},
                   or none (all)
   --slots N       threads for each contender (2)
@@ -77,7 +78,7 @@ export function readOptions(args: readonly string[]): Options {
     sizeBytes:
       values.size === undefined ? (smoke ? SMOKE_BYTES : FULL_BYTES) : readSize(values.size),
     rounds: values.runs === undefined ? (smoke ? 1 : 5) : readCount("--runs", values.runs),
-    cases: readNames("--cases", values.cases, Object.keys(CASES), Object.keys(CASES)),
+    cases: readNames("--cases", values.cases, Object.keys(CASES), USUAL_CASES),
     peers: readNames("--peers", values.peers, PEER_NAMES, smoke ? quickPeers : PEER_NAMES),
     slots: values.slots === undefined ? 2 : readCount("--slots", values.slots),
     leaderDeaths: readLeaderDeaths(values["leader-kills"], smoke),

@@ -51,7 +51,7 @@ export async function runSuite(suite: Suite, options: SuiteOptions): Promise<Sui
         const { answer } = contender.task ?? suite;
         if (round === 0) answers.set(result, await answer(contender.output(folder)));
       } catch (error) {
-        const words = error instanceof Error ? error.message : String(error);
+        const words = messageOf(error);
         result.failed = error instanceof CommandError ? error.ending : words;
         options.say(`  ${fullLabel(result)} FAILED: ${words}`);
       }
@@ -66,6 +66,10 @@ export async function runSuite(suite: Suite, options: SuiteOptions): Promise<Sui
       );
   }
   return { suite, rounds, contenders: results, probes: await runProbes(suite, options) };
+}
+
+function messageOf(thrown: unknown): string {
+  return thrown instanceof Error ? thrown.message : String(thrown);
 }
 
 function isPresent(name: string, tool: Tool, { roster, say }: SuiteOptions): boolean {
@@ -87,7 +91,9 @@ function runOnce(
   options: SuiteOptions,
 ): Promise<Measurement> {
   const stderrFile = path.join(options.scratch, "stderr.txt");
-  return runProcess(contender.command(folder), { stderrFile, timeoutMs: options.timeoutMs });
+  const run = () =>
+    runProcess(contender.command(folder), { stderrFile, timeoutMs: options.timeoutMs });
+  return contender.measure?.(folder, run) ?? run();
 }
 
 /** The answer of a peer counts as right. Without a peer, that of the last contender does. */
@@ -124,7 +130,7 @@ async function runProbes(suite: Suite, options: SuiteOptions): Promise<ProbeResu
       results.push({ name, found });
     } catch (thrown) {
       options.say(`  ${name} FAILED: ${thrown instanceof Error ? thrown.stack : String(thrown)}`);
-      results.push({ name, found: "FAILED", failed: true });
+      results.push({ name, found: `FAILED: ${messageOf(thrown).split("\n")[0]}`, failed: true });
     }
     rmSync(options.scratch, { recursive: true, force: true });
   }

@@ -38,6 +38,8 @@ export interface Contender {
   /** Set if it solves one of a list of tasks. The first contender of a task is Sheaf. */
   readonly task?: { readonly name: string; readonly answer: Answer };
   command(run: RunFolder): Command;
+  /** Set if its time is not that of its whole process. `runCommand` measures a process. */
+  measure?(run: RunFolder, runCommand: () => Promise<Measurement>): Promise<Measurement>;
   /** The files that contain the answer after the run, in order. */
   output(run: RunFolder): readonly string[];
 }

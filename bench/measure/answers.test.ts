@@ -20,6 +20,9 @@ describe("answers", () => {
     const rows = (text: string) => digest(tableRows(","), text);
     const right = await rows("a,b\nx,3\ny,0.3\nz,1735689600\n");
     expect(await rows("c,d\nz,1735689600\ny,0.30000000000000004\nx,3.00\n")).toBe(right);
+    expect(await rows('a,b\n"x#",1995-03-08\n')).toBe(
+      await rows("a,b\nx#,1995-03-08T00:00:00.000Z\n"),
+    );
     for (const wrong of [
       "x,0.3\ny,3\nz,1735689600",
       "x,3\ny,0.30001\nz,1735689600",

@@ -9,6 +9,8 @@ import { createInterface } from "node:readline";
 import { crc32 } from "node:zlib";
 import { asyncBufferFromFile, parquetMetadataAsync, parquetReadObjects } from "hyparquet";
 
+const MIDNIGHT = "T00:00:00.000Z";
+
 /** Computes the digest of an answer from its files. */
 export type Answer = (files: readonly string[]) => Promise<string>;
 
@@ -25,7 +27,7 @@ export async function bytesInOrder(files: readonly string[]): Promise<string> {
 
 /**
  * The sum of the digests of all lines. It does not depend on their order, or on the file that each
- * line is in.
+ * line is in. Streaming ends a key without a value with a tab, which does not count.
  */
 export async function linesInAnyOrder(files: readonly string[]): Promise<string> {
   let lines = 0;
@@ -33,7 +35,7 @@ export async function linesInAnyOrder(files: readonly string[]): Promise<string>
   for (const file of files) {
     const input = createReadStream(file, { encoding: "latin1", highWaterMark: 1024 * 1024 });
     for await (const line of createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY })) {
-      const digest = createHash("sha256").update(line, "latin1").digest();
+      const digest = createHash("sha256").update(line.replace(/\t$/, ""), "latin1").digest();
       sum = BigInt.asUintN(64, sum + digest.readBigUInt64LE());
       lines++;
     }
@@ -41,7 +43,13 @@ export async function linesInAnyOrder(files: readonly string[]): Promise<string>
   return `${lines}-${sum.toString(16).padStart(16, "0")}`;
 }
 
-/** The rows of files with a header and without quotes, in any order. */
+/** Writers differ in what they quote, and in whether a day has a time. */
+function plainCell(cell: string): string {
+  if (cell.startsWith('"')) return cell.slice(1, -1);
+  return cell.endsWith(MIDNIGHT) ? cell.slice(0, -MIDNIGHT.length) : cell;
+}
+
+/** The rows of files with a header and without separators in cells, in any order. */
 export function tableRows(separator: string): Answer {
   return async (files) => {
     const rows = new RowDigest();
@@ -49,7 +57,7 @@ export function tableRows(separator: string): Answer {
       const input = createReadStream(file, { encoding: "latin1", highWaterMark: 1024 * 1024 });
       let isHeader = true;
       for await (const line of createInterface({ input })) {
-        if (!isHeader) rows.add(line.split(separator));
+        if (!isHeader) rows.add(line.split(separator).map(plainCell));
         isHeader = false;
       }
     }

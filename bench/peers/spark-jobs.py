@@ -4,7 +4,11 @@ They use DataFrames, which run inside the JVM: the RDD forms ship every word to 
 are an order of magnitude slower. OUT becomes a folder of part files, in order where order matters.
 """
 
+import json
+import re
 import sys
+import time
+from pathlib import Path
 
 from pyspark.sql import SparkSession, Window, functions as f
 
@@ -74,6 +78,38 @@ def sessions(spark, out):
     write_table(ordered.mapInArrow(functions.visits, columns), out)
 
 
+# From DuckDB's dialect. Spark would round averages and quotients of decimals to six places.
+DIALECT = [
+    (r"'(\w+)\.parquet'", r"\1"),
+    (r"\(\s*from ", "(select * from "),
+    (r"(\w+)\[:(\d+)\]", r"left(\1, \2)"),
+    (r"avg\((\w+)\)", r"avg(double(\1))"),
+    (r"\) / ", ") * 1D / "),
+]
+
+
+def queries(spark, out, listed):
+    """Writes JSON with the time and the rows of each query. Neither start nor warm-up counts."""
+    # Adaptive execution merges small partitions.
+    spark.conf.set("spark.sql.shuffle.partitions", 8 * spark.sparkContext.defaultParallelism)
+    for path in Path().glob("*.parquet"):
+        spark.read.parquet(str(path.resolve())).createTempView(path.stem)
+    results = {}
+    listed = json.loads(listed)
+    for query in [listed[0], *listed]:
+        select = query["select"]
+        for pattern, replacement in DIALECT:
+            select = re.sub(pattern, replacement, select)
+        start = time.perf_counter()
+        frame = spark.sql(select)
+        rows = frame.collect()
+        wall = time.perf_counter() - start
+        lines = [["" if cell is None else str(cell) for cell in row] for row in [frame.columns, *rows]]
+        table = "".join("\t".join(line) + "\n" for line in lines)
+        results[query["id"]] = {"wallS": wall, "table": table}
+    Path(out).write_text(json.dumps(results))
+
+
 def write_table(rows, out):
     rows.write.csv(out, sep="\t", header=True)
 
@@ -91,6 +127,7 @@ CASES = {
     "html-text": html_text,
     "minhash": minhash,
     "sessions": sessions,
+    "queries": queries,
 }
 
 

@@ -4,6 +4,7 @@
  * later. The download has about 450 MB, so only a full benchmark installs it.
  */
 
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Contender, FoundTool } from "../suite.ts";
 import { firstLineOf } from "./program.ts";
@@ -50,6 +51,32 @@ export class Spark extends PythonPackage {
       }),
       output: partFiles,
     };
+  }
+
+  /**
+   * Queries on the Parquet files of a folder. The first contender of a round runs them all in one
+   * session. Each gets the time of its query alone, and the peak memory of the session.
+   */
+  session(cwd: string, queries: readonly { id: string; select: string }[]): Contender[] {
+    const all = this.contender({ id: "spark", job: "queries", args: [JSON.stringify(queries)] });
+    let results: Record<string, { wallS: number; table: string }> | undefined;
+    let peakBytes: number | undefined;
+    return queries.map(({ id }, index) => ({
+      ...all,
+      id: `${id} spark`,
+      label: `Spark SQL local[${this.options.slots}]`,
+      command: (run) => ({ ...all.command(run), cwd }),
+      async measure({ output }, runCommand) {
+        if (index === 0) {
+          results = undefined;
+          ({ peakBytes } = await runCommand());
+          results = JSON.parse(readFileSync(output, "utf8"));
+        }
+        if (results === undefined) throw new Error("its session has failed");
+        writeFileSync(output, results[id]!.table);
+        return { wallS: results[id]!.wallS, cpuS: undefined, peakBytes };
+      },
+    }));
   }
 
   /** The variables with which spark-submit and `sheaf run --on spark` find this Spark. */

@@ -47,6 +47,9 @@ test("a list of tasks has the geometric mean of the ratios against the faster pe
   expect(section).toMatch(
     /In 2 cases.* \*\*2.00\*\*.\nThe best is 0.50 \(b\), and the worst 8.00 \(a\)/,
   );
+  expect(section).toContain(
+    "- others: peak 100 MB; against it, geometric mean 1.41, worst 4.00 (a)",
+  );
   expect(section).toContain("| c, us | FAILED: wrong");
 });
 

@@ -54,6 +54,10 @@ export function median(values: readonly number[]): number {
   return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
 }
 
+export function geometricMean(values: readonly number[]): number {
+  return Math.exp(values.reduce((sum, value) => sum + Math.log(value), 0) / values.length);
+}
+
 /** `TPC-H Q1, DuckDB`. */
 export function fullLabel({ label, task }: Pick<ContenderResult, "label" | "task">): string {
   return task === undefined ? label : `${task}, ${label}`;

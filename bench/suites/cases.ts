@@ -13,9 +13,11 @@ import { ndjsonSum } from "./ndjson-sum.ts";
 import { sparkMemory, sparkSteps, sparkWordCount } from "./on-spark.ts";
 import { htmlText, minhash, sessions, userAgents } from "./pipelines.ts";
 import type { SuiteMaker } from "./setting.ts";
+import { largeCluster, largeSort, largeTpch } from "./size.ts";
 import { sortLines } from "./sort-lines.ts";
 import { sortRecords } from "./sort-records.ts";
 import { startup } from "./startup.ts";
+import { streaming } from "./streaming.ts";
 import { everyday, tpch, windows } from "./untuned.ts";
 import { wordCount } from "./word-count.ts";
 
@@ -36,6 +38,7 @@ export const CASES: Readonly<Record<string, readonly SuiteMaker[]>> = {
   "html-text": [htmlText],
   minhash: [minhash],
   sessions: [sessions],
+  streaming: [streaming],
   startup: [startup],
   cache: [cachedFold, cachedSort, cachedSteps],
   memory: [manyKeys, oneKey],
@@ -44,4 +47,11 @@ export const CASES: Readonly<Record<string, readonly SuiteMaker[]>> = {
   containers: [containers],
   cluster: [clusterRuns],
   "leaders-killed": [clusterFailover],
+  size: [largeTpch, largeSort, largeCluster],
+  "size-tpch": [largeTpch],
+  "size-sort": [largeSort],
+  "size-cluster": [largeCluster],
 };
+
+/** Those that run unless `--cases` names others. The rest needs 100 GB of disk. */
+export const USUAL_CASES = Object.keys(CASES).filter((name) => !name.startsWith("size"));

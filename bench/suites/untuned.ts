@@ -13,17 +13,28 @@ import { NO_CONTENDERS, type Setting, type SuiteMaker } from "./setting.ts";
 const LINE_ITEMS = 6e6;
 const RIDES = 10e6;
 
+export const TPCH_QUERIES = "tpch/queries.sql";
+
 export const tpch: SuiteMaker = {
   make(setting) {
-    const { sizeBytes, data, tools, isPresent } = setting;
+    const { sizeBytes, tools, isPresent } = setting;
     const scale = sizeBytes / USUAL_BYTES;
     const named = { title: `TPC-H at scale ${scale}`, input: "the eight tables, as Parquet" };
     if (!isPresent(tools.tpchgen)) return { ...named, ...NO_CONTENDERS, inputPaths: [] };
-    const rows = Math.round(LINE_ITEMS * scale);
-    const cwd = data.folder(`tpch-tables-${rows}`, (folder) => tools.tpchgen.write(folder, rows));
-    return { ...named, ...queriesOf("tpch/queries.sql", cwd, setting) };
+    const cwd = tpchTables(setting, scale);
+    const suite = queriesOf(TPCH_QUERIES, cwd, setting);
+    const spark = tools.spark
+      .session(cwd, queriesIn(TPCH_QUERIES, setting))
+      .map((each, index) => ({ ...each, task: suite.contenders[2 * index]!.task! }));
+    return { ...named, ...suite, contenders: [...suite.contenders, ...spark] };
   },
 };
+
+/** The folder with the tables. */
+export function tpchTables({ data, tools }: Setting, scale: number): string {
+  const rows = Math.round(LINE_ITEMS * scale);
+  return data.folder(`tpch-tables-${rows}`, (folder) => tools.tpchgen.write(folder, rows));
+}
 
 export const everyday = onRides("Everyday queries", "rides/queries.sql");
 export const windows = onRides("Windows and as-of joins", "rides/windows.sql");
@@ -46,10 +57,14 @@ function read(file: string, { root }: Setting): string {
   return readFileSync(path.join(root, "bench", file), "utf8");
 }
 
-function queriesOf(file: string, cwd: string, setting: Setting): Omit<Suite, "title" | "input"> {
+export function queriesIn(file: string, setting: Setting) {
   const queries = [...read(file, setting).matchAll(/^-- (\S+)\n((?:.+\n)+)/gm)];
-  const contenders = queries.flatMap(([, id = "", select = ""]) =>
-    contendersOf({ id, name: id, select }, cwd, setting, path.dirname(file)),
+  return queries.map(([, id = "", select = ""]) => ({ id, name: id, select }));
+}
+
+function queriesOf(file: string, cwd: string, setting: Setting): Omit<Suite, "title" | "input"> {
+  const contenders = queriesIn(file, setting).flatMap((query) =>
+    contendersOf(query, cwd, setting, path.dirname(file)),
   );
   return { ...NO_CONTENDERS, inputPaths: [cwd], contenders };
 }

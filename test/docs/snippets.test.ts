@@ -12,10 +12,13 @@ import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
+import { tableFromArrays, tableToIPC } from "@uwdata/flechette";
 import { transform } from "esbuild";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import { type RunOptions, run } from "sheaf";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { ByteWriter } from "../../src/base/bytes/bytes.ts";
+import { xlsxEncoder } from "../../src/formats/xlsx/xlsx-records.ts";
 import { publicExamples } from "./support/examples.ts";
 import { fileNameOf, isWrong, ROOT, writtenPages } from "./support/pages.ts";
 import { SnippetProject } from "./support/snippet-project.ts";
@@ -25,6 +28,14 @@ const EXAMPLES = publicExamples().map((example, index) => ({ ...example, index }
 const folderOf = ({ name, index }: { name: string; index: number }) => `examples/${index}-${name}`;
 
 afterAll(() => project.remove());
+
+function workbookOf(record: object): Uint8Array {
+  const [encoder, bytes] = [xlsxEncoder(Object.keys(record), false), new ByteWriter()];
+  const part = encoder.open();
+  part.append(bytes, encoder.encode(record));
+  part.finish!(bytes);
+  return bytes.written();
+}
 
 describe("the types of every snippet", () => {
   let errors: string[] = [];
@@ -105,6 +116,8 @@ const SAMPLES: Readonly<Record<string, string | Uint8Array>> = {
       ],
     }),
   ),
+  arrow: tableToIPC(tableFromArrays({ country: ["NO", "IT"] }), { format: "file" })!,
+  xlsx: workbookOf({ region: "north", amount: 1.5 }),
   warc: [
     "WARC/1.0",
     "WARC-Type: response",

@@ -58,7 +58,7 @@ export interface XlsxOptions
  * ```ts
  * import { from, xlsx } from "sheaf";
  *
- * export default from(xlsx({ sheet: "Orders", columns: { region: "string", amount: "number" } }))
+ * export default from(xlsx({ sheet: "Sheet1", columns: { region: "string", amount: "number" } }))
  *   .groupBy("region")
  *   .aggregate((of) => ({ total: of.sum("amount") }));
  * ```

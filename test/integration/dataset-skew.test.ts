@@ -1,5 +1,6 @@
 /** Hot keys use all partitions, large tables of joins keep to the memory, and no byte changes. */
 
+import { writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { type Changes, RunFolder } from "./support/run-folder.ts";
 
@@ -7,8 +8,9 @@ const MIB = 2 ** 20;
 const HEAD = `import { csv, from } from "sheaf";
 const table = (path: string) => from(csv({ columns: { k: "int?", n: "int", text: "string" } }), { path });
 const slowly = (row: { n: number }) => {
-  if (row.n % 2000 === 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
-  return true;
+  let sum = 0;
+  for (let i = row.n % 2000 === 0 ? 2e7 : 0; i > 0; i--) sum += i;
+  return sum >= 0;
 };
 export default `;
 
@@ -25,7 +27,12 @@ async function partsOf(folder: RunFolder, partitions: number, ...ways: Changes[]
   const usual = { inputs: [], partitions, memoryBytes: 256 * MIB };
   const { parts } = await folder.run({ ...usual, slots: 1, splitBytes: 64 * MIB });
   for (const way of ways) expect((await folder.run({ ...usual, ...way })).parts).toEqual(parts);
-  return parts.map((part) => part.split("\n").slice(0, -1).map((line) => JSON.parse(line) as string));
+  return parts.map((part) =>
+    part
+      .split("\n")
+      .slice(0, -1)
+      .map((line) => JSON.parse(line) as string),
+  );
 }
 
 function expectEven(parts: readonly string[][]): void {
@@ -66,6 +73,16 @@ test("a shuffle join divides hot keys of both sides, and missing keys", async ()
   ];
   expect(parts.flat().sort()).toEqual(expected.sort());
   expectEven(parts);
+});
+
+test("the sample of a join calls no function that has side effects", async () => {
+  const noted = `.filter((it) => (process.getBuiltinModule("fs").appendFileSync(CALLS_FILE, "."), true))`;
+  const { csv } = tableOf(3000, (n) => n);
+  using folder = new RunFolder({ "a.csv": csv, "b.csv": csv });
+  const job = `${HEAD}table("a.csv")${noted}.fullJoin(table("b.csv"), "k", "k").count();`;
+  writeFileSync(folder.at("job.ts"), job.replace("CALLS_FILE", JSON.stringify(folder.at("calls"))));
+  await folder.run({ inputs: [], partitions: 4 });
+  expect(folder.read("calls")).toHaveLength(3000);
 });
 
 test("a broadcast table that exceeds the memory is read from disk, with the same bytes", async () => {

@@ -8,7 +8,13 @@ import { FinalSharedFailure } from "../../task/record-failure.ts";
 import { type Sampling, sampleKeys } from "../../task/sample-attempt.ts";
 import type { SampleTaskSpec, SampleWindow } from "../../task/task-spec.ts";
 import type { WholeGraph } from "../physical/add-writers.ts";
-import { functionsAt, isCheapToRepeat, isHashJoin, isRangeSort } from "../physical/operators.ts";
+import {
+  functionsAt,
+  isCheapToRepeat,
+  isHashJoin,
+  isRangeSort,
+  type Operator,
+} from "../physical/operators.ts";
 import { channelSink } from "./channels.ts";
 import { RecordEncoder } from "./encoding/record-encoder.ts";
 import { Flow, type FlowParts } from "./flow.ts";
@@ -38,22 +44,23 @@ function sampledLinks(graph: WholeGraph, work: Work, input: number): WorkLink[] 
   const leads = ([, to]: WorkLink): boolean => {
     const operator = graph.operators[to]!;
     if (work.shuffles.includes(to)) return isHashJoin(operator);
-    return isCheapToRepeat(operator) && links.some((next) => next[0] === to && leads(next));
+    // A join needs no sample, so it may not make a function's side effects happen twice.
+    const mayRepeat = isCheapToRepeat(operator) && changesNothing(graph, operator);
+    return mayRepeat && links.some((next) => next[0] === to && leads(next));
   };
   return links.filter(leads);
 }
 
-/** Whether the readers and the functions of a sample change nothing outside themselves. */
+function changesNothing({ effects }: WholeGraph, operator: Operator): boolean {
+  return functionsAt(operator).every((f) => effects.get(f)?.changes === false);
+}
+
+/** Whether the reader and the functions of a sample change nothing outside themselves. */
 export function isSamplePure(graph: WholeGraph, work: Work): boolean {
-  return work.inputs.every((_, input) => {
-    const source = sourceOf(graph, work, { input });
-    // A join never samples such a source.
-    if (source?.format.pieces !== undefined && source.records === undefined)
-      return !isSort(graph, work);
-    return sampledLinks(graph, work, input)
-      .flatMap(([, to]) => functionsAt(graph.operators[to]!))
-      .every((f) => graph.effects.get(f)?.changes === false);
-  });
+  if (!isSort(graph, work)) return true;
+  const source = sourceOf(graph, work, { input: 0 });
+  if (source?.format.pieces !== undefined && source.records === undefined) return false;
+  return work.inputs[0]!.links.every(([, to]) => changesNothing(graph, graph.operators[to]!));
 }
 
 export async function runFlowSample(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Array[]> {

@@ -183,7 +183,6 @@ function folderType(
 
 /** The stored types that a general name reads without converting them. */
 const NATURAL: Partial<Record<TypeName, readonly DataType["kind"][]>> = {
-  string: ["string", "uuid"],
   int: ["int", "time", "decimal"],
   bigint: ["int", "time", "decimal"],
   number: ["float", "decimal"],
@@ -198,8 +197,9 @@ function readType(stored: DataType, kind: TypeName | undefined): DataType {
   if (kind === undefined || kind === "json" || stored.kind === "null") return stored;
   const dropsScale = stored.kind === "decimal" && stored.scale > 0 && kind.endsWith("int");
   if (NATURAL[kind]?.includes(stored.kind) && !dropsScale) return stored;
-  if (kind !== "string" || !isScalar(stored) || !scalarOf(stored).order)
-    return typeNamed(kind).type;
+  if (kind !== "string" || !isScalar(stored)) return typeNamed(kind).type;
+  const { order, family } = scalarOf(stored);
+  if (!order) return family === "string" ? stored : STRING;
   // Of the general names, only "string" can read a wide decimal.
   const isWide = stored.kind === "decimal" && stored.precision > EXACT_DIGITS;
   return isWide ? stored : { kind: "string", spells: stored };

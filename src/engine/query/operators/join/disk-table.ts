@@ -1,7 +1,7 @@
 /**
  * The build side of a broadcast join that does not fit in the slot's memory: a hash table in a file.
- * Only the offsets of its buckets are in memory, so a lookup costs one read. A bucket has its
- * entries in the order of their rows, and so the join gives what it gives with a table in memory.
+ * Memory has only the offsets of its buckets and a Bloom filter, so a match costs one read. A bucket
+ * has its entries in the order of their rows, and so the join gives what it gives in memory.
  *
  *     entry   [u32 length][i32 hash][u32 length of the key][key][record]
  */
@@ -32,6 +32,8 @@ export class DiskTable {
   /** Where each bucket begins, and where the last one ends. Before `finish`, their sizes. */
   readonly #starts: Uint32Array;
   readonly #mask: number;
+  /** One bit for each key, among at least eight times as many. */
+  readonly #hints: Uint8Array;
   readonly #unsorted: KeptValues;
   readonly #encoder = new RecordEncoder();
   readonly #decoder = new RecordDecoder(this.#encoder.shapes);
@@ -50,6 +52,7 @@ export class DiskTable {
     this.#path = path;
     this.#mask = Math.min(BUCKETS_MAX, 2 ** (32 - Math.clz32(records))) - 1;
     this.#starts = new Uint32Array(this.#mask + 2);
+    this.#hints = new Uint8Array(2 ** (32 - Math.clz32(records)));
     this.#unsorted = new KeptValues(`${path}-unsorted`, 0);
   }
 
@@ -68,6 +71,7 @@ export class DiskTable {
       this.#encoder.write(entry, valueAt(records, row), site);
       entry.bytes.writeUInt32LE(entry.position, 0);
       this.#starts[(hash & this.#mask) + 1]! += entry.position;
+      this.#hints[(hash >>> 3) & (this.#hints.length - 1)]! |= 1 << (hash & 7);
       this.#unsorted.add(entry.bytes, 0, entry.position);
     }
   }
@@ -106,6 +110,8 @@ export class DiskTable {
   first(key: JoinKeys): number {
     if (key.forms[0]! < INTEGER) return -1;
     this.#hash = key.hashAt(0) | 0;
+    const hints = this.#hints[(this.#hash >>> 3) & (this.#hints.length - 1)]!;
+    if ((hints & (1 << (this.#hash & 7))) === 0) return -1;
     this.#bytes.position = 0;
     key.writeTo(this.#bytes, 0);
     const bucket = this.#hash & this.#mask;

@@ -90,7 +90,9 @@ class JoinKeys {
 
   /** Appends `[form][the two words, or the bytes]`, which are the same for equal keys. */
   writeTo(to: ByteWriter, row: number): void {
-    const [form, low, high] = [this.forms[row]!, this.lows[row]!, this.highs[row]!];
+    const form = this.forms[row]!;
+    const low = this.lows[row]!;
+    const high = this.highs[row]!;
     to.writeByte(form);
     if (form >= TEXT) return to.writeBytes(this.bytes, low, high);
     to.reserve(8);

@@ -152,7 +152,10 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   concat<U>(...others: DatasetOf<U>[]): Dataset<T | U>;
   /** The first records. After `sortBy`, each task keeps only that many, and sorts no others. */
   take(count: number): Dataset<T>;
-  /** A uniform random sample without replacement. The same files, split size and seed give the same records. */
+  /**
+   * A uniform random sample without replacement. The same files, split size and seed give the same
+   * records.
+   */
   sample(count: number, options?: { readonly seed?: number }): Dataset<T>;
   /** One record with the number of records. */
   count(): Dataset<{ count: number }>;

@@ -37,7 +37,10 @@ export interface WriteOptions<T> extends CsvStyle {
   readonly partitionBy?: readonly FieldOf<T, KeyPart>[];
   /** Replaces only the partitions that get records, and keeps the others. Needs `partitionBy`. */
   readonly replace?: "partitions";
-  /** For Parquet and Arrow, the types of some columns. The others keep theirs, or follow their values. */
+  /**
+   * For Parquet and Arrow, the types of some columns. The others keep theirs, or follow their
+   * values.
+   */
   readonly columns?: {
     readonly [Name in T extends KeyPart | Uint8Array
       ? "value"

@@ -117,7 +117,9 @@ export class KeyTable {
   }
 }
 
-/** Reads the likely slot, start and key of each hash. The results are stored, or V8 would drop them. */
+/**
+ * Reads the likely slot, start and key of each hash. The results are stored, or V8 would drop them.
+ */
 function readAhead(slots: Int32Array, starts: Int32Array, keys: Uint8Array, count: number): void {
   const mask = slots.length - 2;
   for (let i = 0; i < count; i++) {

@@ -1,6 +1,7 @@
 /**
  * A run on other machines that writes only to sinks still needs a folder that they all see, for the
- * results of its steps and its manifest. Without an output, that is a hidden one in the current folder.
+ * results of its steps and its manifest. Without an output, that is a hidden one in the current
+ * folder.
  */
 
 import { randomBytes } from "node:crypto";

@@ -2,7 +2,7 @@
  * The framing of Arrow IPC: https://arrow.apache.org/docs/format/Columnar.html
  *
  *     stream:  schema | dictionary and record batches | end mark
- *     file:    ARROW1 | stream | footer, with the schema and the place of each batch | size | ARROW1
+ *     file:    ARROW1 | stream | footer, with the schema and each batch's offset | size | ARROW1
  *     message: ff ff ff ff | size of the metadata | metadata, a flatbuffer | body
  */
 

@@ -32,7 +32,10 @@ const BATCH_BYTES_MAX = 16 * MIB;
 
 type Adapt = (stored: never) => unknown;
 
-/** The parts of a stream that is one file are Arrow files, whose footers tell the join their batches. */
+/**
+ * The parts of a stream that is one file are Arrow files, whose footers tell the join their
+ * batches.
+ */
 export function arrowEncoder(
   columns: readonly WrittenColumn[],
   isStream: boolean,

@@ -11,10 +11,10 @@ import { typesOf } from "../rows/columns.ts";
 import { LazyReader } from "../rows/lazy-reader.ts";
 
 /**
- * Reads Arrow IPC files (.arrow, .ipc, Feather version 2) and streams (.arrows): one record for each
- * row. The options, the values and the bad records are those of `parquet()`. Buffers may be
- * compressed with LZ4 or Zstandard. A duration is a count of its unit, and an interval is
- * `{ months, days, nanoseconds }`. Columns of unions cannot be read.
+ * Reads Arrow IPC files (.arrow, .ipc, Feather version 2) and streams (.arrows): one record for
+ * each row. The options, the values and the bad records are those of `parquet()`. Buffers may be
+ * compressed with LZ4 or Zstandard. A duration is a count of its unit, and an interval is `{
+ * months, days, nanoseconds }`. Columns of unions cannot be read.
  *
  * A file is split between its record batches, and a stream is read by one task. A slot holds the
  * dictionaries and one record batch in memory, each of at most 1 GB.

@@ -1,7 +1,7 @@
 /**
- * Reads a column that is not nested, page by page. Numbers, dates, texts and booleans become pieces without
- * an object for any value. Other values, pieces with an unusual one, and numbers without kernels
- * are converted one by one.
+ * Reads a column that is not nested, page by page. Numbers, dates, texts and booleans become pieces
+ * without an object for any value. Other values, pieces with an unusual one, and numbers without
+ * kernels are converted one by one.
  */
 
 import { FLAGS, type NumberColumn } from "../../api/batch.ts";

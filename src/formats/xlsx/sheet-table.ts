@@ -1,6 +1,6 @@
 /**
- * Chooses the sheets to read, and finds the table in each. The first rows of a sheet are laid out as
- * CSV, so that the rules of `csv()` find the header, the titles, the totals and the columns.
+ * Chooses the sheets to read, and finds the table in each. The first rows of a sheet are laid out
+ * as CSV, so that the rules of `csv()` find the header, the titles, the totals and the columns.
  */
 
 import { messageOf } from "../../base/error.ts";

@@ -1,7 +1,7 @@
 /**
- * Writes the zip archive of a workbook with one sheet, row by row. A slot writes synchronously, which
- * the streaming zip libraries cannot. So the sheet is deflated in pieces, and its sizes follow it in
- * a data descriptor (APPNOTE.TXT, section 4.3).
+ * Writes the zip archive of a workbook with one sheet, row by row. A slot writes synchronously,
+ * which the streaming zip libraries cannot. So the sheet is deflated in pieces, and its sizes
+ * follow it in a data descriptor (APPNOTE.TXT, section 4.3).
  */
 
 import { constants, crc32, deflateRawSync } from "node:zlib";

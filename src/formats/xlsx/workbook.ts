@@ -1,9 +1,9 @@
 /**
- * Opens a workbook (ECMA-376): a zip archive of XML parts. It lists the sheets, and holds what their
- * cells refer to: the shared strings and the number formats.
+ * Opens a workbook (ECMA-376): a zip archive of XML parts. It lists the sheets, and holds what
+ * their cells refer to: the shared strings and the number formats.
  *
- * What always holds: the archive states the size of each part, and a part that is longer is damaged.
- * So the limits are checked before anything is unpacked.
+ * What always holds: the archive states the size of each part, and a part that is longer is
+ * damaged. So the limits are checked before anything is unpacked.
  */
 
 import { posix } from "node:path";

@@ -3,7 +3,8 @@
  * does not grow with the rows, and no string ever becomes a formula.
  *
  * A row is encoded as one line, in which NUL stands for its number. The parts of an output that is
- * one file consist of such lines, after that of the header, because only their join can number them.
+ * one file consist of such lines, after that of the header, because only their join can number
+ * them.
  */
 
 import { StringDecoder } from "node:string_decoder";

@@ -35,11 +35,9 @@ import {
   writeNumber,
 } from "./parts/values";
 
-/** As in `exact-sum.ts`. */
-const ADDEND_MAX: f64 = 1e292;
+const ADDEND_MAX: f64 = 1e292; // As in `exact-sum.ts`.
 const SQUARES_BYTES: usize = 40;
-/** 2^27 + 1, which splits a double into halves (Dekker, 1971). */
-const SPLITTER: f64 = 134217729;
+const SPLITTER: f64 = 134217729; // 2^27 + 1, which splits a double into halves (Dekker, 1971).
 
 function valueAt(values: usize, rows: usize): f64 {
   return load<f64>(values + (load<u32>(rows) << 3));

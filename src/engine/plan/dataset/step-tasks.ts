@@ -47,7 +47,9 @@ const BATCHES_TASK_BYTES_MIN = 32 * KIB;
 /** The same without opaque functions. More tasks cost joins of TPC-H a tenth of their time. */
 const CHEAP_TASK_BYTES = 16 * MIB;
 const CHEAP_TASK_RECORDS = 200_000;
-/** A sort gets a split for each partition, so that it can divide hot keys, if each has this much. */
+/**
+ * A sort gets a split for each partition, so that it can divide hot keys, if each has this much.
+ */
 const SORT_SPLIT_BYTES_MIN = 64 * KIB;
 
 /** How many tasks run these operators on this much data. */

@@ -22,8 +22,8 @@ const FRESH_MS = 60_000;
 const BUFFERED_BYTES_MAX = 64 * 1024 ** 2;
 /** Ranges save nothing for a file of this size. */
 const ONE_SPLIT_BYTES = 1024 ** 2;
-const DATA_NAME =
-  /\.(?:[ct]sv|txt|log|(?:nd)?json|jsonl|parquet|xlsx|arrows?|feather|warc|zip|tar|tgz|bz2|xz|zst|gz)$/i;
+const FORMATS = "[ct]sv|txt|log|(?:nd)?json|jsonl|parquet|xlsx|arrows?|feather|warc";
+const DATA_NAME = new RegExp(`\\.(?:${FORMATS}|zip|tar|tgz|bz2|xz|zst|gz)$`, "i");
 
 /** See `Store.look`. */
 export async function look(url: string): Promise<FileFacts | undefined> {

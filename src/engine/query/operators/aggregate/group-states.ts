@@ -7,7 +7,6 @@
 
 import { ExactSum } from "../../../../api/aggregates/exact-sum.ts";
 import { type Column, valueAt } from "../../../../api/batch.ts";
-import type { MeasureKind } from "../../../../api/dataset/nodes.ts";
 import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../../base/bytes/key-table.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
@@ -35,29 +34,13 @@ import type { FlowTask } from "../flow-task.ts";
 import { tableBytesOf } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { accumulatorsOf, STATES, stateWriterOf } from "./accumulators.ts";
+import { accumulates, initialOf, STEP, STEPS, stepsOf } from "./state-layout.ts";
 
 type Functions = Record<Kernel | "writeRecords", (...numbers: number[]) => number> & {
   readonly stopped: { readonly value: number };
 };
 
-/** The steps of the kernel's plan: a count, a value that may be missing, and lists of doubles. */
-const [COUNT, CHOSEN, CHOSEN_DATE, SUM, SQUARES, DISTINCT] = [1, -1, -2, 2, 5, 8];
-const STEPS: Record<Kernel, readonly number[]> = {
-  ...{ count: [COUNT], least: [CHOSEN], most: [CHOSEN], distinct: [DISTINCT] },
-  ...{ sum: [COUNT, SUM], squares: [COUNT, SUM, SQUARES] },
-};
-
-function stepsOf(kind: MeasureKind): readonly number[] {
-  const { kernel, shuffles } = AGGREGATES[kind];
-  return kernel ? STEPS[kernel] : shuffles ? STEPS.count : [];
-}
-
-/** Whether the accumulator of a measure may get values. */
-export function accumulates(kind: MeasureKind): boolean {
-  const { kernel, shuffles, takes } = AGGREGATES[kind];
-  return !shuffles && (!kernel || takes === "keys");
-}
-
+const { COUNT, CHOSEN, CHOSEN_DATE, SUM, DISTINCT } = STEP;
 /** About the size of an accumulator's state for one group. */
 const STATE_BYTES = 32;
 const MEASURES_MAX = 256;
@@ -360,7 +343,3 @@ export class GroupStates {
 }
 
 const [reader, sharedKey] = [new ByteReader(), new ByteWriter()];
-
-function initialOf(step: number): number[] {
-  return step === CHOSEN ? [Number.NaN] : new Array<number>(step).fill(0);
-}

@@ -13,7 +13,7 @@ import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.t
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { innerOf } from "../batches/columns.ts";
 import { isOfDate } from "../frozen-values.ts";
-import { accumulates } from "./group-states.ts";
+import { accumulates } from "./state-layout.ts";
 
 /** Whether a measure's accumulator takes this column, and cannot refuse a value of it. */
 export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): boolean {

@@ -27,7 +27,7 @@ import { checkGroupKey, keyColumns } from "../groups/groups.ts";
 import { BatchedSends } from "../shuffle/batched-sends.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { inputGettersOf, inputsOf, keyLengthOf } from "./accumulators.ts";
-import { accumulates, GroupStates } from "./group-states.ts";
+import { GroupStates } from "./group-states.ts";
 import {
   accumulatorTakes,
   decimalsOf,
@@ -38,6 +38,7 @@ import {
   UNHELD,
 } from "./input-values.ts";
 import { AggregateSink } from "./partial-rows.ts";
+import { accumulates } from "./state-layout.ts";
 
 /** A longer value of `countDistinct` may have to be replaced by its hash. */
 const DISTINCT_STRIDE_MAX = 250;

@@ -1,8 +1,8 @@
 /**
  * Finds the groups of rows without writing and hashing each key. If all columns of a key are codes
  * of a dictionary or small whole numbers, they make one small number, and a list has the table's
- * entry for each. Only a number that is not in the list yet is looked up. Otherwise, if the input is
- * clustered by its keys, only the first row of each run of equal keys is.
+ * entry for each. Only a number that is not in the list yet is looked up. Otherwise, if the input
+ * is clustered by its keys, only the first row of each run of equal keys is.
  */
 
 import { clearBytes } from "../../../../base/bytes/copy-bytes.ts";

@@ -1,6 +1,7 @@
 /**
- * A *hash shuffle* brings the records of each group together without sorting them. A map task hashes
- * them into buckets, and sends *packs*, which are records of the usual shuffle (`shuffle-writer.ts`):
+ * A *hash shuffle* brings the records of each group together without sorting them. A map task
+ * hashes them into buckets, and sends *packs*, which are records of the usual shuffle
+ * (`shuffle-writer.ts`):
  *
  *     key      [channel][PACK][u16 bucket][length of these]
  *     value    [map task][u32 number of records][record]...

@@ -1,7 +1,7 @@
 /**
  * The build side of a broadcast join that does not fit in the slot's memory: a hash table in a file.
- * Memory has only the offsets of its buckets and a Bloom filter, so a match costs one read. A bucket
- * has its entries in the order of their rows, and so the join gives what it gives in memory.
+ * Memory has only the offsets of its buckets and a Bloom filter, so a match costs one read. A
+ * bucket has its entries in the order of their rows, and so the join gives what it gives in memory.
  *
  *     entry   [u32 length][i32 hash][u32 length of the key][key][record]
  */

@@ -7,7 +7,8 @@
  *     [u16 channel][u8 side that is dealt][u32 slices][i32 hash][key][SKEW_MARK]
  *
  * What always holds: each task deals its first row to slice 0. So that slice has rows of both sides
- * if the input has, and it alone gives the copies that have no match. A wrong sample costs only time.
+ * if the input has, and it alone gives the copies that have no match. A wrong sample costs only
+ * time.
  */
 
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";

@@ -25,8 +25,8 @@ export interface BufferSize {
 }
 
 /**
- * Gives stores the memory of the vector before. New memory would cost page faults, and a full garbage
- * collection for each 64 MB. Stores are made in the same order, so each gets what suits it.
+ * Gives stores the memory of the vector before. New memory would cost page faults, and a full
+ * garbage collection for each 64 MB. Stores are made in the same order, so each gets what suits it.
  */
 class ReusingBudget extends Budget {
   readonly #buffers: ArrayBuffer[] = [];

@@ -29,7 +29,7 @@ const BUILDERS: ReadonlySet<string> = new Set([
   ...["textOutput", "arrow", "xlsx"],
 ]);
 /** The methods of datasets that call their functions at once, to build more of the dataset. */
-const CALL_BACK: ReadonlySet<string> = new Set(["aggregate", "window", "repeat"]);
+const CALL_BACK: ReadonlySet<string> = new Set(["aggregate", "pivot", "window", "repeat"]);
 const LITERAL_DEPTH_MAX = 8;
 
 const recordedPrototypes = new WeakSet<object>();

@@ -10,7 +10,17 @@ import type { Context } from "../context.ts";
 import type { OutputFormat } from "../output.ts";
 import type { RawParams } from "../params.ts";
 import type { JobEvent } from "../results/report.ts";
-import type { By, FieldOf, Flat, Key, KeyPart, Order, SameKey, ValueOf } from "./fields.ts";
+import type {
+  By,
+  FieldOf,
+  Flat,
+  Key,
+  KeyPart,
+  Missing,
+  Order,
+  SameKey,
+  ValueOf,
+} from "./fields.ts";
 import type { Measure, Measures, Results } from "./measures.ts";
 import type { WindowMeasures } from "./windows.ts";
 import type { Output, WriteOptions } from "./write-options.ts";
@@ -57,6 +67,11 @@ export interface MapCallOptions<T, E> extends CallOptions {
 /** A record with one more field, as a named join returns it. */
 type With<T, Name extends string, V> = Flat<Omit<T, Name> & Record<Name, V>>;
 
+/** A record with the results of measures. If their names are computed, its own fields stay. */
+type Measured<T, M> = string extends keyof M ? T & Results<M> : Flat<Omit<T, keyof M> & Results<M>>;
+
+type PivotValue = string | number | bigint | boolean;
+
 /** A dataset of any records. */
 export interface AnyDataset {
   readonly kind: "dataset";
@@ -73,13 +88,27 @@ export interface Groups<K, T, Used> {
   /** One record for each group: the fields of its key, then the measures. */
   aggregate<M extends Record<string, Measure<unknown>>>(
     measures: (of: Measures<T>) => M,
-  ): Dataset<Flat<Omit<K, keyof M> & Results<M>>>;
+  ): Dataset<Measured<K, M>>;
   /** One record for each group: the fields of its key, and `count`. */
   count(): Dataset<Flat<Omit<K, "count"> & { count: number }>>;
+  /**
+   * One record for each group: the fields of its key, then a field for each of `values`, with the
+   * measure of the records whose `field` has that value. Without such records, a count is 0 and
+   * any other measure is missing. The groups must be by field names.
+   */
+  pivot<
+    F extends FieldOf<T, PivotValue | Missing>,
+    const V extends NonNullable<T[F & keyof T]> & PivotValue,
+    R,
+  >(
+    field: F,
+    values: readonly V[],
+    measure: (of: Measures<T>) => Measure<R>,
+  ): Dataset<Measured<K, Record<`${V}`, Measure<R | undefined>>>>;
   /** Each record, with the results of window functions over its group as further fields. */
   window<M extends Record<string, Measure<unknown>>>(
     measures: (of: WindowMeasures<T>) => M,
-  ): Dataset<Flat<Omit<T, keyof M> & Results<M>>>;
+  ): Dataset<Measured<T, M>>;
   /** Orders the records within each group: a secondary sort. */
   sortBy(...orders: Order<T>[]): Groups<K, T, Used>;
   /** The first records of each group. */
@@ -171,7 +200,7 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   /** Window functions over the whole dataset, in one task. It keeps the order of the records. */
   window<M extends Record<string, Measure<unknown>>>(
     measures: (of: WindowMeasures<T>) => M,
-  ): Dataset<Flat<Omit<T, keyof M> & Results<M>>>;
+  ): Dataset<Measured<T, M>>;
   /** The first record of each combination of keys; without a key, of each value. */
   distinct(...keys: (By<T, Key> | undefined)[]): Dataset<T>;
   /** Sorts, and keeps the order of equal records. Strings by their UTF-8; missing values last. */

@@ -158,7 +158,7 @@ export const OF = Object.freeze(
   Object.fromEntries(MEASURE_KINDS.map((kind) => [kind, method(kind)])),
 );
 /** The shuffle numbers the measures of a group in one byte. */
-const MEASURES_MAX = 250;
+export const MEASURES_MAX = 250;
 
 /** Calls the function that describes measures. @throws SheafError `JOB_INVALID`. */
 export function measuresOf(
@@ -190,6 +190,11 @@ export function measuresOf(
 
 function isMeasure(value: unknown): value is MeasureObject {
   return (value as Partial<MeasureObject> | null | undefined)?.kind === "measure";
+}
+
+/** Undefined if the value is not a measure. */
+export function measureNodeOf(value: unknown): MeasureObject["node"] | undefined {
+  return isMeasure(value) ? value.node : undefined;
 }
 
 /** The measures of `count()`. */

@@ -31,6 +31,7 @@ import type {
   Site,
   SortOrder,
 } from "./nodes.ts";
+import { pivotOf } from "./pivot.ts";
 import { windowMeasuresOf } from "./windows.ts";
 import { writtenOf } from "./write.ts";
 
@@ -303,6 +304,11 @@ class GroupsObject {
     checkMethodArity("count()", arguments, 0);
     const measures = counting(siteOf(this.count));
     return datasetOf(this.count, { kind: "aggregate", ...this.#fields, measures });
+  }
+
+  pivot(...given: unknown[]): DatasetObject {
+    checkMethodArity("pivot()", given, 3);
+    return datasetOf(this.pivot, pivotOf(this.#fields, given, siteOf(this.pivot)));
   }
 
   window(describe: unknown): DatasetObject {

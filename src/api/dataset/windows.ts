@@ -123,7 +123,8 @@ export function windowMeasuresOf(describe: unknown, orders: readonly SortOrder[]
       throw jobInvalid(`of.${frame}() needs an order. Call sortBy() directly before window().`);
     if (/range|duration/.test(frame) && orders.length !== 1)
       throw jobInvalid(
-        `A ${frame} in of.preceding() needs a sortBy() with one key directly before window().`,
+        `A ${frame} in of.preceding() needs a sortBy() with one key directly before window(). ` +
+          "For functions that need more keys, add a second groupBy().sortBy().window().",
       );
   }
   return measures;

@@ -31,6 +31,7 @@ export const KINDS = [
     "asOfJoin",
     "named",
     "window",
+    "pivot",
     "sample",
   ],
 ] as const;
@@ -207,6 +208,14 @@ function called({ kind, n }: Call, a: Rows, b: Rows): Rows {
             let seen = 0;
             for (const { k } of group) if (seen++ <= n) yield { j, k, v: seen };
           }),
+      );
+    case "pivot":
+      return inAnyOrder(
+        rows
+          .map(({ k, v }) => ({ k, v, name: `is ${typeof v}` }))
+          .groupBy("k")
+          .pivot("name", ["is number", "is object"], (of) => (n % 2 ? of.count() : of.sum("v")))
+          .map((row) => ({ k: row.k, j: row["is object"], v: row["is number"] })),
       );
     case "window":
       return inAnyOrder(

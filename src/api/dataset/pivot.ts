@@ -1,0 +1,62 @@
+/**
+ * `pivot()` as two aggregates, as in Spark: the first computes the measure for each group and
+ * value, and the second puts a group's results side by side.
+ */
+
+import { jobInvalid } from "../../base/error.ts";
+import { show } from "../../base/wording/show.ts";
+import { wrongArgument } from "./arguments.ts";
+import { MEASURES_MAX, measureNodeOf, OF } from "./measures.ts";
+import type { MeasureNode, NodeFields, Site } from "./nodes.ts";
+
+type Row = Readonly<Record<string, unknown>>;
+type Aggregate = Extract<NodeFields, { kind: "aggregate" }>;
+
+/** The field between the two aggregates. */
+const CELL = "(cell)";
+
+/** Returns the second aggregate. @throws SheafError `JOB_INVALID`. */
+export function pivotOf(
+  { parent, key, orders }: Pick<Aggregate, "parent" | "key" | "orders">,
+  [field, values, describe]: readonly unknown[],
+  site: Site,
+): Aggregate {
+  if (key === undefined || typeof key.by === "function")
+    throw jobInvalid("pivot() needs a groupBy() of field names. Compute the key in a map() first.");
+  if (typeof field !== "string") throw wrongArgument("pivot()", "the name of a field", field);
+  const columns = columnsOf(values);
+  const taken = key.by.find((name) => columns.has(name));
+  if (taken !== undefined) throw wrongArgument("pivot()", "values other than its keys", taken);
+  const measure = typeof describe === "function" ? measureNodeOf(describe(OF)) : undefined;
+  if (measure === undefined) {
+    const wanted = 'a function that returns one measure, such as (of) => of.sum("amount")';
+    throw wrongArgument("pivot()", wanted, describe);
+  }
+  const cells: Aggregate = {
+    ...{ kind: "aggregate", parent, orders, measures: [{ ...measure, name: CELL }] },
+    key: { ...key, by: [...new Set([...key.by, field])] },
+  };
+  const measures = [...columns].map(([name, value]): MeasureNode => {
+    const isCell = (row: unknown) => isValue(field, (row as Row)[field], value);
+    return measure.kind.startsWith("count")
+      ? { name, site, kind: "sum", by: (row) => (isCell(row) ? (row as Row)[CELL] : 0) }
+      : { name, site, kind: "minBy", by: CELL, key: (row) => (isCell(row) ? 0 : undefined) };
+  });
+  const first = { ...cells, method: "pivot", site };
+  return { kind: "aggregate", parent: first, key, orders: [], measures };
+}
+
+/** The values by the names of their fields. */
+function columnsOf(values: unknown): Map<string, unknown> {
+  const isPrimitive = (value: unknown) => /^(string|number|bigint|boolean)$/.test(typeof value);
+  if (Array.isArray(values) && values.length <= MEASURES_MAX && values.every(isPrimitive))
+    return new Map(values.map((value) => [String(value), value]));
+  throw wrongArgument("pivot()", `an array of at most ${MEASURES_MAX} strings or numbers`, values);
+}
+
+/** As in a join, 7 equals 7n, and "7" beside 7 is an error. */
+function isValue(field: string, found: unknown, value: unknown): boolean {
+  if (found === undefined || found === null || String(found) !== String(value)) return false;
+  if ((typeof found === "string") === (typeof value === "string")) return true;
+  throw jobInvalid(`pivot() lists ${show(value)}, but ${show(field)} has ${show(found)}.`);
+}

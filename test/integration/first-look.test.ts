@@ -12,17 +12,19 @@ test("peek --stats summarizes more columns than one aggregate takes, and nested 
   using folder = new RunFolder({
     "a.csv": `"a ""b""",n,${more.map((it) => `c${it}`)}\nx,1,${more}\ny,,${more}\nx,4,${more}\n`,
     "b.ndjson": '{"tags":[1],"n":2}\n{"tags":[1],"n":null}\n',
+    "late.csv": `n\n${"1\n".repeat(399)}1.5\n`,
   });
   const lines = async (file: string) =>
     (await sheaf(folder.path, "peek", "--stats", file)).stdout.trim().split("\n");
   const wide = await lines("a.csv");
   expect([...wide.slice(0, 3), wide.at(-1)]).toEqual([
-    "column,rows,missing,distinct,min,max,mean",
-    '"a ""b""",3,0,2,x,y,',
-    "n,3,1,2,1,4,2.5",
-    "c59,3,0,1,59,59,59",
+    "column,type,rows,missing,distinct,min,max,mean",
+    '"a ""b""",string,3,0,2,x,y,',
+    "n,int,3,1,2,1,4,2.5",
+    "c59,int,3,0,1,59,59,59",
   ]);
-  expect((await lines("b.ndjson")).slice(1)).toEqual(["tags,2,0,1,,,", "n,2,1,1,2,2,2"]);
+  expect((await lines("b.ndjson")).slice(1)).toEqual(["tags,json,2,0,1,,,", "n,json,2,1,1,2,2,2"]);
+  expect((await lines("late.csv"))[1]).toBe("n,number,400,0,2,1,1.5,1.00125");
 });
 
 test("eval knows named joins, windows, sample and count", async () => {

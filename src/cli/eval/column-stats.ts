@@ -5,7 +5,7 @@ import type { Dependencies } from "../dependencies.ts";
 import { givenOptions, type ReadFlags } from "../peek/peeked-file.ts";
 import { withStandardInput } from "../run/standard-input.ts";
 import { evalCommand } from "./eval-command.ts";
-import { evalInput } from "./eval-input.ts";
+import { type EvalInput, evalInput } from "./eval-input.ts";
 
 /** An aggregate has at most 250 measures. Several aggregates share one scan. */
 const COLUMNS_PER_AGGREGATE = 49;
@@ -26,20 +26,19 @@ export async function statsCommand(
       ),
     );
   }
-  const { record, declared, question } = await evalInput(paths, dependencies.cwd, false, given);
+  const input = await evalInput(paths, dependencies.cwd, false, given);
+  const flags = { ...givenOptions("xlsx", given).options, quiet: true, records: true } as const;
+  return await evalCommand(statsOf(input), paths, { ...flags, rewrite: statsOf }, dependencies);
+}
+
+function statsOf({ record, declared, question }: EvalInput): string {
   const names = record && "fields" in record ? [...record.fields.keys()] : [];
   if (names.length === 0)
     throw usage(question ?? "--stats needs a table with columns, such as CSV, JSON or Parquet.");
-  const types = new Map(declared?.columns.map(({ name, kind }) => [name, kind]));
+  const types = new Map(declared?.columns.map(({ name, kind }) => [name, kind.replace("?", "")]));
   const parts: string[] = [];
   while (names.length > 0) parts.push(summaryOf(names.splice(0, COLUMNS_PER_AGGREGATE), types));
-  const expression = parts.length === 1 ? parts[0] : `${parts.shift()}.concat(${parts})`;
-  return await evalCommand(
-    expression,
-    paths,
-    { ...givenOptions("xlsx", given).options, quiet: true, records: true },
-    dependencies,
-  );
+  return parts.length === 1 ? parts[0]! : `${parts.shift()}.concat(${parts})`;
 }
 
 function summaryOf(names: readonly string[], types: ReadonlyMap<string, string>): string {
@@ -47,7 +46,7 @@ function summaryOf(names: readonly string[], types: ReadonlyMap<string, string>)
     const [field, type = "json"] = [JSON.stringify(name), types.get(name)];
     const value = `row?.[${field}]`;
     const only = (test: string) => `(row) => (${test} ? ${value} : undefined)`;
-    // Lists and objects have no order, and a guessed number may turn out to be a string.
+    // Lists and objects have no order.
     const ordered = /^(json|bytes)/.test(type) ? only(`typeof ${value} !== "object"`) : field;
     const numeric = /^(decimal|bigint)/.test(type) ? field : only(`typeof ${value} === "number"`);
     const all = [
@@ -61,7 +60,8 @@ function summaryOf(names: readonly string[], types: ReadonlyMap<string, string>)
   });
   const records = names.map((name, index) => {
     const stats = STATS.map((stat) => `${stat}: all.${stat}${index}`);
-    return `{ column: ${JSON.stringify(name)}, rows: all.rows, ${stats} }`;
+    const [column, type] = [name, types.get(name) ?? "json"].map((text) => JSON.stringify(text));
+    return `{ column: ${column}, type: ${type}, rows: all.rows, ${stats} }`;
   });
   return `rows.aggregate((of) => ({ rows: of.count(), ${measures} })).flatMap((all) => [${records}])`;
 }

@@ -29,6 +29,8 @@ import { isPlain } from "./plain-expression.ts";
 export type EvalFlags = TypedRunFlags & {
   readonly printJob?: true;
   readonly workDir?: string;
+  /** For `peek --stats`: the expression for the types that the input has after a restart. */
+  readonly rewrite?: (input: EvalInput) => string;
 } & ReadFlags;
 
 const ROWS = "rows";
@@ -57,7 +59,8 @@ export async function evalCommand(
     for (const { format } of inputs.values()) if (inputs.has(format)) throw nameTaken(format);
     const unknown = checkedNames(syntax, inputs);
     const imports = importsOf(unknown, expression, [...given.keys()]);
-    const text = () => jobText(expression, inputs, given, imports);
+    const text = () =>
+      jobText(flags.rewrite?.(inputs.get(ROWS)!) ?? expression, inputs, given, imports);
     const doubts = [
       ...fieldDoubts(unknown),
       ...questionsOf(inputs),

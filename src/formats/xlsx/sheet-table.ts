@@ -69,7 +69,7 @@ export async function findTables(
     const what = columns.length === 0 ? "a table" : "the columns";
     const why = `${second ? "several sheets have" : "no visible sheet has"} ${what}`;
     const example = JSON.stringify((chosen?.sheet ?? filled[0]!).name);
-    const advice = `Choose one with xlsx({ sheet: ${example} }), or several with a pattern.`;
+    const advice = `Choose one with xlsx({ sheet: ${example} }) or --sheet, or several with a pattern.`;
     throw unreadableWorkbook(book.file, why, `${listed(filled)} ${advice}`);
   }
   if (chosen.found instanceof Error) throw chosen.found;

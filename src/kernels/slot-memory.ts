@@ -42,11 +42,10 @@ export const READ_BEYOND_BYTES = 64;
 const BLOCK_OFFSET = SCRATCH_BYTES;
 /** Where the arena begins: after the block, and a margin for kernels that read past its end. */
 const ARENA_OFFSET = BLOCK_OFFSET + INPUT_BLOCK_BYTES + PAGE_BYTES;
-/**
- * Node cannot write strings into a buffer of 2 GiB or more, so a larger budget is reduced. With
- * this arena, the other parts still have their room.
- */
-const ARENA_BYTES_MAX = 1536 * 2 ** 20;
+/** Node cannot write strings into a buffer of 2 GiB or more, so a larger budget is reduced. */
+const MEMORY_BYTES_MAX = 2 ** 31 - 4 * PAGE_BYTES;
+const ARENA_BYTES_MAX =
+  ((MEMORY_BYTES_MAX - ARENA_OFFSET - GROUPS_BYTES_MAX) / (ARENA_SHARES + 1)) * ARENA_SHARES;
 
 /** A part of a slot's memory, from `start` to `end` of its buffer. */
 export interface MemoryArea {

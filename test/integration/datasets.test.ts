@@ -359,6 +359,13 @@ describe("a run drops nothing silently", () => {
     expect(records.slice(-2)).toEqual([0, 7]);
   });
 
+  test("functions that share a variable follow one of a step's two shuffles", async () => {
+    const { records } =
+      await recordsOf(`((seen) => orders.groupBy("amount").count().map(() => 0).concat(
+      orders.groupBy("id").count().filter(({ id }) => seen.push(id) > 0).map(() => seen.at(-1))))([])`);
+    expect(new Set(records.slice(100))).toEqual(new Set(Array(100).keys()));
+  });
+
   test("missing parts of a descending key come last", async () => {
     const { records } = await recordsOf(`orders.filter(({ id }) => id < 4)
       .sortBy({ descending: ({ id }) => [[null, 9], [1, null], [1, 2], [3, 0]][id] }).map(({ id }) => id)`);

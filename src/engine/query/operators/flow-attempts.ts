@@ -206,7 +206,8 @@ export async function runFlowReduce(
         operator.kind === "join" ? counted : next,
         flow.batchesInto(next, operator),
       ];
-      channels.push({ reducer: await channelReducer(task, operator), push });
+      const reducer = await channelReducer(task, operator);
+      channels.push({ reducer, push, takesBatches: take !== undefined });
       if (take === undefined) continue;
       takes.set(push, (batch, base) => {
         if (push === counted) sums.JOIN_OUTPUT_RECORDS += batch.rows.length;

@@ -22,6 +22,8 @@ import type { ShuffleGroups } from "./shuffle-groups.ts";
 export interface ReducedChannel {
   readonly reducer: ChannelReducer;
   readonly push: Push;
+  /** False if the functions after it must see one record at a time. */
+  readonly takesBatches: boolean;
 }
 
 const LARGEST_KEYS = 10;
@@ -73,6 +75,7 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
   /** `key` is then the function that would take the batch's records. */
   nextBatch(): Batch | undefined {
     if (this.#results instanceof BatchedResults) {
+      if (!this.#channel!.takesBatches) return undefined;
       this.#batch = this.#results.nextBatch();
       this.#ordinal += this.#batch?.rows.length ?? 0;
       this.key = this.#channel!.push;
@@ -83,7 +86,7 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     let channel = this.#channel;
     const isInGroup = this.#results !== undefined && channel!.reducer.passesAll === true;
     if (!isInGroup) channel = this.#hasResults() ? undefined : this.#channels[groups.endGroup()];
-    if (channel?.reducer.reduceBatch === undefined) return undefined;
+    if (channel?.reducer.reduceBatch === undefined || !channel.takesBatches) return undefined;
     if (!isInGroup) this.#noteSize();
     // A group that is among the largest is reduced alone, which gives its key.
     const recordsMax = channel.reducer.key ? this.#largeRecords : Number.POSITIVE_INFINITY;

@@ -51,8 +51,11 @@ export function joinProjection(
   return result.find(([name]) => name === String(port))?.[1] ?? [];
 }
 
-/** What a sort, a `distinct` or the `take` of groups needs of the rows that it shuffles. */
-export function shuffleProjection({ used }: WholeGraph, operator: Operator): Projection {
+/**
+ * What a sort, a window, a `distinct` or the `take` of groups needs of the rows that it shuffles,
+ * apart from the picked values before `first`.
+ */
+export function shuffleProjection({ used }: WholeGraph, operator: Operator, first = 0): Projection {
   if (!("picked" in operator) || operator.kind === "join") return "all";
   if (operator.reads[0]!.others !== "passed") return "all";
   const { fields, recordIndex } = operator.picked;
@@ -62,6 +65,8 @@ export function shuffleProjection({ used }: WholeGraph, operator: Operator): Pro
       ? (result.get("0") ?? NO_USES)
       : result;
   if (recordIndex !== undefined) return ofRow(recordIndex, projectionOf(record));
-  const keys = fields.map((name) => (name === undefined ? NO_USES : useAt([name], "kept")));
+  const keys = fields
+    .slice(first)
+    .map((name) => (name === undefined ? NO_USES : useAt([name], "kept")));
   return projectionOf(keys.reduce<FieldUse | undefined>(bothUses, record)!);
 }

@@ -9,7 +9,7 @@ import { assert } from "../../../../base/assert.ts";
 import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { dateAt, FineDate } from "../../../../base/fine-date.ts";
-import { literal } from "../../../../formats/rows/make-row.ts";
+import { literal, rowMaker } from "../../../../formats/rows/make-row.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { RecordEncoder, type Shape } from "./record-encoder.ts";
 import { BYTE_ARRAYS, SHAPES, SMALL_NUMBERS, TAG } from "./record-format.ts";
@@ -141,6 +141,9 @@ export class RecordDecoder {
     let reads = 0;
     const readPlainly: ReadShape = (decoder, reader) => {
       if (++reads === PLAIN_READS_MAX) {
+        // This tells V8 that the fields may hold anything. If a field of integers got a fraction
+        // later, it could go on making objects of the old hidden class, and migrate each of them.
+        for (const value of [null, 0, 0.5]) rowMaker(shape)(shape.map(() => value));
         const values = shape.map(() => "decoder.read(reader)");
         const code = `return ${literal(shape, values)};`;
         this.#readers[number] = compiled<ReadShape>(["decoder", "reader"], code) ?? readPlainly;

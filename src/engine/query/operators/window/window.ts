@@ -7,6 +7,7 @@ import type { Column } from "../../../../api/batch.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
+import { shuffleProjection } from "../../physical/projections.ts";
 import { accumulatorsOf } from "../aggregate/accumulators.ts";
 import { asColumn, columnOf, fieldsOf, listOf, pickedColumns } from "../batches/columns.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
@@ -17,6 +18,7 @@ import { BatchedSends } from "../shuffle/batched-sends.ts";
 import { type ChannelReducer, sendingSink } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { orderParts, writeOrders } from "../sort/sort.ts";
+import { Projector } from "../vectors/projector.ts";
 import { ResultBatches } from "../vectors/result-batches.ts";
 import { frameOf, positionOf, sortingOf } from "./frames.ts";
 import { GroupRows } from "./group-rows.ts";
@@ -30,6 +32,10 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
   const first = sorting.picked.values.length;
   const [accumulators, sends] = [accumulatorsOf(task, window), BatchedSends.of(task, writer)];
   const ranges = measures.filter(({ frame }) => frame === "range" || frame === "duration");
+  // The reducer gets its rows in order, so only ranks and ranges look at the keys.
+  const comparesKeys = ranges.length > 0 || measures.some(({ frame = "" }) => /rank/i.test(frame));
+  const unread = comparesKeys ? first - window.descending.length : first;
+  const sent = new Projector(shuffleProjection(task.graph, window, unread));
   const write = (row: unknown): boolean => {
     checkWindowed(picked.record(row), site);
     for (const [at, each] of accumulators.entries()) each.check(picked.values[first + at]!(row));
@@ -39,7 +45,7 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
       writer.endGroup();
     }
     writeOrders(writer.key, sorting, row);
-    writer.encoder.write(writer.value, row, maker);
+    writer.encoder.write(writer.value, sent.value(row), maker);
     return true;
   };
   const areValid = (values: readonly Column[]): boolean =>
@@ -64,7 +70,7 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
       return sends.send(rows, {
         group: keys.flatMap((column) => keyParts(column, rows)),
         order: orderParts(columns.values.slice(0, first), rows, window),
-        value: valueParts(asColumn(batch), rows, writer.encoder),
+        value: valueParts(sent.column(asColumn(batch)), rows, writer.encoder),
       });
     },
   };

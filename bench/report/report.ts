@@ -5,7 +5,7 @@
 
 const HEAD = `# Benchmark results
 
-\`npm run bench\` writes these parts, unless a part names another method; [README.md](README.md) says how it
+\`npm run bench\` writes these parts; [README.md](README.md) says how it
 measures. Each part says when and on which machine it was measured, so only the figures of one part compare.
 The programs of a part must give the same answer.
 

@@ -192,7 +192,8 @@ async function tableOf(
 
 /**
  * Makes one header of two rows, if merged cells in the upper one name groups of columns: `2024`
- * above `Q1` and `Q2` gives `2024 Q1` and `2024 Q2`, unless the lower names all differ. Returns the row that then has the header.
+ * above `Q1` and `Q2` gives `2024 Q1` and `2024 Q2`, unless the lower names all differ.
+ * Returns the row that then has the header.
  */
 function joinHeader(rows: readonly SheetRow[], texts: Map<number, string[]>, left: number) {
   const isName = (text: string) => !isNumberOrDate(text) || /^(19|20)\d\d$/.test(text);

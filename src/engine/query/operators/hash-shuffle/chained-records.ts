@@ -66,7 +66,7 @@ export class ChainedRecords {
     const { valueStart, valueEnd } = pack;
     const headEnd = headEndOf(pack);
     const count = this.bytes.readUInt32LE(headEnd);
-    // A record grows by the map task, which is no longer than the two lengths that it loses.
+    // Unpacking replaces a record's two lengths by the map task, which takes at most as many bytes.
     const end = this.#end + valueEnd - valueStart + READ_BEYOND_BYTES;
     const slotsBytes = SLOT_BYTES * 2 ** bitsFor(this.count + count);
     if (end + slotsBytes > this.#nextEntry - ENTRY_BYTES * count) return false;

@@ -6,7 +6,7 @@
  */
 
 import type { ParquetKernel } from "../../../kernels/page-memory.ts";
-import { EXACT_DIGITS } from "../../../types/decimal.ts";
+import { EXACT_DIGITS, EXACT_POWERS } from "../../../types/decimal.ts";
 import type { TypeName } from "../../../types/type-names.ts";
 import { declaredType } from "../../rows/columns.ts";
 import type { SchemaNode } from "../parquet-schema.ts";
@@ -22,15 +22,12 @@ export interface NumberRule {
   readonly scale?: number;
 }
 
-/** Up to 10 to this power, a JavaScript number is exact. */
-const EXACT_POWER_MAX = 22;
-
 /** The rule for a leaf that a job reads as `kind`; undefined if there is none. */
 export function numberRuleOf(leaf: SchemaNode, kind: TypeName | undefined): NumberRule | undefined {
   const [{ meaning }, declared] = [leaf.type!, kind && declaredType(kind)];
   if (meaning?.name === "decimal" && declared?.kind === "decimal") {
     const [digits, { precision, scale }] = [digitsOf(leaf), declared];
-    if (digits === undefined || scale !== meaning.scale || scale > EXACT_POWER_MAX) return;
+    if (digits === undefined || scale !== meaning.scale || scale >= EXACT_POWERS.length) return;
     const most = 10 ** Math.min(precision, EXACT_DIGITS) - 1;
     return { kind: "number", fill: scaled(digits, most, 1, 1), scale };
   }
@@ -67,10 +64,11 @@ function fillOf(leaf: SchemaNode, kind: TypeName | undefined): Fill | undefined 
         kernel.fromFloat(...range, type === "FLOAT" ? 4 : 8, kind === "int");
     case "decimal": {
       const { scale } = meaning;
-      if (scale < 0 || scale > EXACT_POWER_MAX || (kind === "int" && scale > 0)) return undefined;
+      const power = EXACT_POWERS[scale];
+      if (power === undefined || (kind === "int" && scale > 0)) return undefined;
       const digits = digitsOf(leaf);
       // A division of two exact numbers is rounded as the decimal's text is.
-      return digits && scaled(digits, 10 ** EXACT_DIGITS - 1, 1, Number(`1e${scale}`));
+      return digits && scaled(digits, 10 ** EXACT_DIGITS - 1, 1, power);
     }
     case "day":
       return type === "INT32"

@@ -7,7 +7,7 @@ import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { wrongArgument } from "./arguments.ts";
 import { MEASURES_MAX, measureNodeOf, OF } from "./measures.ts";
-import type { MeasureNode, NodeFields, Site } from "./nodes.ts";
+import type { DatasetNode, MeasureNode, NodeFields, Site } from "./nodes.ts";
 
 type Row = Readonly<Record<string, unknown>>;
 type Aggregate = Extract<NodeFields, { kind: "aggregate" }>;
@@ -32,8 +32,13 @@ export function pivotOf(
     const wanted = 'a function that returns one measure, such as (of) => of.sum("amount")';
     throw wrongArgument("pivot()", wanted, describe);
   }
-  const cells: Aggregate = {
-    ...{ kind: "aggregate", parent, orders, measures: [{ ...measure, name: CELL }] },
+  const cells: DatasetNode = {
+    kind: "aggregate",
+    method: "pivot",
+    site,
+    parent,
+    orders,
+    measures: [{ ...measure, name: CELL }],
     key: { ...key, by: [...new Set([...key.by, field])] },
   };
   const measures = [...columns].map(([name, value]): MeasureNode => {
@@ -42,8 +47,7 @@ export function pivotOf(
       ? { name, site, kind: "sum", by: (row) => (isCell(row) ? (row as Row)[CELL] : 0) }
       : { name, site, kind: "minBy", by: CELL, key: (row) => (isCell(row) ? 0 : undefined) };
   });
-  const first = { ...cells, method: "pivot", site };
-  return { kind: "aggregate", parent: first, key, orders: [], measures };
+  return { kind: "aggregate", parent: cells, key, orders: [], measures };
 }
 
 /** The values by the names of their fields. */

@@ -230,14 +230,11 @@ class BatchedAggregate implements Sink {
       let column = inputs[index]!;
       const mayBeDecimal = keepsDecimals || takes === "numbers";
       const decimals = mayBeDecimal ? decimalsOf(column, batch.rows) : undefined;
-      if (decimals && !keepsDecimals) column = nearestOf(decimals, batch.rows);
-      if (decimals && keepsDecimals) scales[index] = decimals.scale;
-      const numbers =
-        takes === "conditions" && by !== undefined
-          ? truthsOf(column, batch.rows)
-          : decimals && keepsDecimals
-            ? decimals.unscaled
-            : column;
+      const exact = keepsDecimals ? decimals : undefined;
+      if (exact) scales[index] = exact.scale;
+      else if (decimals) column = nearestOf(decimals, batch.rows);
+      const isCondition = takes === "conditions" && by !== undefined;
+      const numbers = isCondition ? truthsOf(column, batch.rows) : (exact?.unscaled ?? column);
       if (shuffles) {
         const send = this.#sendOf(index, groups, column, batch.rows);
         if (send === undefined) return false;

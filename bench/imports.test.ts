@@ -10,6 +10,7 @@ const PARTS = [
     "jobs/",
     "datasets/",
     "tpch/",
+    "operators/",
     "rides/",
     "pipelines/",
     "data/",

@@ -3,9 +3,11 @@
  * and writes the report after each suite. So an interrupted run keeps its results.
  */
 
+import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setAuthoritiesAside } from "../test/support/authorities.ts";
+import { nodeBinaries } from "../test/support/other-nodes.ts";
 import { DataFolder } from "./data/data-folder.ts";
 import { isRunning, killRunning } from "./measure/run-process.ts";
 import { type Options, readOptions, USAGE } from "./options.ts";
@@ -21,7 +23,8 @@ import type { SuiteResult, Tool } from "./suite.ts";
 import { CASES } from "./suites/cases.ts";
 
 const ROOT = path.dirname(path.dirname(path.resolve(process.argv[1]!)));
-const DATA_ROOT = path.join(ROOT, "bench", ".data");
+const options = readOptionsOrExit(process.argv.slice(2));
+const DATA_ROOT = path.resolve(ROOT, options.data ?? "bench/.data");
 /**
  * Each run of the benchmark has its own folder, so that two runs at the same time are slow, but not
  * wrong.
@@ -35,7 +38,7 @@ function say(line: string): void {
   console.log(line);
 }
 
-async function bench(options: Options): Promise<boolean> {
+async function bench(): Promise<boolean> {
   const { sizeBytes, rounds, slots } = options;
   const roster = new PeerTools(options.peers);
   const tools = makeToolbox({ root: ROOT, dataRoot: DATA_ROOT, slots, say });
@@ -53,7 +56,8 @@ async function bench(options: Options): Promise<boolean> {
 
   const results: SuiteResult[] = [];
   for (const maker of options.cases.flatMap((name) => CASES[name]!)) {
-    const suite = maker.make({ ...options, root: ROOT, data, tools, isPresent });
+    const made = maker.make({ ...options, root: ROOT, data, tools, isPresent });
+    const suite = options.node ? { ...made, title: `${made.title}, Node ${options.node}` } : made;
     say(`\n${suite.title}: ${suite.input}`);
     const facts = { machine: thisMachine(), startedAt: new Date(), sizeBytes };
     const result = await runSuite(suite, { roster, rounds, scratch: SCRATCH, timeoutMs, say });
@@ -92,6 +96,10 @@ function interrupt(): never {
 }
 
 function readOptionsOrExit(args: readonly string[]): Options {
+  if (args.includes("--help")) {
+    say(USAGE);
+    process.exit(0);
+  }
   try {
     return readOptions(args);
   } catch (error) {
@@ -100,17 +108,21 @@ function readOptionsOrExit(args: readonly string[]): Options {
   }
 }
 
+/** Starts the benchmark again with this binary, and returns its exit code. */
+function benchOn(node: string): number {
+  const args = [path.join(ROOT, "scripts", "ts.mjs"), ...process.argv.slice(1)];
+  return spawnSync(node, args, { stdio: "inherit" }).status ?? 1;
+}
+
 process.once("SIGINT", interrupt);
 process.once("SIGTERM", interrupt);
-const args = process.argv.slice(2);
-if (args.includes("--help")) {
-  say(USAGE);
-} else {
-  const options = readOptionsOrExit(args);
-  removeStaleScratch();
-  setAuthoritiesAside();
-  // Sheaf keeps its history as for any user, but not among the user's own runs.
-  process.env.SHEAF_HISTORY = path.join(SCRATCH, "history");
-  // The benchmark fails only if a contender fails. No figure makes it fail.
-  if (!(await bench(options))) process.exitCode = 1;
-}
+const node = options.node ? nodeBinaries([String(options.node)])[0]! : process.execPath;
+if (node !== process.execPath) process.exit(benchOn(node));
+// bin/sheaf looks for Node there.
+process.env.PATH = `${path.dirname(node)}${path.delimiter}${process.env.PATH}`;
+removeStaleScratch();
+setAuthoritiesAside();
+// Sheaf keeps its history as for any user, but not among the user's own runs.
+process.env.SHEAF_HISTORY = path.join(SCRATCH, "history");
+// The benchmark fails only if a contender fails. No figure makes it fail.
+if (!(await bench())) process.exitCode = 1;

@@ -24,6 +24,10 @@ export const USAGE = `Usage: npm run bench -- [flags]
   --out FILE      where the report goes (bench/RESULTS.md for a full benchmark,
                   bench/.data/results.md for a part of it); what it has of
                   other cases stays
+  --data DIR      where the generated inputs and the peers of Python are kept
+                  (bench/.data)
+  --node VERSION  runs everything on this major version of Node, which npm installs;
+                  each case then has a part of its own in the report
   --smoke         one round on little data, to prove that all works; installs and
                   runs no package of Python unless --peers names them
   --discard-data  removes the generated inputs at the end, which are kept otherwise
@@ -39,6 +43,10 @@ export interface Options {
   readonly workers: number;
   /** The path of the report; undefined for the default one. */
   readonly out: string | undefined;
+  /** The folder for what is generated or installed; undefined for the default one. */
+  readonly data: string | undefined;
+  /** The major version of Node, if one is asked for. */
+  readonly node: number | undefined;
   readonly smoke: boolean;
   readonly keepData: boolean;
   /**
@@ -68,6 +76,8 @@ export function readOptions(args: readonly string[]): Options {
       slots: { type: "string" },
       "leader-kills": { type: "string" },
       out: { type: "string" },
+      data: { type: "string" },
+      node: { type: "string" },
       smoke: { type: "boolean", default: false },
       "discard-data": { type: "boolean", default: false },
     },
@@ -84,6 +94,8 @@ export function readOptions(args: readonly string[]): Options {
     leaderDeaths: readLeaderDeaths(values["leader-kills"], smoke),
     workers: smoke ? SMOKE_WORKERS : FULL_WORKERS,
     out: values.out,
+    data: values.data,
+    node: values.node === undefined ? undefined : readCount("--node", values.node),
     smoke,
     keepData: !values["discard-data"],
     isFull: !smoke && values.cases === undefined && values.peers === undefined,

@@ -10,9 +10,10 @@ describe("runProcess", () => {
     folder = mkdtempSync(path.join(tmpdir(), "sheaf-bench-"));
   });
   afterAll(() => rmSync(folder, { recursive: true }));
-  const run = (argv: [string, ...string[]], timeoutMs = 30_000) => {
+  const run = (argv: [string, ...string[]], timeoutMs = 30_000, peakBytesMax = 1e10) => {
     const stdoutFile = path.join(folder, "stdout");
-    return runProcess({ argv, stdoutFile }, { stderrFile: path.join(folder, "stderr"), timeoutMs });
+    const stderrFile = path.join(folder, "stderr");
+    return runProcess({ argv, stdoutFile }, { stderrFile, timeoutMs, peakBytesMax });
   };
 
   test("writes standard output to the file", async () => {
@@ -47,6 +48,12 @@ describe("runProcess", () => {
   test("a command that hangs is killed with all its child processes", async () => {
     const error = await run(["/bin/sh", "-c", "sleep 60 & sleep 60"], 100).catch((one) => one);
     expect(error.ending).toBe("took longer than 0.1 s");
+  });
+
+  test.runIf(process.platform === "linux")("a command above its memory cap is killed", async () => {
+    const hold = "const b = Buffer.alloc(2e8, 1); setInterval(() => b, 1000);";
+    const error = await run([process.execPath, "-e", hold], 30_000, 1e8).catch((one) => one);
+    expect(error.ending).toBe("took more than 100 MB");
   });
 
   test("a program that does not exist is a failure, not a crash", async () => {

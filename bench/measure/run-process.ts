@@ -21,11 +21,15 @@ export interface Command {
   readonly stdoutFile?: string;
 }
 
-/** The file for its messages, and its time limit. */
+/** The file for its messages, and its limits. */
 export interface RunOptions {
   /** The file for its standard error. If the command fails, the error message contains its end. */
   readonly stderrFile: string;
   readonly timeoutMs: number;
+  /** A watchdog kills the command once the resident memory of its processes has exceeded this. */
+  readonly peakBytesMax?: number;
+  /** Called with its process id, each time that its memory is measured. */
+  readonly onLook?: (pid: number) => void;
 }
 
 /** The measurements of one run. */
@@ -90,12 +94,18 @@ export async function runProcess(command: Command, options: RunOptions): Promise
 
   running.add(pid);
   const watch = new TreeWatch(pid);
-  const stopLooking = lookRepeatedly(watch, startMs);
-  let isLate = false;
-  const deadline = setTimeout(() => {
-    isLate = true;
+  const { timeoutMs, peakBytesMax = Number.POSITIVE_INFINITY } = options;
+  let excess: string | undefined;
+  const endFor = (reason: string): void => {
+    excess ??= reason;
     killGroup(pid);
-  }, options.timeoutMs);
+  };
+  const stopLooking = repeatedly(startMs, () => {
+    watch.look();
+    if ((watch.peakBytes ?? 0) > peakBytesMax) endFor(`took more than ${peakBytesMax / 1e6} MB`);
+    else options.onLook?.(pid);
+  });
+  const deadline = setTimeout(() => endFor(`took longer than ${timeoutMs / 1000} s`), timeoutMs);
   const { code, signal } = await exitOf(child);
   const wallS = (performance.now() - startMs) / 1000;
   stopLooking();
@@ -103,10 +113,8 @@ export async function runProcess(command: Command, options: RunOptions): Promise
   await endRemains(pid);
   running.delete(pid);
 
-  if (code !== 0) {
-    const ending = isLate
-      ? `took longer than ${options.timeoutMs / 1000} s`
-      : `ended with ${signal ?? `code ${code}`}`;
+  if (code !== 0 || excess !== undefined) {
+    const ending = excess ?? `ended with ${signal ?? `code ${code}`}`;
     const words = readFileSync(options.stderrFile, "utf8").slice(-STDERR_CHARS_MAX);
     throw new CommandError(command, ending, words);
   }
@@ -138,14 +146,14 @@ function cpuOf(watch: TreeWatch, waitedBeforeS: number | undefined): number | un
   return Math.max(waitedS - waitedBeforeS, watch.cpuS);
 }
 
-function lookRepeatedly(watch: TreeWatch, startMs: number): () => void {
+function repeatedly(startMs: number, act: () => void): () => void {
   let timer: NodeJS.Timeout;
   const schedule = () => {
     const wanted = (performance.now() - startMs) / LOOKS_PER_RUN_TIME;
     timer = setTimeout(look, Math.min(LOOK_MS_MAX, Math.max(LOOK_MS_MIN, wanted)));
   };
   const look = () => {
-    watch.look();
+    act();
     schedule();
   };
   schedule();

@@ -35,8 +35,8 @@ export function installPackage(name: string, { root, say }: PeerFolders): boolea
  * Compiles the program of a peer, `bench/peers/NAME.ts`, so that no measurement includes that time.
  * The result is below bench/, because Node finds the packages there.
  */
-export function compilePeer(name: string, { root, dataRoot }: PeerFolders): string {
-  const script = path.join(dataRoot, "bin", `${name}.mjs`);
+export function compilePeer(name: string, { root }: PeerFolders): string {
+  const script = path.join(root, "bench", ".data", "bin", `${name}.mjs`);
   buildSync({
     entryPoints: [path.join(root, "bench", "peers", `${name}.ts`)],
     outfile: script,

@@ -11,6 +11,7 @@ import { logByRegex } from "./log-by-regex.ts";
 import { manyKeys, oneKey } from "./memory.ts";
 import { ndjsonSum } from "./ndjson-sum.ts";
 import { sparkMemory, sparkSteps, sparkWordCount } from "./on-spark.ts";
+import { operators } from "./operators.ts";
 import { htmlText, minhash, sessions, userAgents } from "./pipelines.ts";
 import type { SuiteMaker } from "./setting.ts";
 import { largeCluster, largeSort, largeTpch } from "./size.ts";
@@ -32,6 +33,7 @@ export const CASES: Readonly<Record<string, readonly SuiteMaker[]>> = {
   log: [logByRegex],
   datasets: [datasets],
   tpch: [tpch],
+  operators: [operators],
   everyday: [everyday],
   windows: [windows],
   "user-agents": [userAgents],
@@ -53,5 +55,5 @@ export const CASES: Readonly<Record<string, readonly SuiteMaker[]>> = {
   "size-cluster": [largeCluster],
 };
 
-/** Those that run unless `--cases` names others. The rest needs 100 GB of disk. */
+/** Those that run unless `--cases` names others. The rest needs 60 GB of disk. */
 export const USUAL_CASES = Object.keys(CASES).filter((name) => !name.startsWith("size"));

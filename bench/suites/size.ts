@@ -1,29 +1,35 @@
 /**
  * Inputs that are far larger than the memory. With the default `--size`, these are TPC-H at scale
  * 30, a sort of 20 GB, and a query at scale 10 on a cluster that loses a worker and its leader.
- * A probe fails if its answer is wrong, or if its peak memory exceeds a gigabyte.
+ * A probe fails if its answer is wrong. A watchdog kills a local run that exceeds a gigabyte.
  */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, rmSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { kill } from "../../test/cluster/support/cluster-processes.ts";
 import { BenchCluster, beginRun } from "../cluster/bench-cluster.ts";
+import { Random } from "../data/random.ts";
+import { writeRecords } from "../data/records.ts";
 import { bytesInOrder } from "../measure/answers.ts";
-import { type Measurement, runProcess } from "../measure/run-process.ts";
+import { evict, flush } from "../measure/page-cache.ts";
+import type { Measurement } from "../measure/run-process.ts";
 import { recordFacts } from "../measure/sorted-records.ts";
+import type { Sheaf } from "../peers/sheaf.ts";
 import { geometricMean, peakText, secondsText, sizeText } from "../report/figures.ts";
-import type { Contender, Probe } from "../suite.ts";
+import type { Probe } from "../suite.ts";
 import { contendersOf, USUAL_BYTES } from "./datasets.ts";
+import { runOnce } from "./run-once.ts";
 import { NO_CONTENDERS, type Setting, type SuiteMaker } from "./setting.ts";
-import { queriesIn, TPCH_QUERIES, tpchTables } from "./untuned.ts";
+import { hasTpch, queriesIn, TPCH_QUERIES, tpchTables } from "./untuned.ts";
 
 /** These three at the default size. */
 const SCALE = 30;
 const CLUSTER_SCALE = 10;
 const SORT_BYTES = 20e9;
-const PEAK_BYTES_MAX = 1e9;
-const TIMEOUT_MS = 3_600_000;
+const SORT_SEED = 20;
+const CAP = { peakBytesMax: 1e9 };
+const CAP_TEXT = "a watchdog kills Sheaf above 1 GB of resident memory";
 const NO_FIGURES = { ...NO_CONTENDERS, inputPaths: [], roundsMax: 1 };
 
 export const largeTpch: SuiteMaker = {
@@ -32,7 +38,7 @@ export const largeTpch: SuiteMaker = {
     const suite = {
       ...NO_FIGURES,
       title: "Size: TPC-H",
-      input: `scale ${scale}, and a tenth of it`,
+      input: `scale ${scale}, and a tenth of it; ${CAP_TEXT}`,
     };
     if (!hasTpch(setting)) return suite;
     const [large, small] = [tpchTables(setting, scale), tpchTables(setting, scale / 10)];
@@ -45,8 +51,8 @@ export const largeTpch: SuiteMaker = {
           const checked = async (tables: string) => {
             const [ours, peer] = contendersOf(query, tables, setting, "tpch");
             // The peer runs first, so that the tables are in the page cache as far as they fit.
-            const expected = await measured(peer!, scratch, peer!.task!.answer);
-            const found = await measured(ours!, scratch, ours!.task!.answer);
+            const expected = await runOnce(peer!, scratch, peer!.task!.answer);
+            const found = await runOnce(ours!, scratch, ours!.task!.answer, CAP);
             if (found.answer !== expected.answer) throw new Error("DuckDB has another answer.");
             return { ...found, peerS: expected.wallS };
           };
@@ -72,24 +78,16 @@ export const largeTpch: SuiteMaker = {
 };
 
 export const largeSort: SuiteMaker = {
-  make({ sizeBytes, data, tools: { sheaf } }) {
+  make({ sizeBytes, tools: { sheaf } }) {
     const bytes = Math.round((SORT_BYTES * sizeBytes) / USUAL_BYTES);
-    const inputs = [data.records(bytes), data.records(Math.round(bytes / 10))] as const;
-    const checked = async (input: string, scratch: string) => {
-      const expected = recordFacts([input]);
-      const sort = sheaf.contender({ id: "sheaf", label: "Sheaf", job: "sort-records", input });
-      const found = await measured(sort, scratch, recordFacts);
-      const { records, checksum, isSorted } = found.answer;
-      if (!isSorted || records !== expected.records || checksum !== expected.checksum)
-        throw new Error("The output is not the input in order.");
-      return found;
+    const run = async (scratch: string) => {
+      const small = await sortOnDisk(sheaf, Math.round(bytes / 10), scratch);
+      return growthText(await sortOnDisk(sheaf, bytes, scratch), small);
     };
-    const run = async (scratch: string) =>
-      growthText(await checked(inputs[0], scratch), await checked(inputs[1], scratch));
     return {
       ...NO_FIGURES,
       title: "Size: a sort",
-      input: `${sizeText(bytes)} of records of 100 bytes, and a tenth of it`,
+      input: `${sizeText(bytes)} of records of 100 bytes, and a tenth, both from disk; ${CAP_TEXT}`,
       probes: [{ name: "sort of records", tool: sheaf, run }],
     };
   },
@@ -108,23 +106,48 @@ export const largeCluster: SuiteMaker = {
   },
 };
 
-function hasTpch({ isPresent, tools }: Setting): boolean {
-  return isPresent(tools.tpchgen) && isPresent(tools.duckdb);
+/**
+ * Sorts records that are generated for this run, without the page cache's help: the input and the
+ * map outputs are read from the disk, and the time counts until the parts are on it. When the first
+ * part is begun, the run is stopped until its map outputs are written. The input is then removed,
+ * so that the disk holds two copies at most.
+ */
+async function sortOnDisk(sheaf: Sheaf, bytes: number, root: string): Promise<Measurement> {
+  const input = path.join(root, "records.txt");
+  writeRecords(input, bytes, new Random(SORT_SEED));
+  const expected = recordFacts([input]);
+  flush(root);
+  evict(input);
+  let addedS = 0;
+  const onLook = (pid: number): void => {
+    if (!existsSync(input) || !hasPart(root)) return;
+    process.kill(pid, "SIGSTOP");
+    flush(root);
+    const flushedMs = performance.now();
+    rmSync(input);
+    evict(root);
+    addedS -= (performance.now() - flushedMs) / 1000;
+    process.kill(pid, "SIGCONT");
+  };
+  const sort = sheaf.contender({ id: "sheaf", label: "Sheaf", job: "sort-records", input });
+  const factsOf = (parts: readonly string[]) => {
+    addedS += flush(root);
+    return recordFacts(parts);
+  };
+  const found = await runOnce(sort, root, factsOf, { ...CAP, onLook });
+  const { records, checksum, isSorted } = found.answer;
+  if (!isSorted || records !== expected.records || checksum !== expected.checksum)
+    throw new Error("The output is not the input in order.");
+  if (existsSync(input)) throw new Error("The sort was too short to be stopped after its maps.");
+  return { ...found, wallS: found.wallS + addedS };
 }
 
-/** Runs a contender once, and removes its files. */
-async function measured<A>(
-  contender: Contender,
-  root: string,
-  answerOf: (files: readonly string[]) => A,
-): Promise<Measurement & { readonly answer: Awaited<A> }> {
-  const scratch = mkdtempSync(path.join(root, "run-"));
-  const folder = { scratch, output: path.join(scratch, "output") };
-  const options = { stderrFile: path.join(scratch, "stderr.txt"), timeoutMs: TIMEOUT_MS };
-  const measurement = await runProcess(contender.command(folder), options);
-  const answer = await answerOf(contender.output(folder));
-  rmSync(scratch, { recursive: true });
-  return { ...measurement, answer };
+function hasPart(folder: string): boolean {
+  try {
+    return readdirSync(folder, { recursive: true }).some((name) => name.includes("part-"));
+  } catch {
+    return false; // The run has just removed a folder.
+  }
 }
 
 /** The time per row, divided by that for a tenth of the rows. */
@@ -133,11 +156,12 @@ function growthOf(large: Measurement, small: Measurement): number {
 }
 
 function growthText(large: Measurement, small: Measurement): string {
-  const text =
+  const cpuGrowth = (large.cpuS ?? Number.NaN) / (10 * (small.cpuS ?? Number.NaN));
+  return (
     `${secondsText(large.wallS)}, peak ${peakText(large.peakBytes)} MB; time per row ` +
-    `${growthOf(large, small).toFixed(2)} of that for a tenth (${secondsText(small.wallS)})`;
-  if ((large.peakBytes ?? 0) > PEAK_BYTES_MAX) throw new Error(`More than 1 GB: ${text}`);
-  return text;
+    `${growthOf(large, small).toFixed(2)} of that for a tenth (${secondsText(small.wallS)}), ` +
+    `CPU time ${cpuGrowth.toFixed(2)}`
+  );
 }
 
 /** The worker dies after a quarter of an undisturbed run's time, and the leader after half. */
@@ -145,7 +169,7 @@ async function withKills(setting: Setting, tables: string, scratch: string): Pro
   const query = queriesIn(TPCH_QUERIES, setting).find(({ id }) => id === "q9")!;
   const peer = contendersOf(query, tables, setting, "tpch")[1]!;
   const { answer } = peer.task!;
-  const expected = (await measured(peer, scratch, answer)).answer;
+  const expected = (await runOnce(peer, scratch, answer)).answer;
   await using cluster = await BenchCluster.start(scratch, { masters: 3, workers: 3 });
   const { processes } = cluster;
   const begin = (name: string) => {

@@ -10,7 +10,7 @@ import { contendersOf, USUAL_BYTES } from "./datasets.ts";
 import { NO_CONTENDERS, type Setting, type SuiteMaker } from "./setting.ts";
 
 /** At the default size. */
-const LINE_ITEMS = 6e6;
+export const LINE_ITEMS = 6e6;
 const RIDES = 10e6;
 
 export const TPCH_QUERIES = "tpch/queries.sql";
@@ -29,6 +29,10 @@ export const tpch: SuiteMaker = {
     return { ...named, ...suite, contenders: [...suite.contenders, ...spark] };
   },
 };
+
+export function hasTpch({ isPresent, tools }: Setting): boolean {
+  return isPresent(tools.tpchgen) && isPresent(tools.duckdb);
+}
 
 /** The folder with the tables. */
 export function tpchTables({ data, tools }: Setting, scale: number): string {

@@ -1,7 +1,8 @@
 /** Hot keys use all partitions, large tables of joins keep to the memory, and no byte changes. */
 
 import { writeFileSync } from "node:fs";
-import { expect, test } from "vitest";
+import { Worker } from "node:worker_threads";
+import { expect, test, vi } from "vitest";
 import { type Changes, RunFolder } from "./support/run-folder.ts";
 
 const MIB = 2 ** 20;
@@ -97,4 +98,25 @@ test("a broadcast table that exceeds the memory is read from disk, with the same
   const ample = await run(256 * MIB);
   expect(ample.isOnDisk).toBe(false);
   expect(await run(16 * MIB)).toEqual({ parts: ample.parts, isOnDisk: true });
+});
+
+test("the slots build a large broadcast table once, also if a slot dies", async () => {
+  const [left, right] = [tableOf(9000, (n) => 7 * n), tableOf(60_000, (n) => n, "x".repeat(30))];
+  const pairs = `table("a.csv").leftJoin(table("b.csv"), "k", "k").map(([a, b]) => {
+    if (a.n === 4000 && !existsSync(DIED)) process.exit(void writeFileSync(DIED, ""));
+    return a.n + " " + b?.n + b?.text[0];
+  });`;
+  using folder = new RunFolder({ "a.csv": left.csv, "b.csv": right.csv });
+  const imports = `import { existsSync, writeFileSync } from "node:fs";
+    const DIED = ${JSON.stringify(folder.at("died"))};`;
+  writeFileSync(folder.at("job.ts"), imports + HEAD + pairs);
+  using post = vi.spyOn(Worker.prototype, "postMessage");
+  const { parts } = await folder.run({ inputs: [], slots: 3, mapTasks: 6, memoryBytes: 64 * MIB });
+  const expected = left.rows.map(
+    ({ n }) => `"${n} ${7 * n < 60_000 ? `${7 * n}t` : "undefinedundefined"}"\n`,
+  );
+  expect(parts.join("")).toBe(expected.join(""));
+  const answers = post.mock.calls.map(([it]) => it).filter(({ type }) => type === "shared");
+  expect(answers.filter(({ value }) => value === undefined)).toHaveLength(1);
+  expect(answers.length).toBeGreaterThan(2);
 });

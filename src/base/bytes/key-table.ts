@@ -5,6 +5,7 @@
  */
 
 import { ByteWriter } from "./bytes.ts";
+import { sharedCopy } from "./cross-thread.ts";
 import { hashBytes } from "./hash.ts";
 
 const SLOTS_INITIAL = 256;
@@ -13,15 +14,22 @@ const CACHED_KEYS = 8192;
 const BLOCK_KEYS = 256;
 const [hashes, likely] = [new Int32Array(BLOCK_KEYS), new Int32Array(BLOCK_KEYS)];
 
+export interface SharedKeys {
+  readonly count: number;
+  readonly keys: Uint8Array;
+  readonly slots: Int32Array;
+  readonly starts: Int32Array;
+}
+
 export class KeyTable {
   /** The number of keys. */
   count = 0;
   /** All keys, one after the other. */
   readonly keys: ByteWriter = new ByteWriter();
   /** Two numbers for each slot: a key's hash, and its number plus 1; 0 if the slot is free. */
-  #slots = new Int32Array(2 * SLOTS_INITIAL);
+  #slots: Int32Array = new Int32Array(2 * SLOTS_INITIAL);
   /** Where each key begins in `keys`, and where the last one ends. */
-  #starts = new Int32Array(SLOTS_INITIAL);
+  #starts: Int32Array = new Int32Array(SLOTS_INITIAL);
 
   /** About how much memory it uses. */
   get sizeBytes(): number {
@@ -72,6 +80,19 @@ export class KeyTable {
     this.#starts[this.count] = this.keys.position;
     if (this.count * 4 > this.#slots.length) this.#grow();
     return this.count - 1;
+  }
+
+  share(): SharedKeys {
+    const { count } = this;
+    const [slots, starts] = [this.#slots, this.#starts.subarray(0, count + 1)].map(sharedCopy);
+    return { count, keys: sharedCopy(this.keys.written()), slots: slots!, starts: starts! };
+  }
+
+  /** Replaces its keys. None may be added afterwards. */
+  adopt({ count, keys, slots, starts }: SharedKeys): void {
+    [this.count, this.#slots, this.#starts] = [count, slots, starts];
+    this.keys.bytes = Buffer.from(keys.buffer);
+    this.keys.position = keys.length;
   }
 
   clear(): void {

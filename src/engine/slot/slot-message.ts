@@ -8,6 +8,7 @@ import type { Failure } from "../../api/results/failure.ts";
 import type { PathUse } from "../../base/used-paths.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import type { AttemptMetrics } from "../task/attempt-metrics.ts";
+import type { SharedValue } from "../task/step-code.ts";
 import type { AnyTaskResult, AnyTaskSpec } from "../task/task-spec.ts";
 import type { NondeterministicCall } from "./nondeterminism-watch.ts";
 
@@ -35,6 +36,8 @@ export type SlotRequest =
       readonly environment: Readonly<Record<string, string>> | undefined;
     }
   | { readonly type: "run"; readonly spec: AnyTaskSpec }
+  /** Without a value, the thread makes it. */
+  | { readonly type: "shared"; readonly key: string; readonly value: SharedValue | undefined }
   | { readonly type: "close-resources" };
 
 /** From a slot: the engine is loaded, the job opens its first resource, or all are closed. */
@@ -43,6 +46,8 @@ export type ThreadReport =
   /** A sample may have left state behind, so no task may run in this thread. */
   | { readonly type: "tainted" }
   | { readonly type: "uses"; readonly use: PathUse; readonly paths: readonly string[] }
+  | { readonly type: "shared-wanted" | "shared-failed"; readonly key: string }
+  | { readonly type: "shared-made"; readonly key: string; readonly value: SharedValue }
   | { readonly type: "resource-opened" }
   | { readonly type: "resources-closed"; readonly error: string | undefined };
 

@@ -40,6 +40,7 @@ import { LeftRunning } from "./left-running.ts";
 import { loadedStep } from "./loaded-step.ts";
 import type { NondeterminismWatch } from "./nondeterminism-watch.ts";
 import { Sampler } from "./sampler.ts";
+import { Sharing } from "./share-once.ts";
 import type {
   MeasuredInThread,
   SlotData,
@@ -70,6 +71,7 @@ let params: RawParams = {};
  */
 let unsent: SlotReport | undefined;
 let running: Promise<void> | undefined;
+const sharing = new Sharing(send, progress);
 const resources = new OpenResources();
 /** Set in a run with a cache. */
 let reads: TaskReads | undefined;
@@ -106,6 +108,8 @@ port.on("message", (request: SlotRequest) => {
     case "run":
       running = runTask(request.spec).then(send);
       return;
+    case "shared":
+      return sharing.answer(request.key, request.value);
     case "close-resources":
       void close().then((error) => send({ type: "resources-closed", error }));
       return;
@@ -290,6 +294,7 @@ async function attempt(
     fetchRun: (run) => whileFetching(fetchRun(run, spec, () => progress.showAlive())),
     onFailure,
     onResource,
+    shareOnce: sharing.once,
     onOperators(measured) {
       operators = measured;
     },

@@ -25,6 +25,7 @@ import type {
 } from "./slot-message.ts";
 import { type SlotOptions, startThread } from "./start-thread.ts";
 import { ThreadHistory } from "./thread-history.ts";
+import { valueBroker } from "./value-broker.ts";
 
 /** How often progress is checked. A timeout is detected at most this much too late. */
 const WATCH_INTERVAL_MS = 200;
@@ -127,6 +128,7 @@ export class Slot {
     if (!this.#history.allows(spec)) this.#retiring = this.close();
     const retiring = this.#hasResources ? this.#retiring : undefined;
     if (this.#worker === undefined) this.#start();
+    if (spec.step !== this.#spec?.step) valueBroker.release(this);
     this.#history.add(spec);
     this.#progress.reset();
     const { start, end } = shareOf(spec);
@@ -147,6 +149,7 @@ export class Slot {
     this.#watch ??= setInterval(() => this.#checkProgress(), WATCH_INTERVAL_MS);
     const answer = await answered;
     this.#finish = undefined;
+    if (answer.type === "failed") valueBroker.release(this);
     this.#history.isTainted ||= answer.type === "failed";
     return answer;
   }
@@ -182,8 +185,7 @@ export class Slot {
   async close(): Promise<string | undefined> {
     const [worker, retiring] = [this.#worker, this.#retiring];
     const closed = this.closeResources();
-    this.#endWatch();
-    this.#worker = undefined;
+    this.#leaveThread();
     const warning = this.#hasResources ? await closed : undefined;
     await Promise.all([worker?.terminate(), retiring]);
     return warning;
@@ -193,13 +195,18 @@ export class Slot {
   async closeResources(): Promise<string | undefined> {
     const worker = this.#worker;
     if (worker === undefined || !this.#hasResources) return undefined;
-    this.#endWatch();
-    this.#worker = undefined;
+    this.#leaveThread();
     // A busy thread reads no messages, so its attempt must stop at the next record.
     this.endAt(1);
     const warning = await closeResourcesIn(worker);
     void worker.terminate();
     return warning;
+  }
+
+  #leaveThread(): void {
+    this.#endWatch();
+    this.#worker = undefined;
+    valueBroker.release(this);
   }
 
   #post(request: SlotRequest): void {
@@ -224,6 +231,7 @@ export class Slot {
         this.#hasResources = report.type === "resource-opened";
         return;
       }
+      if ("key" in report) return valueBroker.handle(this, report, worker);
       if (report.type === "tainted") {
         this.#history.isTainted = true;
         return;

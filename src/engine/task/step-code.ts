@@ -18,10 +18,17 @@ import type {
   SampleTaskSpec,
 } from "./task-spec.ts";
 
+/** Plain data, of which `bytes` are in shared memory. */
+export interface SharedValue {
+  readonly bytes: number;
+}
+
 /** What the thread that runs an attempt gives it. */
 export type AttemptHost = Omit<AttemptEnvironment, "job" | "params"> & {
   /** Says that the job opens a resource. The thread calls `close` before it ends. */
   readonly onResource?: (close: () => Promise<void>) => void;
+  /** What `make` gives in the first thread of the process that asks for this key in this step. */
+  readonly shareOnce?: <V extends SharedValue>(key: string, make: () => Promise<V>) => Promise<V>;
   /** Receives what an attempt of a dataset has measured, if it succeeds. */
   readonly onOperators?: (operators: readonly OperatorMetrics[]) => void;
 };

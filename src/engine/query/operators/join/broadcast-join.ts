@@ -1,4 +1,4 @@
-/** The join without a shuffle: each thread has the build side as a table, for all its tasks. */
+/** The join without a shuffle: each thread keeps the build side's table for all its tasks. */
 
 import { type Batch, type Column, withRows } from "../../../../api/batch.ts";
 import { isFilter, type OperatorOf } from "../../physical/operators.ts";

@@ -1,10 +1,12 @@
 /**
- * Builds the table of a broadcast join, once in each thread. The tables of a step count within the
- * slot's memory. One that does not fit goes to a file, so memory never changes the plan or a result.
+ * Builds the table of a broadcast join: a small one in each thread, a large one once for all
+ * threads of the process. The tables of a step count within each slot's memory. One that does not
+ * fit goes to a file, so memory never changes the plan or a result.
  */
 
 import { join as joinPath } from "node:path";
 import type { Column } from "../../../../api/batch.ts";
+import { MIB } from "../../../../base/limits.ts";
 import { sizeInWords } from "../../../../base/wording/size.ts";
 import { FinalSharedFailure, isCausedByRecord } from "../../../task/record-failure.ts";
 import { isFilter, type Operator, type OperatorOf } from "../../physical/operators.ts";
@@ -26,6 +28,8 @@ const BITMAP_RANGE_MIN = 2 ** 24;
 const TABLES_SHARE = 3 / 4;
 /** While it is built, a table takes about twice its stored size, and this much for each row. */
 const INDEX_ROW_BYTES = 24;
+/** A smaller table is built sooner than it is passed on. */
+const SHARED_BYTES_MIN = 4 * MIB;
 
 function expectedBytes(task: FlowTask, side: Operator): number {
   const runs = runsOf(task, side);
@@ -68,6 +72,15 @@ export async function broadcastTable(
 }
 
 async function inMemory(task: FlowTask, join: Join, port: number): Promise<JoinTable> {
+  const { shareOnce, spec } = task;
+  const side = join.parents[port]!;
+  if (shareOnce === undefined || expectedBytes(task, side) < SHARED_BYTES_MIN)
+    return await build(task, join, port);
+  const key = JSON.stringify([spec.run, join.id, port, runsOf(task, side)[0]!.path]);
+  return JoinTable.of(await shareOnce(key, async () => (await build(task, join, port)).share()));
+}
+
+async function build(task: FlowTask, join: Join, port: number): Promise<JoinTable> {
   const table = new JoinTable(sideRecords(task, join.parents[port]!));
   await readRows(task, join, port, (keys, records, rows) => table.add(keys, records, rows));
   table.index.finish(BITMAP_RANGE_MIN);

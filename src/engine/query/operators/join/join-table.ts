@@ -11,12 +11,21 @@ import {
   valueAt,
 } from "../../../../api/batch.ts";
 import type { JoinKind } from "../../../../api/dataset/nodes.ts";
+import { weigh } from "../../../../base/bytes/cross-thread.ts";
+import type { SharedValue } from "../../../task/step-code.ts";
 import { isFilter } from "../../physical/operators.ts";
 import { asBatch, columnOf, fieldsOf, gathered, listOf, NO_COLUMN } from "../batches/columns.ts";
-import { Budget } from "../vectors/store.ts";
+import { Budget, type Layout } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
 import type { JoinKeys } from "./join-keys.ts";
-import { KeyIndex } from "./key-index.ts";
+import { KeyIndex, type SharedIndex } from "./key-index.ts";
+
+export interface SharedTable extends SharedValue {
+  readonly types: number;
+  readonly index: SharedIndex;
+  readonly layout: Layout;
+  readonly records: unknown;
+}
 
 export class JoinTable {
   /** The types of its keys; see `typesOfKey`. */
@@ -24,9 +33,26 @@ export class JoinTable {
   readonly index: KeyIndex;
   readonly records: Vector;
 
-  constructor(capacity = 0) {
+  constructor(capacity = 0, records: Vector = new Vector(new Budget(capacity))) {
     this.index = new KeyIndex(capacity);
-    this.records = new Vector(new Budget(capacity));
+    this.records = records;
+  }
+
+  /** A table that can only be probed. */
+  static of(shared: SharedTable): JoinTable {
+    const table = new JoinTable(0, Vector.of(shared.layout));
+    table.types = shared.types;
+    table.index.adopt(shared.index);
+    table.records.adopt(shared.records, table.index.count);
+    table.records.budget.bytes = shared.bytes - table.index.finishedBytes;
+    weigh(table, shared.bytes);
+    return table;
+  }
+
+  /** Copies it to shared memory, once its index is finished. */
+  share(): SharedTable {
+    const { types, index, records, finishedBytes: bytes } = this;
+    return { bytes, types, index: index.share(), layout: records.layout, records: records.share() };
   }
 
   get sizeBytes(): number {

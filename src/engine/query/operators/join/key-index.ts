@@ -3,7 +3,8 @@
  * its rank in a bitmap if all keys are integers of a small range, and otherwise from a hash table.
  */
 
-import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
+import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
+import { grown, KeyTable, type SharedKeys } from "../../../../base/bytes/key-table.ts";
 import { hashWords, INTEGER, type JoinKeys, TEXT } from "./join-keys.ts";
 
 /** A bitmap takes 2 bits for each integer in its range, so at most 16 bytes for each row. */
@@ -11,6 +12,12 @@ const RANGE_PER_ROW = 64;
 /** The most that a row takes, without the bytes of its key. */
 const ROW_BYTES = 40;
 const NONE = new Int32Array(0);
+
+export interface SharedIndex {
+  readonly numbers: readonly [count: number, forms: number, least: number, most: number];
+  readonly arrays: readonly (Int32Array | undefined)[];
+  readonly interned: readonly SharedKeys[];
+}
 
 export class KeyIndex {
   count = 0;
@@ -86,6 +93,25 @@ export class KeyIndex {
     this.#internedHeads = this.#interned.map((table) => new Int32Array(table.count));
     if (this.#heads !== NONE) this.#link();
     if (this.#bitmap || !hasWords) this.#keys = NONE;
+  }
+
+  /** Copies a finished index to shared memory. */
+  share(): SharedIndex {
+    const arrays = [this.nexts, this.#bitmap, this.#keys, this.#heads, this.#hints];
+    return {
+      numbers: [this.count, this.#forms, this.#least, this.#most],
+      arrays: [...arrays, ...this.#internedHeads].map((it) =>
+        it === undefined || it === NONE ? undefined : sharedCopy(it),
+      ),
+      interned: this.#interned.map((table) => table.share()),
+    };
+  }
+
+  adopt({ numbers, arrays, interned }: SharedIndex): void {
+    [this.count, this.#forms, this.#least, this.#most] = numbers;
+    [this.nexts, this.#bitmap, this.#keys = NONE, this.#heads = NONE, this.#hints = NONE] = arrays;
+    this.#internedHeads = arrays.slice(-interned.length) as Int32Array[];
+    for (const [index, table] of this.#interned.entries()) table.adopt(interned[index]!);
   }
 
   /** Goes from the last row to the first, so that the rows of a key are in order. */

@@ -7,6 +7,7 @@ import { BATCH_ROWS_MAX, type Column, rowRange } from "../../../../api/batch.ts"
 import { isWellFormed, readWtf8, writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import { ByteReader, type ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { ByteCopier } from "../../../../base/bytes/copy-bytes.ts";
+import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
 import { RecordDecoder } from "../encoding/record-decoder.ts";
@@ -23,6 +24,8 @@ import {
 
 const DICTIONARY_BYTES_MAX = 64 * 1024;
 const lengths = new Int32Array(BATCH_ROWS_MAX);
+
+type SharedBytes = { readonly bytes: Uint8Array; readonly places: Int32Array };
 
 class ByteStore {
   protected readonly budget: Budget;
@@ -46,6 +49,17 @@ class ByteStore {
 
   scatter(targets: Int32Array): void {
     scatterWords(this.places, targets);
+  }
+
+  share(length: number): SharedBytes {
+    const places = sharedCopy(this.places.subarray(0, 2 * length));
+    return { bytes: sharedCopy(this.data.written()), places };
+  }
+
+  adopt({ bytes, places }: SharedBytes): void {
+    this.data.bytes = Buffer.from(bytes.buffer);
+    this.data.position = bytes.length;
+    this.places = places;
   }
 
   encode(start: number, end: number, to: ByteWriter): void {
@@ -145,7 +159,23 @@ export class TextStore extends ByteStore implements Store {
   }
 
   at(index: number): unknown {
+    const dictionary = this.#dictionary;
+    if (dictionary !== undefined) return dictionary.texts[dictionary.codes[index]!];
     return textAt(this.data.bytes, this.places, index);
+  }
+
+  override share(length: number): SharedBytes | Dictionary {
+    const dictionary = dictionaryOf(this.data.bytes, this.places, length);
+    if (dictionary === undefined) return super.share(length);
+    const { bytes, codes } = dictionary;
+    return { ...dictionary, bytes: sharedCopy(bytes), codes: sharedCopy(codes) };
+  }
+
+  override adopt(shared: SharedBytes | Dictionary): void {
+    if ("codes" in shared)
+      this.#dictionary = { ...shared, bytes: Buffer.from(shared.bytes.buffer) };
+    else super.adopt(shared);
+    this.#gathered = new Int32Array((this.#dictionary ? 1 : 2) * BATCH_ROWS_MAX);
   }
 
   slice(start: number, end: number): Column {

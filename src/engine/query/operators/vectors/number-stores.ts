@@ -2,6 +2,7 @@
 
 import { BATCH_ROWS_MAX, type Column } from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
 import { dateAt, FineDate, restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { isOfDate } from "../frozen-values.ts";
@@ -11,6 +12,8 @@ const [INTEGERS, DOUBLES, NULLABLE_DOUBLES] = [0, 1, 2];
 const CACHED_VALUES_MAX = 32 * 1024;
 const doubles = new Float64Array(BATCH_ROWS_MAX);
 const integers = new Int32Array(doubles.buffer);
+
+type SharedNumbers = { readonly values: Int32Array | Float64Array; readonly isNullable: boolean };
 
 export class NumberStore implements Store {
   readonly layout: "number" | "date";
@@ -71,6 +74,20 @@ export class NumberStore implements Store {
 
   scatter(targets: Int32Array): void {
     scatterWords(this.#values, targets);
+  }
+
+  share(length: number): SharedNumbers {
+    const values = this.#values.subarray(0, length);
+    const narrowed = new Int32Array(new SharedArrayBuffer(4 * length));
+    const isNullable = this.#isNullable;
+    return { values: narrow(values, narrowed) ? narrowed : sharedCopy(values), isNullable };
+  }
+
+  adopt({ values, isNullable }: SharedNumbers): void {
+    if (values instanceof Int32Array) this.#narrowed = values;
+    else this.#values = values;
+    this.#isNullable = isNullable;
+    this.#gathered = new Float64Array(BATCH_ROWS_MAX);
   }
 
   encode(start: number, end: number, to: ByteWriter): void {
@@ -139,7 +156,7 @@ function pack(from: Float64Array, to: Float64Array): number {
 
 export class BigintStore implements Store {
   readonly layout = "bigint";
-  #values = new BigInt64Array(16);
+  #values: BigInt64Array = new BigInt64Array(16);
   #gathered: BigInt64Array | undefined;
 
   #reserve(length: number): BigInt64Array {
@@ -180,6 +197,14 @@ export class BigintStore implements Store {
 
   scatter(targets: Int32Array): void {
     scatterWords(this.#values, targets);
+  }
+
+  share(length: number): BigInt64Array {
+    return sharedCopy(this.#values.subarray(0, length));
+  }
+
+  adopt(values: BigInt64Array): void {
+    this.#values = values;
   }
 
   encode(start: number, end: number, to: ByteWriter): void {

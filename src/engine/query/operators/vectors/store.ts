@@ -29,6 +29,10 @@ export interface Store {
   gather(indices: Int32Array, rows: Int32Array, length: number): Column;
   /** Moves each value to `targets[index]`. No value may be added afterwards. */
   scatter(targets: Int32Array): void;
+  /** A copy of its values in shared memory, in the form that `gather` reads, as plain data. */
+  share(length: number): unknown;
+  /** Replaces its values by what `share` gave. Afterwards only `gather` and `at` may be called. */
+  adopt(shared: unknown, length: number): void;
   encode(start: number, end: number, to: ByteWriter): void;
   /** Replaces its values. They are valid for as long as the reader's bytes are. */
   decode(from: ByteReader, count: number): void;

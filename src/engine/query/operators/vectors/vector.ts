@@ -9,6 +9,7 @@
 
 import { BATCH_ROWS_MAX, type Column, valueAt } from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
 import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
 import { columnOf, innerOf, NO_COLUMN } from "../batches/columns.ts";
@@ -36,6 +37,8 @@ const MISSING: Store = {
   slice: () => NO_COLUMN,
   gather: () => NO_COLUMN,
   scatter() {},
+  share() {},
+  adopt() {},
   encode() {},
   decode() {},
 };
@@ -144,6 +147,15 @@ export class Vector {
     this.#store.scatter(targets);
   }
 
+  share(): unknown {
+    return this.#store.share(this.length);
+  }
+
+  adopt(shared: unknown, length: number): void {
+    this.#store.adopt(shared, length);
+    this.length = length;
+  }
+
   encode(start: number, end: number, to: ByteWriter): void {
     this.#store.encode(start, end, to);
   }
@@ -165,6 +177,8 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
     typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype
   );
 }
+
+type SharedStruct = { readonly present: Int32Array | undefined; readonly fields: unknown[] };
 
 /** Records or tuples with the same fields. */
 class StructStore implements Store {
@@ -261,6 +275,16 @@ class StructStore implements Store {
     const old = this.#present?.slice();
     if (old) for (let i = 0; i < targets.length; i++) this.#present![targets[i]!] = old[i]!;
     for (const field of this.fields) field.scatter(targets);
+  }
+
+  share(length: number): SharedStruct {
+    const present = this.#present && sharedCopy(this.#present.subarray(0, length));
+    return { present, fields: this.fields.map((field) => field.share()) };
+  }
+
+  adopt({ present, fields }: SharedStruct, length: number): void {
+    this.#present = present;
+    for (const [index, field] of this.fields.entries()) field.adopt(fields[index], length);
   }
 
   encode(start: number, end: number, to: ByteWriter): void {

@@ -1,0 +1,52 @@
+/**
+ * Lets the slots of a process make a value once, such as the table of a broadcast join. The first
+ * thread that asks makes it in shared memory, and the others wait for it. If it fails or
+ * dies first, the next one makes it. This is the main thread's half.
+ */
+
+import { weigh } from "../../base/bytes/cross-thread.ts";
+import type { SharedValue } from "../task/step-code.ts";
+import type { SlotRequest, ThreadReport } from "./slot-message.ts";
+
+type Thread = { postMessage(request: SlotRequest): void };
+type Report = Extract<ThreadReport, { readonly key: string }>;
+
+interface Entry {
+  value?: SharedValue | undefined;
+  /** The slots that have asked. Until there is a value, the first one makes it. */
+  readonly users: Map<object, Thread>;
+}
+
+export class ValueBroker {
+  readonly #entries = new Map<string, Entry>();
+
+  handle(slot: object, report: Report, thread: Thread): void {
+    if (report.type === "shared-failed") return this.release(slot);
+    const { key } = report;
+    const entry: Entry = this.#entries.get(key) ?? { users: new Map() };
+    this.#entries.set(key, entry);
+    entry.users.set(slot, thread);
+    if (report.type === "shared-made") {
+      entry.value = report.value;
+      weigh(report.value, report.value.bytes);
+      for (const other of entry.users.values()) if (other !== thread) answer(other, key, entry);
+    } else if (entry.value !== undefined || entry.users.size === 1) answer(thread, key, entry);
+  }
+
+  /** The slot needs its values no longer, and makes none. One without users is dropped. */
+  release(slot: object): void {
+    for (const [key, entry] of this.#entries) {
+      const [maker] = entry.users.keys();
+      entry.users.delete(slot);
+      const [next] = entry.users.values();
+      if (next === undefined) this.#entries.delete(key);
+      else if (maker === slot && entry.value === undefined) answer(next, key, entry);
+    }
+  }
+}
+
+function answer(thread: Thread, key: string, { value }: Entry): void {
+  thread.postMessage({ type: "shared", key, value });
+}
+
+export const valueBroker: ValueBroker = new ValueBroker();

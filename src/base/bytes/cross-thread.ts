@@ -11,13 +11,3 @@ export function sharedCopy<A extends Uint8Array | Int32Array | Float64Array | Bi
   const Kind = array instanceof Uint8Array ? Uint8Array : array.constructor;
   return new (Kind as new (buffer: SharedArrayBuffer) => A)(buffer);
 }
-
-const ballast = new WeakMap<object, Buffer>();
-
-/**
- * V8 does not count shared memory, so it would see no reason to collect an object that holds some.
- * This gives it one: as many ordinary bytes, which are never touched and so are not resident.
- */
-export function weigh(holder: object, bytes: number): void {
-  ballast.set(holder, Buffer.allocUnsafeSlow(bytes));
-}

@@ -35,7 +35,7 @@ export type SlotRequest =
       /** Replaces the thread's environment variables; undefined to keep them. */
       readonly environment: Readonly<Record<string, string>> | undefined;
     }
-  | { readonly type: "run"; readonly spec: AnyTaskSpec }
+  | { readonly type: "run"; readonly spec: AnyTaskSpec; readonly sharesValues?: boolean }
   /** Without a value, the thread makes it. */
   | { readonly type: "shared"; readonly key: string; readonly value: SharedValue | undefined }
   | { readonly type: "close-resources" };

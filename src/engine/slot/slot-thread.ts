@@ -106,6 +106,7 @@ port.on("message", (request: SlotRequest) => {
       sampler = new Sampler(() => loadBundle(request.bundle, { isForSamples: true }), params);
       return;
     case "run":
+      sharing.isOn = request.sharesValues === true;
       running = runTask(request.spec).then(send);
       return;
     case "shared":
@@ -294,7 +295,7 @@ async function attempt(
     fetchRun: (run) => whileFetching(fetchRun(run, spec, () => progress.showAlive())),
     onFailure,
     onResource,
-    shareOnce: sharing.once,
+    ...(sharing.isOn && { shareOnce: sharing.once }),
     onOperators(measured) {
       operators = measured;
     },

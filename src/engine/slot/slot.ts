@@ -128,7 +128,7 @@ export class Slot {
     if (!this.#history.allows(spec)) this.#retiring = this.close();
     const retiring = this.#hasResources ? this.#retiring : undefined;
     if (this.#worker === undefined) this.#start();
-    if (spec.step !== this.#spec?.step) valueBroker.release(this);
+    if (spec.work !== this.#spec?.work) valueBroker.release(this);
     this.#history.add(spec);
     this.#progress.reset();
     const { start, end } = shareOf(spec);
@@ -137,9 +137,10 @@ export class Slot {
     const answered = new Promise<SlotAnswer>((resolve) => {
       this.#finish = resolve;
     });
+    const begin = () => this.#post({ type: "run", spec, sharesValues: valueBroker.isWorthwhile });
     // A resource may allow only one user at a time.
-    if (retiring === undefined) this.#post({ type: "run", spec });
-    else void retiring.then(() => this.#post({ type: "run", spec }));
+    if (retiring === undefined) begin();
+    else void retiring.then(begin);
     this.#spec = spec;
     this.#lastProgress = "";
     this.#startMs = performance.now();
@@ -220,6 +221,7 @@ export class Slot {
   #start(): void {
     this.#lateEmitsBefore = this.lateEmits;
     const { worker, progress } = startThread(this.#options);
+    valueBroker.count(worker);
     this.#progress = progress;
     this.#history = new ThreadHistory();
     this.#hasResources = false;

@@ -4,8 +4,9 @@
  * dies first, the next one makes it. This is the main thread's half.
  */
 
-import { weigh } from "../../base/bytes/cross-thread.ts";
+import type { Worker } from "node:worker_threads";
 import type { SharedValue } from "../task/step-code.ts";
+import { SharedGarbage } from "./share-once.ts";
 import type { SlotRequest, ThreadReport } from "./slot-message.ts";
 
 type Thread = { postMessage(request: SlotRequest): void };
@@ -17,8 +18,22 @@ interface Entry {
   readonly users: Map<object, Thread>;
 }
 
+/** Two threads that both make a value are done sooner than if one makes it and copies it. */
+const THREADS_MIN = 3;
+
 export class ValueBroker {
+  #threads = 0;
   readonly #entries = new Map<string, Entry>();
+  readonly #garbage = new SharedGarbage();
+
+  get isWorthwhile(): boolean {
+    return this.#threads >= THREADS_MIN;
+  }
+
+  count(thread: Worker): void {
+    this.#threads++;
+    thread.once("exit", () => this.#threads--);
+  }
 
   handle(slot: object, report: Report, thread: Thread): void {
     if (report.type === "shared-failed") return this.release(slot);
@@ -28,9 +43,10 @@ export class ValueBroker {
     entry.users.set(slot, thread);
     if (report.type === "shared-made") {
       entry.value = report.value;
-      weigh(report.value, report.value.bytes);
+      this.#garbage.bytes += report.value.bytes;
       for (const other of entry.users.values()) if (other !== thread) answer(other, key, entry);
     } else if (entry.value !== undefined || entry.users.size === 1) answer(thread, key, entry);
+    if (report.type === "shared-wanted") this.#garbage.collect();
   }
 
   /** The slot needs its values no longer, and makes none. One without users is dropped. */

@@ -27,7 +27,10 @@ export interface SharedValue {
 export type AttemptHost = Omit<AttemptEnvironment, "job" | "params"> & {
   /** Says that the job opens a resource. The thread calls `close` before it ends. */
   readonly onResource?: (close: () => Promise<void>) => void;
-  /** What `make` gives in the first thread of the process that asks for this key in this step. */
+  /**
+   * What `make` gives in the first thread of the process that asks for this key in this step. It is
+   * absent if the process has few threads.
+   */
   readonly shareOnce?: <V extends SharedValue>(key: string, make: () => Promise<V>) => Promise<V>;
   /** Receives what an attempt of a dataset has measured, if it succeeds. */
   readonly onOperators?: (operators: readonly OperatorMetrics[]) => void;

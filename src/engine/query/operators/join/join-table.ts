@@ -11,7 +11,6 @@ import {
   valueAt,
 } from "../../../../api/batch.ts";
 import type { JoinKind } from "../../../../api/dataset/nodes.ts";
-import { weigh } from "../../../../base/bytes/cross-thread.ts";
 import type { SharedValue } from "../../../task/step-code.ts";
 import { isFilter } from "../../physical/operators.ts";
 import { asBatch, columnOf, fieldsOf, gathered, listOf, NO_COLUMN } from "../batches/columns.ts";
@@ -45,7 +44,6 @@ export class JoinTable {
     table.index.adopt(shared.index);
     table.records.adopt(shared.records, table.index.count);
     table.records.budget.bytes = shared.bytes - table.index.finishedBytes;
-    weigh(table, shared.bytes);
     return table;
   }
 

@@ -5,7 +5,14 @@
  */
 
 import { nodeOf } from "../api/dataset/arguments.ts";
-import type { DatasetNode, GroupKey, SideNode, Sides, Site } from "../api/dataset/nodes.ts";
+import {
+  type DatasetNode,
+  type GroupKey,
+  isOrderedJoin,
+  type SideNode,
+  type Sides,
+  type Site,
+} from "../api/dataset/nodes.ts";
 import { type RawParams, validateParams } from "../api/params.ts";
 import { SheafError } from "../base/error.ts";
 import { unconverged } from "../engine/plan/report/unconverged.ts";
@@ -19,7 +26,7 @@ import { recordsByKey } from "../engine/query/operators/sides.ts";
 import { checkWindowed } from "../engine/query/operators/window/window.ts";
 import { AttemptContext } from "../engine/task/attempt-context.ts";
 import { grouped, identityOf, isMissing, measured, picker, sorted } from "./model-values.ts";
-import { joinedAsOf, windowed } from "./model-windows.ts";
+import { joinedInOrder, windowed } from "./model-windows.ts";
 
 type NodeOf<Kind> = Extract<DatasetNode, { readonly kind: Kind }>;
 type Results = Map<DatasetNode | SideNode, unknown>;
@@ -245,11 +252,11 @@ function groupsOf(
 }
 
 function joined(
-  { how, key, otherKey }: NodeOf<"join">,
+  { how, key, otherKey, high }: NodeOf<"join">,
   left: readonly unknown[],
   right: readonly unknown[],
 ): unknown[] {
-  if (how === "asOfJoin") return joinedAsOf([key, otherKey], left, right);
+  if (isOrderedJoin(how)) return joinedInOrder([key, otherKey, high], left, right);
   const isWhole = (record: unknown) => ![picker(otherKey)(record)].flat().some(isMissing);
   const index = grouped(right.filter(isWhole), picker(otherKey));
   const keys = left.map((record) => identityOf(picker(key)(record)));

@@ -128,6 +128,7 @@ export function measured(measure: MeasureNode, records: readonly unknown[]): unk
     case "countDistinct":
       return new Set(present.map(identityOf)).size;
     case "sum": {
+      if (measure.isNullable && present.length === 0) return undefined;
       const exact = present
         .filter(isExact)
         .reduce<Exact | undefined>((a, b) => plus(a, b), undefined);

@@ -1,4 +1,4 @@
-/** The meaning of windows and of `asOfJoin`, for `dataset-model.ts`. */
+/** The meaning of windows, `asOfJoin` and `rangeJoin`, for `dataset-model.ts`. */
 
 import type { MeasureNode, Picker, SortOrder } from "../api/dataset/nodes.ts";
 import { positionOf } from "../engine/query/operators/window/frames.ts";
@@ -17,6 +17,7 @@ export function windowed(
     if (frame === undefined) return true;
     if (frame === "lag" || frame === "lead")
       return other === at + (frame === "lag" ? -distance : distance);
+    if (frame === "peers") return other <= at || identities[other] === identities[at];
     if (frame === "running" || frame === "rows")
       return other <= at && (frame === "running" || other >= at - distance);
     const [here, there] = [at, other].map(
@@ -34,22 +35,28 @@ export function windowed(
   });
 }
 
-export function joinedAsOf(
-  keys: readonly [Picker, Picker],
+export function joinedInOrder(
+  [key, otherKey, high]: readonly [Picker, Picker, Picker | undefined],
   left: readonly unknown[],
   right: readonly unknown[],
 ): unknown[] {
   const keyed = (records: readonly unknown[], by: Picker) =>
     records.map((record) => ({ record, parts: [picker(by)(record)].flat() }));
   type Keyed = ReturnType<typeof keyed>[number];
-  const whole = keyed(right, keys[1]).filter(({ parts }) => !parts.some(isMissing));
+  const whole = keyed(right, otherKey).filter(({ parts }) => !parts.some(isMissing));
   const index = grouped(whole, (it) => (it as Keyed).parts.slice(0, -1));
   const order = { by: (it: unknown) => (it as Keyed).parts.at(-1), isDescending: false };
-  return keyed(left, keys[0]).map((own) => {
+  return keyed(left, key).flatMap((own) => {
     const candidates = own.parts.some(isMissing)
       ? []
       : index.get(identityOf(own.parts.slice(0, -1)));
     const all = sorted([...(candidates ?? []), own], [order]) as Keyed[];
-    return [own.record, all[all.indexOf(own) - 1]?.record];
+    const before = all.slice(0, all.indexOf(own));
+    const reaches = ({ record }: Keyed): boolean => {
+      const end = { parts: [picker(high!)(record)] };
+      return !isMissing(end.parts[0]) && sorted([own, end], [order])[0] === own;
+    };
+    const matches = high === undefined ? before.slice(-1) : before.filter(reaches);
+    return (matches.length > 0 ? matches : [undefined]).map((it) => [own.record, it?.record]);
   });
 }

@@ -1,4 +1,4 @@
-/** Windows, as-of joins, samples and failures as records, against the array model. */
+/** Windows, as-of and range joins, samples and failures as records, against the array model. */
 
 import fc from "fast-check";
 import { csv, type Dataset, type FrameMeasures, from, sinkOutput } from "sheaf";
@@ -38,8 +38,9 @@ test("each window function over each frame equals the model", async () => {
   const over = (name: string, of: FrameMeasures<Row>) => ({
     [`${name} count`]: of.count((row) => (row.v ?? 0) > 0),
     [`${name} exact`]: of.sum((row) => (row.k ? BigInt(row.id) : undefined)),
+    [`${name} median`]: of.quantile((row) => (row.id === 7 ? Number.NaN : row.v), 0.5),
     ...Object.fromEntries(
-      (["sum", "average", "min", "max", "first", "last"] as const).map((kind) => [
+      (["countDistinct", "sum", "average", "min", "max", "first", "last"] as const).map((kind) => [
         `${name} ${kind}`,
         of[kind as "min"]("v"),
       ]),
@@ -51,15 +52,17 @@ test("each window function over each frame equals the model", async () => {
       fc.nat(6),
       fc.boolean(),
       fc.boolean(),
-      (all, n, isGrouped, isDescending) =>
+      fc.subarray([(row: Row) => row.id % 2]),
+      (all, n, isGrouped, isDescending, tieBreakers) =>
         expectModel(all, (rows) =>
           ((isGrouped ? rows.groupBy("k") : rows) as Dataset<Row>)
-            .sortBy(isDescending ? { descending: "t" } : "t")
+            .sortBy(isDescending ? { descending: "t" } : "t", ...tieBreakers)
             .window((of) => ({
               ...{ number: of.rowNumber(), rank: of.rank(), dense: of.denseRank() },
               ...{ lag: of.lag("v", n), lead: of.lead("v", n) },
               ...{ ...over("all", of), ...over("running", of.running()) },
               ...{
+                ...over("peers", of.running({ ties: true })),
                 ...over("rows", of.preceding({ rows: n })),
                 ...over("range", of.preceding({ range: n })),
               },
@@ -88,6 +91,67 @@ test("asOfJoin equals the model, with and without equal parts", async () => {
   );
 });
 
+test("rangeJoin equals the model where ranges overlap, are empty or lack a bound", async () => {
+  await fc.assert(
+    fc.asyncProperty(tables, fc.boolean(), (all, isComposite) => {
+      const key = (row: Row) => (isComposite ? [row.k, row.t] : [row.t]);
+      const high = ({ t = 0, v }: Row) => v && t + Math.round(v / 2);
+      return expectModel(all, (rows) => rows.rangeJoin(rows, key, key, high, { as: "range" }));
+    }),
+    { numRuns: 12 },
+  );
+});
+
+test("rangeJoin finds nested ranges of strings, with both bounds included", async () => {
+  const ranges = from([
+    { low: "a", high: "zz" },
+    { low: "b", high: "bb" },
+  ]);
+  const found = await from(["", "b", "bb", "bba", "zz", "zzz"])
+    .rangeJoin(ranges, (word) => word, "low", "high")
+    .map(([word, range]) => `${word}:${range?.low}`)
+    .toArray();
+  expect(found.join(" ")).toBe(":undefined b:a b:b bb:a bb:b bba:a zz:a zzz:undefined");
+});
+
+test("rangeJoin holds only the ranges that overlap", async () => {
+  const ranges = from(range(3000)).map((low) => ({ low, text: "x".repeat(7000) }));
+  const widths = (width: number) =>
+    from([2999])
+      .rangeJoin(
+        ranges,
+        (it) => it,
+        "low",
+        ({ low }) => low + width,
+      )
+      .map(([, found]) => found?.text.length)
+      .toArray({ memoryBytes: 16 * 2 ** 20, maxAttempts: 1 });
+  expect(await widths(1)).toEqual([7000, 7000]);
+  await expect(widths(3000)).rejects.toThrow("do not fit in 16 MB");
+});
+
+test("the sum of missing values is missing in a window, in a pivot and on request", async () => {
+  using folder = new RunFolder({ "a.csv": "id,k,t,v\n1,1,1,\n2,2,1,-1\n3,2,1,1\n4,2,2,\n" });
+  const file = from(csv({ columns }), { path: folder.at("a.csv") });
+  for (const rows of [file, from(await file.toArray())]) {
+    const sums = rows.groupBy("k").aggregate((of) => ({
+      plain: of.sum("v"),
+      sql: of.sum("v", { nullable: true }),
+      exact: of.sum(({ v }) => (v ? BigInt(v) : undefined), { nullable: true }),
+    }));
+    expectTypeOf(sums.map(({ sql }) => sql)).toEqualTypeOf<Dataset<number | undefined>>();
+    expect(await sums.sortBy("k").toArray()).toEqual([
+      { k: 1, plain: 0 },
+      { k: 2, plain: 0, sql: 0, exact: 0n },
+    ]);
+    const pivot = rows.groupBy("k").pivot("t", [1, 2], (of) => of.sum("v"));
+    expect(await pivot.sortBy("k").toArray()).toEqual([{ k: 1 }, { k: 2, 1: 0 }]);
+    const running = rows.window((of) => ({ v: of.running().sum("v"), id: of.sum("id") }));
+    expectTypeOf(running.map(({ id }) => id)).toEqualTypeOf<Dataset<number>>();
+    expect(await running.map(({ v }) => v).toArray()).toEqual([undefined, -1, 0, 0]);
+  }
+});
+
 test("a group may exceed the memory, and a frame that does is refused", async () => {
   const rows = from(range(3000)).map((id) => ({ id, text: "x".repeat(7000) }));
   const options = { memoryBytes: 16 * 2 ** 20, maxAttempts: 1 };
@@ -97,13 +161,15 @@ test("a group may exceed the memory, and a frame that does is refused", async ()
   );
   const wide = rows.window((of) => ({ far: of.lead("text", 2999) }));
   await expect(wide.toArray(options)).rejects.toThrow("does not fit in 16 MB");
+  const different = rows.window((of) => ({ n: of.countDistinct((it) => it.text + it.id) }));
+  await expect(different.toArray(options)).rejects.toThrow("do not fit in 16 MB");
 });
 
 test("misuse is named", async () => {
   const rows = from([{ n: 1, at: new Date(0) }]);
   expect(() => rows.window((of) => ({ rank: of.rank() }))).toThrow("needs an order");
   const days = rows.sortBy("n").window((of) => ({ n: of.preceding({ days: 1 }).count() }));
-  await expect(days.toArray()).rejects.toThrow("needs dates as sort keys, but got 1");
+  await expect(days.toArray()).rejects.toThrow("needs dates as the first sort key, but got 1");
   await expect(
     from([1])
       .window((of) => ({ n: of.count() }))

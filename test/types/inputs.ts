@@ -120,8 +120,8 @@ const batches = source({
 same<typeof batches, InputFormat<SourcePosition<number>, { page: number }>>(true);
 // @ts-expect-error A batch is an array.
 source({ pieces: () => [1], readBatches: () => [1] });
-// @ts-expect-error The pieces are needed.
-source({ read: () => [1] });
+const whole = source({ read: () => [1] });
+same<typeof whole, InputFormat<SourcePosition<unknown>, number>>(true);
 
 const near = located(text({ as: "bytes" }), (piece) => {
   same<typeof piece, InputPiece>(true);

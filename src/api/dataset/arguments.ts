@@ -5,9 +5,10 @@
 
 import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import { checkMethodArity } from "../arity.ts";
 import { type CallOptions, callSettings } from "../calls.ts";
 import { checkNames } from "../format-options.ts";
-import type { DatasetNode, Picker, SortOrder, UserFunction } from "./nodes.ts";
+import type { DatasetNode, JoinKind, Picker, SortOrder, UserFunction } from "./nodes.ts";
 
 export function wrongArgument(
   call: string,
@@ -52,6 +53,15 @@ export function checkOrders(given: readonly unknown[]): SortOrder[] {
   });
 }
 
+/** The one option that a call takes, which is false by default. */
+export function checkFlag(call: string, name: string, options: unknown = {}): boolean {
+  const flag = (options as Record<string, unknown> | null)?.[name] ?? false;
+  if (typeof options !== "object" || options === null || typeof flag !== "boolean")
+    throw wrongArgument(call, `options such as { ${name}: true }`, options);
+  checkNames(call, options, [name]);
+  return flag;
+}
+
 /** The node of a dataset. */
 export function nodeOf(call: string, given: unknown, wanted = "a dataset"): DatasetNode {
   const { kind, node } = (given ?? {}) as { kind?: unknown; node?: DatasetNode };
@@ -79,8 +89,23 @@ export function callsOf(options: CallOptions & { readonly otherwise?: unknown })
   };
 }
 
+export function joinArguments(how: JoinKind, given: readonly unknown[]) {
+  const [call, count] = [`${how}()`, how === "rangeJoin" ? 4 : 3];
+  checkMethodArity(call, given, /^(full|semi|anti)/.test(how) ? count : count + 1);
+  const right = nodeOf(call, given[0]);
+  if (given.length < count) {
+    throw jobInvalid(
+      how === "rangeJoin"
+        ? `${call} takes a key and two bounds: hits.rangeJoin(networks, "address", "low", "high").`
+        : `${call} takes a key for each side: orders.${how}(customers, "customer", "id").`,
+    );
+  }
+  const [key, otherKey, high] = given.slice(1, count).map((by) => checkBy(call, by));
+  return { right, key: key!, otherKey: otherKey!, high, as: joinName(call, given[count]) };
+}
+
 /** The name in the options of a join. */
-export function joinName(call: string, options: unknown): string | undefined {
+function joinName(call: string, options: unknown): string | undefined {
   if (options === undefined) return undefined;
   const name = (options as { as?: unknown } | null)?.as;
   if (typeof name !== "string" || name === "")

@@ -70,6 +70,8 @@ type With<T, Name extends string, V> = Flat<Omit<T, Name> & Record<Name, V>>;
 /** A record with the results of measures. If their names are computed, its own fields stay. */
 type Measured<T, M> = string extends keyof M ? T & Results<M> : Flat<Omit<T, keyof M> & Results<M>>;
 
+type LastPart<K> = K extends readonly (infer Part)[] ? Part : K;
+
 type PivotValue = string | number | bigint | boolean;
 
 /** A dataset of any records. */
@@ -93,8 +95,8 @@ export interface Groups<K, T, Used> {
   count(): Dataset<Flat<Omit<K, "count"> & { count: number }>>;
   /**
    * One record for each group: the fields of its key, then a field for each of `values`, with the
-   * measure of the records whose `field` has that value. Without such records, a count is 0 and
-   * any other measure is missing. The groups must be by field names.
+   * measure of the records whose `field` has that value. Without any values, a count is 0 and
+   * a sum is missing, as in SQL. The groups must be by field names.
    */
   pivot<
     F extends FieldOf<T, PivotValue | Missing>,
@@ -249,6 +251,24 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
     other: Dataset<U>,
     key: B,
     otherKey: By<U, SameKey<T, B>>,
+    options: { readonly as: Name },
+  ): Dataset<With<T, Name, U | undefined>>;
+  /**
+   * A range lookup, as SQL's `LEFT JOIN ... ON key BETWEEN low AND high`: a pair for each record of
+   * `other` whose range contains the key, or one with `undefined`. If `key` and `low` are arrays,
+   * their last items are compared with `high`, and the others are equal.
+   */
+  rangeJoin<U, const B extends By<T, Key>>(
+    other: Dataset<U>,
+    key: B,
+    low: By<U, SameKey<T, B>>,
+    high: By<U, LastPart<SameKey<T, B>>>,
+  ): Dataset<[T, U | undefined]>;
+  rangeJoin<U, const B extends By<T, Key>, const Name extends string>(
+    other: Dataset<U>,
+    key: B,
+    low: By<U, SameKey<T, B>>,
+    high: By<U, LastPart<SameKey<T, B>>>,
     options: { readonly as: Name },
   ): Dataset<With<T, Name, U | undefined>>;
   /** The records that have a match, each once. */

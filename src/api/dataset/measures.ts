@@ -9,7 +9,7 @@ import type { Decimal } from "../../types/decimal.ts";
 import { checkArity } from "../arity.ts";
 import { rememberDefinition } from "../defined-in.ts";
 import { checkNames } from "../format-options.ts";
-import { checkBy, checkFunction, wrongArgument } from "./arguments.ts";
+import { checkBy, checkFlag, checkFunction, wrongArgument } from "./arguments.ts";
 import type { By, Key, KeyPart, Missing, ValueOf } from "./fields.ts";
 import type { FoldNode, MeasureKind, MeasureNode } from "./nodes.ts";
 
@@ -24,8 +24,9 @@ export type Results<M> = { [Name in keyof M]: M[Name] extends Measure<infer R> ?
 
 /** The result is missing if all values may be. */
 type OrMissing<V, R> = [Extract<V, Missing>] extends [never] ? R : R | undefined;
-type Numeric<T> = By<T, number | bigint | Decimal | Missing>;
+export type Numeric<T> = By<T, number | bigint | Decimal | Missing>;
 type Total<V> = V extends Missing ? 0 : V extends bigint ? bigint : V extends number ? number : V;
+export type NullableTotal<V> = V extends Missing ? undefined : Total<V>;
 /** A missing result is always `undefined`. */
 type Present<V> = OrMissing<V, Exclude<V, Missing>>;
 
@@ -38,6 +39,11 @@ export interface Measures<T, None = never> {
   count(where?: (record: T) => boolean): Measure<number>;
   /** The exact number of different values. They need not fit in memory. */
   countDistinct(by: By<T, Key>): Measure<number>;
+  /** The sum as in SQL: `undefined` instead of 0 if there are no values. */
+  sum<const B extends Numeric<T>>(
+    by: B,
+    options: { readonly nullable: true },
+  ): Measure<NullableTotal<ValueOf<T, B> | None>>;
   /** The exact sum of the numbers, rounded once; 0 without any. Decimal columns add as decimals. */
   sum(by: By<T, number | Missing>): Measure<number>;
   /** The exact sum of bigints or of Decimals; the number 0 without any. */
@@ -108,7 +114,7 @@ function method(kind: MeasureKind): (...given: unknown[]) => MeasureObject {
     checkArity(
       call,
       arguments,
-      kind === "quantile" ? 3 : /^(minBy|maxBy|fold)$/.test(kind) ? 2 : 1,
+      kind === "quantile" ? 3 : /^(sum|minBy|maxBy|fold)$/.test(kind) ? 2 : 1,
     );
     const site = {};
     rememberDefinition(site, measure);
@@ -120,6 +126,8 @@ function method(kind: MeasureKind): (...given: unknown[]) => MeasureObject {
     if (kind === "minBy" || kind === "maxBy")
       return { kind: "measure", node: { ...node, key: checkBy(`The key of ${call}`, second) } };
     if (kind === "fold") return { kind: "measure", node: { ...node, fold: checkFold(second) } };
+    if (kind === "sum" && checkFlag(call, "nullable", second))
+      return { kind: "measure", node: { ...node, isNullable: true } };
     if (kind !== "quantile") return { kind: "measure", node };
     const share = second;
     if (typeof share !== "number" || !(share >= 0 && share <= 1)) {
@@ -195,6 +203,11 @@ function isMeasure(value: unknown): value is MeasureObject {
 /** Undefined if the value is not a measure. */
 export function measureNodeOf(value: unknown): MeasureObject["node"] | undefined {
   return isMeasure(value) ? value.node : undefined;
+}
+
+/** In a window and a pivot, the sum of no values is missing, as in SQL. */
+export function withNullableSum(measure: MeasureNode): MeasureNode {
+  return measure.kind === "sum" ? { ...measure, isNullable: true } : measure;
 }
 
 /** The measures of `count()`. */

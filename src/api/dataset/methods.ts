@@ -16,7 +16,7 @@ import {
   checkFields,
   checkFunction,
   checkOrders,
-  joinName,
+  joinArguments,
   nodeOf,
   wrongArgument,
 } from "./arguments.ts";
@@ -219,25 +219,12 @@ export class DatasetObject {
     return datasetOf(this.asOfJoin, this.#joined("asOfJoin", given));
   }
 
-  #joined(how: JoinKind, [other, ...keys]: readonly unknown[]): NodeFields {
-    const call = `${how}()`;
-    checkMethodArity(call, [other, ...keys], /^(join|leftJoin|asOfJoin)$/.test(how) ? 4 : 3);
-    const right = nodeOf(call, other);
-    if (keys.length < 2) {
-      throw jobInvalid(
-        `${call} takes a key for each side: orders.${how}(customers, "customer", "id").`,
-      );
-    }
-    const [key, otherKey] = [checkBy(call, keys[0]), checkBy(call, keys[1])];
-    return {
-      kind: "join",
-      how,
-      left: this.node,
-      right,
-      key,
-      otherKey,
-      as: joinName(call, keys[2]),
-    };
+  rangeJoin(...given: unknown[]): DatasetObject {
+    return datasetOf(this.rangeJoin, this.#joined("rangeJoin", given));
+  }
+
+  #joined(how: JoinKind, given: readonly unknown[]): NodeFields {
+    return { kind: "join", how, left: this.node, ...joinArguments(how, given) };
   }
 
   repeat(round: unknown, options: { times?: unknown; while?: unknown }): DatasetObject {

@@ -44,9 +44,13 @@ export interface FoldNode {
   readonly finish?: (state: unknown) => unknown;
 }
 
-/** The rows of its group that a window's measure covers. A rank counts its own way. */
+/**
+ * The rows of its group that a window's measure covers. "peers" is "running" and the later rows
+ * with equal sort keys. A rank counts its own way.
+ */
 export type Frame =
   | "running"
+  | "peers"
   | "rows"
   | "range"
   | "duration"
@@ -61,6 +65,8 @@ export interface MeasureNode {
   /** For `count`, its condition, if it has one. */
   readonly by: Picker | undefined;
   readonly share?: number;
+  /** For `sum`: without any value, the result is missing instead of 0. */
+  readonly isNullable?: boolean;
   /** For `minBy` and `maxBy`: what is compared. */
   readonly key?: Picker;
   readonly fold?: FoldNode;
@@ -76,7 +82,19 @@ export interface GroupKey {
   readonly site: Site;
 }
 
-export type JoinKind = "join" | "leftJoin" | "fullJoin" | "semiJoin" | "antiJoin" | "asOfJoin";
+export type JoinKind =
+  | "join"
+  | "leftJoin"
+  | "fullJoin"
+  | "semiJoin"
+  | "antiJoin"
+  | "asOfJoin"
+  | "rangeJoin";
+
+/** Whether a join compares the last part of its keys by their order. */
+export function isOrderedJoin(how: JoinKind): boolean {
+  return how === "asOfJoin" || how === "rangeJoin";
+}
 
 export type SideNode =
   | { readonly kind: "array"; readonly of: DatasetNode; readonly site: Site }
@@ -167,6 +185,8 @@ export type NodeFields =
       readonly right: DatasetNode;
       readonly key: Picker;
       readonly otherKey: Picker;
+      /** For `rangeJoin`: the upper bound of a right record. Its key ends with the lower one. */
+      readonly high?: Picker | undefined;
       /**
        * The field of the left record that gets the right one. The logical plan has a map for it.
        */

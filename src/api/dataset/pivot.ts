@@ -6,7 +6,7 @@
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { wrongArgument } from "./arguments.ts";
-import { MEASURES_MAX, measureNodeOf, OF } from "./measures.ts";
+import { MEASURES_MAX, measureNodeOf, OF, withNullableSum } from "./measures.ts";
 import type { DatasetNode, MeasureNode, NodeFields, Site } from "./nodes.ts";
 
 type Row = Readonly<Record<string, unknown>>;
@@ -38,7 +38,7 @@ export function pivotOf(
     site,
     parent,
     orders,
-    measures: [{ ...measure, name: CELL }],
+    measures: [withNullableSum({ ...measure, name: CELL })],
     key: { ...key, by: [...new Set([...key.by, field])] },
   };
   const measures = [...columns].map(([name, value]): MeasureNode => {

@@ -5,33 +5,34 @@
 
 import { jobInvalid } from "../../base/error.ts";
 import { checkArity } from "../arity.ts";
-import { checkBy, checkCount, wrongArgument } from "./arguments.ts";
+import { checkBy, checkCount, checkFlag, wrongArgument } from "./arguments.ts";
 import type { By, ValueOf } from "./fields.ts";
-import { type Measure, type Measures, measureOf, measuresOf, OF } from "./measures.ts";
+import {
+  type Measure,
+  type Measures,
+  measureOf,
+  measuresOf,
+  type NullableTotal,
+  type Numeric,
+  OF,
+  withNullableSum,
+} from "./measures.ts";
 import type { Frame, MeasureNode, SortOrder } from "./nodes.ts";
 
-const KINDS = [
-  "count",
-  "sum",
-  "average",
-  "standardDeviation",
-  "min",
-  "max",
-  "first",
-  "last",
-  "fold",
-] as const;
 const UNIT_MS = { seconds: 1e3, minutes: 6e4, hours: 36e5, days: 864e5 } as const;
 
-/** The aggregates that a window offers. */
-export type FrameMeasures<T> = Pick<
-  Measures<T>,
-  "count" | "sum" | "average" | "standardDeviation" | "min" | "max" | "first" | "last" | "fold"
->;
+/**
+ * The aggregates that a window offers. For `countDistinct` and `quantile`, the values of one frame
+ * must fit in memory.
+ */
+export interface FrameMeasures<T> extends Omit<Measures<T>, "sum" | "list" | "minBy" | "maxBy"> {
+  /** The exact sum. As in SQL, it is `undefined` if the frame has only missing values. */
+  sum<const B extends Numeric<T>>(by: B): Measure<NullableTotal<ValueOf<T, B>>>;
+}
 
 /**
- * How far a frame reaches back: by `rows`, by a `range` of a numeric sort key, or by a duration if
- * the sort key is a date. A day has 24 hours.
+ * How far a frame reaches back: by `rows`, by a `range` if the first sort key is a number, or by a
+ * duration if it is a date. A day has 24 hours.
  */
 export type Distance =
   | { readonly rows: number }
@@ -53,11 +54,14 @@ export interface WindowMeasures<T> extends FrameMeasures<T> {
   lag<const B extends By<T, unknown>>(by: B, offset?: number): Measure<ValueOf<T, B> | undefined>;
   /** The value of the record `offset` rows later; 1 by default. */
   lead<const B extends By<T, unknown>>(by: B, offset?: number): Measure<ValueOf<T, B> | undefined>;
-  /** Aggregates from the start of the group to this record: `ROWS UNBOUNDED PRECEDING`. */
-  running(): FrameMeasures<T>;
+  /**
+   * Aggregates from the start of the group to this record: `ROWS UNBOUNDED PRECEDING`. With `ties`,
+   * it includes later records with equal sort keys, as SQL does if `ORDER BY` has no frame.
+   */
+  running(options?: { readonly ties?: boolean }): FrameMeasures<T>;
   /**
    * Moving aggregates of this record and those before it, both ends included. As with SQL's `RANGE`,
-   * a range or a duration also includes later records with the same sort key.
+   * a range or a duration also includes later records with the same first sort key.
    */
   preceding(distance: Distance): FrameMeasures<T>;
 }
@@ -107,7 +111,8 @@ const WINDOW_OF = Object.freeze({
   denseRank: ranking("denseRank", "denseRank"),
   lag: shifted("lag"),
   lead: shifted("lead"),
-  running: () => framed({ frame: "running" }),
+  running: (options?: unknown) =>
+    framed({ frame: checkFlag("of.running()", "ties", options) ? "peers" : "running" }),
   preceding,
 });
 
@@ -115,17 +120,14 @@ const WINDOW_OF = Object.freeze({
 export function windowMeasuresOf(describe: unknown, orders: readonly SortOrder[]): MeasureNode[] {
   const measures = measuresOf(describe, "window()", WINDOW_OF);
   for (const { kind, frame = "" } of measures) {
-    if (!KINDS.some((each) => each === kind))
+    if (/^(list|minBy|maxBy)$/.test(kind))
       throw jobInvalid(
         `window() does not support of.${kind}(). Compute it with aggregate(), and join the result.`,
       );
     if (/rank/i.test(frame) && orders.length === 0)
       throw jobInvalid(`of.${frame}() needs an order. Call sortBy() directly before window().`);
-    if (/range|duration/.test(frame) && orders.length !== 1)
-      throw jobInvalid(
-        `A ${frame} in of.preceding() needs a sortBy() with one key directly before window(). ` +
-          "For functions that need more keys, add a second groupBy().sortBy().window().",
-      );
+    if (/range|duration/.test(frame) && orders.length === 0)
+      throw jobInvalid(`A ${frame} in of.preceding() needs a sortBy() directly before window().`);
   }
-  return measures;
+  return measures.map(withNullableSum);
 }

@@ -296,7 +296,9 @@ class Finder implements UnknownNames {
       this.codes.join(keys[0], keys[1]);
       this.#join(keys[0], keys[1]);
       this.#join(keys[1], keys[0]);
-      if (given.length > 3) return void this.codes.use(object, other);
+      const isRange = method === "rangeJoin";
+      if (isRange) this.#join(keys[0], this.#pick(given[3], right));
+      if (given.length > (isRange ? 4 : 3)) return void this.codes.use(object, other);
       return KEEPS_RECORDS.includes(method) ? object : { record: { items: [record, right] } };
     }
     if (method === "aggregate" && first !== undefined && isFunction(first)) {

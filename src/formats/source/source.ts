@@ -26,9 +26,9 @@ export interface SourcePieces<P> {
   /**
    * Lists the pieces of the input. Each piece is read by its own map task, and is read again if the
    * task fails. `files` are the inputs that the run was given. If the function does not declare
-   * this parameter, the run accepts no inputs.
+   * this parameter, the run accepts no inputs. Without `pieces`, one task reads everything.
    */
-  readonly pieces: (files: readonly SourceFile[]) => readonly P[] | Promise<readonly P[]>;
+  readonly pieces?: (files: readonly SourceFile[]) => readonly P[] | Promise<readonly P[]>;
   /**
    * The hosts and racks that are near a piece, as for {@link located}; by default any worker reads
    * any piece.
@@ -99,13 +99,15 @@ export function source(
 ): InputFormat<SourcePosition<unknown>, unknown> {
   checkArity("source()", arguments, 1);
   checkNames("source()", options, ["pieces", "read", "readBatches", "locate", "version"]);
-  const { pieces, locate, version } = options;
+  const { pieces = () => ["all"], locate, version } = options;
   const isBatched = "readBatches" in options && options.readBatches !== undefined;
   const read = isBatched ? options.readBatches : (options as SourceOptions<unknown, unknown>).read;
   mustBeFunction("pieces", pieces);
   mustBeFunction(isBatched ? "readBatches" : "read", read);
   if (locate !== undefined) mustBeFunction("locate", locate);
   if (version !== undefined) mustBeFunction("version", version);
+  if (options.pieces === undefined && read.length > 0)
+    throw jobInvalid('source() needs a function "pieces", because it reads one piece at a time.');
   if (isBatched && "read" in options) {
     throw jobInvalid("source() takes read or readBatches, not both.");
   }

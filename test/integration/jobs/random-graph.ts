@@ -29,6 +29,7 @@ export const KINDS = [
     "semiJoin",
     "antiJoin",
     "asOfJoin",
+    "rangeJoin",
     "named",
     "window",
     "pivot",
@@ -248,6 +249,10 @@ function called({ kind, n }: Call, a: Rows, b: Rows): Rows {
           { as: "extra" },
         ),
       );
+    case "rangeJoin": {
+      const keyOf = (row: Row) => [row.k, row.v];
+      return inAnyOrder(few(a).rangeJoin(few(b), keyOf, keyOf, () => n, { as: "extra" }));
+    }
     case "named":
       return inAnyOrder(few(a).leftJoin(few(b), "k", "k", { as: "extra" }));
     case "sample":

@@ -160,6 +160,8 @@ export function randomQuery(below: (count: number) => number): string {
       () =>
         flat(`${table().code}.groupBy("k").window((of) => ({ n: of.sum("n") }))`, "k", "n", "s"),
       () => flat(`${table().code}.asOfJoin(a, "k", "id", { as: "o" })`, "k", "o?.n", "s"),
+      () =>
+        flat(`${table().code}.rangeJoin(a, "k", "k", (r) => r.id, { as: "o" })`, "k", "o?.n", "s"),
       () => same(`.concat(${filter(query).code})`),
       () => same(".sortBy((r) => JSON.stringify(r)).map((r) => r).take(20)"),
       () => ({

@@ -69,12 +69,14 @@ class Sum extends Moments {
   }
 
   override merge(from: StateReader): void {
-    const hasExact = from.number() < 0;
+    const count = from.number();
+    this.counts[0]! += Math.abs(count);
     this.sums.merge(from);
-    if (hasExact) this.add(0, from.value());
+    if (count < 0) this.add(0, from.value());
   }
 
   finish(): unknown {
+    if (this.measure.isNullable && this.counts[0] === 0 && this.#exact.size === 0) return undefined;
     const { total } = this.sums;
     const isPlain = Math.abs(total) < 1e15 && this.#factor <= 1e22 && this.#exact.size === 0;
     if (isPlain) return total / this.#factor;

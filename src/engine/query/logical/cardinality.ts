@@ -5,6 +5,7 @@
  * What always holds: an estimate affects speed alone. NaN stands for unknown.
  */
 
+import { isOrderedJoin } from "../../../api/dataset/nodes.ts";
 import { functionOf, orTrue } from "../expressions/compile.ts";
 import type { Expression } from "../expressions/expression.ts";
 import { isMovable, pathOf, pathsOf } from "../expressions/tree.ts";
@@ -84,7 +85,7 @@ export class Cardinality {
 
   #joined(join: NodeOf<"join">): number {
     const { how, left, right } = join;
-    if (how === "asOfJoin") return this.rowsOf(left);
+    if (isOrderedJoin(how)) return this.rowsOf(left);
     const [rows, others] = [this.#unfiltered(left, right), this.#unfiltered(right, left)];
     const matches = others / this.keysOf(join);
     if (how === "join") return rows * matches;

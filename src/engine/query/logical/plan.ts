@@ -91,7 +91,7 @@ export function isScan(node: PlanNode): boolean {
 
 /** The names and functions that a node applies to each record of an input. */
 export function pickersOf(node: PlanNode, port = 0): Picker[] {
-  if ("left" in node) return [port === 0 ? node.key : node.otherKey];
+  if ("left" in node) return port === 0 ? [node.key] : [node.otherKey].concat(node.high ?? []);
   if (port > 0 || node.kind === "calls") return [];
   if ("f" in node) return [node.f];
   if (node.kind === "distinct") return [...node.by];

@@ -63,7 +63,7 @@ function wordsOf(node: PlanNode, properties: Properties): (string | undefined)[]
     case "join":
       return [
         node.isRuntimeFilter ? "runtime filter" : node.how,
-        `on ${evaluated()} = ${evaluated(1)}`,
+        `on ${evaluated()} ${node.high ? "between" : "="} ${evaluated(1).join(" and ")}`,
       ];
     case "window":
     case "aggregate": {

@@ -1,5 +1,6 @@
 /** Picks the two ends of an operator's shuffle. */
 
+import { isOrderedJoin } from "../../../api/dataset/nodes.ts";
 import { AssertionError } from "../../../base/assert.ts";
 import { currentSlotMemory } from "../../../kernels/slot-memory.ts";
 import type { Operator } from "../physical/operators.ts";
@@ -53,7 +54,7 @@ function sinkOf(task: FlowTask, operator: Operator, port: number, writer: Channe
     case "window":
       return projecting(windowSink(task, operator, writer));
     case "join":
-      return (operator.how === "asOfJoin" ? asOfSink : shuffleJoinSink)(
+      return (isOrderedJoin(operator.how) ? asOfSink : shuffleJoinSink)(
         task,
         operator,
         port,
@@ -77,8 +78,8 @@ export async function channelReducer(task: FlowTask, operator: Operator): Promis
     case "window":
       return windowReducer(task, operator);
     case "join":
-      return operator.how === "asOfJoin"
-        ? asOfReducer(operator)
+      return isOrderedJoin(operator.how)
+        ? asOfReducer(task, operator)
         : shuffleJoinReducer(task, operator);
     default:
       throw new AssertionError("only a wide operator has a channel");

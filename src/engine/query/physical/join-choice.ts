@@ -6,6 +6,7 @@
  * What always holds: the choice depends on the data alone, never on slots or memory.
  */
 
+import { isOrderedJoin } from "../../../api/dataset/nodes.ts";
 import { BROADCAST_BYTES_MAX, BROADCAST_RECORDS_MAX } from "../../../base/limits.ts";
 import { isWide, type Operator, type OperatorOf } from "./operators.ts";
 
@@ -112,7 +113,7 @@ export class SizeGuesses {
 
   choose({ how, parents, isRuntimeFilter }: OperatorOf<"join">): JoinChoice {
     if (isRuntimeFilter) return { kind: "broadcast", side: 1 };
-    if (how === "fullJoin" || how === "asOfJoin") return { kind: "shuffle" };
+    if (how === "fullJoin" || isOrderedJoin(how)) return { kind: "shuffle" };
     const [left, right] = ([0, 1] as const).map((side) => {
       const guess = this.of(parents[side]!);
       const weight = Math.max(guess.records, guess.bytes / WIDE_RECORD_BYTES);

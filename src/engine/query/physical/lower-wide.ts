@@ -192,9 +192,10 @@ async function lowerJoin(lowerer: Lowerer, node: NodeOf<"join">): Promise<Operat
   const isNarrowed = isFilter(how);
   const leftFrom = await lowerer.withFields(node.left, [key], site);
   const left = lowerer.builder.pick(leftFrom, [key], { record: "passed", site });
-  const rightFrom = await lowerer.withFields(node.right, [otherKey], site);
+  const rightKeys = [otherKey].concat(node.high ?? []);
+  const rightFrom = await lowerer.withFields(node.right, rightKeys, site);
   const options = { record: isNarrowed ? "none" : "passed", site, isNarrowed } as const;
-  const right = lowerer.builder.pick(rightFrom, [otherKey], options);
+  const right = lowerer.builder.pick(rightFrom, rightKeys, options);
   const fields = {
     kind: "join",
     how,

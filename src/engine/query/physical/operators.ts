@@ -6,14 +6,15 @@
  */
 
 import type { CallSettings } from "../../../api/calls.ts";
-import type {
-  JoinKind,
-  MeasureNode,
-  Picker,
-  SideNode,
-  Site,
-  UserFunction,
-  Written,
+import {
+  isOrderedJoin,
+  type JoinKind,
+  type MeasureNode,
+  type Picker,
+  type SideNode,
+  type Site,
+  type UserFunction,
+  type Written,
 } from "../../../api/dataset/nodes.ts";
 import type { InputFormat } from "../../../api/input.ts";
 import type { DataType, ScalarType } from "../../../types/data-type.ts";
@@ -276,7 +277,7 @@ export function isRangeSort(operator: Operator): boolean {
 
 /** Whether it is a join that finds equal keys in a hash table. */
 export function isHashJoin(operator: Operator): operator is OperatorOf<"join"> {
-  return operator.kind === "join" && operator.how !== "asOfJoin";
+  return operator.kind === "join" && !isOrderedJoin(operator.how);
 }
 
 /** Whether the sample of a join may run it. Calls and resources are slow, and may fail at times. */

@@ -36,6 +36,7 @@ const PRODUCERS = {
   antiJoin: [0],
   fullJoin: [],
   asOfJoin: [],
+  rangeJoin: [],
 };
 
 const AS_FILTER = { how: "semiJoin", method: "", isRuntimeFilter: true } as const;

@@ -1,18 +1,21 @@
 /**
- * `asOfJoin`: both sides are sorted together by the last part of their keys, right records first.
- * Each left record then matches the latest right one, which is all that a task keeps.
+ * `asOfJoin` and `rangeJoin`: both sides are sorted together by the last part of their keys, right
+ * records first. Each left record then matches the latest right one, or the ranges that have not
+ * ended, which is all that a task keeps.
  *
  *     key     [the other parts][last part][side]
- *     value   [the type of the last part, and the side][record]
+ *     value   [the type of the last part, and the side][of a range: length, upper bound][record]
  */
 
 import { valueAt } from "../../../../api/batch.ts";
+import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { joinProjection } from "../../physical/projections.ts";
 import { keyNames } from "../../physical/schema/casts.ts";
 import { fieldsOf, listOf, presentRows } from "../batches/columns.ts";
 import { orderedKeyParts, valueParts } from "../batches/row-parts.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
+import { writeNumber } from "../encoding/record-encoder.ts";
 import { type FlowTask, makerOf, refusedAt, type Sink } from "../flow-task.ts";
 import { BatchedSends } from "../shuffle/batched-sends.ts";
 import { type ChannelReducer, sendingSink } from "../shuffle/channel.ts";
@@ -20,6 +23,7 @@ import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { Projector } from "../vectors/projector.ts";
 import { ResultBatches } from "../vectors/result-batches.ts";
 import { EMPTY, typesOfKey } from "./key-types.ts";
+import { OpenRanges } from "./open-ranges.ts";
 
 type Join = OperatorOf<"join">;
 
@@ -31,6 +35,15 @@ export function asOfSink(task: FlowTask, join: Join, port: number, writer: Chann
   const projector = new Projector(joinProjection(task.graph, join, port));
   const [sends, counters] = [BatchedSends.of(task, writer), task.context.task];
   const tagOf = (last: unknown) => ((typesOfKey(last) & ~EMPTY) << 1) | port;
+  const [highOf, bound] = [picked.values[1], new ByteWriter()];
+  const writeHigh = (high: unknown, low: unknown): boolean => {
+    bound.position = 0;
+    if (!writeOrderedKey(bound, high, join.site)) return false;
+    if (tagOf(high) !== tagOf(low)) throw differentTypes(join, "its two bounds");
+    writeNumber(writer.value, bound.position);
+    writer.value.writeBytes(bound.bytes, 0, bound.position);
+    return true;
+  };
   const write = (row: unknown, isCheck: boolean): boolean => {
     const key = picked.values[0]!(row);
     const parts: unknown[] = Array.isArray(key) ? key : [key];
@@ -43,10 +56,12 @@ export function asOfSink(task: FlowTask, join: Join, port: number, writer: Chann
     writer.value.writeByte(isWhole ? tagOf(parts.at(-1)) : UNMATCHED);
     if (!isCheck) counters.JOIN_INPUT_RECORDS++;
     if (!isWhole && port === 1) return false;
+    if (highOf && !writeHigh(highOf(row), parts.at(-1))) return false;
     writer.encoder.write(writer.value, projector.value(picked.record(row)), maker);
     return true;
   };
   return sendingSink(writer, picked, write, ({ values, record }, rows) => {
+    if (highOf) return false;
     const list = fieldsOf(values[0]!);
     const parts = list?.isList ? list.columns : values;
     const isPlain = parts.length > 0 && parts.every(({ kind }) => kind !== "values");
@@ -62,25 +77,37 @@ export function asOfSink(task: FlowTask, join: Join, port: number, writer: Chann
   });
 }
 
-export function asOfReducer(join: Join): ChannelReducer {
+function differentTypes({ how, site }: Join, where: string): Error {
+  return refusedAt(site, `${how}() cannot order values of different types: check ${where}.`);
+}
+
+export function asOfReducer(task: FlowTask, join: Join): ChannelReducer {
   const pairs = new ResultBatches(2, listOf);
+  const ranges = join.how === "rangeJoin" ? new OpenRanges(task, join) : undefined;
   return {
     givesBatches: true,
     finish: () => pairs.take(),
     *reduce(groups) {
       const { value } = groups;
       let latest: unknown;
+      ranges?.clear();
       for (let type = 0; groups.next(); ) {
         const tag = value.bytes[value.position++]!;
         type ||= tag >> 1;
-        if (tag !== UNMATCHED && tag >> 1 !== type) {
-          const message = `asOfJoin() cannot order values of different types: check ${keyNames(join).join(" and ")}.`;
-          throw refusedAt(join.site, message);
+        if (tag !== UNMATCHED && tag >> 1 !== type)
+          throw differentTypes(join, keyNames(join).join(" and "));
+        if (tag & 1) {
+          if (ranges) ranges.add(groups);
+          else latest = groups.read();
+          continue;
         }
-        if (tag & 1) latest = groups.read();
-        else {
-          pairs.vectors[0]!.add(groups.read());
-          pairs.vectors[1]!.add(tag === UNMATCHED ? undefined : latest);
+        const record = groups.read();
+        const around = tag === UNMATCHED ? undefined : ranges?.around(groups);
+        for (let at = 0; at < (around?.length || 1); at++) {
+          pairs.vectors[0]!.add(record);
+          pairs.vectors[1]!.add(
+            tag === UNMATCHED ? undefined : around ? around[at]?.record : latest,
+          );
           if (pairs.isFull) yield* pairs.take();
         }
       }

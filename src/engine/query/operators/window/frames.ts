@@ -1,17 +1,18 @@
 /**
  * The window functions. Each takes amortized constant time for a row, however wide its frame is.
- * Only a moving `fold` starts again for each frame.
+ * Only a moving `fold` starts again for each frame, and a `quantile` shifts its sorted values.
  */
 
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { timeValue } from "../../../../base/fine-date.ts";
 import { show } from "../../../../base/wording/show.ts";
-import type { Accumulator, ShuffledValues } from "../../aggregates/aggregate.ts";
+import type { ShuffledValues } from "../../aggregates/aggregate.ts";
 import type { Getter, OperatorOf } from "../../physical/operators.ts";
 import { refusedAt } from "../flow-task.ts";
 import { writeOrders } from "../sort/sort.ts";
 import type { GroupRows } from "./group-rows.ts";
+import type { FrameState } from "./held-values.ts";
 
 type Window = OperatorOf<"window">;
 
@@ -40,7 +41,7 @@ export function sortingOf(window: Window): Window {
 export function frameOf(
   window: Window,
   index: number,
-  state: Accumulator,
+  state: FrameState,
   rows: GroupRows,
 ): WindowFunction {
   const measure = window.measures[index]!;
@@ -61,6 +62,19 @@ export function frameOf(
         state.add(0, get(rows.at(position)));
         return state.snapshot ? state.snapshot() : state.finish(UNUSED);
       });
+    case "peers": {
+      const isPeer = peerTest(sortingOf(window), rows);
+      let [end, total]: [number, unknown] = [0, undefined];
+      return windowFunction(start, (position) => {
+        if (position > 0 && position < end) return total;
+        end = position;
+        if (position === 0) isPeer(0);
+        do state.add(0, get(rows.at(end++)));
+        while (rows.has(end) && isPeer(end));
+        total = state.snapshot ? state.snapshot() : state.finish(UNUSED);
+        return total;
+      });
+    }
     case "lag":
     case "lead": {
       const shifted = windowFunction(start, (position) => {
@@ -86,19 +100,26 @@ function windowFunction(
   return { oldest: Number.POSITIVE_INFINITY, start, resultAt, scan };
 }
 
-function ranks(sorting: Window, isDense: boolean, rows: GroupRows): WindowFunction {
+/** Whether a row has the sort keys of the one before. It is called for each position in turn. */
+function peerTest(sorting: Window, rows: GroupRows): (position: number) => boolean {
   const keys = [new ByteWriter(), new ByteWriter()];
+  return (position) => {
+    const key = keys[position & 1]!;
+    const before = keys[~position & 1]!;
+    key.position = 0;
+    writeOrders(key, sorting, rows.at(position));
+    const order = compareBytes(key.bytes, 0, key.position, before.bytes, 0, before.position);
+    return position > 0 && order === 0;
+  };
+}
+
+function ranks(sorting: Window, isDense: boolean, rows: GroupRows): WindowFunction {
+  const isPeer = peerTest(sorting, rows);
   let rank = 0;
   return windowFunction(
     () => undefined,
     (position) => {
-      const key = keys[position & 1]!;
-      const before = keys[~position & 1]!;
-      key.position = 0;
-      writeOrders(key, sorting, rows.at(position));
-      if (position === 0) rank = 1;
-      else if (compareBytes(key.bytes, 0, key.position, before.bytes, 0, before.position) !== 0)
-        rank = 1 + (isDense ? rank : position);
+      if (!isPeer(position)) rank = 1 + (isDense && position > 0 ? rank : position);
       return rank;
     },
   );
@@ -113,7 +134,7 @@ export function positionOf(key: unknown, { frame, site }: MeasureNode): number {
   const wanted = frame === "range" ? "numbers" : "dates";
   throw refusedAt(
     site,
-    `A ${frame} in of.preceding() needs ${wanted} as sort keys, but got ${show(key)}.`,
+    `A ${frame} in of.preceding() needs ${wanted} as the first sort key, but got ${show(key)}.`,
   );
 }
 
@@ -121,11 +142,12 @@ function moving(
   sorting: Window,
   measure: MeasureNode,
   get: Getter,
-  state: Accumulator,
+  state: FrameState,
   rows: GroupRows,
 ): WindowFunction {
   const { frame, distance = 0 } = measure;
-  const [keyOf, sign] = [sorting.picked.values.at(-1)!, sorting.descending[0] ? -1 : 1];
+  const { picked, descending } = sorting;
+  const [keyOf, sign] = [picked.values.at(-descending.length)!, descending[0] ? -1 : 1];
   const axis = (at: number) =>
     frame === "rows" ? at : sign * positionOf(keyOf(rows.at(at)), measure);
   const valueAt = (at: number) => get(rows.at(at));
@@ -154,8 +176,8 @@ function moving(
 /** Gives the result for the positions [low, high). Within a group, neither end moves back. */
 type Slide = (low: number, high: number, isFirst: boolean) => unknown;
 
-/** For counts and exact sums, from which a value can be taken out again. */
-function subtracting(state: Accumulator, valueAt: (position: number) => unknown): Slide {
+/** For states from which a value can be taken out again. */
+function subtracting(state: FrameState, valueAt: (position: number) => unknown): Slide {
   let [first, end] = [0, 0];
   return (low, high, isFirst) => {
     while (!isFirst && first < low && state.remove!(valueAt(first))) first++;
@@ -168,7 +190,7 @@ function subtracting(state: Accumulator, valueAt: (position: number) => unknown)
   };
 }
 
-function refolding(state: Accumulator, valueAt: (position: number) => unknown): Slide {
+function refolding(state: FrameState, valueAt: (position: number) => unknown): Slide {
   return (low, high) => {
     state.start(0);
     for (let at = low; at < high; at++) state.add(0, valueAt(at));
@@ -177,7 +199,7 @@ function refolding(state: Accumulator, valueAt: (position: number) => unknown): 
 }
 
 /** For aggregates that choose one of their values: a queue made of two stacks. */
-function stacking(state: Accumulator, valueAt: (position: number) => unknown): Slide {
+function stacking(state: FrameState, valueAt: (position: number) => unknown): Slide {
   const choose = (earlier: unknown, later: unknown): unknown => {
     state.start(0);
     state.add(0, earlier);

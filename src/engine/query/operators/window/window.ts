@@ -22,6 +22,7 @@ import { Projector } from "../vectors/projector.ts";
 import { ResultBatches } from "../vectors/result-batches.ts";
 import { frameOf, positionOf, sortingOf } from "./frames.ts";
 import { GroupRows } from "./group-rows.ts";
+import { heldValues } from "./held-values.ts";
 
 type Window = OperatorOf<"window">;
 
@@ -32,14 +33,16 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
   const first = sorting.picked.values.length;
   const [accumulators, sends] = [accumulatorsOf(task, window), BatchedSends.of(task, writer)];
   const ranges = measures.filter(({ frame }) => frame === "range" || frame === "duration");
-  // The reducer gets its rows in order, so only ranks and ranges look at the keys.
-  const comparesKeys = ranges.length > 0 || measures.some(({ frame = "" }) => /rank/i.test(frame));
-  const unread = comparesKeys ? first - window.descending.length : first;
-  const sent = new Projector(shuffleProjection(task.graph, window, unread));
+  // The reducer gets its rows in order, so only ranks, peers and ranges look at the keys.
+  const comparesKeys = measures.some(({ frame = "" }) => /rank|peers|range|duration/i.test(frame));
+  const firstOrder = first - window.descending.length;
+  const sent = new Projector(
+    shuffleProjection(task.graph, window, comparesKeys ? firstOrder : first),
+  );
   const write = (row: unknown): boolean => {
     checkWindowed(picked.record(row), site);
     for (const [at, each] of accumulators.entries()) each.check(picked.values[first + at]!(row));
-    for (const measure of ranges) positionOf(picked.values[first - 1]!(row), measure);
+    for (const measure of ranges) positionOf(picked.values[firstOrder]!(row), measure);
     if (grouping !== undefined) {
       writeGroupKey(writer.key, grouping, picked, row);
       writer.endGroup();
@@ -50,7 +53,7 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
   };
   const areValid = (values: readonly Column[]): boolean =>
     ranges.every(
-      ({ frame }) => values[first - 1]!.kind === (frame === "range" ? "number" : "date"),
+      ({ frame }) => values[firstOrder]!.kind === (frame === "range" ? "number" : "date"),
     ) &&
     measures.every(({ kind }, at) => {
       const column = values[first + at]!;
@@ -87,7 +90,9 @@ export function checkWindowed(record: unknown, site: object): object {
 export function windowReducer(task: FlowTask, window: Window): ChannelReducer {
   const { measures, picked } = window;
   const rows = new GroupRows(task, window);
-  const frames = accumulatorsOf(task, window).map((it, index) => frameOf(window, index, it, rows));
+  const frames = accumulatorsOf(task, window).map((it, index) =>
+    frameOf(window, index, heldValues(measures[index]!, task.spec.memoryBytes) ?? it, rows),
+  );
   const totals = frames.filter(({ scan }) => scan !== undefined);
   const scan = (row: unknown): void => {
     for (const total of totals) total.scan!(row);

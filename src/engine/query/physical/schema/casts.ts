@@ -4,6 +4,7 @@
  * compare, and sums must add, what they stand for.
  */
 
+import { isOrderedJoin } from "../../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../../api/defined-in.ts";
 import { jobInvalid } from "../../../../base/error.ts";
 import { cut } from "../../../../base/wording/cut.ts";
@@ -52,11 +53,18 @@ export function castsOf(operator: Operator, schemas: Schemas, isFinal: boolean):
   }
   const values =
     operator.kind === "join"
-      ? [joinCast(operator, types[0]!, others[0]!)]
+      ? others.map((other, at) =>
+          joinCast(operator, at > 0 ? lastPart(types[0]!) : types[0]!, other),
+        )
       : types.map((type, at) =>
           at < types.length - operator.descending.length ? null : orderCast(type),
         );
   return values.some(Boolean) ? { values } : undefined;
+}
+
+/** What the upper bound of a range is compared with. */
+function lastPart(key: DataType): DataType {
+  return key.kind === "tuple" ? (key.items.at(-1) ?? UNKNOWN) : key;
 }
 
 function isWideDecimal(type: DataType): type is ScalarType<"decimal"> {
@@ -81,7 +89,7 @@ function joinCast(join: OperatorOf<"join">, left: DataType, right: DataType): Ca
     return tupleCast(left.items.map((it, at) => joinCast(join, it, right.items[at] ?? UNKNOWN)));
   const wide = [left, right].find(isWideDecimal);
   if (wide !== undefined) return orderCast(wide);
-  if (join.how === "asOfJoin" && orderCast(left) && orderCast(right)) return orderCast(left);
+  if (isOrderedJoin(join.how) && orderCast(left) && orderCast(right)) return orderCast(left);
   const [one, other] = [left, right].map(
     (it) => isScalar(it) && !it.isTentative && scalarOf(it).family,
   );

@@ -14,6 +14,8 @@ const FILES = {
     export const whole = rows.write({ format: "csv", partitionBy: ["day"] });
     export const some = rows.write(how);
     export const one = rows.select("n").write({ format: "csv" });
+    const typed = (n) => rows.write({ ...how, format: "parquet", columns: { n } });
+    export const [narrow, wide] = [typed("int32"), typed("int64")];
     export const named = outputs({ some });`,
   "all.csv": "day,n\na,1\nb,2\nc,3\n",
   "late.csv": "day,n\nb,5\nd,6\n",
@@ -55,6 +57,24 @@ test("a table as its own input, and a named output, are refused", async () => {
   expect((await run("job.js#some", "t/day=a")).stderr).toContain("holds the input");
   expect((await run("job.js#named", "late.csv")).stderr).toContain("outputs()");
   expect(contentOf(folder)).toBe("123");
+});
+
+test("a file of another tool keeps its name, and the table its column types", async () => {
+  using folder = new RunFolder(FILES);
+  await write(folder, "narrow", "all.csv", "-o", "t");
+  rmSync(folder.at(".t.sheaf"), { recursive: true });
+  renameSync(folder.at("t/day=b/part-00000.parquet"), folder.at("t/day=b/data_0.parquet"));
+  const total = async () =>
+    (await sheaf(folder.path, "eval", 'rows.aggregate((of) => ({ n: of.sum("n") }))', "t")).stdout;
+  const { stderr } = await sheaf(folder.path, "run", "job.js#wide", "late.csv", "-o", "t");
+  expect(stderr).toContain('Add columns: { "n": "int32" } to write()');
+  expect(await total()).toBe("n\n6\n");
+  await write(folder, "narrow", "late.csv", "-o", "t");
+  expect(await total()).toBe("n\n15\n");
+  expect(verifyOutput(folder.at("t")).manifest?.parts.map(({ name }) => name)).toEqual([
+    "day=b/data_0.parquet",
+    "day=d/part-00000.parquet",
+  ]);
 });
 
 test("an output that is one partition leaves no manifest in its table", async () => {

@@ -154,6 +154,31 @@ export function storeSuite(target: StoreUnderTest): void {
     expect(await names(`${top}/out`)).toHaveLength(2);
   });
 
+  test("replaces partitions that another tool has written", async () => {
+    const files = {
+      "k=1/data_0.csv": "a",
+      "k=2/part-00000-9f.c000.csv": "b",
+      "k=2/.part-00000-9f.c000.csv.crc": "sum",
+      "k=2/part-00001-9f.c000.csv": "c",
+      "k=30.0/00000000.csv": "d",
+      "k=x%20y/data_0.csv": "e",
+    };
+    for (const [name, text] of Object.entries(files)) {
+      await put("staged", text);
+      const staged = { path: `${top}/staged`, bytes: text.length };
+      await (await storeOf(top)).writer!.replace(`${top}/out/${name}`, staged);
+    }
+    await (await partitioned({ 1: "AA", 4: "F", "x y": "EE" }, { table })).commit();
+    expect(await textAt("out")).toBe("AAbcdFEE");
+    const refusal = async (key: number) =>
+      (await errorFrom(partitioned({ [key]: "never" }, { table }))).message;
+    expect(await refusal(2)).toContain("With --overwrite");
+    expect(await refusal(30)).toContain("the table has k=30.0, which may be the same value");
+    await (await partitioned({ 2: "BB" }, { table, overwrite: true })).commit();
+    expect(await textAt("out")).toBe("AABBdFEE");
+    expect(await names(`${top}/out/k=2`)).toEqual(["part-00000-9f.c000.csv"]);
+  });
+
   test("lists all partitions of runs that commit at the same time", async () => {
     await (await partitioned({ 0: "a" }, { table })).commit();
     const runs = [];

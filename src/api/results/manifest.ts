@@ -94,6 +94,11 @@ export function parseManifest(text: string): Manifest | undefined {
 export const PART_NAME =
   /^(?:[^/\\:.][^/\\:]*\/)*part-\d{5,}(?:-([0-9a-f]{16}))?(?:\.[a-z0-9]+)?(?:\.gz)?$/;
 
+/** Whether a manifest can list a file. One that replaces a partition keeps any name that it had. */
+export function isPartName(name: string): boolean {
+  return PART_NAME.test(name) || /^(?:[^/\\:.][^/\\:]*=[^/\\:]*\/)+[^/\\:.][^/\\:]*$/.test(name);
+}
+
 /** Whether a part has the ending of its format, and no other folders than those of partitions. */
 export function isTablePart(name: string): boolean {
   return /^(?:[^/=]+=[^/]*\/)*part-[^/.]+\.(?!gz$)[^/]+$/.test(name);
@@ -120,7 +125,7 @@ export function runOfPart(name: string): string | undefined {
 
 function isPart(part: Partial<Part> | null): boolean {
   return (
-    PART_NAME.test(part?.name ?? "") &&
+    isPartName(part?.name ?? "") &&
     Number.isSafeInteger(part?.records) &&
     Number.isSafeInteger(part?.bytes) &&
     /^[0-9a-f]{8}$/.test(part?.crc32 ?? "")

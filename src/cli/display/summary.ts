@@ -57,7 +57,8 @@ export function summaryLines(result: JobResult, facts: SummaryFacts, theme: Them
 function outcomeLines(result: JobResult, facts: SummaryFacts): Line[] {
   const { parts, folder, steps } = result;
   const output = spellOneLine(shortPath(result.output, facts.cwd));
-  const isFolder = folder === undefined || parts.some(({ name }) => isTablePart(name));
+  const isFolder =
+    folder === undefined || parts.some(({ name }) => isTablePart(name) || name.includes("="));
   const words = isFolder ? partsInWords(parts) : sizeOfParts(parts);
   const { graph } = facts;
   const each = graph?.outputs.map((name) => {

@@ -7,6 +7,7 @@
  * What always holds: an incomplete output never looks complete, whenever a process dies.
  */
 
+import type { InputFile } from "../../api/input.ts";
 import type { Manifest } from "../../api/results/manifest.ts";
 import type { Part, StepLabel } from "../../api/results/report.ts";
 import type { OutputFile } from "./one-file/output-file.ts";
@@ -38,6 +39,8 @@ export interface OutputCommitterOptions {
 export interface TableLayout {
   readonly fields: readonly string[];
   readonly ending: string;
+  /** Says why readers could not read a new part together with a file that stays. */
+  readonly conflict?: (kept: InputFile, added: InputFile) => Promise<string | undefined>;
 }
 
 /** A complete part that a task has written to a location of `stepRuns`. */

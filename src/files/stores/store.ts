@@ -56,6 +56,8 @@ export interface StoreWriter {
   readonly partitionStem?: string;
   /** Makes a folder that only its owner can enter. Missing if `write` needs no folder. */
   makePrivateFolder?(url: string): Promise<void>;
+  /** Removes a file, if it exists. @throws SheafError `OUTPUT_FAILED`. */
+  removeFile(path: string): Promise<void>;
   /** Removes a folder with its files, within a short time. It never throws. */
   remove(folder: string): void | Promise<void>;
   /** The store's way to publish a folder of parts. */

@@ -109,13 +109,20 @@ export function planOutputs(stated: readonly StatedOutput[], named: NamedOutput)
   const join = only.isOneFile ? joinRecords(only, name.stream?.columns) : undefined;
   const { how } = stated[0]!;
   const keepsOthers = how !== undefined && "replace" in how && how.replace !== undefined;
-  const table = keepsOthers ? { fields: only.partitionBy, ending: endingOf(only) } : undefined;
+  const table = keepsOthers ? layoutOf(only) : undefined;
   return {
     destinations,
     join,
     table,
     compression: only.isOneFile && only.style?.gzip ? "gzip" : "none",
   };
+}
+
+function layoutOf(destination: Destination): TableLayout {
+  const layout = { fields: destination.partitionBy, ending: endingOf(destination) };
+  if (destination.format !== "parquet") return layout;
+  const load = () => import("../../../formats/parquet/type-conflicts.ts");
+  return { ...layout, conflict: async (kept, added) => (await load()).typeConflicts(kept, added) };
 }
 
 function nameOf({ output, oneFile }: NamedOutput): Name {

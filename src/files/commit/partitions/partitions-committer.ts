@@ -5,10 +5,19 @@
  *
  * What always holds: the table has no temporary file, and each partition is its old or its new
  * file, whenever the process dies. The table as a whole does not change atomically.
+ *
+ * No store replaces several files atomically, so such a partition needs `overwrite`. Its first file
+ * is replaced, and then the others are removed: a crash can leave old records, but loses none.
  */
 
+import { posix } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { type Manifest, PART_NAME, SUCCESS_FILE } from "../../../api/results/manifest.ts";
+import {
+  isPartName,
+  type Manifest,
+  PART_NAME,
+  SUCCESS_FILE,
+} from "../../../api/results/manifest.ts";
 import type { Part } from "../../../api/results/report.ts";
 import { assert } from "../../../base/assert.ts";
 import { SheafError } from "../../../base/error.ts";
@@ -25,13 +34,23 @@ import type {
 import { partStem } from "../part/part-name.ts";
 import { REQUESTS_AT_ONCE } from "../remote-committer.ts";
 import type { SideFiles } from "../side-files.ts";
-import { filesOfTable, folderOf, manifestOfTable } from "./stored-table.ts";
+import {
+  fileAt,
+  filesOfTable,
+  folderOf,
+  likenessOf,
+  manifestOfTable,
+  partitionOf,
+} from "./stored-table.ts";
 
 type Committer = OutputCommitter;
 
 const LOCK_POLL_MS = 100;
 const LOCK_HELD_MS_MAX = 15_000;
 const LOCK_TRIES_MAX = 3000;
+const SEVERAL_FILES =
+  "it has several files, which cannot be replaced atomically. With --overwrite they are replaced " +
+  "one by one, and after a crash the partition may have old and new records until you run again";
 
 export class PartitionsCommitter implements OutputCommitter {
   readonly output: string;
@@ -45,6 +64,9 @@ export class PartitionsCommitter implements OutputCommitter {
   readonly #beside: Committer;
   /** Where each part is staged, by its name. */
   readonly #staged = new Map<string, string>();
+  /** The other files of the partition that a part replaces, by its name. */
+  readonly #obsolete = new Map<string, readonly string[]>();
+  readonly #overwrite: boolean;
 
   constructor(
     store: Store,
@@ -55,6 +77,7 @@ export class PartitionsCommitter implements OutputCommitter {
     this.#store = store;
     this.#writer = writer;
     this.#layout = layout;
+    this.#overwrite = options.overwrite;
     this.#whole = writer.committer({ ...options, overwrite: true, table: layout });
     this.output = this.#whole.output;
     this.folderBeside = folderBeside(this.output);
@@ -75,25 +98,62 @@ export class PartitionsCommitter implements OutputCommitter {
 
   async adoptParts(adopted: readonly AdoptedPart[]): Promise<void> {
     const filled = adopted.filter(({ records }) => records > 0);
-    const names = new Map<string, string | undefined>();
-    for (const { folder } of filled) {
-      const why = 'several values, such as null and "", share it. Give them one form with map()';
-      if (names.has(folder)) throw this.#refusal(folder, why);
-      names.set(folder, undefined);
-    }
-    for (const name of await filesOfTable(this.#store, this.output, this.#layout)) {
-      const folder = folderOf(name);
-      const why = "it has several files, which cannot be replaced atomically. Remove it first";
-      if (names.get(folder) !== undefined) throw this.#refusal(folder, why);
-      if (names.has(folder)) names.set(folder, name);
-    }
+    const files = await filesOfTable(this.#store, this.output, this.#layout);
+    const stored = this.#filesIn(filled, files);
+    const kept = files.findLast((name) => !stored.has(partitionOf(folderOf(name))));
+    if (kept && filled[0]) await this.#compare(filled[0], kept);
     const stem = this.#writer.partitionStem ?? partStem(0);
     this.parts = filled.map(({ path, folder, ending, records, bytes, crc32 }) => {
-      const name = names.get(folder) ?? `${folder}/${stem}${ending}`;
-      assert(PART_NAME.test(name), "a part stays inside the output");
+      const own = `${folder}/${stem}${ending}`;
+      assert(PART_NAME.test(own), "a part stays inside the output");
+      const [name = own, ...others] = stored.get(partitionOf(folder))!;
+      if (others.length > 0 && !this.#overwrite) throw this.#refusal(folder, SEVERAL_FILES);
       this.#staged.set(name, path);
+      this.#obsolete.set(name, others);
       return { name, records, bytes, crc32 };
     });
+  }
+
+  /** All parts have one schema. After a takeover, the part may be in the table already. */
+  async #compare({ path, folder }: AdoptedPart, kept: string): Promise<void> {
+    const { conflict } = this.#layout;
+    if (conflict === undefined) return;
+    const old = await fileAt(this.#store, `${this.output}/${kept}`, kept);
+    const own = await fileAt(this.#store, path, folder);
+    const why = old?.sizeBytes && own && (await conflict(old, own));
+    if (why) throw this.#refusal(folder, why);
+  }
+
+  /** The table's files in the partitions of these parts, by `partitionOf`. */
+  #filesIn(parts: readonly AdoptedPart[], all: readonly string[]): Map<string, string[]> {
+    const folders = parts.map(({ folder }) => folder);
+    const stored = new Map<string, string[]>();
+    for (const folder of folders) {
+      const why = 'several values, such as null and "", share it. Give them one form with map()';
+      if (stored.has(partitionOf(folder))) throw this.#refusal(folder, why);
+      stored.set(partitionOf(folder), []);
+    }
+    const alike = new Map(folders.map((folder) => [likenessOf(folder), folder]));
+    for (const name of all) {
+      const folder = folderOf(name);
+      const files = stored.get(partitionOf(folder));
+      files?.push(name);
+      // Sheaf spells each value in one way, so two of its own folders are two values.
+      const twin = files || PART_NAME.test(name) ? undefined : alike.get(likenessOf(folder));
+      const why = `the table has ${folder}, which may be the same value. Spell it so with map()`;
+      if (twin !== undefined) throw this.#refusal(twin, why);
+    }
+    return stored;
+  }
+
+  async #replace({ name, bytes }: Part): Promise<void> {
+    const remove = (file: string) => this.#writer.removeFile(`${this.output}/${file}`);
+    const others = this.#obsolete.get(name)!;
+    // On a disk, Spark keeps a checksum beside each file, and fails if that is out of date.
+    for (const file of [name, ...others])
+      if (!PART_NAME.test(file)) await remove(`${folderOf(file)}/.${posix.basename(file)}.crc`);
+    await this.#writer.replace(`${this.output}/${name}`, { path: this.#staged.get(name)!, bytes });
+    for (const file of others) await remove(file);
   }
 
   #refusal(folder: string, why: string): SheafError {
@@ -103,9 +163,7 @@ export class PartitionsCommitter implements OutputCommitter {
 
   async commitJob(manifest: Manifest): Promise<void> {
     try {
-      await inParallel(this.parts, REQUESTS_AT_ONCE, ({ name, bytes }) =>
-        this.#writer.replace(`${this.output}/${name}`, { path: this.#staged.get(name)!, bytes }),
-      );
+      await inParallel(this.parts, REQUESTS_AT_ONCE, (part) => this.#replace(part));
       await this.#inTurn(() => this.#beside.commitJob({ ...manifest, parts: [] }));
       await this.#markComplete();
     } catch (error) {
@@ -142,7 +200,10 @@ export class PartitionsCommitter implements OutputCommitter {
     const old = (await manifestOfTable(this.#store, this.output))?.parts ?? [];
     const present = new Set(await filesOfTable(this.#store, this.output, this.#layout));
     const kept = old.filter(({ name }) => present.has(name) && !this.#staged.has(name));
-    return { ...manifest, parts: [...kept, ...this.parts] };
+    return {
+      ...manifest,
+      parts: [...kept, ...this.parts.filter(({ name }) => isPartName(name))],
+    };
   }
 
   /** An empty `_SUCCESS` sends readers to the manifest beside the table. */

@@ -1,12 +1,8 @@
 /** Looks at the partitioned table in which a run replaces some partitions. */
 
 import { unescape as unescaped } from "node:querystring";
-import {
-  type Manifest,
-  PART_NAME,
-  parseManifest,
-  SUCCESS_FILE,
-} from "../../../api/results/manifest.ts";
+import type { InputFile } from "../../../api/input.ts";
+import { type Manifest, parseManifest, SUCCESS_FILE } from "../../../api/results/manifest.ts";
 import { SheafError, systemCodeOf } from "../../../base/error.ts";
 import { inParallel } from "../../../base/in-parallel.ts";
 import { MANIFEST_BYTES_MAX } from "../../../base/limits.ts";
@@ -22,8 +18,31 @@ export function folderOf(name: string): string {
   return name.slice(0, Math.max(0, name.lastIndexOf("/")));
 }
 
+/** A table with one of these is read by its log, which would not know of a new file. */
+const LOGS = /^(?:_delta_log|_spark_metadata|\.hoodie)$/;
+
+/** Tools escape different characters in the name of a folder: `New York` or `New%20York`. */
+export function partitionOf(folder: string): string {
+  return JSON.stringify(folder.split("/").map((name) => unescaped(name)));
+}
+
+/** The same for folders whose values may be equal, such as `month=01` and `month=1`. */
+export function likenessOf(folder: string): string {
+  const plain = (value: string): string => {
+    if (/^(?:null|__HIVE_DEFAULT_PARTITION__)$/i.test(value)) return "";
+    if (/^(?:true|false)$/i.test(value)) return value.toLowerCase();
+    if (/^-?\d{1,15}(?:\.\d+)?$/.test(value)) return String(Number(value));
+    const [, day, time = "00:00:00", fraction = ""] = TIMESTAMP.exec(value) ?? [];
+    return day === undefined ? value : `${day} ${time} ${Number(`0${fraction}`)}`;
+  };
+  const values = folder.split("/").map((name) => unescaped(name.slice(name.indexOf("=") + 1)));
+  return JSON.stringify(values.map(plain));
+}
+
+const TIMESTAMP = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d:\d\d)(\.\d+)?(?:Z|\+00(?::00)?)?)?$/;
+
 /**
- * The data files of a table, relative to it.
+ * The data files of a table, relative to it and sorted. Any tool may have written them.
  *
  * @throws SheafError `OUTPUT_EXISTS` if one does not have this layout.
  */
@@ -38,19 +57,17 @@ export async function filesOfTable(
     folders = [];
     for (const path of listed.flat()) {
       const names = path.split("/");
-      if (names.some((name) => /^(?:[_.]|$)/.test(name) && !/^(?:_delta_log|\.hoodie)$/.test(name)))
-        continue;
+      if (names.some((name) => /^(?:[_.]|$)/.test(name) && !LOGS.test(name))) continue;
       const isPartition = names
         .slice(0, fields.length)
         .every(
           (name, depth) => name.includes("=") && unescaped(name.split("=")[0]!) === fields[depth],
         );
-      const isPart =
-        names.length === fields.length + 1 && PART_NAME.test(path) && path.endsWith(ending);
+      const isPart = names.length === fields.length + 1 && path.endsWith(ending);
       if (isPartition && names.length <= fields.length) folders.push(`${path}/`);
       else if (isPartition && isPart) files.push(path);
       else {
-        const wanted = `${fields.map((field) => `${field}=.../`).join("")}part-00000${ending}`;
+        const wanted = `${fields.map((field) => `${field}=.../`).join("")}*${ending}`;
         throw outputExists(
           `Cannot replace partitions of ${table}: it contains ${path}, but this run writes ${wanted}. ` +
             'Choose another output, or write the whole table without replace: "partitions".',
@@ -59,7 +76,7 @@ export async function filesOfTable(
       }
     }
   }
-  return files;
+  return files.sort();
 }
 
 async function namesIn(store: Store, table: string, folder: string): Promise<string[]> {
@@ -79,13 +96,21 @@ export async function manifestOfTable(store: Store, table: string): Promise<Mani
   return parseManifest(inner || (await textOf(store, `${folderBeside(table)}/${SUCCESS_FILE}`)));
 }
 
+/** Undefined if there is no such file. */
+export async function fileAt(
+  store: Store,
+  path: string,
+  name: string,
+): Promise<InputFile | undefined> {
+  const facts = await store.look(path);
+  return facts && { path, name, index: 0, compression: "none", ...facts };
+}
+
 /** Empty if there is no such file. It is read again if another run replaces it meanwhile. */
 async function textOf(store: Store, path: string, triesLeft = 10): Promise<string> {
-  const facts = await store.look(path);
-  if (facts === undefined || facts.sizeBytes === 0 || facts.sizeBytes > MANIFEST_BYTES_MAX)
-    return "";
-  const bytes = Buffer.alloc(facts.sizeBytes);
-  const file = { path, name: SUCCESS_FILE, index: 0, compression: "none", ...facts } as const;
+  const file = await fileAt(store, path, SUCCESS_FILE);
+  if (file === undefined || file.sizeBytes === 0 || file.sizeBytes > MANIFEST_BYTES_MAX) return "";
+  const bytes = Buffer.alloc(file.sizeBytes);
   let source: ByteSource | undefined;
   try {
     source = store.open(file, 0, bytes.length);

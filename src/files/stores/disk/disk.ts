@@ -11,7 +11,7 @@ import type { FileFacts, Store } from "../store.ts";
 import { findLocalFiles } from "./find-local-files.ts";
 import { FolderCommitter } from "./folder-committer.ts";
 import { LocalOutputFile } from "./local-output-file.ts";
-import { replaceFile } from "./replace-file.ts";
+import { removeFile, replaceFile } from "./replace-file.ts";
 import { writeIfAbsent } from "./write-if-absent.ts";
 
 export const store: Store = {
@@ -44,6 +44,7 @@ export const store: Store = {
     },
     replace: replaceFile,
     claim: (path) => writeIfAbsent(path, Buffer.alloc(0)),
+    removeFile,
     remove: removeQuietly,
     committer: (options) => new FolderCommitter(options),
     outputFile: (path, options) => new LocalOutputFile(path, options),

@@ -1,6 +1,6 @@
 /** Replaces single files of a table on a disk. */
 
-import { existsSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { SheafError, usage } from "../../../base/error.ts";
 import { renameWhenFree } from "../../../base/paths/rename.ts";
@@ -25,6 +25,14 @@ export async function replaceFile(path: string, staged?: StagedFile): Promise<vo
     if (staged === undefined) writeFileSync(path, "");
     else if (existsSync(staged.path) || statSync(path).size !== staged.bytes)
       renameWhenFree(staged.path, path);
+  } catch (error) {
+    throw outputError("write", path, error);
+  }
+}
+
+export async function removeFile(path: string): Promise<void> {
+  try {
+    rmSync(path, { force: true });
   } catch (error) {
     throw outputError("write", path, error);
   }

@@ -46,6 +46,10 @@ export const store: Store = {
       await store.remove(path);
       return false;
     },
+    removeFile(url) {
+      const location = parseHdfsUrl(url);
+      return new HdfsStore(location, { role: "write" }).remove(location.path);
+    },
     remove: removeFolder,
     committer: (options) => new HdfsCommitter(options),
     outputFile: (url, options) => new HdfsOutputFile(url, options),

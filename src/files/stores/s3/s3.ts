@@ -41,6 +41,7 @@ export const store: Store = {
     },
     // Parts have the id of a run here. With a fixed one, two runs cannot both add a file.
     partitionStem: "part-00000-0000000000000000",
+    removeFile: (url) => new S3Store({ role: "write" }).remove(parseS3Url(url)),
     remove: removeFolder,
     committer: (options) => new S3Committer(options),
     outputFile: (url, options) => new S3OutputFile(url, options),

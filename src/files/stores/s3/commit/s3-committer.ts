@@ -78,7 +78,8 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
       throw usage(`Cannot replace partitions of the whole bucket ${this.output}. Name a prefix.`);
     }
     await file?.check(inputs, () => []);
-    await checkS3Output(store, this.#layout, { shown: this.output, overwrite, inputs });
+    const isTable = table !== undefined;
+    await checkS3Output(store, this.#layout, { shown: this.output, overwrite, inputs, isTable });
   }
 
   async prepare(workDirectory: string): Promise<void> {

@@ -16,6 +16,8 @@ export interface S3OutputCheckOptions {
   /** As messages show it. */
   readonly shown: string;
   readonly overwrite: boolean;
+  /** Whether only single partitions are replaced. The caller then checks the objects. */
+  readonly isTable?: boolean;
   readonly inputs: readonly string[];
 }
 
@@ -23,7 +25,7 @@ export interface S3OutputCheckOptions {
 export async function checkS3Output(
   store: S3Store,
   layout: S3OutputLayout,
-  { shown, overwrite, inputs }: S3OutputCheckOptions,
+  { shown, overwrite, inputs, isTable }: S3OutputCheckOptions,
 ): Promise<void> {
   const input = inputs.find((path) => isBelow(layout, path));
   if (input !== undefined) {
@@ -32,6 +34,7 @@ export async function checkS3Output(
         "Choose another output.",
     );
   }
+  if (isTable) return;
   for await (const page of store.list(layout.at(""))) {
     const foreign = page.find(({ key }) => layout.entryOf(key).kind === "foreign");
     if (foreign === undefined) continue;

@@ -43,6 +43,12 @@ const MERGED = /<(?:\w+:)?mergeCell\s+ref\s*=\s*["'](([A-Z]+)(\d+):([A-Z]+)(\d+)
 const SUM = /^(?:SUM\(|SUBTOTAL\(\d+,\s*)\$?([A-Z]+)\$?\d+:\$?\1\$?(\d+)\)$/i;
 /** The formula that Excel puts in the total row of a table. */
 const TABLE_TOTAL = /^SUBTOTAL\(1\d\d,\s*[\w.]*\[[^@#]+\]\)$/i;
+/** A cell as spreadsheets write it, without a formula, an entity or formatted text. */
+const PLAIN_CELL =
+  /<c r="([A-Z]+)\d+"(?: s="(\d+)")?(?: t="(\w+)")?(?: ?\/>|>(?:<v>([^<&]*)<\/v>|<is><t(?: xml:space="preserve")?>([^<&]*)<\/t><\/is>)<\/c>)/y;
+const PLAIN_ROW = /<row r="(\d+)"(?: [\w:]+="[^"<>]*")*>/y;
+const DAYS_KEPT_MAX = 50_000;
+const ROW_END = "</row>";
 const NONE: readonly MergedRange[] = [];
 
 const searched = new WeakMap<Sheet, MergedRanges>();
@@ -102,6 +108,8 @@ class RowsHandler implements XmlHandler {
   readonly #merged: MergedRanges;
   /** The values of the merged ranges that reach into later rows, by column. */
   readonly #carried = new Map<number, { readonly bottom: number; readonly cell: Cell }>();
+  /** Days repeat, and formatting one is slow. */
+  readonly #days = new Map<number, Cell>();
   #isInData = false;
   #number = 0;
   #cells: (Cell | undefined)[] = [];
@@ -116,6 +124,40 @@ class RowsHandler implements XmlHandler {
     this.#book = book;
     this.#sheet = sheet;
     this.#merged = merged;
+  }
+
+  readonly shortcut = {
+    after: ROW_END,
+    read: (text: string, start: number): number => {
+      for (let at = start; ; ) {
+        const end = this.#isInData ? this.#readPlainRow(text, at) : at;
+        if (end === at) return at;
+        at = end;
+      }
+    },
+  };
+
+  /** Returns the end of the row, or `start` if it is not plain or not complete. */
+  #readPlainRow(text: string, start: number): number {
+    PLAIN_ROW.lastIndex = start;
+    const row = PLAIN_ROW.exec(text);
+    if (row === null) return start;
+    const cells: RegExpExecArray[] = [];
+    let end = PLAIN_ROW.lastIndex;
+    PLAIN_CELL.lastIndex = end;
+    for (let cell = PLAIN_CELL.exec(text); cell !== null; cell = PLAIN_CELL.exec(text)) {
+      cells.push(cell);
+      end = PLAIN_CELL.lastIndex;
+    }
+    if (!text.startsWith(ROW_END, end)) return start;
+    this.open("row", { r: row[1] });
+    for (const cell of cells) {
+      this.open("c", { r: cell[1], s: cell[2], t: cell[3] });
+      this.#stored = cell[4] ?? cell[5];
+      this.close("c", "");
+    }
+    this.#endRow();
+    return end + ROW_END.length;
   }
 
   /** A row or a cell without a reference follows the one before. */
@@ -166,7 +208,11 @@ class RowsHandler implements XmlHandler {
     if (type === "n") {
       const number = Number(stored);
       if (!Number.isFinite(number)) return { type: "error", text: stored };
-      return numberCell(number, styles[Number(style)] ?? "number", is1904);
+      const format = styles[Number(style)] ?? "number";
+      if (format !== "date" || !Number.isInteger(number)) return numberCell(number, format, is1904);
+      if (this.#days.size === DAYS_KEPT_MAX) this.#days.clear();
+      if (!this.#days.has(number)) this.#days.set(number, numberCell(number, format, is1904));
+      return this.#days.get(number);
     }
     if (type === "b") return { type: "boolean", text: String(/^(1|true)$/.test(stored)) };
     if (type === "e") return { type: "error", text: stored };

@@ -3,9 +3,7 @@
  * as CSV, so that the rules of `csv()` find the header, the titles, the totals and the columns.
  */
 
-import { messageOf } from "../../base/error.ts";
 import { nearest } from "../../base/wording/suggest.ts";
-import { UnreadableContent } from "../../files/input-error.ts";
 import { isNumberOrDate, type Spelling } from "../csv/cells/cell-values.ts";
 import { SEMICOLON } from "../csv/csv-grammar.ts";
 import { WantedNames } from "../csv/layout/csv-columns.ts";
@@ -16,7 +14,7 @@ import { HEADER_ROWS_MAX } from "../csv/layout/head-rows.ts";
 import { readColumns } from "../csv/layout/read-columns.ts";
 import { type MergedRange, type SheetRow, sheetRows } from "./sheet-rows.ts";
 import type { Sheet, Workbook } from "./workbook.ts";
-import { inSheetTerms, unreadableWorkbook, type XlsxSettings } from "./xlsx-settings.ts";
+import { SheetQuestion, unreadableWorkbook, type XlsxSettings } from "./xlsx-settings.ts";
 
 const HEAD_ROWS_MAX = 1000;
 const HEAD_CELLS_MAX = 200_000;
@@ -70,7 +68,8 @@ export async function findTables(
     const why = `${second ? "several sheets have" : "no visible sheet has"} ${what}`;
     const example = JSON.stringify((chosen?.sheet ?? filled[0]!).name);
     const advice = `Choose one with xlsx({ sheet: ${example} }) or --sheet, or several with a pattern.`;
-    throw unreadableWorkbook(book.file, why, `${listed(filled)} ${advice}`);
+    const visible = candidates.map(({ sheet }) => sheet.name);
+    throw new SheetQuestion(book.file, why, `${listed(filled)} ${advice}`, visible);
   }
   if (chosen.found instanceof Error) throw chosen.found;
   return { tables: [chosen.found], others: filled.filter((it) => it !== chosen.sheet) };
@@ -145,10 +144,11 @@ export function lineOf(texts: readonly string[]): string {
 }
 
 async function tableOf(
-  { file }: Workbook,
+  book: Workbook,
   { sheet, rows, isWhole }: SheetHead,
   settings: XlsxSettings,
 ): Promise<SheetTable> {
+  const file = { ...book.file, sheet: sheet.name };
   // A title or a note may stand to the left of the table.
   const wide = rows.filter(({ cells }) => cells.filter(Boolean).length > 1);
   const left = Math.min(...(wide[0] ? wide : rows).map(({ cells }) => cells.findIndex(Boolean)));
@@ -162,32 +162,25 @@ async function tableOf(
     const spelling = { ...settings.spelling, decimal: ".", dates: "ymd" } as const;
     return detectLayout(file, head, { ...settings, header, spelling });
   };
-  try {
-    const joined = settings.header === undefined ? joinHeader(rows, texts, left) : undefined;
-    const layout = await detect(joined ?? settings.header);
-    const below = rows.filter(({ number }) => number > layout.lines);
-    const isUsed = layout.named.map(
-      (name, field) => name !== "" || below.some(({ cells }) => cells[left + field]),
-    );
-    const columns = readColumns(layout, settings).filter(
-      ({ kind, field }) => kind !== "text" || isUsed[field] !== false,
-    );
-    const spelt = below.map(({ number, cells }) => ({
-      line: number,
-      cells: Array.from(cells.slice(left), (it) => (it?.type === "text" ? it.text : "")),
-      quoted: [],
-    }));
-    // As between semicolons, the text 1.234 may be a fraction or a thousand.
-    const grammar = { ...layout.grammar, separator: SEMICOLON };
-    const spelling = detectSpelling(file, spelt, layout.columns, settings.spelling, grammar);
-    const firstHeaderRow = joined ? joined - 1 : (layout.headerLine ?? Number.POSITIVE_INFINITY);
-    return { sheet, layout, left, firstHeaderRow, columns, isUsed, spelling };
-  } catch (error) {
-    const [, rest] = messageOf(error).split(`${file.path} as CSV: `);
-    if (rest === undefined) throw error;
-    const message = `Cannot read the sheet "${sheet.name}" of ${file.path}: ${inSheetTerms(rest)}`;
-    throw new UnreadableContent(file, message);
-  }
+  const joined = settings.header === undefined ? joinHeader(rows, texts, left) : undefined;
+  const layout = await detect(joined ?? settings.header);
+  const below = rows.filter(({ number }) => number > layout.lines);
+  const isUsed = layout.named.map(
+    (name, field) => name !== "" || below.some(({ cells }) => cells[left + field]),
+  );
+  const columns = readColumns(layout, settings).filter(
+    ({ kind, field }) => kind !== "text" || isUsed[field] !== false,
+  );
+  const spelt = below.map(({ number, cells }) => ({
+    line: number,
+    cells: Array.from(cells.slice(left), (it) => (it?.type === "text" ? it.text : "")),
+    quoted: [],
+  }));
+  // As between semicolons, the text 1.234 may be a fraction or a thousand.
+  const grammar = { ...layout.grammar, separator: SEMICOLON };
+  const spelling = detectSpelling(file, spelt, layout.columns, settings.spelling, grammar);
+  const firstHeaderRow = joined ? joined - 1 : (layout.headerLine ?? Number.POSITIVE_INFINITY);
+  return { sheet, layout, left, firstHeaderRow, columns, isUsed, spelling };
 }
 
 /**

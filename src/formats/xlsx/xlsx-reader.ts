@@ -27,7 +27,7 @@ import type { Cell } from "./sheet-cells.ts";
 import { type SheetRow, sheetRows } from "./sheet-rows.ts";
 import { findTables, lineOf, type SheetTable, sheetNames, textsOf } from "./sheet-table.ts";
 import { Workbook } from "./workbook.ts";
-import { columnLetters, inSheetTerms, SHEET_DIGITS, type XlsxSettings } from "./xlsx-settings.ts";
+import { columnLetters, SHEET_DIGITS, type XlsxSettings } from "./xlsx-settings.ts";
 
 type Column = SheetTable["columns"][number];
 
@@ -147,11 +147,7 @@ function recordMaker(file: InputFile, table: SheetTable, settings: XlsxSettings)
         if (folder) return folder.value instanceof Date ? copyDate(folder.value) : folder.value;
         const value = field === -1 ? undefined : valueIn(cells[left + field], column);
         if (!(value instanceof BadCell)) return value;
-        throw refused(
-          left + field,
-          `the column "${name}" ${value.why}`,
-          inSheetTerms(value.advice),
-        );
+        throw refused(left + field, `the column "${name}" ${value.why}`, value.advice);
       }),
     );
   };
@@ -192,6 +188,7 @@ function cellReader(spelling: Spelling, { merged }: XlsxSettings) {
       return cellValue(withoutCurrency(text, spelling.currencies?.get(name)), kind, spelling);
     if (number === undefined) return cellValue(text, kind, plain);
     if (kind === "number" || kind === "float" || kind === "float64") return number;
+    if (kind === "int" && type === "number" && Number.isSafeInteger(number)) return number + 0;
     if (Math.abs(number) > Number.MAX_SAFE_INTEGER && kind !== "float32") {
       return new BadCell(
         `is ${text}, but a spreadsheet keeps only ${SHEET_DIGITS} digits of a number`,

@@ -33,16 +33,17 @@ export function columnIndex(reference: string): number {
   return number - 1;
 }
 
-/** Rewords a message of `csv()` for a workbook. Quoted names and cells stay as they are. */
-export function inSheetTerms(message: string): string {
-  return message
-    .replace(/If it has several, name their separator.*?"blanks"\. /, "")
-    .replace(/"[^"]*"|\bcsv\(|\bline(?=s?\b)/g, (found) =>
-      found === "csv(" ? "xlsx(" : found === "line" ? "row" : found,
-    );
-}
-
 /** `why` completes the sentence, and `advice` is a sentence of its own. */
 export function unreadableWorkbook(file: InputFile, why: string, advice: string) {
   return new UnreadableContent(file, `Cannot read ${file.path} as a workbook: ${why}. ${advice}`);
+}
+
+/** The error for a workbook in which the job must choose one of these visible sheets. */
+export class SheetQuestion extends UnreadableContent {
+  readonly sheets: readonly string[];
+
+  constructor(file: InputFile, why: string, advice: string, sheets: readonly string[]) {
+    super(file, unreadableWorkbook(file, why, advice).message);
+    this.sheets = sheets;
+  }
 }

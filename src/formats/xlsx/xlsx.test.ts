@@ -1,7 +1,8 @@
 /** Workbooks as spreadsheets and libraries save them, and those that Sheaf writes. */
 
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { Parser } from "htmlparser2";
+import { describe, expect, test, vi } from "vitest";
 import { readFormat } from "../../../test/support/read-format.ts";
 import { zipFile } from "../../../test/support/zip-file.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
@@ -12,7 +13,7 @@ import { columnLetters } from "./xlsx-settings.ts";
 
 /** A string that begins with a blank is the rest of a cell's XML. */
 type Rows = readonly (readonly (string | number | undefined)[])[];
-type Sheet = { name?: string; state?: string; rows: Rows; merged?: string[] };
+type Sheet = { name?: string; state?: string; rows: Rows; merged?: string[]; xml?: string };
 
 const FORMATS = ["dd.mm.yyyy", "00000", "[h]:mm", "0.0 &quot;days&quot;;[Red]0"];
 const [DATE, ZIP, DURATION, DAYS, BUILT_IN_DATE, TIME] = [1, 2, 3, 4, 5, 6];
@@ -29,7 +30,7 @@ function workbook(sheets: Sheet | Sheet[], { settings = "", strings = "" } = {})
       : value.startsWith(" ")
         ? value
         : ` t="inlineStr"><is><t>${value}</t></is>`;
-  const xmlOf = ({ rows, merged = [] }: Sheet) => {
+  const xmlOf = ({ rows, merged = [], xml = "" }: Sheet) => {
     const lines = rows.map((row, y) => {
       const cells = row.map((it, x) =>
         it === undefined ? "" : `<c r="${columnLetters(x)}${y + 1}"${cell(it)}</c>`,
@@ -37,7 +38,7 @@ function workbook(sheets: Sheet | Sheet[], { settings = "", strings = "" } = {})
       return `<x:row>${cells.join("")}</x:row>`;
     });
     const ranges = merged.map((range) => `<mergeCell ref="${range}"/>`);
-    return `<worksheet><sheetData>${lines.join("")}</sheetData>${ranges.join("")}</worksheet>`;
+    return `<worksheet><sheetData>${lines.join("")}${xml}</sheetData>${ranges.join("")}</worksheet>`;
   };
   const formats = FORMATS.map((code, i) => `<numFmt numFmtId="${164 + i}" formatCode="${code}"/>`);
   const styles = [0, 164, 165, 166, 167, 14, 21].map((id) => `<xf numFmtId="${id}"/>`);
@@ -94,6 +95,28 @@ describe("xlsx()", () => {
     expect(await column(cells, "string", {}, { strings })).toEqual([
       ...["a 😀\r", "NULL", "007", '="1"', "a\nb"],
     ]);
+  });
+
+  test("reads plain rows without the XML parser, to the same records", async () => {
+    const rests = [' s="1"><v>45000</v></c>', ' t="s"><v>0</v></c>', "/>", "><v>1.5</v></c>"];
+    const text = (it: string) => ` t="inlineStr"><is><t>${it}</t></is></c>`;
+    const comment = '<!-- </row><row r="9"><c r="A9"><v>0</v></c></row> -->';
+    const read = async (tag: string) => {
+      const rows = Array.from({ length: 3000 }, (_, n) => {
+        const rest = rests[n % 5] ?? text(n % 100 === 4 ? "a &amp; b" : "a");
+        const cells = `<c r="A${n + 2}"><v>${n}</v></c><c r="B${n + 2}"${rest}`;
+        return `<${tag} r="${n + 2}" spans="1:2">${cells}</${tag}>${n === 7 ? comment : ""}`;
+      });
+      const sheet = { rows: [["id", "v"]], xml: rows.join("") };
+      using parsed = vi.spyOn(Parser.prototype, "onopentagend");
+      const book = workbook(sheet, { strings: "<si><t>x</t></si>" });
+      const { records } = await readFormat(xlsx({ header: 1 }), book);
+      return { records, tags: parsed.mock.calls.length };
+    };
+    const [plain, prefixed] = [await read("row"), await read("x:row")];
+    expect(plain.records).toHaveLength(3000);
+    expect(plain.records).toEqual(prefixed.records);
+    expect(plain.tags).toBeLessThan(prefixed.tags / 10);
   });
 
   test("reads numbers that are stored as text, whose spelling changes no number cell", async () => {

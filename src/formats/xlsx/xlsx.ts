@@ -10,14 +10,13 @@ import { isRegExp } from "node:util/types";
 import { checkArity } from "../../api/arity.ts";
 import { checkNames, oneOf, optionInvalid } from "../../api/format-options.ts";
 import type { InputFormat, Position } from "../../api/input.ts";
-import { jobInvalid, messageOf } from "../../base/error.ts";
 import { RECORD_BYTES_LIMIT } from "../../base/limits.ts";
 import { show } from "../../base/wording/show.ts";
 import { csvSettings } from "../csv/csv-options.ts";
 import type { CsvColumnTypes, CsvOptions, CsvValue } from "../csv/csv-types.ts";
 import { typesOf } from "../rows/columns.ts";
 import { LazyReader } from "../rows/lazy-reader.ts";
-import { inSheetTerms, type XlsxSettings } from "./xlsx-settings.ts";
+import type { XlsxSettings } from "./xlsx-settings.ts";
 
 const SHARED = "header totals skip decimal dates timeZone booleans empty others".split(" ");
 
@@ -89,12 +88,8 @@ function xlsxSettings(options: XlsxOptions & { readonly columns?: unknown }): Xl
     ...({ separator: ",", quote: '"', escape: false, comment: false, rowNames: false } as const),
     ...{ encoding: "utf-8", rowBytesMax: RECORD_BYTES_LIMIT },
   };
-  try {
-    const repeats = merged && oneOf("xlsx()", "merged", merged, ["repeat", "first"]);
-    return { ...csvSettings({ ...shared, ...grammar }), sheet, merged: repeats };
-  } catch (error) {
-    throw jobInvalid(inSheetTerms(messageOf(error)));
-  }
+  const repeats = merged && oneOf("xlsx()", "merged", merged, ["repeat", "first"]);
+  return { ...csvSettings({ ...shared, ...grammar }, undefined, "xlsx"), sheet, merged: repeats };
 }
 
 function xlsxFormat(settings: XlsxSettings): InputFormat<Position, unknown> {

@@ -18,6 +18,11 @@ export interface XmlHandler {
   open(tag: string, attributes: Attributes): void;
   /** `content` is the text of an element that has no children. */
   close?(tag: string, content: string): void;
+  /**
+   * A faster way for plain markup, which is tried directly after the closing tag `after`. It takes
+   * whole elements from `at` on, and returns their end. The parser gets the rest.
+   */
+  readonly shortcut?: { readonly after: string; read(text: string, at: number): number };
 }
 
 /** Yields after each block, with the offset in the stored file. It closes the source. */
@@ -30,7 +35,8 @@ export async function* readXml(
     unreadableWorkbook(file, `its XML ${why}`, "Open it in a spreadsheet, and save it again.");
   const local = (tag: string) => (tag.includes(":") ? tag.slice(tag.indexOf(":") + 1) : tag);
   let [content, depth, sinceTag] = ["", 0, 0];
-  const parser = new Parser(
+  let [written, closedAt] = [0, -1];
+  const parser: Parser = new Parser(
     {
       onopentag(tag, attributes) {
         if (++depth > DEPTH_MAX) throw malformed("is nested too deeply");
@@ -43,11 +49,24 @@ export async function* readXml(
       },
       onclosetag(tag) {
         depth--;
+        closedAt = parser.endIndex;
         handler.close?.(local(tag), content);
       },
     },
     { xmlMode: true },
   );
+  const write = (text: string): void => {
+    const { shortcut } = handler;
+    for (let at = 0; at < text.length; ) {
+      const found = shortcut ? text.indexOf(shortcut.after, at) : -1;
+      const end = found === -1 ? text.length : found + shortcut!.after.length;
+      parser.write(text.slice(at, end));
+      written += end - at;
+      // In a comment or in CDATA, the same characters close nothing.
+      at = found !== -1 && closedAt === written - 1 ? shortcut!.read(text, end) : end;
+      if (at > end) sinceTag = 0;
+    }
+  };
   try {
     const block = Buffer.allocUnsafe(BLOCK_BYTES);
     let decoder: InstanceType<typeof TextDecoder> | undefined;
@@ -67,7 +86,7 @@ export async function* readXml(
       // In XML, each line ending is a line feed.
       const start = endsWithReturn && text.startsWith("\n") ? 1 : 0;
       endsWithReturn = text.endsWith("\r");
-      parser.write(text.slice(start).replace(/\r\n?/g, "\n"));
+      write(text.slice(start).replace(/\r\n?/g, "\n"));
       yield source.position;
     }
     if (depth > 0) throw malformed("is incomplete");

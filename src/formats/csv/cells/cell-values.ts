@@ -8,11 +8,14 @@ import { show } from "../../../base/wording/show.ts";
 import { EXACT_DIGITS } from "../../../types/decimal.ts";
 import { isInstant, type TypeName, typeNamed } from "../../../types/type-names.ts";
 import { parseExactly } from "../../json/exact-integers.ts";
+import type { TableFormat } from "../unreadable-csv.ts";
 import { type DateOrder, finerNanos, timeOf } from "./date-cells.ts";
 import { type DecimalSign, decimalSignIn, type NumberParts, numberParts } from "./number-cells.ts";
 
 /** How a file spells its values. */
 export interface Spelling {
+  /** The function whose options an error suggests; "csv" by default. */
+  readonly format?: TableFormat;
   /** The decimal sign; undefined if no number in the file shows it. */
   readonly decimal: DecimalSign | undefined;
   /** Whether `1.799` has a decimal point if the sign is not known, as between commas. */
@@ -149,11 +152,11 @@ function numberValue(text: string, kind: TypeName, spelling: Spelling): unknown 
   const { type } = typeNamed(kind);
   const shown = spelling.decimal ?? decimalSignIn(text) ?? ".";
   const sign = shown === "either" ? likelySign(text, kind, spelling) : shown;
-  if (sign === undefined) return ambiguousNumber(text);
+  if (sign === undefined) return ambiguousNumber(text, spelling);
   const parts = numberParts(text, sign);
   if (parts === undefined) {
     const infinite = /^([-+]?)inf(?:inity)?$/i.exec(text.trim());
-    if (infinite === null || type.kind !== "float") return noNumber(text, sign);
+    if (infinite === null || type.kind !== "float") return noNumber(text, sign, spelling);
     return infinite[1] === "-" ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
   }
   const value = numberOf(parts);
@@ -166,7 +169,7 @@ function numberValue(text: string, kind: TypeName, spelling: Spelling): unknown 
     return parsed(`${isNegative ? "-" : ""}${whole}.${fraction}e${exponent}`, text, kind);
   }
   const digits = wholeDigits(parts);
-  if (digits === undefined) return notWhole(text);
+  if (digits === undefined) return notWhole(text, spelling);
   if (kind === "bigint") return parts.isNegative ? -BigInt(digits) : BigInt(digits);
   return Number.isSafeInteger(value) ? value : tooManyDigits(text, kind);
 }
@@ -209,7 +212,7 @@ function wholeDigits({ whole, fraction, exponent }: NumberParts): string | undef
 }
 
 function dateValue(text: string, spelling: Spelling, kind: TypeName): Date | BadCell {
-  const { dates: order, timeZone } = spelling;
+  const { dates: order, timeZone, format = "csv" } = spelling;
   const time = timeOf(text, order, isInstant(kind) ? timeZone : undefined);
   if (typeof time === "number") {
     const nanos = kind === "date" && !spelling.keepsFineTimes ? 0 : finerNanos(text);
@@ -217,7 +220,7 @@ function dateValue(text: string, spelling: Spelling, kind: TypeName): Date | Bad
     const kept = kind === "date" ? nanos - (nanos % 1000) : nanos;
     return kept === 0 ? new Date(time) : new FineDate(time, kept);
   }
-  const orders = ["dd/mm/yyyy", "mm/dd/yyyy"].map((dates) => `csv({ dates: "${dates}" })`);
+  const orders = ["dd/mm/yyyy", "mm/dd/yyyy"].map((dates) => `${format}({ dates: "${dates}" })`);
   switch (time) {
     case "is no date":
       if (/^\d{5}$/.test(text.trim())) {
@@ -252,25 +255,25 @@ function dateValue(text: string, spelling: Spelling, kind: TypeName): Date | Bad
 /** The value of the `dates` option for each date order. */
 export const DATE_ORDER_NAMES = { dmy: "dd/mm/yyyy", mdy: "mm/dd/yyyy", ymd: "yy/mm/dd" } as const;
 
-function booleanValue(text: string, { yes, no }: Spelling): boolean | BadCell {
+function booleanValue(text: string, { yes, no, format = "csv" }: Spelling): boolean | BadCell {
   const word = text.trim().toLowerCase();
   if (yes.has(word)) return true;
   if (no.has(word)) return false;
   return new BadCell(
     `is ${show(text)}, which is neither true nor false`,
-    'Specify the file\'s values, as in csv({ booleans: ["open", "closed"] }).',
+    `Specify the file's values, as in ${format}({ booleans: ["open", "closed"] }).`,
   );
 }
 
-function ambiguousNumber(text: string): BadCell {
+function ambiguousNumber(text: string, { format = "csv" }: Spelling): BadCell {
   const digits = text.trim();
   return new BadCell(
     `is ${show(text)}, which may be ${digits.replace(/[.,]/, "")} or ${digits.replace(",", ".")}`,
-    'Say what comes before a fraction: csv({ decimal: "." }) or csv({ decimal: "," }).',
+    `Say what comes before a fraction: ${format}({ decimal: "." }) or ${format}({ decimal: "," }).`,
   );
 }
 
-function noNumber(text: string, sign: DecimalSign): BadCell {
+function noNumber(text: string, sign: DecimalSign, { format = "csv" }: Spelling): BadCell {
   const other = sign === "." ? "," : ".";
   if (numberParts(text, other) === undefined) {
     return new BadCell(
@@ -280,14 +283,14 @@ function noNumber(text: string, sign: DecimalSign): BadCell {
   }
   return new BadCell(
     `is ${show(text)}, which is not a number with a decimal ${sign === "." ? "point" : "comma"}`,
-    `Correct it, or specify the decimal separator: csv({ decimal: "${other}" }).`,
+    `Correct it, or specify the decimal separator: ${format}({ decimal: "${other}" }).`,
   );
 }
 
-function notWhole(text: string): BadCell {
+function notWhole(text: string, { format = "csv" }: Spelling): BadCell {
   const advice =
     decimalSignIn(text) === "either"
-      ? 'Read the column as "number", or use csv({ decimal: ' +
+      ? `Read the column as "number", or use ${format}({ decimal: ` +
         `"${text.includes(".") ? "," : "."}" }).`
       : 'Correct it, or read the column as "number".';
   return new BadCell(`is ${show(text)}, which is not an integer`, advice);

@@ -20,18 +20,23 @@ export interface WantedColumn {
 }
 
 /** Checks the columns that a job names. */
-export function wantedColumns(columns: unknown): WantedColumn[] {
+export function wantedColumns(columns: unknown, call = "csv()"): WantedColumn[] {
+  const invalid = (why: string) => jobInvalid(`${call} cannot take these columns: ${why}`);
   if (typeof columns !== "object" || columns === null || Array.isArray(columns)) {
     throw invalid(`it names columns with their types: ${EXAMPLE}`);
   }
-  const wanted = Object.entries(columns).map(([name, given]) => wantedColumn(name, given));
+  const wanted = Object.entries(columns).map(([name, given]) => wantedColumn(name, given, invalid));
   if (wanted.length === 0) throw invalid(`it names at least one: ${EXAMPLE}`);
   return wanted;
 }
 
 const EXAMPLE = '{ customer: "string", amount: "number" }.';
 
-function wantedColumn(name: string, given: unknown): WantedColumn {
+function wantedColumn(
+  name: string,
+  given: unknown,
+  invalid: (why: string) => SheafError,
+): WantedColumn {
   const isObject = typeof given === "object" && given !== null;
   const {
     column = name,
@@ -52,10 +57,6 @@ function wantedColumn(name: string, given: unknown): WantedColumn {
     `the column "${name}" has the type ${show(type)}. ` +
       columnTypeAdvice(type, "cells may be empty"),
   );
-}
-
-function invalid(why: string): SheafError {
-  return jobInvalid(`csv() cannot take these columns: ${why}`);
 }
 
 /** Creates optional string columns from bare names, such as a schema's field names. */

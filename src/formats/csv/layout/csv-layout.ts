@@ -15,7 +15,7 @@ import { type CsvGrammar, LF, TAB } from "../csv-grammar.ts";
 import { isClearComment } from "../lines/line-forms.ts";
 import { type LineOptions, misfitKind, namedKind, OtherLines } from "../lines/other-lines.ts";
 import type { RowSchema } from "../rows/schema-rows.ts";
-import { unreadableCsv } from "../unreadable-csv.ts";
+import { type TableFile, termsOf, unreadableCsv } from "../unreadable-csv.ts";
 import { columnsNamed, type WantedColumn, WantedNames } from "./csv-columns.ts";
 import { type CsvEncoding, csvEncoding } from "./csv-encoding.ts";
 import type { CsvHead } from "./csv-head.ts";
@@ -115,7 +115,7 @@ export interface CsvLayout {
 
 /** Finds out the layout of a file. `firstLayout` gives that of the first file, for another one. */
 export async function detectLayout(
-  file: InputFile,
+  file: TableFile,
   head: CsvHead,
   settings: CsvSettings,
   firstLayout: () => Promise<CsvLayout | undefined> = async () => undefined,
@@ -125,7 +125,7 @@ export async function detectLayout(
     throw unreadableCsv(
       file,
       "it is an HTML page",
-      `${PAGE_ADVICE}. If it is a table, use csv({ header: false }).`,
+      `${PAGE_ADVICE}. If it is a table, use ${termsOf(file).format}({ header: false }).`,
     );
   }
   const about = { file, head, settings, encoding, firstLayout };
@@ -133,7 +133,7 @@ export async function detectLayout(
 }
 
 interface About {
-  readonly file: InputFile;
+  readonly file: TableFile;
   readonly head: CsvHead;
   readonly settings: CsvSettings;
   readonly encoding: CsvEncoding;

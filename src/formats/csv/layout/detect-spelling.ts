@@ -4,7 +4,6 @@
  * then names the option to set.
  */
 
-import type { InputFile } from "../../../api/input.ts";
 import {
   BadCell,
   cellValue,
@@ -20,7 +19,7 @@ import { currenciesIn, withoutCurrency } from "../cells/currencies.ts";
 import { dateOrderIn } from "../cells/date-cells.ts";
 import { type DecimalSign, decimalSignIn } from "../cells/number-cells.ts";
 import { COMMA, type CsvGrammar, HIVE_SEPARATOR, isBackslashed } from "../csv-grammar.ts";
-import { unreadableCsv } from "../unreadable-csv.ts";
+import { type TableFile, termsOf, unreadableCsv } from "../unreadable-csv.ts";
 import type { FoundColumn } from "./find-columns.ts";
 import type { HeadRow } from "./head-rows.ts";
 
@@ -33,7 +32,7 @@ export const CLEAR_POINT = "(?:-?\\d+(?:\\.(?:\\d{4,}|\\d\\d?))?)?";
 
 /** Detects how a file spells its values. The job's options take precedence. */
 export function detectSpelling(
-  file: InputFile,
+  file: TableFile,
   rows: readonly SpeltRow[],
   columns: readonly FoundColumn[],
   options: Spelling,
@@ -129,12 +128,13 @@ function likelySigns(
   return [...new Set(signs)];
 }
 
-function refuseUnclear(file: InputFile, [first]: readonly Cell[], spelling: Spelling): void {
+function refuseUnclear(file: TableFile, [first]: readonly Cell[], spelling: Spelling): void {
   if (first === undefined) return;
   const { line, column, text } = first;
   const bad = cellValue(text, column.kind, spelling);
   if (!(bad instanceof BadCell)) return;
-  throw unreadableCsv(file, `in line ${line}, the column "${column.name}" ${bad.why}`, bad.advice);
+  const why = `in ${termsOf(file).line} ${line}, the column "${column.name}" ${bad.why}`;
+  throw unreadableCsv(file, why, bad.advice);
 }
 
 /** Whether a cell without quotes is no number, date or boolean, and is not empty. */

@@ -3,13 +3,12 @@
  * whose name fits two columns, is an error that lists the columns of the file.
  */
 
-import type { InputFile } from "../../../api/input.ts";
 import type { SheafError } from "../../../base/error.ts";
 import { counted } from "../../../base/wording/numbers.ts";
 import { nearest } from "../../../base/wording/suggest.ts";
 import { columnIndexes } from "../../rows/columns.ts";
 import { partitionTexts, partitionValue } from "../../rows/partition-values.ts";
-import { unreadableCsv } from "../unreadable-csv.ts";
+import { type TableFile, termsOf, unreadableCsv } from "../unreadable-csv.ts";
 import type { WantedColumn } from "./csv-columns.ts";
 
 /** A column of the job in a file. */
@@ -42,16 +41,18 @@ export interface FirstTable {
 
 /** How many names a message lists. */
 const NAMES_SHOWN_MAX = 30;
-const ONE_COLUMN =
-  'If it has several, name their separator: csv({ separator: ":" }), or "blanks". ' +
-  "If it is not a table, leave it out of the input.";
+const SEPARATOR = 'If it has several, name their separator: csv({ separator: ":" }), or "blanks". ';
+
+function oneColumnAdvice({ sheet }: TableFile): string {
+  return `${sheet === undefined ? SEPARATOR : ""}If it is not a table, leave it out of the input.`;
+}
 
 /**
  * `names` are the header's names, or empty strings without a header. `distinct` are the same names
  * made unique.
  */
 export function findColumns(
-  file: InputFile,
+  file: TableFile,
   wanted: readonly WantedColumn[],
   names: readonly string[],
   hasHeader: boolean,
@@ -81,7 +82,7 @@ export function findColumns(
 
 /** The columns of folders that a row gets besides `names`. `fields` are those of the schema. */
 export function folderColumns(
-  file: InputFile,
+  file: TableFile,
   names: readonly string[],
   fields: readonly string[],
 ): TextColumn[] {
@@ -100,7 +101,7 @@ export function folderColumns(
  * job's columns.
  */
 export async function checkOrder(
-  file: InputFile,
+  file: TableFile,
   columns: readonly FoundColumn[],
   width: number,
   firstLayout: () => Promise<FirstTable | undefined>,
@@ -118,7 +119,7 @@ export async function checkOrder(
 }
 
 function fieldOf(
-  file: InputFile,
+  file: TableFile,
   { column, kind, isOptional }: WantedColumn,
   names: readonly string[],
   hasHeader: boolean,
@@ -129,7 +130,7 @@ function fieldOf(
     if (column <= length) return column - 1;
     if (isOptional) return -1;
     const why = `it has ${counted(length, "column")}, and the job wants column ${column}`;
-    throw unreadableCsv(file, why, "Correct the number in csv({ columns }).");
+    throw unreadableCsv(file, why, `Correct the number in ${termsOf(file).format}({ columns }).`);
   }
   if (!hasHeader) {
     const why = `it has no header, and the job wants the column "${column}"`;
@@ -152,26 +153,27 @@ function fieldOf(
 
 /** The error for a column that a file does not have. */
 export function noSuchColumn(
-  file: InputFile,
+  file: TableFile,
   column: string,
   names: readonly string[],
 ): SheafError {
   const meant = nearest(column, names);
   const question = meant === undefined ? "" : `Did you mean "${meant}"? `;
-  const way = names.length === 1 ? ` ${ONE_COLUMN}` : "";
+  const way = names.length === 1 ? ` ${oneColumnAdvice(file)}` : "";
   return unreadableCsv(file, `it has no column "${column}"`, `${question}${listed(names)}${way}`);
 }
 
 /** For a file without a header: the job must name all of its columns, in their order. */
-function checkCount(file: InputFile, wanted: readonly WantedColumn[], width: number): void {
+function checkCount(file: TableFile, wanted: readonly WantedColumn[], width: number): void {
   // JavaScript puts properties whose names are numbers first, so the order of the job is lost.
   const isOrdered = !wanted.some(({ name }) => /^\d+$/.test(name));
   if (wanted.length === width && isOrdered) return;
   const why = `it has no header and ${counted(width, "column")}, and the job names ${wanted.length}`;
-  if (width === 1) throw unreadableCsv(file, why, ONE_COLUMN);
+  if (width === 1) throw unreadableCsv(file, why, oneColumnAdvice(file));
+  const { format, line } = termsOf(file);
   const advice =
     'Name all columns in their order, or give numbers: { column: 1, type: "string" }. ' +
-    "If a line names the columns, say which: csv({ header: 1 }).";
+    `If a ${line} names the columns, say which: ${format}({ header: 1 }).`;
   throw unreadableCsv(file, why, advice);
 }
 

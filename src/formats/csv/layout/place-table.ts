@@ -5,11 +5,10 @@
  * What always holds: rows that look like the data below them are never taken for titles.
  */
 
-import type { InputFile } from "../../../api/input.ts";
 import { looseName } from "../../rows/columns.ts";
 import type { CsvOptions } from "../csv-types.ts";
 import { isFull } from "../lines/line-forms.ts";
-import { unreadableCsv } from "../unreadable-csv.ts";
+import { type TableFile, termsOf, unreadableCsv } from "../unreadable-csv.ts";
 import type { WantedNames } from "./csv-columns.ts";
 import { findHeader, firstDataRow, firstFullRow, type HeaderPlace } from "./detect-header.ts";
 import type { FirstTable } from "./find-columns.ts";
@@ -25,18 +24,19 @@ export interface TablePlace extends HeaderPlace {
 
 /** `rows` are not empty, and hold a `header` that the job names by its line. */
 export async function placeTable(
-  file: InputFile,
+  file: TableFile,
   rows: readonly HeadRow[],
   option: CsvOptions["header"],
   wanted: WantedNames,
   firstLayout: () => Promise<FirstTable | undefined>,
 ): Promise<TablePlace> {
+  const { format, line } = termsOf(file);
   if (option === false) return { header: undefined, first: 0 };
   if (typeof option === "number") {
-    const index = rows.findIndex(({ line }) => line === option);
+    const index = rows.findIndex((row) => row.line === option);
     if (index !== -1) return { header: index, first: index + 1 };
-    const why = `line ${option}, which should be the header, is empty or far below`;
-    throw unreadableCsv(file, why, "Correct csv({ header }).");
+    const why = `${line} ${option}, which should be the header, is empty or far below`;
+    throw unreadableCsv(file, why, `Correct ${format}({ header }).`);
   }
   const continues = option === "first" ? await firstLayout() : undefined;
   if (continues !== undefined) return { header: undefined, first: 0, continues };
@@ -53,13 +53,14 @@ export async function placeTable(
   const compared = first && byFirstFile(file, rows, place, first);
   if (compared !== undefined) return compared;
   if (place !== "unclear") return checked(file, rows, place);
-  const why = `${shown(rows[firstFullRow(rows)]!)} may name the columns, or be the first row`;
-  throw unreadableCsv(file, why, "Say which: csv({ header: true }) or csv({ header: false }).");
+  const why = `${shown(file, rows[firstFullRow(rows)]!)} may name the columns, or be the first row`;
+  const advice = `Say which: ${format}({ header: true }) or ${format}({ header: false }).`;
+  throw unreadableCsv(file, why, advice);
 }
 
 /** Places a table that shows no clear header; undefined if the first file does not help. */
 function byFirstFile(
-  file: InputFile,
+  file: TableFile,
   rows: readonly HeadRow[],
   place: HeaderPlace | "unclear",
   first: FirstTable,
@@ -78,16 +79,17 @@ function byFirstFile(
   }
   throw unreadableCsv(
     file,
-    `${shown(row)} is not the header of the first file, and may be a row`,
+    `${shown(file, row)} is not the header of the first file, and may be a row`,
     'Say which files have a header: csv({ header: "first" }), true for all, or false for none.',
   );
 }
 
 /** Refuses a header that has rows of the table above it, as in a file that was sorted. */
-function checked(file: InputFile, rows: readonly HeadRow[], place: HeaderPlace): HeaderPlace {
+function checked(file: TableFile, rows: readonly HeadRow[], place: HeaderPlace): HeaderPlace {
   if (!hasRowsAbove(rows, place)) return place;
   const header = rows[place.header!]!;
   const [{ line, cells }] = rows as [HeadRow];
+  const terms = termsOf(file);
   const other =
     cells.length === header.cells.length
       ? "Otherwise, move the header to the top."
@@ -95,8 +97,8 @@ function checked(file: InputFile, rows: readonly HeadRow[], place: HeaderPlace):
         `}) with header: ${line} or header: false.`;
   throw unreadableCsv(
     file,
-    `${shown(header)} seems to name the columns, but the lines above it look like rows`,
-    `To leave them out, use csv({ header: ${header.line} }). ${other}`,
+    `${shown(file, header)} seems to name the columns, but the ${terms.line}s above it look like ${file.sheet === undefined ? "rows" : "data"}`,
+    `To leave them out, use ${terms.format}({ header: ${header.line} }). ${other}`,
   );
 }
 
@@ -133,6 +135,6 @@ function hasRowsAbove(
   );
 }
 
-function shown({ line, cells }: HeadRow): string {
-  return `line ${line} (${cells.join(" | ").slice(0, 100)})`;
+function shown(file: TableFile, { line, cells }: HeadRow): string {
+  return `${termsOf(file).line} ${line} (${cells.join(" | ").slice(0, 100)})`;
 }

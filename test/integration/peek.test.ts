@@ -41,6 +41,15 @@ async function recordsOf(folder: RunFolder, shown: string): Promise<unknown[]> {
 }
 
 describe("sheaf peek", () => {
+  test("suggests types that fit late records too, and says where it has stopped", async () => {
+    const rows = (count: number) => `a,b,c\n${"1,2,3\n".repeat(count)},2.5,x\n`;
+    using folder = new RunFolder({ "short.csv": rows(3000), "long.csv": rows(100_000) });
+    const shown = await peek(folder, "short.csv");
+    expect(shown).toContain('{ a: "int?", b: "number", c: "string" }');
+    expect(shown).not.toContain("--stats");
+    expect(await peek(folder, "long.csv")).toContain("The types fit the first 100,000 records");
+  });
+
   test("prints a program that runs as it is, whatever the name of the file", async () => {
     using folder = new RunFolder({ "in/sales [1].csv": REPORT, "in/a.txt": "other\n" });
     const shown = await peek(folder, "in");

@@ -41,4 +41,9 @@ test("peek and eval take the sheet and the header that a workbook leaves open", 
   const { stdout } = await sheaf(folder.path, "peek", "out", "--header", "--sheet", "Sheet1");
   expect(stdout).toContain('"2023": "int"');
   expect(stdout).toContain('sheet: "Sheet1"');
+  expect((await sheaf(folder.path, "peek", "out", "--sheet", "Sheet2")).code).toBe(2);
+  const flags = ["--header", "--sheet", "/^sheet/i"];
+  expect((await sheaf(folder.path, "eval", "rows.count()", "out", ...flags)).stdout).toBe(
+    "count\n2\n",
+  );
 });

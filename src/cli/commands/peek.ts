@@ -7,7 +7,10 @@ import type { CommandDefinition } from "./command.ts";
 /** `sheaf eval` has them too. */
 export function readOptions(): Option[] {
   return [
-    new Option("--sheet <NAME>", "the sheet to read in Excel workbooks"),
+    new Option(
+      "--sheet <NAME>",
+      "the sheet to read in Excel workbooks, or a /pattern/ for several",
+    ),
     new Option("--header", "CSV files and sheets have a header (default: detected)"),
     new Option("--no-header", "they have no header"),
   ];
@@ -35,9 +38,9 @@ Examples:
   $ sheaf peek -n 1 "exports/*.parquet" s3://logs/2024/
   $ unzip -p export.zip | sheaf peek -
 
-Column types are inferred from the first 200 records. If a later record has another type, it
-is a bad record for the job. Files may be compressed or in archives.
-Exit codes: 0 done; 2 usage error, or no matching file.
+Column types are inferred from the first few megabytes; the output says so if the file has more.
+A later record of another type is a bad record for the job. Files may be compressed or in archives.
+Exit codes: 0 done; 2 usage error, or no matching file or sheet.
 `,
   async run(files, flags, dependencies) {
     if (flags.stats && files.length > 0) {

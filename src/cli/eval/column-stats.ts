@@ -2,7 +2,7 @@
 
 import { usage } from "../../base/error.ts";
 import type { Dependencies } from "../dependencies.ts";
-import { givenOptions, type ReadFlags } from "../peek/peeked-file.ts";
+import type { ReadFlags } from "../peek/peeked-file.ts";
 import { withStandardInput } from "../run/standard-input.ts";
 import { evalCommand } from "./eval-command.ts";
 import { type EvalInput, evalInput } from "./eval-input.ts";
@@ -27,7 +27,9 @@ export async function statsCommand(
     );
   }
   const input = await evalInput(paths, dependencies.cwd, false, given);
-  const flags = { ...givenOptions("xlsx", given).options, quiet: true, records: true } as const;
+  const { sheet, header } = given;
+  const read = { ...(sheet !== undefined && { sheet }), ...(header !== undefined && { header }) };
+  const flags = { ...read, quiet: true, records: true } as const;
   return await evalCommand(statsOf(input), paths, { ...flags, rewrite: statsOf }, dependencies);
 }
 

@@ -15,7 +15,7 @@ import {
 import { amountIn } from "../../formats/csv/cells/currencies.ts";
 import { type PeekedColumn, type PeekedFile, triedRecords } from "./peeked-file.ts";
 
-/** Rows that are read to find out the kinds. */
+/** Rows that are read to find out the kinds, unless `peekFurther` reads more. */
 export const ROWS_TRIED = 200;
 
 export interface KindsOfColumns {
@@ -39,7 +39,7 @@ export async function findKinds(
   for (const name of names) {
     let found: string | undefined;
     for (const kind of kinds.flatMap((each) => [each, `${each}?`])) {
-      const tried = await triedRecords(() => read(name, kind), peeked, ROWS_TRIED);
+      const tried = await triedRecords(() => read(name, kind), peeked, peeked.rowsTried);
       // As "int", 1.234 is 1234. Only the job can know that the column has whole numbers.
       if (kind.startsWith("int") && !(tried instanceof Error) && (await mayBeFraction(name)))
         continue;
@@ -56,7 +56,7 @@ export async function findKinds(
 
   async function mayBeFraction(name: string): Promise<boolean> {
     if (!kinds.includes("number")) return false;
-    const tried = await triedRecords(() => read(name, "number?"), peeked, ROWS_TRIED);
+    const tried = await triedRecords(() => read(name, "number?"), peeked, peeked.rowsTried);
     return tried instanceof Error && isAmbiguous(tried);
   }
 }

@@ -11,14 +11,7 @@ import { parquet } from "../../formats/parquet/parquet.ts";
 import { text } from "../../formats/text/text.ts";
 import { warc } from "../../formats/warc/warc.ts";
 import { files } from "../../formats/whole-files/files.ts";
-import {
-  columnsCall,
-  findKinds,
-  plainKind,
-  possibleCode,
-  propertyName,
-  ROWS_TRIED,
-} from "./column-kinds.ts";
+import { columnsCall, findKinds, plainKind, possibleCode, propertyName } from "./column-kinds.ts";
 import {
   type Findings,
   firstRecords,
@@ -51,7 +44,7 @@ export function isParquet(head: Buffer): boolean {
 async function peekParquet(peeked: PeekedFile): Promise<Findings | undefined> {
   if (!isParquet(peeked.head)) return undefined;
   const { file, table } = peeked;
-  const records = table ? [] : await firstRecords(parquet(), peeked, ROWS_TRIED);
+  const records = table ? [] : await firstRecords(parquet(), peeked, peeked.rowsTried);
   const { parquetColumns } = await import("./parquet-columns.ts");
   const columns = await parquetColumns(peeked, table ?? [file]);
   return { format: "parquet", facts: [], columns, records, call: columnsCall("parquet", columns) };
@@ -124,12 +117,15 @@ async function peekJson(peeked: PeekedFile): Promise<Findings | undefined> {
 
 /** A few broken lines do not make a file plain text. The run names or skips them. */
 async function jsonRecords(peeked: PeekedFile): Promise<unknown[] | Error> {
-  const strict = await triedRecords(() => ndjson(), peeked, ROWS_TRIED);
+  const strict = await triedRecords(() => ndjson(), peeked, peeked.rowsTried);
   if (!(strict instanceof Error) || strict.message.includes("ndjson({")) return strict;
   let bad = 0;
-  const good = await firstRecords(ndjson(), peeked, ROWS_TRIED, () => ++bad < ROWS_TRIED).catch(
-    () => [],
-  );
+  const good = await firstRecords(
+    ndjson(),
+    peeked,
+    peeked.rowsTried,
+    () => ++bad < peeked.rowsTried,
+  ).catch(() => []);
   return good.length > (/\.(nd)?jsonl?(\.\w+)?$/i.test(peeked.name) ? 0 : 10 * bad) ? good : strict;
 }
 
@@ -155,7 +151,7 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
     return { format: "csv", facts: [], records: [], call: "csv()", question: message };
   }
   const facts = description.slice(name.length + 2).split(", ");
-  const records = await triedRecords(() => format, peeked, ROWS_TRIED);
+  const records = await triedRecords(() => format, peeked, peeked.rowsTried);
   if (records instanceof Error) {
     if (!isTableName(name)) return undefined;
     return { format: "csv", facts, records: [], call: "csv()", question: records.message };
@@ -184,7 +180,10 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
   });
   // A date may not exist, and other cells may change how a fraction is read.
   const isInDoubt = plain.some(({ kind }) => /^(date|number)/.test(kind));
-  if (isInDoubt && (await triedRecords(() => reading(plain), peeked, ROWS_TRIED)) instanceof Error)
+  if (
+    isInDoubt &&
+    (await triedRecords(() => reading(plain), peeked, peeked.rowsTried)) instanceof Error
+  )
     plain = plain.filter(({ kind }) => kind.startsWith("string"));
   const others = names.filter((name) => !plain.some((column) => column.name === name));
   const tried = await findKinds(peeked, others, kinds, (name, kind) => reading([{ name, kind }]));
@@ -220,7 +219,7 @@ async function peekText(peeked: PeekedFile): Promise<Findings | undefined> {
   const option =
     encoding === undefined || /^utf-(8|16)/.test(encoding) ? "" : `{ encoding: "${encoding}" }`;
   const format = () => text(option === "" ? {} : { encoding: encoding as "latin1" });
-  const records = await triedRecords(format, peeked, ROWS_TRIED);
+  const records = await triedRecords(format, peeked, peeked.rowsTried);
   if (records instanceof Error) return undefined;
   return {
     format: "text",
@@ -262,7 +261,7 @@ function typeText(values: readonly unknown[], depth = 0): string {
   for (const value of values) {
     if (Array.isArray(value)) {
       hasArrays = true;
-      elements.push(...value);
+      for (const element of value) elements.push(element);
     } else if (typeof value === "object" && value !== null) objects.push(value);
     else types.add(value === null ? "null" : typeof value);
   }

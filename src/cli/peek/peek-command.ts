@@ -15,9 +15,9 @@ import { typeName } from "../../types/type-names.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { type Line, span } from "../display/line.ts";
 import { tableLines, writeLines } from "../display/table.ts";
-import { EXIT_DONE } from "../exit-code.ts";
+import { EXIT_DONE, EXIT_USAGE } from "../exit-code.ts";
 import { readCount } from "../flags/flag-values.ts";
-import { filesToPeek, peekFile } from "./peek-file.ts";
+import { filesToPeek, type NamedFindings, peekFurther } from "./peek-file.ts";
 import type { Findings, ReadFlags } from "./peeked-file.ts";
 import { suggestedKind } from "./peeked-file.ts";
 
@@ -72,14 +72,15 @@ async function showFiles(
 ): Promise<number> {
   const files = await filesToPeek(patterns, cwd);
   const found: (Findings | undefined)[] = [];
-  for (const [index, file] of files.slice(0, FILES_MAX).entries()) {
+  for (const file of files.slice(0, FILES_MAX)) {
     // What was typed may also choose among the files of an archive.
     const isOnly = patterns.length === 1 && files.length === 1 && copy === undefined;
     const path = isOnly ? patterns[0] : pathOf(file, cwd, copy);
-    const { lines, text, findings } = await shownFile(file, shown, path);
-    found.push(findings);
-    writeLines(stdout, env, index === 0 ? lines : [[], ...lines]);
-    stdout.write(copy?.shown(text) ?? text);
+    for (const { lines, text, findings } of await shownTables(file, shown, path)) {
+      writeLines(stdout, env, found.length === 0 ? lines : [[], ...lines]);
+      stdout.write(copy?.shown(text) ?? text);
+      found.push(findings);
+    }
   }
   const more = files.length - FILES_MAX;
   if (files.length === 0) stdout.write("All files are empty.\n");
@@ -91,7 +92,8 @@ async function showFiles(
     ]);
     stdout.write(indented(await tableProgram(patterns[0]!, cwd, shown.given).catch(messageOf)));
   }
-  return EXIT_DONE;
+  const lacksSheet = shown.given.sheet !== undefined && found.includes(undefined);
+  return lacksSheet ? EXIT_USAGE : EXIT_DONE;
 }
 
 /** Whether the files have one format with declared columns, and share most of these. */
@@ -135,26 +137,42 @@ interface ShownFile {
   readonly findings?: Findings;
 }
 
+/** A workbook with several tables is shown sheet by sheet. */
+async function shownTables(file: InputFile, shown: Shown, path?: string): Promise<ShownFile[]> {
+  const whole = await shownFile(file, shown, path);
+  const sheets = whole.findings?.sheets ?? [];
+  const tables: ShownFile[] = [];
+  for (const sheet of sheets.slice(0, FILES_MAX))
+    tables.push(await shownFile(file, { ...shown, given: { ...shown.given, sheet } }, path));
+  const more = sheets.slice(FILES_MAX).map((name) => JSON.stringify(name));
+  if (more.length > 0)
+    tables.push({ lines: [], text: indented(`--sheet shows the others: ${more.join(", ")}`) });
+  return tables.length > 0 ? tables : [whole];
+}
+
 async function shownFile(
   file: InputFile,
   { count, given }: Shown,
   path?: string,
 ): Promise<ShownFile> {
   const title = [span(spellOneLine(file.name), "strong"), span(`  ${sizeInWords(file.sizeBytes)}`)];
-  let findings: Findings & { readonly name: string };
+  let findings: NamedFindings;
   try {
-    findings = await peekFile(file, { given });
+    findings = await peekFurther(file, given);
   } catch (error) {
     return { lines: [title], text: indented(messageOf(error)) };
   }
-  const { name, facts, question } = findings;
+  const { name, facts, question, sampled } = findings;
+  const sample =
+    sampled && `The types fit the first ${counted(sampled, "record")}; --stats reads all.`;
+  const notes = [question, sample].map((note) => (note ? `\n${indented(note)}` : ""));
   const found = [...(name === file.name ? [] : [name]), ...facts];
   const summary = span(spellOneLine(found.map((fact) => `, ${fact}`).join("")));
   const program = programOf(findings, path);
   return {
     findings,
     lines: [[...title, summary], ...shownRecords(findings, count)],
-    text: `${question === undefined ? "" : `\n${indented(question)}`}\n${indented(program)}`,
+    text: `${notes.join("")}\n${indented(program)}`,
   };
 }
 

@@ -6,7 +6,7 @@
 import type { InputFile, InputFormat } from "../../api/input.ts";
 import { asStored } from "../../api/input.ts";
 import { keepRecord } from "../../api/keep-record.ts";
-import { SheafError } from "../../base/error.ts";
+import { messageOf, SheafError, usage } from "../../base/error.ts";
 import { openReader } from "../../engine/task/read/open-reader.ts";
 import type { DataType } from "../../types/data-type.ts";
 
@@ -19,6 +19,8 @@ export interface PeekedFile {
   /** Set if it stands for a table: all files, of which it is the first. No records are shown. */
   readonly table?: readonly InputFile[] | undefined;
   readonly given?: ReadFlags | undefined;
+  /** How many records are read to infer the types. */
+  readonly rowsTried: number;
 }
 
 /** The flags that answer what a file leaves open. */
@@ -30,11 +32,23 @@ export interface ReadFlags {
 /** The options of a format that the flags give, and their TypeScript. */
 export function givenOptions(format: string, { sheet, header }: ReadFlags = {}) {
   const options = {
-    ...(sheet !== undefined && format === "xlsx" && { sheet }),
+    ...(sheet !== undefined && format === "xlsx" && { sheet: sheetOption(sheet) }),
     ...(header !== undefined && { header }),
   };
-  const texts = Object.entries(options).map(([name, it]) => `${name}: ${JSON.stringify(it)}`);
+  const texts = Object.entries(options).map(
+    ([name, it]) => `${name}: ${it instanceof RegExp ? it : JSON.stringify(it)}`,
+  );
   return { options, text: texts.join(", ") };
+}
+
+/** The name of a sheet cannot have a slash, so `/^Sales/` is a pattern. */
+function sheetOption(sheet: string): string | RegExp {
+  const [, source, flags] = /^\/(.+)\/(i?)$/.exec(sheet) ?? [];
+  try {
+    return source === undefined ? sheet : new RegExp(source, flags);
+  } catch (error) {
+    throw usage(`Cannot use --sheet ${sheet}: ${messageOf(error)}.`);
+  }
 }
 
 /** The result of inspecting a file. */
@@ -53,6 +67,8 @@ export interface Findings {
   readonly after?: string;
   /** A message that asks for an option, if the file is ambiguous. */
   readonly question?: string | undefined;
+  /** If the question is which sheet to read: the visible ones that have values. */
+  readonly sheets?: readonly string[] | undefined;
 }
 
 export interface PeekedColumn {
@@ -80,7 +96,7 @@ export type PeekFormat = (peeked: PeekedFile) => Promise<Findings | undefined>;
 /** The first records of a file. Throws for a bad record, unless `maySkip` agrees. */
 export async function firstRecords(
   format: InputFormat<unknown, unknown>,
-  { file }: PeekedFile,
+  { file }: Pick<PeekedFile, "file">,
   count: number,
   maySkip?: () => boolean,
 ): Promise<unknown[]> {
@@ -111,7 +127,7 @@ export async function firstRecords(
 /** Like `firstRecords`, but returns the error if the format refuses the file. */
 export async function triedRecords(
   format: () => InputFormat<unknown, unknown>,
-  peeked: PeekedFile,
+  peeked: Pick<PeekedFile, "file">,
   count: number,
 ): Promise<unknown[] | Error> {
   try {

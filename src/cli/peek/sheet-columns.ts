@@ -2,12 +2,13 @@
 
 import { messageOf } from "../../base/error.ts";
 import { xlsx } from "../../formats/xlsx/xlsx.ts";
+import { SheetQuestion } from "../../formats/xlsx/xlsx-settings.ts";
 import { DAY_MS } from "../../types/times.ts";
-import { columnsCall, findKinds, ROWS_TRIED } from "./column-kinds.ts";
+import { columnsCall, findKinds } from "./column-kinds.ts";
 import { type Findings, firstRecords, givenOptions, type PeekedFile } from "./peeked-file.ts";
 
 export async function workbookFindings(peeked: PeekedFile): Promise<Findings> {
-  const { file, name } = peeked;
+  const { file, name, rowsTried } = peeked;
   const { options: chosen, text: option } = givenOptions("xlsx", peeked.given);
   const plain = { format: "xlsx", call: `xlsx(${option && `{ ${option} }`})` };
   const format = xlsx(chosen);
@@ -16,12 +17,13 @@ export async function workbookFindings(peeked: PeekedFile): Promise<Findings> {
     facts = [(await format.inspect!(file, peeked.head)).slice(name.length + 2)];
     // A bad cell matters only to a job that reads its column.
     let bad = 0;
-    records = (await firstRecords(format, peeked, ROWS_TRIED, () => ++bad < ROWS_TRIED)) as [];
+    records = (await firstRecords(format, peeked, rowsTried, () => ++bad < rowsTried)) as [];
     if (records.length === 0) await firstRecords(format, peeked, 1);
   } catch (error) {
     // Only the job can decide some questions, such as which sheet to read.
     if (!messageOf(error).includes("xlsx({")) throw error;
-    return { ...plain, facts, records: [], question: messageOf(error) };
+    const sheets = error instanceof SheetQuestion ? error.sheets : undefined;
+    return { ...plain, facts, records: [], question: messageOf(error), sheets };
   }
   const schema = await format.schemaOf!([file]);
   const names = schema.kind === "struct" ? schema.fields.map((it) => it.name) : [];

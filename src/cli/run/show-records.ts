@@ -22,8 +22,7 @@ export async function showRecords(
   let left = count;
   for (const file of files) {
     if (left === 0) return;
-    const peeked = { file, name: file.name, head: Buffer.alloc(0) };
-    let lines = await triedRecords(() => text(), peeked, left);
+    let lines = await triedRecords(() => text(), { file }, left);
     if (lines instanceof Error) {
       const { peekFile } = await import("../peek/peek-file.ts");
       const { columns, records = [] } = await peekFile(file).catch(() => ({}) as Partial<Findings>);

@@ -66,6 +66,8 @@ describe.skipIf(NO_POSTGRES !== undefined)(
       await run(commandOf("revenue.ts"), { DATABASE_URL: server.url });
       const expected = rows.map(({ country, revenue }) => `${country},${revenue}\n`).join("");
       expect(read("revenue.csv")).toBe(`country,revenue\n${expected}`);
+      await run("sheaf run totals.ts -o totals.csv", { DATABASE_URL: server.url });
+      expect(read("totals.csv").split("\n").sort()).toEqual(read("revenue.csv").split("\n").sort());
     });
 
     test("rows for a spreadsheet have the days of the table in any time zone", async () => {
@@ -107,7 +109,7 @@ test("SQLite: customers by country, from several files", async () => {
     database.close();
   }
   await run(commandOf("by-country.ts"));
-  expect(read("by-country/part-00000")).toBe("AT\t1\nIT\t2\nNO\t2\n");
+  expect(read("by-country.csv")).toBe("country,count\nAT,1\nIT,2\nNO,2\n");
   writeFileSync(join(folder, "shops/b.sqlite-wal"), "changes");
   const words = ["run", "by-country.ts", "shops/*.sqlite", "-o", "with-wal"];
   const { code, stderr } = await new Command(folder, words).ended();
@@ -126,8 +128,8 @@ test("an API: each page is read, with retries if the server fails", async () => 
   try {
     await once(server, "listening");
     const address = server.address() as { port: number };
-    await run("sheaf run stars.ts -o stars", { API: `http://127.0.0.1:${address.port}` });
-    expect(read("stars/part-00000")).toBe("C\t25\nnone\t30\n");
+    await run("sheaf run stars.ts -o stars.csv", { API: `http://127.0.0.1:${address.port}` });
+    expect(read("stars.csv")).toBe("language,stars\nC,25\n,30\n");
     expect([...asked.values()].sort()).toEqual([1, 1, 1, 1, 1, 1, 1, 1, 1, 2]);
   } finally {
     server.close();

@@ -50,6 +50,13 @@ test.each(
       "(r) => { const all = new Set([1]), it = { ...r }; it.k = all.has(it.n); return it; }",
       "{ ...record, k: Set(1).has(n) }",
     ],
+    ["", "(r) => Object.assign({ k: 1 }, r).n > 1", "n > 1"],
+    ["", "(r) => r.s.split('/').pop()", 's.split("/").at(-1)'],
+    [
+      "var WORDS = new Set(['a', 'b']);",
+      "(r) => [...WORDS].some((word) => r.s.includes(word))",
+      's.includes("a") || s.includes("b")',
+    ],
     ["", "(r) => r.o?.trim()", "o == null ? undefined : o.trim()"],
     ["", "(r) => r.d.toISOString().slice(0, 7)", "d.toISOString().slice(0, 7)"],
     [

@@ -1,6 +1,6 @@
 /** Evaluates calls of standard functions and methods. */
 
-import type { Node } from "@babel/types";
+import type { CallExpression, Node } from "@babel/types";
 import { call, callOf, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
 import {
   globalNamed,
@@ -25,6 +25,14 @@ function isReplaced(f: unknown): boolean {
   return typeof f === "function" && !Function.prototype.toString.call(f).includes("[native code]");
 }
 
+function isNative(name: string): boolean {
+  return !isReplaced(globalNamed(name));
+}
+
+function isCall(node: Node): node is CallExpression {
+  return node.type === "CallExpression";
+}
+
 /** `name` is such as "Math.abs" or "new Date". */
 export function callStandard(
   machine: Machine,
@@ -42,12 +50,16 @@ export function callStandard(
     // A typed array may be a view of another's bytes.
     return args.some((it) => has(it, "opaque", "scope")) ? made : build.owned(made);
   }
+  const [target] = args;
+  const isLiteral = isCall(maker) && maker.arguments[0]?.type === "ObjectExpression";
+  if (name === "Object.assign" && isLiteral && target?.kind === "object" && isNative(name)) {
+    build.step(target);
+    // An assignment of this name makes no field.
+    const added = args.slice(1).map((value) => ({ value, except: ["__proto__"] }));
+    return build.make({ kind: "object", parts: [...target.parts, ...added] }, maker);
+  }
   const readsClock = name === "new Date" && args.length === 0;
-  if (
-    !SIGNATURES.has(name) ||
-    readsClock ||
-    (isReplaced(globalNamed(name)) && !OWN_FUNCTIONS.has(name))
-  )
+  if (!SIGNATURES.has(name) || readsClock || !(isNative(name) || OWN_FUNCTIONS.has(name)))
     return build.opaque(`calls ${name}()`, args, ANY_EFFECTS);
   if (name === "new RegExp" && args[1] && hasFlag(args[1], /y/))
     return build.owned(build.opaque("has a sticky pattern", args));
@@ -76,6 +88,8 @@ export function callMethod(
       [of, ...values].map((it) => machine.settle(it)),
       ANY_EFFECTS,
     );
+  if (/^(pop|shift)$/.test(name) && values.length === 0 && isOnSplit(maker, of))
+    return callMethod(machine, of, "at", [constant(name === "pop" ? -1 : 0)], maker, frame);
   const items = ITERATES.test(name) ? machine.itemsOf(of) : undefined;
   const result = items && unrolled(machine, name, { of, items, values, maker, frame });
   if (result) return result;
@@ -107,7 +121,17 @@ export function callMethod(
   }
   // A resource may have a method of this name.
   if (comesFrom(receiver, "scope")) build.escape(args.slice(1));
-  return build.make(call(name, ...args), maker);
+  const made = build.make(call(name, ...args), maker);
+  if (name === "split" && made.kind === "call" && !has(made, "scope")) splits.set(made, maker);
+  return made;
+}
+
+/** The calls of `split`, by their results. */
+const splits = new WeakMap<Value, Node>();
+
+/** Whether the call is `text.split(...).method()`, so that no other code has its receiver. */
+function isOnSplit(call: Node, receiver: Value): boolean {
+  return "callee" in call && "object" in call.callee && splits.get(receiver) === call.callee.object;
 }
 
 function comesFrom(e: Expression, kind: Expression["kind"]): boolean {

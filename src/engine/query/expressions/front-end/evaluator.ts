@@ -18,7 +18,7 @@ import { has, sizeOf } from "../walk.ts";
 import { bind, captured, nameIn, read } from "./bindings.ts";
 import { Builder } from "./builder.ts";
 import { callStandard } from "./calls.ts";
-import { type Captured, effectsOfReading, propertyOf } from "./captured.ts";
+import { type Captured, effectsOfReading, isFlat, propertyOf } from "./captured.ts";
 import {
   CALLBACK,
   type Closure,
@@ -170,6 +170,13 @@ class Evaluator implements Machine {
     if (value.kind === "captured" && (value.source || !propertyOf(value, "length")))
       return undefined;
     return list.map((_, at) => this.member(value, constant(at)));
+  }
+
+  iterated(value: Value): Value[] | undefined {
+    const set = value.kind === "captured" && !value.source && value.value;
+    if (!(set instanceof Set) || set.size > UNROLLED_MAX || !isFlat(set))
+      return this.itemsOf(value);
+    return this.settle(value).kind === "constant" ? Array.from(set, constant) : undefined;
   }
 
   invoke(callee: Value, args: readonly Value[], maker: Node, self?: Value): Value {

@@ -67,6 +67,8 @@ export interface Machine {
   member(of: Value, key: Expression): Value;
   /** The elements of a short array whose length is known. */
   itemsOf(value: Value): Value[] | undefined;
+  /** The same for a spread or a loop, which also take a set. */
+  iterated(value: Value): Value[] | undefined;
   /** `maker` is the call, for a function that makes an object. */
   invoke(callee: Value, args: readonly Value[], maker: Node, self?: Value): Value;
   /** `test ? yes() : no()`. Variables that a branch assigns become conditional too. */

@@ -160,7 +160,7 @@ export class Operands {
     const values = nodes.flatMap((it) => {
       if (it && it.type !== "SpreadElement") return [this.#value(it)];
       const list = it ? this.#value(it.argument) : UNDEFINED;
-      const items = machine.itemsOf(list);
+      const items = machine.iterated(list);
       isKnown &&= items !== undefined;
       return items ?? [machine.build.opaque("spreads a list", [machine.settle(list)])];
     });

@@ -188,7 +188,7 @@ export class Body {
   }
 
   #forOf({ left, right, body }: ForOfStatement, { next }: Jumps): Value {
-    const items = this.#machine.itemsOf(this.#value(right));
+    const items = this.#machine.iterated(this.#value(right));
     if (items === undefined) throw new Inexact(LOOP);
     const turn = (at: number): Value => {
       if (at === items.length) return next();

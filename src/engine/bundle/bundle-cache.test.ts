@@ -87,3 +87,34 @@ test.each([
   if (before) utimesSync(file, before.atime, before.mtime);
   expect(read()).toBeUndefined();
 });
+
+const WITH_ALIASES = {
+  "tsconfig.json": '{ "extends": ["@s/config", "./base"] }',
+  "base.json":
+    '{ "compilerOptions": { "baseUrl": "src", "paths": { "@/*": ["new/*", "lib/*"] } } }',
+  "node_modules/@s/config/package.json": "{}",
+  "node_modules/@s/config/tsconfig.json": "{}",
+  "node_modules/c/index.js": "export default 1;\n",
+  "src/job.ts": 'import { a } from "@/a";\nimport c from "c";\nexport default [a, c];\n',
+  "src/lib/a/index.ts": 'export const a = "old";\n',
+};
+
+test.each([
+  ["the file of an alias changes", "src/lib/a/index.ts", NEW],
+  ["an earlier path of the alias gets a file", "src/new/a.ts", NEW],
+  ["a file takes the place of a folder", "src/lib/a.ts", NEW],
+  ["a file in the base folder hides a package", "src/c.ts", NEW],
+  ["an extended file changes", "base.json", "{}"],
+  ["an extended package changes", "node_modules/@s/config/tsconfig.json", "{ }"],
+])("the bundle of a job with aliases is kept until %s", async (_, name, text) => {
+  const { path } = await root.folder(WITH_ALIASES);
+  const read = () => new BundleCache(join(path, "src/job.ts")).read();
+  const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 60_000);
+  const { code } = await bundleJob("src/job.ts", path);
+  clock.mockRestore();
+  writeFileSync(join(path, "output.csv"), "");
+  expect(read()?.bundled.code).toBe(code);
+  mkdirSync(dirname(join(path, name)), { recursive: true });
+  writeFileSync(join(path, name), text);
+  expect(read()).toBeUndefined();
+});

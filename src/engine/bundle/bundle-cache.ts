@@ -5,7 +5,7 @@
  *
  * What always holds: a bundle is used only if all files that it was made from are still the same,
  * and each import can still mean only the same file. The job's own files are compared by their
- * texts, and packages by `package-stamps.ts`.
+ * texts, and packages and the files that a tsconfig names by `package-stamps.ts`.
  */
 
 import { isAscii } from "node:buffer";
@@ -18,11 +18,10 @@ import { CACHE_BYTES_MAX, userCache } from "../../base/cache/user-cache.ts";
 import { packageOf } from "./bundle-plugin.ts";
 import { type JobBundle, RUNTIME_TOKENS } from "./job-bundle.ts";
 import { CONFIG_FILES, PackageStamps, type Stamps, stampsHold } from "./package-stamps.ts";
+import type { OwnConfig, OwnConfigs } from "./tsconfig/own-config.ts";
 
-/** With these properties, a tsconfig depends on further files. */
-const NAMES_OTHERS = /"(extends|references)"\s*:/;
-/** With these, the name of a package may mean another file. */
-const HAS_ALIASES = /"(paths|baseUrl)"\s*:/;
+/** With these properties, a tsconfig depends on further files, or a name may mean another file. */
+const NEEDS_PARSING = /"(extends|references|paths|baseUrl)"/;
 /** esbuild tries these endings for an import, also in the place of `.js`. */
 const ENDINGS = ["", ".tsx", ".ts", ".mts", ".cts", ".jsx", ".js", ".css", ".json"];
 /** Imports that esbuild and `addressPlugin` add. They mean no file. */
@@ -35,7 +34,10 @@ const BUNDLE_CHARS_MAX = CACHE_BYTES_MAX / 4;
 /** The part of a bundle that depends only on its sources. */
 export type BundledCode = Pick<JobBundle, "code" | "map" | "hash">;
 
-/** An absolute path as an import spells it, the file that it means, and the text of that file. */
+/**
+ * An absolute path as an import or an alias spells it, the file that it means, and the text of that
+ * file. Both are empty if it means none.
+ */
 type Import = readonly [spelled: string, path: string, text: string];
 
 interface Origin {
@@ -76,13 +78,22 @@ export class BundleCache {
   }
 
   /** Stores the bundle if its imports allow it, and nothing has changed while it was made. */
-  write({ code, map, hash }: BundledCode, metafile: Metafile): void {
+  async write({ code, map, hash }: BundledCode, metafile: Metafile): Promise<void> {
     const [sources, folder] = [this.#sources, dirname(this.#entry)];
     if (sources === undefined || sources !== sourcesOf(this.#entry)) return;
     if (code.length + map.length > BUNDLE_CHARS_MAX) return;
+    const parsed = configsAbove(this.#entry).filter(
+      (path) => !path.endsWith("package.json") && NEEDS_PARSING.test(readFileSync(path, "latin1")),
+    );
+    if (parsed.some((path) => path.endsWith("jsconfig.json"))) return;
+    const configs =
+      parsed.length > 0 ? new (await import("./tsconfig/own-config.ts")).OwnConfigs() : undefined;
     this.#cache?.write(this.#name, () => {
       const packages = new PackageStamps();
-      const imports = importsOf(metafile, this.#entry, map, packages);
+      const imports = importsOf(metafile, this.#entry, map, packages, configs);
+      const compared = configsAbove(this.#entry);
+      for (const path of configs?.consulted ?? [])
+        if (!compared.includes(path)) packages.addPath(path);
       const stamps = packages.unchangedSince(this.#startMs);
       if (imports === undefined || stamps === undefined || !this.#holds(imports)) return undefined;
       const paths = Object.keys(metafile.inputs).map((path) => resolve(folder, path));
@@ -97,9 +108,10 @@ export class BundleCache {
       return imports.every(
         ([spelled, path, text]) =>
           meaningsOf(spelled).join("\0") === path &&
-          realpathSync.native(path) === path &&
-          configsAbove(path).every((config) => configs.includes(config)) &&
-          textOf(path) === text,
+          (path === "" ||
+            (realpathSync.native(path) === path &&
+              configsAbove(path).every((config) => configs.includes(config)) &&
+              textOf(path) === text)),
       );
     } catch {
       return false;
@@ -127,6 +139,7 @@ function importsOf(
   entry: string,
   map: string,
   packages: PackageStamps,
+  configs: OwnConfigs | undefined,
 ): Import[] | undefined {
   const { sources, sourcesContent } = JSON.parse(map) as Record<
     "sources" | "sourcesContent",
@@ -134,21 +147,27 @@ function importsOf(
   >;
   const folder = dirname(entry);
   const isOfSheaf = (path: string): boolean => [...RUNTIME_TOKENS].flat().includes(path);
-  const hasAliases = configsAbove(entry).some((path) => HAS_ALIASES.test(textOf(path)));
   const byPath = new Map(Object.entries(inputs).map(([path, it]) => [resolve(folder, path), it]));
   const found = new Map<string, Import>();
   // Both loops also visit the files that are added meanwhile.
   const [own, foreign] = [new Set([entry]), new Set<string>()];
   for (const files of [own, foreign]) {
     for (const importer of files) {
+      const config = packageOf(importer) === undefined ? configs?.of(importer) : undefined;
+      // A tsconfig that cannot be read may wait for the package that it extends.
+      if (files === own && configs && !config) return undefined;
       for (const { path: target, original = target, external } of byPath.get(importer)!.imports) {
         if (external && (isBuiltin(target) || isOfSheaf(target) || target === HELPERS)) continue;
         if (target.startsWith(ADDRESS_NAMESPACE)) continue;
         const path = resolve(folder, target);
         const isRelative = /^\.\.?(\/|$)/.test(original);
         if (original.includes("*") || !(external || existsSync(path))) return undefined;
-        if (files === foreign || !isRelative) {
-          if (hasAliases && !isRelative && packageOf(importer) === undefined) return undefined;
+        const aliases = isRelative || !config ? [] : aliasesOf(original, config);
+        if (files === foreign && aliases.length > 0) return undefined;
+        const alias = aliases.find((each) => meaningsOf(each).length > 0);
+        for (const each of alias ? aliases.slice(0, aliases.indexOf(alias)) : aliases)
+          found.set(each, [each, "", ""]);
+        if (files === foreign || !(isRelative || alias)) {
           if (!packages.add(importer, original, external ? undefined : path)) return undefined;
           if (!external) foreign.add(path);
           continue;
@@ -156,7 +175,7 @@ function importsOf(
         // The map lacks a file of which nothing is used.
         const text = sourcesContent[sources.indexOf(path)];
         if (external || typeof text !== "string") return undefined;
-        const spelled = resolve(importer, "..", original);
+        const spelled = alias ?? resolve(importer, "..", original);
         found.set(spelled, [spelled, path, text]);
         own.add(path);
       }
@@ -165,11 +184,24 @@ function importsOf(
   return found.size > IMPORTS_MAX ? undefined : [...found.values()];
 }
 
-/** The files and folders that an import may mean. */
+/** The paths that a tsconfig gives to a name, in the order in which esbuild tries them. */
+function aliasesOf(name: string, { path, options, pathsOf }: OwnConfig): string[] {
+  const { baseUrl } = options;
+  const inBase = baseUrl === undefined ? [] : [resolve(dirname(path), baseUrl, name)];
+  return [...(pathsOf?.(name) ?? []).map((it) => resolve(it)), ...inBase];
+}
+
+/** The files that an import may mean, also as the index or the manifest of a folder. */
 function meaningsOf(spelled: string): string[] {
   const stems = [spelled, spelled.replace(/\.[cm]?jsx?$/, "")];
   const paths = new Set(stems.flatMap((stem) => ENDINGS.map((ending) => stem + ending)));
-  return [...paths].filter((path) => existsSync(path));
+  return [...paths]
+    .filter((path) => existsSync(path))
+    .flatMap((path) => {
+      if (!statSync(path).isDirectory()) return path;
+      const inner = ["package.json", ...ENDINGS.slice(1).map((ending) => `index${ending}`)];
+      return inner.map((name) => join(path, name)).filter((it) => existsSync(it));
+    });
 }
 
 function textOf(path: string): string {
@@ -183,11 +215,7 @@ function sourcesOf(entry: string): string | undefined {
     // This file changes with each installation and each build of Sheaf.
     const { ctimeMs } = statSync(new URL(import.meta.url));
     const sources = [process.version, ctimeMs, entry, textOf(entry)];
-    for (const path of configsAbove(entry)) {
-      const text = readFileSync(path, "latin1");
-      if (!path.endsWith("package.json") && NAMES_OTHERS.test(text)) return undefined;
-      sources.push(path, text);
-    }
+    for (const path of configsAbove(entry)) sources.push(path, readFileSync(path, "latin1"));
     return JSON.stringify(sources);
   } catch {
     // If the file matters, esbuild reports that it cannot be read.

@@ -137,7 +137,7 @@ export async function bundleJob(
   if (shipped?.shipment) return { ...bundled, ...names, warnings, shipment: shipped.shipment };
   // The plugin for a tsconfig reads files that are not inputs of the bundle.
   if (warnings.length + output.warnings.length === 0 && !output.ownTsconfig)
-    cache?.write(bundled, output.metafile);
+    await cache?.write(bundled, output.metafile);
   return { ...bundled, ...names, warnings };
 }
 
@@ -154,7 +154,7 @@ interface BuildOutput {
 }
 
 /** A bundle without any of these is not parsed. That may cost speed, and never changes a result. */
-const MAKES_DATASET = /^import \{[^}]*\bfrom\b[^}]*\} from "sheaf-runtime:index"/m;
+const MAKES_DATASET = /^import (\*.*|\{[^}]*\bfrom\b[^}]*\}) from "sheaf-runtime:index"/m;
 const MAY_BE_SLOW = /\{\s*\.\.\.| [<>]=? [^\d"-]|\b(Number|parseFloat)\(/;
 const SLOW_IN_JOB = /\bnew Date\(|\b(Number|parseFloat)\(|\.split\(["']/;
 /** Parsing more own code would delay the start by more than a quarter of a second. */

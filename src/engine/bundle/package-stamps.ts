@@ -43,6 +43,11 @@ export class PackageStamps {
     return folders.every((folder) => MANIFESTS.every((name) => !this.#look(join(folder, name))));
   }
 
+  /** For a file of settings, which may be missing. */
+  addPath(path: string): void {
+    this.#look(path);
+  }
+
   /** Undefined if something may have changed since `startMs`, when bundling began. */
   unchangedSince(startMs: number): Stamps | undefined {
     const all = [...this.#stats];

@@ -27,9 +27,12 @@ export interface OwnConfig {
   readonly pathsOf: ReturnType<typeof createPathsMatcher>;
 }
 
+/** How get-tsconfig names a question to the file system in its cache. */
+const CONSULTED = /^(?:exists|readFile)Sync:(.*?)(?::utf8)?$/s;
+
 /** The configurations of one bundle's files, each read once. */
 export class OwnConfigs {
-  /** Only get-tsconfig reads and writes this cache. */
+  /** Only get-tsconfig writes this cache. */
   readonly #cache = new Map<string, never>();
   readonly #read = new Map<string, TsConfigResult | undefined>();
   readonly #configs = new Map<string, OwnConfig>();
@@ -51,6 +54,12 @@ export class OwnConfigs {
       this.#configs.set(own.path, config);
     }
     return config;
+  }
+
+  /** The files and folders that have been read or looked for. */
+  get consulted(): string[] {
+    const paths = [...this.#cache.keys()].flatMap((key) => CONSULTED.exec(key)?.[1] ?? []);
+    return [...new Set([...paths, ...this.#read.keys()])];
   }
 
   /** Searches `roots` and their references for the first configuration that includes the file. */

@@ -64,7 +64,9 @@ export function shippedFiles({ shipment }: JobBundle): string {
 export function loadsOutside({ code, shipment }: JobBundle): boolean {
   if (shipment?.paths.some((path) => path.package !== undefined)) return true;
   const isOutside = ([, name]: RegExpMatchArray) => name === undefined || !isBuiltin(name);
-  return /\bcreateRequire\d*\(/.test(code) || [...code.matchAll(LOADS)].some(isOutside);
+  // An import may give it any name. The bundler's own import serves `__require`.
+  const makesRequire = /\bcreateRequire\d*\b(?! as __sheaf_)/.test(code);
+  return makesRequire || [...code.matchAll(LOADS)].some(isOutside);
 }
 
 /** Matches a call that loads a module by a path, or by a computed name. */

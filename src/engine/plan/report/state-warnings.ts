@@ -7,7 +7,7 @@ import { sourcesOf } from "../../bundle/source-map.ts";
 
 /** Code without any of these is not parsed, and gets no warning. */
 const MAY_CHANGE =
-  /\+\+|--|[-+*/|?]=|\.(add|set|push|unshift)\(|(?<!\b(var|let|const) [^=\n]{1,200}) = /;
+  /\+\+|--|([-+*/%|&^?]|<<|>>)=|\.(add|set|push|unshift)\(|(?<!\b(var|let|const) [^=\n]{1,200}) = /;
 const WARNINGS_MAX = 3;
 
 const ADVICE = {

@@ -6,6 +6,7 @@ import { inParallel } from "../../../base/in-parallel.ts";
 import { MIB } from "../../../base/limits.ts";
 import type { ReadSource, WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Operator } from "../../query/physical/operators.ts";
+import { withCutPoints } from "../input/cut-points.ts";
 
 export interface GraphInput extends ReadSource {
   readonly files: readonly InputFile[];
@@ -34,7 +35,8 @@ export async function graphInputs(
   for (const [index, source] of graph.sources.entries()) {
     const { format, records } = source;
     const all = format.takesStored ? listed[index]!.map(asStored) : listed[index]!;
-    const files = await withoutRuledOut(graph, source, all, sharesInstance);
+    const wanted = await withoutRuledOut(graph, source, all, sharesInstance);
+    const files = await withCutPoints(format, wanted, "local");
     let weightBytes = unpackedBytes(files);
     if (format.pieces !== undefined)
       weightBytes = records === undefined ? files.length * PIECE_BYTES : records * RECORD_BYTES;

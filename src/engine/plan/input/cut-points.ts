@@ -1,6 +1,7 @@
 /**
- * Asks a format where its remote files are best cut. A split that begins inside a Parquet row group
- * has to download the pages before its rows, so splits should end where groups do.
+ * Asks a format where its files are best cut. A split that begins inside a Parquet row group has to
+ * read its dictionaries, and to download the pages before its rows. So splits should end where
+ * groups do.
  */
 
 import {
@@ -14,8 +15,8 @@ import { inParallel } from "../../../base/in-parallel.ts";
 import { MIB } from "../../../base/limits.ts";
 import { isBroken } from "../../../files/read/checked-file.ts";
 
-/** Each file costs requests, so only the largest ones are asked. */
-const FILES_MAX = 1000;
+/** Each file costs its footer, so only the largest ones are asked. */
+const FILES_MAX = { remote: 1000, local: 16 };
 const FILES_AT_ONCE = 16;
 /** The points travel with each split of their file. */
 const POINTS_MAX = 1024;
@@ -24,14 +25,16 @@ const POINTS_MAX = 1024;
 export async function withCutPoints(
   { cutPoints }: InputFormat<unknown, unknown>,
   files: readonly InputFile[],
+  where: keyof typeof FILES_MAX = "remote",
 ): Promise<readonly InputFile[]> {
   if (cutPoints === undefined) return files;
   const bytesMin = Math.max(MIB, Math.min(16 * MIB, sizeOf(files) / 64));
   const large = files
-    .filter((file) => isRemote(file) && mayBeCut(file) && file.sizeBytes > bytesMin)
+    .filter((file) => isRemote(file) === (where === "remote"))
+    .filter((file) => mayBeCut(file) && file.sizeBytes > bytesMin)
     .sort((a, b) => b.sizeBytes - a.sizeBytes);
   const asked = new Map<InputFile, InputFile>();
-  await inParallel(large.slice(0, FILES_MAX), FILES_AT_ONCE, async (file) => {
+  await inParallel(large.slice(0, FILES_MAX[where]), FILES_AT_ONCE, async (file) => {
     try {
       const points = await cutPoints(file);
       const stride = Math.ceil(points.length / POINTS_MAX);

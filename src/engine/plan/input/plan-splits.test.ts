@@ -167,3 +167,10 @@ describe("planSplits", () => {
     );
   });
 });
+
+test("planSplits moves the cuts of a local file to cut points, but only to near ones", () => {
+  const files = [inputFile(400, { cutPoints: [85, 110, 240, 310] })];
+  const options = { splittable: true, splitBytes: 100, slots: 2, usesCutPoints: true };
+  const ends = planSplits(files, options).map(({ segments }) => segments[0]!.end);
+  expect(ends).toEqual([110, 200, 310, 400]);
+});

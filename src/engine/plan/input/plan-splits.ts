@@ -7,7 +7,13 @@
  * too.
  */
 
-import { type InputFile, mayBeCut, type Segment, type Split } from "../../../api/input.ts";
+import {
+  type InputFile,
+  isRemote,
+  mayBeCut,
+  type Segment,
+  type Split,
+} from "../../../api/input.ts";
 import { assert } from "../../../base/assert.ts";
 import { usage } from "../../../base/error.ts";
 import { SPLIT_BYTES_DEFAULT, SPLITS_MAX } from "../../../base/limits.ts";
@@ -23,6 +29,8 @@ const SPLITS_PER_SLOT_DEFAULT = 4;
 const LEAST_BYTES_DEFAULT = 1024 * 1024;
 /** The last piece of a file may be larger by this factor, so that no split is tiny. */
 const TAIL_FACTOR = 1.1;
+/** A cut of a local file moves to a cut point by at most this share of a split. */
+const MOVED_SHARE_MAX = 0.25;
 /**
  * The cost of opening a file, as the bytes that could be read in that time. It also limits how many
  * files a split has.
@@ -45,7 +53,7 @@ export interface PlanOptions {
   readonly splitsPerSlot?: number | undefined;
   /** The smallest split size, unless the user set one; 1 MB by default. */
   readonly leastBytes?: number;
-  /** Whether files with `cutPoints` are cut only there, even if that leaves slots idle. */
+  /** Whether `cutPoints` count. Remote files are cut only there, even if slots then idle. */
   readonly usesCutPoints?: boolean;
   readonly slots: number;
 }
@@ -62,9 +70,10 @@ export function planSplits(files: readonly InputFile[], options: PlanOptions): S
   const packer = new Packer(splitBytes);
   for (const file of files) {
     const isSplittable = options.splittable && mayBeCut(file);
+    const points = options.usesCutPoints ? file.cutPoints : undefined;
     if (!isSplittable) packer.add({ file, start: 0, end: file.sizeBytes });
-    else if (options.usesCutPoints && file.cutPoints) cutAtPoints(file, splitBytes, packer);
-    else if (file.sizeBytes > 0) cut(file, splitBytes, packer);
+    else if (points && isRemote(file)) cutAtPoints(file, splitBytes, packer);
+    else if (file.sizeBytes > 0) cut(file, splitBytes, packer, points);
   }
   return packer.finish();
 }
@@ -89,13 +98,17 @@ function adaptedSplitBytes(files: readonly InputFile[], options: PlanOptions): n
   return Math.max(bytesForLimit, Math.min(bytesMax, evenBytes));
 }
 
-function cut(file: InputFile, splitBytes: number, packer: Packer): void {
+function cut(file: InputFile, splitBytes: number, packer: Packer, points: readonly number[] = []) {
   packer.checkRoom(Math.floor(file.sizeBytes / splitBytes / TAIL_FACTOR));
   let start = 0;
-  while (file.sizeBytes - start > splitBytes * TAIL_FACTOR) {
+  for (let even = 0; file.sizeBytes - even > splitBytes * TAIL_FACTOR; ) {
+    even += splitBytes;
+    const distanceOf = (point: number) => Math.abs(point - even);
+    const near = points.filter((it) => distanceOf(it) <= splitBytes * MOVED_SHARE_MAX);
+    const [end = even] = near.sort((a, b) => distanceOf(a) - distanceOf(b));
     packer.flush();
-    packer.add({ file, start, end: start + splitBytes });
-    start += splitBytes;
+    packer.add({ file, start, end });
+    start = end;
   }
   if (start > 0) packer.flush();
   packer.add({ file, start, end: file.sizeBytes });

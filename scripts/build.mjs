@@ -56,6 +56,9 @@ const CHUNKS = {
   engine: ["index", "testing", "engine/slot/slot-thread"],
   local: ["local/run"],
   flow: ["engine/query/operators/flow-code"],
+  parquet: ["parquet-file", "parquet-fields", "pruning/pruner", "table-schema"].map(
+    (name) => `formats/parquet/${name}`,
+  ),
   driver: ["cluster/master/driver/driver-thread"],
   "command-line": ["cli/main", "cli/run/run-command"],
   s3: ["files/stores/s3/s3-sdk"],
@@ -63,8 +66,12 @@ const CHUNKS = {
   pages: ["cli/ui/ui-command"],
 };
 
-/** Slots need these, and would load all of `local` or `flow` for them. */
+/** A thread may need any of these without the others. So what two of them import is in `engine`. */
+const INDEPENDENT = ["local", "flow", "parquet"];
+
+/** Slots need these, and would load another large chunk for them. */
 const ALSO_IN_ENGINE = [
+  "api/scan",
   "base/fine-date",
   "engine/task/attempt-metrics",
   "engine/task/task-files",
@@ -274,6 +281,13 @@ function chunksPlugin(chunks) {
     },
     buildEnd() {
       importsOf.get(sourceOf("engine/slot/slot-thread"))?.push(...ALSO_IN_ENGINE.map(sourceOf));
+      const reached = INDEPENDENT.flatMap((chunk) => {
+        const modules = new Set(CHUNKS[chunk].map(sourceOf));
+        for (const module of modules) for (const it of importsOf.get(module) ?? []) modules.add(it);
+        return [...modules];
+      });
+      const shared = reached.filter((module, index) => reached.indexOf(module) !== index);
+      importsOf.get(sourceOf("engine/slot/slot-thread"))?.push(...shared);
       for (const [chunk, modules] of Object.entries(CHUNKS))
         for (const name of modules) assignImports(sourceOf(name), chunk);
     },

@@ -174,6 +174,8 @@ export interface InputFormat<K, V> {
   readonly takesStored?: boolean;
   /** Ascending offsets at which a remote file can be cut without repeated downloads. @internal */
   readonly cutPoints?: (file: InputFile) => Promise<readonly number[]>;
+  /** Loads what the first reader of this file would have to wait for. @internal */
+  readonly loadAhead?: (file: InputFile) => Promise<void>;
   /** Whether the format compares each file with the first, which splits then name. @internal */
   readonly needsFirst?: boolean;
   /** What `Position.offset` counts, if not bytes; for messages. @internal */
@@ -232,6 +234,8 @@ export interface InputFormat<K, V> {
   readonly schemaOf?: (
     files: readonly InputFile[],
     logs?: ReadonlyMap<InputFile, ReadonlyMap<string, TypeName>>,
+    /** False if no output can hold the annotations of Arrow, which take time to read. */
+    needsArrow?: boolean,
   ) => Promise<DataType>;
   /**
    * Returns a format whose "date" columns keep the digits after the millisecond, which is slower:

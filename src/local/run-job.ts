@@ -8,7 +8,7 @@ import { randomBytes } from "node:crypto";
 import { tmpdir } from "node:os";
 import { resolve } from "node:path";
 import { definitionIndex } from "../api/defined-in.ts";
-import { sizeOf } from "../api/input.ts";
+import { isRemote, sizeOf } from "../api/input.ts";
 import type { JobResult } from "../api/results/report.ts";
 import { atExit } from "../base/at-exit.ts";
 import { settingOf, settingsIn } from "../base/settings.ts";
@@ -111,6 +111,17 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       cwd,
       signal,
     });
+    const { params } = resolved;
+    const job = { bundle, params, definitionIndex: definitionIndex(loaded.exported) };
+    const hasCache = resolved.cache !== undefined;
+    // With a cache, the tasks of a file may never run.
+    const firstFiles = files.map(([it]) => (hasCache || (it && isRemote(it)) ? undefined : it));
+    pool.load({
+      ...job,
+      hasCache,
+      firstFiles,
+      taskTimeoutMs: settingOf(resolved, "taskTimeoutMs"),
+    });
     const inputBytes = sizeOf(files.flat());
     // A locked folder of its own would be a third of the time of a tiny query.
     const isTiny =
@@ -125,10 +136,6 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
     if (made !== undefined) cleanups.push(() => removeWorkDirectory(made));
     cleanups.push(() => committer.abort());
     await unlessCancelled(Promise.resolve(committer.prepare(workDirectory)), signal);
-    const { params } = resolved;
-    const job = { bundle, params, definitionIndex: definitionIndex(loaded.exported) };
-    const hasCache = resolved.cache !== undefined;
-    pool.load({ ...job, hasCache, taskTimeoutMs: settingOf(resolved, "taskTimeoutMs") });
     // A script is tried again by hand: `sheaf replay` calls the functions of a job.
     const kept = loaded.exported.kind === "stream" ? undefined : request.failedTasks;
     const failedTasks = kept && new FailedTasks(kept, id, path, job);

@@ -3,10 +3,13 @@
  * start without compiling it. Node's compile cache is not used: Node 20 lacks it, and it stores only
  * the top level of a file, not the functions that have run.
  *
+ *     file   [the hashes of the latest uses that its code has seen, padded with zeros][V8's data]
+ *
  * What always holds: the name of a cache file depends on the source text, on its path, which stacks
  * show, and on the version and flags of V8. V8 itself compares only the length of the source.
  */
 
+import { isAscii } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
 import { createRequire, Module } from "node:module";
 import { basename, dirname, sep } from "node:path";
@@ -16,12 +19,25 @@ import { Script } from "node:vm";
 import { crc32 } from "node:zlib";
 import { userCache } from "./user-cache.ts";
 
-/** The loaded scripts. Each key is the stem of a cache file's name. */
-const scripts = new Map<string, { name: string; script: Script }>();
-/** Those of which this thread probably runs functions that their cache files lack. */
-let unsaved: typeof scripts = new Map();
-/** The empty cache files that will say which uses the saved code has seen. */
-const newUses: string[] = [];
+interface CachedScript {
+  readonly stem: string;
+  /** Of its cache file, under the flags with which it was loaded. */
+  readonly name: string;
+  readonly script: Script;
+  /** The uses whose functions that file has. Undefined if there is no file. */
+  uses: readonly number[] | undefined;
+}
+
+/** With the file's checksum, V8's data begins at a multiple of 8, where V8 need not copy it. */
+const USES_MAX = 511;
+const USES_BYTES = 4 * USES_MAX;
+const WRAPPER = ["(function (exports, require, module, __filename, __dirname) {", "\n})"].map(
+  (text) => Buffer.from(text),
+);
+
+const scripts: CachedScript[] = [];
+/** The hashes of what this thread has done. */
+const uses = new Set<number>();
 let ownRole = "";
 let cache: ReturnType<typeof userCache>;
 /** Node's table of loaded modules. */
@@ -66,30 +82,29 @@ export async function withCodeCache<T>(run: () => Promise<T>): Promise<T> {
  * functions that had run when it was saved, so it is saved again after each new use.
  */
 export function noteUseOfCode(parts: string): void {
-  if (cache === undefined) return;
-  const name = nameFor(`${ownRole}-use-${crc32(`${buildTime()} ${parts}`)}`);
-  if (cache.read(name) !== undefined) return;
-  newUses.push(name);
-  unsaved = new Map(scripts);
+  if (cache !== undefined && uses.size < USES_MAX) uses.add(crc32(parts));
 }
 
 /**
  * Stores the code that was compiled so far. Call it when the usual functions have run. A file that
  * was loaded with other flags of V8 is left for a later call, and the result is then false.
  */
-export function saveCodeCache(): boolean {
-  for (const [stem, { name, script }] of unsaved) {
-    if (name !== nameFor(stem)) continue;
-    unsaved.delete(stem);
+export function saveCodeCache(which: "all" | "new" = "all"): boolean {
+  const isSaved = ({ uses: seen }: CachedScript) =>
+    seen !== undefined && (which === "new" || [...uses].every((use) => seen.includes(use)));
+  for (const each of scripts) {
+    const { stem, name, script, uses: seen = [] } = each;
+    if (isSaved(each) || name !== nameFor(stem)) continue;
+    each.uses = [...new Set([...uses, ...seen])].slice(0, USES_MAX);
+    const header = new Uint32Array(USES_MAX);
+    header.set(each.uses);
     cache?.write(name, () => {
       const data = script.createCachedData();
       if (name !== nameFor(stem)) throw new Error("Another thread has changed the flags.");
-      return data;
+      return Buffer.concat([new Uint8Array(header.buffer), data]);
     });
   }
-  if (unsaved.size > 0) return false;
-  for (const name of newUses.splice(0)) cache?.write(name, () => Buffer.alloc(0));
-  return true;
+  return scripts.every(isSaved);
 }
 
 /**
@@ -122,28 +137,29 @@ export function hasCodeCache(): boolean {
 /** Runs a script that is not Sheaf's. `hash` and Sheaf's code must determine its text. */
 export function runCached(source: string, filename: string, hash: string): unknown {
   const stem = `${ownRole}-job-${hash}-${source.length}-${crc32(`${buildTime()} ${filename}`)}`;
-  const { isNew, ...compiled } = compile(source, filename, stem);
-  if (isNew) for (const all of [scripts, unsaved]) all.set(stem, compiled);
-  return compiled.script.runInThisContext();
+  return compile(source, filename, stem).runInThisContext();
 }
 
-function compile(source: string, filename: string, stem: string) {
+function compile(source: string, filename: string, stem: string): Script {
   const name = nameFor(stem);
-  const cachedData = cache?.read(name);
-  const script = new Script(source, { filename, ...(cachedData && { cachedData }) });
-  return { name, script, isNew: cachedData === undefined };
+  const file = cache?.read(name);
+  const script = new Script(source, { filename, cachedData: file?.subarray(USES_BYTES) });
+  const isKept = file !== undefined && !script.cachedDataRejected;
+  const header = isKept && new Uint32Array(new Uint8Array(file.subarray(0, USES_BYTES)).buffer);
+  const uses = header ? [...header.subarray(0, header.indexOf(0) >>> 0)] : undefined;
+  scripts.push({ stem, name, script, uses });
+  return script;
 }
 
 function load(module: NodeJS.Module, path: string, role: string): void {
   const bytes = readFileSync(path);
   const stem = `${role}-${basename(path, ".cjs")}-${bytes.length}-${crc32(bytes, crc32(path))}`;
-  const source = `(function (exports, require, module, __filename, __dirname) {${bytes.toString()}\n})`;
-  const { isNew, ...compiled } = compile(source, path, stem);
-  scripts.set(stem, compiled);
+  // To join strings would make a second copy in the heap.
+  const wrapped = Buffer.concat([WRAPPER[0]!, bytes, WRAPPER[1]!]);
+  const source = wrapped.toString(isAscii(bytes) ? "latin1" : "utf8");
+  const define = compile(source, path, stem).runInThisContext() as (...of: unknown[]) => void;
   // A file that has never run calls further functions of the others.
-  if (isNew) unsaved = new Map(scripts);
-  else if (unsaved.size > 0) unsaved.set(stem, compiled);
-  const define = compiled.script.runInThisContext() as (...of: unknown[]) => void;
+  noteUseOfCode(basename(path));
   const folder = dirname(path);
   const require = path.endsWith(".cjs") ? requireIn(folder, role) : createRequire(path);
   define.call(module.exports, module.exports, require, module, path, folder);
@@ -169,7 +185,7 @@ function requireIn(folder: string, role: string): (name: string) => unknown {
 }
 
 function nameFor(stem: string): string {
-  return `${stem}-${process.version}-${process.arch}-${cachedDataVersionTag()}`;
+  return `${stem}-${process.version}-${process.arch}-${cachedDataVersionTag()}-u`;
 }
 
 /** This file changes with each installation and each build of Sheaf. */

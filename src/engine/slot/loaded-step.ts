@@ -3,12 +3,32 @@
 import type { Site } from "../../api/dataset/nodes.ts";
 import { type RawParams, validateParams } from "../../api/params.ts";
 import { assert } from "../../base/assert.ts";
+import { noteUseOfCode } from "../../base/cache/code-cache.ts";
 import type { LoadedJob } from "../bundle/load-bundle.ts";
 import { currentFolderOf } from "../bundle/shipped/shipment.ts";
 import { userLineOf } from "../bundle/user-line.ts";
 import type { StreamJob } from "../stream/stream-job.ts";
 import { codeOfJob, type StepCode } from "../task/step-code.ts";
-import type { TaskSpec } from "../task/task-spec.ts";
+import type { AnyTaskSpec, TaskSpec } from "../task/task-spec.ts";
+import type { SlotJob } from "./slot-message.ts";
+import { saveAllCode, saveLateCode } from "./v8-settings.ts";
+
+/** The thread has time while the main thread plans. The first task meets any error again. */
+export async function prepareAhead(
+  { exported, bundle }: LoadedJob,
+  { params, firstFiles }: Pick<SlotJob, "params" | "firstFiles">,
+): Promise<void> {
+  if (exported.kind !== "dataset" && exported.kind !== "output") return;
+  const { prepareGraph } = await import("../query/operators/flow-code.ts");
+  await prepareGraph(exported, params, bundle, firstFiles);
+}
+
+/** Keeps the thread's compiled code, once it has called most of the functions that the job needs. */
+export function saveCodeAfter(spec: AnyTaskSpec, { shape = "", isIntermediate }: StepCode): void {
+  noteUseOfCode(`${spec.kind} ${shape}`);
+  if (!isIntermediate && (spec.kind === "reduce" || spec.partitions === 0)) saveAllCode();
+  else saveLateCode();
+}
 
 export async function loadedStep(
   { exported, steps, bundle }: LoadedJob,

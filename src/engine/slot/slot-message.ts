@@ -2,6 +2,7 @@
  * The messages between the main thread and a slot's thread. They are plain data.
  */
 
+import type { InputFile } from "../../api/input.ts";
 import type { RawParams } from "../../api/params.ts";
 import type { Counters } from "../../api/results/counters.ts";
 import type { Failure } from "../../api/results/failure.ts";
@@ -20,21 +21,23 @@ export interface SlotData {
   readonly heapMiB: number;
 }
 
+/** The job whose attempts a slot runs. */
+export interface SlotJob {
+  readonly bundle: JobBundle;
+  /** Which of the bundle's definitions is the job, if that has been determined. */
+  readonly definitionIndex?: number | undefined;
+  readonly params: RawParams;
+  readonly taskTimeoutMs: number;
+  readonly hasCache?: boolean;
+  /** For each input, a file that the thread may open while it waits for its first task. */
+  readonly firstFiles?: readonly (InputFile | undefined)[];
+  /** The job's `process.env`. If undefined, the job sees the environment of this process. */
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
 /** Main thread to slot. */
 export type SlotRequest =
-  | {
-      readonly type: "load";
-      readonly bundle: JobBundle;
-      /**
-       * Which of the bundle's definitions is the job; undefined if that has not been determined
-       * yet.
-       */
-      readonly definitionIndex: number | undefined;
-      readonly params: RawParams;
-      readonly hasCache?: boolean | undefined;
-      /** Replaces the thread's environment variables; undefined to keep them. */
-      readonly environment: Readonly<Record<string, string>> | undefined;
-    }
+  | ({ readonly type: "load" } & SlotJob)
   | { readonly type: "run"; readonly spec: AnyTaskSpec; readonly sharesValues?: boolean }
   /** Without a value, the thread makes it. */
   | { readonly type: "shared"; readonly key: string; readonly value: SharedValue | undefined }

@@ -37,7 +37,7 @@ import { exitFailure, failureOf } from "./failure-of.ts";
 import { GarbageMeter } from "./garbage-meter.ts";
 import { HeapLimit, outOfMemoryWords } from "./heap-limit.ts";
 import { LeftRunning } from "./left-running.ts";
-import { loadedStep } from "./loaded-step.ts";
+import { loadedStep, prepareAhead, saveCodeAfter } from "./loaded-step.ts";
 import type { NondeterminismWatch } from "./nondeterminism-watch.ts";
 import { Sampler } from "./sampler.ts";
 import { Sharing } from "./share-once.ts";
@@ -48,7 +48,6 @@ import type {
   SlotRequest,
   ThreadReport,
 } from "./slot-message.ts";
-import { saveAllCode, saveLateCode } from "./v8-settings.ts";
 
 /** How long a running attempt may take to stop, before the resources that it uses are closed. */
 const STOP_MS_MAX = 1000;
@@ -82,7 +81,7 @@ loadRuntimeAhead();
 // Node loads this global at its first use, which would be in the first task.
 monotonicMs();
 // The job of this command is a dataset.
-if (process.argv[2] === "eval") loadFlowAhead();
+if (process.argv[2] === "eval") import("../query/operators/flow-code.ts").catch(() => undefined);
 if (process.argv.some((word) => /^--cache(=|$)/.test(word)))
   import("../cache/attempt/cached-attempt.ts").catch(() => undefined);
 log.capture();
@@ -200,10 +199,7 @@ function loadWithoutWarning(request: SlotRequest & { type: "load" }): Promise<Lo
   const { bundle, definitionIndex, hasCache } = request;
   const load = () => loadBundle(bundle, { definitionIndex });
   const promise = hasCache === true ? observeReads(bundle).then(load) : load();
-  promise.then(
-    ({ exported }) => /^(dataset|output)$/.test(exported.kind) && loadFlowAhead(),
-    () => undefined,
-  );
+  promise.then((loaded) => prepareAhead(loaded, request)).catch(() => undefined);
   return promise;
 }
 
@@ -211,11 +207,6 @@ async function observeReads(observed: JobBundle): Promise<void> {
   const { TaskReads } = await import("../cache/attempt/task-reads.ts");
   reads = new TaskReads(observed);
   onUsedPaths((use, paths) => send({ type: "uses", use, paths }));
-}
-
-/** The thread has time while the main thread plans. A task reports an error. */
-function loadFlowAhead(): void {
-  import("../query/operators/flow-code.ts").catch(() => undefined);
 }
 
 /** Those of the current attempt, once it has succeeded. */
@@ -233,13 +224,12 @@ async function runTask(spec: AnyTaskSpec): Promise<SlotReport> {
     const loaded = await loading;
     if (spec.reportsNondeterminism === true) watch = await watchNondeterminism(loaded.bundle);
     const leftRunning = new LeftRunning();
-    const result = await attempt(loaded, spec, (counted) => {
+    const code = await loadedStep(loaded, params, spec);
+    const result = await attempt(loaded, code, spec, (counted) => {
       counters = counted.task;
     });
     garbage.end();
-    // By now the thread has called most of the functions that it needs.
-    if (spec.kind === "reduce" || spec.partitions === 0) saveAllCode();
-    else saveLateCode();
+    saveCodeAfter(spec, code);
     const kinds = await leftRunning.settle(!resources.isEmpty);
     const measured = measuredSoFar();
     const succeeded = { type: "succeeded", result, leftRunning: kinds, measured } as const;
@@ -285,10 +275,10 @@ function measuredSoFar(): MeasuredInThread {
 
 async function attempt(
   loaded: LoadedJob,
+  code: StepCode,
   spec: AnyTaskSpec,
   onFailure: (counters: Counters) => void,
 ): Promise<AnyTaskResult> {
-  const code = await loadedStep(loaded, params, spec);
   reads?.begin(spec);
   const host: AttemptHost = {
     progress,

@@ -5,12 +5,10 @@
  */
 
 import type { Worker } from "node:worker_threads";
-import type { RawParams } from "../../api/params.ts";
 import { type Counters, zeroTaskCounters } from "../../api/results/counters.ts";
 import { type Failure, failureInWords } from "../../api/results/failure.ts";
 import { assert } from "../../base/assert.ts";
 import { noteUsedPaths } from "../../base/used-paths.ts";
-import type { JobBundle } from "../bundle/job-bundle.ts";
 import { ProgressCells, type ProgressReading } from "../task/progress.ts";
 import type { AnyTaskSpec, RecordShare } from "../task/task-spec.ts";
 import { closeResourcesIn } from "./close-resources.ts";
@@ -19,6 +17,7 @@ import type {
   AttemptAnswer,
   MeasuredInThread,
   SlotAnswer,
+  SlotJob,
   SlotReport,
   SlotRequest,
   ThreadReport,
@@ -40,17 +39,7 @@ interface DeathDetails {
   readonly measured: MeasuredInThread | undefined;
 }
 
-/** The job whose attempts a slot runs. */
-export interface SlotJob {
-  readonly bundle: JobBundle;
-  /** Which of the bundle's definitions is the job, if that has been determined. */
-  readonly definitionIndex?: number | undefined;
-  readonly params: RawParams;
-  readonly taskTimeoutMs: number;
-  readonly hasCache?: boolean;
-  /** The job's `process.env`. If undefined, the job sees the environment of this process. */
-  readonly environment?: Readonly<Record<string, string>>;
-}
+export type { SlotJob };
 
 /** The record, or group, that a running attempt is processing. */
 export interface CurrentRecord {
@@ -214,8 +203,8 @@ export class Slot {
     this.#worker?.postMessage(request);
   }
 
-  #postJob({ bundle, definitionIndex, params, environment, hasCache }: SlotJob): void {
-    this.#post({ type: "load", bundle, definitionIndex, params, environment, hasCache });
+  #postJob(job: SlotJob): void {
+    this.#post({ ...job, type: "load" });
   }
 
   #start(): void {

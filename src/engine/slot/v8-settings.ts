@@ -13,9 +13,11 @@ import { thisMachine } from "../../base/machine.ts";
  * For slots: each thread optimises its own code. The slots use all cores, so V8's compiler threads
  * would have to wait, and the slots would run unoptimised code meanwhile. A word count of 500 MB
  * takes 6 % less time with two slots, 12 % less with eight. Applies to threads that start later.
+ * For the same reason, each thread collects its young objects without helpers.
  */
 export function compileInPlace(): void {
   setFlagsFromString("--no-concurrent-recompilation");
+  setFlagsFromString("--no-parallel-scavenge");
   ownsProcess = true;
 }
 
@@ -42,11 +44,11 @@ export function saveAllCode(): void {
 const TAG_AT_START = cachedDataVersionTag();
 
 /**
- * Saves only the files that were loaded after `optimiseLater`. Call it after a map task, because the
- * thread that has loaded them may get no reduce task.
+ * Saves only the new files that were loaded after `optimiseLater`. Call it after any other task than
+ * the last kind, which the thread that has loaded them may not get.
  */
 export function saveLateCode(): void {
-  if (cachedDataVersionTag() !== TAG_AT_START) saveCodeCache();
+  if (cachedDataVersionTag() !== TAG_AT_START) saveCodeCache("new");
 }
 
 /**

@@ -113,10 +113,14 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
     name: "parquet()",
     columns: hasOthers ? undefined : typesOf(wanted),
     guarantee: { columns: typesOf(wanted), others: hasOthers ? "stored" : undefined },
+    async loadAhead(file) {
+      await Promise.all([import("./parquet-fields.ts"), import("./pruning/pruner.ts")]);
+      await (await import("./parquet-file.ts")).ParquetFile.open(file, READING);
+    },
     statisticsOf: async (file) =>
       (await import("./table-schema.ts")).fileStatistics(file, selection),
-    schemaOf: async (files, logs) =>
-      (await import("./table-schema.ts")).tableSchema(files, selection, logs),
+    schemaOf: async (files, logs, needsArrow = true) =>
+      (await import("./table-schema.ts")).tableSchema(files, { ...selection, needsArrow }, logs),
     only: (only, inner) => parquetFormat({ ...selection, only, inner }),
     pruning: (filter) => parquetFormat({ ...selection, filter }),
     withFineTimes: (fine = wanted.map(({ name }) => name)) => parquetFormat({ ...selection, fine }),

@@ -20,6 +20,8 @@ export interface WantedField {
 
 /** What a job reads of each file. */
 export interface Selection {
+  /** See `InputFormat.schemaOf`. */
+  readonly needsArrow?: boolean;
   readonly wanted: readonly WantedField[];
   /** Whether the rows also have all columns that `wanted` does not name. */
   readonly hasOthers: boolean;

@@ -127,7 +127,7 @@ async function fileSchema(
     name,
     type: dataTypeOf(node),
   }));
-  if (arrowSchema !== undefined)
+  if (arrowSchema !== undefined && selection.needsArrow !== false)
     stored = (await import("./arrow-schema.ts")).withArrowTypes(stored, arrowSchema);
   if (geo !== undefined) stored = withGeoEntries(stored, geo);
   const types = new Map(columns.map((column, index) => [column, stored[index]!.type]));

@@ -8,6 +8,7 @@ import type { RecordOrigin } from "../../api/results/failure.ts";
 import { jobInvalid } from "../../base/error.ts";
 import type { LoadedJob } from "../../engine/bundle/load-bundle.ts";
 import { userLineOf } from "../../engine/bundle/user-line.ts";
+import { resolvePlan } from "../../engine/query/logical/resolve.ts";
 import { flowCode, graphOf } from "../../engine/query/operators/flow-code.ts";
 import type { FlowWatcher } from "../../engine/query/operators/flow-task.ts";
 import { movedWork } from "../../engine/query/operators/moved-work.ts";
@@ -46,7 +47,8 @@ export async function datasetReplay(
   const placeOf = (site: object): string => userLineOf(site, loaded.bundle).place;
   const tracer = new Tracer(watcher, ordinal, placeOf);
   const { exported, steps, bundle } = loaded;
-  const graph = steps.length === 0 && (await graphOf(exported, params, work, bundle, true));
+  const graph =
+    steps.length === 0 && (await graphOf(await resolvePlan(exported, params), work, bundle, true));
   if (!graph || !adoptArrays(graph, work)) {
     throw jobInvalid(
       "Cannot replay the task with this code: calls of the dataset were added, removed or moved " +

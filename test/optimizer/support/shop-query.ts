@@ -1,6 +1,6 @@
 /**
- * A query on which the cost-based rules fire, with windows, folds, an as-of join and a sample. Its step
- * with the last aggregate waits for the file `shop-gate`, and notes that in `shop-reached`.
+ * A query on which the cost-based rules fire, with windows, folds, an as-of join and a sample. Its
+ * last joins get another order after the first wave. Its step with the last aggregate waits for the file `shop-gate`, and notes that in `shop-reached`.
  */
 
 import { expect } from "vitest";
@@ -45,7 +45,15 @@ export default sales
   .asOfJoin(towns.sample(9), "total", "id", { as: "near" })
   .sortBy("shop")
   .window((of) => ({ running: of.running().sum("total"), n: of.running().fold("shop", COUNT) }))
-  .concat(shops.count());
+  .concat(shops.count())
+  .concat(misestimated());
+function misestimated() {
+  const amounts = from(Array.from({ length: 97 }, (_, n) => ({ amount: n / 10 })));
+  return sales
+    .join(shops.filter(({ town }) => town < 15), "shop", "id")
+    .join(amounts.filter(({ amount }) => Reflect.has([0], amount)), ([sale]) => sale.amount, "amount")
+    .aggregate((of) => ({ first: of.first(([[sale]]) => sale.shop), rows: of.count() }));
+}
 `,
   );
   return "shop.ts";

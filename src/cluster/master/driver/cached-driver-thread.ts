@@ -6,4 +6,4 @@
 import { saveCodeCache, useCodeCache } from "../../../base/cache/code-cache.ts";
 
 useCodeCache("driver");
-void import("./driver-thread.ts").then(saveCodeCache);
+void import("./driver-thread.ts").then(() => saveCodeCache());

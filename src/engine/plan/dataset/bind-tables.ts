@@ -9,7 +9,7 @@ import type { Site } from "../../../api/dataset/nodes.ts";
 import type { InputFile } from "../../../api/input.ts";
 import { remembered } from "../../../base/cache/code-cache.ts";
 import { type Settings, settingOf } from "../../../base/settings.ts";
-import type { Destination } from "../../../formats/records/destination.ts";
+import { type Destination, isTyped } from "../../../formats/records/destination.ts";
 import { declaredSchema } from "../../../formats/rows/columns.ts";
 import { deltaTypesByFile } from "../../../formats/tables/current-files.ts";
 import { type DataType, memberOf, structOf, UNKNOWN } from "../../../types/data-type.ts";
@@ -34,7 +34,7 @@ import { inputsOf } from "../../query/physical/schema/lineage.ts";
 import { type Rewrites, rewrite } from "../../query/physical/schema/rewrite.ts";
 import { Schemas } from "../../query/physical/schema/schemas.ts";
 import { planTwins } from "../../query/physical/schema/verbatim.ts";
-import type { Optimized } from "../../query/rules/optimize.ts";
+import type { Optimized, OptimizerOptions } from "../../query/rules/optimize.ts";
 import { type OutputsPlan, withSchema } from "./dataset-outputs.ts";
 import type { Optimizer, Table } from "./optimize-plan.ts";
 
@@ -51,6 +51,13 @@ export interface BoundGraph {
   /** Set if the optimizer has changed the plan. */
   readonly encoded?: EncodedPlan;
   readonly optimizer?: Optimizer;
+  readonly revising?: Revising;
+}
+
+/** What it takes to replace an optimized plan. */
+export interface Revising extends OptimizerOptions {
+  /** Undefined if that plan would write other cells. */
+  bind(plan: Optimized, cardinality: Cardinality): Promise<BoundGraph | undefined>;
 }
 
 /** A program as it is written. */
@@ -72,18 +79,19 @@ export async function bindTables(
 ): Promise<BoundGraph> {
   const { plan, bundle } = written;
   const tables = new Map<Site, Table>();
+  const needsArrow = written.outputs.destinations.some(({ format }) => isTyped(format));
   for (const [index, source] of written.graph.sources.entries())
     tables.set(source.site, {
       source,
       files: files[index]!,
-      schema: await tableOf(source, files[index]!),
+      schema: await tableOf(source, files[index]!, needsArrow),
     });
   const isOptimized = settingOf(settings, "optimize");
   const stated = await bind(written, tables, { ...written.graph, isOptimized });
   if (!isOptimized || !mayGain(nodesOf(plan))) return stated;
   const optimizer = await (await import("./optimize-plan.ts")).Optimizer.open(plan, tables, bundle);
-  const { plans, cardinality } = await optimizer.plans(settingOf(settings, "skipBadRecords") === 0);
-  for (const candidate of plans) {
+  const [{ properties }, mayRescan] = [optimizer, settingOf(settings, "skipBadRecords") === 0];
+  const bindPlan: Revising["bind"] = async (candidate, cardinality) => {
     let bound = stated;
     if (candidate !== plan) {
       const graph = { ...(await lower(candidate, remembered, bundle)), isOptimized };
@@ -91,13 +99,19 @@ export async function bindTables(
       bound = {
         ...own,
         plan: candidate,
-        encoded: encodePlan(candidate, plan, optimizer.properties.generated),
+        encoded: encodePlan(candidate, plan, properties.generated),
       };
     }
     // A projection that a rule has merged may no longer carry a cell's text to the output.
-    if (verbatimOf(bound) !== verbatimOf(stated)) continue;
-    const estimates = estimatesOf(bound, cardinality);
-    return { ...bound, optimizer, graph: { ...bound.graph, estimates } };
+    if (verbatimOf(bound) !== verbatimOf(stated)) return undefined;
+    const graph = { ...bound.graph, estimates: estimatesOf(bound, cardinality) };
+    const revising = { properties, cardinality, mayRescan, bind: bindPlan };
+    return { ...bound, optimizer, graph, revising };
+  };
+  const { plans, cardinality } = await optimizer.plans(mayRescan);
+  for (const candidate of plans) {
+    const bound = await bindPlan(candidate, cardinality);
+    if (bound !== undefined) return bound;
   }
   return stated;
 }
@@ -169,8 +183,10 @@ async function bind(
 async function tableOf(
   { format, withKeys }: Source,
   files: readonly InputFile[],
+  needsArrow: boolean,
 ): Promise<DataType> {
-  const found = (await format.schemaOf?.(files, await deltaTypesByFile(files))) ?? UNKNOWN;
+  const logs = format.schemaOf && (await deltaTypesByFile(files));
+  const found = (await format.schemaOf?.(files, logs, needsArrow)) ?? UNKNOWN;
   const schema = found.kind === "unknown" ? declaredSchema(format.columns) : found;
   return withKeys ? { kind: "tuple", items: [UNKNOWN, schema] } : schema;
 }

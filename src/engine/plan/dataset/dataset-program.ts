@@ -10,6 +10,7 @@ import { describeUserError, formatUserError } from "../../bundle/user-error.ts";
 import type { LogicalPlan } from "../../query/logical/plan.ts";
 import { resolvePlan } from "../../query/logical/resolve.ts";
 import { shareGraph } from "../../query/operators/flow-code.ts";
+import type { WholeGraph } from "../../query/physical/add-writers.ts";
 import { lower } from "../../query/physical/lower.ts";
 import type { Graph } from "../../query/physical/operators.ts";
 import { unlessCancelled } from "../cancellation.ts";
@@ -66,8 +67,10 @@ export async function datasetProgram(
         functions: stated.operators.flatMap((operator) => Object.values(operator).flat()),
         async run(run, runner) {
           const bound = await unlessCancelled(bind(run.files, run.options), run.signal);
-          if (bundle.isLive) shareGraph(exported, bound.graph);
-          await new GraphRun(bound, { ...run, files: bound.files }, runner).runAll();
+          const onPlan = (graph: WholeGraph, revision: number) => {
+            if (bundle.isLive) shareGraph(exported, graph, revision);
+          };
+          await new GraphRun(bound, run, runner, onPlan).runAll();
         },
       };
     },

@@ -7,7 +7,7 @@ import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
 import type { WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Call, Operator } from "../../query/physical/operators.ts";
-import { type LabelledStep, planGraph } from "../../query/physical/plan-graph.ts";
+import { type Inherited, type LabelledStep, planGraph } from "../../query/physical/plan-graph.ts";
 import { describeOperators } from "./describe-operators.ts";
 import type { GraphInput } from "./graph-inputs.ts";
 import type { Stored } from "./step-tasks.ts";
@@ -97,7 +97,10 @@ function ofFiles({ name, format, files, fields, paths, records }: GraphInput): S
  * The steps that a run would have if each result were as large as estimated, with one round of each
  * `repeat`. Each comes with the number of its wave.
  */
-export function* expectedSteps({ graph, inputs }: Omit<DescribedGraph, "bundle">): Generator<{
+export function* expectedSteps(
+  { graph, inputs }: Omit<DescribedGraph, "bundle">,
+  inherited?: Inherited<Stored>,
+): Generator<{
   readonly step: LabelledStep;
   readonly stored: ReadonlyMap<Operator, Stored>;
   readonly wave: number;
@@ -106,6 +109,7 @@ export function* expectedSteps({ graph, inputs }: Omit<DescribedGraph, "bundle">
     graph,
     inputs.map(({ weightBytes }) => weightBytes),
     1,
+    inherited,
   );
   for (let wave = 0, next = waves.next(); next.done !== true; wave++) {
     const { steps, stored, guess } = next.value;

@@ -1,10 +1,12 @@
 /**
  * Runs the waves that the planner yields. It turns each step into tasks, tells the planner what the
- * steps have stored, and removes what no step will read again.
+ * steps have stored, and removes what no step will read again. If a size is far from its estimate,
+ * the rest of the run may get a new plan.
  */
 
 import { type InputFormat, sizeOf } from "../../../api/input.ts";
 import { countersOfRuns, sumCounters } from "../../../api/results/counters.ts";
+import { noteUseOfCode } from "../../../base/cache/code-cache.ts";
 import { MIB } from "../../../base/limits.ts";
 import { taskFilePath } from "../../../files/commit/step-runs.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
@@ -15,7 +17,12 @@ import type { Work, WorkLink } from "../../query/operators/work.ts";
 import { exchangedBy } from "../../query/operators/work.ts";
 import type { WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Operator } from "../../query/physical/operators.ts";
-import { type LabelledStep, planGraph, type Wave } from "../../query/physical/plan-graph.ts";
+import {
+  type Inherited,
+  type LabelledStep,
+  planGraph,
+  type Wave,
+} from "../../query/physical/plan-graph.ts";
 import { projectionsHash } from "../../query/physical/projections.ts";
 import type { Link } from "../../query/physical/remaining.ts";
 import { unlessCancelled } from "../cancellation.ts";
@@ -33,13 +40,17 @@ type Locate = InputFormat<unknown, unknown>["locate"];
 /** The encoded records of `from(array)` that a step may carry. A cluster keeps them in its log. */
 const ARRAYS_BYTES_MAX = { local: 32 * MIB, remote: MIB };
 
+/** A step that gives so many times more or fewer rows than estimated calls the plan into doubt. */
+const MISESTIMATE_FACTOR = 4;
+const REVISIONS_MAX = 4;
+
 export class GraphRun {
-  readonly #graph: WholeGraph;
+  #bound: BoundGraph;
+  #revision = 0;
   readonly #outputs: OutputsPlan;
-  readonly #changes: Pick<Work, "rewrites" | "plan" | "isOptimized">;
   readonly #run: ReadyRun;
   readonly #runner: StepRunner;
-  readonly #hash: number;
+  readonly #onPlan: (graph: WholeGraph, revision: number) => void;
   #inputs: readonly GraphInput[] = [];
   #steps = 0;
   /** For each output of the run. */
@@ -48,29 +59,27 @@ export class GraphRun {
   readonly #folders = new Map<string, Stored[]>();
 
   constructor(
-    { graph, outputs, rewrites, encoded }: BoundGraph,
+    bound: BoundGraph,
     run: ReadyRun,
     runner: StepRunner,
+    onPlan: (graph: WholeGraph, revision: number) => void,
   ) {
-    this.#graph = graph;
-    this.#outputs = outputs;
-    this.#changes = { rewrites, plan: encoded, isOptimized: graph.isOptimized };
+    this.#bound = bound;
+    this.#outputs = bound.outputs;
     this.#run = run;
     this.#runner = runner;
-    this.#hash = hashOf(graph);
-    this.#parts = graph.writers.map(() => []);
+    this.#onPlan = onPlan;
+    this.#parts = bound.graph.writers.map(() => []);
+  }
+
+  get #graph(): WholeGraph {
+    return this.#bound.graph;
   }
 
   async runAll(): Promise<void> {
-    const graph = this.#graph;
-    const { files, options, committer, signal } = this.#run;
-    const inputs = await unlessCancelled(
-      graphInputs(graph, files, this.#run.isInThisThread),
-      signal,
-    );
-    const weights = inputs.map(({ weightBytes }) => weightBytes);
-    this.#inputs = inputs;
-    this.#steps = [...expectedSteps({ graph, inputs })].length;
+    const { options, committer } = this.#run;
+    let waves = await this.#begin();
+    const inputs = this.#inputs;
     await this.#runner.start({
       inputs: inputs.filter(({ records }) => records === undefined),
       partitions: options.partitions ?? 0,
@@ -78,14 +87,47 @@ export class GraphRun {
       namesSteps: true,
       warnings: [],
     });
-    const waves = planGraph<Stored>(graph, weights);
     let next = waves.next();
-    while (next.done !== true) next = waves.next(await this.#runWave(next.value));
+    while (next.done !== true) {
+      const outputs = await this.#runWave(next.value);
+      const revised = await this.#revised(next.value, outputs);
+      if (revised !== undefined) waves = await this.#begin(revised);
+      next = waves.next(outputs);
+    }
     for (const { times, site } of next.value) {
       const message = unconverged(times, "while", userLineOf(site, this.#run.bundle).place);
       this.#run.onEvent({ type: "warning", message });
     }
     await commitOutputs(committer, this.#outputs, this.#parts);
+  }
+
+  async #begin(inherited?: Inherited<Stored>) {
+    const [{ graph, files }, { isInThisThread, signal }] = [this.#bound, this.#run];
+    const inputs = await unlessCancelled(graphInputs(graph, files, isInThisThread), signal);
+    this.#inputs = inputs;
+    this.#steps = (inherited?.steps ?? 0) + [...expectedSteps({ graph, inputs }, inherited)].length;
+    this.#onPlan(graph, this.#revision);
+    noteUseOfCode(String(hashOf(graph)));
+    const weights = inputs.map(({ weightBytes }) => weightBytes);
+    return planGraph<Stored>(graph, weights, undefined, inherited);
+  }
+
+  /** Replaces the plan if the wave's outputs contradict their estimates, and another is cheaper. */
+  async #revised(
+    { steps, stored }: Wave<Stored>,
+    outputs: ReadonlyMap<Operator, Stored>,
+  ): Promise<Inherited<Stored> | undefined> {
+    const isMisestimated = [...outputs].some(([{ id }, { records }]) => {
+      const ratio = Math.max(1, records) / (this.#graph.estimates?.get(id) ?? Number.NaN);
+      return Math.max(ratio, 1 / ratio) >= MISESTIMATE_FACTOR;
+    });
+    if (!isMisestimated || this.#revision === REVISIONS_MAX) return undefined;
+    const { revisePlan } = await import("./revise-plan.ts");
+    const revised = await revisePlan(this.#bound, new Map([...stored, ...outputs]));
+    if (revised === undefined) return undefined;
+    this.#bound = revised.bound;
+    this.#revision++;
+    return { stored: revised.stored, steps: steps.at(-1)!.label.step + 1 };
   }
 
   async #runWave(wave: Wave<Stored>): Promise<Map<Operator, Stored>> {
@@ -122,7 +164,7 @@ export class GraphRun {
 
   #workOf(step: LabelledStep, stored: ReadonlyMap<Operator, Stored>): Work {
     const { stepRuns, committer, bundle, executor } = this.#run;
-    const { label } = step;
+    const [{ label }, { graph, rewrites, encoded }] = [step, this.#bound];
     const linksOf = (links: readonly Link[]) =>
       links.map(({ from, to, port }): WorkLink => [from.id, to.id, port]);
     // Parts stay until the end, in the output's own store. No runs have the iteration 0.
@@ -136,8 +178,11 @@ export class GraphRun {
     );
     const work: Work = {
       ...(arrays.length > 0 && { arrays }),
-      graph: this.#hash,
-      ...this.#changes,
+      graph: hashOf(graph),
+      rewrites,
+      plan: encoded,
+      ...(this.#revision > 0 && { revision: this.#revision }),
+      isOptimized: graph.isOptimized,
       destinations: this.#outputs.destinations,
       inputs: step.inputs.map(({ root, links }) => ({
         root: root.id,

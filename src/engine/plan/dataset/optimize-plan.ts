@@ -28,7 +28,7 @@ import {
   type Optimized,
   optimize,
 } from "../../query/rules/optimize.ts";
-import { tableStatistics } from "./table-statistics.ts";
+import { type ColumnUse, tableStatistics } from "./table-statistics.ts";
 
 /** An input with its files. */
 export interface Table {
@@ -81,22 +81,27 @@ export class Optimizer {
 
   /** Estimates once without statistics, to learn which of them these nodes need. */
   async cardinalityOf(nodes: readonly PlanNode[]): Promise<Cardinality> {
-    const wanted = new Map<Site, Set<string>>();
-    const trial = new Cardinality(this.properties, ({ site }, columns) => {
-      wanted.set(site, new Set([...(wanted.get(site) ?? []), ...columns]));
+    const wanted = new Map<Site, Map<string, ColumnUse>>();
+    const trial = new Cardinality(this.properties, ({ site }, columns, isKey) => {
+      const uses = wanted.get(site) ?? new Map<string, ColumnUse>();
+      for (const name of columns)
+        uses.set(name, isKey && uses.get(name) !== "values" ? "key" : "values");
+      wanted.set(site, uses);
       return undefined;
     });
     for (const node of nodes) trial.rowsOf(node);
     const found = new Map<Site, Statistics>();
     for (const [site, columns] of wanted) {
       const { source, files } = this.#tables.get(site)!;
-      const statistics = await tableStatistics(source.format, files, [...columns]);
+      const statistics = await tableStatistics(source.format, files, columns);
       if (files.length > 0)
         found.set(site, source.withKeys ? { ...statistics, sample: [] } : statistics);
     }
-    return new Cardinality(this.properties, ({ site }, columns) => {
-      const statistics = found.get(site);
-      const hasAll = columns.every((name) => wanted.get(site)?.has(name));
+    return new Cardinality(this.properties, ({ site }, columns, isKey) => {
+      const [statistics, uses] = [found.get(site), wanted.get(site)];
+      const hasAll = columns.every((name) =>
+        isKey ? uses?.has(name) : uses?.get(name) === "values",
+      );
       return hasAll ? statistics : statistics && { ...statistics, sample: [] };
     });
   }

@@ -17,27 +17,31 @@ function fileIn(folder: InputFolder, name: string, content: string | Buffer) {
   return folder.file(name);
 }
 
+const ID = new Map([["id", "values" as const]]);
+
 test("tableStatistics takes rows and ranges from footers, and samples several places", async () => {
   using folder = new InputFolder();
   const columnData = [{ name: "id", data: ids, type: "INT32" as const }];
   const file = fileIn(folder, "a.parquet", Buffer.from(parquetWriteBuffer({ columnData })));
-  const { rows, ranges, sample } = await tableStatistics(parquet(), [file], ["id"]);
+  const { rows, ranges, sample } = await tableStatistics(parquet(), [file], ID);
   expect([rows, ranges.get("id")]).toEqual([50_000, { min: 100_000, max: 149_999 }]);
   expect(lastId(sample)).toBeGreaterThan(130_000);
-  expect(await tableStatistics(parquet(), [file], [])).toMatchObject({ rows, sample: [] });
+  expect(await tableStatistics(parquet(), [file], new Map())).toMatchObject({ rows, sample: [] });
+  const asKey = await tableStatistics(parquet(), [file], new Map([["id", "key"]]));
+  expect(asKey).toEqual({ rows, ranges, sample: [] });
   const broken = fileIn(folder, "b.parquet", "no Parquet");
-  expect((await tableStatistics(parquet(), [broken], ["id"])).sample).toEqual([]);
+  expect((await tableStatistics(parquet(), [broken], ID)).sample).toEqual([]);
 });
 
 test("tableStatistics extrapolates the rows of text, and passes over bad records", async () => {
   using folder = new InputFolder();
   const format = csv({ columns: { id: "int" } });
   const text = `id,note\n${ids.map((id) => `${id % 99 ? id : "no int"},some words in a cell\n`).join("")}`;
-  const { rows, sample } = await tableStatistics(format, [fileIn(folder, "a.csv", text)], ["id"]);
+  const { rows, sample } = await tableStatistics(format, [fileIn(folder, "a.csv", text)], ID);
   expect(rows / ids.length).toBeCloseTo(1, 1);
   expect(lastId(sample)).toBeGreaterThan(130_000);
   const small = fileIn(folder, "b.ndjson.gz", gzipSync('{"id":1}\n{"id":2}\n'));
-  expect(await tableStatistics(ndjson(), [small], [])).toMatchObject({ rows: 2 });
+  expect(await tableStatistics(ndjson(), [small], new Map())).toMatchObject({ rows: 2 });
 });
 
 test("recordTypeOf gives the JavaScript types of declared columns", () => {

@@ -18,6 +18,7 @@ import type { FileStatistics } from "../../../api/scan.ts";
 import { SheafError } from "../../../base/error.ts";
 import { KIB, MIB } from "../../../base/limits.ts";
 import { isBroken } from "../../../files/read/checked-file.ts";
+import { isDense } from "../../query/logical/cardinality.ts";
 import { openReader } from "../../task/read/open-reader.ts";
 import { PIECE_BYTES, RECORD_BYTES, unpackedBytes } from "./graph-inputs.ts";
 
@@ -30,6 +31,9 @@ export interface TableStatistics {
   readonly sample: unknown[];
 }
 
+/** Of a key, only the number of its distinct values is needed. */
+export type ColumnUse = "key" | "values";
+
 const SAMPLE_ROWS = 1024;
 const FOOTERS_MAX = 16;
 const PLACES_MAX = 8;
@@ -39,17 +43,17 @@ const SAMPLE_BYTES = MIB;
 /** What a place in a file of text takes. */
 const TEXT_PLACE_BYTES = 256 * KIB;
 
-/** The records of the sample have at least `columns`. Bad input is left to the tasks to report. */
+/** The sample has `columns`, except dense keys. Bad input is left to the tasks to report. */
 export async function tableStatistics(
   format: Format,
   listed: readonly InputFile[],
-  columns: readonly string[],
+  columns: ReadonlyMap<string, ColumnUse>,
 ): Promise<TableStatistics> {
   const files = listed.filter(({ sizeBytes, isUnsized }) => sizeBytes > 0 && !isUnsized);
   const bytes = format.pieces ? listed.length * PIECE_BYTES : unpackedBytes(files);
   const guess = { rows: Math.ceil(bytes / RECORD_BYTES), ranges: new Map(), sample: [] };
   if (format.guarantee === undefined || files.length === 0) return guess;
-  const narrow = format.only?.(columns) ?? format;
+  const narrow = format.only?.([...columns.keys()]) ?? format;
   if (narrow.statisticsOf !== undefined)
     return (await fromMetadata(narrow, files.map(asStored), columns)) ?? guess;
   const { sample, spanBytes } = await sampleOf(narrow, files, TEXT_PLACE_BYTES, TEXT_PLACE_BYTES);
@@ -61,7 +65,7 @@ export async function tableStatistics(
 async function fromMetadata(
   format: Format,
   files: readonly InputFile[],
-  columns: readonly string[],
+  columns: ReadonlyMap<string, ColumnUse>,
 ): Promise<TableStatistics | undefined> {
   const count = Math.min(files.length, FOOTERS_MAX);
   const step = (files.length - 1) / Math.max(1, count - 1);
@@ -72,9 +76,13 @@ async function fromMetadata(
   if (found.length === 0) return undefined;
   const rowBytes = sizeOf(chosen.filter((_, index) => all[index])) / counted;
   const known = { rows: Math.round(sizeOf(files) / rowBytes), ranges: rangesOf(found) };
-  if (columns.length === 0 || counted === 0) return { ...known, sample: [] };
+  const names = [...columns.keys()].filter(
+    (it) => columns.get(it) !== "key" || !isDense(known, it),
+  );
+  if (names.length === 0 || counted === 0) return { ...known, sample: [] };
   const seekBytes = Math.max(...found.map((it) => it.seekBytes));
-  const { sample } = await sampleOf(format, chosen, seekBytes, Math.ceil(SAMPLE_ROWS * rowBytes));
+  const narrow = format.only?.(names) ?? format;
+  const { sample } = await sampleOf(narrow, chosen, seekBytes, Math.ceil(SAMPLE_ROWS * rowBytes));
   return { ...known, sample };
 }
 

@@ -71,6 +71,7 @@ export function partOf(
  * The same values and failures, without needless steps, and with `&&` and `||` for early returns.
  */
 export function simplify(root: Expression, inputType: ValueType, scopeType = ANY): Expression {
+  if (isPlainPath(root)) return root;
   const { failing, types } = infer(root, inputType, scopeType);
   const shared = sharedObjects(root);
   const hasOpaque = has(root, "opaque");
@@ -100,6 +101,11 @@ export function simplify(root: Expression, inputType: ValueType, scopeType = ANY
       (failing.has(before[at]!) && (has(step, "opaque", "count") || !evaluates(value, step)));
     return sequence(e.args.slice(0, -1).filter(isNeeded), value);
   });
+}
+
+/** Most keys are such paths, in which there is nothing to simplify. */
+function isPlainPath(e: Expression): boolean {
+  return e.kind === "input" || (e.kind === "field" && !e.isOptional && isPlainPath(e.of));
 }
 
 function isNot(e: Expression): e is ExpressionOf<"operator"> & { name: "!" } {

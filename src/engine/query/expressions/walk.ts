@@ -20,16 +20,18 @@ export function withChildren(e: Expression, children: readonly Expression[]): Ex
   return "args" in e ? { ...e, args: children } : e;
 }
 
+const listed = new WeakMap<Expression, readonly Expression[]>();
+
 /** Each node once, after its children. */
-export function nodesOf(root: Expression): Expression[] {
-  const all = new Set<Expression>();
-  const visit = (e: Expression): void => {
-    if (all.has(e)) return;
-    for (const child of childrenOf(e)) visit(child);
-    all.add(e);
-  };
-  visit(root);
-  return [...all];
+export function nodesOf(root: Expression): readonly Expression[] {
+  if (!listed.has(root)) listed.set(root, [...addNodes(new Set(), root)]);
+  return listed.get(root)!;
+}
+
+function addNodes(all: Set<Expression>, e: Expression): Set<Expression> {
+  if (all.has(e)) return all;
+  for (const child of childrenOf(e)) addNodes(all, child);
+  return all.add(e);
 }
 
 /** Rewrites from the leaves up. Shared nodes stay shared. */

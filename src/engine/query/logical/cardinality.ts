@@ -20,8 +20,12 @@ export interface Statistics {
   readonly sample: readonly unknown[];
 }
 
-/** Gives the statistics of a table, of which these columns are needed. */
-export type StatisticsOf = (scan: NodeOf<"files">, columns: string[]) => Statistics | undefined;
+/** Gives the statistics of a table. With `isKey`, only the distinct values of a column count. */
+export type StatisticsOf = (
+  scan: NodeOf<"files">,
+  columns: string[],
+  isKey: boolean,
+) => Statistics | undefined;
 
 /** The values that a key has in its table, before any filter. */
 export interface Domain {
@@ -44,6 +48,13 @@ export class Cardinality {
   constructor(properties: Properties, statisticsOf: StatisticsOf) {
     this.#properties = properties;
     this.#statisticsOf = statisticsOf;
+  }
+
+  /** The estimates that follow if these nodes have so many rows. */
+  given(rows: ReadonlyMap<PlanNode, number>): Cardinality {
+    const corrected = new Cardinality(this.#properties, this.#statisticsOf);
+    for (const [node, count] of rows) corrected.#rows.set(node, Math.max(1, count));
+    return corrected;
   }
 
   rowsOf(node: PlanNode): number {
@@ -118,7 +129,7 @@ export class Cardinality {
   }
 
   domainOf(node: PlanNode, value: Expression): Domain {
-    const { origin, expression, table } = this.#traced(node, value);
+    const { origin, expression, table } = this.#traced(node, value, true);
     const rows = this.rowsOf(origin);
     if (table === undefined) return { origin, rows, distinct: rows };
     const known = this.#distinct.get(table) ?? new Map<string, number>();
@@ -143,21 +154,22 @@ export class Cardinality {
   }
 
   /** Follows an expression to the node that makes its values. */
-  #traced(node: PlanNode, value: Expression) {
+  #traced(node: PlanNode, value: Expression, isCounted = false) {
     let [origin, expression] = [node, value];
     while (isMovable(expression, this.#properties.typeOf(origin))) {
       const [route] = routesOf(origin, expression, this.#properties);
       if (route === undefined) {
         const columns = pathsOf(expression).flatMap(([name]) => name ?? []);
-        return { origin, expression, table: this.#table(origin, columns) };
+        const isKey = isCounted && pathOf(expression)?.length === 1;
+        return { origin, expression, table: this.#table(origin, columns, isKey) };
       }
       [origin, expression] = [route.input, route.expression];
     }
     return { origin, expression, table: undefined };
   }
 
-  #table(node: PlanNode, columns: string[]): Statistics | undefined {
-    if (node.kind === "files") return this.#statisticsOf(node, columns);
+  #table(node: PlanNode, columns: string[], isKey = false): Statistics | undefined {
+    if (node.kind === "files") return this.#statisticsOf(node, columns, isKey);
     if (node.kind !== "records") return undefined;
     const isPlain = columns.length > 0 && this.#properties.typeOf(node).kind === "object";
     const sample = isPlain ? node.records.slice(0, SAMPLE_ROWS) : [];
@@ -175,9 +187,22 @@ export function commonKeys(domains: readonly Domain[]): number {
   return Math.min(most, ...domains.map(({ rows }) => rows));
 }
 
-function distinctIn({ rows, ranges, sample }: Statistics, value: Expression, column = ""): number {
-  const { min = 0, max = rows } = ranges.get(column) ?? {};
-  const bound = Math.min(rows, Number.isInteger(max - min) ? max - min + 1 : rows);
+/** The integers in the range of a column; NaN if it has no such range. */
+function spanOf({ ranges }: Pick<Statistics, "ranges">, column: string): number {
+  const { min = Number.NaN, max = Number.NaN } = ranges.get(column) ?? {};
+  return Number.isInteger(max - min) ? max - min + 1 : Number.NaN;
+}
+
+/** Whether a column seems to number rows, or to refer to such numbers. It needs no sample then. */
+export function isDense(table: Omit<Statistics, "sample">, column: string): boolean {
+  const span = spanOf(table, column);
+  return span === table.rows || 2 * span <= table.rows;
+}
+
+function distinctIn(table: Statistics, value: Expression, column = ""): number {
+  const { rows, sample } = table;
+  const bound = Math.min(rows, spanOf(table, column) || rows);
+  if (isDense(table, column)) return bound;
   const get = functionOf(orTrue(value));
   // In a clustered column, a run of equal values is one observation.
   const counts = new Map<unknown, number>();

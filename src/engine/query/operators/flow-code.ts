@@ -1,6 +1,8 @@
 /** The code of a dataset's step: what its `work` says, in the graph that this thread has built. */
 
+import { setImmediate } from "node:timers/promises";
 import type { Site } from "../../../api/dataset/nodes.ts";
+import { asStored, type InputFile } from "../../../api/input.ts";
 import type { RawParams } from "../../../api/params.ts";
 import { hashBytes } from "../../../base/bytes/hash.ts";
 import { remembered } from "../../../base/cache/code-cache.ts";
@@ -8,6 +10,7 @@ import { jobInvalid } from "../../../base/error.ts";
 import { AttemptContext } from "../../task/attempt-context.ts";
 import type { AttemptHost, StepCode } from "../../task/step-code.ts";
 import type { AnyTaskSpec } from "../../task/task-spec.ts";
+import type { LogicalPlan } from "../logical/plan.ts";
 import { resolvePlan } from "../logical/resolve.ts";
 import { decodePlan } from "../logical/serialize.ts";
 import { addWriters, type WholeGraph } from "../physical/add-writers.ts";
@@ -25,12 +28,38 @@ import { exchangedBy, parseWork } from "./work.ts";
 /** Returns `job.ts:14` for a line of the program; empty if that is not known. */
 export type PlaceOf = (site: Site) => string;
 
-/** The graph of each dataset that this thread has loaded. All steps of a run have the same. */
-const graphs = new WeakMap<object, Promise<WholeGraph | undefined>>();
+/** The latest graph of each dataset that this thread has loaded. */
+const graphs = new WeakMap<object, { revision: number; graph: Promise<WholeGraph | undefined> }>();
+/** Their plans as they are written, so that `withParams` builds only once. */
+const plans = new WeakMap<object, Promise<LogicalPlan>>();
 
-/** Lets tasks in the planner's thread use its graph, so that `withParams` builds only once. */
-export function shareGraph(exported: object, graph: WholeGraph): void {
-  graphs.set(exported, Promise.resolve(graph));
+function writtenPlan(exported: object, params: RawParams): Promise<LogicalPlan> {
+  if (!plans.has(exported)) plans.set(exported, resolvePlan(exported, params));
+  return plans.get(exported)!;
+}
+
+/** Lets tasks in the planner's thread use its graph. */
+export function shareGraph(exported: object, graph: WholeGraph, revision: number): void {
+  graphs.set(exported, { revision, graph: Promise.resolve(graph) });
+}
+
+/**
+ * Does what needs no `work`: it lifts the functions, and opens a file of each table. `files` are in
+ * the order of the sources.
+ */
+export async function prepareGraph(
+  exported: object,
+  params: RawParams,
+  bundle: BundleText,
+  files: readonly (InputFile | undefined)[] = [],
+): Promise<void> {
+  const { sources } = await lower(await writtenPlan(exported, params), remembered, bundle);
+  for (const [index, file] of files.entries()) {
+    // A task is waiting.
+    if (graphs.has(exported)) return;
+    if (file !== undefined) await sources[index]!.format.loadAhead?.(asStored(file));
+    await setImmediate();
+  }
 }
 
 /**
@@ -44,8 +73,12 @@ export async function codeOfWork(
   bundle?: BundleText,
 ): Promise<StepCode> {
   const work = parseWork(text);
-  if (!graphs.has(exported)) graphs.set(exported, graphOf(exported, params, work, bundle));
-  const graph = await graphs.get(exported);
+  const { revision = 0 } = work;
+  if (graphs.get(exported)?.revision !== revision) {
+    const graph = writtenPlan(exported, params).then((plan) => graphOf(plan, work, bundle));
+    graphs.set(exported, { revision, graph });
+  }
+  const graph = await graphs.get(exported)!.graph;
   const isSame =
     graph !== undefined &&
     hashOf(graph) === work.graph &&
@@ -59,13 +92,11 @@ export async function codeOfWork(
 
 /** The planner's graph, made of this thread's functions. Undefined if the program differs. */
 export async function graphOf(
-  exported: object,
-  params: RawParams,
+  written: LogicalPlan,
   work: Work,
   bundle: BundleText = { code: "", hash: "" },
   mayBeEdited = false,
 ): Promise<WholeGraph | undefined> {
-  const written = await resolvePlan(exported, params);
   const context = { remember: remembered, bundle, mayBeEdited };
   const plan = work.plan ? await decodePlan(work.plan, written, context) : written;
   if (plan?.outputs.length !== work.destinations.length) return undefined;
@@ -115,6 +146,8 @@ export function flowCode(
       return { ...result, warnings: [...warnings] };
     },
     sample: (spec, host) => runFlowSample(taskOf(spec, host, new Set()), spec),
+    shape: `${work.graph} ${work.outputs.map(({ id }) => id)}`,
+    isIntermediate: work.outputs.every(({ id }) => graph.operators[id]!.kind !== "write"),
     isSamplePure: () => isSamplePure(graph, work),
     formatOf: (split) => formatOf(graph, work, split),
   };

@@ -39,6 +39,8 @@ export interface Work {
   readonly rewrites: Rewrites;
   /** Set if the optimizer has changed the logical plan. */
   readonly plan?: EncodedPlan | undefined;
+  /** How often the planner has replaced that plan during the run. */
+  readonly revision?: number;
   readonly isOptimized?: boolean | undefined;
   /** By `Split.input`. */
   readonly inputs: readonly WorkInput[];

@@ -37,6 +37,12 @@ export type Waves<Stored, Result = void> = Generator<
   ReadonlyMap<Operator, Stored>
 >;
 
+/** What the steps of an earlier plan have left for this one. */
+export interface Inherited<Stored> {
+  readonly stored: ReadonlyMap<Operator, Stored>;
+  readonly steps: number;
+}
+
 /**
  * `sourceBytes` has the size of each input. A plan that is only shown limits the rounds. Returns the
  * loops whose condition still held after their last round.
@@ -45,9 +51,10 @@ export function* planGraph<Stored extends StoredSize>(
   { writers, estimates }: WholeGraph,
   sourceBytes: readonly number[],
   roundsMax = Number.POSITIVE_INFINITY,
+  inherited?: Inherited<Stored>,
 ): Waves<Stored, ReadonlySet<OperatorOf<"repeat">>> {
-  const planner = new Planner<Stored>({ sourceBytes, estimates }, roundsMax);
-  yield* planner.compute(writers, new Map(), undefined);
+  const planner = new Planner<Stored>({ sourceBytes, estimates }, roundsMax, inherited?.steps ?? 0);
+  yield* planner.compute(writers, new Map(inherited?.stored), undefined);
   return planner.unconverged;
 }
 
@@ -55,12 +62,14 @@ class Planner<Stored extends StoredSize> {
   readonly unconverged = new Set<OperatorOf<"repeat">>();
   readonly #sizes: InputSizes;
   readonly #roundsMax: number;
+  readonly #firstStep: number;
   /** What is stored for the run, and for each round that is running. */
   readonly #scopes: Map<Operator, Stored>[] = [];
   /** The latest label of each step. A step that comes again in a later round keeps its number. */
   readonly #labels = new Map<string, StepLabel>();
 
-  constructor(sizes: InputSizes, roundsMax: number) {
+  constructor(sizes: InputSizes, roundsMax: number, firstStep: number) {
+    this.#firstStep = firstStep;
     this.#roundsMax = roundsMax;
     this.#sizes = sizes;
   }
@@ -122,7 +131,8 @@ class Planner<Stored extends StoredSize> {
 
   #labelOf({ operators, outputs }: GraphStep): StepLabel {
     const name = [operators, outputs].map((all) => all.map(({ id }) => id).join()).join(" ");
-    const { step, iteration } = this.#labels.get(name) ?? { step: this.#labels.size, iteration: 0 };
+    const next = { step: this.#firstStep + this.#labels.size, iteration: 0 };
+    const { step, iteration } = this.#labels.get(name) ?? next;
     const label = { step, iteration: iteration + 1 };
     this.#labels.set(name, label);
     return label;

@@ -39,6 +39,13 @@ export function storedProjection({ used }: WholeGraph, operator: Operator): Proj
   return pickers ? ofRow(pickers.length, record) : record;
 }
 
+/** Whether records with the first projection have all that the second one keeps. */
+export function covers(given: Projection, wanted: Projection): boolean {
+  if (given === "all" || wanted === "all") return given === "all";
+  const fields = new Map(given);
+  return wanted.every(([name, inner]) => fields.has(name) && covers(fields.get(name)!, inner));
+}
+
 /** What is read after a join of the records of one side. */
 export function joinProjection(
   { used }: WholeGraph,

@@ -35,6 +35,8 @@ export interface OptimizerOptions {
   readonly properties: Properties;
   readonly cardinality: Cardinality;
   readonly mayRescan: boolean;
+  /** Nodes that have run. They stay as they are, with all below them. */
+  readonly finished?: ReadonlySet<PlanNode>;
 }
 
 export function optimize(
@@ -47,7 +49,7 @@ export function optimize(
 
 function applied(plan: Optimized, rule: Rule, options: OptimizerOptions): Optimized {
   const nodes = nodesOf(plan);
-  const [read, shared] = [new Set<PlanNode>(), new Set<PlanNode>()];
+  const [read, shared] = [new Set<PlanNode>(), new Set(options.finished)];
   for (const node of [...plan.outputs.map(({ of }) => of), ...nodes.flatMap(inputsOf)])
     (read.has(node) ? shared : read).add(node);
   const context = { ...options, nodes, isShared: (node: PlanNode) => shared.has(node) };
@@ -59,6 +61,7 @@ function applied(plan: Optimized, rule: Rule, options: OptimizerOptions): Optimi
   };
   const results = new Map<PlanNode, PlanNode>();
   const visit = (node: PlanNode): PlanNode => {
+    if (options.finished?.has(node)) return node;
     if (results.has(node)) return results.get(node)!;
     const result = rewrite(node);
     if (shared.has(node)) shared.add(result);

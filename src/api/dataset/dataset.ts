@@ -28,7 +28,7 @@ import type { Output, WriteOptions } from "./write-options.ts";
 /** The second argument of your functions: `count`, and what `using` has named. */
 export type Scope<Used> = Pick<Context, "count"> & Used;
 
-/** A value that each slot has whole: a small dataset, or a resource. `using` gives it a name. */
+/** A value that is broadcast to every slot: a small dataset, or a resource. `using` names it. */
 export interface Side<V> {
   readonly kind: "side";
   /** Never set; only for type inference. @internal */
@@ -115,7 +115,7 @@ export interface Groups<K, T, Used> {
   sortBy(...orders: Order<T>[]): Groups<K, T, Used>;
   /** The first records of each group. */
   take(count: number): Dataset<T>;
-  /** Reduce. `records` can be read once, and may be more than fits in memory. */
+  /** Calls `f` for each group. `records` is a single-pass iterator, and may exceed memory. */
   flatMap<U>(f: (key: K, records: Iterable<T>, scope: Scope<Used>) => Iterable<U>): Dataset<U>;
 }
 
@@ -127,8 +127,8 @@ export interface Groups<K, T, Used> {
  * sets. A function may not change a record that it is given if another branch reads the same
  * dataset.
  *
- * Methods that work on one record at a time keep the order. Of the others, only `sortBy` promises a
- * certain order; the rest have the same one in each run, on each machine.
+ * Methods that work on one record at a time keep the order. After any other, only `sortBy`
+ * guarantees a particular order, but it is the same in every run and on every machine.
  *
  * @example
  * ```ts
@@ -145,16 +145,16 @@ export interface Groups<K, T, Used> {
  * ```
  */
 export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
-  /** What `f` returns for each record. */
+  /** Transforms each record with `f`. */
   map<U>(f: (record: T, scope: Scope<Used>) => U): Dataset<U, Used>;
-  /** All that `f` returns or yields for each record. */
+  /** Replaces each record with the values that `f` returns or yields. */
   flatMap<U>(f: (record: T, scope: Scope<Used>) => Iterable<U>): Dataset<U, Used>;
   /** The records for which `f` is true. */
   filter<U extends T>(f: (record: T, scope: Scope<Used>) => record is U): Dataset<U, Used>;
   filter(f: (record: T, scope: Scope<Used>) => boolean): Dataset<T, Used>;
   /**
-   * The records for whose value of a field `f` is true. If folders such as `day=2026-01-31` give
-   * that field, those that `f` rules out are not read. So `f` must depend on the value alone.
+   * Filters by one field. If that is a partition column, as in `day=2026-01-31/`, folders that `f`
+   * rejects are not read, so `f` must depend on the value alone.
    */
   filter<Name extends keyof T & string>(
     name: Name,
@@ -162,7 +162,7 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   ): Dataset<T, Used>;
   /** Records with only these fields. */
   select<Names extends keyof T & string>(...names: Names[]): Dataset<Flat<Pick<T, Names>>, Used>;
-  /** As `map`, for a function that waits: it is called for several records at a time. */
+  /** Like `map`, for an async function, which is called concurrently. */
   mapAsync<U, E = never>(
     f: (record: T, scope: Scope<Used>) => Promise<U>,
     options?: MapCallOptions<T, E>,
@@ -178,7 +178,7 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   ): Dataset<U | NoInfer<E>, Used>;
   /** Gives these values to the functions that follow, for as long as `Used` stays in the type. */
   using<S extends Record<string, Side<unknown>>>(sides: S): Dataset<T, Used & Values<S>>;
-  /** These records, and then those of the others. */
+  /** Appends the other datasets, like `UNION ALL`. */
   concat(...others: DatasetOf<T>[]): Dataset<T>;
   concat<U>(...others: DatasetOf<U>[]): Dataset<T | U>;
   /** The first records. After `sortBy`, each task keeps only that many, and sorts no others. */
@@ -195,7 +195,7 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   groupBy<K extends Record<string, KeyPart>>(key: (record: T) => K): Groups<K, T, Used>;
   /** Groups the records by some of their fields. `null` and `undefined` are one key. */
   groupBy<Names extends FieldOf<T, KeyPart>>(...names: Names[]): Groups<Pick<T, Names>, T, Used>;
-  /** One record of measures, also of an empty dataset. */
+  /** Aggregates the whole dataset into one record, even if it is empty. */
   aggregate<M extends Record<string, Measure<unknown>>>(
     measures: (of: Measures<T, undefined>) => M,
   ): Dataset<Flat<Results<M>>>;
@@ -205,9 +205,9 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   ): Dataset<Measured<T, M>>;
   /** The first record of each combination of keys; without a key, of each value. */
   distinct(...keys: (By<T, Key> | undefined)[]): Dataset<T>;
-  /** Sorts, and keeps the order of equal records. Strings by their UTF-8; missing values last. */
+  /** A stable sort. Strings compare by their UTF-8 bytes, and missing values come last. */
   sortBy(...orders: Order<T>[]): Dataset<T>;
-  /** A pair for each two records with equal keys. A key with a missing part matches nothing. */
+  /** An inner join: the pairs with equal keys. A key with a missing part matches nothing. */
   join<U, const B extends By<T, Key>>(
     other: Dataset<U>,
     key: B,
@@ -220,7 +220,7 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
     otherKey: By<U, SameKey<T, B>>,
     options: { readonly as: Name },
   ): Dataset<With<T, Name, U>>;
-  /** As `join`, and a pair with `undefined` for each record of this dataset without a match. */
+  /** A left outer join: a record without a match is paired with `undefined`. */
   leftJoin<U, const B extends By<T, Key>>(
     other: Dataset<U>,
     key: B,
@@ -232,7 +232,7 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
     otherKey: By<U, SameKey<T, B>>,
     options: { readonly as: Name },
   ): Dataset<With<T, Name, U | undefined>>;
-  /** As `join`, and a pair with `undefined` for each record of either dataset without a match. */
+  /** A full outer join: unmatched records of both datasets are paired with `undefined`. */
   fullJoin<U, const B extends By<T, Key>>(
     other: Dataset<U>,
     key: B,
@@ -305,7 +305,7 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
 
   /** All records, for `using`. They are frozen, and must fit in the memory of a slot. */
   asArray(): Side<readonly T[]>;
-  /** All records by their keys, for `using`. Two records with one key are an error. */
+  /** All records by their keys, for `using`. Duplicate keys are an error. */
   asMap<const B extends By<T, string | number | bigint>>(
     key: B,
   ): Side<ReadonlyMap<ValueOf<T, B>, T>>;

@@ -31,13 +31,13 @@ export type NullableTotal<V> = V extends Missing ? undefined : Total<V>;
 type Present<V> = OrMissing<V, Exclude<V, Missing>>;
 
 /**
- * What `aggregate` hands to its function. As in SQL, `null` and `undefined` are skipped, except
- * by `first`, `last`, `list` and `fold`. None is the result where there may be no record at all.
+ * The aggregate functions. As in SQL, `null` and `undefined` are skipped, except
+ * by `first`, `last`, `list` and `fold`. `None` is the result for an empty dataset.
  */
 export interface Measures<T, None = never> {
   /** The number of records, or of those for which `where` is true. */
   count(where?: (record: T) => boolean): Measure<number>;
-  /** The exact number of different values. They need not fit in memory. */
+  /** The exact number of distinct values. They need not fit in memory. */
   countDistinct(by: By<T, Key>): Measure<number>;
   /** The sum as in SQL: `undefined` instead of 0 if there are no values. */
   sum<const B extends Numeric<T>>(
@@ -50,12 +50,11 @@ export interface Measures<T, None = never> {
   sum<const B extends Numeric<T>>(by: B): Measure<Total<ValueOf<T, B> | None>>;
   /** The exact sum, divided by the number of values. */
   average<const B extends Numeric<T>>(by: B): Measure<OrMissing<ValueOf<T, B>, number> | None>;
-  /** Of a sample; undefined for fewer than two values. */
+  /** The sample standard deviation; undefined for fewer than two values. */
   standardDeviation(by: Numeric<T>): Measure<number | undefined>;
   /**
-   * The value below which this share of the values lies: 0.5 for the median. Between two values it
-   * is interpolated. The values need not fit in memory. `error` is the relative error that you
-   * would accept; the result is exact, and so within any.
+   * The exact quantile, interpolated between two values: a `share` of 0.5 gives the median. The
+   * values need not fit in memory. `error`, an acceptable relative error, has no effect.
    */
   quantile<const B extends Numeric<T>>(
     by: B,

@@ -128,11 +128,16 @@ export type DecodeChunk = (
 ) => { readonly batch: Batch; at(row: number): unknown } | undefined;
 
 const ALL_ROWS = new Int32Array(BATCH_ROWS_MAX);
+const FEW_ROWS = 2048;
 let filled = 0;
 
 /** The rows [start, end). */
 export function rowRange(start: number, end: number): Int32Array {
-  for (; filled < end; filled++) ALL_ROWS[filled] = filled;
+  if (filled < end) {
+    filled = end <= FEW_ROWS ? FEW_ROWS : BATCH_ROWS_MAX;
+    // V8 would compile a loop, which takes longer than this.
+    ALL_ROWS.set(Array.from(new Array(filled).keys()));
+  }
   return ALL_ROWS.subarray(start, end);
 }
 

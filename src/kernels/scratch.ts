@@ -47,6 +47,8 @@ export const COLUMNS_SCRATCH: Scratch = area(16384);
 export const DICTIONARIES_SCRATCH: Scratch = area(8192);
 /** The packs of a hash shuffle, one for each bucket. */
 export const PACKS_SCRATCH: Scratch = area(8192 + 192);
+/** Seven lists with a number for each record that a reduce task has in memory. */
+export const WHOLE_GROUPS_SCRATCH: Scratch = area(7 * 36);
 /** The lines of CSV or NDJSON that are written from a batch. */
 export const WRITTEN_LINES_SCRATCH: Scratch = area(512);
 export const JSON_SCRATCH: Scratch = area(1024);
@@ -62,4 +64,4 @@ export const LINE_ENDS_SCRATCH: Scratch = area(8 * 128 + 64);
 export const LINE_PARTITIONS_SCRATCH: Scratch = area(4 * 128);
 
 /** The size of the whole scratch area, a multiple of 64 KiB. */
-export const SCRATCH_BYTES: number = end;
+export const SCRATCH_BYTES: number = Math.ceil(end / PAGE) * PAGE;

@@ -18,7 +18,11 @@ import { Decimal } from "../../types/decimal.ts";
 import { TextPiece, Texts } from "./text-piece.ts";
 import { UnfitValue } from "./values/unfit-value.ts";
 
-export type Piece = NumberColumn | BigintColumn | TextPiece | ValuePiece | FlagPiece | DecimalPiece;
+export type Piece = NumberColumn | BigintColumn | TextPiece | ValuePiece | (ValueColumn & Nullable);
+
+interface Nullable {
+  readonly mayLack: boolean;
+}
 
 /** A column of a row group. Its rows are taken in order, and without gaps if it is nested. */
 export interface GroupColumn {

@@ -1,5 +1,5 @@
 /**
- * Reads a column that is not nested, page by page. Numbers, dates, texts and booleans become pieces
+ * Reads a leaf that is in no list, page by page. Numbers, dates, texts and booleans become pieces
  * without an object for any value. Other values, pieces with an unusual one, and numbers without
  * kernels are converted one by one.
  */
@@ -60,6 +60,8 @@ export class FlatColumn implements GroupColumn {
   readonly #isBigint: boolean;
   #dictionary: ColumnDictionary | undefined;
   #page: RowsPage | undefined;
+  /** For each row of a page with nulls: 1 if it has a value, and else 0. */
+  #levels: Int32Array | undefined;
   /** The page has either indices into the dictionary, or values. Nulls have neither. */
   #indices: Int32Array | undefined;
   #stored: StoredValues = [];
@@ -83,8 +85,14 @@ export class FlatColumn implements GroupColumn {
     return row < endRow ? endRow : this.#openPage(row);
   }
 
-  take(row: number, end: number): Piece {
+  /** The definition levels of these rows, which are in memory. Undefined if all have a value. */
+  definitionsOf(row: number, end: number): Int32Array | undefined {
     const { definitions, firstRow } = this.#page!;
+    return definitions?.subarray(row - firstRow, end - firstRow);
+  }
+
+  take(row: number, end: number): Piece {
+    const [definitions, { firstRow }] = [this.#levels, this.#page!];
     const rows = end - row;
     const all = definitions?.subarray(row - firstRow, end - firstRow);
     const gap = row - this.#nextRow;
@@ -122,6 +130,11 @@ export class FlatColumn implements GroupColumn {
     const page = await this.#pages.next(row);
     if (page === undefined) throw columnEndsEarly();
     this.#page = page;
+    const [{ definitions }, { definition }] = [page, this.#pages.leaf];
+    this.#levels =
+      definitions && definition > 1
+        ? flagsOf(definitions, definition, this.#rooms.flags.int32s(definitions.length))
+        : definitions;
     this.#nextValue = 0;
     this.#nextRow = page.firstRow;
     const room = this.#rooms.indices;
@@ -238,6 +251,11 @@ export class FlatColumn implements GroupColumn {
       return new ValuePiece(values);
     };
   }
+}
+
+function flagsOf(definitions: Int32Array, whole: number, to: Int32Array): Int32Array {
+  for (let i = 0; i < to.length; i++) to[i] = Number(definitions[i] === whole);
+  return to;
 }
 
 function bigintsOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Piece {

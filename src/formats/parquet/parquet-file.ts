@@ -36,6 +36,7 @@ import {
 import { leavesOf, type SchemaNode, type StoredColumn } from "./parquet-schema.ts";
 import { readPageIndex } from "./pruning/page-index.ts";
 import { zoneOf } from "./pruning/zones.ts";
+import { isPlainStruct, StructColumn } from "./struct-column.ts";
 import { textOf } from "./values/texts.ts";
 import type { Convert } from "./values/unfit-value.ts";
 import { bytesType, unmarkedType } from "./values/value-types.ts";
@@ -231,14 +232,17 @@ export class ParquetFile {
       const aheadBytes = Math.ceil(Math.min(aheadBytesMax, ownBytes));
       return new ChunkPages(ranges ?? this.#bytes, chunk, first, aheadBytes, rooms.at(opened++));
     };
+    const flatOf = (leaf: SchemaNode, conversion: Conversion) =>
+      new FlatColumn(pagesOf(leaf), conversion, rooms.at(opened - 1));
     return fields.map((field, index) => {
       if (field.column === undefined) return constantColumn(field.value);
       const { node, isNested } = field.column;
-      const own = rooms.at(opened);
-      const pages = leaves[index]!.map(pagesOf);
-      return isNested
-        ? new NestedColumn(node, pages, isTwin(field.name))
-        : new FlatColumn(pages[0]!, field, own);
+      if (!isNested) return flatOf(node, field);
+      if (isTwin(field.name) || !isPlainStruct(node))
+        return new NestedColumn(node, leaves[index]!.map(pagesOf), isTwin(field.name));
+      return new StructColumn(node, (leaf) =>
+        flatOf(leaf, { convert: leaf.type!.nested ?? leaf.type!.usual, kind: undefined }),
+      );
     });
   }
 

@@ -88,14 +88,7 @@ export function textsOf(
   const bytes = page.subarray(first, bounds[to]);
   if (bytes.length > constants.MAX_STRING_LENGTH) return undefined;
   const count = to - from;
-  let lengthBits = 0;
-  for (let i = 0; i < count; i++) {
-    const start = bounds[from + i]! + gap;
-    const length = bounds[from + i + 1]! - start;
-    places[2 * i] = start - first;
-    places[2 * i + 1] = length;
-    lengthBits |= length;
-  }
+  const lengthBits = placeAll(bounds.subarray(from, to + 1), gap, places);
   // All texts are checked at once. Meanwhile the lengths between them must look like ASCII.
   const hidesLengths = gap > 0 && lengthBits >= 0x80;
   if (hidesLengths) writeLengths(bytes, places, count, 0);
@@ -103,6 +96,19 @@ export function textsOf(
   const areTexts = areAscii || (isUtf8(bytes) && (gap > 0 || beginWhole(bytes, places, count)));
   if (hidesLengths) writeLengths(bytes, places, count, -1);
   return areTexts ? new Texts(bytes, places, areAscii) : undefined;
+}
+
+/** Returns the bits that any length has. */
+function placeAll(bounds: Int32Array, gap: number, places: Int32Array): number {
+  let lengthBits = 0;
+  for (let i = 0; i < bounds.length - 1; i++) {
+    const start = bounds[i]! + gap;
+    const length = bounds[i + 1]! - start;
+    places[2 * i] = start - bounds[0]!;
+    places[2 * i + 1] = length;
+    lengthBits |= length;
+  }
+  return lengthBits;
 }
 
 function writeLengths(bytes: Buffer, places: Int32Array, count: number, mask: number): void {

@@ -157,7 +157,7 @@ export function longest(count: usize, rows: usize, places: usize, codes: usize):
 
 /**
  * Completes records of a shuffle (`shuffle-writer.ts`): writes the length of each group into the
- * last byte of its key, and finds its partition.
+ * last byte of its key, and finds its partition. Returns the length of the longest group.
  */
 export function endRecords(
   count: usize,
@@ -166,11 +166,22 @@ export function endRecords(
   keyEnds: usize,
   partitions: u32,
   results: usize,
-): void {
+): u32 {
+  let longest: u32 = 0;
   for (let i: usize = 0; i < count << 2; i += 4) {
     const start = load<u32>(starts + i);
     const length = load<u32>(groupEnds + i) - start;
+    longest = max(longest, length);
     store<u8>(load<u32>(keyEnds + i) - 1, length);
     store<u32>(results + i, partitions > 1 ? inline.always(hashOf(start, length)) % partitions : 0);
   }
+  return longest;
+}
+
+/** The size of all records together. */
+export function sizeOf(count: usize, starts: usize, ends: usize): u32 {
+  let size: u32 = 0;
+  for (let i: usize = 0; i < count << 2; i += 4)
+    size += load<u32>(ends + i) - load<u32>(starts + i);
+  return size;
 }

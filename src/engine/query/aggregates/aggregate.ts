@@ -24,8 +24,8 @@ export interface AggregateFunction {
   /** Set if its accumulator calls functions of the user's. It then gets one row at a time. */
   readonly callsUser?: boolean;
   /**
-   * Set if its values need not fit in memory. They go through the shuffle, sorted or in the order
-   * of the input, and `finish` gets them.
+   * Set if its values need not fit in memory. They go through the shuffle, and `finish` gets them
+   * in the order of the input, or sorted and each only once.
    */
   readonly shuffles?: "sorted" | "inOrder";
   /** A kernel that adds columns of numbers to states, and writes them as the accumulator does. */

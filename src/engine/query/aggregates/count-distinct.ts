@@ -3,7 +3,7 @@
  * the first few numbers of a group in its state instead, so small groups send no values at all.
  */
 
-import { ByteWriter, compareBytes } from "../../../base/bytes/bytes.ts";
+import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../base/bytes/key-table.ts";
 import { INT64 } from "../../../types/data-type.ts";
 import type {
@@ -67,14 +67,11 @@ class CountDistinct implements Accumulator {
     let hasMore = values.next();
     if (!hasMore && this.#known.count === 0) return this.#firstCount;
     for (let i = 0; i < this.#firstCount; i++) this.#know(this.#first[i]!);
-    const [known, previous] = [this.#known, this.#key];
+    const known = this.#known;
     let { count } = known;
-    for (previous.position = 0; hasMore; hasMore = values.next()) {
+    for (; hasMore; hasMore = values.next()) {
       const { bytes, position, end } = values.bytes;
-      if (compareBytes(bytes, position, end, previous.bytes, 0, previous.position) === 0) continue;
       if (known.count === 0 || known.find(bytes, position, end) < 0) count++;
-      previous.position = 0;
-      previous.writeBytes(bytes, position, end);
     }
     return count;
   }

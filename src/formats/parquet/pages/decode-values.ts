@@ -145,14 +145,20 @@ function afterLengths(bytes: Buffer, count: number, room: Room | undefined): Byt
   if (count * LENGTH_BYTES > end) throw endsEarly();
   const view = new DataView(bytes.buffer, bytes.byteOffset, end);
   const bounds = room?.int32s(count + 1) ?? new Int32Array(count + 1);
+  if (!findBounds(view, bounds)) throw endsEarly();
+  return new ByteArrays(bytes, bounds, LENGTH_BYTES);
+}
+
+function findBounds(view: DataView, bounds: Int32Array): boolean {
+  const end = view.byteLength;
   bounds[0] = 0;
-  for (let index = 0, at = 0; index < count; index++) {
+  for (let index = 1, at = 0; index < bounds.length; index++) {
     const length = at + LENGTH_BYTES > end ? -1 : view.getInt32(at, true);
     at += LENGTH_BYTES + length;
-    if (length < 0 || at > end) throw endsEarly();
-    bounds[index + 1] = at;
+    if (length < 0 || at > end) return false;
+    bounds[index] = at;
   }
-  return new ByteArrays(bytes, bounds, LENGTH_BYTES);
+  return true;
 }
 
 /**

@@ -15,6 +15,8 @@ export class Rooms {
   readonly page: Room;
   readonly levels: Room;
   readonly indices: Room;
+  /** For a leaf in a struct: which rows of the page have a value. */
+  readonly flags: Room;
   /** The dictionary: its bytes, and its numbers or the places of its texts. */
   readonly dictionary: Room;
   readonly entries: Room;
@@ -31,6 +33,7 @@ export class Rooms {
     this.page = new Room(memory);
     this.levels = new Room(memory);
     this.indices = new Room(memory);
+    this.flags = new Room(memory);
     this.dictionary = new Room(memory);
     this.entries = new Room(memory);
     this.codes = new Room(memory);

@@ -12,11 +12,11 @@ import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { Grouping } from "../../physical/operators.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
 import { fieldsOf, gathered } from "../batches/columns.ts";
+import { gatherInts } from "../batches/gather.ts";
 import { ResultColumn } from "../batches/result-column.ts";
 import type { RecordDecoder } from "../encoding/record-decoder.ts";
 import type { ChannelReducer } from "../shuffle/channel.ts";
 import type { WholeGroups } from "../shuffle/whole-groups.ts";
-import { gatherInts } from "../vectors/store.ts";
 import { EncodedStates, STATES } from "./accumulators.ts";
 
 export function finalInBatches(
@@ -114,13 +114,15 @@ class GroupParts implements ShuffledValues {
   }
 
   find(groups: WholeGroups, decoder: RecordDecoder): this {
-    const { count, starts, orders, bytes } = groups;
+    const { count, starts, orders, repeats, bytes } = groups;
+    const repeated = this.#isSorted ? 1 : -1;
     this.#groups = groups;
     this.#decoder = decoder;
     let found = 0;
     for (let group = 0; group < count; group++) {
       for (let record = starts[group]!; record < starts[group + 1]!; record++)
-        if (bytes[orders[record]!] === this.#part) this.records[found++] = record;
+        if (bytes[orders[record]!] === this.#part && repeats[record] !== repeated)
+          this.records[found++] = record;
       this.starts[group + 1] = found;
     }
     return this;

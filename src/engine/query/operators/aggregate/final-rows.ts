@@ -1,6 +1,6 @@
 /** The row form of the final aggregate (`accumulators.ts`): one group of any size at a time. */
 
-import { ByteReader } from "../../../../base/bytes/bytes.ts";
+import { ByteReader, ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { rowMaker } from "../../../../formats/rows/make-row.ts";
 import type { AggregateFunction, ShuffledValues, StateReader } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
@@ -8,6 +8,7 @@ import type { OperatorOf } from "../../physical/operators.ts";
 import type { FlowTask } from "../flow-task.ts";
 import type { ChannelReducer } from "../shuffle/channel.ts";
 import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
+import type { WholeGroups } from "../shuffle/whole-groups.ts";
 import { accumulatorsOf, EncodedStates, keyLengthOf, STATES } from "./accumulators.ts";
 import { finalInBatches } from "./final-batches.ts";
 export function aggregateReducer(
@@ -75,29 +76,75 @@ class GroupCursor implements ShuffledValues {
   #isTaken = false;
   #wanted = STATES;
   #isSorted = false;
+  /** The latest sorted value that was taken from the shuffle. */
+  readonly #latest = new ByteWriter();
+  /** The records [#next, #end) of these were taken ahead. */
+  #ahead: WholeGroups | undefined;
+  #next = 0;
+  #end = 0;
 
   begin(groups: ShuffleGroups | undefined): void {
     this.#groups = groups;
     this.#isTaken = true;
     this.#wanted = STATES;
+    this.#isSorted = false;
+    this.#next = this.#end;
   }
 
   valuesOf(measure: number, { shuffles }: AggregateFunction): this {
     this.#wanted = measure + 1;
     this.#isSorted = shuffles === "sorted";
+    this.#latest.position = 0;
     return this;
   }
 
   next(): boolean {
-    const groups = this.#groups;
-    if (groups === undefined) return false;
-    const { source, value } = groups;
-    if (this.#isTaken) this.#part = groups.next() ? source.recordKeyBytes[groups.orderStart]! : -1;
-    this.#isTaken = this.#part === this.#wanted;
-    if (!this.#isTaken) return false;
-    if (!this.#isSorted) this.bytes.reset(value.bytes, value.position, value.end);
-    else this.bytes.reset(source.recordKeyBytes, groups.orderStart + 1, source.recordKeyEnd - 1);
-    return true;
+    while (this.#next < this.#end) {
+      const ahead = this.#ahead!;
+      const record = this.#next++;
+      if (ahead.repeats[record] === 1) continue;
+      this.bytes.reset(ahead.bytes, ahead.orders[record]! + 1, ahead.keyEnds[record]! - 1);
+      return true;
+    }
+    return this.#takeNext();
+  }
+
+  #takeNext(): boolean {
+    const [groups, latest] = [this.#groups, this.#latest];
+    while (groups !== undefined) {
+      const { source, value } = groups;
+      if (this.#isTaken)
+        this.#part = groups.next() ? source.recordKeyBytes[groups.orderStart]! : -1;
+      this.#isTaken = this.#part === this.#wanted;
+      if (!this.#isTaken) break;
+      if (!this.#isSorted) {
+        this.bytes.reset(value.bytes, value.position, value.end);
+        return true;
+      }
+      const [bytes, start, end] = [
+        source.recordKeyBytes,
+        groups.orderStart + 1,
+        source.recordKeyEnd - 1,
+      ];
+      if (compareBytes(bytes, start, end, latest.bytes, 0, latest.position) === 0) continue;
+      this.bytes.reset(bytes, start, end);
+      this.#takeAhead(groups);
+      latest.position = 0;
+      latest.writeBytes(source.recordKeyBytes, groups.orderStart + 1, source.recordKeyEnd - 1);
+      return true;
+    }
+    return false;
+  }
+
+  /** Takes the following records of this measure that are in memory. */
+  #takeAhead(groups: ShuffleGroups): void {
+    const rest = groups.restOfGroup();
+    if (rest === undefined || rest.count === 0) return;
+    const [first, all] = [rest.starts[0]!, rest.starts[1]!];
+    let end = all;
+    while (end > first && rest.bytes[rest.orders[end - 1]!] !== this.#wanted) end--;
+    groups.skip(end - first, 0);
+    [this.#ahead, this.#next, this.#end] = [rest, first, end];
   }
 
   value(): unknown {

@@ -8,12 +8,14 @@ import {
   type Column,
   type Fields,
   type InnerColumns,
+  rowRange,
   valueAt,
 } from "../../../../api/batch.ts";
 import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
 import type { Path } from "../../expressions/uses.ts";
 import type { Picked } from "../../physical/operators.ts";
 import { castColumn } from "./cast-column.ts";
+import { gatherDoubles, gatherInts, gatherPlaces } from "./gather.ts";
 
 export const NO_COLUMN: Column = { kind: "values", at: () => undefined, isPrimitive: true };
 
@@ -108,7 +110,15 @@ export function innerOf(column: Column): InnerColumns | undefined {
 
 /** A column, and all that it holds at any depth. */
 export function withNested(column: Column): Column[] {
-  return [column, ...(innerOf(column)?.columns.flatMap(withNested) ?? [])];
+  return addNested(column, []);
+}
+
+/** Appends them to `all`, and returns that. */
+export function addNested(column: Column, all: Column[]): Column[] {
+  all.push(column);
+  const columns = innerOf(column)?.columns;
+  for (let i = 0; i < (columns?.length ?? 0); i++) addNested(columns![i]!, all);
+  return all;
 }
 
 /** Whether a function could change a value of the column. */
@@ -146,22 +156,25 @@ export function gathered(column: Column, from: Int32Array): Column {
     if (inner === undefined) return { kind: "values", at: (i) => column.at(from[i]!), isPrimitive };
     const columns = inner.columns.map((each) => gathered(each, from));
     const { names, isList, present } = inner;
-    return columnOf({ names, columns, isList, present: present && from.map((i) => present[i]!) });
+    return columnOf({ names, columns, isList, present: present && intsAt(present, from) });
   }
   if (column.kind === "text") {
     const { bytes, places, codes } = column;
     const at = (i: number) => column.at(from[i]!);
-    if (codes) return { kind: "text", bytes, places, codes: from.map((row) => codes[row]!), at };
+    if (codes) return { kind: "text", bytes, places, codes: intsAt(codes, from), at };
     const own = new Int32Array(2 * length);
-    for (let i = 0; i < length; i++) {
-      own[2 * i] = places[2 * from[i]!]!;
-      own[2 * i + 1] = places[2 * from[i]! + 1]!;
-    }
-    return { kind: "text", bytes, places: own, at };
+    gatherPlaces(places, from, rowRange(0, length), own);
+    return { kind: "text", bytes, places: own, codes: undefined, at };
   }
   if (column.kind === "bigint")
     return { kind: "bigint", values: BigInt64Array.from(from, (row) => column.values[row]!) };
   const values = new Float64Array(length);
-  for (let i = 0; i < length; i++) values[i] = column.values[from[i]!]!;
-  return { ...column, values };
+  gatherDoubles(column.values, from, rowRange(0, length), values);
+  return { kind: column.kind, values, mayLack: column.mayLack };
+}
+
+function intsAt(all: Int32Array, from: Int32Array): Int32Array {
+  const ints = new Int32Array(from.length);
+  gatherInts(all, from, rowRange(0, from.length), ints);
+  return ints;
 }

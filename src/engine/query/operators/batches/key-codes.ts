@@ -25,6 +25,9 @@ const [CODES, MISSED_CODES, MISSED_ROWS] = [LIST.groupEnds, LIST.keyEnds, LIST.p
 /** With more runs for each row, so many slices are not searched for runs. */
 const [RUNS_SHARE_MAX, REST_SLICES] = [0.7, 32];
 
+/** To clear a longer list would cost more than to look up the keys of its first batch. */
+const CODES_PER_ROW_MAX = 32;
+
 /** What a part of the keys has to be for the list to hold. */
 interface Known {
   /** How many codes it has. */
@@ -94,6 +97,7 @@ export class KeyCodes {
       isSame &&= now === before;
       known.push(now);
     }
+    if (!isSame && all > CODES_PER_ROW_MAX * this.#rows.count) return false;
     this.#known = known;
     if (!isSame) this.#clears = -1;
     return true;

@@ -34,7 +34,8 @@ interface Functions {
   putBigints(...numbers: number[]): void;
   putTexts(...numbers: number[]): void;
   longest(count: number, rows: number, places: number, codes: number): number;
-  endRecords(...numbers: number[]): void;
+  endRecords(...numbers: number[]): number;
+  sizeOf(count: number, starts: number, ends: number): number;
 }
 
 /** Rows whose columns are in the slot's memory, ready to be written. */

@@ -29,7 +29,8 @@ import {
   dependenciesOf,
   EntryMemo,
 } from "./memos.ts";
-import { decimalAt, MATCHES, SLICE_CHARS_MAX, Slicer } from "./text-functions.ts";
+import { splitOf, splitPart } from "./split-part.ts";
+import { compareTexts, decimalAt, MATCHES, SLICE_CHARS_MAX, Slicer } from "./text-functions.ts";
 
 /** An expression that is simplified and typed for a layout. */
 export interface Bound {
@@ -102,6 +103,8 @@ export class ColumnWriter extends CodeWriter {
       return dependency.key === "entry" ? this.#byEntry(e, dependency) : this.#byDay(e, dependency);
     if (e.kind === "check" && this.#slot(e.args[0]!)) return this.#require(e.args[0]!);
     if (e.kind === "count") return this.#count(e);
+    if (e.kind === "field") return this.#splitPart(e.of, e.name) ?? super.write(e);
+    if (e.kind === "check" && this.#splitPart(e.args[0]!, "0")) return "undefined";
     return (
       (e.kind === "operator" ? this.#operator(e) : e.kind === "call" ? this.#call(e) : undefined) ??
       super.write(e)
@@ -230,11 +233,22 @@ export class ColumnWriter extends CodeWriter {
     return this.line(`counts[${at}]++; counts[${at + 1}] += ${amount};`);
   }
 
+  #splitPart(of: Expression, index: string): string | undefined {
+    const split = /^\d$/.test(index) && !this.#sharedObjects.has(of) && splitOf(of);
+    if (!split) return undefined;
+    const [text, by] = split.map((it) => this.value(it));
+    return this.shared(`${this.constant(splitPart)}(${text}, ${by}, ${index})`);
+  }
+
   #operator({ name, args }: ExpressionOf<"operator">): string | undefined {
     if (name === "+" && args.length === 2 && args.every((it) => this.#type(it).kind === "number"))
       return this.shared(args.map((it) => this.numeric(it)).join(" + "));
     if (name === "&&" && this.#slot(args[0]!)?.kind === "record")
       return this.value(operator("?:", args[0]!, args[1]!, constant(undefined)));
+    if (/^[<>]=?$/.test(name) && args.every((it) => this.#slot(it)?.kind === "text")) {
+      const both = args.map((it) => this.#bytes(it));
+      return this.shared(`${this.constant(compareTexts)}(${both}) ${name} 0`);
+    }
     if (!/^[=!]==?$/.test(name)) return undefined;
     const [e, other] = (args[0]!.kind === "constant" ? args.toReversed() : args) as [
       Expression,

@@ -14,7 +14,7 @@ import { isPrimitive } from "../../expressions/value-type.ts";
 import { field, isSame, nodesOf, sourcesOf } from "../../expressions/walk.ts";
 import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
-import { asBatch, columnOf, listOf, NO_COLUMN, withNested } from "../batches/columns.ts";
+import { addNested, asBatch, columnOf, listOf, NO_COLUMN } from "../batches/columns.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
 import { type Bound, ColumnWriter } from "./column-writer.ts";
 import { isAbsent, Layout, type Plans, slotOf } from "./layout.ts";
@@ -127,7 +127,9 @@ class MapPlan {
   /** Whether two columns of the result would stand for the same objects. */
   repeatsObjectOf(columns: readonly Column[]): boolean {
     if (this.#passedOn.length < 2) return false;
-    return repeatsObject(this.#passedOn.flatMap((at) => withNested(columns[at]!)));
+    const all: Column[] = [];
+    for (const at of this.#passedOn) addNested(columns[at]!, all);
+    return repeatsObject(all);
   }
 
   #place(whole: Expression): Assemble {

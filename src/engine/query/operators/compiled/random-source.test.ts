@@ -27,6 +27,8 @@ const ROUNDS = Number(process.env.SHEAF_TEST_TABLES ?? 1) * 6;
 const FUNCTIONS = 50;
 const ROWS = rowRange(0, 10);
 const TEXTS = [undefined, "", "a", "a", "ab", "é", "aé😀", "😀b", "-0", "2", "1.50", "constructor"];
+// It sorts after an emoji in JavaScript, and before one in UTF-8.
+TEXTS.push("\uff21");
 const TIMES = [0, -1, 1583020800000, 1583020800000.5, 1583060400123, 4096 * 86_400_000];
 
 function randomRecords(next: () => number): Column {

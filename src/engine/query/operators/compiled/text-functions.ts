@@ -39,6 +39,30 @@ export const MATCHES: Readonly<Record<string, (part: Uint8Array) => Match>> = {
   includes: searchFor,
 };
 
+/** From this byte on, characters may sort otherwise in UTF-8 than in JavaScript. */
+const REORDERED_LEAD = 0xee;
+
+/** Below, at or above 0, as the strings compare. NaN if one is missing, as `<` and `>` then fail. */
+export function compareTexts(
+  one: Uint8Array,
+  start: number,
+  length: number,
+  other: Uint8Array,
+  otherStart: number,
+  otherLength: number,
+): number {
+  if (length < 0 || otherLength < 0) return Number.NaN;
+  for (let i = 0; i < length && i < otherLength; i++) {
+    const a = one[start + i]!;
+    const b = other[otherStart + i]!;
+    if (a === b) continue;
+    // A character of four bytes is a pair of surrogates, which sort before U+E000.
+    const areReordered = a >= REORDERED_LEAD && b >= REORDERED_LEAD && a >= 0xf0 !== b >= 0xf0;
+    return areReordered ? b - a : a - b;
+  }
+  return length - otherLength;
+}
+
 /**
  * NaN unless it is a plain decimal. Up to 15 digits are exact, so one division rounds correctly.
  */

@@ -8,6 +8,7 @@ import {
   type Batch,
   type Column,
   rowRange,
+  type TextColumn,
   valueAt,
 } from "../../../../api/batch.ts";
 import type { JoinKind } from "../../../../api/dataset/nodes.ts";
@@ -16,6 +17,7 @@ import { isFilter } from "../../physical/operators.ts";
 import { asBatch, columnOf, fieldsOf, gathered, listOf, NO_COLUMN } from "../batches/columns.ts";
 import { Budget, type Layout } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
+import { CodedMatches } from "./coded-matches.ts";
 import type { JoinKeys } from "./join-keys.ts";
 import { KeyIndex, type SharedIndex } from "./key-index.ts";
 
@@ -92,6 +94,7 @@ export class Probe {
   readonly #matches = new Int32Array(BATCH_ROWS_MAX);
   readonly #kept = new Int32Array(BATCH_ROWS_MAX);
   #keptCount = 0;
+  #coded: CodedMatches | undefined;
   readonly #how: JoinKind;
   readonly #port: number;
   /** Where `#expand` goes on: an index among the rows, and the match, if it is not the first. */
@@ -111,8 +114,18 @@ export class Probe {
 
   /** Looks up the keys, and returns the rows that have a result. */
   find(table: JoinTable, keys: JoinKeys, rows: Int32Array): Int32Array {
+    return this.#select(rows, table.index.find(keys, rows, this.firsts, this.#kept));
+  }
+
+  /** As `find`, for keys that have a dictionary. All calls must give the same table. */
+  findCoded(table: JoinTable, keys: TextColumn, rows: Int32Array): Int32Array {
+    this.#coded ??= new CodedMatches();
+    return this.#select(rows, this.#coded.find(table.index, keys, rows, this.firsts, this.#kept));
+  }
+
+  #select(rows: Int32Array, matchedCount: number): Int32Array {
     const [{ firsts }, kept] = [this, this.#kept];
-    this.#keptCount = table.index.find(keys, rows, firsts, kept);
+    this.#keptCount = matchedCount;
     if (this.#how === "antiJoin") return select(rows, firsts, false, kept);
     return keepsUnmatched(this.#how, this.#port) ? rows : kept.subarray(0, this.#keptCount);
   }

@@ -94,7 +94,7 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     if (whole === undefined || whole.count === 0) return undefined;
     const [batch, count = 0] = channel.reducer.reduceBatch(whole) ?? [];
     if (batch === undefined) this.#refusedAt = groups.merged;
-    else groups.skip(whole.starts[count]!, isInGroup ? 0 : count);
+    else groups.skip(whole.starts[count]! - whole.starts[0]!, isInGroup ? 0 : count);
     this.#recordsBefore = groups.records;
     this.#ordinal += batch?.rows.length ?? 0;
     this.#batch = batch;

@@ -4,6 +4,7 @@
 
 import { readInt } from "../../../../api/codec/int.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
+import { currentSlotMemory } from "../../../../kernels/slot-memory.ts";
 import { GroupedSource } from "../../../shuffle/groups/group.ts";
 import { PLACE_WORDS } from "../../../shuffle/record-batches.ts";
 import type { RecordSource } from "../../../shuffle/record-source.ts";
@@ -38,7 +39,7 @@ export class ShuffleGroups {
 
   constructor({ records, batches }: GroupedRecords, progress: ProgressCells) {
     this.#merge = batches;
-    this.#whole = batches && new WholeGroups(batches, this.#decoders);
+    this.#whole = batches && new WholeGroups(batches, currentSlotMemory()!, this.#decoders);
     this.source = new GroupedSource(records, (bytes, start, end) => start + bytes[end - 1]!);
     this.#progress = progress;
   }

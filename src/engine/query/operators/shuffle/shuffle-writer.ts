@@ -158,7 +158,7 @@ export class ChannelWriter {
     const bytes = memory.scratch;
     const hasGroups = words[LIST.groupEnds / 4]! - words[LIST.starts / 4]! > this.#channelEnd;
     const partitions = hasGroups ? shuffle.spec.partitions : 1;
-    functions.endRecords(
+    const longest = functions.endRecords(
       count,
       LIST.starts,
       LIST.groupEnds,
@@ -166,18 +166,15 @@ export class ChannelWriter {
       partitions,
       LIST.partitions,
     );
-    let [longest, all] = [0, 0];
-    for (let row = 0; row < count; row++) {
-      const start = words[(LIST.starts >> 2) + row]!;
-      longest = Math.max(longest, words[(LIST.groupEnds >> 2) + row]! - start);
-      all += words[(LIST.ends >> 2) + row]! - start;
-      if (this.#byRange === undefined) continue;
-      const keyEnd = words[(LIST.keyEnds >> 2) + row]!;
-      words[(LIST.partitions >> 2) + row] = this.#byRange(bytes, start, keyEnd);
-    }
-    const areShort = longest - this.#channelEnd <= PLAIN_KEY_BYTES_MAX;
     const chosen = words.subarray(LIST.partitions >> 2, (LIST.partitions >> 2) + count);
-    if (areShort && shuffle.collectRows?.(chosen, all)) return;
+    if (this.#byRange !== undefined) findRanges(this.#byRange, bytes, words, chosen);
+    const areShort = longest - this.#channelEnd <= PLAIN_KEY_BYTES_MAX;
+    const size = functions.sizeOf(count, LIST.starts, LIST.ends);
+    if (!areShort || !shuffle.collectRows?.(chosen, size)) this.#sendEach(bytes, words, chosen);
+  }
+
+  #sendEach(bytes: Buffer, words: Int32Array, chosen: Int32Array): void {
+    const [shuffle, count] = [this.#shuffle, chosen.length];
     for (let row = 0; row < count; row++) {
       const start = words[(LIST.starts >> 2) + row]!;
       const groupEnd = words[(LIST.groupEnds >> 2) + row]!;
@@ -195,6 +192,12 @@ export class ChannelWriter {
       this.send();
     }
   }
+}
+
+function findRanges(byRange: PartitionOf, bytes: Buffer, words: Int32Array, to: Int32Array): void {
+  const [starts, keyEnds] = [LIST.starts >> 2, LIST.keyEnds >> 2];
+  for (let row = 0; row < to.length; row++)
+    to[row] = byRange(bytes, words[starts + row]!, words[keyEnds + row]!);
 }
 
 /** Takes the records of all channels. */
@@ -282,7 +285,8 @@ export class ShuffleWriter implements ShuffleOutput {
 
   collectRows(partitions: Int32Array, bytes: number): boolean {
     if (!this.collector.buffer!.addRows(partitions.length, bytes)) return false;
-    for (let row = 0; row < partitions.length; row++) this.#isUsed[partitions[row]!] = 1;
+    if (this.#isUsed.includes(0))
+      for (let row = 0; row < partitions.length; row++) this.#isUsed[partitions[row]!] = 1;
     this.records += partitions.length;
     return true;
   }

@@ -4,40 +4,62 @@
  */
 
 import { BATCH_ROWS_USUAL } from "../../../../api/batch.ts";
-import { ByteReader } from "../../../../base/bytes/bytes.ts";
+import { code } from "../../../../kernels/generated/whole-groups.ts";
+import { WHOLE_GROUPS_SCRATCH } from "../../../../kernels/scratch.ts";
+import type { SlotMemory } from "../../../../kernels/slot-memory.ts";
 import type { BatchedMerge } from "../../../shuffle/merge/batched-merge.ts";
-import { PLACE_WORDS } from "../../../shuffle/record-batches.ts";
-import { type RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
+import type { RecordDecoder } from "../encoding/record-decoder.ts";
 
 /** Records in the slot's memory, in which those of each group follow each other. */
-export type GroupedBatches = Pick<
-  BatchedMerge,
-  "bytes" | "places" | "records" | "unread" | "skipTo"
->;
+export type GroupedBatches = Pick<BatchedMerge, "bytes" | "records" | "unread" | "skipTo">;
+
+interface Functions {
+  find(...numbers: number[]): number;
+  readonly valueBytes: { readonly value: number };
+}
+
+/** Those of `assembly/whole-groups.ts`. */
+const LISTS = 7;
 
 export class WholeGroups {
   count = 0;
   /** For each group, the index of its first record; then that after the last group. */
-  readonly starts: Int32Array = new Int32Array(BATCH_ROWS_USUAL + 1);
+  readonly starts: Int32Array;
   readonly bytes: Buffer;
   /** For each record: where its order within the group begins, and what its channel has written. */
-  readonly orders: Int32Array = new Int32Array(BATCH_ROWS_USUAL);
-  readonly values: Int32Array = new Int32Array(BATCH_ROWS_USUAL);
-  /** Only `find` sets these: where each record's key and value end, and the size of all values. */
-  readonly keyEnds: Int32Array = new Int32Array(BATCH_ROWS_USUAL);
-  readonly valueEnds: Int32Array = new Int32Array(BATCH_ROWS_USUAL);
-  valueBytes = 0;
-  readonly #tasks = new Int32Array(BATCH_ROWS_USUAL);
+  readonly orders: Int32Array;
+  readonly values: Int32Array;
+  readonly keyEnds: Int32Array;
+  readonly valueEnds: Int32Array;
+  /** For each record but the first: 1 if its key is that of the one before. */
+  readonly repeats: Int32Array;
+  readonly #tasks: Int32Array;
   readonly #merge: GroupedBatches;
+  readonly #functions: Functions;
   readonly #decoders: readonly RecordDecoder[];
-  readonly #reader: ByteReader;
+  #hasOneDecoder: boolean | undefined;
 
-  /** `decoders` has one for each map task. */
-  constructor(merge: GroupedBatches, decoders: readonly RecordDecoder[]) {
+  /** `decoders` has one for each map task by the time that a group is found. */
+  constructor(merge: GroupedBatches, memory: SlotMemory, decoders: readonly RecordDecoder[]) {
+    const { offset, bytes } = WHOLE_GROUPS_SCRATCH;
+    const list = (index: number) =>
+      new Int32Array(memory.buffer, offset + (index * bytes) / LISTS, BATCH_ROWS_USUAL + 2);
     this.#merge = merge;
     this.#decoders = decoders;
+    this.#functions = memory.kernel<Functions>(code)!;
     this.bytes = merge.bytes;
-    this.#reader = new ByteReader(merge.bytes);
+    this.starts = list(0);
+    this.orders = list(1);
+    this.values = list(2);
+    this.keyEnds = list(3);
+    this.valueEnds = list(4);
+    this.#tasks = list(5);
+    this.repeats = list(6);
+  }
+
+  /** At least the size of all values. */
+  get valueBytes(): number {
+    return this.#functions.valueBytes.value;
   }
 
   /**
@@ -45,70 +67,34 @@ export class WholeGroups {
    * of another channel. The first `headBytes` of a key say the channel.
    */
   find(recordsMax: number, headBytes: number): void {
-    const { starts, bytes, orders, keyEnds, valueEnds } = this;
-    const { places } = this.#merge;
-    const [first, end] = this.#merge.unread;
-    let count = 0;
-    let valueBytes = 0;
-    let group = places[first]!;
-    for (let at = first, record = 0; at < end; at += PLACE_WORDS, record++) {
-      const key = places[at]!;
-      const length = bytes[places[at + 1]! - 1]!;
-      const isSame = record === 0 || places[at + 4] !== 0;
-      if (
-        !isSame &&
-        !(length === orders[record - 1]! - group && areEqual(bytes, key, group, length))
-      ) {
-        starts[++count] = record;
-        if (!areEqual(bytes, key, group, headBytes)) break;
-      }
-      if (record - starts[count]! === recordsMax) break;
-      group = key;
-      keyEnds[record] = places[at + 1]!;
-      valueEnds[record] = places[at + 3]!;
-      valueBytes += places[at + 3]! - places[at + 2]!;
-      this.#note(record, key + length, places[at + 2]!);
-    }
-    this.count = count;
-    this.valueBytes = valueBytes;
+    this.count = this.#find(Math.min(recordsMax, BATCH_ROWS_USUAL), BATCH_ROWS_USUAL, headBytes);
   }
 
   /** Finds the records after the current one that are in its group, as if they were one. */
   findRest(): void {
-    const { places } = this.#merge;
-    const [first, end] = this.#merge.unread;
-    const [group, { bytes }] = [places[first]!, this];
-    const length = bytes[places[first + 1]! - 1]!;
-    let record = 0;
-    for (let at = first + PLACE_WORDS; at < end; at += PLACE_WORDS, record++) {
-      const key = places[at]!;
-      if (bytes[places[at + 1]! - 1] !== length || !areEqual(bytes, key, group, length)) break;
-      this.#note(record, key + length, places[at + 2]!);
-    }
-    this.count = Math.min(record, 1);
-    this.starts[1] = record;
+    this.#find(BATCH_ROWS_USUAL, 1, 0);
+    // The current record has the index 0.
+    this.starts[0] = 1;
+    this.count = Number(this.starts[1]! > 1);
   }
 
-  #note(record: number, order: number, value: number): void {
-    const reader = this.#reader;
-    reader.position = value;
-    this.#tasks[record] = readNumber(reader);
-    this.values[record] = reader.position;
-    this.orders[record] = order;
+  #find(recordsMax: number, groupsMax: number, headBytes: number): number {
+    const [first, end] = this.#merge.unread;
+    const lists = WHOLE_GROUPS_SCRATCH.offset;
+    if (first < end)
+      return this.#functions.find(4 * first, 4 * end, lists, recordsMax, groupsMax, headBytes);
+    this.starts[1] = 0;
+    return 0;
   }
 
   /** The decoder of all these records; undefined if their map tasks have different shapes. */
   readonly decoderOf = (records: Int32Array): RecordDecoder | undefined => {
     const [tasks, decoders] = [this.#tasks, this.#decoders];
     const decoder = decoders[tasks[records[0] ?? 0]!];
+    this.#hasOneDecoder ??= decoders.every((it) => it === decoder);
+    if (this.#hasOneDecoder) return decoder;
     for (let i = 1; i < records.length; i++)
       if (decoders[tasks[records[i]!]!] !== decoder) return undefined;
     return decoder;
   };
-}
-
-/** Neighbouring keys often share their first bytes, so it begins with the last. */
-function areEqual(bytes: Buffer, one: number, other: number, length: number): boolean {
-  for (let i = length - 1; i >= 0; i--) if (bytes[one + i] !== bytes[other + i]) return false;
-  return true;
 }

@@ -5,6 +5,7 @@ import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
 import { dateAt, FineDate, restNanos, timeValue } from "../../../../base/fine-date.ts";
+import { gatherDoubles, gatherWidened } from "../batches/gather.ts";
 import { isOfDate } from "../frozen-values.ts";
 import { type Budget, readArray, type Store, scatterWords, writeArray } from "./store.ts";
 
@@ -116,19 +117,6 @@ function timeOf(value: unknown): number {
 
 function copyRows(from: Float64Array, rows: Int32Array, to: Float64Array, start: number): void {
   for (let i = 0; i < rows.length; i++) to[start + i] = from[rows[i]!]!;
-}
-
-function gatherDoubles(
-  from: Float64Array,
-  indices: Int32Array,
-  rows: Int32Array,
-  to: Float64Array,
-) {
-  for (let i = 0; i < rows.length; i++) to[rows[i]!] = from[indices[rows[i]!]!]!;
-}
-
-function gatherWidened(from: Int32Array, indices: Int32Array, rows: Int32Array, to: Float64Array) {
-  for (let i = 0; i < rows.length; i++) to[rows[i]!] = from[indices[rows[i]!]!]!;
 }
 
 function narrow(from: Float64Array, to: Int32Array): boolean {

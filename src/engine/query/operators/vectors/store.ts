@@ -77,15 +77,6 @@ export function readArray(from: ByteReader, array: ArrayBufferView, bytes: numbe
   from.position += copyBytes(from.bytes, from.position, from.position + bytes, bytesOf(array), 0);
 }
 
-export function gatherInts(
-  from: Int32Array,
-  indices: Int32Array,
-  rows: Int32Array,
-  to: Int32Array,
-): void {
-  for (let i = 0; i < rows.length; i++) to[rows[i]!] = from[indices[rows[i]!]!]!;
-}
-
 let spare = new Int32Array(0);
 
 /** `Store.scatter` for values of 8 bytes. It reads them in order, which spares cache misses. */

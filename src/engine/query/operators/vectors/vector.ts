@@ -13,10 +13,12 @@ import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
 import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
 import { columnOf, innerOf, NO_COLUMN } from "../batches/columns.ts";
+import { gatherInts } from "../batches/gather.ts";
 import { fieldsOfArray } from "../encoding/record-format.ts";
-import { EncodedStore, TextStore } from "./byte-stores.ts";
+import { EncodedStore } from "./byte-stores.ts";
 import { BigintStore, NumberStore } from "./number-stores.ts";
-import { Budget, gatherInts, type Layout, readArray, type Store, writeArray } from "./store.ts";
+import { Budget, type Layout, readArray, type Store, writeArray } from "./store.ts";
+import { TextStore } from "./text-store.ts";
 
 /** Each value counts as this, and a string also with its bytes. */
 const VALUE_BYTES = 8;

@@ -1,0 +1,96 @@
+/**
+ * Reads a struct without lists or maps as a column for each field, so that a function of its fields
+ * makes no object. `nested-column.ts` defines the values.
+ */
+
+import { BATCH_ROWS_MAX, type Column, valueAt } from "../../api/batch.ts";
+import { type MakeRow, rowMaker } from "../rows/make-row.ts";
+import { CodedNumbers, type GroupColumn, type Piece } from "./column-piece.ts";
+import type { FlatColumn } from "./flat-column.ts";
+import { levelsDisagree } from "./leaf-cursor.ts";
+import { groupOf, type SchemaNode } from "./parquet-schema.ts";
+
+export function isPlainStruct(node: SchemaNode): boolean {
+  const names = node.children.map(({ element }) => element.name);
+  // An object has each name once, and integers first.
+  const keys = Object.keys(Object.fromEntries(names.map((name) => [name, 0])));
+  return (
+    node.repetition === 0 &&
+    names.length > 0 &&
+    groupOf(node).kind === "struct" &&
+    names.every((name, index) => name === keys[index]) &&
+    node.children.every((it) => (it.type ? it.repetition === 0 : isPlainStruct(it)))
+  );
+}
+
+export class StructColumn implements GroupColumn {
+  readonly #node: SchemaNode;
+  readonly #names: readonly string[];
+  readonly #fields: readonly (FlatColumn | StructColumn)[];
+  readonly #make: MakeRow;
+  #present: Int32Array | undefined;
+
+  /** `open` is called for each leaf, in order. */
+  constructor(node: SchemaNode, open: (leaf: SchemaNode) => FlatColumn) {
+    this.#node = node;
+    this.#names = node.children.map(({ element }) => element.name);
+    this.#fields = node.children.map((it) => (it.type ? open(it) : new StructColumn(it, open)));
+    this.#make = rowMaker(this.#names);
+  }
+
+  load(row: number): number | Promise<number> {
+    const ends = this.#fields.map((field) => field.load(row));
+    if (ends.every((end) => typeof end === "number")) return Math.min(...ends);
+    return Promise.all(ends).then((all) => Math.min(...all));
+  }
+
+  /** See `FlatColumn`. */
+  definitionsOf(row: number, end: number): Int32Array | undefined {
+    return this.#fields[0]!.definitionsOf(row, end);
+  }
+
+  take(row: number, end: number): Piece {
+    const [rows, { definition, children }] = [end - row, this.#node];
+    const levels = this.definitionsOf(row, end);
+    const count = countFrom(levels, definition, rows);
+    const columns = this.#fields.map((field, index) => {
+      const own = field.definitionsOf(row, end);
+      if (index > 0 && countFrom(own, definition, rows) !== count) throw levelsDisagree();
+      const piece = field.take(row, end);
+      if (piece instanceof CodedNumbers) piece.decode();
+      const { type, definition: whole } = children[index]!;
+      return type && countFrom(own, whole, rows) < count ? withNulls(piece) : piece;
+    });
+    const present = count === rows ? undefined : this.#presentOf(levels!);
+    const at = (index: number) =>
+      present && present[index]! < 0
+        ? undefined
+        : this.#make(columns.map((it) => valueAt(it, index)));
+    const inner = { names: this.#names, columns, present };
+    return { kind: "values", at, inner, mayLack: present !== undefined };
+  }
+
+  #presentOf(levels: Int32Array): Int32Array {
+    this.#present ??= new Int32Array(BATCH_ROWS_MAX);
+    subtract(levels, this.#node.definition, this.#present);
+    return this.#present;
+  }
+}
+
+/** A missing value in a struct is null. */
+function withNulls(column: Column): Column {
+  const isPrimitive = column.kind === "values" ? column.isPrimitive : column.kind !== "date";
+  return { kind: "values", at: (row) => valueAt(column, row) ?? null, isPrimitive };
+}
+
+/** How many levels are at least `least`; all if the page stores none. */
+function countFrom(levels: Int32Array | undefined, least: number, rows: number): number {
+  if (levels === undefined) return rows;
+  let count = 0;
+  for (let i = 0; i < rows; i++) count += (least - 1 - levels[i]!) >>> 31;
+  return count;
+}
+
+function subtract(levels: Int32Array, amount: number, to: Int32Array): void {
+  for (let i = 0; i < levels.length; i++) to[i] = levels[i]! - amount;
+}

@@ -1,0 +1,85 @@
+/**
+ * Finds the groups among the records that a reduce task has in memory (`shuffle/whole-groups.ts`).
+ *
+ *     place    as in `engine/shuffle/record-batches.ts`
+ *     key      [group][order within the group][u8 length of the group]
+ *     value    [map task][what the channel has written]
+ *     lists    seven lists of u32, each `LIST_BYTES` after the one before
+ */
+
+import { SMALL_NUMBERS, UINT16 } from "./parts/values";
+
+const PLACE_BYTES: usize = 20;
+const LIST_BYTES: usize = 36 * 1024;
+/** For each group: the index of its first record. All other lists have a number for each record. */
+const STARTS: usize = 0;
+const ORDERS: usize = LIST_BYTES;
+const VALUES: usize = 2 * LIST_BYTES;
+const KEY_ENDS: usize = 3 * LIST_BYTES;
+const VALUE_ENDS: usize = 4 * LIST_BYTES;
+const TASKS: usize = 5 * LIST_BYTES;
+/** 1 if its key equals that of the record before. */
+const REPEATS: usize = 6 * LIST_BYTES;
+
+/** The size of all values that were listed. */
+export let valueBytes: u32 = 0;
+
+/** How many bytes are equal from the start. It stops soon after `length`. */
+function commonBytes(one: usize, other: usize, length: usize): usize {
+  let at: usize = 0;
+  for (; at < length; at += 16) {
+    const differs = i8x16.bitmask(i8x16.ne(v128.load(one + at), v128.load(other + at)));
+    if (differs !== 0) return at + ctz(differs);
+  }
+  return at;
+}
+
+/**
+ * Lists the records of the places [first, end), group by group, and returns the number of whole
+ * groups. It stops in a group with more than `recordsMax` records, after `groupsMax` groups, and at
+ * a key whose first `headBytes` differ. `STARTS` then also has the end of the records listed.
+ */
+export function find(
+  first: usize,
+  end: usize,
+  lists: usize,
+  recordsMax: u32,
+  groupsMax: u32,
+  headBytes: usize,
+): u32 {
+  let groups: u32 = 0;
+  let start: u32 = 0;
+  let record: u32 = 0;
+  let last = load<u32>(first) as usize;
+  let lastEnd = load<u32>(first, 4) as usize;
+  valueBytes = 0;
+  store<u32>(lists, 0, STARTS);
+  for (let place = first; place < end; place += PLACE_BYTES, record++) {
+    const key = load<u32>(place) as usize;
+    const keyEnd = load<u32>(place, 4) as usize;
+    const groupBytes = load<u8>(keyEnd - 1) as usize;
+    const common = inline.always(commonBytes(key, last, keyEnd - key));
+    if (common < groupBytes || groupBytes !== (load<u8>(lastEnd - 1) as usize)) {
+      start = record;
+      store<u32>(lists + (++groups << 2), record, STARTS);
+      if (common < headBytes || groups === groupsMax) break;
+    }
+    if (record - start === recordsMax) break;
+    const at = lists + (record << 2);
+    const value = load<u32>(place, 8);
+    const tag = load<u8>(value) as i32;
+    const taskBytes = tag >= SMALL_NUMBERS ? 0 : tag === UINT16 ? 2 : 4;
+    const task = taskBytes === 2 ? (load<u16>(value, 1) as i32) : load<i32>(value, 1);
+    store<u32>(at, key + groupBytes, ORDERS);
+    store<u32>(at, value + 1 + taskBytes, VALUES);
+    store<u32>(at, keyEnd, KEY_ENDS);
+    store<u32>(at, load<u32>(place, 12), VALUE_ENDS);
+    store<u32>(at, taskBytes === 0 ? tag - SMALL_NUMBERS : task, TASKS);
+    store<u32>(at, u32(common >= keyEnd - key) & u32(keyEnd - key === lastEnd - last), REPEATS);
+    valueBytes += load<u32>(place, 12) - value;
+    last = key;
+    lastEnd = keyEnd;
+  }
+  store<u32>(lists + ((groups + 1) << 2), record, STARTS);
+  return groups;
+}

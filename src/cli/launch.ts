@@ -64,9 +64,5 @@ function startAhead(argv: readonly string[], { slots, memoryBytes }: SlotSizes):
   // This must be called before the thread starts. run-command.ts calls it too, for a run without
   // this thread.
   compileInPlace();
-  try {
-    startThreadAhead({ heapMiB, argv });
-  } catch {
-    // The system has no room for another thread. The run reports that when it needs one.
-  }
+  startThreadAhead({ heapMiB, argv });
 }

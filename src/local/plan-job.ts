@@ -1,5 +1,8 @@
 /** The beginning of a local run, up to the point where its job and its input files are known. */
 
+import { statSync } from "node:fs";
+import { resolve } from "node:path";
+import type { DatasetNode, OutputNode } from "../api/dataset/nodes.ts";
 import { type InputFile, sizeOf } from "../api/input.ts";
 import type { JobEvent } from "../api/results/report.ts";
 import { usage } from "../base/error.ts";
@@ -19,6 +22,7 @@ import type { Program } from "../engine/plan/program.ts";
 import { programOf } from "../engine/plan/program-of.ts";
 import { type AroundLoad, type JobSource, resolveJob } from "../engine/plan/resolve-job.ts";
 import type { UncaughtErrors } from "../engine/plan/uncaught-errors.ts";
+import { nodesUnder } from "../engine/query/logical/plan.ts";
 import { LeftOutNames } from "../files/find/left-out-names.ts";
 import type { RunRecorder } from "../history/run-recorder.ts";
 import type { AuditResult } from "./audit/audit-step.ts";
@@ -103,7 +107,7 @@ export async function planJob(
       : undefined;
   const leftOut = new LeftOutNames();
   let muchBytes = ALL_SLOTS_BYTES;
-  const prepareSlots = (files: readonly InputFile[]): void => {
+  const prepareSlots = (files: readonly Pick<InputFile, "sizeBytes">[]): void => {
     // With a cache, the size of the input does not tell how much there is to do.
     if (inline || liveRun || remote !== undefined || resolved.cache !== undefined) return;
     if (sizeOf(files) >= muchBytes) pool.prepare(slots);
@@ -119,6 +123,7 @@ export async function planJob(
   };
   const beforeLoad = (bundle: JobBundle): void => {
     uncaught.watch(bundle);
+    if (resolved.cache === undefined) pool.expect(bundle);
     if (resolved.cache !== undefined) beginNoting(bundle);
   };
   const planning = Promise.all([
@@ -131,6 +136,7 @@ export async function planJob(
   const [loaded] = await unlessCancelled(planning, signal);
   const { bundle } = loaded;
   if (loaded.steps.length === 0) muchBytes = DATASET_ALL_SLOTS_BYTES;
+  prepareSlots(namedFiles(loaded.exported, cwd));
   for (const message of bundle.warnings) onEvent({ type: "warning", message });
   const stated = await unlessCancelled(programOf(loaded, resolved.params), signal);
   if (resolved.cache !== undefined && loaded.exported.kind === "stream")
@@ -151,6 +157,24 @@ export async function planJob(
   if (copy === undefined) return plan;
   if (resolved.cache !== undefined) beginNoting(copy.bundle);
   return { ...plan, loaded: copy, stated: await programOf(copy, resolved.params) };
+}
+
+/**
+ * The local files that a dataset names without a pattern. They are known before the planner is
+ * loaded, which takes half as long as the start of a thread.
+ */
+function namedFiles(
+  { node }: LoadedJob["exported"] & { node?: DatasetNode | OutputNode },
+  cwd: string,
+) {
+  const root = node?.kind === "write" ? node.of : node;
+  if (root === undefined || root.kind === "outputs") return [];
+  const paths = nodesUnder(root).flatMap((it) => (it.kind === "files" ? it.paths : []));
+  try {
+    return paths.map((path) => ({ sizeBytes: statSync(resolve(cwd, path)).size }));
+  } catch {
+    return [];
+  }
 }
 
 /** After an edit, this thread has time while esbuild starts. The first use reports an error. */

@@ -4,14 +4,22 @@
 
 import type { Failure } from "../api/results/failure.ts";
 import { assert } from "../base/assert.ts";
+import type { JobBundle } from "../engine/bundle/job-bundle.ts";
+import { CACHED_CHARS_MIN } from "../engine/bundle/program/cached-script.ts";
 import { type CurrentRecord, Slot, type SlotJob } from "../engine/slot/slot.ts";
 import type { SlotAnswer } from "../engine/slot/slot-message.ts";
-import type { SlotOptions } from "../engine/slot/start-thread.ts";
+import {
+  endThreadsAhead,
+  hasThreadAhead,
+  type SlotOptions,
+  startThreadAhead,
+} from "../engine/slot/start-thread.ts";
 import type { ProgressReading } from "../engine/task/progress.ts";
 import type { AnyTaskSpec } from "../engine/task/task-spec.ts";
 
 /** A slot with a thread, or the one of the caller's thread, which has its job already. */
-export type PooledSlot = Omit<Slot, "load" | "closeResources"> & Partial<Pick<Slot, "load">>;
+export type PooledSlot = Omit<Slot, "load" | "expect" | "closeResources"> &
+  Partial<Pick<Slot, "load" | "expect">>;
 
 export class SlotPool {
   size: number;
@@ -30,6 +38,15 @@ export class SlotPool {
     // The listing of the input calls this, and may finish after the run has failed.
     if (this.#closing !== undefined) return;
     while (this.#slots.length < Math.min(count, this.size)) this.#add();
+  }
+
+  /** Lets threads use the time in which this thread loads the job. */
+  expect(bundle: JobBundle): void {
+    for (const slot of this.#slots) slot.expect?.(bundle);
+    // A second thread can start meanwhile. It loads the job only if a slot takes it.
+    const isSlow = bundle.code.length >= CACHED_CHARS_MIN;
+    if (isSlow && this.started === 1 && this.size > 1 && !hasThreadAhead())
+      startThreadAhead(this.#options);
   }
 
   /** Replaces all slots by this one, before the first task. */
@@ -90,6 +107,7 @@ export class SlotPool {
 
   /** Ends all threads. Resolves with the warnings about resources that could not be closed. */
   async close(): Promise<string[]> {
+    endThreadsAhead();
     this.#closing ??= Promise.all(this.#slots.map((slot) => slot.close()));
     const warnings = await this.#closing;
     return [...new Set(warnings)].filter((warning) => warning !== undefined);

@@ -7,9 +7,9 @@ import { RunFolder } from "./support/run-folder.ts";
 
 test("it gets the functions of a new kind of job, and stays as it is for a known one", async () => {
   using folder = new RunFolder({ "a.log": "one line\n", "a.csv": "id,day\n7,2024-01-02\n" });
-  const savedAfter = async (input: string) => {
+  const savedAfter = async (input: string, query = "rows") => {
     const env = { ...process.env, SHEAF_CACHE: folder.at("code") };
-    const { code } = await new Command(folder.path, ["eval", "rows", input], false, env).ended();
+    const { code } = await new Command(folder.path, ["eval", query, input], false, env).ended();
     expect(code).toBe(0);
     const name = readdirSync(env.SHEAF_CACHE).find((each) => each.startsWith("slot-engine"));
     const { size, ino } = statSync(folder.at(`code/${name}`));
@@ -19,12 +19,16 @@ test("it gets the functions of a new kind of job, and stays as it is for a known
   const forBoth = await savedAfter("a.csv");
   expect(forBoth.size).toBeGreaterThan(forText.size);
   expect(await savedAfter("a.log")).toEqual(forBoth);
+  // Its first step only stores a side, and calls few of the functions that the others need.
+  const joined = ["a.csv", 'rows.join(rows.take(1), "id", "id").count()'] as const;
+  const forJoin = await savedAfter(...joined);
+  expect(forJoin.size).toBeGreaterThan(forBoth.size);
 });
 
 test("a job with a large package runs from it as it does without it", async () => {
   using folder = new RunFolder({
     "a.log": "one\ntwo\n",
-    "node_modules/large/index.js": `export const TEXT = "${"x".repeat(70_000)}";
+    "node_modules/large/index.js": `export const TEXT = "${"x".repeat(140_000)}";
       export const separator = async () => (await import("node:path")).posix.sep;`,
     "job.ts": `import { basename } from "node:path";
       import { separator, TEXT } from "large";
@@ -40,7 +44,7 @@ test("a job with a large package runs from it as it does without it", async () =
     return new Command(folder.path, ["run", "job.ts", "a.log", "-o", "-"], false, env).ended();
   };
   const { stdout } = await run({ SHEAF_CACHE: "off" });
-  expect(stdout).toContain("two/70000/undefined");
+  expect(stdout).toContain("two/140000/undefined");
   expect((await run({})).stdout).toBe(stdout);
   expect(readdirSync(folder.at("code")).some((name) => name.startsWith("slot-job-"))).toBe(true);
   expect((await run({})).stdout).toBe(stdout);

@@ -36,12 +36,14 @@ import {
   withoutAddressImport,
 } from "./bundle-plugin.ts";
 import { COMMON_JS, installedFiles, installedPlugin } from "./installed-packages.ts";
-import type { JobBundle } from "./job-bundle.ts";
+import { type JobBundle, mayMakeDataset } from "./job-bundle.ts";
 import { findJobFile, namedExportModule } from "./job-file.ts";
 import { displayPath, jobName } from "./job-name.ts";
 import { withNames } from "./kept-names.ts";
+import { withCheckpoints } from "./mappings.ts";
 import { plainModule } from "./module-text.ts";
 import type { Shipping } from "./shipped/shipping.ts";
+import { withoutLargePackages } from "./source-map.ts";
 import { type TsconfigPluginMaker, tsconfigPluginFor } from "./tsconfig/needs-tsconfig.ts";
 
 export type { JobBundle } from "./job-bundle.ts";
@@ -125,7 +127,8 @@ export async function bundleJob(
     );
   }
   const hash = createHash("sha256").update(code).digest("hex");
-  const bundled = { code, map: JSON.stringify(map), hash };
+  const lean = withCheckpoints(withoutLargePackages(map, entry));
+  const bundled = { code, map: JSON.stringify(lean), hash };
   const open = output.warnings.filter((warning) => {
     const file = resolve(dirname(entry), warning.location?.file ?? "");
     return !(isAboutRequire(warning) && shipping?.hasPackageOf(file));
@@ -154,7 +157,6 @@ interface BuildOutput {
 }
 
 /** A bundle without any of these is not parsed. That may cost speed, and never changes a result. */
-const MAKES_DATASET = /^import (\*.*|\{[^}]*\bfrom\b[^}]*\}) from "sheaf-runtime:index"/m;
 const MAY_BE_SLOW = /\{\s*\.\.\.| [<>]=? [^\d"-]|\b(Number|parseFloat)\(/;
 const SLOW_IN_JOB = /\bnew Date\(|\b(Number|parseFloat)\(|\.split\(["']/;
 /** Parsing more own code would delay the start by more than a quarter of a second. */
@@ -162,8 +164,7 @@ const REWRITTEN_CHARS_MAX = 512 * 1024;
 
 async function withQuickCode(output: BuildOutput): Promise<BuildOutput> {
   const { code, map } = output;
-  const makesDataset = MAKES_DATASET.test(code);
-  const mayBeSlow = makesDataset ? MAY_BE_SLOW : SLOW_IN_JOB;
+  const mayBeSlow = mayMakeDataset(code) ? MAY_BE_SLOW : SLOW_IN_JOB;
   const { own } = splitBundle(code);
   if (own.length > REWRITTEN_CHARS_MAX || !mayBeSlow.test(own)) return output;
   const { quickCode } = await import("./quick-code.ts");

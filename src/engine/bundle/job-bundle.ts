@@ -13,7 +13,7 @@ import type { Shipment } from "./shipped/shipment.ts";
 export interface JobBundle {
   /** The module: the user's files and their npm dependencies. */
   readonly code: string;
-  /** Its source map (version 3, as JSON), with the sources' text; their paths are absolute. */
+  /** Its source map (version 3, as JSON), with absolute paths and the texts of own files. */
   readonly map: string;
   /** SHA-256 of `code`, in hexadecimal. */
   readonly hash: string;
@@ -38,6 +38,11 @@ export const RUNTIME_TOKENS: ReadonlyMap<string, string> = new Map([
   ["sheaf", "sheaf-runtime:index"],
   ["sheaf/testing", "sheaf-runtime:testing"],
 ]);
+
+/** Whether bundled code imports `from`. It only says what is worth doing in advance. */
+export function mayMakeDataset(code: string): boolean {
+  return /^import (\*.*|\{[^}]*\bfrom\b[^}]*\}) from "sheaf-runtime:index"/m.test(code);
+}
 
 /** The URLs of Sheaf's own modules, by the last part of their tokens. */
 export interface RuntimeModules {

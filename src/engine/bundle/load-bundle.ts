@@ -11,13 +11,7 @@ import { definitionIndex } from "../../api/defined-in.ts";
 import type { AnyJob } from "../../api/job.ts";
 import type { PipelineStep } from "../../api/pipeline.ts";
 import { type Evaluated, type Exports, evaluateCopy } from "../../api/program-copy.ts";
-import {
-  hasCodeCache,
-  importModule,
-  noteUseOfCode,
-  remembered,
-  runCached,
-} from "../../base/cache/code-cache.ts";
+import { importModule, noteUseOfCode } from "../../base/cache/code-cache.ts";
 import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { JOB_LOAD_TIMEOUT_MS } from "../../base/limits.ts";
 import { setShippedFolder } from "../../base/shipped-folder.ts";
@@ -31,7 +25,8 @@ import { type JobBundle, MODULE_ADDRESS, type RuntimeModules, scriptUrl } from "
 import { displayPath } from "./job-name.ts";
 import { missingExport } from "./missing-export.ts";
 import { noteReads } from "./observe/load-reads.ts";
-import { asFunction, asScript, importBinders, type Outline } from "./program/as-function.ts";
+import { asFunction, importBinders } from "./program/as-function.ts";
+import { cachedScript, outlineOf } from "./program/cached-script.ts";
 import { describeUserError, formatUserError } from "./user-error.ts";
 
 /** A job that is ready to run; a single job is a pipeline of one step. */
@@ -94,7 +89,7 @@ export async function loadBundle(bundle: JobBundle, options: LoadOptions = {}): 
     const code = await withFiles(bundle);
     const mayCache = !isAgain && !inlineMap && code === bundle.code;
     const { address, evaluate } =
-      (mayCache && (await cachedScript(bundle, runtime, ending))) ||
+      (mayCache && (await scriptOf(bundle, runtime, ending))) ||
       (await moduleOf(withRuntime(code, runtime) + READER + ending, bundle, isAgain, inlineMap));
     const { timeoutMs = JOB_LOAD_TIMEOUT_MS } = options;
     const load = () => inTime(() => evaluateCopy(address, evaluate), bundle, runtime, timeoutMs);
@@ -136,31 +131,17 @@ async function moduleOf(
   return { address, evaluate };
 }
 
-/** A smaller bundle is compiled sooner than the cache is read. */
-const CACHED_CHARS_MIN = 64 * 1024;
-
-async function cachedScript(
+async function scriptOf(
   bundle: JobBundle,
   runtime: RuntimeModules,
   ending: string,
 ): Promise<Evaluation | undefined> {
-  const { code, hash } = bundle;
-  if (code.length < CACHED_CHARS_MIN || READER !== "" || !hasCodeCache()) return undefined;
-  // Node may know syntax that the parser does not.
-  const outline = await remembered(`outline ${hash}`, () => outlineOf(code).catch(() => null));
-  if (outline?.calls === undefined) return undefined;
-  const { script, imports } = asScript(code, outline);
-  const address = scriptUrl(bundle);
-  const importing = moduleAddress(withRuntime(imports, runtime), bundle, false);
-  const evaluate = async (): Promise<Exports> => {
-    const run = runCached(script + ending, address, hash) as (...of: unknown[]) => Promise<Exports>;
-    return await run((await importModule(importing)).default, importBinders);
-  };
-  return { address, evaluate };
-}
-
-async function outlineOf(code: string): Promise<Outline> {
-  return (await import("./program/outline.ts")).outlineOf(code);
+  const script = READER === "" ? await cachedScript(bundle, ending) : undefined;
+  if (script === undefined) return undefined;
+  const importing = moduleAddress(withRuntime(script.imports, runtime), bundle, false);
+  const evaluate = async (): Promise<Exports> =>
+    await script.compile()((await importModule(importing)).default, importBinders);
+  return { address: scriptUrl(bundle), evaluate };
 }
 
 /** In Bun and Deno, `base/inspector.ts` cannot read closures. */

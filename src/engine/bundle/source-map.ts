@@ -5,7 +5,7 @@
 
 import { readFileSync } from "node:fs";
 import type { SourceMapPayload } from "node:module";
-import { sep } from "node:path";
+import { dirname, sep } from "node:path";
 import { packageFacts } from "../../base/package-facts.ts";
 import { pathsLike } from "../../base/paths/slashes.ts";
 import type { JobBundle } from "./job-bundle.ts";
@@ -23,7 +23,8 @@ export interface SourceLocation {
 export class BundleSources {
   readonly #map: Mappings | undefined;
   readonly #files: readonly string[] = [];
-  readonly #texts = new Map<string, string>();
+  /** Null for a text that was left out of the map. */
+  readonly #texts = new Map<string, string | null>();
   readonly #folder: string;
   readonly #entry: string;
 
@@ -32,10 +33,10 @@ export class BundleSources {
     this.#folder = pathsLike(bundle.entry).dirname(bundle.entry);
     if (bundle.isLive) return;
     const payload = JSON.parse(bundle.map) as SourceMapPayload;
-    this.#map = new Mappings(payload.mappings);
+    this.#map = new Mappings(payload);
     this.#files = payload.sources;
     for (const [index, file] of payload.sources.entries()) {
-      this.#texts.set(file, payload.sourcesContent?.[index] ?? "");
+      this.#texts.set(file, payload.sourcesContent?.[index] ?? null);
     }
   }
 
@@ -53,14 +54,16 @@ export class BundleSources {
 
   /** The text of a source; undefined if the bundle does not have the file. */
   textOf(file: string): string | undefined {
-    if (this.#map === undefined && !this.#texts.has(file) && !isSheafFile(file)) {
+    const isLive = this.#map === undefined && !this.#texts.has(file) && !isSheafFile(file);
+    if (isLive || this.#texts.get(file) === null) {
       try {
         this.#texts.set(file, readFileSync(file, "utf8"));
       } catch {
-        // The code of `node -e` has no file.
+        // The code of `node -e` has no file, and this machine may lack a package.
+        if (!isLive) this.#texts.set(file, "");
       }
     }
-    return this.#texts.get(file);
+    return this.#texts.get(file) ?? undefined;
   }
 
   /** Every source, by its absolute path. */
@@ -70,9 +73,30 @@ export class BundleSources {
 
   /** Whether a file belongs to the user, and not to a package in `node_modules`. */
   isOwn(file: string): boolean {
-    const { isAbsolute, relative } = pathsLike(this.#folder);
-    return isAbsolute(file) && !relative(this.#folder, file).includes("node_modules");
+    return isOwnFile(file, this.#folder);
   }
+}
+
+/** More of packages' texts would slow down each start, since every thread gets the map. */
+const PACKAGE_CHARS_MAX = 128 * 1024;
+
+interface Texts {
+  readonly sources: readonly string[];
+  readonly sourcesContent?: readonly (string | null)[];
+}
+
+/** A map without the texts of large packages. An error reads them from the disk. */
+export function withoutLargePackages<Payload extends Texts>(map: Payload, entry: string): Payload {
+  const { sources, sourcesContent: texts = [] } = map;
+  const isPackage = (index: number) => !isOwnFile(sources[index]!, dirname(entry));
+  const chars = texts.reduce((sum, text, at) => sum + (text && isPackage(at) ? text.length : 0), 0);
+  if (chars <= PACKAGE_CHARS_MAX) return map;
+  return { ...map, sourcesContent: texts.map((text, index) => (isPackage(index) ? null : text)) };
+}
+
+function isOwnFile(file: string, folder: string): boolean {
+  const { isAbsolute, relative } = pathsLike(folder);
+  return isAbsolute(file) && !relative(folder, file).includes("node_modules");
 }
 
 export function isSheafFile(path: string): boolean {

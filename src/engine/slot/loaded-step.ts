@@ -4,7 +4,9 @@ import type { Site } from "../../api/dataset/nodes.ts";
 import { type RawParams, validateParams } from "../../api/params.ts";
 import { assert } from "../../base/assert.ts";
 import { noteUseOfCode } from "../../base/cache/code-cache.ts";
+import { type JobBundle, mayMakeDataset } from "../bundle/job-bundle.ts";
 import type { LoadedJob } from "../bundle/load-bundle.ts";
+import { compileAhead } from "../bundle/program/cached-script.ts";
 import { currentFolderOf } from "../bundle/shipped/shipment.ts";
 import { userLineOf } from "../bundle/user-line.ts";
 import type { StreamJob } from "../stream/stream-job.ts";
@@ -12,6 +14,12 @@ import { codeOfJob, type StepCode } from "../task/step-code.ts";
 import type { AnyTaskSpec, TaskSpec } from "../task/task-spec.ts";
 import type { SlotJob } from "./slot-message.ts";
 import { saveAllCode, saveLateCode } from "./v8-settings.ts";
+
+/** The thread has time while the main thread loads the job. */
+export async function loadAhead(bundle: JobBundle): Promise<void> {
+  if (mayMakeDataset(bundle.code)) await import("../query/operators/flow-code.ts");
+  if (bundle.shipment === undefined) await compileAhead(bundle);
+}
 
 /** The thread has time while the main thread plans. The first task meets any error again. */
 export async function prepareAhead(

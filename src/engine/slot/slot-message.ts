@@ -37,6 +37,8 @@ export interface SlotJob {
 
 /** Main thread to slot. */
 export type SlotRequest =
+  /** The job that will probably come. None of its code may run yet, and it has no source map. */
+  | { readonly type: "expect"; readonly bundle: JobBundle }
   | ({ readonly type: "load" } & SlotJob)
   | { readonly type: "run"; readonly spec: AnyTaskSpec; readonly sharesValues?: boolean }
   /** Without a value, the thread makes it. */

@@ -37,7 +37,7 @@ import { exitFailure, failureOf } from "./failure-of.ts";
 import { GarbageMeter } from "./garbage-meter.ts";
 import { HeapLimit, outOfMemoryWords } from "./heap-limit.ts";
 import { LeftRunning } from "./left-running.ts";
-import { loadedStep, prepareAhead, saveCodeAfter } from "./loaded-step.ts";
+import { loadAhead, loadedStep, prepareAhead, saveCodeAfter } from "./loaded-step.ts";
 import type { NondeterminismWatch } from "./nondeterminism-watch.ts";
 import { Sampler } from "./sampler.ts";
 import { Sharing } from "./share-once.ts";
@@ -97,6 +97,8 @@ process.on("uncaughtException", (thrown, origin) => {
 });
 port.on("message", (request: SlotRequest) => {
   switch (request.type) {
+    case "expect":
+      return void loadAhead(request.bundle).catch(() => undefined);
     case "load":
       if (request.environment !== undefined) setEnvironment(request.environment);
       params = request.params;

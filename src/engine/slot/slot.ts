@@ -104,6 +104,10 @@ export class Slot {
     return this.#lateEmitsBefore + this.#progress.read().late;
   }
 
+  expect(bundle: SlotJob["bundle"]): void {
+    this.#post({ type: "expect", bundle: { ...bundle, map: "" } });
+  }
+
   /** Sets the slot's job. The thread loads it at once. */
   load(job: SlotJob): void {
     this.#job = job;

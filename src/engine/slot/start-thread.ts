@@ -29,7 +29,13 @@ let startedAhead: (StartedThread & { readonly options: string })[] = [];
 
 /** Starts a thread in advance, for the first slot that needs one with these options. */
 export function startThreadAhead(options: SlotOptions): void {
-  const thread = start(options);
+  let thread: StartedThread;
+  try {
+    thread = start(options);
+  } catch {
+    // The system has no room for another thread. The run reports that when it needs one.
+    return;
+  }
   const { worker } = thread;
   startedAhead.push({ ...thread, options: JSON.stringify(options) });
   // Until a slot uses it, the thread does not keep the process alive, and its errors are ignored.
@@ -38,6 +44,15 @@ export function startThreadAhead(options: SlotOptions): void {
   worker.once("exit", () => {
     startedAhead = startedAhead.filter((each) => each.worker !== worker);
   });
+}
+
+export function hasThreadAhead(): boolean {
+  return startedAhead.length > 0;
+}
+
+/** A later run must not take them, because they have the environment of their start. */
+export function endThreadsAhead(): void {
+  for (const { worker } of startedAhead.splice(0)) void worker.terminate();
 }
 
 /** Returns a thread that was started in advance if its options match, otherwise a new one. */

@@ -35,11 +35,13 @@ export const CHECKSUM_SCRATCH: Scratch = area(64);
 export const MERGE_SCRATCH: Scratch = area(512);
 export const FOLD_SCRATCH: Scratch = area(64);
 export const SEARCH_SCRATCH: Scratch = area(256);
-export const CSV_SCRATCH: Scratch = area(1088);
+export const CSV_SCRATCH: Scratch = area(192);
 /** The columns of a batch of CSV. */
 export const CSV_COLUMNS_SCRATCH: Scratch = area(768);
 /** The texts of a column, while they are decoded. */
 export const GATHERED_TEXTS_SCRATCH: Scratch = area(128);
+/** The short texts of which single records have had the strings. */
+export const INTERNED_TEXTS_SCRATCH: Scratch = area(768);
 /** The bytes of a batch's rows, and lists with a number for each row. */
 export const ROWS_SCRATCH: Scratch = area(1024);
 /** Columns that a reader has outside of this memory; dictionaries come last. */
@@ -51,7 +53,7 @@ export const PACKS_SCRATCH: Scratch = area(8192 + 192);
 export const WHOLE_GROUPS_SCRATCH: Scratch = area(7 * 36);
 /** The lines of CSV or NDJSON that are written from a batch. */
 export const WRITTEN_LINES_SCRATCH: Scratch = area(512);
-export const JSON_SCRATCH: Scratch = area(1024);
+export const JSON_SCRATCH: Scratch = area(384);
 /** The columns of a batch of NDJSON. */
 export const JSON_COLUMNS_SCRATCH: Scratch = area(1024);
 /** What is read from a script's pipe, after the rest of its last line. */

@@ -1,13 +1,12 @@
 /**
  * Calls the kernel that finds properties in lines of NDJSON, and has views of what it writes.
  *
- *     scratch   [names][gaps][starts][cells][texts]                  see `assembly/json.ts`
- *     a cell    [kind][start][end][number of its text]               as words, for a text
+ *     scratch   [names][gaps][starts][cells]                         see `assembly/json.ts`
+ *     a cell    [kind][start][end]                                   as words, for a text
  *               [kind][start][value, as a float of two words]        for a number
  */
 
 import { code } from "../../kernels/generated/json.ts";
-import { KnownTexts } from "../../kernels/known-texts.ts";
 import { JSON_SCRATCH } from "../../kernels/scratch.ts";
 import { memoryOf, PerMemory, type SlotMemory } from "../../kernels/slot-memory.ts";
 
@@ -37,7 +36,6 @@ const NAMES = JSON_SCRATCH.offset;
 const GAPS = NAMES + NAMES_MAX * NAME_BYTES;
 const STARTS = GAPS + GAPS_BYTES;
 const CELLS = STARTS + (CELLS_MAX + 16) * 4;
-const TEXTS = CELLS + CELLS_MAX * CELL_BYTES;
 
 export class JsonCells {
   readonly memory: SlotMemory;
@@ -46,11 +44,8 @@ export class JsonCells {
   readonly all: Int32Array;
   readonly doubles: Float64Array;
   readonly starts: Int32Array;
-  /** Two views of the cells: as words of 4 bytes, and as numbers of 8 bytes. */
+  /** The cells. */
   readonly words: Int32Array;
-  readonly numbers: Float64Array;
-  /** The kernel gives each distinct text a number. This caches the decoded strings by number. */
-  readonly strings: (string | undefined)[];
   readonly #functions: Functions;
 
   private constructor(memory: SlotMemory, functions: Functions) {
@@ -61,8 +56,6 @@ export class JsonCells {
     this.doubles = new Float64Array(buffer);
     this.starts = new Int32Array(buffer, STARTS, CELLS_MAX + 1);
     this.words = new Int32Array(buffer, CELLS, CELLS_MAX * 4);
-    this.numbers = new Float64Array(buffer, CELLS, CELLS_MAX * 2);
-    this.strings = new KnownTexts(memory, TEXTS).by("");
     this.#functions = functions;
   }
 
@@ -77,15 +70,9 @@ export class JsonCells {
   });
 
   /** Reads the first lines in [from, to), and returns their number. */
-  readLines(
-    from: number,
-    to: number,
-    lineBytesMax: number,
-    names: Buffer,
-    interns: boolean,
-  ): number {
+  readLines(from: number, to: number, lineBytesMax: number, names: Buffer): number {
     const width = names.length / NAME_BYTES;
-    const [linesMax, texts] = [Math.floor(CELLS_MAX / width), interns ? TEXTS : 0];
+    const linesMax = Math.floor(CELLS_MAX / width);
     this.bytes.set(names, NAMES);
     return this.#functions.readLines(
       from,
@@ -97,7 +84,6 @@ export class JsonCells {
       GAPS,
       STARTS,
       CELLS,
-      texts,
     );
   }
 

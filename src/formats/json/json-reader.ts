@@ -21,9 +21,9 @@ import type { TextSettings } from "../text/lines/text-settings.ts";
 import { AddedBreaks } from "./added-breaks.ts";
 import { isTooDeep, joinedStarts } from "./brackets.ts";
 import { hasWords, mayHoldBigIntegers, parseExactly, withoutWords } from "./exact-integers.ts";
+import { JsonBatches } from "./json-batches.ts";
 import { FolderValues, JsonColumns, PropertyFault } from "./json-columns.ts";
 import { jsonReading } from "./json-source.ts";
-import { KnownLines } from "./known-lines.ts";
 import type { LayoutFinder } from "./layout-finder.ts";
 
 const SPACE = 0x20;
@@ -64,7 +64,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
   readonly batches: BatchReader | undefined;
   readonly #lines: TextReader;
   readonly #settings: JsonSettings;
-  readonly #known: KnownLines | undefined;
+  readonly #known: JsonBatches | undefined;
   /** The index of the next line among those that the kernel (`#known`) has read. */
   #line = 0;
   /** That of the latest batch's first row. */
@@ -92,7 +92,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
       ? { parse, whole: { lookedAt, recordAt: this.#recordAt } }
       : { parse, inFolder: this.#inFolder };
     const read = columns?.hasOthers ? undefined : (columns ?? (lookedAt && anyColumns(lookedAt)));
-    this.#known = read && new KnownLines(read, text.lineBytesMax, parser);
+    this.#known = read && new JsonBatches(read, text.lineBytesMax, parser);
     this.#lines = new TextReader(split, text, files);
     this.batches = this.#known && this;
     this.#lines.taker = columns && this.#known;

@@ -34,6 +34,9 @@ export function rowValues(names: readonly string[]): (row: Row) => unknown[] {
 /** Makes a row of a batch. */
 export type MakeRowOfColumns = (columns: readonly Column[], row: number) => Row;
 
+/** Each split gets the same function, so that V8 need not optimize its caller again. */
+const makers = new WeakMap<object, MakeRowOfColumns>();
+
 /** The function takes columns of these kinds. `areWhole` says which hold only whole numbers. */
 export function rowOfColumnsMaker(
   names: readonly string[],
@@ -49,55 +52,17 @@ export function rowOfColumnsMaker(
     if (kind === "date") return `${v} === ${v} ? dateAt(${v}) : undefined`;
     if (kind !== "number") return v;
     // After `| 0`, V8 stores an integer without a heap object.
-    const small = areWhole[index] ? `(${v} | 0) === ${v} ? ${v} | 0 : ` : "";
+    const small = areWhole[index] ? `Object.is(${v} | 0, ${v}) ? ${v} | 0 : ` : "";
     return `${small}${v} === ${v} ? ${v} : undefined`;
   });
   const code = `${lines.join(" ")} return ${literal(names, values)};`;
-  return (
-    compiled<(make: typeof dateAt) => MakeRowOfColumns>(
-      ["dateAt"],
-      `return (columns, row) => { ${code} };`,
-    )?.(dateAt) ??
-    ((columns, row) => Object.fromEntries(columns.map((all, i) => [names[i], valueAt(all, row)])))
-  );
-}
-
-/** The JavaScript source that computes one value of a row. */
-export interface ValueCode {
-  readonly value: string;
-  /**
-   * The source of a condition that is true if the fast path has no value, as for an uncached
-   * string.
-   */
-  readonly isUnknown: string;
-  /** Whether the value is an integer. After `| 0`, V8 stores it without a heap object. */
-  readonly isWhole?: boolean;
-}
-
-/**
- * Generates a function with these parameters. That function returns a row, or undefined if an
- * `isUnknown` condition is true. `knownRowMaker` itself returns undefined if Node forbids generated
- * code.
- */
-export function knownRowMaker<Make>(
-  names: readonly string[],
-  parameters: readonly string[],
-  values: readonly ValueCode[],
-): Make | undefined {
-  const lines = values.map(({ value, isUnknown }, index) => {
-    const condition = isUnknown.replaceAll("value", `value${index}`);
-    return `const value${index} = ${value}; if (${condition}) return undefined;`;
-  });
-  const made = literal(
-    names,
-    values.map(({ isWhole }, index) => {
-      const value = `value${index}`;
-      return isWhole === true
-        ? `Object.is(${value} | 0, ${value}) ? ${value} | 0 : ${value}`
-        : value;
-    }),
-  );
-  return compiled<Make>(parameters, `${lines.join("\n")}\nreturn ${made};`);
+  const source = `return (columns, row) => { ${code} };`;
+  const make = compiled<(make: typeof dateAt) => MakeRowOfColumns>(["dateAt"], source);
+  if (make === undefined)
+    return (columns, row) =>
+      Object.fromEntries(columns.map((it, i) => [names[i], valueAt(it, row)]));
+  if (!makers.has(make)) makers.set(make, make(dateAt));
+  return makers.get(make)!;
 }
 
 /** The code of an object with these names, and the code of each value. */

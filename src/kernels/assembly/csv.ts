@@ -1,11 +1,9 @@
 /**
- * Finds the rows and fields of CSV, 64 bytes at a time, and reads the cells of a column at once.
+ * Finds the rows and fields of CSV, 64 bytes at a time.
  *
  *     table    [next row][fields][lines before][end of field 0][end of field 1]...   i32, per row
  *              all as offsets in the block
  *     found    [rows in the table][lines that end in them]                           i32
- *     cells    [column 0][column 1]...                                               f64, per row
- *     texts    see parts/texts.ts
  */
 
 import { bitsOf } from "./parts/byte-bits";
@@ -18,13 +16,10 @@ import {
   parities,
   withoutLineEnds,
 } from "./parts/csv-bits";
-import { decimalIn } from "./parts/decimal";
-import { numberOfText, touchText } from "./parts/texts";
 
 export { copyEnds, endRows, findEvenRows, prepare } from "./parts/even-rows";
 
 const CR: u8 = 0x0d;
-const MINUS: u8 = 0x2d;
 const TWO_ZEROS: u32 = 0x3030;
 
 /** For each set bit, writes `from` plus the bit's index. It may write up to three extra numbers. */
@@ -134,35 +129,6 @@ export function findRows(
 }
 
 /**
- * Reads the cells of a column as numbers, as `plainNumber` in plain-cells.ts does: NaN for a cell
- * that it cannot read. `cells` is the address for the first result.
- */
-export function readNumbers(
-  block: usize,
-  start: i32,
-  table: usize,
-  count: i32,
-  rowNumbers: i32,
-  field: i32,
-  decimal: i32,
-  cells: usize,
-  cellsInRow: i32,
-): void {
-  const stride = (rowNumbers as usize) << 2;
-  let row = table;
-  let rowStart = start;
-  for (let index = 0; index < count; index++) {
-    const ends = row + FIELD_ENDS + ((field as usize) << 2);
-    const end = load<i32>(ends);
-    const from = field === 0 ? rowStart : load<i32>(ends - 4) + 1;
-    store<f64>(cells, numberIn(block + (from as usize), end - from, decimal));
-    cells += (cellsInRow as usize) << 3;
-    rowStart = load<i32>(row, NEXT);
-    row += stride;
-  }
-}
-
-/**
  * True if a cell of a column begins with a zero and another digit, also within quotes. It is a loop
  * of its own, so that a job that accepts such cells does not pay for it.
  */
@@ -195,43 +161,4 @@ function beginsWithZero(from: usize, quote: i32): bool {
   if ((pair & 0xff) === (quote as u32)) pair = load<u16>(from, 1);
   // The first byte becomes the highest, so only "00" to "09" give a small number.
   return rotr<u32>(pair ^ TWO_ZEROS, 8) <= 9;
-}
-
-function numberIn(from: usize, bytes: i32, decimal: i32): f64 {
-  const sign = bytes > 0 && load<u8>(from) === MINUS ? 1 : 0;
-  const number = decimalIn(from + sign, bytes - sign, decimal);
-  return sign === 1 && number !== 0 ? -number : number;
-}
-
-/**
- * Interns the cells of a column (`parts/texts.ts`) and writes their ids. Cells with the same bytes get
- * the same id. The id is 0 if the cell is empty or too long, or if there is no room for it.
- */
-export function findTexts(
-  block: usize,
-  start: i32,
-  table: usize,
-  count: i32,
-  rowNumbers: i32,
-  field: i32,
-  texts: usize,
-  cells: usize,
-  cellsInRow: i32,
-): void {
-  const stride = (rowNumbers as usize) << 2;
-  for (let pass = 0; pass < 2; pass++) {
-    let row = table;
-    let rowStart = start;
-    for (let index = 0; index < count; index++) {
-      const ends = row + FIELD_ENDS + ((field as usize) << 2);
-      const from = field === 0 ? rowStart : load<i32>(ends - 4) + 1;
-      const text = block + (from as usize);
-      const length = load<i32>(ends) - from;
-      const cell = cells + (((index * cellsInRow) as usize) << 3);
-      if (pass === 0) touchText(text, length, texts);
-      else store<f64>(cell, numberOfText(text, length, texts) as f64);
-      rowStart = load<i32>(row, NEXT);
-      row += stride;
-    }
-  }
 }

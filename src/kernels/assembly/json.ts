@@ -6,9 +6,8 @@
  *              the length has 128 more if other spellings count
  *     gaps     [its first 32 bytes][length u32][index of its name]   64 bytes each
  *     starts   [start of line 0][start of line 1]...[end]            u32
- *     cells    [kind u32][start u32][end u32][id of its text]        for each line and name, or
+ *     cells    [kind u32][start u32][end u32][unused]                for each line and name, or
  *              [kind u32][0][value f64]                              for a number
- *     texts    see parts/texts.ts
  *
  * A *gap* is the text before a property's value, such as `{"id":` or `, "url": `. Most lines have
  * the same gaps as the previous line. Then one comparison validates a gap and identifies its
@@ -49,7 +48,6 @@ import {
   skipSpace,
   stringEnd,
 } from "./parts/json-values";
-import { numberOfText, touchText } from "./parts/texts";
 
 const CELL_BYTES: usize = 16;
 const NAME_BYTES: usize = 32;
@@ -201,19 +199,12 @@ function readObject(from: usize, names: usize, count: i32, gaps: usize, cells: u
   }
 }
 
-/** Parses numbers, booleans and nulls in the cells [from, to). With `texts`, it interns texts. */
-function readValues(from: usize, to: usize, texts: usize): void {
-  for (let cell = from; cell < to && texts !== 0; cell += CELL_BYTES) {
-    if (load<u32>(cell) !== TEXT) continue;
-    const start = load<i32>(cell, 4) + 1;
-    touchText(start as usize, load<i32>(cell, 8) - 1 - start, texts);
-  }
+/** Parses numbers, booleans and nulls in the cells [from, to). */
+function readValues(from: usize, to: usize): void {
   for (let cell = from; cell < to; cell += CELL_BYTES) {
     const kind = load<u32>(cell);
     const start = load<u32>(cell, 4) as usize;
     const length = load<i32>(cell, 8) - (start as i32);
-    if (kind === TEXT)
-      store<i32>(cell, texts === 0 ? 0 : numberOfText(start + 1, length - 2, texts), 12);
     if (kind !== NUMBER) continue;
     const letters = load<u32>(start);
     if (letters === LETTERS_NULL) store<u32>(cell, NULL);
@@ -262,7 +253,7 @@ export function readObjects(
     if (!isEmpty && readObject(start, names, count, gaps, row) === 0) return false;
     row = next;
   }
-  readValues(cells, row, 0);
+  readValues(cells, row);
   return true;
 }
 
@@ -280,7 +271,6 @@ export function readLines(
   gaps: usize,
   starts: usize,
   cells: usize,
-  texts: usize,
 ): i32 {
   begin(names, count, gaps);
   let at = from;
@@ -307,7 +297,7 @@ export function readLines(
     row = next;
   }
   store<u32>(starts + ((line as usize) << 2), at as u32);
-  readValues(cells, row, texts);
+  readValues(cells, row);
   return line;
 }
 

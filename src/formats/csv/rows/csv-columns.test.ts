@@ -89,12 +89,21 @@ test.each([
         const end = block.write(`${usual},${usual}\n`.repeat(300) + lines);
         const [rows, found] = [new FileRows(layout, settings, zeroTaskCounters()), new RowFinder()];
         found.find(block, 0, end, end, layout.grammar, 2);
-        rows.enter(block, found, true);
+        rows.enter(block, found);
+        // No kernel reads a copy outside the slot's memory.
+        const copy = Buffer.from(block.subarray(0, end + 1));
+        const [plain, plainFound] = [
+          new FileRows(layout, settings, zeroTaskCounters()),
+          new RowFinder(),
+        ];
+        plainFound.find(copy, 0, end, end, layout.grammar, 2);
+        plain.enter(copy, plainFound);
         for (let row = 300; rows.piece !== undefined && row < found.count; row++) {
           if (rows.piece.firstLeft(row, row + 1) === row) continue;
           const [start, next] = [row - 1, row].map((at) => found.table[at * found.stride + NEXT]!);
           const [a, b] = rows.piece.columns.map((column) => valueAt(column, row));
           expect(rows.read(block, start!, next!, found, row) && rows.value).toEqual({ a, b });
+          expect(plain.read(copy, start!, next!, plainFound, row) && plain.value).toEqual({ a, b });
           compared++;
         }
       },
@@ -121,20 +130,20 @@ test.each(["int", "number?", "float", "bigint"])(
     const form = fc.constantFrom("#", '"#"', " #", '="#"');
     const place = fc.record({ row: fc.constantFrom(0, 1, 39), field: fc.nat(1) });
     fc.assert(
-      fc.property(number, form, place, fc.boolean(), (digits, written, place, asColumns) => {
+      fc.property(number, form, place, (digits, written, place) => {
         const lines = Array.from({ length: 40 }, () => ["0", "10"]);
         lines[place.row]![place.field] = written.replace("#", digits);
         const end = block.write(lines.map((cells) => `${cells.join(";")}\n`).join(""));
         const [rows, found] = [new FileRows(layout, settings, zeroTaskCounters()), new RowFinder()];
         found.find(block, 0, end, end, layout.grammar, 2);
-        rows.enter(block, found, asColumns);
+        rows.enter(block, found);
         const { row } = place;
         const [start = 0, next] = [row - 1, row].map((at) => found.table[at * found.stride + NEXT]);
         const isInBatch = rows.piece?.firstLeft(row, row + 1) === row + 1;
         const isCode = /^0\d/.test(digits);
         expect(isInBatch || rows.read(block, start, next!, found, row)).toBe(!isCode);
         // Other numbers keep the fast path.
-        if (asColumns && found.kernel !== undefined && !isCode) expect(isInBatch).toBe(true);
+        if (found.kernel !== undefined && !isCode) expect(isInBatch).toBe(true);
       }),
       { numRuns: 200 },
     );

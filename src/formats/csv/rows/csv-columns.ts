@@ -1,6 +1,6 @@
 /**
- * Reads the rows of a piece as columns, for batches. A kernel reads the usual cells, and the row
- * decoder the others. A row that is bad, or may be no data, is marked and left to the reader.
+ * Reads the rows of a piece as columns. A kernel reads the usual cells, and the row decoder the
+ * others. A row that is bad, or may be no data, is marked and left to the reader.
  *
  *     scratch   [constants][marks][odd rows][line filter][columns][texts that had to be decoded]
  */
@@ -118,6 +118,7 @@ export class CsvColumns {
     this.#found = found;
     this.#functions.decodeInto(DECODED, DECODED_END);
     this.#markRows();
+    if (this.#leavesMany) return false;
     this.columns = this.#read.map((column, index) => {
       const address = COLUMNS + 8 * found.count * index;
       if (column.field === -1 || column.folder !== undefined) return this.#constant(column);
@@ -127,7 +128,15 @@ export class CsvColumns {
         ? this.#numbers(column, address)
         : this.#values(column, address);
     });
-    return this.#leftRows <= 1 + found.count / BATCH_ROWS_MIN;
+    return !this.#leavesMany;
+  }
+
+  get #leavesMany(): boolean {
+    return this.#leftRows > 1 + this.#found.count / BATCH_ROWS_MIN;
+  }
+
+  has(row: number): boolean {
+    return this.#isLeft[row] === 0;
   }
 
   /** The first row in [start, end) that the columns do not have; `end` if there is none. */

@@ -2,12 +2,11 @@
  * Calls the WebAssembly kernel of `csv()` on the slot's memory. The kernel reads a block of input
  * in place. Its scratch area has this layout:
  *
- *     [rows, lines][table of `findRows`][cells][even rows][texts]      see `assembly/csv.ts`
+ *     [rows, lines][table of `findRows`][even rows]      see `assembly/csv.ts`
  */
 
 import { BATCH_ROWS_USUAL } from "../../../api/batch.ts";
 import { code } from "../../../kernels/generated/csv.ts";
-import { KnownTexts } from "../../../kernels/known-texts.ts";
 import { CSV_SCRATCH } from "../../../kernels/scratch.ts";
 import { currentSlotMemory, PerMemory, type SlotMemory } from "../../../kernels/slot-memory.ts";
 import type { CsvGrammar } from "../csv-grammar.ts";
@@ -18,9 +17,7 @@ interface Functions {
   prepare(room: number): void;
   findEvenRows(...numbers: number[]): number;
   findRows(...numbers: number[]): void;
-  readNumbers(...numbers: number[]): void;
   hasLeadingZero(...numbers: number[]): number;
-  findTexts(...numbers: number[]): void;
 }
 
 /** Describes the rows in the table, so that the kernel can locate their cells. */
@@ -40,18 +37,12 @@ export const ROWS_NUMBERS = 32 * 1024;
 const FOUND = CSV_SCRATCH.offset;
 const TABLE = FOUND + 64;
 /** The kernel may write about 70 numbers past the end of the table. */
-const CELLS = TABLE + 4 * (ROWS_NUMBERS + 128);
-const EVEN = CELLS + 8 * ROWS_NUMBERS;
-const TEXTS = EVEN + 16 * 1024;
+const EVEN = TABLE + 4 * (ROWS_NUMBERS + 128);
 /** No row of `findEvenRows` is longer. */
 const EVEN_ROW_BYTES_MAX = 4096;
 
 export class CsvKernel {
   readonly table: Int32Array;
-  /** The results of `readNumbers` and `findTexts`: for each row, a number for each column. */
-  readonly cells: Float64Array;
-  /** Numbers the distinct cell texts, and caches their decoded strings. */
-  readonly texts: KnownTexts;
   readonly #block: number;
   readonly #functions: Functions;
   readonly #found: Int32Array;
@@ -59,8 +50,6 @@ export class CsvKernel {
   private constructor(memory: SlotMemory, functions: Functions) {
     const { buffer } = memory;
     this.table = new Int32Array(buffer, TABLE, ROWS_NUMBERS);
-    this.cells = new Float64Array(buffer, CELLS, ROWS_NUMBERS);
-    this.texts = new KnownTexts(memory, TEXTS);
     this.#block = memory.block.byteOffset;
     this.#functions = functions;
     this.#found = new Int32Array(buffer, FOUND, 2);
@@ -140,36 +129,10 @@ export class CsvKernel {
     found.lines = this.#found[1];
   }
 
-  /**
-   * Reads the cells of a field as numbers, as `plainNumber` does. The number in row r is written to
-   * `cells[r * columns + column]`.
-   */
-  readNumbers(
-    { start, count, stride }: CellPlaces,
-    field: number,
-    decimal: number,
-    column: number,
-    columns: number,
-  ): void {
-    const place = [this.#block, start, TABLE, count, stride, field] as const;
-    this.#functions.readNumbers(...place, decimal, CELLS + 8 * column, columns);
-  }
-
   /** Whether `hasLeadingZero` holds for a cell of a field, after its quote if it has one. */
   hasLeadingZero({ start, count, stride }: CellPlaces, field: number, quote: number): boolean {
     const place = [this.#block, start, TABLE, count, stride, field] as const;
     return this.#functions.hasLeadingZero(...place, quote) === 1;
-  }
-
-  /** As `readNumbers`, but writes the index in `texts` of each cell's text. */
-  findTexts(
-    { start, count, stride }: CellPlaces,
-    field: number,
-    column: number,
-    columns: number,
-  ): void {
-    const place = [this.#block, start, TABLE, count, stride, field] as const;
-    this.#functions.findTexts(...place, TEXTS, CELLS + 8 * column, columns);
   }
 }
 

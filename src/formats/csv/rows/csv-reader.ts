@@ -26,10 +26,8 @@ import { openSegment } from "./open-segment.ts";
 import { type BadRow, invalidRow, unclosedQuote } from "./row-errors.ts";
 import { RowFinder } from "./row-finder.ts";
 
-/** The rows that begin in a piece are found in one call, and their texts are decoded together. */
-const PIECE_BYTES = 64 * 1024;
-/** Each batch has a fixed cost. A larger piece would not fit the second-level cache. */
-const BATCH_PIECE_BYTES = 192 * 1024;
+/** Each piece has a fixed cost. A larger one would not fit the second-level cache. */
+const PIECE_BYTES = 192 * 1024;
 
 const UNKNOWN = -1;
 
@@ -39,7 +37,6 @@ export class CsvReader implements RecordReader<Position, unknown> {
   readonly position = this.key;
   readonly batches: BatchReader = this;
   readonly warnings: string[] = [];
-  #wantsBatches = false;
   /** Set until the open file shows its encoding. */
   #late: LateEncoding | undefined;
   /** Converts the rows of the open file to values. */
@@ -122,10 +119,6 @@ export class CsvReader implements RecordReader<Position, unknown> {
   }
 
   nextBatch(rowsMax: number): Batch | undefined {
-    // The first piece was found before anybody asked for a batch.
-    const isLate = !this.#wantsBatches && this.#index === 0 && this.#found.count > 0;
-    if (isLate) this.#rows!.enter(this.#bytes.buffer, this.#found, true);
-    this.#wantsBatches = true;
     const piece = this.#rows?.piece;
     const first = this.#index;
     const limit = Math.min(this.#found.count, first + rowsMax);
@@ -249,8 +242,7 @@ export class CsvReader implements RecordReader<Position, unknown> {
     const atFileEnd = this.#bytes.atFileEnd && end === this.#bytes.end;
     const rows = this.#rows!;
     const { grammar } = rows.layout;
-    const most = this.#wantsBatches ? BATCH_PIECE_BYTES : PIECE_BYTES;
-    const limit = start + Math.min(most, this.#limit - offset, end - start);
+    const limit = start + Math.min(PIECE_BYTES, this.#limit - offset, end - start);
     // The last line of a file may have no end.
     const lacksEnd = atFileEnd && end < buffer.length && buffer[end - 1] !== grammar.lineEnd;
     if (lacksEnd) buffer[end] = grammar.lineEnd;
@@ -262,7 +254,7 @@ export class CsvReader implements RecordReader<Position, unknown> {
     if (found.count === 0) return false;
     const last = (found.count - 1) * found.stride + NEXT;
     found.table[last] = Math.min(found.table[last]!, end);
-    rows.enter(buffer, found, this.#wantsBatches);
+    rows.enter(buffer, found);
     return true;
   }
 

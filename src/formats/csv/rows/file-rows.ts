@@ -1,9 +1,10 @@
 /**
- * Converts the rows of one file to values, according to its layout. A row of the table's width that
- * begins like data is decoded at once. Any other row is examined first: it may be no data, or bad.
+ * Converts the rows of one file to values, according to its layout. Kernels read the usual rows as
+ * columns. Any other row is examined, since it may be no data or bad, and is decoded cell by cell.
  */
 
 import type { LineCounts } from "../../../api/results/counters.ts";
+import { BatchRows } from "../../rows/batch-rows.ts";
 import { CellTexts } from "../cells/cell-text.ts";
 import { isNumberKind } from "../cells/cell-values.ts";
 import { BACKSLASH, BLANK, CR, LF } from "../csv-grammar.ts";
@@ -37,9 +38,12 @@ export class FileRows {
   readonly layout: CsvLayout;
   /** How many fields of a row `findRows` must locate: up to the last column that the job reads. */
   readonly columns: number;
-  /** The rows of the piece as columns, if batches were asked for and are possible. */
-  piece: CsvColumns | undefined;
+  /** The rows of the piece as columns, if kernels can read them. */
+  #piece: CsvColumns | undefined;
   #batched: CsvColumns | undefined;
+  readonly #rows: BatchRows;
+  /** Whether `#rows` has the piece. */
+  #hasRows = false;
   readonly #read: readonly (FoundColumn | TextColumn)[];
   /** The fields of numbers in which a code such as 01067 is a bad cell. */
   readonly #withoutCodes: readonly number[];
@@ -69,29 +73,31 @@ export class FileRows {
     this.#texts = new CellTexts(layout, encoding.decode);
     this.#lineTexts = new CellTexts({ ...layout, isPadded: false }, encoding.decodeAny);
     this.#decoder = new RowDecoder(read, this.#texts, layout);
+    this.#rows = new BatchRows(read);
     this.#check = settings.schema?.check;
   }
 
+  /** The columns of the piece, unless each of its rows has to be checked. */
+  get piece(): CsvColumns | undefined {
+    return this.#isInDoubt || this.#check !== undefined ? undefined : this.#piece;
+  }
+
   /** Starts on a piece: the rows that `found` has located in these bytes. */
-  enter(bytes: Buffer, found: RowFinder, asColumns: boolean): void {
+  enter(bytes: Buffer, found: RowFinder): void {
     const { start, end } = found;
     const { mayHaveEscapes, swallowsRows, grammar } = this.layout;
     this.#texts.enter(bytes, start, end);
     this.#hasBackslashes = mayHaveEscapes && bytes.subarray(start, end).includes(BACKSLASH);
     this.#isInDoubt =
       this.#hasBackslashes || (swallowsRows !== undefined && found.lines > found.count);
-    this.piece = undefined;
+    this.#piece = undefined;
+    this.#hasRows = false;
+    const { kernel } = found;
+    if (kernel === undefined) return;
     // The kernels would read a code as a number, so its piece is decoded cell by cell.
-    for (const field of this.#withoutCodes) {
-      if (!found.kernel?.hasLeadingZero(found, field, grammar.quote)) continue;
-      this.#decoder.enter(undefined);
-      return;
-    }
-    if (asColumns && found.kernel !== undefined && !this.#isInDoubt && this.#check === undefined) {
-      this.#batched ??= CsvColumns.of(this.#read, this.layout, this.#decoder);
-      if (this.#batched?.read(found, end)) this.piece = this.#batched;
-    }
-    this.#decoder.enter(this.piece === undefined ? found : undefined);
+    if (this.#withoutCodes.some((at) => kernel.hasLeadingZero(found, at, grammar.quote))) return;
+    this.#batched ??= CsvColumns.of(this.#read, this.layout, this.#decoder);
+    if (this.#batched?.read(found, end)) this.#piece = this.#batched;
   }
 
   /**
@@ -100,17 +106,23 @@ export class FileRows {
    */
   read(bytes: Buffer, start: number, end: number, found: RowFinder, index: number): boolean {
     if (this.#isInDoubt && !this.#checkGrammar(bytes, start, end, found, index)) return false;
+    if (this.#piece?.has(index) !== true) return this.#readLeft(bytes, start, end, found, index);
+    if (!this.#hasRows) this.#rows.enter(this.#piece.columns);
+    this.#hasRows = true;
+    return this.#accept(this.#rows.at(index), undefined) || this.#explain(bytes, start, end);
+  }
+
+  #readLeft(bytes: Buffer, start: number, end: number, found: RowFinder, index: number): boolean {
     const fields = found.table[index * found.stride + FIELDS]!;
     if (this.#filter.passes(bytes, start, end))
       return this.#examine(bytes, start, end, found, index);
     if (fields !== this.#width) return this.#readUneven(bytes, start, end, found, index);
-    const row = this.#decoder.decode(bytes, start, found, index, true);
-    return this.#accept(row) || this.#explain(bytes, start, end);
+    return this.#decode(bytes, start, end, found, index);
   }
 
-  #accept(row: unknown): boolean {
-    this.fault = this.#decoder.fault;
-    if (this.fault !== undefined) return false;
+  #accept(row: unknown, fault: RowFault | undefined): boolean {
+    this.fault = fault;
+    if (fault !== undefined) return false;
     if (this.#check === undefined) {
       this.value = row;
       return true;
@@ -138,25 +150,18 @@ export class FileRows {
     if (!fits || fields < 2 || (fields & BROKEN) !== 0) {
       return this.#examine(bytes, start, end, found, index);
     }
-    return this.#decode(bytes, start, end, found, index, fields >= this.#width);
+    return this.#decode(bytes, start, end, found, index);
   }
 
-  /** Decodes a row of any width. The kernel's results are right only for a row that `isWhole`. */
-  #decode(
-    bytes: Buffer,
-    start: number,
-    end: number,
-    found: RowFinder,
-    index: number,
-    isWhole: boolean,
-  ): boolean {
+  /** Decodes a row of any width. */
+  #decode(bytes: Buffer, start: number, end: number, found: RowFinder, index: number): boolean {
     const { table, stride } = found;
     const ends = index * stride + FIELD_ENDS;
     const last = ends + table[index * stride + FIELDS]! - 1;
     // The columns that the row lacks get empty fields.
     for (let at = last + 1; at < ends + this.columns; at++) table[at] = table[last]!;
-    const row = this.#decoder.decode(bytes, start, found, index, isWhole);
-    return this.#accept(row) || this.#explain(bytes, start, end);
+    const row = this.#decoder.decode(bytes, start, found, index);
+    return this.#accept(row, this.#decoder.fault) || this.#explain(bytes, start, end);
   }
 
   /** Reads a row that may be no data. */
@@ -184,8 +189,7 @@ export class FileRows {
     if (!fits && !isRagged) {
       return this.#fail(withWayToSkip(wrongWidth(text, cells, this.layout), text, cells));
     }
-    if (!this.#decode(bytes, start, end, found, index, fields >= this.#width && !hasMark))
-      return false;
+    if (!this.#decode(bytes, start, end, found, index)) return false;
     if (kind !== undefined) this.#counts[kind]++;
     return true;
   }

@@ -21,7 +21,6 @@ import { type CsvGrammar, isQuoted } from "../csv-grammar.ts";
 import type { CsvLayout } from "../layout/csv-layout.ts";
 import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
 import { FIELD_ENDS } from "./find-rows.ts";
-import { KnownCells } from "./known-cells.ts";
 import type { RowFault } from "./row-fault.ts";
 import type { RowFinder } from "./row-finder.ts";
 
@@ -35,7 +34,6 @@ export class RowDecoder {
   /** The values of the row, in the order of the columns. */
   readonly #values: unknown[];
   readonly #makeRow: MakeRow;
-  readonly #known: KnownCells;
   readonly #texts: CellTexts;
   readonly #grammar: CsvGrammar;
   readonly #spelling: Spelling;
@@ -50,7 +48,6 @@ export class RowDecoder {
     this.#columns = columns;
     this.#values = columns.map(() => undefined);
     this.#makeRow = rowMaker(columns.map(({ name }) => name));
-    this.#known = new KnownCells(columns, layout);
     this.#texts = texts;
     this.#grammar = grammar;
     this.#spelling = spelling;
@@ -59,43 +56,20 @@ export class RowDecoder {
     this.#decimal = spelling.decimal?.charCodeAt(0) ?? -1;
   }
 
-  /** Starts on the rows that `found` has located. Without it, only few of them will be decoded. */
-  enter(found: RowFinder | undefined): void {
-    this.#known.enter(found);
-  }
-
-  /**
-   * Decodes the row with this index, which begins at bytes[start]. `isWhole` tells whether the row
-   * has as many fields as the header. Only such a row can use the kernel's results (`KnownCells`).
-   */
-  decode(bytes: Uint8Array, start: number, found: RowFinder, row: number, isWhole: boolean): Row {
+  /** Decodes the row with this index, which begins at bytes[start]. */
+  decode(bytes: Uint8Array, start: number, { table, stride }: RowFinder, row: number): Row {
     this.fault = undefined;
-    const known = isWhole ? this.#known.row(row) : undefined;
-    return known ?? this.#cellByCell(bytes, start, found, row, isWhole);
-  }
-
-  /** The slow path. It is separate so that `decode` stays small enough for V8 to inline. */
-  #cellByCell(
-    bytes: Uint8Array,
-    start: number,
-    { table, stride }: RowFinder,
-    row: number,
-    isWhole: boolean,
-  ): Row {
     const ends = row * stride + FIELD_ENDS;
     const values = this.#values;
     for (let index = 0; index < values.length; index++) {
-      let value: unknown = isWhole ? this.#known.value(row, index) : undefined;
-      if (value === undefined) {
-        const column = this.#columns[index]!;
-        const { field, folder } = column;
-        if (folder !== undefined) {
-          value = folder.value instanceof Date ? copyDate(folder.value) : folder.value;
-        } else if (field !== -1) {
-          const from = field === 0 ? start : table[ends + field - 1]! + 1;
-          value = this.cell(column, bytes, from, table[ends + field]!);
-          if (isWhole) this.#known.keep(row, index, value);
-        }
+      const column = this.#columns[index]!;
+      const { field, folder } = column;
+      let value: unknown;
+      if (folder !== undefined) {
+        value = folder.value instanceof Date ? copyDate(folder.value) : folder.value;
+      } else if (field !== -1) {
+        const from = field === 0 ? start : table[ends + field - 1]! + 1;
+        value = this.cell(column, bytes, from, table[ends + field]!);
       }
       values[index] = value;
     }

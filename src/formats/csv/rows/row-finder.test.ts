@@ -1,4 +1,4 @@
-/** Holds the kernel that finds rows to `findRows`, and its cells to the decoder. */
+/** Holds the kernel that finds rows to `findRows`. */
 
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -7,7 +7,6 @@ import {
   returnSlotMemory,
   type SlotMemory,
 } from "../../../kernels/slot-memory.ts";
-import { plainNumber } from "../cells/plain-cells.ts";
 import { CR, type CsvGrammar, LF } from "../csv-grammar.ts";
 import { BROKEN, FIELD_ENDS, FIELDS, findRows } from "./find-rows.ts";
 import { RowFinder } from "./row-finder.ts";
@@ -126,49 +125,5 @@ describe("RowFinder", () => {
       }),
       { numRuns: 300 },
     );
-  });
-
-  test("reads the same numbers as plainNumber", () => {
-    const digits = fc.string({ unit: fc.constantFrom(..."00123456789.-"), maxLength: 18 });
-    const cell = fc.oneof(digits, fc.double().map(String), fc.integer().map(String));
-    fc.assert(
-      fc.property(fc.array(fc.tuple(cell, cell), { minLength: 1 }), (cells) => {
-        const text = cells.map((pair) => `${pair.join(",")}\n`).join("");
-        const found = find(text, 5, GRAMMAR, 2);
-        const { kernel } = found;
-        if (kernel === undefined) return;
-        kernel.readNumbers(found, 0, 0x2e, 0, 2);
-        kernel.readNumbers(found, 1, -1, 1, 2);
-        const expected = cells.flatMap(([one, other]) => [
-          plainNumber(Buffer.from(one), 0, one.length, 0x2e),
-          plainNumber(Buffer.from(other), 0, other.length, -1),
-        ]);
-        expect([...kernel.cells.subarray(0, expected.length)]).toEqual(expected);
-      }),
-      { numRuns: 1000, seed: 21 },
-    );
-  });
-
-  test("gives cells the same number only if they have the same bytes", () => {
-    const cell = fc.string({ unit: fc.constantFrom("a", "\0", "é"), maxLength: 34 });
-    let numbered = process.env.SHEAF_KERNELS === "off" ? Number.POSITIVE_INFINITY : 0;
-    fc.assert(
-      fc.property(fc.array(cell, { minLength: 1, maxLength: 30 }), (cells) => {
-        const found = find(cells.map((text) => `${text}\n`).join(""), 5, GRAMMAR, 1);
-        const { kernel } = found;
-        if (kernel === undefined) return;
-        const texts = kernel.texts.by("");
-        kernel.findTexts(found, 0, 0, 1);
-        for (const [index, text] of cells.entries()) {
-          const number = kernel.cells[index]!;
-          if (number === 0) continue;
-          texts[number] ??= text;
-          expect(texts[number]).toBe(text);
-          numbered++;
-        }
-      }),
-      { numRuns: 1000, seed: 21 },
-    );
-    expect(numbered).toBeGreaterThan(5000);
   });
 });

@@ -2,6 +2,7 @@
  * Interns short texts in a hash table: each distinct text gets an id, which JavaScript uses to look
  * up its cached string. The ids are consecutive, so an array indexed by id needs few cache lines.
  *
+ *     places   [address][length] for each text; the length -1 means "missing"   i32
  *     texts    [count][slots][text 1][text 2]...
  *     slot     the id of a text; 0 if the slot is free                         u16
  *     text     [its bytes, then zeros][length]                                 31 bytes and a byte
@@ -10,7 +11,7 @@
 /** The longest text that can get an id, and the size of a stored text. */
 const TEXT_BYTES_MAX: i32 = 31;
 const TEXT_BYTES: usize = 32;
-/** As in `known-texts.ts`. */
+/** As in `formats/rows/batch-rows.ts`. */
 const TEXTS_MAX: i32 = 16 * 1024;
 const SLOT_BITS = 16;
 const SLOTS: usize = 64;
@@ -24,11 +25,22 @@ const TRIES = 8;
 /** Stores the bytes that `touchText` reads, so that the compiler does not remove the load. */
 export let touched: u8 = 0;
 
+/** Writes the id of each text, as a u16. */
+export function intern(places: usize, count: u32, texts: usize, ids: usize): void {
+  const stop = places + (count << 3);
+  for (let at = places; at < stop; at += 8) {
+    const length = load<i32>(at, 4);
+    if (length > 0) touchText(load<u32>(at), length, texts);
+  }
+  for (let at = places; at < stop; at += 8, ids += 2)
+    store<u16>(ids, numberOfText(load<u32>(at), load<i32>(at, 4), texts));
+}
+
 /**
  * Prefetches the memory that `numberOfText` will need. Call it in a loop that does nothing else:
  * then the cache misses of many texts overlap.
  */
-export function touchText(from: usize, length: i32, texts: usize): void {
+function touchText(from: usize, length: i32, texts: usize): void {
   const slot = inline.always(slotOf(lowHalf(from, length), highHalf(from, length)));
   const number = load<u16>(texts + ((slot as usize) << 1), SLOTS) as usize;
   touched ^= load<u8>(texts + number * TEXT_BYTES, TEXTS);
@@ -38,7 +50,7 @@ export function touchText(from: usize, length: i32, texts: usize): void {
  * Returns the id of a text, and adds the text if it is new. Returns 0 if the text is empty or too
  * long, or if the table has no room for it.
  */
-export function numberOfText(from: usize, length: i32, texts: usize): i32 {
+function numberOfText(from: usize, length: i32, texts: usize): i32 {
   if (length <= 0 || length > TEXT_BYTES_MAX) return 0;
   const low = inline.always(lowHalf(from, length));
   const high = inline.always(highHalf(from, length));

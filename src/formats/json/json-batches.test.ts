@@ -39,9 +39,9 @@ function open(
   content: string | Buffer,
   how: Partial<JsonSettings>,
   lineBytesMax = MIB,
+  file = inputFile(Buffer.byteLength(content)),
 ): JsonReader {
   const bytes = Buffer.from(content);
-  const file = inputFile(bytes.length);
   const text = { invalid: "error", exact: false, lineBytesMax } as const;
   const settings = {
     schema: undefined,
@@ -308,6 +308,27 @@ describe("ndjson({ columns }) in a slot", () => {
     ["a byte order mark", '\ufeff{"a":"é"}\r\n\r\n{"a":1}\r\n{"a":"y"}', COLUMNS],
   ])("reads a file with %s as without a kernel", (_, content, columns) => {
     expect(readInSlot(content, columns)).toEqual(read(content, columns));
+  });
+
+  test("gives a batch the values of folders where its lines lack them", () => {
+    const bytes = Buffer.from('{"a":"x"}\n{"a":"y","n":1,"on":null}\n'.repeat(4));
+    const file = { ...inputFile(bytes.length), path: "/t/n=7/on=2024-03-01/part.ndjson" };
+    const columns = new JsonColumns({ a: "string", n: "int", on: "date?" });
+    const reader = () => open(bytes, { columns }, MIB, file);
+    const expected = recordsOf(reader());
+    expect(expected[0]).toContainEqual({ a: "x", n: 7, on: new Date("2024-03-01") });
+    const memory = borrowSlotMemory(16 * MIB);
+    let batches = 0;
+    const take = ({ rows, names, columns }: Batch) => {
+      batches++;
+      return Array.from(rows, (row) =>
+        Object.fromEntries(names.map((name, i) => [name, valueAt(columns[i]!, row)])),
+      );
+    };
+    const found = [recordsOf(reader()), recordsOf(reader(), take)];
+    returnSlotMemory(memory);
+    expect(found).toEqual([expected, expected]);
+    if (process.env.SHEAF_KERNELS !== "off") expect(batches).toBe(1);
   });
 
   test("reads ordinary lines with a kernel", () => {

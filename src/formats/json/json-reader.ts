@@ -125,6 +125,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
       this.#lines.moveToTaken(known.startOf(line));
       const value = this.#settings.columns && known.valueOf(line);
       if (value !== undefined) {
+        this.#lines.pieceBytesMax = BATCH_PIECE_BYTES;
         this.value = value;
         return true;
       }

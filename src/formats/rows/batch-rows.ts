@@ -22,7 +22,8 @@ const TEXTS_MAX = 16 * 1024;
 const SLOTS_END = 64 + 128 * 1024;
 const IDS = SCRATCH.offset + SLOTS_END + 32 * TEXTS_MAX;
 /** After this many rows, a column whose texts rarely repeat is no longer interned. */
-const TRIAL_ROWS = 4096;
+const TRIAL_ROWS = 2 * TEXTS_MAX;
+const MISSES_SHARE_MAX = 3 / 4;
 
 const tables = new PerMemory((memory) => {
   new Uint8Array(memory.buffer, SCRATCH.offset, SLOTS_END).fill(0);
@@ -42,7 +43,7 @@ class InternedTexts {
   enter(texts: TextColumn, address: number): boolean {
     const { bytes, places } = texts;
     const count = places.length / 2;
-    const isVaried = this.#rows > TRIAL_ROWS && 2 * this.#misses > this.#rows;
+    const isVaried = this.#rows > TRIAL_ROWS && this.#misses > MISSES_SHARE_MAX * this.#rows;
     if (isVaried || address + 2 * count > SCRATCH.offset + SCRATCH.bytes) return false;
     const { strings, intern } = tables.of(memoryOf(bytes))!;
     intern(places.byteOffset, count, SCRATCH.offset, address);

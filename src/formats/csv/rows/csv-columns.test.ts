@@ -150,3 +150,46 @@ test.each(["int", "number?", "float", "bigint"])(
     returnSlotMemory(memory);
   },
 );
+
+test.each(["windows-1251", "shift_jis", "utf-8"])(
+  "a column in %s has the texts and the faults of its cells",
+  async (encoding) => {
+    const settings = csvSettings({ columns: { a: "string", b: "string?" }, encoding });
+    const head = { bytes: Buffer.from("a,b\nx,y\n"), isWhole: true, converted: undefined };
+    const layout = await detectLayout(
+      { path: "a.csv", name: "a.csv" } as InputFile,
+      head,
+      settings,
+    );
+    const memory = borrowSlotMemory(2 ** 24);
+    const unit = fc.constantFrom("a", "a long word", "\xc3\xa9", "\xc3\xa9", "\x83\x5c", '""');
+    const cell = fc.string({ unit, maxLength: 3 }).map((it) => (/"|^a/.test(it) ? `"${it}"` : it));
+    const readers = [0, 1].map(() => new FileRows(layout, settings, zeroTaskCounters()));
+    let inColumns = 0;
+    fc.assert(
+      fc.property(fc.array(fc.tuple(cell, cell), { maxLength: 8 }), (cells) => {
+        const bytes = Buffer.from(
+          "x,y\n".repeat(200) + cells.map((it) => `${it}\n`).join(""),
+          "latin1",
+        );
+        bytes.copy(memory.block);
+        const [fast, plain] = [memory.block, bytes].map((block, index) => {
+          const [rows, found] = [readers[index]!, new RowFinder()];
+          found.find(block, 0, bytes.length, bytes.length, layout.grammar, 2);
+          rows.enter(block, found);
+          return cells.map((_, at) => {
+            const [start, end] = [199, 200].map(
+              (row) => found.table[(row + at) * found.stride + NEXT]!,
+            );
+            if (rows.piece?.has(200 + at)) inColumns++;
+            return rows.read(block, start!, end!, found, 200 + at) ? rows.value : rows.fault;
+          });
+        });
+        expect(fast).toEqual(plain);
+      }),
+      { numRuns: 60 },
+    );
+    returnSlotMemory(memory);
+    if (process.env.SHEAF_KERNELS !== "off") expect(inColumns).toBeGreaterThan(20);
+  },
+);

@@ -7,12 +7,14 @@
 
 import { isAscii, isUtf8 } from "node:buffer";
 import { BATCH_ROWS_USUAL, type Column, type TextColumn as Texts } from "../../../api/batch.ts";
+import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
 import { copyDate, restNanos, timeValue } from "../../../base/fine-date.ts";
 import { code } from "../../../kernels/generated/csv-columns.ts";
 import { CSV_COLUMNS_SCRATCH } from "../../../kernels/scratch.ts";
 import { currentSlotMemory, type SlotMemory } from "../../../kernels/slot-memory.ts";
 import { bigintColumn } from "../../rows/bigint-column.ts";
 import { textColumn } from "../../rows/column-texts.ts";
+import { ForeignCells, isForeign } from "../cells/foreign-cells.ts";
 import { ShortCells } from "../cells/short-cells.ts";
 import type { CsvLayout } from "../layout/csv-layout.ts";
 import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
@@ -72,6 +74,9 @@ export class CsvColumns {
   /** For each column of numbers, how many of the quick kernels have met a cell that they refuse. */
   readonly #refused = new Map<ReadColumn, number>();
   readonly #short: ReadonlyMap<ReadColumn, ShortCells>;
+  readonly #foreign = new Map<ReadColumn, ForeignCells>();
+  /** Whether the bytes of the piece are the UTF-8 of its texts. */
+  #isPlain = true;
   #found!: RowFinder;
 
   private constructor(
@@ -112,9 +117,9 @@ export class CsvColumns {
   read(found: RowFinder, end: number): boolean {
     const { encoding } = this.#layout;
     const bytes = this.#block.subarray(found.start, end);
-    const isPlain =
+    this.#isPlain =
       encoding.isConverted || encoding.name === "utf-8" ? isUtf8(bytes) : isAscii(bytes);
-    if (!isPlain || found.count * this.#read.length > ROWS_NUMBERS) return false;
+    if (found.count * this.#read.length > ROWS_NUMBERS) return false;
     this.#found = found;
     this.#functions.decodeInto(DECODED, DECODED_END);
     this.#markRows();
@@ -263,20 +268,46 @@ export class CsvColumns {
     const whole = this.#whole;
     const places = new Int32Array(whole.buffer, address, 2 * this.#found.count);
     const odd = this.#call(this.#functions.findTexts, column, MARKS, address);
-    const { decodedEnd } = this.#functions;
-    let end = odd > 0 ? decodedEnd.value : 0;
-    for (let i = 0; i < odd; i++) {
-      const row = this.#odd[i]!;
-      const value = this.#cell(column, row);
-      places[2 * row] = end;
-      places[2 * row + 1] = -1;
-      if (typeof value === "string" && end + 3 * value.length < DECODED_END) {
-        places[2 * row + 1] = whole.write(value, end, 3 * value.length);
-        end += places[2 * row + 1]!;
-      } else if (value !== undefined) this.#leave(row);
-    }
-    if (odd > 0) decodedEnd.value = end;
+    for (let i = 0; i < odd; i++) this.#decodeText(column, this.#odd[i]!, places);
+    if (!this.#isPlain) this.#decodeForeign(column, places);
     return textColumn(whole, places);
+  }
+
+  #decodeText(column: ReadColumn, row: number, places: Int32Array): unknown {
+    const [value, { decodedEnd }] = [this.#cell(column, row), this.#functions];
+    const end = decodedEnd.value;
+    places[2 * row] = end;
+    places[2 * row + 1] = -1;
+    if (typeof value === "string" && end + 3 * value.length < DECODED_END) {
+      places[2 * row + 1] = this.#whole.write(value, end, 3 * value.length);
+      decodedEnd.value = end + places[2 * row + 1]!;
+    } else if (value !== undefined) this.#leave(row);
+    return value;
+  }
+
+  #decodeForeign(column: ReadColumn, places: Int32Array): void {
+    const { table, stride, count } = this.#found;
+    const [block, { decodedEnd }] = [this.#block, this.#functions];
+    const known = this.#foreign.get(column) ?? new ForeignCells();
+    this.#foreign.set(column, known);
+    let to = decodedEnd.value;
+    for (let row = 0; row < count; row++) {
+      const start = this.#startOf(row, column.field);
+      const end = table[row * stride + FIELD_ENDS + column.field]!;
+      if (!isForeign(block, start, end)) continue;
+      const text = known.get(block, start, end);
+      if (text !== undefined && to + text.length < DECODED_END) {
+        places[2 * row] = to;
+        places[2 * row + 1] = text.length;
+        to = copyBytes(text, 0, text.length, this.#whole, to);
+        continue;
+      }
+      decodedEnd.value = to;
+      const value = this.#decodeText(column, row, places);
+      if (typeof value === "string") known.keep(block, start, end, value);
+      to = decodedEnd.value;
+    }
+    decodedEnd.value = to;
   }
 
   #values(column: ReadColumn, address: number): Column {

@@ -27,7 +27,9 @@ import { type BadRow, invalidRow, unclosedQuote } from "./row-errors.ts";
 import { RowFinder } from "./row-finder.ts";
 
 /** Each piece has a fixed cost. A larger one would not fit the second-level cache. */
-const PIECE_BYTES = 192 * 1024;
+const COLUMNS_PIECE_BYTES = 192 * 1024;
+/** Without columns, a piece is decoded as one string, which should fit V8's young generation. */
+const PIECE_BYTES = 64 * 1024;
 
 const UNKNOWN = -1;
 
@@ -242,7 +244,8 @@ export class CsvReader implements RecordReader<Position, unknown> {
     const atFileEnd = this.#bytes.atFileEnd && end === this.#bytes.end;
     const rows = this.#rows!;
     const { grammar } = rows.layout;
-    const limit = start + Math.min(PIECE_BYTES, this.#limit - offset, end - start);
+    const most = rows.hasColumns ? COLUMNS_PIECE_BYTES : PIECE_BYTES;
+    const limit = start + Math.min(most, this.#limit - offset, end - start);
     // The last line of a file may have no end.
     const lacksEnd = atFileEnd && end < buffer.length && buffer[end - 1] !== grammar.lineEnd;
     if (lacksEnd) buffer[end] = grammar.lineEnd;

@@ -77,6 +77,10 @@ export class FileRows {
     this.#check = settings.schema?.check;
   }
 
+  get hasColumns(): boolean {
+    return this.#piece !== undefined;
+  }
+
   /** The columns of the piece, unless each of its rows has to be checked. */
   get piece(): CsvColumns | undefined {
     return this.#isInDoubt || this.#check !== undefined ? undefined : this.#piece;

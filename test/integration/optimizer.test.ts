@@ -72,3 +72,32 @@ export default a.join(b, "id", "id")
   expect(stdout).toMatch(/filter x !== TOKEN.*\n.*scan a.csv/);
   expect(stdout).not.toContain("secret");
 });
+
+test("a search in a list of the record moves below a join, also in a cached run", async () => {
+  const job = (wanted: string) => `import { csv, from, ndjson } from "sheaf";
+const WANTED = new Set(["${wanted}"]);
+const carts = from(ndjson(), { path: "carts.ndjson" });
+export default from(csv({ columns: { id: "int" } }), { path: "users.csv" })
+  .join(carts, "id", "user")
+  .filter(([, cart]) => cart.items.some((item) => WANTED.has(item.sku)))
+  .map(([user]) => ({ id: user.id }));`;
+  const carts = [
+    { user: 1, items: [{ sku: "a" }] },
+    { user: 2, items: [{ sku: "b" }] },
+    { user: 9 },
+  ];
+  using folder = new RunFolder({
+    "users.csv": "id\n1\n2\n",
+    "carts.ndjson": carts.map((cart) => JSON.stringify(cart)).join("\n"),
+  });
+  const words = ["job.ts", "-o", "-", "-q", "--cache", "cache"];
+  for (const [index, wanted] of ["a", "b"].entries()) {
+    folder.write("job.ts", job(wanted));
+    expect(await sheaf(folder.path, "run", ...words)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining(`${index + 1}`),
+    });
+  }
+  const { stdout } = await sheaf(folder.path, "explain", "job.ts");
+  expect(stdout).toMatch(/filter items.some\(it => Set\(1\).has\(it.sku\)\).*\n.*scan carts/);
+});

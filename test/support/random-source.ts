@@ -40,7 +40,9 @@ const BRANCHES: Record<string, string> = {
   B: `<N> < <N> § <N> >= <N> § <N> === <N> § <S> === <S> § <S> != <S> § <S> < <S> § <D> <= <D> § <D> === <D> § <A> == <A> §
     r.s <= r.c § r.o?.c > r.s § <A> !== undefined § <A> === null § <A> != null § ! <B> § <B> && <B> § <B> && <B> && <B> § <B> || <B> § <S>.includes(<S>) §
     <S>?.startsWith(<S>) § <S>.endsWith(<S>) § WORDS.includes(<S>) § [0, 2.5].includes(<N>) § SET.has(<A>) § WORD.test(<S>) § /aé|b$|fine/.test(<S>) § <S>.includes("é😀") §
-    between(<N>) § between(<N>, <A>, 3) § isLarge(<N>) § isLate(<D>) § WORDS.some((w) => w === r.c) § <S> in RATES §
+    between(<N>) § between(<N>, <A>, 3) § isLarge(<N>) § isLate(<D>) § WORDS.some((w) => w === r.c) §
+    r.pair.some((it) => it > 1) § <S>.split("a").every((w) => w.length < 2) § [<A>, <A>].filter(Boolean).length > 1 §
+    <A>.find((it) => it.x) === 1 § <S>.split("").pop() === "a" § Object.assign({ n: 1 }, <A>, r).n > 0 § <S> in RATES §
     [<A>, <A>].every(Boolean) § r.v !== undefined && r.v.length § r.s !== undefined && r.s.length > 1 § r.o && r.o.n > 0 §
     typeof r.v === "string" && r.v.trim() § <B> ? false : <B> § <B> ? <B> : true § <B> ? true : <A> § count("b", 2), <B>`,
   A: `<N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
@@ -56,7 +58,7 @@ const TRAPS: Record<string, string> = {
   N: "moving § seen.length § box.n § lazy.n § touch(r) § touch(r.o) § r.d.setTime(5) § ({ get a() { return r.m; } }).a",
   S: "[...<S>].reverse().join() § <S>.replace(/a/, () => r.c) § (([first]) => first)(<S>)",
   D: "clock",
-  B: '<D> instanceof Date § "s" in r § r.hasOwnProperty("m") § r.pair.some((it) => it === r.n)',
+  B: '<D> instanceof Date § "s" in r § r.hasOwnProperty("m") § ((o) => [o, r.n].filter((it) => it === o).length > 0)({}) § r.pair.some((it) => it === r.n)',
   A: "r[<S>] § { [<S>]: <A> } § Object.keys(r) § JSON.stringify(r.o)",
   T: `{ const o = { a: {} }; if (<B>) o.b = { n: 1 }; o.c = 2; touch(o.b ?? o.a); return o; } §
     r.n = <S>; § delete r.m; § { const o = { n: r.n }; touch(o); y = o.n; } § { const all = [1]; all.pop(); y = all[0]; } §

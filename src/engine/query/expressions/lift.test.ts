@@ -51,6 +51,8 @@ test.each(
       "{ ...record, k: Set(1).has(n) }",
     ],
     ["", "(r) => Object.assign({ k: 1 }, r).n > 1", "n > 1"],
+    ["", "(r) => r.s.split(',').some((w) => w === 'a')", 's.split(",").some(it => it === "a")'],
+    ["", "(r) => [r.s, r.o].filter(Boolean).length", "[s, o].filter(it => Boolean(it)).length"],
     ["", "(r) => r.s.split('/').pop()", 's.split("/").at(-1)'],
     [
       "var WORDS = new Set(['a', 'b']);",

@@ -1,8 +1,9 @@
 /** Shows expressions in plans. The text is short, and is not meant to be parsed. */
 
+import { predicateOf } from "./compile.ts";
 import { type Expression, type ExpressionOf, INPUT, isObject } from "./expression.ts";
 import { isMethod } from "./standard.ts";
-import { field, has, nodesOf, pathsOf } from "./walk.ts";
+import { field, has, nodesOf, pathsOf, transform } from "./walk.ts";
 
 const CHARS_MAX = 240;
 const STRING_CHARS_MAX = 40;
@@ -22,6 +23,7 @@ const PRECEDENCE = [
   "* / %",
   "**",
 ];
+const ITEM = field(INPUT, "it");
 const TIGHT = PRECEDENCE.length;
 
 export function print(e: Expression): string {
@@ -82,9 +84,13 @@ function wholeText(e: Expression, outer: number): string {
       return textOf(e.args[0]!, outer);
     case "operator":
       return operatorText(e, outer);
-    case "call":
-      if (!isMethod(e.name)) return `${e.name}(${list(e.args)})`;
-      return `${textOf(e.args[0]!, TIGHT + 1)}.${e.name}(${list(e.args.slice(1))})`;
+    case "call": {
+      const predicate = predicateOf(e);
+      if (!predicate && !isMethod(e.name)) return `${e.name}(${list(e.args)})`;
+      const onItem = predicate && transform(predicate, (it) => (it.kind === "input" ? ITEM : it));
+      const args = onItem ? `it => ${print(onItem)}` : list(e.args.slice(1));
+      return `${textOf(e.args[0]!, TIGHT + 1)}.${e.name.replace("[].", "")}(${args})`;
+    }
     default:
       return `${e.kind}(${list(e.args)})`;
   }

@@ -86,11 +86,24 @@ for (const name of ["Set", "Map", "RegExp", "Error", "TypeError", "RangeError"])
 signatures.set("new Date", [
   { on: undefined, result: { kind: "date", mayBeInvalid: true }, isTotal: coercible },
 ]);
-/** The exports of Sheaf that functions call for each record. */
-export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
-  Object.entries({ dayIn, weekIn, monthIn }),
-);
-define(undefined, [...OWN_FUNCTIONS.keys()].join(" "), STRING, ([, at, more], [zone]) => {
+/** The methods of a list that take a predicate. As "[].some", each gets one of `functionOf`. */
+export const SEARCHES: readonly string[] = ["some", "every", "find", "findIndex", "filter"];
+const searches = SEARCHES.map((name) => {
+  const search = (list: Record<string, (f: unknown) => unknown>, f: unknown) => list[name]!(f);
+  return [`[].${name}`, search] as const;
+});
+const isList = ([it]: Types) => formOf(it!) === "array" && !it!.isNullable;
+define(undefined, "[].some [].every", BOOLEAN, isList);
+define(undefined, "[].findIndex", NUMBER, isList);
+define(undefined, "[].find", item, isList);
+define(undefined, "[].filter", (it) => (isList([it]) ? arrayOf(elementOf(it)) : DATA), isList);
+
+/** Those, and the exports of Sheaf that functions call for each record. */
+export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
+  ...searches,
+  ...Object.entries({ dayIn, weekIn, monthIn }),
+]);
+define(undefined, "dayIn weekIn monthIn", STRING, ([, at, more], [zone]) => {
   const isDate = at?.kind === "date" && !at.isNullable && !at.mayBeInvalid;
   try {
     return isDate && !more && typeof zone === "string" && dayIn(zone, new Date(0)) !== "";

@@ -3,6 +3,7 @@
  * narrow types, as in TypeScript. A nullable type is undefined, unless it `mayBeNull`.
  */
 
+import { predicateOf } from "./compile.ts";
 import type { Expression, ExpressionOf } from "./expression.ts";
 import { isMethod, SELECTS, SIGNATURES } from "./standard.ts";
 import type { Path } from "./uses.ts";
@@ -205,7 +206,14 @@ export class Inference {
     return formOf(first) === "missing" ? second : union(nullable(first, false), second);
   }
 
-  #call(e: ExpressionOf<"call">, args: readonly ValueType[]): ValueType {
+  #call(e: ExpressionOf<"call">, given: readonly ValueType[]): ValueType {
+    const predicate = predicateOf(e);
+    const args = predicate ? given.slice(0, 1) : given;
+    if (predicate) {
+      const { failing, hasHiddenCode } = infer(predicate, elementOf(args[0]!));
+      this.#require(!failing.has(predicate));
+      if (hasHiddenCode) this.#hidden(e.args);
+    }
     const on = isMethod(e.name) ? formOf(args[0]!) : undefined;
     const signature = SIGNATURES.get(e.name)?.find((it) => it.on === on);
     const { result = DATA } = signature ?? {};

@@ -1,6 +1,7 @@
 /** Evaluates calls of standard functions and methods. */
 
 import type { CallExpression, Node } from "@babel/types";
+import { functionOf } from "../compile.ts";
 import { call, callOf, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
 import {
   globalNamed,
@@ -8,10 +9,12 @@ import {
   isMethod,
   MUTATES,
   OWN_FUNCTIONS,
+  SEARCHES,
   SIGNATURES,
 } from "../standard.ts";
+import { isMovable } from "../tree.ts";
 import { ANY_EFFECTS, NO_EFFECTS, READS_ACTIVE } from "../uses.ts";
-import { has, sourcesOf } from "../walk.ts";
+import { has, isVarying, nodesOf, sourcesOf } from "../walk.ts";
 import { propertyOf } from "./captured.ts";
 import type { Frame, Machine, Value } from "./machine.ts";
 
@@ -93,6 +96,13 @@ export function callMethod(
   const items = ITERATES.test(name) ? machine.itemsOf(of) : undefined;
   const result = items && unrolled(machine, name, { of, items, values, maker, frame });
   if (result) return result;
+  const isSearch = SEARCHES.includes(name) && values.length === 1;
+  const predicate = isSearch && onItem(machine, machine.settle(of), values[0]!, maker);
+  if (predicate)
+    return build.make(
+      call(`[].${name}`, machine.settle(of), constant(functionOf(predicate))),
+      maker,
+    );
   const calledAt =
     ITERATES.test(name) || name === "sort" ? 0 : /^replace(All)?$/.test(name) ? 1 : -1;
   const receiver = machine.settle(of);
@@ -162,6 +172,22 @@ function callback(machine: Machine, f: Value, maker: Node): Expression {
   if (!mayBeFunction) return f;
   const unknown = Array.from({ length: 4 }, () => build.opaque("", []));
   return build.opaque("", [build.region(() => machine.settle(machine.invoke(f, unknown, maker)))]);
+}
+
+/** What a function computes, if that depends on nothing but the item that it gets. */
+function onItem(machine: Machine, list: Expression, f: Value, maker: Node): Expression | undefined {
+  const { build } = machine;
+  const [item, ...others] = Array.from({ length: 3 }, (): Expression => ({ kind: "input" }));
+  const isBoolean = f.kind === "standard" && f.name === "Boolean";
+  if (!isBoolean && f.kind !== "closure" && f.kind !== "captured") return undefined;
+  if (has(list, "opaque", "scope")) return undefined;
+  const args = isBoolean ? [item!] : [item!, ...others];
+  const e = build.finish(build.region(() => machine.settle(machine.invoke(f, args, maker))));
+  // It would make its own copy of an object that the list may have.
+  const isShared = (it: Expression) => it.kind !== "constant" && nodesOf(list).includes(it);
+  const isForeign = (it: Expression) =>
+    (it.kind === "input" && it !== item) || isVarying(it) || isShared(it);
+  return isMovable(e) && !nodesOf(e).some(isForeign) ? e : undefined;
 }
 
 interface Iteration {

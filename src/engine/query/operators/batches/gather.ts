@@ -1,7 +1,16 @@
 /**
- * The loops that set `to[row]` to `from[indices[row]]` for some rows. Each takes one type of array,
- * and all operators share it, since V8 compiles a loop anew in each thread.
+ * The loops that copy the values of some rows; most set `to[row]` to `from[indices[row]]`. Each takes
+ * one type of array, and all operators share it, since V8 compiles a loop anew in each thread.
  */
+
+import type { TextColumn } from "../../../../api/batch.ts";
+import { viewOf } from "../../../../base/bytes/byte-views.ts";
+import { copyBytes } from "../../../../base/bytes/copy-bytes.ts";
+
+/** `copyTexts` may overwrite so many bytes after its last text. */
+export const SPARE_BYTES = 16;
+/** Node copies a longer text faster than a loop does. */
+const SHORT_BYTES_MAX = 128;
 
 export function gatherInts(
   from: Int32Array,
@@ -42,4 +51,51 @@ export function gatherPlaces(
     to[2 * row] = from[2 * indices[row]!]!;
     to[2 * row + 1] = from[2 * indices[row]! + 1]!;
   }
+}
+
+export type Texts = Pick<TextColumn, "bytes" | "places" | "codes">;
+
+/** Where the next text goes. */
+const copied = { end: 0 };
+
+/** Copies the texts of these rows one after the other, from `start` on. */
+export function copyTexts(texts: Texts, rows: Int32Array, to: Uint8Array, start: number): void {
+  const { bytes, places, codes } = texts;
+  const [source, target] = [viewOf(bytes), viewOf(to)];
+  copied.end = start;
+  for (let i = 0; i < rows.length; i++) {
+    i = copyShort(source, places, codes, rows, i, target);
+    if (i === rows.length) break;
+    const at = 2 * (codes === undefined ? rows[i]! : codes[rows[i]!]!);
+    copied.end = copyBytes(bytes, places[at]!, places[at]! + places[at + 1]!, to, copied.end);
+  }
+}
+
+/** Returns the index of the first text from `first` on that is long, or near the source's end. */
+function copyShort(
+  source: DataView,
+  places: Int32Array,
+  codes: Int32Array | undefined,
+  rows: Int32Array,
+  first: number,
+  target: DataView,
+): number {
+  const limit = source.byteLength - SPARE_BYTES;
+  let i = first;
+  for (; i < rows.length; i++) {
+    const at = 2 * (codes === undefined ? rows[i]! : codes[rows[i]!]!);
+    const from = places[at]!;
+    const length = places[at + 1]!;
+    if (length <= 0) continue;
+    if (length > SHORT_BYTES_MAX || from + length > limit) break;
+    const to = copied.end;
+    for (let done = 0; done < length; done += 16) {
+      target.setInt32(to + done, source.getInt32(from + done, true), true);
+      target.setInt32(to + done + 4, source.getInt32(from + done + 4, true), true);
+      target.setInt32(to + done + 8, source.getInt32(from + done + 8, true), true);
+      target.setInt32(to + done + 12, source.getInt32(from + done + 12, true), true);
+    }
+    copied.end = to + length;
+  }
+  return i;
 }

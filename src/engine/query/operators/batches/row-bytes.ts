@@ -4,11 +4,12 @@
  */
 
 import type { Column, TextColumn } from "../../../../api/batch.ts";
-import { ByteCopier, bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
+import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { code } from "../../../../kernels/generated/rows.ts";
 import { LIST, type List, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
 import { COLUMNS_SCRATCH, DICTIONARIES_SCRATCH } from "../../../../kernels/scratch.ts";
 import { currentSlotMemory, PerMemory, type SlotMemory } from "../../../../kernels/slot-memory.ts";
+import { copyTexts } from "./gather.ts";
 
 /** How a column is written: as a record has it, as a key in either order, or as its own bytes. */
 export const FORM = { value: 0, key: 1, descending: 2, raw: 3 } as const;
@@ -56,7 +57,6 @@ export class RowBytes {
   readonly bytes: Buffer;
   /** The memory as numbers: that at the address `at` is `words[at >> 2]`. */
   readonly words: Int32Array;
-  readonly #copier: ByteCopier;
   #columnsEnd = COLUMNS_SCRATCH.offset;
   #dictionariesEnd = DICTIONARIES_SCRATCH.offset;
   #dictionaries = new WeakMap<object, readonly [bytes: number, places: number]>();
@@ -73,7 +73,6 @@ export class RowBytes {
     this.functions = functions;
     this.bytes = Buffer.from(memory.buffer);
     this.words = new Int32Array(memory.buffer);
-    this.#copier = new ByteCopier(this.bytes);
   }
 
   /** That of the running attempt; undefined without kernels. */
@@ -148,15 +147,9 @@ export class RowBytes {
     const rows = this.#given;
     if (bytes.length <= Math.min(DENSE_ROW_BYTES * rows.length, 2 * SCATTERED_BYTES))
       return [this.#placeOnce(bytes), this.placeRows(places, 2), 0];
-    let [start, end, sum] = [bytes.length, 0, 0];
-    for (let i = 0; i < rows.length; i++) {
-      const from = places[2 * rows[i]!]!;
-      const length = places[2 * rows[i]! + 1]!;
-      if (length < 0) continue;
-      start = Math.min(start, from);
-      end = Math.max(end, from + length);
-      sum += length;
-    }
+    const span = Int32Array.of(bytes.length, 0);
+    const sum = measure(places, rows, span);
+    const [start, end] = [span[0]!, span[1]!];
     if (end - start > Math.max(SCATTERED_BYTES, 2 * sum))
       return this.#gatherTexts(bytes, places, sum);
     const at = this.place(bytes.subarray(start, Math.max(start, end)));
@@ -171,17 +164,11 @@ export class RowBytes {
 
   /** Copies texts one by one that lie far apart, as those of a join's side do. */
   #gatherTexts(bytes: Uint8Array, places: Int32Array, sum: number): (number | undefined)[] {
-    const [rows, copier, { words }] = [this.#given, this.#copier, this];
-    const own = this.#take(8 * (rows.at(-1)! + 1));
-    let end = this.#take(sum);
-    if (own === undefined || end === undefined) return [undefined];
-    for (let i = 0; i < rows.length; i++) {
-      const at = 2 * rows[i]!;
-      const [from, length] = [places[at]!, places[at + 1]!];
-      words[(own >> 2) + at] = end;
-      words[(own >> 2) + at + 1] = length;
-      if (length > 0) end = copier.copy(bytes, from, from + length, end);
-    }
+    const rows = this.#given;
+    const [own, start] = [this.#take(8 * (rows.at(-1)! + 1)), this.#take(sum)];
+    if (own === undefined || start === undefined) return [undefined];
+    copyTexts({ bytes, places, codes: undefined }, rows, this.bytes, start);
+    placeInTurn(places, rows, start, this.words.subarray(own >> 2));
     return [0, own, 0];
   }
 
@@ -238,6 +225,30 @@ export class RowBytes {
     const [first, all] = [this.rows, this.count];
     for (let done = 0; done < all; done += rowsMax)
       take(first + 4 * done, Math.min(rowsMax, all - done));
+  }
+}
+
+/** Widens `span` to hold the texts of these rows, and returns the sum of their lengths. */
+function measure(places: Int32Array, rows: Int32Array, span: Int32Array): number {
+  let sum = 0;
+  for (let i = 0; i < rows.length; i++) {
+    const from = places[2 * rows[i]!]!;
+    const length = places[2 * rows[i]! + 1]!;
+    if (length < 0) continue;
+    span[0] = Math.min(span[0]!, from);
+    span[1] = Math.max(span[1]!, from + length);
+    sum += length;
+  }
+  return sum;
+}
+
+/** The places that these texts have after `copyTexts`. */
+function placeInTurn(places: Int32Array, rows: Int32Array, start: number, to: Int32Array): void {
+  for (let i = 0, end = start; i < rows.length; i++) {
+    const at = 2 * rows[i]!;
+    to[at] = end;
+    to[at + 1] = places[at + 1]!;
+    end += Math.max(0, places[at + 1]!);
   }
 }
 

@@ -3,12 +3,13 @@
  * types, which are encoded as records. A chunk has their lengths as int32, and then their bytes.
  */
 
-import { BATCH_ROWS_MAX, type Column, rowRange, type TextColumn } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, rowRange } from "../../../../api/batch.ts";
 import { ByteReader, type ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { ByteCopier } from "../../../../base/bytes/copy-bytes.ts";
+import { copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
+import { copyTexts, SPARE_BYTES, type Texts } from "../batches/gather.ts";
 import { RecordDecoder } from "../encoding/record-decoder.ts";
 import { RecordEncoder, type Shape } from "../encoding/record-encoder.ts";
 import {
@@ -50,12 +51,12 @@ export class ByteStore {
   }
 
   /** Appends these rows. `places` must have room for them. */
-  protected copy({ bytes, places, codes }: TextColumn, rows: Int32Array, length: number): void {
-    const total = findLengths(places, codes, rows);
+  protected copy({ bytes, places, codes }: Texts, rows: Int32Array, length: number): void {
+    const values = { bytes, places, codes };
+    const total = findLengths(values, rows);
     this.budget.spend(total);
-    this.data.reserve(total);
     placeValues(rows.length, this.places, length, this.data.position);
-    copyValues(bytes, places, codes, rows, this.data);
+    copyValues(values, rows, total, this.data);
   }
 
   scatter(targets: Int32Array): void {
@@ -93,20 +94,27 @@ export function writeValues(
   count: number,
   to: ByteWriter,
 ): void {
-  const rows = rowRange(0, count);
-  const total = findLengths(places, undefined, rows);
+  const [values, rows] = [{ bytes, places, codes: undefined }, rowRange(0, count)];
+  const total = findLengths(values, rows);
   writeArray(to, lengths, 4 * count);
-  to.reserve(total);
-  copyValues(bytes, places, undefined, rows, to);
+  copyValues(values, rows, total, to);
 }
 
+/** Where the latest values begin, if each follows the one before; otherwise -1. */
+const adjacent = { start: -1 };
+
 /** Fills `lengths`, and returns their sum. */
-function findLengths(places: Int32Array, codes: Int32Array | undefined, rows: Int32Array): number {
+function findLengths({ places, codes }: Texts, rows: Int32Array): number {
+  const first = rows.length === 0 ? 0 : places[2 * (codes?.[rows[0]!] ?? rows[0]!)]!;
   let total = 0;
+  adjacent.start = first;
   for (let i = 0; i < rows.length; i++) {
-    const length = places[2 * (codes === undefined ? rows[i]! : codes[rows[i]!]!) + 1]!;
+    const at = 2 * (codes === undefined ? rows[i]! : codes[rows[i]!]!);
+    const length = places[at + 1]!;
     lengths[i] = length;
-    if (length > 0) total += length;
+    if (length <= 0) continue;
+    if (places[at] !== first + total) adjacent.start = -1;
+    total += length;
   }
   return total;
 }
@@ -122,27 +130,13 @@ function placeValues(count: number, places: Int32Array, first: number, start: nu
   return end;
 }
 
-/** Adjacent values are copied at once. */
-function copyValues(
-  bytes: Uint8Array,
-  places: Int32Array,
-  codes: Int32Array | undefined,
-  rows: Int32Array,
-  to: ByteWriter,
-): void {
-  const copier = new ByteCopier(to.bytes);
-  let start = 0;
-  let end = 0;
-  for (let i = 0; i < rows.length; i++) {
-    if (lengths[i]! <= 0) continue;
-    const next = places[2 * (codes === undefined ? rows[i]! : codes[rows[i]!]!)]!;
-    if (next !== end) {
-      to.position = copier.copy(bytes, start, end, to.position);
-      start = next;
-    }
-    end = next + lengths[i]!;
-  }
-  to.position = copier.copy(bytes, start, end, to.position);
+/** Appends the values that `findLengths` has just seen. */
+function copyValues(values: Texts, rows: Int32Array, total: number, to: ByteWriter): void {
+  const { start } = adjacent;
+  to.reserve(total + SPARE_BYTES);
+  if (start < 0) copyTexts(values, rows, to.bytes, to.position);
+  else copyBytes(values.bytes, start, start + total, to.bytes, to.position);
+  to.position += total;
 }
 
 /** The owner of the vector names the record and its line. */

@@ -29,6 +29,8 @@ export class TextStore extends ByteStore implements Store {
   readonly layout = "text";
   #gathered: Int32Array | undefined;
   #dictionary: Dictionary | undefined;
+  /** Set once a chunk had too many different strings. Later ones are not searched. */
+  #isVaried = false;
   /** The strings that were made of its entries. */
   #texts: (string | undefined)[] = [];
   /** The dictionary of the latest batch, and where each entry is in `data`; -1 if it is not. */
@@ -91,7 +93,11 @@ export class TextStore extends ByteStore implements Store {
   override encode(start: number, end: number, to: ByteWriter): void {
     const count = end - start;
     const entriesMax = Math.min(ENTRIES_MAX, 8 + count / 8);
-    const own = dictionaryOf(this.data.bytes, this.places.subarray(2 * start), count, entriesMax);
+    const places = this.places.subarray(2 * start);
+    const own = this.#isVaried
+      ? undefined
+      : dictionaryOf(this.data.bytes, places, count, entriesMax);
+    this.#isVaried = own === undefined;
     const entries = own ? own.places.length / 2 : 0;
     to.writeByte(entries >> 8);
     to.writeByte(entries & 0xff);
@@ -107,6 +113,7 @@ export class TextStore extends ByteStore implements Store {
     super.decode(from, entries || count);
     const room = this.#dictionary?.codes;
     this.#dictionary = undefined;
+    this.#isVaried = false;
     if (entries === 0) return;
     const places = this.places.slice(0, 2 * entries);
     const codes = room && room.length >= count ? room : new Int32Array(count);

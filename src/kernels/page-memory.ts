@@ -22,6 +22,7 @@ export interface ParquetKernel {
     to: number,
     count: number,
   ): number;
+  structNumbers(origin: number, start: number, end: number, to: number): number;
   gather(entries: number, codes: number, to: number, count: number): void;
   gatherRows(entries: number, codes: number, rows: number, count: number, to: number): void;
   selectCodes(passes: number, codes: number, rows: number, count: number, to: number): number;

@@ -9,7 +9,7 @@
  */
 
 import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
-import { isAbsolute, join } from "node:path";
+import { isAbsolute, join, sep } from "node:path";
 import { crc32 } from "node:zlib";
 import { makeFolders } from "../paths/make-folders.ts";
 import { cacheFolder } from "../paths/user-folders.ts";
@@ -63,7 +63,8 @@ export class UserCache {
   }
 
   #pathOf(name: string): string {
-    return join(this.#folder, `${name}.sheaf-cache`);
+    // After some dozen calls of `join`, V8 would take 10 ms to optimize it.
+    return `${this.#folder}${sep}${name}.sheaf-cache`;
   }
 
   /** Windows has no such modes. There, the folder inherits the rights of the user's profile. */

@@ -6,6 +6,8 @@
 
 import { type CompressionCodec, parquetMetadata } from "hyparquet";
 import { CompressionCodecs } from "hyparquet/src/constants.js";
+import { kernelOf } from "../../kernels/page-memory.ts";
+import { FileRooms } from "./pages/rooms.ts";
 import { ThriftCursor } from "./pages/thrift-cursor.ts";
 import { columnsOf, type StoredColumn } from "./parquet-schema.ts";
 
@@ -63,6 +65,8 @@ export interface Statistics {
 export const ARROW_SCHEMA = "ARROW:schema";
 /** The length of the footer, and `PAR1`. */
 export const TAIL_BYTES = 8;
+/** A smaller footer is read before the kernel would be ready. */
+const SMALL_FOOTER_BYTES = 8 * 1024;
 const EMPTY_LIST = Buffer.of(0x0c);
 
 let last: { readonly key: Buffer; readonly schema: FileSchema } | undefined;
@@ -82,7 +86,13 @@ export function metadataOf(tail: Buffer): Metadata {
   }
   const before = tail.subarray(start, thrift.at);
   const groups: StoredGroup[] = [];
-  for (let left = thrift.list(); left > 0; left--) groups.push(groupOf(thrift));
+  const rooms = end - start > SMALL_FOOTER_BYTES ? FileRooms.borrow(tail) : undefined;
+  try {
+    const read = structReader(thrift, tail.subarray(0, end), rooms);
+    for (let left = thrift.list(); left > 0; left--) groups.push(groupOf(thrift, read));
+  } finally {
+    rooms?.giveBack();
+  }
   const key = Buffer.concat([tail.subarray(start, schemaEnd), tail.subarray(thrift.at, end)]);
   if (last?.key.equals(key)) return { schema: last.schema, groups, tail };
   const rest = Buffer.concat([before, EMPTY_LIST, tail.subarray(thrift.at)]);
@@ -94,64 +104,65 @@ export function metadataOf(tail: Buffer): Metadata {
   return { schema: last.schema, groups, tail };
 }
 
-function groupOf(thrift: ThriftCursor): StoredGroup {
+/** `ThriftCursor.numbers`. A missing field may be NaN, and a result is valid until the next. */
+type ReadStruct = () => ArrayLike<number | undefined>;
+
+function structReader(thrift: ThriftCursor, bytes: Buffer, rooms?: FileRooms): ReadStruct {
+  const [copy, numbers] = [rooms?.at(0).stored.copyOf(bytes), rooms?.at(0).values.float64s(16)];
+  const kernel = copy && kernelOf(copy, numbers!);
+  if (kernel === undefined) return () => thrift.numbers();
+  const [{ byteOffset, length }, to] = [copy!, numbers!.byteOffset];
+  return () => {
+    const end = kernel.structNumbers(byteOffset, thrift.at, length, to);
+    // If the structure is damaged, the cursor says how.
+    if (end === 0) return thrift.numbers();
+    thrift.at = end;
+    return numbers!;
+  };
+}
+
+function groupOf(thrift: ThriftCursor, read: ReadStruct): StoredGroup {
   const group: StoredGroup = { rows: -1, chunks: [] };
   for (let id = thrift.field(0); id !== 0; id = thrift.field(id)) {
     if (id === 1)
-      for (let left = thrift.list(); left > 0; left--) group.chunks.push(chunkOf(thrift));
+      for (let left = thrift.list(); left > 0; left--) group.chunks.push(chunkOf(thrift, read));
     else if (id === 3) group.rows = thrift.int();
     else thrift.skip();
   }
   return group;
 }
 
-function chunkOf(thrift: ThriftCursor): StoredChunk {
+function chunkOf(thrift: ThriftCursor, read: ReadStruct): StoredChunk {
+  const fields = read();
+  const end = thrift.at;
   const chunk: StoredChunk = {
-    isElsewhere: false,
-    isEncrypted: false,
+    isElsewhere: fields[1]! > 0,
+    isEncrypted: fields[8]! > 0,
     data: undefined,
-    pageIndex: undefined,
+    pageIndex:
+      fields[4]! > 0 ? [fields[4]!, fields[5] || 0, fields[6] || 0, fields[7] || 0] : undefined,
   };
-  for (let id = thrift.field(0); id !== 0; id = thrift.field(id)) {
-    const { at } = thrift;
-    if (id === 3) chunk.data = dataOf(thrift);
-    else if (id >= 4 && id <= 7) {
-      chunk.pageIndex ??= [0, 0, 0, 0];
-      chunk.pageIndex[id - 4] = thrift.int();
-    } else thrift.skip();
-    // An empty path takes one byte.
-    if (id === 1) chunk.isElsewhere = thrift.at > at + 1;
-    if (id === 8) chunk.isEncrypted = true;
+  if (fields[3]! > 0) {
+    thrift.at = fields[3]!;
+    chunk.data = dataOf(read());
+    thrift.at = end;
   }
   return chunk;
 }
 
-function dataOf(thrift: ThriftCursor): ChunkData {
-  let codec = -1;
-  let entries = Number.NaN;
-  let sizeBytes = Number.NaN;
-  let firstPage = Number.NaN;
-  let dictionary = 0;
-  let statisticsOffset = 0;
-  for (let id = thrift.field(0); id !== 0; id = thrift.field(id)) {
-    if (id === 12) statisticsOffset = thrift.at;
-    if (id === 4) codec = thrift.int();
-    else if (id === 5) entries = thrift.int();
-    else if (id === 7) sizeBytes = thrift.int();
-    else if (id === 9) firstPage = thrift.int();
-    else if (id === 11) dictionary = thrift.int();
-    else thrift.skip();
-  }
+function dataOf(fields: ReturnType<ReadStruct>): ChunkData {
+  const entries = fields[5]!;
+  const sizeBytes = fields[7]!;
   // If there is no dictionary, some writers give it the offset 0.
-  const start = dictionary || firstPage;
+  const start = fields[11] || fields[9]!;
   if (Number.isNaN(start + sizeBytes + entries))
     throw new Error("its footer lacks a column's place");
   return {
-    codec: CompressionCodecs[codec],
+    codec: CompressionCodecs[fields[4]!],
     start,
     end: start + sizeBytes,
     entries,
-    statisticsOffset,
+    statisticsOffset: fields[12] || 0,
   };
 }
 

@@ -19,3 +19,4 @@ export {
 export { decodeRuns } from "./parquet/runs";
 export { gatherRows, selectCodes } from "./parquet/selection";
 export { compress, uncompress } from "./parquet/snappy";
+export { structNumbers } from "./parquet/thrift";

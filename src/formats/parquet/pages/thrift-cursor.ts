@@ -68,12 +68,16 @@ export class ThriftCursor {
     return this.#byte() === TRUE;
   }
 
-  /** The integers and booleans of a structure, by their ids, and where inner structures begin. */
+  /**
+   * The fields of a structure by their ids: integers and booleans, the lengths of binaries, and
+   * where inner structures begin.
+   */
   numbers(): (number | undefined)[] {
     const numbers: (number | undefined)[] = [];
     for (let id = this.field(0); id !== 0; id = this.field(id)) {
       if (this.#type === STRUCT) numbers[id] = this.at;
-      if (this.#type > I64 || this.#type === BYTE) this.skip();
+      if (this.#type === BINARY) numbers[id] = this.binary().length;
+      else if (this.#type > I64 || this.#type === BYTE) this.skip();
       else numbers[id] = this.#type < BYTE ? Number(this.boolean()) : this.int();
     }
     return numbers;

@@ -92,3 +92,25 @@ it("a vector gathers its values in any order", () => {
     { numRuns: 30 },
   );
 });
+
+it("chunks keep a dictionary of few strings, and have the same bytes if they come from one", () => {
+  const texts = Array.from({ length: 2000 }, (_, at) =>
+    at % 9 === 0 ? undefined : at < 1500 ? "é".repeat(at % 5) : `${at}`,
+  );
+  const chunks = chunksOf((buffer) => {
+    for (const text of texts) buffer.add(text, {});
+  });
+  const [reader, read, areCoded] = [new ChunkReader(), [] as unknown[], [] as boolean[]];
+  const again = chunksOf((buffer) => {
+    for (const bytes of chunks) {
+      const chunk = reader.read(bytes, 0);
+      const column = chunk.slice(0, chunk.length);
+      areCoded.push(column.kind === "text" && column.codes !== undefined);
+      read.push(...valuesOf(column, chunk.length));
+      buffer.append(column, rowRange(0, chunk.length));
+    }
+  });
+  expect(read).toEqual(texts);
+  expect([areCoded[0], areCoded.at(-1)]).toEqual([true, false]);
+  expect(again).toEqual(chunks);
+});

@@ -64,10 +64,12 @@ test("joins on a dictionary's codes give each pair, also through a stored result
 test("a compiled loop reads the fields of a struct, in which a missing value is null", async () => {
   using folder = new RunFolder({ "a.parquet": new Uint8Array(FILE) });
   compiledRows = 0;
-  const found = await eventsIn(folder)
-    .filter((it) => it.geo?.city !== "c3" && it.geo?.zip !== 5)
-    .toArray({ slots: 1 });
-  expect(found).toStrictEqual(events.filter((it) => it.geo?.city !== "c3" && it.geo?.zip !== 5));
+  const isWanted = (event: object) => {
+    const { geo } = event as (typeof events)[number];
+    return geo?.city !== "c3" && geo?.zip !== 5;
+  };
+  const found = await eventsIn(folder).filter(isWanted).toArray({ slots: 1 });
+  expect(found).toStrictEqual(events.filter(isWanted));
   expect(compiledRows).toBeGreaterThanOrEqual(process.env.SHEAF_KERNELS === "off" ? 0 : ROWS);
 });
 

@@ -4,6 +4,7 @@
  * dies first, the next one makes it. This is the main thread's half.
  */
 
+import process from "node:process";
 import type { Worker } from "node:worker_threads";
 import type { SharedValue } from "../task/step-code.ts";
 import { SharedGarbage } from "./share-once.ts";
@@ -26,8 +27,9 @@ export class ValueBroker {
   readonly #entries = new Map<string, Entry>();
   readonly #garbage = new SharedGarbage();
 
+  /** Never in Bun or Deno, where `SharedGarbage` has no collector. */
   get isWorthwhile(): boolean {
-    return this.#threads >= THREADS_MIN;
+    return this.#threads >= THREADS_MIN && !process.versions.bun && !process.versions.deno;
   }
 
   count(thread: Worker): void {

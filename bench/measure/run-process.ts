@@ -19,6 +19,8 @@ export interface Command {
   readonly cwd?: string;
   /** The file for its standard output. By default, the output is dropped. */
   readonly stdoutFile?: string;
+  /** Set if it solves several tasks. Its time limit is that many times as long. */
+  readonly tasks?: number;
 }
 
 /** The file for its messages, and its limits. */
@@ -94,7 +96,8 @@ export async function runProcess(command: Command, options: RunOptions): Promise
 
   running.add(pid);
   const watch = new TreeWatch(pid);
-  const { timeoutMs, peakBytesMax = Number.POSITIVE_INFINITY } = options;
+  const { peakBytesMax = Number.POSITIVE_INFINITY } = options;
+  const timeoutMs = options.timeoutMs * (command.tasks ?? 1);
   let excess: string | undefined;
   const endFor = (reason: string): void => {
     excess ??= reason;

@@ -65,7 +65,7 @@ export class Spark extends PythonPackage {
       ...all,
       id: `${id} spark`,
       label: `Spark SQL local[${this.options.slots}]`,
-      command: (run) => ({ ...all.command(run), cwd }),
+      command: (run) => ({ ...all.command(run), cwd, tasks: queries.length }),
       async measure({ output }, runCommand) {
         if (index === 0) {
           results = undefined;

@@ -117,5 +117,5 @@ test("the slots share a large broadcast table, also if a slot dies", async () =>
   );
   expect(parts.join("")).toBe(expected.join(""));
   const answers = post.mock.calls.map(([it]) => it).filter(({ type }) => type === "shared");
-  expect(answers.some(({ value }) => value !== undefined)).toBe(true);
+  expect(answers.some(({ isWanted }) => isWanted)).toBe(true);
 });

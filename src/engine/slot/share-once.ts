@@ -2,8 +2,8 @@
 
 import { MIB } from "../../base/limits.ts";
 import type { ProgressCells } from "../task/progress.ts";
-import type { SharedValue } from "../task/step-code.ts";
-import type { ThreadReport } from "./slot-message.ts";
+import type { Shareable, SharedValue } from "../task/step-code.ts";
+import type { SlotRequest, ThreadReport } from "./slot-message.ts";
 import { garbageCollector } from "./v8-settings.ts";
 
 /** A waiting thread makes progress as long as the one that it waits for does. */
@@ -27,12 +27,14 @@ export class SharedGarbage {
   }
 }
 
+type Answer = Extract<SlotRequest, { readonly type: "shared" }>;
+
 export class Sharing {
   isOn = false;
   readonly #garbage = new SharedGarbage();
   readonly #send: (report: ThreadReport) => void;
   readonly #progress: ProgressCells;
-  readonly #waiting = new Map<string, (value: SharedValue | undefined) => void>();
+  readonly #waiting = new Map<string, (answer: Answer) => void>();
 
   constructor(send: (report: ThreadReport) => void, progress: ProgressCells) {
     this.#send = send;
@@ -40,33 +42,37 @@ export class Sharing {
   }
 
   /** See `AttemptHost.shareOnce`. */
-  readonly once = async <V extends SharedValue>(
+  readonly once = async <T, V extends SharedValue>(
     key: string,
-    make: () => Promise<V>,
-  ): Promise<V> => {
+    how: Shareable<T, V>,
+  ): Promise<T> => {
     this.#garbage.collect();
-    const alive = setInterval(() => this.#progress.showAlive(), ALIVE_INTERVAL_MS);
-    const given = await new Promise((resolve) => {
-      this.#waiting.set(key, resolve);
-      this.#send({ type: "shared-wanted", key });
-    });
-    clearInterval(alive);
-    const value = (given as V | undefined) ?? (await this.#made(key, make));
-    this.#garbage.bytes += value.bytes;
-    return value;
-  };
-
-  async #made<V extends SharedValue>(key: string, make: () => Promise<V>): Promise<V> {
-    const value = await make().catch((error: unknown) => {
+    let value = (await this.#ask("shared-wanted", key)).value as V | undefined;
+    try {
+      if (value === undefined) {
+        const own = await how.make();
+        if (!(await this.#ask("shared-offered", key)).isWanted) return own;
+        value = how.share(own);
+        this.#send({ type: "shared-made", key, value });
+      }
+    } catch (error) {
       this.#send({ type: "shared-failed", key });
       throw error;
-    });
-    this.#send({ type: "shared-made", key, value });
-    return value;
+    }
+    this.#garbage.bytes += value.bytes;
+    return how.adopt(value);
+  };
+
+  #ask(type: "shared-wanted" | "shared-offered", key: string): Promise<Answer> {
+    const alive = setInterval(() => this.#progress.showAlive(), ALIVE_INTERVAL_MS);
+    return new Promise<Answer>((resolve) => {
+      this.#waiting.set(key, resolve);
+      this.#send({ type, key });
+    }).finally(() => clearInterval(alive));
   }
 
-  answer(key: string, value: SharedValue | undefined): void {
-    this.#waiting.get(key)?.(value);
-    this.#waiting.delete(key);
+  answer(answer: Answer): void {
+    this.#waiting.get(answer.key)?.(answer);
+    this.#waiting.delete(answer.key);
   }
 }

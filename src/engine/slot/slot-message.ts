@@ -41,8 +41,13 @@ export type SlotRequest =
   | { readonly type: "expect"; readonly bundle: JobBundle }
   | ({ readonly type: "load" } & SlotJob)
   | { readonly type: "run"; readonly spec: AnyTaskSpec; readonly sharesValues?: boolean }
-  /** Without a value, the thread makes it. */
-  | { readonly type: "shared"; readonly key: string; readonly value: SharedValue | undefined }
+  /** Without a value, the thread makes it. `isWanted` answers its offer to share that. */
+  | {
+      readonly type: "shared";
+      readonly key: string;
+      readonly value: SharedValue | undefined;
+      readonly isWanted?: boolean;
+    }
   | { readonly type: "close-resources" };
 
 /** From a slot: the engine is loaded, the job opens its first resource, or all are closed. */
@@ -51,7 +56,7 @@ export type ThreadReport =
   /** A sample may have left state behind, so no task may run in this thread. */
   | { readonly type: "tainted" }
   | { readonly type: "uses"; readonly use: PathUse; readonly paths: readonly string[] }
-  | { readonly type: "shared-wanted" | "shared-failed"; readonly key: string }
+  | { readonly type: "shared-wanted" | "shared-offered" | "shared-failed"; readonly key: string }
   | { readonly type: "shared-made"; readonly key: string; readonly value: SharedValue }
   | { readonly type: "resource-opened" }
   | { readonly type: "resources-closed"; readonly error: string | undefined };

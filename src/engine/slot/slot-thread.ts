@@ -111,7 +111,7 @@ port.on("message", (request: SlotRequest) => {
       running = runTask(request.spec).then(send);
       return;
     case "shared":
-      return sharing.answer(request.key, request.value);
+      return sharing.answer(request);
     case "close-resources":
       void close().then((error) => send({ type: "resources-closed", error }));
       return;

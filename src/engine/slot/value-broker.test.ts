@@ -8,9 +8,11 @@ const value = { bytes: 8 };
 function slotsOf(shared: ValueBroker, told: string[]) {
   return ["a", "b", "c"].map((name) => ({
     postMessage(request: SlotRequest) {
-      told.push(`${name} ${"value" in request && request.value === value ? "gets" : "makes"}`);
+      if (request.type !== "shared") return;
+      const offer = request.isWanted ? "shares" : "keeps";
+      told.push(`${name} ${"isWanted" in request ? offer : request.value ? "gets" : "makes"}`);
     },
-    send(type: "shared-wanted" | "shared-failed" | "shared-made") {
+    send(type: "shared-wanted" | "shared-offered" | "shared-failed" | "shared-made") {
       shared.handle(this, { type, key: "table", value }, this);
     },
   }));
@@ -24,6 +26,15 @@ it("one slot makes a value, and those that wait or come later get it", () => {
   shared.release(a!);
   c!.send("shared-wanted");
   expect(told).toEqual(["a makes", "b gets", "c gets"]);
+});
+
+it("a slot keeps a value to itself only while no other one has asked", () => {
+  const told: string[] = [];
+  for (const slot of slotsOf(new ValueBroker(), told).slice(0, 2)) {
+    slot.send("shared-wanted");
+    slot.send("shared-offered");
+  }
+  expect(told).toEqual(["a makes", "a keeps", "b makes", "b shares"]);
 });
 
 it("the next slot makes a value whose maker has failed or died", () => {

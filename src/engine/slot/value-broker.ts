@@ -1,7 +1,8 @@
 /**
- * Lets the slots of a process make a value once, such as the table of a broadcast join. The first
- * thread that asks makes it in shared memory, and the others wait for it. If it fails or
- * dies first, the next one makes it. This is the main thread's half.
+ * Lets the slots of a process share a value, such as the table of a broadcast join. The first
+ * thread that asks makes it, and the others wait. It copies the value to shared memory unless no
+ * other thread has asked by then. If it fails or dies first, the next one makes the value. This is
+ * the main thread's half.
  */
 
 import process from "node:process";
@@ -15,8 +16,10 @@ type Report = Extract<ThreadReport, { readonly key: string }>;
 
 interface Entry {
   value?: SharedValue | undefined;
-  /** The slots that have asked. Until there is a value, the first one makes it. */
-  readonly users: Map<object, Thread>;
+  /** The slots that have asked. */
+  readonly users: Set<object>;
+  /** Those that lack the value. The first one makes it. */
+  readonly waiting: Map<object, Thread>;
 }
 
 /** Two threads that both make a value are done sooner than if one makes it and copies it. */
@@ -40,25 +43,34 @@ export class ValueBroker {
   handle(slot: object, report: Report, thread: Thread): void {
     if (report.type === "shared-failed") return this.release(slot);
     const { key } = report;
-    const entry: Entry = this.#entries.get(key) ?? { users: new Map() };
+    const entry: Entry = this.#entries.get(key) ?? { users: new Set(), waiting: new Map() };
+    const { users, waiting } = entry;
     this.#entries.set(key, entry);
-    entry.users.set(slot, thread);
-    if (report.type === "shared-made") {
+    users.add(slot);
+    if (report.type === "shared-wanted") {
+      if (entry.value === undefined) waiting.set(slot, thread);
+      if (waiting.size <= 1) answer(thread, key, entry);
+      this.#garbage.collect();
+    } else if (report.type === "shared-offered") {
+      if (users.size === 1) waiting.clear();
+      thread.postMessage({ type: "shared", key, value: undefined, isWanted: users.size > 1 });
+    } else if (report.type === "shared-made") {
       entry.value = report.value;
       this.#garbage.bytes += report.value.bytes;
-      for (const other of entry.users.values()) if (other !== thread) answer(other, key, entry);
-    } else if (entry.value !== undefined || entry.users.size === 1) answer(thread, key, entry);
-    if (report.type === "shared-wanted") this.#garbage.collect();
+      for (const other of waiting.values()) if (other !== thread) answer(other, key, entry);
+      waiting.clear();
+    }
   }
 
   /** The slot needs its values no longer, and makes none. One without users is dropped. */
   release(slot: object): void {
     for (const [key, entry] of this.#entries) {
-      const [maker] = entry.users.keys();
+      const [maker] = entry.waiting.keys();
       entry.users.delete(slot);
-      const [next] = entry.users.values();
-      if (next === undefined) this.#entries.delete(key);
-      else if (maker === slot && entry.value === undefined) answer(next, key, entry);
+      entry.waiting.delete(slot);
+      const [next] = entry.waiting.values();
+      if (entry.users.size === 0) this.#entries.delete(key);
+      else if (maker === slot && next !== undefined) answer(next, key, entry);
     }
   }
 }

@@ -23,15 +23,22 @@ export interface SharedValue {
   readonly bytes: number;
 }
 
+/** How to make something, copy it to shared memory, and use such a copy. */
+export interface Shareable<T, V extends SharedValue> {
+  make(): Promise<T>;
+  share(own: T): V;
+  adopt(shared: V): T;
+}
+
 /** What the thread that runs an attempt gives it. */
 export type AttemptHost = Omit<AttemptEnvironment, "job" | "params"> & {
   /** Says that the job opens a resource. The thread calls `close` before it ends. */
   readonly onResource?: (close: () => Promise<void>) => void;
   /**
-   * What `make` gives in the first thread of the process that asks for this key in this step. It is
-   * absent if the process has few threads.
+   * Makes what this key stands for in this step, or takes it from another thread. It is absent if
+   * the process has few threads.
    */
-  readonly shareOnce?: <V extends SharedValue>(key: string, make: () => Promise<V>) => Promise<V>;
+  readonly shareOnce?: <T, V extends SharedValue>(key: string, how: Shareable<T, V>) => Promise<T>;
   /** Receives what an attempt of a dataset has measured, if it succeeds. */
   readonly onOperators?: (operators: readonly OperatorMetrics[]) => void;
 };

@@ -77,7 +77,11 @@ async function inMemory(task: FlowTask, join: Join, port: number): Promise<JoinT
   if (shareOnce === undefined || expectedBytes(task, side) < SHARED_BYTES_MIN)
     return await build(task, join, port);
   const key = JSON.stringify([spec.run, join.id, port, runsOf(task, side)[0]!.path]);
-  return JoinTable.of(await shareOnce(key, async () => (await build(task, join, port)).share()));
+  return await shareOnce(key, {
+    make: () => build(task, join, port),
+    share: (table) => table.share(),
+    adopt: JoinTable.of,
+  });
 }
 
 async function build(task: FlowTask, join: Join, port: number): Promise<JoinTable> {

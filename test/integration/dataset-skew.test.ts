@@ -19,7 +19,7 @@ function tableOf(length: number, keyOf: (n: number) => number | undefined, text 
   const rows = Array.from({ length }, (_, n) => ({ k: keyOf(n), n }));
   return {
     rows,
-    csv: `k,n,text\n${rows.map(({ k, n }) => `${k ?? ""},${n},t${text}\n`).join("")}`,
+    csv: `k,n,text\n${rows.map(({ k, n }) => `${k ?? ""},${n},t${text && text + n}\n`).join("")}`,
   };
 }
 

@@ -2,9 +2,13 @@
 
 import { readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { expect, test } from "vitest";
+import { fileAt } from "../../src/files/commit/partitions/stored-table.ts";
 import { verifyOutput } from "../../src/files/commit/verify-output.ts";
+import { storeOf } from "../../src/files/stores/store-of.ts";
+import { storedFields } from "../../src/formats/parquet/type-conflicts.ts";
+import { storedName } from "../../src/formats/records/table-types.ts";
 import { ClusterProcesses } from "../cluster/support/cluster-processes.ts";
-import { sheaf } from "./support/command.ts";
+import { Command, sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const FILES = {
@@ -86,4 +90,69 @@ test("an output that is one partition leaves no manifest in its table", async ()
   // A manifest directly beside its partition is found too.
   renameSync(folder.at(".t.partitions.sheaf/.day=b.sheaf"), folder.at("t/.day=b.sheaf"));
   expect(verifyOutput(folder.at("t/day=b")).problems).toEqual([]);
+});
+
+const TYPED = `import { csv, from } from "sheaf";
+  const rows = from(csv({ columns: { day: "string", n: "int", at: "date", price: "number" } }))
+    .map((row) => ({ ...row, times: [row.at], inner: { n: row.n }, none: row.n > 1 ? null : 1 }));
+  const how = { format: "parquet", partitionBy: ["day"], replace: "partitions" };
+  export const first = rows.write({ ...how, columns: { n: "int32", at: "timestamp(ms)", price: "decimal(9,2)",
+    times: ["timestamp(us)"], inner: { n: "int16" }, none: "int8" } });
+  export const plain = rows.write(how);
+  export const opaque = rows.map((row) => structuredClone(row)).write(how);
+  export const zoned = rows.write({ ...how, columns: { at: "timestamp(ms,UTC)", times: ["date"], inner: { n: "int" } } });`;
+
+test("columns take the types of the table, unless a value or the program objects", async () => {
+  const header = "day,n,at,price\n";
+  using folder = new RunFolder({
+    "job.js": TYPED,
+    "a.csv": `${header}a,1,2026-01-01 10:00:00,1.5\n`,
+    "b.csv": `${header}b,2,2026-01-02 10:00:00,2.25\n`,
+    "fine.csv": `${header}b,2,2026-01-02 10:00:00,2.1255\n`,
+  });
+  const fieldsOf = async (day: string) => {
+    const path = folder.at(`t/day=${day}/part-00000.parquet`);
+    const fields = await storedFields((await fileAt(await storeOf(path), path, ""))!);
+    return fields.map(({ name, type }) => `${name} ${storedName(type)}`);
+  };
+  await write(folder, "first", "a.csv", "-o", "t");
+  for (const name of ["plain", "opaque"]) {
+    await write(folder, name, "b.csv", "-o", "t");
+    expect(await fieldsOf("b")).toEqual(await fieldsOf("a"));
+  }
+  const refusal = async (name: string, input: string) =>
+    (await sheaf(folder.path, "run", `job.js#${name}`, input, "-o", "t")).stderr;
+  expect(await refusal("plain", "fine.csv")).toContain("The existing table has that type");
+  expect(await refusal("zoned", "b.csv")).toContain(
+    '{ "at": "timestamp(ms)", "times": ["timestamp(us)"], "inner": { "n": "int16" } } to write()',
+  );
+  const { stdout } = await sheaf(folder.path, "eval", 'rows.select("at", "price")', "t/day=b");
+  expect(stdout).toBe("at,price\n2026-01-02T10:00:00.000Z,2.25\n");
+});
+
+/** Kills its process as soon as a data file of the table has changed for the nth time. */
+const KILLER = `const fs = require("node:fs");
+  let left = Number(process.env.CHANGES);
+  const note = (path) => /\\/t\\/day=.*csv$/.test(path) && --left === 0 && process.kill(process.pid, "SIGKILL");
+  for (const [name, at] of [["rename", 1], ["rm", 0], ["unlink", 0]]) {
+    const [now, later] = [fs[name + "Sync"], fs.promises[name]];
+    fs[name + "Sync"] = (...all) => void (now(...all), note(all[at]));
+    fs.promises[name] = async (...all) => void (await later(...all), note(all[at]));
+  }`;
+
+test.each([1, 2, 3])("kill -9 after change %i of another tool's table loses nothing", async (n) => {
+  const old = { "a/data_0": 1, "b/data_0": 2, "b/data_1": 3, "d/data_0": 4 };
+  using folder = new RunFolder({
+    ...FILES,
+    ...Object.fromEntries(Object.entries(old).map(([it, n]) => [`t/day=${it}.csv`, `n\n${n}\n`])),
+    "killer.cjs": KILLER,
+  });
+  const words = ["late.csv", "-o", "t", "--overwrite"];
+  const env = { ...process.env, CHANGES: `${n}`, NODE_OPTIONS: "--require ./killer.cjs" };
+  const killed = new Command(folder.path, ["run", "job.js#some", ...words], false, env);
+  await killed.ended();
+  expect(killed.process.signalCode).toBe("SIGKILL");
+  expect(contentOf(folder)).toMatch(/^1(23|53|5)[46]$/);
+  await write(folder, "some", ...words);
+  expect(contentOf(folder)).toBe("156");
 });

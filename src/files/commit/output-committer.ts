@@ -73,6 +73,8 @@ export interface OutputCommitter {
    * @throws SheafError `USAGE` or `OUTPUT_EXISTS`.
    */
   check(inputs: readonly string[], code?: () => Iterable<string>): void | Promise<void>;
+  /** If the run replaces partitions of a table: one of its data files, if it has any. */
+  storedFile?(): Promise<InputFile | undefined>;
   /** Prepares the output. `workDirectory` is for files that must not be stored at the output. */
   prepare(workDirectory: string): void | Promise<void>;
   /**

@@ -1,34 +1,53 @@
 /** Compares a new file with one of the table that it joins. */
 
 import type { InputFile } from "../../api/input.ts";
-import { isScalar } from "../../types/data-type.ts";
-import { typeName } from "../../types/type-names.ts";
+import { type DataType, type Field, isScalar } from "../../types/data-type.ts";
+import { typeNamed } from "../../types/type-names.ts";
+import { storedName } from "../records/table-types.ts";
 import { parquet } from "./parquet.ts";
 
 /**
  * Says which columns have different types, and how to write them. polars cannot read a table
- * with both. A column that only one file has is no conflict, and neither is a time zone.
+ * with both, and DuckDB casts to one of them. A column that only one file has is no conflict.
  */
 export async function typeConflicts(
   kept: InputFile,
   added: InputFile,
 ): Promise<string | undefined> {
-  const [old, own] = [await typesOf(kept), await typesOf(added)];
-  const plain = (type: string | undefined) => type?.replace(/, ?UTC\)$/, ")");
-  const names = [...old.keys()].filter(
-    (it) => own.has(it) && plain(own.get(it)) !== plain(old.get(it)),
+  const own = new Map((await storedFields(added)).map(({ name, type }) => [name, type]));
+  const differing = (await storedFields(kept)).filter(
+    ({ name, type }) => own.has(name) && storedName(own.get(name)!) !== storedName(type),
   );
-  if (names.length === 0) return undefined;
-  const listed = (types: ReadonlyMap<string, string>) =>
-    `{ ${names.map((it) => `${JSON.stringify(it)}: "${types.get(it)}"`).join(", ")} }`;
-  return `it would have the types ${listed(own)}, unlike ${kept.name}. Add columns: ${listed(old)} to write()`;
+  if (differing.length === 0) return undefined;
+  const differences = differing.map(
+    ({ name, type }) =>
+      `the column ${JSON.stringify(name)} would be ${storedName(own.get(name)!)}, but is ${storedName(type)}`,
+  );
+  const columns = declarationOfFields(differing);
+  const fix =
+    columns === undefined
+      ? "Leave such a column out of the columns of write(), and convert its values with map()"
+      : `Add columns: ${columns} to write(), and convert the values with map() if needed`;
+  return `${differences.join("; ")} in ${kept.name}. ${fix}`;
 }
 
-async function typesOf(file: InputFile): Promise<Map<string, string>> {
+/** The columns of a file, except those that have no type. */
+export async function storedFields(file: InputFile): Promise<Field[]> {
   // Without its name, a file has no columns from folders.
   const schema = await parquet().schemaOf!([{ ...file, name: "" }]);
   const fields = schema.kind === "struct" ? schema.fields : [];
-  return new Map(
-    fields.flatMap(({ name, type }) => (isScalar(type) ? [[name, typeName(type)]] : [])),
-  );
+  return fields.filter(({ type }) => type.kind !== "null" && type.kind !== "unknown");
+}
+
+/** As `write({ columns })` takes a type; undefined if it has no way to name it. */
+function declarationOf(type: DataType): string | undefined {
+  if (type.kind === "struct") return declarationOfFields(type.fields);
+  if (type.kind === "list") return declarationOf(type.item)?.replace(/^.*$/s, "[$&]");
+  return isScalar(type) && typeNamed(storedName(type)) ? `"${storedName(type)}"` : undefined;
+}
+
+function declarationOfFields(fields: readonly Field[]): string | undefined {
+  const types = fields.map(({ type }) => declarationOf(type));
+  if (types.includes(undefined)) return undefined;
+  return `{ ${fields.map(({ name }, at) => `${JSON.stringify(name)}: ${types[at]}`).join(", ")} }`;
 }

@@ -15,6 +15,8 @@ import { kindOf } from "./record-values.ts";
 export interface WrittenColumn extends Field {
   /** Whether `write()` states the type. Then a string column takes any value as its text. */
   readonly isStated?: boolean;
+  /** Whether the type is that of an existing table. Then no value may be rounded. */
+  readonly isAdopted?: boolean;
   /** Whether the values come as they were stored: JSON as its bytes. */
   readonly isVerbatim?: boolean | undefined;
   /** Arrow takes the physical values of `Scalar.store`, which Parquet may pack into bytes. */

@@ -7,7 +7,7 @@ import type { CsvStyle } from "../../api/csv-style.ts";
 import type { OutputColumnType, WriteFormat } from "../../api/dataset/write-options.ts";
 import { jobInvalid, type SheafError } from "../../base/error.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
-import type { DataType } from "../../types/data-type.ts";
+import type { DataType, Field } from "../../types/data-type.ts";
 
 export interface Destination {
   /** The output's name in `outputs()`; empty for an only output. */
@@ -32,6 +32,8 @@ export interface Destination {
   readonly needsShapes: boolean;
   /** The types that `write({ columns })` states. */
   readonly columns?: readonly (readonly [name: string, type: OutputColumnType])[];
+  /** The columns of the table whose partitions it replaces. See `table-types.ts`. */
+  readonly tableFields?: readonly Field[] | undefined;
   /** How a CSV is written, and whether a format of text is compressed. */
   readonly style?: CsvStyle;
 }

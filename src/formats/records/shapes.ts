@@ -10,7 +10,7 @@ import { nanosOf } from "../../base/fine-date.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
-import { type DataType, isComplete, someType, structOf } from "../../types/data-type.ts";
+import { type DataType, isComplete, STRING, someType, structOf } from "../../types/data-type.ts";
 import { DECIMAL_DIGITS_MAX, type Decimal } from "../../types/decimal.ts";
 import { typeNamed } from "../../types/type-names.ts";
 import type { Row } from "../rows/make-row.ts";
@@ -18,6 +18,7 @@ import { isTwin } from "../rows/twins.ts";
 import { fitTest, givenTypes, plannedFields, type WrittenColumn } from "./column-types.ts";
 import { type Destination, isTyped } from "./destination.ts";
 import { isNested, kindOf, rowOf, unwritable, type ValueKind } from "./record-values.ts";
+import { storedName, withTableType } from "./table-types.ts";
 
 /** More fields than this are data, such as the words of a text. */
 const FIELDS_MAX = 10_000;
@@ -253,13 +254,19 @@ export class AllShapes {
       .map(({ name, type }) => [name, type] as const);
     const types = new Map([...fitting, ...givenTypes(this.#destination)]);
     const stated = new Map(this.#destination.columns);
+    const { format, tableFields = [] } = this.#destination;
+    const inTable = new Map(tableFields.map(({ name, type }) => [name, type]));
     return names.map((name) => {
-      const type =
-        types.get(name) ??
-        typeOf(this.#root.fields.get(name), { name, format: this.#destination.format }, name);
+      const [shape, table] = [this.#root.fields.get(name), inTable.get(name)];
+      const found = (empty: DataType) =>
+        types.get(name) ?? typeOf(shape, { name, format, empty }, name);
+      // Where the records have no value to tell a type, the table's holds.
+      const adopted = table && withTableType(found({ kind: "null" }), table);
+      const isAdopted = table !== undefined && storedName(adopted!) === storedName(table);
       return {
         name,
-        type,
+        type: isAdopted ? adopted! : found(STRING),
+        isAdopted,
         isStated: stated.has(name),
         isVerbatim: this.#destination.verbatim?.includes(name),
       };
@@ -284,7 +291,7 @@ export function nothingLeft(): Error {
 
 function typeOf(
   shape: Shape | undefined,
-  field: { name: string; format: string },
+  field: { name: string; format: string; empty: DataType },
   path: string,
 ): DataType {
   const examples = new Map(shape?.examples);
@@ -301,7 +308,7 @@ function typeOf(
   }
   switch (kind) {
     case "null":
-      return { kind: "string" };
+      return field.empty;
     case "date":
       return { kind: "timestamp", unit: shape!.digits[1] > 6 ? "ns" : "us", isUtc: true };
     case "decimal": {

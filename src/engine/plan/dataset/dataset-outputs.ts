@@ -25,6 +25,7 @@ import {
 } from "../../../formats/records/destination.ts";
 import { joinRecords } from "../../../formats/records/join-records.ts";
 import { noSuchField, nothingLeft } from "../../../formats/records/shapes.ts";
+import { withTableType } from "../../../formats/records/table-types.ts";
 import {
   type DataType,
   type Field,
@@ -123,6 +124,18 @@ function layoutOf(destination: Destination): TableLayout {
   if (destination.format !== "parquet") return layout;
   const load = () => import("../../../formats/parquet/type-conflicts.ts");
   return { ...layout, conflict: async (kept, added) => (await load()).typeConflicts(kept, added) };
+}
+
+/** Gives the output the column types of the table whose partitions it replaces. */
+export async function withTableFields(
+  outputs: OutputsPlan,
+  committer: OutputCommitter,
+): Promise<OutputsPlan> {
+  const file = outputs.table?.conflict && (await committer.storedFile?.());
+  if (file === undefined) return outputs;
+  const { storedFields } = await import("../../../formats/parquet/type-conflicts.ts");
+  const tableFields = await storedFields(file);
+  return { ...outputs, destinations: [{ ...outputs.destinations[0]!, tableFields }] };
 }
 
 function nameOf({ output, oneFile }: NamedOutput): Name {
@@ -226,6 +239,13 @@ export function withSchema(stated: Destination, given: DataType): Destination {
   if (isTabular(format) && names?.length && names.every((name) => partitionBy.includes(name)))
     throw nothingLeft();
   const types = givenTypes(destination);
+  // Only what may change a type stays, so that a plan does not depend on the rest of the table.
+  const fixed = [...(stated.verbatim ?? []), ...(stated.columns ?? []).map(([name]) => name)];
+  const open = stated.tableFields?.filter(({ name, type }) => {
+    const own = types.get(name);
+    return !fixed.includes(name) && (own === undefined || withTableType(own, type) !== own);
+  });
+  destination.tableFields = open?.length ? open : undefined;
   // Standard output is CSV only if no value is a list or an object.
   const isSettled = (type: DataType | undefined) =>
     type !== undefined &&

@@ -17,14 +17,18 @@ import { unlessCancelled } from "../cancellation.ts";
 import { jobFailure } from "../job-function.ts";
 import type { BoundProgram, NamedOutput, Program } from "../program.ts";
 import { type BoundGraph, bindTables } from "./bind-tables.ts";
-import { planOutputs } from "./dataset-outputs.ts";
+import { type OutputsPlan, planOutputs, withTableFields } from "./dataset-outputs.ts";
 import { GraphRun } from "./graph-run.ts";
 
 export interface DatasetProgram extends Program {
   writingTo(output: NamedOutput): Promise<BoundProgram & { readonly bind: Bind }>;
 }
 
-type Bind = (files: readonly (readonly InputFile[])[], settings: Settings) => Promise<BoundGraph>;
+type Bind = (
+  files: readonly (readonly InputFile[])[],
+  settings: Settings,
+  outputs?: OutputsPlan,
+) => Promise<BoundGraph>;
 
 /** Throws `USAGE` for wrong params, `JOB_INVALID` and `USER_CODE`. */
 export async function datasetProgram(
@@ -48,8 +52,8 @@ export async function datasetProgram(
     async writingTo(output) {
       const outputs = planOutputs(stated.outputs, output);
       const { join, compression } = outputs;
-      const bind: Bind = (files, settings) =>
-        bindTables({ plan, graph: stated, outputs, bundle }, files, settings).catch(
+      const bind: Bind = (files, settings, typed = outputs) =>
+        bindTables({ plan, graph: stated, outputs: typed, bundle }, files, settings).catch(
           (error: unknown) => {
             throw error instanceof SheafError && error.code === "JOB_INVALID"
               ? withLine(error)
@@ -66,7 +70,8 @@ export async function datasetProgram(
         compression,
         functions: stated.operators.flatMap((operator) => Object.values(operator).flat()),
         async run(run, runner) {
-          const bound = await unlessCancelled(bind(run.files, run.options), run.signal);
+          const typed = await unlessCancelled(withTableFields(outputs, run.committer), run.signal);
+          const bound = await unlessCancelled(bind(run.files, run.options, typed), run.signal);
           const onPlan = (graph: WholeGraph, revision: number) => {
             if (bundle.isLive) shareGraph(exported, graph, revision);
           };

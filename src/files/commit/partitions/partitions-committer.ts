@@ -12,6 +12,7 @@
 
 import { posix } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import type { InputFile } from "../../../api/input.ts";
 import {
   isPartName,
   type Manifest,
@@ -96,12 +97,25 @@ export class PartitionsCommitter implements OutputCommitter {
     await this.#beside.check(inputs, code);
   }
 
+  async storedFile(): Promise<InputFile | undefined> {
+    return await this.#lastOf(await filesOfTable(this.#store, this.output, this.#layout));
+  }
+
+  /** The last of these files that is not empty. */
+  async #lastOf(names: readonly string[]): Promise<InputFile | undefined> {
+    for (const name of names.toReversed()) {
+      const file = await fileAt(this.#store, `${this.output}/${name}`, name);
+      if (file?.sizeBytes) return file;
+    }
+    return undefined;
+  }
+
   async adoptParts(adopted: readonly AdoptedPart[]): Promise<void> {
     const filled = adopted.filter(({ records }) => records > 0);
     const files = await filesOfTable(this.#store, this.output, this.#layout);
     const stored = this.#filesIn(filled, files);
-    const kept = files.findLast((name) => !stored.has(partitionOf(folderOf(name))));
-    if (kept && filled[0]) await this.#compare(filled[0], kept);
+    const kept = files.filter((name) => !stored.has(partitionOf(folderOf(name))));
+    if (filled[0]) await this.#compare(filled[0], kept);
     const stem = this.#writer.partitionStem ?? partStem(0);
     this.parts = filled.map(({ path, folder, ending, records, bytes, crc32 }) => {
       const own = `${folder}/${stem}${ending}`;
@@ -115,12 +129,12 @@ export class PartitionsCommitter implements OutputCommitter {
   }
 
   /** All parts have one schema. After a takeover, the part may be in the table already. */
-  async #compare({ path, folder }: AdoptedPart, kept: string): Promise<void> {
+  async #compare({ path, folder }: AdoptedPart, kept: readonly string[]): Promise<void> {
     const { conflict } = this.#layout;
     if (conflict === undefined) return;
-    const old = await fileAt(this.#store, `${this.output}/${kept}`, kept);
+    const old = await this.#lastOf(kept);
     const own = await fileAt(this.#store, path, folder);
-    const why = old?.sizeBytes && own && (await conflict(old, own));
+    const why = old && own && (await conflict(old, own));
     if (why) throw this.#refusal(folder, why);
   }
 

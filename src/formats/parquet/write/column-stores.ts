@@ -80,7 +80,9 @@ export function storeOf(column: WrittenColumn, size: { bytes: number }, type = c
     const isFraction = typeof value === "number" && /int|decimal/.test(type.kind);
     const other = isFraction ? "float" : typeof value === "object" ? "json" : "string";
     const way = statement(name, type === column.type ? other : "json", column.format);
-    const advice = `Convert it with map(), or state another type: ${way}.`;
+    const advice = column.isAdopted
+      ? 'The existing table has that type. Convert the value with map(), or write the whole table without replace: "partitions".'
+      : `Convert it with map(), or state another type: ${way}.`;
     throw unwritable(
       value,
       name,
@@ -127,13 +129,15 @@ function conversionOf(
 }
 
 function scalarStore(
-  { name, isStated, isVerbatim, format, type: outer }: WrittenColumn,
+  { name, isStated, isAdopted, isVerbatim, format, type: outer }: WrittenColumn,
   type: ScalarType,
 ): Conversion {
   if (type.kind === "json" && !isVerbatim) return (value) => recordJson(value, name);
   const store = format === "arrow" ? scalarOf(type).store : leafStore(type);
   if (type.kind === "string")
     return (value) => (isStated ? undefined : store(value)) ?? plainText(value, name);
+  if (type.kind === "float" && isAdopted)
+    return (it) => (typeof it === "bigint" && BigInt(Number(it)) !== it ? undefined : store(it));
   const physical = leafOf(type).type;
   if (format || type === outer || (physical !== "INT32" && physical !== "INT64")) return store;
   // The library, which encodes nested columns, takes signed integers of one JavaScript type.

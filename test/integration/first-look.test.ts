@@ -1,6 +1,6 @@
 /** `peek --stats`, the methods for a first look in `eval`, and a sink without an output folder. */
 
-import { readdirSync } from "node:fs";
+import { readdirSync, truncateSync } from "node:fs";
 import { run } from "sheaf";
 import { expect, test } from "vitest";
 import { ClusterProcesses } from "../cluster/support/cluster-processes.ts";
@@ -18,13 +18,37 @@ test("peek --stats summarizes more columns than one aggregate takes, and nested 
     (await sheaf(folder.path, "peek", "--stats", file)).stdout.trim().split("\n");
   const wide = await lines("a.csv");
   expect([...wide.slice(0, 3), wide.at(-1)]).toEqual([
-    "column,type,rows,missing,distinct,min,max,mean",
-    '"a ""b""",string,3,0,2,x,y,',
-    "n,int,3,1,2,1,4,2.5",
-    "c59,int,3,0,1,59,59,59",
+    "column,type,rows,missing,distinct,min,max,mean,std,q25,q50,q75",
+    '"a ""b""",string,3,0,2,x,y,,,,,',
+    "n,int,3,1,2,1,4,2.5,2.1213203435596424,1.75,2.5,3.25",
+    "c59,int,3,0,1,59,59,59,0,59,59,59",
   ]);
-  expect((await lines("b.ndjson")).slice(1)).toEqual(["tags,json,2,0,1,,,", "n,json,2,1,1,2,2,2"]);
-  expect((await lines("late.csv"))[1]).toBe("n,number,400,0,2,1,1.5,1.00125");
+  expect((await lines("b.ndjson")).slice(1)).toEqual([
+    "tags,json,2,0,1,,,,,,,",
+    "n,json,2,1,1,2,2,2,,2,2,2",
+  ]);
+  expect((await lines("late.csv"))[1]).toContain("n,number,400,0,2,1,1.5,1.00125,");
+});
+
+test("peek --stats tells large integers, empty columns, days and damage", async () => {
+  const big = 2n ** 62n;
+  using folder = new RunFolder({
+    "a.csv": `big,none,day,at\n${big},,2026-01-02,2026-01-02 00:00:00\n-5,,2026-01-01,2026-01-02 03:00:00\n`,
+    "late.csv": `n\n${"1\n".repeat(399)}${big}\n`,
+    "job.js": `import { csv, from } from "sheaf";
+      export default from(csv({ columns: { day: "day", at: "timestamp(us)" } }));`,
+  });
+  const stats = async (file: string) => await sheaf(folder.path, "peek", "--stats", file);
+  const { stdout } = await stats("a.csv");
+  expect(stdout).toContain(`big,bigint,2,0,2,-5,${big},2305843009213694000,`);
+  expect(stdout).toContain("none,empty,2,2,0,");
+  expect(stdout).toContain("day,day,2,0,2,2026-01-01,2026-01-02,");
+  expect(stdout).toContain("at,date,2,0,2,2026-01-02T00:00:00.000Z,");
+  expect((await stats("late.csv")).stdout).toContain(`n,bigint,400,0,2,1,${big},`);
+  await sheaf(folder.path, "run", "job.js", "a.csv", "-o", "a.parquet");
+  expect((await stats("a.parquet")).stdout).toMatch(/day,day,.*\nat,timestamp\(us\),/);
+  truncateSync(folder.at("a.parquet"), 100);
+  expect((await stats("a.parquet")).stderr).toContain("may be truncated");
 });
 
 test("eval knows named joins, windows, sample and count", async () => {

@@ -45,6 +45,8 @@ export interface EvalInput {
   readonly declared?: { readonly columns: readonly PeekedColumn[]; readonly declare: Declare };
   /** The files of CSV whose kinds are guessed from the first records. */
   readonly guessedFiles?: readonly string[] | undefined;
+  /** See `ReadFlags`. */
+  readonly bigints?: boolean | undefined;
 }
 
 /**
@@ -116,6 +118,7 @@ export async function evalInput(
     // As group keys, only integers lose their text, so codes such as +47 and 7E2 are not "int".
     const isSpelt = rows.some((row) => /^\+|\de/i.test(row[name] ?? ""));
     let kind = isSpelt || (isGuess && isFinal) ? seen.replace("int", "number") : seen;
+    if (given.bigints && areLargeIntegers(rows, name)) kind = "bigint?";
     if (inFolders.some(isCode) && !kind.startsWith("string")) kind = "string?";
     // A value may be missing in a record that was not looked at. Texts of CSV stay required until
     // one is missing, so that a file with other columns is refused.
@@ -124,7 +127,7 @@ export async function evalInput(
   });
   if (isGuess && isFinal && widened.some(({ kind }) => kind !== "string?")) notes.push(FINAL_GUESS);
   return {
-    ...{ format, question, notes },
+    ...{ format, question, notes, bigints: given.bigints },
     notesOnUse: columns.flatMap((column) => strayNote(column, rows)),
     guessedFiles: isGuess ? files.map(({ path }) => path) : undefined,
     ...declaring(widened, (each) => ({
@@ -132,6 +135,12 @@ export async function evalInput(
       record: recordOf(each),
     })),
   };
+}
+
+function areLargeIntegers(rows: readonly Record<string, string>[], name: string): boolean {
+  const cells = rows.map((row) => row[name] ?? "").filter((cell) => !isEmptyWord(cell));
+  const isLarge = (cell: string) => !Number.isSafeInteger(Number(cell));
+  return cells.every((cell) => /^(-?(0|[1-9]\d*))?$/.test(cell)) && cells.some(isLarge);
 }
 
 function declaring(columns: readonly PeekedColumn[], declare: Declare) {
@@ -220,7 +229,8 @@ export function mendGuess(input: EvalInput, failure: string) {
   if (!paths.includes(path) || isAmbiguous({ message: rest })) return undefined;
   const isFraction = column.kind.startsWith("int") && rest.includes("not an integer");
   const hasTime = column.kind.startsWith("day") && rest.includes("midnight");
-  const kind = isFraction ? "number" : hasTime ? "date" : "string";
+  const isLarge = input.bigints && rest.includes('Read the column as "bigint"');
+  const kind = isFraction ? "number" : hasTime ? "date" : isLarge ? "bigint" : "string";
   const wider = columns.map((each) =>
     each === column ? { ...each, kind: `${kind}?`, possibleCode: undefined } : each,
   );

@@ -27,6 +27,8 @@ export interface PeekedFile {
 export interface ReadFlags {
   readonly sheet?: string;
   readonly header?: boolean;
+  /** For `--stats`. Otherwise integers beyond 2^53 in text are strings, since most are ids. */
+  readonly bigints?: boolean;
 }
 
 /** The options of a format that the flags give, and their TypeScript. */

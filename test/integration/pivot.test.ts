@@ -56,3 +56,15 @@ test("a cache tells pivots apart, and wrong arguments are named", async () => {
   expect(() => groups.pivot("year", ["shop"], (of) => of.count())).toThrow("other than its keys");
   expect(() => groups.pivot("year", ["b"], () => ({}) as never)).toThrow("returns one measure");
 });
+
+test("a value that is not listed is warned of, and a missing one gets no column", async () => {
+  using folder = new RunFolder({ "a.csv": "shop,region\na,Nord\na,Süd\nb,\n" });
+  const pivot = (values: string) => {
+    const query = `rows.groupBy("shop").pivot("region", ${values}, (of) => of.count()).sortBy("shop")`;
+    return sheaf(folder.path, "eval", query, "a.csv");
+  };
+  expect((await pivot('["Nord", "Sud"]')).stderr).toContain("such as 'Süd' (it lists 'Sud')");
+  const { stdout, stderr } = await pivot('["Nord", undefined, "Süd"]');
+  expect(stdout).toBe("shop,Nord,Süd\na,1,1\nb,0,0\n");
+  expect(stderr).not.toContain("warning");
+});

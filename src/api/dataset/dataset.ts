@@ -96,7 +96,8 @@ export interface Groups<K, T, Used> {
   /**
    * One record for each group: the fields of its key, then a field for each of `values`, with the
    * measure of the records whose `field` has that value. Without any values, a count is 0 and
-   * a sum is missing, as in SQL. The groups must be by field names.
+   * a sum is missing, as in SQL. Records with other values are left out, with a warning. The
+   * groups must be by field names.
    */
   pivot<
     F extends FieldOf<T, PivotValue | Missing>,
@@ -104,7 +105,7 @@ export interface Groups<K, T, Used> {
     R,
   >(
     field: F,
-    values: readonly V[],
+    values: readonly (V | Missing)[],
     measure: (of: Measures<T>) => Measure<R>,
   ): Dataset<Measured<K, Record<`${V}`, Measure<R | undefined>>>>;
   /** Each record, with the results of window functions over its group as further fields. */

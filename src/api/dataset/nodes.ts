@@ -221,3 +221,10 @@ export type OutputNode =
       readonly site: Site;
     }
   | { readonly kind: "outputs"; readonly named: ReadonlyMap<string, OutputNode | DatasetNode> };
+
+export const WARN: unique symbol = Symbol.for("sheaf.warn");
+
+/** Lets a function of Sheaf's own warn, once in each task. The array model has no warnings. */
+export interface WarningScope {
+  readonly [WARN]?: (message: () => string) => void;
+}

@@ -5,9 +5,17 @@
 
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import { nearest } from "../../base/wording/suggest.ts";
 import { wrongArgument } from "./arguments.ts";
 import { MEASURES_MAX, measureNodeOf, OF, withNullableSum } from "./measures.ts";
-import type { DatasetNode, MeasureNode, NodeFields, Site } from "./nodes.ts";
+import {
+  type DatasetNode,
+  type MeasureNode,
+  type NodeFields,
+  type Site,
+  WARN,
+  type WarningScope,
+} from "./nodes.ts";
 
 type Row = Readonly<Record<string, unknown>>;
 type Aggregate = Extract<NodeFields, { kind: "aggregate" }>;
@@ -47,14 +55,39 @@ export function pivotOf(
       ? { name, site, kind: "sum", by: (row) => (isCell(row) ? (row as Row)[CELL] : 0) }
       : { name, site, kind: "minBy", by: CELL, key: (row) => (isCell(row) ? 0 : undefined) };
   });
-  return { kind: "aggregate", parent: cells, key, orders: [], measures };
+  const f = (row: unknown, scope: unknown): boolean => {
+    const found = (row as Row)[field];
+    if (found !== undefined && found !== null && !columns.has(String(found)))
+      (scope as WarningScope)[WARN]?.(() => unlisted(field, found, [...columns.keys()]));
+    return true;
+  };
+  const checked: DatasetNode = {
+    kind: "filter",
+    method: "pivot",
+    site,
+    parent: cells,
+    f,
+    field: undefined,
+    sides: new Map(),
+  };
+  return { kind: "aggregate", parent: checked, key, orders: [], measures };
 }
 
-/** The values by the names of their fields. */
+function unlisted(field: string, found: unknown, names: readonly string[]): string {
+  const similar = typeof found === "string" ? nearest(found, names) : undefined;
+  const hint = similar === undefined ? "" : ` (it lists ${show(similar)})`;
+  return (
+    `pivot() leaves out the records whose ${show(field)} is not listed, such as ${show(found)}` +
+    `${hint}. If that is intended, filter them out first.`
+  );
+}
+
+/** The values by the names of their fields. As in SQL, a missing value gets none. */
 function columnsOf(values: unknown): Map<string, unknown> {
   const isPrimitive = (value: unknown) => /^(string|number|bigint|boolean)$/.test(typeof value);
-  if (Array.isArray(values) && values.length <= MEASURES_MAX && values.every(isPrimitive))
-    return new Map(values.map((value) => [String(value), value]));
+  const listed = Array.isArray(values) && values.filter((it) => it !== undefined && it !== null);
+  if (listed && listed.length <= MEASURES_MAX && listed.every(isPrimitive))
+    return new Map(listed.map((value) => [String(value), value]));
   throw wrongArgument("pivot()", `an array of at most ${MEASURES_MAX} strings or numbers`, values);
 }
 

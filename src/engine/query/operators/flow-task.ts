@@ -9,7 +9,8 @@
  */
 
 import type { Batch } from "../../../api/batch.ts";
-import type { Site } from "../../../api/dataset/nodes.ts";
+import type { Context } from "../../../api/context.ts";
+import { type Site, WARN, type WarningScope } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
 import type { RecordOrigin } from "../../../api/results/failure.ts";
 import { SheafError } from "../../../base/error.ts";
@@ -57,6 +58,16 @@ export interface Sink {
   finish?(): void | Promise<void>;
   /** Closes its files after a failure. */
   discard?(): void;
+}
+
+/** What the second argument of a function has besides its sides. */
+export function scopeOf(task: FlowTask, site: Site): WarningScope & Pick<Context, "count"> {
+  let hasWarned = false;
+  const warn = (message: () => string): void => {
+    if (!hasWarned) task.warn(site, message());
+    hasWarned = true;
+  };
+  return { count: task.context.count, [WARN]: warn };
 }
 
 /** An error about a value of a record, shown with a line of the program. */

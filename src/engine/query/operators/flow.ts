@@ -16,7 +16,14 @@ import { Calls } from "./calls.ts";
 import { CollectingSink, takesBatches } from "./collect/collecting-sink.ts";
 import { drawSink } from "./draw.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
-import { type FlowTask, makerOf, type Push, type Sink, type TakeBatch } from "./flow-task.ts";
+import {
+  type FlowTask,
+  makerOf,
+  type Push,
+  type Sink,
+  scopeOf,
+  type TakeBatch,
+} from "./flow-task.ts";
 import { BroadcastJoin } from "./join/broadcast-join.ts";
 import { isFiltered, runtimeFilter } from "./join/runtime-filter.ts";
 import { FieldWatch, narrowPush } from "./narrow.ts";
@@ -217,7 +224,7 @@ export class Flow {
     edge: Edge,
   ): Promise<Push> {
     const [{ task }, ways] = [this.#parts, this.#ways];
-    const scope = { count: task.context.count, ...(await sideValues(task, operator.sides)) };
+    const scope = { ...scopeOf(task, operator.site), ...(await sideValues(task, operator.sides)) };
     const last = this.#endings.at(-1);
     const sink = last instanceof CollectingSink ? last : undefined;
     const takeWords =

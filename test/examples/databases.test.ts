@@ -3,11 +3,13 @@
  * which the test sets up.
  */
 
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { transformSync } from "esbuild";
 import { Client } from "pg";
 import initSqlJs from "sql.js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -38,6 +40,17 @@ async function run(command: string, environment: Readonly<Record<string, string>
   expect(code, stderr).toBe(0);
 }
 
+/** Runs a program of the page with Node, which in version 20 cannot strip types. */
+function runScript(name: string, environment: Readonly<Record<string, string>>): void {
+  const { code } = transformSync(read(name), { loader: "ts" });
+  // Within its own folder, the package can import itself by name.
+  execFileSync(process.execPath, ["--input-type=module"], {
+    cwd: ROOT,
+    input: code,
+    env: { ...process.env, ...environment },
+  });
+}
+
 function commandOf(job: string): string {
   const block = PAGE.blocks.find(({ language, text }) => language === "sh" && text.includes(job));
   return block!.text.trim();
@@ -62,12 +75,13 @@ describe.skipIf(NO_POSTGRES !== undefined)(
       const { rows } = await client.query<{ country: string; revenue: string }>(
         "SELECT country, sum(price)::float8 AS revenue FROM orders GROUP BY country ORDER BY country",
       );
+      await client.query("CREATE TABLE totals (country text, revenue float8)");
+      runScript("totals.ts", { DATABASE_URL: server.url });
+      expect((await client.query("SELECT * FROM totals ORDER BY country")).rows).toEqual(rows);
       await client.end();
       await run(commandOf("revenue.ts"), { DATABASE_URL: server.url });
       const expected = rows.map(({ country, revenue }) => `${country},${revenue}\n`).join("");
       expect(read("revenue.csv")).toBe(`country,revenue\n${expected}`);
-      await run("sheaf run totals.ts -o totals.csv", { DATABASE_URL: server.url });
-      expect(read("totals.csv").split("\n").sort()).toEqual(read("revenue.csv").split("\n").sort());
     });
 
     test("rows for a spreadsheet have the days of the table in any time zone", async () => {

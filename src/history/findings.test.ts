@@ -227,6 +227,15 @@ describe("findingsOf a dataset", () => {
     expect(words).toMatch(/^hot-key .* That is at rank.ts:6\. .* filter it out before the join\.$/);
   });
 
+  it("suspects no placeholder in a range join, whose only key may be empty", () => {
+    const { description, ...step } = described(2);
+    const name = { ...description.name, method: "rangeJoin" };
+    const partitions = { records: [100, 4000, 90, 100], bytes: [] };
+    const ranges = { ...step, description: { ...description, name }, partitions, keys };
+    const [words] = told(runRecord([reducesOf([2, 10, 2, 2], ranges)]));
+    expect(words).toMatch(/rangeJoin divides its work only by the key parts that must be equal/);
+  });
+
   it("takes one task for enough in short rounds, a global aggregate, or beside another step", () => {
     const rounds = Array.from({ length: 100 }, (_, index) =>
       reducesOf([0.1], {

@@ -238,7 +238,8 @@ export class StepRecorder {
     const { map, reduce } = this.#progress ?? {};
     counters.MAP_INPUT_RECORDS = Math.max(counters.MAP_INPUT_RECORDS, map?.records ?? 0);
     counters.MAP_INPUT_BYTES = Math.max(counters.MAP_INPUT_BYTES, map?.bytes ?? 0);
-    counters.REDUCE_INPUT_GROUPS = Math.max(counters.REDUCE_INPUT_GROUPS, reduce?.records ?? 0);
+    const counted = this.#started.description ? "REDUCE_INPUT_RECORDS" : "REDUCE_INPUT_GROUPS";
+    counters[counted] = Math.max(counters[counted], reduce?.records ?? 0);
     return counters;
   }
 }

@@ -3,6 +3,7 @@
  * of the finished attempts.
  */
 
+import { recordsDone } from "../api/results/counters.ts";
 import type { PhaseProgress, Progress, SlowRecord } from "../api/results/report.ts";
 import type { StepPlan } from "../engine/plan/executor.ts";
 import { findRecord } from "../engine/plan/report/find-record.ts";
@@ -33,14 +34,13 @@ export class StepProgressMeter {
   succeeded(result: MapResult | ReduceResult): void {
     const { task } = result.counters;
     const done = this.#done[result.kind];
+    done.records += recordsDone(task, result.kind, this.#plan.output);
     done.spills += result.spills;
     done.skippedRecords += result.skipped;
     if (result.kind === "map") {
-      done.records += task.MAP_INPUT_RECORDS;
       done.bytes += task.MAP_INPUT_BYTES;
       for (const region of result.output.regions) this.#shuffleBytes += region.lengthBytes;
     } else {
-      done.records += task.REDUCE_INPUT_GROUPS;
       done.bytes += task.REDUCE_SHUFFLE_BYTES;
     }
   }

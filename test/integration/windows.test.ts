@@ -1,7 +1,7 @@
 /** Windows, as-of and range joins, samples and failures as records, against the array model. */
 
 import fc from "fast-check";
-import { csv, type Dataset, type FrameMeasures, from, sinkOutput } from "sheaf";
+import { csv, type Dataset, type FrameMeasures, from, run, sinkOutput } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, expectTypeOf, test } from "vitest";
 import { RunFolder } from "./support/run-folder.ts";
@@ -170,12 +170,26 @@ test("misuse is named", async () => {
   expect(() => rows.window((of) => ({ rank: of.rank() }))).toThrow("needs an order");
   const days = rows.sortBy("n").window((of) => ({ n: of.preceding({ days: 1 }).count() }));
   await expect(days.toArray()).rejects.toThrow("needs dates as the first sort key, but got 1");
+  await expect(days.toArray()).rejects.not.toThrow(/skip/i);
   await expect(
     from([1])
       .window((of) => ({ n: of.count() }))
       .toArray(),
   ).rejects.toThrow("adds fields to objects");
   await expect(rows.asOfJoin(rows, "n", "at" as "n").toArray()).rejects.toThrow("different types");
+});
+
+test("progress counts the records of a join, not its keys", async () => {
+  using folder = new RunFolder({});
+  const rows = from(range(500)).map((id) => ({ id }));
+  let records = 0;
+  await run(rows.asOfJoin(rows, "id", "id", { as: "near" }), {
+    output: folder.freshOutput(),
+    onEvent(event) {
+      if (event.type === "progress") records = event.reduce.records;
+    },
+  });
+  expect(records).toBe(1000);
 });
 
 test("a sample is uniform among equal records, and repeats with any number of slots", async () => {

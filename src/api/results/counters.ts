@@ -163,3 +163,16 @@ export function addTaskCounters(
   for (const name of TASK_COUNTERS) added[name] = (sums?.[name] ?? 0) + (more[name] ?? 0);
   return added;
 }
+
+/**
+ * What progress counts for a finished task. The reduce of a job takes one group at a time, but that
+ * of a dataset, whose steps write "files", may pass on many records of one group.
+ */
+export function recordsDone(
+  task: Counters["task"],
+  phase: "map" | "reduce",
+  output: { readonly kind: string },
+): number {
+  if (phase === "map") return task.MAP_INPUT_RECORDS;
+  return output.kind === "files" ? task.REDUCE_INPUT_RECORDS : task.REDUCE_INPUT_GROUPS;
+}

@@ -49,8 +49,10 @@ export function findMultiplyingJoin(step: StepRecord): Finding | undefined {
         ".",
       ],
       [
-        "If that is not intended, join by more fields, filter out placeholder keys, or first " +
-          "reduce one side to one record for each key.",
+        joins.every(({ method }) => method === "rangeJoin")
+          ? "If that is not intended, look for ranges that overlap."
+          : "If that is not intended, join by more fields, filter out placeholder keys, or first " +
+            "reduce one side to one record for each key.",
       ],
     ],
   };

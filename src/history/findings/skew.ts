@@ -93,6 +93,13 @@ export function adviceForHotKey({ step, run }: StepFacts): RichText {
 }
 
 function adviceForDataset({ name, calls }: StepDescription): RichText {
+  if (/^(asOf|range)Join$/.test(name.method)) {
+    return [
+      { code: name.method },
+      " divides its work only by the key parts that must be equal. If both sides share another " +
+        "field, begin both keys with it.",
+    ];
+  }
   if (name.join !== undefined) {
     return ["If the key is a placeholder, ", { code: "filter" }, " it out before the join."];
   }

@@ -1,5 +1,6 @@
 /** The progress of a step on Spark: the sums of its finished tasks and of its running attempts. */
 
+import { recordsDone } from "../../api/results/counters.ts";
 import type { PhaseProgress, Progress, SlowRecord } from "../../api/results/report.ts";
 import type { StepPlan } from "../../engine/plan/executor.ts";
 import { findRecord } from "../../engine/plan/report/find-record.ts";
@@ -30,7 +31,7 @@ export class SparkStepProgress {
     const { task } = result.counters;
     const isMap = result.kind === "map";
     const done = this.#done[result.kind];
-    done.records += isMap ? task.MAP_INPUT_RECORDS : task.REDUCE_INPUT_GROUPS;
+    done.records += recordsDone(task, result.kind, this.#plan.output);
     done.bytes += isMap ? task.MAP_INPUT_BYTES : task.REDUCE_SHUFFLE_BYTES;
     done.spills += result.spills;
     done.skippedRecords += skippedRecords;

@@ -1,12 +1,18 @@
 /**
- * A query on which the cost-based rules fire, with windows, folds, an as-of join and a sample. Its
- * last joins get another order after the first wave. Its step with the last aggregate waits for the file `shop-gate`, and notes that in `shop-reached`.
+ * A query on which the cost-based rules fire, with windows, folds, as-of and range joins and a
+ * sample. Its last joins get another order after the first wave. Its step with the last aggregate
+ * waits for the file `shop-gate`, and notes that in `shop-reached`.
  */
 
 import { expect } from "vitest";
 import { sheaf } from "../../integration/support/command.ts";
 import type { RunFolder } from "../../integration/support/run-folder.ts";
 import { partsIn } from "../../spark/support/spark-run.ts";
+
+const WINDOWS = `row: of.rowNumber(), rank: of.rank(), dense: of.denseRank(),
+  before: of.lag("total"), after: of.lead("total", 2), peers: of.running({ ties: true }).count(),
+  moving: of.preceding({ rows: 3 }).quantile("total", 0.5), close: of.preceding({ range: 50 }).max("total"),
+  spread: of.standardDeviation("total"), towns: of.running().countDistinct("town")`;
 
 export function writeShopQuery(folder: RunFolder, least = 3): string {
   const path = (name: string) => JSON.stringify(folder.at(name));
@@ -35,7 +41,7 @@ export default sales
   .aggregate((of) => ({
     total: of.sum(([{ amount }]) => amount),
     mean: of.minBy(([, { mean }]) => mean, ([{ amount }]) => amount),
-    folded: of.fold(() => 1, COUNT),
+    none: of.sum(() => undefined, { nullable: true }), folded: of.fold(() => 1, COUNT),
   }))
   .map((row) => {
     if (row.shop === 1 && !existsSync(${path("shop-gate")})) writeFileSync(${path("shop-reached")}, "");
@@ -43,8 +49,9 @@ export default sales
     return row;
   })
   .asOfJoin(towns.sample(9), "total", "id", { as: "near" })
+  .rangeJoin(towns, "total", "id", ({ id }) => id + 1.5, { as: "band" })
   .sortBy("shop")
-  .window((of) => ({ running: of.running().sum("total"), n: of.running().fold("shop", COUNT) }))
+  .window((of) => ({ ${WINDOWS}, running: of.running().sum("total"), n: of.running().fold("shop", COUNT) }))
   .concat(shops.count())
   .concat(misestimated());
 function misestimated() {

@@ -3,7 +3,7 @@
  */
 
 import type { Counters } from "../../../../api/results/counters.ts";
-import { sumCounters } from "../../../../api/results/counters.ts";
+import { recordsDone, sumCounters } from "../../../../api/results/counters.ts";
 import type { RecordOrigin } from "../../../../api/results/failure.ts";
 import type { PhaseProgress, Progress, SlowRecord } from "../../../../api/results/report.ts";
 import { type JobId, ownerOf } from "../../../../base/ids.ts";
@@ -84,7 +84,7 @@ export class RunningStep {
       const { task } = kept.counters;
       const isMap = winner.phase === "map";
       done.counted.add(index);
-      done.records += isMap ? task.MAP_INPUT_RECORDS : task.REDUCE_INPUT_GROUPS;
+      done.records += recordsDone(task, winner.phase, this.plan.output);
       done.bytes += isMap ? task.MAP_INPUT_BYTES : task.REDUCE_SHUFFLE_BYTES;
       done.spills += kept.spills;
       done.skippedRecords += kept.skipped;

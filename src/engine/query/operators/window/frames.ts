@@ -4,7 +4,9 @@
  */
 
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
+import { errorAt } from "../../../../api/defined-in.ts";
 import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
+import { jobInvalid } from "../../../../base/error.ts";
 import { timeValue } from "../../../../base/fine-date.ts";
 import { show } from "../../../../base/wording/show.ts";
 import type { ShuffledValues } from "../../aggregates/aggregate.ts";
@@ -132,10 +134,14 @@ export function positionOf(key: unknown, { frame, site }: MeasureNode): number {
   if (frame === "duration" && key instanceof Date && !Number.isNaN(key.getTime()))
     return timeValue(key);
   const wanted = frame === "range" ? "numbers" : "dates";
-  throw refusedAt(
-    site,
-    `A ${frame} in of.preceding() needs ${wanted} as the first sort key, but got ${show(key)}.`,
-  );
+  const message = `A ${frame} in of.preceding() needs ${wanted} as the first sort key, but got ${show(key)}.`;
+  // A column has dates or has none, so skipping records would not help.
+  if (key instanceof Date === (frame === "duration")) throw refusedAt(site, message);
+  const fix =
+    frame === "range"
+      ? "For dates, use a duration such as { days: 7 }."
+      : 'Sort by a column of type "date" first, or use { range: 7 } for numbers.';
+  throw errorAt(site, jobInvalid(`${message} ${fix}`));
 }
 
 function moving(

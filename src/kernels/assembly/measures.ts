@@ -6,7 +6,7 @@
  *     sum        [count][the rounded sum][what rounding has lost]        Knuth's two-sum
  *     squares    five doubles, each with what the one before has lost
  *     min, max   [the value, or NaN]
- *     distinct   some different numbers, then zeros
+ *     others     see `choices.ts`
  *     rests      [address of a sum, as f64][a value that its doubles cannot hold]...
  */
 
@@ -151,57 +151,6 @@ function addSquare(state: usize, first: usize, value: f64, rests: usize): usize 
   return rest === 0 ? rests : addRest(rests, state, rest);
 }
 
-/**
- * Keeps the `kept` greatest of `sign` times the values in each group's states, which begin as NaN.
- * Lists the rows that may be among them in `chosen`, and returns how many these are.
- */
-export function best(
-  size: usize,
-  entries: usize,
-  offset: u32,
-  rows: usize,
-  values: usize,
-  sign: f64,
-  kept: u32,
-  chosen: usize,
-): u32 {
-  let found: u32 = 0;
-  for (let i: usize = 0; i < size << 2; i += 4) {
-    const first = load<u32>(entries + i) + offset;
-    const given = sign * valueAt(values, rows + i);
-    const value = Number.isNaN(given) ? -Infinity : given;
-    let at = first + ((kept - 1) << 3);
-    if (value < load<f64>(at)) continue;
-    for (; at > first && !(value <= load<f64>(at - 8)); at -= 8) store<f64>(at, load<f64>(at - 8));
-    store<f64>(at, value);
-    store<u32>(chosen + (found++ << 2), load<u32>(rows + i));
-  }
-  return found;
-}
-
-/** Lists the rows whose number is 0 or finds no room in `left`, and returns how many these are. */
-export function distinct(
-  size: usize,
-  entries: usize,
-  offset: u32,
-  rows: usize,
-  values: usize,
-  kept: u32,
-  left: usize,
-): u32 {
-  let found: u32 = 0;
-  for (let i: usize = 0; i < size << 2; i += 4) {
-    const value = valueAt(values, rows + i);
-    if (Number.isNaN(value)) continue;
-    let at = load<u32>(entries + i) + offset;
-    const end = at + (kept << 3);
-    while (at < end && load<u64>(at) !== 0 && load<f64>(at) !== value) at += 8;
-    if (at < end && value !== 0) store<f64>(at, value);
-    else store<u32>(left + (found++ << 2), load<u32>(rows + i));
-  }
-  return found;
-}
-
 /** The address after the value that `readNumber` has read. */
 let after: usize = 0;
 
@@ -273,14 +222,22 @@ export function writeObjectKey(from: usize, object: usize, start: usize): usize 
 
 /** The steps of a plan. A number above these stands for a sum of so many doubles. */
 const LAST_STEP = 0;
-/** The other negative step is that of a chosen number. */
+/** The step -1 is that of a chosen number. */
 const CHOSEN_DATE_STEP = -2;
+const ENCODED_STEP = -9;
 const COUNT_STEP = 1;
 
 /** Writes the states at `states` as `plan`, a list of i32, says. Returns their end. */
 export function writeStates(states: usize, plan: usize, start: usize): usize {
   let end = start;
   for (let step = load<i32>(plan); step !== LAST_STEP; plan += 4, step = load<i32>(plan)) {
+    if (step === ENCODED_STEP) {
+      const length = load<u8>(states, 8);
+      store<u8>(end, i32(length > 0));
+      end = copyBytes(states + 9, length, end + 1);
+      states -= 8 * ENCODED_STEP;
+      continue;
+    }
     if (step <= COUNT_STEP) {
       const value = load<f64>(states);
       if (step < 0) store<u8>(end++, i32(!Number.isNaN(value)));

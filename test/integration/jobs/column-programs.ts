@@ -45,6 +45,11 @@ const byEachKey = keys.flatMap((key) => [
       least: of.min("amount"),
       most: of.max("amount"),
       amounts: of.countDistinct("amount"),
+      first: of.first("day"),
+      last: of.last("few"),
+      latest: of.maxBy("flag", "day"),
+      cheapest: of.minBy("id", "amount"),
+      total: of.sum((row) => BigInt(row.id)),
     })),
   table()
     .groupBy("few")

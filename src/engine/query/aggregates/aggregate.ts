@@ -31,15 +31,20 @@ export interface AggregateFunction {
   /** A kernel that adds columns of numbers to states, and writes them as the accumulator does. */
   readonly kernel?: Kernel;
   /**
-   * Set if its result of decimals is a decimal. Its kernel then gets their digits. Others that take
-   * numbers get the nearest ones.
+   * Set if it keeps one value, which a kernel can do for short ones: that of the least (-1) or the
+   * greatest (1) key, or else of the first or the last row.
+   */
+  readonly chooses?: -1 | 1;
+  /**
+   * Set if its result of decimals is a decimal, and that of bigints a bigint. Its kernel then gets
+   * their digits. Others that take numbers get the nearest ones.
    */
   readonly keepsDecimals?: boolean;
   resultType(input: DataType): DataType;
   accumulator(measure: MeasureNode & SumTyping, context: AggregateContext): Accumulator;
 }
 
-/** See `kernels/assembly/measures.ts`. */
+/** See `measures.ts` and `choices.ts` in `kernels/assembly/`. */
 export type Kernel = "count" | "least" | "most" | "sum" | "squares" | "distinct";
 
 export interface SumTyping {

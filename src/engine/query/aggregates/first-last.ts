@@ -6,12 +6,14 @@ import { Chosen, NONE } from "./chosen.ts";
 export const first: AggregateFunction = {
   takes: "values",
   isOrderSensitive: true,
+  chooses: -1,
   resultType: (input) => input,
   accumulator: (measure, context) => new First(measure, context, (old) => old === NONE),
 };
 
 export const last: AggregateFunction = {
   ...first,
+  chooses: 1,
   accumulator: (measure, context) => new Chosen(measure, context, () => true),
 };
 

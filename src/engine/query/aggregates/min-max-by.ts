@@ -11,10 +11,11 @@ type Pair = readonly [value: unknown, key: unknown];
 export const minBy: AggregateFunction = extremeBy(-1);
 export const maxBy: AggregateFunction = extremeBy(1);
 
-function extremeBy(sign: number): AggregateFunction {
+function extremeBy(sign: -1 | 1): AggregateFunction {
   return {
     takes: "values",
     isOrderSensitive: true,
+    chooses: sign,
     resultType: (input) => input,
     accumulator: (measure, context) => new ExtremeBy(measure, context, sign),
   };

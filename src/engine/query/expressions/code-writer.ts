@@ -5,6 +5,7 @@
 
 import type { Expression, ExpressionOf } from "./expression.ts";
 import { check } from "./interpret.ts";
+import { isoString } from "./iso-string.ts";
 import { givesPrimitive, isMethod, OWN_FUNCTIONS, SELECTS } from "./standard.ts";
 
 /** A variable that has its value wherever these conditions hold. */
@@ -89,10 +90,11 @@ export class CodeWriter {
         return SELECTS.test(e.name) ? this.#selection(e) : this.shared(this.#operation(e));
       case "call": {
         const args = all(e.args);
-        const own = OWN_FUNCTIONS.get(e.name);
-        const code = isMethod(e.name)
-          ? `${args[0]}.${e.name}(${args.slice(1)})`
-          : `${own ? this.constant(own) : e.name}(${args})`;
+        const own = e.name === "toISOString" ? isoString : OWN_FUNCTIONS.get(e.name);
+        const code =
+          isMethod(e.name) && !own
+            ? `${args[0]}.${e.name}(${args.slice(1)})`
+            : `${own ? this.constant(own) : e.name}(${args})`;
         return givesPrimitive(e.name) ? this.shared(code) : this.variable(code);
       }
       case "check":

@@ -10,6 +10,7 @@ import { type Column, valueAt } from "../../../../api/batch.ts";
 import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../../base/bytes/key-table.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
+import { code as choices } from "../../../../kernels/generated/choices.ts";
 import { code } from "../../../../kernels/generated/measures.ts";
 import { ENTRY_HEAD_BYTES, GroupTable } from "../../../../kernels/group-table.ts";
 import {
@@ -20,7 +21,6 @@ import {
   SLOTS,
   SLOTS_BYTES,
 } from "../../../../kernels/row-lists.ts";
-import { Decimal } from "../../../../types/decimal.ts";
 import type { Accumulator, Kernel, StateWriter } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
@@ -28,15 +28,23 @@ import { KeyCodes } from "../batches/key-codes.ts";
 import type { RowBytes } from "../batches/row-bytes.ts";
 import { objectKeyOf, writeKey } from "../encoding/keys.ts";
 import { RecordDecoder } from "../encoding/record-decoder.ts";
-import { writeNumber } from "../encoding/record-encoder.ts";
-import { SHAPES, TAG } from "../encoding/record-format.ts";
+import { SHAPES } from "../encoding/record-format.ts";
 import type { FlowTask } from "../flow-task.ts";
 import { tableBytesOf } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { accumulatorsOf, STATES, stateWriterOf } from "./accumulators.ts";
-import { accumulates, initialOf, STEP, STEPS, stepsOf } from "./state-layout.ts";
+import {
+  accumulates,
+  exactOf,
+  initialOf,
+  STEP,
+  STEPS,
+  stepsOf,
+  type TableStates,
+  writeSteps,
+} from "./state-layout.ts";
 
-type Functions = Record<Kernel | "writeRecords", (...numbers: number[]) => number> & {
+type Functions = Record<Kernel | "encoded" | "writeRecords", (...numbers: number[]) => number> & {
   readonly stopped: { readonly value: number };
 };
 
@@ -49,6 +57,9 @@ const RESTS_MAX = 20_000;
 const HEADS = CONSTANTS;
 const PLAN = CONSTANTS + 32;
 const OBJECT = CONSTANTS + 4096;
+
+/** What a measure's states hold, if not plain numbers: digits with this scale, or encoded values. */
+export type StateForm = number | "encoded" | undefined;
 
 export class GroupStates {
   readonly table: GroupTable;
@@ -68,9 +79,9 @@ export class GroupStates {
   readonly #accumulators: readonly (Accumulator | undefined)[];
   /** For each `min` and `max`: what its state in the table is, once that has got a value. */
   readonly #kinds: ("number" | "date" | undefined)[] = [];
-  /** For each measure whose states are the digits of decimals, their scale. */
-  #scales: readonly (number | undefined)[] = [];
-  /** They write such states. */
+  readonly #memory: TableStates;
+  #forms: readonly StateForm[] = [];
+  /** They write the states that are digits. */
   #ofDecimals: readonly Accumulator[] | undefined;
   /** How many groups the accumulators have, and the group of each row of a slice. */
   #folded = 0;
@@ -98,6 +109,7 @@ export class GroupStates {
     this.#rows = rows;
     this.#functions = rows.memory.kernel<Functions>(code)!;
     this.#doubles = new Float64Array(rows.memory.buffer);
+    this.#memory = { bytes: rows.bytes, doubles: this.#doubles, rests: this.#rests };
     this.#accumulators = accumulatorsOf(task, operator).map((accumulator, index) =>
       accumulates(operator.measures[index]!.kind) ? accumulator : undefined,
     );
@@ -139,17 +151,17 @@ export class GroupStates {
   }
 
   /**
-   * Sends the states if the next rows might not fit, or are decimals of other `scales`, by measure.
+   * Sends the states if the next rows might not fit, or have other `forms`, by measure.
    * It overwrites the lists and the slots.
    */
-  makeRoom(scales: readonly (number | undefined)[] = []): void {
-    const hasOtherScales = this.#offsets.some((_, at) => scales[at] !== this.#scales[at]);
+  makeRoom(forms: readonly StateForm[] = []): void {
+    const hasOtherForms = this.#offsets.some((_, at) => forms[at] !== this.#forms[at]);
     let bytes = this.#shared && this.#folded > 0 ? this.#shared.keys.sizeBytes : 0;
     for (const accumulator of this.#folded > 0 ? this.#accumulators : [])
       if (accumulator !== undefined) bytes += accumulator.extraBytes + this.#folded * STATE_BYTES;
     const isFull = this.#rests.size > RESTS_MAX || bytes > tableBytesOf(this.#task);
-    if (this.table.isFull() || this.table.isStale || isFull || hasOtherScales) this.send();
-    this.#scales = scales;
+    if (this.table.isFull() || this.table.isStale || isFull || hasOtherForms) this.send();
+    this.#forms = forms;
   }
 
   /**
@@ -184,8 +196,19 @@ export class GroupStates {
   /** Adds numbers to the sets of the rows that were just looked up. Returns the rows left over. */
   addDistinct(measure: number, rows: number, count: number, values: number): Int32Array {
     const places = [LIST.entries, this.#offsets[measure]!, rows, values, DISTINCT, LIST.chosen];
-    const left = this.#functions.distinct(count, ...places);
+    const left = this.#choices.distinct(count, ...places);
     return this.#rows.words.subarray(LIST.chosen >> 2, (LIST.chosen >> 2) + left);
+  }
+
+  /** Chooses among the values that the lists have for the rows that were just looked up. */
+  choose(measure: number, rows: number, count: number, keys: number): void {
+    const sign = AGGREGATES[this.#operator.measures[measure]!.kind].chooses!;
+    const places = [LIST.entries, this.#offsets[measure]!, rows, keys];
+    this.#choices.encoded(count, ...places, sign, LIST.starts, LIST.ends);
+  }
+
+  get #choices(): Functions {
+    return this.#rows.memory.kernel<Functions>(choices)!;
   }
 
   #foldPlainly(first: number, count: number, columns: readonly (Column | undefined)[]): void {
@@ -253,8 +276,8 @@ export class GroupStates {
     const layout = [table.statesBytes, PLAN, HEADS, keyHead.length, valueHead.length];
     const room = [SLOTS, SLOTS + SLOTS_BYTES, LIST.starts, SLICE_ROWS];
     const object = this.#operator.grouping?.names === undefined ? this.#placeObject() : 0;
-    const isPlain =
-      object === undefined || this.#scales.length > 0 || this.#rests.size + this.#folded > 0;
+    const hasDigits = this.#forms.some((form) => typeof form === "number");
+    const isPlain = object === undefined || hasDigits || this.#rests.size + this.#folded > 0;
     for (let entry = table.first; entry < table.end; ) {
       const count = isPlain
         ? 0
@@ -293,16 +316,20 @@ export class GroupStates {
     const group = this.#folded > 0 ? this.#doubles[start / 8 - 1]! - 1 : -1;
     for (const [index, { kind }] of this.#operator.measures.entries()) {
       const [at, accumulator] = [(entry + this.#offsets[index]!) / 8, this.#accumulators[index]];
-      const [isDate, scale] = [this.#kinds[index] === "date", this.#scales[index]];
-      if (scale !== undefined) {
-        this.#writeDecimal(index, at, scale);
+      const [isDate, form, steps] = [
+        this.#kinds[index] === "date",
+        this.#forms[index],
+        stepsOf(kind),
+      ];
+      if (typeof form === "number") {
+        this.#writeExact(index, at, form);
         continue;
       }
-      if (accumulator === undefined || group < 0) {
-        this.#writeSteps(at, stepsOf(kind), isDate);
+      if (accumulator === undefined || group < 0 || form === "encoded") {
+        writeSteps(writer.value, this.#memory, at, steps, isDate);
         continue;
       }
-      const chosen = stepsOf(kind).length > 0 ? this.#doubles[at]! : Number.NaN;
+      const chosen = steps[0] === CHOSEN ? this.#doubles[at]! : Number.NaN;
       if (!Number.isNaN(chosen)) accumulator.add(group, isDate ? dateAt(chosen) : chosen);
       accumulator.write(group, this.#states);
     }
@@ -310,35 +337,12 @@ export class GroupStates {
     return (end + 7) & -8;
   }
 
-  #writeDecimal(measure: number, at: number, scale: number): void {
+  #writeExact(measure: number, at: number, scale: number): void {
     this.#ofDecimals ??= accumulatorsOf(this.#task, this.#operator);
-    const [accumulator, doubles] = [this.#ofDecimals[measure]!, this.#doubles];
-    const isChosen = stepsOf(this.#operator.measures[measure]!.kind)[0] === CHOSEN;
+    const accumulator = this.#ofDecimals[measure]!;
     accumulator.start(0);
-    if (isChosen ? !Number.isNaN(doubles[at]) : doubles[at]! > 0) {
-      const parts = isChosen ? [doubles[at]!] : [doubles[at + 1]!, doubles[at + 2]!];
-      if (!isChosen) this.#rests.get(8 * (at + COUNT))?.eachPart((part) => parts.push(part));
-      const digits = parts.reduce((sum, part) => sum + BigInt(part), 0n);
-      accumulator.add(0, new Decimal(digits, scale));
-    }
+    accumulator.add(0, exactOf(this.#memory, at, this.#operator.measures[measure]!.kind, scale));
     accumulator.write(0, this.#states);
-  }
-
-  /** As the kernel does, and with the rests. `first` is the index of the first double. */
-  #writeSteps(first: number, steps: readonly number[], isDate: boolean): void {
-    const { value } = this.#writer;
-    let at = first;
-    for (const step of steps) {
-      const parts: number[] = [];
-      this.#rests.get(8 * at)?.eachPart((part) => parts.push(part));
-      for (const stop = at + Math.abs(step); at < stop; at++)
-        if (step <= COUNT || this.#doubles[at] !== 0) parts.push(this.#doubles[at]!);
-      if (step === CHOSEN && Number.isNaN(parts[0])) parts.pop();
-      if (step === CHOSEN) value.writeByte(parts.length);
-      else if (step !== COUNT) writeNumber(value, parts.length);
-      if (isDate && parts.length > 0) value.writeByte(TAG.date);
-      for (const part of parts) writeNumber(value, part);
-    }
   }
 }
 

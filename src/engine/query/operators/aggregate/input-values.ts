@@ -13,7 +13,7 @@ import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.t
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { innerOf } from "../batches/columns.ts";
 import { isOfDate } from "../frozen-values.ts";
-import { accumulates } from "./state-layout.ts";
+import { accumulates, BIGINTS } from "./state-layout.ts";
 
 /** Whether a measure's accumulator takes this column, and cannot refuse a value of it. */
 export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): boolean {
@@ -61,8 +61,13 @@ function numbersOfFlags(flags: Int32Array, rows: Int32Array): Column {
   return { kind: "number", values: scratch, mayLack: true };
 }
 
-/** Undefined unless the values of these rows are such decimals, or missing. */
+/** Undefined unless the values of these rows are such decimals or missing, or safe bigints. */
 export function decimalsOf(column: Column, rows: Int32Array): Decimals | undefined {
+  if (column.kind === "bigint") {
+    const { buffer, byteOffset, length } = column.values;
+    if (!toNumbers(new Int32Array(buffer, byteOffset, 2 * length), rows)) return undefined;
+    return { unscaled: { kind: "number", values: scratch, mayLack: false }, scale: BIGINTS };
+  }
   if (column.kind !== "values" || column.isPrimitive) return undefined;
   if (column.decimals !== undefined) return column.decimals;
   let scale: number | undefined;
@@ -80,9 +85,19 @@ export function decimalsOf(column: Column, rows: Int32Array): Decimals | undefin
   return { unscaled: { kind: "number", values: scratch, mayLack: true }, scale };
 }
 
+/** `words` are the halves of bigints. False if one has more than 53 bits. */
+function toNumbers(words: Int32Array, rows: Int32Array): boolean {
+  for (let i = 0; i < rows.length; i++) {
+    const high = words[2 * rows[i]! + 1]!;
+    if (high >> 21 !== high >> 31) return false;
+    scratch[rows[i]!] = high * 2 ** 32 + (words[2 * rows[i]!]! >>> 0);
+  }
+  return true;
+}
+
 /** The nearest numbers, in an array of their own. */
 export function nearestOf({ unscaled, scale }: Decimals, rows: Int32Array): Column {
-  const [values, power] = [new Float64Array(rows.at(-1)! + 1), EXACT_POWERS[scale]!];
+  const [values, power] = [new Float64Array(rows.at(-1)! + 1), EXACT_POWERS[Math.max(0, scale)]!];
   for (let i = 0; i < rows.length; i++) values[rows[i]!] = unscaled.values[rows[i]!]! / power;
   return { kind: "number", values, mayLack: unscaled.mayLack };
 }

@@ -27,7 +27,8 @@ import { checkGroupKey, keyColumns } from "../groups/groups.ts";
 import { BatchedSends } from "../shuffle/batched-sends.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { inputGettersOf, inputsOf, keyLengthOf } from "./accumulators.ts";
-import { GroupStates } from "./group-states.ts";
+import { EncodedChoices } from "./encoded-choices.ts";
+import { GroupStates, type StateForm } from "./group-states.ts";
 import {
   accumulatorTakes,
   decimalsOf,
@@ -72,7 +73,7 @@ interface Parts {
 /** The values of a measure in a batch: `add` takes each slice, and `send` shuffles the rest. */
 interface Sending {
   readonly add?: (first: number, count: number) => void;
-  readonly send: () => void;
+  readonly send?: () => void;
 }
 
 class BatchedAggregate implements Sink {
@@ -96,6 +97,7 @@ class BatchedAggregate implements Sink {
   readonly #sends: readonly (BatchedSends | undefined)[];
   /** For such a measure, the rows of a batch whose values its states have not taken. */
   readonly #left: Int32Array[] = [];
+  readonly #choices: readonly EncodedChoices[];
 
   constructor(parts: Parts) {
     const { task, operator, writer, shares } = parts;
@@ -111,6 +113,7 @@ class BatchedAggregate implements Sink {
         ? new Array(SLICE_ROWS).fill(undefined)
         : undefined,
     );
+    this.#choices = measures.map((it) => new EncodedChoices(it, parts.rows, writer.encoder));
     let share = 0;
     this.#sends = measures.map(({ kind }) => {
       const { shuffles } = AGGREGATES[kind];
@@ -222,7 +225,8 @@ class BatchedAggregate implements Sink {
     this.#foldHeld();
     const [addresses, others]: [(number | undefined)[], (Column | undefined)[]] = [[], []];
     const sends: Sending[] = [];
-    const scales: (number | undefined)[] = [];
+    const forms: StateForm[] = [];
+    const parts = groups.flatMap((it) => valueParts(it, batch.rows, writer.encoder));
     const inputs = inputsOf(operator, values!, (a, b) => columnOf(listOf([a, b])));
     rows.enter(batch.rows);
     for (const [index, { kind, by }] of measures.entries()) {
@@ -231,32 +235,39 @@ class BatchedAggregate implements Sink {
       const mayBeDecimal = keepsDecimals || takes === "numbers";
       const decimals = mayBeDecimal ? decimalsOf(column, batch.rows) : undefined;
       const exact = keepsDecimals ? decimals : undefined;
-      if (exact) scales[index] = exact.scale;
-      else if (decimals) column = nearestOf(decimals, batch.rows);
+      if (decimals && !exact) column = nearestOf(decimals, batch.rows);
       const isCondition = takes === "conditions" && by !== undefined;
       const numbers = isCondition ? truthsOf(column, batch.rows) : (exact?.unscaled ?? column);
-      if (shuffles) {
+      const choice = this.#choices[index]!.of(column, parts, batch.rows);
+      if (choice) {
+        forms[index] = "encoded";
+        const add = (first: number, count: number) => {
+          choice.values.write(first, count);
+          states.choose(index, first, count, choice.keys);
+        };
+        sends.push({ add });
+      } else if (shuffles) {
         const send = this.#sendOf(index, groups, column, batch.rows);
         if (send === undefined) return false;
         sends.push(send);
       } else if (numbers !== undefined && this.#kernelTakes(index, numbers)) {
+        forms[index] = exact?.scale;
         addresses[index] = rows.placeRows(numbers.values);
         if (addresses[index] === undefined) return false;
       } else if (by === undefined) addresses[index] = 0;
       else if (accumulatorTakes(measures[index]!, column)) others[index] = column;
       else return false;
     }
-    const parts = groups.flatMap((it) => valueParts(it, batch.rows, writer.encoder));
     const keys = rows.plan(parts);
     if (keys === undefined) return false;
     const find = states.codes.finder(parts, keys);
     rows.slices(keys.rowsMax, (first, count) => {
-      states.makeRoom(scales);
+      states.makeRoom(forms);
       find(first, count);
       states.fold(first, count, addresses, others);
       for (const { add } of sends) add?.(first, count);
     });
-    for (const { send } of sends) send();
+    for (const { send } of sends) send?.();
     return true;
   }
 

@@ -1,28 +1,92 @@
 /** The doubles that each measure has in an entry of a partial aggregate's hash table. */
 
+import type { ExactSum } from "../../../../api/aggregates/exact-sum.ts";
 import type { MeasureKind } from "../../../../api/dataset/nodes.ts";
+import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { Decimal } from "../../../../types/decimal.ts";
 import type { Kernel } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
+import { writeNumber } from "../encoding/record-encoder.ts";
+import { TAG } from "../encoding/record-format.ts";
 
-/** The steps of the kernel's plan: a count, a value that may be missing, and lists of doubles. */
-export const STEP = { COUNT: 1, CHOSEN: -1, CHOSEN_DATE: -2, SUM: 2, SQUARES: 5, DISTINCT: 8 };
-const { COUNT, CHOSEN, SUM, SQUARES, DISTINCT } = STEP;
+/**
+ * The steps of the kernel's plan: a count, values that may be missing, and lists of doubles. But for
+ * `CHOSEN_DATE`, each has as many doubles as its size says.
+ */
+export const STEP = {
+  ...{ COUNT: 1, CHOSEN: -1, CHOSEN_DATE: -2, ENCODED: -9 },
+  ...{ SUM: 2, SQUARES: 5, DISTINCT: 8 },
+};
+const { COUNT, CHOSEN, ENCODED, SUM, SQUARES, DISTINCT } = STEP;
+/** What the step `ENCODED` holds after its key and its length. */
+export const ENCODED_BYTES_MAX = 63;
+/** In the place of a scale: the digits are those of bigints. */
+export const BIGINTS = -1;
 export const STEPS: Record<Kernel, readonly number[]> = {
   ...{ count: [COUNT], least: [CHOSEN], most: [CHOSEN], distinct: [DISTINCT] },
   ...{ sum: [COUNT, SUM], squares: [COUNT, SUM, SQUARES] },
 };
 
 export function stepsOf(kind: MeasureKind): readonly number[] {
-  const { kernel, shuffles } = AGGREGATES[kind];
-  return kernel ? STEPS[kernel] : shuffles ? STEPS.count : [];
+  const { kernel, shuffles, chooses } = AGGREGATES[kind];
+  return kernel ? STEPS[kernel] : shuffles ? STEPS.count : chooses ? [ENCODED] : [];
 }
 
 export function initialOf(step: number): number[] {
-  return step === CHOSEN ? [Number.NaN] : new Array<number>(step).fill(0);
+  return step === CHOSEN ? [Number.NaN] : new Array<number>(Math.abs(step)).fill(0);
 }
 
 /** Whether the accumulator of a measure may get values. */
 export function accumulates(kind: MeasureKind): boolean {
   const { kernel, shuffles, takes } = AGGREGATES[kind];
   return !shuffles && (!kernel || takes === "keys");
+}
+
+/** The slot's memory, and by the address of a sum, what its doubles cannot hold. */
+export interface TableStates {
+  readonly bytes: Buffer;
+  readonly doubles: Float64Array;
+  readonly rests: ReadonlyMap<number, ExactSum>;
+}
+
+/** As the kernel does, and with the rests. `first` is the index of the first double. */
+export function writeSteps(
+  to: ByteWriter,
+  { bytes, doubles, rests }: TableStates,
+  first: number,
+  steps: readonly number[],
+  isDate: boolean,
+): void {
+  if (steps[0] === ENCODED) {
+    const [start, length] = [8 * first + 9, bytes[8 * first + 8]!];
+    to.writeByte(Number(length > 0));
+    return to.writeBytes(bytes, start, start + length);
+  }
+  let at = first;
+  for (const step of steps) {
+    const parts: number[] = [];
+    rests.get(8 * at)?.eachPart((part) => parts.push(part));
+    for (const stop = at + Math.abs(step); at < stop; at++)
+      if (step <= COUNT || doubles[at] !== 0) parts.push(doubles[at]!);
+    if (step === CHOSEN && Number.isNaN(parts[0])) parts.pop();
+    if (step === CHOSEN) to.writeByte(parts.length);
+    else if (step !== COUNT) writeNumber(to, parts.length);
+    if (isDate && parts.length > 0) to.writeByte(TAG.date);
+    for (const part of parts) writeNumber(to, part);
+  }
+}
+
+/** The sum, or the chosen value, of a state that holds digits. Undefined if it has got none. */
+export function exactOf(
+  { doubles, rests }: TableStates,
+  at: number,
+  kind: MeasureKind,
+  scale: number,
+): bigint | Decimal | undefined {
+  const isChosen = stepsOf(kind)[0] === CHOSEN;
+  if (isChosen ? Number.isNaN(doubles[at]) : doubles[at] === 0) return undefined;
+  const parts = isChosen ? [doubles[at]!] : [doubles[at + 1]!, doubles[at + 2]!];
+  if (!isChosen) rests.get(8 * (at + COUNT))?.eachPart((part) => parts.push(part));
+  const digits = parts.reduce((sum, part) => sum + BigInt(part), 0n);
+  return scale === BIGINTS ? digits : new Decimal(digits, scale);
 }

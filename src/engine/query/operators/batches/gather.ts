@@ -7,7 +7,7 @@ import type { TextColumn } from "../../../../api/batch.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 
-/** `copyTexts` may overwrite so many bytes after its last text. */
+/** Kernels and `copyTexts` read and write so many bytes at a time, also beyond their data. */
 export const SPARE_BYTES = 16;
 /** Node copies a longer text faster than a loop does. */
 const SHORT_BYTES_MAX = 128;

@@ -9,7 +9,7 @@ import { code } from "../../../../kernels/generated/rows.ts";
 import { LIST, type List, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
 import { COLUMNS_SCRATCH, DICTIONARIES_SCRATCH } from "../../../../kernels/scratch.ts";
 import { currentSlotMemory, PerMemory, type SlotMemory } from "../../../../kernels/slot-memory.ts";
-import { copyTexts } from "./gather.ts";
+import { copyTexts, SPARE_BYTES } from "./gather.ts";
 
 /** How a column is written: as a record has it, as a key in either order, or as its own bytes. */
 export const FORM = { value: 0, key: 1, descending: 2, raw: 3 } as const;
@@ -20,8 +20,6 @@ export type RowPart = { readonly column: Column; readonly form: Form } | Uint8Ar
 
 /** Longer rows take the plain path, which checks the limits. */
 export const ROW_BYTES_MAX: number = 32 * 1024;
-/** Kernels write and read 16 bytes at a time. */
-const SPARE_BYTES = 16;
 const NUMBER_BYTES_MAX = 20;
 /** Up to so many bytes are copied whole for the texts among them. */
 const SCATTERED_BYTES = 128 * 1024;

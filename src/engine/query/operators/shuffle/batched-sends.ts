@@ -4,7 +4,7 @@
  * sent before, or those that are not among the first of their group.
  */
 
-import { code } from "../../../../kernels/generated/measures.ts";
+import { code } from "../../../../kernels/generated/choices.ts";
 import { ENTRY_HEAD_BYTES, GroupTable } from "../../../../kernels/group-table.ts";
 import { LIST } from "../../../../kernels/row-lists.ts";
 import { BEST_MAX } from "../../physical/operators.ts";

@@ -10,6 +10,7 @@ export type Layout =
   | "number"
   | "date"
   | "bigint"
+  | "flag"
   | "text"
   | { readonly shapes: readonly (readonly string[])[] }
   | { readonly names: readonly string[]; readonly isList: boolean; readonly of: readonly Layout[] };

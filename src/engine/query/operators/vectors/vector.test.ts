@@ -20,6 +20,7 @@ const fields = {
   b: mostly(fc.constantFrom("", "a", "é😀")),
   c: mostly(fc.date({ noInvalidDate: true })),
   d: mostly(fc.bigInt(-5n, 5n)),
+  e: mostly(fc.boolean()),
 };
 const record = fc.option(fc.record(fields, { noNullPrototype: true }), { nil: undefined });
 const records = fc.array(mostly(fc.tuple(mostly(fc.double()), mostly(record))), {

@@ -16,6 +16,7 @@ import { columnOf, innerOf, NO_COLUMN } from "../batches/columns.ts";
 import { gatherInts } from "../batches/gather.ts";
 import { fieldsOfArray } from "../encoding/record-format.ts";
 import { EncodedStore } from "./byte-stores.ts";
+import { FlagStore } from "./flag-store.ts";
 import { BigintStore, NumberStore } from "./number-stores.ts";
 import { Budget, type Layout, readArray, type Store, writeArray } from "./store.ts";
 import { TextStore } from "./text-store.ts";
@@ -114,6 +115,7 @@ export class Vector {
     const [type, { budget }] = [typeof value, this];
     if (type === "number" || type === "bigint") return scalarStore(type, budget);
     if (type === "string") return scalarStore("text", budget);
+    if (type === "boolean") return scalarStore("flag", budget);
     if (value instanceof Date) return scalarStore("date", budget);
     const isList = Array.isArray(value);
     if (isList ? !this.#mayBeTuple || value.length > TUPLE_LENGTH_MAX : !isRecord(value)) return;
@@ -171,6 +173,7 @@ export class Vector {
 function scalarStore(layout: Extract<Layout, string>, budget: Budget): Store {
   if (layout === "number" || layout === "date") return new NumberStore(layout, budget);
   if (layout === "bigint") return new BigintStore();
+  if (layout === "flag") return new FlagStore();
   return layout === "text" ? new TextStore(budget) : MISSING;
 }
 

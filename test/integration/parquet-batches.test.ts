@@ -1,9 +1,10 @@
-/** Strings with dictionaries, structs and distinct counts of Parquet files, against plain arrays. */
+/** Dictionaries, structs and measures on the batches of a Parquet file, against plain arrays. */
 
 import { subscribe } from "node:diagnostics_channel";
 import type { SchemaElement } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
-import { from, parquet } from "sheaf";
+import { type Dataset, from, parquet } from "sheaf";
+import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
 import { RunFolder } from "./support/run-folder.ts";
 
@@ -101,4 +102,25 @@ test("several distinct counts of groups that exceed a batch count each value onc
       all: 3 * ROWS - 42,
     },
   ]);
+});
+
+test("first, last and maxBy keep the order of rows when values grow long, or a key is -0", async () => {
+  using folder = new RunFolder({ "a.parquet": new Uint8Array(FILE) });
+  const rowOf = ({ id, sku }: { id: number; sku: string | undefined }) => ({
+    key: id === 30_000 ? -0 : id % 3,
+    text: id > 20_000 && id < 21_000 ? sku?.repeat(30) : sku,
+    score: id % 25_000,
+    big: BigInt(id),
+  });
+  const query = (rows: Dataset<ReturnType<typeof rowOf>>) =>
+    rows
+      .groupBy("key")
+      .aggregate((of) => ({
+        ...{ first: of.first("text"), last: of.last("text"), end: of.last("big") },
+        ...{ most: of.maxBy("text", "score"), least: of.minBy("big", "score") },
+        ...{ total: of.sum("big"), greatest: of.max("big"), mean: of.average("big") },
+      }))
+      .sortBy("key");
+  const { output } = await testDataset(query(from(events.map(rowOf))), {});
+  expect(await query(eventsIn(folder).map(rowOf)).toArray({ slots: 1 })).toEqual(output);
 });

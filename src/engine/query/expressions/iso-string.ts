@@ -1,0 +1,36 @@
+/** `date.toISOString()` without V8's formatting, which takes over a microsecond. */
+
+import { DAY_MS } from "../../../types/times.ts";
+
+const { toISOString } = Date.prototype;
+const [COLON, POINT, Z] = [58, 46, 90];
+/** So many days are remembered, each in the place that its number gives. */
+const DAYS = 4096;
+const days: ({ readonly day: number; readonly text: string } | undefined)[] = [];
+
+export function isoString(date: Date): string {
+  if (date.toISOString !== toISOString || date.getTime !== Date.prototype.getTime)
+    return date.toISOString();
+  const time = date.getTime();
+  const day = Math.floor(time / DAY_MS);
+  if (days.length === 0) for (let place = 0; place < DAYS; place++) days.push(undefined);
+  let known = days[day & (DAYS - 1)];
+  if (known?.day !== day) {
+    known = { day, text: date.toISOString().slice(0, -"00:00:00.000Z".length) };
+    days[day & (DAYS - 1)] = known;
+  }
+  const ms = (time - day * DAY_MS) | 0;
+  const hours = (ms / 3_600_000) | 0;
+  // One flat string is cheaper than a rope of ten.
+  // biome-ignore format: one line for each part
+  return known.text + String.fromCharCode(
+    digit(hours, 10, 10), digit(hours, 1, 10), COLON,
+    digit(ms, 600_000, 6), digit(ms, 60_000, 10), COLON,
+    digit(ms, 10_000, 6), digit(ms, 1000, 10), POINT,
+    digit(ms, 100, 10), digit(ms, 10, 10), digit(ms, 1, 10), Z,
+  );
+}
+
+function digit(number: number, unit: number, range: number): number {
+  return 48 + (((number / unit) | 0) % range);
+}

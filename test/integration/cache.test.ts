@@ -173,6 +173,7 @@ export default s.from(s.source({ pieces: () => ["a", "b"], read: (name) => [+rea
 test.each([
   ["const rate = setTimeout(60_000, 1, { ref: false });", "rate.then", "await it at the top level"],
   ["const load = createRequire(import.meta.url);", 'load("./rate.json")', "line 6 of job.ts loads"],
+  ["const make = createRequire, u = import.meta.url;", 'make(u)("./rate.json")', "line 6 of job"],
   ["", "line && (() => import(line))", "line 6 of job.ts loads a file while it runs"],
 ])("a step is computed if its values are still to come: %s %s", async (before, value, reason) => {
   const job = (wrap: string) => `${IMPORTS}import { createRequire } from "node:module";

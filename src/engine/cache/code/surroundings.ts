@@ -71,10 +71,15 @@ export function loadsOutside({ code, shipment }: JobBundle): boolean {
 
 /** Matches a call that loads a module by a path, or by a computed name. */
 export function loadOfFile(variables: ReadonlyMap<string, unknown>): RegExp {
-  const names = [...variables]
-    .filter(([, value]) => typeof value === "function" && "resolve" in value && "cache" in value)
-    .map(([name]) => name.replaceAll("$", "\\$&"));
-  const loaders = ["import", "__require", String.raw`createRequire\d*\(\w+\)`, ...names];
+  const namesOf = (isWanted: (f: object) => boolean) =>
+    [...variables]
+      .filter(([, value]) => typeof value === "function" && isWanted(value))
+      .map(([name]) => name.replaceAll("$", "\\$&"));
+  const makers = [String.raw`createRequire\d*`, ...namesOf((f) => f === createRequire)];
+  const loaders = [
+    ...["import", "__require", ...namesOf((f) => "resolve" in f && "cache" in f)],
+    ...makers.map((name) => String.raw`${name}\(\w+\)`),
+  ];
   return new RegExp(String.raw`(?<![\w$."'])(${loaders.join("|")})\((?!"[^./][^"]*"\))`);
 }
 

@@ -86,10 +86,13 @@ test("the sample of a join calls no function that has side effects", async () =>
   expect(folder.read("calls")).toHaveLength(3000);
 });
 
-test("a broadcast table that exceeds the memory is read from disk, with the same bytes", async () => {
+test.each([
+  ["long records", "x".repeat(150), '"k"'],
+  ["keys that are longer than the records", "", "(it) => [it.k, it.text.padEnd(999)]"],
+])("a broadcast table that exceeds the memory is read from disk: %s", async (_, text, key) => {
   const left = tableOf(3000, (n) => (n % 9 === 0 ? undefined : 7 * n));
-  const right = tableOf(40_000, (n) => n >> 1, "x".repeat(150));
-  const pairs = `table("a.csv").leftJoin(table("b.csv"), "k", "k").map(([a, b]) => ({ a, b }));`;
+  const right = tableOf(40_000, (n) => n >> 1, text);
+  const pairs = `table("a.csv").leftJoin(table("b.csv"), ${key}, ${key}).map(([a, b]) => ({ a, b }));`;
   using folder = new RunFolder({ "a.csv": left.csv, "b.csv": right.csv, "job.ts": HEAD + pairs });
   const run = async (memoryBytes: number) => {
     const { parts, events } = await folder.run({ inputs: [], memoryBytes });

@@ -256,7 +256,7 @@ describe("with little memory", () => {
   test("a small left side keeps records without a match out of the shuffle", async () => {
     const joins = ["leftJoin", "semiJoin", "antiJoin"].map(
       (how) =>
-        `${how}: few.${how}(large, (it) => [it.n, "x".repeat(999)], (it) => [it.n, "x".repeat(999)]).map((it) => ({ ${how}: it }))`,
+        `${how}: few.${how}(large, (it) => [it.n, String(it.n).padEnd(999)], (it) => [it.n, String(it.n).padEnd(999)]).map((it) => ({ ${how}: it }))`,
     );
     const { records, result } = await recordsOf(
       `((few, large) => outputs({ ${joins} }))(from([{ n: 7 }, { n: -1 }, { n: {} }]), many(40_000).map((n) => ({ n })))`,

@@ -15,6 +15,7 @@ import { NO_COLUMN } from "../batches/columns.ts";
 import type { FlowTask } from "../flow-task.ts";
 import { keptSide, runsOf, sideRecords, sidesInUse } from "../sides.ts";
 import { Projector } from "../vectors/projector.ts";
+import { OverBudget } from "../vectors/store.ts";
 import { readBuildSide } from "./build-side.ts";
 import { DiskTable } from "./disk-table.ts";
 import type { JoinKeys } from "./join-keys.ts";
@@ -55,13 +56,21 @@ export async function broadcastTable(
   port: number,
 ): Promise<JoinTable | DiskTable> {
   const side = join.parents[port]!;
-  const table = await keptSide<JoinTable | DiskTable>(task, join, side, () => {
+  const table = await keptSide<JoinTable | DiskTable>(task, join, side, async () => {
     const others = sidesInUse(task).filter((it) => it instanceof JoinTable);
-    const bytes = others.reduce((sum, it) => sum + it.finishedBytes, expectedBytes(task, side));
-    return (bytes > TABLES_SHARE * task.spec.memoryBytes ? onDisk : inMemory)(task, join, port);
+    const bytesMax = others.reduce(
+      (left, it) => left - it.finishedBytes,
+      TABLES_SHARE * task.spec.memoryBytes,
+    );
+    try {
+      if (expectedBytes(task, side) <= bytesMax) return await inMemory(task, join, port, bytesMax);
+    } catch (error) {
+      if (!(error instanceof OverBudget)) throw error;
+    }
+    return await onDisk(task, join, port);
   });
   if (table instanceof DiskTable) {
-    const size = sizeInWords(expectedBytes(task, side));
+    const size = sizeInWords(Math.max(expectedBytes(task, side), table.sizeBytes));
     task.warn(
       join.site,
       `The hash table of this join (about ${size}) does not fit in memory, so lookups read it ` +
@@ -71,24 +80,27 @@ export async function broadcastTable(
   return table;
 }
 
-async function inMemory(task: FlowTask, join: Join, port: number): Promise<JoinTable> {
+/** @throws OverBudget if the table outgrows its stored size, as long computed keys make it do. */
+async function inMemory(
+  task: FlowTask,
+  join: Join,
+  port: number,
+  bytesMax: number,
+): Promise<JoinTable> {
   const { shareOnce, spec } = task;
   const side = join.parents[port]!;
-  if (shareOnce === undefined || expectedBytes(task, side) < SHARED_BYTES_MIN)
-    return await build(task, join, port);
+  const make = async (): Promise<JoinTable> => {
+    const table = new JoinTable(sideRecords(task, side));
+    await readRows(task, join, port, (keys, records, rows) => {
+      table.add(keys, records, rows);
+      if (table.index.sizeBytes + table.recordBytes > bytesMax) throw new OverBudget();
+    });
+    table.index.finish(BITMAP_RANGE_MIN);
+    return table;
+  };
+  if (shareOnce === undefined || expectedBytes(task, side) < SHARED_BYTES_MIN) return await make();
   const key = JSON.stringify([spec.run, join.id, port, runsOf(task, side)[0]!.path]);
-  return await shareOnce(key, {
-    make: () => build(task, join, port),
-    share: (table) => table.share(),
-    adopt: JoinTable.of,
-  });
-}
-
-async function build(task: FlowTask, join: Join, port: number): Promise<JoinTable> {
-  const table = new JoinTable(sideRecords(task, join.parents[port]!));
-  await readRows(task, join, port, (keys, records, rows) => table.add(keys, records, rows));
-  table.index.finish(BITMAP_RANGE_MIN);
-  return table;
+  return await shareOnce(key, { make, share: (table) => table.share(), adopt: JoinTable.of });
 }
 
 async function onDisk(task: FlowTask, join: Join, port: number): Promise<DiskTable> {
@@ -119,6 +131,7 @@ async function readRows(
       add(keys.check(join.site), kept, rows);
     });
   } catch (error) {
-    throw isCausedByRecord(error) ? new FinalSharedFailure(error) : error;
+    const isFinal = !(error instanceof OverBudget) && isCausedByRecord(error);
+    throw isFinal ? new FinalSharedFailure(error) : error;
   }
 }

@@ -15,12 +15,16 @@ import { KIB } from "../../../../base/limits.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import { RecordDecoder } from "../encoding/record-decoder.ts";
 import { RecordEncoder } from "../encoding/record-encoder.ts";
+import { refusedAt } from "../flow-task.ts";
 import { KeptValues } from "../shuffle/kept-values.ts";
 import { INTEGER, type JoinKeys } from "./join-keys.ts";
 
 const HEADER_BYTES = 12;
 const BUCKETS_MAX = 2 ** 18;
 const READ_BYTES = 64 * KIB;
+const FILE_BYTES_MAX = 2 ** 32 - 1;
+const TOO_LARGE =
+  "The hash table of this join exceeds 4 GB. Join on shorter keys, or select() fewer fields.";
 
 /** A thread keeps a table for later tasks, and drops it without notice. Its file has no name. */
 const openFiles = new FinalizationRegistry<number>(closeSync);
@@ -28,6 +32,7 @@ const openFiles = new FinalizationRegistry<number>(closeSync);
 export class DiskTable {
   /** The types of its keys; see `typesOfKey`. */
   types = 0;
+  sizeBytes = 0;
   readonly #path: string;
   /** Where each bucket begins, and where the last one ends. Before `finish`, their sizes. */
   readonly #starts: Uint32Array;
@@ -70,6 +75,8 @@ export class DiskTable {
       entry.bytes.writeUInt32LE(entry.position - HEADER_BYTES, 8);
       this.#encoder.write(entry, valueAt(records, row), site);
       entry.bytes.writeUInt32LE(entry.position, 0);
+      this.sizeBytes += entry.position;
+      if (this.sizeBytes > FILE_BYTES_MAX) throw refusedAt(site, TOO_LARGE);
       this.#starts[(hash & this.#mask) + 1]! += entry.position;
       this.#hints[(hash >>> 3) & (this.#hints.length - 1)]! |= 1 << (hash & 7);
       this.#unsorted.add(entry.bytes, 0, entry.position);

@@ -61,7 +61,12 @@ export class JoinTable {
 
   /** What it takes once its index is finished. */
   get finishedBytes(): number {
-    return this.index.finishedBytes + this.records.budget.bytes;
+    return this.index.finishedBytes + this.recordBytes;
+  }
+
+  /** What its records take, with the strings of a dictionary counted once. */
+  get recordBytes(): number {
+    return this.records.budget.bytes - this.records.budget.sharedBytes;
   }
 
   recordAt(row: number): unknown {

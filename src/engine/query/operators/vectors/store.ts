@@ -44,6 +44,8 @@ export class OverBudget extends Error {}
 /** Counts the bytes of a vector and of those nested in it. */
 export class Budget {
   bytes = 0;
+  /** How many of these take no memory, because strings from a dictionary share their bytes. */
+  sharedBytes = 0;
   bytesMax: number = Number.POSITIVE_INFINITY;
   /** Stores reserve room for this many values. */
   readonly capacity: number;

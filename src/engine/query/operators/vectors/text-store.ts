@@ -59,6 +59,7 @@ export class TextStore extends ByteStore implements Store {
     if (this.#source?.places !== places)
       this.#source = { places, starts: new Int32Array(places.length / 2).fill(-1) };
     const [{ starts }, { data }] = [this.#source, this];
+    const before = data.position;
     placed.total = 0;
     for (let i = placeKnown(places, codes!, starts, rows, 0, to); i < rows.length; ) {
       const code = codes![rows[i]!]!;
@@ -67,6 +68,7 @@ export class TextStore extends ByteStore implements Store {
       data.writeBytes(bytes, start, start + Math.max(0, places[2 * code + 1]!));
       i = placeKnown(places, codes!, starts, rows, i, to);
     }
+    this.budget.sharedBytes += placed.total - (data.position - before);
     this.budget.spend(placed.total);
   }
 

@@ -19,7 +19,7 @@ import { Script } from "node:vm";
 import { crc32 } from "node:zlib";
 import { userCache } from "./user-cache.ts";
 
-interface CachedScript {
+interface LoadedScript {
   readonly stem: string;
   /** Of its cache file, under the flags with which it was loaded. */
   readonly name: string;
@@ -35,7 +35,7 @@ const WRAPPER = ["(function (exports, require, module, __filename, __dirname) {"
   (text) => Buffer.from(text),
 );
 
-const scripts: CachedScript[] = [];
+const scripts: LoadedScript[] = [];
 /** The hashes of what this thread has done. */
 const uses = new Set<number>();
 let ownRole = "";
@@ -90,7 +90,7 @@ export function noteUseOfCode(parts: string): void {
  * was loaded with other flags of V8 is left for a later call, and the result is then false.
  */
 export function saveCodeCache(which: "all" | "new" = "all"): boolean {
-  const isSaved = ({ uses: seen }: CachedScript) =>
+  const isSaved = ({ uses: seen }: LoadedScript) =>
     seen !== undefined && (which === "new" || [...uses].every((use) => seen.includes(use)));
   for (const each of scripts) {
     const { stem, name, script, uses: seen = [] } = each;

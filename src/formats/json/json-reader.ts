@@ -64,8 +64,8 @@ export class JsonReader implements RecordReader<Position, unknown> {
   readonly batches: BatchReader | undefined;
   readonly #lines: TextReader;
   readonly #settings: JsonSettings;
-  readonly #known: JsonBatches | undefined;
-  /** The index of the next line among those that the kernel (`#known`) has read. */
+  readonly #batches: JsonBatches | undefined;
+  /** The index of the next line among those that the kernel (`#batches`) has read. */
   #line = 0;
   /** That of the latest batch's first row. */
   #batchLine = 0;
@@ -92,10 +92,10 @@ export class JsonReader implements RecordReader<Position, unknown> {
       ? { parse, whole: { lookedAt, recordAt: this.#recordAt } }
       : { parse, inFolder: this.#inFolder };
     const read = columns?.hasOthers ? undefined : (columns ?? (lookedAt && anyColumns(lookedAt)));
-    this.#known = read && new JsonBatches(read, text.lineBytesMax, parser);
+    this.#batches = read && new JsonBatches(read, text.lineBytesMax, parser);
     this.#lines = new TextReader(split, text, files);
-    this.batches = this.#known && this;
-    this.#lines.taker = columns && this.#known;
+    this.batches = this.#batches && this;
+    this.#lines.taker = columns && this.#batches;
     this.#settings = settings;
     this.key = this.#lines.key;
     this.position = this.#lines.position;
@@ -119,7 +119,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
 
   next(): boolean {
     if (this.#joined !== undefined && this.#nextJoined(this.#joined)) return true;
-    const known = this.#known;
+    const known = this.#batches;
     while (known !== undefined && this.#line < known.count) {
       const line = this.#line++;
       this.#lines.moveToTaken(known.startOf(line));
@@ -135,10 +135,10 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   nextBatch(rowsMax: number): Batch | undefined {
-    const batch = this.#joined ? undefined : this.#known!.batchFrom(this.#line, rowsMax);
+    const batch = this.#joined ? undefined : this.#batches!.batchFrom(this.#line, rowsMax);
     this.#credit += batch?.rows.length ?? -1;
     // Where most whole values have to be parsed, the kernel would only add its time.
-    if (this.#settings.lookedAt) this.#lines.taker = this.#credit > 0 ? this.#known : undefined;
+    if (this.#settings.lookedAt) this.#lines.taker = this.#credit > 0 ? this.#batches : undefined;
     this.#lines.pieceBytesMax = this.#credit > 0 ? BATCH_PIECE_BYTES : PIECE_BYTES;
     if (batch === undefined) return undefined;
     this.#batchLine = this.#line;
@@ -148,7 +148,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   showRow(row: number): void {
-    this.#lines.moveToTaken(this.#known!.startOf(this.#batchLine + row));
+    this.#lines.moveToTaken(this.#batches!.startOf(this.#batchLine + row));
   }
 
   #nextDecoded(): boolean {
@@ -220,7 +220,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     this.#mayRound = undefined;
     this.#joined = undefined;
     this.#line = 0;
-    if (this.#known !== undefined) this.#known.count = 0;
+    if (this.#batches !== undefined) this.#batches.count = 0;
   }
 
   get #hasBigIntegers(): boolean {

@@ -82,7 +82,7 @@ export class GroupStates {
   readonly #memory: TableStates;
   #forms: readonly StateForm[] = [];
   /** They write the states that are digits. */
-  #ofDecimals: readonly Accumulator[] | undefined;
+  #ofDigits: readonly Accumulator[] | undefined;
   /** How many groups the accumulators have, and the group of each row of a slice. */
   #folded = 0;
   readonly #groups = new Int32Array(SLICE_ROWS);
@@ -338,8 +338,8 @@ export class GroupStates {
   }
 
   #writeExact(measure: number, at: number, scale: number): void {
-    this.#ofDecimals ??= accumulatorsOf(this.#task, this.#operator);
-    const accumulator = this.#ofDecimals[measure]!;
+    this.#ofDigits ??= accumulatorsOf(this.#task, this.#operator);
+    const accumulator = this.#ofDigits[measure]!;
     accumulator.start(0);
     accumulator.add(0, exactOf(this.#memory, at, this.#operator.measures[measure]!.kind, scale));
     accumulator.write(0, this.#states);

@@ -146,7 +146,7 @@ export class RowBytes {
     if (bytes.length <= Math.min(DENSE_ROW_BYTES * rows.length, 2 * SCATTERED_BYTES))
       return [this.#placeOnce(bytes), this.placeRows(places, 2), 0];
     const span = Int32Array.of(bytes.length, 0);
-    const sum = measure(places, rows, span);
+    const sum = widenSpan(places, rows, span);
     const [start, end] = [span[0]!, span[1]!];
     if (end - start > Math.max(SCATTERED_BYTES, 2 * sum))
       return this.#gatherTexts(bytes, places, sum);
@@ -227,7 +227,7 @@ export class RowBytes {
 }
 
 /** Widens `span` to hold the texts of these rows, and returns the sum of their lengths. */
-function measure(places: Int32Array, rows: Int32Array, span: Int32Array): number {
+function widenSpan(places: Int32Array, rows: Int32Array, span: Int32Array): number {
   let sum = 0;
   for (let i = 0; i < rows.length; i++) {
     const from = places[2 * rows[i]!]!;

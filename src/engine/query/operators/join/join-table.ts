@@ -66,7 +66,7 @@ export class JoinTable {
 
   /** What its records take, with the strings of a dictionary counted once. */
   get recordBytes(): number {
-    return this.records.budget.bytes - this.records.budget.sharedBytes;
+    return this.records.budget.bytes - this.records.budget.repeatedBytes;
   }
 
   recordAt(row: number): unknown {

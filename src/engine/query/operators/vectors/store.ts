@@ -45,7 +45,7 @@ export class OverBudget extends Error {}
 export class Budget {
   bytes = 0;
   /** How many of these take no memory, because strings from a dictionary share their bytes. */
-  sharedBytes = 0;
+  repeatedBytes = 0;
   bytesMax: number = Number.POSITIVE_INFINITY;
   /** Stores reserve room for this many values. */
   readonly capacity: number;

@@ -68,7 +68,7 @@ export class TextStore extends ByteStore implements Store {
       data.writeBytes(bytes, start, start + Math.max(0, places[2 * code + 1]!));
       i = placeKnown(places, codes!, starts, rows, i, to);
     }
-    this.budget.sharedBytes += placed.total - (data.position - before);
+    this.budget.repeatedBytes += placed.total - (data.position - before);
     this.budget.spend(placed.total);
   }
 

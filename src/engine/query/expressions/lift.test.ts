@@ -50,7 +50,6 @@ test.each(
       "(r) => { const all = new Set([1]), it = { ...r }; it.k = all.has(it.n); return it; }",
       "{ ...record, k: Set(1).has(n) }",
     ],
-    ["", "(r) => Object.assign({ k: 1 }, r).n > 1", "n > 1"],
     ["", "(r) => r.s.split(',').some((w) => w === 'a')", 's.split(",").some(it => it === "a")'],
     ["", "(r) => [r.s, r.o].filter(Boolean).length", "[s, o].filter(it => Boolean(it)).length"],
     ["", "(r) => r.s.split('/').pop()", 's.split("/").at(-1)'],
@@ -220,4 +219,9 @@ test.each([
   [SPACE.replace("S2.big =", "S2.f = () => S2.MIN++; S2.big ="), "S.big(r)"],
 ])("with %s, %s may change", async (module, body) => {
   expect(opaqueReasons((await lifted(module, `(r) => ${body}`)).e)).not.toEqual([]);
+});
+
+test("Object.assign runs as written, since a field named __proto__ sets the prototype", async () => {
+  const { e } = await lifted("", "(r) => Object.assign({}, r).n > 1");
+  expect(opaqueReasons(e)).toEqual(["calls Object.assign()"]);
 });

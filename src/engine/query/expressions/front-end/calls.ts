@@ -1,6 +1,6 @@
 /** Evaluates calls of standard functions and methods. */
 
-import type { CallExpression, Node } from "@babel/types";
+import type { Node } from "@babel/types";
 import { functionOf } from "../compile.ts";
 import { call, callOf, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
 import {
@@ -32,10 +32,6 @@ function isNative(name: string): boolean {
   return !isReplaced(globalNamed(name));
 }
 
-function isCall(node: Node): node is CallExpression {
-  return node.type === "CallExpression";
-}
-
 /** `name` is such as "Math.abs" or "new Date". */
 export function callStandard(
   machine: Machine,
@@ -52,14 +48,6 @@ export function callStandard(
     const made = build.opaque(`calls ${name}()`, args);
     // A typed array may be a view of another's bytes.
     return args.some((it) => has(it, "opaque", "scope")) ? made : build.owned(made);
-  }
-  const [target] = args;
-  const isLiteral = isCall(maker) && maker.arguments[0]?.type === "ObjectExpression";
-  if (name === "Object.assign" && isLiteral && target?.kind === "object" && isNative(name)) {
-    build.step(target);
-    // An assignment of this name makes no field.
-    const added = args.slice(1).map((value) => ({ value, except: ["__proto__"] }));
-    return build.make({ kind: "object", parts: [...target.parts, ...added] }, maker);
   }
   const readsClock = name === "new Date" && args.length === 0;
   if (!SIGNATURES.has(name) || readsClock || !(isNative(name) || OWN_FUNCTIONS.has(name)))

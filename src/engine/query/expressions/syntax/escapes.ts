@@ -197,8 +197,6 @@ export class Escapes {
       return NONE;
     if (COPIES.test(name)) return isOnly ? ifAny(this.#used(call)) : PARTS;
     if (name === "Object.freeze") return this.#used(call);
-    if (name === "Object.assign" && call.arguments[0]!.type === "ObjectExpression")
-      return call.arguments[0] === node ? ALL : PARTS;
     const f = isCall(call) && !hasSpread(call) ? this.#calls.functionOf(call.callee) : undefined;
     const parameter = f?.params[call.arguments.indexOf(node as never)];
     return parameter ? this.#bound(parameter) : f ? NONE : ALL;

@@ -8,7 +8,7 @@
 import { clearBytes } from "../base/bytes/copy-bytes.ts";
 import { code } from "./generated/groups.ts";
 import { LIST, SLICE_ROWS, SLOTS_BYTES } from "./row-lists.ts";
-import type { SlotMemory } from "./slot-memory.ts";
+import type { MemoryArea, SlotMemory } from "./slot-memory.ts";
 
 interface Functions {
   lookUp(...numbers: number[]): number;
@@ -26,8 +26,8 @@ const LOAD_MAX = 0.4;
 const SHRUNK_BYTES = 256 * 1024;
 /** Whether a table combines is first judged after so many keys. */
 const TRIAL_KEYS = 300_000;
-/** The list of codes takes at most 1 MiB, and a sixteenth of the table's room. */
-const CODES_MAX = 2 ** 18;
+/** The list of codes takes at most 16 MiB, and an eighth of the table's room. */
+const CODES_MAX = 2 ** 22;
 
 /** From this size on, a table may be stale. Every so many keys are looked at for that. */
 const [STALE_BYTES_MIN, HIT_STRIDE] = [768 * 1024, 16];
@@ -59,7 +59,7 @@ export class GroupTable {
     this.#functions = memory.kernel<Functions>(code)!;
     this.#numbers = new Int32Array(memory.buffer, start, NUMBERS_BYTES / 4);
     this.#start = start;
-    this.codesMax = Math.min(CODES_MAX, 2 * Math.floor((end - start) / 128));
+    this.codesMax = Math.min(CODES_MAX, 2 * Math.floor((end - start) / 64));
     this.codes = end - 4 * this.codesMax;
     // The slot after the last one is read too, and stays free.
     this.#limit = this.codes - SLOT_BYTES;
@@ -71,19 +71,17 @@ export class GroupTable {
   }
 
   /**
-   * One of `shares` equal tables of a channel, whose new groups have these states. Undefined if the
+   * The table of one of so many channels, whose new groups have these states. Undefined if the
    * memory is too small for a slice of rows, or has no kernels.
    */
   static of(
     memory: SlotMemory,
-    [channel, channels, share, shares]: readonly [number, number, number, number],
+    [channel, channels]: readonly [number, number],
     initial: readonly number[],
   ): GroupTable | undefined {
-    const { start, end } = memory.groupsRoom;
-    const bytes = Math.floor((end - start) / channels / shares / 64) * 64;
-    if (bytes < 2 * sliceBytes(8 * initial.length) || !memory.kernel(code)) return undefined;
-    const own = start + channel * Math.floor((end - start) / channels / 64) * 64;
-    return new GroupTable(memory, own + share * bytes, own + (share + 1) * bytes, initial);
+    const { start, end } = shareOfGroupsRoom(memory, channel, channels);
+    if (end - start < 2 * sliceBytes(8 * initial.length) || !memory.kernel(code)) return undefined;
+    return new GroupTable(memory, start, end, initial);
   }
 
   get count(): number {
@@ -169,4 +167,11 @@ export class GroupTable {
 /** The most that one slice of rows adds to the entries. */
 function sliceBytes(statesBytes: number): number {
   return SLOTS_BYTES + SLICE_ROWS * (ENTRY_HEAD_BYTES + statesBytes + 8) + 64;
+}
+
+/** One of so many equal parts of the slot's room for groups. */
+export function shareOfGroupsRoom(memory: SlotMemory, share: number, shares: number): MemoryArea {
+  const { start, end } = memory.groupsRoom;
+  const bytes = Math.floor((end - start) / shares / 64) * 64;
+  return { memory, start: start + share * bytes, end: start + (share + 1) * bytes };
 }

@@ -1,7 +1,7 @@
 /**
  * Where kernels keep a slice of rows while they write it as bytes and look up its keys.
  *
- *     scratch   [lists with a number for each row][constants][the slots of the rows]
+ *     scratch   [lists with a number for each row][constants][the slots of the rows][staged bytes]
  */
 
 import { ROWS_SCRATCH } from "./scratch.ts";
@@ -24,6 +24,10 @@ export const CONSTANTS: number = RESTS + 32 * SLICE_ROWS;
 export const CONSTANTS_BYTES: number = 16 * 1024;
 export const SLOTS: number = CONSTANTS + CONSTANTS_BYTES;
 export const SLOTS_BYTES: number = 256 * 1024;
+
+/** Bytes that JavaScript hands to the next call of a kernel. */
+export const STAGED: number = SLOTS + SLOTS_BYTES + 64;
+export const STAGED_BYTES: number = 512 * 1024;
 
 function list(index: number): List {
   return ROWS_SCRATCH.offset + 4 * SLICE_ROWS * index;

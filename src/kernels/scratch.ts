@@ -49,8 +49,8 @@ export const COLUMNS_SCRATCH: Scratch = area(16384);
 export const DICTIONARIES_SCRATCH: Scratch = area(8192);
 /** The packs of a hash shuffle, one for each bucket. */
 export const PACKS_SCRATCH: Scratch = area(8192 + 192);
-/** Seven lists with a number for each record that a reduce task has in memory. */
-export const WHOLE_GROUPS_SCRATCH: Scratch = area(7 * 36);
+/** Three lists with a number for each record that a reduce task has in memory. */
+export const WHOLE_GROUPS_SCRATCH: Scratch = area(3 * 36);
 /** The lines of CSV or NDJSON that are written from a batch. */
 export const WRITTEN_LINES_SCRATCH: Scratch = area(512);
 export const JSON_SCRATCH: Scratch = area(384);

@@ -21,3 +21,8 @@ export function hashBytes(bytes: Uint8Array, start: number, end: number): number
   for (let i = start; i < end; i++) hash = Math.imul(hash ^ bytes[i]!, FNV_PRIME);
   return mixHash(hash);
 }
+
+/** The hash of two 32-bit words. */
+export function hashWords(low: number, high: number): number {
+  return mixHash(Math.imul(high, 0x9e3779b1) ^ low);
+}

@@ -35,3 +35,9 @@ export function hashOfLong(view: DataView, start: number, end: number): number {
   hash = Math.imul(hash ^ (hash >>> 16), MIXER);
   return hash ^ (hash >>> 15);
 }
+
+/** The SHA-256 that stands for a long key. */
+export function longKeyHash(key: Uint8Array): Uint8Array {
+  // Few keys are so long, and to load this module takes each thread 5 ms.
+  return process.getBuiltinModule("node:crypto").createHash("sha256").update(key).digest();
+}

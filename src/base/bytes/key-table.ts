@@ -6,7 +6,7 @@
 
 import { ByteWriter } from "./bytes.ts";
 import { sharedCopy } from "./cross-thread.ts";
-import { hashBytes } from "./hash.ts";
+import { mixHash } from "./hash.ts";
 
 const SLOTS_INITIAL = 256;
 /** A table with more keys does not stay in the processor's caches. */
@@ -42,7 +42,7 @@ export class KeyTable {
 
   /** The number of the key bytes[start, end), or -1. */
   find(bytes: Uint8Array, start: number, end: number): number {
-    return this.#slots[this.#slotOf(bytes, start, end, hashBytes(bytes, start, end)) + 1]! - 1;
+    return this.#slots[this.#slotOf(bytes, start, end, hashOf(bytes, start, end)) + 1]! - 1;
   }
 
   /**
@@ -56,21 +56,48 @@ export class KeyTable {
     rows: Int32Array,
     to: Int32Array,
   ): void {
+    this.#lookUp(bytes, starts, ends, rows, to, false);
+  }
+
+  /** As `findAll`, but it adds the keys that are new. */
+  addAll(
+    bytes: Uint8Array,
+    starts: Int32Array,
+    ends: Int32Array,
+    rows: Int32Array,
+    to: Int32Array,
+  ): void {
+    this.#lookUp(bytes, starts, ends, rows, to, true);
+  }
+
+  #lookUp(
+    bytes: Uint8Array,
+    starts: Int32Array,
+    ends: Int32Array,
+    rows: Int32Array,
+    to: Int32Array,
+    adds: boolean,
+  ): void {
     for (let first = 0; first < rows.length; first += BLOCK_KEYS) {
       const count = Math.min(BLOCK_KEYS, rows.length - first);
       for (let i = 0; i < count; i++)
-        hashes[i] = hashBytes(bytes, starts[rows[first + i]!]!, ends[rows[first + i]!]!);
+        hashes[i] = hashOf(bytes, starts[rows[first + i]!]!, ends[rows[first + i]!]!);
       if (this.count > CACHED_KEYS) readAhead(this.#slots, this.#starts, this.keys.bytes, count);
       for (let i = 0; i < count; i++) {
         const row = rows[first + i]!;
-        to[row] = this.#slots[this.#slotOf(bytes, starts[row]!, ends[row]!, hashes[i]!) + 1]! - 1;
+        to[row] = adds
+          ? this.#add(bytes, starts[row]!, ends[row]!, hashes[i]!)
+          : this.#slots[this.#slotOf(bytes, starts[row]!, ends[row]!, hashes[i]!) + 1]! - 1;
       }
     }
   }
 
   /** The number of the key bytes[start, end). A new key gets the number that `count` had. */
   add(bytes: Uint8Array, end: number, start = 0): number {
-    const hash = hashBytes(bytes, start, end);
+    return this.#add(bytes, start, end, hashOf(bytes, start, end));
+  }
+
+  #add(bytes: Uint8Array, start: number, end: number, hash: number): number {
     const slot = this.#slotOf(bytes, start, end, hash);
     const found = this.#slots[slot + 1]!;
     if (found !== 0) return found - 1;
@@ -78,8 +105,13 @@ export class KeyTable {
     this.#slots[slot + 1] = ++this.count;
     this.keys.writeBytes(bytes, start, end);
     this.#starts[this.count] = this.keys.position;
-    if (this.count * 4 > this.#slots.length) this.#grow();
+    if (this.count * 4 > this.#slots.length) this.#grow(2 * this.#slots.length);
     return this.count - 1;
+  }
+
+  /** Makes room for so many keys, so that it need not grow step by step. */
+  reserve(count: number): void {
+    if (count * 4 > this.#slots.length) this.#grow(4 * 2 ** Math.ceil(Math.log2(count)));
   }
 
   share(): SharedKeys {
@@ -110,7 +142,7 @@ export class KeyTable {
     const slots = this.#slots;
     const keys = this.keys.bytes;
     const mask = slots.length - 2;
-    for (let slot = mixed(hash) & mask; ; slot = (slot + 2) & mask) {
+    for (let slot = hash & mask; ; slot = (slot + 2) & mask) {
       const found = slots[slot + 1]!;
       if (found === 0) return slot;
       if (slots[slot] !== hash) continue;
@@ -122,19 +154,19 @@ export class KeyTable {
     }
   }
 
-  #grow(): void {
+  #grow(length: number): void {
     const old = this.#slots;
-    const slots = new Int32Array(old.length * 2);
+    const slots = new Int32Array(length);
     const mask = slots.length - 2;
     for (let from = 0; from < old.length; from += 2) {
       if (old[from + 1] === 0) continue;
-      let slot = mixed(old[from]!) & mask;
+      let slot = old[from]! & mask;
       while (slots[slot + 1] !== 0) slot = (slot + 2) & mask;
       slots[slot] = old[from]!;
       slots[slot + 1] = old[from + 1]!;
     }
     this.#slots = slots;
-    this.#starts = grown(this.#starts, slots.length / 2);
+    this.#starts = grown(this.#starts, slots.length / 4 + 2);
   }
 }
 
@@ -144,7 +176,7 @@ export class KeyTable {
 function readAhead(slots: Int32Array, starts: Int32Array, keys: Uint8Array, count: number): void {
   const mask = slots.length - 2;
   for (let i = 0; i < count; i++) {
-    const slot = mixed(hashes[i]!) & mask;
+    const slot = hashes[i]! & mask;
     const isOther = Number(slots[slot] !== hashes[i]);
     likely[i] = slots[((slot + 2 * isOther) & mask) + 1]!;
   }
@@ -152,9 +184,18 @@ function readAhead(slots: Int32Array, starts: Int32Array, keys: Uint8Array, coun
   for (let i = 0; i < count; i++) likely[i] = keys[likely[i]!]!;
 }
 
-/** The low bits of a hash have chosen the partition, so the keys of one may all share them. */
-function mixed(hash: number): number {
-  return hash ^ (hash >>> 11);
+/** It differs from the hash that has chosen the partition, whose low bits all keys may share. */
+function hashOf(bytes: Uint8Array, start: number, end: number): number {
+  let hash = end - start;
+  let at = start;
+  for (; at + 4 <= end; at += 4) {
+    const word =
+      bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+    hash = Math.imul(hash ^ word, 0x9e3779b1);
+    hash ^= hash >>> 15;
+  }
+  for (; at < end; at++) hash = Math.imul(hash ^ bytes[at]!, 0x9e3779b1);
+  return mixHash(hash);
 }
 
 /** The array itself if it has this length, or else a longer copy. */

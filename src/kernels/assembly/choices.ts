@@ -2,9 +2,16 @@
  * Keeps some values of each group in its states (`groups.ts`). NaN stands for a missing value.
  *
  *     best       the greatest numbers so far, then NaN
- *     distinct   some different numbers, then zeros
  *     encoded    [the number that has chosen it, as f64][u8 length, or 0][a value, as in a record]
+ *
+ * A *candidate* is a record of the shuffle that `best` has chosen, padded to 16 bytes:
+ *
+ *     [f64 its number][u32 address of its group's worst][u16 end of its group, key, value][record]
  */
+
+import { copyBytes } from "./parts/copy-bytes";
+
+const CANDIDATE_HEAD_BYTES: usize = 18;
 
 const ENCODED_BYTES_MAX: u32 = 63;
 
@@ -14,7 +21,8 @@ function valueAt(values: usize, rows: usize): f64 {
 
 /**
  * Keeps the `kept` greatest of `sign` times the values in each group's states, which begin as NaN.
- * Lists the rows that may be among them in `chosen`, and returns how many these are.
+ * Lists the rows that may be among them in `chosen`, keeps only their `entries`, and returns how
+ * many these are.
  */
 export function best(
   size: usize,
@@ -35,32 +43,82 @@ export function best(
     if (value < load<f64>(at)) continue;
     for (; at > first && !(value <= load<f64>(at - 8)); at -= 8) store<f64>(at, load<f64>(at - 8));
     store<f64>(at, value);
+    store<u32>(entries + (found << 2), first - offset);
     store<u32>(chosen + (found++ << 2), load<u32>(rows + i));
   }
   return found;
 }
 
-/** Lists the rows whose number is 0 or finds no room in `left`, and returns how many these are. */
-export function distinct(
+function sizeOf(candidate: usize): usize {
+  return (CANDIDATE_HEAD_BYTES + load<u16>(candidate, 16) + 15) & ~15;
+}
+
+/** Appends candidates at `to`, and returns their end. `borders` is as in `measures.ts`. */
+export function hold(
   size: usize,
   entries: usize,
   offset: u32,
   rows: usize,
   values: usize,
-  kept: u32,
-  left: usize,
-): u32 {
-  let found: u32 = 0;
-  for (let i: usize = 0; i < size << 2; i += 4) {
-    const value = valueAt(values, rows + i);
-    if (Number.isNaN(value)) continue;
-    let at = load<u32>(entries + i) + offset;
-    const end = at + (kept << 3);
-    while (at < end && load<u64>(at) !== 0 && load<f64>(at) !== value) at += 8;
-    if (at < end && value !== 0) store<f64>(at, value);
-    else store<u32>(left + (found++ << 2), load<u32>(rows + i));
+  sign: f64,
+  borders: usize,
+  rowsMax: usize,
+  to: usize,
+): usize {
+  for (let i: usize = 0; i < size << 2; i += 4, to += sizeOf(to)) {
+    const start = load<u32>(borders + i);
+    const value = sign * valueAt(values, rows + i);
+    store<f64>(to, Number.isNaN(value) ? -Infinity : value);
+    store<u32>(to, load<u32>(entries + i) + offset, 8);
+    for (let list: usize = 1; list < 4; list++)
+      store<u16>(to + 2 * list, load<u32>(borders + 4 * list * rowsMax + i) - start, 10);
+    copyBytes(start, load<u16>(to, 16), to + CANDIDATE_HEAD_BYTES);
   }
-  return found;
+  return to;
+}
+
+/** Closes up the candidates that may still be among the best, and returns their end. */
+export function dropBeaten(start: usize, end: usize): usize {
+  let to = start;
+  while (start < end) {
+    // First the entries of a block are read, so that their cache misses overlap.
+    const stop = min<usize>(end, start + 16 * 1024);
+    for (let at = start; at < stop; at += sizeOf(at)) touched ^= load<u32>(load<u32>(at, 8));
+    for (let bytes: usize = 0; start < stop; start += bytes) {
+      bytes = sizeOf(start);
+      if (load<f64>(start) < load<f64>(load<u32>(start, 8))) continue;
+      for (let done: usize = 0; done < bytes; done += 16)
+        v128.store(to + done, v128.load(start + done));
+      to += bytes;
+    }
+  }
+  return to;
+}
+
+/** Stores what is read ahead, so that the compiler does not remove the loads. */
+export let touched: u32 = 0;
+/** The candidate at which `release` has stopped. */
+export let released: usize = 0;
+
+/** Copies records to [out, limit), lists their borders, and returns their number. */
+export function release(
+  start: usize,
+  end: usize,
+  out: usize,
+  limit: usize,
+  borders: usize,
+  rowsMax: usize,
+): usize {
+  let count: usize = 0;
+  for (; start < end && count < rowsMax && out + sizeOf(start) < limit; start += sizeOf(start)) {
+    const border = borders + (count++ << 2);
+    store<u32>(border, out);
+    for (let list: usize = 1; list < 4; list++)
+      store<u32>(border + 4 * list * rowsMax, out + load<u16>(start + 2 * list, 10));
+    out = copyBytes(start + CANDIDATE_HEAD_BYTES, load<u16>(start, 16), out);
+  }
+  released = start;
+  return count;
 }
 
 /**

@@ -8,57 +8,72 @@
  *     entries   for each of these rows, the address of its entry                          u32
  */
 
-/** 2^52. The sum of this and a whole number from 0 on has that number in its last bits. */
-const SHIFTER: f64 = 4503599627370496;
+/** Added to a double below 2^51, it leaves the nearest integer in the low bits. */
+const SHIFTER: f64 = 6755399441055744;
 const ASKED = 1;
 
 /** Stores what is read ahead, so that the compiler does not remove the loads. */
 export let touched: u32 = 0;
 
-/** All bits that these numbers have; -1 unless each is a whole number in [0, 2^31). */
-export function bitsOf(count: usize, rows: usize, values: usize, room: usize): i32 {
+/**
+ * Whether each number is missing, or a multiple of `unit` by an int32, which -0 is not. It writes
+ * the least and the greatest factor to `room`.
+ */
+export function rangeOf(count: usize, rows: usize, values: usize, unit: f64, room: usize): bool {
   // V8 would build a constant anew in each turn.
   store<f64>(room, SHIFTER);
   const shifter = load<f64>(room);
-  const empty = load<u64>(room);
-  let bits: u64 = 0;
+  const inverse = 1 / unit;
+  let least = i32.MAX_VALUE;
+  let most = i32.MIN_VALUE;
   for (const stop = rows + (count << 2); rows < stop; rows += 4) {
     const value = load<f64>(values + (load<u32>(rows) << 3));
-    const shifted = value + shifter;
-    if (shifted - shifter !== value) return -1;
-    bits |= reinterpret<u64>(shifted) ^ empty;
+    const whole = reinterpret<i64>(value * inverse + shifter) as i32;
+    if (reinterpret<i64>((whole as f64) * unit) !== reinterpret<i64>(value)) {
+      if (Number.isNaN(value)) continue;
+      return false;
+    }
+    least = min(least, whole);
+    most = max(most, whole);
   }
-  return bits >> 31 === 0 ? (bits as i32) : -1;
+  store<i32>(room, least);
+  store<i32>(room, most, 4);
+  return true;
 }
 
-/** Adds such a number of each row, times `factor`, to its code. */
+/** Adds the digit of each such number, times `factor`, to its code. That of `least` is 1. */
 export function addNumbers(
   count: usize,
   rows: usize,
-  values: usize,
   factor: u32,
   codes: usize,
-  room: usize,
+  values: usize,
+  unit: f64,
+  least: f64,
 ): void {
-  store<f64>(room, SHIFTER);
-  const shifter = load<f64>(room);
+  const shifter = SHIFTER + 1 - least;
+  const inverse = 1 / unit;
   for (let i: usize = 0; i < count << 2; i += 4) {
-    const shifted = load<f64>(values + (load<u32>(rows + i) << 3)) + shifter;
-    store<u32>(codes + i, load<u32>(codes + i) + (reinterpret<u64>(shifted) as u32) * factor);
+    const value = load<f64>(values + (load<u32>(rows + i) << 3));
+    if (Number.isNaN(value)) continue;
+    const digit = reinterpret<u64>(value * inverse + shifter) as u32;
+    store<u32>(codes + i, load<u32>(codes + i) + digit * factor);
   }
 }
 
-/** As `addNumbers`, for the indices of a dictionary's texts. */
+/** As `addNumbers`, for indices. Unless `digits` is 0, it lists the digit of each. */
 export function addIndices(
   count: usize,
   rows: usize,
-  indices: usize,
   factor: u32,
   codes: usize,
+  indices: usize,
+  digits: usize,
 ): void {
   for (let i: usize = 0; i < count << 2; i += 4) {
     const index = load<u32>(indices + (load<u32>(rows + i) << 2));
-    store<u32>(codes + i, load<u32>(codes + i) + index * factor);
+    const digit = digits === 0 ? index : load<u32>(digits + (index << 2));
+    store<u32>(codes + i, load<u32>(codes + i) + digit * factor);
   }
 }
 
@@ -76,17 +91,35 @@ export function findEntries(
   missedCodes: usize,
 ): usize {
   let missed: usize = 0;
+  // Without a branch, the cache misses of a long list overlap.
+  let least = u32.MAX_VALUE;
+  for (let i: usize = 0; i < count << 2; i += 4) {
+    const entry = load<u32>(known + (load<u32>(codes + i) << 2));
+    store<u32>(entries + i, entry);
+    least = min(least, entry);
+  }
+  if (least !== 0) return 0;
   for (let i: usize = 0; i < count << 2; i += 4) {
     const at = known + (load<u32>(codes + i) << 2);
-    const entry = load<u32>(at);
-    store<u32>(entries + i, entry);
-    if (entry !== 0) continue;
+    if (load<u32>(at) !== 0) continue;
     store<u32>(at, ASKED);
     store<u32>(missedRows + missed, load<u32>(rows + i));
     store<u32>(missedCodes + missed, load<u32>(codes + i));
     missed += 4;
   }
   return missed >> 2;
+}
+
+/** Lists the first row of each entry from the address `next` on, and returns their number. */
+export function listNew(count: usize, rows: usize, entries: usize, next: u32, to: usize): usize {
+  let found: usize = 0;
+  for (let i: usize = 0; i < count << 2; i += 4) {
+    const entry = load<u32>(entries + i);
+    store<u32>(to + (found << 2), load<u32>(rows + i));
+    found += u32(entry >= next);
+    next = max(next, entry + 1);
+  }
+  return found;
 }
 
 export function learnEntries(count: usize, codes: usize, known: usize, entries: usize): void {

@@ -11,6 +11,7 @@
  */
 
 import { copyBytes } from "./parts/copy-bytes";
+import { ADDEND_MAX, addTo } from "./parts/exact-sum";
 import {
   KEY_DATE,
   KEY_FALSE,
@@ -21,21 +22,19 @@ import {
 } from "./parts/keys";
 import {
   DATE,
-  DOUBLE,
   FALSE,
-  INT32,
   INT64,
+  isNumber,
   NULL,
-  SHAPES,
+  numberAt,
+  numberBytes,
   SHORT_TEXT,
   SMALL_NUMBERS,
   TEXT,
   TRUE,
-  UINT16,
   writeNumber,
 } from "./parts/values";
 
-const ADDEND_MAX: f64 = 1e292; // As in `exact-sum.ts`.
 const SQUARES_BYTES: usize = 40;
 const SPLITTER: f64 = 134217729; // 2^27 + 1, which splits a double into halves (Dekker, 1971).
 
@@ -71,15 +70,6 @@ export function most(size: usize, entries: usize, offset: u32, rows: usize, valu
     if (Number.isNaN(value)) continue;
     store<f64>(at, Number.isNaN(old) ? value : max(value, old));
   }
-}
-
-/** Adds to the double at `at`. Returns what rounding has lost. */
-function addTo(at: usize, value: f64): f64 {
-  const old = load<f64>(at);
-  const total = old + value;
-  const taken = total - old;
-  store<f64>(at, total);
-  return old - (total - taken) + (value - taken);
 }
 
 function addRest(rests: usize, at: usize, value: f64): usize {
@@ -155,15 +145,8 @@ function addSquare(state: usize, first: usize, value: f64, rests: usize): usize 
 let after: usize = 0;
 
 function readNumber(at: usize): f64 {
-  const tag = load<u8>(at) as i32;
-  if (tag === DOUBLE) {
-    after = at + 9;
-    return load<f64>(at, 1);
-  }
-  const bits = load<i32>(at, 1);
-  const isSmall = tag >= SMALL_NUMBERS;
-  after = at + select<usize>(1, select<usize>(5, 3, tag === INT32), isSmall);
-  return select(tag - SMALL_NUMBERS, select(bits, bits & 0xffff, tag === INT32), isSmall) as f64;
+  after = at + inline.always(numberBytes(at));
+  return inline.always(numberAt(at));
 }
 
 /** Writes the value at `after` as a key, and moves past it. Returns 0 if it has other values. */
@@ -175,8 +158,7 @@ export function writeKeyPart(end: usize): usize {
     after = text + length;
     return writeTextKey(end, text, length);
   }
-  if (tag >= SMALL_NUMBERS ? tag < SHAPES : tag >= UINT16 && tag <= DOUBLE)
-    return writeNumberKey(end, readNumber(after));
+  if (isNumber(tag)) return writeNumberKey(end, readNumber(after));
   if (tag === DATE) {
     store<u8>(end, KEY_DATE);
     return writeNumberKey(end + 1, readNumber(after + 1));
@@ -226,11 +208,22 @@ const LAST_STEP = 0;
 const CHOSEN_DATE_STEP = -2;
 const ENCODED_STEP = -9;
 const COUNT_STEP = 1;
+/** This step, less the doubles that it skips, copies a state that JavaScript has written. */
+const WRITTEN_STEP = -16;
 
-/** Writes the states at `states` as `plan`, a list of i32, says. Returns their end. */
-export function writeStates(states: usize, plan: usize, start: usize): usize {
+/**
+ * Writes the states at `states` as `plan`, a list of i32, says. Returns their end. `written` has
+ * `[u32 length][bytes]` for each that is copied.
+ */
+export function writeStates(states: usize, plan: usize, written: usize, start: usize): usize {
   let end = start;
   for (let step = load<i32>(plan); step !== LAST_STEP; plan += 4, step = load<i32>(plan)) {
+    if (step <= WRITTEN_STEP) {
+      end = copyBytes(written + 4, load<u32>(written), end);
+      written += 4 + load<u32>(written);
+      states += 8 * (WRITTEN_STEP - step);
+      continue;
+    }
     if (step === ENCODED_STEP) {
       const length = load<u8>(states, 8);
       store<u8>(end, i32(length > 0));
@@ -265,7 +258,7 @@ export let stopped: usize = 0;
  * `writeKey` cannot write or that may pass `limit`. `heads` has the bytes that begin each key and,
  * 16 bytes later, each value. `borders` has four lists of `rowsMax` u32: where each record begins,
  * and where its group, its key and its value end. `object` is 0 unless the keys are objects.
- * Returns how many it has written.
+ * `copied` is 0, or lists where each entry's copied states begin. Returns how many it has written.
  */
 export function writeRecords(
   first: usize,
@@ -280,25 +273,27 @@ export function writeRecords(
   borders: usize,
   rowsMax: usize,
   object: usize,
+  copied: usize,
 ): usize {
   let written: usize = 0;
   for (stopped = first; stopped < last && written < rowsMax; written++) {
     const key = stopped + 8 + statesBytes;
     const length = load<u32>(stopped, 4) as usize;
-    if (out + 8 * length + 2 * statesBytes + 320 > limit) break;
+    const own = copied ? load<u32>(copied + (written << 2)) : 0;
+    const ownBytes = copied ? load<u32>(copied + (written << 2), 4) - own : 0;
+    if (out + ownBytes + 8 * length + 2 * statesBytes + 320 > limit) break;
     const group = copyBytes(heads, keyHeadBytes, out);
     const groupEnd = object
       ? writeObjectKey(key, object, group)
       : writeKey(key, key + length, group);
     if (groupEnd === 0) break;
-    // The byte that marks states, and room for the length of the group.
-    store<u16>(groupEnd, 0);
+    // One byte is left for the length of the group.
     const border = borders + (written << 2);
     store<u32>(border, out);
     store<u32>(border + 4 * rowsMax, groupEnd);
-    store<u32>(border + 8 * rowsMax, groupEnd + 2);
-    out = copyBytes(key, length, copyBytes(heads + 16, valueHeadBytes, groupEnd + 2));
-    out = writeStates(stopped + 8, plan, out);
+    store<u32>(border + 8 * rowsMax, groupEnd + 1);
+    out = copyBytes(key, length, copyBytes(heads + 16, valueHeadBytes, groupEnd + 1));
+    out = writeStates(stopped + 8, plan, own, out);
     store<u32>(border + 12 * rowsMax, out);
     stopped = (key + length + 7) & ~7;
   }

@@ -4,7 +4,7 @@
  *     place    as in `engine/shuffle/record-batches.ts`
  *     key      [group][order within the group][u8 length of the group]
  *     value    [map task][what the channel has written]
- *     lists    seven lists of u32, each `LIST_BYTES` after the one before
+ *     lists    three lists of u32, each `LIST_BYTES` after the one before
  */
 
 import { SMALL_NUMBERS, UINT16 } from "./parts/values";
@@ -13,13 +13,8 @@ const PLACE_BYTES: usize = 20;
 const LIST_BYTES: usize = 36 * 1024;
 /** For each group: the index of its first record. All other lists have a number for each record. */
 const STARTS: usize = 0;
-const ORDERS: usize = LIST_BYTES;
-const VALUES: usize = 2 * LIST_BYTES;
-const KEY_ENDS: usize = 3 * LIST_BYTES;
-const VALUE_ENDS: usize = 4 * LIST_BYTES;
-const TASKS: usize = 5 * LIST_BYTES;
-/** 1 if its key equals that of the record before. */
-const REPEATS: usize = 6 * LIST_BYTES;
+const VALUES: usize = LIST_BYTES;
+const TASKS: usize = 2 * LIST_BYTES;
 
 /** The size of all values that were listed. */
 export let valueBytes: u32 = 0;
@@ -58,7 +53,7 @@ export function find(
     const key = load<u32>(place) as usize;
     const keyEnd = load<u32>(place, 4) as usize;
     const groupBytes = load<u8>(keyEnd - 1) as usize;
-    const common = inline.always(commonBytes(key, last, keyEnd - key));
+    const common = inline.always(commonBytes(key, last, groupBytes));
     if (common < groupBytes || groupBytes !== (load<u8>(lastEnd - 1) as usize)) {
       start = record;
       store<u32>(lists + (++groups << 2), record, STARTS);
@@ -70,12 +65,8 @@ export function find(
     const tag = load<u8>(value) as i32;
     const taskBytes = tag >= SMALL_NUMBERS ? 0 : tag === UINT16 ? 2 : 4;
     const task = taskBytes === 2 ? (load<u16>(value, 1) as i32) : load<i32>(value, 1);
-    store<u32>(at, key + groupBytes, ORDERS);
     store<u32>(at, value + 1 + taskBytes, VALUES);
-    store<u32>(at, keyEnd, KEY_ENDS);
-    store<u32>(at, load<u32>(place, 12), VALUE_ENDS);
     store<u32>(at, taskBytes === 0 ? tag - SMALL_NUMBERS : task, TASKS);
-    store<u32>(at, u32(common >= keyEnd - key) & u32(keyEnd - key === lastEnd - last), REPEATS);
     valueBytes += load<u32>(place, 12) - value;
     last = key;
     lastEnd = keyEnd;

@@ -184,17 +184,14 @@ function partitionsOf(
  * small result is in the order of its keys.
  */
 export function hashesRecords({ shuffles }: GraphStep, partitions: number): boolean {
-  const needsNoOrder = (it: Operator) =>
-    it.kind === "distinct" ||
-    (it.kind === "aggregate" && !it.measures.some(({ kind }) => AGGREGATES[kind].shuffles));
+  const needsNoOrder = (it: Operator) => it.kind === "distinct" || it.kind === "aggregate";
   const fits = partitions > 1 && partitions <= BUCKETS && shuffles.length <= HASHED_CHANNELS_MAX;
   return fits && shuffles.every(needsNoOrder);
 }
 
 function sendsStates(operator: Operator): boolean {
   return (
-    operator.kind === "aggregate" &&
-    operator.measures.every(({ kind }) => AGGREGATES[kind].kernel && !AGGREGATES[kind].shuffles)
+    operator.kind === "aggregate" && operator.measures.every(({ kind }) => AGGREGATES[kind].kernel)
   );
 }
 
@@ -236,7 +233,7 @@ function folds(operator: Operator): boolean {
   if (operator.kind === "distinct")
     return parent?.kind === "map" && parent.selects !== undefined && parent.selects.length <= 4;
   if (operator.kind !== "aggregate") return operator.kind === "sort" && isOneGroup(operator);
-  return operator.measures.every(({ kind }) => AGGREGATES[kind].shuffles !== "inOrder");
+  return operator.measures.every(({ kind }) => kind !== "list");
 }
 
 function splitsOfRuns({ label, runs }: Stored, count: number): Split[] {

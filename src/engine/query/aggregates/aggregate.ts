@@ -23,11 +23,8 @@ export interface AggregateFunction {
   readonly isOrderSensitive?: boolean;
   /** Set if its accumulator calls functions of the user's. It then gets one row at a time. */
   readonly callsUser?: boolean;
-  /**
-   * Set if its values need not fit in memory. They go through the shuffle, and `finish` gets them
-   * in the order of the input, or sorted and each only once.
-   */
-  readonly shuffles?: "sorted" | "inOrder";
+  /** Set if its state grows with its values. Such measures share the memory. */
+  readonly holdsValues?: boolean;
   /** A kernel that adds columns of numbers to states, and writes them as the accumulator does. */
   readonly kernel?: Kernel;
   /**
@@ -44,8 +41,8 @@ export interface AggregateFunction {
   accumulator(measure: MeasureNode & SumTyping, context: AggregateContext): Accumulator;
 }
 
-/** See `measures.ts` and `choices.ts` in `kernels/assembly/`. */
-export type Kernel = "count" | "least" | "most" | "sum" | "squares" | "distinct";
+/** See `kernels/assembly/measures.ts`. */
+export type Kernel = "count" | "least" | "most" | "sum" | "squares";
 
 export interface SumTyping {
   /** For a sum of decimals, which gets them unscaled. */
@@ -65,13 +62,24 @@ export interface Accumulator {
   add(group: number, value: unknown): void;
   /** As `add`, for each of these rows and its group. False if it needs them one by one. */
   addColumn?(groups: Int32Array, column: Column, rows: Int32Array): boolean;
+  /** As `add`, for values that kernels have written as `context.writeValue` would. */
+  addEncoded?(groups: Int32Array, bytes: Buffer, starts: Int32Array, ends: Int32Array): void;
   /** For a moving window: takes a value out of group 0 again. False if that would not be exact. */
   remove?(value: unknown): boolean;
+  /** It may be called again for a group. */
   write(group: number, to: StateWriter): void;
+  /** Whether the latest state has left out values. `writeMore` writes a state with the next ones. */
+  readonly hasMore?: boolean;
+  writeMore?(to: StateWriter): void;
   /** Reads a state, and adds it to that of group 0. */
   merge(from: StateReader): void;
   /** The result of group 0. */
-  finish(shuffled: ShuffledValues): unknown;
+  finish(): unknown;
+  /**
+   * Turns the totals and counts that its kernel has merged into results, in `totals`. NaN stands for
+   * a missing one. False if the states must be merged one by one.
+   */
+  finishAll?(totals: Float64Array, counts: Float64Array): boolean;
   /** For a running window: as `finish`, but later values cannot change the result. */
   snapshot?(): unknown;
   /** Removes its file. */
@@ -90,30 +98,24 @@ export interface StateReader {
   value(): unknown;
 }
 
-/** A cursor over a group's values, which must be read to its end. */
-export interface ShuffledValues {
-  next(): boolean;
-  /** The current value: as a key if they are sorted, and else as a record. */
-  readonly bytes: ByteReader;
-  /** Decodes such a record. */
-  value(): unknown;
-}
-
 /** What the engine provides for one measure. */
 export interface AggregateContext {
   /** In the order of `sortBy`, but -0 is less than 0. @throws SheafError if one has no order. */
   compare(a: unknown, b: unknown): number;
   writeKey(to: ByteWriter, value: unknown): void;
+  /** In a map task: encodes what `StateReader.value` reads. Refuses what is too large to send. */
+  writeValue(to: ByteWriter, value: unknown): void;
   /** Both methods refuse what is no record, and set `sizeBytes` to its encoded size. */
   readonly copier: {
     readonly sizeBytes: number;
     check(value: unknown, site: Site): number;
     copy(value: unknown, site: Site): unknown;
   };
-  /** How many measures of this kind a group has, and the memory that each may use. */
-  readonly measures: number;
+  /** About the size of a state that holds values, and the memory that the measure may use. */
+  readonly pieceBytes: number;
   readonly bytes: number;
-  openSpill(): Spill;
+  /** Each call gives another file. */
+  readonly openSpill: () => Spill;
   warn(message: string): void;
   onAlive(): void;
 }

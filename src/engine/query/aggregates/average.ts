@@ -11,6 +11,11 @@ export const average: AggregateFunction = {
 };
 
 class Average extends Moments {
+  finishAll(totals: Float64Array, counts: Float64Array): boolean {
+    for (let i = 0; i < totals.length; i++) totals[i]! /= counts[i]!;
+    return true;
+  }
+
   finish(): number | undefined {
     return this.counts[0] === 0 ? undefined : this.sums.total / this.counts[0]!;
   }

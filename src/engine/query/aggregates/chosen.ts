@@ -59,6 +59,10 @@ export class Chosen implements Accumulator {
     if (this.#replaces(this.values[0], value)) this.values[0] = value;
   }
 
+  finishAll(): boolean {
+    return true;
+  }
+
   finish(): unknown {
     return this.values[0] === NONE ? undefined : this.values[0];
   }

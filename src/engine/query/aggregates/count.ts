@@ -53,6 +53,10 @@ class Count implements Accumulator {
     this.#counts[0]! += from.number();
   }
 
+  finishAll(): boolean {
+    return true;
+  }
+
   finish(): number {
     return this.#counts[0]!;
   }

@@ -17,7 +17,7 @@ test("a quantile is that of the sorted values, also if they are in a file", () =
   fc.assert(
     fc.property(tasks, share, fc.constantFrom(0, 200, 1e6), (lists, share, bytes) => {
       const room = {
-        measures: 1,
+        pieceBytes: 1000,
         bytes,
         openSpill: () => new KeptValues(join(folder, "values"), 0),
         onAlive() {},
@@ -41,7 +41,7 @@ test("a quantile is that of the sorted values, also if they are in a file", () =
       const sorted = Float64Array.from(lists.flat(), (it) => it + 0).sort();
       const at = share * (sorted.length - 1);
       const [low, high] = [sorted[Math.floor(at)]!, sorted[Math.ceil(at)]!];
-      expect(reduced.finish(undefined!)).toBe(low === high ? low : low + (high - low) * (at % 1));
+      expect(reduced.finish()).toBe(low === high ? low : low + (high - low) * (at % 1));
       reduced.close!();
       expect(readdirSync(folder)).toEqual([]);
     }),

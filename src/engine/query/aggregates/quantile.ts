@@ -1,15 +1,15 @@
 /**
  * `quantile`. The state of a group is its values:
  *
- *     [how many are NaN][how many others][these, as doubles]
+ *     [how many NaN are left out][how many values follow][these, as doubles]
  *
- * A map task sends its states before one gets large. A reduce task selects the wanted ranks among
- * a group's values: in memory, or by their bits in some passes over a file.
+ * A reduce task selects the wanted ranks among a group's values: in memory, or by their bits in
+ * some passes over a file.
  */
 
 import type { Column } from "../../../api/batch.ts";
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
-import { viewOf } from "../../../base/bytes/byte-views.ts";
+import { ByteViews, viewOf } from "../../../base/bytes/byte-views.ts";
 import { grown } from "../../../base/bytes/key-table.ts";
 import { FLOAT64 } from "../../../types/data-type.ts";
 import {
@@ -21,18 +21,17 @@ import {
   type StateReader,
   type StateWriter,
 } from "./aggregate.ts";
+import { GroupedValues } from "./values/grouped-values.ts";
 
-/** The most values in the states of one group, of all its measures together. */
-const SENT_VALUES_MAX = 32 * 1024;
-/** Values do not combine. More of them at once would only save bytes of their groups' keys. */
-const HELD_VALUES_MAX = 1023 * 1024;
-/** A value and its group, and its place when they are sorted. */
-const VALUE_BYTES = 20;
+const double = new Float64Array(1);
+const halves = new Int32Array(double.buffer);
+const views = new ByteViews();
 /** A pass over the file finds this many bits of a value. */
 const DIGIT_BITS = 16;
 
 export const quantile: AggregateFunction = {
   takes: "numbers",
+  holdsValues: true,
   resultType: () => FLOAT64,
   accumulator: (measure, context) => new Quantile(measure, context),
 };
@@ -40,17 +39,12 @@ export const quantile: AggregateFunction = {
 class Quantile implements Accumulator {
   readonly #measure: MeasureNode;
   readonly #context: AggregateContext;
+  hasMore = false;
+  /** In a map task: the bits of the values. */
+  readonly #held = new GroupedValues();
+  /** In a reduce task: the values, how many more are NaN, and those that had no room. */
   #values = new Float64Array(256);
   #count = 0;
-  /** In a map task: the group of each value, and how many each group has. */
-  #groups = new Int32Array(256);
-  #sizes = new Int32Array(16);
-  #groupCount = 0;
-  #largest = 0;
-  /** The values by group, and where those of each end. These are known once one is written. */
-  #sorted = new Float64Array(0);
-  #ends: Int32Array | undefined;
-  /** In a reduce task: how many values are NaN, and those that `#values` has no room for. */
   #nans = 0;
   #kept: Spill | undefined;
   #keptCount = 0;
@@ -61,9 +55,7 @@ class Quantile implements Accumulator {
   }
 
   get extraBytes(): number {
-    const isLarge =
-      this.#largest * this.#context.measures > SENT_VALUES_MAX || this.#count >= HELD_VALUES_MAX;
-    return isLarge ? Number.POSITIVE_INFINITY : VALUE_BYTES * this.#count;
+    return this.#held.sizeBytes;
   }
 
   check(value: unknown): void {
@@ -72,27 +64,21 @@ class Quantile implements Accumulator {
 
   start(group: number): void {
     if (group === 0) this.close();
-    this.#sizes = grown(this.#sizes, group + 1);
-    this.#sizes[group] = 0;
-    this.#groupCount = group + 1;
   }
 
   close(): void {
-    this.#count = this.#largest = this.#nans = this.#keptCount = 0;
-    this.#ends = undefined;
+    this.#count = this.#nans = this.#keptCount = 0;
+    this.#held.clear();
     this.#kept?.clear();
   }
 
   add(group: number, value: unknown): void {
     const number = numberOf(value, this.#measure);
-    if (number === undefined) return;
-    this.#reserve(1);
-    this.#push(group, number);
+    if (number !== undefined) this.#push(group, number);
   }
 
   addColumn(groups: Int32Array, column: Column, rows: Int32Array): boolean {
     if (column.kind !== "number") return false;
-    this.#reserve(rows.length);
     for (let i = 0; i < rows.length; i++) {
       const value = column.values[rows[i]!]!;
       if (!Number.isNaN(value)) this.#push(groups[i]!, value);
@@ -100,61 +86,44 @@ class Quantile implements Accumulator {
     return true;
   }
 
-  #reserve(more: number): void {
-    this.#values = grown(this.#values, this.#count + more);
-    this.#groups = grown(this.#groups, this.#count + more);
-  }
-
   #push(group: number, value: number): void {
     // 0 and -0 are one value.
-    this.#values[this.#count] = value + 0;
-    this.#groups[this.#count++] = group;
-    this.#largest = Math.max(this.#largest, ++this.#sizes[group]!);
+    double[0] = value + 0;
+    this.#held.add(group, halves[0]!, halves[1]!);
   }
 
   write(group: number, to: StateWriter): void {
-    const writer = to.bytes;
-    this.#ends ??= this.#sortByGroup();
-    const [values, ends] = [this.#sorted, this.#ends];
-    const [start, end] = [ends[group]! - this.#sizes[group]!, ends[group]!];
-    let nans = 0;
-    for (let i = start; i < end; i++) if (Number.isNaN(values[i])) nans++;
-    to.number(nans);
-    to.number(end - start - nans);
-    writer.reserve(8 * (end - start));
-    const view = viewOf(writer.bytes);
-    for (let i = start; i < end; i++) {
-      if (Number.isNaN(values[i])) continue;
-      view.setFloat64(writer.position, values[i]!, true);
-      writer.position += 8;
-    }
+    this.#held.open(group);
+    this.writeMore(to);
   }
 
-  #sortByGroup(): Int32Array {
-    const [given, groups, count] = [this.#values, this.#groups, this.#count];
-    if (this.#sorted.length < count) this.#sorted = new Float64Array(given.length);
-    const [values, ends] = [this.#sorted, new Int32Array(this.#groupCount)];
-    for (let group = 1; group < ends.length; group++)
-      ends[group] = ends[group - 1]! + this.#sizes[group - 1]!;
-    for (let i = 0; i < count; i++) values[ends[groups[i]!]!++] = given[i]!;
-    return ends;
+  writeMore(to: StateWriter): void {
+    const held = this.#held;
+    const count = Math.min(held.end - held.at, 1 + (this.#context.pieceBytes >> 3));
+    to.number(0);
+    to.number(count);
+    held.write(count, to.bytes);
+    this.hasMore = held.at < held.end;
   }
 
   merge(from: StateReader): void {
-    const reader = from.bytes;
     this.#nans += from.number();
     const count = from.number();
-    const { bytes, position } = reader;
-    reader.position += 8 * count;
-    if (8 * (this.#count + count) > this.#context.bytes) {
-      this.#kept ??= this.#context.openSpill();
-      this.#kept.add(bytes, position, reader.position);
-      this.#keptCount += count;
-      return;
+    const first = this.#count;
+    this.#values = grown(this.#values, first + count);
+    const values = this.#values;
+    const view = views.of(from.bytes.bytes);
+    for (let i = 0; i < count; i++) {
+      const value = view.getFloat64(from.bytes.position + 8 * i, true);
+      if (Number.isNaN(value)) this.#nans++;
+      else values[this.#count++] = value;
     }
-    this.#values = grown(this.#values, this.#count + count);
-    const [values, view] = [this.#values, viewOf(bytes)];
-    for (let i = 0; i < count; i++) values[this.#count++] = view.getFloat64(position + 8 * i, true);
+    from.bytes.position += 8 * count;
+    if (8 * this.#count <= this.#context.bytes) return;
+    this.#kept ??= this.#context.openSpill();
+    this.#kept.add(Buffer.from(values.buffer), 8 * first, 8 * this.#count);
+    this.#keptCount += this.#count - first;
+    this.#count = first;
   }
 
   finish(): number | undefined {

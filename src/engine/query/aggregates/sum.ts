@@ -24,6 +24,9 @@ export const sum: AggregateFunction = {
 const ROUNDED =
   'of.sum() has rounded a sum that has more digits than a number. Declare its column as "bigint" or "decimal(p,s)".';
 
+/** Within these bounds, one division gives the result. */
+const [PLAIN_TOTAL_MAX, PLAIN_FACTOR_MAX] = [1e15, 1e22];
+
 class Sum extends Moments {
   /** By group: the sum of its bigints and decimals. A state that has one has a negative count. */
   readonly #exact = new Map<number, Exact>();
@@ -75,10 +78,23 @@ class Sum extends Moments {
     if (count < 0) this.add(0, from.value());
   }
 
+  finishAll(totals: Float64Array, counts: Float64Array): boolean {
+    const factor = this.#factor;
+    const empty = this.measure.isNullable ? Number.NaN : 0;
+    for (let i = 0; i < totals.length; i++) {
+      if (Math.abs(totals[i]!) >= PLAIN_TOTAL_MAX) return false;
+      totals[i] = counts[i] === 0 ? empty : totals[i]! / factor;
+    }
+    return factor <= PLAIN_FACTOR_MAX;
+  }
+
   finish(): unknown {
     if (this.measure.isNullable && this.counts[0] === 0 && this.#exact.size === 0) return undefined;
     const { total } = this.sums;
-    const isPlain = Math.abs(total) < 1e15 && this.#factor <= 1e22 && this.#exact.size === 0;
+    const isPlain =
+      Math.abs(total) < PLAIN_TOTAL_MAX &&
+      this.#factor <= PLAIN_FACTOR_MAX &&
+      this.#exact.size === 0;
     if (isPlain) return total / this.#factor;
     return totalOf(this.sums.partsOf(0), this.#exact.get(0), this.measure, this.#onRounded);
   }

@@ -94,7 +94,7 @@ export class TableEmit {
     if (!knownStates.has(job)) knownStates.set(job, numberStates(job));
     const fold = job.fold?.(params) ?? knownStates.get(job);
     // A job's records take more of the memory than a dataset's, so it gets half of the room.
-    const table = fold && GroupTable.of(collector.memory, [0, 1, 0, 2], fold.initial);
+    const table = fold && GroupTable.of(collector.memory, [0, 2], fold.initial);
     return table && new TableEmit(job, fold, table, collector);
   }
 

@@ -38,6 +38,27 @@ export function writeNumber(at: usize, value: f64): usize {
   return at + 1 + (((isLarge + isHuge) << 1) as usize);
 }
 
+export function isNumber(tag: i32): bool {
+  return tag >= SMALL_NUMBERS ? tag < SHAPES : tag >= UINT16 && tag <= DOUBLE;
+}
+
+/** Reads what `writeNumber` has written. */
+export function numberAt(at: usize): f64 {
+  const tag = load<u8>(at) as i32;
+  if (tag === DOUBLE) return load<f64>(at, 1);
+  const bits = load<i32>(at, 1);
+  return select(
+    tag - SMALL_NUMBERS,
+    select(bits, bits & 0xffff, tag === INT32),
+    tag >= SMALL_NUMBERS,
+  ) as f64;
+}
+
+export function numberBytes(at: usize): u32 {
+  const tag = load<u8>(at) as i32;
+  return select<u32>(1, 1 + (2 << (tag - UINT16)), tag >= SMALL_NUMBERS);
+}
+
 export function writeText(at: usize, from: usize, length: usize): usize {
   if (length > SHORT_TEXT_UNITS_MAX && isLong(from, length)) {
     store<u8>(at, TEXT);

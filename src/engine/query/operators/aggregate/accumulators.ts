@@ -1,10 +1,10 @@
 /**
  * Connects the aggregate functions with a task. An aggregate has two phases, each with a row form
  * and a batch form. The *partial* one folds a map task's rows into a hash table of states, which it
- * sends when it is full. The *final* one merges them in a reduce task. The shuffle has:
+ * sends when it is full. The *final* one merges them in a reduce task. A value of the shuffle is:
  *
- *     [group][0]                  the group's key as a record has it, and a state of each measure
- *     [group][measure + 1][...]   a value of a measure that `shuffles` them
+ *     [the group's key, as a record has it][a state of each measure]
+ *     [CONTINUED][a measure's index][its state]      after the above, if that `hasMore`
  */
 
 import { join } from "node:path";
@@ -13,19 +13,39 @@ import { type ByteReader, ByteWriter, compareBytes } from "../../../../base/byte
 import { nanosOf } from "../../../../base/fine-date.ts";
 import type { Accumulator, StateReader, StateWriter } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
+import { PIECE_BYTES } from "../../aggregates/values/grouped-values.ts";
 import type { Getter, OperatorOf } from "../../physical/operators.ts";
 import { converterOf } from "../../physical/schema/casts.ts";
 import { writeKey, writeOrderedKey } from "../encoding/keys.ts";
 import { RecordCopier, readNumber } from "../encoding/record-decoder.ts";
 import { writeNumber } from "../encoding/record-encoder.ts";
+import { TAG } from "../encoding/record-format.ts";
 import type { FlowTask } from "../flow-task.ts";
-import { tableBytesOf } from "../shuffle/channel.ts";
 import { KeptValues } from "../shuffle/kept-values.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 
 type Aggregate = OperatorOf<"aggregate">;
 
-export const STATES = 0;
+/** No value and no state begins with this byte. */
+export const CONTINUED: number = TAG.chunk;
+
+/** Sends the group that `writer` has, and then the values that its states have left out. */
+export function sendGroup(
+  writer: ChannelWriter,
+  accumulators: readonly (Accumulator | undefined)[],
+  states: StateWriter,
+): void {
+  writer.send();
+  for (let index = 0; index < accumulators.length; index++) {
+    while (accumulators[index]?.hasMore) {
+      writer.beginInGroup();
+      writer.value.writeByte(CONTINUED);
+      states.number(index);
+      accumulators[index]!.writeMore!(states);
+      writer.send();
+    }
+  }
+}
 
 /** How many of the picked values are those of the key. */
 export function keyLengthOf({ grouping }: Aggregate): number {
@@ -52,25 +72,36 @@ export function inputGettersOf(operator: Aggregate): Getter[] {
 export function accumulatorsOf(
   task: FlowTask,
   { id, measures }: Pick<Aggregate, "id" | "measures">,
+  writer?: ChannelWriter,
 ): Accumulator[] {
+  const holding = Math.max(1, measures.filter(({ kind }) => AGGREGATES[kind].holdsValues).length);
+  let spills = 0;
   const [{ directory, fileName }, copier] = [task.spec, new RecordCopier()];
-  return measures.map((measure, index) => {
+  return measures.map((measure) => {
     const { kind, site, order } = measure;
-    const [alike, keyOf] = [measures.filter((it) => it.kind === kind), order && converterOf(order)];
+    const keyOf = order && converterOf(order);
     return AGGREGATES[kind].accumulator(measure, {
       compare: (a, b) => (keyOf ? compare(keyOf(a), keyOf(b), site) : compare(a, b, site)),
       writeKey: (to, value) => writeKey(to, value, site),
       copier,
-      measures: alike.length,
-      bytes: tableBytesOf(task) / alike.length,
-      openSpill: () => new KeptValues(join(directory, `${fileName}.values-${id}-${index}`), 0),
+      writeValue(to, value) {
+        const start = to.position;
+        writer!.encoder.write(to, value, site);
+        if (to.position - start > PIECE_BYTES) writer!.checkSize(to.position - start + 8);
+      },
+      pieceBytes: Math.ceil(PIECE_BYTES / holding),
+      bytes: task.spec.memoryBytes / 2 / task.work.shuffles.length / holding,
+      openSpill: () => new KeptValues(join(directory, `${fileName}.values-${id}-${spills++}`), 0),
       warn: (message) => task.warn(site, message),
       onAlive: () => task.progress.showAlive(),
     });
   });
 }
 
-export function stateWriterOf({ value: bytes, encoder }: ChannelWriter): StateWriter {
+export function stateWriterOf({
+  value: bytes,
+  encoder,
+}: Pick<ChannelWriter, "value" | "encoder">): StateWriter {
   return {
     bytes,
     number: (value) => writeNumber(bytes, value),

@@ -38,20 +38,19 @@ export class EncodedChoices {
     this.#isOff = AGGREGATES[measure.kind].chooses === undefined;
   }
 
-  /** For the batch that was entered, whose groups have these parts. */
-  of(column: Column, groups: readonly RowPart[], rows: Int32Array): Choice | undefined {
-    const choice = this.#isOff ? undefined : this.#plan(column, groups, rows);
+  /** For the batch that was entered, whose keys have these `keyTypesOf`. */
+  of(column: Column, types: string | undefined, rows: Int32Array): Choice | undefined {
+    const choice = this.#isOff ? undefined : this.#plan(column, types, rows);
     this.#isOff = choice === undefined;
     return choice;
   }
 
-  #plan(column: Column, groups: readonly RowPart[], rows: Int32Array): Choice | undefined {
+  #plan(column: Column, types: string | undefined, rows: Int32Array): Choice | undefined {
     const by = this.#measure.key === undefined ? undefined : innerOf(column)!.columns[1]!;
     if (by !== undefined && by.kind !== "number" && by.kind !== "date") return undefined;
-    const types = groups.map((part) => typeOf(part, rows));
-    const all = [by?.kind, ...types].join(" ");
+    const all = `${by?.kind} ${types}`;
     this.#types ??= all;
-    if (types.includes(undefined) || all !== this.#types) return undefined;
+    if (types === undefined || all !== this.#types) return undefined;
     const values = this.#rows.plan(valueParts(column, rows, this.#encoder));
     if (values === undefined || values.stride - SPARE_BYTES > ENCODED_BYTES_MAX) return undefined;
     const keys = by ? this.#rows.placeRows(by.values) : 0;
@@ -59,7 +58,12 @@ export class EncodedChoices {
   }
 }
 
-/** Undefined if equal keys may have different bytes. */
+/** Among batches with the same result, equal keys have equal bytes. Undefined if they may not. */
+export function keyTypesOf(parts: readonly RowPart[], rows: Int32Array): string | undefined {
+  const types = parts.map((part) => typeOf(part, rows));
+  return types.includes(undefined) ? undefined : types.join(" ");
+}
+
 function typeOf(part: RowPart, rows: Int32Array): string | undefined {
   if (typeof part === "number" || part instanceof Uint8Array) return String(part);
   const { column, form } = part;

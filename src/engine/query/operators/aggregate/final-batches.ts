@@ -3,21 +3,23 @@
  * each measure becomes a column. `final-rows.ts` defines the result.
  */
 
-import { BATCH_ROWS_USUAL, type Column, rowRange } from "../../../../api/batch.ts";
+import { type Channel, channel } from "node:diagnostics_channel";
+import { type Column, rowRange } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { LIST_BYTES_MAX } from "../../../../base/limits.ts";
-import type { Accumulator, ShuffledValues, StateReader } from "../../aggregates/aggregate.ts";
+import { code } from "../../../../kernels/generated/merged-states.ts";
+import { SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
+import { currentSlotMemory } from "../../../../kernels/slot-memory.ts";
+import type { Accumulator, Kernel, StateReader } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { Grouping } from "../../physical/operators.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
 import { fieldsOf, gathered } from "../batches/columns.ts";
-import { gatherInts } from "../batches/gather.ts";
 import { ResultColumn } from "../batches/result-column.ts";
-import type { RecordDecoder } from "../encoding/record-decoder.ts";
 import type { ChannelReducer } from "../shuffle/channel.ts";
 import type { WholeGroups } from "../shuffle/whole-groups.ts";
-import { EncodedStates, STATES } from "./accumulators.ts";
+import { CONTINUED, EncodedStates } from "./accumulators.ts";
 
 export function finalInBatches(
   grouping: Grouping,
@@ -28,21 +30,17 @@ export function finalInBatches(
   const results = accumulators.map(() => new ResultColumn(true));
   const value = new ByteReader();
   let known: { keyNames: readonly string[]; names: readonly string[] } | undefined;
-  const sent = measures.map(({ kind }, index) => {
-    const { shuffles } = AGGREGATES[kind];
-    return shuffles && new GroupParts(index + 1, shuffles === "sorted");
-  });
-  const stateParts = sent.some(Boolean) ? new GroupParts(STATES, false) : undefined;
+  const mayContinue = accumulators.some((it) => it.writeMore);
   return (groups) => {
-    const { count, values, bytes } = groups;
-    const decoder = groups.decoderOf(rowRange(0, groups.starts[count]!));
-    // The plain path refuses a list that is too long.
-    if (decoder === undefined || groups.valueBytes > LIST_BYTES_MAX / 2) return undefined;
-    const { starts } = stateParts?.find(groups, decoder) ?? groups;
+    const { starts, values, bytes } = groups;
+    const count = mayContinue ? uncontinued(groups) : groups.count;
     const [rows, records] = [rowRange(0, count), rowRange(0, starts[count]!)];
+    const decoder = groups.decoderOf(records);
+    // The plain path refuses a list that is too long. An array takes 8 bytes for a value of one.
+    if (decoder === undefined || groups.valueBytes > LIST_BYTES_MAX / 8) return undefined;
+    if (count === 0) return [{ names: [], columns: [], rows }, 0];
     keys.begin(bytes, records);
-    if (stateParts) gatherInts(values, stateParts.records, records, keys.cursors);
-    else keys.cursors.set(values.subarray(0, records.length));
+    keys.cursors.set(values.subarray(0, records.length));
     const firstOf = (): Column => {
       const column = keys.read(decoder, false);
       return count === records.length ? column : gathered(column, starts.subarray(0, count));
@@ -54,8 +52,16 @@ export function finalInBatches(
     value.reset(bytes, 0, bytes.length);
     const states = new EncodedStates(value, () => decoder.read(value));
     const measured = accumulators.map((accumulator, index) => {
-      const [shuffled, result] = [sent[index]?.find(groups, decoder), results[index]!];
-      mergeAll(accumulator, states, shuffled, keys.cursors, starts.subarray(0, count + 1), result);
+      const [result, own] = [results[index]!, starts.subarray(0, count + 1)];
+      const column = mergedByKernel(
+        measures[index]!,
+        accumulator,
+        keys.cursors,
+        own,
+        result.numbers,
+      );
+      if (column !== undefined) return column;
+      mergeAll(accumulator, states, keys.cursors, own, result);
       return result.take(rows);
     });
     const [all, columns] = [
@@ -74,7 +80,6 @@ export function finalInBatches(
 function mergeAll(
   accumulator: Accumulator,
   states: StateReader,
-  shuffled: GroupParts | undefined,
   cursors: Int32Array,
   starts: Int32Array,
   results: ResultColumn,
@@ -87,62 +92,48 @@ function mergeAll(
       accumulator.merge(states);
       cursors[record] = value.position;
     }
-    shuffled?.moveTo(group);
-    const result = accumulator.finish(shuffled!);
+    const result = accumulator.finish();
     if (typeof result === "number" && !Number.isNaN(result)) results.numbers[group] = result;
     else results.keep(group, result);
   }
 }
 
-/** The records that belong to one part of each group: its states, or the values of a measure. */
-class GroupParts implements ShuffledValues {
-  readonly records = new Int32Array(BATCH_ROWS_USUAL);
-  /** For each group, the index of its first in `records`; then that after the last. */
-  readonly starts = new Int32Array(BATCH_ROWS_USUAL + 1);
-  readonly bytes = new ByteReader();
-  readonly #part: number;
-  readonly #isSorted: boolean;
-  #groups: WholeGroups | undefined;
-  #decoder: RecordDecoder | undefined;
-  #next = 0;
-  #end = 0;
+/** How many groups come before the first one whose state is continued. */
+function uncontinued({ count, starts, values, bytes }: WholeGroups): number {
+  for (let group = 0; group < count; group++)
+    for (let record = starts[group]! + 1; record < starts[group + 1]!; record++)
+      if (bytes[values[record]!] === CONTINUED) return group;
+  return count;
+}
 
-  /** `part` is the byte that follows the key of the group. */
-  constructor(part: number, isSorted: boolean) {
-    this.#part = part;
-    this.#isSorted = isSorted;
-  }
+/** The results of `assembly/merged-states.ts`. */
+const [REFUSED, DATES] = [0, 2];
+/** Three lists, in a room that is free between two batches. */
+const [CURSORS, TOTALS, COUNTS] = [SLOTS, SLOTS + SLOTS_BYTES / 4, SLOTS + SLOTS_BYTES / 2];
 
-  find(groups: WholeGroups, decoder: RecordDecoder): this {
-    const { count, starts, orders, repeats, bytes } = groups;
-    const repeated = this.#isSorted ? 1 : -1;
-    this.#groups = groups;
-    this.#decoder = decoder;
-    let found = 0;
-    for (let group = 0; group < count; group++) {
-      for (let record = starts[group]!; record < starts[group + 1]!; record++)
-        if (bytes[orders[record]!] === this.#part && repeats[record] !== repeated)
-          this.records[found++] = record;
-      this.starts[group + 1] = found;
-    }
-    return this;
-  }
+/** Gets the number of groups whenever the kernel has merged some. Nothing else shows that. */
+const mergedChannel: Channel = channel("sheaf:merged-states");
 
-  moveTo(group: number): void {
-    this.#next = this.starts[group]!;
-    this.#end = this.starts[group + 1]!;
-  }
-
-  next(): boolean {
-    if (this.#next === this.#end) return false;
-    const { bytes, orders, keyEnds, values, valueEnds } = this.#groups!;
-    const record = this.records[this.#next++]!;
-    if (this.#isSorted) this.bytes.reset(bytes, orders[record]! + 1, keyEnds[record]! - 1);
-    else this.bytes.reset(bytes, values[record]!, valueEnds[record]!);
-    return true;
-  }
-
-  value(): unknown {
-    return this.#decoder!.read(this.bytes);
-  }
+/** As `mergeAll`, into `values`. Undefined if a state is unusual; the cursors then stay. */
+function mergedByKernel(
+  { kind }: MeasureNode,
+  accumulator: Accumulator,
+  cursors: Int32Array,
+  starts: Int32Array,
+  values: Float64Array,
+): Column | undefined {
+  const [{ kernel }, memory, count] = [AGGREGATES[kind], currentSlotMemory()!, starts.length - 1];
+  if (kernel === undefined || accumulator.finishAll === undefined) return undefined;
+  const moved = new Int32Array(memory.buffer, CURSORS, starts[count]);
+  moved.set(cursors.subarray(0, moved.length));
+  const merge = memory.kernel<Record<Kernel, (...numbers: number[]) => number>>(code)![kernel];
+  const found = merge(count, starts.byteOffset, CURSORS, TOTALS, COUNTS);
+  const totals = new Float64Array(memory.buffer, TOTALS, count);
+  const counts = new Float64Array(memory.buffer, COUNTS, count);
+  if (found === REFUSED || !accumulator.finishAll(totals, counts)) return undefined;
+  cursors.set(moved);
+  values.set(totals);
+  mergedChannel.publish(count);
+  const mayLack = kernel !== "count" && values.subarray(0, count).includes(Number.NaN);
+  return { kind: found === DATES ? "date" : "number", values, mayLack };
 }

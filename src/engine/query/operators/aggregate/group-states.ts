@@ -7,32 +7,22 @@
 
 import { ExactSum } from "../../../../api/aggregates/exact-sum.ts";
 import { type Column, valueAt } from "../../../../api/batch.ts";
-import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../../base/bytes/key-table.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
 import { code as choices } from "../../../../kernels/generated/choices.ts";
 import { code } from "../../../../kernels/generated/measures.ts";
 import { ENTRY_HEAD_BYTES, GroupTable } from "../../../../kernels/group-table.ts";
-import {
-  CONSTANTS,
-  LIST,
-  RESTS,
-  SLICE_ROWS,
-  SLOTS,
-  SLOTS_BYTES,
-} from "../../../../kernels/row-lists.ts";
-import type { Accumulator, Kernel, StateWriter } from "../../aggregates/aggregate.ts";
+import { LIST, RESTS, SLICE_ROWS } from "../../../../kernels/row-lists.ts";
+import type { Accumulator, Kernel } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { KeyCodes } from "../batches/key-codes.ts";
 import type { RowBytes } from "../batches/row-bytes.ts";
-import { objectKeyOf, writeKey } from "../encoding/keys.ts";
-import { RecordDecoder } from "../encoding/record-decoder.ts";
-import { SHAPES } from "../encoding/record-format.ts";
 import type { FlowTask } from "../flow-task.ts";
 import { tableBytesOf } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
-import { accumulatorsOf, STATES, stateWriterOf } from "./accumulators.ts";
+import { accumulatorsOf } from "./accumulators.ts";
 import {
   accumulates,
   exactOf,
@@ -43,20 +33,18 @@ import {
   type TableStates,
   writeSteps,
 } from "./state-layout.ts";
+import { type SentMeasure, StateSender } from "./state-sender.ts";
 
-type Functions = Record<Kernel | "encoded" | "writeRecords", (...numbers: number[]) => number> & {
-  readonly stopped: { readonly value: number };
-};
+type Functions = Record<Kernel | "encoded", (...numbers: number[]) => number>;
 
-const { COUNT, CHOSEN, CHOSEN_DATE, SUM, DISTINCT } = STEP;
+const { COUNT, CHOSEN, CHOSEN_DATE, SUM } = STEP;
 /** About the size of an accumulator's state for one group. */
 const STATE_BYTES = 32;
 const MEASURES_MAX = 256;
+/** Each change empties the table. */
+const TYPE_CHANGES_MAX = 8;
 /** Sums that doubles cannot hold take about 200 bytes each. */
 const RESTS_MAX = 20_000;
-const HEADS = CONSTANTS;
-const PLAN = CONSTANTS + 32;
-const OBJECT = CONSTANTS + 4096;
 
 /** What a measure's states hold, if not plain numbers: digits with this scale, or encoded values. */
 export type StateForm = number | "encoded" | undefined;
@@ -66,9 +54,7 @@ export class GroupStates {
   readonly codes: KeyCodes;
   readonly #task: FlowTask;
   readonly #operator: OperatorOf<"aggregate">;
-  readonly #writer: ChannelWriter;
-  readonly #states: StateWriter;
-  readonly #decoder: RecordDecoder;
+  readonly #sender: StateSender;
   readonly #rows: RowBytes;
   readonly #functions: Functions;
   readonly #doubles: Float64Array;
@@ -81,8 +67,8 @@ export class GroupStates {
   readonly #kinds: ("number" | "date" | undefined)[] = [];
   readonly #memory: TableStates;
   #forms: readonly StateForm[] = [];
-  /** They write the states that are digits. */
-  #ofDigits: readonly Accumulator[] | undefined;
+  /** The measures whose accumulators have got values since the table was empty. */
+  readonly #fed = new Set<number>();
   /** How many groups the accumulators have, and the group of each row of a slice. */
   #folded = 0;
   readonly #groups = new Int32Array(SLICE_ROWS);
@@ -92,6 +78,10 @@ export class GroupStates {
    * shuffle, the first entry's number for each, and that number for each entry.
    */
   readonly #shared: { keys: KeyTable; firsts: number[]; numbers: number[] } | undefined;
+  /** The `keyTypesOf` of all keys in the table. If they have one, no group has two entries. */
+  #keyTypes: string | undefined;
+  /** How often the keys have changed from having such types to having none, or others. */
+  #typeChanges = 0;
 
   private constructor(
     task: FlowTask,
@@ -103,16 +93,20 @@ export class GroupStates {
     this.codes = new KeyCodes(table, rows);
     this.#task = task;
     this.#operator = operator;
-    this.#writer = writer;
-    this.#states = stateWriterOf(writer);
-    this.#decoder = new RecordDecoder(writer.encoder.shapes);
     this.#rows = rows;
     this.#functions = rows.memory.kernel<Functions>(code)!;
     this.#doubles = new Float64Array(rows.memory.buffer);
     this.#memory = { bytes: rows.bytes, doubles: this.#doubles, rests: this.#rests };
-    this.#accumulators = accumulatorsOf(task, operator).map((accumulator, index) =>
+    this.#accumulators = accumulatorsOf(task, operator, writer).map((accumulator, index) =>
       accumulates(operator.measures[index]!.kind) ? accumulator : undefined,
     );
+    this.#sender = new StateSender({
+      operator,
+      writer,
+      rows,
+      table,
+      accumulators: this.#accumulators,
+    });
     // Entries are sent in the order of their first records, which is enough for `first`.
     const others = operator.measures.filter(({ kind }) => kind !== "first" && accumulates(kind));
     if (others.some(({ kind }) => AGGREGATES[kind].isOrderSensitive))
@@ -124,23 +118,18 @@ export class GroupStates {
     }
   }
 
-  /** The first of `shares` tables of the channel. Undefined if it has no room. */
+  /** Undefined if it has no room. */
   static of(
     task: FlowTask,
     operator: OperatorOf<"aggregate">,
     writer: ChannelWriter,
     rows: RowBytes,
-    shares: number,
   ): GroupStates | undefined {
     const { measures } = operator;
     if (measures.length > MEASURES_MAX) return undefined;
     const initial = measures.flatMap(({ kind }) => stepsOf(kind).flatMap(initialOf));
     if (measures.some(({ kind }) => accumulates(kind))) initial.push(0);
-    const table = GroupTable.of(
-      rows.memory,
-      [writer.channel, task.work.shuffles.length, 0, shares],
-      initial,
-    );
+    const table = GroupTable.of(rows.memory, [writer.channel, task.work.shuffles.length], initial);
     return table && new GroupStates(task, operator, writer, [rows, table]);
   }
 
@@ -154,7 +143,13 @@ export class GroupStates {
    * Sends the states if the next rows might not fit, or have other `forms`, by measure.
    * It overwrites the lists and the slots.
    */
-  makeRoom(forms: readonly StateForm[] = []): void {
+  makeRoom(forms: readonly StateForm[] = [], keyTypes?: string): void {
+    const types = this.#shared && this.#typeChanges < TYPE_CHANGES_MAX ? keyTypes : undefined;
+    if (types !== this.#keyTypes) {
+      this.send();
+      this.#keyTypes = types;
+      this.#typeChanges++;
+    }
     const hasOtherForms = this.#offsets.some((_, at) => forms[at] !== this.#forms[at]);
     let bytes = this.#shared && this.#folded > 0 ? this.#shared.keys.sizeBytes : 0;
     for (const accumulator of this.#folded > 0 ? this.#accumulators : [])
@@ -193,36 +188,49 @@ export class GroupStates {
     }
   }
 
-  /** Adds numbers to the sets of the rows that were just looked up. Returns the rows left over. */
-  addDistinct(measure: number, rows: number, count: number, values: number): Int32Array {
-    const places = [LIST.entries, this.#offsets[measure]!, rows, values, DISTINCT, LIST.chosen];
-    const left = this.#choices.distinct(count, ...places);
-    return this.#rows.words.subarray(LIST.chosen >> 2, (LIST.chosen >> 2) + left);
+  takesEncoded(measure: number): boolean {
+    return this.#accumulators[measure]?.addEncoded !== undefined;
+  }
+
+  /** Adds the values that the lists have for the rows that were just looked up. */
+  addEncoded(measure: number, count: number): void {
+    const { bytes, words } = this.#rows;
+    const [starts, ends] = [LIST.starts, LIST.ends].map((it) =>
+      words.subarray(it / 4, it / 4 + count),
+    );
+    this.#accumulators[measure]!.addEncoded!(this.#groupsOf(count), bytes, starts!, ends!);
+    this.#fed.add(measure);
   }
 
   /** Chooses among the values that the lists have for the rows that were just looked up. */
   choose(measure: number, rows: number, count: number, keys: number): void {
     const sign = AGGREGATES[this.#operator.measures[measure]!.kind].chooses!;
     const places = [LIST.entries, this.#offsets[measure]!, rows, keys];
-    this.#choices.encoded(count, ...places, sign, LIST.starts, LIST.ends);
+    this.#rows.memory
+      .kernel<Functions>(choices)!
+      .encoded(count, ...places, sign, LIST.starts, LIST.ends);
   }
 
-  get #choices(): Functions {
-    return this.#rows.memory.kernel<Functions>(choices)!;
-  }
-
-  #foldPlainly(first: number, count: number, columns: readonly (Column | undefined)[]): void {
+  /** The accumulators' numbers for the groups of the rows that were just looked up. */
+  #groupsOf(count: number): Int32Array {
+    const numbers = this.#keyTypes === undefined ? this.#shared?.numbers : undefined;
     const [{ words }, doubles, groups] = [this.#rows, this.#doubles, this.#groups];
     const offset = ENTRY_HEAD_BYTES + this.table.statesBytes - 8;
     for (let i = 0; i < count; i++) {
       const entry = words[(LIST.entries >> 2) + i]!;
       const at = (entry + offset) >> 3;
       doubles[at] ||= this.#startGroup(entry);
-      groups[i] = this.#shared?.numbers[doubles[at]! - 1] ?? doubles[at]! - 1;
+      groups[i] = numbers ? numbers[doubles[at]! - 1]! : doubles[at]! - 1;
     }
-    const rows = words.subarray(first >> 2, (first >> 2) + count);
+    return groups;
+  }
+
+  #foldPlainly(first: number, count: number, columns: readonly (Column | undefined)[]): void {
+    const groups = this.#groupsOf(count);
+    const rows = this.#rows.words.subarray(first >> 2, (first >> 2) + count);
     for (const [index, column] of columns.entries()) {
       const accumulator = this.#accumulators[index];
+      if (column !== undefined) this.#fed.add(index);
       if (column === undefined || accumulator!.addColumn?.(groups, column, rows)) continue;
       for (let i = 0; i < count; i++) accumulator!.add(groups[i]!, valueAt(column, rows[i]!));
     }
@@ -231,25 +239,15 @@ export class GroupStates {
   #startGroup(entry: number): number {
     const shared = this.#shared;
     for (const accumulator of this.#accumulators) accumulator?.start(this.#folded);
-    if (shared !== undefined) {
+    if (shared !== undefined && this.#keyTypes === undefined) {
       sharedKey.position = 0;
-      this.#writeKey(sharedKey, entry);
+      this.#sender.writeKey(sharedKey, entry);
       const { count } = shared.keys;
       const key = shared.keys.add(sharedKey.bytes, sharedKey.position);
       if (key === count) shared.firsts[key] = this.#folded;
       shared.numbers[this.#folded] = shared.firsts[key]!;
     }
     return ++this.#folded;
-  }
-
-  /** Appends an entry's key as the shuffle has it. Returns where it is in the entry. */
-  #writeKey(to: ByteWriter, entry: number): readonly [start: number, end: number] {
-    const { bytes, words } = this.#rows;
-    const start = entry + ENTRY_HEAD_BYTES + this.table.statesBytes;
-    const end = start + words[entry / 4 + 1]!;
-    for (reader.reset(bytes, start, end); reader.position < end; )
-      writeKey(to, this.#decoder.read(reader), this.#operator.site);
-    return [start, end];
   }
 
   #addRests(end: number): void {
@@ -262,88 +260,48 @@ export class GroupStates {
 
   /** Sends all states, in the order of their groups' first records, and empties the table. */
   send(): void {
-    const [{ table }, rows, writer] = [this, this.#rows, this.#writer];
-    const { keyHead, valueHead } = writer;
+    const { table } = this;
     const counters = this.#task.context.task;
     counters.COMBINE_INPUT_RECORDS += table.keys;
     counters.COMBINE_OUTPUT_RECORDS += table.count;
-    rows.bytes.set(keyHead, HEADS);
-    rows.bytes.set(valueHead, HEADS + 16);
-    const steps = this.#operator.measures.flatMap(({ kind }, index) =>
-      this.#kinds[index] === "date" ? [CHOSEN_DATE] : stepsOf(kind),
-    );
-    rows.words.set([...steps, 0], PLAN / 4);
-    const layout = [table.statesBytes, PLAN, HEADS, keyHead.length, valueHead.length];
-    const room = [SLOTS, SLOTS + SLOTS_BYTES, LIST.starts, SLICE_ROWS];
-    const object = this.#operator.grouping?.names === undefined ? this.#placeObject() : 0;
-    const hasDigits = this.#forms.some((form) => typeof form === "number");
-    const isPlain = object === undefined || hasDigits || this.#rests.size + this.#folded > 0;
-    for (let entry = table.first; entry < table.end; ) {
-      const count = isPlain
-        ? 0
-        : this.#functions.writeRecords(entry, table.end, ...layout, ...room, object);
-      if (count > 0) writer.sendRows(rows, count);
-      entry = count > 0 ? this.#functions.stopped.value : this.#sendPlainly(entry);
-    }
+    const measures = this.#operator.measures.map(({ kind }, index): SentMeasure => {
+      const steps = this.#kinds[index] === "date" ? [CHOSEN_DATE] : stepsOf(kind);
+      const hasRests = this.#rests.size > 0 && steps.length > 1;
+      const isUsual = !this.#fed.has(index) && typeof this.#forms[index] !== "number" && !hasRests;
+      const doubles = stepsOf(kind).flatMap(initialOf).length;
+      return { steps, doubles, isUsual, write: this.#writerOf(index) };
+    });
+    if (table.count > 0) this.#sender.sendAll(measures);
     table.clear();
+    this.#fed.clear();
     this.#rests.clear();
     this.#shared?.keys.clear();
     this.#folded = 0;
   }
 
-  /** Tells the kernel how to write keys that are objects of the first one's shape, if it can. */
-  #placeObject(): number | undefined {
-    const [{ table }, { bytes }] = [this, this.#rows];
-    if (this.#operator.grouping === undefined || table.count === 0) return undefined;
-    const key = table.first + ENTRY_HEAD_BYTES + table.statesBytes;
-    const names = this.#decoder.shapes[bytes.readUInt16BE(key) - (SHAPES << 8)];
-    const { before, sorted, after } = objectKeyOf(names ?? []);
-    if (names === undefined || after.length > 255) return undefined;
-    const head = [bytes[key]!, bytes[key + 1]!, names.length, before[0]!, after.length];
-    bytes.set([...head, ...sorted.map((name) => names.indexOf(name)), ...after], OBJECT);
-    return OBJECT;
-  }
-
-  /** Returns the next entry. */
-  #sendPlainly(entry: number): number {
-    const [writer, { bytes }] = [this.#writer, this.#rows];
-    writer.begin();
-    const [start, end] = this.#writeKey(writer.key, entry);
-    writer.endGroup();
-    writer.key.writeByte(STATES);
-    writer.value.writeBytes(bytes, start, end);
-    // A measure without steps has given each group a number.
-    const group = this.#folded > 0 ? this.#doubles[start / 8 - 1]! - 1 : -1;
-    for (const [index, { kind }] of this.#operator.measures.entries()) {
-      const [at, accumulator] = [(entry + this.#offsets[index]!) / 8, this.#accumulators[index]];
-      const [isDate, form, steps] = [
-        this.#kinds[index] === "date",
-        this.#forms[index],
-        stepsOf(kind),
-      ];
-      if (typeof form === "number") {
-        this.#writeExact(index, at, form);
-        continue;
-      }
-      if (accumulator === undefined || group < 0 || form === "encoded") {
-        writeSteps(writer.value, this.#memory, at, steps, isDate);
-        continue;
-      }
-      const chosen = steps[0] === CHOSEN ? this.#doubles[at]! : Number.NaN;
-      if (!Number.isNaN(chosen)) accumulator.add(group, isDate ? dateAt(chosen) : chosen);
-      accumulator.write(group, this.#states);
+  #writerOf(measure: number): SentMeasure["write"] {
+    const [{ kind }, doubles] = [this.#operator.measures[measure]!, this.#doubles];
+    const [offset, form, steps] = [this.#offsets[measure]!, this.#forms[measure], stepsOf(kind)];
+    const [isDate, { statesBytes }] = [this.#kinds[measure] === "date", this.table];
+    if (typeof form === "number") {
+      const exact = accumulatorsOf(this.#task, this.#operator)[measure]!;
+      return (entry, to) => {
+        exact.start(0);
+        exact.add(0, exactOf(this.#memory, (entry + offset) / 8, kind, form));
+        exact.write(0, to);
+      };
     }
-    writer.send();
-    return (end + 7) & -8;
-  }
-
-  #writeExact(measure: number, at: number, scale: number): void {
-    this.#ofDigits ??= accumulatorsOf(this.#task, this.#operator);
-    const accumulator = this.#ofDigits[measure]!;
-    accumulator.start(0);
-    accumulator.add(0, exactOf(this.#memory, at, this.#operator.measures[measure]!.kind, scale));
-    accumulator.write(0, this.#states);
+    const accumulator = this.#fed.has(measure) ? this.#accumulators[measure] : undefined;
+    return (entry, to) => {
+      const at = (entry + offset) >> 3;
+      // A measure without steps has given each group a number.
+      const group = accumulator ? doubles[(entry + statesBytes) >> 3]! - 1 : -1;
+      if (group < 0) return writeSteps(to.bytes, this.#memory, at, steps, isDate);
+      const chosen = steps[0] === CHOSEN ? doubles[at]! : Number.NaN;
+      if (!Number.isNaN(chosen)) accumulator!.add(group, isDate ? dateAt(chosen) : chosen);
+      accumulator!.write(group, to);
+    };
   }
 }
 
-const [reader, sharedKey] = [new ByteReader(), new ByteWriter()];
+const sharedKey = new ByteWriter();

@@ -12,6 +12,8 @@ import { copyDate, FineDate } from "../../../../base/fine-date.ts";
 import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { innerOf } from "../batches/columns.ts";
+import { ROW_BYTES_MAX } from "../batches/row-bytes.ts";
+import type { RecordCopier } from "../encoding/record-decoder.ts";
 import { isOfDate } from "../frozen-values.ts";
 import { accumulates, BIGINTS } from "./state-layout.ts";
 
@@ -32,6 +34,15 @@ export function heldValue(value: unknown, held: { chars: number }): unknown {
   if (typeof value !== "object" || value === null) return value;
   const isDate = isOfDate(Object.getPrototypeOf(value)) || value instanceof FineDate;
   return isDate ? copyDate(value as Date) : UNHELD;
+}
+
+/** As `heldValue`, for a measure that takes any record. */
+export function heldRecord(value: unknown, held: { chars: number; copier: RecordCopier }): unknown {
+  if (typeof value === "string" && value.length > ROW_BYTES_MAX) return UNHELD;
+  if (typeof value !== "object" || value === null) return heldValue(value, held);
+  const copy = held.copier.copyIfFit(value);
+  held.chars += held.copier.sizeBytes;
+  return copy === value || held.copier.sizeBytes > ROW_BYTES_MAX ? UNHELD : copy;
 }
 
 export function heldPair(pair: readonly unknown[], held: { chars: number }): unknown {

@@ -6,33 +6,27 @@
  * record on that the table cannot take, all go to the plain path.
  */
 
-import {
-  BATCH_ROWS_MAX,
-  type Batch,
-  type Column,
-  type NumberColumn,
-  rowRange,
-} from "../../../../api/batch.ts";
-import { assert } from "../../../../base/assert.ts";
+import { type Batch, type Column, type NumberColumn, rowRange } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
-import { columnOf, listOf, pickedColumns, presentRows } from "../batches/columns.ts";
+import { columnOf, listOf, pickedColumns } from "../batches/columns.ts";
 import { ROW_BYTES_MAX, RowBytes } from "../batches/row-bytes.ts";
-import { keyParts, valueParts } from "../batches/row-parts.ts";
+import { valueParts } from "../batches/row-parts.ts";
+import { RecordCopier } from "../encoding/record-decoder.ts";
 import type { FlowTask, Push, Sink } from "../flow-task.ts";
 import { checkGroupKey, keyColumns } from "../groups/groups.ts";
-import { BatchedSends } from "../shuffle/batched-sends.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { inputGettersOf, inputsOf, keyLengthOf } from "./accumulators.ts";
-import { EncodedChoices } from "./encoded-choices.ts";
+import { EncodedChoices, keyTypesOf } from "./encoded-choices.ts";
 import { GroupStates, type StateForm } from "./group-states.ts";
 import {
   accumulatorTakes,
   decimalsOf,
   heldPair,
+  heldRecord,
   heldValue,
   nearestOf,
   truthsOf,
@@ -41,8 +35,6 @@ import {
 import { AggregateSink } from "./partial-rows.ts";
 import { accumulates } from "./state-layout.ts";
 
-/** A longer value of `countDistinct` may have to be replaced by its hash. */
-const DISTINCT_STRIDE_MAX = 250;
 const HELD_BYTES_MAX = SLOTS_BYTES - ROW_BYTES_MAX;
 
 export function aggregateSink(
@@ -54,10 +46,9 @@ export function aggregateSink(
   const functions = operator.measures.map(({ kind }) => AGGREGATES[kind]);
   if (functions.some((it) => it.callsUser)) return plain;
   const rows = compiled([], "") === undefined ? undefined : RowBytes.current();
-  const shares = 1 + functions.filter((it) => it.shuffles === "sorted").length;
-  const states = rows && GroupStates.of(task, operator, writer, rows, shares);
+  const states = rows && GroupStates.of(task, operator, writer, rows);
   if (rows === undefined || states === undefined) return plain;
-  return new BatchedAggregate({ task, operator, writer, plain, rows, states, shares });
+  return new BatchedAggregate({ task, operator, writer, plain, rows, states });
 }
 
 interface Parts {
@@ -67,13 +58,6 @@ interface Parts {
   readonly plain: AggregateSink;
   readonly rows: RowBytes;
   readonly states: GroupStates;
-  readonly shares: number;
-}
-
-/** The values of a measure in a batch: `add` takes each slice, and `send` shuffles the rest. */
-interface Sending {
-  readonly add?: (first: number, count: number) => void;
-  readonly send?: () => void;
 }
 
 class BatchedAggregate implements Sink {
@@ -86,6 +70,7 @@ class BatchedAggregate implements Sink {
     hasOthers: false,
     /** The length of the texts among the values. */
     chars: 0,
+    copier: new RecordCopier(),
     keys: new ByteWriter(),
     ends: new Int32Array(SLICE_ROWS),
   };
@@ -93,18 +78,14 @@ class BatchedAggregate implements Sink {
   readonly #numbers: readonly (Float64Array | undefined)[];
   /** For each measure whose accumulator may get values that are no numbers. */
   readonly #others: readonly (unknown[] | undefined)[];
-  /** For each measure whose values go through the shuffle. */
-  readonly #sends: readonly (BatchedSends | undefined)[];
-  /** For such a measure, the rows of a batch whose values its states have not taken. */
-  readonly #left: Int32Array[] = [];
   readonly #choices: readonly EncodedChoices[];
 
   constructor(parts: Parts) {
-    const { task, operator, writer, shares } = parts;
+    const { operator, writer } = parts;
     const { measures } = operator;
     this.#parts = parts;
     this.#numbers = measures.map(({ kind, by }) =>
-      by === undefined || AGGREGATES[kind].shuffles || AGGREGATES[kind].takes === "values"
+      by === undefined || !(AGGREGATES[kind].kernel || AGGREGATES[kind].takes === "numbers")
         ? undefined
         : new Float64Array(SLICE_ROWS),
     );
@@ -114,12 +95,6 @@ class BatchedAggregate implements Sink {
         : undefined,
     );
     this.#choices = measures.map((it) => new EncodedChoices(it, parts.rows, writer.encoder));
-    let share = 0;
-    this.#sends = measures.map(({ kind }) => {
-      const { shuffles } = AGGREGATES[kind];
-      if (shuffles !== "sorted") return shuffles && BatchedSends.of(task, writer);
-      return BatchedSends.of(task, writer, { kind: "repeated", share: [++share, shares] });
-    });
     this.push = this.#generated();
   }
 
@@ -136,7 +111,7 @@ class BatchedAggregate implements Sink {
     const cells = measures.map(({ kind, key }, index) => {
       const [cell, value] = [`c${index}[held.count]`, values[keyLength + index]];
       const [other, refuse] = [`o${index}[held.count]`, "return refuse(row);"];
-      const copy = key === undefined ? "heldValue" : "heldPair";
+      const copy = key !== undefined ? "heldPair" : kind === "list" ? "heldRecord" : "heldValue";
       const hold = `if ((${other} = ${copy}(${value}, held)) === UNHELD) ${refuse}`;
       if (this.#numbers[index] === undefined) return this.#others[index] ? hold : "";
       const taken =
@@ -159,14 +134,13 @@ class BatchedAggregate implements Sink {
       const start = held.keys.position;
       ${keys.join(" ")}
       if (held.keys.position - start > ${ROW_BYTES_MAX}) return refuse(row);
-      ${this.#sends.some(Boolean) ? "plain.sendValues(row);" : ""}
       held.ends[held.count++] = held.keys.position;
       const bytes = held.keys.position + held.chars;
       if (held.count === ${SLICE_ROWS} || bytes > ${HELD_BYTES_MAX}) foldHeld();
     };`;
     const given = {
       ...{ held: this.#held, plain, encoder: writer.encoder, checkGroupKey },
-      ...{ heldValue, heldPair, UNHELD },
+      ...{ heldValue, heldPair, heldRecord, UNHELD },
       keySite: grouping?.site ?? site,
       foldHeld: () => this.#foldHeld(),
       refuse: (refused: unknown) => {
@@ -224,13 +198,17 @@ class BatchedAggregate implements Sink {
     if (groups === undefined) return false;
     this.#foldHeld();
     const [addresses, others]: [(number | undefined)[], (Column | undefined)[]] = [[], []];
-    const sends: Sending[] = [];
+    /** For the measures that take encoded values: what adds those of a slice. */
+    const adders: ((first: number, count: number) => void)[] = [];
     const forms: StateForm[] = [];
     const parts = groups.flatMap((it) => valueParts(it, batch.rows, writer.encoder));
     const inputs = inputsOf(operator, values!, (a, b) => columnOf(listOf([a, b])));
+    const seesOrder = measures.some(({ kind }) => AGGREGATES[kind].isOrderSensitive);
+    const keyTypes = seesOrder ? keyTypesOf(parts, batch.rows) : undefined;
+    let rowsMax = SLICE_ROWS;
     rows.enter(batch.rows);
     for (const [index, { kind, by }] of measures.entries()) {
-      const { takes, shuffles, keepsDecimals } = AGGREGATES[kind];
+      const { takes, keepsDecimals } = AGGREGATES[kind];
       let column = inputs[index]!;
       const mayBeDecimal = keepsDecimals || takes === "numbers";
       const decimals = mayBeDecimal ? decimalsOf(column, batch.rows) : undefined;
@@ -238,18 +216,21 @@ class BatchedAggregate implements Sink {
       if (decimals && !exact) column = nearestOf(decimals, batch.rows);
       const isCondition = takes === "conditions" && by !== undefined;
       const numbers = isCondition ? truthsOf(column, batch.rows) : (exact?.unscaled ?? column);
-      const choice = this.#choices[index]!.of(column, parts, batch.rows);
+      const choice = this.#choices[index]!.of(column, keyTypes, batch.rows);
       if (choice) {
         forms[index] = "encoded";
-        const add = (first: number, count: number) => {
+        adders.push((first, count) => {
           choice.values.write(first, count);
           states.choose(index, first, count, choice.keys);
-        };
-        sends.push({ add });
-      } else if (shuffles) {
-        const send = this.#sendOf(index, groups, column, batch.rows);
-        if (send === undefined) return false;
-        sends.push(send);
+        });
+      } else if (states.takesEncoded(index)) {
+        const encoded = rows.plan(valueParts(column, batch.rows, writer.encoder));
+        if (encoded === undefined) return false;
+        rowsMax = Math.min(rowsMax, encoded.rowsMax);
+        adders.push((first, count) => {
+          encoded.write(first, count);
+          states.addEncoded(index, count);
+        });
       } else if (numbers !== undefined && this.#kernelTakes(index, numbers)) {
         forms[index] = exact?.scale;
         addresses[index] = rows.placeRows(numbers.values);
@@ -258,16 +239,14 @@ class BatchedAggregate implements Sink {
       else if (accumulatorTakes(measures[index]!, column)) others[index] = column;
       else return false;
     }
-    const keys = rows.plan(parts);
+    const keys = states.codes.finder(parts);
     if (keys === undefined) return false;
-    const find = states.codes.finder(parts, keys);
-    rows.slices(keys.rowsMax, (first, count) => {
-      states.makeRoom(forms);
-      find(first, count);
+    rows.slices(Math.min(rowsMax, keys.rowsMax), (first, count) => {
+      states.makeRoom(forms, keyTypes);
+      keys.find(first, count);
       states.fold(first, count, addresses, others);
-      for (const { add } of sends) add?.(first, count);
+      for (const add of adders) add(first, count);
     });
-    for (const { send } of sends) send?.();
     return true;
   }
 
@@ -276,41 +255,6 @@ class BatchedAggregate implements Sink {
     if (!kernel || (column.kind !== "number" && column.kind !== "date")) return false;
     if (takes === "keys") return this.#parts.states.takes(index, column.kind);
     return column.kind === "number";
-  }
-
-  /** What sends the values of a measure; undefined if they must be sent as records. */
-  #sendOf(
-    index: number,
-    keys: readonly Column[],
-    column: Column,
-    all: Int32Array,
-  ): Sending | undefined {
-    const { states, rows, operator, writer } = this.#parts;
-    const { shuffles, kernel } = AGGREGATES[operator.measures[index]!.kind];
-    const [sends, isList] = [this.#sends[index]!, shuffles === "inOrder"];
-    if (!isList && column.kind === "values") return undefined;
-    const parts = {
-      group: keys.flatMap((key) => keyParts(key, all)),
-      order: [Uint8Array.of(index + 1), ...(isList ? [] : keyParts(column, all))],
-      value: isList ? valueParts(column, all, writer.encoder) : [],
-    };
-    // What fits now fits when only some of the rows are entered.
-    const isShort = (rows.plan(parts.order)?.stride ?? ROW_BYTES_MAX) <= DISTINCT_STRIDE_MAX;
-    if (!isShort || sends.plan(parts) === undefined) return undefined;
-    const send = (sent: Int32Array) => assert(!sent.length || sends.send(sent, parts), "it fits");
-    const values = kernel && column.kind === "number" ? rows.placeRows(column.values) : undefined;
-    if (values === undefined) return { send: () => send(isList ? all : presentRows(column, all)) };
-    this.#left[index] ??= new Int32Array(BATCH_ROWS_MAX);
-    const left = this.#left[index];
-    let leftCount = 0;
-    return {
-      add(first, count) {
-        const more = states.addDistinct(index, first, count, values);
-        left.set(more, leftCount);
-        leftCount += more.length;
-      },
-      send: () => send(left.subarray(0, leftCount)),
-    };
   }
 
   #send(): void {

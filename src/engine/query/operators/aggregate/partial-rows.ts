@@ -3,18 +3,16 @@
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
 import type { Accumulator } from "../../aggregates/aggregate.ts";
-import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { Getter, OperatorOf } from "../../physical/operators.ts";
 import type { FlowTask, Push, Sink } from "../flow-task.ts";
 import { writeGroupKey } from "../groups/groups.ts";
 import { tableBytesOf } from "../shuffle/channel.ts";
-import { SentKeys } from "../shuffle/sent-keys.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import {
   accumulatorsOf,
   inputGettersOf,
   keyLengthOf,
-  STATES,
+  sendGroup,
   stateWriterOf,
 } from "./accumulators.ts";
 
@@ -31,9 +29,6 @@ export class AggregateSink implements Sink {
   readonly #keyLength: number;
   readonly #inputs: readonly Getter[];
   readonly #accumulators: readonly Accumulator[];
-  /** The indices of the measures whose values are sent. */
-  readonly #sending: readonly number[];
-  readonly #sent: SentKeys;
   readonly #table = new KeyTable();
   /** For each group, the values of its key in its first record. */
   readonly #keys = new ByteWriter();
@@ -47,11 +42,7 @@ export class AggregateSink implements Sink {
     this.#writer = writer;
     this.#keyLength = keyLengthOf(operator);
     this.#inputs = inputGettersOf(operator);
-    this.#accumulators = accumulatorsOf(task, operator);
-    this.#sending = operator.measures.flatMap(({ kind }, index) =>
-      AGGREGATES[kind].shuffles ? [index] : [],
-    );
-    this.#sent = new SentKeys(task);
+    this.#accumulators = accumulatorsOf(task, operator, writer);
     this.#bytesMax = tableBytesOf(task);
   }
 
@@ -59,7 +50,6 @@ export class AggregateSink implements Sink {
     this.#beginGroup(row);
     for (const [index, accumulator] of this.#accumulators.entries())
       accumulator.check(this.#valueOf(index, row));
-    for (const index of this.#sending) if (this.#writeValue(index, row)) this.#writer.checkSize();
   }
 
   readonly push: Push = (row) => {
@@ -71,26 +61,11 @@ export class AggregateSink implements Sink {
     if (group === count) this.#startGroup(group, row);
     for (let i = 0; i < accumulators.length; i++)
       accumulators[i]!.add(group, this.#valueOf(i, row));
-    this.#sendValues(row);
     if (++this.#records % CHECK_EVERY_RECORDS !== 0 || this.#sizeBytes() <= this.#bytesMax) return;
     // With so many groups it is not worth its cache misses, and combines only neighbours.
     if (this.#table.count > this.#records * 0.8) this.#bytesMax = SHRUNK_TABLE_BYTES;
     this.finish();
   };
-
-  /** Sends those values of a row that go through the shuffle, and folds nothing. */
-  sendValues(row: unknown): void {
-    this.#beginGroup(row);
-    this.#sendValues(row);
-  }
-
-  #sendValues(row: unknown): void {
-    for (const index of this.#sending) {
-      if (!this.#writeValue(index, row)) continue;
-      const isDistinct = AGGREGATES[this.#operator.measures[index]!.kind].shuffles === "sorted";
-      if (!isDistinct || this.#sent.isNew(this.#writer.key)) this.#writer.send();
-    }
-  }
 
   #valueOf(measure: number, row: unknown): unknown {
     return this.#inputs[measure]!(row);
@@ -112,20 +87,6 @@ export class AggregateSink implements Sink {
     for (const accumulator of this.#accumulators) accumulator.start(group);
   }
 
-  /** Writes the record for a value of a measure. False if the measure passes over the value. */
-  #writeValue(measure: number, row: unknown): boolean {
-    const { kind, site } = this.#operator.measures[measure]!;
-    const value = this.#valueOf(measure, row);
-    const isSorted = AGGREGATES[kind].shuffles === "sorted";
-    if (isSorted && (value === undefined || value === null)) return false;
-    const writer = this.#writer;
-    writer.beginInGroup();
-    writer.key.writeByte(measure + 1);
-    if (!isSorted) writer.encoder.write(writer.value, value, site);
-    else writer.writeUnorderedKey(value, site);
-    return true;
-  }
-
   #sizeBytes(): number {
     let bytes = this.#table.sizeBytes + this.#keys.position;
     for (const accumulator of this.#accumulators)
@@ -139,10 +100,9 @@ export class AggregateSink implements Sink {
     const states = stateWriterOf(writer);
     for (let group = 0; group < table.count; group++) {
       writer.beginWith(table.keys.bytes, table.startOf(group), table.startOf(group + 1));
-      writer.key.writeByte(STATES);
       writer.value.writeBytes(this.#keys.bytes, ends[group]!, ends[group + 1]!);
       for (const accumulator of this.#accumulators) accumulator.write(group, states);
-      writer.send();
+      sendGroup(writer, this.#accumulators, states);
     }
     const counters = this.#task.context.task;
     counters.COMBINE_INPUT_RECORDS += this.#records;

@@ -15,21 +15,23 @@ import { TAG } from "../encoding/record-format.ts";
  */
 export const STEP = {
   ...{ COUNT: 1, CHOSEN: -1, CHOSEN_DATE: -2, ENCODED: -9 },
-  ...{ SUM: 2, SQUARES: 5, DISTINCT: 8 },
+  ...{ SUM: 2, SQUARES: 5 },
 };
-const { COUNT, CHOSEN, ENCODED, SUM, SQUARES, DISTINCT } = STEP;
+const { COUNT, CHOSEN, ENCODED, SUM, SQUARES } = STEP;
+/** This step, less the doubles that it skips, copies a state that JavaScript has written. */
+export const WRITTEN_STEP = -16;
 /** What the step `ENCODED` holds after its key and its length. */
 export const ENCODED_BYTES_MAX = 63;
 /** In the place of a scale: the digits are those of bigints. */
 export const BIGINTS = -1;
 export const STEPS: Record<Kernel, readonly number[]> = {
-  ...{ count: [COUNT], least: [CHOSEN], most: [CHOSEN], distinct: [DISTINCT] },
+  ...{ count: [COUNT], least: [CHOSEN], most: [CHOSEN] },
   ...{ sum: [COUNT, SUM], squares: [COUNT, SUM, SQUARES] },
 };
 
 export function stepsOf(kind: MeasureKind): readonly number[] {
-  const { kernel, shuffles, chooses } = AGGREGATES[kind];
-  return kernel ? STEPS[kernel] : shuffles ? STEPS.count : chooses ? [ENCODED] : [];
+  const { kernel, chooses } = AGGREGATES[kind];
+  return kernel ? STEPS[kernel] : chooses ? [ENCODED] : [];
 }
 
 export function initialOf(step: number): number[] {
@@ -38,8 +40,8 @@ export function initialOf(step: number): number[] {
 
 /** Whether the accumulator of a measure may get values. */
 export function accumulates(kind: MeasureKind): boolean {
-  const { kernel, shuffles, takes } = AGGREGATES[kind];
-  return !shuffles && (!kernel || takes === "keys");
+  const { kernel, takes } = AGGREGATES[kind];
+  return !kernel || takes === "keys";
 }
 
 /** The slot's memory, and by the address of a sum, what its doubles cannot hold. */

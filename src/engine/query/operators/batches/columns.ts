@@ -121,6 +121,15 @@ export function addNested(column: Column, all: Column[]): Column[] {
   return all;
 }
 
+/** The rows of a join's table from which columns were gathered. Equal rows have equal values. */
+export interface Origin {
+  readonly table: { readonly length: number };
+  readonly indices: Int32Array;
+}
+
+/** By column. A column keeps its origin for as long as operators only pass it on. */
+export const origins: WeakMap<Column, Origin> = new WeakMap();
+
 /** Whether a function could change a value of the column. */
 export function hasObjects(column: Column): boolean {
   return column.kind === "values" ? column.isPrimitive !== true : column.kind === "date";

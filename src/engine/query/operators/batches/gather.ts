@@ -53,6 +53,20 @@ export function gatherPlaces(
   }
 }
 
+const longestEntries = new WeakMap<Int32Array, number>();
+
+/** The length of the longest text of the dictionary with these places. */
+export function longestEntry(places: Int32Array): number {
+  if (!longestEntries.has(places)) longestEntries.set(places, longestOf(places));
+  return longestEntries.get(places)!;
+}
+
+function longestOf(places: Int32Array): number {
+  let longest = 0;
+  for (let at = 1; at < places.length; at += 2) longest = Math.max(longest, places[at]!);
+  return longest;
+}
+
 export type Texts = Pick<TextColumn, "bytes" | "places" | "codes">;
 
 /** Where the next text goes. */

@@ -4,12 +4,20 @@
  */
 
 import type { Column, TextColumn } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX } from "../../../../api/batch.ts";
 import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { code } from "../../../../kernels/generated/rows.ts";
-import { LIST, type List, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
+import {
+  LIST,
+  type List,
+  SLICE_ROWS,
+  SLOTS,
+  SLOTS_BYTES,
+  STAGED,
+} from "../../../../kernels/row-lists.ts";
 import { COLUMNS_SCRATCH, DICTIONARIES_SCRATCH } from "../../../../kernels/scratch.ts";
 import { currentSlotMemory, PerMemory, type SlotMemory } from "../../../../kernels/slot-memory.ts";
-import { copyTexts, SPARE_BYTES } from "./gather.ts";
+import { copyTexts, gatherPlaces, longestEntry, SPARE_BYTES, type Texts } from "./gather.ts";
 
 /** How a column is written: as a record has it, as a key in either order, or as its own bytes. */
 export const FORM = { value: 0, key: 1, descending: 2, raw: 3 } as const;
@@ -25,6 +33,9 @@ const NUMBER_BYTES_MAX = 20;
 const SCATTERED_BYTES = 128 * 1024;
 /** To copy so many bytes for each row is faster than to find those that the rows have. */
 const DENSE_ROW_BYTES = 128;
+
+/** Each row may get room for the longest entry of a dictionary, if that is no longer than this. */
+const BOUNDED_BYTES_MAX = 200;
 
 interface Functions {
   begin(count: number, starts: number, ends: number, first: number, stride: number): void;
@@ -49,6 +60,10 @@ export interface RowPlan {
   write(rows: number, count: number): void;
 }
 
+type Addresses = readonly [bytes: number, places: number];
+
+const decodedPlaces = new Int32Array(2 * BATCH_ROWS_MAX);
+
 export class RowBytes {
   readonly memory: SlotMemory;
   readonly functions: Functions;
@@ -57,8 +72,9 @@ export class RowBytes {
   readonly words: Int32Array;
   #columnsEnd = COLUMNS_SCRATCH.offset;
   #dictionariesEnd = DICTIONARIES_SCRATCH.offset;
-  #dictionaries = new WeakMap<object, readonly [bytes: number, places: number]>();
-  readonly #placed = new Map<Uint8Array, number | undefined>();
+  /** Where each is, or else how many rows have asked for it. */
+  #dictionaries = new WeakMap<object, Addresses | number>();
+  readonly #placed = new Map<ArrayBufferView, number | undefined>();
   /** Whether a dictionary has found no room. */
   #isCrowded = false;
   /** The address of the batch's `rows`, and their number. */
@@ -119,26 +135,24 @@ export class RowBytes {
     return at && at - first * all.BYTES_PER_ELEMENT;
   }
 
+  /** As `placeRows`, for the values or codes of a column. They are copied once for a batch. */
+  placeColumn(all: Float64Array | BigInt64Array | Int32Array): number | undefined {
+    if (!this.#placed.has(all)) this.#placed.set(all, this.placeRows(all));
+    return this.#placed.get(all);
+  }
+
   #copy(view: ArrayBufferView, at: number): number {
     copyBytes(bytesOf(view), 0, view.byteLength, this.bytes, at);
     return at;
   }
 
   /** The addresses of the bytes, the places and the codes. */
-  placeTexts({ bytes, places, codes }: TextColumn): (number | undefined)[] {
+  placeTexts({ bytes, places, codes }: Texts): (number | undefined)[] {
     if (codes !== undefined) {
-      const at = this.#dictionariesEnd;
-      const end = at + roomFor(bytes) + roomFor(places);
-      const fits = end <= DICTIONARIES_SCRATCH.offset + DICTIONARIES_SCRATCH.bytes;
-      this.#isCrowded ||= !fits && !this.#dictionaries.has(places);
-      if (fits && !this.#dictionaries.has(places)) {
-        this.#dictionaries.set(places, [
-          this.#copy(bytes, at),
-          this.#copy(places, at + roomFor(bytes)),
-        ]);
-        this.#dictionariesEnd = end;
-      }
-      return [...(this.#dictionaries.get(places) ?? [undefined]), this.placeRows(codes)];
+      const dictionary = this.#placeDictionary(bytes, places);
+      if (dictionary !== undefined) return [...dictionary, this.placeColumn(codes)];
+      gatherPlaces(places, codes, this.#given, decodedPlaces);
+      return this.placeTexts({ bytes, places: decodedPlaces, codes: undefined });
     }
     if (bytes.buffer === this.memory.buffer)
       return [bytes.byteOffset, this.placeRows(places, 2), 0];
@@ -152,6 +166,25 @@ export class RowBytes {
       return this.#gatherTexts(bytes, places, sum);
     const at = this.place(bytes.subarray(start, Math.max(start, end)));
     return [at && at - start, this.placeRows(places, 2), 0];
+  }
+
+  /** A dictionary is copied once, when enough rows have asked for it. Undefined until then. */
+  #placeDictionary(bytes: Uint8Array, places: Int32Array): Addresses | undefined {
+    const known = this.#dictionaries.get(places) ?? 0;
+    if (typeof known !== "number") return known;
+    const [asked, size] = [known + this.count, roomFor(bytes) + roomFor(places)];
+    this.#dictionaries.set(places, asked);
+    if (size > Math.min(DICTIONARIES_SCRATCH.bytes, SCATTERED_BYTES + DENSE_ROW_BYTES * asked))
+      return undefined;
+    const at = this.#dictionariesEnd;
+    if (at + size > DICTIONARIES_SCRATCH.offset + DICTIONARIES_SCRATCH.bytes) {
+      this.#isCrowded = true;
+      return undefined;
+    }
+    const placed = [this.#copy(bytes, at), this.#copy(places, at + roomFor(bytes))] as const;
+    this.#dictionaries.set(places, placed);
+    this.#dictionariesEnd += size;
+    return placed;
   }
 
   /** Several columns may have their texts in these bytes, and one may be both a key and a value. */
@@ -170,8 +203,38 @@ export class RowBytes {
     return [0, own, 0];
   }
 
-  /** Undefined if a column has other values than kernels know, or a row may be too long. */
-  plan(parts: readonly RowPart[]): RowPlan | undefined {
+  #textSteps(column: TextColumn, form: Form, isSparse: boolean) {
+    const { functions } = this;
+    const bound = column.codes ? longestEntry(column.places) : Number.POSITIVE_INFINITY;
+    if (isSparse && column.bytes.length > SCATTERED_BYTES && bound <= BOUNDED_BYTES_MAX) {
+      const [codes, own] = [this.placeColumn(column.codes!), this.#take(8 * BATCH_ROWS_MAX)];
+      if (codes === undefined || own === undefined) return undefined;
+      const places = this.words.subarray(own >> 2);
+      const put = (first: number, count: number): void => {
+        const rows = this.words.subarray(first >> 2, (first >> 2) + count);
+        gatherPlaces(column.places, column.codes!, rows, places);
+        copyTexts({ bytes: column.bytes, places, codes: undefined }, rows, this.bytes, STAGED);
+        placeInTurn(places, rows, STAGED, places);
+        functions.putTexts(count, LIST.ends, first, 0, own, 0, form);
+      };
+      return { codes, longest: bound, put };
+    }
+    const place = this.placeTexts(column) as [number, number, number];
+    if (place.includes(undefined!)) return undefined;
+    const longest =
+      bound <= BOUNDED_BYTES_MAX / 4
+        ? bound
+        : functions.longest(this.count, this.rows, place[1], place[2]);
+    const put = (rows: number, count: number) =>
+      functions.putTexts(count, LIST.ends, rows, ...place, form);
+    return { codes: place[2], longest, put };
+  }
+
+  /**
+   * Undefined if a column has other values than kernels know, or a row may be too long. With
+   * `isSparse`, few rows will be written, so the texts of a large dictionary are copied only then.
+   */
+  plan(parts: readonly RowPart[], isSparse = false): RowPlan | undefined {
     const { functions, bytes } = this;
     const steps: ((rows: number, count: number) => void)[] = [];
     const columns: number[] = [];
@@ -186,17 +249,15 @@ export class RowBytes {
         stride += part.length;
         steps.push((_, count) => functions.putBytes(count, LIST.ends, from, part.length));
       } else if (part.column.kind === "text") {
-        const place = this.placeTexts(part.column) as number[];
-        if (place.includes(undefined!)) return undefined;
-        address = place[2]!;
-        const longest = functions.longest(this.count, this.rows, place[1]!, place[2]!);
+        const texts = this.#textSteps(part.column, part.form, isSparse);
+        if (texts === undefined) return undefined;
+        const { longest } = texts;
+        address = texts.codes;
         stride += 5 + (part.form === FORM.value || part.form === FORM.raw ? longest : 2 * longest);
-        steps.push((rows, count) =>
-          functions.putTexts(count, LIST.ends, rows, ...place, part.form),
-        );
+        steps.push(texts.put);
       } else {
         const { column, form } = part;
-        const values = column.kind === "values" ? undefined : this.placeRows(column.values);
+        const values = column.kind === "values" ? undefined : this.placeColumn(column.values);
         if (values === undefined) return undefined;
         address = values;
         const isDate = Number(column.kind === "date");

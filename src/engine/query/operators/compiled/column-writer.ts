@@ -23,11 +23,11 @@ import { isAbsent, type Slot, slotOf } from "./layout.ts";
 import {
   CLOCK,
   DAY_MS,
-  DAYS,
-  DayMemo,
   type Dependency,
   dependenciesOf,
   EntryMemo,
+  PERIODS,
+  PeriodMemo,
 } from "./memos.ts";
 import { splitOf, splitPart } from "./split-part.ts";
 import { compareTexts, decimalAt, MATCHES, SLICE_CHARS_MAX, Slicer } from "./text-functions.ts";
@@ -58,13 +58,13 @@ export class ColumnWriter extends CodeWriter {
     this.#dependencies = dependenciesOf(bound.e, bound.input);
   }
 
-  /** The code of the entry, or the day, on which alone `e` depends. */
+  /** The code of the entry, or the period, on which alone `e` depends. */
   keyOf(e: Expression): string | undefined {
     const { key, path } = this.#dependencies.get(e) ?? {};
     if (path === undefined) return undefined;
     return key === "entry"
       ? this.#code(path)
-      : this.shared(`Math.floor(${this.#number(path)} / ${DAY_MS})`);
+      : this.shared(`Math.floor(${this.#number(path)} / ${key || DAY_MS})`);
   }
 
   override step(e: Expression): void {
@@ -100,7 +100,9 @@ export class ColumnWriter extends CodeWriter {
     }
     const dependency = this.#dependencies.get(e);
     if (dependency && isPrimitive(this.#type(e)))
-      return dependency.key === "entry" ? this.#byEntry(e, dependency) : this.#byDay(e, dependency);
+      return dependency.key === "entry"
+        ? this.#byEntry(e, dependency)
+        : this.#byPeriod(e, dependency);
     if (e.kind === "check" && this.#slot(e.args[0]!)) return this.#require(e.args[0]!);
     if (e.kind === "count") return this.#count(e);
     if (e.kind === "field") return this.#splitPart(e.of, e.name) ?? super.write(e);
@@ -213,12 +215,12 @@ export class ColumnWriter extends CodeWriter {
     return this.#unlessOrphan(path, `${name}.compute()`, code);
   }
 
-  #byDay(e: Expression, dependency: Dependency): string {
-    const [memo, time] = [new DayMemo(e, dependency), this.#number(dependency.path)];
-    const day = this.keyOf(e)!;
+  #byPeriod(e: Expression, dependency: Dependency): string {
+    const [memo, time] = [new PeriodMemo(e, dependency), this.#number(dependency.path)];
+    const period = this.keyOf(e)!;
     const [place, key] = [
-      this.shared(`${day} & ${DAYS - 1}`),
-      dependency.key === "day" ? day : time,
+      this.shared(`${period} & ${PERIODS - 1}`),
+      dependency.key === 0 ? time : period,
     ];
     const [name, keys, results] = [memo, memo.keys, memo.results].map((it) => this.constant(it));
     return this.variable(

@@ -13,7 +13,7 @@ import {
   STRING,
   type ValueType,
 } from "../../expressions/value-type.ts";
-import { asColumn, innerOf, isWhole } from "../batches/columns.ts";
+import { asColumn, innerOf, isWhole, origins } from "../batches/columns.ts";
 
 export interface Slot {
   /** Its place among the flattened columns. */
@@ -21,16 +21,23 @@ export interface Slot {
   readonly kind: "number" | "date" | "bigint" | "text" | "record" | "primitives" | "objects";
   readonly type: ValueType;
   readonly fields: ReadonlyMap<string, Slot>;
-  /** For texts with codes. A "small" dictionary has room for a result per entry. */
-  readonly dictionary?: "small" | "large" | undefined;
+  /**
+   * For texts with codes. A "small" dictionary has room for a result per entry. So has that of a
+   * "joined" table, where it pays only for what needs a string.
+   */
+  readonly dictionary?: "small" | "joined" | "large" | undefined;
 }
 
 const ENTRIES_MAX = 65_536;
+const JOINED_ENTRIES_MAX = 2 ** 20;
 const LAYOUTS_MAX = 32;
 
 function dictionaryOf(column: Column): Slot["dictionary"] {
   if (column.kind !== "text" || column.codes === undefined) return undefined;
-  return column.places.length <= 2 * ENTRIES_MAX ? "small" : "large";
+  const entries = column.places.length / 2;
+  if (origins.get(column)?.indices === column.codes && entries <= JOINED_ENTRIES_MAX)
+    return "joined";
+  return entries <= ENTRIES_MAX ? "small" : "large";
 }
 
 /** The plans of one expression, each with the signature of its layout. */

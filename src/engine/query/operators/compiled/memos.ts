@@ -1,6 +1,7 @@
 /**
- * An expression of one dictionary column is evaluated once per entry, and one of a date's day once
- * per day. Results are computed when a row first asks for them, so an unused entry cannot fail.
+ * An expression of one dictionary column is evaluated once per entry, and one of a date's day, hour
+ * or minute once for each. Results are computed when a row first asks for them, so an unused entry
+ * cannot fail.
  */
 
 import type { TextColumn } from "../../../../api/batch.ts";
@@ -9,16 +10,21 @@ import { functionOf } from "../../expressions/compile.ts";
 import { type Expression, INPUT } from "../../expressions/expression.ts";
 import { childrenOf, isSame, nodesOf, transform } from "../../expressions/walk.ts";
 import { type Slot, slotOf } from "./layout.ts";
+import { interned } from "./result-dictionary.ts";
+import { MATCHES } from "./text-functions.ts";
 
-/** The one column that an expression reads, and how much of a value decides the result. */
+/**
+ * The one column that an expression reads, and what of a value decides the result: its entry, or
+ * its period of so many milliseconds, or with 0 its exact time.
+ */
 export interface Dependency {
   readonly path: Expression;
-  readonly key: "entry" | "day" | "time";
+  readonly key: "entry" | number;
 }
 
 export const DAY_MS = 86_400_000;
-/** So many days are remembered, each in the place that its number gives. */
-export const DAYS = 4096;
+/** So many periods are remembered, each in the place that its number gives. */
+export const PERIODS = 16_384;
 /** The methods of a date that are plain arithmetic: the unit in milliseconds, and its range. */
 export const CLOCK: Readonly<Record<string, readonly [number, number]>> = {
   getUTCHours: [3_600_000, 24],
@@ -26,17 +32,21 @@ export const CLOCK: Readonly<Record<string, readonly [number, number]>> = {
   getUTCSeconds: [1000, 60],
 };
 const KEPT_CHARS_MAX = 256;
+/** Entries share the first results. A larger table than this keeps no other strings. */
+const [SHARED_STRINGS_MAX, OWN_STRINGS_MAX] = [1024, 65_536];
 
 /** For each node that is worth a memo. */
 export function dependenciesOf(root: Expression, input: Slot): Map<Expression, Dependency> {
   const found = new Map<Expression, Dependency>();
   const ofChild = (parent: Expression, path: Expression): Dependency | undefined => {
     const slot = slotOf(input, path);
-    if (slot?.dictionary === "small") return { path, key: "entry" };
+    const needsString = parent.kind === "call" && !Object.hasOwn(MATCHES, parent.name);
+    if (slot?.dictionary === "small" || (slot?.dictionary === "joined" && needsString))
+      return { path, key: "entry" };
     if (slot?.kind !== "date") return found.get(path);
     const name = parent.kind === "call" && parent.args[0] === path ? parent.name : "";
     if (!/^(get|to)[A-Z]/.test(name) || name === "getTime" || name in CLOCK) return undefined;
-    return { path, key: /^getUTC(FullYear|Month|Date|Day)$/.test(name) ? "day" : "time" };
+    return { path, key: /^getUTC(FullYear|Month|Date|Day)$/.test(name) ? DAY_MS : 0 };
   };
   for (const e of nodesOf(root)) {
     const all = childrenOf(e)
@@ -49,18 +59,23 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
     if (e.kind === "orTrue" && first.path.kind === "field" && first.path.of.kind !== "input")
       continue;
     const key =
-      isDayText(e, first.path) && first.key === "time"
-        ? "day"
-        : all.some((it) => it!.key === "time")
-          ? "time"
-          : first.key;
+      first.key === "entry"
+        ? first.key
+        : periodOfText(e, first.path) || Math.min(...all.map((it) => it!.key as number));
     found.set(e, { path: first.path, key });
   }
   return found;
 }
 
-/** Whether it is a part of `date.toISOString()` that ends before the "T". */
-function isDayText(e: Expression, date: Expression): boolean {
+/** The period that so many characters of `date.toISOString()` tell apart. */
+const TEXT_PERIODS = [
+  [11, DAY_MS],
+  [14, 3_600_000],
+  [17, 60_000],
+] as const;
+
+/** That of a part of this text; 0 if `e` is no such part. */
+function periodOfText(e: Expression, date: Expression): number {
   const cut = e.kind === "field" && e.name === "0" ? e.of : e;
   const [text, ...rest] = cut.kind === "call" ? cut.args : [];
   if (
@@ -69,14 +84,14 @@ function isDayText(e: Expression, date: Expression): boolean {
     text.name !== "toISOString" ||
     text.args[0] !== date
   )
-    return false;
+    return 0;
   const values = rest.map((it) => (it.kind === "constant" ? it.value : undefined));
-  if (cut !== e) return cut.name === "split" && values.length === 1 && values[0] === "T";
-  return (
-    /^(slice|substring)$/.test(cut.name) &&
-    values.length === 2 &&
-    values.every((it) => typeof it === "number" && it >= 0 && it <= 10)
-  );
+  if (cut !== e)
+    return cut.name === "split" && values.length === 1 && values[0] === "T" ? DAY_MS : 0;
+  if (!/^(slice|substring)$/.test(cut.name) || values.length !== 2) return 0;
+  const isWithin = (chars: number) =>
+    values.every((it) => typeof it === "number" && it >= 0 && it <= chars);
+  return TEXT_PERIODS.find(([chars]) => isWithin(chars))?.[1] ?? 0;
 }
 
 /** `e` as a function of the value at its only path. */
@@ -91,6 +106,7 @@ function isSmall(result: unknown): boolean {
 export class EntryMemo {
   readonly compute: (text: unknown) => unknown;
   readonly #isBoolean: boolean;
+  readonly #strings = new Map<string, string>();
   readonly #tables = new WeakMap<Int32Array, Uint8Array | unknown[]>();
 
   constructor(e: Expression, dependency: Dependency, isBoolean: boolean) {
@@ -111,16 +127,26 @@ export class EntryMemo {
 
   fill(table: unknown[], column: TextColumn, row: number): unknown {
     const value = this.compute(column.at(row));
-    const result = this.#isBoolean ? Number(value) + 1 : value;
-    if (isSmall(result)) table[column.codes![row]!] = result;
+    let result = this.#isBoolean ? Number(value) + 1 : value;
+    if (!isSmall(result)) return result;
+    if (typeof result === "string") {
+      const strings = this.#strings;
+      if (strings.size < SHARED_STRINGS_MAX && !strings.has(result))
+        strings.set(interned(result), interned(result));
+      if (table.length > OWN_STRINGS_MAX && !strings.has(result)) return result;
+      result = strings.get(result) ?? result;
+    }
+    table[column.codes![row]!] = result;
     return result;
   }
 }
 
-export class DayMemo {
-  readonly keys: Float64Array = new Float64Array(DAYS).fill(Number.NaN);
-  readonly results: unknown[] = new Array(DAYS).fill(undefined);
+export class PeriodMemo {
+  readonly keys: Float64Array = new Float64Array(PERIODS).fill(Number.NaN);
+  readonly results: unknown[] = new Array(PERIODS).fill(undefined);
   readonly #compute: (date: unknown) => unknown;
+  /** After many, results are rarely used again, and not worth interning. */
+  #fills = 0;
 
   constructor(e: Expression, dependency: Dependency) {
     this.#compute = ofValue(e, dependency);
@@ -130,7 +156,8 @@ export class DayMemo {
     const result = this.#compute(Number.isNaN(time) ? undefined : dateAt(time));
     if (!isSmall(result)) return result;
     this.keys[place] = key;
-    this.results[place] = result;
-    return result;
+    this.results[place] =
+      typeof result === "string" && this.#fills++ < PERIODS ? interned(result) : result;
+    return this.results[place];
   }
 }

@@ -5,9 +5,10 @@
 
 import { BATCH_ROWS_MAX, type TextColumn } from "../../../../api/batch.ts";
 import { isWellFormed } from "../../../../api/codec/wtf8.ts";
+import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 
-const ENTRIES_MAX = 4096;
-const PLACES = 4096;
+const ENTRIES_MAX = 16_384;
+const PLACES = 16_384;
 const CHARS_MAX = 64;
 
 export class ResultDictionary {
@@ -17,6 +18,9 @@ export class ResultDictionary {
   readonly #byText = new Map<unknown, number>();
   readonly #lastTexts: unknown[] = new Array(PLACES).fill("");
   readonly #lastCodes = new Int32Array(PLACES).fill(-1);
+  readonly #texts: (string | undefined)[] = [];
+  readonly #bytes = new ByteWriter();
+  readonly #places = new Int32Array(2 * ENTRIES_MAX);
   #column: TextColumn | undefined;
 
   /** Throws if the value does not fit. */
@@ -41,8 +45,13 @@ export class ResultDictionary {
       (typeof text === "string" && text.length <= CHARS_MAX && isWellFormed.call(text));
     this.isFull = !fits || size === ENTRIES_MAX;
     if (this.isFull) throw new RangeError("The dictionary is full.");
-    // A slice would keep its whole text in memory.
-    this.#byText.set(text && Buffer.from(text as string).toString(), size);
+    const [bytes, start] = [this.#bytes, this.#bytes.position];
+    bytes.writeText((text as string | undefined) ?? "");
+    const own = text === undefined ? text : interned(text as string);
+    this.#byText.set(own, size);
+    this.#texts.push(own);
+    this.#places[2 * size] = start;
+    this.#places[2 * size + 1] = own === undefined ? -1 : bytes.position - start;
     // A dictionary that was handed on never changes.
     this.#column = undefined;
     return size;
@@ -54,21 +63,21 @@ export class ResultDictionary {
   }
 
   #encode(): TextColumn {
-    const [texts, { codes }] = [[...this.#byText.keys()] as (string | undefined)[], this];
-    const places = new Int32Array(2 * texts.length);
-    let start = 0;
-    for (const [code, text] of texts.entries()) {
-      const length = text === undefined ? -1 : Buffer.byteLength(text);
-      places[2 * code] = start;
-      places[2 * code + 1] = length;
-      start += Math.max(0, length);
-    }
+    const [texts, { codes }] = [this.#texts, this];
     return {
       kind: "text",
-      bytes: Buffer.from(texts.join("")),
-      places,
+      bytes: this.#bytes.written(),
+      places: this.#places.subarray(0, 2 * texts.length),
       codes,
       at: (row) => texts[codes[row]!],
     };
   }
+}
+
+/**
+ * The one copy that V8 keeps of a property's name. Such strings are compared by their addresses,
+ * and unlike a slice, one keeps no longer text in memory.
+ */
+export function interned(text: string): string {
+  return Object.keys({ __proto__: null, [text]: 0 })[0]!;
 }

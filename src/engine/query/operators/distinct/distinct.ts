@@ -17,7 +17,7 @@ export function distinctSink(
   const [sent, maker] = [new SentKeys(task), makerOf(operator)];
   const isWholeRecord = picked.values[0] === picked.record;
   const keySite = isWholeRecord ? maker : site;
-  const sends = BatchedSends.of(task, writer, { kind: "repeated", share: [0, 1] });
+  const sends = BatchedSends.of(task, writer, { kind: "repeated" });
   const write = (row: unknown, isCheck: boolean): boolean => {
     for (const keyOf of picked.values) writeKey(writer.key, keyOf(row), keySite);
     writer.endGroup();

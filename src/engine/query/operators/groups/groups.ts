@@ -75,7 +75,7 @@ export function groupSink(
     encoder.write(value, picked.record(row), maker);
     return true;
   };
-  return sendingSink(writer, picked, write, ({ values, record }, rows) => {
+  const sink = sendingSink(writer, picked, write, ({ values, record }, rows) => {
     const keys = keyColumns(grouping, values);
     if (keys === undefined) return false;
     const sent = grouping.names === undefined ? [...keys, record] : [record];
@@ -85,6 +85,12 @@ export function groupSink(
       value: sent.flatMap((column) => valueParts(column, rows, encoder)),
     });
   });
+  if (sends === undefined || typeof each !== "number") return sink;
+  const push = (row: unknown): void => {
+    sends.finish();
+    sink.push(row);
+  };
+  return { ...sink, push, finish: () => sends.finish() };
 }
 
 export async function groupReducer(

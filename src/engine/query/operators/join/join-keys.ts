@@ -7,7 +7,7 @@ import { BATCH_ROWS_MAX, type Column, type TextColumn, valueAt } from "../../../
 import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
-import { hashBytes, mixHash } from "../../../../base/bytes/hash.ts";
+import { hashBytes, hashWords } from "../../../../base/bytes/hash.ts";
 import { restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { LIST } from "../../../../kernels/row-lists.ts";
 import { Decimal, exactNumber, powerOfTen } from "../../../../types/decimal.ts";
@@ -239,10 +239,6 @@ class JoinKeys {
 export type { JoinKeys };
 /** All operators of a thread share it, so each reads it before it passes on a row. */
 export const joinKeys: JoinKeys = new JoinKeys();
-
-export function hashWords(low: number, high: number): number {
-  return mixHash(Math.imul(high, 0x9e3779b1) ^ low);
-}
 
 /** `readInt32LE` without its checks. */
 function wordAt(bytes: Uint8Array, at: number): number {

@@ -14,7 +14,16 @@ import {
 import type { JoinKind } from "../../../../api/dataset/nodes.ts";
 import type { SharedValue } from "../../../task/step-code.ts";
 import { isFilter } from "../../physical/operators.ts";
-import { asBatch, columnOf, fieldsOf, gathered, listOf, NO_COLUMN } from "../batches/columns.ts";
+import {
+  asBatch,
+  columnOf,
+  fieldsOf,
+  gathered,
+  listOf,
+  NO_COLUMN,
+  origins,
+  withNested,
+} from "../batches/columns.ts";
 import { Budget, type Layout } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
 import { CodedMatches } from "./coded-matches.ts";
@@ -180,7 +189,9 @@ export class Probe {
     matched: Int32Array,
   ) {
     let other = matched.length === 0 ? NO_COLUMN : table.records.gather(matches, matched);
+    const origin = { table: table.records, indices: matches };
     if (matched.length < rows.length) other = onlyIn(matches, other);
+    else for (const it of withNested(other)) if (it.kind !== "values") origins.set(it, origin);
     return this.#port === 0 ? pairsOf(own, other, rows) : pairsOf(other, own, rows);
   }
 }

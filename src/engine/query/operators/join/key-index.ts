@@ -4,8 +4,9 @@
  */
 
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
+import { hashWords } from "../../../../base/bytes/hash.ts";
 import { grown, KeyTable, type SharedKeys } from "../../../../base/bytes/key-table.ts";
-import { hashWords, INTEGER, type JoinKeys, TEXT } from "./join-keys.ts";
+import { INTEGER, type JoinKeys, TEXT } from "./join-keys.ts";
 
 /** A bitmap takes 2 bits for each integer in its range, so at most 16 bytes for each row. */
 const RANGE_PER_ROW = 64;

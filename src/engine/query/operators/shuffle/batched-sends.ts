@@ -5,12 +5,18 @@
  */
 
 import { code } from "../../../../kernels/generated/choices.ts";
-import { ENTRY_HEAD_BYTES, GroupTable } from "../../../../kernels/group-table.ts";
-import { LIST } from "../../../../kernels/row-lists.ts";
+import { code as codes } from "../../../../kernels/generated/codes.ts";
+import {
+  ENTRY_HEAD_BYTES,
+  GroupTable,
+  shareOfGroupsRoom,
+} from "../../../../kernels/group-table.ts";
+import { LIST, SLICE_ROWS } from "../../../../kernels/row-lists.ts";
 import { BEST_MAX } from "../../physical/operators.ts";
 import { KeyCodes } from "../batches/key-codes.ts";
 import { FORM, RowBytes, type RowPart } from "../batches/row-bytes.ts";
 import type { FlowTask } from "../flow-task.ts";
+import { Candidates } from "./candidates.ts";
 import type { ChannelWriter } from "./shuffle-writer.ts";
 
 /** The parts of a record of the shuffle (`shuffle-writer.ts`). */
@@ -22,7 +28,7 @@ export interface SentParts {
 
 /** Which rows are dropped. */
 export type Dropping =
-  | { readonly kind: "repeated"; readonly share: readonly [index: number, of: number] }
+  | { readonly kind: "repeated" }
   /** All but `count` of a group, by the first order if that is a number or a date. */
   | { readonly kind: "beaten"; readonly count: number };
 
@@ -35,20 +41,30 @@ export class BatchedSends {
   readonly #openTable: () => GroupTable | undefined;
   #table: GroupTable | undefined;
   #codes: KeyCodes | undefined;
+  /** That of the values in the table. */
+  #kind: Order["kind"] | undefined;
+  #candidates: Candidates | undefined;
 
   private constructor(task: FlowTask, rows: RowBytes, writer: ChannelWriter, dropping?: Dropping) {
     const kept = dropping?.kind === "beaten" ? dropping.count : 0;
-    const share = dropping?.kind === "repeated" ? dropping.share : ([0, 1] as const);
     this.#rows = rows;
     this.#writer = writer;
     this.#dropping =
       dropping?.kind === "beaten" && !(kept >= 1 && kept <= BEST_MAX) ? undefined : dropping;
-    this.#openTable = () =>
-      GroupTable.of(
-        rows.memory,
-        [writer.channel, task.work.shuffles.length, ...share],
-        new Array(kept).fill(Number.NaN),
-      );
+    this.#openTable = () => {
+      // The table and the candidates have half of the channel's room each.
+      const shares = kept > 0 ? 2 : 1;
+      const [share, all] = [shares * writer.channel, shares * task.work.shuffles.length];
+      const table = GroupTable.of(rows.memory, [share, all], new Array(kept).fill(Number.NaN));
+      if (table && kept > 0)
+        this.#candidates = new Candidates(
+          rows,
+          writer,
+          shareOfGroupsRoom(rows.memory, share + 1, all),
+          kept,
+        );
+      return table;
+    };
   }
 
   static of(task: FlowTask, writer: ChannelWriter, dropping?: Dropping): BatchedSends | undefined {
@@ -57,60 +73,60 @@ export class BatchedSends {
   }
 
   /** False if the rows must be sent as records. */
-  send(rows: Int32Array, parts: SentParts): boolean {
-    this.#rows.enter(rows);
-    const send = this.plan(parts);
-    send?.();
-    return send !== undefined;
-  }
-
-  /** As `send`, for the rows that were entered. It sends when its result is called. */
-  plan({ group, order, value }: SentParts): (() => void) | undefined {
+  send(sent: Int32Array, { group, order, value }: SentParts): boolean {
+    this.#rows.enter(sent);
     const [rows, writer] = [this.#rows, this.#writer];
     const whole = rows.plan([
       ...[writer.keyHead, ...group, LIST.groupEnds, ...order, GROUP_LENGTH, LIST.keyEnds],
       ...[writer.valueHead, ...value],
     ]);
-    if (whole === undefined) return undefined;
-    const choose = this.#chooser(group, order);
-    return () =>
-      rows.slices(whole.rowsMax, (first, all) => {
-        const count = choose?.(first, all) ?? all;
-        whole.write(choose ? LIST.chosen : first, count);
-        writer.sendRows(rows, count);
-      });
+    if (whole === undefined) return false;
+    const chooser = this.#chooser(group, order);
+    if (chooser?.by === undefined) this.finish();
+    rows.slices(Math.min(whole.rowsMax, chooser?.rowsMax ?? SLICE_ROWS), (first, all) => {
+      if (chooser?.by) this.#candidates!.makeRoom();
+      const count = chooser?.choose(first, all) ?? all;
+      whole.write(chooser ? LIST.chosen : first, count);
+      if (chooser?.by) this.#candidates!.hold(count, chooser.by.values, chooser.by.sign);
+      else writer.sendRows(rows, count);
+    });
+    return true;
+  }
+
+  /** Sends the records that it holds back. Call it before any later one goes to the channel. */
+  finish(): void {
+    this.#candidates?.send();
   }
 
   /** What lists the rows of a slice that may matter in `LIST.chosen`, and returns their number. */
-  #chooser(
-    group: readonly RowPart[],
-    order: readonly RowPart[],
-  ): ((first: number, count: number) => number) | undefined {
+  #chooser(group: readonly RowPart[], order: readonly RowPart[]) {
     const [rows, kind] = [this.#rows, this.#dropping?.kind];
     const by = kind === "beaten" ? numbersOf(order[0], rows) : undefined;
     if (kind !== "repeated" && by === undefined) return undefined;
     this.#table ??= this.#openTable();
     const table = this.#table;
     if (table === undefined || table.combinesLittle) return undefined;
-    const keys = rows.plan(by === undefined ? [...group, ...order] : group);
-    if (keys === undefined) return undefined;
     this.#codes ??= new KeyCodes(table, rows);
-    const find = by && this.#codes.finder(group, keys);
-    return (first, all) => {
-      if (table.isFull()) table.clear();
-      if (find !== undefined) {
-        find(first, all);
-        return this.#best(first, all, by!);
+    const keys = this.#codes.finder(group);
+    if (keys === undefined) return undefined;
+    const { listNew } = rows.memory.kernel<{ listNew(...numbers: number[]): number }>(codes)!;
+    const choose = (first: number, count: number): number => {
+      // Numbers sort before all dates, whatever their values are.
+      if (table.isFull() || (by && by.kind !== (this.#kind ?? by.kind))) {
+        this.finish();
+        table.clear();
       }
-      keys.write(first, all);
-      const [count, { words }] = [table.lookUp(all), rows];
-      for (let at = LIST.chosen >> 2, i = 0; i < count; i++, at++)
-        words[at] = words[(first >> 2) + words[at]!]!;
-      return count;
+      this.#kind = by?.kind;
+      const { end } = table;
+      keys.find(first, count);
+      return by
+        ? this.#best(first, count, by)
+        : listNew(count, first, LIST.entries, end, LIST.chosen);
     };
+    return { choose, by, rowsMax: keys.rowsMax };
   }
 
-  #best(first: number, count: number, [values, sign]: readonly [number, number]): number {
+  #best(first: number, count: number, { values, sign }: Order): number {
     const { best } = this.#rows.memory.kernel<{ best(...numbers: number[]): number }>(code)!;
     const kept = this.#table!.statesBytes / 8;
     return best(count, LIST.entries, ENTRY_HEAD_BYTES, first, values, sign, kept, LIST.chosen);
@@ -118,12 +134,16 @@ export class BatchedSends {
 }
 
 /** The address of an order's numbers, and the factor that makes the first ones the greatest. */
-function numbersOf(
-  part: RowPart | undefined,
-  rows: RowBytes,
-): readonly [number, number] | undefined {
+interface Order {
+  readonly kind: "number" | "date";
+  readonly values: number;
+  readonly sign: number;
+}
+
+function numbersOf(part: RowPart | undefined, rows: RowBytes): Order | undefined {
   if (typeof part !== "object" || !("column" in part)) return undefined;
   if (part.column.kind !== "number" && part.column.kind !== "date") return undefined;
-  const values = rows.placeRows(part.column.values);
-  return values === undefined ? undefined : [values, part.form === FORM.descending ? 1 : -1];
+  const values = rows.placeColumn(part.column.values);
+  const sign = part.form === FORM.descending ? 1 : -1;
+  return values === undefined ? undefined : { kind: part.column.kind, values, sign };
 }

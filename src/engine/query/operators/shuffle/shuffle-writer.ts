@@ -13,6 +13,7 @@ import type { Site } from "../../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../../api/defined-in.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { hashBytes } from "../../../../base/bytes/hash.ts";
+import { longKeyHash } from "../../../../base/bytes/key-hash.ts";
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../../../../base/limits.ts";
 import { inSlices, type Pacer } from "../../../../base/pacer.ts";
 import { LIST } from "../../../../kernels/row-lists.ts";
@@ -30,7 +31,7 @@ import type { ProgressCells } from "../../../task/progress.ts";
 import type { MapTaskSpec } from "../../../task/task-spec.ts";
 import { isRangeSort, type Operator } from "../../physical/operators.ts";
 import type { RowBytes } from "../batches/row-bytes.ts";
-import { NO_KEY_BYTE, writeKey } from "../encoding/keys.ts";
+import { NO_KEY_BYTE } from "../encoding/keys.ts";
 import { RecordEncoder, writeNumber } from "../encoding/record-encoder.ts";
 import { partitionOfBucket } from "./buckets.ts";
 import { sortPartitionOf } from "./sort-ranges.ts";
@@ -86,20 +87,11 @@ export class ChannelWriter {
     this.#groupEnd = this.key.position;
   }
 
-  /** Appends a value of which only equality matters, after the key of the group. */
-  writeUnorderedKey(value: unknown, site: Site): void {
-    const start = this.key.position;
-    writeKey(this.key, value, site);
-    this.#shorten(start);
-  }
-
   /** Replaces what was written from `start` on by its SHA-256, if it is long. */
   #shorten(start: number): void {
     const { key } = this;
     if (key.position - start <= PLAIN_KEY_BYTES_MAX) return;
-    // Few keys are so long, and to load this module takes each thread 5 ms.
-    const { createHash } = process.getBuiltinModule("node:crypto");
-    const digest = createHash("sha256").update(key.bytes.subarray(start, key.position)).digest();
+    const digest = longKeyHash(key.bytes.subarray(start, key.position));
     key.position = start;
     key.writeByte(NO_KEY_BYTE);
     key.writeBytes(digest, 0, digest.length);

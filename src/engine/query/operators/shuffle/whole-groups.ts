@@ -19,20 +19,15 @@ interface Functions {
 }
 
 /** Those of `assembly/whole-groups.ts`. */
-const LISTS = 7;
+const LISTS = 3;
 
 export class WholeGroups {
   count = 0;
   /** For each group, the index of its first record; then that after the last group. */
   readonly starts: Int32Array;
   readonly bytes: Buffer;
-  /** For each record: where its order within the group begins, and what its channel has written. */
-  readonly orders: Int32Array;
+  /** For each record: the address of what its channel has written. */
   readonly values: Int32Array;
-  readonly keyEnds: Int32Array;
-  readonly valueEnds: Int32Array;
-  /** For each record but the first: 1 if its key is that of the one before. */
-  readonly repeats: Int32Array;
   readonly #tasks: Int32Array;
   readonly #merge: GroupedBatches;
   readonly #functions: Functions;
@@ -49,12 +44,8 @@ export class WholeGroups {
     this.#functions = memory.kernel<Functions>(code)!;
     this.bytes = merge.bytes;
     this.starts = list(0);
-    this.orders = list(1);
-    this.values = list(2);
-    this.keyEnds = list(3);
-    this.valueEnds = list(4);
-    this.#tasks = list(5);
-    this.repeats = list(6);
+    this.values = list(1);
+    this.#tasks = list(2);
   }
 
   /** At least the size of all values. */

@@ -69,9 +69,15 @@ export function bestSink(
       const isComparable = column?.kind === (bound instanceof Date ? "date" : "number");
       if (!isComparable || typeof limit !== "number") return undefined;
       const [{ rows }, { values }, sign] = [batch, column as NumberColumn, descending[0] ? -1 : 1];
-      let left = 0;
-      for (let i = 0; i < rows.length; i++)
-        if (!(sign * values[rows[i]!]! > sign * limit)) passed[left++] = rows[i]!;
+      // With one key, a row that equals the worst comes after it.
+      const left = selectUpTo(
+        values,
+        rows,
+        sign,
+        sign * limit,
+        descending.length > 1 || column.kind === "date",
+        passed,
+      );
       return withRows(batch, passed.subarray(0, left));
     },
     check(row) {
@@ -99,4 +105,20 @@ export function bestSink(
       passOn();
     },
   };
+}
+
+function selectUpTo(
+  values: Float64Array,
+  rows: Int32Array,
+  sign: number,
+  limit: number,
+  takesTies: boolean,
+  to: Int32Array,
+): number {
+  let count = 0;
+  for (let i = 0; i < rows.length; i++) {
+    const value = sign * values[rows[i]!]!;
+    if (!(value > limit) && (takesTies || value !== limit)) to[count++] = rows[i]!;
+  }
+  return count;
 }

@@ -28,6 +28,8 @@ interface Dictionary {
 export class TextStore extends ByteStore implements Store {
   readonly layout = "text";
   #gathered: Int32Array | undefined;
+  /** If many strings differ, all are the entries of a dictionary for `gather`, which copies none. */
+  #entries: Int32Array | undefined;
   #dictionary: Dictionary | undefined;
   /** Set once a chunk had too many different strings. Later ones are not searched. */
   #isVaried = false;
@@ -89,7 +91,7 @@ export class TextStore extends ByteStore implements Store {
     const { bytes, places, codes } = shared;
     if (codes) this.#dictionary = { bytes: Buffer.from(bytes.buffer), places, codes };
     else super.adopt(shared);
-    this.#gathered = new Int32Array((codes ? 1 : 2) * BATCH_ROWS_MAX);
+    this.#gathered = new Int32Array(BATCH_ROWS_MAX);
   }
 
   override encode(start: number, end: number, to: ByteWriter): void {
@@ -114,7 +116,7 @@ export class TextStore extends ByteStore implements Store {
     from.position += 2;
     super.decode(from, entries || count);
     const room = this.#dictionary?.codes;
-    this.#dictionary = undefined;
+    this.#dictionary = this.#entries = undefined;
     this.#isVaried = false;
     if (entries === 0) return;
     const places = this.places.slice(0, 2 * entries);
@@ -135,14 +137,17 @@ export class TextStore extends ByteStore implements Store {
   }
 
   gather(indices: Int32Array, rows: Int32Array, length: number): Column {
-    if (this.#gathered === undefined) {
+    if (this.#entries === undefined && this.#gathered === undefined)
       this.#dictionary ??= dictionaryOf(this.data.bytes, this.places, length, ENTRIES_MAX);
-      this.#gathered = new Int32Array(2 * BATCH_ROWS_MAX);
+    if (this.#dictionary === undefined) {
+      this.#entries ??= this.places.subarray(0, 2 * length);
+      const [bytes, places] = [this.data.bytes.subarray(0, this.data.position), this.#entries];
+      const at = (row: number) => textAt(bytes, places, indices[row]!);
+      return { kind: "text", bytes, places, codes: indices, at };
     }
-    const [dictionary, gathered] = [this.#dictionary, this.#gathered];
-    if (dictionary) gatherInts(dictionary.codes, indices, rows, gathered);
-    else gatherPlaces(this.places, indices, rows, gathered);
-    return dictionary ? this.#codedColumn(dictionary, gathered) : this.#columnOf(gathered);
+    this.#gathered ??= new Int32Array(BATCH_ROWS_MAX);
+    gatherInts(this.#dictionary.codes, indices, rows, this.#gathered);
+    return this.#codedColumn(this.#dictionary, this.#gathered);
   }
 
   #columnOf(places: Int32Array): Column {

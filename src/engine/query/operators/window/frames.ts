@@ -9,7 +9,6 @@ import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { jobInvalid } from "../../../../base/error.ts";
 import { timeValue } from "../../../../base/fine-date.ts";
 import { show } from "../../../../base/wording/show.ts";
-import type { ShuffledValues } from "../../aggregates/aggregate.ts";
 import type { Getter, OperatorOf } from "../../physical/operators.ts";
 import { refusedAt } from "../flow-task.ts";
 import { writeOrders } from "../sort/sort.ts";
@@ -29,9 +28,6 @@ export interface WindowFunction {
   /** Set if it needs all rows before its first result. */
   readonly scan: ((row: unknown) => void) | undefined;
 }
-
-/** No aggregate of a window shuffles its values. */
-const UNUSED = undefined as unknown as ShuffledValues;
 
 /** The window with the picked values of its key and its order alone. */
 export function sortingOf(window: Window): Window {
@@ -54,7 +50,7 @@ export function frameOf(
     case undefined: {
       let total: unknown;
       const resultAt = (position: number): unknown => {
-        if (position === 0) total = state.finish(UNUSED);
+        if (position === 0) total = state.finish();
         return total;
       };
       return windowFunction(start, resultAt, (row) => state.add(0, get(row)));
@@ -62,7 +58,7 @@ export function frameOf(
     case "running":
       return windowFunction(start, (position) => {
         state.add(0, get(rows.at(position)));
-        return state.snapshot ? state.snapshot() : state.finish(UNUSED);
+        return state.snapshot ? state.snapshot() : state.finish();
       });
     case "peers": {
       const isPeer = peerTest(sortingOf(window), rows);
@@ -73,7 +69,7 @@ export function frameOf(
         if (position === 0) isPeer(0);
         do state.add(0, get(rows.at(end++)));
         while (rows.has(end) && isPeer(end));
-        total = state.snapshot ? state.snapshot() : state.finish(UNUSED);
+        total = state.snapshot ? state.snapshot() : state.finish();
         return total;
       });
     }
@@ -192,7 +188,7 @@ function subtracting(state: FrameState, valueAt: (position: number) => unknown):
       first = end = low;
     }
     for (; end < high; end++) state.add(0, valueAt(end));
-    return state.finish(UNUSED);
+    return state.finish();
   };
 }
 
@@ -200,7 +196,7 @@ function refolding(state: FrameState, valueAt: (position: number) => unknown): S
   return (low, high) => {
     state.start(0);
     for (let at = low; at < high; at++) state.add(0, valueAt(at));
-    return state.finish(UNUSED);
+    return state.finish();
   };
 }
 
@@ -210,7 +206,7 @@ function stacking(state: FrameState, valueAt: (position: number) => unknown): Sl
     state.start(0);
     state.add(0, earlier);
     state.add(0, later);
-    return state.finish(UNUSED);
+    return state.finish();
   };
   /** The result of each suffix of the rows before `middle`, and that of those from there on. */
   const suffixes: unknown[] = [];

@@ -1,6 +1,6 @@
 /**
- * `countDistinct` and `quantile` in a window. In `aggregate` they sort a group's values once, in the
- * shuffle or on disk. A window needs a result for each row, so it holds the values of one frame.
+ * `countDistinct` and `quantile` in a window. In `aggregate` they see a group's values once, and may
+ * spill them. A window needs a result for each row, so it holds the values of one frame.
  */
 
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";

@@ -1,0 +1,92 @@
+/**
+ * Merges the states that `measures.ts` or an accumulator has written, for many groups at once.
+ *
+ *     starts    for each group, the index of its first record; then that after the last      u32
+ *     cursors   for each record, the address of the measure's state, and afterwards its end  u32
+ *     totals    for each group, its count, sum or chosen value; NaN for none                 f64
+ *     counts    for each group, how many values a sum has                                    f64
+ */
+
+import { ADDEND_MAX, addTo } from "./parts/exact-sum";
+import { DATE, isNumber, numberAt, numberBytes } from "./parts/values";
+
+/** The results. A state is refused if doubles cannot hold it. */
+const REFUSED = 0;
+const NUMBERS = 1;
+const DATES = 2;
+
+/** Reads the number at a cursor, and moves past it. */
+function take(cursor: usize): f64 {
+  const at = load<u32>(cursor);
+  store<u32>(cursor, at + inline.always(numberBytes(at)));
+  return inline.always(numberAt(at));
+}
+
+export function count(groups: usize, starts: usize, cursors: usize, totals: usize): i32 {
+  for (let group: usize = 0, cursor = cursors; group < groups; group++) {
+    let total: f64 = 0;
+    for (const end = cursors + 4 * load<u32>(starts + 4 * group, 4); cursor < end; cursor += 4)
+      total += inline.always(take(cursor));
+    store<f64>(totals + 8 * group, total);
+  }
+  return NUMBERS;
+}
+
+export function sum(
+  groups: usize,
+  starts: usize,
+  cursors: usize,
+  totals: usize,
+  counts: usize,
+): i32 {
+  for (let group: usize = 0, cursor = cursors; group < groups; group++) {
+    // Until the group ends, the place of its count has what rounding has lost.
+    const high = totals + 8 * group;
+    const low = counts + 8 * group;
+    let values: f64 = 0;
+    store<f64>(high, 0);
+    store<f64>(low, 0);
+    for (const end = cursors + 4 * load<u32>(starts + 4 * group, 4); cursor < end; cursor += 4) {
+      const more = inline.always(take(cursor));
+      if (more < 0) return REFUSED;
+      values += more;
+      for (let parts = inline.always(take(cursor)); parts > 0; parts--) {
+        const part = inline.always(take(cursor));
+        if (!(abs(part) <= ADDEND_MAX) || inline.always(addTo(low, addTo(high, part))) !== 0)
+          return REFUSED;
+      }
+    }
+    store<f64>(high, load<f64>(high) + load<f64>(low));
+    store<f64>(low, values);
+  }
+  return NUMBERS;
+}
+
+export function least(groups: usize, starts: usize, cursors: usize, totals: usize): i32 {
+  return choose(groups, starts, cursors, totals, -1);
+}
+
+export function most(groups: usize, starts: usize, cursors: usize, totals: usize): i32 {
+  return choose(groups, starts, cursors, totals, 1);
+}
+
+function choose(groups: usize, starts: usize, cursors: usize, totals: usize, sign: f64): i32 {
+  let kinds = 0;
+  for (let group: usize = 0, cursor = cursors; group < groups; group++) {
+    let best: f64 = NaN;
+    for (const end = cursors + 4 * load<u32>(starts + 4 * group, 4); cursor < end; cursor += 4) {
+      const at = load<u32>(cursor);
+      const hasValue = load<u8>(at) !== 0;
+      const isDate = hasValue && (load<u8>(at, 1) as i32) === DATE;
+      store<u32>(cursor, at + 1 + u32(isDate));
+      if (!hasValue) continue;
+      if (!isNumber(load<u8>(load<u32>(cursor)))) return REFUSED;
+      const value = sign * inline.always(take(cursor));
+      if (Number.isNaN(value)) return REFUSED;
+      kinds |= isDate ? DATES : NUMBERS;
+      best = Number.isNaN(best) ? value : max(best, value);
+    }
+    store<f64>(totals + 8 * group, sign * best);
+  }
+  return kinds === (DATES | NUMBERS) ? REFUSED : max(kinds, NUMBERS);
+}

@@ -62,6 +62,8 @@ export interface ValueColumn {
   readonly at: JsonValues;
   /** Set if no value is an object. */
   readonly isPrimitive?: boolean | undefined;
+  /** Set if a reader makes the values, so that they have no getters or methods of the user's. */
+  readonly isData?: boolean | undefined;
   /** Set if the values are records or lists whose fields are columns too. */
   readonly inner?: InnerColumns | undefined;
   /** Set if the values are booleans: the index of each in `FLAGS`. */
@@ -135,8 +137,7 @@ let filled = 0;
 export function rowRange(start: number, end: number): Int32Array {
   if (filled < end) {
     filled = end <= FEW_ROWS ? FEW_ROWS : BATCH_ROWS_MAX;
-    // V8 would compile a loop, which takes longer than this.
-    ALL_ROWS.set(Array.from(new Array(filled).keys()));
+    for (let row = 0; row < filled; row++) ALL_ROWS[row] = row;
   }
   return ALL_ROWS.subarray(start, end);
 }

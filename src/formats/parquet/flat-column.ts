@@ -19,7 +19,6 @@ import {
   type ChunkPages,
   columnEndsEarly,
   hasIndices,
-  indicesOf,
   type RowsPage,
 } from "./pages/chunk-pages.ts";
 import { countOf } from "./pages/data-page.ts";
@@ -137,13 +136,12 @@ export class FlatColumn implements GroupColumn {
         : definitions;
     this.#nextValue = 0;
     this.#nextRow = page.firstRow;
-    const room = this.#rooms.indices;
     if (hasIndices(page)) {
       this.#dictionary ??= this.#dictionaryOf(this.#pages.valuesOf(await this.#pages.dictionary()));
-      this.#indices = indicesOf(page, this.#dictionary.stored.length, room.int32s(page.valueCount));
+      this.#indices = this.#pages.indicesOf(page, this.#dictionary.stored.length);
     } else {
       this.#indices = undefined;
-      this.#stored = this.#pages.valuesOf(page, room);
+      this.#stored = this.#pages.valuesOf(page, this.#rooms.indices);
     }
     return page.endRow;
   }

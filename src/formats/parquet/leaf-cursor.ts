@@ -7,13 +7,12 @@ import {
   type ChunkPages,
   columnEndsEarly,
   hasIndices,
-  indicesOf,
   type RowsPage,
 } from "./pages/chunk-pages.ts";
 import type { StoredValues } from "./pages/decode-values.ts";
 
-interface LoadedPage {
-  readonly page: RowsPage;
+export interface LoadedPage {
+  readonly page: Pick<RowsPage, "entries" | "repetitions" | "definitions">;
   readonly valueAt: (index: number) => unknown;
 }
 
@@ -75,6 +74,23 @@ export class LeafCursor {
     this.#readLevels();
   }
 
+  /**
+   * Moves past up to `rowsMax` rows, but not past the last that begins in the current page. For each,
+   * and for the next, `starts` gets the index of its first entry and of its first value.
+   */
+  takeRows(rowsMax: number, starts: Int32Array): { readonly rows: number } & LoadedPage {
+    const loaded = this.#loaded[0];
+    if (loaded === undefined) throw columnEndsEarly();
+    starts[0] = this.#entry;
+    starts[1] = this.#value;
+    const rows = findRows(loaded.page, this.#valueLevel, rowsMax, starts);
+    this.passed += starts[2 * rows]! - this.#entry;
+    this.#entry = starts[2 * rows]!;
+    this.#value = starts[2 * rows + 1]!;
+    this.#readLevels();
+    return { rows, ...loaded };
+  }
+
   async #goTo(row: number): Promise<void> {
     const page = await this.#pages.next(row === 0 ? -1 : row);
     if (page === undefined) throw columnEndsEarly();
@@ -85,25 +101,25 @@ export class LeafCursor {
 
   async #add(read: RowsPage): Promise<void> {
     // The next page may be read into the same rooms while this one is still needed.
-    const { valueBytes, definitions } = read;
-    const copy =
-      valueBytes.length === 0 ? Buffer.alloc(0) : Buffer.alloc(valueBytes.length, valueBytes);
-    const page = { ...read, valueBytes: copy, definitions: definitions?.slice() };
-    this.#loaded.push({ page, valueAt: await this.#valuesOf(page) });
-    this.#completeEnd = Math.max(0, page.endRow - (this.#pages.leaf.repetition === 0 ? 0 : 1));
+    const { entries, repetitions, definitions, endRow } = read;
+    const page = { entries, repetitions: repetitions?.slice(), definitions: definitions?.slice() };
+    this.#loaded.push({ page, valueAt: await this.#valuesOf(read) });
+    this.#completeEnd = Math.max(0, endRow - (this.#pages.leaf.repetition === 0 ? 0 : 1));
     this.#readLevels();
   }
 
   async #valuesOf(page: RowsPage): Promise<LoadedPage["valueAt"]> {
     if (!hasIndices(page)) {
-      const stored = this.#pages.valuesOf(page);
+      const { length } = page.valueBytes;
+      const valueBytes = length === 0 ? Buffer.alloc(0) : Buffer.alloc(length, page.valueBytes);
+      const stored = this.#pages.valuesOf({ ...page, valueBytes });
       return (index) => this.#convert(stored.at(index));
     }
     if (this.#dictionary === undefined) {
       this.#dictionary = this.#pages.valuesOf(await this.#pages.dictionary());
       this.#shared = new Array(this.#dictionary.length);
     }
-    const indices = indicesOf(page, this.#dictionary.length, new Int32Array(page.valueCount));
+    const indices = this.#pages.indicesOf(page, this.#dictionary.length).slice();
     return (index) => this.#shared[indices[index]!] ?? this.#convertFromDictionary(indices[index]!);
   }
 
@@ -119,6 +135,22 @@ export class LeafCursor {
     this.definition =
       page === undefined ? -1 : (page.definitions?.[this.#entry] ?? this.#valueLevel);
   }
+}
+
+function findRows(
+  { entries, repetitions, definitions }: LoadedPage["page"],
+  valueLevel: number,
+  rowsMax: number,
+  starts: Int32Array,
+): number {
+  let rows = 0;
+  for (let entry = starts[0]! + 1, value = starts[1]!; entry < entries && rows < rowsMax; entry++) {
+    value += definitions === undefined ? 1 : Number(definitions[entry - 1] === valueLevel);
+    starts[2 * rows + 2] = entry;
+    starts[2 * rows + 3] = value;
+    rows += repetitions === undefined ? 1 : Number(repetitions[entry] === 0);
+  }
+  return rows;
 }
 
 /** The error for levels that describe no value of the schema. */

@@ -8,6 +8,7 @@ import { BATCH_ROWS_USUAL } from "../../api/batch.ts";
 import { rowMaker } from "../rows/make-row.ts";
 import { type GroupColumn, type Piece, ValuePiece } from "./column-piece.ts";
 import { LeafCursor, levelsDisagree } from "./leaf-cursor.ts";
+import { PlainLists } from "./list-column.ts";
 import type { ChunkPages } from "./pages/chunk-pages.ts";
 import { groupOf, leavesOf, type SchemaNode } from "./parquet-schema.ts";
 import { textOf } from "./values/texts.ts";
@@ -25,9 +26,11 @@ export class NestedColumn implements GroupColumn {
   readonly #read: Read;
   /** An object would reorder keys that are integers, and a decoded variant loses its types. */
   readonly #isVerbatim: boolean;
-  /** The values of the rows from `#start` on. */
-  #values: unknown[] = [];
+  readonly #lists: PlainLists | undefined;
+  /** The values of the rows [#start, #end), unless `#lists` has them. */
+  #values: unknown[] | undefined;
   #start = 0;
+  #end = 0;
 
   /** `leaves` has the pages of each leaf of the column. */
   constructor(node: SchemaNode, leaves: readonly ChunkPages[], isVerbatim = false) {
@@ -35,27 +38,34 @@ export class NestedColumn implements GroupColumn {
     this.#cursors = leaves.map((pages) => new LeafCursor(pages, isVerbatim));
     this.#byLeaf = new Map(leaves.map(({ leaf }, at) => [leaf, this.#cursors[at]!]));
     this.#read = this.#field(node);
+    this.#lists = PlainLists.of(node, this.#cursors[0]!);
   }
 
   load(row: number, rowsEnd: number): number | Promise<number> {
-    const end = this.#start + this.#values.length;
-    return row < end ? end : this.#assemble(row, rowsEnd);
+    return row < this.#end ? this.#end : this.#assemble(row, rowsEnd);
   }
 
   take(row: number, end: number): Piece {
-    return new ValuePiece(this.#values.slice(row - this.#start, end - this.#start));
+    const [first, stop] = [row - this.#start, end - this.#start];
+    return this.#values
+      ? new ValuePiece(this.#values.slice(first, stop))
+      : this.#lists!.take(first, stop);
   }
 
   async #assemble(row: number, rowsEnd: number): Promise<number> {
     const ends = await Promise.all(this.#cursors.map((cursor) => cursor.load(row)));
     const end = ends.reduce((a, b) => Math.min(a, b), Math.min(rowsEnd, row + BATCH_ROWS_USUAL));
-    const values: unknown[] = [];
     const passedMax = this.#passedAtRow() + PIECE_ENTRIES;
-    do values.push(this.#read());
-    while (this.#passedAtRow() < passedMax && row + values.length < end);
-    this.#values = values;
     this.#start = row;
-    return row + values.length;
+    this.#end = row + (this.#lists?.load(end - row) ?? 0);
+    this.#values = undefined;
+    if (this.#end > row) return this.#end;
+    const values: unknown[] = [];
+    do values.push(this.#read());
+    while (this.#passedAtRow() < passedMax && row + values.length < end && !this.#lists);
+    this.#values = values;
+    this.#end = row + values.length;
+    return this.#end;
   }
 
   /** The entries that all leaves have passed. Throws unless each is at the beginning of a row. */

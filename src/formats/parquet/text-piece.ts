@@ -5,6 +5,7 @@
 
 import { constants, isAscii, isUtf8 } from "node:buffer";
 import type { TextColumn } from "../../api/batch.ts";
+import { kernelOf } from "../../kernels/page-memory.ts";
 import type { ByteArrays } from "./pages/decode-values.ts";
 
 /** V8 copies a shorter part of a string. A longer one would keep the whole string in memory. */
@@ -100,6 +101,9 @@ export function textsOf(
 
 /** Returns the bits that any length has. */
 function placeAll(bounds: Int32Array, gap: number, places: Int32Array): number {
+  const kernel = kernelOf(bounds, places);
+  if (kernel)
+    return kernel.placeTexts(bounds.byteOffset, bounds.length - 1, gap, places.byteOffset);
   let lengthBits = 0;
   for (let i = 0; i < bounds.length - 1; i++) {
     const start = bounds[i]! + gap;

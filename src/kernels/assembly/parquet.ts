@@ -6,6 +6,7 @@
 export { floatBounds, textBounds, wholeBounds } from "./parquet/bounds";
 export { addNumbers, addTexts, areWhole, measureTexts, pack, spanOfTexts } from "./parquet/cells";
 export { codeNumbers, codeTexts } from "./parquet/dictionary";
+export { countLevels, findBounds, placeTexts, spreadCodes, spreadWords } from "./parquet/levels";
 export {
   fromBigEndian,
   fromFloat,

@@ -3,6 +3,7 @@
  * of a sort or the hot keys of joins. A sort is its step's only shuffle, and has one input.
  */
 
+import type { Split } from "../../../api/input.ts";
 import { SheafError } from "../../../base/error.ts";
 import { FinalSharedFailure } from "../../task/record-failure.ts";
 import { type Sampling, sampleKeys } from "../../task/sample-attempt.ts";
@@ -133,5 +134,30 @@ async function sampleInput(
   const links = sampledLinks(graph, work, split.input ?? 0);
   const flow = new Flow({ task, links, units, files: undefined, shuffleSink });
   const map = await entryOf(task, split, flow);
-  await sampleKeys(spec, task, { ...sampling, formatOf: (it) => formatOf(graph, work, it), map });
+  const fields = keyFields(graph, work, links);
+  const narrowed = (it: Split) => {
+    const format = formatOf(graph, work, it);
+    return (fields && format.offsetUnit !== undefined && format.only?.(fields)) || format;
+  };
+  await sampleKeys(spec, task, { ...sampling, formatOf: narrowed, map });
+}
+
+/**
+ * The fields that decide the keys, if only filters come before the shuffles. In a columnar file,
+ * each other column would cost a whole page for each window.
+ */
+function keyFields(
+  { operators, uses }: WholeGraph,
+  work: Work,
+  links: readonly WorkLink[],
+): string[] | undefined {
+  const all: string[] = [];
+  for (const [, to, port] of links) {
+    const { kind, reads } = operators[to]!;
+    const { fields, functions = [], others } = reads[port]!;
+    const isKnown = others !== "all" && functions.every((f) => uses.has(f));
+    if (!isKnown || (kind !== "filter" && !work.shuffles.includes(to))) return undefined;
+    all.push(...fields, ...functions.flatMap((f) => [...uses.get(f)!.keys()]));
+  }
+  return all;
 }

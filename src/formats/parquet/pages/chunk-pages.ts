@@ -162,8 +162,14 @@ export class ChunkPages {
   /** The values of a dictionary, or of a page that does not refer to one. */
   valuesOf(page: DataPage | Dictionary, room?: Room): StoredValues {
     return "count" in page
-      ? decodeValues(page.bytes, page.count, "PLAIN", this.leaf.element)
+      ? decodeValues(page.bytes, page.count, "PLAIN", this.leaf.element, this.#rooms.bounds)
       : decodeValues(page.valueBytes, page.valueCount, page.encoding, this.leaf.element, room);
+  }
+
+  /** Decodes the indices of a page. Its first byte is their width. */
+  indicesOf({ valueBytes, valueCount }: DataPage, dictionarySize: number): Int32Array {
+    const indices = this.#rooms.indices.int32s(valueCount);
+    return decodeRuns(valueBytes.subarray(1), valueBytes[0] ?? 0, dictionarySize - 1, indices);
   }
 
   async #dataPage(found: FoundPage): Promise<DataPage> {
@@ -224,12 +230,6 @@ export class ChunkPages {
 /** Whether the page has indices into the dictionary in the place of values. */
 export function hasIndices({ encoding, valueCount }: DataPage): boolean {
   return valueCount > 0 && (encoding === "RLE_DICTIONARY" || encoding === "PLAIN_DICTIONARY");
-}
-
-/** Decodes the indices of a page into `indices`. The first byte is their width. */
-export function indicesOf(page: DataPage, dictionarySize: number, indices: Int32Array): Int32Array {
-  const { valueBytes } = page;
-  return decodeRuns(valueBytes.subarray(1), valueBytes[0] ?? 0, dictionarySize - 1, indices);
 }
 
 /** The error for a chunk that has fewer rows than its group. */

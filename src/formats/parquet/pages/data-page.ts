@@ -7,6 +7,7 @@
 
 import type { CompressionCodec, Encoding } from "hyparquet";
 import type { Room } from "../../../kernels/page-memory.ts";
+import { kernelOf } from "../../../kernels/page-memory.ts";
 import type { SchemaNode } from "../parquet-schema.ts";
 import { decodeRuns, endsEarly } from "./decode-runs.ts";
 import { decompressPage } from "./decompress-page.ts";
@@ -32,7 +33,7 @@ export function dataPageOf(
   stored: Buffer,
   codec: CompressionCodec,
   leaf: SchemaNode,
-  rooms: { readonly page: Room; readonly levels: Room },
+  rooms: { readonly page: Room; readonly levels: Room; readonly flags: Room },
 ): DataPage {
   const given = header.data!;
   const { entries, encoding, compressed } = given;
@@ -45,22 +46,17 @@ export function dataPageOf(
     return taken;
   };
   /** Undefined if all levels are `usual`. */
-  const levels = (
-    most: number,
-    usual: number,
-    form: Encoding | number | undefined,
-    room?: Room,
-  ) => {
+  const levels = (most: number, usual: number, form: Encoding | number | undefined, room: Room) => {
     if (most === 0) return void take(typeof form === "number" ? form : 0);
     const bits = 32 - Math.clz32(most);
     if (form === "BIT_PACKED") return packed(take(Math.ceil((entries * bits) / 8)), bits, entries);
     const runs = take(typeof form === "number" ? form : take(LENGTH_BYTES).readUInt32LE());
     return isOneRun(runs, usual, entries)
       ? undefined
-      : decodeRuns(runs, bits, most, room?.int32s(entries) ?? new Int32Array(entries));
+      : decodeRuns(runs, bits, most, room.int32s(entries));
   };
   const { repetition, definition } = leaf;
-  const repetitions = levels(repetition, 0, given.repetitions);
+  const repetitions = levels(repetition, 0, given.repetitions, rooms.flags);
   const definitions = levels(definition, definition, given.definitions, rooms.levels);
   if (compressed === "nothing") bytes = rooms.page.copyOf(bytes);
   if (compressed === "values") {
@@ -80,6 +76,8 @@ export function dataPageOf(
 /** How many of the first `end` levels are `level`; all if the page stores none. */
 export function countOf(levels: Int32Array | undefined, level: number, end: number): number {
   if (levels === undefined) return end;
+  const kernel = kernelOf(levels, levels);
+  if (kernel) return kernel.countLevels(levels.byteOffset, Math.min(end, levels.length), level);
   let count = 0;
   for (let i = 0; i < end; i++) count += Number(levels[i] === level);
   return count;

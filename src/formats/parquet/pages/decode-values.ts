@@ -8,6 +8,7 @@ import type { Encoding, SchemaElement } from "hyparquet";
 import { deltaBinaryUnpack } from "hyparquet/src/delta.js";
 import { readVarInt, readZigZagBigInt } from "hyparquet/src/thrift.js";
 import type { Room } from "../../../kernels/page-memory.ts";
+import { kernelOf } from "../../../kernels/page-memory.ts";
 import { decodeRuns, endsEarly } from "./decode-runs.ts";
 
 /** Numbers, bigints or Buffers. A boolean is 0 or 1. */
@@ -151,6 +152,9 @@ function afterLengths(bytes: Buffer, count: number, room: Room | undefined): Byt
 
 function findBounds(view: DataView, bounds: Int32Array): boolean {
   const end = view.byteLength;
+  const kernel = kernelOf(view, bounds);
+  if (kernel)
+    return kernel.findBounds(view.byteOffset, end, bounds.byteOffset, bounds.length - 1) === 1;
   bounds[0] = 0;
   for (let index = 1, at = 0; index < bounds.length; index++) {
     const length = at + LENGTH_BYTES > end ? -1 : view.getInt32(at, true);

@@ -15,10 +15,11 @@ export class Rooms {
   readonly page: Room;
   readonly levels: Room;
   readonly indices: Room;
-  /** For a leaf in a struct: which rows of the page have a value. */
+  /** For a leaf in a struct: which rows of the page have a value. In a list: its repetitions. */
   readonly flags: Room;
-  /** The dictionary: its bytes, and its numbers or the places of its texts. */
+  /** The dictionary: its bytes, their bounds, and its numbers or the places of its texts. */
   readonly dictionary: Room;
+  readonly bounds: Room;
   readonly entries: Room;
   /** The current piece. */
   readonly codes: Room;
@@ -35,6 +36,7 @@ export class Rooms {
     this.indices = new Room(memory);
     this.flags = new Room(memory);
     this.dictionary = new Room(memory);
+    this.bounds = new Room(memory);
     this.entries = new Room(memory);
     this.codes = new Room(memory);
     this.passes = new Room(memory);

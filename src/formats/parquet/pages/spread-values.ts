@@ -3,8 +3,22 @@
  * `levels` has 1 for each row with a value, and 0 for a null.
  */
 
+import { kernelOf } from "../../../kernels/page-memory.ts";
+
+/** The upper half of NaN. */
+const NAN_BITS = 0x7ff80000;
+
 /** Moves the first `count` numbers to their rows. A null becomes NaN. */
 export function spread(numbers: Float64Array, count: number, levels: Int32Array): void {
+  const kernel = kernelOf(numbers, levels);
+  if (kernel)
+    return kernel.spreadWords(
+      numbers.byteOffset,
+      count,
+      levels.byteOffset,
+      levels.length,
+      NAN_BITS,
+    );
   for (let row = levels.length - 1, next = count; row >= 0; row--) {
     numbers[row] = levels[row] === 0 ? Number.NaN : numbers[--next]!;
   }
@@ -12,6 +26,9 @@ export function spread(numbers: Float64Array, count: number, levels: Int32Array)
 
 /** Moves the first `count` places of texts to their rows. A null gets the length -1. */
 export function spreadPlaces(places: Int32Array, count: number, levels: Int32Array): void {
+  const kernel = kernelOf(places, levels);
+  if (kernel)
+    return kernel.spreadWords(places.byteOffset, count, levels.byteOffset, levels.length, -1);
   for (let row = levels.length - 1, next = count; row >= 0; row--) {
     const isNull = levels[row] === 0;
     if (!isNull) next--;
@@ -27,6 +44,15 @@ export function spreadCodes(
   none: number,
   codes: Int32Array,
 ): void {
+  const kernel = kernelOf(indices, levels) && kernelOf(levels, codes);
+  if (kernel)
+    return kernel.spreadCodes(
+      indices.byteOffset,
+      levels.byteOffset,
+      levels.length,
+      none,
+      codes.byteOffset,
+    );
   const last = Math.max(0, indices.length - 1);
   for (let row = 0, next = 0; row < levels.length; row++) {
     // Without a branch, which nulls at random would mislead.

@@ -3,7 +3,7 @@
  * one layout, and serves all batches that have it, in all tasks of a thread.
  */
 
-import type { Batch, Column, Fields } from "../../../../api/batch.ts";
+import type { Batch, Column, Fields, ValueColumn } from "../../../../api/batch.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import {
   ANY,
@@ -81,7 +81,7 @@ export class Layout {
     const signature = this.#signature;
     signature.push(column.kind);
     if (column.kind === "values")
-      signature.push(column.isPrimitive, !column.at.json, column.inner && !column.inner.present);
+      signature.push(column.isPrimitive, isData(column), column.inner && !column.inner.present);
     else if (column.kind === "text") signature.push(dictionaryOf(column));
     else if (column.kind !== "bigint") signature.push(column.mayLack);
     if (fields === undefined) return;
@@ -119,7 +119,7 @@ export class Layout {
         index,
         fields,
         kind: column.isPrimitive ? "primitives" : "objects",
-        type: column.isPrimitive || column.at.json ? DATA : ANY,
+        type: column.isPrimitive || isData(column) ? DATA : ANY,
       };
     const types = new Map(Array.from(fields, ([name, { type }]) => [name, type]));
     const type: ValueType = inner.isList
@@ -132,6 +132,10 @@ export class Layout {
       type: nullable(type, column.inner?.present !== undefined),
     };
   }
+}
+
+function isData(column: ValueColumn): boolean {
+  return column.isData === true || column.at.json !== undefined;
 }
 
 function areEqual(one: readonly unknown[], other: readonly unknown[]): boolean {

@@ -3,7 +3,7 @@
  * later ones beat. In a log, each record is the latest of its group when it comes, so all would be
  * shuffled otherwise. `kernels/assembly/choices.ts` has their layout.
  *
- * What always holds: the others are sent in their order, before the table of their groups is emptied.
+ * What always holds: the others are sent in order, before the table of groups is emptied.
  */
 
 import { code } from "../../../../kernels/generated/choices.ts";

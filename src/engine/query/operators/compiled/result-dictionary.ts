@@ -76,7 +76,7 @@ export class ResultDictionary {
 
 /**
  * The one copy that V8 keeps of a property's name. Such strings are compared by their addresses,
- * and unlike a slice, one keeps no longer text in memory.
+ * and unlike a slice, one does not keep its whole source in memory.
  */
 export function interned(text: string): string {
   return Object.keys({ __proto__: null, [text]: 0 })[0]!;

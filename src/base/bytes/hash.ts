@@ -26,3 +26,20 @@ export function hashBytes(bytes: Uint8Array, start: number, end: number): number
 export function hashWords(low: number, high: number): number {
   return mixHash(Math.imul(high, 0x9e3779b1) ^ low);
 }
+
+/**
+ * A quicker hash of the bytes [start, end), for tables and joins. It is independent of `hashBytes`,
+ * whose low bits all keys of a partition may share.
+ */
+export function hashView(view: DataView, start: number, end: number): number {
+  let hash = end - start;
+  if (hash < 4) {
+    for (let at = start; at < end; at++) hash = (hash << 8) | view.getUint8(at);
+    return mixHash(hash);
+  }
+  for (let at = start; at + 4 < end; at += 4) {
+    hash = Math.imul(hash ^ view.getInt32(at, true), 0x9e3779b1);
+    hash ^= hash >>> 15;
+  }
+  return mixHash(hash ^ view.getInt32(end - 4, true));
+}

@@ -4,9 +4,10 @@
  * probing in typed arrays, so it costs the garbage collector nothing.
  */
 
+import { ByteViews } from "./byte-views.ts";
 import { ByteWriter } from "./bytes.ts";
 import { sharedCopy } from "./cross-thread.ts";
-import { mixHash } from "./hash.ts";
+import { hashView } from "./hash.ts";
 
 const SLOTS_INITIAL = 256;
 /** A table with more keys does not stay in the processor's caches. */
@@ -30,6 +31,8 @@ export class KeyTable {
   #slots: Int32Array = new Int32Array(2 * SLOTS_INITIAL);
   /** Where each key begins in `keys`, and where the last one ends. */
   #starts: Int32Array = new Int32Array(SLOTS_INITIAL);
+  readonly #givenViews = new ByteViews();
+  readonly #ownViews = new ByteViews();
 
   /** About how much memory it uses. */
   get sizeBytes(): number {
@@ -42,7 +45,8 @@ export class KeyTable {
 
   /** The number of the key bytes[start, end), or -1. */
   find(bytes: Uint8Array, start: number, end: number): number {
-    return this.#slots[this.#slotOf(bytes, start, end, hashOf(bytes, start, end)) + 1]! - 1;
+    const view = this.#givenViews.of(bytes);
+    return this.#slots[this.#slotOf(view, start, end, hashView(view, start, end)) + 1]! - 1;
   }
 
   /**
@@ -78,27 +82,28 @@ export class KeyTable {
     to: Int32Array,
     adds: boolean,
   ): void {
+    const view = this.#givenViews.of(bytes);
     for (let first = 0; first < rows.length; first += BLOCK_KEYS) {
       const count = Math.min(BLOCK_KEYS, rows.length - first);
       for (let i = 0; i < count; i++)
-        hashes[i] = hashOf(bytes, starts[rows[first + i]!]!, ends[rows[first + i]!]!);
+        hashes[i] = hashView(view, starts[rows[first + i]!]!, ends[rows[first + i]!]!);
       if (this.count > CACHED_KEYS) readAhead(this.#slots, this.#starts, this.keys.bytes, count);
       for (let i = 0; i < count; i++) {
         const row = rows[first + i]!;
         to[row] = adds
           ? this.#add(bytes, starts[row]!, ends[row]!, hashes[i]!)
-          : this.#slots[this.#slotOf(bytes, starts[row]!, ends[row]!, hashes[i]!) + 1]! - 1;
+          : this.#slots[this.#slotOf(view, starts[row]!, ends[row]!, hashes[i]!) + 1]! - 1;
       }
     }
   }
 
   /** The number of the key bytes[start, end). A new key gets the number that `count` had. */
   add(bytes: Uint8Array, end: number, start = 0): number {
-    return this.#add(bytes, start, end, hashOf(bytes, start, end));
+    return this.#add(bytes, start, end, hashView(this.#givenViews.of(bytes), start, end));
   }
 
   #add(bytes: Uint8Array, start: number, end: number, hash: number): number {
-    const slot = this.#slotOf(bytes, start, end, hash);
+    const slot = this.#slotOf(this.#givenViews.of(bytes), start, end, hash);
     const found = this.#slots[slot + 1]!;
     if (found !== 0) return found - 1;
     this.#slots[slot] = hash;
@@ -137,10 +142,10 @@ export class KeyTable {
   }
 
   /** The slot that has the key, or else the free one where it belongs. */
-  #slotOf(bytes: Uint8Array, from: number, end: number, hash: number): number {
+  #slotOf(view: DataView, from: number, end: number, hash: number): number {
     const length = end - from;
     const slots = this.#slots;
-    const keys = this.keys.bytes;
+    const keys = this.#ownViews.of(this.keys.bytes);
     const mask = slots.length - 2;
     for (let slot = hash & mask; ; slot = (slot + 2) & mask) {
       const found = slots[slot + 1]!;
@@ -149,7 +154,9 @@ export class KeyTable {
       const start = this.#starts[found - 1]!;
       if (this.#starts[found]! - start !== length) continue;
       let i = 0;
-      while (i < length && keys[start + i] === bytes[from + i]) i++;
+      while (i + 4 <= length && keys.getInt32(start + i, true) === view.getInt32(from + i, true))
+        i += 4;
+      while (i < length && keys.getInt8(start + i) === view.getInt8(from + i)) i++;
       if (i === length) return slot;
     }
   }
@@ -182,20 +189,6 @@ function readAhead(slots: Int32Array, starts: Int32Array, keys: Uint8Array, coun
   }
   for (let i = 0; i < count; i++) likely[i] = starts[Math.max(0, likely[i]! - 1)]!;
   for (let i = 0; i < count; i++) likely[i] = keys[likely[i]!]!;
-}
-
-/** It differs from the hash that has chosen the partition, whose low bits all keys may share. */
-function hashOf(bytes: Uint8Array, start: number, end: number): number {
-  let hash = end - start;
-  let at = start;
-  for (; at + 4 <= end; at += 4) {
-    const word =
-      bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
-    hash = Math.imul(hash ^ word, 0x9e3779b1);
-    hash ^= hash >>> 15;
-  }
-  for (; at < end; at++) hash = Math.imul(hash ^ bytes[at]!, 0x9e3779b1);
-  return mixHash(hash);
 }
 
 /** The array itself if it has this length, or else a longer copy. */

@@ -4,9 +4,10 @@
  * place, where a `Date` calls into the runtime: 40 ns for a month, and 600 for its ISO text.
  */
 
+import { DAY_MS } from "../../../../types/times.ts";
+
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
-const DAY_MS = 86_400_000;
 /** So many days are remembered, each in the place that its number gives. */
 const DAYS = 4096;
 /** For each place: the number of its day, and its year, month and date as the bits 23 + 4 + 5. */

@@ -6,37 +6,41 @@
 import type { TextColumn } from "../../../../api/batch.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { copyBytes } from "../../../../base/bytes/copy-bytes.ts";
+import { ownCopy } from "../../../../base/compiled.ts";
 
 /** Kernels and `copyTexts` read and write so many bytes at a time, also beyond their data. */
 export const SPARE_BYTES = 16;
 /** Node copies a longer text faster than a loop does. */
 const SHORT_BYTES_MAX = 128;
 
-export function gatherInts(
-  from: Int32Array,
-  indices: Int32Array,
-  rows: Int32Array,
-  to: Int32Array,
-): void {
-  for (let i = 0; i < rows.length; i++) to[rows[i]!] = from[indices[rows[i]!]!]!;
-}
+type Gather<From, To> = (from: From, indices: Int32Array, rows: Int32Array, to: To) => void;
 
-export function gatherDoubles(
-  from: Float64Array,
-  indices: Int32Array,
-  rows: Int32Array,
-  to: Float64Array,
-): void {
-  for (let i = 0; i < rows.length; i++) to[rows[i]!] = from[indices[rows[i]!]!]!;
-}
+export const gatherInts: Gather<Int32Array, Int32Array> = ownCopy("ints", gather);
+export const gatherShorts: Gather<Uint16Array, Int32Array> = ownCopy("shorts", gather);
+export const gatherDoubles: Gather<Float64Array, Float64Array> = ownCopy("doubles", gather);
+export const gatherWidened: Gather<Int32Array, Float64Array> = ownCopy("widened", gather);
 
-export function gatherWidened(
-  from: Int32Array,
+/** With four rows in a turn, more cache misses overlap, which halves the time. */
+function gather(
+  from: ArrayLike<number>,
   indices: Int32Array,
   rows: Int32Array,
-  to: Float64Array,
+  to: Int32Array | Float64Array,
 ): void {
-  for (let i = 0; i < rows.length; i++) to[rows[i]!] = from[indices[rows[i]!]!]!;
+  const last = rows.length - 1;
+  for (let i = 0; i <= last; i += 4) {
+    const a = rows[i]!;
+    const b = rows[Math.min(i + 1, last)]!;
+    const c = rows[Math.min(i + 2, last)]!;
+    const d = rows[Math.min(i + 3, last)]!;
+    const ofA = from[indices[a]!]!;
+    const ofB = from[indices[b]!]!;
+    const ofC = from[indices[c]!]!;
+    to[d] = from[indices[d]!]!;
+    to[a] = ofA;
+    to[b] = ofB;
+    to[c] = ofC;
+  }
 }
 
 /** For the places of texts. */

@@ -11,6 +11,7 @@ import { clearBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { KeyTable } from "../../../../base/bytes/key-table.ts";
 import { code } from "../../../../kernels/generated/codes.ts";
 import { RESTS } from "../../../../kernels/row-lists.ts";
+import { DAY_MS } from "../../../../types/times.ts";
 import { origins } from "./columns.ts";
 import type { RowBytes, RowPart } from "./row-bytes.ts";
 
@@ -123,8 +124,6 @@ export class KeyDigits {
     return [digit, (...given) => this.#functions.addNumbers(...given, at!, unit, digit.least!)];
   }
 }
-
-const DAY_MS = 86_400_000;
 
 function sizeOf(digits: readonly (Digit | undefined)[]): number {
   return digits.reduce((all, it) => all * (it?.size ?? Number.POSITIVE_INFINITY), 1);

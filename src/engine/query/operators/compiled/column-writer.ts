@@ -8,6 +8,7 @@ import type { Column, NumberColumn, TextColumn } from "../../../../api/batch.ts"
 import { isWellFormed } from "../../../../api/codec/wtf8.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
 import { requiredTexts } from "../../../../formats/text/lines/required-texts.ts";
+import { DAY_MS } from "../../../../types/times.ts";
 import { CodeWriter } from "../../expressions/code-writer.ts";
 import {
   constant,
@@ -20,15 +21,7 @@ import { ANY, isPrimitive, type ValueType } from "../../expressions/value-type.t
 import { childrenOf, isMissing, sharedObjects } from "../../expressions/walk.ts";
 import { innerOf } from "../batches/columns.ts";
 import { isAbsent, type Slot, slotOf } from "./layout.ts";
-import {
-  CLOCK,
-  DAY_MS,
-  type Dependency,
-  dependenciesOf,
-  EntryMemo,
-  PERIODS,
-  PeriodMemo,
-} from "./memos.ts";
+import { CLOCK, type Dependency, dependenciesOf, EntryMemo, PERIODS, PeriodMemo } from "./memos.ts";
 import { splitOf, splitPart } from "./split-part.ts";
 import { compareTexts, decimalAt, MATCHES, SLICE_CHARS_MAX, Slicer } from "./text-functions.ts";
 

@@ -6,6 +6,7 @@
 
 import type { TextColumn } from "../../../../api/batch.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
+import { DAY_MS } from "../../../../types/times.ts";
 import { functionOf } from "../../expressions/compile.ts";
 import { type Expression, INPUT } from "../../expressions/expression.ts";
 import { childrenOf, isSame, nodesOf, transform } from "../../expressions/walk.ts";
@@ -22,7 +23,6 @@ export interface Dependency {
   readonly key: "entry" | number;
 }
 
-export const DAY_MS = 86_400_000;
 /** So many periods are remembered, each in the place that its number gives. */
 export const PERIODS = 16_384;
 /** The methods of a date that are plain arithmetic: the unit in milliseconds, and its range. */

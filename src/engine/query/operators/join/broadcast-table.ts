@@ -15,7 +15,8 @@ import { NO_COLUMN } from "../batches/columns.ts";
 import type { FlowTask } from "../flow-task.ts";
 import { keptSide, runsOf, sideRecords, sidesInUse } from "../sides.ts";
 import { Projector } from "../vectors/projector.ts";
-import { OverBudget } from "../vectors/store.ts";
+import { Budget, OverBudget } from "../vectors/store.ts";
+import { Vector } from "../vectors/vector.ts";
 import { readBuildSide } from "./build-side.ts";
 import { DiskTable } from "./disk-table.ts";
 import type { JoinKeys } from "./join-keys.ts";
@@ -90,7 +91,7 @@ async function inMemory(
   const { shareOnce, spec } = task;
   const side = join.parents[port]!;
   const make = async (): Promise<JoinTable> => {
-    const table = new JoinTable(sideRecords(task, side));
+    const table = new JoinTable(new Vector(new Budget(sideRecords(task, side))));
     await readRows(task, join, port, (keys, records, rows) => {
       table.add(keys, records, rows);
       if (table.index.sizeBytes + table.recordBytes > bytesMax) throw new OverBudget();

@@ -6,8 +6,11 @@ import { type JoinKeys, joinKeys } from "./join-keys.ts";
 import { JoinTable, type Probe } from "./join-table.ts";
 
 /** A chunk of a shuffle join has rows of `[key, record]`. */
-export function keysOf(chunk: Vector): JoinKeys {
-  return joinKeys.ofColumn(chunk.field(0).slice(0, chunk.length), rowRange(0, chunk.length));
+function keysOf(chunk: Vector): JoinKeys {
+  const { length } = chunk;
+  return joinKeys
+    .ofColumn(chunk.field(0).slice(0, length), rowRange(0, length))
+    .compactIntegers(length);
 }
 
 export function recordsOf(chunk: Vector): Column {
@@ -29,7 +32,8 @@ export class BucketTable extends JoinTable {
 
   finish(): void {
     this.index.finish();
-    this.hits = new Float64Array(this.index.count);
+    const { count } = this.index;
+    this.hits = new Float64Array(this.records.budget.takeBuffer(8 * count), 0, count).fill(0);
   }
 
   /** See `Probe.find`. */

@@ -70,7 +70,7 @@ export class JoinSample {
     const form = keys.forms[0];
     if (form === INVALID || (form === MISSING && !keepsUnmatched(this.#join.how, port))) return;
     if (form! >= TEXT && keys.highs[0]! - keys.lows[0]! > KEY_BYTES_MAX) return;
-    const hash = keys.hashAt(0) | 0;
+    const hash = keys.bucketHashAt(0);
     if (!this.#counted.has(hash)) {
       this.#key.position = 0;
       keys.writeTo(this.#key, 0);

@@ -5,6 +5,7 @@ import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { FineDate } from "../../../../base/fine-date.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
+import { Budget } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
 import { joinKeys } from "./join-keys.ts";
 import { KeyFilter } from "./key-filter.ts";
@@ -38,7 +39,7 @@ it("an index finds exactly the equal keys, and a filter passes them, as rows and
   let [matches, dropped] = [0, 0];
   fc.assert(
     fc.property(columns, columns, (build, probe) => {
-      const [index, filter] = [new KeyIndex(0), new KeyFilter(build.length)];
+      const [index, filter] = [new KeyIndex(new Budget()), new KeyFilter(build.length)];
       index.add(joinKeys.ofColumn(...columnOf(build)), rowRange(0, build.length));
       filter.add(joinKeys, rowRange(0, build.length));
       index.finish();

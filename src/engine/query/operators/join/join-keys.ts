@@ -6,8 +6,9 @@
 import { BATCH_ROWS_MAX, type Column, type TextColumn, valueAt } from "../../../../api/batch.ts";
 import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
+import { ByteViews } from "../../../../base/bytes/byte-views.ts";
 import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
-import { hashBytes, hashWords } from "../../../../base/bytes/hash.ts";
+import { hashView, hashWords } from "../../../../base/bytes/hash.ts";
 import { restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { LIST } from "../../../../kernels/row-lists.ts";
 import { Decimal, exactNumber, powerOfTen } from "../../../../types/decimal.ts";
@@ -15,6 +16,7 @@ import { fieldsOf, presentRows } from "../batches/columns.ts";
 import { RowBytes } from "../batches/row-bytes.ts";
 import { orderedKeyParts } from "../batches/row-parts.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
+import { BUCKET_BITS_MIN } from "../shuffle/buckets.ts";
 import { areDigits, KEY_TYPE, typesOfKey } from "./key-types.ts";
 
 /** The key or a part of it is missing, so it has no match. */
@@ -29,7 +31,9 @@ const DATE = 5;
 /** The words are a start and an end in `bytes`: of a string, or of any other key's encoding. */
 export const TEXT = 6;
 const ENCODED = 7;
+const NINE = 0x39;
 
+const views = new ByteViews();
 const double = new Float64Array(1);
 const doubleWords = new Int32Array(double.buffer);
 
@@ -85,7 +89,28 @@ class JoinKeys {
   hashAt(row: number): number {
     const low = this.lows[row]!;
     const high = this.highs[row]!;
-    return this.forms[row]! >= TEXT ? hashBytes(this.bytes, low, high) : hashWords(low, high);
+    return this.forms[row]! >= TEXT
+      ? hashView(views.of(this.bytes), low, high)
+      : hashWords(low, high);
+  }
+
+  /**
+   * Its highest bits choose the bucket of a shuffle. Integers that differ only in their lowest
+   * `BUCKET_BITS_MIN` bits never share one, which `compactIntegers` relies on.
+   */
+  bucketHashAt(row: number): number {
+    // The hash is multiplied, because the tables in a bucket use its bits too.
+    if (this.forms[row] !== INTEGER) return Math.imul(this.hashAt(row), 0x7feb352d);
+    const low = this.lows[row]!;
+    return Math.imul(low >> BUCKET_BITS_MIN, 0x9e3779b1) ^ (low << (32 - BUCKET_BITS_MIN));
+  }
+
+  /** For the first rows, which are all of one bucket. Ids are then as dense as in the whole input. */
+  compactIntegers(count: number): this {
+    const { forms, lows } = this;
+    for (let row = 0; row < count; row++)
+      if (forms[row] === INTEGER) lows[row]! >>= BUCKET_BITS_MIN;
+    return this;
   }
 
   /** Appends `[form][the two words, or the bytes]`, which are the same for equal keys. */
@@ -152,14 +177,27 @@ class JoinKeys {
   }
 
   #setTexts({ bytes, places, codes }: TextColumn, rows: Int32Array): void {
+    const { lows, highs } = this;
     this.bytes = bytes;
+    this.#setAll(rows, TEXT, KEY_TYPE.string);
+    this.allTypes = 0;
     for (let i = 0; i < rows.length; i++) {
       const row = rows[i]!;
       const at = 2 * (codes === undefined ? row : codes[row]!);
+      const start = places[at]!;
       const length = places[at + 1]!;
-      const types = KEY_TYPE.string | (length === 0 ? KEY_TYPE.empty : 0);
+      lows[row] = start;
+      highs[row] = start + length;
+      // Most strings begin with a letter, and add no type.
+      if (length > 0 && this.allTypes !== 0 && bytes[start]! > NINE) continue;
       if (length < 0) this.#set(row, MISSING, 0, 0, 0);
-      else this.#setText(row, types, places[at]!, places[at]! + length);
+      else
+        this.#setText(
+          row,
+          KEY_TYPE.string | (length === 0 ? KEY_TYPE.empty : 0),
+          start,
+          start + length,
+        );
     }
   }
 

@@ -24,7 +24,7 @@ import {
   origins,
   withNested,
 } from "../batches/columns.ts";
-import { Budget, type Layout } from "../vectors/store.ts";
+import type { Layout } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
 import { CodedMatches } from "./coded-matches.ts";
 import type { JoinKeys } from "./join-keys.ts";
@@ -43,14 +43,14 @@ export class JoinTable {
   readonly index: KeyIndex;
   readonly records: Vector;
 
-  constructor(capacity = 0, records: Vector = new Vector(new Budget(capacity))) {
-    this.index = new KeyIndex(capacity);
+  constructor(records: Vector = new Vector()) {
+    this.index = new KeyIndex(records.budget);
     this.records = records;
   }
 
   /** A table that can only be probed. */
   static of(shared: SharedTable): JoinTable {
-    const table = new JoinTable(0, Vector.of(shared.layout));
+    const table = new JoinTable(Vector.of(shared.layout));
     table.types = shared.types;
     table.index.adopt(shared.index);
     table.records.adopt(shared.records, table.index.count);

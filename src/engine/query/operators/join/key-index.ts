@@ -3,9 +3,11 @@
  * its rank in a bitmap if all keys are integers of a small range, and otherwise from a hash table.
  */
 
+import { BATCH_ROWS_MAX } from "../../../../api/batch.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { hashWords } from "../../../../base/bytes/hash.ts";
 import { grown, KeyTable, type SharedKeys } from "../../../../base/bytes/key-table.ts";
+import type { Budget } from "../vectors/store.ts";
 import { INTEGER, type JoinKeys, TEXT } from "./join-keys.ts";
 
 /** A bitmap takes 2 bits for each integer in its range, so at most 16 bytes for each row. */
@@ -13,6 +15,7 @@ const RANGE_PER_ROW = 64;
 /** The most that a row takes, without the bytes of its key. */
 const ROW_BYTES = 40;
 const NONE = new Int32Array(0);
+const [selected, numbers] = [new Int32Array(BATCH_ROWS_MAX), new Int32Array(BATCH_ROWS_MAX)];
 
 export interface SharedIndex {
   readonly numbers: readonly [count: number, forms: number, least: number, most: number];
@@ -42,8 +45,12 @@ export class KeyIndex {
   /** A Bloom filter with one bit for each key, which answers most misses from the caches. */
   #hints: Int32Array = NONE;
 
-  constructor(capacity: number) {
-    this.#keys = new Int32Array(3 * capacity);
+  readonly #budget: Budget;
+
+  /** It takes its arrays from the budget, but counts them itself. */
+  constructor(budget: Budget) {
+    this.#budget = budget;
+    this.#keys = budget.takeInts(3 * budget.capacity);
   }
 
   get sizeBytes(): number {
@@ -59,7 +66,8 @@ export class KeyIndex {
     );
   }
 
-  add({ forms, lows, highs, bytes }: JoinKeys, rows: Int32Array): void {
+  add(given: JoinKeys, rows: Int32Array): void {
+    const { forms, lows, highs } = given;
     const keys = grown(this.#keys, 3 * (this.count + rows.length));
     let at = 3 * this.count;
     this.#keys = keys;
@@ -69,7 +77,7 @@ export class KeyIndex {
       const form = forms[row]!;
       const low = lows[row]!;
       keys[at] = form;
-      keys[at + 1] = form < TEXT ? low : this.#interned[form - TEXT]!.add(bytes, highs[row]!, low);
+      keys[at + 1] = low;
       keys[at + 2] = highs[row]!;
       this.#forms |= 1 << form;
       if (form !== INTEGER) continue;
@@ -77,6 +85,17 @@ export class KeyIndex {
       this.#least = Math.min(this.#least, low);
       this.#most = Math.max(this.#most, low);
     }
+    for (let form = TEXT; this.#forms >> form !== 0; form++) this.#intern(given, rows, form);
+  }
+
+  /** Numbers the keys of this form among the rows that were just added. */
+  #intern({ forms, lows, highs, bytes }: JoinKeys, rows: Int32Array, form: number): void {
+    const [table, keys] = [this.#interned[form - TEXT]!, this.#keys];
+    table.addAll(bytes, lows, highs, selectForm(forms, form, rows, selected), numbers);
+    // If the first keys are nearly all different, the others are expected to be so too.
+    if (table.count > 0.9 * this.count) table.reserve(this.#budget.capacity);
+    for (let i = 0, at = 3 * (this.count - rows.length); i < rows.length; i++, at += 3)
+      if (keys[at] === form) keys[at + 1] = numbers[rows[i]!]!;
   }
 
   /** Called after the last `add`. A bitmap of `rangeMin` integers is taken even for few rows. */
@@ -85,13 +104,13 @@ export class KeyIndex {
     const rangeMax = Math.min(2 ** 30, Math.max(rangeMin, RANGE_PER_ROW * count));
     const hasWords = (this.#forms % (1 << TEXT)) >> INTEGER !== 0;
     if (this.#forms >> INTEGER === 1 && range < rangeMax) {
-      this.#bitmap = new Int32Array(2 * (range >> 5) + 2);
+      this.#bitmap = this.#budget.takeZeros(2 * (range >> 5) + 2);
       setBits(this.#bitmap, this.#keys, count, this.#least);
       const distinct = countBits(this.#bitmap);
-      if (this.#ascending < count) this.#heads = new Int32Array(distinct);
-    } else this.#heads = new Int32Array(hasWords ? 2 << (32 - Math.clz32(count)) : 1);
+      if (this.#ascending < count) this.#heads = this.#budget.takeZeros(distinct);
+    } else this.#heads = this.#budget.takeZeros(hasWords ? 2 << (32 - Math.clz32(count)) : 1);
     if (!this.#bitmap && this.#forms < 1 << TEXT) this.#hints = hintsOf(this.#keys, count);
-    this.#internedHeads = this.#interned.map((table) => new Int32Array(table.count));
+    this.#internedHeads = this.#interned.map((table) => this.#budget.takeZeros(table.count));
     if (this.#heads !== NONE) this.#link();
     if (this.#bitmap || !hasWords) this.#keys = NONE;
   }
@@ -126,7 +145,7 @@ export class KeyIndex {
       if (bitmap !== undefined) slot = rankOf(bitmap, slot - least);
       else if (form < TEXT) slot = this.#slotOf(form, slot, keys[3 * row + 2]!);
       if (heads[slot] !== 0) {
-        this.nexts ??= new Int32Array(this.count).fill(-1);
+        this.nexts ??= this.#budget.takeInts(this.count).fill(-1);
         this.nexts[row] = heads[slot]! - 1;
       }
       heads[slot] = row + 1;
@@ -179,11 +198,8 @@ export class KeyIndex {
   /** For a table whose keys are all strings. */
   #findTexts(keys: JoinKeys, rows: Int32Array, firsts: Int32Array, matched: Int32Array): number {
     const [{ forms, lows, highs, bytes }, heads] = [keys, this.#internedHeads[0]!];
-    let length = 0;
-    for (let i = 0; i < rows.length; i++) {
-      firsts[rows[i]!] = -1;
-      if (forms[rows[i]!] === TEXT) matched[length++] = rows[i]!;
-    }
+    const { length } = selectForm(forms, TEXT, rows, matched);
+    firsts.fill(-1, rows[0], rows.at(-1)! + 1);
     this.#interned[0]!.findAll(bytes, lows, highs, matched.subarray(0, length), firsts);
     let count = 0;
     for (let i = 0; i < length; i++) {
@@ -191,6 +207,8 @@ export class KeyIndex {
       matched[count] = row;
       count += ~firsts[row]! >>> 31;
     }
+    // If each row has a key of its own, a key's number is its row.
+    if (heads.length === this.count) return count;
     for (let i = 0; i < count; i++) firsts[matched[i]!] = heads[firsts[matched[i]!]!]! - 1;
     return count;
   }
@@ -233,6 +251,12 @@ export class KeyIndex {
     }
     return count;
   }
+}
+
+function selectForm(forms: Uint8Array, form: number, rows: Int32Array, to: Int32Array): Int32Array {
+  let count = 0;
+  for (let i = 0; i < rows.length; i++) if (forms[rows[i]!] === form) to[count++] = rows[i]!;
+  return to.subarray(0, count);
 }
 
 function hintOf(low: number, high: number, shift: number): number {

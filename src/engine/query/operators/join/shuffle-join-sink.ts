@@ -29,9 +29,9 @@ export const SLICE_CHUNKS = [
   { build: 6, probe: 7 },
 ] as const;
 
-const BUFFER_BYTES_MAX = 4 * MIB;
+const BUFFER_BYTES_MAX = 8 * MIB;
 /** A merge holds a chunk of each map task. */
-const CHUNK_BYTES_MAX = 60 * KIB;
+const CHUNK_BYTES_MAX = 120 * KIB;
 /** What the layout of a chunk may add to a record. */
 const LAYOUT_BYTES = 64 * KIB;
 
@@ -120,7 +120,7 @@ class Sender {
     this.#next = Int32Array.from(hot, ({ slicesBefore }) => 2 ** this.#bits + slicesBefore);
     this.#hotIn = Array.from({ length: 2 ** this.#bits }, () => undefined);
     for (const it of hot) {
-      const bucket = bucketOf(it.hash, this.#bits);
+      const bucket = it.hash >>> (32 - this.#bits);
       this.#hotIn[bucket] = [...(this.#hotIn[bucket] ?? []), it];
     }
   }
@@ -129,7 +129,10 @@ class Sender {
     const [writer, bits, all, { length }] = [this.#writer, this.#bits, this.#hot, entries];
     const slices = all.reduce((sum, hot) => sum + hot.slices, 0);
     // The last bucket has the rows that are not sent.
-    const [buckets, ends] = [new Int32Array(length), new Int32Array(2 ** bits + slices + 2)];
+    const [buckets, ends] = [
+      entries.budget.takeInts(length),
+      new Int32Array(2 ** bits + slices + 2),
+    ];
     for (let start = 0; start < length; start += BATCH_ROWS_MAX) {
       const end = Math.min(length, start + BATCH_ROWS_MAX);
       const keys = joinKeys.ofColumn(entries.field(0).slice(start, end), rowRange(0, end - start));
@@ -197,14 +200,9 @@ function matchIn(all: HotKey[] | undefined, keys: JoinKeys, row: number): HotKey
   return undefined;
 }
 
-/** The hash is multiplied, because the tables in a bucket use its bits too. */
-function bucketOf(hash: number, bits: number): number {
-  return Math.imul(hash, 0x7feb352d) >>> (32 - bits);
-}
-
 function findBuckets(keys: JoinKeys, bits: number, buckets: Int32Array, sizes: Int32Array): void {
   for (let row = 0; row < buckets.length; row++) {
-    const bucket = bucketOf(keys.hashAt(row), bits);
+    const bucket = keys.bucketHashAt(row) >>> (32 - bits);
     buckets[row] = bucket;
     sizes[bucket + 1]!++;
   }

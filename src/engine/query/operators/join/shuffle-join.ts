@@ -13,6 +13,7 @@ import type { FlowTask } from "../flow-task.ts";
 import type { ChannelReducer, HotKey } from "../shuffle/channel.ts";
 import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
 import { ChunkReader } from "../vectors/chunks.ts";
+import { ReusingBudget } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
 import { BucketTable, recordsOf } from "./bucket-table.ts";
 import { Probe, pairsOf } from "./join-table.ts";
@@ -20,14 +21,15 @@ import { KeyTypes } from "./key-types.ts";
 import { BUILD_CHUNK, SLICE_CHUNKS } from "./shuffle-join-sink.ts";
 import { SpilledJoin } from "./spilled-join.ts";
 
+/** For the next bucket of each join in this thread, since they have about the same size. */
+const capacities = new WeakMap<object, number>();
+
 export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): ChannelReducer {
   const [types, probe] = [new KeyTypes(), new Probe(join.how, 0)];
   const readers = [new ChunkReader(), new ChunkReader()];
   const bytesMax = task.spec.memoryBytes / 4;
   let spilled: SpilledJoin | undefined;
   let hottest: HotKey | undefined;
-  /** Buckets have about the same size. */
-  let capacity = 0;
   const endTable = (table: BucketTable): void => {
     const hot = table.hottest();
     types.sides[0] |= table.probeTypes;
@@ -36,7 +38,8 @@ export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): Ch
   };
 
   function* reduce(groups: ShuffleGroups): Generator<Batch> {
-    const table = new BucketTable(capacity);
+    const budget = new ReusingBudget(capacities.get(join));
+    const table = new BucketTable(new Vector(budget));
     const sideOf = () => groups.source.recordKeyBytes[groups.orderStart]!;
     const chunkOf = () =>
       sideOf() < BUILD_CHUNK ? oldRecord(groups) : groups.readChunk(readers[sideOf() % 2]!);
@@ -51,7 +54,7 @@ export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): Ch
       else table.addChunk(chunkOf());
     }
     if (firstSide === SLICE_CHUNKS[0].build && !hasMore) return spilled?.close();
-    capacity = Math.ceil(1.1 * table.index.count);
+    capacities.set(join, Math.ceil(1.1 * table.index.count));
     table.finish();
     for (; hasMore; hasMore = groups.next()) {
       const chunk = chunkOf();
@@ -66,6 +69,7 @@ export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): Ch
       yield pairsOf(NO_COLUMN, table.records.gather(indices, rows), rows);
     }
     endTable(table);
+    budget.release();
   }
 
   return {

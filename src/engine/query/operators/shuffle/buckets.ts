@@ -9,9 +9,11 @@ import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
 /** No other key of a group begins with this byte. */
 const BUCKET = 0xfd;
 
+export const BUCKET_BITS_MIN = 6;
+
 /** There are 64 buckets, or 16 times more until each partition has one. */
 export function bucketBitsFor(partitions: number): number {
-  let bits = 6;
+  let bits = BUCKET_BITS_MIN;
   while (2 ** bits < partitions) bits += 4;
   return bits;
 }

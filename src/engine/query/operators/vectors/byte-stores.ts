@@ -4,10 +4,11 @@
  */
 
 import { BATCH_ROWS_MAX, type Column, rowRange } from "../../../../api/batch.ts";
-import { ByteReader, type ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
+import { MIB } from "../../../../base/limits.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
 import { copyTexts, SPARE_BYTES, type Texts } from "../batches/gather.ts";
 import { RecordDecoder } from "../encoding/record-decoder.ts";
@@ -21,6 +22,9 @@ import {
   writeArray,
 } from "./store.ts";
 
+/** The most room that is made for later values, as if they were like those so far. */
+const EXPECTED_BYTES_MAX = 8 * MIB;
+
 const lengths = new Int32Array(BATCH_ROWS_MAX);
 
 export interface SharedBytes {
@@ -32,14 +36,12 @@ export interface SharedBytes {
 
 export class ByteStore {
   protected readonly budget: Budget;
-  protected readonly data: ByteWriter;
+  protected readonly data: ByteWriter = new ByteWriter();
   /** The start and the length of each value, as in a `TextColumn`. */
-  protected places: Int32Array;
+  protected places: Int32Array = new Int32Array(0);
 
   constructor(budget: Budget) {
     this.budget = budget;
-    this.data = budget.takeWriter();
-    this.places = new Int32Array(budget.takeBuffer());
   }
 
   /** Ends the value that was written from `start` on. */
@@ -50,13 +52,21 @@ export class ByteStore {
     this.budget.spend(this.data.position - start);
   }
 
-  /** Appends these rows. `places` must have room for them. */
+  /** Appends these rows. */
   protected copy({ bytes, places, codes }: Texts, rows: Int32Array, length: number): void {
-    const values = { bytes, places, codes };
+    const [values, { data, budget }, all] = [{ bytes, places, codes }, this, length + rows.length];
     const total = findLengths(values, rows);
-    this.budget.spend(total);
-    placeValues(rows.length, this.places, length, this.data.position);
-    copyValues(values, rows, total, this.data);
+    budget.spend(total);
+    const end = data.position + total + SPARE_BYTES;
+    if (end > data.bytes.length) {
+      const expected = Math.min(EXPECTED_BYTES_MAX, Math.ceil((1.1 * end * budget.capacity) / all));
+      const bytes = Buffer.from(budget.takeBuffer(Math.max(end, expected, 2 * data.position)));
+      bytes.set(data.written());
+      data.bytes = bytes;
+    }
+    this.places = grown(this.places, 2 * all);
+    placeValues(rows.length, this.places, length, data.position);
+    copyValues(values, rows, total, data);
   }
 
   scatter(targets: Int32Array): void {
@@ -93,8 +103,9 @@ export function writeValues(
   places: Int32Array,
   count: number,
   to: ByteWriter,
+  codes?: Int32Array,
 ): void {
-  const [values, rows] = [{ bytes, places, codes: undefined }, rowRange(0, count)];
+  const [values, rows] = [{ bytes, places, codes }, rowRange(0, count)];
   const total = findLengths(values, rows);
   writeArray(to, lengths, 4 * count);
   copyValues(values, rows, total, to);

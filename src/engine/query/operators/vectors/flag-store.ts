@@ -6,6 +6,7 @@ import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
 import { gatherInts } from "../batches/gather.ts";
 import type { Store } from "./store.ts";
+import { scatterInts } from "./store.ts";
 
 export class FlagStore implements Store {
   readonly layout = "flag";
@@ -42,8 +43,7 @@ export class FlagStore implements Store {
   }
 
   scatter(targets: Int32Array): void {
-    const old = this.#flags.slice(0, targets.length);
-    for (let i = 0; i < targets.length; i++) this.#flags[targets[i]!] = old[i]!;
+    scatterInts(this.#flags, targets);
   }
 
   share(length: number): Int32Array {

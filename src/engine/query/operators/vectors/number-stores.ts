@@ -7,10 +7,16 @@ import { grown } from "../../../../base/bytes/key-table.ts";
 import { dateAt, FineDate, restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { gatherDoubles, gatherWidened } from "../batches/gather.ts";
 import { isOfDate } from "../frozen-values.ts";
-import { type Budget, readArray, type Store, scatterWords, writeArray } from "./store.ts";
+import {
+  type Budget,
+  CACHED_VALUES_MAX,
+  readArray,
+  type Store,
+  scatterWords,
+  writeArray,
+} from "./store.ts";
 
 const [INTEGERS, DOUBLES, NULLABLE_DOUBLES] = [0, 1, 2];
-const CACHED_VALUES_MAX = 32 * 1024;
 const doubles = new Float64Array(BATCH_ROWS_MAX);
 const integers = new Int32Array(doubles.buffer);
 
@@ -18,6 +24,7 @@ type SharedNumbers = { readonly values: Int32Array | Float64Array; readonly isNu
 
 export class NumberStore implements Store {
   readonly layout: "number" | "date";
+  readonly #budget: Budget;
   #values: Float64Array;
   /** Replaces `#values` in a large table of integers, which then has fewer cache misses. */
   #narrowed: Int32Array | undefined;
@@ -26,6 +33,7 @@ export class NumberStore implements Store {
 
   constructor(layout: "number" | "date", budget: Budget) {
     this.layout = layout;
+    this.#budget = budget;
     this.#values = new Float64Array(budget.takeBuffer());
   }
 
@@ -46,7 +54,9 @@ export class NumberStore implements Store {
     if (column.kind !== this.layout) return false;
     this.#values = grown(this.#values, length + rows.length);
     this.#isNullable ||= column.mayLack;
-    copyRows(column.values, rows, this.#values, length);
+    const [first, end] = [rows[0]!, rows[rows.length - 1]! + 1];
+    if (end - first === rows.length) this.#values.set(column.values.subarray(first, end), length);
+    else copyRows(column.values, rows, this.#values, length);
     return true;
   }
 
@@ -63,11 +73,11 @@ export class NumberStore implements Store {
 
   gather(indices: Int32Array, rows: Int32Array, length: number): Column {
     if (this.#gathered === undefined && length > CACHED_VALUES_MAX) {
-      const narrowed = new Int32Array(length);
+      const narrowed = this.#budget.takeInts(length);
       if (narrow(this.#values.subarray(0, length), narrowed))
         [this.#narrowed, this.#values] = [narrowed, new Float64Array(0)];
     }
-    this.#gathered ??= new Float64Array(BATCH_ROWS_MAX);
+    this.#gathered ??= new Float64Array(this.#budget.takeBuffer(8 * BATCH_ROWS_MAX));
     if (this.#narrowed) gatherWidened(this.#narrowed, indices, rows, this.#gathered);
     else gatherDoubles(this.#values, indices, rows, this.#gathered);
     return { kind: this.layout, values: this.#gathered, mayLack: this.#isNullable };

@@ -7,12 +7,11 @@
 
 import type { Column } from "../../../../api/batch.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
-import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { SheafError } from "../../../../base/error.ts";
 import { VALUE_BYTES_MAX } from "../../../../base/limits.ts";
 import { valueTooLarge } from "../../../task/emit/emitted-size.ts";
 import { unfitRecord } from "../encoding/record-format.ts";
-import { Budget } from "./store.ts";
+import { Budget, ReusingBudget } from "./store.ts";
 import { Vector } from "./vector.ts";
 
 const FIRST_ROWS = 256;
@@ -22,37 +21,6 @@ const OVERSHOOT_MAX = 2;
 export interface BufferSize {
   readonly rowsMax: number;
   readonly bytes: number;
-}
-
-/**
- * Gives stores the memory of the vector before. New memory would cost page faults, and a full
- * garbage collection for each 64 MB. Stores are made in the same order, so each gets what suits it.
- */
-class ReusingBudget extends Budget {
-  readonly #buffers: ArrayBuffer[] = [];
-  readonly #writers: ByteWriter[] = [];
-  readonly #spareBuffers: ArrayBuffer[];
-  readonly #spareWriters: ByteWriter[];
-
-  constructor(capacity: number, before?: Budget) {
-    super(capacity);
-    this.#spareBuffers = before instanceof ReusingBudget ? before.#buffers : [];
-    this.#spareWriters = before instanceof ReusingBudget ? before.#writers : [];
-  }
-
-  override takeBuffer(): ArrayBuffer {
-    const spare = this.#spareBuffers.shift();
-    const buffer = spare && spare.byteLength >= 8 * this.capacity ? spare : super.takeBuffer();
-    this.#buffers.push(buffer);
-    return buffer;
-  }
-
-  override takeWriter(): ByteWriter {
-    const writer = this.#spareWriters.shift() ?? super.takeWriter();
-    writer.position = 0;
-    this.#writers.push(writer);
-    return writer;
-  }
 }
 
 export class RowBuffer {
@@ -94,8 +62,7 @@ export class RowBuffer {
         vector.append(column, taken);
         budget.bytesMax = Number.POSITIVE_INFINITY;
       } catch {
-        this.#vector = new Vector(new Budget(budget.capacity));
-        for (let i = 0; i < length; i++) this.#vector.add(vector.at(i));
+        this.#restart(length, budget.capacity);
         break;
       }
       if (vector.length === this.#rows) this.#review();
@@ -109,6 +76,14 @@ export class RowBuffer {
     const { rowsMax, bytes } = this.#size;
     this.#rows = Math.min(rowsMax, Math.ceil((length * bytes) / budget.bytes));
     if (this.#rows < 1.25 * length) this.flush();
+    else if (length === FIRST_ROWS) this.#restart(length, this.#rows);
+  }
+
+  /** Moves the first values to a vector with this capacity. */
+  #restart(length: number, capacity: number): void {
+    const old = this.#vector;
+    this.#vector = new Vector(new ReusingBudget(capacity));
+    for (let i = 0; i < length; i++) this.#vector.add(old.at(i));
   }
 
   flush(): void {
@@ -116,7 +91,8 @@ export class RowBuffer {
     if (vector.length === 0) return;
     if (vector.budget.bytes > OVERSHOOT_MAX * this.#size.bytes)
       this.#rows = Math.ceil(vector.length / OVERSHOOT_MAX);
-    this.#vector = new Vector(new ReusingBudget(this.#rows, vector.budget));
+    this.#vector = new Vector(new ReusingBudget(this.#rows));
     this.#onFull(vector);
+    if (vector.budget instanceof ReusingBudget) vector.budget.release();
   }
 }

@@ -1,8 +1,9 @@
 /** The storage of a `Vector` whose values have one type. */
 
 import type { Column } from "../../../../api/batch.ts";
-import { type ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
+import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
+import { keepSpare, takeSpare } from "./spare-buffers.ts";
 
 /** The type of a store, as a chunk's header has it. */
 export type Layout =
@@ -39,6 +40,9 @@ export interface Store {
   decode(from: ByteReader, count: number): void;
 }
 
+/** A table with more values does not stay in the processor's caches. */
+export const CACHED_VALUES_MAX: number = 32 * 1024;
+
 export class OverBudget extends Error {}
 
 /** Counts the bytes of a vector and of those nested in it. */
@@ -54,18 +58,42 @@ export class Budget {
     this.capacity = capacity;
   }
 
-  /** At least 8 bytes for each value of the capacity. They may hold anything. */
-  takeBuffer(): ArrayBuffer {
-    return new ArrayBuffer(8 * this.capacity);
+  /** At least so many bytes, which may hold anything. */
+  takeBuffer(bytes: number = 8 * this.capacity): ArrayBuffer {
+    return new ArrayBuffer(bytes);
   }
 
-  takeWriter(): ByteWriter {
-    return new ByteWriter();
+  /** They may hold anything. */
+  takeInts(length: number): Int32Array {
+    return new Int32Array(this.takeBuffer(4 * length), 0, length);
+  }
+
+  takeZeros(length: number): Int32Array {
+    return new Int32Array(length);
   }
 
   spend(bytes: number): void {
     this.bytes += bytes;
     if (this.bytes > this.bytesMax) throw new OverBudget();
+  }
+}
+
+/** That of one vector in a series. Each gets the memory of the one before. */
+export class ReusingBudget extends Budget {
+  readonly #taken: ArrayBuffer[] = [];
+
+  override takeBuffer(bytes: number = 8 * this.capacity): ArrayBuffer {
+    this.#taken.push(takeSpare(bytes));
+    return this.#taken.at(-1)!;
+  }
+
+  override takeZeros(length: number): Int32Array {
+    return this.takeInts(length).fill(0);
+  }
+
+  /** Its vectors and their columns are no longer valid. */
+  release(): void {
+    for (const buffer of this.#taken.splice(0)) keepSpare(buffer);
   }
 }
 
@@ -85,9 +113,18 @@ let spare = new Int32Array(0);
 /** `Store.scatter` for values of 8 bytes. It reads them in order, which spares cache misses. */
 export function scatterWords({ buffer }: ArrayBufferView, targets: Int32Array): void {
   const words = new Int32Array(buffer, 0, 2 * targets.length);
+  scatterPairs(copyOf(words), targets, words);
+}
+
+export function scatterInts(values: Int32Array, targets: Int32Array): void {
+  const old = copyOf(values.subarray(0, targets.length));
+  for (let i = 0; i < targets.length; i++) values[targets[i]!] = old[i]!;
+}
+
+function copyOf(words: Int32Array): Int32Array {
   if (spare.length < words.length) spare = new Int32Array(words.length);
   spare.set(words);
-  scatterPairs(spare, targets, words);
+  return spare;
 }
 
 function scatterPairs(from: Int32Array, targets: Int32Array, to: Int32Array): void {

@@ -1,170 +1,235 @@
 /**
- * The store of strings. Rows that come from one entry of a dictionary share its bytes. A chunk, and
- * the table of a join, have a dictionary if few of their strings differ:
+ * The store of strings. For as long as few of them differ, it holds a dictionary and a code for
+ * each. A chunk has one of these forms:
  *
  *     [u16 0][the strings, as any bytes are written]
  *     [u16 entries][the entries, written likewise][u16 code of each row]
  */
 
-import { BATCH_ROWS_MAX, type Column, rowRange, type TextColumn } from "../../../../api/batch.ts";
+import type { Buffer } from "node:buffer";
+import { BATCH_ROWS_MAX, type Column, rowRange } from "../../../../api/batch.ts";
 import { isWellFormed, readWtf8, writeWtf8 } from "../../../../api/codec/wtf8.ts";
-import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { type ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
-import { gatherInts, gatherPlaces } from "../batches/gather.ts";
+import { gatherInts, gatherPlaces, gatherShorts, type Texts } from "../batches/gather.ts";
 import { ByteStore, type SharedBytes, writeValues } from "./byte-stores.ts";
-import { readArray, type Store, writeArray } from "./store.ts";
+import {
+  type Budget,
+  CACHED_VALUES_MAX,
+  readArray,
+  type Store,
+  scatterInts,
+  writeArray,
+} from "./store.ts";
 
 const ENTRIES_MAX = 2048;
 const DICTIONARY_BYTES_MAX = 64 * 1024;
-const shortCodes = new Uint16Array(BATCH_ROWS_MAX);
+/** The entries of a larger dictionary of a batch are looked up for each row. */
+const TRANSLATED_ENTRIES_MAX = 65_536;
 
-interface Dictionary {
-  readonly bytes: Buffer;
-  readonly places: Int32Array;
-  readonly codes: Int32Array;
-}
+const shortCodes = new Uint16Array(BATCH_ROWS_MAX);
+/** For a chunk: the code of each of the store's entries, plus 1, and the places of its own. */
+const chunkCodes = new Int32Array(ENTRIES_MAX);
+const chunkPlaces = new Int32Array(2 * ENTRIES_MAX);
+const added = new ByteWriter();
 
 export class TextStore extends ByteStore implements Store {
   readonly layout = "text";
-  #gathered: Int32Array | undefined;
-  /** If many strings differ, all are the entries of a dictionary for `gather`, which copies none. */
+  /** Set while `data` and `places` are a dictionary. The code 0 stands for a missing string. */
+  #codes: Int32Array | undefined;
+  readonly #table = new KeyTable();
+  #entryCount = 1;
+  /** The dictionary of the latest batch, and the code of each of its entries here, plus 1. */
+  #source: { readonly places: Int32Array; readonly codes: Int32Array } | undefined;
+  /** What columns get as their dictionary. Without codes, all strings are its entries. */
   #entries: Int32Array | undefined;
-  #dictionary: Dictionary | undefined;
-  /** Set once a chunk had too many different strings. Later ones are not searched. */
-  #isVaried = false;
-  /** The strings that were made of its entries. */
+  /** The strings that were made of the entries. */
   #texts: (string | undefined)[] = [];
-  /** The dictionary of the latest batch, and where each entry is in `data`; -1 if it is not. */
-  #source: { readonly places: Int32Array; readonly starts: Int32Array } | undefined;
+  /** For `gather`, which has fewer cache misses with them. */
+  #narrowed: Uint16Array | undefined;
+  #gathered: Int32Array | undefined;
+
+  constructor(budget: Budget) {
+    super(budget);
+    this.#codes = budget.takeInts(budget.capacity);
+    this.end(0, 0, true);
+  }
 
   add(value: unknown, length: number): boolean {
-    const start = this.data.position;
+    const to = this.#codes ? added : this.data;
+    added.position = 0;
+    const start = to.position;
     if (typeof value === "string") {
-      writeWtf8(this.data, value);
-      if (this.data.position - start !== value.length && !isWellFormed.call(value)) return false;
+      if (this.#codes && value.length > DICTIONARY_BYTES_MAX)
+        return this.#expand(length).add(value, length);
+      writeWtf8(to, value);
+      if (to.position - start !== value.length && !isWellFormed.call(value)) return false;
     } else if (value !== undefined) return false;
-    this.end(length, start, value === undefined);
+    if (this.#codes === undefined) {
+      this.end(length, start, value === undefined);
+      return true;
+    }
+    const code = this.#codeOf(to.bytes, 0, value === undefined ? -1 : to.position);
+    if (code < 0) return this.#expand(length).add(value, length);
+    this.#codes = grown(this.#codes, length + 1);
+    this.#codes[length] = code;
+    this.#spendRepeated(to.position);
     return true;
   }
 
   append(column: Column, rows: Int32Array, length: number): boolean {
     if (column.kind !== "text") return false;
-    const { places, codes } = column;
-    this.places = grown(this.places, 2 * (length + rows.length));
-    if (codes === undefined || places.length > 2 * ENTRIES_MAX) this.copy(column, rows, length);
-    else this.#appendCoded(column, rows, this.places.subarray(2 * length));
+    const coded = this.#codes ? this.#appendCodes(column, rows, length) : 0;
+    if (coded < rows.length)
+      this.#expand(length + coded).copy(column, rows.subarray(coded), length + coded);
     return true;
   }
 
-  #appendCoded({ bytes, places, codes }: TextColumn, rows: Int32Array, to: Int32Array): void {
+  /** Returns for how many rows the dictionary had room. */
+  #appendCodes({ bytes, places, codes }: Texts, rows: Int32Array, length: number): number {
+    this.#codes = grown(this.#codes!, length + rows.length);
     if (this.#source?.places !== places)
-      this.#source = { places, starts: new Int32Array(places.length / 2).fill(-1) };
-    const [{ starts }, { data }] = [this.#source, this];
-    const before = data.position;
-    placed.total = 0;
-    for (let i = placeKnown(places, codes!, starts, rows, 0, to); i < rows.length; ) {
-      const code = codes![rows[i]!]!;
-      const start = places[2 * code]!;
-      starts[code] = data.position;
-      data.writeBytes(bytes, start, start + Math.max(0, places[2 * code + 1]!));
-      i = placeKnown(places, codes!, starts, rows, i, to);
+      this.#source =
+        codes && places.length <= 2 * TRANSLATED_ENTRIES_MAX
+          ? { places, codes: new Int32Array(places.length / 2) }
+          : undefined;
+    const [known, to] = [this.#source?.codes, this.#codes.subarray(length)];
+    let i = 0;
+    for (; i < rows.length; i++) {
+      if (known) i = translate(codes!, known, rows, i, to);
+      if (i === rows.length) break;
+      const at = codes ? codes[rows[i]!]! : rows[i]!;
+      const code = this.#codeOf(bytes, places[2 * at]!, places[2 * at + 1]!);
+      if (code < 0) break;
+      to[i] = code;
+      if (known) known[at] = code + 1;
     }
-    this.budget.repeatedBytes += placed.total - (data.position - before);
-    this.budget.spend(placed.total);
+    this.#spendRepeated(totalLength(this.places, to, i));
+    return i;
+  }
+
+  /** -1 if the dictionary has no room for this string. */
+  #codeOf(bytes: Uint8Array, start: number, length: number): number {
+    if (length < 0) return 0;
+    if (length > DICTIONARY_BYTES_MAX) return -1;
+    const code = 1 + this.#table.add(bytes, start + length, start);
+    if (code < this.#entryCount) return code;
+    const { data } = this;
+    if (code === ENTRIES_MAX || data.position + length > DICTIONARY_BYTES_MAX) return -1;
+    this.places = grown(this.places, 2 * code + 2);
+    this.places[2 * code] = data.position;
+    this.places[2 * code + 1] = length;
+    data.writeBytes(bytes, start, start + length);
+    this.#entries = undefined;
+    return this.#entryCount++;
+  }
+
+  #spendRepeated(bytes: number): void {
+    this.budget.repeatedBytes += bytes;
+    this.budget.spend(bytes);
+  }
+
+  /** Gives up the dictionary. The first `length` strings keep sharing its bytes. */
+  #expand(length: number): this {
+    const [codes, entries] = [this.#codes, this.places];
+    if (codes === undefined) return this;
+    this.places = this.budget.takeInts(2 * Math.max(length, this.budget.capacity));
+    for (let first = 0; first < length; first += BATCH_ROWS_MAX) {
+      const rows = rowRange(0, Math.min(BATCH_ROWS_MAX, length - first));
+      gatherPlaces(entries, codes.subarray(first), rows, this.places.subarray(2 * first));
+    }
+    this.#codes = this.#entries = this.#source = undefined;
+    return this;
   }
 
   at(index: number): unknown {
-    const dictionary = this.#dictionary;
-    if (dictionary === undefined) return textAt(this.data.bytes, this.places, index);
-    return entryAt(dictionary, this.#texts, dictionary.codes[index]!);
+    const code = this.#codes?.[index];
+    return code === undefined ? textAt(this.data.bytes, this.places, index) : this.#entryAt(code);
+  }
+
+  #entryAt(code: number): string | undefined {
+    const texts = this.#texts;
+    while (texts.length <= code) texts.push(undefined);
+    texts[code] ??= textAt(this.data.bytes, this.places, code);
+    return texts[code];
+  }
+
+  override scatter(targets: Int32Array): void {
+    if (this.#codes) scatterInts(this.#codes, targets);
+    else super.scatter(targets);
   }
 
   override share(length: number): SharedBytes {
-    const dictionary = dictionaryOf(this.data.bytes, this.places, length, ENTRIES_MAX);
-    if (dictionary === undefined) return super.share(length);
-    const { bytes, places, codes } = dictionary;
-    return { bytes: sharedCopy(bytes), places, codes: sharedCopy(codes) };
+    if (this.#codes === undefined) return super.share(length);
+    return { ...super.share(this.#entryCount), codes: sharedCopy(this.#codes.subarray(0, length)) };
   }
 
   override adopt(shared: SharedBytes): void {
-    const { bytes, places, codes } = shared;
-    if (codes) this.#dictionary = { bytes: Buffer.from(bytes.buffer), places, codes };
-    else super.adopt(shared);
+    super.adopt(shared);
+    this.#codes = shared.codes;
+    this.#entries = shared.places;
     this.#gathered = new Int32Array(BATCH_ROWS_MAX);
   }
 
   override encode(start: number, end: number, to: ByteWriter): void {
-    const count = end - start;
-    const entriesMax = Math.min(ENTRIES_MAX, 8 + count / 8);
-    const places = this.places.subarray(2 * start);
-    const own = this.#isVaried
-      ? undefined
-      : dictionaryOf(this.data.bytes, places, count, entriesMax);
-    this.#isVaried = own === undefined;
-    const entries = own ? own.places.length / 2 : 0;
+    const codes = this.#codes?.subarray(start, end);
+    const used = codes ? renumber(this.places, codes) : 0;
+    const entries = used <= 8 + (end - start) / 2 ? used : 0;
     to.writeByte(entries >> 8);
     to.writeByte(entries & 0xff);
-    if (own === undefined) return super.encode(start, end, to);
-    writeValues(own.bytes, own.places, entries, to);
-    shortCodes.set(own.codes);
-    writeArray(to, shortCodes, 2 * count);
+    if (codes === undefined) return super.encode(start, end, to);
+    if (entries === 0) return writeValues(this.data.bytes, this.places, end - start, to, codes);
+    writeValues(this.data.bytes, chunkPlaces, entries, to);
+    writeArray(to, shortCodes, 2 * (end - start));
   }
 
   override decode(from: ByteReader, count: number): void {
     const entries = from.bytes.readUInt16BE(from.position);
     from.position += 2;
     super.decode(from, entries || count);
-    const room = this.#dictionary?.codes;
-    this.#dictionary = this.#entries = undefined;
-    this.#isVaried = false;
-    if (entries === 0) return;
-    const places = this.places.slice(0, 2 * entries);
-    const codes = room && room.length >= count ? room : new Int32Array(count);
+    this.#entryCount = entries;
+    this.#entries = this.#narrowed = undefined;
+    this.#codes = entries === 0 ? undefined : grown(this.#codes ?? new Int32Array(0), count);
+    if (this.#codes === undefined) return;
     readArray(from, shortCodes, 2 * count);
-    codes.set(shortCodes.subarray(0, count));
-    this.places = grown(this.places, 2 * count);
-    gatherPlaces(places, codes, rowRange(0, count), this.places);
-    this.#dictionary = { bytes: this.data.bytes, places, codes };
+    this.#codes.set(shortCodes.subarray(0, count));
     this.#texts = [];
   }
 
   slice(start: number, end: number): Column {
-    const dictionary = this.#dictionary;
-    return dictionary
-      ? this.#codedColumn(dictionary, dictionary.codes.subarray(start, end))
-      : this.#columnOf(this.places.subarray(2 * start, 2 * end));
+    if (this.#codes) return this.#codedColumn(this.#codes.subarray(start, end));
+    const [bytes, places] = [this.#bytes, this.places.subarray(2 * start, 2 * end)];
+    const at = (row: number) => textAt(bytes, places, row);
+    return { kind: "text", bytes, places, codes: undefined, at };
   }
 
   gather(indices: Int32Array, rows: Int32Array, length: number): Column {
-    if (this.#entries === undefined && this.#gathered === undefined)
-      this.#dictionary ??= dictionaryOf(this.data.bytes, this.places, length, ENTRIES_MAX);
-    if (this.#dictionary === undefined) {
+    const [codes, { budget }] = [this.#codes, this];
+    if (codes === undefined) {
       this.#entries ??= this.places.subarray(0, 2 * length);
-      const [bytes, places] = [this.data.bytes.subarray(0, this.data.position), this.#entries];
+      const [bytes, places] = [this.#bytes, this.#entries];
       const at = (row: number) => textAt(bytes, places, indices[row]!);
       return { kind: "text", bytes, places, codes: indices, at };
     }
-    this.#gathered ??= new Int32Array(BATCH_ROWS_MAX);
-    gatherInts(this.#dictionary.codes, indices, rows, this.#gathered);
-    return this.#codedColumn(this.#dictionary, this.#gathered);
+    if (this.#gathered === undefined && length > CACHED_VALUES_MAX) {
+      this.#narrowed = new Uint16Array(budget.takeBuffer(2 * length));
+      this.#narrowed.set(codes.subarray(0, length));
+    }
+    this.#gathered ??= budget.takeInts(BATCH_ROWS_MAX);
+    if (this.#narrowed) gatherShorts(this.#narrowed, indices, rows, this.#gathered);
+    else gatherInts(codes, indices, rows, this.#gathered);
+    return this.#codedColumn(this.#gathered);
   }
 
-  #columnOf(places: Int32Array): Column {
-    const bytes = this.data.bytes.subarray(0, this.data.position);
-    return {
-      kind: "text",
-      bytes,
-      places,
-      codes: undefined,
-      at: (row) => textAt(bytes, places, row),
-    };
+  get #bytes(): Buffer {
+    return this.data.bytes.subarray(0, this.data.position);
   }
 
-  #codedColumn(dictionary: Dictionary, codes: Int32Array): Column {
-    const [{ bytes, places }, texts] = [dictionary, this.#texts];
-    const at = (row: number) => entryAt(dictionary, texts, codes[row]!);
-    return { kind: "text", bytes, places, codes, at };
+  #codedColumn(codes: Int32Array): Column {
+    this.#entries ??= this.places.subarray(0, 2 * this.#entryCount);
+    const at = (row: number) => this.#entryAt(codes[row]!);
+    return { kind: "text", bytes: this.#bytes, places: this.#entries, codes, at };
   }
 }
 
@@ -174,70 +239,41 @@ function textAt(bytes: Buffer, places: Int32Array, index: number): string | unde
   return length < 0 ? undefined : readWtf8(bytes, start, start + length);
 }
 
-function entryAt({ bytes, places }: Dictionary, texts: (string | undefined)[], code: number) {
-  while (texts.length <= code) texts.push(undefined);
-  texts[code] ??= textAt(bytes, places, code);
-  return texts[code];
-}
-
-/** The length of all strings that `placeKnown` has placed. */
-const placed = { total: 0 };
-
-/** Places the rows from the index `first` on. Returns the index of the first with a new entry. */
-function placeKnown(
-  places: Int32Array,
+/** Codes the rows from the index `first` on. Returns the index of the first with a new entry. */
+function translate(
   codes: Int32Array,
-  starts: Int32Array,
+  known: Int32Array,
   rows: Int32Array,
   first: number,
   to: Int32Array,
 ): number {
   let i = first;
   for (; i < rows.length; i++) {
-    const code = codes[rows[i]!]!;
-    if (starts[code]! < 0) break;
-    to[2 * i] = starts[code]!;
-    to[2 * i + 1] = places[2 * code + 1]!;
-    placed.total += Math.max(0, places[2 * code + 1]!);
+    const code = known[codes[rows[i]!]!]!;
+    if (code === 0) break;
+    to[i] = code - 1;
   }
   return i;
 }
 
-/** Rows that share their bytes are hashed once: by a start, this has a row that began there. */
-const seenRows = new Int32Array(4096);
-
-/** Undefined if there are many different strings. The code 0 stands for a missing one. */
-function dictionaryOf(
-  data: Buffer,
-  all: Int32Array,
-  count: number,
-  entriesMax: number,
-): Dictionary | undefined {
-  const [table, codes] = [new KeyTable(), new Int32Array(count)];
-  for (let i = codeSeen(all, 0, codes); i < count; i = codeSeen(all, i + 1, codes)) {
-    const start = all[2 * i]!;
-    codes[i] = 1 + table.add(data, start + all[2 * i + 1]!, start);
-    seenRows[start & (seenRows.length - 1)] = i;
-    if (table.count >= entriesMax || table.keys.position > DICTIONARY_BYTES_MAX) return undefined;
-  }
-  const places = new Int32Array(2 * table.count + 2);
-  places[1] = -1;
-  for (let code = 1; code <= table.count; code++) {
-    places[2 * code] = table.startOf(code - 1);
-    places[2 * code + 1] = table.startOf(code) - table.startOf(code - 1);
-  }
-  return { bytes: table.keys.bytes.subarray(0, table.keys.position), places, codes };
+function totalLength(places: Int32Array, codes: Int32Array, count: number): number {
+  let total = 0;
+  for (let i = 0; i < count; i++) total += Math.max(0, places[2 * codes[i]! + 1]!);
+  return total;
 }
 
-/** Codes the rows from `first` on. Returns the first whose place no earlier row is known to have. */
-function codeSeen(places: Int32Array, first: number, codes: Int32Array): number {
-  let i = first;
-  for (; i < codes.length; i++) {
-    if (places[2 * i + 1]! < 0) continue;
-    const seen = seenRows[places[2 * i]! & (seenRows.length - 1)]!;
-    const isSame = seen < i && places[2 * seen] === places[2 * i];
-    if (!isSame || places[2 * seen + 1] !== places[2 * i + 1]) break;
-    codes[i] = codes[seen]!;
+/** Fills `shortCodes` and `chunkPlaces` with the entries that occur, and returns their number. */
+function renumber(places: Int32Array, codes: Int32Array): number {
+  let count = 0;
+  chunkCodes.fill(0);
+  for (let i = 0; i < codes.length; i++) {
+    const code = codes[i]!;
+    if (chunkCodes[code] === 0) {
+      chunkPlaces[2 * count] = places[2 * code]!;
+      chunkPlaces[2 * count + 1] = places[2 * code + 1]!;
+      chunkCodes[code] = ++count;
+    }
+    shortCodes[i] = chunkCodes[code]! - 1;
   }
-  return i;
+  return count;
 }

@@ -18,7 +18,7 @@ import { fieldsOfArray } from "../encoding/record-format.ts";
 import { EncodedStore } from "./byte-stores.ts";
 import { FlagStore } from "./flag-store.ts";
 import { BigintStore, NumberStore } from "./number-stores.ts";
-import { Budget, type Layout, readArray, type Store, writeArray } from "./store.ts";
+import { Budget, type Layout, readArray, type Store, scatterInts, writeArray } from "./store.ts";
 import { TextStore } from "./text-store.ts";
 
 /** Each value counts as this, and a string also with its bytes. */
@@ -277,8 +277,7 @@ class StructStore implements Store {
   }
 
   scatter(targets: Int32Array): void {
-    const old = this.#present?.slice();
-    if (old) for (let i = 0; i < targets.length; i++) this.#present![targets[i]!] = old[i]!;
+    if (this.#present) scatterInts(this.#present, targets);
     for (const field of this.fields) field.scatter(targets);
   }
 

@@ -1,0 +1,32 @@
+/**
+ * Keeps the memory of a thread's finished vectors for its next ones. New memory would cost page
+ * faults, and a full garbage collection for each 64 MB.
+ */
+
+import { KIB, MIB } from "../../../../base/limits.ts";
+
+const SPARE_BYTES_MAX = 24 * MIB;
+/** Smaller ones are cheap to make. */
+const BUFFER_BYTES_MIN = 16 * KIB;
+
+/** The oldest comes first. */
+const spare: ArrayBuffer[] = [];
+let spareBytes = 0;
+
+/** At least so many bytes, and a multiple of 8. They may hold anything. */
+export function takeSpare(bytes: number): ArrayBuffer {
+  const fits = ({ byteLength }: ArrayBuffer) => byteLength >= bytes && byteLength < 1.5 * bytes;
+  const at = bytes < BUFFER_BYTES_MIN ? -1 : spare.findLastIndex(fits);
+  // The next request is often a little larger.
+  if (at < 0) return new ArrayBuffer(8 * Math.ceil((bytes + bytes / 16) / 8));
+  spareBytes -= spare[at]!.byteLength;
+  return spare.splice(at, 1)[0]!;
+}
+
+/** Nothing may use the buffer afterwards. */
+export function keepSpare(buffer: ArrayBuffer): void {
+  if (buffer.byteLength < BUFFER_BYTES_MIN) return;
+  spare.push(buffer);
+  spareBytes += buffer.byteLength;
+  while (spareBytes > SPARE_BYTES_MAX) spareBytes -= spare.shift()!.byteLength;
+}
